@@ -41,16 +41,6 @@ static size_t signed_bytes(const struct keyring *keyring, const struct keyring_m
 static bool has_own_key(const struct keyring *keyring, uint8_t node);
 static bool pair_is_own(const struct keyring *keyring, uint8_t peer);
 
-/* An id is the first four bytes of the name's hash [SPEC K1]. */
-uint32_t name_id(const char *name)
-{
-    uint8_t hash[32];
-    (void)crypto_generichash(hash, sizeof(hash), (const uint8_t *)name, strlen(name), NULL, 0);
-    uint32_t id = (uint32_t)hash[0] << 24 | (uint32_t)hash[1] << 16 | (uint32_t)hash[2] << 8 |
-                  (uint32_t)hash[3];
-    return id == 0 ? 1 : id;
-}
-
 int keyring_init(struct keyring *keyring, const struct keyring_config *config)
 {
     CHECK(config->node_count >= 1 && config->node_count <= NODES_MAX);

@@ -23,11 +23,13 @@ endif()
 
 # What mutants.py needs to link a broken file with the rest.
 set(LIBRARIES "")
-foreach(LIBRARY cluster engine conf ipc log wire core)
+foreach(LIBRARY cluster engine conf ipc log wire core common)
   list(APPEND LIBRARIES $<TARGET_FILE:vg_${LIBRARY}>)
 endforeach()
 if(VG_ASAN)
   set(FLAGS -fsanitize=address,undefined)
+elseif(VG_WHOLE_PROGRAM)
+  set(FLAGS -fno-lto)
 endif()
 file(GENERATE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/mutants.json CONTENT "{
 \"source\": \"${CMAKE_SOURCE_DIR}\",

@@ -100,20 +100,32 @@ void wire_will(const struct wire *wire, const struct record *record, uint8_t pee
     datagram_seal(ret, keyring, peer, &header);
 }
 
-/* Is the newest record, but for its seq, the one that was signed last? */
-static bool says_the_same(const struct wire *wire, const struct record *record)
+static bool is_encoded_the_same(const struct wire *wire, const struct record *record)
 {
     const struct signed_record *own = &wire->records[wire->keyring.self];
     uint8_t bytes[RECORD_MAX];
     struct buffer buffer = {bytes, 0, sizeof(bytes)};
     struct record again = *record;
-    if (own->incarnation != record->incarnation)
-        return false;
     again.seq = own->seq - own->renewal.steps;
     if (wire->is_chained)
         memcpy(again.anchor, wire->chain.tokens[0], TOKEN_BYTES);
     return record_encode(&again, &buffer) && buffer.length == own->length &&
            memcmp(bytes, own->bytes, own->length) == 0;
+}
+
+/* Is the newest record, but for its seq, the one that was signed last? Equal memory proves that at
+ * less cost. Unequal memory proves nothing: it has padding and unused slots. */
+static bool says_the_same(struct wire *wire, const struct record *record)
+{
+    if (wire->records[wire->keyring.self].incarnation != record->incarnation)
+        return false;
+    wire->said.seq = record->seq;
+    if (memcmp((const uint8_t *)&wire->said, (const uint8_t *)record, sizeof(*record)) == 0)
+        return true;
+    if (!is_encoded_the_same(wire, record))
+        return false;
+    wire->said = *record;
+    return true;
 }
 
 /* The next token is worth a signature, as long as there is one. */
@@ -137,13 +149,15 @@ static bool renew(struct wire *wire, uint64_t seq)
 static void sign_own_record(struct wire *wire, const struct core *core)
 {
     struct signed_record *own = &wire->records[wire->keyring.self];
-    if (own->incarnation == core_record(core)->incarnation && own->seq == core_record(core)->seq)
+    const struct record *newest = core_record(core);
+    if (own->incarnation == newest->incarnation && own->seq == newest->seq)
         return;
-    struct record record = *core_record(core);
-    bool lasts = core_renews(core) && (record.understands & RECORD_RENEWAL) != 0 &&
-                 says_the_same(wire, &record);
-    if (lasts && renew(wire, record.seq))
+    bool lasts = core_renews(core) && (newest->understands & RECORD_RENEWAL) != 0 &&
+                 says_the_same(wire, newest);
+    if (lasts && renew(wire, newest->seq))
         return;
+    struct record record = *newest;
+    wire->said = record;
     wire->is_chained = lasts;
     if (lasts) {
         chain_make(&wire->keyring, &record, &wire->chain);

@@ -107,6 +107,7 @@ struct wire {
                                remembers which counters it has had of this incarnation */
     struct wire_peer peers[NODES_MAX];
     struct signed_record records[NODES_MAX]; /* newest of each node, as signed; own included */
+    struct record said;                      /* the own one as the core gave it, with any seq */
     struct chain chain;                      /* of the own one */
     bool is_chained;                         /* it has one */
     uint64_t drops[DROP_COUNT];

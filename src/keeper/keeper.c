@@ -238,7 +238,7 @@ static uint64_t next_ns(const struct keeper *keeper)
     return next;
 }
 
-/* Arms the timer. Returns how long poll() may wait, in milliseconds. */
+/* Arms the timer, which clears its expiry. Returns how long poll() may wait, in milliseconds. */
 static int arm_timer(struct keeper *keeper)
 {
     const uint64_t next = next_ns(keeper);
@@ -364,8 +364,6 @@ static void turn(struct keeper *keeper)
         read_signals(keeper);
     if (sources[SOURCE_MONITOR].revents != 0)
         updates_read(keeper);
-    if (sources[SOURCE_TIMER].revents & POLLIN)
-        (void)!read(keeper->timer_fd, &(uint64_t){0}, sizeof(uint64_t));
     if (sources[SOURCE_DUE].revents & POLLIN)
         due_clear(keeper);
     if (keeper->ended)
@@ -410,23 +408,26 @@ static int finish(struct keeper *keeper, bool removed)
     char text[128];
     const enum launch_end end =
         launch_reap(&engine, keeper->engine_gone ? REAP_WAIT_MS : 0, text, sizeof(text));
+    const bool is_clean = keeper->stopping && stopped && end == LAUNCH_END_CLEAN;
 
+    if (!is_clean)
+        log_error("the engine %s%s", text,
+                  stopped            ? " after it had said that it stops"
+                  : keeper->stopping ? " before it had shut down"
+                                     : "");
+    /* The will goes first: the kernel takes milliseconds to close a packet socket. */
+    if (!stopped)
+        send_will(keeper, removed, end != LAUNCH_END_UNKNOWN);
     listen_close(keeper);
     goodbye_close(&keeper->goodbye);
     serve_stop(keeper);
     /* After a clean shutdown the hook is called; an engine that failed has to be restarted soon. */
     if (keeper->stopping && stopped)
         steward_stop(&keeper->steward, keeper->conf.hook_timeout_ns + STEWARD_SLACK_NS);
-    if (keeper->stopping && stopped && end == LAUNCH_END_CLEAN) {
+    if (is_clean) {
         log_notice("stopped");
         return 0;
     }
-    log_error("the engine %s%s", text,
-              stopped            ? " after it had said that it stops"
-              : keeper->stopping ? " before it had shut down"
-                                 : "");
-    if (!stopped)
-        send_will(keeper, removed, end != LAUNCH_END_UNKNOWN);
     if (end == LAUNCH_END_TWIN)
         twin_met(&keeper->twin);
     steward_stop(&keeper->steward, STEWARD_SLACK_NS / 10);

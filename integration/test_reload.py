@@ -49,6 +49,16 @@ def test_a_file_that_did_not_change_changes_nothing(three):
     assert three.watch.changes(VIP) == 1
 
 
+def test_the_quiet_before_a_reload_is_no_stall(make_cluster):
+    cluster = make_cluster(2, interval="400ms")
+    cluster.start()
+    cluster.settle("n1")
+    for _ in range(4):
+        time.sleep(0.25)  # a reload brings a heartbeat; this is over half an interval after it
+        reload(cluster, "n1")
+    assert cluster["n1"].status()["counters"]["stalls"] == 0
+
+
 def test_vips_come_and_go_beside_one_that_stays(three):
     three.config["vip"]["other"] = {"address": [OTHER], "node": {"n2": {"priority": 255}}}
     write(three)

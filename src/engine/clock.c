@@ -32,15 +32,9 @@ int64_t clock_wall_ms(void)
 static void on_expired(uv_poll_t *poll, int status, int events)
 {
     struct clock_timer *timer = poll->data;
-    uint64_t expirations;
 
     (void)status;
     (void)events;
-    /* If the timer was set again between its expiry and here, there is nothing to read, and its
-     * time has not come. */
-    if (read(timer->fd, &expirations, sizeof expirations) < 0) {
-        return;
-    }
     timer->armed = MONO_NEVER;
     timer->expired(timer->arg);
 }
@@ -74,12 +68,10 @@ void clock_timer_set(struct clock_timer *timer, struct mono at)
         return;
     }
     timer->armed = at;
-    if (at.ns != MONO_NEVER.ns) {
-        value.it_value.tv_sec = (time_t)(at.ns / NS_PER_S);
-        value.it_value.tv_nsec = (long)(at.ns % NS_PER_S);
-        if (at.ns == 0) {
-            value.it_value.tv_nsec = 1; /* all zero would stop it */
-        }
+    value.it_value.tv_sec = (time_t)(at.ns / NS_PER_S);
+    value.it_value.tv_nsec = (long)(at.ns % NS_PER_S);
+    if (at.ns == 0) {
+        value.it_value.tv_nsec = 1; /* all zero would stop it */
     }
     (void)timerfd_settime(timer->fd, TFD_TIMER_ABSTIME, &value, NULL);
 }

@@ -53,13 +53,12 @@ void driver_start(struct engine *engine)
     drain_start(engine);
 }
 
-void driver_arm(struct engine *engine)
+struct mono driver_deadline(const struct engine *engine)
 {
-    bool wanted = engine->running && !engine->ending;
-
-    clock_timer_set(&engine->timer,
-                    wanted ? mono_min(core_deadline(engine->core), orphan_deadline(engine))
-                           : MONO_NEVER);
+    if (!engine->running || engine->ending) {
+        return MONO_NEVER;
+    }
+    return mono_min(core_deadline(engine->core), orphan_deadline(engine));
 }
 
 /* The own heartbeat goes before the next datagram, however many wait: a flood may delay what others
@@ -84,9 +83,8 @@ void driver_on_timer(void *arg)
     struct mono reached = clock_now();
 
     beat_in_time(engine);
-    if (engine->running &&
-        !mono_reached(reached, mono_min(core_deadline(engine->core), orphan_deadline(engine)))) {
-        return; /* it was for the heartbeat, and nobody is judged */
+    if (!mono_reached(reached, driver_deadline(engine))) {
+        return; /* it was for the heartbeat or for the second, and nobody is judged */
     }
     keeper_link_read_all(&engine->keeper);
     udp_read_all(&engine->udp, READ_MAX);

@@ -9,8 +9,8 @@
 
 /* Starts the core; it says hello from now on. */
 void driver_start(struct engine *engine);
-/* The timer for the core's next deadline. */
-void driver_arm(struct engine *engine);
+/* When driver_on_timer() has to be called. */
+struct mono driver_deadline(const struct engine *engine);
 
 void driver_on_timer(void *arg);
 void driver_on_datagram(void *arg, const uint8_t *bytes, size_t length);

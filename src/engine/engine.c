@@ -51,7 +51,8 @@
 #include "step.h"
 #include "will.h"
 
-#define SECOND_MS 1000U
+/* The work of each second waits so long for something else to wake this process. */
+#define SECOND_SLACK_NS (NS_PER_S / 4)
 /* Retry interval for bind(): the engine of a killed keeper may still own the port. */
 #define BIND_MS 100U
 /* A peer that was not heard for that long since the start, although datagrams come that name it. */
@@ -60,7 +61,7 @@
 static int open_all(struct engine *engine, const struct engine_descriptors *descriptors);
 static void close_all(struct engine *engine);
 static void on_bind(uv_timer_t *timer);
-static void on_second(uv_timer_t *timer);
+static void on_second(struct engine *engine);
 
 /* The keys are never swapped out and are in no core file, where the system allows it. */
 static void lock_keys(struct engine *engine)
@@ -145,7 +146,7 @@ int engine_run(struct ipc_setup *setup, const struct engine_descriptors *descrip
             if (!engine->nameless) {
                 report_daemon(engine, "started", "version " VG_VERSION);
             }
-            on_second(&engine->second);
+            on_second(engine);
             (void)uv_run(&engine->loop, UV_RUN_DEFAULT);
             exit_code = engine->exit_code;
             close_all(engine);
@@ -163,15 +164,15 @@ static void on_prepare(uv_prepare_t *prepare)
 {
     struct engine *engine = prepare->data;
 
-    /* With whatever woke this process: the timer is for when nothing does. */
     if (mono_reached(clock_now(), engine->second_due)) {
-        on_second(&engine->second);
+        on_second(engine);
     }
     if (engine->keeper.ended && !engine->orphaned && !engine->ending) {
         orphan_begin(engine);
     }
     reload_step(engine);
-    driver_arm(engine);
+    clock_timer_set(&engine->timer, mono_min(driver_deadline(engine),
+                                             mono_add(engine->second_due, SECOND_SLACK_NS)));
     if (engine->ending && (engine->keeper.gone || keeper_link_is_flushed(&engine->keeper))) {
         uv_stop(&engine->loop);
     }
@@ -290,15 +291,12 @@ static void on_bind(uv_timer_t *timer)
     }
 }
 
-static void on_second(uv_timer_t *timer)
+static void on_second(struct engine *engine)
 {
-    struct engine *engine = timer->data;
-
+    engine->second_due = mono_add(clock_now(), NS_PER_S);
     if (engine->ending) {
         return;
     }
-    engine->second_due = mono_add(clock_now(), SECOND_MS * NS_PER_MS);
-    (void)uv_timer_again(timer);
     recorder_tell(&engine->recorder);
     orphan_watch(engine);
     bind_addresses(engine);
@@ -379,26 +377,19 @@ static int open_all(struct engine *engine, const struct engine_descriptors *desc
     }
     (void)uv_prepare_init(&engine->loop, &engine->prepare);
     (void)uv_timer_init(&engine->loop, &engine->bind);
-    (void)uv_timer_init(&engine->loop, &engine->second);
     engine->prepare.data = engine;
     engine->bind.data = engine;
-    engine->second.data = engine;
     error = uv_prepare_start(&engine->prepare, on_prepare);
     if (error != 0) {
         return error;
     }
-    error = uv_timer_start(&engine->bind, on_bind, BIND_MS, BIND_MS);
-    if (error != 0) {
-        return error;
-    }
-    return uv_timer_start(&engine->second, on_second, SECOND_MS, SECOND_MS + SECOND_MS / 4);
+    return uv_timer_start(&engine->bind, on_bind, BIND_MS, BIND_MS);
 }
 
 static void close_all(struct engine *engine)
 {
     uv_close((uv_handle_t *)&engine->prepare, NULL);
     uv_close((uv_handle_t *)&engine->bind, NULL);
-    uv_close((uv_handle_t *)&engine->second, NULL);
     clock_timer_close(&engine->timer);
     keeper_link_close(&engine->keeper);
     if (engine->checker.fd >= 0) {

@@ -438,9 +438,10 @@ void keeper_link_read_all(struct keeper_link *link)
 
 void keeper_link_watch(struct keeper_link *link, unsigned patience)
 {
-    keeper_link_read_all(link);
     if (link->alive_fd >= 0 && ipc_alive_look(link->alive_fd)) {
         link->silence = 0;
+    } else {
+        keeper_link_read_all(link); /* a message is a sign of life too */
     }
     if (!link->gone && ++link->silence > patience) {
         link->ended = true;

@@ -153,9 +153,8 @@ void reload_on_configuration(void *arg, struct ipc_reload *from)
     reload->retired = from->change.vips & conf_vips(&engine->conf);
     reload->phase = RELOAD_RELEASING;
     reload->until = mono_add(clock_now(), RELEASE_PATIENCE_NS);
-    if (reload->retired != 0) {
-        feed_retire(engine, reload->retired);
-    }
+    /* Also if no VIP goes: the core must know the time, or it takes the reload for a stall. */
+    feed_retire(engine, reload->retired);
     reload_step(engine);
 }
 

@@ -39,9 +39,8 @@ struct engine {
     uv_loop_t loop;
     uv_prepare_t prepare;     /* sets the timer before the loop waits */
     uv_timer_t bind;          /* until the first own address is open */
-    struct mono second_due;   /* of that */
-    uv_timer_t second;        /* checks each second: addresses that come late, hints for people */
-    struct clock_timer timer; /* core_deadline() */
+    struct mono second_due;   /* checks each second: addresses that come late, hints for people */
+    struct clock_timer timer; /* for those, and for driver_deadline() */
     struct udp udp;
     struct keeper_link keeper;
     struct checker_link checker;

@@ -12,7 +12,6 @@ void step_end(struct engine *engine, int exit_code)
     if (!engine->ending) {
         engine->ending = true;
         engine->exit_code = exit_code;
-        clock_timer_set(&engine->timer, MONO_NEVER);
     }
 }
 

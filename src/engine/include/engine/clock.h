@@ -27,12 +27,13 @@ struct clock_timer {
     void *arg;
 };
 
-/* Makes the timer, not running, and calls expired(arg) from the loop each time it expires.
+/* Makes the timer, not running, and calls expired(arg) in each turn of the loop from its expiry
+ * until it is set anew. Setting clears the expiry [timerfd_create(2)], which saves a read().
  * Returns 0 or -errno. `timer` must live until the loop has run after clock_timer_close(). */
 int clock_timer_open(struct clock_timer *timer, uv_loop_t *loop, void (*expired)(void *arg),
                      void *arg);
 
-/* Lets it expire once at `at` (at once if that is past); MONO_NEVER stops it. */
+/* Lets it expire once at `at` (at once if that is past), which must not be MONO_NEVER. */
 void clock_timer_set(struct clock_timer *timer, struct mono at);
 
 void clock_timer_close(struct clock_timer *timer);

@@ -3,6 +3,8 @@
 the node behind it hears nobody, and cannot tell that from everybody's death."""
 import time
 
+import pytest
+
 
 def come_back_behind_a_silent_port(cluster):
     """n1's link goes down and up, and its port forwards nothing yet."""
@@ -27,7 +29,28 @@ def test_port_that_forwards_late_makes_no_holder_in_mode_quorum(make_cluster):
     cluster.start()
     cluster.settle("n1")
     come_back_behind_a_silent_port(cluster)
-    cluster.quiet(2, lambda: cluster.holders() == {"n2"})
+    cluster.quiet(3, lambda: cluster.holders() == {"n2"})
     cluster.net.heal()
     cluster.settle("n1")
     assert cluster.dual_ms() == 0
+
+
+def set_interface(cluster, up):
+    cluster.net.link("n1", up)
+
+
+def set_carrier(cluster, up):
+    cluster.net.switch.ip(f"link set n1 {'up' if up else 'down'}")
+
+
+@pytest.mark.parametrize("set_link", (set_interface, set_carrier))
+@pytest.mark.parametrize("peers", (["n2"], ["n2", "n3"]), ids=("holder", "all"))
+def test_a_lost_arp_request_after_the_link_came_back_makes_no_second_holder(three, set_link, peers):
+    """The kernel repeats the request after a second, and sends nothing to that peer until then."""
+    set_link(three, False)
+    three.wait_holder("n2")
+    three.wait_alive("n1", "n2", "dead")
+    three.net.lose_first_arp("n1", peers)
+    set_link(three, True)
+    three.settle("n1")
+    assert three.dual_ms() < 5

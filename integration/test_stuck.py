@@ -11,7 +11,7 @@ from lab import network, stuck
 
 VIP = "10.77.0.100"
 T_MS = 500
-LIFETIME_MS = 1.75 * T_MS  # of addresses after a heartbeat [SPEC R3]
+LIFETIME_MS = 1.7 * T_MS  # of addresses after a heartbeat [SPEC R3]
 BUSY_MS = 500           # a busy machine is no failure
 EARLY_MS = 50           # two clocks, and the time that stopping it takes
 DUAL_MS = 100
@@ -50,7 +50,7 @@ def disable(cluster, way, name="n1"):
 
 @pytest.mark.parametrize("way", WAYS)
 def test_address_goes_when_the_peers_take_over_not_later_not_earlier(slow, way):
-    """Its last heartbeat was at most one interval before, and they wait 1.75 from that on."""
+    """Its last heartbeat was at most one interval before, and they wait 1.7 from that on."""
     for pause in (0, 0.25):
         time.sleep(pause)  # another moment of the interval
         before_ns, after_ns, one = disable(slow, way)

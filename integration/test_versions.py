@@ -139,6 +139,17 @@ def test_a_holder_that_ends_in_any_way_is_followed_by_the_other_version(mixed, p
                                    for name in ("n1", "n2", "n3")), "all is well", 90)
 
 
+@pytest.mark.parametrize("version", VERSIONS)
+def test_a_frozen_holder_gets_the_time_that_its_addresses_live(mixed, version):
+    """Versions differ in that by a twentieth of the interval or more: here 150 ms [SPEC R3]."""
+    cluster = mixed([version, other(version)], interval="3s")
+    since = time.monotonic_ns()
+    os.kill(cluster["n1"].engine_pid(), signal.SIGSTOP)
+    cluster.wait_holder("n2", seconds=30)
+    assert cluster.dual_ms(since_ns=since) < 100
+    cluster["n1"].kill()
+
+
 def test_a_cut_between_two_versions_moves_nothing_while_another_node_sees_both(mixed, programs):
     cluster = mixed(["this", "earlier", "earlier"])
     cluster.net.cut("n1", "n2")

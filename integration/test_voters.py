@@ -70,14 +70,6 @@ def add(cluster, number, order):
         apply(cluster, name)
 
 
-def wait_changed(cluster):
-    """Nodes end a change up to a slow beat apart. A holder that begins the next one before the
-    others can vote for it loses its lease [SPEC R101]."""
-    cluster.wait_until(lambda: all(cluster[name].vip()["votes"]["former_needed"] == 0
-                                   for name in cluster.running()),
-                       "the change is done on every node", CHANGE_SECONDS)
-
-
 def take_out(cluster, number, order):
     keep(cluster, number - 1)
     assert cluster[f"n{number}"].stop() == 0
@@ -92,7 +84,6 @@ def test_three_voters_become_more_and_three_again_while_the_vip_is_held(make_vot
     before = removals(cluster)
     add(cluster, 4, ("n1", "n2", "n3"))
     if most == 5:
-        wait_changed(cluster)
         add(cluster, 5, ("n4", "n3", "n2", "n1"))  # the holder last
     cluster.wait_until(lambda: same_everywhere(cluster), "all have the same file")
     cluster.settle("n1", seconds=30)
@@ -166,7 +157,6 @@ def test_next_change_waits_until_the_former_one_is_everywhere_or_is_taken_back(m
     cluster.quiet(2, lambda: cluster["n1"].tool("reload").returncode == 1)
     keep(cluster, 4)
     apply(cluster, "n3")
-    wait_changed(cluster)
     add(cluster, 5, ("n1", "n2", "n3", "n4"))
     cluster.settle("n1", seconds=30)
     assert removals(cluster) == 0

@@ -119,6 +119,13 @@ class Network:
         self.rules.append(f"{match} numgen random mod 100 < {percent} drop")
         self.apply()
 
+    def lose_first_arp(self, name, others):
+        """Drops the next ARP request of this host for each of the others."""
+        for other in others:
+            self.rules.append(f'iifname "{name}" oifname "{other}" arp operation request '
+                              f"arp daddr ip {self.hosts[other].v4} numgen inc mod 1000 0 drop")
+        self.apply()
+
     def set_port(self, name, state):
         """0 is disabled, 3 is forwarding. (`ip link set ... state 0` is taken and does nothing.)"""
         netns.run("bridge", "-n", self.switch.name, "link", "set", "dev", name, "state", state)

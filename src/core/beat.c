@@ -6,11 +6,11 @@
 #include "beat.h"
 
 #include "conflict.h"
+#include "kept.h"
 #include "lease.h"
 #include "majority.h"
 #include "members.h"
 #include "outbox.h"
-#include "own.h"
 #include "pace.h"
 #include "random.h"
 #include "swarm.h"
@@ -158,7 +158,7 @@ static void beat(struct core *core)
         const struct arbiter *arbiter = &core->arbiters[vip];
         bool wanted = arbiter->state == VIP_HOLDING || arbiter->adding;
         if (wanted && !lease_is_needed(core, vip) && !members_miss_this(core)) {
-            vip_order(core, vip, ACTION_DEADLINE);
+            vip_extend_deadline(core, vip);
         }
     }
     if (draft->unheard_count == UNHEARD_MAX) {
@@ -172,18 +172,52 @@ struct mono beat_deadline(const struct core *core)
     return mono_min(core->beat_next, core->beat_early);
 }
 
+/* These things have no deadline of their own: a heartbeat notices when they change. */
+static bool waits_for_beat(const struct core *core, uint8_t vip)
+{
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    bool holds = arbiter->state == VIP_HOLDING && !mono_reached(core->now, arbiter->until);
+    return (!holds && arbiter->state != VIP_STANDBY) || lease_is_needed(core, vip) ||
+           core->draft.vips[vip].released_to != ID_NONE || !kept_is_idle(core, vip) ||
+           core->conflicts[vip].mac != MAC_NONE || core->conflicts[vip].strange != MAC_NONE;
+}
+
+bool beat_is_steady(const struct core *core)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        if (waits_for_beat(core, vip)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The deadline of an address counts from the order to add it, but the others count from the last
+ * heartbeat. So both must be one moment [SPEC R64]. */
+static bool begins_to_add(const struct core *core)
+{
+    for (uint32_t i = 0; i < core->actions->count; i++) {
+        const struct action *action = &core->actions->items[i];
+        if (action->type == ACTION_ADDRESS_ADD && !lease_is_needed(core, action->address.vip) &&
+            core->arbiters[action->address.vip].state == VIP_CLAIMING) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The end of every step: is a heartbeat due, and which record goes with what is sent? */
 void beat_finish(struct core *core, bool beats)
 {
     if (core->phase == PHASE_STOPPED) {
         return;
     }
-    own_compose(core);
     beat_compose(core);
     struct record *published = &core->record;
     struct record *draft = &core->draft;
     bool due = beats && mono_reached(core->now, beat_deadline(core));
-    bool urgent = is_urgent(published, draft) || core->swarm.is_urgent || conflict_is_urgent(core);
+    bool urgent = is_urgent(published, draft) || core->swarm.is_urgent ||
+                  conflict_is_urgent(core) || begins_to_add(core);
     bool changed = elects_others(published, draft);
     if (due || urgent) {
         draw_new_relays(core);

@@ -248,6 +248,9 @@ void claim_step(struct core *core, uint8_t vip)
         return;
     }
     follow_claimants(core, vip);
+    if (core->behind && !lease_is_needed(core, vip)) {
+        return; /* what waits in the sockets may name a holder */
+    }
     uint8_t holder = claim_waits_for(core, vip);
     if (holder != NODE_NONE) {
         ask_holder(core, vip, holder);
@@ -290,7 +293,7 @@ static void judge_successor(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     uint8_t successor = arbiter->released_to;
-    if (successor == NODE_NONE) {
+    if (successor == NODE_NONE || core->behind) {
         return;
     }
     uint8_t holder = election_holder(core, vip);

@@ -14,6 +14,7 @@
  *   reload       another configuration
  *   view         what people are shown
  *   start        hello rounds at the start and after a stall
+ *   rejoin       whether silence after the return of a link may hide a holder
  *   stop         the clean shutdown
  *   incarnation  which start of a node runs: asks and echoes, clones
  *   renewal      heartbeats that repeat what was said
@@ -54,6 +55,7 @@
 #include "members.h"
 #include "own.h"
 #include "receive.h"
+#include "rejoin.h"
 #include "reload.h"
 #include "renewal.h"
 #include "start.h"
@@ -130,20 +132,30 @@ static void read_clocks(struct core *core, const struct event *event)
     core->raw = event->raw;
 }
 
+static uint64_t lateness_ns(const struct core *core)
+{
+    return mono_elapsed(core->now, mono_max(core->due, core->late_told));
+}
+
+static bool is_stalled(const struct core *core)
+{
+    return lateness_ns(core) > core->config.interval_ns / 2;
+}
+
 /* This node was scheduled too late: others may have announced the address meanwhile [SPEC R37]. */
 static void measure_lateness(struct core *core)
 {
-    uint64_t late_ns = mono_elapsed(core->now, mono_max(core->due, core->late_told));
-    core->late_told = core->now;
+    uint64_t late_ns = lateness_ns(core);
     if (late_ns > core->counters.lateness_max_ns) {
         core->counters.lateness_max_ns = late_ns;
     }
-    if (late_ns > core->config.interval_ns / 2) {
+    if (is_stalled(core)) {
         core->counters.stalls++;
         for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
             vip_announce_again(core, vip);
         }
     }
+    core->late_told = core->now;
 }
 
 static void take_link(struct core *core, uint8_t vip, bool up)
@@ -152,16 +164,21 @@ static void take_link(struct core *core, uint8_t vip, bool up)
     core->arbiters[vip].link_down = !up;
     if (up) {
         start_ask(core, vip); /* others may have taken over unseen */
+    } else {
+        rejoin_lose(core, vip);
     }
 }
 
 static void take_mute(struct core *core, bool mute)
 {
     core->mute = mute;
-    if (mute) {
-        vip_keep_former_deadlines(core);
-    } else {
-        start_hello(core);
+    if (!mute) {
+        start_unmuted(core);
+        return;
+    }
+    vip_keep_former_deadlines(core);
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        rejoin_lose(core, vip);
     }
 }
 
@@ -229,11 +246,10 @@ static void take(struct core *core, const struct event *event)
 /* Between two timers: a deadline that a step leaves in the past must not make the loop spin. */
 #define TIMER_GAP_NS UINT64_C(100000)
 
-/* But for the silence of others. */
+/* But for the own heartbeat and the silence of others. */
 static struct mono rest_deadline(const struct core *core)
 {
-    struct mono deadline = mono_min(start_deadline(core), core->beat_next);
-    deadline = mono_min(deadline, health_deadline(core));
+    struct mono deadline = mono_min(start_deadline(core), health_deadline(core));
     deadline = mono_min(deadline, voters_deadline(core));
     deadline = mono_min(deadline, conflict_deadline(core));
     deadline = mono_min(deadline, verify_deadline(core));
@@ -244,29 +260,61 @@ static struct mono rest_deadline(const struct core *core)
     return deadline;
 }
 
+static struct mono next_deadline(const struct core *core)
+{
+    return mono_min(mono_min(core->due_rest, core->due_silence), core->beat_next);
+}
+
 static void set_deadline(struct core *core, bool timer)
 {
     if (core->phase == PHASE_STOPPED) {
-        core->due = core->due_rest = MONO_NEVER;
+        core->due = MONO_NEVER;
         return;
     }
-    core->due_rest = rest_deadline(core);
-    core->due = mono_min(core->due_rest, suspicion_deadline(core));
+    /* A deadline that has passed makes the engine empty its sockets. */
+    core->due_rest = core->behind ? core->judged : rest_deadline(core);
+    core->due_silence = suspicion_deadline(core);
+    core->due = next_deadline(core);
     if (timer) {
         core->due = mono_max(core->due, mono_add(core->now, TIMER_GAP_NS));
     }
+}
+
+/* Nothing waits for a decision, and that deadline is still ahead. */
+static bool rests_before(const struct core *core, struct mono deadline)
+{
+    return !core->dirty && core->phase == PHASE_SERVING &&
+           !mono_reached(mono_add(core->now, TIMER_GAP_NS), deadline);
 }
 
 /* Most messages say that all is as it was. Before the next deadline nothing follows from that, but
  * a later one. */
 static bool take_alone(struct core *core, const struct event *event)
 {
-    if (event->type != EVENT_MESSAGE || core->dirty || core->phase != PHASE_SERVING ||
-        mono_reached(mono_add(event->now, TIMER_GAP_NS), core->due) ||
+    if (event->type != EVENT_MESSAGE || !rests_before(core, core->due) ||
         !renewal_take_alone(core, event->message)) {
         return false;
     }
-    core->due = mono_min(core->due_rest, suspicion_deadline(core));
+    core->due_silence = suspicion_deadline(core);
+    core->due = next_deadline(core);
+    return true;
+}
+
+/* Most heartbeats come before any other deadline: nothing is to be decided with them. The arbiters
+ * still look at everything once per slow span. */
+static bool beat_alone(struct core *core, const struct event *event)
+{
+    struct mono other = mono_min(core->due_rest, core->due_silence);
+    if (event->type != EVENT_BEAT || !rests_before(core, other) || core->behind ||
+        mono_elapsed(core->now, core->decided) >=
+            timing_slow(core->config.interval_ns, core->size) ||
+        !beat_is_steady(core)) {
+        return false;
+    }
+    measure_lateness(core);
+    conflict_step(core); /* notes until when a holder has told no MAC address */
+    beat_finish(core, true);
+    core->due = next_deadline(core);
     return true;
 }
 
@@ -296,7 +344,8 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
     read_clocks(core, event);
     core->now = event->now;
     core->judged = timer ? event->now : mono_max(core->judged, mono_min(event->now, core->due));
-    if (take_alone(core, event)) {
+    core->behind = !timer && (core->behind || is_stalled(core));
+    if (take_alone(core, event) || beat_alone(core, event)) {
         core->actions = NULL;
         return;
     }
@@ -323,6 +372,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
      * are enough, and bounded. */
     for (uint8_t pass = 0; core->dirty && pass < 2; pass++) {
         core->dirty = false;
+        core->decided = core->now;
         own_compose(core);
         for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
             arbiter_step(core, vip, timer && pass == 0);
@@ -330,6 +380,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
     }
     verify_step(core);
     kept_step(core, changed);
+    own_compose(core);
     beat_finish(core, beats);
     majority_finish(core);
     set_deadline(core, timer);

@@ -73,6 +73,11 @@ static uint64_t others_of(const struct core *core, uint8_t vip)
     return has_vip(core, vip) ? servers(core, vip) : 0;
 }
 
+bool kept_is_idle(const struct core *core, uint8_t vip)
+{
+    return core->kept[vip].others == 0 && others_of(core, vip) == 0;
+}
+
 static void order(struct core *core, uint8_t vip, uint64_t others)
 {
     struct kept *kept = &core->kept[vip];

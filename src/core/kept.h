@@ -19,6 +19,8 @@ void kept_reload(struct core *core, uint8_t vip);
 void kept_answer(struct core *core, const struct event *event);
 /* The end of a step; `changed`: a record says something else. */
 void kept_step(struct core *core, bool changed);
+/* This node passes no connection on, and has none to pass on. */
+bool kept_is_idle(const struct core *core, uint8_t vip);
 struct mono kept_deadline(const struct core *core);
 void kept_view(const struct core *core, uint8_t vip, struct mono now, struct vip_view *ret);
 

@@ -293,7 +293,7 @@ void majority_finish(struct core *core)
         /* Grants that came too late move nothing. */
         if (mono_before(lease->until, end) && mono_before(core->claim_now, end)) {
             lease->until = end;
-            vip_order(core, vip, ACTION_DEADLINE);
+            vip_extend_deadline(core, vip);
         }
     }
 }

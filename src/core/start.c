@@ -8,6 +8,7 @@
 #include "incarnation.h"
 #include "members.h"
 #include "outbox.h"
+#include "rejoin.h"
 #include "stop.h"
 #include "suspicion.h"
 #include "timing.h"
@@ -37,7 +38,8 @@ void start_hello(struct core *core)
     core->phase_until = mono_add(core->now, timing_detection(core->config.interval_ns));
     core->dirty = true;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        core->arbiters[vip].asking.runs = false; /* what asks for all asks for each */
+        /* What asks for all asks for each, but it does not wait for the kernel. */
+        core->arbiters[vip].asking.runs &= rejoin_is_recent(core, vip);
     }
 }
 
@@ -55,8 +57,12 @@ static bool asks_alone(const struct core *core)
  * affect those on another one [SPEC R40]. */
 void start_ask(struct core *core, uint8_t vip)
 {
-    if (core->phase > PHASE_SERVING || (core->phase == PHASE_HELLO && core->phase_rounds == 0)) {
+    bool starts = core->phase == PHASE_HELLO && core->phase_rounds == 0 && !core->peer_heard;
+    if (core->phase > PHASE_SERVING || starts) {
         return;
+    }
+    if (!core->arbiters[vip].asking.runs) { /* a link that flaps must not wait for ever */
+        rejoin_begin(core, vip);
     }
     struct mono soon = mono_add(core->now, timing_spacing(core->config.interval_ns));
     core->ask_next = asks_alone(core) ? mono_min(core->ask_next, soon) : core->now;
@@ -68,18 +74,30 @@ void start_ask(struct core *core, uint8_t vip)
     core->dirty = true;
 }
 
+void start_unmuted(struct core *core)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        if (core->arbiters[vip].state != VIP_HOLDING && !core->arbiters[vip].adding) {
+            start_ask(core, vip);
+        }
+    }
+    start_hello(core);
+}
+
 bool start_is_asking(const struct core *core, uint8_t vip)
 {
     return core->phase == PHASE_HELLO || core->arbiters[vip].asking.runs;
 }
 
 /* Has the node proved that it runs, or answered a question, since the hello began? Older datagrams
- * in a socket prove nothing. */
+ * in a socket prove nothing. Nor does a late answer that leaves the node dead: its record counts in
+ * no election [SPEC R38]. */
 static bool was_heard(const struct core *core, uint8_t node, struct mono since)
 {
     const struct member *member = &core->members[node];
     return !members_is_peer(core, node) || member->state == MEMBER_LEFT ||
-           (member->record.seq != 0 && !mono_before(member->answered, since));
+           (members_is_live(core, node) && member->record.seq != 0 &&
+            !mono_before(member->answered, since));
 }
 
 static bool all_were_heard(const struct core *core, struct mono since)
@@ -113,6 +131,7 @@ static void serve_vip(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     arbiter->asking.runs = false;
+    rejoin_end(core, vip);
     arbiter->ready_at = mono_add(core->now, core->config.vips[vip].preempt_delay_ns);
     core->dirty = true;
 }
@@ -126,6 +145,21 @@ static void serve(struct core *core)
             serve_vip(core, vip);
         }
     }
+}
+
+/* Counts a round that is sent now, and returns when the hello goes on. Questions that may not leave
+ * the host count as its first round only, and are rare, because they fill the socket's buffer. */
+static struct mono count_round(struct core *core, uint8_t vip)
+{
+    struct asking *asking = &core->arbiters[vip].asking;
+    if (asking->rounds > 0 && rejoin_waits(core, vip)) {
+        struct mono next = mono_add(core->now, core->config.interval_ns);
+        asking->rounds = 1;
+        asking->until = mono_add(next, timing_detection(core->config.interval_ns));
+        return next;
+    }
+    asking->rounds++;
+    return asking->rounds == ROUNDS ? asking->until : mono_add(core->now, spacing_ns(core));
 }
 
 /* The VIPs that say hello alone share their rounds. */
@@ -146,11 +180,9 @@ static void ask(struct core *core, bool timer)
         } else if (due && asking->rounds < ROUNDS) {
             newest = mono_max(newest, asking->since);
             again |= asking->rounds > 0;
-            asking->rounds++;
-        }
-        if (asking->runs) {
-            struct mono spaced = mono_add(core->now, spacing_ns(core));
-            next = mono_min(next, asking->rounds == ROUNDS ? asking->until : spaced);
+            next = mono_min(next, count_round(core, vip));
+        } else {
+            next = mono_min(next, asking->until);
         }
     }
     if (newest.ns != 0) {

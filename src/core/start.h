@@ -6,6 +6,8 @@
 
 void start_hello(struct core *core);
 void start_ask(struct core *core, uint8_t vip);
+/* The hello of a node that could send nothing until now. */
+void start_unmuted(struct core *core);
 /* Must this VIP not be claimed yet? */
 bool start_is_asking(const struct core *core, uint8_t vip);
 void start_step(struct core *core, bool timer);

@@ -93,6 +93,13 @@ struct asking {
     struct mono until;
 };
 
+/* From the loss of a link until the hello after its return is over [SPEC R40]. */
+struct rejoin {
+    bool is_lost;
+    struct mono lost;
+    struct mono resolved; /* by then the kernel has found its neighbours */
+};
+
 struct arbiter {
     enum vip_state state;
     enum reason reason;
@@ -102,10 +109,11 @@ struct arbiter {
     bool removing;  /* ACTION_ADDRESS_REMOVE is not answered yet */
     bool link_down;
     struct asking asking; /* beside the hello for all VIPs */
-    bool deaf;            /* yields to a lower holder that does not hear this node */
-    uint8_t elected;      /* at the last evaluation */
-    uint8_t holder;       /* as this node sees it, for CHANGE_HOLDER */
-    uint8_t released_to;  /* until it has it */
+    struct rejoin rejoin;
+    bool deaf;           /* yields to a lower holder that does not hear this node */
+    uint8_t elected;     /* at the last evaluation */
+    uint8_t holder;      /* as this node sees it, for CHANGE_HOLDER */
+    uint8_t released_to; /* until it has it */
     struct mono released_at;
     uint32_t told_to; /* successor named in our record, kept for two idle heartbeats after the
                          release; the own id: there is none */
@@ -317,7 +325,9 @@ struct core {
     struct mono beat_early;  /* from then on it goes with whatever wakes this node */
     struct mono measured_at; /* last heartbeat that asked for answers */
     struct mono due;         /* core_deadline() after the last step */
-    struct mono due_rest;    /* the same, but for the silence of others */
+    struct mono due_silence; /* its part for the silence of others */
+    struct mono due_rest;    /* and for all else but the heartbeat */
+    struct mono decided;     /* when the arbiters ran last */
     struct mono late_told;   /* lateness until here was measured already */
     enum phase phase;
     bool drained;
@@ -325,6 +335,7 @@ struct core {
     uint64_t retired;      /* bit per VIP that goes with the next reload */
     bool peer_heard;       /* some peer was confirmed since this node started */
     bool mute;             /* not one datagram of the last heartbeat could be sent */
+    bool behind;           /* it was stalled, and has not emptied its sockets since [SPEC R31] */
     bool dirty;            /* something that the election looks at changed */
     uint8_t phase_rounds;  /* hello or leaving rounds sent */
     struct mono phase_started;

@@ -85,9 +85,10 @@ static struct mono member_due(const struct core *core, uint8_t node)
     return vacancy_due(core, node, mono_add(member->heard, members_next(member) + grace_ns));
 }
 
+/* A node that has said that it leaves gets no answers any more, so it judges nobody [SPEC R43]. */
 static bool is_watched(const struct core *core, uint8_t node)
 {
-    return node != core->config.self && members_is_live(core, node);
+    return core->phase < PHASE_LEAVING && node != core->config.self && members_is_live(core, node);
 }
 
 static void begin(struct core *core, uint8_t node, enum suspicion_kind kind, uint8_t holder)

@@ -37,17 +37,29 @@ uint64_t timing_spacing(uint64_t interval_ns)
     return longest(interval_ns / 16, ROUND_MIN_NS);
 }
 
-/* Others may hurry with a node whose addresses do not live longer than that takes; NULL: this one.
- */
-static bool is_brief(const struct member *member)
+struct haste {
+    uint8_t rounds_per_interval;
+    uint8_t percent; /* of T, for all rounds at least */
+};
+
+/* The rounds about a node last until its addresses have ended, and its release decides when they do
+ * [SPEC D9]. NULL: this node. */
+static struct haste haste_with(const struct member *member)
 {
-    return member == NULL || (member->record.understands & RECORD_BRIEF) != 0;
+    unsigned says = member == NULL ? RECORD_UNDERSTANDS_ALL : member->record.understands;
+    if ((says & RECORD_BRIEFER) != 0) {
+        return (struct haste){29, 45};
+    }
+    if ((says & RECORD_BRIEF) != 0) {
+        return (struct haste){26, 50};
+    }
+    return (struct haste){16, 75};
 }
 
 /* Between two rounds of questions about a node. */
 uint64_t timing_round(uint64_t interval_ns, const struct member *member)
 {
-    return is_brief(member) ? longest(interval_ns / 26, ROUND_MIN_NS) : timing_spacing(interval_ns);
+    return longest(interval_ns / haste_with(member).rounds_per_interval, ROUND_MIN_NS);
 }
 
 /* After the last round: long enough for its answer to come back. */
@@ -61,12 +73,12 @@ uint64_t timing_last_wait(uint64_t interval_ns, const struct member *member)
  * time without a holder. */
 uint64_t timing_rounds(uint64_t interval_ns, const struct member *member)
 {
-    uint64_t least_ns = is_brief(member) ? interval_ns / 2 : 0;
+    uint64_t least_ns = interval_ns * haste_with(member).percent / 100;
     uint64_t rounds_ns = (ROUNDS - 1) * timing_round(interval_ns, member);
     return longest(least_ns, rounds_ns + timing_last_wait(interval_ns, member));
 }
 
-/* From this node's last heartbeat until others may take over: 1.75 T where no floor is reached. */
+/* From this node's last heartbeat until others may take over: 1.7 T where no floor is reached. */
 uint64_t timing_lifetime(uint64_t interval_ns)
 {
     return interval_ns + timing_grace(interval_ns, NULL) + timing_rounds(interval_ns, NULL);

@@ -92,14 +92,22 @@ void vip_order(struct core *core, uint8_t vip, enum action_type type)
     action->address.until = lease_is_needed(core, vip)
                                 ? votes_until(core, vip)
                                 : mono_add(core->now, timing_lifetime(core->config.interval_ns));
-    if (type == ACTION_ADDRESS_ADD) {
+    if (type == ACTION_ADDRESS_ADD || type == ACTION_DEADLINE) {
         core->arbiters[vip].until = action->address.until;
-    } else if (type == ACTION_DEADLINE) {
-        struct arbiter *arbiter = &core->arbiters[vip];
-        arbiter->until_before = arbiter->until;
-        arbiter->until = action->address.until;
-        arbiter->extended = core->now;
     }
+}
+
+/* A deadline that has passed stays. The keeper has removed the address or does so now, and a
+ * claimant that has yet to read of its addition must not believe that it is there [SPEC R37]. */
+void vip_extend_deadline(struct core *core, uint8_t vip)
+{
+    struct arbiter *arbiter = &core->arbiters[vip];
+    if (mono_reached(core->now, arbiter->until)) {
+        return;
+    }
+    arbiter->until_before = arbiter->until;
+    arbiter->extended = core->now;
+    vip_order(core, vip, ACTION_DEADLINE);
 }
 
 /* The datagrams of the step before could not be sent: the keeper has not got its deadlines [SPEC

@@ -8,8 +8,9 @@ void vip_init_all(struct core *core);
 bool vip_is_being_freed(const struct core *core, uint8_t vip);
 void vip_init(struct core *core, uint8_t vip);
 void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum reason reason);
-/* Puts back what another program removed, with the former deadline [SPEC R69]. */
+void vip_extend_deadline(struct core *core, uint8_t vip);
 void vip_keep_former_deadlines(struct core *core);
+/* Puts back what another program removed, with the former deadline [SPEC R69]. */
 void vip_put_back(struct core *core, uint8_t vip);
 void vip_order(struct core *core, uint8_t vip, enum action_type type);
 void vip_take_away(struct core *core, uint8_t vip);

@@ -116,6 +116,46 @@ void voters_reload(struct core *core, const struct core_config *next,
     begin_change(core, next, core->nodes & ~reload->nodes);
 }
 
+/* The voters that have granted a claim of the last lease, by one of the two lists of grants. */
+static uint64_t granting(const struct core *core, uint8_t vip, const struct mono *sent)
+{
+    uint64_t ret = 0;
+    for (uint8_t node = 0; node < core->config.node_count; node++) {
+        uint64_t age_ns = mono_elapsed(core->claim_now, sent[node]);
+        ret |= sent[node].ns != 0 && age_ns < core->config.vips[vip].lease_ns ? BIT(node) : 0;
+    }
+    return ret;
+}
+
+static bool are_majority_of(const struct core *core, uint64_t nodes, const struct core_config *next)
+{
+    unsigned size = 0;
+    unsigned count = 0;
+    for (uint8_t slot = 0; slot < next->node_count; slot++) {
+        if (next->nodes[slot].id != ID_NONE) {
+            uint8_t node = core_node_index(core, next->nodes[slot].id);
+            size++;
+            count += node != NODE_NONE && (nodes & BIT(node)) != 0 ? 1U : 0U;
+        }
+    }
+    return count >= LEASE_MAJORITY(size);
+}
+
+/* Nodes settle one after the other. With a third set this node cannot count the votes of those that
+ * have not yet, and without them it might lose what it holds [SPEC R104]. */
+static bool needs_former_votes(const struct core *core, const struct core_config *next)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        uint64_t settled = granting(core, vip, core->leases[vip].granted);
+        uint64_t lagging = granting(core, vip, core->leases[vip].of_former) & ~settled;
+        if (lagging != 0 &&
+            !(voters_are_enough(core, settled) && are_majority_of(core, settled, next))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 enum voters_answer core_may_change_voters(const struct core *core, const struct core_config *next)
 {
     uint32_t hash = hash_of(next);
@@ -132,7 +172,8 @@ enum voters_answer core_may_change_voters(const struct core *core, const struct 
             return VOTERS_DIFFER;
         }
     }
-    return VOTERS_ALLOWED;
+    bool is_third = hash != core->voters.former_hash;
+    return is_third && needs_former_votes(core, next) ? VOTERS_LAG : VOTERS_ALLOWED;
 }
 
 uint8_t voters_needed(const struct core *core)

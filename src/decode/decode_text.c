@@ -266,7 +266,8 @@ static void print_understands(const struct decode_text *text, unsigned understan
         const char *text;
     } parts[] = {
         {RECORD_RENEWAL, "understands renewals"},
-        {RECORD_BRIEF, "its addresses live for one lifetime"},
+        {RECORD_BRIEF, "its addresses live for 1.75 intervals at most"},
+        {RECORD_BRIEFER, "its addresses live for 1.7 intervals at most"},
         {RECORD_PACE, "understands a pace"},
         {~(unsigned)RECORD_UNDERSTANDS_ALL, "understands more, of a later version"},
     };

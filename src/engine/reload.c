@@ -119,6 +119,10 @@ static const char *find_obstacle(const struct engine *engine, const struct ipc_s
                "majorities of the former and of the new ones have to have that change for as "
                "long as a lease, before the next; take it to every node and try again then, or "
                "take it back";
+    case VOTERS_LAG:
+        return "the voters have changed already, and this holder needs the votes of nodes that "
+               "have not completed that change; each does about 10 s after its own reload: try "
+               "again then";
     case VOTERS_DIFFER:
         return "the voters change, which VIPs in mode quorum take one at a time, and a node that "
                "lives has neither the configuration of this one nor the new one: \"vipgossip "

@@ -273,7 +273,7 @@ void cluster_step(struct cluster *cluster, uint8_t node, struct event event)
     }
     event.now.ns = cluster_local(cluster, node);
     event.raw.ns = cluster_raw(cluster, node);
-    core_step(host->core, &event, host->actions);
+    cluster_step_as_release(cluster, host, &event);
     cluster_actions_from_core(cluster, node);
     bool beat = host->actions->beats;
     bool taken = execute(cluster, node, host->actions);
@@ -281,7 +281,7 @@ void cluster_step(struct cluster *cluster, uint8_t node, struct event event)
         host->mute = !taken;
         struct event mute = {
             .type = EVENT_MUTE, .now = event.now, .raw = event.raw, .mute.mute = host->mute};
-        core_step(host->core, &mute, host->actions);
+        cluster_step_as_release(cluster, host, &mute);
         cluster_actions_from_core(cluster, node);
         (void)execute(cluster, node, host->actions);
     }
@@ -320,11 +320,12 @@ static void wait_in_queue(struct host *host, struct event event, struct packet *
     host->queue[host->queue_count++] = (struct queued){event, packet};
 }
 
-/* Its own heartbeat goes before the next datagram is read. */
+/* Its own heartbeat goes before the next datagram is read or time is judged, as in the engine. */
 static void beat_in_time(struct cluster *cluster, uint8_t node)
 {
+    const struct host *host = &cluster->hosts[node];
     struct mono now = {cluster_local(cluster, node)};
-    if (mono_reached(now, core_beat_deadline(cluster->hosts[node].core))) {
+    if (host->alive && mono_reached(now, core_beat_deadline(host->core))) {
         cluster_step(cluster, node, (struct event){.type = EVENT_BEAT});
     }
 }
@@ -340,7 +341,7 @@ static void drain(struct cluster *cluster, uint8_t node)
     host->queue_size = 0;
     for (unsigned pass = 0; pass < 2; pass++) {
         for (size_t i = 0; i < count; i++) {
-            if (host->alive && pass == 1 && queue[i].packet != NULL) {
+            if (pass == 1 && queue[i].packet != NULL) {
                 beat_in_time(cluster, node);
             }
             if (host->alive && (queue[i].packet != NULL) == (pass == 1)) {
@@ -364,6 +365,9 @@ void cluster_deliver(struct cluster *cluster, uint8_t node, struct event event,
         wait_in_queue(host, event, packet);
     } else {
         drain(cluster, node); /* what came before goes before */
+        if (packet != NULL) {
+            beat_in_time(cluster, node);
+        }
         if (host->alive) {
             take(cluster, node, event, packet);
         }
@@ -379,7 +383,12 @@ static void wake(struct cluster *cluster, uint8_t node)
         cluster_wake_at(cluster, node, host->stalled_until_ns);
         return;
     }
+    /* An engine that wakes with its timer and news of its keeper pending takes either first. */
+    if (host->queue_count == 0 || cluster_draw(cluster) % 2 == 0) {
+        beat_in_time(cluster, node);
+    }
     drain(cluster, node);
+    beat_in_time(cluster, node);
     if (!host->alive) {
         return;
     }

@@ -59,6 +59,16 @@ struct cluster_news {
     const struct change *change;
 };
 
+enum cluster_release {
+    RELEASE_THIS,
+    RELEASE_BRIEF, /* its addresses live for 1.75 T */
+    RELEASE_FIRST, /* for 2 T, and it knows neither renewals nor a pace */
+    RELEASE_COUNT,
+};
+
+/* How long the addresses of a holder live after its last heartbeat. */
+uint64_t cluster_lifetime_ns(enum cluster_release release, uint64_t interval_ns);
+
 struct cluster_config {
     uint8_t node_count;
     uint8_t vip_count;
@@ -73,6 +83,7 @@ struct cluster_config {
     bool hosts_remember; /* at their first start too, for how long they may have voted */
     uint64_t witnesses;  /* bit per node */
     uint8_t priority[NODES_MAX];
+    enum cluster_release neighbour; /* of about every second start of a node */
     uint64_t seed;
     FILE *trace; /* one line for each change, NULL: none */
     bool trace_members;

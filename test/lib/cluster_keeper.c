@@ -14,7 +14,7 @@ void cluster_say(struct cluster *cluster, uint8_t node, struct event event)
 {
     const struct host *host = &cluster->hosts[node];
     bool alone = host->alive && !cluster_has_keeper(cluster, node) &&
-                 host->frozen_until_ns > host->stalled_until_ns;
+                 host->frozen_until_ns != host->stalled_until_ns;
     if (host->keeper_gone || host->orphaned) {
         return; /* nobody tells it */
     }
@@ -166,8 +166,10 @@ void cluster_obey(struct cluster *cluster, uint8_t node, const struct action *ac
     case ACTION_VERIFY:
         ask_who_has(cluster, node, action);
         break;
-    case ACTION_DEADLINE:
-        keep_deadline(cluster, node, vip, action->address.until.ns);
+    case ACTION_DEADLINE: /* which brings back no address that the last one took */
+        if (host->vips[vip].present || !cluster_is_overdue(cluster, node, vip)) {
+            keep_deadline(cluster, node, vip, action->address.until.ns);
+        }
         break;
     case ACTION_CHANGE:
     case ACTION_STOPPED:

@@ -32,6 +32,7 @@
     /* a VIP that nobody has: what comes on top of a detection and T/2 */                        \
     X(MANY_DEAD, "S3", "more than three nodes died together")                                    \
     X(HELLO, "S3", "a node says hello meanwhile")                                                \
+    X(REJOIN, "R40", "a node whose link is back waits for a node that it lost with it")          \
     X(LOSS, "S3", "datagrams are lost")                                                          \
     X(WIRE, "R66", "who knows of no holder asks the wire first")                                 \
     X(INDIRECT, "S3", "nodes hear each other only through another one")                          \

@@ -107,6 +107,7 @@ static void judge_stillness(struct judge *judge, uint8_t node, uint8_t vip)
     if (judge_is_settled(judge) && judge->conditions.loss_permille == 0 && quiet_ns > span_ns &&
         !excused(judge->journal, EXCUSE_PATIENCE, quiet_ns <= span_ns + patience_ns) &&
         !excused(judge->journal, EXCUSE_BACK_OFF, waited_ns <= span_ns + patience_ns) &&
+        !excused(judge->journal, EXCUSE_REJOIN, judge_rejoins_unanswered(judge, vip)) &&
         !excused(judge->journal, EXCUSE_LEFT_BEHIND, !cluster_is_alive(judge->cluster, node))) {
         judge_break(judge, RULE_STILL, node, vip);
     }
@@ -132,6 +133,7 @@ static void installed(struct judge *judge, uint8_t node, uint8_t vip)
 
 static void removed(struct judge *judge, uint8_t node, uint8_t vip)
 {
+    judge_deadline(judge, vip); /* nothing else may have happened since the second holder came */
     if ((judge->vips[vip].kept & BIT(node)) != 0) {
         judge_fault(judge); /* at last: only now others may take it */
     }
@@ -184,6 +186,8 @@ static void follow_vip(struct judge *judge, uint8_t node, const struct change *c
         uint64_t until_ns =
             now_of(judge) + by_any_clock(judge, judge_backoff_ns(vip->fault_count[node]));
         judge->backoff_until_ns = longest(judge->backoff_until_ns, until_ns);
+    } else if (change->to == VIP_CLAIMING) {
+        vip->claimed_ns[node] = now_of(judge);
     } else if (change->to == VIP_HOLDING) {
         vip->fault_count[node] = 0;
         vip->successor[node] = NODE_NONE;
@@ -370,6 +374,7 @@ void judge_init(struct judge *judge, struct journal *journal, const struct clust
     memset(judge, 0, sizeof *judge);
     judge->journal = journal;
     judge->interval_ns = judge->interval_least_ns = config->interval_ns;
+    judge->neighbour = config->neighbour;
     judge->mode = config->mode;
     judge->available = config->available;
     judge->lease_ns = config->lease_ns;

@@ -63,6 +63,8 @@ const char *rule_text(enum rule rule);
 struct judge_node {
     uint64_t down_since_ns; /* not scheduled, dead or without link; UINT64_MAX: none of these */
     uint64_t up_since_ns;   /* run, alive and with a link since then */
+    uint64_t links_down;    /* bit per VIP, and above them one for the heartbeats */
+    uint64_t relinked_ns[VIPS_MAX]; /* when its link or theirs came back; 0: never */
     uint64_t started_ns;
     uint64_t stalled_until_ns;
     uint64_t frozen_until_ns; /* the keeper, alone or with the engine; UINT64_MAX: it has ended */
@@ -110,6 +112,7 @@ struct judge_vip {
     uint64_t holders; /* bit per node whose kernel has it */
     uint64_t kept;    /* of those: the kernel has refused to remove it */
     uint64_t excused; /* of those: nobody could know [SPEC S1] */
+    uint64_t claimed_ns[NODES_MAX];
     uint64_t installed_ns[NODES_MAX];
     uint64_t linked_ns[NODES_MAX]; /* its interface is up since then; UINT64_MAX: it is down */
     uint64_t announced_ns[NODES_MAX];
@@ -136,6 +139,7 @@ struct judge {
     uint64_t interval_least_ns;
     uint64_t news_ns; /* a reload named a node or a VIP that was new to its host, last */
     uint64_t preempt_delay_ns;
+    enum cluster_release neighbour;
     enum vip_mode mode;
     uint32_t available; /* bit per VIP: in mode available all the same */
     uint64_t lease_ns;

@@ -5,14 +5,12 @@
 
 uint64_t judge_round_ns(uint64_t interval_ns)
 {
-    return longest(interval_ns / 26, 1250000);
+    return longest(interval_ns / 29, 1250000);
 }
 
 uint64_t judge_detection_ns(const struct judge *judge)
 {
-    uint64_t grace_ns = longest(judge->interval_ns / 4, 5 * NS_PER_MS);
-    return judge->interval_ns + grace_ns +
-           longest(judge->interval_ns / 2, 12 * judge_round_ns(judge->interval_ns));
+    return cluster_lifetime_ns(judge->neighbour, judge->interval_ns);
 }
 
 uint64_t judge_slow_ns(const struct judge *judge)
@@ -163,11 +161,52 @@ static void follow_deaths(struct judge *judge, uint8_t node)
 
 static void follow_links(struct judge *judge, uint8_t node)
 {
+    struct judge_node *state = &judge->nodes[node];
+    bool is_mute = cluster_is_alive(judge->cluster, node) && !has_link(judge->cluster, node);
+    uint64_t down = is_mute ? BIT(VIPS_MAX) : 0;
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
         uint64_t *linked_ns = &judge->vips[vip].linked_ns[node];
         bool up = cluster_has_link(judge->cluster, node, vip);
         *linked_ns = !up ? NEVER : *linked_ns == NEVER ? now_of(judge) : *linked_ns;
+        down |= up ? 0 : BIT(vip);
     }
+    /* A node that is not scheduled learns of it when it wakes. */
+    uint64_t thaws_ns = state->frozen_until_ns == NEVER ? 0 : state->frozen_until_ns;
+    uint64_t told_ns = longest(now_of(judge), longest(state->stalled_until_ns, thaws_ns));
+    for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
+        if ((state->links_down & ~down & (BIT(vip) | BIT(VIPS_MAX))) != 0) {
+            state->relinked_ns[vip] = told_ns;
+        }
+    }
+    state->links_down = down;
+}
+
+/* A group waits for each of its VIPs [SPEC R54]. */
+static bool relinked_lately(const struct judge *judge, const struct judge_node *state, uint8_t vip)
+{
+    uint64_t span_ns = by_any_clock(judge, RESOLVE_NS) + judge_convergence_ns(judge);
+    for (uint8_t other = 0; other < cluster_vip_count(judge->cluster); other++) {
+        bool counts = other == vip || (other < judge->grouped && vip < judge->grouped);
+        uint64_t back_ns = state->relinked_ns[other];
+        if (counts && !judge_is_voted(judge, other) && back_ns != 0 &&
+            back_ns >= state->started_ns && since(judge, back_ns) < span_ns) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Has a link of the VIP come back lately, while not all nodes can answer? [SPEC R40] */
+bool judge_rejoins_unanswered(const struct judge *judge, uint8_t vip)
+{
+    bool all_answer = judge->direct;
+    bool lately = false;
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        const struct judge_node *state = &judge->nodes[node];
+        all_answer &= state->down_since_ns == NEVER;
+        lately |= state->down_since_ns == NEVER && relinked_lately(judge, state, vip);
+    }
+    return lately && !all_answer;
 }
 
 /* A holder is heard again no later than that after a path has healed. */

@@ -14,8 +14,9 @@
 
 #define NEVER      UINT64_MAX
 #define BIT(index) (UINT64_C(1) << (index))
-#define LOSS_GOOD  50U              /* permille up to which S2 is promised on direct paths */
-#define PROBE_NS   (50 * NS_PER_MS) /* between two looks at the wire [SPEC R66] */
+#define LOSS_GOOD  50U                /* permille up to which S2 is promised on direct paths */
+#define PROBE_NS   (50 * NS_PER_MS)   /* between two looks at the wire [SPEC R66] */
+#define RESOLVE_NS (2200 * NS_PER_MS) /* [SPEC R40] */
 
 static inline uint64_t longest(uint64_t a, uint64_t b)
 {
@@ -49,6 +50,7 @@ static inline uint64_t since(const struct judge *judge, uint64_t then_ns)
 bool judge_is_settled(const struct judge *judge);
 /* Run, alive and with a link for that long, and known to be. */
 bool judge_is_steady(const struct judge *judge, uint8_t node, uint64_t span_ns);
+bool judge_rejoins_unanswered(const struct judge *judge, uint8_t vip);
 /* Between two rounds of questions to a node with that interval. */
 uint64_t judge_round_ns(uint64_t interval_ns);
 /* Do two nodes not hear each other straight, and have not had to notice yet? */
@@ -82,6 +84,8 @@ uint64_t judge_voting_ns(const struct judge *judge);
 void judge_unverified(struct judge *judge, uint8_t node, const struct change *change);
 /* Dead, or not scheduled: who is not answers as little. */
 bool judge_is_silent(const struct judge *judge, uint8_t node);
+/* Has the address of a stalled engine stayed too long beside another one? */
+void judge_deadline(struct judge *judge, uint8_t vip);
 /* Does anything last too long? */
 void judge_look(struct judge *judge);
 /* judge_files.c: a node starts, or runs with another file. */

@@ -10,9 +10,10 @@ bool judge_is_voted(const struct judge *judge, uint8_t vip)
 
 /* A long lease holds although keeper and engine are frozen, and although the kernel obeys nobody
  * [SPEC S1]. */
-static bool is_long(const struct judge *judge, uint8_t vip)
+static bool is_long(const struct judge *judge, uint8_t node, uint8_t vip)
 {
-    return judge_is_voted(judge, vip) && judge->lease_ns >= CLUSTER_KERNEL_LEASE_NS + NS_PER_S;
+    uint64_t lease_ns = cluster_file_in_use(judge->cluster, node)->lease_ns;
+    return judge_is_voted(judge, vip) && lease_ns >= CLUSTER_KERNEL_LEASE_NS + NS_PER_S;
 }
 
 /* Can it be that the address is there beside that of another node? */
@@ -26,9 +27,10 @@ static bool is_no_rival(const struct judge *judge, uint8_t node, uint8_t vip)
     bool awake = (judge_awake_holders(judge, vip) & BIT(node)) != 0;
     bool unheard = !available && (state->excused & BIT(node)) != 0;
     return excused(journal, EXCUSE_ASLEEP, cluster_is_suspended(cluster, node)) ||
-           (!is_long(judge, vip) && (excused(journal, EXCUSE_BOTH_STAND, !awake) ||
-                                     excused(journal, EXCUSE_UNHEARD, unheard) ||
-                                     excused(journal, EXCUSE_NOT_REMOVED, available && !removed)));
+           (!is_long(judge, node, vip) &&
+            (excused(journal, EXCUSE_BOTH_STAND, !awake) ||
+             excused(journal, EXCUSE_UNHEARD, unheard) ||
+             excused(journal, EXCUSE_NOT_REMOVED, available && !removed)));
 }
 
 uint64_t judge_rivals(const struct judge *judge, uint8_t vip)
@@ -101,7 +103,8 @@ void judge_votes(struct judge *judge, uint8_t node, const struct change *change)
     bool calm = judge->direct && judge->held_until_ns == 0 && !judge->slewed &&
                 judge->conditions.loss_permille <= LOSS_ASKED &&
                 judge_delay_ns(judge) <= judge->interval_least_ns / 8;
-    if (!lost || !calm || is_long(judge, change->vip) || since(judge, judge->fault_ns) <= span_ns) {
+    if (!lost || !calm || is_long(judge, node, change->vip) ||
+        since(judge, judge->fault_ns) <= span_ns) {
         return;
     }
     for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {

@@ -220,6 +220,7 @@ static uint64_t excused_gap_ns(struct judge *judge, uint8_t vip, uint64_t patien
     span_ns += silent > 7 ? 3 * interval_ns : 0; /* one heartbeat of four [SPEC R17] */
     (void)excused(journal, EXCUSE_MANY_DEAD, silent > 3);
     span_ns += excused_ns(journal, EXCUSE_HELLO, starts, detection_ns);
+    span_ns += excused_ns(journal, EXCUSE_REJOIN, judge_rejoins_unanswered(judge, vip), RESOLVE_NS);
     span_ns +=
         excused_ns(journal, EXCUSE_LOSS, judge->conditions.loss_permille > 0, 2 * interval_ns);
     span_ns += excused_ns(journal, EXCUSE_WIRE, starts || asks_wire(judge, vip), 4 * PROBE_NS);
@@ -251,37 +252,50 @@ static void judge_gap(struct judge *judge, uint8_t vip)
     }
 }
 
-/* Did all holders add the address before any could hear of another one's claim? */
+/* Did all holders add the address before any could hear of another one's claim? Where a claim may
+ * be lost or has to be relayed, only the additions are compared. */
 static bool came_at_once(const struct judge *judge, uint8_t vip)
 {
     const struct judge_vip *state = &judge->vips[vip];
+    bool is_heard = judge->direct && judge->conditions.loss_permille == 0;
+    const uint64_t *told_ns = is_heard ? state->claimed_ns : state->installed_ns;
     uint64_t first_ns = NEVER;
     uint64_t last_ns = 0;
     for (uint64_t left = state->holders; left != 0; left &= left - 1) {
-        uint64_t installed_ns = state->installed_ns[__builtin_ctzll(left)];
-        first_ns = shortest(first_ns, installed_ns);
-        last_ns = longest(last_ns, installed_ns);
+        first_ns = shortest(first_ns, told_ns[__builtin_ctzll(left)]);
+        last_ns = longest(last_ns, state->installed_ns[__builtin_ctzll(left)]);
     }
     return last_ns - first_ns <= judge_delay_ns(judge) + CLUSTER_ADD_NS + judge->kernel_ns;
 }
 
+/* A holder that has just started may have no record of the other one, and so not its interval. */
+static bool guesses_interval(const struct judge *judge, uint8_t vip)
+{
+    bool is_new = false;
+    for (uint64_t left = judge->vips[vip].holders; left != 0; left &= left - 1) {
+        uint64_t started_ns = judge->nodes[__builtin_ctzll(left)].started_ns;
+        is_new |= judge->vips[vip].dual_since_ns < started_ns + judge_convergence_ns(judge);
+    }
+    return is_new && judge->interval_least_ns < judge->interval_ns;
+}
+
 /* An engine that is stalled has a keeper: the address goes at the deadline, which comes no later
  * than the others' verdict, but for the difference of two clocks. */
-static void judge_deadline(struct judge *judge, uint8_t vip)
+void judge_deadline(struct judge *judge, uint8_t vip)
 {
     const struct judge_vip *state = &judge->vips[vip];
     uint64_t detection_ns = judge_detection_ns(judge);
     uint64_t allowed_ns = 2 * CLUSTER_ADD_NS + SLACK_NS + judge->kernel_ns;
     uint64_t lasts_ns = since(judge, state->dual_since_ns);
-    bool differ = judge->interval_least_ns < judge->interval_ns;
-    if (!judge_is_settled(judge) || lasts_ns <= allowed_ns) {
+    if (judge_is_voted(judge, vip) || !judge_is_settled(judge) || lasts_ns <= allowed_ns) {
         return;
     }
-    allowed_ns += excused_ns(judge->journal, EXCUSE_TWO_CLOCKS, true, detection_ns / 10);
+    allowed_ns += excused_ns(judge->journal, EXCUSE_TWO_CLOCKS, true, detection_ns / 25);
     allowed_ns += excused_ns(judge->journal, EXCUSE_LATE_KEEPER, true, judge->keeper_late_ns);
     allowed_ns +=
         excused_ns(judge->journal, EXCUSE_AT_ONCE, came_at_once(judge, vip), detection_ns);
-    allowed_ns += excused_ns(judge->journal, EXCUSE_INTERVALS, differ, detection_ns);
+    allowed_ns +=
+        excused_ns(judge->journal, EXCUSE_INTERVALS, guesses_interval(judge, vip), detection_ns);
     if (lasts_ns <= allowed_ns) {
         return;
     }

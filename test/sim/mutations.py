@@ -24,9 +24,6 @@ MUTANTS = {
         "        if (node != core->config.self) {\n            members_init_node")]},
     "only the suspect itself is asked": {"core/suspicion.c": [(
         "    if (member->suspicion.rounds == 1) {", "    if (member->suspicion.rounds >= 1) {")]},
-    "only who is heard is asked about others": {"core/suspicion.c": [(
-        "    ask_unheard(core, node, unheard);\n",
-        "    (void)ask_unheard;\n    (void)unheard;\n")]},
     "the wire is asked once for a holder": {"core/verify.c": [(
         "        verify->next = mono_add(core->now, ANSWER_NS);",
         "        verify->next = MONO_NEVER;")]},
@@ -63,7 +60,7 @@ MUTANTS = {
                             "record->seq == core_member_seq(arrival->core, node)")]},
     "leaving is ignored": {"core/receive.c": [(
         "    if ((member->record.flags & RECORD_LEAVING) != 0) {",
-        "    if ((record->flags & RECORD_LEAVING) > 255) {")]},
+        "    if ((member->record.flags & RECORD_LEAVING) > 255) {")]},
     "a relay forgets to pass on": {"core/gossip.c": [(
         "    if (node != peer && node != core->config.self && members_is_live(core, node)) {",
         "    if (node == NODE_NONE && members_is_live(core, node)) {")]},
@@ -80,6 +77,10 @@ MUTANTS = {
     "the deadline is that of an earlier release": {"core/vip.c": [(
         ": mono_add(core->now, timing_lifetime(core->config.interval_ns));",
         ": mono_add(core->now, timing_detection(core->config.interval_ns));")]},
+    "a node of an earlier release is hurried": {"core/timing.c": [(
+        "(struct haste){16, 75}", "(struct haste){29, 45}")]},
+    "a node of an earlier release is sent renewals": {"core/renewal.c": [(
+        "(record->understands & RECORD_RENEWAL) == 0", "false")]},
     "a change is told with the next beat only": {"core/beat.c": [(
         "    if (before->flags != now->flags || before->next_ms != now->next_ms) {\n"
         "        return true;\n    }",
@@ -136,7 +137,7 @@ MUTANTS = {
         "            election_prefers(core, vip, node, self) && node == self) {")]},
     "no announcement after a rival": {"core/rivals.c": [(
         "    if (is_new) {\n        vip_announce_again",
-        "    if (news && arbiter->state == VIP_STANDBY) {\n        vip_announce_again")]},
+        "    if (is_new && arbiter->state == VIP_STANDBY) {\n        vip_announce_again")]},
     "a deaf rival is endured": {"core/rivals.c": [(
         "        arbiter->deaf = unheard;\n        vip_release(core, vip, NODE_NONE, "
         "REASON_NOT_HEARD);", "        arbiter->deaf = unheard;")]},
@@ -146,6 +147,8 @@ MUTANTS = {
     "an address that is told of too late is held": {"core/address.c": [(
         "    if (first && mono_reached(core->now, arbiter->until)) {",
         "    if (first && mono_reached(core->started_at, core->now)) {")]},
+    "a deadline that has passed is extended": {"core/vip.c": [(
+        "    if (mono_reached(core->now, arbiter->until)) {", "    if (false) {")]},
     "a fault is for ever": {"core/arbiter.c": [(
         "    if (arbiter->state == VIP_FAULT && !arbiter->removing && !arbiter->in_kernel &&",
         "    if (arbiter->state == VIP_STANDBY && !arbiter->removing && !arbiter->in_kernel &&")]},
@@ -422,6 +425,8 @@ UNITS = {
             "                      timing_spacing(core->config.interval_ns));")]},
     },
     "core_handover": {
+        "a stalled node claims before it has read": {"core/claim.c": [(
+            "    if (core->behind && !lease_is_needed(core, vip)) {", "    if (false) {")]},
         "who is releasing does not hold it": {"core/election.c": [(
             "vip, IN_STATE(VIP_HOLDING) | IN_STATE(VIP_RELEASING)",
             "vip, IN_STATE(VIP_HOLDING)")]},
@@ -440,6 +445,9 @@ UNITS = {
         "a closed port is nothing to ask about": {"core/suspicion.c": [(
             "    if (!is_watched(core, node) || member->suspicion.kind != SUSPICION_NONE ||",
             "    if (node != NODE_NONE ||")]},
+        "only who is heard is asked about others": {"core/suspicion.c": [(
+            "    ask_unheard(core, node, unheard);\n",
+            "    (void)ask_unheard;\n    (void)unheard;\n")]},
         "one that is not heard is enough to ask": {"core/suspicion.c": [(
             "            unheard++;\n", "")]},
         "everybody asks at once": {"core/suspicion.c": [(
@@ -463,6 +471,20 @@ UNITS = {
         "the questions of a hello come all at its beginning": {"core/start.c": [(
             "    return timing_detection(core->config.interval_ns) / ROUNDS;",
             "    return timing_spacing(core->config.interval_ns);")]},
+        "a holder that is heard and cannot be asked is not missed": {"core/rejoin.c": [(
+            "< timing_detection(members_interval(member));", "== UINT64_MAX;")]},
+        "an answer that leaves a node dead ends a hello": {"core/start.c": [(
+            "members_is_live(core, node) && member->record.seq", "member->record.seq")]},
+    },
+    "core_rejoin": {
+        "a node that died with the link is not missed": {"core/rejoin.c": [(
+            "member->died) < NOTICE_NS;", "member->died) == NOTICE_NS;")]},
+        "no node starts during a long outage": {"core/rejoin.c": [(
+            "(was_long && !hears)", "(was_long && !hears && misses)")]},
+        "a link that flaps waits for ever": {"core/start.c": [(
+            "if (!core->arbiters[vip].asking.runs) { /* a link", "{ /* a link")]},
+        "a node that can send again does not wait for its kernel": {"core/core.c": [(
+            "start_unmuted(core);", "start_hello(core);")]},
     },
     "core_removal": {
         "a claim begins with what was said before": {"core/majority.c": [(
@@ -492,11 +514,14 @@ UNITS = {
             "        if (group_is_elsewhere(core, vip)) {", "        if (vip == VIP_NONE) {")]},
     },
     "core_timing": {
-        "a node of an earlier release is hurried": {"core/timing.c": [(
-            "    return member == NULL || (member->record.understands & RECORD_BRIEF) != 0;",
-            "    return member == NULL || member->record.understands <= UINT8_MAX;")]},
+        "a node with brief rounds gets briefer ones": {"core/timing.c": [(
+            "(says & RECORD_BRIEFER)", "(says & RECORD_BRIEF)")]},
     },
     "core_renewal": {
+        "a heartbeat alone overlooks the own deadline": {"core/beat.c": [(
+            " && !mono_reached(core->now, arbiter->until);", ";")]},
+        "a node that leaves judges others": {"core/suspicion.c": [(
+            "core->phase < PHASE_LEAVING && ", "")]},
         "a copy that only renews is not noticed": {"core/receive.c": [(
             "doubt(core, peer, peer);", "")]},
         "those who are not heard need not understand it": {"core/renewal.c": [(

@@ -28,6 +28,9 @@ SEEDS = {
     100004061: "core: what a frozen node answered late was taken for its round trip",
     100001877: "judge: a datagram whose window is forgotten brings what it brought before",
     60000140: "judge: a node that nobody sends anything to, because no file names it, hears nobody",
+    5374: "judge: patience with a silent node ended in the moment of its start",
+    8279: "core: the first deadline of a claimant was later than its last heartbeat allowed",
+    12420: "simulator: news of a frozen keeper overtook earlier news while its engine stalled",
     820296: "core: a claimant told of its address after its deadline said that it holds it",
 }
 
@@ -42,6 +45,7 @@ QUORUM = {
     90000920: "judge: while a kernel refused to remove, the health of the two changed places",
     90001365: "simulator: a node that woke was told news before what had waited for it",
     91000664: "judge: a node that stops was counted as one that passes on",
+    7606: "judge: the lease of a frozen node is that of its own file",
     1000365: "judge: a slewed voter that has started abstains for longer",
 }
 

@@ -16,6 +16,7 @@ void swarm_start(struct swarm *swarm, uint8_t node)
         return;
     }
     say(swarm, "starts", node);
+    judge_fault(&swarm->judge); /* it sends before cluster_start() returns */
     cluster_start(swarm->cluster, node);
     judge_starts(&swarm->judge, node);
     if (swarm->has_check) {
@@ -599,6 +600,7 @@ void swarm_run(const struct swarm_config *config, struct journal *journal, struc
     swarm->waits = chance(swarm, 20);
     swarm->files.differ = chance(swarm, 50);
     swarm->files.paces = swarm->files.differ && chance(swarm, 40);
+    swarm->turns_back |= swarm->files.paces; /* where a claimant has to be given its own time */
     swarm->files.changes = swarm->files.differ && chance(swarm, 50);
     swarm->weight[FAULT_FILE] = swarm->files.changes ? 1 + (unsigned)draw(swarm, 8) : 0;
     if (draw(swarm, 1000) < 5) {
@@ -610,18 +612,21 @@ void swarm_run(const struct swarm_config *config, struct journal *journal, struc
     swarm->weight[FAULT_CLONE] = chance(swarm, 20) ? 1 + (unsigned)draw(swarm, 8) : 0;
     swarm->files.leases = config->mode == VIP_QUORUM && swarm->files.changes && chance(swarm, 40);
     swarm->grouped = chance(swarm, 30) ? (uint8_t)(2 + draw(swarm, 3)) : 0;
+    uint64_t neighbour = chance(swarm, 30) ? 1 + draw(swarm, RELEASE_COUNT - 1) : RELEASE_THIS;
     swarm->random = config->seed ^ UINT64_C(0x7669702D73696D21);
     struct cluster_config cluster_config;
     draw_cluster(swarm, config, &cluster_config);
+    cluster_config.neighbour = (enum cluster_release)neighbour;
     draw_run(swarm, &cluster_config);
     swarm_draw_files(swarm, &cluster_config);
     judge_init(&swarm->judge, journal, &cluster_config);
     swarm->judge.slewed =
         config->mode == VIP_QUORUM && cluster_config.available == 0 && chance(swarm, 30);
-    journal_say(journal, 0, "%u nodes, %u VIPs, T %.0f ms, %spreempt, %sfail_open",
+    journal_say(journal, 0, "%u nodes, %u VIPs, T %.0f ms, %spreempt, %sfail_open%s",
                 cluster_config.node_count, cluster_config.vip_count,
                 (double)cluster_config.interval_ns / 1e6, cluster_config.preempt ? "" : "no ",
-                cluster_config.fail_open ? "" : "no ");
+                cluster_config.fail_open ? "" : "no ",
+                neighbour == RELEASE_THIS ? "" : ", two releases");
     begin(swarm, &cluster_config);
     while (swarm->judge.broken == RULE_NONE &&
            cluster_now(swarm->cluster) < span_of(swarm, config)) {

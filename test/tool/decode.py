@@ -222,9 +222,10 @@ class Decode(unittest.TestCase):
             self.assertIn(f"seq {int(record['record']['seq'], 16)}", text)
             understands = record["record"].get("understands", 0)
             self.assertEqual("understands renewals" in text, understands % 2 == 1, text)
-            self.assertEqual("live for one lifetime" in text, understands % 4 > 1, text)
+            self.assertEqual("live for 1.75 intervals" in text, understands % 4 > 1, text)
             self.assertEqual("understands a pace" in text, understands % 8 > 3, text)
-            self.assertEqual("of a later version" in text, understands > 7, text)
+            self.assertEqual("live for 1.7 intervals" in text, understands % 16 > 7, text)
+            self.assertEqual("of a later version" in text, understands > 15, text)
         if "next_ms" in message:
             self.assertIn(f"the next heartbeat within {message['next_ms']} ms", text)
         if "renewed" in message:

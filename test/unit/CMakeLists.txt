@@ -95,6 +95,7 @@ vg_test(core_group SOURCES core_group.c LINK vg_cluster)
 vg_test(core_clones SOURCES core_clones.c LINK vg_cluster)
 vg_test(core_voters SOURCES core_voters.c LINK vg_cluster)
 vg_test(core_orders SOURCES core_orders.c LINK vg_cluster)
+vg_test(core_rejoin SOURCES core_rejoin.c LINK vg_cluster)
 vg_test(core_stall SOURCES core_stall.c LINK vg_cluster)
 if(NOT VG_ASAN AND NOT VG_COVERAGE)
   add_test(NAME core_purity

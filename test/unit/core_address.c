@@ -249,6 +249,20 @@ static void test_an_address_that_is_told_of_after_its_deadline_is_never_held(voi
     free(core);
 }
 
+/* The same node, if its heartbeat goes out before it reads anything. */
+static void test_a_late_heartbeat_extends_no_deadline_that_has_passed(void **unused)
+{
+    (void)unused;
+    struct core *core = adding_core();
+    uint64_t late_ns = mono_elapsed(core->arbiters[0].until, core->now);
+    step(core, late_ns, (struct event){.type = EVENT_BEAT});
+    assert_int_equal(count(ACTION_DEADLINE), 0);
+    kernel_says(core, ADDRESS_ADDED, 0);
+    assert_int_equal(core_record(core)->vips[0].state, VIP_RELEASING);
+    assert_int_equal(count(ACTION_ANNOUNCE), 0);
+    free(core);
+}
+
 /* What was ordered and not confirmed may be there: a removal that fails leaves it there. */
 static void test_a_removal_that_fails_is_repeated_though_the_address_was_not_confirmed(
     void **unused)
@@ -306,6 +320,7 @@ int main(void)
         cmocka_unit_test(test_a_deadline_that_passed_releases_nothing_that_the_kernel_keeps),
         cmocka_unit_test(test_a_deadline_that_passed_before_the_kernel_added_ends_the_claim),
         cmocka_unit_test(test_an_address_that_is_told_of_after_its_deadline_is_never_held),
+        cmocka_unit_test(test_a_late_heartbeat_extends_no_deadline_that_has_passed),
         cmocka_unit_test(
             test_a_removal_that_fails_is_repeated_though_the_address_was_not_confirmed),
     };

@@ -370,6 +370,50 @@ static void test_who_is_settled_may_count_those_that_lag_with_both_sets(void **u
     free(core);
 }
 
+static void grant_now(struct core *core, uint8_t voter, uint32_t voters)
+{
+    const struct ballot ballot = {.voter = voter, .voters = voters, .sent = core->claim_now};
+    voters_grant(core, &core->leases[0], &ballot);
+}
+
+static void test_next_change_waits_while_votes_for_the_former_set_are_needed(void **unused)
+{
+    (void)unused;
+    struct core *core = core_with(3);
+    reload(core, 4, OWN);
+    answer(core, 1, 2, OWN);
+    answer(core, 2, 2, OWN);
+    wait_lease(core);
+    grant_now(core, 1, core->voters.former_hash);
+    assert_int_equal(may_have(core, 5, 9), VOTERS_LAG);
+    assert_int_equal(may_have(core, 3, FORMER), VOTERS_ALLOWED);
+    wait_lease(core); /* it has fallen silent */
+    assert_int_equal(may_have(core, 5, 9), VOTERS_ALLOWED);
+    grant_now(core, 1, core->voters.former_hash);
+    grant_now(core, 0, core->voters.hash);
+    grant_now(core, 2, core->voters.hash);
+    assert_int_equal(may_have(core, 5, 9), VOTERS_LAG);
+    grant_now(core, 3, core->voters.hash); /* three of four, and of five */
+    assert_int_equal(may_have(core, 5, 9), VOTERS_ALLOWED);
+    free(core);
+}
+
+static void test_next_change_waits_for_a_settled_majority_of_the_next_set_too(void **unused)
+{
+    (void)unused;
+    struct core *core = core_with(2);
+    reload(core, 3, OWN);
+    answer(core, 1, 2, OWN);
+    wait_lease(core);
+    grant_now(core, 0, core->voters.hash);
+    grant_now(core, 2, core->voters.hash);
+    grant_now(core, 1, core->voters.former_hash);
+    assert_int_equal(may_have(core, 4, 9), VOTERS_LAG); /* two of three, but two of four */
+    grant_now(core, 1, core->voters.hash);
+    assert_int_equal(may_have(core, 4, 9), VOTERS_ALLOWED);
+    free(core);
+}
+
 static void test_each_change_is_adopted_anew(void **unused)
 {
     (void)unused;
@@ -483,6 +527,8 @@ int main(void)
         cmocka_unit_test(test_two_files_that_leave_out_another_node_each_make_no_two_majorities),
         cmocka_unit_test(test_who_left_is_missed_by_the_majority_that_has_to_adopt_a_change),
         cmocka_unit_test(test_who_is_settled_may_count_those_that_lag_with_both_sets),
+        cmocka_unit_test(test_next_change_waits_while_votes_for_the_former_set_are_needed),
+        cmocka_unit_test(test_next_change_waits_for_a_settled_majority_of_the_next_set_too),
         cmocka_unit_test(test_each_change_is_adopted_anew),
         cmocka_unit_test(test_what_was_granted_for_the_set_before_the_former_one_does_not_count),
         cmocka_unit_test(test_an_answer_just_after_the_change_may_tell_of_before),

@@ -62,16 +62,15 @@ static void test_who_cannot_be_heard_and_is_alone_keeps_its_address(void **unuse
 }
 
 /* Its last question to the wire has stayed without an answer while it was not run. */
-static void test_what_waits_in_the_sockets_is_read_before_a_vip_is_taken(void **unused)
+static void wake_after_probes(uint64_t pause_ns)
 {
-    (void)unused;
     struct core *core = new_core();
     core->arbiters[0].ever_held = false;
     tick(core, 1000);
     run(core, 120 * NS_PER_MS);
     assert_int_equal(core->arbiters[0].state, VIP_CLAIMING);
     assert_int_equal(core->arbiters[0].probe_rounds, 3);
-    step(core, NS_PER_S, (struct event){.type = EVENT_MESSAGE, .message = say(2)});
+    step(core, pause_ns, (struct event){.type = EVENT_MESSAGE, .message = say(2)});
     assert_int_equal(count(ACTION_ADDRESS_ADD), 0);
     struct record holder = record_of(1, 1, VIP_HOLDING);
     hear(core, 1, &holder);
@@ -80,6 +79,13 @@ static void test_what_waits_in_the_sockets_is_read_before_a_vip_is_taken(void **
     assert_int_equal(count(ACTION_ADDRESS_ADD), 0);
     assert_int_equal(core->arbiters[0].holder, 1);
     free(core);
+}
+
+static void test_what_waits_in_the_sockets_is_read_before_a_vip_is_taken(void **unused)
+{
+    (void)unused;
+    wake_after_probes(NS_PER_S);
+    wake_after_probes(40 * NS_PER_MS); /* too brief to count as a stall */
 }
 
 /* Its address is gone, say: another node may hold, and it would not hear of it. */

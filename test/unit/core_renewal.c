@@ -225,6 +225,32 @@ static void test_a_renewal_of_another_incarnation_causes_an_ask(void **unused)
     free(core);
 }
 
+static void test_a_heartbeat_after_the_own_deadline_renews_nothing(void **unused)
+{
+    (void)unused;
+    struct core *core = holder();
+    run(core, 3 * T_NS);
+    core->arbiters[0].until = core_beat_deadline(core); /* as after beats that could not be sent */
+    step(core, mono_elapsed(core_beat_deadline(core), core->now),
+         (struct event){.type = EVENT_BEAT});
+    assert_int_equal(core->arbiters[0].state, VIP_RELEASING);
+    free(core);
+}
+
+static void test_a_node_that_leaves_declares_nobody_dead(void **unused)
+{
+    (void)unused;
+    struct core *core = holder();
+    step(core, 0, (struct event){.type = EVENT_UNREACHABLE, .unreachable = {.peer = 1}});
+    step(core, 0, (struct event){.type = EVENT_STOP});
+    step(core, 0, (struct event){.type = EVENT_ADDRESS, .address = {.change = ADDRESS_REMOVED}});
+    core->members[1].record.understands = RECORD_UNDERSTANDS_ALL;
+    run(core, T_NS);
+    assert_int_equal(core->phase, PHASE_STOPPED);
+    assert_int_equal(core->members[1].state, MEMBER_SUSPECT);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -239,6 +265,8 @@ int main(void)
         cmocka_unit_test(test_a_renewal_is_passed_on_like_a_record),
         cmocka_unit_test(test_the_links_of_several_vips_take_turns_each_slow_span),
         cmocka_unit_test(test_a_renewal_of_another_incarnation_causes_an_ask),
+        cmocka_unit_test(test_a_heartbeat_after_the_own_deadline_renews_nothing),
+        cmocka_unit_test(test_a_node_that_leaves_declares_nobody_dead),
     };
     return cmocka_run_group_tests_name("core_renewal", tests, NULL, NULL);
 }

@@ -177,6 +177,7 @@ static void test_an_interface_that_flaps_keeps_no_other_vip_waiting(void **unuse
     for (unsigned i = 0; i < 10; i++) {
         step(core, T_NS / 4, (struct event){.type = EVENT_LINK, .link = {.vip = 1, .up = false}});
         step(core, T_NS / 4, (struct event){.type = EVENT_LINK, .link = {.vip = 1, .up = true}});
+        tick(core, 1000);
         assert_false(core_is_asking(core, 0));
         assert_true(core_is_asking(core, 1));
     }
@@ -186,6 +187,76 @@ static void test_an_interface_that_flaps_keeps_no_other_vip_waiting(void **unuse
     assert_int_equal(core->arbiters[0].state, VIP_CLAIMING);
     assert_int_equal(count(ACTION_ADDRESS_ADD), 1);
     assert_int_equal(core->arbiters[1].state, VIP_STANDBY);
+    free(core);
+}
+
+/* The link is back just before the verdict on the holder, node 1. Returns when that was. */
+static struct mono come_back_and_lose_the_holder(struct core *core, struct record *holder)
+{
+    holder->next_ms = holder->interval_ms;
+    hear(core, 1, holder);
+    run(core, T_NS + T_NS / 2);
+    step(core, 1000, (struct event){.type = EVENT_LINK, .link = {.vip = 0, .up = true}});
+    struct mono back = core->now;
+    run(core, T_NS);
+    assert_int_equal(core->members[1].state, MEMBER_DEAD);
+    return back;
+}
+
+/* The kernel sends the questions that it kept, the oldest first. */
+static void test_an_answer_that_leaves_the_holder_dead_ends_no_hello(void **unused)
+{
+    (void)unused;
+    struct core_config config = default_config();
+    config.node_count = 2;
+    struct core *core = serve_core(&config);
+    struct record holder = record_of(1, 1, VIP_HOLDING);
+    struct mono back = come_back_and_lose_the_holder(core, &holder);
+    holder.seq++;
+    say_own(core, 1, &holder)->answer = back.ns;
+    deliver(core);
+    assert_true(core_is_asking(core, 0));
+    say_own(core, 1, &holder)->answer = core->now.ns;
+    deliver(core);
+    assert_false(core_is_asking(core, 0));
+    assert_false(core->arbiters[0].adding);
+    free(core);
+}
+
+/* A relayed record is no news beside the direct one, so node 2 cannot vouch for the holder. */
+static void test_a_hello_waits_for_a_node_that_is_heard_and_does_not_answer(void **unused)
+{
+    (void)unused;
+    struct core *core = new_core();
+    struct record holder = record_of(1, 1, VIP_HOLDING);
+    struct record third = record_of(2, 1, VIP_STANDBY);
+    (void)come_back_and_lose_the_holder(core, &holder);
+    for (unsigned beat = 0; beat < 30; beat++) {
+        holder.seq++;
+        third.seq++;
+        hear(core, 1, &holder);
+        say_own(core, 2, &third)->answer = core->now.ns;
+        deliver(core);
+        run(core, T_NS);
+        assert_true(core_is_asking(core, 0) || beat > 20);
+    }
+    assert_false(core_is_asking(core, 0));
+    free(core);
+}
+
+static void test_a_hello_does_not_wait_for_a_node_that_has_fallen_silent(void **unused)
+{
+    (void)unused;
+    struct core *core = new_core();
+    struct record holder = record_of(1, 1, VIP_HOLDING);
+    struct record third = record_of(2, 1, VIP_STANDBY);
+    (void)come_back_and_lose_the_holder(core, &holder);
+    holder.seq++;
+    hear(core, 1, &holder);
+    say_own(core, 2, &third)->answer = core->now.ns;
+    deliver(core);
+    run(core, 2 * DETECTION_NS + T_NS);
+    assert_false(core_is_asking(core, 0));
     free(core);
 }
 
@@ -366,6 +437,9 @@ int main(void)
         cmocka_unit_test(test_who_has_left_is_not_asked_in_a_hello),
         cmocka_unit_test(test_a_vip_says_hello_anew_when_its_interface_comes_back_in_the_middle),
         cmocka_unit_test(test_an_interface_that_flaps_keeps_no_other_vip_waiting),
+        cmocka_unit_test(test_an_answer_that_leaves_the_holder_dead_ends_no_hello),
+        cmocka_unit_test(test_a_hello_waits_for_a_node_that_is_heard_and_does_not_answer),
+        cmocka_unit_test(test_a_hello_does_not_wait_for_a_node_that_has_fallen_silent),
         cmocka_unit_test(test_vips_that_say_hello_together_share_their_rounds),
         cmocka_unit_test(test_a_vip_that_asked_twelve_times_waits_while_another_one_asks),
         cmocka_unit_test(test_a_hello_that_has_not_begun_does_not_begin_anew),

@@ -315,9 +315,26 @@ static void test_who_ranks_low_asks_only_when_the_first_have_had_their_time(void
     free(core);
 }
 
+static void test_the_rounds_about_a_node_go_by_its_interval(void **unused)
+{
+    (void)unused;
+    struct core_config config = default_config();
+    struct core *core = serve_core(&config);
+    struct record record = record_of(1, 10, VIP_STANDBY);
+    record.interval_ms = record.next_ms = (uint32_t)(10 * T_NS / NS_PER_MS);
+    hear(core, 1, &record);
+    step(core, 0, (struct event){.type = EVENT_UNREACHABLE, .unreachable = {.peer = 1}});
+    run(core, 7 * T_NS); /* twelve rounds take three quarters of it */
+    assert_int_equal(core->members[1].state, MEMBER_SUSPECT);
+    run(core, T_NS);
+    assert_int_equal(core->members[1].state, MEMBER_DEAD);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_the_rounds_about_a_node_go_by_its_interval),
         cmocka_unit_test(test_who_is_the_only_one_left_is_asked_more_often),
         cmocka_unit_test(test_a_closed_port_begins_a_suspicion_once_per_interval),
         cmocka_unit_test(test_a_closed_port_makes_no_holder_dead_before_its_time),

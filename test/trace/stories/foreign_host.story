@@ -24,23 +24,23 @@ run 90000
 say it is gone
 holders
 ----
-[    0.393] A vip0 standby -> claiming: nobody held it
-[  150.493] A vip0 claiming -> holding: nobody held it
-[  150.493] A vip0 holder - -> A: nobody held it
-[  150.673] B vip0 holder - -> A: heard from it
-[  150.815] C vip0 holder - -> A: heard from it
+[    0.478] A vip0 standby -> claiming: nobody held it
+[  150.578] A vip0 claiming -> holding: nobody held it
+[  150.578] A vip0 holder - -> A: nobody held it
+[  150.890] C vip0 holder - -> A: heard from it
+[  150.927] B vip0 holder - -> A: heard from it
 = A announced 5 times
 # it announces itself once, as a host that starts; two nodes see it
 [ 8200.000] A vip0 host ..:07: a host outside the cluster uses the address
 [ 8200.000] B vip0 host ..:07: a host outside the cluster uses the address
-[ 8200.136] C vip0 host ..:07: a host outside the cluster uses the address
+[ 8200.084] C vip0 host ..:07: a host outside the cluster uses the address
 = A announced 10 times
 # it goes on
 = A announced 12 times
 = vip0: A
 # another one beside it has to wait
-[86200.287] A vip0 host ..:07: no host outside the cluster uses the address any more
-[95000.320] B vip0 host ..:07: no host outside the cluster uses the address any more
-[95200.077] C vip0 host ..:07: no host outside the cluster uses the address any more
+[87200.519] A vip0 host ..:07: no host outside the cluster uses the address any more
+[95100.129] B vip0 host ..:07: no host outside the cluster uses the address any more
+[95100.272] C vip0 host ..:07: no host outside the cluster uses the address any more
 # it is gone
 = vip0: A

@@ -76,19 +76,19 @@ run 1000
 holders
 dual
 ----
-[    0.604] A vip0 standby -> claiming: nobody held it
-[    0.604] A vip1 standby -> claiming: nobody held it
-[  150.704] A vip0 claiming -> holding: nobody held it
-[  150.704] A vip0 holder - -> A: nobody held it
-[  150.804] A vip1 claiming -> holding: nobody held it
-[  150.804] A vip1 holder - -> A: nobody held it
-[  150.854] B vip0 holder - -> A: heard from it
-[  150.854] B vip1 holder - -> A: heard from it
-[ 3126.023] B vip0 standby -> claiming (A): its holder died
-[ 3126.123] B vip0 claiming -> holding (A): its holder died
-[ 3126.123] B vip0 holder A -> B: its holder died
-[ 3226.023] B vip1 holder A -> -: its holder died
-= no holder for 126.123 ms at most
+[    0.337] A vip0 standby -> claiming: nobody held it
+[    0.337] A vip1 standby -> claiming: nobody held it
+[  150.437] A vip0 claiming -> holding: nobody held it
+[  150.437] A vip0 holder - -> A: nobody held it
+[  150.537] A vip1 claiming -> holding: nobody held it
+[  150.537] A vip1 holder - -> A: nobody held it
+[  150.589] B vip0 holder - -> A: heard from it
+[  150.625] B vip1 holder - -> A: heard from it
+[ 3120.790] B vip0 standby -> claiming (A): its holder died
+[ 3120.890] B vip0 claiming -> holding (A): its holder died
+[ 3120.890] B vip0 holder A -> B: its holder died
+[ 3220.790] B vip1 holder A -> -: its holder died
+= no holder for 120.890 ms at most
 = vip0: B
 = vip1:
 [ 5525.000] B vip1 standby -> claiming: nobody held it

@@ -13,11 +13,11 @@ holders
 [  200.000] B vip0 standby -> claiming: nobody held it
 [  350.100] B vip0 claiming -> holding: nobody held it
 [  350.100] B vip0 holder - -> B: nobody held it
-[  350.222] C vip0 holder - -> B: heard from it
-[ 3000.485] A vip0 holder - -> B: heard from it
+[  350.349] C vip0 holder - -> B: heard from it
+[ 3000.191] A vip0 holder - -> B: heard from it
 = vip0: B
-[ 6125.423] A vip0 standby -> claiming (B): its holder died
-[ 6125.523] A vip0 claiming -> holding (B): its holder died
-[ 6125.523] A vip0 holder B -> A: its holder died
-[ 6125.574] C vip0 holder B -> A: its holder died
+[ 6120.398] A vip0 standby -> claiming (B): its holder died
+[ 6120.498] A vip0 claiming -> holding (B): its holder died
+[ 6120.498] A vip0 holder B -> A: its holder died
+[ 6120.624] C vip0 holder B -> A: its holder died
 = vip0: A

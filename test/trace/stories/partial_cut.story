@@ -12,14 +12,13 @@ run 3000
 holders
 dual
 ----
-[    0.393] A vip0 standby -> claiming: nobody held it
-[  150.493] A vip0 claiming -> holding: nobody held it
-[  150.493] A vip0 holder - -> A: nobody held it
-[  150.673] B vip0 holder - -> A: heard from it
-[  150.815] C vip0 holder - -> A: heard from it
-[12681.655] B vip0 verified -> unverified (A): asked on the wire who has the address, the holder does not answer
+[    0.478] A vip0 standby -> claiming: nobody held it
+[  150.578] A vip0 claiming -> holding: nobody held it
+[  150.578] A vip0 holder - -> A: nobody held it
+[  150.890] C vip0 holder - -> A: heard from it
+[  150.927] B vip0 holder - -> A: heard from it
+[10469.942] B vip0 verified -> unverified (A): asked on the wire who has the address, the holder does not answer
 = vip0: A
 = two holders for 0.000 ms
-[63888.341] B vip0 unverified -> verified (A): the holder answers on the wire
 = vip0: A
 = two holders for 0.000 ms

@@ -12,16 +12,20 @@ holders
 dual
 gap
 ----
-[    0.415] B vip0 standby -> claiming: nobody held it
-[    0.451] A vip0 standby -> claiming: nobody held it
-[    0.673] B vip0 claiming -> standby: another node is elected
-[10001.008] A vip0 claiming -> holding: nobody held it
-[10001.008] A vip0 holder - -> A: nobody held it
-[10001.090] C vip0 holder - -> A: heard from it
-[10001.254] B vip0 holder - -> A: heard from it
-[12000.679] A vip0 standby -> claiming: nobody held it
-[12313.779] A vip0 claiming -> holding: nobody held it
-[12313.779] A vip0 holder - -> A: nobody held it
+[    0.447] B vip0 standby -> claiming: nobody held it
+[    0.538] A vip0 standby -> claiming: nobody held it
+[    0.598] C vip0 standby -> claiming: nobody held it
+[    0.624] C vip0 claiming -> standby: another node is elected
+[    0.860] B vip0 claiming -> standby: another node is elected
+[10000.906] A vip0 claiming -> holding: nobody held it
+[10000.906] A vip0 holder - -> A: nobody held it
+[10000.966] B vip0 holder - -> A: heard from it
+[10001.214] C vip0 holder - -> A: heard from it
+[12000.487] A vip0 standby -> claiming: nobody held it
+[12100.744] B vip0 holder A -> -: the holder handed it over
+[12313.349] A vip0 claiming -> holding: nobody held it
+[12313.349] A vip0 holder - -> A: nobody held it
+[12313.415] B vip0 holder - -> A: nobody held it
 = vip0: A
 = two holders for 0.000 ms
-= no holder for 313.779 ms at most
+= no holder for 313.349 ms at most

@@ -10,15 +10,17 @@ gap
 holders
 dual
 ----
-[    0.415] B vip0 standby -> claiming: nobody held it
-[    0.451] A vip0 standby -> claiming: nobody held it
-[    0.673] B vip0 claiming -> standby: another node is elected
-[10001.008] A vip0 claiming -> fault: the kernel refused the address
-[10001.196] B vip0 standby -> claiming: nobody held it
-[10151.296] B vip0 claiming -> holding: nobody held it
-[10151.296] B vip0 holder - -> B: nobody held it
-[10151.387] C vip0 holder - -> B: heard from it
-[10151.637] A vip0 holder - -> B: heard from it
+[    0.447] B vip0 standby -> claiming: nobody held it
+[    0.538] A vip0 standby -> claiming: nobody held it
+[    0.598] C vip0 standby -> claiming: nobody held it
+[    0.624] C vip0 claiming -> standby: another node is elected
+[    0.860] B vip0 claiming -> standby: another node is elected
+[10000.906] A vip0 claiming -> fault: the kernel refused the address
+[10000.966] B vip0 standby -> claiming: nobody held it
+[10151.066] B vip0 claiming -> holding: nobody held it
+[10151.066] B vip0 holder - -> B: nobody held it
+[10151.250] C vip0 holder - -> B: heard from it
+[10151.322] A vip0 holder - -> B: heard from it
 = no holder for 0.000 ms at most
 = vip0: B
 = two holders for 0.000 ms

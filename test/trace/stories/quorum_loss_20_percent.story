@@ -10,13 +10,15 @@ holders
 dual
 gap
 ----
-[    0.415] B vip0 standby -> claiming: nobody held it
-[    0.451] A vip0 standby -> claiming: nobody held it
-[    0.673] B vip0 claiming -> standby: another node is elected
-[10001.008] A vip0 claiming -> holding: nobody held it
-[10001.008] A vip0 holder - -> A: nobody held it
-[10001.090] C vip0 holder - -> A: heard from it
-[10001.254] B vip0 holder - -> A: heard from it
+[    0.447] B vip0 standby -> claiming: nobody held it
+[    0.538] A vip0 standby -> claiming: nobody held it
+[    0.598] C vip0 standby -> claiming: nobody held it
+[    0.624] C vip0 claiming -> standby: another node is elected
+[    0.860] B vip0 claiming -> standby: another node is elected
+[10000.906] A vip0 claiming -> holding: nobody held it
+[10000.906] A vip0 holder - -> A: nobody held it
+[10000.966] B vip0 holder - -> A: heard from it
+[10001.214] C vip0 holder - -> A: heard from it
 = vip0: A
 = two holders for 0.000 ms
 = no holder for 0.000 ms at most

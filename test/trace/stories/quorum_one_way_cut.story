@@ -17,29 +17,29 @@ run 3000
 holders
 dual
 ----
-[    0.415] B vip0 standby -> claiming: nobody held it
-[    0.451] A vip0 standby -> claiming: nobody held it
-[    0.673] B vip0 claiming -> standby: another node is elected
-[10001.008] A vip0 claiming -> holding: nobody held it
-[10001.008] A vip0 holder - -> A: nobody held it
-[10001.090] C vip0 holder - -> A: heard from it
-[10001.254] B vip0 holder - -> A: heard from it
-[12076.275] B vip0 standby -> claiming (A): its holder died
-[12222.187] A vip0 holding -> releasing: the majority of the voters was lost
-[12222.247] A vip0 releasing -> standby: the majority of the voters was lost
-[12302.155] B vip0 claiming -> holding (A): its holder died
-[12302.155] B vip0 holder A -> B: its holder died
-[12302.217] C vip0 holder A -> B: its holder died
-[12302.412] A vip0 holder A -> B: the majority of the voters was lost
+[    0.447] B vip0 standby -> claiming: nobody held it
+[    0.538] A vip0 standby -> claiming: nobody held it
+[    0.860] B vip0 claiming -> standby: another node is elected
+[10000.854] A vip0 claiming -> holding: nobody held it
+[10000.854] A vip0 holder - -> A: nobody held it
+[10000.964] C vip0 holder - -> A: heard from it
+[10001.130] B vip0 holder - -> A: heard from it
+[12071.162] B vip0 standby -> claiming (A): its holder died
+[12222.053] A vip0 holding -> releasing: the majority of the voters was lost
+[12222.113] A vip0 releasing -> standby: the majority of the voters was lost
+[12302.052] B vip0 claiming -> holding (A): its holder died
+[12302.052] B vip0 holder A -> B: its holder died
+[12302.104] A vip0 holder A -> B: the majority of the voters was lost
+[12302.338] C vip0 holder A -> B: its holder died
 = vip0: B
 = two holders for 0.000 ms
-= no holder for 79.908 ms at most
-[15002.950] A vip0 standby -> claiming (B): this node is preferred to the holder
-[15003.176] B vip0 holding -> releasing (A): a preferred node claims it
-[15003.236] B vip0 releasing -> standby (A): a preferred node claims it
-[15003.522] A vip0 claiming -> holding (B): this node is preferred to the holder
-[15003.522] A vip0 holder B -> A: the holder handed it over
-[15003.595] B vip0 holder B -> A: a preferred node claims it
-[15003.612] C vip0 holder B -> A: the holder handed it over
+= no holder for 79.939 ms at most
+[15002.981] A vip0 standby -> claiming (B): this node is preferred to the holder
+[15003.240] B vip0 holding -> releasing (A): a preferred node claims it
+[15003.300] B vip0 releasing -> standby (A): a preferred node claims it
+[15003.550] A vip0 claiming -> holding (B): this node is preferred to the holder
+[15003.550] A vip0 holder B -> A: the holder handed it over
+[15003.611] B vip0 holder B -> A: a preferred node claims it
+[15003.644] C vip0 holder B -> A: the holder handed it over
 = vip0: A
 = two holders for 0.000 ms

@@ -24,33 +24,35 @@ run 8000
 holders
 dual
 ----
-[    0.415] B vip0 standby -> claiming: nobody held it
-[    0.451] A vip0 standby -> claiming: nobody held it
-[    0.673] B vip0 claiming -> standby: another node is elected
-[10001.008] A vip0 claiming -> holding: nobody held it
-[10001.008] A vip0 holder - -> A: nobody held it
-[10001.090] C vip0 holder - -> A: heard from it
-[10001.254] B vip0 holder - -> A: heard from it
-[12500.390] B vip0 holder - -> A: heard from it
+[    0.447] B vip0 standby -> claiming: nobody held it
+[    0.538] A vip0 standby -> claiming: nobody held it
+[    0.598] C vip0 standby -> claiming: nobody held it
+[    0.624] C vip0 claiming -> standby: another node is elected
+[    0.860] B vip0 claiming -> standby: another node is elected
+[10000.906] A vip0 claiming -> holding: nobody held it
+[10000.906] A vip0 holder - -> A: nobody held it
+[10000.966] B vip0 holder - -> A: heard from it
+[10001.214] C vip0 holder - -> A: heard from it
+[12500.374] B vip0 holder - -> A: heard from it
 # the holder dies while B abstains no more
-[13076.112] B vip0 standby -> claiming (A): its holder died
-[13302.104] B vip0 claiming -> holding (A): its holder died
-[13302.104] B vip0 holder A -> B: its holder died
-[13302.339] C vip0 holder A -> B: its holder died
+[13071.010] B vip0 standby -> claiming (A): its holder died
+[13301.733] B vip0 claiming -> holding (A): its holder died
+[13301.733] B vip0 holder A -> B: its holder died
+[13301.799] C vip0 holder A -> B: its holder died
 = vip0: B
 = two holders for 0.000 ms
 # now the host of C is booted, and A with it
-[14500.317] C vip0 holder - -> B: heard from it
-[14500.402] A vip0 holder - -> B: heard from it
-[14500.723] A vip0 standby -> claiming (B): this node is preferred to the holder
-[14501.070] B vip0 holding -> releasing (A): a preferred node claims it
-[14501.130] B vip0 releasing -> standby (A): a preferred node claims it
-[15101.199] B vip0 standby -> claiming: the node that it was released to did not take it
+[14500.172] A vip0 holder - -> B: heard from it
+[14500.390] C vip0 holder - -> B: heard from it
+[14500.823] A vip0 standby -> claiming (B): this node is preferred to the holder
+[14500.894] B vip0 holding -> releasing (A): a preferred node claims it
+[14500.954] B vip0 releasing -> standby (A): a preferred node claims it
+[15101.048] B vip0 standby -> claiming: the node that it was released to did not take it
 = vip0:
-[24500.823] A vip0 claiming -> holding (B): this node is preferred to the holder
-[24500.823] A vip0 holder B -> A: the holder handed it over
-[24500.899] B vip0 claiming -> standby: another node is elected
-[24500.899] B vip0 holder B -> A: another node is elected
-[24500.962] C vip0 holder B -> A: the holder handed it over
+[24500.857] A vip0 claiming -> holding (B): this node is preferred to the holder
+[24500.857] A vip0 holder B -> A: the holder handed it over
+[24500.942] B vip0 claiming -> standby: another node is elected
+[24500.942] B vip0 holder B -> A: another node is elected
+[24501.064] C vip0 holder B -> A: the holder handed it over
 = vip0: A
 = two holders for 0.000 ms

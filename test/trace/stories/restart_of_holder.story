@@ -12,22 +12,22 @@ holders
 dual
 gap
 ----
-[    0.264] C node B unknown -> alive: heard from it
-[    0.363] B node A unknown -> alive: heard from it
-[    0.376] A node C unknown -> alive: heard from it
-[    0.393] A node B unknown -> alive: heard from it
-[    0.393] A vip0 standby -> claiming: nobody held it
-[    0.396] B node C unknown -> alive: heard from it
-[    0.457] C node A unknown -> alive: heard from it
-[  150.493] A vip0 claiming -> holding: nobody held it
-[  150.493] A vip0 holder - -> A: nobody held it
-[  150.673] B vip0 holder - -> A: heard from it
-[  150.815] C vip0 holder - -> A: heard from it
-[ 3020.339] A node B unknown -> alive: heard from it
-[ 3020.437] A node C unknown -> alive: heard from it
-[ 3020.437] A vip0 standby -> claiming: nobody held it
-[ 3170.537] A vip0 claiming -> holding: nobody held it
-[ 3170.537] A vip0 holder - -> A: nobody held it
+[    0.241] A node B unknown -> alive: heard from it
+[    0.257] C node B unknown -> alive: heard from it
+[    0.389] B node A unknown -> alive: heard from it
+[    0.399] C node A unknown -> alive: heard from it
+[    0.447] B node C unknown -> alive: heard from it
+[    0.478] A node C unknown -> alive: heard from it
+[    0.478] A vip0 standby -> claiming: nobody held it
+[  150.578] A vip0 claiming -> holding: nobody held it
+[  150.578] A vip0 holder - -> A: nobody held it
+[  150.890] C vip0 holder - -> A: heard from it
+[  150.927] B vip0 holder - -> A: heard from it
+[ 3020.384] A node C unknown -> alive: heard from it
+[ 3020.419] A node B unknown -> alive: heard from it
+[ 3020.419] A vip0 standby -> claiming: nobody held it
+[ 3170.519] A vip0 claiming -> holding: nobody held it
+[ 3170.519] A vip0 holder - -> A: nobody held it
 = vip0: A
 = two holders for 0.000 ms
-= no holder for 170.537 ms at most
+= no holder for 170.519 ms at most

@@ -46,56 +46,56 @@ holders
 [    0.556] C vip0 standby -> claiming: nobody held it
 [  150.656] C vip0 claiming -> holding: nobody held it
 [  150.656] C vip0 holder - -> C: nobody held it
-[  150.895] B vip0 holder - -> C: heard from it
-[  150.968] A vip0 holder - -> C: heard from it
+[  150.875] A vip0 holder - -> C: heard from it
+[  150.922] B vip0 holder - -> C: heard from it
 = vip0: C
 # C is drained, and A sees it first
-[ 4000.293] C swarm active -> drain (A): drained in the swarm: docker node update --availability drain
-[ 4000.366] A vip0 standby -> claiming (C): the holder is drained
-[ 4000.625] C vip0 holding -> releasing (A): a preferred node claims it
-[ 4000.685] C vip0 releasing -> standby (A): a preferred node claims it
-[ 4000.984] A vip0 claiming -> holding (C): the holder is drained
-[ 4000.984] A vip0 holder C -> A: the holder handed it over
-[ 4001.063] B vip0 holder C -> A: the holder handed it over
-[ 4001.295] C vip0 holder C -> A: a preferred node claims it
+[ 4000.254] C swarm active -> drain (A): drained in the swarm: docker node update --availability drain
+[ 4000.453] A vip0 standby -> claiming (C): the holder is drained
+[ 4000.763] C vip0 holding -> releasing (A): a preferred node claims it
+[ 4000.823] C vip0 releasing -> standby (A): a preferred node claims it
+[ 4001.011] A vip0 claiming -> holding (C): the holder is drained
+[ 4001.011] A vip0 holder C -> A: the holder handed it over
+[ 4001.117] C vip0 holder C -> A: a preferred node claims it
+[ 4001.291] B vip0 holder C -> A: the holder handed it over
 = vip0: A
 # A, whose word it was, dies; B says the same
-[ 5876.089] B vip0 standby -> claiming (A): its holder died
-[ 5876.189] B vip0 claiming -> holding (A): its holder died
-[ 5876.189] B vip0 holder A -> B: its holder died
-[ 5876.504] C vip0 holder A -> B: its holder died
+[ 5871.320] B vip0 standby -> claiming (A): its holder died
+[ 5871.420] B vip0 claiming -> holding (A): its holder died
+[ 5871.420] B vip0 holder A -> B: its holder died
+[ 5871.737] C vip0 holder A -> B: its holder died
 = vip0: B
 # nobody knows any more, and C stays drained
 # it is made active, and B knows it again
-[11800.097] C swarm drain -> active (B): active in the swarm again
-[11800.097] C vip0 standby -> claiming (B): this node is preferred to the holder
-[11800.277] B vip0 holding -> releasing (C): a preferred node claims it
-[11800.337] B vip0 releasing -> standby (C): a preferred node claims it
-[11800.575] C vip0 claiming -> holding (B): this node is preferred to the holder
-[11800.575] C vip0 holder B -> C: the holder handed it over
-[11800.880] B vip0 holder B -> C: a preferred node claims it
+[11800.120] C swarm drain -> active (B): active in the swarm again
+[11800.120] C vip0 standby -> claiming (B): this node is preferred to the holder
+[11800.362] B vip0 holding -> releasing (C): a preferred node claims it
+[11800.422] B vip0 releasing -> standby (C): a preferred node claims it
+[11800.830] C vip0 claiming -> holding (B): this node is preferred to the holder
+[11800.830] C vip0 holder B -> C: the holder handed it over
+[11800.979] B vip0 holder B -> C: a preferred node claims it
 = vip0: C
 # the index decides, not who speaks last
 [14800.000] A check0 unknown -> ok: the check passes
-[14800.335] A vip0 holder - -> C: heard from it
+[14800.484] A vip0 holder - -> C: heard from it
 = vip0: C
 # a manager that is drained sees it itself
 [26800.000] C swarm active -> drain (C): drained in the swarm: docker node update --availability drain
-[26800.314] A vip0 standby -> claiming (C): the holder is drained
-[26800.395] C vip0 holding -> releasing (A): a preferred node claims it
-[26800.455] C vip0 releasing -> standby (A): a preferred node claims it
-[26800.878] A vip0 claiming -> holding (C): the holder is drained
-[26800.878] A vip0 holder C -> A: the holder handed it over
-[26801.001] B vip0 holder C -> A: the holder handed it over
-[26801.004] C vip0 holder C -> A: a preferred node claims it
+[26800.068] A vip0 standby -> claiming (C): the holder is drained
+[26800.216] C vip0 holding -> releasing (A): a preferred node claims it
+[26800.276] C vip0 releasing -> standby (A): a preferred node claims it
+[26800.555] A vip0 claiming -> holding (C): the holder is drained
+[26800.555] A vip0 holder C -> A: the holder handed it over
+[26800.716] C vip0 holder C -> A: a preferred node claims it
+[26800.723] B vip0 holder C -> A: the holder handed it over
 = vip0: A
 # and in no swarm nobody is drained
 [27800.000] C swarm drain -> unknown (-): in no swarm any more
 [27800.000] C vip0 standby -> claiming (A): this node is preferred to the holder
-[27800.347] A vip0 holding -> releasing (C): a preferred node claims it
-[27800.407] A vip0 releasing -> standby (C): a preferred node claims it
-[27800.679] C vip0 claiming -> holding (A): this node is preferred to the holder
-[27800.679] C vip0 holder A -> C: the holder handed it over
-[27800.963] A vip0 holder A -> C: a preferred node claims it
-[27800.999] B vip0 holder A -> C: the holder handed it over
+[27800.232] A vip0 holding -> releasing (C): a preferred node claims it
+[27800.292] A vip0 releasing -> standby (C): a preferred node claims it
+[27800.521] C vip0 claiming -> holding (A): this node is preferred to the holder
+[27800.521] C vip0 holder A -> C: the holder handed it over
+[27800.605] B vip0 holder A -> C: the holder handed it over
+[27800.633] A vip0 holder A -> C: a preferred node claims it
 = vip0: C

@@ -95,6 +95,7 @@ void core_reconfigure(struct core *core, const struct core_config *config,
 enum voters_answer {
     VOTERS_ALLOWED,
     VOTERS_CHANGING, /* the change before is not done */
+    VOTERS_LAG,      /* it is done here, but not on voters that this holder needs */
     VOTERS_DIFFER,   /* a live node has neither the configuration of this one nor the next */
 };
 enum voters_answer core_may_change_voters(const struct core *core, const struct core_config *next);

@@ -29,10 +29,11 @@ enum record_flag {
  * numbers are part of the protocol. */
 enum record_understands {
     RECORD_RENEWAL = 1U << 0, /* a record that holds on without another signature [SPEC R16] */
-    RECORD_BRIEF = 1U << 1,   /* its own addresses live for the shorter time [SPEC R32] */
+    RECORD_BRIEF = 1U << 1,   /* its own addresses live for 1.75 T at most, not 2 T [SPEC R3] */
     RECORD_PACE = 1U << 2,    /* fewer heartbeats than the record promises [SPEC R17] */
+    RECORD_BRIEFER = 1U << 3, /* its own addresses live for 1.7 T at most */
 };
-#define RECORD_UNDERSTANDS_ALL (RECORD_RENEWAL | RECORD_BRIEF | RECORD_PACE)
+#define RECORD_UNDERSTANDS_ALL (RECORD_RENEWAL | RECORD_BRIEF | RECORD_PACE | RECORD_BRIEFER)
 
 /* seq of the last will: nothing of an incarnation comes after it [SPEC R44]. */
 #define RECORD_SEQ_WILL UINT64_MAX

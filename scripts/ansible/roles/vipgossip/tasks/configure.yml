@@ -80,6 +80,11 @@
       ansible.builtin.command:
         argv: "{{ __vipgossip_ask + ['reload'] }}"
       changed_when: true
+      register: __vipgossip_reloaded
+      # A change of voters that the run before has made takes some seconds to complete.
+      until: "'the voters have changed already' not in __vipgossip_reloaded.stderr | default('')"
+      retries: 10
+      delay: 2
       when:
         - __vipgossip_before | length > 0
         - not __vipgossip_installed

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Nodes that behave as those of an earlier release [SPEC D9]. They run this core, but say and hear
+ * only what that release understood, and their addresses live as long as they did there. The
+ * incarnation decides, so each restart may be an upgrade or a way back.
+ */
+#include "cluster_private.h"
+
+static const struct {
+    uint8_t understands;
+    uint8_t rounds_percent; /* of T [SPEC R3] */
+} releases[RELEASE_COUNT] = {
+    [RELEASE_THIS] = {RECORD_UNDERSTANDS_ALL, 45},
+    [RELEASE_BRIEF] = {RECORD_RENEWAL | RECORD_BRIEF | RECORD_PACE, 50},
+    [RELEASE_FIRST] = {0, 75},
+};
+
+/* Of the node whose core makes a step. */
+static enum cluster_release stepping;
+
+/* The linker's names for the core's function and for this one, see CMakeLists.txt. */
+uint64_t __real_timing_lifetime(uint64_t interval_ns);
+uint64_t __wrap_timing_lifetime(uint64_t interval_ns);
+
+uint64_t __wrap_timing_lifetime(uint64_t interval_ns)
+{
+    return stepping == RELEASE_THIS ? __real_timing_lifetime(interval_ns)
+                                    : cluster_lifetime_ns(stepping, interval_ns);
+}
+
+static uint64_t at_least_ms(uint64_t ns, uint64_t ms)
+{
+    return ns > ms * NS_PER_MS ? ns : ms * NS_PER_MS;
+}
+
+uint64_t cluster_lifetime_ns(enum cluster_release release, uint64_t interval_ns)
+{
+    return interval_ns + at_least_ms(interval_ns / 4, 5) +
+           at_least_ms(interval_ns * releases[release].rounds_percent / 100, 15);
+}
+
+static enum cluster_release release_of(const struct cluster *cluster, uint64_t incarnation)
+{
+    return (incarnation & 2U) != 0 ? cluster->config.neighbour : RELEASE_THIS;
+}
+
+void cluster_step_as_release(const struct cluster *cluster, const struct host *host,
+                             const struct event *event)
+{
+    stepping = release_of(cluster, host->config.incarnation);
+    core_step(host->core, event, host->actions);
+    stepping = RELEASE_THIS;
+}
+
+/* Leaves the records as they were signed. */
+static void skip_renewals(const struct host *host, struct message_in *message)
+{
+    message->renewed = 0;
+    for (uint8_t i = 0; i < message->record_count; i++) {
+        message->records[i].record.seq -= message->records[i].renewal.steps;
+    }
+    for (uint8_t node = 0; node < host->config.node_count; node++) {
+        struct signed_record *stored = &host->wire->records[node];
+        stored->seq -= stored->renewal.steps;
+        stored->renewal.steps = 0;
+    }
+}
+
+void cluster_hear_as_release(const struct cluster *cluster, const struct host *host,
+                             struct message_in *message)
+{
+    uint8_t own = releases[release_of(cluster, host->config.incarnation)].understands;
+    for (uint8_t i = 0; i < message->record_count; i++) {
+        struct record *record = &message->records[i].record;
+        record->understands &= own & releases[release_of(cluster, record->incarnation)].understands;
+    }
+    if ((own & RECORD_PACE) == 0) {
+        message->next_ms = 0;
+    }
+    if ((own & RECORD_RENEWAL) == 0) {
+        skip_renewals(host, message);
+    }
+}

@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: MIT
+/*
+ * A node whose link is back, in whole clusters. Its kernel keeps datagrams back until it has found
+ * the neighbour, and that silence must not make it a second holder [SPEC R40].
+ */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "cluster.h"
+
+#define T_NS       (100 * NS_PER_MS)
+#define RESOLVE_NS (2200 * NS_PER_MS)
+
+enum {
+    RETURNING,
+    HOLDER,
+    THIRD,
+    NODES
+};
+
+static struct cluster *start(enum vip_mode mode, uint64_t seed)
+{
+    struct cluster_config config = {.node_count = NODES,
+                                    .vip_count = 1,
+                                    .interval_ns = T_NS,
+                                    .preempt = true,
+                                    .mode = mode,
+                                    .hosts_remember = true,
+                                    .priority = {200, 150, 100},
+                                    .seed = seed};
+    struct cluster *cluster = cluster_new(&config);
+    for (uint8_t node = 0; node < NODES; node++) {
+        cluster_start(cluster, node);
+    }
+    cluster_run(cluster, 3 * NS_PER_S);
+    assert_int_equal(cluster_holders(cluster, 0), 1U << RETURNING);
+    return cluster;
+}
+
+/* Frees the cluster. */
+static void expect_clean_return(struct cluster *cluster)
+{
+    cluster_run(cluster, 5 * NS_PER_S);
+    assert_int_equal(cluster_dual_ns(cluster), 0);
+    assert_int_equal(cluster_holders(cluster, 0), 1U << RETURNING);
+    cluster_free(cluster);
+}
+
+struct silence {
+    uint64_t to_holder_ns;
+    uint64_t to_third_ns;
+    uint64_t from_both_ns;
+};
+
+/* The link is down for so long that it is back before, during and after each verdict. */
+static void come_back_into(struct silence silence)
+{
+    for (uint64_t down_ms = 3; down_ms < 1500; down_ms += 7) {
+        struct cluster *cluster = start(VIP_AVAILABLE, down_ms);
+        cluster_link(cluster, RETURNING, false);
+        cluster_run(cluster, down_ms * NS_PER_MS);
+        cluster_hold(cluster, RETURNING, HOLDER, silence.to_holder_ns);
+        cluster_hold(cluster, RETURNING, THIRD, silence.to_third_ns);
+        cluster_hold(cluster, HOLDER, RETURNING, silence.from_both_ns);
+        cluster_hold(cluster, THIRD, RETURNING, silence.from_both_ns);
+        cluster_link(cluster, RETURNING, true);
+        expect_clean_return(cluster);
+    }
+}
+
+static void test_a_node_waits_while_its_questions_reach_nobody(void **unused)
+{
+    (void)unused;
+    come_back_into((struct silence){NS_PER_S, NS_PER_S, 0});
+    come_back_into((struct silence){2 * NS_PER_S, 2 * NS_PER_S, 0});
+}
+
+static void test_a_node_waits_while_it_hears_nobody(void **unused)
+{
+    (void)unused;
+    come_back_into((struct silence){NS_PER_S, NS_PER_S, NS_PER_S});
+}
+
+static void test_a_node_waits_for_a_holder_that_it_hears_and_cannot_ask(void **unused)
+{
+    (void)unused;
+    come_back_into((struct silence){2 * NS_PER_S, 0, 0});
+    come_back_into((struct silence){2 * NS_PER_S, NS_PER_S, 0});
+}
+
+/* The interface of the heartbeats has no VIP: only a heartbeat that is sent shows its return. */
+static void test_a_node_waits_when_it_can_send_again(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start(VIP_AVAILABLE, 1);
+    cluster_link_beats(cluster, RETURNING, false);
+    cluster_run(cluster, 3 * T_NS);
+    cluster_hold(cluster, RETURNING, HOLDER, 2 * NS_PER_S);
+    cluster_hold(cluster, RETURNING, THIRD, 2 * NS_PER_S);
+    cluster_hold(cluster, HOLDER, RETURNING, 2 * NS_PER_S);
+    cluster_hold(cluster, THIRD, RETURNING, 2 * NS_PER_S);
+    cluster_link_beats(cluster, RETURNING, true);
+    expect_clean_return(cluster);
+}
+
+static void hide(struct cluster *cluster, uint8_t a, uint8_t b)
+{
+    cluster_hold(cluster, a, b, NS_PER_S);
+    cluster_hold(cluster, b, a, NS_PER_S);
+}
+
+/* Their switch has restarted, and its uplink forwards late. */
+static void test_two_nodes_that_return_together_wait_for_the_third(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start(VIP_AVAILABLE, 1);
+    cluster_link(cluster, RETURNING, false);
+    cluster_link(cluster, THIRD, false);
+    cluster_run(cluster, 5 * NS_PER_S);
+    hide(cluster, RETURNING, HOLDER);
+    hide(cluster, THIRD, HOLDER);
+    cluster_link(cluster, RETURNING, true);
+    cluster_link(cluster, THIRD, true);
+    expect_clean_return(cluster);
+}
+
+/* That many nodes are alive; the others have been dead for long. */
+static struct cluster *start_with(uint8_t alive)
+{
+    struct cluster *cluster = start(VIP_AVAILABLE, 1);
+    for (uint8_t node = alive; node < NODES; node++) {
+        cluster_crash(cluster, node);
+    }
+    cluster_run(cluster, 5 * NS_PER_S);
+    return cluster;
+}
+
+static void test_a_node_waits_for_a_peer_that_started_during_a_long_outage(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start_with(1);
+    cluster_link(cluster, RETURNING, false);
+    cluster_start(cluster, HOLDER);
+    cluster_run(cluster, 5 * NS_PER_S);
+    hide(cluster, RETURNING, HOLDER);
+    cluster_link(cluster, RETURNING, true);
+    expect_clean_return(cluster);
+}
+
+/* From the link's return until the node holds the VIP. Frees the cluster. */
+static uint64_t return_ns(struct cluster *cluster, uint64_t down_ns)
+{
+    uint64_t span_ns = 0;
+    cluster_link(cluster, RETURNING, false);
+    cluster_run(cluster, down_ns);
+    cluster_link(cluster, RETURNING, true);
+    while (!cluster_has_address(cluster, RETURNING, 0) && span_ns < 2 * RESOLVE_NS) {
+        cluster_run(cluster, NS_PER_MS);
+        span_ns += NS_PER_MS;
+    }
+    cluster_free(cluster);
+    return span_ns;
+}
+
+static void test_a_node_that_misses_nobody_does_not_wait(void **unused)
+{
+    (void)unused;
+    assert_in_range(return_ns(start_with(3), 3 * NS_PER_S), 0, T_NS / 10);
+    assert_in_range(return_ns(start_with(2), 3 * NS_PER_S), 2 * T_NS, 3 * T_NS);
+    assert_in_range(return_ns(start_with(1), T_NS), 2 * T_NS, 4 * T_NS);
+}
+
+static void test_the_wait_for_a_dead_node_is_bounded_and_needless_with_votes(void **unused)
+{
+    (void)unused;
+    struct cluster *available = start(VIP_AVAILABLE, 1);
+    struct cluster *quorum = start(VIP_QUORUM, 1);
+    cluster_crash(available, THIRD);
+    cluster_crash(quorum, THIRD);
+    assert_in_range(return_ns(available, 3 * NS_PER_S), RESOLVE_NS, RESOLVE_NS + 3 * T_NS);
+    assert_in_range(return_ns(quorum, 3 * NS_PER_S), 0, 4 * T_NS);
+}
+
+static void test_a_link_that_flaps_does_not_prolong_the_wait(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start_with(2);
+    cluster_crash(cluster, HOLDER);
+    cluster_mark(cluster);
+    for (unsigned flap = 0; flap < 10; flap++) {
+        cluster_link(cluster, RETURNING, false);
+        cluster_run(cluster, T_NS / 5);
+        cluster_link(cluster, RETURNING, true);
+        cluster_run(cluster, 2 * NS_PER_S);
+    }
+    assert_in_range(cluster_gap_ns(cluster, 0), RESOLVE_NS, RESOLVE_NS + 4 * T_NS);
+    cluster_free(cluster);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_node_waits_while_its_questions_reach_nobody),
+        cmocka_unit_test(test_a_node_waits_while_it_hears_nobody),
+        cmocka_unit_test(test_a_node_waits_for_a_holder_that_it_hears_and_cannot_ask),
+        cmocka_unit_test(test_a_node_waits_when_it_can_send_again),
+        cmocka_unit_test(test_two_nodes_that_return_together_wait_for_the_third),
+        cmocka_unit_test(test_a_node_waits_for_a_peer_that_started_during_a_long_outage),
+        cmocka_unit_test(test_a_node_that_misses_nobody_does_not_wait),
+        cmocka_unit_test(test_the_wait_for_a_dead_node_is_bounded_and_needless_with_votes),
+        cmocka_unit_test(test_a_link_that_flaps_does_not_prolong_the_wait),
+    };
+    return cmocka_run_group_tests_name("core_rejoin", tests, NULL, NULL);
+}

@@ -55,4 +55,16 @@ else()
     add_compile_options(-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=$<IF:$<BOOL:${VG_HAS_FORTIFY_3}>,3,2>)
   endif()
   add_link_options(-pie -Wl,-z,relro,-z,now -Wl,-z,noexecstack)
+  # A heartbeat finds the caches cold, so each call across files costs. The programs that wake for
+  # it link with VG_WHOLE_PROGRAM; all others use the plain code of the same objects, and link fast.
+  if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
+    check_c_compiler_flag("-flto -ffat-lto-objects -fno-plt -Werror" VG_HAS_LTO)
+    if(VG_HAS_LTO)
+      add_compile_options(-flto -ffat-lto-objects -fno-plt)
+      # In such objects the assembler names the directory, and gcc does not tell it the map.
+      add_compile_options(-Wa,--debug-prefix-map=${CMAKE_SOURCE_DIR}=.)
+      add_link_options(-fno-lto)
+      set(VG_WHOLE_PROGRAM -flto -flto-partition=one -ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)
+    endif()
+  endif()
 endif()

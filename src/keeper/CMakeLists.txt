@@ -9,6 +9,7 @@ vg_library(keeper
 
 add_executable(vipgossipd main.c)
 target_link_libraries(vipgossipd PRIVATE vg_keeper)
+target_link_options(vipgossipd PRIVATE ${VG_WHOLE_PROGRAM})
 target_include_directories(vipgossipd PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 target_compile_definitions(vipgossipd PRIVATE _GNU_SOURCE VG_VERSION="${PROJECT_VERSION}")
 set_target_properties(vipgossipd PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})

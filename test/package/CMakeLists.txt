@@ -16,4 +16,9 @@ if(NOT VG_ASAN AND NOT VG_COVERAGE)
             $<TARGET_FILE:vipgossipd> $<TARGET_FILE:vipgossip> $<TARGET_FILE:vipgossip-engine>
             $<TARGET_FILE:vipgossip-checker> $<TARGET_FILE:vipgossip-serve>)
   set_tests_properties(package_libraries PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
+  # Two builds of one tree are the same, wherever it lies.
+  add_test(NAME package_names_no_build_directory
+    COMMAND sh -c "grep -l -F \"$@\"; test $? = 1" sh ${CMAKE_SOURCE_DIR}/build
+            $<TARGET_FILE:vipgossipd> $<TARGET_FILE:vipgossip> $<TARGET_FILE:vipgossip-engine>
+            $<TARGET_FILE:vipgossip-checker> $<TARGET_FILE:vipgossip-serve>)
 endif()

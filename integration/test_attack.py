@@ -72,6 +72,12 @@ def heard_by(cluster, captured, name, source=None):
                                       if host.v4 == sender))]
 
 
+def make_news(node):
+    """It sends whole records then. At rest it only renews them."""
+    for command in ("drain", "undrain"):
+        assert node.tool(command).returncode == 0
+
+
 def flood_of(cluster, target, corpus, **options):
     return attack.Flood(cluster.net.hosts[ATTACKER], address(cluster, target), corpus, **options)
 
@@ -83,7 +89,7 @@ def record_fast(attacked, seconds):
     """A cluster that beats twenty times as often as by default, and all that n2 and n3 heard in
     these seconds; the cluster goes on at an interval of 100 ms."""
     cluster = attacked(interval="10ms")
-    captured = attack.collect(cluster.net, "n2", seconds)
+    captured = attack.collect(cluster.net, "n2", seconds, lambda: make_news(cluster["n1"]))
     said = {name: heard_by(cluster, captured, name) for name in ("n1", "n2")}
     for node in cluster.nodes.values():
         assert node.stop() == 0
@@ -163,7 +169,7 @@ def test_replay_of_hours_changes_nothing(attacked, restarted):
 
 def corpora(cluster, name, hours):
     """Kind of flood to the datagrams of it, for that node."""
-    captured = attack.collect(cluster.net, name, 2.5)
+    captured = attack.collect(cluster.net, name, 2.5, lambda: make_news(cluster["n3"]))
     real = heard_by(cluster, captured, name)
     record = next(one for one in map(attack.own_record, real) if one is not None)
     return {"forged": attack.forgeries(real), "replayed": real,
@@ -426,9 +432,10 @@ def liar(make_cluster):
     """The cluster, the records of its nodes, and n3's keys in hands that they should not be in."""
     cluster = make_cluster(3)
     pairs = give_own_keys(cluster)
-    cluster.start()
+    # From the start on, when every node sends whole records.
+    captured = attack.collect(cluster.net, "n1", 1.5, cluster.start)
     cluster.settle("n1")
-    captured = attack.collect(cluster.net, "n1", 1.5) + attack.collect(cluster.net, "n3", 1.5)
+    captured += attack.collect(cluster.net, "n3", 1.5)
     own = {attack.datagrams.parse(data)[0]["sender"]: attack.own_record(data)
            for _, _, data in captured if attack.own_record(data) is not None}
     known = {name: own[attack.keys.name_id(name)] for name in cluster.nodes}

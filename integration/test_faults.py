@@ -32,9 +32,9 @@ VIPS = {
 }
 
 
-def unexplained(cluster):
+def unexplained(cluster, names):
     """Changes of state of which the node does not say why."""
-    for name in cluster.running():
+    for name in names:
         for line in cluster[name].tool("events", "--json").stdout.splitlines():
             one = json.loads(line)
             if one["kind"] == "state" and not one["reason"]:
@@ -101,7 +101,9 @@ class Run:
         self.chaos.calm()
         self.log_read = {name: len(node.log_text()) for name, node in self.cluster.nodes.items()}
         self.growth.sample()
-        self.breaches += unexplained(self.cluster)
+        # The list of events gets longer, and AddressSanitizer keeps a block of each size that it
+        # ever had. So the node whose memory is measured is asked only at the end.
+        self.breaches += unexplained(self.cluster, set(self.cluster.running()) - {SPARED})
 
     def breach(self, what):
         """With all that happened in this episode."""
@@ -115,6 +117,7 @@ class Run:
 
     def end(self):
         """All have shut down cleanly; the sanitizers have had their say."""
+        self.breaches += unexplained(self.cluster, [SPARED])
         for name in self.cluster.running():
             self.chaos.end_in_order(name)
         self.breaches += self.chaos.breaches

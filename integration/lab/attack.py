@@ -187,11 +187,12 @@ def history(cluster, record, to, hours, restarts=12, seed=7112):
     return said
 
 
-def collect(net, host, seconds):
+def collect(net, host, seconds, at_first=lambda: None):
     """All gossip through this host's port in that time, as (source, target, payload)."""
     found = []
-    deadline = time.monotonic() + seconds
     with wire.open_tap(net, host) as tap:
+        at_first()
+        deadline = time.monotonic() + seconds
         tap.settimeout(0.2)
         while time.monotonic() < deadline:
             try:

@@ -7,8 +7,8 @@ import time
 
 TABLES = ("udp", "udp6", "raw", "raw6", "packet", "netlink", "unix")
 # What is meant to stay: the log is the laboratory's own, an order to drain outlives a restart, and
-# so does what a voter promised.
-KEPT = ("log", "state/drained", "control.sock.voted")
+# so do the last events and what a voter promised.
+KEPT = ("log", "state/drained", "state/events", "control.sock.voted")
 
 
 def sockets(host):

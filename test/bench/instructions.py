@@ -16,8 +16,8 @@ MARGIN = 1.2
 # (function, nodes) -> (how often it is called, instructions of one call). Where a change makes it
 # cheaper, write the new number here.
 KNOWN = {
-    ("bench_beat", 3): (BEATS, 12000),
-    ("bench_beat", 20): (BEATS, 54500),
+    ("bench_beat", 3): (BEATS, 5900),
+    ("bench_beat", 20): (BEATS, 30500),
     ("bench_datagram", 3): (2 * BEATS, 2700),
     ("bench_datagram", 20): (19 * BEATS, 3450),
 }

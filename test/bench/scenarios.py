@@ -33,6 +33,7 @@ ANNOUNCED_SECONDS = 5  # both programs announce an address once more so long aft
 QUIET_BEATS = 4  # of a standby, until vipgossip knows the way to all nodes
 MANY = [f"10.77.{i // 200 + 1}.{i % 200 + 1}" for i in range(500)]
 LOSS_SECONDS = 60
+BUSY_SECONDS = 60
 
 
 def machine(report):
@@ -211,13 +212,21 @@ def worker_killed(subject_class, phase):
                 **machine(report)}
 
 
-def worker_killed_busy(subject_class, phase):
-    """As worker_killed, with twice as many busy programs as there are processors."""
+@contextlib.contextmanager
+def busy_programs(per_processor):
     with contextlib.ExitStack() as stack:
-        for _ in range(2 * os.cpu_count()):
-            hog = subprocess.Popen([sys.executable, "-c", "while True: pass"])
+        for _ in range(per_processor * os.cpu_count()):
+            # The kernel may give all programs of one session the share of one [sched(7)].
+            hog = subprocess.Popen([sys.executable, "-c", "while True: pass"],
+                                   start_new_session=True)
             stack.callback(hog.wait)
             stack.callback(hog.kill)
+        yield
+
+
+def worker_killed_busy(subject_class, phase):
+    """As worker_killed, with twice as many busy programs as there are processors."""
+    with busy_programs(2):
         return worker_killed(subject_class, phase)
 
 
@@ -370,6 +379,15 @@ def same_outage(subject_class, phase, nodes=3):
 def same_outage_20(subject_class, phase):
     """The same with twenty nodes."""
     return same_outage(subject_class, phase, 20)
+
+
+def busy(subject_class, _phase):
+    """15 busy programs per processor for 60 s: how often does the address move?"""
+    with running(subject_class) as subject:
+        before = subject.watch.changes(subject.addresses[0])
+        with busy_programs(15):
+            time.sleep(BUSY_SECONDS)
+        return {"takeovers": subject.watch.changes(subject.addresses[0]) - before}
 
 
 def loss(subject_class, percent):

@@ -46,9 +46,8 @@ __attribute__((noinline)) void bench_beat(struct host *host, struct mono now, st
     }
 }
 
-__attribute__((noinline)) void bench_datagram(struct host *host, struct mono now,
-                                              const struct datagram *datagram,
-                                              struct message_in *message)
+static void receive(struct host *host, struct mono now, const struct datagram *datagram,
+                    struct message_in *message)
 {
     const struct event event = {.type = EVENT_MESSAGE, .now = now, .raw = now, .message = message};
 
@@ -57,14 +56,42 @@ __attribute__((noinline)) void bench_datagram(struct host *host, struct mono now
         core_step(host->core, &event, host->actions);
 }
 
-/* What a standby does by itself is not counted. What it says is heard by nobody: within a second
- * that is not missed. */
-static void run_timers(struct host *host, struct mono now)
+__attribute__((noinline)) void bench_datagram(struct host *host, struct mono now,
+                                              const struct datagram *datagram,
+                                              struct message_in *message)
 {
+    receive(host, now, datagram, message);
+}
+
+static struct mono time_at(const struct cluster *cluster, uint8_t node, uint64_t later_ns)
+{
+    return (struct mono){cluster_local(cluster, node) + later_ns};
+}
+
+/* Hands over what a node sent in its last step. */
+static void deliver(struct cluster *cluster, struct host *from, uint64_t later_ns)
+{
+    static struct datagram made[EGRESS_DATAGRAMS_MAX];
+
+    for (uint64_t left = from->actions->send; left != 0; left &= left - 1) {
+        const uint8_t to = (uint8_t)__builtin_ctzll(left);
+
+        must(wire_egress(from->wire, from->core, to, &from->actions->out[to], made) == 1);
+        receive(&cluster->hosts[to], time_at(cluster, to, later_ns), made, &cluster->message);
+    }
+}
+
+/* What a standby does by itself is not counted. The others must hear it, or they would not rest. */
+static void run_timers(struct cluster *cluster, uint8_t node, uint64_t later_ns)
+{
+    struct host *host = &cluster->hosts[node];
+    const struct mono now = time_at(cluster, node, later_ns);
     const struct event event = {.type = EVENT_TIMER, .now = now, .raw = now};
 
-    while (mono_reached(now, core_deadline(host->core)))
+    while (mono_reached(now, mono_min(core_deadline(host->core), core_beat_deadline(host->core)))) {
         core_step(host->core, &event, host->actions);
+        deliver(cluster, host, later_ns);
+    }
 }
 
 static struct cluster *cluster_at_rest(uint8_t nodes)
@@ -104,9 +131,9 @@ int main(int argc, char **argv)
         bench_beat(holder, now, sent);
         for (unsigned at = 0; at < sent->count; at++) {
             const uint8_t to = sent->items[at].to;
-            const struct mono there = {cluster_local(cluster, to) + later_ns};
+            const struct mono there = time_at(cluster, to, later_ns);
 
-            run_timers(&cluster->hosts[to], there);
+            run_timers(cluster, to, later_ns);
             bench_datagram(&cluster->hosts[to], there, &sent->items[at].datagram, message);
         }
     }

@@ -9,7 +9,8 @@ allowed='memcpy memset memcmp memmove __memcpy_chk __memset_chk __memmove_chk
 __stack_chk_fail _GLOBAL_OFFSET_TABLE_'
 
 defined=$(nm --defined-only -P "$archive" | awk 'NF >= 2 { print $1 }' | sort -u)
-impure=$(nm --undefined-only -P "$archive" | awk 'NF >= 2 { print $1 }' | sort -u |
+# Of objects for link-time optimisation, nm leaves out the calls that the compiler makes by itself.
+impure=$(objdump -t "$archive" | awk '/\*UND\*/ { print $NF }' | sort -u |
     grep -vxF -e "$defined" | grep -vxF "$(echo "$allowed" | tr ' ' '\n')" || true)
 # .data.rel.ro (tables of names in a position-independent program) is read-only once it is loaded.
 globals=$(objdump -t "$archive" | awk '$2 == "O" || $3 == "O" { print }' |

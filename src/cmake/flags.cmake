@@ -62,7 +62,7 @@ else()
     if(VG_HAS_LTO)
       add_compile_options(-flto -ffat-lto-objects -fno-plt)
       # In such objects the assembler names the directory, and gcc does not tell it the map.
-      add_compile_options(-Wa,--debug-prefix-map=${CMAKE_SOURCE_DIR}=.)
+      add_compile_options("SHELL:-Xassembler \"--debug-prefix-map=${CMAKE_SOURCE_DIR}=.\"")
       add_link_options(-fno-lto)
       set(VG_WHOLE_PROGRAM -flto -flto-partition=one -ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)
     endif()

@@ -17,8 +17,11 @@ if(NOT VG_ASAN AND NOT VG_COVERAGE)
             $<TARGET_FILE:vipgossip-checker> $<TARGET_FILE:vipgossip-serve>)
   set_tests_properties(package_libraries PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
   # Two builds of one tree are the same, wherever it lies.
+  file(RELATIVE_PATH BUILD ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
   add_test(NAME package_names_no_build_directory
-    COMMAND sh -c "grep -l -F \"$@\"; test $? = 1" sh ${CMAKE_SOURCE_DIR}/build
+    COMMAND sh -c "grep -l -F \"$@\"; test $? = 1" sh
+            -e ${CMAKE_SOURCE_DIR}/src/ -e ${CMAKE_SOURCE_DIR}/${BUILD}
             $<TARGET_FILE:vipgossipd> $<TARGET_FILE:vipgossip> $<TARGET_FILE:vipgossip-engine>
             $<TARGET_FILE:vipgossip-checker> $<TARGET_FILE:vipgossip-serve>)
+  set_tests_properties(package_names_no_build_directory PROPERTIES TIMEOUT 60)
 endif()

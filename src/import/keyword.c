@@ -96,7 +96,7 @@ static const struct keyword globals[] = {
     {"vrrp_mcast_group4", LEFT_OUT, VRRP},
     {"vrrp_mcast_group6", LEFT_OUT, VRRP},
     {"vrrp_down_timer_adverts", LEFT_OUT,
-     "a node is dead after two intervals, and when its neighbours do not hear it either"},
+     "a node is dead within two intervals, and when its neighbours do not hear it either"},
     {"vrrp_rt_priority", LEFT_OUT, "realtime = true is there for a host that is always busy"},
     {NULL, TAKEN, NULL},
 };
@@ -178,7 +178,7 @@ static const struct keyword instance[] = {
     {"owner_ignore_adverts", LEFT_OUT, VRRP},
     {"kernel_rx_buf_size", LEFT_OUT, VRRP},
     {"down_timer_adverts", LEFT_OUT,
-     "a node is dead after two intervals, and when its neighbours do not hear it either"},
+     "a node is dead within two intervals, and when its neighbours do not hear it either"},
     {"timer_expired_backup", LEFT_OUT, "a holder that was late asks the others before it goes on"},
     {"thread_timer_expired", LEFT_OUT, "a holder that was late asks the others before it goes on"},
     {"debug", LEFT_OUT, "log_level = \"debug\" is for the whole daemon"},

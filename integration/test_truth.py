@@ -447,7 +447,9 @@ def test_holder_that_stood_still_for_a_moment_is_named_as_the_reason_of_the_move
         three.wait_until(lambda name=name, words=words: any(
             line.startswith("Note: VIP web left n1") and words in line
             for line in notes(three[name])), f"{name} says: {words}")
-        assert three[name].tool("status").returncode == 0  # once is no problem
+        # Once is no problem. The others may have yet to say that they hear n1 again.
+        three.wait_until(lambda name=name: three[name].tool("status").returncode == 0,
+                         f"all is well on {name}", 5)
 
 
 def test_third_node_tells_of_two_that_do_not_hear_each_other(three):

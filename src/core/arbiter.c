@@ -144,8 +144,7 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
     switch (arbiter->state) {
     case VIP_STANDBY:
         if (arbiter->released_to != NODE_NONE) {
-            uint64_t patience_ns = claim_patience(core, BIT(arbiter->released_to));
-            deadline = mono_min(deadline, mono_add(arbiter->released_at, patience_ns));
+            deadline = mono_min(deadline, claim_successor_deadline(core, vip));
         }
         return deadline;
     case VIP_CLAIMING:
@@ -157,6 +156,8 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
             struct mono enough =
                 mono_add(arbiter->waits_since, claim_patience(core, arbiter->claimants));
             deadline = mono_reached(core->now, enough) ? deadline : mono_min(deadline, enough);
+        } else if (claim_reads_first(core, vip)) {
+            deadline = mono_min(deadline, core->now); /* the timer comes with empty sockets */
         } else if (mono_before(core->now, arbiter->probe_next) ||
                    mono_before(core->judged, core->now)) { /* the sockets are to be emptied */
             deadline = mono_min(deadline, arbiter->probe_next);

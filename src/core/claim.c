@@ -201,6 +201,12 @@ uint8_t claim_waits_for(const struct core *core, uint8_t vip)
     return claimants == 0 ? NODE_NONE : (uint8_t)__builtin_ctzll(claimants);
 }
 
+/* What waits in the sockets may name a holder. Votes would keep this node out [SPEC R31]. */
+bool claim_reads_first(const struct core *core, uint8_t vip)
+{
+    return core->behind && !lease_is_needed(core, vip);
+}
+
 /* Why does this node claim? */
 static enum reason claim_reason(const struct core *core, uint8_t vip)
 {
@@ -248,12 +254,12 @@ void claim_step(struct core *core, uint8_t vip)
         return;
     }
     follow_claimants(core, vip);
-    if (core->behind && !lease_is_needed(core, vip)) {
-        return; /* what waits in the sockets may name a holder */
-    }
     uint8_t holder = claim_waits_for(core, vip);
     if (holder != NODE_NONE) {
         ask_holder(core, vip, holder);
+        return;
+    }
+    if (claim_reads_first(core, vip)) {
         return;
     }
     switch (probe(core, vip)) {
@@ -287,13 +293,23 @@ void claim_forgive(struct core *core, uint8_t vip)
     }
 }
 
+struct mono claim_successor_deadline(const struct core *core, uint8_t vip)
+{
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    uint64_t patience_ns = claim_patience(core, BIT(arbiter->released_to));
+    if (lease_is_needed(core, vip)) {
+        patience_ns += core->config.vips[vip].lease_ns; /* a voter may have missed the release */
+    }
+    return mono_add(arbiter->released_at, patience_ns);
+}
+
 /* The successor has not taken the VIP within its detection time: leave it out for a while [SPEC
  * R65]. */
 static void judge_successor(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     uint8_t successor = arbiter->released_to;
-    if (successor == NODE_NONE || core->behind) {
+    if (successor == NODE_NONE) {
         return;
     }
     uint8_t holder = election_holder(core, vip);
@@ -302,11 +318,7 @@ static void judge_successor(struct core *core, uint8_t vip)
         arbiter->released_to = NODE_NONE; /* another node has it, or is to have it */
         return;
     }
-    uint64_t patience_ns = claim_patience(core, BIT(successor));
-    if (lease_is_needed(core, vip)) {
-        patience_ns += core->config.vips[vip].lease_ns; /* a voter may have missed the release */
-    }
-    if (mono_elapsed(core->now, arbiter->released_at) >= patience_ns) {
+    if (!core->behind && mono_reached(core->now, claim_successor_deadline(core, vip))) {
         arbiter->refused = successor;
         arbiter->refused_count++;
         arbiter->refused_until = mono_add(core->now, timing_backoff(arbiter->refused_count));

@@ -132,30 +132,20 @@ static void read_clocks(struct core *core, const struct event *event)
     core->raw = event->raw;
 }
 
-static uint64_t lateness_ns(const struct core *core)
-{
-    return mono_elapsed(core->now, mono_max(core->due, core->late_told));
-}
-
-static bool is_stalled(const struct core *core)
-{
-    return lateness_ns(core) > core->config.interval_ns / 2;
-}
-
 /* This node was scheduled too late: others may have announced the address meanwhile [SPEC R37]. */
 static void measure_lateness(struct core *core)
 {
-    uint64_t late_ns = lateness_ns(core);
+    uint64_t late_ns = mono_elapsed(core->now, mono_max(core->due, core->late_told));
+    core->late_told = core->now;
     if (late_ns > core->counters.lateness_max_ns) {
         core->counters.lateness_max_ns = late_ns;
     }
-    if (is_stalled(core)) {
+    if (late_ns > core->config.interval_ns / 2) {
         core->counters.stalls++;
         for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
             vip_announce_again(core, vip);
         }
     }
-    core->late_told = core->now;
 }
 
 static void take_link(struct core *core, uint8_t vip, bool up)
@@ -271,8 +261,7 @@ static void set_deadline(struct core *core, bool timer)
         core->due = MONO_NEVER;
         return;
     }
-    /* A deadline that has passed makes the engine empty its sockets. */
-    core->due_rest = core->behind ? core->judged : rest_deadline(core);
+    core->due_rest = rest_deadline(core);
     core->due_silence = suspicion_deadline(core);
     core->due = next_deadline(core);
     if (timer) {
@@ -305,7 +294,7 @@ static bool take_alone(struct core *core, const struct event *event)
 static bool beat_alone(struct core *core, const struct event *event)
 {
     struct mono other = mono_min(core->due_rest, core->due_silence);
-    if (event->type != EVENT_BEAT || !rests_before(core, other) || core->behind ||
+    if (event->type != EVENT_BEAT || !rests_before(core, other) ||
         mono_elapsed(core->now, core->decided) >=
             timing_slow(core->config.interval_ns, core->size) ||
         !beat_is_steady(core)) {
@@ -342,9 +331,11 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
     ret->beats = false;
     core->actions = ret;
     read_clocks(core, event);
+    /* Until a deadline passes, this node cannot tell a stall from a time without news. */
+    bool paused = mono_elapsed(event->now, core->now) > core->config.interval_ns / 2;
+    core->behind = !timer && (core->behind || paused);
     core->now = event->now;
     core->judged = timer ? event->now : mono_max(core->judged, mono_min(event->now, core->due));
-    core->behind = !timer && (core->behind || is_stalled(core));
     if (take_alone(core, event) || beat_alone(core, event)) {
         core->actions = NULL;
         return;

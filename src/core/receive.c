@@ -84,6 +84,9 @@ static void rise(struct core *core, uint8_t node, const struct message_in *messa
     if (proved || vouched) {
         members_set_state(core, node, MEMBER_ALIVE, REASON_HEARD);
         rivals_answer(core, node);
+        if (!members_is_unheard(core, node, core->judged)) {
+            (void)outbox_to(core, node); /* the last record named it as not heard [SPEC R14] */
+        }
     } else if (node == message->peer && mono_elapsed(core->now, member->tested) >=
                                             timing_spacing(core->config.interval_ns) / 2) {
         member->tested = core->now;

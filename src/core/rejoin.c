@@ -23,14 +23,23 @@ void rejoin_lose(struct core *core, uint8_t vip)
         rejoin->is_lost = true;
         rejoin->lost = core->now;
     }
+    if (rejoin->down.ns == 0) {
+        rejoin->down = core->now;
+    }
 }
 
 void rejoin_begin(struct core *core, uint8_t vip)
 {
+    struct rejoin *rejoin = &core->arbiters[vip].rejoin;
     rejoin_lose(core, vip);
+    uint64_t down_ns = mono_elapsed(core->now, rejoin->down);
+    rejoin->down = (struct mono){0};
+    if (core->arbiters[vip].asking.runs && down_ns < timing_detection(core->config.interval_ns)) {
+        return; /* a link that flickers must not wait for ever */
+    }
     /* Votes keep a second holder out without any wait. */
-    uint64_t wait_ns = lease_is_needed(core, vip) ? 0 : RESOLVE_NS;
-    core->arbiters[vip].rejoin.resolved = mono_add(core->now, wait_ns);
+    bool waits = core->size > 1 && !lease_is_needed(core, vip);
+    rejoin->resolved = mono_add(core->now, waits ? RESOLVE_NS : 0);
 }
 
 void rejoin_end(struct core *core, uint8_t vip)
@@ -43,10 +52,11 @@ bool rejoin_is_recent(const struct core *core, uint8_t vip)
     return mono_before(core->now, core->arbiters[vip].rejoin.resolved);
 }
 
-/* Does a record of the node date from the hello? */
+/* Does a record or an answer of the node date from the hello? */
 static bool has_spoken(const struct member *member, const struct arbiter *arbiter)
 {
-    return member->has_record && !mono_before(member->heard, arbiter->asking.since);
+    return member->has_record &&
+           !mono_before(mono_max(member->heard, member->answered), arbiter->asking.since);
 }
 
 /* Could the node hold the VIP, though no record that counts says so? */

@@ -61,9 +61,7 @@ void start_ask(struct core *core, uint8_t vip)
     if (core->phase > PHASE_SERVING || starts) {
         return;
     }
-    if (!core->arbiters[vip].asking.runs) { /* a link that flaps must not wait for ever */
-        rejoin_begin(core, vip);
-    }
+    rejoin_begin(core, vip);
     struct mono soon = mono_add(core->now, timing_spacing(core->config.interval_ns));
     core->ask_next = asks_alone(core) ? mono_min(core->ask_next, soon) : core->now;
     core->arbiters[vip].asking = (struct asking){
@@ -175,7 +173,7 @@ static void ask(struct core *core, bool timer)
         if (!asking->runs) {
             continue;
         }
-        if (over || all_were_heard(core, asking->since)) {
+        if (over || (all_were_heard(core, asking->since) && !rejoin_waits(core, vip))) {
             serve_vip(core, vip);
         } else if (due && asking->rounds < ROUNDS) {
             newest = mono_max(newest, asking->since);

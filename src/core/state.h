@@ -96,7 +96,8 @@ struct asking {
 /* From the loss of a link until the hello after its return is over [SPEC R40]. */
 struct rejoin {
     bool is_lost;
-    struct mono lost;
+    struct mono lost;     /* first */
+    struct mono down;     /* since then it is down now; 0: it is not */
     struct mono resolved; /* by then the kernel has found its neighbours */
 };
 
@@ -335,7 +336,7 @@ struct core {
     uint64_t retired;      /* bit per VIP that goes with the next reload */
     bool peer_heard;       /* some peer was confirmed since this node started */
     bool mute;             /* not one datagram of the last heartbeat could be sent */
-    bool behind;           /* it was stalled, and has not emptied its sockets since [SPEC R31] */
+    bool behind;           /* it may have stalled since it emptied its sockets [SPEC R31] */
     bool dirty;            /* something that the election looks at changed */
     uint8_t phase_rounds;  /* hello or leaving rounds sent */
     struct mono phase_started;

@@ -426,7 +426,9 @@ UNITS = {
     },
     "core_handover": {
         "a stalled node claims before it has read": {"core/claim.c": [(
-            "    if (core->behind && !lease_is_needed(core, vip)) {", "    if (false) {")]},
+            "    if (claim_reads_first(core, vip)) {", "    if (false) {")]},
+        "a claim that has to read first waits for any timer": {"core/arbiter.c": [(
+            "} else if (claim_reads_first(core, vip)) {", "} else if (false) {")]},
         "who is releasing does not hold it": {"core/election.c": [(
             "vip, IN_STATE(VIP_HOLDING) | IN_STATE(VIP_RELEASING)",
             "vip, IN_STATE(VIP_HOLDING)")]},
@@ -455,6 +457,8 @@ UNITS = {
             "    if (!is_among_first(core, core->config.self, node) && node == NODE_NONE) {")]},
     },
     "core_gossip": {
+        "a node that a relay vouches for is told nothing": {"core/receive.c": [(
+            "(void)outbox_to(core, node); /* the last record", "; /* the last record")]},
         "who is unknown waits for those that live": {"core/beat.c": [(
             "(uint8_t)(UNHEARD_MAX - (rest < UNHEARD_REST ? rest : UNHEARD_REST))",
             "UNHEARD_MAX")]},
@@ -481,8 +485,13 @@ UNITS = {
             "member->died) < NOTICE_NS;", "member->died) == NOTICE_NS;")]},
         "no node starts during a long outage": {"core/rejoin.c": [(
             "(was_long && !hears)", "(was_long && !hears && misses)")]},
-        "a link that flaps waits for ever": {"core/start.c": [(
-            "if (!core->arbiters[vip].asking.runs) { /* a link", "{ /* a link")]},
+        "a link that flaps waits for ever": {"core/rejoin.c": [(
+            "down_ns < timing_detection(core->config.interval_ns)", "down_ns == UINT64_MAX")]},
+        "a second outage begins no new wait": {"core/rejoin.c": [(
+            "down_ns < timing_detection(core->config.interval_ns)", "down_ns != UINT64_MAX")]},
+        "no node that has left starts during a long outage": {"core/start.c": [(
+            " && !rejoin_waits(core, vip))) {", ")) {")]},
+        "a node without peers waits for them": {"core/rejoin.c": [("core->size > 1 && ", "")]},
         "a node that can send again does not wait for its kernel": {"core/core.c": [(
             "start_unmuted(core);", "start_hello(core);")]},
     },
@@ -555,6 +564,9 @@ UNITS = {
             "wire->peers[arrival.sender].told_times = 0;", "(void)0;")]},
     },
     "core_stall": {
+        "only a missed deadline shows a stall": {"core/core.c": [(
+            "paused = mono_elapsed(event->now, core->now)",
+            "paused = mono_elapsed(event->now, core->due)")]},
         "who ran late announces nothing": {"core/core.c": [(
             "            vip_announce_again(core, vip);", "            (void)vip;")]},
     },

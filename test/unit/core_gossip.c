@@ -351,6 +351,22 @@ static void test_a_node_that_has_stopped_owes_no_heartbeat(void **unused)
     free(core);
 }
 
+/* Else it would say until the next slow beat that this node does not hear it. */
+static void test_a_node_for_which_a_relay_vouches_learns_that_it_is_heard(void **unused)
+{
+    (void)unused;
+    struct core *core = core_that_hears(2);
+    struct record record = record_of(1, 2, VIP_STANDBY);
+    core->members[1].state = MEMBER_DEAD;
+    core->members[1].died = core->now;
+    hear(core, 1, &record);
+    record.seq++;
+    hear_through(core, 2, &record, 0);
+    assert_int_equal(core->members[1].state, MEMBER_ALIVE);
+    assert_true(sends_to(1));
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -370,6 +386,7 @@ int main(void)
         cmocka_unit_test(test_a_late_heartbeat_is_one_stall_however_it_came),
         cmocka_unit_test(test_a_holder_past_its_own_deadline_releases_and_does_not_beat_on),
         cmocka_unit_test(test_a_node_that_has_stopped_owes_no_heartbeat),
+        cmocka_unit_test(test_a_node_for_which_a_relay_vouches_learns_that_it_is_heard),
     };
     return cmocka_run_group_tests_name("core_gossip", tests, NULL, NULL);
 }

@@ -139,16 +139,44 @@ static struct cluster *start_with(uint8_t alive)
     return cluster;
 }
 
-static void test_a_node_waits_for_a_peer_that_started_during_a_long_outage(void **unused)
+static void start_peer_during_outage(struct cluster *cluster)
 {
-    (void)unused;
-    struct cluster *cluster = start_with(1);
     cluster_link(cluster, RETURNING, false);
     cluster_start(cluster, HOLDER);
     cluster_run(cluster, 5 * NS_PER_S);
     hide(cluster, RETURNING, HOLDER);
     cluster_link(cluster, RETURNING, true);
     expect_clean_return(cluster);
+}
+
+static void test_a_node_waits_for_a_peer_that_started_during_a_long_outage(void **unused)
+{
+    (void)unused;
+    start_peer_during_outage(start_with(1));
+    struct cluster *cluster = start(VIP_AVAILABLE, 1);
+    cluster_stop(cluster, HOLDER);
+    cluster_stop(cluster, THIRD);
+    cluster_run(cluster, NS_PER_S);
+    start_peer_during_outage(cluster);
+}
+
+/* The port negotiates twice, and the link is back for good about when the first wait ends. */
+static void test_a_node_waits_anew_after_a_second_outage(void **unused)
+{
+    (void)unused;
+    for (uint64_t down_ns = NS_PER_S; down_ns < 3 * NS_PER_S; down_ns += T_NS) {
+        struct cluster *cluster = start_with(2);
+        cluster_link(cluster, RETURNING, false);
+        cluster_run(cluster, NS_PER_S);
+        hide(cluster, RETURNING, HOLDER);
+        cluster_link(cluster, RETURNING, true);
+        cluster_run(cluster, T_NS);
+        cluster_link(cluster, RETURNING, false);
+        cluster_run(cluster, down_ns);
+        hide(cluster, RETURNING, HOLDER);
+        cluster_link(cluster, RETURNING, true);
+        expect_clean_return(cluster);
+    }
 }
 
 /* From the link's return until the node holds the VIP. Frees the cluster. */
@@ -172,6 +200,17 @@ static void test_a_node_that_misses_nobody_does_not_wait(void **unused)
     assert_in_range(return_ns(start_with(3), 3 * NS_PER_S), 0, T_NS / 10);
     assert_in_range(return_ns(start_with(2), 3 * NS_PER_S), 2 * T_NS, 3 * T_NS);
     assert_in_range(return_ns(start_with(1), T_NS), 2 * T_NS, 4 * T_NS);
+}
+
+static void test_a_cluster_of_one_node_waits_for_nobody(void **unused)
+{
+    (void)unused;
+    const struct cluster_config config = {
+        .node_count = 1, .vip_count = 1, .interval_ns = T_NS, .priority = {100}, .seed = 1};
+    struct cluster *cluster = cluster_new(&config);
+    cluster_start(cluster, RETURNING);
+    cluster_run(cluster, NS_PER_S);
+    assert_in_range(return_ns(cluster, 3 * NS_PER_S), 0, T_NS / 10);
 }
 
 static void test_the_wait_for_a_dead_node_is_bounded_and_needless_with_votes(void **unused)
@@ -210,7 +249,9 @@ int main(void)
         cmocka_unit_test(test_a_node_waits_when_it_can_send_again),
         cmocka_unit_test(test_two_nodes_that_return_together_wait_for_the_third),
         cmocka_unit_test(test_a_node_waits_for_a_peer_that_started_during_a_long_outage),
+        cmocka_unit_test(test_a_node_waits_anew_after_a_second_outage),
         cmocka_unit_test(test_a_node_that_misses_nobody_does_not_wait),
+        cmocka_unit_test(test_a_cluster_of_one_node_waits_for_nobody),
         cmocka_unit_test(test_the_wait_for_a_dead_node_is_bounded_and_needless_with_votes),
         cmocka_unit_test(test_a_link_that_flaps_does_not_prolong_the_wait),
     };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * A holder that was not scheduled for a moment, and kept its address: who do the neighbours believe
- * when it goes on? [SPEC R37]
+ * A node that was not scheduled for a moment goes on, and another one has taken the VIP meanwhile
+ * [SPEC R31, R37].
  */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -60,10 +60,41 @@ static void test_neighbours_believe_a_holder_that_another_one_replaced_unheard(v
     cluster_free(cluster);
 }
 
+/* The holder stops, and a third node takes the place of the stalled successor. That may wake before
+ * any of its own deadlines, so it cannot know that it is late. */
+static void test_a_stalled_successor_reads_who_took_its_place(void **unused)
+{
+    (void)unused;
+    for (uint64_t stall_ns = T_NS / 20; stall_ns < 3 * T_NS; stall_ns += T_NS / 20) {
+        const struct cluster_config config = {.node_count = 3,
+                                              .vip_count = 1,
+                                              .interval_ns = T_NS,
+                                              .preempt = true,
+                                              .priority = {200, 150, 100},
+                                              .seed = stall_ns};
+        struct cluster *cluster = cluster_new(&config);
+        for (uint8_t node = 0; node < config.node_count; node++) {
+            cluster_start(cluster, node);
+        }
+        cluster_run(cluster, 10 * NS_PER_S);
+        uint64_t seq = cluster_member_seq(cluster, OTHER, HOLDER);
+        while (cluster_member_seq(cluster, OTHER, HOLDER) == seq) {
+            cluster_run(cluster, NS_PER_MS);
+        }
+        cluster_stall(cluster, OTHER, stall_ns);
+        cluster_stop(cluster, HOLDER);
+        cluster_run(cluster, NS_PER_S);
+        assert_int_equal(cluster_dual_ns(cluster), 0);
+        assert_int_equal(cluster_holders(cluster, 0), 1U << OTHER);
+        cluster_free(cluster);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_neighbours_believe_a_holder_that_another_one_replaced_unheard),
+        cmocka_unit_test(test_a_stalled_successor_reads_who_took_its_place),
     };
     return cmocka_run_group_tests_name("core_stall", tests, NULL, NULL);
 }

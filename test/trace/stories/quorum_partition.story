@@ -66,21 +66,21 @@ gap
 [15003.265] C vip0 holding -> releasing (B): a preferred node claims it
 [15003.296] A vip0 holder - -> C: nobody held it
 [15003.325] C vip0 releasing -> standby (B): a preferred node claims it
-[15003.667] A vip0 standby -> claiming (C): nobody held it
-[15003.732] B vip0 claiming -> holding (C): this node is preferred to the holder
-[15003.732] B vip0 holder C -> B: the holder handed it over
-[15003.829] C vip0 holder C -> B: a preferred node claims it
-[15003.891] E vip0 holder C -> B: the holder handed it over
-[15003.906] A vip0 holder C -> B: the holder handed it over
-[15003.953] D vip0 holder C -> B: the holder handed it over
-[15004.011] B vip0 holding -> releasing (A): a preferred node claims it
-[15004.071] B vip0 releasing -> standby (A): a preferred node claims it
-[15004.496] A vip0 claiming -> holding (B): nobody held it
-[15004.496] A vip0 holder B -> A: the holder handed it over
-[15004.558] B vip0 holder B -> A: a preferred node claims it
-[15004.566] C vip0 holder B -> A: the holder handed it over
-[15004.666] D vip0 holder B -> A: the holder handed it over
-[15004.695] E vip0 holder B -> A: the holder handed it over
+[15003.620] B vip0 claiming -> holding (C): this node is preferred to the holder
+[15003.620] B vip0 holder C -> B: the holder handed it over
+[15003.688] E vip0 holder C -> B: the holder handed it over
+[15003.742] A vip0 standby -> claiming (C): nobody held it
+[15003.774] C vip0 holder C -> B: a preferred node claims it
+[15003.839] B vip0 holding -> releasing (A): a preferred node claims it
+[15003.899] B vip0 releasing -> standby (A): a preferred node claims it
+[15003.958] D vip0 holder C -> B: the holder handed it over
+[15003.962] A vip0 holder C -> B: the holder handed it over
+[15004.277] A vip0 claiming -> holding (B): nobody held it
+[15004.277] A vip0 holder B -> A: the holder handed it over
+[15004.350] B vip0 holder B -> A: a preferred node claims it
+[15004.452] C vip0 holder B -> A: the holder handed it over
+[15004.535] D vip0 holder B -> A: the holder handed it over
+[15004.591] E vip0 holder B -> A: the holder handed it over
 = vip0: A
 = two holders for 0.000 ms
 = no holder for 80.161 ms at most

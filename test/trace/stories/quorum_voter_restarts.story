@@ -47,7 +47,7 @@ dual
 [14500.823] A vip0 standby -> claiming (B): this node is preferred to the holder
 [14500.894] B vip0 holding -> releasing (A): a preferred node claims it
 [14500.954] B vip0 releasing -> standby (A): a preferred node claims it
-[15101.048] B vip0 standby -> claiming: the node that it was released to did not take it
+[15100.954] B vip0 standby -> claiming: the node that it was released to did not take it
 = vip0:
 [24500.857] A vip0 claiming -> holding (B): this node is preferred to the holder
 [24500.857] A vip0 holder B -> A: the holder handed it over

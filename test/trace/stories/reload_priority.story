@@ -30,20 +30,20 @@ gap
 # the same again, everywhere
 # C is to be preferred
 [ 4000.000] C vip0 standby -> claiming (A): this node is preferred to the holder
-[ 4000.071] A vip0 holding -> releasing (C): a preferred node claims it
-[ 4000.131] A vip0 releasing -> standby (C): a preferred node claims it
-[ 4000.568] C vip0 claiming -> holding (A): this node is preferred to the holder
-[ 4000.568] C vip0 holder A -> C: the holder handed it over
-[ 4000.656] A vip0 holder A -> C: a preferred node claims it
-[ 4000.822] B vip0 holder A -> C: the holder handed it over
+[ 4000.254] A vip0 holding -> releasing (C): a preferred node claims it
+[ 4000.314] A vip0 releasing -> standby (C): a preferred node claims it
+[ 4000.501] C vip0 claiming -> holding (A): this node is preferred to the holder
+[ 4000.501] C vip0 holder A -> C: the holder handed it over
+[ 4000.782] B vip0 holder A -> C: the holder handed it over
+[ 4000.820] A vip0 holder A -> C: a preferred node claims it
 # and then not to be the last of them
-[ 5000.097] A vip0 standby -> claiming (C): this node is preferred to the holder
-[ 5000.285] C vip0 holding -> releasing (A): a preferred node claims it
-[ 5000.345] C vip0 releasing -> standby (A): a preferred node claims it
-[ 5000.550] A vip0 claiming -> holding (C): this node is preferred to the holder
-[ 5000.550] A vip0 holder C -> A: the holder handed it over
-[ 5000.805] B vip0 holder C -> A: the holder handed it over
-[ 5000.880] C vip0 holder C -> A: a preferred node claims it
+[ 5000.188] A vip0 standby -> claiming (C): this node is preferred to the holder
+[ 5000.289] C vip0 holding -> releasing (A): a preferred node claims it
+[ 5000.349] C vip0 releasing -> standby (A): a preferred node claims it
+[ 5000.606] A vip0 claiming -> holding (C): this node is preferred to the holder
+[ 5000.606] A vip0 holder C -> A: the holder handed it over
+[ 5000.834] C vip0 holder C -> A: a preferred node claims it
+[ 5000.937] B vip0 holder C -> A: the holder handed it over
 = vip0: A
 = two holders for 0.000 ms
-= no holder for 0.437 ms at most
+= no holder for 0.258 ms at most

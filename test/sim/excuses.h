@@ -46,6 +46,7 @@
     X(LEFT_BEHIND, "S6", "the kernel removes what a dead daemon left: no VIP moves")             \
     X(WITNESS, "S2", "who has just started, or was frozen, is no witness against others")        \
     X(SLEWED, "S2", "clocks are wrong by more than 1 %")                                         \
+    X(ASKS_FIRST, "R40", "a reload has made the successor say hello just after its claim")       \
     X(UNFIT, "R63", "the successor cannot take it: its kernel, its interface")                   \
     X(ANOTHER, "R63", "the successor elects somebody who came back since, or has just died")     \
     X(NAME_STAYS, "R67", "whose name stays in a record is announced against when it goes")       \

@@ -239,6 +239,9 @@ static void judge_handover(struct judge *judge, uint8_t node, uint8_t v)
         judge_is_settled(judge) && judge->direct && judge->conditions.loss_permille == 0 &&
         !judge->slewed && judge->fault_ns <= vip->releasing_ns[node] &&
         judge_is_steady(judge, successor, judge_convergence_ns(judge)) &&
+        !excused(judge->journal, EXCUSE_ASKS_FIRST,
+                 judge->news_ns != 0 &&
+                     since(judge, judge->news_ns) <= judge_convergence_ns(judge)) &&
         !excused(judge->journal, EXCUSE_UNFIT, is_unfit(judge, successor, v)) &&
         !excused(judge->journal, EXCUSE_ANOTHER,
                  died_anybody_lately(judge) || elects_another(judge, successor, v))) {

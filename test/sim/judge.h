@@ -220,6 +220,7 @@ bool judge_is_voted(const struct judge *judge, uint8_t vip);
 /* Does somebody give five slow beats to a node that is dead or not scheduled, because its last
  * record said that it did not hear him [SPEC R30]? */
 bool judge_is_patient(const struct judge *judge);
+bool judge_rejoins_unanswered(const struct judge *judge, uint8_t vip);
 void judge_break(struct judge *judge, enum rule rule, uint8_t node, uint8_t vip);
 
 /* --- spans, independent of the core's [SPEC R3] --- */

@@ -204,7 +204,7 @@ bool judge_rejoins_unanswered(const struct judge *judge, uint8_t vip)
     for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
         const struct judge_node *state = &judge->nodes[node];
         all_answer &= state->down_since_ns == NEVER;
-        lately |= state->down_since_ns == NEVER && relinked_lately(judge, state, vip);
+        lately |= cluster_is_alive(judge->cluster, node) && relinked_lately(judge, state, vip);
     }
     return lately && !all_answer;
 }

@@ -50,7 +50,6 @@ static inline uint64_t since(const struct judge *judge, uint64_t then_ns)
 bool judge_is_settled(const struct judge *judge);
 /* Run, alive and with a link for that long, and known to be. */
 bool judge_is_steady(const struct judge *judge, uint8_t node, uint64_t span_ns);
-bool judge_rejoins_unanswered(const struct judge *judge, uint8_t vip);
 /* Between two rounds of questions to a node with that interval. */
 uint64_t judge_round_ns(uint64_t interval_ns);
 /* Do two nodes not hear each other straight, and have not had to notice yet? */

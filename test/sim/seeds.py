@@ -31,6 +31,9 @@ SEEDS = {
     5374: "judge: patience with a silent node ended in the moment of its start",
     8279: "core: the first deadline of a claimant was later than its last heartbeat allowed",
     12420: "simulator: news of a frozen keeper overtook earlier news while its engine stalled",
+    7001041: "judge: a node that woke late still waited for one that it had lost with its link",
+    7003151: "judge: a reload made the successor say hello between its claim and the release",
+    7004420: "judge: a node that was cut off was not allowed the wait after its link's return",
     820296: "core: a claimant told of its address after its deadline said that it holds it",
 }
 

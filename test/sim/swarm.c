@@ -441,6 +441,12 @@ static void converge(struct swarm *swarm)
         judge_fault(judge);
         cluster_run(swarm->cluster, judge_convergence_ns(judge));
     }
+    for (uint8_t vip = 0; vip < cluster_vip_count(swarm->cluster); vip++) {
+        /* A stalled node may have learnt of its link's return only just now [SPEC S3]. */
+        while (judge->broken == RULE_NONE && judge_rejoins_unanswered(judge, vip)) {
+            cluster_run(swarm->cluster, judge_convergence_ns(judge));
+        }
+    }
     while (judge->broken == RULE_NONE && cluster_now(swarm->cluster) < judge->backoff_until_ns) {
         /* A back-off is over, and what follows from it may begin another one. */
         uint64_t rest_ns = judge->backoff_until_ns - cluster_now(swarm->cluster);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The hello of a node, and its clean shutdown [SPEC R40..R43, R66]. */
 #include "core_support.h"
+#include "start.h"
 #include "timing.h"
 
 #define DETECTION_NS timing_detection(T_NS)
@@ -223,6 +224,28 @@ static void test_an_answer_that_leaves_the_holder_dead_ends_no_hello(void **unus
     free(core);
 }
 
+/* The same for the hello of all VIPs, which does not wait for the kernel. */
+static void test_such_an_answer_ends_no_hello_after_a_stall_either(void **unused)
+{
+    (void)unused;
+    struct core_config config = default_config();
+    config.node_count = 2;
+    struct core *core = serve_core(&config);
+    struct record holder = record_of(1, 1, VIP_HOLDING);
+    holder.next_ms = holder.interval_ms;
+    hear(core, 1, &holder);
+    run(core, T_NS + T_NS / 2);
+    start_hello(core);
+    struct mono asked = core->now;
+    run(core, T_NS);
+    assert_int_equal(core->members[1].state, MEMBER_DEAD);
+    holder.seq++;
+    say_own(core, 1, &holder)->answer = asked.ns;
+    deliver(core);
+    assert_true(core_is_asking(core, 0));
+    free(core);
+}
+
 /* A relayed record is no news beside the direct one, so node 2 cannot vouch for the holder. */
 static void test_a_hello_waits_for_a_node_that_is_heard_and_does_not_answer(void **unused)
 {
@@ -438,6 +461,7 @@ int main(void)
         cmocka_unit_test(test_a_vip_says_hello_anew_when_its_interface_comes_back_in_the_middle),
         cmocka_unit_test(test_an_interface_that_flaps_keeps_no_other_vip_waiting),
         cmocka_unit_test(test_an_answer_that_leaves_the_holder_dead_ends_no_hello),
+        cmocka_unit_test(test_such_an_answer_ends_no_hello_after_a_stall_either),
         cmocka_unit_test(test_a_hello_waits_for_a_node_that_is_heard_and_does_not_answer),
         cmocka_unit_test(test_a_hello_does_not_wait_for_a_node_that_has_fallen_silent),
         cmocka_unit_test(test_vips_that_say_hello_together_share_their_rounds),

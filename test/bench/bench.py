@@ -26,7 +26,7 @@ DOCUMENT_COLUMNS = 120
 
 # Scenario, how often of the rounds asked for (1: once), and whether it runs unasked.
 TABLE = [
-    ("node_dies", None, True), ("takeover_parts", None, True), ("growth", 3, True),
+    ("node_dies", None, True), ("takeover_parts", None, True), ("growth", 5, True),
     ("node_dies_quorum", None, True), ("ordered_stop", None, True),
     ("false_takeover", None, True),
     ("preferred_returns", None, True), ("worker_killed", None, True), ("all_killed", 1, True),
@@ -44,7 +44,7 @@ def arguments():
     parser = argparse.ArgumentParser(prog="bench", description=__doc__)
     parser.add_argument("--rounds", type=int, default=7, help="of each scenario [7]")
     parser.add_argument("--only", help="scenarios, separated by commas: " + ", ".join(names))
-    parser.add_argument("--minutes", type=float, default=40, help="begin no round after [40]")
+    parser.add_argument("--minutes", type=float, default=60, help="begin no round after [60]")
     parser.add_argument("--json", type=pathlib.Path, default=paths.BUILD / "bench.json",
                         help="where the figures go [build/bench.json]")
     parser.add_argument("--write", action="store_true", help="write docs/BENCH.md")

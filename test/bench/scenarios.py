@@ -31,6 +31,7 @@ FOR_EVER_SECONDS = 5  # that two holders for so long will not end by itself
 IDLE_SECONDS = 10
 ANNOUNCED_SECONDS = 5  # both programs announce an address once more so long after taking it
 QUIET_BEATS = 4  # of a standby, until vipgossip knows the way to all nodes
+SLOW_SECONDS_MAX = 5  # between two of them [SPEC R2]
 MANY = [f"10.77.{i // 200 + 1}.{i % 200 + 1}" for i in range(500)]
 LOSS_SECONDS = 60
 BUSY_SECONDS = 60
@@ -51,19 +52,23 @@ def running(subject_class, **options):
     return subject
 
 
+def lose_holder(subject, phase):
+    client = subject.client()
+    time.sleep(WARM_UP_SECONDS)
+    subject.wait_phase(phase)
+    died_ns = time.monotonic_ns()
+    subject.net.isolate("n1")
+    subject.nodes["n1"].kill()
+    subject.wait(lambda: subject.taken_ns("n2", died_ns), "n2 takes over")
+    time.sleep(AFTER_SECONDS)
+    report = client.stop()
+    return {"outage_ms": report.outage_ms_in(died_ns), **machine(report)}
+
+
 def node_dies(subject_class, phase, nodes=3):
     """The holder's host dies: all its traffic stops, then its processes."""
     with running(subject_class, nodes=nodes) as subject:
-        client = subject.client()
-        time.sleep(WARM_UP_SECONDS)
-        subject.wait_phase(phase)
-        died_ns = time.monotonic_ns()
-        subject.net.isolate("n1")
-        subject.nodes["n1"].kill()
-        subject.wait(lambda: subject.taken_ns("n2", died_ns), "n2 takes over")
-        time.sleep(AFTER_SECONDS)
-        report = client.stop()
-        return {"outage_ms": report.outage_ms_in(died_ns), **machine(report)}
+        return lose_holder(subject, phase)
 
 
 def event_ns(node, to):
@@ -98,13 +103,22 @@ def takeover_parts(subject_class, _phase):
 
 
 def growth(subject_class, phase):
-    """The holder's host dies with 3 and with 64 nodes, at an interval of 1 s: all 64 share this
-    machine. Only vipgossip does it."""
+    """With 3 and with 64 nodes, at the default interval of 200 ms: nothing happens, then the
+    holder's host dies. Only vipgossip does it."""
     if subject_class.label != "vipgossip":
         return {}
-    small = node_dies(subject.VipgossipSlowest, phase)
-    large = node_dies(subject.VipgossipSlowest, phase, nodes=64)
-    return {"outage_ms_with_3": small["outage_ms"], "outage_ms_with_64": large["outage_ms"]}
+    figures = {}
+    for nodes in (3, 64):
+        with subject.VipgossipDefault(nodes=nodes) as cluster:
+            # Nodes that start at once on one machine would take its load for their round trips.
+            for name in cluster.nodes:
+                cluster.start(name)
+                time.sleep(cluster.interval_ms / 1000)
+            cluster.settle()
+            measured = {**cost(cluster), **lose_holder(cluster, phase)}
+        figures.update({f"{name}_with_{nodes}": measured[name]
+                        for name in ("outage_ms", "cpu_holder_ms_per_s", "cpu_second_ms_per_s")})
+    return figures
 
 
 def node_dies_quorum(subject_class, phase):
@@ -337,19 +351,24 @@ def connections(subject_class, _phase):
                 "opened_per_s_without_rules": without, "opened_per_s_with_rules": with_rules}
 
 
-def idle(subject_class, nodes):
+def cost(subject):
     """What a quiet cluster costs: one second of holder and of second, and memory."""
+    names = list(subject.nodes)
+    slow_seconds = min(2 * len(names) * subject.interval_ms / 1000, SLOW_SECONDS_MAX)
+    time.sleep(max(ANNOUNCED_SECONDS, QUIET_BEATS * slow_seconds))
+    before = {name: (subject.cpu_ms(name), subject.sent_bytes(name)) for name in names}
+    time.sleep(IDLE_SECONDS)
+    after = {name: (subject.cpu_ms(name), subject.sent_bytes(name)) for name in names}
+    cpu = {n: (after[n][0] - before[n][0]) / IDLE_SECONDS for n in names}
+    sent = {n: (after[n][1] - before[n][1]) / IDLE_SECONDS for n in names}
+    return {"cpu_holder_ms_per_s": cpu["n1"], "cpu_second_ms_per_s": cpu["n2"],
+            "cpu_all_ms_per_s": sum(cpu.values()), "bytes_all_per_s": sum(sent.values()),
+            "pss_holder_kb": subject.pss_kb("n1"), "pss_second_kb": subject.pss_kb("n2")}
+
+
+def idle(subject_class, nodes):
     with running(subject_class, nodes=nodes) as subject:
-        names = list(subject.nodes)
-        time.sleep(max(ANNOUNCED_SECONDS, QUIET_BEATS * 2 * nodes * subject.interval_ms / 1000))
-        before = {name: (subject.cpu_ms(name), subject.sent_bytes(name)) for name in names}
-        time.sleep(IDLE_SECONDS)
-        after = {name: (subject.cpu_ms(name), subject.sent_bytes(name)) for name in names}
-        cpu = {n: (after[n][0] - before[n][0]) / IDLE_SECONDS for n in names}
-        sent = {n: (after[n][1] - before[n][1]) / IDLE_SECONDS for n in names}
-        return {"cpu_holder_ms_per_s": cpu["n1"], "cpu_second_ms_per_s": cpu["n2"],
-                "cpu_all_ms_per_s": sum(cpu.values()), "bytes_all_per_s": sum(sent.values()),
-                "pss_holder_kb": subject.pss_kb("n1"), "pss_second_kb": subject.pss_kb("n2")}
+        return cost(subject)
 
 
 def idle_3(subject_class, _phase):

@@ -158,10 +158,10 @@ class VipgossipSlower(Vipgossip):
     interval_ms = 240
 
 
-class VipgossipSlowest(Vipgossip):
-    """With so many nodes on one machine that they would keep each other waiting."""
+class VipgossipDefault(Vipgossip):
+    """With the default interval. At 100 ms, 64 nodes on one machine keep each other waiting."""
 
-    interval_ms = 1000
+    interval_ms = 200
 
 
 class VipgossipQuorum(Vipgossip):

@@ -47,7 +47,7 @@ endif()
 add_test(NAME tidy COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/tidy.py ${CMAKE_SOURCE_DIR})
 set_tests_properties(tidy PROPERTIES TIMEOUT 60 LABELS lint)
 if(CMAKE_C_COMPILER_ID MATCHES "Clang")
-  foreach(CHECK format cppcheck clang-tidy shellcheck)
+  foreach(CHECK format cppcheck clang-tidy shellcheck flake8 mypy)
     add_test(NAME lint_${CHECK}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint.sh ${CHECK} ${CMAKE_BINARY_DIR})
     set_tests_properties(lint_${CHECK} PROPERTIES TIMEOUT 1800 LABELS lint SKIP_RETURN_CODE 77)

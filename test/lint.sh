@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
 # lint.sh CHECK BUILD: one static check over the tree, for ctest. CHECK is format, cppcheck,
-# clang-tidy or shellcheck; BUILD holds compile_commands.json of a build with clang.
+# clang-tidy, shellcheck, flake8 or mypy; BUILD holds compile_commands.json of a build with clang.
 # Exit 77 (ctest: skipped) where the tool is not installed.
 set -eu
 
@@ -14,6 +14,15 @@ need() {
         echo "$1 is not installed: scripts/install-deps test"
         exit 77
     fi
+}
+
+# Lists the Python files that test/python-exempt.txt does not. Needs no git history.
+checked_python() {
+    set -- integration proto scripts src test .ci
+    {
+        find "$@" -name '*.py'
+        find "$@" -type f -perm -u+x -exec awk '/^#!.*python/ { print FILENAME } { nextfile }' {} +
+    } | sort -u | grep -vxFf test/python-exempt.txt
 }
 
 case $check in
@@ -39,6 +48,15 @@ clang-tidy)
 shellcheck)
     need shellcheck
     grep -lrIE '^#!/(bin/(ba)?sh|usr/bin/env (ba)?sh)' scripts test .ci | xargs shellcheck
+    ;;
+flake8)
+    need flake8
+    checked_python | xargs -r flake8
+    ;;
+mypy)
+    need mypy
+    checked_python | grep -vE '^test/|^integration/(test_[^/]*|conftest)\.py$' |
+        xargs -r mypy --cache-dir "$build/mypy-cache"
     ;;
 *)
     echo "lint.sh: unknown check $check"

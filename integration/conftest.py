@@ -12,7 +12,7 @@ from _pytest import runner
 sys.path.insert(0, str(pathlib.Path(__file__).parent))
 
 from lab import cluster as lab_cluster  # noqa: E402
-from lab import again, netns, paths, stalls, web  # noqa: E402
+from lab import again, netns, paths, safety, stalls, web  # noqa: E402
 
 TEST_SECONDS = 90
 LONG = {"long", "docker", "mesh"}
@@ -49,6 +49,7 @@ def pytest_runtest_protocol(item, nextitem):
 
     def run_once():
         item.has_failed = False
+        safety.OBSERVED.clear()
         return runner.runtestprotocol(item, log=False, nextitem=nextitem)
 
     item.ihook.pytest_runtest_logstart(nodeid=item.nodeid, location=item.location)
@@ -62,7 +63,7 @@ def pytest_runtest_protocol(item, nextitem):
 def pytest_terminal_summary(terminalreporter):
     lines = again.noted(one for some in terminalreporter.stats.values() for one in some)
     if lines:
-        terminalreporter.section("run again")
+        terminalreporter.section("retries")
     for line in lines:
         terminalreporter.write_line(line)
 
@@ -88,12 +89,27 @@ def time_limit(request):
     signal.alarm(0)
 
 
+def why_unsafe(item, call):
+    """Returns why this failure must not be retried, or None."""
+    if call.when == "teardown":
+        return "the cleanup failed"
+    if call.when == "call" and (item.get_closest_marker(safety.MARKER)
+                                or safety.TEST_NAME.search(item.originalname)):
+        return "this is a test of safety"
+    return safety.violation(call.excinfo.value) if call.excinfo else None
+
+
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item, call):
-    """Leaves word for the fixtures whether the test itself failed."""
-    outcome = yield
+    """Records retries, failures of safety and, for the fixtures, whether the test failed."""
+    item.user_properties += [(again.PROPERTY, text) for text in again.INNER]
+    again.INNER.clear()
+    report = (yield).get_result()
     if call.when == "call":
-        item.has_failed = outcome.get_result().failed
+        item.has_failed = report.failed
+    report.unsafe = why_unsafe(item, call) if report.failed else None
+    if report.unsafe:
+        report.sections.append(("not retried", report.unsafe))
 
 
 @pytest.fixture

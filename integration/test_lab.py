@@ -84,6 +84,8 @@ def test_what_a_stall_of_the_machine_has_disturbed_is_run_again(make_cluster, st
     else:
         assert cluster.undisturbed(action) == "said"
     assert len(ran) == runs
+    assert len(again.INNER) == runs - 1
+    again.INNER.clear()  # staged, so the summary must not count it
 
 
 @pytest.mark.parametrize("results,stall_ms,runs", (
@@ -99,7 +101,7 @@ def test_only_a_failure_beside_a_stall_of_the_machine_is_run_again(results, stal
     reports = again.run(run_once, lambda since_ns, until_ns: stall_ms, notes.append)
     assert reports[1].failed == (results[runs - 1] == "f")
     assert len(left) == len(results) - runs
-    assert notes == ["the machine stood still for 500 ms: it moved"] * (runs - 1)
+    assert notes == ["the machine stalled for 500 ms: it moved"] * (runs - 1)
 
 
 def test_watch_sees_an_address_that_was_there_before_it(lab):

@@ -6,7 +6,7 @@ import subprocess
 import tempfile
 import time
 
-from lab import client, config, daemon, network, paths, stalls, watch
+from lab import again, client, config, daemon, network, paths, safety, stalls, watch
 
 VIP = "10.77.0.100"
 PRIORITIES = (200, 150, 100, 80, 60, 50, 40, 30, *range(20, 0, -1), *[1] * 36)
@@ -175,7 +175,7 @@ class Cluster:
         """Runs `action`, during which the address has to stay where it is: for tests that are about
         something else than who holds it. Where it moved, or the action failed, and the machine
         itself stood still meanwhile, that says nothing: once all is as it was, it is run again.
-        What it asserts is never left out."""
+        A failure of safety is never retried."""
         witness = self.stalls or stalls.witness()
         holders = self.holders(address)
         for left in reversed(range(runs)):
@@ -184,14 +184,17 @@ class Cluster:
                 result = action()
             except AssertionError as error:
                 failure = error
+                if safety.violation(error):
+                    raise
             if (self.holders(address), self.changes(address)) != (holders, changes):
                 failure = failure or AssertionError(f"{address} moved\n{self.report()}")
             if failure is None:
                 return result
             stall_ms = witness.longest_ms(since_ns - NOTICE_NS, time.monotonic_ns())
-            if left == 0 or stall_ms < STALL_MS:
+            if left == 0 or stall_ms < STALL_MS or safety.violation(failure):
                 raise failure
-            print(f"run again: the machine stood still for {stall_ms:.0f} ms: {failure}")
+            reason = str(failure).partition("\n")[0]
+            again.INNER.append(f"the machine stalled for {stall_ms:.0f} ms: {reason}")
             self.wait_until(lambda: self.holders(address) == holders, "all is as it was")
         raise AssertionError("no run was asked for")
 

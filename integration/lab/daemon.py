@@ -6,7 +6,7 @@ import pathlib
 import signal
 import subprocess
 
-from lab import config, network, paths
+from lab import config, network, paths, safety
 
 STOP_SECONDS = 20
 # Without a file a daemon keeps things in /run and /var/lib: each test has its own.
@@ -32,6 +32,7 @@ class Daemon:
             self.process = subprocess.Popen(
                 self.host.ns.command(*self.command(), *extra), stdin=subprocess.DEVNULL,
                 stdout=log, stderr=log, start_new_session=True, env=env)
+        safety.OBSERVED.daemons.append((self.process, self.log))
         return self
 
     def pids(self):

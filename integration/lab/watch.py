@@ -4,7 +4,7 @@ import subprocess
 import threading
 import time
 
-from lab import paths
+from lab import paths, safety
 
 NS_PER_MS = 1e6
 
@@ -69,7 +69,9 @@ class Watch:
 
     def holders(self, address):
         """The hosts that have the address now."""
-        return {event.host for event in self.latest(address).values() if event.added}
+        hosts = {event.host for event in self.latest(address).values() if event.added}
+        safety.OBSERVED.holders = len(hosts)
+        return hosts
 
     def latest(self, address):
         """Host to its newest event of this address."""

@@ -1,0 +1,118 @@
+# SPDX-License-Identifier: MIT
+"""Which failures are retried after a stall, and how the summary counts them. Runs a nested pytest
+with the real conftest.py, on a machine that always seems to stall."""
+import shutil
+import subprocess
+import sys
+
+import pytest
+
+from lab import paths
+
+# Each test fails in its first run only.
+TESTS = '''
+import collections, pathlib, types
+import pytest
+from lab import cluster, daemon, safety, stalls, watch
+
+stalls.witness = lambda: types.SimpleNamespace(forget=lambda _: None, longest_ms=lambda *_: 500)
+RUNS = collections.Counter()
+
+@pytest.fixture
+def first(request):
+    RUNS[request.node.name] += 1
+    return RUNS[request.node.name] == 1
+
+def seen(*hosts):
+    one = cluster.Cluster.__new__(cluster.Cluster)
+    one.stalls, one.watch = None, watch.Watch.__new__(watch.Watch)
+    one.watch.snapshot = lambda: [types.SimpleNamespace(
+        host=host, address=cluster.VIP, added=True, at_ns=0) for host in hosts]
+    return one
+
+def run_daemon(directory, script):
+    one = daemon.Daemon(types.SimpleNamespace(ns=types.SimpleNamespace(
+        command=lambda *words: words)), directory)
+    one.command = lambda: ["sh", "-c", "ulimit -c 0; " + script]
+    one.start()
+    assert daemon.network.wait_gone([one.process.pid])
+
+def test_time_limit(first):
+    assert not first, f"the message mentions {seen('n1').dual_ms()}"
+
+def test_wrong_holder(first):
+    assert seen("n2" if first else "n1").holders() == {"n1"}
+
+def test_clean_exit(first, tmp_path):
+    run_daemon(tmp_path, "exit 0")
+    assert not first
+
+def test_inner_time_limit():
+    def action():
+        RUNS["inner"] += 1
+        assert RUNS["inner"] > 1
+    seen("n1").undisturbed(action)
+
+def test_overlap(first):
+    assert (not first
+            or seen("n1", "n2").dual_ms() == 0)
+
+def test_both_hold(first):
+    assert seen("n1", "n2" if first else "n1").holders() == {"n1"}
+
+def test_inner_overlap():
+    def action():
+        RUNS["overlap"] += 1
+        assert RUNS["overlap"] > 1 or seen("n1", "n2").dual_ms() == 0
+    seen("n1").undisturbed(action)
+
+@pytest.mark.parametrize("script", ["kill -SEGV $$", "exit 1", "echo killed by signal 6"],
+                         ids=["signal", "exit", "child"])
+def test_crash(first, tmp_path, script):
+    run_daemon(tmp_path, script)
+    assert not first
+
+def test_stop_leaves_nothing(first):
+    assert not first
+
+@pytest.mark.safety
+def test_marked(first):
+    assert not first
+
+@pytest.fixture
+def untidy(first):
+    yield
+    assert not first
+
+def test_cleanup(untidy):
+    pass
+'''
+RETRIED = {"test_time_limit", "test_wrong_holder", "test_clean_exit", "test_inner_time_limit"}
+FAILED = {"test_overlap", "test_both_hold", "test_inner_overlap", "test_crash[signal]",
+          "test_crash[exit]", "test_crash[child]", "test_stop_leaves_nothing", "test_marked",
+          "test_cleanup"}
+
+
+def names(lines, prefix):
+    return {line.split(": ")[1] for line in lines if line.startswith(prefix)}
+
+
+@pytest.mark.safety
+def test_failures_of_safety_are_not_retried_and_the_last_line_counts_the_retries(tmp_path):
+    source, copy = paths.ROOT / "integration", tmp_path / "integration"
+    shutil.copytree(source / "lab", copy / "lab")
+    for name in ("conftest.py", "pytest.ini"):
+        shutil.copy(source / name, copy)
+    (copy / "test_nested.py").write_text(TESTS)
+    junit = tmp_path / "junit.xml"
+    nested = subprocess.run(
+        [sys.executable, "-m", "pytest", "-q", f"--junitxml={junit}"], cwd=copy, text=True,
+        env={"VG_BUILD": str(paths.BUILD), "PATH": "/usr/sbin:/usr/bin:/sbin:/bin"},
+        capture_output=True, timeout=80, check=False)
+    tally = subprocess.run([sys.executable, paths.ROOT / "test/tally.py", junit], text=True,
+                           capture_output=True, timeout=30, check=False)
+    lines = tally.stdout.splitlines()
+    assert (names(lines, "RETRIED"), names(lines, "FAILED")) == (RETRIED, FAILED), nested.stdout
+    assert lines[-2:] == ["4 passed, 9 failed, 0 skipped",
+                          "4 passed, 9 failed, 0 skipped, 4 retries"]
+    assert tally.returncode == 1

@@ -1,0 +1,113 @@
+# SPDX-License-Identifier: MIT
+"""Runs situations with keepalived and with vipgossip. Fails where vipgossip serves worse."""
+import argparse
+import concurrent.futures
+import os
+import pathlib
+import pickle
+import shutil
+import signal
+import subprocess
+import sys
+import time
+
+from lab import earlier, netns, paths, stalls
+from versus import model, products, report, situations
+
+# Situations mostly wait. Each one is two runs.
+SITUATIONS_PER_PROCESSOR = 2
+RUN_LIMIT_S = 180
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="scripts/long/versus", description=__doc__)
+    parser.add_argument("names", nargs="*", metavar="SITUATION", help="default: all")
+    parser.add_argument("--list", action="store_true", help="list the situations")
+    parser.add_argument("--logs", type=pathlib.Path, metavar="DIRECTORY",
+                        help="save the logs of the daemons there")
+    parser.add_argument("--jobs", type=int, metavar="N", help="situations to run at a time",
+                        default=SITUATIONS_PER_PROCESSOR * len(os.sched_getaffinity(0)))
+    arguments = parser.parse_args()
+    for name in set(arguments.names) - set(situations.BY_NAME):
+        parser.error(f"no situation is named {name}; see --list")
+    if arguments.jobs < 1:
+        parser.error("--jobs must be at least 1")
+    return arguments
+
+
+def run_apart(name: str, product: str) -> model.Result:
+    """Runs one situation with one product, in a process of its own."""
+    try:
+        done = subprocess.run([sys.executable, "-m", "versus.worker", name, product],
+                              capture_output=True, timeout=RUN_LIMIT_S, check=False)
+    except subprocess.TimeoutExpired:
+        netns.sweep()
+        return model.Result(error=f"the run took more than {RUN_LIMIT_S} s")
+    if done.returncode != 0:
+        return model.Result(error=f"the run exited with {done.returncode}: {done.stderr.decode()}")
+    return pickle.loads(done.stdout)
+
+
+def compare(name: str) -> report.Outcome:
+    """Runs both products at the same time, so that a busy machine slows both."""
+    since_ns = time.monotonic_ns()
+    with concurrent.futures.ThreadPoolExecutor(len(products.BY_LABEL)) as both:
+        keepalived, vipgossip = both.map(run_apart, (name, name), ("keepalived", "vipgossip"))
+    return report.Outcome(situations.BY_NAME[name], keepalived, vipgossip,
+                          stalls.witness().longest_ms(since_ns, time.monotonic_ns()))
+
+
+def prepare(names: list[str]) -> dict[str, str]:
+    """Gets the machine ready. Returns the situations that cannot run here, with the reason."""
+    absent = paths.missing() + [name for name in ("keepalived", "curl") if not shutil.which(name)]
+    if absent or os.geteuid() != 0:
+        sys.exit(f"versus: needs {', '.join(absent) or 'root'}; try scripts/test --long versus")
+    netns.sweep()
+    stalls.witness()
+    if "downgrade" in names:
+        if reason := earlier.missing():
+            return {"downgrade": reason}
+        earlier.programs()  # builds them the first time
+    return {}
+
+
+def save_logs(directory: pathlib.Path, outcome: report.Outcome) -> None:
+    directory.mkdir(parents=True, exist_ok=True)
+    for label, result in (("keepalived", outcome.keepalived), ("vipgossip", outcome.vipgossip)):
+        (directory / f"{outcome.situation.name}.{label}.log").write_text(result.logs)
+
+
+def main() -> int:
+    arguments = parse_arguments()
+    names = arguments.names or list(situations.BY_NAME)
+    if arguments.list:
+        for name in names:
+            print(f"{name:{report.NAME_WIDTH}}{situations.BY_NAME[name].summary}")
+        return 0
+    skipped = prepare(names)
+    # No further situation starts then; those under way finish and remove their namespaces.
+    signal.signal(signal.SIGTERM, lambda number, _frame: sys.exit(128 + number))
+    print(report.heading(), flush=True)
+    outcomes = []
+    pool = concurrent.futures.ThreadPoolExecutor(arguments.jobs)
+    try:
+        for outcome in pool.map(compare, (name for name in names if name not in skipped)):
+            outcomes.append(outcome)
+            print(*report.rows(outcome), sep="\n", flush=True)
+            if arguments.logs:
+                save_logs(arguments.logs, outcome)
+    finally:
+        pool.shutdown(cancel_futures=True)
+    for name, reason in skipped.items():
+        print(f"{name:{report.NAME_WIDTH}}skipped: {reason}")
+    failed = [outcome for outcome in outcomes if outcome.problems]
+    for outcome in failed:
+        print(f"\n{report.failure(outcome)}")
+    print(f"\n{len(failed)} of {len(outcomes)} situations failed")
+    if "VG_JUNIT" in os.environ:
+        report.write_junit(os.environ["VG_JUNIT"], outcomes, skipped)
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: MIT
+"""Decides whether a client was served worse by vipgossip than by keepalived."""
+from typing import Iterator
+
+from versus import model
+
+# Differences below this are scheduling noise.
+TOLERANCE_S = 0.3
+# A broken connection costs its client as much as an outage of this length.
+BROKEN_S = 1.0
+
+
+def cost_s(score: model.Score) -> float:
+    return score.outage_s + BROKEN_S * score.broken
+
+
+def is_worse(keepalived: model.Score, vipgossip: model.Score) -> bool:
+    if keepalived.served_by is not None and vipgossip.served_by is None:
+        return True
+    return cost_s(vipgossip) > cost_s(keepalived) + TOLERANCE_S
+
+
+def describe(score: model.Score) -> str:
+    """Returns the outage in seconds, +N for broken connections, and ! if unserved at the end."""
+    return (f"{score.outage_s:.1f}" + (f"+{score.broken}" if score.broken else "")
+            + ("!" if score.served_by is None else ""))
+
+
+def run_problems(situation: model.Situation, product: str, result: model.Result) -> Iterator[str]:
+    """Yields what makes a run unfit for comparison, such as a story that did not move the VIP."""
+    if result.error is not None:
+        yield f"{product}: {result.error}"
+        return
+    node = result.scores[""]["new TCP"].served_by
+    if node is None or situation.ends_on not in (None, node):
+        yield (f"{product}: {node or 'no node'} serves new connections at the end"
+               + (f", expected {situation.ends_on}" if situation.ends_on else ""))
+
+
+def problems(situation: model.Situation, keepalived: model.Result,
+             vipgossip: model.Result) -> list[str]:
+    """Returns why the situation fails; nothing if it passes."""
+    found = [*run_problems(situation, "keepalived", keepalived),
+             *run_problems(situation, "vipgossip", vipgossip)]
+    for label, scores in vipgossip.scores.items():
+        for kind, theirs in keepalived.scores.get(label, {}).items():
+            if is_worse(theirs, scores[kind]):
+                client = f"{kind} ({label})" if label else kind
+                found.append(f"{client}: {describe(scores[kind])} with vipgossip, "
+                             f"{describe(theirs)} with keepalived")
+    return found

@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: MIT
+"""The description of a situation, and the result of running it with one product."""
+import dataclasses
+from typing import TYPE_CHECKING, Any, Callable, Sequence
+
+if TYPE_CHECKING:
+    from versus.testbed import Testbed
+
+VIP = "10.77.0.100"
+PORT = 9000
+HEALTH_URL = "http://127.0.0.1:8080/"
+# The kinds of client. Each runs on every host that a situation names.
+KINDS = ("UDP", "new TCP", "pooled TCP")
+
+Step = Callable[["Testbed"], None]
+
+
+@dataclasses.dataclass(frozen=True)
+class Clients:
+    """One client of each kind, on one host and with one destination."""
+
+    label: str = ""
+    host: str = "client"
+    address: str | None = None  # default: the VIP
+    port: int = PORT
+    only_from: str | None = None  # a reply from another node counts as a failure
+    subscribes: bool = False  # the pooled client only reads what the server pushes
+    stale: bool = False  # the pooled client begins with a connection that no server knows
+
+
+@dataclasses.dataclass(frozen=True)
+class Situation:
+    """Nodes n1..nN serve a VIP, and n1 holds it. Then the story happens."""
+
+    name: str
+    summary: str
+    story: Sequence[Step]
+    ends_on: str | None  # the node that must serve at the end; None if any may
+    setup: Sequence[Step] = ()  # runs before the daemons start
+    clients: Sequence[Clients] = ()  # in addition to those on the host "client"
+    nodes: int = 2
+    address: str = VIP  # may have a prefix length
+    interface: str | None = None
+    port: int = PORT  # to which the clients connect
+    route: str | None = None  # follows the VIP
+    check_weight: int | None = None  # None: no health check; 0: a check without a weight
+    heartbeat_cable: bool = False  # n1 and n2 send heartbeats on a cable of their own
+    follows: bool = False  # a systemd unit follows the VIP
+    # Settings of vipgossip, only where the situation is about them.
+    settings: dict[str, Any] = dataclasses.field(default_factory=dict)
+
+    @property
+    def vip(self) -> str:
+        return self.address.partition("/")[0]
+
+
+@dataclasses.dataclass
+class Score:
+    """How one client was served during the story."""
+
+    outage_s: float = 0.0
+    broken: int = 0  # established connections that were reset or closed
+    served_by: str | None = None  # at the end; None if the client was not served then
+
+
+@dataclasses.dataclass
+class Result:
+    """One run of a situation with one product."""
+
+    # By label of the clients, then by kind.
+    scores: dict[str, dict[str, Score]] = dataclasses.field(default_factory=dict)
+    error: str | None = None  # why the run did not finish
+    logs: str = ""

@@ -1,0 +1,133 @@
+# SPDX-License-Identifier: MIT
+"""keepalived and vipgossip on one node, behind the verbs of an administrator. Both run with their
+default timers, and with the same priorities and the same health check."""
+import pathlib
+import signal
+from typing import Any
+
+from lab import config, daemon, network
+from versus import model, units
+
+CABLE = "eth1"
+CABLE_ADDRESS = "10.78.0.{}"
+# vipgossip's default timing for a check, which keepalived is given too.
+KEEPALIVED_CHECK = """vrrp_script health {{
+    script "/usr/bin/curl -sf --noproxy 127.0.0.1 -o /dev/null {url}"
+    interval 1
+    rise 2
+    fall 3
+    weight {weight}
+}}
+"""
+
+
+def priority(name: str) -> int:
+    """Returns 200 for n1, the default of 100 for n2, and less for each further node."""
+    number = int(name[1:])
+    return 200 if number == 1 else 110 - 5 * number
+
+
+def block(title: str, *lines: str) -> str:
+    return "\n".join([title + " {", *lines, "}\n"])
+
+
+class Product(daemon.Daemon):
+    """What a step may ask of either product."""
+
+    label = ""
+    systemctl: pathlib.Path | None = None  # a stand-in that only this daemon sees
+
+    def configure(self, situation: model.Situation, key: str, changes: dict[str, Any]) -> None:
+        """Writes the configuration. `key` and `changes` concern only vipgossip."""
+        raise NotImplementedError
+
+    def drain(self) -> None:
+        raise NotImplementedError
+
+    def undrain(self) -> None:
+        raise NotImplementedError
+
+    def reload(self) -> None:
+        self.process.send_signal(signal.SIGHUP)
+
+    def downgrade(self, programs: pathlib.Path) -> None:
+        """Makes the next start run an earlier release of vipgossip."""
+
+    def with_systemctl(self, command: list[str]) -> list[str]:
+        return units.visible_to(command, self.systemctl) if self.systemctl else command
+
+
+class Keepalived(Product, daemon.Keepalived):
+    """Debian's keepalived: VRRP over multicast, one advertisement per second."""
+
+    label = "keepalived"
+
+    def configure(self, situation: model.Situation, key: str, changes: dict[str, Any]) -> None:
+        text = block("global_defs", "script_user root")
+        lines = [f"interface {CABLE if situation.heartbeat_cable else 'eth0'}",
+                 "virtual_router_id 51", f"priority {priority(self.host.name)}",
+                 block("virtual_ipaddress",
+                       f"{situation.address} dev {situation.interface or 'eth0'}")]
+        if situation.route:
+            lines.append(block("virtual_routes", situation.route))
+        if situation.check_weight is not None:
+            text += KEEPALIVED_CHECK.format(url=model.HEALTH_URL, weight=situation.check_weight)
+            lines.append(block("track_script", "health"))
+        if situation.follows:
+            lines.append(f'notify_master "/usr/bin/systemctl start {units.UNIT}"')
+            lines += [f'notify_{state} "/usr/bin/systemctl stop {units.UNIT}"'
+                      for state in ("backup", "fault", "stop")]
+        (self.directory / "keepalived.conf").write_text(text + block("vrrp_instance web", *lines))
+
+    def command(self) -> list[str]:
+        return self.with_systemctl(daemon.Keepalived.command(self))
+
+    def drain(self) -> None:
+        """Stops the daemon: keepalived has no command for this."""
+        self.stop()
+
+    def undrain(self) -> None:
+        self.start()
+
+
+class Vipgossip(Product, daemon.Vipgossip):
+    """The build under test."""
+
+    label = "vipgossip"
+
+    def configure(self, situation: model.Situation, key: str, changes: dict[str, Any]) -> None:
+        own = CABLE_ADDRESS if situation.heartbeat_cable else (
+            network.V6 if ":" in situation.address else network.V4)
+        data: dict[str, Any] = {
+            "cluster": "versus",
+            "node": {f"n{i}": {"address": own.format(i), "priority": priority(f"n{i}")}
+                     for i in range(1, situation.nodes + 1)},
+            "vip": {"web": config.merge({"address": situation.address}, {
+                "interface": situation.interface, "route": situation.route,
+                "source": True if situation.route else None,
+                "service": units.UNIT if situation.follows else None})}}
+        if situation.check_weight is not None:
+            data["check"] = {"health": config.merge({"http": model.HEALTH_URL},
+                                                    {"weight": situation.check_weight or None})}
+        self.write_key(key)
+        self.write_config(config.merge(config.merge(data, situation.settings), changes))
+
+    def command(self) -> list[str]:
+        return self.with_systemctl(daemon.Vipgossip.command(self))
+
+    def order(self, command: str) -> None:
+        done = self.tool(command)
+        if done.returncode != 0:
+            raise RuntimeError(f"vipgossip {command}: exit {done.returncode}: {done.stderr}")
+
+    def drain(self) -> None:
+        self.order("drain")
+
+    def undrain(self) -> None:
+        self.order("undrain")
+
+    def downgrade(self, programs: pathlib.Path) -> None:
+        self.programs = programs
+
+
+BY_LABEL: dict[str, type[Product]] = {Keepalived.label: Keepalived, Vipgossip.label: Vipgossip}

@@ -1,0 +1,68 @@
+# SPDX-License-Identifier: MIT
+"""The printed table, and the JUnit file for scripts/test."""
+import dataclasses
+import xml.etree.ElementTree as xml
+from typing import Iterator, Sequence
+
+from versus import judge, model
+
+NAME_WIDTH = 32
+SCORE_WIDTH = 7
+LEGEND = """Seconds without a good reply, with keepalived | with vipgossip.
++N: N connections broke.  !: still not served at the end.  <: worse with vipgossip.
+"""
+
+
+@dataclasses.dataclass
+class Outcome:
+    situation: model.Situation
+    keepalived: model.Result
+    vipgossip: model.Result
+    stall_ms: float  # the machine's longest stall meanwhile
+
+    @property
+    def problems(self) -> list[str]:
+        return judge.problems(self.situation, self.keepalived, self.vipgossip)
+
+
+def heading() -> str:
+    titles = "".join(f"{kind:^{2 * SCORE_WIDTH + 3}} " for kind in model.KINDS)
+    return f"{LEGEND}\n{'situation':{NAME_WIDTH}}{titles} result"
+
+
+def cell(keepalived: model.Score | None, vipgossip: model.Score | None) -> str:
+    left, right = (judge.describe(one) if one else "-" for one in (keepalived, vipgossip))
+    if keepalived and vipgossip and judge.is_worse(keepalived, vipgossip):
+        right += " <"
+    return f"{left:>{SCORE_WIDTH}} | {right:{SCORE_WIDTH + 1}}"
+
+
+def rows(outcome: Outcome) -> Iterator[str]:
+    """Yields a row for the situation, and one for each further group of clients."""
+    theirs, ours = outcome.keepalived.scores, outcome.vipgossip.scores
+    for label in dict.fromkeys(["", *theirs, *ours]):
+        cells = "".join(cell(theirs.get(label, {}).get(kind), ours.get(label, {}).get(kind))
+                        for kind in model.KINDS)
+        if label:
+            yield f"  {label:{NAME_WIDTH - 2}}{cells}".rstrip()
+        else:
+            verdict = "FAILED" if outcome.problems else "ok"
+            yield f"{outcome.situation.name:{NAME_WIDTH}}{cells} {verdict}"
+
+
+def failure(outcome: Outcome) -> str:
+    return "\n    ".join([f"{outcome.situation.name}: {outcome.situation.summary}",
+                          *outcome.problems,
+                          f"(the machine's longest stall: {outcome.stall_ms:.0f} ms)"])
+
+
+def write_junit(path: str, outcomes: Sequence[Outcome], skipped: dict[str, str]) -> None:
+    suite = xml.Element("testsuite")
+    for outcome in outcomes:
+        case = xml.SubElement(suite, "testcase", classname="versus", name=outcome.situation.name)
+        if outcome.problems:
+            xml.SubElement(case, "failure").text = failure(outcome)
+    for name, reason in skipped.items():
+        case = xml.SubElement(suite, "testcase", classname="versus", name=name)
+        xml.SubElement(case, "skipped", message=reason)
+    xml.ElementTree(suite).write(path)

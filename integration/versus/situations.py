@@ -1,0 +1,201 @@
+# SPDX-License-Identifier: MIT
+"""The table. In each situation n1 holds the VIP and serves all clients when the story begins."""
+from versus.model import PORT, VIP, Clients, Situation
+from versus.steps import (
+    add_clients, after_check, answers_arp_first, bind_service, boot, break_service, carrier,
+    downgrade, drain, edit, fix_service, forget_arp, forwarding, freeze, install_keepalived, ip,
+    kill, nft, pause_reception, power_off, register, reload, route_to_announcer, start, stop,
+    stop_service, switch_drops, switch_forgets, switch_rewrites, sysctl, undrain, wait)
+
+# After a failover by keepalived, TCP's backoff delays the pooled client's reset for up to 7 s.
+RECOVERY = wait(8)
+SWITCHOVER = [drain("n1"), wait(5)]
+POWER_CUT = [power_off("n1"), RECOVERY]
+ON_N1 = Clients("on n1", host="n1")
+NO_ARP_FOR_OTHER_INTERFACES = sysctl("nodes", net__ipv4__conf__all__arp_ignore=1,
+                                     net__ipv4__conf__all__arp_announce=2)
+QUORUM = {"vip": {"web": {"mode": "quorum"}}}
+BETWEEN_NODES = 'iifname != "client" oifname != "client" meta protocol ip'
+HEARTBEATS = "udp dport 7112 accept; meta l4proto { vrrp, igmp } accept"
+
+
+def chain(hook: str, rules: str, kind: str = "filter", priority: str = "filter") -> str:
+    """Returns an administrator's own nftables table with one chain."""
+    return (f"table ip admin {{ chain {hook}_{priority} {{ "
+            f"type {kind} hook {hook} priority {priority}; {rules}; }}; }}\n")
+
+
+STATEFUL_INPUT = chain("input", f"""policy drop; iif lo accept; ct state established,related accept
+    ct state invalid drop; {HEARTBEATS}; th dport {PORT} accept""")
+STATEFUL_OUTPUT = chain("output", f"""policy drop; oif lo accept; {HEARTBEATS}
+    ct state established,related accept""")
+SYNPROXY = chain("prerouting", f"tcp dport {PORT} tcp flags syn notrack", priority="raw") + chain(
+    "input", f"tcp dport {PORT} ct state invalid,untracked synproxy mss 1460 wscale 7 timestamp "
+             "sack-perm; ct state invalid drop")
+NOTRACK = (chain("prerouting", f"th dport {PORT} notrack", priority="raw")
+           + chain("output", f"th sport {PORT} notrack", priority="raw"))
+
+PLANNED_MOVES = [
+    Situation("switchover", "The holder is drained, and later undrained.",
+              [drain("n1"), wait(3), undrain("n1"), RECOVERY], "n1"),
+    Situation("switchover-ipv6", "The holder of an IPv6 VIP is drained.",
+              SWITCHOVER, "n2", address="fd77::100"),
+    Situation("two-switchovers", "Two of three nodes are drained, one after the other.",
+              [drain("n1"), wait(3), drain("n2"), wait(5)], "n3", nodes=3),
+    Situation("clean-stop", "The holder's daemon is stopped.", [stop("n1"), wait(5)], "n2"),
+    Situation("slow-successor", "The holder's daemon is stopped while the standby stalls briefly.",
+              [freeze("n2", 0.2), stop("n1"), wait(5)], "n2"),
+    Situation("upgrade", "Both daemons are restarted, the standby first.",
+              [stop("n2"), start("n2"), wait(4), stop("n1"), start("n1"), RECOVERY], "n1"),
+    Situation("downgrade", "The holder gets the previous release. Then the other node dies.",
+              [stop("n1"), downgrade("n1"), start("n1"), wait(6), power_off("n2"), forget_arp(),
+               wait(5)], "n1"),
+    Situation("back-to-keepalived", "Both daemons are stopped and keepalived is started.",
+              [stop("n1"), wait(1), stop("n2"), install_keepalived("n1"), start("n1"), wait(10),
+               forget_arp(), wait(3)], "n1"),
+    Situation("stopped-host-goes-away", "The holder's daemon is stopped, then its host is off.",
+              [stop("n1"), wait(1), power_off("n1"), RECOVERY], "n2"),
+    Situation("clients-on-stopped-node", "Programs on a node in maintenance use the VIP.",
+              [stop("n1"), wait(1), stop_service("n1"), add_clients(ON_N1), wait(5)], "n2"),
+    Situation("firewall-reload-on-stopped-node", "A node in maintenance flushes its ruleset.",
+              [stop("n1"), wait(1), stop_service("n1"), wait(5), nft("n1", "flush ruleset"),
+               forget_arp(), wait(4)], "n2", setup=[answers_arp_first("n1")]),
+    Situation("routed-vip", "The VIP is on lo and is routed. The drained node's service fails.",
+              [drain("n1"), wait(3), break_service("n1"), wait(4)], "n2",
+              address="10.99.0.1", interface="lo", setup=[route_to_announcer()]),
+    Situation("route-follows-vip", "The drained node loses its only route to the client.",
+              SWITCHOVER, "n2", address="10.88.0.10/28", interface="eth0",
+              route="10.89.0.0/24 via 10.88.0.1",
+              setup=[sysctl("client", net__ipv4__conf__all__arp_announce=2),
+                     ip("client", "addr add 10.88.0.1/28 dev eth0", "addr add 10.89.0.1 dev lo",
+                        "route add 10.88.0.10 dev eth0 src 10.89.0.1")]),
+    Situation("published-port", "Switchover of a port that DNAT publishes, as Docker does.",
+              SWITCHOVER, "n2", port=80, setup=[nft("nodes", chain(
+                  "prerouting", f"ip daddr {VIP} meta l4proto {{ tcp, udp }} th dport 80 "
+                  f"dnat to $own:{PORT}", "nat", "dstnat"))]),
+    Situation("switch-rewrites-dscp", "Switchover behind QoS. Then a stale connection wakes up.",
+              [drain("n1"), wait(2), add_clients(Clients("stale connection", stale=True)),
+               wait(5)], "n2",
+              setup=[switch_drops("meta l4proto tcp limit rate over 3000/second burst 500 packets"),
+                     switch_rewrites("ip dscp set 0")]),
+    Situation("port-security", "Switchover where a port may send only from its own addresses.",
+              SWITCHOVER, "n2", setup=[
+                  switch_drops(f'iifname "n{i}" ip saddr != {{ 10.77.0.{i}, {VIP} }}')
+                  for i in (1, 2)]),
+    Situation("output-firewall", "Switchover on hosts that drop unknown outgoing packets.",
+              SWITCHOVER, "n2", setup=[nft("nodes", STATEFUL_OUTPUT)]),
+    Situation("synproxy", "Switchover behind SYNPROXY.", SWITCHOVER, "n2",
+              setup=[nft("nodes", SYNPROXY),
+                     sysctl("nodes", net__netfilter__nf_conntrack_tcp_loose=0)]),
+    Situation("notrack", "Switchover of a port that is exempt from connection tracking.",
+              SWITCHOVER, "n2", setup=[nft("nodes", NOTRACK)]),
+]
+
+HEALTH_CHECKS = [
+    Situation("check-fails", "The holder's database is demoted, and answers with errors.",
+              [after_check("n1"), break_service("n1"), wait(5), add_clients(ON_N1), wait(4)], "n2",
+              check_weight=0),
+    Situation("weighted-check-fails", "The holder's backend fails, which lowers its priority.",
+              [after_check("n1"), break_service("n1"), wait(12)], "n2", check_weight=-150),
+    Situation("check-fails-after-move", "The holder is drained. Then its service fails.",
+              [drain("n1"), wait(2), break_service("n1"), wait(7)], "n2", check_weight=0),
+    Situation("shared-backend-fails", "A backend fails for all nodes. The holder notices first.",
+              [after_check("n2"), break_service("nodes"), wait(5), after_check("n2"),
+               fix_service("nodes"), wait(6)], "n1", check_weight=-150),
+]
+
+ELECTIONS = [
+    Situation("standby-receives-nothing", "A standby can send but not receive (one fibre).",
+              [switch_drops('oifname "n3"'), wait(10)], "n1", nodes=3),
+    Situation("standby-firewall", "A standby drops all IP input, and still answers ARP.",
+              [nft("n3", chain("input", "policy drop")), wait(10)], "n1", nodes=3),
+    Situation("standby-on-wifi", "The standby's reception pauses for 0.6 s, three times.",
+              [pause_reception("n2", 0.6), wait(3)] * 3, "n1"),
+    Situation("one-way-link", "The holder does not hear the standby. The other way fails for 2 s.",
+              [switch_drops('iifname "n2" oifname "n1" meta protocol ip'), wait(4),
+               switch_drops('iifname "n1" oifname "n2" meta protocol ip'), wait(2),
+               switch_forgets(), wait(6), forget_arp(), wait(3)], "n1"),
+    Situation("heartbeat-cable-breaks", "Heartbeats have a cable of their own, which breaks.",
+              [forwarding("n1-cable", False), RECOVERY], None, heartbeat_cable=True),
+    Situation("one-way-link-dead-standby", "Of 12 nodes, n2 does not hear n3 and dies. n1 stops.",
+              [switch_drops('iifname "n3" oifname "n2" meta protocol ip'), wait(12),
+               power_off("n2"), wait(1), stop("n1"), wait(1), stop_service("n1"), wait(6)], "n3",
+              nodes=12),
+    Situation("quorum-shorter-lease", "A shorter interval is reloaded, on the standbys first.",
+              [edit("n3", interval="300ms"), reload("n3"), edit("n2", interval="300ms"),
+               reload("n2"), wait(6), edit("n1", interval="300ms"), reload("n1"), wait(4)], "n1",
+              nodes=3, settings={**QUORUM, "interval": "500ms"}),
+    Situation("quorum-longer-lease", "The preferred node restarts with a longer interval.",
+              [stop("n1"), wait(2), edit("n1", interval="500ms"), start("n1"), wait(18)], None,
+              nodes=3, settings={**QUORUM, "interval": "300ms"}),
+    Situation("quorum-service", "A database on shared storage follows the VIP in a switchover.",
+              SWITCHOVER, "n2", nodes=3, follows=True, settings=QUORUM),
+    Situation("waiting-client", "The holder dies while a client only waits for events.",
+              POWER_CUT, "n2", clients=[Clients("subscriber", subscribes=True)],
+              settings={"vip": {"web": {"tickle": True}}}),
+]
+
+ADDRESSES = [
+    Situation("first-address", "The holder publishes the address of eth0, and is drained.",
+              [register("n1"), wait(1), *SWITCHOVER], "n2"),
+    Situation("port-redirect", "A port is redirected to a service on the node's own address.",
+              SWITCHOVER, "n2", port=80,
+              clients=[Clients("to n1's port 80", address="10.77.0.1", port=80, only_from="n1")],
+              setup=[bind_service("{own}"), nft("nodes", chain(
+                  "prerouting", f"meta l4proto {{ tcp, udp }} th dport 80 redirect to :{PORT}",
+                  "nat", "dstnat"))]),
+    Situation("outgoing-connections", "The holder's own connections to a backend, in a drain.",
+              SWITCHOVER, "n2", clients=[Clients("from n1 to n2", "n1", "10.77.0.2")]),
+    Situation("vip-on-dummy", "kube-proxy has the VIP on a dummy interface. The holder dies.",
+              POWER_CUT, "n2", setup=[NO_ARP_FOR_OTHER_INTERFACES, ip(
+                  "nodes", "link add kube-ipvs0 type bridge", f"addr add {VIP} dev kube-ipvs0")]),
+    Situation("vip-on-loopback", "The VIP is also on lo, for direct routing. The holder dies.",
+              POWER_CUT, "n2",
+              setup=[NO_ARP_FOR_OTHER_INTERFACES, ip("nodes", f"addr add {VIP} dev lo")]),
+    Situation("service-bound-to-vip", "The service listens only on the VIP. The holder is drained.",
+              SWITCHOVER, "n2", setup=[bind_service(VIP)]),
+]
+
+OPERATIONS = [
+    Situation("power-cut", "The holder loses power.", POWER_CUT, "n2"),
+    Situation("holder-reboots", "The holder crashes, and is back after 8 s.",
+              [*POWER_CUT, boot("n1"), RECOVERY], "n1"),
+    Situation("standby-reboots", "The standby crashes, and is back after 2 s.",
+              [power_off("n2"), wait(2), boot("n2"), wait(6)], "n1"),
+    Situation("rack-loses-power", "Both hosts lose power. Only the standby comes back.",
+              [power_off("n2"), power_off("n1"), wait(1), boot("n2"), wait(13)], "n2"),
+    Situation("cable-pulled", "The holder's cable is out for 5 s.",
+              [carrier("n1", False), wait(5), carrier("n1", True), RECOVERY], "n1"),
+    Situation("switch-reboots", "All nodes lose their carrier for 3 s.",
+              [carrier("n1 n2", False), wait(3), carrier("n1 n2", True), wait(12)], "n1"),
+    Situation("spanning-tree", "The standby is plugged in again, and its port blocks for 5 s.",
+              [carrier("n2", False), switch_drops('iifname "n2"'), switch_drops('oifname "n2"'),
+               carrier("n2", True), wait(5), switch_forgets(), switch_forgets(), wait(6)], "n1"),
+    Situation("network-restart", "The holder's network manager reapplies its addresses.",
+              [ip("n1", "addr flush dev eth0", "addr add {own}/16 dev eth0"), wait(10)], None),
+    Situation("out-of-memory", "The holder's daemon is killed, and restarted after 1 s.",
+              [kill("n1"), wait(1), start("n1"), wait(9)], "n1"),
+    Situation("daemon-swapped-out", "The holder's daemon stalls for 5 s. Its service runs on.",
+              [freeze("n1", 5), wait(11)], "n1"),
+    Situation("snapshot", "The holder's virtual machine is paused for 1 s.",
+              [forwarding("n1", False), freeze("n1", 1), wait(1), forwarding("n1", True), wait(6)],
+              "n1"),
+    Situation("lossy-link", "One in ten packets between the nodes is lost.",
+              [switch_drops(f"{BETWEEN_NODES} numgen random mod 10 0"), wait(10)], "n1"),
+    Situation("configuration-run", "Configuration management reloads firewalls and daemons.",
+              [nft("nodes", "flush ruleset\n" + STATEFUL_INPUT), reload("n1"), reload("n2"),
+               wait(5)], "n1", setup=[nft("nodes", STATEFUL_INPUT)]),
+    Situation("firewall-reload-after-move", "Both nodes flush their rulesets after a switchover.",
+              [drain("n1"), wait(2), nft("nodes", "flush ruleset"), forget_arp(), wait(6)], "n2",
+              setup=[answers_arp_first("n1")]),
+    Situation("hardened-hosts", "Switchover with a stateful firewall and strict rp_filter.",
+              [drain("n1"), RECOVERY], "n2",
+              setup=[nft("nodes", STATEFUL_INPUT),
+                     sysctl("nodes", net__ipv4__conf__all__rp_filter=1)]),
+    Situation("service-restart", "The holder's service fails for less time than the check allows.",
+              [after_check("n1"), break_service("n1"), wait(1.5), fix_service("n1"), wait(5)], "n1",
+              check_weight=0),
+]
+
+ALL = PLANNED_MOVES + HEALTH_CHECKS + ELECTIONS + ADDRESSES + OPERATIONS
+BY_NAME = {one.name: one for one in ALL}

@@ -8,17 +8,17 @@ from lab import config
 
 VIP = "10.77.0.100"
 VIP6 = "fd77::100"
-SCOPE_HOST = 254
+SCOPE_GLOBAL = 0
 
 
 def own_event(cluster, address, name="n1"):
     return cluster.watch.latest(address)[name]
 
 
-def test_ipv4_address_is_alone_in_its_prefix_never_a_source_and_ends_by_itself(two):
+def test_ipv4_address_is_alone_in_its_prefix_and_ends_by_itself(two):
     event = own_event(two, VIP)
     assert event.prefix == 32
-    assert event.scope == SCOPE_HOST
+    assert event.scope == SCOPE_GLOBAL
     assert 1 <= event.valid_s <= 3
     assert event.proto != 0
 

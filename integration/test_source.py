@@ -41,13 +41,6 @@ def change_route(host, family, change):
     host.ns.run("ip", "-6" if family == "ipv6" else "-4", "route", *change.split())
 
 
-def lists_vip_first(host, own, vip):
-    """In the order in which the kernel looks through them; IPv4 only, IPv6 goes by rules."""
-    shown = json.loads(host.ns.run("ip", "-j", "addr", "show", "eth0"))[0]["addr_info"]
-    order = [one["local"] for one in shown if one["local"] in (own, vip)]
-    return order == [vip, own]
-
-
 @pytest.mark.parametrize("first", ["own", "vip"])
 @pytest.mark.parametrize("family", FAMILIES)
 def test_a_host_speaks_with_its_own_address(make_cluster, family, first):
@@ -61,7 +54,6 @@ def test_a_host_speaks_with_its_own_address(make_cluster, family, first):
         host.ns.ip(f"addr del {own} dev eth0")
         host.ns.ip(f"addr add {own} dev eth0" + (" nodad" if ":" in own else ""))
         cluster.wait_until(lambda: cluster.holders(vip) == {"n1"}, "n1 holds")
-        assert family == "ipv6" or lists_vip_first(host, address, vip)
     for name, route in DEFAULTS.items():
         if route is not None:
             route = route.format(client=client, onlink=ONLINK[family])

@@ -115,7 +115,8 @@ bool kernel_address_looks_ours(const struct kernel_address *address)
         return false;
     if (!(address->flags & IFA_F_DEPRECATED)) /* `source` */
         return address->address.prefix == alone && address->scope == RT_SCOPE_UNIVERSE;
-    return address->address.family == AF_INET6 || address->scope == RT_SCOPE_HOST;
+    return address->address.family == AF_INET6 || address->scope == RT_SCOPE_HOST ||
+           address->address.prefix == alone;
 }
 
 bool kernel_forwarding_parse(struct nlmsghdr *message)

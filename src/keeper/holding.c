@@ -5,10 +5,12 @@
  */
 #include "host/clock.h"
 #include "keeper.h"
+#include "order.h"
 
 #include "log/log.h"
 
 #include <errno.h>
+#include <linux/rtnetlink.h>
 #include <netlink/msg.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -34,8 +36,9 @@ enum job {
 
 /*
  * The request for an address of a VIP, which goes into the kernel alone, whatever prefix it was
- * written with. With that of the host's own network Linux refuses it: two addresses of one network
- * have one scope there.
+ * written with. With that of the host's own network it would be a secondary address, which Linux
+ * removes or promotes when the host's address goes. Scope host is for a renewal that happens to add
+ * the address again; add_once() sets the right one.
  */
 static struct netlink_item item_of(struct keeper *keeper, unsigned vip, unsigned index)
 {
@@ -43,6 +46,7 @@ static struct netlink_item item_of(struct keeper *keeper, unsigned vip, unsigned
 
     return (struct netlink_item){.address = address,
                                  .prefix = address->family == AF_INET ? 32 : 128,
+                                 .scope = RT_SCOPE_HOST,
                                  .ifindex = keeper_place(keeper, vip, index)->ifindex,
                                  .source = keeper->conf.vips[vip].source};
 }
@@ -143,14 +147,18 @@ static bool piece_may_live(struct keeper *keeper, unsigned vip, uint64_t deadlin
 static int add_once(struct keeper *keeper, unsigned vip, uint64_t deadline_ns)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
+    struct order order;
     struct piece piece;
 
+    order_plan(keeper, vip, &order);
     for (unsigned next = 0; next < section->address_count;) {
         int result;
 
         if (!piece_may_live(keeper, vip, deadline_ns, &piece))
             return -ETIME;
         next = piece_fill(keeper, vip, next, JOB_ADD, &piece);
+        for (size_t i = 0; i < piece.count; i++)
+            piece.items[i].scope = order.scopes[piece.index[i]];
         result = piece_run(keeper, &piece);
         if (result < 0) {
             if (result != -ETIME)

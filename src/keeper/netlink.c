@@ -31,7 +31,7 @@ static int add_attributes(struct nl_msg *message, const struct netlink_item *ite
 {
     const bool ipv4 = item->address->family == AF_INET;
     const int length = ipv4 ? 4 : 16;
-    /* A preferred lifetime of 0 keeps the host from picking the address as a source. */
+    /* A preferred lifetime of 0 keeps IPv6, and some programs, from picking it as a source. */
     const struct ifa_cacheinfo info = {.ifa_prefered = item->source ? item->valid_s : 0,
                                        .ifa_valid = item->valid_s};
 
@@ -54,13 +54,10 @@ static struct nl_msg *item_message(const struct netlink_item *item)
         [NETLINK_RENEW] = NLM_F_REQUEST | NLM_F_CREATE | NLM_F_REPLACE,
         [NETLINK_REMOVE] = NLM_F_REQUEST,
     };
-    /* IPv4: preferred lifetime 0 is not enough, only scope host keeps the address from becoming the
-     * source when a default route has no gateway inside the host's subnet. */
     struct ifaddrmsg header = {
         .ifa_family = item->address->family,
         .ifa_prefixlen = item->prefix,
-        .ifa_scope =
-            item->address->family == AF_INET && !item->source ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE,
+        .ifa_scope = item->address->family == AF_INET ? item->scope : RT_SCOPE_UNIVERSE,
         .ifa_index = item->ifindex,
     };
     struct nl_msg *message = nlmsg_alloc_size(ITEM_BYTES);
@@ -241,12 +238,21 @@ static struct nl_msg *request_new(int type, int flags, void *header, size_t leng
     return request;
 }
 
+static int dump_addresses(struct netlink *netlink, uint8_t family, struct dump dump)
+{
+    struct ifaddrmsg header = {.ifa_family = family};
+
+    return ask(netlink, request_new(RTM_GETADDR, NLM_F_DUMP, &header, sizeof(header)), dump);
+}
+
 int netlink_dump_addresses(struct netlink *netlink, netlink_visit *visit, void *arg)
 {
-    struct ifaddrmsg header = {.ifa_family = AF_UNSPEC};
+    return dump_addresses(netlink, AF_UNSPEC, (struct dump){visit, arg});
+}
 
-    return ask(netlink, request_new(RTM_GETADDR, NLM_F_DUMP, &header, sizeof(header)),
-               (struct dump){visit, arg});
+int netlink_dump_ipv4_addresses(struct netlink *netlink, netlink_visit *visit, void *arg)
+{
+    return dump_addresses(netlink, AF_INET, (struct dump){visit, arg});
 }
 
 int netlink_dump_links(struct netlink *netlink, netlink_visit *visit, void *arg)
@@ -353,6 +359,7 @@ int netlink_open(struct netlink *netlink)
     }
     /* A question gets its answer or an error; an acknowledgement on top would lie around. */
     nl_socket_disable_auto_ack(netlink->query);
+    netlink->port = nl_socket_get_local_port(netlink->batch);
     fd = nl_socket_get_fd(netlink->batch);
     /* Neither is needed for correctness: an older kernel repeats the request in its answers, and
      * filters no dump. */

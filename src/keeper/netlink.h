@@ -35,6 +35,7 @@ struct netlink_item {
     enum netlink_verb verb;
     const struct conf_address *address; /* its own prefix does not count here */
     uint8_t prefix;
+    uint8_t scope; /* RT_SCOPE_... of a new IPv4 address, see order.h */
     unsigned ifindex;
     bool source;      /* what the host sends may come from it */
     uint32_t valid_s; /* UINT32_MAX: for ever */
@@ -45,6 +46,7 @@ struct netlink {
     struct nl_sock *batch; /* requests that are answered at once */
     struct nl_sock *query; /* dumps */
     uint32_t sequence;
+    uint32_t port; /* of `batch`: the kernel's messages about IPv4 addresses name their cause */
 };
 
 /* 0 or -errno. */
@@ -73,6 +75,7 @@ static inline bool netlink_is_interrupted(int result, unsigned *tries)
 /* Calls `visit` for each answer to a dump of addresses or links. 0 or -errno; -EINTR: the answers
  * may be incomplete, see above. */
 int netlink_dump_addresses(struct netlink *netlink, netlink_visit *visit, void *arg);
+int netlink_dump_ipv4_addresses(struct netlink *netlink, netlink_visit *visit, void *arg);
 int netlink_dump_links(struct netlink *netlink, netlink_visit *visit, void *arg);
 /* The unicast routes of the main table, of one family, through one interface (0: through any). */
 int netlink_dump_routes(struct netlink *netlink, uint8_t family, unsigned ifindex,

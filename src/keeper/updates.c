@@ -10,6 +10,7 @@
  * after.
  */
 #include "keeper.h"
+#include "order.h"
 
 #include "log/log.h"
 
@@ -64,16 +65,20 @@ static void note_address(struct keeper *keeper, const struct kernel_address *fou
 
     if (entry == NULL) {
         spread_later(keeper); /* with the host's own address its network has come or gone */
+        order_note_address(keeper, found);
         if (!gone)
             sibling_note_address(keeper, found);
         return;
     }
+    interface = keeper_place(keeper, entry->vip, entry->index);
+    address = &keeper->addresses[entry->index];
+    if (address->ours && found->ifindex == interface->ifindex && keeper->remover != 0 &&
+        keeper->remover == keeper->netlink.port)
+        return; /* order.c has removed it and added it again */
     if (gone) {
         note_address_gone(keeper, entry, found->ifindex);
         return;
     }
-    interface = keeper_place(keeper, entry->vip, entry->index);
-    address = &keeper->addresses[entry->index];
     if (found->ifindex == interface->ifindex) {
         /* Without marks, what we added without a lifetime is known by having been added. */
         address->ours =
@@ -165,6 +170,7 @@ int updates_compare(struct keeper *keeper)
 
     updates_read(keeper);
     keeper->resync = false;
+    order_note_all(keeper);
     result = compare_links(keeper);
     if (result == 0)
         result = compare_addresses(keeper);
@@ -237,6 +243,7 @@ void updates_settle(struct keeper *keeper)
         for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
             settle_loss(keeper, vip);
     }
+    order_settle(keeper);
     link_tell(keeper);
     listen_tell_macs(keeper);
     sibling_tell(keeper);

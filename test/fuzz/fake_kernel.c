@@ -327,6 +327,11 @@ int netlink_dump_addresses(struct netlink *netlink, netlink_visit *visit, void *
     return dump_fails() ? -EINTR : 0;
 }
 
+int netlink_dump_ipv4_addresses(struct netlink *netlink, netlink_visit *visit, void *arg)
+{
+    return netlink_dump_addresses(netlink, visit, arg);
+}
+
 int netlink_dump_links(struct netlink *netlink, netlink_visit *visit, void *arg)
 {
     struct message message;

@@ -194,7 +194,7 @@ static void lay_ipv4(const struct patient *patient, const char *name, const char
     lay(patient, path, own);
 }
 
-static void test_arp_settings_are_judged_for_an_address_of_scope_host(void **state)
+static void test_arp_settings_are_judged_by_prefix_and_scope_of_a_vip(void **state)
 {
     struct patient *patient = *state;
 
@@ -207,6 +207,8 @@ static void test_arp_settings_are_judged_for_an_address_of_scope_host(void **sta
     (void)strcpy(patient->doctor.conf.vips[0].interface, "eth0");
     expect(patient, doctor_arp_ignore, DOCTOR_FAIL, "is 2", "net.ipv4.conf.eth0.arp_ignore=1");
     lay_ipv4(patient, "arp_ignore", "3\n", "0\n");
+    expect(patient, doctor_arp_ignore, DOCTOR_OK, "3 on eth0", "");
+    patient->doctor.host.address_count = 0; /* the VIP gets scope host */
     expect(patient, doctor_arp_ignore, DOCTOR_FAIL, "is 3", "net.ipv4.conf.all.arp_ignore=0");
     lay_ipv4(patient, "arp_ignore", "0\n", "1\n");
     lay_ipv4(patient, "drop_gratuitous_arp", "0\n", "1\n");
@@ -311,7 +313,7 @@ int main(void)
         CHECKED(test_keepalived_is_a_rival_by_its_configuration),
         CHECKED(test_a_process_that_is_ending_is_no_rival),
         CHECKED(test_who_manages_the_interface_is_read_from_its_state),
-        CHECKED(test_arp_settings_are_judged_for_an_address_of_scope_host),
+        CHECKED(test_arp_settings_are_judged_by_prefix_and_scope_of_a_vip),
         CHECKED(test_a_second_interface_in_the_network_of_a_vip_is_said_to_answer_for_it),
         CHECKED(test_a_bond_that_balances_its_answers_looks_like_foreign_hosts),
         CHECKED(test_strict_filter_hurts_where_answers_leave_elsewhere),

@@ -9,6 +9,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/rtnetlink.h>
 #include <net/if.h>
 #include <sched.h>
 #include <setjmp.h>
@@ -97,6 +98,32 @@ static void test_a_kernel_without_marks_takes_nothing_of_ours_for_foreign(void *
     updates_settle(keeper);
     expect_silence(fixture);
     assert_int_equal(holding_remove(keeper, 0), 0);
+    assert_int_equal(in_kernel(fixture, NULL), 0);
+}
+
+static void test_an_address_that_follows_a_new_scope_is_not_lost_even_without_marks(void **state)
+{
+    struct fixture *fixture = fixture_of(state);
+    struct keeper *keeper = fixture->keeper;
+    struct kernel_address last;
+
+    keeper->kernel_has_mark = false;
+    vip_init(&keeper->vips[1], 0, 0);
+    assert_int_equal(holding_add(keeper, 1, later()), 0);
+    assert_int_equal(in_kernel(fixture, &last), 1);
+    assert_int_equal(last.scope, RT_SCOPE_HOST);
+    assert_int_equal(system("ip address add 192.0.2.1/32 dev lo"), 0);
+    for (int turn = 0; turn < 2; turn++) {
+        updates_read(keeper);
+        updates_settle(keeper);
+    }
+    assert_int_equal(updates_compare(keeper), 0);
+    updates_settle(keeper);
+    expect_silence(fixture);
+    assert_int_equal(in_kernel(fixture, &last), 1);
+    assert_int_equal(last.scope, RT_SCOPE_UNIVERSE);
+    assert_int_equal(last.address.prefix, 32);
+    assert_int_equal(holding_remove(keeper, 1), 0);
     assert_int_equal(in_kernel(fixture, NULL), 0);
 }
 
@@ -370,6 +397,7 @@ int main(void)
         IN_NAMESPACE(test_the_kernel_is_told_no_more_than_the_deadline_leaves),
         IN_NAMESPACE(test_own_doings_are_no_news_even_when_they_are_read_late),
         IN_NAMESPACE(test_a_kernel_without_marks_takes_nothing_of_ours_for_foreign),
+        IN_NAMESPACE(test_an_address_that_follows_a_new_scope_is_not_lost_even_without_marks),
         IN_NAMESPACE(test_adding_what_is_there_already_succeeds),
         IN_NAMESPACE(test_nothing_is_added_after_the_deadline),
         IN_NAMESPACE(test_a_failure_halfway_leaves_nothing),

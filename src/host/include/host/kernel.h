@@ -65,7 +65,7 @@ bool kernel_forwarding_parse(struct nlmsghdr *message);
 bool kernel_address_is_ours(const struct kernel_address *address, bool kernel_has_mark);
 
 /* Does it look like one of vipgossip, which brings no route: no source address (deprecated, and
- * IPv4 with scope host), or one that is alone in its prefix? */
+ * IPv4 with scope host or prefix 32), or one that is alone in its prefix? */
 bool kernel_address_looks_ours(const struct kernel_address *address);
 
 /* Is it an address of a VIP that this host does not hold any more and goes on serving connections

@@ -67,6 +67,7 @@ static const struct {
     {"arp_announce", doctor_arp_announce, NEEDS_LINK, "what it means here"},
     {"rp_filter", doctor_rp_filter, NEEDS_LINK, "what comes in for a VIP is not dropped"},
     {"ip_nonlocal_bind", doctor_nonlocal_bind, NEEDS_CONF, "when services need it"},
+    {"udp_source", doctor_udp_source, NEEDS_LINK, "UDP services reply from the VIP"},
     {"promote_secondaries", doctor_promote_secondaries, NEEDS_LINK, "whether it matters"},
     {"ipv6", doctor_ipv6, NEEDS_LINK, "on, where a VIP needs it"},
     {"ip_vs", doctor_ip_vs, NEEDS_CONF, "why recipes load it, and who needs it"},

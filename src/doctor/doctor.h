@@ -157,6 +157,8 @@ bool doctor_find_file(const struct doctor *doctor, long pid, char *path, size_t 
 long doctor_find_process(const struct doctor *doctor, const char *name);
 /* The process that has this socket open: its pid and name, or 0. */
 long doctor_find_socket(const struct doctor *doctor, unsigned long inode, char name[static 16]);
+/* The number of that process's descriptor for the socket, or -1. */
+int doctor_find_descriptor(const struct doctor *doctor, long pid, unsigned long inode);
 /* A process that is known to hold virtual addresses, other than vipgossipd: its name, or NULL. */
 const char *doctor_find_rival(const struct doctor *doctor, long *ret_pid);
 
@@ -202,6 +204,8 @@ typedef void doctor_visit_interface(const struct doctor *doctor, const char *nam
 void doctor_each_interface(const struct doctor *doctor, int family, struct doctor_line *line,
                            doctor_visit_interface *visit);
 bool doctor_has_family(const struct doctor *doctor, uint8_t family);
+/* Has the host an IPv4 address of its own there? Without one a VIP gets scope host. */
+bool doctor_has_own_ipv4(const struct doctor *doctor, const char *interface);
 /* VIP that has the address, or NULL. */
 const struct conf_vip *doctor_find_vip(const struct doctor *doctor,
                                        const struct conf_address *address);
@@ -239,6 +243,6 @@ doctor_check doctor_interface, doctor_route, doctor_address, doctor_manager, doc
 doctor_check doctor_arp_ignore, doctor_arp_announce, doctor_rp_filter, doctor_nonlocal_bind,
     doctor_promote_secondaries, doctor_ipv6, doctor_ip_vs, doctor_connections, doctor_conntrack;
 doctor_check doctor_firewall, doctor_peers, doctor_reachable, doctor_duplicate, doctor_vrrp;
-doctor_check doctor_cloud, doctor_clock;
+doctor_check doctor_udp_source, doctor_cloud, doctor_clock;
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * The processes of this network namespace, from /proc. Containers with a network of their own do
- * not count.
+ * not count. The owner of a socket may be in any namespace.
  */
 #include "doctor.h"
 
@@ -73,7 +73,7 @@ static void each_process(const struct doctor *doctor, visit_process *visit, void
         const long pid =
             isdigit((unsigned char)entry->d_name[0]) ? strtol(entry->d_name, NULL, 10) : 0;
 
-        if (pid > 0 && shares_network(doctor, pid) && !is_dead(doctor, pid))
+        if (pid > 0 && !is_dead(doctor, pid))
             goes_on = visit(doctor, pid, arg);
     }
     (void)closedir(listing);
@@ -148,7 +148,8 @@ static bool note_named(const struct doctor *doctor, long pid, void *arg)
     char name[16];
 
     read_name(doctor, pid, name);
-    if (strcmp(name, search->name) == 0 && (search->pid == 0 || pid < search->pid))
+    if (strcmp(name, search->name) == 0 && (search->pid == 0 || pid < search->pid) &&
+        shares_network(doctor, pid))
         search->pid = pid;
     return true;
 }
@@ -171,7 +172,8 @@ static bool note_rival(const struct doctor *doctor, long pid, void *arg)
 
     read_name(doctor, pid, name);
     for (size_t i = 0; i < sizeof(rivals) / sizeof(rivals[0]); i++)
-        if (strcmp(name, rivals[i]) == 0 && (search->pid == 0 || pid < search->pid)) {
+        if (strcmp(name, rivals[i]) == 0 && (search->pid == 0 || pid < search->pid) &&
+            shares_network(doctor, pid)) {
             search->pid = pid;
             search->found = rivals[i];
         }
@@ -187,23 +189,24 @@ const char *doctor_find_rival(const struct doctor *doctor, long *ret_pid)
     return search.found;
 }
 
-static bool has_socket(const struct doctor *doctor, long pid, unsigned long inode)
+int doctor_find_descriptor(const struct doctor *doctor, long pid, unsigned long inode)
 {
     char path[DOCTOR_PATH_MAX];
     char wanted[LINK_BYTES];
     char text[LINK_BYTES];
     const struct dirent *entry;
-    bool found = false;
+    int found = -1;
     DIR *listing;
 
     (void)snprintf(wanted, sizeof(wanted), "socket:[%lu]", inode);
     (void)snprintf(path, sizeof(path), "%s/proc/%ld/fd", doctor->root, pid);
     listing = opendir(path);
     if (listing == NULL)
-        return false;
-    while (!found && (entry = readdir(listing)) != NULL) {
+        return -1;
+    while (found < 0 && (entry = readdir(listing)) != NULL) {
         (void)snprintf(path, sizeof(path), "/proc/%ld/fd/%.20s", pid, entry->d_name);
-        found = read_link(doctor, path, text) && strcmp(text, wanted) == 0;
+        if (read_link(doctor, path, text) && strcmp(text, wanted) == 0)
+            found = (int)strtol(entry->d_name, NULL, 10);
     }
     (void)closedir(listing);
     return found;
@@ -213,7 +216,7 @@ static bool note_owner(const struct doctor *doctor, long pid, void *arg)
 {
     struct search *search = arg;
 
-    if (!has_socket(doctor, pid, search->inode))
+    if (doctor_find_descriptor(doctor, pid, search->inode) < 0)
         return true;
     search->pid = pid;
     read_name(doctor, pid, search->socket_owner);

@@ -2,6 +2,7 @@
 #include "doctor.h"
 #include "tool/facts.h"
 
+#include <linux/rtnetlink.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -44,6 +45,20 @@ void doctor_vip_interface(const struct doctor *doctor, const struct conf_vip *vi
                           char name[static 16])
 {
     doctor_address_interface(doctor, vip, 0, name);
+}
+
+bool doctor_has_own_ipv4(const struct doctor *doctor, const char *interface)
+{
+    const struct host_link *link = host_find_link_named(&doctor->host, interface);
+
+    for (size_t i = 0; link != NULL && i < doctor->host.address_count; i++) {
+        const struct kernel_address *address = &doctor->host.addresses[i];
+
+        if (address->ifindex == link->ifindex && address->address.family == AF_INET &&
+            address->scope < RT_SCOPE_HOST && doctor_find_vip(doctor, &address->address) == NULL)
+            return true;
+    }
+    return false;
 }
 
 bool doctor_has_family(const struct doctor *doctor, uint8_t family)

@@ -1,0 +1,312 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Of the doctor: UDP services on the wildcard address. The kernel gives their replies the host's
+ * own address as source, and a client that sent its request to the VIP drops them. A service avoids
+ * that by binding to the VIP, or by reading each request's destination (IP_PKTINFO).
+ *
+ * Neither /proc nor sock_diag shows that option, so it is read from a duplicate of the service's
+ * descriptor. Nothing is sent to the service, and nothing is read from its socket.
+ */
+#include "doctor.h"
+
+#include <errno.h>
+#include <netinet/in.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#define TABLE_BYTES (1024UL * 1024UL)
+#define SOCKETS_MAX 1024
+#define PORTS_MAX   64 /* that are examined: each needs a search through /proc */
+
+/* A socket that is not connected. */
+struct listener {
+    struct conf_address address;
+    unsigned port;
+    unsigned long inode;
+};
+
+struct listeners {
+    unsigned count;
+    struct listener all[SOCKETS_MAX];
+};
+
+/* Reads "0100007F:0035": the kernel prints each 32 bits of the address as a number. */
+static bool parse_endpoint(const char *text, uint8_t family, struct listener *ret)
+{
+    const size_t words = family == AF_INET ? 1 : 4;
+
+    if (strspn(text, "0123456789ABCDEF") != 8 * words || text[8 * words] != ':')
+        return false;
+    ret->address = (struct conf_address){.family = family};
+    for (size_t i = 0; i < words; i++) {
+        char digits[9] = "";
+        uint32_t word;
+
+        memcpy(digits, text + 8 * i, 8);
+        word = (uint32_t)strtoul(digits, NULL, 16);
+        memcpy(ret->address.bytes + 4 * i, &word, sizeof(word));
+    }
+    ret->port = (unsigned)strtoul(text + 8 * words + 1, NULL, 16);
+    return true;
+}
+
+/* Reads a line of /proc/net/udp. False: the heading, or a connected socket. */
+static bool parse_line(const char *line, uint8_t family, struct listener *ret)
+{
+    char local[48];
+    char remote[48];
+    char inode[24];
+
+    if (sscanf(line, "%*s %47s %47s %*s %*s %*s %*s %*s %*s %23s", local, remote, inode) != 3 ||
+        !parse_endpoint(remote, family, ret) || ret->port != 0)
+        return false;
+    ret->inode = strtoul(inode, NULL, 10);
+    return parse_endpoint(local, family, ret);
+}
+
+static bool read_table(const struct doctor *doctor, uint8_t family, struct listeners *listeners)
+{
+    const char *path = family == AF_INET ? "/proc/net/udp" : "/proc/net/udp6";
+    char *table = malloc(TABLE_BYTES);
+    const bool is_read = table != NULL && doctor_read(doctor, path, table, TABLE_BYTES);
+    char *rest = NULL;
+
+    for (char *line = is_read ? strtok_r(table, "\n", &rest) : NULL;
+         line != NULL && listeners->count < SOCKETS_MAX; line = strtok_r(NULL, "\n", &rest))
+        if (parse_line(line, family, &listeners->all[listeners->count]))
+            listeners->count++;
+    free(table);
+    return is_read;
+}
+
+static bool is_wildcard(const struct conf_address *address)
+{
+    return conf_address_equal(address, &(struct conf_address){.family = address->family});
+}
+
+/* Clients get their ports from this range. */
+static bool is_ephemeral(const struct doctor *doctor, unsigned port)
+{
+    char text[32];
+    char *end;
+
+    if (!doctor_read(doctor, "/proc/sys/net/ipv4/ip_local_port_range", text, sizeof(text)))
+        return false;
+    const unsigned long first = strtoul(text, &end, 10);
+
+    /* Tuning guides widen the range down to 1024, across the ports of many services. */
+    return port >= (first > 32768 ? first : 32768) && port <= strtoul(end, NULL, 10);
+}
+
+static bool is_service_port(const struct doctor *doctor, unsigned port)
+{
+    /* DHCP clients; SNMP traps and syslog, which never reply; discovery by multicast. */
+    static const unsigned others[] = {68, 546, 162, 514, 1900, 3702, 5353, 5355};
+
+    for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
+        if (port == others[i])
+            return false;
+    return port != doctor->conf.port && !is_ephemeral(doctor, port);
+}
+
+/* These only reserve a port that NAT serves, or talk to the other nodes' own addresses. */
+static bool is_exempt(const char *name)
+{
+    static const char *const names[] = {"docker-proxy", "dockerd", "kube-proxy", "conmon",
+                                        "vipgossip"};
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+        if (strncmp(name, names[i], strlen(names[i])) == 0)
+            return true;
+    return false;
+}
+
+static bool has_option(int fd, int level, int option)
+{
+    int value = 0;
+    socklen_t length = sizeof(value);
+
+    return getsockopt(fd, level, option, &value, &length) == 0 && value != 0;
+}
+
+/* Does the socket receive requests to this address without learning their destination? */
+static bool is_blind(int fd, const struct listener *listener, const struct conf_address *address,
+                     const char *interface)
+{
+    char device[16] = "";
+    socklen_t length = sizeof(device);
+
+    if (getsockopt(fd, SOL_SOCKET, SO_BINDTODEVICE, device, &length) == 0 && device[0] != '\0' &&
+        interface[0] != '\0' && strcmp(device, interface) != 0)
+        return false;
+    if (address->family == AF_INET &&
+        (has_option(fd, IPPROTO_IP, IP_PKTINFO) || has_option(fd, IPPROTO_IP, IP_RECVORIGDSTADDR)))
+        return false;
+    if (listener->address.family == AF_INET)
+        return address->family == AF_INET;
+    if (address->family == AF_INET && has_option(fd, IPPROTO_IPV6, IPV6_V6ONLY))
+        return false;
+    return !has_option(fd, IPPROTO_IPV6, IPV6_RECVPKTINFO) &&
+           !has_option(fd, IPPROTO_IPV6, IPV6_2292PKTINFO) &&
+           !has_option(fd, IPPROTO_IPV6, IPV6_RECVORIGDSTADDR);
+}
+
+static bool is_on_host(const struct doctor *doctor, const struct conf_address *address)
+{
+    for (size_t i = 0; i < doctor->host.address_count; i++)
+        if (conf_address_equal(&doctor->host.addresses[i].address, address))
+            return true;
+    return false;
+}
+
+/* Does another socket get the requests to this address? Servers such as ntpd bind to each address
+ * when it appears: on a standby, their socket on the node's address shows that. */
+static bool has_own_socket(const struct doctor *doctor, const struct listeners *listeners,
+                           unsigned port, const struct conf_address *address)
+{
+    for (unsigned i = 0; i < listeners->count; i++) {
+        const struct listener *other = &listeners->all[i];
+
+        if (other->port != port)
+            continue;
+        if (conf_address_equal(&other->address, address))
+            return true;
+        if (doctor->self >= 0 && !is_on_host(doctor, address) &&
+            local_has_node(&doctor->conf.nodes[doctor->self], &other->address, 1))
+            return true;
+    }
+    return false;
+}
+
+/* With `source`, IPv6 may choose the VIP for replies, and so does IPv4 where the VIP is alone. */
+static bool may_be_source(const struct doctor *doctor, const struct conf_vip *vip,
+                          const struct conf_address *address, const char *interface)
+{
+    return vip->source && (address->family == AF_INET6 || !doctor_has_own_ipv4(doctor, interface));
+}
+
+/* The first address of a VIP whose clients get replies from another address, or NULL. */
+static const struct conf_address *find_victim(const struct doctor *doctor,
+                                              const struct listeners *listeners,
+                                              const struct listener *listener, int fd)
+{
+    for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
+        const struct conf_vip *vip = &doctor->conf.vips[i];
+
+        for (unsigned j = 0; j < vip->address_count && doctor_is_candidate(doctor, vip); j++) {
+            const struct conf_address *address = &doctor->conf.addresses[vip->address_first + j];
+            char interface[16];
+
+            doctor_address_interface(doctor, vip, j, interface);
+            if (is_blind(fd, listener, address, interface) &&
+                !may_be_source(doctor, vip, address, interface) &&
+                !has_own_socket(doctor, listeners, listener->port, address))
+                return address;
+        }
+    }
+    return NULL;
+}
+
+/* A duplicate of the socket's descriptor, or -errno. Needs Linux 5.6 and the right to trace. */
+static int borrow(const struct doctor *doctor, long pid, unsigned long inode)
+{
+    const int theirs = doctor_find_descriptor(doctor, pid, inode);
+    const int process = (int)syscall(SYS_pidfd_open, (pid_t)pid, 0);
+    int fd;
+
+    if (process < 0)
+        return -errno;
+    fd = (int)syscall(SYS_pidfd_getfd, process, theirs, 0);
+    if (fd < 0)
+        fd = -errno;
+    (void)close(process);
+    return fd;
+}
+
+static const char *advice(const char *name)
+{
+    return strcmp(name, "unbound") == 0 ? "Set 'interface-automatic: yes' in unbound.conf"
+                                        : "Make the service listen on each address by itself, "
+                                          "including the VIP (this needs ip_nonlocal_bind)";
+}
+
+static void examine(const struct doctor *doctor, const struct listeners *listeners,
+                    const struct listener *listener, struct doctor_line *line)
+{
+    char name[16] = "";
+    char text[CONF_ADDRESS_TEXT];
+    const long pid = doctor_find_socket(doctor, listener->inode, name);
+    const struct conf_address *victim;
+    int fd;
+
+    if (is_exempt(name))
+        return;
+    if (pid == 0 && geteuid() == 0) {
+        doctor_say(line, DOCTOR_OK,
+                   "UDP port %u belongs to the kernel or to another container, and is not examined",
+                   listener->port);
+        return;
+    }
+    fd = pid == 0 ? -EPERM : borrow(doctor, pid, listener->inode);
+    if (fd < 0) {
+        doctor_say(line, DOCTOR_SKIP, "cannot examine UDP port %u: %s", listener->port,
+                   strerror(-fd));
+        return;
+    }
+    victim = find_victim(doctor, listeners, listener, fd);
+    (void)close(fd);
+    if (victim == NULL)
+        return;
+    doctor_say(line, DOCTOR_WARN,
+               "%s (pid %ld) listens on UDP port %u of %s: its replies to clients of %s have the "
+               "host's own address as source, and clients drop them",
+               name, pid, listener->port, listener->address.family == AF_INET ? "0.0.0.0" : "[::]",
+               conf_address_text(victim, false, text));
+    doctor_remedy(line, "%s", advice(name));
+}
+
+/* Servers with several threads have one socket each on the same port (SO_REUSEPORT). */
+static bool is_repeated(const struct listeners *listeners, const struct listener *listener)
+{
+    for (const struct listener *other = listeners->all; other < listener; other++)
+        if (other->port == listener->port &&
+            conf_address_equal(&other->address, &listener->address))
+            return true;
+    return false;
+}
+
+static void examine_all(const struct doctor *doctor, const struct listeners *listeners,
+                        struct doctor_line *line)
+{
+    unsigned examined = 0;
+
+    for (unsigned i = 0; i < listeners->count && examined < PORTS_MAX; i++) {
+        const struct listener *listener = &listeners->all[i];
+
+        if (!is_wildcard(&listener->address) || !is_service_port(doctor, listener->port) ||
+            is_repeated(listeners, listener))
+            continue;
+        examined++;
+        examine(doctor, listeners, listener, line);
+    }
+    if (line->detail[0] == '\0')
+        doctor_say(line, DOCTOR_OK,
+                   "no UDP service replies to a VIP's clients from another address");
+}
+
+void doctor_udp_source(const struct doctor *doctor, struct doctor_line *line)
+{
+    struct listeners *listeners = calloc(1, sizeof(*listeners));
+
+    if (listeners != NULL && read_table(doctor, AF_INET, listeners)) {
+        (void)read_table(doctor, AF_INET6, listeners);
+        examine_all(doctor, listeners, line);
+    } else {
+        doctor_say(line, DOCTOR_SKIP, "/proc/net/udp cannot be read");
+    }
+    free(listeners);
+}

@@ -293,11 +293,12 @@ def test_vrrp_on_the_link_fails_only_for_an_address_of_ours(make_cluster, versio
         assert_line(doctor(cluster["n1"])["vrrp"], "ok", stranger.v4, "no VIP of ours")
 
 
-@pytest.mark.parametrize("value", [0, 1, 2, 3, 8])
-def test_arp_ignore_is_judged_as_it_behaves(make_cluster, value):
+@pytest.mark.parametrize("value, scope", [(0, "global"), (1, "global"), (2, "global"),
+                                          (3, "global"), (3, "host"), (8, "global")])
+def test_arp_ignore_is_judged_as_it_behaves(make_cluster, value, scope):
     """An address as vipgossipd makes it; its announcements would teach the client without ARP."""
     cluster = make_cluster(1)
-    cluster.net.hosts["n1"].ns.ip(f"addr add {VIP}/32 dev eth0 scope host preferred_lft 0")
+    cluster.net.hosts["n1"].ns.ip(f"addr add {VIP}/32 dev eth0 scope {scope} preferred_lft 0")
     cluster.net.hosts["n1"].ns.sysctl(net__ipv4__conf__eth0__arp_ignore=value)
     cluster.net.flush_neighbours()
     ping = cluster.net.hosts["client"].ns.command("ping", "-c", "1", "-W", "1", VIP)

@@ -83,7 +83,7 @@ def test_the_routes_of_a_source_lead_out_from_it(make_cluster):
     cluster = make_cluster(1, interval="1s", vip={"web": {
         "source": True, "route": [f"{NETWORK} via {GATEWAY}"]}})
     cluster.start()
-    cluster.wait_holder("n1", seconds=40)
+    cluster.wait_agreed("n1", seconds=40)  # routes come after the address, and before this
     assert uses(cluster, "n1", NETWORK) == VIP
 
 

@@ -6,6 +6,7 @@
 #include "doctor.h"
 
 #include <arpa/inet.h>
+#include <linux/rtnetlink.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -56,6 +57,21 @@ static bool all_local(const struct doctor *doctor, const char *interface)
     return true;
 }
 
+/* Has a VIP scope host there, or would it get that? Earlier releases always use it. */
+static bool has_scope_host(const struct doctor *doctor, const char *interface)
+{
+    const struct host_link *link = host_find_link_named(&doctor->host, interface);
+
+    for (size_t i = 0; link != NULL && i < doctor->host.address_count; i++) {
+        const struct kernel_address *address = &doctor->host.addresses[i];
+
+        if (address->ifindex == link->ifindex && address->scope == RT_SCOPE_HOST &&
+            doctor_find_vip(doctor, &address->address) != NULL)
+            return true;
+    }
+    return !doctor_has_own_ipv4(doctor, interface);
+}
+
 /* net/ipv4/arp.c, arp_ignore(): 3 wants more than scope host; 2 wants the asker in a network of the
  * interface that the VIP is in as well. */
 static void visit_arp_ignore(const struct doctor *doctor, const char *interface,
@@ -67,7 +83,7 @@ static void visit_arp_ignore(const struct doctor *doctor, const char *interface,
     doctor_sysctl_name(interface, name);
     if (value < 0) {
         doctor_say(line, DOCTOR_SKIP, "arp_ignore of %s cannot be read", interface);
-    } else if (value >= 8 || (value == 3 && !doctor_has_own_ipv4(doctor, interface)) ||
+    } else if (value >= 8 || (value == 3 && has_scope_host(doctor, interface)) ||
                (value == 2 && !all_local(doctor, interface))) {
         doctor_say(line, DOCTOR_FAIL,
                    "arp_ignore of %s is %ld: this host would not answer when asked for a VIP",

@@ -21,6 +21,17 @@
 #include "rivals.h"
 #include "timing.h"
 #include "vip.h"
+#include "voters.h"
+
+/* Would clients gain nothing from a switchover to this claimant? [SPEC R68, R79, R93] */
+static bool is_better_kept(const struct core *core, uint8_t vip, uint8_t claimant)
+{
+    bool is_recovering = members_entry(core, core->config.self, vip)->ready != VIP_READY_NO &&
+                         election_tier(core, vip, core->config.self) != TIER_DRAINED &&
+                         group_is_recovering(core, vip);
+    return is_recovering || rivals_is_deaf(core, claimant) ||
+           voters_would_refuse(core, vip, claimant);
+}
 
 static void hold(struct core *core, uint8_t vip)
 {
@@ -46,7 +57,7 @@ static void hold(struct core *core, uint8_t vip)
         return;
     }
     const struct record_vip *entry = members_entry(core, elected, vip);
-    if (entry->state == VIP_CLAIMING) {
+    if (entry->state == VIP_CLAIMING && !is_better_kept(core, vip, elected)) {
         vip_release(core, vip, elected, REASON_BETTER_CLAIMS);
     }
 }

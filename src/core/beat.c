@@ -67,6 +67,9 @@ void beat_compose(struct core *core)
     swarm_fit_kept(&core->draft);
     conflict_compose(core, &core->draft);
     swarm_fit_understands(&core->draft);
+    if (core->deaf && core->draft.understands != 0) {
+        core->draft.understands |= RECORD_DEAF;
+    }
     swarm_compose(core, &core->draft);
 }
 
@@ -74,6 +77,9 @@ void beat_compose(struct core *core)
 static bool is_urgent(const struct record *before, const struct record *now)
 {
     if (before->flags != now->flags || before->next_ms != now->next_ms) {
+        return true;
+    }
+    if (((before->understands ^ now->understands) & RECORD_DEAF) != 0) {
         return true;
     }
     for (uint8_t vip = 0; vip < now->vip_count; vip++) {

@@ -167,7 +167,7 @@ static uint64_t rival_claimants(const struct core *core, uint8_t vip)
     const struct arbiter *arbiter = &core->arbiters[vip];
     bool refused = arbiter->refused != NODE_NONE && mono_before(core->now, arbiter->refused_until);
     uint64_t excluded = BIT(core->config.self) | (refused ? BIT(arbiter->refused) : 0);
-    return members_in(core, vip, IN_STATE(VIP_CLAIMING)) & ~excluded;
+    return members_receiving(core, members_in(core, vip, IN_STATE(VIP_CLAIMING)) & ~excluded);
 }
 
 /* Another claimant may add the address as soon as it sees no holder. So this node waits from the

@@ -20,6 +20,7 @@
  *   renewal      heartbeats that repeat what was said
  *   pace         who gets only some of the heartbeats
  *   conflict     hosts outside the cluster that use an address
+ *   linkprobe    whether a silent holder is dead, or this node is cut off
  *   rivals       nodes that hold a VIP beside this one
  *   majority     mode quorum: asks for the votes that this node needs
  *   suspicion    rounds of questions, deaths, vacancy
@@ -51,6 +52,7 @@
 #include "conflict.h"
 #include "health.h"
 #include "kept.h"
+#include "linkprobe.h"
 #include "majority.h"
 #include "members.h"
 #include "own.h"
@@ -172,6 +174,18 @@ static void take_mute(struct core *core, bool mute)
     }
 }
 
+static void take_frame(struct core *core, const struct event *event)
+{
+    if (event->frame.here == FRAME_HERE_GONE) {
+        claim_freed(core, event->frame.vip);
+    }
+    conflict_frame(core, event);
+    if (event->frame.here == FRAME_ELSEWHERE) {
+        linkprobe_received(core, core->now);
+        linkprobe_frame(core, event->frame.vip, event->frame.mac);
+    }
+}
+
 static void take(struct core *core, const struct event *event)
 {
     switch (event->type) {
@@ -193,10 +207,10 @@ static void take(struct core *core, const struct event *event)
         conflict_freed(core, event->frame.vip);
         break;
     case EVENT_FRAME:
-        if (event->frame.here == FRAME_HERE_GONE) {
-            claim_freed(core, event->frame.vip);
-        }
-        conflict_frame(core, event);
+        take_frame(core, event);
+        break;
+    case EVENT_LINK_PROBE:
+        linkprobe_take(core, event);
         break;
     case EVENT_MAC:
         conflict_own(core, event->frame.vip, event->frame.mac);
@@ -243,6 +257,7 @@ static struct mono rest_deadline(const struct core *core)
     deadline = mono_min(deadline, voters_deadline(core));
     deadline = mono_min(deadline, conflict_deadline(core));
     deadline = mono_min(deadline, verify_deadline(core));
+    deadline = mono_min(deadline, linkprobe_deadline(core));
     deadline = mono_min(deadline, kept_deadline(core));
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         deadline = mono_min(deadline, arbiter_deadline(core, vip));
@@ -336,6 +351,9 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
     core->behind = !timer && (core->behind || paused);
     core->now = event->now;
     core->judged = timer ? event->now : mono_max(core->judged, mono_min(event->now, core->due));
+    if (event->type == EVENT_MESSAGE || event->type == EVENT_UNREACHABLE) {
+        linkprobe_received(core, core->now);
+    }
     if (take_alone(core, event) || beat_alone(core, event)) {
         core->actions = NULL;
         return;
@@ -356,6 +374,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
     }
     swarm_step(core);
     conflict_step(core);
+    linkprobe_step(core);
     start_step(core, timer);
     voters_step(core);
     bool changed = core->dirty;

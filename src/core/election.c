@@ -35,7 +35,7 @@ static bool possesses(enum vip_state state)
 bool election_is_vacant(const struct core *core, uint8_t vip, uint64_t excluded)
 {
     unsigned states = IN_STATE(VIP_CLAIMING) | IN_STATE(VIP_HOLDING) | IN_STATE(VIP_RELEASING);
-    return (members_in(core, vip, states) & ~excluded) == 0;
+    return members_receiving(core, members_in(core, vip, states) & ~excluded) == 0;
 }
 
 /* 1. A candidate of this VIP, alive, ready, of the same mode; in mode quorum with a majority in
@@ -50,6 +50,9 @@ static bool is_eligible(const struct core *core, uint8_t vip, uint8_t node, uint
         return false;
     }
     if (entry->mode != config->mode || entry->ready == VIP_READY_NO) {
+        return false;
+    }
+    if (members_receiving(core, BIT(node)) == 0) {
         return false;
     }
     if (config->mode == VIP_QUORUM && (node_flags(core, node) & RECORD_SEES_MAJORITY) == 0) {
@@ -97,6 +100,13 @@ bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b
     if (entry_a->priority != entry_b->priority) {
         return entry_a->priority > entry_b->priority;
     }
+    return election_wins_tie(core, vip, a, b);
+}
+
+/* Does `a` rank before `b` at equal priority? */
+bool election_wins_tie(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
+{
+    const struct core_vip *config = &core->config.vips[vip];
     /* 5. The higher rendezvous hash of VIP and node. */
     uint32_t id_a = core->config.nodes[a].id;
     uint32_t id_b = core->config.nodes[b].id;
@@ -126,11 +136,12 @@ uint8_t election_best(const struct core *core, uint8_t vip, uint64_t excluded)
 }
 
 /* The holder by the records of the live nodes; if several say that they hold, the one that ranks
- * first. */
+ * first. A peer that receives nothing serves no client, and does not count [SPEC R78]. */
 uint8_t election_holder(const struct core *core, uint8_t vip)
 {
     uint8_t holder = NODE_NONE;
     uint64_t left = members_in(core, vip, IN_STATE(VIP_HOLDING) | IN_STATE(VIP_RELEASING));
+    left = members_receiving(core, left);
     for (; left != 0; left &= left - 1) {
         uint8_t node = (uint8_t)__builtin_ctzll(left);
         if (holder == NODE_NONE || election_prefers(core, vip, node, holder)) {

@@ -6,6 +6,7 @@
 
 uint8_t election_best(const struct core *core, uint8_t vip, uint64_t excluded);
 bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b);
+bool election_wins_tie(const struct core *core, uint8_t vip, uint8_t a, uint8_t b);
 uint8_t election_holder(const struct core *core, uint8_t vip);
 bool election_is_vacant(const struct core *core, uint8_t vip, uint64_t excluded);
 /* Tiers of R52: the lower the better. */

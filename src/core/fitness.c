@@ -55,6 +55,18 @@ bool fitness_is_pending(const struct core *core, uint8_t vip)
     return false;
 }
 
+bool fitness_has(const struct core *core, uint8_t vip, enum check_state state, bool is_turning)
+{
+    for (uint8_t check = 0; check < core->config.check_count; check++) {
+        const struct health *health = &core->health[check];
+        if (fitness_believed(health) == state && (health->streak > 0) == is_turning &&
+            concerns(&core->config.checks[check], vip)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool fitness_of_node(const struct core *core)
 {
     for (uint8_t check = 0; check < core->config.check_count; check++) {

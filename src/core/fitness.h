@@ -18,5 +18,7 @@ uint8_t fitness_priority(const struct core *core, uint8_t vip);
 bool fitness_swarm_is(const struct core *core, uint8_t vip, enum availability availability);
 /* Drained for every VIP? */
 bool fitness_swarm_drains(const struct core *core);
+/* Is a check of the VIP in that state, with newest results that contradict it or not? */
+bool fitness_has(const struct core *core, uint8_t vip, enum check_state state, bool is_turning);
 
 #endif

@@ -31,6 +31,9 @@ static void add(const struct core *core, uint8_t vip, struct group_fitness *sum)
 {
     uint8_t priority = fitness_priority(core, vip);
     sum->is_pending |= fitness_is_pending(core, vip);
+    sum->is_falling |= fitness_has(core, vip, CHECK_OK, true);
+    sum->is_rising |= fitness_has(core, vip, CHECK_FAILED, true);
+    sum->is_down |= fitness_has(core, vip, CHECK_FAILED, false);
     sum->is_healthy &= fitness_of_vip(core, vip);
     sum->is_drained |= (core->drained_vips & BIT(vip)) != 0;
     sum->is_drained_in_swarm |= fitness_swarm_is(core, vip, AVAILABILITY_DRAINED);
@@ -53,6 +56,12 @@ struct group_fitness group_fitness(const struct core *core, uint8_t vip)
         }
     }
     return sum;
+}
+
+bool group_is_recovering(const struct core *core, uint8_t vip)
+{
+    const struct group_fitness fitness = group_fitness(core, vip);
+    return fitness.is_rising && !fitness.is_down && !fitness.is_falling;
 }
 
 /* The VIP of the group that comes after `vip` in the order of their ids, which is the same on every

@@ -38,7 +38,8 @@ static enum reason holder_reason(const struct core *core, uint8_t vip)
 void holder_observe(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    if (!election_is_vacant(core, vip, 0)) {
+    /* While a failover waits, the silent holder may well be serving [SPEC R76]. */
+    if (!election_is_vacant(core, vip, 0) || arbiter->linkprobe.waits != REASON_NONE) {
         arbiter->vacant_since = MONO_NEVER;
     } else if (arbiter->vacant_since.ns == MONO_NEVER.ns) {
         arbiter->vacant_since = core->now;

@@ -67,6 +67,7 @@ void lease_grant(struct lease *lease, uint8_t voter, struct mono sent)
 {
     lease->granted[voter] = mono_max(lease->granted[voter], sent);
     lease->refused[voter] = (struct mono){0};
+    lease->rejected &= ~BIT(voter);
 }
 
 struct mono lease_granted(const struct lease *lease, uint8_t voter)
@@ -135,6 +136,7 @@ void lease_begin(struct lease *lease, uint64_t first_seq)
     lease->first_seq = first_seq;
     lease->until = (struct mono){0};
     lease->rounds = 0;
+    lease->rejected = 0;
 }
 
 bool lease_is_needed(const struct core *core, uint8_t vip)

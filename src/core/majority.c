@@ -135,11 +135,26 @@ void majority_is_late(struct core *core, uint8_t vip)
     }
 }
 
+/* Have so many voters refused the lease itself that the live ones cannot form a majority? */
+static bool is_hopeless(const struct core *core, uint8_t vip)
+{
+    uint64_t rejected = core->leases[vip].rejected;
+    uint64_t willing = 0;
+    for (uint8_t node = 0; rejected != 0 && node < core->config.node_count; node++) {
+        willing |= members_is_live(core, node) ? BIT(node) & ~rejected : 0;
+    }
+    return rejected != 0 && !voters_are_enough(core, willing);
+}
+
 /* A claimant without a majority asks twelve times, then lets others claim for a while [SPEC
  * R98]. */
 void majority_seek(struct core *core, uint8_t vip)
 {
     struct lease *lease = &core->leases[vip];
+    if (is_hopeless(core, vip)) {
+        majority_withdraw(core, vip, REASON_LEASE_REFUSED);
+        return;
+    }
     if (!mono_reached(core->now, lease->ask_next)) {
         return;
     }
@@ -231,6 +246,8 @@ static void take_vote(struct core *core, const struct ballot *ballot, const stru
     if (vote->verdict == VERDICT_PROMISED && show_release(core, vip, voter, vote->holder)) {
         return;
     }
+    lease->rejected &= ~BIT(voter);
+    lease->rejected |= vote->verdict == VERDICT_REFUSED ? BIT(voter) : 0;
     lease->refused[voter] = mono_add(core->now, vote->rest_ms * NS_PER_MS);
     lease->ask_next = mono_max(lease->ask_next, able_at(core, vip));
 }

@@ -111,6 +111,39 @@ bool members_has_mac(const struct core *core, uint8_t node, uint64_t mac)
     return false;
 }
 
+uint8_t members_by_mac(const struct core *core, const uint8_t mac[static 6])
+{
+    uint64_t number = MAC_NONE;
+    for (uint8_t i = 0; i < 6; i++) {
+        number = number << 8 | mac[i];
+    }
+    for (uint8_t node = 0; number != MAC_NONE && node < core->config.node_count; node++) {
+        if (members_is_peer(core, node) && members_has_mac(core, node, number)) {
+            return node;
+        }
+    }
+    return NODE_NONE;
+}
+
+uint64_t members_receiving(const struct core *core, uint64_t nodes)
+{
+    for (uint64_t left = nodes; left != 0; left &= left - 1) {
+        uint8_t node = (uint8_t)__builtin_ctzll(left);
+        nodes &= (core->members[node].record.understands & RECORD_DEAF) != 0 ? ~BIT(node) : nodes;
+    }
+    return nodes;
+}
+
+bool members_may_miss(const struct core *core, const struct record *record, uint8_t node)
+{
+    for (uint8_t i = 0; i < record->unheard_count; i++) {
+        if (record->unheard[i].node == core->config.nodes[node].id) {
+            return true;
+        }
+    }
+    return record->unheard_count == UNHEARD_MAX;
+}
+
 void members_init_node(struct core *core, uint8_t node)
 {
     struct member *member = &core->members[node];

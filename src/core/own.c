@@ -40,12 +40,18 @@ static enum vip_ready ready(const struct core *core, uint8_t vip, const struct g
         !mono_reached(core->now, core->leases[vip].out_until) || (core->retired & BIT(vip)) != 0) {
         return VIP_READY_NO;
     }
+    if (arbiter->linkprobe.waits != REASON_NONE) {
+        return VIP_READY_NO;
+    }
     bool is_fit = fitness_of_node(core) && group->is_healthy && !core->drained &&
                   !group->is_drained && !group->is_drained_in_swarm;
     if (!config->fail_open && !is_fit) {
         return VIP_READY_NO;
     }
-    if (arbiter->deaf || group->is_delayed) {
+    /* No holder should give way to a node that is about to fail or to be refused [SPEC R79, R93].
+     */
+    if (arbiter->deaf || group->is_delayed || group->is_falling ||
+        voters_would_refuse(core, vip, config->self)) {
         return VIP_READY_VACANT;
     }
     return VIP_READY_YES;

@@ -34,7 +34,8 @@ static bool hears_me(const struct core *core, const struct record *record, bool 
 static bool means_the_same(const struct record *a, const struct record *b)
 {
     if (a->flags != b->flags || a->vip_count != b->vip_count ||
-        a->unheard_count != b->unheard_count) {
+        a->unheard_count != b->unheard_count ||
+        ((a->understands ^ b->understands) & RECORD_DEAF) != 0) {
         return false;
     }
     for (uint8_t i = 0; i < a->vip_count; i++) {
@@ -69,6 +70,19 @@ static bool is_overdue(const struct core *core, const struct member *member)
 }
 
 /*
+ * Has a dead node that cannot hear this one kept sending new records for a detection time? It will
+ * never answer a question, and a burst of packets that were held back does not pass [SPEC R38].
+ */
+static bool keeps_beating(const struct core *core, const struct member *member)
+{
+    return !member->hears_me && member->via == NODE_NONE &&
+           mono_before(member->died, member->beats_since) &&
+           mono_elapsed(member->heard, member->beats_since) >=
+               timing_detection(members_interval(member)) &&
+           mono_reached(member->heard, core->now);
+}
+
+/*
  * A newer record straight from a dead node may be an old one that an attacker held back. So it
  * causes a question, and only the answer to a question asked after the death brings the node back.
  * A live relay vouches for the age of the records that it passes on [SPEC R38].
@@ -81,7 +95,7 @@ static void rise(struct core *core, uint8_t node, const struct message_in *messa
     }
     bool proved = message->answer > member->died.ns && message->answer <= core->now.ns;
     bool vouched = node != message->peer && members_is_live(core, message->peer);
-    if (proved || vouched) {
+    if (proved || vouched || keeps_beating(core, member)) {
         members_set_state(core, node, MEMBER_ALIVE, REASON_HEARD);
         rivals_answer(core, node);
         if (!members_is_unheard(core, node, core->judged)) {
@@ -109,6 +123,10 @@ static void take_news(struct core *core, const struct message_in *message, const
     uint8_t node = news->node;
     struct member *member = &core->members[node];
     bool is_new = news->before != NULL && !means_the_same(news->before, &member->record);
+    if (!mono_before(member->died, member->beats_since) ||
+        mono_elapsed(news->said, member->heard) > MISSED_BEATS * members_next(member)) {
+        member->beats_since = news->said;
+    }
     member->seq = member->record.seq;
     member->heard = mono_max(member->heard, news->said);
     member->weighed = core->now;

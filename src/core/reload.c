@@ -15,6 +15,7 @@
 #include "swarm.h"
 #include "verify.h"
 #include "vip.h"
+#include "voter.h"
 #include "voters.h"
 
 /* The node of a slot, or NODE_NONE if it has gone. */
@@ -52,6 +53,9 @@ static void forget_in_arbiter(struct arbiter *arbiter, const struct core_reload 
     arbiter->released_to = staying(reload, arbiter->released_to);
     arbiter->refused = staying(reload, arbiter->refused);
     arbiter->rival = staying(reload, arbiter->rival);
+    if (staying(reload, arbiter->linkprobe.holder) == NODE_NONE) {
+        arbiter->linkprobe = (struct linkprobe){.runs = false};
+    }
     arbiter->claimants &= ~reload->nodes;
     arbiter->rivals &= ~reload->nodes;
     arbiter->released &= ~reload->nodes;
@@ -64,6 +68,7 @@ static void forget_in_arbiter(struct arbiter *arbiter, const struct core_reload 
 static void forget_in_lease(struct lease *lease, const struct core_reload *reload)
 {
     lease->until = (struct mono){0}; /* the lease may be another one: the keeper gets its end */
+    lease->rejected = 0;
     __builtin_memset(lease->shown, 0, sizeof lease->shown);
     for (uint8_t node = 0; node < NODES_MAX; node++) {
         if ((reload->nodes & BIT(node)) != 0) {
@@ -190,6 +195,7 @@ void core_reconfigure(struct core *core, const struct core_config *config,
     core->config.incarnation = former.incarnation;
     core->config.seed = former.seed;
     members_count(core);
+    voter_configure(core);
     change_members(core, reload);
     change_vips(core, reload);
     conflict_reload(core, reload);

@@ -12,6 +12,49 @@
 #include "outbox.h"
 #include "vip.h"
 
+/* Does the node hear none of the live nodes, while one of them hears this node? */
+static bool is_outvoted(const struct core *core, uint8_t node)
+{
+    bool is_heard = false;
+    for (uint8_t other = 0; other < core->config.node_count; other++) {
+        if (other == node || !members_is_live(core, other)) {
+            continue;
+        }
+        if (!members_may_miss(core, &core->members[node].record, other)) {
+            return false;
+        }
+        is_heard |= other != core->config.self && core->members[other].hears_me;
+    }
+    return is_heard && !core->members[node].hears_me;
+}
+
+/* A node that receives nothing serves no client. Earlier releases do not say so, but their list of
+ * unheard nodes shows it [SPEC R68, R78]. */
+bool rivals_is_deaf(const struct core *core, uint8_t node)
+{
+    return members_receiving(core, BIT(node)) == 0 || is_outvoted(core, node);
+}
+
+/* Other live holders, except those that receive nothing. */
+static uint64_t serving(const struct core *core, uint8_t vip)
+{
+    uint64_t ret = members_in(core, vip, IN_STATE(VIP_HOLDING)) & ~BIT(core->config.self);
+    for (uint64_t left = ret; left != 0; left &= left - 1) {
+        uint8_t node = (uint8_t)__builtin_ctzll(left);
+        ret &= rivals_is_deaf(core, node) ? ~BIT(node) : ret;
+    }
+    return ret;
+}
+
+static bool any_misses_this(const struct core *core, uint64_t nodes)
+{
+    bool misses = false;
+    for (uint64_t left = nodes; left != 0; left &= left - 1) {
+        misses |= !core->members[__builtin_ctzll(left)].hears_me;
+    }
+    return misses;
+}
+
 /*
  * A lower holder that hears this node yields within 4 T. If it has not, it does not hear this node,
  * and this one yields. It is then not ready as long as the other's record says so; a record that
@@ -23,11 +66,8 @@ void rivals_judge_deafness(struct core *core, uint8_t vip)
     if (lease_is_needed(core, vip)) {
         return; /* leases alone decide */
     }
-    uint64_t rivals = members_in(core, vip, IN_STATE(VIP_HOLDING)) & ~BIT(core->config.self);
-    bool unheard = false;
-    for (uint64_t left = rivals; left != 0; left &= left - 1) {
-        unheard |= !core->members[__builtin_ctzll(left)].hears_me;
-    }
+    uint64_t rivals = serving(core, vip);
+    bool unheard = any_misses_this(core, rivals);
     if (!unheard && arbiter->deaf) {
         arbiter->deaf = false;
         core->dirty = true;
@@ -107,7 +147,12 @@ void rivals_look(struct core *core, uint8_t vip)
     arbiter->seen = seen;
     arbiter->yielded = yielded;
     arbiter->released = released;
-    if (is_new) {
+    /* This node may have to yield to a holder that does not hear it. That holder would not announce
+     * the VIP again, so the clients stay with it meanwhile [SPEC R68]. */
+    bool may_yield = !lease_is_needed(core, vip) && any_misses_this(core, serving(core, vip));
+    is_new |= arbiter->may_yield && !may_yield;
+    arbiter->may_yield = may_yield;
+    if (is_new && !may_yield) {
         vip_announce_again(core, vip);
     }
 }
@@ -132,7 +177,7 @@ uint8_t rivals_better(const struct core *core, uint8_t vip)
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         if ((core->arbiters[vip].rivals & BIT(node)) != 0 &&
             members_entry(core, node, vip)->state == VIP_HOLDING &&
-            election_prefers(core, vip, node, self)) {
+            election_prefers(core, vip, node, self) && !rivals_is_deaf(core, node)) {
             return node;
         }
     }

@@ -6,6 +6,7 @@
 
 void rivals_look(struct core *core, uint8_t vip);
 uint8_t rivals_better(const struct core *core, uint8_t vip);
+bool rivals_is_deaf(const struct core *core, uint8_t node);
 void rivals_forget(struct core *core, uint8_t node);
 void rivals_judge_deafness(struct core *core, uint8_t vip);
 /* Live nodes, beside this one, that claim or hold what that one claims or holds. */

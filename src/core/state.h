@@ -46,21 +46,22 @@ struct member {
     uint64_t incarnation;    /* confirmed last, may have ended: `dead`; 0: none yet */
     uint64_t seq;
     uint64_t dead[DEAD_INCARNATIONS_MAX];
-    uint64_t dead_said;    /* bit for each of these: it has said that it ends */
-    struct mono weighed;   /* when its record was last taken in a whole step */
-    struct mono heard;     /* the newest record is at least as young as that */
-    uint64_t next_ns;      /* this node gets its next heartbeat within so long; 0: as it says to
-                              all */
-    struct mono direct;    /* last datagram straight from it */
-    struct mono ask_after; /* not among the first three in rank: suspect it only then */
-    struct mono died;      /* when it was last declared dead */
-    struct mono hinted;    /* last time a closed port started a suspicion */
-    uint64_t challenge;    /* of the running episode; 0: none */
-    struct mono asked[2];  /* last ask that this node sent about it: straight, through a relay */
-    uint64_t passed;       /* nodes whose ask was passed on to it and not answered yet */
-    struct mono echoed;    /* last echo that was sent to it while it was not confirmed; of this
-                              node: to another one of its name */
-    uint64_t interest;     /* nodes that asked about it and wait for something newer */
+    uint64_t dead_said;      /* bit for each of these: it has said that it ends */
+    struct mono weighed;     /* when its record was last taken in a whole step */
+    struct mono heard;       /* the newest record is at least as young as that */
+    uint64_t next_ns;        /* this node gets its next heartbeat within so long; 0: as it says to
+                                all */
+    struct mono direct;      /* last datagram straight from it */
+    struct mono ask_after;   /* not among the first three in rank: suspect it only then */
+    struct mono died;        /* when it was last declared dead */
+    struct mono beats_since; /* its records have come without a pause since then [SPEC R38] */
+    struct mono hinted;      /* last time a closed port started a suspicion */
+    uint64_t challenge;      /* of the running episode; 0: none */
+    struct mono asked[2];    /* last ask that this node sent about it: straight, through a relay */
+    uint64_t passed;         /* nodes whose ask was passed on to it and not answered yet */
+    struct mono echoed;      /* last echo that was sent to it while it was not confirmed; of this
+                                node: to another one of its name */
+    uint64_t interest;       /* nodes that asked about it and wait for something newer */
     struct mono interest_until;
     struct mono passed_at; /* last ask that was passed on to it */
     uint64_t introduced;   /* nodes that were told of it, and it of them, since `introduced_at` */
@@ -101,6 +102,27 @@ struct rejoin {
     struct mono resolved; /* by then the kernel has found its neighbours */
 };
 
+/* The link probes of a standby whose holder is silent [SPEC R74..R76]. */
+struct linkprobe {
+    bool runs;
+    bool has_neighbours; /* the keeper had a neighbour to ask */
+    uint8_t holder;
+    uint8_t unanswered;   /* probes since the start, or since the holder's last reply */
+    enum reason waits;    /* why this node does not take over; REASON_NONE: it may */
+    struct mono since;    /* the first of these probes */
+    struct mono received; /* when it learnt of the first packet since then; 0: there was none */
+    struct mono replied;  /* the holder's last reply; 0: there was none */
+    struct mono sent;     /* the last probe, also as a holder */
+    struct mono next;
+};
+
+/* A holder's announcements against those of another node [SPEC R78]. */
+struct counters {
+    uint8_t count; /* since `since` */
+    struct mono since;
+    struct mono last;
+};
+
 struct arbiter {
     enum vip_state state;
     enum reason reason;
@@ -111,6 +133,8 @@ struct arbiter {
     bool link_down;
     struct asking asking; /* beside the hello for all VIPs */
     struct rejoin rejoin;
+    struct linkprobe linkprobe;
+    struct counters counters;
     bool deaf;           /* yields to a lower holder that does not hear this node */
     uint8_t elected;     /* at the last evaluation */
     uint8_t holder;      /* as this node sees it, for CHANGE_HOLDER */
@@ -142,6 +166,7 @@ struct arbiter {
     uint32_t fault_count;
     struct mono retry_at;
     uint64_t rivals;        /* live nodes that hold it beside this one, or are releasing it */
+    bool may_yield;         /* to one of them, which does not hear this node */
     bool has_looked;        /* for rivals, since it holds */
     uint8_t rival;          /* one that holds it, as was told; NODE_NONE */
     uint64_t yielded;       /* live nodes that say that they have released it to this one */
@@ -253,6 +278,7 @@ struct lease {
                                          voter granted was sent; 0: none was */
     struct mono of_former[NODES_MAX]; /* the same by voters that count in the former set alone */
     struct mono refused[NODES_MAX];   /* this voter will not grant it before */
+    uint64_t rejected;                /* bit per voter that grants no such lease at all */
     struct mono until; /* of the deadline that was given last; the claimant's clock */
     struct mono ask_next;
     struct mono out_until;     /* it has claimed in vain: no candidate before */
@@ -336,9 +362,11 @@ struct core {
     uint64_t retired;      /* bit per VIP that goes with the next reload */
     bool peer_heard;       /* some peer was confirmed since this node started */
     bool mute;             /* not one datagram of the last heartbeat could be sent */
-    bool behind;           /* it may have stalled since it emptied its sockets [SPEC R31] */
-    bool dirty;            /* something that the election looks at changed */
-    uint8_t phase_rounds;  /* hello or leaving rounds sent */
+    bool deaf;             /* nothing at all was received since `deaf_since` [SPEC R78] */
+    struct mono deaf_since;
+    bool behind;          /* it may have stalled since it emptied its sockets [SPEC R31] */
+    bool dirty;           /* something that the election looks at changed */
+    uint8_t phase_rounds; /* hello or leaving rounds sent */
     struct mono phase_started;
     struct mono phase_next;
     struct mono phase_until;
@@ -348,6 +376,7 @@ struct core {
     uint8_t unheard_first[2];
     uint8_t unheard_next[2];
     struct voters voters;
+    uint64_t promisable_ns;    /* the longest lease of any configuration since the start */
     struct mono raw;           /* event.raw of the last step */
     struct mono claim_now;     /* the claimant's clock: as fast as the faster of the two */
     struct mono vote_now;      /* the voter's clock: as slow as the slower of the two */

@@ -72,17 +72,30 @@ static struct mono vacancy_due(const struct core *core, uint8_t node, struct mon
     return due;
 }
 
+/* Can a probe reach the node through a third one, and the reply come back? */
+static bool has_relay(const struct core *core, uint8_t node)
+{
+    for (uint8_t other = 0; other < core->config.node_count; other++) {
+        if (other != node && members_is_peer(core, other) && core->members[other].hears_me &&
+            !members_is_unheard(core, other, core->judged) &&
+            !members_may_miss(core, &core->members[node].record, other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* When the silence of a live member becomes suspicious [SPEC R30]. */
 static struct mono member_due(const struct core *core, uint8_t node)
 {
     const struct member *member = &core->members[node];
     uint64_t grace_ns = timing_grace(members_interval(member), member);
-    if (member->via == NODE_NONE && !member->hears_me) {
-        /* A node that cannot hear the questions cannot answer them: five missed heartbeats decide
-         * instead. */
-        return mono_add(member->heard, 5 * members_next(member) + grace_ns);
+    uint64_t silence_ns = members_next(member) + grace_ns;
+    if (member->via == NODE_NONE && !member->hears_me && !has_relay(core, node)) {
+        /* A node that no probe reaches cannot reply: missed heartbeats decide instead. */
+        silence_ns = MISSED_BEATS * members_next(member);
     }
-    return vacancy_due(core, node, mono_add(member->heard, members_next(member) + grace_ns));
+    return vacancy_due(core, node, mono_add(member->heard, silence_ns));
 }
 
 /* A node that has said that it leaves gets no answers any more, so it judges nobody [SPEC R43]. */

@@ -4,6 +4,9 @@
 
 #include "state.h"
 
+/* Heartbeats in a row that a node has to miss if no probe can reach it [SPEC R30]. */
+#define MISSED_BEATS 3U
+
 #define ROUNDS            12U
 #define RANK_ASKS_AT_ONCE 3U
 uint64_t timing_grace(uint64_t interval_ns, const struct member *member);

@@ -42,12 +42,13 @@ void core_view_vip(const struct core *core, uint8_t vip, struct mono now, struct
     ASSERT(vip < core->config.vip_count);
     const struct arbiter *arbiter = &core->arbiters[vip];
     uint8_t holder = election_holder(core, vip);
+    enum reason waits = arbiter->linkprobe.waits;
     *ret = (struct vip_view){
         .state = arbiter->state,
         .holder = holder,
         .next = group_best(core, vip, holder == NODE_NONE ? 0 : BIT(holder)),
         .since_ns = mono_elapsed(now, arbiter->holder_since),
-        .reason = arbiter->reason,
+        .reason = waits != REASON_NONE ? waits : arbiter->reason,
         .error = arbiter->error,
         .in_kernel = arbiter->in_kernel,
         .may_be_there = own_may_hold(core, vip),

@@ -14,8 +14,19 @@
 
 #define REFUSED_REST_NS NS_PER_S
 
+/* A reload to a shorter lease leaves the limit alone: the holder may not have been reloaded yet,
+ * and the note for the next run still covers the longer lease [SPEC R92, R99]. */
+void voter_configure(struct core *core)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        uint64_t lease_ns = lease_is_needed(core, vip) ? core->config.vips[vip].lease_ns : 0;
+        core->promisable_ns = lease_ns > core->promisable_ns ? lease_ns : core->promisable_ns;
+    }
+}
+
 void voter_init(struct core *core)
 {
+    voter_configure(core);
     core->abstain_until = mono_add(core->vote_now, core->config.abstain_ns);
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
         core->leases[vip].promise.holder = ID_NONE;
@@ -40,18 +51,6 @@ static bool is_claimed_by(const struct core *core, uint8_t vip, uint8_t node)
     return entry != NULL && (entry->state == VIP_CLAIMING || entry->state == VIP_HOLDING);
 }
 
-/* The longest lease that this node promises: of those in mode quorum, because the note for its next
- * run knows of no other [SPEC R92, R99]. */
-static uint64_t longest_lease_ns(const struct core *core)
-{
-    uint64_t longest_ns = 0;
-    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        uint64_t lease_ns = lease_is_needed(core, vip) ? core->config.vips[vip].lease_ns : 0;
-        longest_ns = lease_ns > longest_ns ? lease_ns : longest_ns;
-    }
-    return longest_ns;
-}
-
 static struct vote vote_of(const struct core *core, uint8_t vip, enum verdict verdict,
                            uint64_t rest_ns)
 {
@@ -68,8 +67,7 @@ static struct vote vote_for(struct core *core, uint8_t vip, uint8_t node)
     struct claim claim = claim_of(core, vip, node);
     struct vote vote;
 
-    if (entry->mode != VIP_QUORUM || claim.lease_ns == 0 ||
-        claim.lease_ns > longest_lease_ns(core)) {
+    if (entry->mode != VIP_QUORUM || claim.lease_ns == 0 || claim.lease_ns > core->promisable_ns) {
         return vote_of(core, vip, VERDICT_REFUSED, REFUSED_REST_NS);
     }
     if (mono_before(core->vote_now, core->abstain_until)) {

@@ -5,6 +5,8 @@
 #include "state.h"
 
 void voter_init(struct core *core);
+/* Takes note of the leases of a new configuration. */
+void voter_configure(struct core *core);
 void voter_answer(struct core *core, uint8_t peer);
 bool voter_is_free(const struct record_vip *entry);
 uint32_t voter_busy(const struct core *core, uint8_t node);

@@ -295,3 +295,38 @@ struct mono voters_sent(const struct core *core, const struct lease *lease)
                  lease_sent_of(lease, voters->former, LEASE_MAJORITY(voters->former_count)));
     return voters->changing ? both : mono_max(own, both);
 }
+
+/* A voter may grant more than that if a reload has shortened its lease. */
+static uint64_t longest_told_ns(const struct core *core, uint8_t voter)
+{
+    const struct record *record = &core->members[voter].record;
+    uint64_t longest_ms = 0;
+    if (voter == core->config.self) {
+        return core->promisable_ns;
+    }
+    for (uint8_t i = 0; i < record->vip_count; i++) {
+        if (record->vips[i].mode == VIP_QUORUM && record->vips[i].lease_ms > longest_ms) {
+            longest_ms = record->vips[i].lease_ms;
+        }
+    }
+    return longest_ms * NS_PER_MS;
+}
+
+bool voters_would_refuse(const struct core *core, uint8_t vip, uint8_t node)
+{
+    uint64_t live = 0;
+    uint64_t willing = 0;
+    if (!lease_is_needed(core, vip)) {
+        return false;
+    }
+    uint64_t lease_ns = node == core->config.self
+                            ? core->config.vips[vip].lease_ns
+                            : members_entry(core, node, vip)->lease_ms * NS_PER_MS;
+    for (uint8_t voter = 0; voter < core->config.node_count; voter++) {
+        if (members_is_live(core, voter)) {
+            live |= BIT(voter);
+            willing |= longest_told_ns(core, voter) >= lease_ns ? BIT(voter) : 0;
+        }
+    }
+    return willing != live && !voters_are_enough(core, willing);
+}

@@ -24,5 +24,8 @@ uint8_t voters_former_needed(const struct core *core);
 uint8_t voters_needed(const struct core *core);
 /* Would the votes of these nodes be enough? */
 bool voters_are_enough(const struct core *core, uint64_t nodes);
+/* Would a majority refuse the lease that `node` claims for the VIP? Judged by the leases in the
+ * records of the live voters [SPEC R93]. */
+bool voters_would_refuse(const struct core *core, uint8_t vip, uint8_t node);
 
 #endif

@@ -266,6 +266,14 @@ void keeper_link_verify(struct keeper_link *link, uint8_t vip, uint16_t index)
     flush(link);
 }
 
+void keeper_link_try(struct keeper_link *link, const struct ipc_message *message)
+{
+    flush(link);
+    if (!link->blocked && !link->gone) {
+        (void)was_sent(link, ipc_send(link->fd, message));
+    }
+}
+
 void keeper_link_awake(struct keeper_link *link)
 {
     link->awake = true;
@@ -520,6 +528,17 @@ static bool lost_event(const struct ipc_message *message, struct event *ret)
     return true;
 }
 
+static bool probe_event(const struct ipc_message *message, enum link_news news, struct event *ret)
+{
+    ret->type = EVENT_LINK_PROBE;
+    ret->probe.vip = (uint8_t)message->vip;
+    ret->probe.news = news;
+    ret->probe.rank = (uint8_t)message->address;
+    ret->probe.since.ns = message->deadline_ns;
+    memcpy(ret->probe.mac, message->mac, sizeof ret->probe.mac);
+    return true;
+}
+
 bool keeper_link_event(const struct keeper_link *link, const struct ipc_message *message,
                        struct event *ret)
 {
@@ -543,6 +562,14 @@ bool keeper_link_event(const struct keeper_link *link, const struct ipc_message 
         ret->frame.vip = (uint8_t)message->vip;
         ret->frame.here = message->reason == IPC_TAKEN_HERE ? FRAME_HERE : FRAME_HERE_GONE;
         return true;
+    case IPC_LINK_PROBED:
+        return probe_event(message, LINK_REQUEST, ret);
+    case IPC_LINK_REPLIED:
+        return probe_event(message, LINK_REPLY, ret);
+    case IPC_RECEIVED:
+        return probe_event(message, LINK_RECEIVED, ret);
+    case IPC_NEIGHBOURS_ASKED:
+        return probe_event(message, LINK_NEIGHBOURS_ASKED, ret);
     case IPC_FREED:
         ret->type = EVENT_FREED;
         ret->frame.vip = (uint8_t)message->vip;

@@ -5,6 +5,8 @@
 #include "log/log.h"
 #include "report.h"
 
+#include <string.h>
+
 _Static_assert(ALL_ADDRESSES == IPC_ALL_ADDRESSES, "one word for all");
 
 void step_end(struct engine *engine, int exit_code)
@@ -29,6 +31,15 @@ static void order_connections(struct keeper_link *keeper, const struct action *a
     keeper_link_connections(keeper, action->keep.vip, &order);
 }
 
+static void order_on_link(struct keeper_link *keeper, uint16_t type, const struct action *action)
+{
+    struct ipc_message message = {
+        .type = type, .vip = action->link.vip, .address = action->link.rank};
+
+    memcpy(message.mac, action->link.mac, sizeof message.mac);
+    keeper_link_try(keeper, &message);
+}
+
 static void carry_out_address(struct engine *engine, const struct action *action)
 {
     struct keeper_link *keeper = &engine->keeper;
@@ -49,6 +60,15 @@ static void carry_out_address(struct engine *engine, const struct action *action
         break;
     case ACTION_PROBE:
         keeper_link_probe(keeper, vip);
+        break;
+    case ACTION_ASK_NEIGHBOURS:
+        order_on_link(keeper, IPC_ASK_NEIGHBOURS, action);
+        break;
+    case ACTION_LINK_PROBE:
+        order_on_link(keeper, IPC_LINK_PROBE, action);
+        break;
+    case ACTION_LINK_REPLY:
+        order_on_link(keeper, IPC_LINK_REPLY, action);
         break;
     case ACTION_VERIFY:
         keeper_link_verify(keeper, vip, action->address.index);
@@ -140,6 +160,9 @@ static void carry_out_rest(struct engine *engine, const struct action *action, b
     case ACTION_ANNOUNCE:
     case ACTION_KEEP:
     case ACTION_PROBE:
+    case ACTION_ASK_NEIGHBOURS:
+    case ACTION_LINK_PROBE:
+    case ACTION_LINK_REPLY:
     case ACTION_VERIFY:
         break;
     }

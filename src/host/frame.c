@@ -22,6 +22,16 @@
 #define ARP_REQUEST       1
 #define ARP_REPLY         2
 
+/* The 18 bytes that pad an ARP packet to the shortest Ethernet frame [SPEC R74]. */
+#define AT_LINK_MAGIC         ARP_FRAME_BYTES
+#define AT_LINK_KIND          (ARP_FRAME_BYTES + 2)
+#define AT_LINK_RANK          (ARP_FRAME_BYTES + 3)
+#define AT_LINK_VIP           (ARP_FRAME_BYTES + 4)
+#define AT_LINK_NEIGHBOUR     (ARP_FRAME_BYTES + 8)
+#define AT_LINK_NEIGHBOUR_MAC (ARP_FRAME_BYTES + 12)
+#define LINK_FRAME_BYTES      (ARP_FRAME_BYTES + 18)
+#define LINK_MAGIC            0x7667 /* "vg" */
+
 /* IPv6 with ICMPv6 right behind it [RFC 8200, RFC 4443, RFC 4861]. */
 #define AT_IP_LENGTH      (AT_PAYLOAD + 4)
 #define AT_IP_NEXT        (AT_PAYLOAD + 6)
@@ -93,6 +103,39 @@ void frame_arp_probe(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_t vi
                      struct frame *ret)
 {
     arp_start(ret, mac, vip, ARP_REQUEST);
+}
+
+void frame_link(const struct frame_link *link, struct frame *ret)
+{
+    frame_arp_probe(link->mac, link->target, ret);
+    put_u16(ret->bytes + AT_LINK_MAGIC, LINK_MAGIC);
+    ret->bytes[AT_LINK_KIND] = (uint8_t)link->kind;
+    ret->bytes[AT_LINK_RANK] = link->rank;
+    put_u16(ret->bytes + AT_LINK_VIP, link->vip >> 16);
+    put_u16(ret->bytes + AT_LINK_VIP + 2, link->vip & 0xffff);
+    memcpy(ret->bytes + AT_LINK_NEIGHBOUR, link->neighbour, 4);
+    memcpy(ret->bytes + AT_LINK_NEIGHBOUR_MAC, link->neighbour_mac, FRAME_MAC_BYTES);
+    ret->length = LINK_FRAME_BYTES;
+}
+
+bool frame_parse_link(const uint8_t *bytes, size_t length, struct frame_link *ret)
+{
+    static const uint8_t no_address[4];
+
+    if (length < LINK_FRAME_BYTES || get_u16(bytes + AT_TYPE) != ETH_P_ARP ||
+        memcmp(bytes + AT_PAYLOAD, arp_head, sizeof(arp_head)) != 0 ||
+        memcmp(bytes + AT_ARP_SENDER, no_address, sizeof(no_address)) != 0 ||
+        get_u16(bytes + AT_LINK_MAGIC) != LINK_MAGIC || bytes[AT_LINK_KIND] < FRAME_LINK_PROBE ||
+        bytes[AT_LINK_KIND] > FRAME_LINK_NEIGHBOUR_REPLY)
+        return false;
+    ret->kind = (enum frame_link_kind)bytes[AT_LINK_KIND];
+    ret->rank = bytes[AT_LINK_RANK];
+    ret->vip = (uint32_t)get_u16(bytes + AT_LINK_VIP) << 16 | get_u16(bytes + AT_LINK_VIP + 2);
+    memcpy(ret->mac, bytes + AT_ARP_SENDER_MAC, FRAME_MAC_BYTES);
+    memcpy(ret->target, bytes + AT_ARP_TARGET, 4);
+    memcpy(ret->neighbour, bytes + AT_LINK_NEIGHBOUR, 4);
+    memcpy(ret->neighbour_mac, bytes + AT_LINK_NEIGHBOUR_MAC, FRAME_MAC_BYTES);
+    return true;
 }
 
 static void ip_start(struct frame *frame, const uint8_t *mac, const uint8_t *destination,

@@ -23,6 +23,7 @@ enum field {
     FIELD_ADDRESS_OF_VIP = 1U << 10, /* the receiver knows its limit */
     FIELD_SERVED = 1U << 12,         /* `connections` in place of what follows */
     FIELD_TAKEN = 1U << 13,          /* `reason`, of enum ipc_taken */
+    FIELD_RANK = 1U << 14,           /* `address`, a priority or 0 */
 };
 
 struct shape {
@@ -42,6 +43,9 @@ static const struct shape from_engine[] = {
     {IPC_AWAKE, 0},
     {IPC_READ, FIELD_SEQUENCE},
     {IPC_SWITCH, FIELD_ERROR},
+    {IPC_LINK_PROBE, FIELD_VIP | FIELD_RANK},
+    {IPC_LINK_REPLY, FIELD_VIP | FIELD_MAC},
+    {IPC_ASK_NEIGHBOURS, FIELD_VIP},
 };
 
 static const struct shape from_keeper[] = {
@@ -59,6 +63,10 @@ static const struct shape from_keeper[] = {
     {IPC_SERVED, FIELD_VIP | FIELD_SERVED},
     {IPC_FREED, FIELD_VIP},
     {IPC_ROUTE, FIELD_VIP | FIELD_ADDRESS_OF_VIP | FIELD_ERROR},
+    {IPC_LINK_PROBED, FIELD_VIP | FIELD_RANK | FIELD_MAC},
+    {IPC_LINK_REPLIED, FIELD_VIP | FIELD_MAC},
+    {IPC_RECEIVED, FIELD_VIP | FIELD_DEADLINE},
+    {IPC_NEIGHBOURS_ASKED, FIELD_VIP},
 };
 
 struct limits {
@@ -72,6 +80,8 @@ static bool index_is_valid(const struct ipc_message *message, unsigned fields, s
         return false;
     if (fields & FIELD_ADDRESS_OF_VIP)
         return true;
+    if (fields & FIELD_RANK)
+        return message->address <= UINT8_MAX;
     return (fields & FIELD_ADDRESS) ? message->address < limits.address_count
                                     : message->address == 0;
 }

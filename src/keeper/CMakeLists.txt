@@ -4,7 +4,7 @@ vg_library(keeper
           keep.c keeper.c link.c listen.c lookup.c monitor.c netlink.c netlink_route.c network.c
           notify.c options.c order.c outbox.c probe.c realtime.c reload.c request.c routes.c serve.c
           sibling.c spread.c start.c twin.c updates.c vip.c voted.c wait.c
-          will.c
+          neighbours.c will.c
   LINK vg_conf vg_connections vg_host vg_ipc vg_launch vg_log vg_sandbox vg_steward PkgConfig::NL)
 
 add_executable(vipgossipd main.c)

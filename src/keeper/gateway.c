@@ -73,6 +73,8 @@ void gateway_refresh(struct gateway *gateway, struct netlink *netlink, uint8_t f
     gateway->asked_ns = now_ns;
     gateway->known = false;
     (void)netlink_dump_routes(netlink, family, ifindex, visit_route, &search);
+    gateway->exists = search.found;
+    gateway->address = search.address;
     if (!search.found)
         return;
     (void)netlink_get_neighbour(netlink, &search.address, ifindex, visit_neighbour, &search);

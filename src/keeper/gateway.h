@@ -11,7 +11,9 @@
 #include "netlink.h"
 
 struct gateway {
-    bool known;
+    bool exists;
+    bool known; /* its MAC address */
+    struct conf_address address;
     uint64_t asked_ns; /* when the kernel was asked last; 0: never */
     uint8_t mac[FRAME_MAC_BYTES];
 };

@@ -35,6 +35,18 @@
 
 #define KEEPER_FAMILIES 2 /* index 0: IPv4, 1: IPv6 */
 
+/* Hosts on the link of an interface, to be probed for a sign of reception; see neighbours.c. */
+#define NEIGHBOURS_MAX 4
+struct neighbours {
+    bool is_open;
+    int fds[KEEPER_FAMILIES]; /* collect all ARP and neighbour advertisements; never polled */
+    uint64_t read_ns;         /* when they were emptied last */
+    uint64_t received_ns;     /* the newest frame arrived then or later; 0: there was none */
+    uint64_t asked_ns;
+    unsigned count;
+    struct frame_binding hosts[NEIGHBOURS_MAX]; /* IPv4; the newest first */
+};
+
 /* An interface that carries VIPs, see link.c. */
 struct interface {
     char name[16];
@@ -47,6 +59,7 @@ struct interface {
     bool ethernet;
     uint8_t mac[FRAME_MAC_BYTES];
     struct gateway gateways[KEEPER_FAMILIES];
+    struct neighbours neighbours;
     int listen_fds[KEEPER_FAMILIES]; /* -1: not listening */
     unsigned listen_ifindex;         /* on which they listen */
     unsigned goodbye_ifindex;        /* on which goodbyes to all routers are heard */
@@ -62,6 +75,12 @@ struct heard {
     uint64_t told_ns; /* 0: never */
 };
 #define LISTEN_SLOTS 4
+
+/* Link probes and replies that the engine was told of since `since_ns`. */
+struct link_budget {
+    uint64_t since_ns;
+    unsigned used;
+};
 
 /* Another interface of this host in the network of a VIP. */
 struct sibling {
@@ -161,6 +180,7 @@ struct keeper {
     int packet_fd; /* sends frames; -1: a witness, which sends none */
     struct goodbye goodbye;
     struct heard heard[CONF_VIPS_MAX][LISTEN_SLOTS];
+    struct link_budget link_budgets[CONF_VIPS_MAX];
     uint8_t macs_told[CONF_VIPS_MAX][FRAME_MAC_BYTES]; /* of the VIPs' interfaces, to the engine */
     struct sibling siblings[SIBLINGS_MAX];
     int control_fd; /* kept open so that nobody takes the socket's path meanwhile */
@@ -412,6 +432,28 @@ void probe_start(struct keeper *keeper, unsigned vip);
 void probe_step(struct keeper *keeper, unsigned vip);
 /* One question, for the VIP's `index`-th address; nothing if it has fewer. */
 void probe_start_of(struct keeper *keeper, unsigned vip, uint16_t index);
+
+/* Sends a link probe for the VIP [SPEC R74]. */
+void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank);
+/* Replies to the link probe of `mac`, if this node may hold the VIP. */
+void probe_reply(struct keeper *keeper, unsigned vip, const uint8_t *mac);
+/* Handles a frame of another node's daemon. */
+void probe_take(struct keeper *keeper, struct interface *interface, const struct frame_link *link);
+
+/* neighbours.c */
+
+/* Opens the sockets that collect the neighbours' frames, beside those of listen.c. */
+void neighbours_open(struct interface *interface);
+void neighbours_close(struct interface *interface);
+/* Reads the collected frames and remembers their senders. */
+void neighbours_read(struct keeper *keeper, struct interface *interface);
+/* Remembers a host, unless it is a node or has the address of a VIP. */
+void neighbours_add(const struct keeper *keeper, struct interface *interface,
+                    const struct frame_binding *host);
+/* Is there a gateway or another host to probe? */
+bool neighbours_exist(struct keeper *keeper, struct interface *interface);
+/* Tells the engine whether anything was received, and probes the neighbours [SPEC R75]. */
+void neighbours_ask(struct keeper *keeper, unsigned vip);
 
 /* sibling.c */
 

@@ -3,7 +3,7 @@
  * listen: finds other hosts that use an address of a VIP. There is a socket per interface and
  * family, whose filter in the kernel passes only ARP packets and neighbour advertisements about
  * addresses of VIPs there. The engine is told which host it was, not what the frame contained, and
- * not too often.
+ * not too often. The ARP socket also passes link probes, whatever the family of the VIP (probe.c).
  */
 #include "host/clock.h"
 #include "host/packet.h"
@@ -21,8 +21,9 @@
 #define READS_MAX 64
 #define QUIET_NS  (5 * NS_PER_MS)
 
-/* The engine is told of the same MAC no more often than that. */
-#define TELL_EVERY_NS (100 * NS_PER_MS)
+/* The engine is told of the same MAC no more often than that. The announcements of a series are
+ * 50 ms apart at least, and a holder may have to counter each one [SPEC R78]. */
+#define TELL_EVERY_NS (30 * NS_PER_MS)
 
 /* After a socket could not be opened. */
 #define RETRY_NS NS_PER_S
@@ -30,6 +31,15 @@
 static uint8_t family_of(unsigned index)
 {
     return index == 0 ? AF_INET : AF_INET6;
+}
+
+static bool carries_vip(const struct keeper *keeper, const struct interface *interface)
+{
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
+        if (keeper->conf.vips[vip].address_count > 0 &&
+            &keeper->interfaces[keeper->interface_of[vip]] == interface)
+            return true;
+    return false;
 }
 
 /* The addresses of that family on the interface, as its filter knows them. */
@@ -44,6 +54,8 @@ static void collect(const struct keeper *keeper, const struct interface *interfa
             &keeper->interfaces[keeper->interface_of[entry->vip]] == interface)
             ret->words[ret->count++] = packet_word(&entry->address);
     }
+    if (family == AF_INET && ret->count < CONF_ADDRESSES_MAX && carries_vip(keeper, interface))
+        ret->words[ret->count++] = 0; /* the sender address of a probe */
 }
 
 static void close_one(struct interface *interface, unsigned family)
@@ -51,6 +63,7 @@ static void close_one(struct interface *interface, unsigned family)
     if (interface->listen_fds[family] >= 0)
         (void)close(interface->listen_fds[family]);
     interface->listen_fds[family] = -1;
+    neighbours_close(interface);
 }
 
 static void open_one(struct keeper *keeper, struct interface *interface, unsigned family)
@@ -90,6 +103,7 @@ void listen_open(struct keeper *keeper)
                 clock_now_ns() >= interface->listen_retry_ns)
                 open_one(keeper, interface, family);
         }
+        neighbours_open(interface);
     }
 }
 
@@ -181,6 +195,7 @@ static void read_one(struct keeper *keeper, struct interface *interface, unsigne
         const long length = packet_receive(interface->listen_fds[family], interface->listen_ifindex,
                                            bytes, sizeof(bytes));
         struct frame_binding binding;
+        struct frame_link link;
 
         if (length == -EAGAIN)
             return;
@@ -188,8 +203,12 @@ static void read_one(struct keeper *keeper, struct interface *interface, unsigne
             close_one(interface, family); /* the interface went down or away; listen_open() */
             return;
         }
-        if (length > 0 && frame_parse(bytes, (size_t)length, &binding))
+        if (length > 0 && frame_parse_link(bytes, (size_t)length, &link)) {
+            if (!is_nobody_else(keeper, link.mac))
+                probe_take(keeper, interface, &link);
+        } else if (length > 0 && frame_parse(bytes, (size_t)length, &binding)) {
             handle_binding(keeper, interface, &binding);
+        }
     }
     interface->quiet_ns[family] = clock_now_ns() + QUIET_NS;
 }

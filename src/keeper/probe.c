@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
  * probe: asks which host has each address of the VIP, or one of them; the answers are read like any
- * other frame (listen.c).
+ * other frame (listen.c). A link probe also asks the holder's daemon, which only replies while its
+ * engine runs [SPEC R74].
  */
 #include "host/clock.h"
 #include "host/packet.h"
 #include "keeper.h"
 
+#include "common/name.h"
 #include "log/log.h"
 
 #include <errno.h>
@@ -14,6 +16,10 @@
 #include <sys/socket.h>
 
 #define PIECE_ADDRESSES PACKET_FRAMES_MAX
+
+/* Link probes and replies of one VIP that reach the engine at most, whatever floods the link. */
+#define BUDGET_FRAMES 64U
+#define BUDGET_NS     (50 * NS_PER_MS)
 
 static bool can_ask(struct keeper *keeper, unsigned vip)
 {
@@ -42,6 +48,119 @@ void probe_start(struct keeper *keeper, unsigned vip)
         sweep_start(&keeper->vips[vip].probe);
 }
 
+/* Sends `link` to `to`, or to everybody if that is NULL. A frame that is lost is sent again by the
+ * next probe. */
+static void send_link(struct keeper *keeper, unsigned vip, struct frame_link link,
+                      const uint8_t *to)
+{
+    const struct interface *interface = keeper_interface(keeper, vip);
+    struct frame frame;
+
+    link.vip = name_id(keeper->conf.vips[vip].name);
+    memcpy(link.mac, interface->mac, FRAME_MAC_BYTES);
+    frame_link(&link, &frame);
+    if (to != NULL)
+        frame_set_destination(&frame, to);
+    (void)packet_send(keeper->packet_fd, interface->ifindex, &frame, 1);
+}
+
+/* The holder's kernel replies too, even if its daemon is dead. That shows that this host receives.
+ */
+void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank)
+{
+    const struct conf_vip *section = &keeper->conf.vips[vip];
+    const struct conf_address *address = &keeper->conf.addresses[section->address_first];
+    struct frame_link link = {.kind = FRAME_LINK_PROBE, .rank = rank};
+
+    if (section->address_count == 0 || !can_ask(keeper, vip))
+        return;
+    if (address->family == AF_INET) {
+        memcpy(link.target, address->bytes, sizeof(link.target));
+    } else {
+        const struct interface *interface = keeper_interface(keeper, vip);
+        struct frame frame;
+
+        fill(interface, address, &frame);
+        (void)packet_send(keeper->packet_fd, interface->ifindex, &frame, 1);
+    }
+    send_link(keeper, vip, link, NULL);
+}
+
+void probe_reply(struct keeper *keeper, unsigned vip, const uint8_t *mac)
+{
+    if (vip_may_claim(&keeper->vips[vip], clock_now_ns()) && can_ask(keeper, vip))
+        send_link(keeper, vip, (struct frame_link){.kind = FRAME_LINK_REPLY}, mac);
+}
+
+static bool has_budget(struct link_budget *budget)
+{
+    const uint64_t now_ns = clock_now_ns();
+
+    if (now_ns - budget->since_ns >= BUDGET_NS)
+        *budget = (struct link_budget){.since_ns = now_ns};
+    return budget->used++ < BUDGET_FRAMES;
+}
+
+static void tell_link(struct keeper *keeper, unsigned vip, const struct frame_link *link)
+{
+    const bool is_probe = link->kind == FRAME_LINK_PROBE;
+    struct ipc_message message = {.type = is_probe ? IPC_LINK_PROBED : IPC_LINK_REPLIED,
+                                  .vip = (uint16_t)vip,
+                                  .address = is_probe ? link->rank : 0};
+
+    memcpy(message.mac, link->mac, sizeof(message.mac));
+    if (keeper->outbox.count < OUTBOX_MESSAGES_MAX / 2)
+        keeper_tell(keeper, &message);
+}
+
+/* The holder knows the clients of the VIP; a standby that started later may know no host at all. */
+static void share_neighbour(struct keeper *keeper, unsigned vip, const uint8_t *to)
+{
+    struct interface *interface = keeper_interface(keeper, vip);
+    const struct frame_binding *host = &interface->neighbours.hosts[0];
+    struct frame_link link = {.kind = FRAME_LINK_NEIGHBOUR_REPLY};
+
+    neighbours_read(keeper, interface);
+    if (interface->neighbours.count == 0)
+        return;
+    memcpy(link.neighbour, host->address.bytes, sizeof(link.neighbour));
+    memcpy(link.neighbour_mac, host->mac, FRAME_MAC_BYTES);
+    send_link(keeper, vip, link, to);
+}
+
+static void learn_neighbour(const struct keeper *keeper, struct interface *interface,
+                            const struct frame_link *link)
+{
+    struct frame_binding host = {.address = {.family = AF_INET, .prefix = 32}};
+
+    memcpy(host.address.bytes, link->neighbour, sizeof(link->neighbour));
+    memcpy(host.mac, link->neighbour_mac, FRAME_MAC_BYTES);
+    neighbours_add(keeper, interface, &host);
+}
+
+void probe_take(struct keeper *keeper, struct interface *interface, const struct frame_link *link)
+{
+    unsigned vip = 0;
+    bool is_here;
+
+    while (vip < keeper->conf.vip_count && (keeper->conf.vips[vip].address_count == 0 ||
+                                            name_id(keeper->conf.vips[vip].name) != link->vip))
+        vip++;
+    if (vip == keeper->conf.vip_count || keeper_interface(keeper, vip) != interface)
+        return;
+    is_here = vip_may_claim(&keeper->vips[vip], clock_now_ns());
+    if (!is_here && (link->kind == FRAME_LINK_PROBE || link->kind == FRAME_LINK_NEIGHBOUR_REQUEST))
+        return;
+    if (!has_budget(&keeper->link_budgets[vip]))
+        return;
+    if (link->kind == FRAME_LINK_NEIGHBOUR_REQUEST)
+        share_neighbour(keeper, vip, link->mac);
+    else if (link->kind == FRAME_LINK_NEIGHBOUR_REPLY)
+        learn_neighbour(keeper, interface, link);
+    else
+        tell_link(keeper, vip, link);
+}
+
 /* About an address in another network the first one answers: of the interface there no other node
  * knows the MAC address. */
 void probe_start_of(struct keeper *keeper, unsigned vip, uint16_t index)
@@ -51,6 +170,8 @@ void probe_start_of(struct keeper *keeper, unsigned vip, uint16_t index)
 
     if (index >= section->address_count || !can_ask(keeper, vip))
         return;
+    if (section->mode == CONF_AVAILABLE && !neighbours_exist(keeper, keeper_interface(keeper, vip)))
+        send_link(keeper, vip, (struct frame_link){.kind = FRAME_LINK_NEIGHBOUR_REQUEST}, NULL);
     keeper->asked_for[vip] = keeper->addresses[wanted].place != 0 ? (uint16_t)wanted : 0;
     sweep_start_of(&keeper->vips[vip].probe, keeper->asked_for[vip] != 0 ? 0 : index);
 }

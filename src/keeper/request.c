@@ -59,6 +59,15 @@ static void handle(struct keeper *keeper, const struct ipc_message *message)
     case IPC_VERIFY:
         probe_start_of(keeper, message->vip, message->address);
         break;
+    case IPC_LINK_PROBE:
+        probe_link(keeper, message->vip, (uint8_t)message->address);
+        break;
+    case IPC_LINK_REPLY:
+        probe_reply(keeper, message->vip, message->mac);
+        break;
+    case IPC_ASK_NEIGHBOURS:
+        neighbours_ask(keeper, message->vip);
+        break;
     case IPC_CONNECTIONS:
         serve_order(keeper, message);
         break;

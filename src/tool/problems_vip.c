@@ -41,6 +41,19 @@ static bool judge_unheard(const struct view *view, const json_t *vip)
     return true;
 }
 
+/* Only the path of the heartbeats is broken, and the holder goes on serving. True if so. */
+static bool judge_held_on_link(const struct view *view, const json_t *vip)
+{
+    if (!facts_is(vip, "reason",
+                  "the holder's heartbeats are missing, but it replies on the VIP's link"))
+        return false;
+    problems_add(view, STATUS_WARNING,
+                 "VIP %s stays on a node whose heartbeats do not reach %s: type 'vipgossip "
+                 "doctor' on %s, which says where the network or a firewall drops UDP",
+                 facts_text_or(vip, "name", "?"), view->self, view->self);
+    return true;
+}
+
 /* "10.0.0.9/32" */
 static const char *first_address(const json_t *vip)
 {
@@ -384,6 +397,7 @@ void problems_find_vip(const struct view *view, const json_t *vip)
     bool explained = problems_find_taken(view, vip);
 
     explained = judge_link(view, vip) || explained;
+    explained = judge_held_on_link(view, vip) || explained;
     if (is_consequence(view, vip)) {
         /* What fails on this host does not follow from that, and it may be the last one alive. */
         if (!explained && facts_is(vip, "state", "fault") && !gives_way(vip))

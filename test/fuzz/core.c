@@ -456,6 +456,17 @@ static void kernel(struct world *world)
     step(world, &event);
 }
 
+static struct event link_probe(struct world *world, uint8_t vip)
+{
+    const uint8_t bits = input_u8(&world->input);
+    return (struct event){.type = EVENT_LINK_PROBE,
+                          .probe = {.vip = vip,
+                                    .news = (enum link_news)(bits & 3U),
+                                    .rank = bits & 0xC0U,
+                                    .mac = {2, [5] = bits >> 2 & 15U},
+                                    .since = {bits < 128 ? 1 : UINT64_MAX}}};
+}
+
 /* What the node is told beside messages and the kernel. */
 static void news(struct world *world)
 {
@@ -476,8 +487,10 @@ static void news(struct world *world)
         event.frame.mac[5] = bits >> 3 & 15U;
         break;
     case 1:
-        if (peer == world->config.self)
-            return;
+        if (peer == world->config.self) {
+            event = link_probe(world, vip);
+            break;
+        }
         event.type = EVENT_UNREACHABLE;
         event.unreachable.peer = peer;
         break;

@@ -181,6 +181,13 @@ static void check_address(struct core_guard *guard, const struct action *action,
     case ACTION_PROBE:
         MUST(vip->state == VIP_CLAIMING || vip->state == VIP_FAULT);
         break;
+    case ACTION_ASK_NEIGHBOURS:
+    case ACTION_LINK_PROBE:
+        MUST(config->mode == VIP_AVAILABLE);
+        break;
+    case ACTION_LINK_REPLY: /* only a holder keeps others from taking over */
+        MUST(vip->state == VIP_HOLDING);
+        break;
     case ACTION_VERIFY: /* who holds it does not ask who has it */
         MUST(vip->state == VIP_STANDBY && action->address.index < config->address_count);
         MUST(vip->holder != NODE_NONE && vip->holder != guard->config->self);

@@ -447,7 +447,7 @@ int packet_send(int fd, unsigned ifindex, struct frame *frames, unsigned count)
 int packet_listen(unsigned ifindex, uint8_t family, const struct packet_wanted *wanted)
 {
     (void)family;
-    MUST(wanted != NULL && wanted->count > 0);
+    MUST(wanted == NULL || wanted->count > 0);
     const int fd = link_exists(ifindex) ? eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK) : -1;
     return fd < 0 ? -ENODEV : fd;
 }

@@ -77,6 +77,11 @@ static void carry_out(struct lab *lab, const struct action *action)
     case ACTION_PROBE:
         keeper_link_probe(&lab->link, vip);
         break;
+    case ACTION_ASK_NEIGHBOURS:
+    case ACTION_LINK_PROBE:
+    case ACTION_LINK_REPLY:
+        keeper_link_try(&lab->link, &(struct ipc_message){.type = IPC_LINK_PROBE, .vip = vip});
+        break;
     case ACTION_VERIFY:
         keeper_link_verify(&lab->link, vip, action->address.index);
         break;

@@ -92,6 +92,7 @@ void cluster_observe(struct cluster *cluster)
             holders += host->vips[vip].present && is_awake(cluster, host) ? 1U : 0U;
         }
         dual |= holders > 1;
+        cluster->unserved_ns[vip] += cluster_client_is_served(cluster, vip) ? 0 : span_ns;
         if (holders > 0) {
             cluster->vacant_since_ns[vip] = cluster->now_ns;
         } else if (cluster->now_ns - cluster->vacant_since_ns[vip] > cluster->gap_ns[vip]) {
@@ -229,6 +230,9 @@ static void news_of_core(struct cluster *cluster, uint8_t node, const struct act
     case ACTION_ANNOUNCE:
     case ACTION_KEEP:
     case ACTION_PROBE:
+    case ACTION_ASK_NEIGHBOURS:
+    case ACTION_LINK_PROBE:
+    case ACTION_LINK_REPLY:
     case ACTION_VERIFY:
     case ACTION_DEADLINE:
         break;

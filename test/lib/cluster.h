@@ -87,8 +87,9 @@ struct cluster_config {
     uint64_t seed;
     FILE *trace; /* one line for each change, NULL: none */
     bool trace_members;
-    bool real_signatures; /* Ed25519; else a keyed hash in its place */
-    bool is_checked;      /* each node has a check, for all VIPs: cluster_condition() */
+    bool has_no_neighbours; /* else a gateway on each link replies to probes */
+    bool real_signatures;   /* Ed25519; else a keyed hash in its place */
+    bool is_checked;        /* each node has a check, for all VIPs: cluster_condition() */
     /* Instead of what stands above, for each node, and of the whole cluster: its file chooses what
      * it needs of it. May be NULL. */
     void (*configure)(void *arg, uint8_t self, struct core_config *ret);
@@ -147,6 +148,11 @@ void cluster_late_keepers(struct cluster *cluster, uint64_t span_ns);
  */
 void cluster_suspend(struct cluster *cluster, uint8_t node, uint64_t span_ns);
 void cluster_cut(struct cluster *cluster, uint8_t from, uint8_t to, bool cut);
+/* Cuts the heartbeats of that path, and leaves the links of the VIPs intact; cluster_cut() heals.
+ */
+void cluster_cut_beats(struct cluster *cluster, uint8_t from, uint8_t to);
+/* The host receives nothing at all, from nodes or clients, and can still send. */
+void cluster_deafen(struct cluster *cluster, uint8_t node, bool is_deaf);
 void cluster_loss(struct cluster *cluster, unsigned percent);
 void cluster_set_conditions(struct cluster *cluster, const struct cluster_conditions *conditions);
 /* The conditions of one path, in this direction alone; NULL: that of all paths again. */
@@ -241,6 +247,15 @@ uint64_t cluster_datagrams(const struct cluster *cluster);
 uint64_t cluster_announcements(const struct cluster *cluster, uint8_t node);
 /* Of the last one of the VIP, or NODE_NONE: whom the neighbours believe. */
 uint8_t cluster_announcer(const struct cluster *cluster, uint8_t vip);
+bool cluster_is_deaf(const struct cluster *cluster, uint8_t node);
+/* Does the machine have the address, and receive what a client sends to it? */
+bool cluster_serves(const struct cluster *cluster, uint8_t node, uint8_t vip);
+/* Does the client's ARP cache, which holds the last announcement, lead to such a machine? */
+bool cluster_client_is_served(const struct cluster *cluster, uint8_t vip);
+/* The time in which it did not, since cluster_mark(). */
+uint64_t cluster_unserved_ns(const struct cluster *cluster, uint8_t vip);
+/* Is the node of a release with link probes? [SPEC R74] */
+bool cluster_knows_link_probes(const struct cluster *cluster, uint8_t node);
 /* The core of a node and its configuration: there nodes and VIPs stand as in its file, and another
  * reload makes another core. */
 const struct core *cluster_core(const struct cluster *cluster, uint8_t node);

@@ -323,6 +323,7 @@ void cluster_freeze(struct cluster *cluster, uint8_t node, uint64_t span_ns)
 
 void cluster_cut(struct cluster *cluster, uint8_t from, uint8_t to, bool cut)
 {
+    cluster->link_intact[from] &= ~(UINT64_C(1) << to);
     uint64_t bit = UINT64_C(1) << to;
     cluster->cuts[from] = cut ? cluster->cuts[from] | bit : cluster->cuts[from] & ~bit;
 }

@@ -86,6 +86,7 @@ static void announce(struct cluster *cluster, uint8_t node, uint8_t vip)
     }
     host->announcements++;
     cluster->announcer[vip] = node;
+    cluster_announce_on_link(cluster, node, vip);
     cluster_tell(cluster, (struct cluster_news){.type = NEWS_ANNOUNCED, .node = node, .vip = vip});
 }
 
@@ -104,29 +105,18 @@ static void probe(struct cluster *cluster, uint8_t node, uint8_t vip)
     }
 }
 
-/* Between the interfaces of the VIP. */
-static bool is_cut(const struct cluster *cluster, uint8_t vip, uint8_t a, uint8_t b)
-{
-    return !cluster_has_link(cluster, a, vip) || !cluster_has_link(cluster, b, vip) ||
-           cluster_is_suspended(cluster, b) || (cluster->cuts[a] >> b & 1) != 0 ||
-           (cluster->cuts[b] >> a & 1) != 0;
-}
-
 /* The kernel of whoever has the address answers, whether anything else of that node runs or not. */
 static void ask_who_has(struct cluster *cluster, uint8_t node, const struct action *action)
 {
     uint8_t vip = action->address.vip;
-    for (uint8_t other = 0; other < cluster_machines(cluster) && !cluster->swallows; other++) {
+    for (uint8_t other = 0; other < cluster_machines(cluster); other++) {
         struct event event = {
             .type = EVENT_FRAME,
             .frame = {.vip = vip, .address = action->address.index, .mac = {2, [5] = other}}};
-        if (other != node && cluster->hosts[other].vips[vip].present &&
-            !is_cut(cluster, vip, node, other)) {
-            cluster_push(cluster, (struct item){.at_ns = cluster->now_ns + CLUSTER_ADD_NS,
-                                                .type = ITEM_KERNEL,
-                                                .node = node,
-                                                .life = cluster->hosts[node].life,
-                                                .event = event});
+        if (cluster->hosts[other].vips[vip].present &&
+            cluster_frame_arrives(cluster, vip, node, other) &&
+            cluster_frame_arrives(cluster, vip, other, node)) {
+            cluster_tell_frame(cluster, node, event);
         }
     }
 }
@@ -162,6 +152,11 @@ void cluster_obey(struct cluster *cluster, uint8_t node, const struct action *ac
         break;
     case ACTION_PROBE:
         probe(cluster, node, vip);
+        break;
+    case ACTION_ASK_NEIGHBOURS:
+    case ACTION_LINK_PROBE:
+    case ACTION_LINK_REPLY:
+        cluster_obey_on_link(cluster, node, action);
         break;
     case ACTION_VERIFY:
         ask_who_has(cluster, node, action);

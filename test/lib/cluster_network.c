@@ -158,7 +158,8 @@ static void transmit(struct cluster *cluster, const struct packet *packet)
         cluster_conditions(cluster, packet->from, packet->to);
     bool lost = chance(cluster, conditions->loss_permille);
     record(cluster, packet);
-    if (cut || lost || cluster_is_suspended(cluster, packet->to)) {
+    if (cut || lost || cluster->hosts[packet->to].deaf ||
+        cluster_is_suspended(cluster, packet->to)) {
         return;
     }
     carry(cluster, packet);

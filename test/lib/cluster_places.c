@@ -59,6 +59,9 @@ bool cluster_event_to_core(const struct cluster *cluster, uint8_t node, struct e
     case EVENT_MAC:
         event->frame.vip = vip_at(host, event->frame.vip);
         return event->frame.vip != VIP_NONE;
+    case EVENT_LINK_PROBE:
+        event->probe.vip = vip_at(host, event->probe.vip);
+        return event->probe.vip != VIP_NONE;
     case EVENT_LINK:
         event->link.vip = vip_at(host, event->link.vip);
         return event->link.vip != VIP_NONE;

@@ -118,6 +118,7 @@ struct host {
     uint64_t life;
     uint8_t priority;
     bool alive;
+    bool deaf;                /* it receives nothing */
     bool link_down;           /* that of the heartbeats */
     uint32_t vips_down;       /* bit per VIP whose interface is down */
     bool keeper_gone;         /* it has ended, and the engine has not */
@@ -169,6 +170,7 @@ struct cluster {
     bool swallows; /* what speaks for a VIP, and no heartbeat */
     bool halted;
     uint64_t cuts[NODES_MAX];                     /* bit: from cannot send to */
+    uint64_t link_intact[NODES_MAX];              /* of these: the cut leaves frames alone */
     uint64_t held_until_ns[NODES_MAX][NODES_MAX]; /* from, to: kept back until then */
     uint64_t kernel_slow_ns;
     uint64_t keeper_late_ns; /* that the timer of a keeper runs late, at most */
@@ -176,6 +178,7 @@ struct cluster {
     uint64_t observed_ns; /* dual and gaps are counted up to here */
     uint64_t vacant_since_ns[VIPS_MAX];
     uint64_t gap_ns[VIPS_MAX];
+    uint64_t unserved_ns[VIPS_MAX];
     uint8_t announcer[VIPS_MAX];
     uint64_t datagrams;
     uint64_t questions[NODES_MAX][NODES_MAX]; /* from, to: asked, also if they were lost */
@@ -211,6 +214,13 @@ bool cluster_send(struct cluster *cluster, uint8_t from, uint8_t to,
 void cluster_send_will(struct cluster *cluster, uint8_t from, uint8_t to);
 /* The engine reads a datagram. */
 void cluster_receive(struct cluster *cluster, const struct packet *packet);
+
+/* cluster_link.c */
+bool cluster_frame_arrives(const struct cluster *cluster, uint8_t vip, uint8_t from, uint8_t to);
+/* The keeper of `node` reads a frame in a moment, and passes it on as this event. */
+void cluster_tell_frame(struct cluster *cluster, uint8_t node, struct event event);
+void cluster_announce_on_link(struct cluster *cluster, uint8_t node, uint8_t vip);
+void cluster_obey_on_link(struct cluster *cluster, uint8_t node, const struct action *action);
 
 /* cluster_connections.c */
 void cluster_keep_connections(struct cluster *cluster, uint8_t node, const struct action *action);

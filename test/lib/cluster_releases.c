@@ -10,7 +10,7 @@ static const struct {
     uint8_t understands;
     uint8_t rounds_percent; /* of T [SPEC R3] */
 } releases[RELEASE_COUNT] = {
-    [RELEASE_THIS] = {RECORD_UNDERSTANDS_ALL, 45},
+    [RELEASE_THIS] = {RECORD_UNDERSTANDS_ALL | RECORD_DEAF, 45},
     [RELEASE_BRIEF] = {RECORD_RENEWAL | RECORD_BRIEF | RECORD_PACE, 50},
     [RELEASE_FIRST] = {0, 75},
 };
@@ -42,6 +42,11 @@ uint64_t cluster_lifetime_ns(enum cluster_release release, uint64_t interval_ns)
 static enum cluster_release release_of(const struct cluster *cluster, uint64_t incarnation)
 {
     return (incarnation & 2U) != 0 ? cluster->config.neighbour : RELEASE_THIS;
+}
+
+bool cluster_knows_link_probes(const struct cluster *cluster, uint8_t node)
+{
+    return release_of(cluster, cluster->hosts[node].config.incarnation) == RELEASE_THIS;
 }
 
 void cluster_step_as_release(const struct cluster *cluster, const struct host *host,

@@ -61,7 +61,7 @@ bool cluster_is_joined(const struct cluster *cluster, uint8_t from, uint8_t to)
 {
     const struct host *a = &cluster->hosts[from];
     const struct host *b = &cluster->hosts[to];
-    return a->alive && b->alive && !a->link_down && !b->link_down &&
+    return a->alive && b->alive && !a->link_down && !b->link_down && (!b->deaf || from == to) &&
            (cluster->cuts[from] & (UINT64_C(1) << to)) == 0 &&
            cluster->now_ns >= cluster->held_until_ns[from][to];
 }
@@ -111,6 +111,7 @@ void cluster_mark(struct cluster *cluster)
     cluster->takeovers = 0;
     cluster->datagrams = 0;
     memset(cluster->gap_ns, 0, sizeof cluster->gap_ns);
+    memset(cluster->unserved_ns, 0, sizeof cluster->unserved_ns);
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
         cluster->vacant_since_ns[vip] = cluster->now_ns;
     }

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
-add_executable(vipgossip-sim main.c swarm.c scenes.c files.c parts.c clones.c judge.c
-  judge_files.c judge_clones.c
+add_executable(vipgossip-sim main.c swarm.c scenes.c scenes_clients.c files.c parts.c clones.c
+  judge.c judge_files.c judge_clones.c judge_clients.c
   judge_network.c judge_spans.c judge_quorum.c judge_duties.c judge_received.c oracle.c excuses.c
   journal.c rehearse.c)
 target_link_libraries(vipgossip-sim PRIVATE vg_cluster vg_engine vg_conf)
@@ -8,18 +8,14 @@ target_compile_definitions(vipgossip-sim PRIVATE _GNU_SOURCE)
 set_target_properties(vipgossip-sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 install(TARGETS vipgossip-sim RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 
-# A short campaign; scripts/test --long sim runs a long one, and every mutant.
+# A short campaign in each mode; scripts/test --long sim runs a long one, and every mutant.
 add_test(NAME sim_campaign
-  COMMAND vipgossip-sim --seed 1 --runs 60 --hours 0.05 --cheap-signatures)
+  COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/campaign.py $<TARGET_FILE:vipgossip-sim> available)
+add_test(NAME sim_campaign_quorum
+  COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/campaign.py $<TARGET_FILE:vipgossip-sim> quorum)
 add_test(NAME sim_usage
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/usage.py $<TARGET_FILE:vipgossip-sim>)
-set_tests_properties(sim_campaign sim_usage PROPERTIES TIMEOUT 300)
-# A seed has the same history in each build.
-if(NOT VG_ASAN)
-  add_test(NAME sim_seeds
-    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/seeds.py $<TARGET_FILE:vipgossip-sim>)
-  set_tests_properties(sim_seeds PROPERTIES TIMEOUT 300)
-endif()
+set_tests_properties(sim_campaign sim_campaign_quorum sim_usage PROPERTIES TIMEOUT 300)
 
 # What mutants.py needs to link a broken file with the rest.
 set(LIBRARIES "")

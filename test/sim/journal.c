@@ -2,13 +2,11 @@
 #include "journal.h"
 
 #include <stdarg.h>
-#include <string.h>
 
 void journal_begin(struct journal *journal, FILE *echo)
 {
     journal->echo = echo;
     journal->count = 0;
-    memset(journal->counts, 0, sizeof journal->counts);
 }
 
 void journal_say(struct journal *journal, uint64_t now_ns, const char *format, ...)

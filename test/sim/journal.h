@@ -12,12 +12,15 @@
 
 #define JOURNAL_LINES  60U
 #define JOURNAL_WIDTH  160U
-#define JOURNAL_COUNTS 40U
+#define JOURNAL_COUNTS 64U
 
 struct journal {
     FILE *echo; /* each line goes there too, NULL: nowhere */
     unsigned count;
-    uint64_t counts[JOURNAL_COUNTS]; /* of excuses: excuses.h */
+    /* Of all runs so far, see excuses.h. */
+    uint64_t episodes;
+    uint64_t counts[JOURNAL_COUNTS]; /* episodes in which each excuse was used */
+    uint64_t used;                   /* bit per excuse: in the present episode */
     char lines[JOURNAL_LINES][JOURNAL_WIDTH];
 };
 

@@ -101,7 +101,7 @@ static void judge_stillness(struct judge *judge, uint8_t node, uint8_t vip)
 {
     uint64_t span_ns = judge_convergence_ns(judge);
     bool patient = judge->patient || judge->patient_ns >= judge->fault_ns;
-    uint64_t patience_ns = patient ? 5 * judge_slow_ns(judge) : 0;
+    uint64_t patience_ns = patient ? MISSED_BEATS * judge_slow_ns(judge) : 0;
     uint64_t quiet_ns = since(judge, judge->fault_ns);
     uint64_t waited_ns = since(judge, judge->backoff_until_ns);
     if (judge_is_settled(judge) && judge->conditions.loss_permille == 0 && quiet_ns > span_ns &&
@@ -395,6 +395,7 @@ void judge_init(struct judge *judge, struct journal *journal, const struct clust
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
         judge->vips[vip].dual_since_ns = NEVER;
         judge->vips[vip].vacant_since_ns = 0;
+        judge->vips[vip].unserved_since_ns = NEVER;
         judge->vips[vip].candidate_since_ns = NEVER;
         memset(judge->vips[vip].successor, NODE_NONE, sizeof judge->vips[vip].successor);
     }
@@ -411,6 +412,7 @@ void judge_watch(void *arg, const struct cluster_news *news)
         judge_late(judge);
     }
     judge_two(judge);
+    judge_clients(judge);
     if (news->node >= cluster_node_count(judge->cluster)) {
         return; /* a copy */
     }

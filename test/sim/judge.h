@@ -45,6 +45,8 @@
     X(CLONES, "R24", "two machines run under one name, and neither stops")                \
     X(VOTES, "R97", "a holder lost the majority although the majority hears it")          \
     X(GROUP, "R54", "after the faults the VIPs of a group are on two nodes")              \
+    X(CLIENT, "S7", "a client does not reach the node that serves the VIP")               \
+    X(HELD, "R76", "a VIP moved although its holder replies on the link")                 \
     X(ASSERTED, "R69", "the core stopped at an assertion of its own")
 
 enum rule {
@@ -57,6 +59,7 @@ enum rule {
 const char *rule_number(enum rule rule);
 const char *rule_text(enum rule rule);
 
+#define MISSED_BEATS  3U /* of a node that no probe reaches [SPEC R30] */
 #define LIVES_MAX     64U
 #define PUBLISHED_MAX 64U
 
@@ -108,10 +111,20 @@ struct judge_node {
     } known[NODES_MAX];
 };
 
+/* What a scene promises for a VIP, whatever it does to the network. */
+enum shield {
+    SHIELD_NONE,
+    SHIELD_CLIENT, /* the client goes on being served */
+    SHIELD_HOLDER, /* and no other node gets the address */
+};
+
 struct judge_vip {
-    uint64_t holders; /* bit per node whose kernel has it */
-    uint64_t kept;    /* of those: the kernel has refused to remove it */
-    uint64_t excused; /* of those: nobody could know [SPEC S1] */
+    enum shield shield;
+    uint64_t shielded;          /* the holders when it began */
+    uint64_t unserved_since_ns; /* of the client; UINT64_MAX: it is served */
+    uint64_t holders;           /* bit per node whose kernel has it */
+    uint64_t kept;              /* of those: the kernel has refused to remove it */
+    uint64_t excused;           /* of those: nobody could know [SPEC S1] */
     uint64_t claimed_ns[NODES_MAX];
     uint64_t installed_ns[NODES_MAX];
     uint64_t linked_ns[NODES_MAX]; /* its interface is up since then; UINT64_MAX: it is down */
@@ -207,6 +220,9 @@ void judge_check(struct judge *judge, uint8_t node, bool passed);
 void judge_refuses(struct judge *judge, uint8_t node);
 void judge_condition(struct judge *judge, uint8_t node, bool healthy, bool drained);
 
+/* Begins or ends a scene's promise. False: the cluster is not calm enough for one. */
+bool judge_shield(struct judge *judge, uint8_t vip, enum shield shield);
+
 /* A copy of the node has started; and is gone, or was the one that went on, and is gone now. */
 void judge_copied(struct judge *judge, uint8_t node, uint8_t copy);
 void judge_copy_ended(struct judge *judge, uint8_t node);
@@ -217,7 +233,7 @@ void judge_meeting(struct judge *judge, uint8_t node);
 bool judge_has_majority(const struct judge *judge);
 /* Is the VIP in mode quorum? */
 bool judge_is_voted(const struct judge *judge, uint8_t vip);
-/* Does somebody give five slow beats to a node that is dead or not scheduled, because its last
+/* Does somebody give three slow beats to a node that is dead or not scheduled, because its last
  * record said that it did not hear him [SPEC R30]? */
 bool judge_is_patient(const struct judge *judge);
 bool judge_rejoins_unanswered(const struct judge *judge, uint8_t vip);

@@ -151,6 +151,21 @@ static bool holds_on(const struct judge *judge, uint8_t node, uint8_t vip)
            !cluster_is_overdue(judge->cluster, node, vip);
 }
 
+/* Does the node see a holder that does not hear it? It then leaves the clients there [SPEC R68]. */
+static bool may_yield(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    struct vip_view view;
+    cluster_view_vip(judge->cluster, node, vip, &view);
+    for (uint64_t left = view.holders & ~BIT(node); left != 0; left &= left - 1) {
+        struct node_view holder;
+        cluster_view_node(judge->cluster, node, (uint8_t)__builtin_ctzll(left), &holder);
+        if (!holder.hears_me) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void judge_rival(struct judge *judge, uint8_t node, uint8_t other)
 {
     struct judge_node *state = &judge->nodes[node];
@@ -179,7 +194,8 @@ void judge_rival(struct judge *judge, uint8_t node, uint8_t other)
     state->known[other].live = live;
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
         if ((news >> vip & 1) != 0 && !judge_is_voted(judge, vip) &&
-            judge->vips[vip].announced_ns[node] != now_of(judge) && holds_on(judge, node, vip)) {
+            judge->vips[vip].announced_ns[node] != now_of(judge) && holds_on(judge, node, vip) &&
+            !may_yield(judge, node, vip)) {
             judge_break(judge, RULE_RIVAL, node, vip);
         }
     }

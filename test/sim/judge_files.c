@@ -35,19 +35,13 @@ void judge_follow_file(struct judge *judge, uint8_t node)
     }
 }
 
-bool judge_files_fit(const struct judge *judge)
+bool judge_all_are_named(const struct judge *judge)
 {
     const struct cluster *cluster = judge->cluster;
-    uint32_t config = 0;
     for (uint8_t a = 0; a < cluster_node_count(cluster); a++) {
         if (!cluster_is_alive(cluster, a)) {
             continue;
         }
-        uint32_t own = cluster_core_config(cluster, a)->config;
-        if (judge->mode == VIP_QUORUM && config != 0 && own != config) {
-            return false;
-        }
-        config = own;
         for (uint8_t b = 0; b < a; b++) {
             if (cluster_is_alive(cluster, b) &&
                 !(cluster_names_node(cluster, a, b) && cluster_names_node(cluster, b, a))) {
@@ -56,6 +50,21 @@ bool judge_files_fit(const struct judge *judge)
         }
     }
     return true;
+}
+
+bool judge_voters_differ(const struct judge *judge)
+{
+    uint64_t voters = 0;
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        if (judge->mode != VIP_QUORUM || !cluster_is_alive(judge->cluster, node)) {
+            continue;
+        }
+        if (voters != 0 && judge->nodes[node].nodes != voters) {
+            return true;
+        }
+        voters = judge->nodes[node].nodes;
+    }
+    return false;
 }
 
 /* Who was taken out of the file is forgotten; who comes has a new window of counters [SPEC D5]. */

@@ -66,8 +66,7 @@ static bool are_joined(const struct judge *judge, uint8_t a, uint8_t b)
 static bool is_good(struct judge *judge)
 {
     const struct cluster *cluster = judge->cluster;
-    bool good =
-        judge->held_until_ns == 0 && judge_files_fit(judge) && cluster_copied(cluster) == NODE_NONE;
+    bool good = judge->held_until_ns == 0 && cluster_copied(cluster) == NODE_NONE;
     bool direct = true;
     for (uint8_t a = 0; a < cluster_node_count(cluster); a++) {
         if (!cluster_is_alive(cluster, a)) {
@@ -88,7 +87,8 @@ static bool is_good(struct judge *judge)
     judge->direct = direct && since(judge, judge->indirect_ns) > judge_convergence_ns(judge);
     unsigned loss_good = direct ? LOSS_GOOD : 0;
     return good && judge->conditions.loss_permille <= loss_good &&
-           judge_delay_ns(judge) <= judge->interval_least_ns / 8;
+           judge_delay_ns(judge) <= judge->interval_least_ns / 8 &&
+           !excused(judge->journal, EXCUSE_UNNAMED, !judge_all_are_named(judge));
 }
 
 void judge_paths(struct judge *judge)
@@ -252,6 +252,9 @@ bool judge_parted_lately(const struct judge *judge, uint8_t a, uint8_t b)
 void judge_fault(struct judge *judge)
 {
     uint64_t now_ns = now_of(judge);
+    if (now_ns != judge->fault_ns || judge->journal->episodes == 0) {
+        excuses_next_episode(judge->journal);
+    }
     follow_pairs(judge);
     judge->fault_ns = now_ns;
     judge->paths_ns = now_ns;

@@ -85,15 +85,17 @@ void judge_unverified(struct judge *judge, uint8_t node, const struct change *ch
 bool judge_is_silent(const struct judge *judge, uint8_t node);
 /* Has the address of a stalled engine stayed too long beside another one? */
 void judge_deadline(struct judge *judge, uint8_t vip);
+/* judge_clients.c: do the clients reach the VIPs? */
+void judge_clients(struct judge *judge);
 /* Does anything last too long? */
 void judge_look(struct judge *judge);
 /* judge_files.c: a node starts, or runs with another file. */
 void judge_follow_file(struct judge *judge, uint8_t node);
 void judge_reloaded(struct judge *judge, uint8_t node);
-/* Mode available: do all live nodes know each other? Who does not is as if he was cut off, and
- * nobody introduces him. Mode quorum: have they the same configuration? Else one may refuse what
- * another one claims [SPEC R92, R101]. */
-bool judge_files_fit(const struct judge *judge);
+/* Are all live nodes in each other's configuration? No relay introduces two that are not. */
+bool judge_all_are_named(const struct judge *judge);
+/* Mode quorum: do the live nodes count different sets of voters? [SPEC R101] */
+bool judge_voters_differ(const struct judge *judge);
 /* judge_duties.c: a node claims; a node has published its record; and whatever happens. */
 void judge_claim(struct judge *judge, uint8_t node, const struct change *change);
 void judge_own_deadline(struct judge *judge, uint8_t node);

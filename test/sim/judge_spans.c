@@ -59,24 +59,19 @@ static unsigned count_live(const struct judge *judge)
     return count;
 }
 
-/* Has the node confirmed, some time ago, the incarnation of the other one that runs now, and not
- * declared it dead? One that cannot answer is not raised again [SPEC R38]. */
-static bool knows(const struct judge *judge, uint8_t node, uint8_t other, uint64_t span_ns)
-{
-    struct node_view view;
-    cluster_view_node(judge->cluster, node, other, &view);
-    return view.state == MEMBER_ALIVE &&
-           since(judge, judge->nodes[node].known[other].alive_ns) > span_ns &&
-           judge->nodes[node].known[other].incarnation ==
-               cluster_core_config(judge->cluster, other)->incarnation;
-}
-
-/* Does the node get what the other one sends, and has it for so long? Nobody sends anything to a
- * node that its file does not name. */
-static bool hears(const struct judge *judge, uint8_t node, uint8_t other, uint64_t span_ns)
+/* Does the node get what the other one sends? Nobody sends to a node that its file does not name.
+ */
+static bool hears(const struct judge *judge, uint8_t node, uint8_t other)
 {
     return cluster_is_joined(judge->cluster, other, node) &&
-           cluster_names_node(judge->cluster, other, node) && knows(judge, node, other, span_ns);
+           cluster_names_node(judge->cluster, other, node) &&
+           cluster_names_node(judge->cluster, node, other);
+}
+
+static bool has_confirmed(const struct judge *judge, uint8_t node, uint8_t other)
+{
+    return cluster_member_incarnation(judge->cluster, node, other) ==
+           cluster_core_config(judge->cluster, other)->incarnation;
 }
 
 /* Two holders, of which the lower does not hear the higher, and nobody relays: the higher yields
@@ -88,14 +83,20 @@ static void judge_deaf(struct judge *judge, uint8_t vip)
                           judge_slow_ns(judge);
     uint64_t from_ns = longest(judge->vips[vip].dual_since_ns, judge->paths_ns);
     if (judge->conditions.loss_permille > 0 || since(judge, from_ns) <= allowed_ns ||
-        judge_delay_ns(judge) > judge->interval_least_ns / 8 ||
+        judge->held_until_ns != 0 || judge_delay_ns(judge) > judge->interval_least_ns / 8 ||
         __builtin_popcountll(holders) != 2 || count_live(judge) != 2) {
         return;
     }
     uint8_t a = (uint8_t)__builtin_ctzll(holders);
     uint8_t b = (uint8_t)__builtin_ctzll(holders & (holders - 1));
-    bool heard = hears(judge, b, a, allowed_ns) || hears(judge, a, b, allowed_ns);
-    if (heard && judge_is_steady(judge, a, allowed_ns) && judge_is_steady(judge, b, allowed_ns)) {
+    if (!cluster_serves(judge->cluster, a, vip) || !cluster_serves(judge->cluster, b, vip)) {
+        return; /* the one that receives has to stay [SPEC R78] */
+    }
+    bool is_known = (hears(judge, a, b) && has_confirmed(judge, a, b)) ||
+                    (hears(judge, b, a) && has_confirmed(judge, b, a));
+    if ((hears(judge, a, b) || hears(judge, b, a)) && judge_is_steady(judge, a, allowed_ns) &&
+        judge_is_steady(judge, b, allowed_ns) &&
+        !excused(judge->journal, EXCUSE_UNCONFIRMED, !is_known)) {
         judge_break(judge, RULE_DEAF, a, vip);
     }
 }
@@ -157,7 +158,7 @@ static uint64_t patience_ns(struct judge *judge)
     }
     bool lately =
         judge->patient_ns != 0 && since(judge, judge->patient_ns) < judge_detection_ns(judge);
-    return lately ? 5 * judge_slow_ns(judge) : 0;
+    return lately ? (MISSED_BEATS - 1) * judge->interval_ns : 0;
 }
 
 /* What slow paths of before left in the measures of those that wait for a node: grace and last wait
@@ -247,7 +248,9 @@ static void judge_gap(struct judge *judge, uint8_t vip)
                                                   2 * judge->kernel_ns) +
                           8 * judge_delay_ns(judge) + SLACK_NS;
     uint64_t patience = patience_ns(judge);
-    if (lasts_ns > allowed_ns && lasts_ns > allowed_ns + excused_gap_ns(judge, vip, patience)) {
+    if (lasts_ns > allowed_ns && lasts_ns > allowed_ns + excused_gap_ns(judge, vip, patience) &&
+        !excused(judge->journal, EXCUSE_OTHER_VOTERS,
+                 judge_is_voted(judge, vip) && judge_voters_differ(judge))) {
         judge_break(judge, RULE_GAP, 0, vip);
     }
 }

@@ -170,9 +170,6 @@ static void run_all(const struct options *options, struct progress *progress)
         progress->seed = config.seed;
         journal_begin(&progress->journal, options->trace ? stdout : NULL);
         swarm_run(&config, &progress->journal, &progress->last);
-        if (options->trace) {
-            excuses_print(&progress->journal, stdout);
-        }
         progress->runs++;
         progress->span_ns += progress->last.span_ns;
         progress->hash = (progress->hash ^ progress->last.hash) * UINT64_C(0x9E3779B97F4A7C15);
@@ -202,6 +199,13 @@ static void print_violation(const struct options *options, const struct progress
     printf("\n");
 }
 
+/* Any other signal comes from outside, such as a limit of processor time, and is no violation. */
+static bool is_crash(int signal)
+{
+    return signal == SIGILL || signal == SIGTRAP || signal == SIGABRT || signal == SIGSEGV ||
+           signal == SIGBUS || signal == SIGFPE;
+}
+
 static int campaign(const struct options *options)
 {
     struct progress *progress =
@@ -223,6 +227,11 @@ static int campaign(const struct options *options)
         perror("vipgossip-sim: fork");
         return 1;
     }
+    if (WIFSIGNALED(status) && !is_crash(WTERMSIG(status))) {
+        fprintf(stderr, "vipgossip-sim: ended by signal %d in seed %llu\n", WTERMSIG(status),
+                (unsigned long long)progress->seed);
+        return 1;
+    }
     if (status != 0) {
         progress->last.broken = RULE_ASSERTED;
         progress->runs++;
@@ -230,6 +239,8 @@ static int campaign(const struct options *options)
     bool broken = progress->last.broken != RULE_NONE;
     if (broken) {
         print_violation(options, progress);
+    } else {
+        excuses_print(&progress->journal, stdout);
     }
     printf(
         "{\"runs\":%llu,\"simulated_hours\":%.3f,\"violations\":%u,\"history_hash\":\"%016llx\"}\n",

@@ -133,10 +133,10 @@ MUTANTS = {
         "    arbiter->ready_at = mono_add(core->now, core->config.vips[vip].preempt_delay_ns);",
         "    arbiter->ready_at = core->now;")]},
     "the lower of two holders stays": {"core/rivals.c": [(
-        "            election_prefers(core, vip, node, self)) {",
+        "            election_prefers(core, vip, node, self) && !rivals_is_deaf(core, node)) {",
         "            election_prefers(core, vip, node, self) && node == self) {")]},
     "no announcement after a rival": {"core/rivals.c": [(
-        "    if (is_new) {\n        vip_announce_again",
+        "    if (is_new && !may_yield) {\n        vip_announce_again",
         "    if (is_new && arbiter->state == VIP_STANDBY) {\n        vip_announce_again")]},
     "a deaf rival is endured": {"core/rivals.c": [(
         "        arbiter->deaf = unheard;\n        vip_release(core, vip, NODE_NONE, "
@@ -562,6 +562,23 @@ UNITS = {
             "           memcmp(bytes, own->bytes, own->length) == 0;", "           true;")]},
         "who restarts knows what it was told": {"wire/ingress.c": [(
             "wire->peers[arrival.sender].told_times = 0;", "(void)0;")]},
+    },
+    "core_clients": {
+        "a holder yields to a deaf node": {"core/rivals.c": [(
+            "return members_receiving(core, BIT(node)) == 0 || is_outvoted(core, node);",
+            "return is_outvoted(core, node);")]},
+        "announcements are not countered": {"core/linkprobe.c": [(
+            "    if (counters && ", "    if (counters && node == NODE_NONE && ")]},
+        "an unhealthy holder replies": {"core/linkprobe.c": [(
+            "self) == TIER_HEALTHY;", "self) <= TIER_UNHEALTHY;")]},
+        "a node that cannot reply stays dead": {"core/receive.c": [(
+            "    return !member->hears_me && member->via", "    return false && member->via")]},
+    },
+    "core_needless": {
+        "a reload lowers what a voter grants": {"core/voter.c": [(
+            "lease_ns > core->promisable_ns ? lease_ns : core->promisable_ns", "lease_ns")]},
+        "a refused claimant goes on": {"core/majority.c": [(
+            "    return rejected != 0 && !voters", "    return false && !voters")]},
     },
     "core_stall": {
         "only a missed deadline shows a stall": {"core/core.c": [(

@@ -19,6 +19,8 @@ enum scene {
     SCENE_STALLS_BESIDE_ANOTHER,
     SCENE_STALLED_CLAIMANT,
     SCENE_MOVES_BEHIND_A_CUT,
+    SCENE_DEAF_STANDBY,
+    SCENE_CUT_HEARTBEATS,
     SCENE_COUNT,
 };
 
@@ -502,6 +504,12 @@ void swarm_scene(struct swarm *swarm)
         break;
     case SCENE_MOVES_BEHIND_A_CUT:
         moves_behind_a_cut(swarm, holder);
+        break;
+    case SCENE_DEAF_STANDBY:
+        swarm_deaf_standby(swarm, vip);
+        break;
+    case SCENE_CUT_HEARTBEATS:
+        swarm_cut_heartbeats(swarm, vip);
         break;
     case SCENE_COUNT:
         break;

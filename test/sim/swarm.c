@@ -437,7 +437,7 @@ static void converge(struct swarm *swarm)
     heal(swarm);
     cluster_run(swarm->cluster, judge_convergence_ns(judge));
     if (judge->broken == RULE_NONE && judge_is_patient(judge)) {
-        cluster_run(swarm->cluster, 5 * judge_slow_ns(judge));
+        cluster_run(swarm->cluster, MISSED_BEATS * judge_slow_ns(judge));
         judge_fault(judge);
         cluster_run(swarm->cluster, judge_convergence_ns(judge));
     }

@@ -127,6 +127,11 @@ void swarm_leave_to_kernel(struct swarm *swarm, uint8_t node);
 /* clones.c */
 void swarm_clone(struct swarm *swarm, uint8_t node);
 
+/* scenes_clients.c */
+/* A standby receives nothing, or the holder's heartbeats are cut: the client must not notice. */
+void swarm_deaf_standby(struct swarm *swarm, uint8_t vip);
+void swarm_cut_heartbeats(struct swarm *swarm, uint8_t vip);
+
 /* scenes.c */
 void swarm_scene(struct swarm *swarm);
 /* For cluster_config.configure: priorities per VIP, and a check. */

@@ -96,6 +96,8 @@ vg_test(core_clones SOURCES core_clones.c LINK vg_cluster)
 vg_test(core_voters SOURCES core_voters.c LINK vg_cluster)
 vg_test(core_orders SOURCES core_orders.c LINK vg_cluster)
 vg_test(core_rejoin SOURCES core_rejoin.c LINK vg_cluster)
+vg_test(core_clients SOURCES core_clients.c LINK vg_cluster)
+vg_test(core_needless SOURCES core_needless.c LINK vg_cluster)
 vg_test(core_stall SOURCES core_stall.c LINK vg_cluster)
 if(NOT VG_ASAN AND NOT VG_COVERAGE)
   add_test(NAME core_purity

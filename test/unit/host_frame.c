@@ -191,9 +191,41 @@ static void test_a_frame_of_another_kind_claims_nothing(void **state)
     }
 }
 
+static void test_a_link_probe_is_an_arp_probe_that_survives_a_round_trip(void **unused)
+{
+    const struct frame_link sent = {.kind = FRAME_LINK_NEIGHBOUR_REPLY,
+                                    .rank = 200,
+                                    .vip = 0xd13f0a21,
+                                    .mac = {2, 0, 0, 0, 0, 1},
+                                    .target = {10, 0, 0, 9},
+                                    .neighbour = {10, 0, 0, 50},
+                                    .neighbour_mac = {2, 0, 0, 0, 0, 50}};
+    const uint8_t padding[] = {0x76, 0x67, 4,  200, 0xd1, 0x3f, 0x0a, 0x21, 10,
+                               0,    0,    50, 2,   0,    0,    0,    0,    50};
+    struct frame_link got;
+    struct frame frame;
+    struct frame again;
+    struct frame probe;
+
+    (void)unused;
+    frame_link(&sent, &frame);
+    frame_arp_probe(sent.mac, sent.target, &probe);
+    assert_memory_equal(frame.bytes, probe.bytes, probe.length);
+    assert_memory_equal(frame.bytes + probe.length, padding, sizeof(padding));
+    assert_true(frame_parse_link(frame.bytes, frame.length, &got));
+    frame_link(&got, &again);
+    assert_memory_equal(again.bytes, frame.bytes, frame.length);
+    for (size_t length = 0; length < frame.length; length++)
+        assert_false(frame_parse_link(frame.bytes, length, &got));
+    assert_false(frame_parse_link(probe.bytes, frame.length, &got)); /* padded with zeros */
+    frame.bytes[probe.length + 2] = 5;                               /* a kind of a later release */
+    assert_false(frame_parse_link(frame.bytes, frame.length, &got));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_link_probe_is_an_arp_probe_that_survives_a_round_trip),
         cmocka_unit_test(test_a_gratuitous_request_names_the_vip_twice),
         cmocka_unit_test(test_a_gratuitous_reply_has_the_senders_mac_as_target),
         cmocka_unit_test(test_an_arp_probe_claims_nothing),

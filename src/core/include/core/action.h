@@ -24,6 +24,9 @@ enum action_type {
                               address `index` or for all */
     ACTION_KEEP,           /* `keep`: connections of the VIP that outlive its move */
     ACTION_PROBE,          /* `address`: one round of ARP probes */
+    ACTION_ASK_NEIGHBOURS, /* `link`: probe the gateway and other neighbours [SPEC R75] */
+    ACTION_LINK_PROBE,     /* `link`: ask the daemon that holds the VIP to reply [SPEC R74] */
+    ACTION_LINK_REPLY,     /* `link`: reply to the link probe of `mac` */
     ACTION_VERIFY,         /* `address`: one ARP probe, for address `index` alone */
     /* last: after the datagrams */
     ACTION_DEADLINE, /* `address`: the addresses of the VIP live until `until` */
@@ -71,6 +74,7 @@ enum action_type {
     X(KERNEL_REFUSED, "the kernel refused the address")                                           \
     X(KERNEL_SILENT, "the kernel did not confirm the address in time")                            \
     X(NO_MAJORITY, "a majority of the voters did not grant it")                                   \
+    X(LEASE_REFUSED, "the voters refuse this node's lease or mode: the configurations differ")    \
     X(MAJORITY_LOST, "the majority of the voters was lost")                                       \
     X(RETRY, "trying again after a fault")                                                        \
     X(UNHEALTHY, "this node is not fit to serve")                                                 \
@@ -90,6 +94,8 @@ enum action_type {
     X(UNVERIFIED, "asked on the wire who has the address, the holder does not answer")            \
     X(VERIFIED, "the holder answers on the wire")                                                 \
     X(PROXIED, "who may answer for others answers, which says nothing of the holder")             \
+    X(HELD_ON_LINK, "the holder's heartbeats are missing, but it replies on the VIP's link")      \
+    X(NO_RECEPTION, "the holder is silent, but so is everything else; failover is delayed")       \
     X(GROUP, "another VIP of its group is on another node")                                       \
     X(SERVICE_FAILED, "its service is not started or stopped")                                    \
     X(SERVICE_STARTED, "its service runs now")                                                    \
@@ -206,6 +212,11 @@ struct action {
             uint64_t others;   /* bit per node to which goes what nobody here knows */
             struct mono until; /* the kernel forgets it then */
         } keep;
+        struct {
+            uint8_t vip;
+            uint8_t rank;   /* ACTION_LINK_PROBE: priority of a healthy holder, else 0 */
+            uint8_t mac[6]; /* ACTION_LINK_REPLY */
+        } link;
         struct change change;
     };
 };

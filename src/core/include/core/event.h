@@ -15,6 +15,7 @@ enum event_type {
     EVENT_ADDRESS,     /* what the kernel has done with the addresses of a VIP */
     EVENT_KEPT,        /* the keeper's answer to ACTION_KEEP */
     EVENT_FRAME,       /* another host uses an address of a VIP */
+    EVENT_LINK_PROBE,  /* a link probe, or what came of one [SPEC R74, R75] */
     EVENT_FREED,       /* a router outside the cluster says that it gives a VIP up [SPEC R66] */
     EVENT_MAC,         /* the MAC address of the interface of a VIP is known, or another one */
     EVENT_OTHER_MAC,   /* that of another interface of this host, in the network of a VIP: the
@@ -34,6 +35,14 @@ enum frame_here {
     FRAME_ELSEWHERE, /* another host, whose frame came */
     FRAME_HERE,      /* another program of this host has added it; there is no frame */
     FRAME_HERE_GONE, /* it has it no longer */
+};
+
+/* What happened on the link of a VIP [EVENT_LINK_PROBE]. */
+enum link_news {
+    LINK_REQUEST,  /* `mac` has sent a link probe with `rank` */
+    LINK_REPLY,    /* the daemon at `mac` holds the VIP, and this node is to leave it there */
+    LINK_RECEIVED, /* some frame arrived at `since` or later */
+    LINK_NEIGHBOURS_ASKED, /* there was a neighbour to probe */
 };
 
 enum address_change {
@@ -84,6 +93,13 @@ struct event {
             uint8_t mac[6];   /* EVENT_MAC: all zero: there is no interface, or it has none */
         } frame;              /* EVENT_FRAME, EVENT_MAC; EVENT_OTHER_MAC: `mac` alone;
                                  EVENT_FREED: `vip` alone */
+        struct {
+            uint8_t vip;
+            uint8_t rank;
+            uint8_t mac[6];
+            enum link_news news;
+            struct mono since;
+        } probe;
         struct {
             uint8_t peer;
         } unreachable;

@@ -32,6 +32,7 @@ enum record_understands {
     RECORD_BRIEF = 1U << 1,   /* its own addresses live for 1.75 T at most, not 2 T [SPEC R3] */
     RECORD_PACE = 1U << 2,    /* fewer heartbeats than the record promises [SPEC R17] */
     RECORD_BRIEFER = 1U << 3, /* its own addresses live for 1.7 T at most */
+    RECORD_DEAF = 1U << 4,    /* a state, not an ability: it receives nothing at all [SPEC R78] */
 };
 #define RECORD_UNDERSTANDS_ALL (RECORD_RENEWAL | RECORD_BRIEF | RECORD_PACE | RECORD_BRIEFER)
 

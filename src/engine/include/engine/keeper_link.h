@@ -100,6 +100,9 @@ void keeper_link_connections(struct keeper_link *link, uint8_t vip,
 bool keeper_link_renew(struct keeper_link *link, struct mono until);
 void keeper_link_probe(struct keeper_link *link, uint8_t vip);
 void keeper_link_verify(struct keeper_link *link, uint8_t vip, uint16_t index);
+/* Sends a message that is worthless when late, such as a link probe; drops it if the keeper does
+ * not read. */
+void keeper_link_try(struct keeper_link *link, const struct ipc_message *message);
 void keeper_link_awake(struct keeper_link *link);
 void keeper_link_stopped(struct keeper_link *link);
 /* Deposits the last will for each of these nodes (bit each) [SPEC R44]. */

@@ -48,6 +48,31 @@ void frame_solicitation(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_t
 /* Sends the frame to one host. For multicast IPv6 inside a unicast frame see RFC 6085. */
 void frame_set_destination(struct frame *frame, const uint8_t mac[static FRAME_MAC_BYTES]);
 
+/* What daemons say to each other on the link of a VIP [SPEC R74]. The numbers are part of the
+ * protocol. */
+enum frame_link_kind {
+    FRAME_LINK_PROBE = 1,
+    FRAME_LINK_REPLY,
+    FRAME_LINK_NEIGHBOUR_REQUEST,
+    FRAME_LINK_NEIGHBOUR_REPLY,
+};
+
+struct frame_link {
+    enum frame_link_kind kind;
+    uint8_t rank;                 /* FRAME_LINK_PROBE */
+    uint32_t vip;                 /* id of its name */
+    uint8_t mac[FRAME_MAC_BYTES]; /* of the sender */
+    uint8_t target[4];            /* an IPv4 address of the VIP, or zero */
+    uint8_t neighbour[4];         /* FRAME_LINK_NEIGHBOUR_REPLY */
+    uint8_t neighbour_mac[FRAME_MAC_BYTES];
+};
+
+/* Builds a broadcast ARP probe whose padding carries `link`. Other hosts ignore the padding. */
+void frame_link(const struct frame_link *link, struct frame *ret);
+
+/* Parses such a frame. False: it is none, or of an unknown kind. */
+bool frame_parse_link(const uint8_t *bytes, size_t length, struct frame_link *ret);
+
 /* "This address belongs to this MAC". */
 struct frame_binding {
     struct conf_address address;

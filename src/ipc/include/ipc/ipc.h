@@ -58,7 +58,11 @@ enum ipc_type {
                      configuration; else -errno, and the former one stays. Answer to 0: IPC_SWITCHED
                    */
     IPC_AWAKE, /* the engine has read that it lost addresses for being late [IPC_LOST_DEADLINE] */
-    IPC_CONNECTIONS, /* `connections`: those that outlive a planned move. Answer: IPC_SERVED */
+    IPC_CONNECTIONS,    /* `connections`: those that outlive a planned move. Answer: IPC_SERVED */
+    IPC_LINK_PROBE,     /* a link probe for the VIP with the rank in `address` [SPEC R74] */
+    IPC_LINK_REPLY,     /* the reply to the link probe of `mac`, if the VIP is here */
+    IPC_ASK_NEIGHBOURS, /* probe the neighbours on the VIP's link. Answers, where they apply:
+                           IPC_RECEIVED and IPC_NEIGHBOURS_ASKED */
 
     /* keeper to engine */
     IPC_ADDED = 32, /* `error` 0: every address is in the kernel; else -errno, and what was added is
@@ -89,6 +93,10 @@ enum ipc_type {
     IPC_ROUTE,  /* the VIP's `address`-th route from 0: `error` 0: it is there, or the VIP is not
                    here; else -errno, and it is missing. Told when that changes. After IPC_SWITCHED
                    those that are missing are told anew */
+    IPC_LINK_PROBED, /* `mac` has sent a link probe with the rank in `address`. Limited in number */
+    IPC_LINK_REPLIED,     /* `mac` has replied to a link probe. Likewise */
+    IPC_RECEIVED,         /* a frame arrived on the VIP's link at `deadline_ns` or later */
+    IPC_NEIGHBOURS_ASKED, /* there was a neighbour to probe */
 };
 
 #define IPC_ALL_ADDRESSES UINT16_MAX

@@ -1,0 +1,383 @@
+// SPDX-License-Identifier: MIT
+/*
+ * linkprobe: missing heartbeats have three causes, and only one calls for a failover. The holder is
+ * dead; or this node receives nothing; or only the path of the heartbeats is broken. So a standby
+ * that suspects the holder also probes the link of the VIP. A reply from any neighbour shows that
+ * it can receive. A reply from the holder's daemon shows that the VIP is still served. Both arrive
+ * during the rounds of the suspicion, so a real failover is no slower [SPEC R74..R78].
+ */
+#include "linkprobe.h"
+
+#include "election.h"
+#include "lease.h"
+#include "members.h"
+#include "outbox.h"
+#include "rivals.h"
+#include "timing.h"
+#include "vip.h"
+
+/* A single lost heartbeat is settled by the first round, and causes no link probe. */
+#define FIRST_ROUND 2U
+
+/* Link probes that a holder has to leave unanswered; a stall of this node skips none of them. */
+#define UNANSWERED_MIN 7U
+
+/* The longest wait for reception, from the holder's last sign of life. With its default interval
+ * keepalived fails over later than that. */
+#define PATIENCE_NS (2500 * NS_PER_MS)
+
+/* With no neighbour to ask, a real failover pays for the wait too, so it is shorter. */
+#define PATIENCE_ALONE_NS        NS_PER_S
+#define PATIENCE_ALONE_INTERVALS 5U
+
+/* Between two probes while the node waits for reception, and while it holds the VIP. */
+#define WAITING_SPACING_NS (50 * NS_PER_MS)
+#define HOLDING_SPACING_NS NS_PER_S
+
+/* Announcements that counter those of another node: enough for a whole series, and no storm if two
+ * holders counter each other. */
+#define COUNTER_SPACING_NS (20 * NS_PER_MS)
+#define COUNTERS_MAX       8U
+#define COUNTER_WINDOW_NS  (10 * NS_PER_S)
+
+static bool can_probe(const struct core *core, uint8_t vip)
+{
+    return !lease_is_needed(core, vip) && core->phase <= PHASE_SERVING &&
+           (core->config.vips[vip].candidates & BIT(core->config.self)) != 0 &&
+           !core->arbiters[vip].link_down && core->conflicts[vip].own != MAC_NONE;
+}
+
+/* The priority with which this node holds the VIP; 0 if it does not, or should hand it over. */
+static uint8_t own_rank(const struct core *core, uint8_t vip)
+{
+    uint8_t self = core->config.self;
+    const struct record_vip *entry = members_entry(core, self, vip);
+    bool serves = core->arbiters[vip].state == VIP_HOLDING && entry->ready != VIP_READY_NO &&
+                  election_tier(core, vip, self) == TIER_HEALTHY;
+    return serves ? entry->priority : 0;
+}
+
+static bool is_seen_holding(const struct core *core, uint8_t vip, uint8_t node)
+{
+    return (members_in(core, vip, IN_STATE(VIP_HOLDING) | IN_STATE(VIP_RELEASING)) & BIT(node)) !=
+           0;
+}
+
+static void send_probe(struct core *core, uint8_t vip, bool asks_neighbours)
+{
+    if (asks_neighbours) {
+        outbox_action(core, ACTION_ASK_NEIGHBOURS)->link.vip = vip;
+    }
+    struct action *action = outbox_action(core, ACTION_LINK_PROBE);
+    action->link.vip = vip;
+    action->link.rank = own_rank(core, vip);
+    core->arbiters[vip].linkprobe.sent = core->now;
+}
+
+void linkprobe_received(struct core *core, struct mono at)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        struct linkprobe *probe = &core->arbiters[vip].linkprobe;
+        if (probe->runs && probe->received.ns == 0 && mono_reached(at, probe->since)) {
+            probe->received = core->now;
+            core->dirty = true;
+        }
+    }
+    if (core->deaf && mono_reached(at, core->deaf_since)) {
+        core->deaf = false;
+        core->dirty = true;
+    }
+}
+
+/* --- the holder's side --- */
+
+/* Should the node that sent a probe with that rank leave the VIP to this one? [SPEC R77] */
+static bool outranks(const struct core *core, uint8_t vip, uint8_t node, uint8_t rank)
+{
+    uint8_t own = own_rank(core, vip);
+    if (own == 0) {
+        return false;
+    }
+    /* A holder that this node hears probes only if it does not hear this node. */
+    if (is_seen_holding(core, vip, node)) {
+        return true;
+    }
+    return own != rank ? own > rank : election_wins_tie(core, vip, core->config.self, node);
+}
+
+static void take_request(struct core *core, const struct event *event, uint8_t node)
+{
+    uint8_t vip = event->probe.vip;
+    if (outranks(core, vip, node, event->probe.rank)) {
+        struct action *action = outbox_action(core, ACTION_LINK_REPLY);
+        action->link.vip = vip;
+        __builtin_memcpy(action->link.mac, event->probe.mac, sizeof action->link.mac);
+        if (event->probe.rank != 0) {
+            vip_announce_again(core, vip); /* the other holder yields now */
+        }
+    }
+}
+
+static bool may_counter(const struct core *core, struct counters *counters)
+{
+    if (mono_elapsed(core->now, counters->since) >= COUNTER_WINDOW_NS) {
+        *counters = (struct counters){.since = core->now};
+    }
+    if (counters->count == COUNTERS_MAX ||
+        mono_elapsed(core->now, counters->last) < COUNTER_SPACING_NS) {
+        return false;
+    }
+    counters->count++;
+    counters->last = core->now;
+    return true;
+}
+
+/* A node that receives nothing goes on announcing the VIP. Each time, a healthy holder takes the
+ * clients back at once. Its probe settles which of two unheard holders stays [SPEC R77, R78]. */
+void linkprobe_frame(struct core *core, uint8_t vip, const uint8_t mac[static 6])
+{
+    const struct linkprobe *probe = &core->arbiters[vip].linkprobe;
+    uint8_t node = members_by_mac(core, mac);
+    if (node == NODE_NONE || !can_probe(core, vip) || core->arbiters[vip].state != VIP_HOLDING) {
+        return;
+    }
+    /* Its announcement may overtake the record that says "holding". */
+    bool is_seen = is_seen_holding(core, vip, node) ||
+                   (members_in(core, vip, IN_STATE(VIP_CLAIMING)) & BIT(node)) != 0;
+    if (!is_seen && mono_elapsed(core->now, probe->sent) >= HOLDING_SPACING_NS) {
+        send_probe(core, vip, false);
+    }
+    bool counters = is_seen ? rivals_is_deaf(core, node) : own_rank(core, vip) != 0;
+    if (counters && may_counter(core, &core->arbiters[vip].counters)) {
+        vip_announce_again(core, vip);
+    }
+}
+
+/* --- the standby's side --- */
+
+static void take_reply(struct core *core, uint8_t vip, uint8_t node)
+{
+    struct arbiter *arbiter = &core->arbiters[vip];
+    struct linkprobe *probe = &arbiter->linkprobe;
+    bool is_expected = probe->sent.ns != 0 && mono_elapsed(core->now, probe->sent) <
+                                                  timing_detection(core->config.interval_ns);
+    if (!is_expected || !core->members[node].has_record) {
+        return;
+    }
+    if (arbiter->state == VIP_HOLDING) {
+        if (is_seen_holding(core, vip, node)) {
+            return; /* the records decide [SPEC R67] */
+        }
+        vip_release(core, vip, NODE_NONE, REASON_HELD_ON_LINK);
+    }
+    *probe =
+        (struct linkprobe){.runs = true,
+                           .holder = node,
+                           .waits = probe->waits,
+                           .sent = probe->sent,
+                           .replied = core->now,
+                           .next = mono_add(core->now, members_interval(&core->members[node]))};
+}
+
+void linkprobe_take(struct core *core, const struct event *event)
+{
+    uint8_t vip = event->probe.vip;
+    ASSERT(vip < core->config.vip_count);
+    if (event->probe.news == LINK_NEIGHBOURS_ASKED) {
+        core->arbiters[vip].linkprobe.has_neighbours = true;
+        return;
+    }
+    if (event->probe.news == LINK_RECEIVED) {
+        linkprobe_received(core, event->probe.since);
+        return;
+    }
+    linkprobe_received(core, core->now);
+    uint8_t node = members_by_mac(core, event->probe.mac);
+    if (node == NODE_NONE || !can_probe(core, vip)) {
+        return;
+    }
+    if (event->probe.news == LINK_REQUEST) {
+        take_request(core, event, node);
+    } else {
+        take_reply(core, vip, node);
+    }
+}
+
+/* The holder's addresses are gone by then, unless it has sent another heartbeat [SPEC R64]. */
+static struct mono reply_expires(const struct core *core, const struct linkprobe *probe)
+{
+    const struct member *member = &core->members[probe->holder];
+    uint64_t interval_ns = members_interval(member);
+    return mono_add(probe->replied, interval_ns + timing_grace(interval_ns, member) +
+                                        timing_rounds(interval_ns, member));
+}
+
+/* When this node stops waiting for reception. After a pause, the heartbeats that were held up
+ * arrive just behind the first packet, and the holder needs a round trip to count as alive. */
+static struct mono wait_ends(const struct core *core, const struct linkprobe *probe)
+{
+    const struct member *member = &core->members[probe->holder];
+    uint64_t interval_ns = members_interval(member);
+    uint64_t alone_ns = PATIENCE_ALONE_INTERVALS * interval_ns;
+    alone_ns = alone_ns < PATIENCE_ALONE_NS ? alone_ns : PATIENCE_ALONE_NS;
+    struct mono end = mono_add(mono_max(member->heard, probe->replied),
+                               probe->has_neighbours ? PATIENCE_NS : alone_ns);
+    if (probe->received.ns == 0) {
+        return end;
+    }
+    uint64_t settle_ns =
+        3 * timing_round(interval_ns, member) + timing_last_wait(interval_ns, member);
+    return mono_min(end, mono_add(probe->received, settle_ns));
+}
+
+static enum reason reason_to_wait(const struct core *core, const struct linkprobe *probe)
+{
+    if (probe->replied.ns != 0 && (probe->unanswered < UNANSWERED_MIN ||
+                                   mono_before(core->judged, reply_expires(core, probe)))) {
+        return REASON_HELD_ON_LINK;
+    }
+    return mono_before(core->judged, wait_ends(core, probe)) ? REASON_NO_RECEPTION : REASON_NONE;
+}
+
+static void set_waits(struct core *core, uint8_t vip, enum reason reason)
+{
+    struct arbiter *arbiter = &core->arbiters[vip];
+    if (arbiter->linkprobe.waits == reason) {
+        return;
+    }
+    arbiter->linkprobe.waits = reason;
+    core->dirty = true;
+    if (reason != REASON_NONE && arbiter->state == VIP_STANDBY) {
+        outbox_change(core, &(struct change){.type = CHANGE_VIP,
+                                             .vip = vip,
+                                             .node = arbiter->linkprobe.holder,
+                                             .from = VIP_STANDBY,
+                                             .to = VIP_STANDBY,
+                                             .reason = reason});
+    }
+}
+
+static void stop(struct core *core, uint8_t vip)
+{
+    struct linkprobe *probe = &core->arbiters[vip].linkprobe;
+    set_waits(core, vip, REASON_NONE);
+    *probe = (struct linkprobe){.sent = probe->sent};
+}
+
+static void probe_if_due(struct core *core, uint8_t vip)
+{
+    struct linkprobe *probe = &core->arbiters[vip].linkprobe;
+    const struct member *member = &core->members[probe->holder];
+    if (!mono_reached(core->now, probe->next)) {
+        return;
+    }
+    if (probe->unanswered == 0) {
+        probe->since = core->now;
+        probe->received = (struct mono){0};
+    }
+    /* While the holder replies to the first probe, the neighbours are left alone. */
+    bool is_routine = probe->replied.ns != 0 && probe->unanswered == 0;
+    send_probe(core, vip, probe->received.ns == 0 && !is_routine);
+    probe->unanswered = (uint8_t)(probe->unanswered + (probe->unanswered < UINT8_MAX ? 1 : 0));
+    /* A little less than two rounds, so that it goes with every second one. */
+    uint64_t spacing_ns = 7 * timing_round(members_interval(member), member) / 4;
+    if (probe->unanswered > ROUNDS && spacing_ns < WAITING_SPACING_NS) {
+        spacing_ns = WAITING_SPACING_NS;
+    }
+    probe->next = mono_add(core->now, spacing_ns);
+}
+
+/* A node that has received nothing says so, and the others then disregard its claims. In a cluster
+ * of two with no neighbour to ask, silence says nothing about this node [SPEC R78]. */
+static void judge_reception(struct core *core, const struct linkprobe *probe)
+{
+    if (!core->deaf && probe->received.ns == 0 && (probe->has_neighbours || core->size > 2)) {
+        core->deaf = true;
+        core->deaf_since = probe->since;
+    }
+}
+
+static void follow(struct core *core, uint8_t vip, uint8_t holder)
+{
+    struct linkprobe *probe = &core->arbiters[vip].linkprobe;
+    const struct member *member = &core->members[probe->holder];
+    if (holder != NODE_NONE) { /* still suspected */
+        set_waits(core, vip, REASON_NONE);
+        probe_if_due(core, vip);
+        return;
+    }
+    if (member->state != MEMBER_DEAD && mono_before(probe->replied, member->heard)) {
+        stop(core, vip); /* its own record says that it has given the VIP up */
+        return;
+    }
+    enum reason reason = reason_to_wait(core, probe);
+    if (reason != REASON_HELD_ON_LINK) {
+        judge_reception(core, probe);
+    }
+    if (reason == REASON_NONE) {
+        stop(core, vip);
+        return;
+    }
+    set_waits(core, vip, reason);
+    probe_if_due(core, vip);
+}
+
+static bool holds_deaf(const struct core *core, uint8_t vip)
+{
+    return core->deaf && core->arbiters[vip].state == VIP_HOLDING && can_probe(core, vip);
+}
+
+static void step_vip(struct core *core, uint8_t vip)
+{
+    struct arbiter *arbiter = &core->arbiters[vip];
+    struct linkprobe *probe = &arbiter->linkprobe;
+    if (holds_deaf(core, vip) && mono_elapsed(core->now, probe->sent) >= HOLDING_SPACING_NS) {
+        send_probe(core, vip, true);
+    }
+    uint64_t others = members_in(core, vip, IN_STATE(VIP_HOLDING) | IN_STATE(VIP_RELEASING)) &
+                      ~BIT(core->config.self);
+    uint8_t holder = NODE_NONE;
+    bool is_served = arbiter->state == VIP_HOLDING || arbiter->adding;
+    for (uint64_t left = members_receiving(core, others); left != 0; left &= left - 1) {
+        holder = (uint8_t)__builtin_ctzll(left);
+        const struct suspicion *suspicion = &core->members[holder].suspicion;
+        is_served |= suspicion->kind == SUSPICION_NONE || suspicion->rounds < FIRST_ROUND;
+    }
+    if (is_served || !can_probe(core, vip)) {
+        stop(core, vip);
+        return;
+    }
+    if (!probe->runs && holder != NODE_NONE) {
+        *probe = (struct linkprobe){.runs = true, .holder = holder, .next = core->now};
+    }
+    if (probe->runs) {
+        follow(core, vip, holder);
+    }
+}
+
+void linkprobe_step(struct core *core)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        step_vip(core, vip);
+    }
+}
+
+struct mono linkprobe_deadline(const struct core *core)
+{
+    struct mono deadline = MONO_NEVER;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        const struct linkprobe *probe = &core->arbiters[vip].linkprobe;
+        if (holds_deaf(core, vip)) {
+            deadline = mono_min(deadline, mono_add(probe->sent, HOLDING_SPACING_NS));
+        }
+        if (probe->waits != REASON_NONE || probe->replied.ns != 0) { /* else the rounds wake it */
+            deadline = mono_min(deadline, probe->next);
+        }
+        if (probe->waits == REASON_NO_RECEPTION) {
+            deadline = mono_min(deadline, wait_ends(core, probe));
+        } else if (probe->waits == REASON_HELD_ON_LINK && probe->unanswered >= UNANSWERED_MIN) {
+            deadline = mono_min(deadline, reply_expires(core, probe));
+        }
+    }
+    return deadline;
+}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: MIT
+/*
+ * The link of a VIP: link probes between the nodes, a gateway that replies to probes, and a client
+ * whose ARP cache follows the announcements.
+ */
+#include "cluster_private.h"
+
+/* The machine's interface for the VIP is up, and its kernel runs and receives. */
+static bool receives(const struct cluster *cluster, uint8_t node, uint8_t vip)
+{
+    return cluster_has_link(cluster, node, vip) && !cluster_is_suspended(cluster, node) &&
+           !cluster->hosts[node].deaf;
+}
+
+bool cluster_frame_arrives(const struct cluster *cluster, uint8_t vip, uint8_t from, uint8_t to)
+{
+    uint64_t cuts = cluster->cuts[from] & ~cluster->link_intact[from];
+    return from != to && !cluster->swallows && cluster_has_link(cluster, from, vip) &&
+           receives(cluster, to, vip) && (cuts >> to & 1) == 0 &&
+           cluster->now_ns >= cluster->held_until_ns[from][to];
+}
+
+void cluster_tell_frame(struct cluster *cluster, uint8_t node, struct event event)
+{
+    cluster_push(cluster, (struct item){.at_ns = cluster->now_ns + CLUSTER_ADD_NS,
+                                        .type = ITEM_KERNEL,
+                                        .node = node,
+                                        .life = cluster->hosts[node].life,
+                                        .event = event});
+}
+
+/* Only other holders act on an announcement, so only they are told of it. */
+void cluster_announce_on_link(struct cluster *cluster, uint8_t node, uint8_t vip)
+{
+    struct event event = {.type = EVENT_FRAME, .frame = {.vip = vip, .mac = {2, [5] = node}}};
+    for (uint8_t other = 0; other < cluster->config.node_count; other++) {
+        if (node < cluster->config.node_count && cluster->hosts[other].vips[vip].present &&
+            cluster_frame_arrives(cluster, vip, node, other)) {
+            cluster_tell_frame(cluster, other, event);
+        }
+    }
+}
+
+static void ask_neighbours(struct cluster *cluster, uint8_t node, uint8_t vip)
+{
+    struct event event = {.type = EVENT_LINK_PROBE,
+                          .probe = {.vip = vip, .news = LINK_NEIGHBOURS_ASKED}};
+    if (cluster->config.has_no_neighbours) {
+        return;
+    }
+    cluster_tell_frame(cluster, node, event);
+    if (receives(cluster, node, vip)) {
+        event.probe.news = LINK_RECEIVED;
+        event.probe.since.ns = cluster_local(cluster, node);
+        cluster_tell_frame(cluster, node, event);
+    }
+}
+
+void cluster_obey_on_link(struct cluster *cluster, uint8_t node, const struct action *action)
+{
+    uint8_t vip = action->link.vip;
+    bool is_probe = action->type == ACTION_LINK_PROBE;
+    struct event event = {.type = EVENT_LINK_PROBE,
+                          .probe = {.vip = vip,
+                                    .rank = action->link.rank,
+                                    .mac = {2, [5] = node},
+                                    .news = is_probe ? LINK_REQUEST : LINK_REPLY}};
+    if (!cluster_has_keeper(cluster, node)) {
+        return;
+    }
+    if (action->type == ACTION_ASK_NEIGHBOURS) {
+        ask_neighbours(cluster, node, vip);
+        return;
+    }
+    for (uint8_t other = 0; other < cluster_machines(cluster); other++) {
+        bool is_meant =
+            is_probe ? cluster->hosts[other].vips[vip].present : other == action->link.mac[5];
+        if (is_meant && cluster_frame_arrives(cluster, vip, node, other) &&
+            cluster_knows_link_probes(cluster, node) && cluster_knows_link_probes(cluster, other)) {
+            cluster_tell_frame(cluster, other, event);
+        }
+    }
+}
+
+void cluster_cut_beats(struct cluster *cluster, uint8_t from, uint8_t to)
+{
+    cluster_cut(cluster, from, to, true);
+    cluster->link_intact[from] |= UINT64_C(1) << to;
+}
+
+void cluster_deafen(struct cluster *cluster, uint8_t node, bool is_deaf)
+{
+    cluster->hosts[node].deaf = is_deaf;
+}
+
+bool cluster_is_deaf(const struct cluster *cluster, uint8_t node)
+{
+    return cluster->hosts[node].deaf;
+}
+
+bool cluster_serves(const struct cluster *cluster, uint8_t node, uint8_t vip)
+{
+    return cluster->hosts[node].vips[vip].present && receives(cluster, node, vip);
+}
+
+bool cluster_client_is_served(const struct cluster *cluster, uint8_t vip)
+{
+    uint8_t cached = cluster->announcer[vip];
+    return cached != NODE_NONE && cluster_serves(cluster, cached, vip);
+}
+
+uint64_t cluster_unserved_ns(const struct cluster *cluster, uint8_t vip)
+{
+    return cluster->unserved_ns[vip];
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: MIT
+/*
+ * The judge at the client: does its ARP cache lead to a host that serves the VIP? An address in
+ * some kernel is not enough [SPEC S7].
+ */
+#include "judge_private.h"
+
+/* A holder counters the announcements of a deaf node at most this often [SPEC R78]. */
+#define COUNTER_NS (20 * NS_PER_MS)
+#define REFRESH_NS (60 * NS_PER_S) /* announce_refresh */
+
+/* Has some node served the VIP for so long that it could have announced it? */
+static bool has_steady_server(const struct judge *judge, uint8_t vip, uint64_t span_ns)
+{
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        if (cluster_serves(judge->cluster, node, vip) && judge_is_steady(judge, node, span_ns) &&
+            (judge->vips[vip].holders & ~judge->vips[vip].kept & BIT(node)) != 0 &&
+            since(judge, judge->vips[vip].installed_ns[node]) > span_ns) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Did the client follow a second holder while the network was bad, and has that one gone without
+ * coming back? No holder can know of it, and the next periodic announcement corrects it. */
+static bool followed_unseen(const struct judge *judge, uint8_t vip)
+{
+    const struct judge_vip *state = &judge->vips[vip];
+    uint8_t cached = cluster_announcer(judge->cluster, vip);
+    uint64_t span_ns = judge_convergence_ns(judge);
+    bool is_node = cached < cluster_node_count(judge->cluster); /* else a copy of one */
+    uint64_t followed_ns = is_node ? state->announced_ns[cached] : state->unserved_since_ns;
+    return cached != NODE_NONE && followed_ns < judge->good_since_ns + span_ns &&
+           (!is_node || !judge_is_steady(judge, cached, span_ns)) &&
+           since(judge, state->unserved_since_ns) < by_any_clock(judge, REFRESH_NS) + span_ns;
+}
+
+static void judge_client(struct judge *judge, uint8_t vip)
+{
+    struct judge_vip *state = &judge->vips[vip];
+    bool is_served = cluster_client_is_served(judge->cluster, vip);
+    uint64_t lasts_ns = since(judge, state->unserved_since_ns);
+    uint64_t slack_ns = 3 * judge_delay_ns(judge) + judge->kernel_ns + SLACK_NS;
+    /* The holder learns within a detection time that a second holder has died. */
+    uint64_t allowed_ns =
+        by_any_clock(judge, judge_detection_ns(judge) + judge->interval_ns) + slack_ns;
+    if (state->shield != SHIELD_NONE) {
+        bool has_moved = state->shield == SHIELD_HOLDER && state->holders != state->shielded;
+        if (has_moved || lasts_ns > by_any_clock(judge, COUNTER_NS) + slack_ns) {
+            judge_break(judge, has_moved ? RULE_HELD : RULE_CLIENT, 0, vip);
+        }
+    } else if (!is_served && lasts_ns > allowed_ns && judge_is_settled(judge) &&
+               has_steady_server(judge, vip, allowed_ns) &&
+               !excused(judge->journal, EXCUSE_UNSEEN, followed_unseen(judge, vip))) {
+        uint8_t cached = cluster_announcer(judge->cluster, vip);
+        journal_say(judge->journal, state->unserved_since_ns, "the client lost vip%u then", vip);
+        judge_break(judge, RULE_CLIENT, cached < cluster_node_count(judge->cluster) ? cached : 0,
+                    vip);
+    }
+    state->unserved_since_ns =
+        is_served ? NEVER : shortest(state->unserved_since_ns, now_of(judge));
+}
+
+void judge_clients(struct judge *judge)
+{
+    for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
+        judge_client(judge, vip);
+    }
+}
+
+/* Do all nodes run this release with one configuration, and has nothing happened for a while? */
+static bool is_calm(const struct judge *judge)
+{
+    uint64_t span_ns = judge_convergence_ns(judge);
+    bool calm = judge_is_settled(judge) && judge->direct && judge->neighbour == RELEASE_THIS &&
+                judge->conditions.loss_permille == 0 && since(judge, judge->fault_ns) > span_ns &&
+                since(judge, judge->backoff_until_ns) > span_ns;
+    for (uint8_t node = 0; calm && node < cluster_node_count(judge->cluster); node++) {
+        calm = judge_is_steady(judge, node, span_ns) &&
+               cluster_core_config(judge->cluster, node)->config ==
+                   cluster_core_config(judge->cluster, 0)->config;
+    }
+    return calm;
+}
+
+bool judge_shield(struct judge *judge, uint8_t vip, enum shield shield)
+{
+    struct judge_vip *state = &judge->vips[vip];
+    if (shield != SHIELD_NONE) {
+        struct vip_view view;
+        if (!is_calm(judge) || __builtin_popcountll(state->holders) != 1) {
+            return false;
+        }
+        cluster_view_vip(judge->cluster, (uint8_t)__builtin_ctzll(state->holders), vip, &view);
+        if (view.tier != 0) {
+            return false; /* an unhealthy or drained holder does not keep others out [SPEC R77] */
+        }
+    }
+    state->shield = shield;
+    state->shielded = state->holders;
+    return true;
+}

@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Switchovers that would gain nothing, in whole clusters: a check that fails on every node, and
+ * leases that differ while a configuration is rolled out [SPEC R79, R92, R93, R98].
+ */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "cluster_files.h"
+
+#define MS(n)    ((uint64_t)(n)*NS_PER_MS)
+#define LEASE_NS MS(1200)
+
+enum {
+    A,
+    B,
+    C,
+    NODES
+};
+
+static struct cluster *start(struct cluster_config config)
+{
+    config.node_count = NODES;
+    config.vip_count = 1;
+    config.interval_ns = MS(200);
+    config.preempt = config.fail_open = config.hosts_remember = true;
+    config.priority[A] = 200;
+    config.priority[B] = 150;
+    config.priority[C] = 100;
+    struct cluster *cluster = cluster_new(&config);
+    for (uint8_t node = 0; node < NODES; node++) {
+        cluster_start(cluster, node);
+        for (unsigned i = 0; i < 2 && config.configure != NULL; i++) {
+            cluster_check(cluster, node, true);
+        }
+    }
+    cluster_run(cluster, MS(8000));
+    assert_int_equal(cluster_holders(cluster, 0), 1U << A);
+    cluster_mark(cluster);
+    return cluster;
+}
+
+/* Frees the cluster. */
+static void expect(struct cluster *cluster, uint8_t holder, uint64_t moves, uint64_t unserved_ns)
+{
+    assert_int_equal(cluster_holders(cluster, 0), 1U << holder);
+    assert_int_equal(cluster_takeovers(cluster), moves);
+    assert_int_equal(cluster_dual_ns(cluster), 0);
+    assert_in_range(cluster_unserved_ns(cluster, 0), 0, unserved_ns);
+    cluster_free(cluster);
+}
+
+/* --- checks --- */
+
+static void configure_check(void *arg, uint8_t self, struct core_config *ret)
+{
+    (void)self;
+    ret->check_count = 1;
+    ret->check_patience_ns = MS(10000);
+    ret->checks[0] = (struct core_check){
+        .rise = 2, .fall = 3, .is_general = true, .weight = *(const int16_t *)arg};
+}
+
+static struct cluster *start_checked(int16_t *weight)
+{
+    return start((struct cluster_config){.configure = configure_check, .arg = weight});
+}
+
+/* Each node runs its check once a second, beginning with `first`. */
+static void run_checks(struct cluster *cluster, uint8_t first, uint64_t failing, unsigned seconds)
+{
+    for (unsigned i = 0; i < seconds * NODES; i++) {
+        uint8_t node = (uint8_t)((first + i) % NODES);
+        cluster_check(cluster, node, (failing >> node & 1) == 0);
+        cluster_run(cluster, NS_PER_S / NODES);
+    }
+}
+
+static void test_a_shared_backend_that_fails_and_recovers_moves_nothing(void **unused)
+{
+    (void)unused;
+    int16_t weights[] = {0, -90};
+    for (unsigned i = 0; i < 2 * NODES * NODES; i++) {
+        struct cluster *cluster = start_checked(&weights[i % 2]);
+        run_checks(cluster, (uint8_t)(i / 2 % NODES), 7, 6);
+        run_checks(cluster, (uint8_t)(i / 2 / NODES), 0, 6);
+        expect(cluster, A, 0, 0);
+    }
+}
+
+static void test_a_check_that_fails_on_the_holder_alone_moves_the_vip_at_once(void **unused)
+{
+    (void)unused;
+    int16_t weight = 0;
+    struct cluster *cluster = start_checked(&weight);
+    run_checks(cluster, A, 1U << A, 2);
+    cluster_check(cluster, A, false);
+    cluster_run(cluster, MS(3));
+    expect(cluster, B, 1, MS(1));
+}
+
+static void test_a_successor_takes_over_when_its_check_passes_again(void **unused)
+{
+    (void)unused;
+    int16_t weight = 0;
+    struct cluster *cluster = start_checked(&weight);
+    run_checks(cluster, A, 1U << A, 2);
+    run_checks(cluster, B, 7, 1);
+    assert_int_equal(cluster_holders(cluster, 0), 1U << A);
+    cluster_check(cluster, B, true);
+    cluster_run(cluster, MS(3));
+    expect(cluster, B, 1, MS(1));
+}
+
+static void test_a_holder_that_passes_once_and_fails_again_hands_over(void **unused)
+{
+    (void)unused;
+    int16_t weight = 0;
+    struct cluster *cluster = start_checked(&weight);
+    run_checks(cluster, A, 7, 4);
+    run_checks(cluster, A, 0, 1);
+    run_checks(cluster, B, 1U << A, 1);
+    expect(cluster, B, 1, MS(1));
+}
+
+static void test_one_failed_run_does_not_delay_a_failover(void **unused)
+{
+    (void)unused;
+    int16_t weight = 0;
+    struct cluster *cluster = start_checked(&weight);
+    run_checks(cluster, A, 1U << B | 1U << C, 1);
+    cluster_crash(cluster, A);
+    cluster_run(cluster, MS(1000));
+    expect(cluster, B, 1, MS(342));
+}
+
+/* --- leases --- */
+
+static struct cluster *start_quorum(void)
+{
+    return start(
+        (struct cluster_config){.mode = VIP_QUORUM, .lease_ns = LEASE_NS, .witnesses = 1U << C});
+}
+
+static void write_lease(struct cluster *cluster, uint8_t node, uint64_t lease_ns)
+{
+    struct cluster_file file = *cluster_file(cluster, node);
+    file.lease_ns = lease_ns;
+    cluster_write_file(cluster, node, &file);
+}
+
+static void restart(struct cluster *cluster, uint8_t node, uint64_t lease_ns)
+{
+    cluster_stop(cluster, node);
+    cluster_run(cluster, MS(1000));
+    write_lease(cluster, node, lease_ns);
+    cluster_start(cluster, node);
+    cluster_run(cluster, MS(5000));
+}
+
+static void test_a_shorter_lease_can_be_reloaded_in_any_order(void **unused)
+{
+    (void)unused;
+    for (unsigned first = 0; first < NODES; first++) {
+        struct cluster *cluster = start_quorum();
+        for (unsigned i = 0; i < NODES; i++) {
+            uint8_t node = (uint8_t)((first + i) % NODES);
+            write_lease(cluster, node, LEASE_NS / 2);
+            assert_true(cluster_reload(cluster, node));
+            cluster_run(cluster, MS(30000));
+        }
+        expect(cluster, A, 0, 0);
+    }
+}
+
+static void test_restarts_with_a_shorter_lease_move_the_vip_once(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start_quorum();
+    restart(cluster, C, LEASE_NS / 2);
+    restart(cluster, B, LEASE_NS / 2);
+    cluster_run(cluster, MS(60000));
+    expect(cluster, B, 1, LEASE_NS);
+}
+
+static void test_a_node_with_a_longer_lease_does_not_preempt(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start_quorum();
+    restart(cluster, A, 2 * LEASE_NS);
+    cluster_run(cluster, MS(60000));
+    expect(cluster, B, 1, MS(2));
+}
+
+static void test_a_node_with_a_longer_lease_does_not_block_a_vacant_vip(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster =
+        start((struct cluster_config){.mode = VIP_QUORUM, .lease_ns = LEASE_NS});
+    restart(cluster, A, 2 * LEASE_NS);
+    cluster_mark(cluster);
+    cluster_link_vip(cluster, B, 0, false);
+    cluster_run(cluster, MS(60000));
+    expect(cluster, C, 1, MS(5));
+}
+
+static void test_a_longer_lease_takes_effect_once_a_majority_has_it(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start_quorum();
+    restart(cluster, A, 2 * LEASE_NS);
+    restart(cluster, C, 2 * LEASE_NS);
+    cluster_run(cluster, MS(30000));
+    expect(cluster, A, 2, LEASE_NS + MS(5));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_shared_backend_that_fails_and_recovers_moves_nothing),
+        cmocka_unit_test(test_a_check_that_fails_on_the_holder_alone_moves_the_vip_at_once),
+        cmocka_unit_test(test_a_successor_takes_over_when_its_check_passes_again),
+        cmocka_unit_test(test_a_holder_that_passes_once_and_fails_again_hands_over),
+        cmocka_unit_test(test_one_failed_run_does_not_delay_a_failover),
+        cmocka_unit_test(test_a_shorter_lease_can_be_reloaded_in_any_order),
+        cmocka_unit_test(test_restarts_with_a_shorter_lease_move_the_vip_once),
+        cmocka_unit_test(test_a_node_with_a_longer_lease_does_not_preempt),
+        cmocka_unit_test(test_a_node_with_a_longer_lease_does_not_block_a_vacant_vip),
+        cmocka_unit_test(test_a_longer_lease_takes_effect_once_a_majority_has_it),
+    };
+    return cmocka_run_group_tests_name("core_needless", tests, NULL, NULL);
+}

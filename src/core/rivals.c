@@ -133,10 +133,13 @@ void rivals_look(struct core *core, uint8_t vip)
     uint32_t own_id = core->config.nodes[core->config.self].id;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         const struct record_vip *entry = members_entry(core, node, vip);
-        if (node == core->config.self || entry == NULL || !members_is_live(core, node)) {
+        if (node == core->config.self || !members_is_live(core, node)) {
             continue;
         }
-        seen |= BIT(node);
+        seen |= BIT(node); /* it may have held the VIP until a reload took it away */
+        if (entry == NULL) {
+            continue;
+        }
         yielded |= entry->released_to == own_id ? BIT(node) : 0;
         released |= entry->released_to != ID_NONE ? BIT(node) : 0;
     }

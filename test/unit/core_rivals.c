@@ -86,6 +86,18 @@ static void test_a_holder_announces_itself_when_a_node_has_started_anew(void **u
     free(core);
 }
 
+/* It may have held the VIP behind a partition, until a reload took the VIP from its file. */
+static void test_a_holder_announces_itself_when_a_node_is_back_without_the_vip(void **unused)
+{
+    (void)unused;
+    struct core *core = holder();
+    struct record record = record_of(1, 1, VIP_STANDBY);
+    record.vip_count = 0;
+    hear(core, 1, &record);
+    assert_int_equal(count(ACTION_ANNOUNCE), 1);
+    free(core);
+}
+
 /* One that has restarted behind a partition is not known to the other, whose record names nobody.
  */
 static void test_a_holder_yields_after_4_t_to_a_lower_one_whatever_that_says(void **unused)
@@ -199,6 +211,7 @@ int main(void)
         cmocka_unit_test(test_a_node_that_releases_to_nobody_says_so_for_two_slow_beats),
         cmocka_unit_test(test_a_holder_announces_itself_when_a_node_has_started_anew),
         cmocka_unit_test(test_a_holder_yields_after_4_t_to_a_lower_one_whatever_that_says),
+        cmocka_unit_test(test_a_holder_announces_itself_when_a_node_is_back_without_the_vip),
         cmocka_unit_test(test_a_rival_that_goes_is_forgotten),
         cmocka_unit_test(test_two_that_want_the_same_vip_are_shown_to_each_other),
         cmocka_unit_test(test_two_are_not_shown_to_each_other_with_every_record),

@@ -136,7 +136,7 @@ void report_change(struct engine *engine, const struct change *change)
     }
     tell_hook(engine, change, detail);
     write_log(engine, change, detail);
-    (void)snprintf(entry.detail, sizeof entry.detail, "%s", detail);
+    (void)snprintf(entry.detail, sizeof entry.detail, "%.*s", (int)sizeof entry.detail - 1, detail);
     pack_init(&pack);
     events_pack_entry(&entry, &engine->conf, &pack);
     keep_event(engine, &pack);

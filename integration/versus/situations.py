@@ -100,7 +100,7 @@ HEALTH_CHECKS = [
     Situation("check-fails-after-move", "The holder is drained. Then its service fails.",
               [drain("n1"), wait(2), break_service("n1"), wait(7)], "n2", check_weight=0),
     Situation("shared-backend-fails", "A backend fails for all nodes. The holder notices first.",
-              [after_check("n2"), break_service("nodes"), wait(5), after_check("n2"),
+              [after_check("n2"), break_service("nodes"), wait(4.5), after_check("n2"),
                fix_service("nodes"), wait(6)], "n1", check_weight=-150),
 ]
 

@@ -209,6 +209,8 @@ bool doctor_has_own_ipv4(const struct doctor *doctor, const char *interface);
 /* VIP that has the address, or NULL. */
 const struct conf_vip *doctor_find_vip(const struct doctor *doctor,
                                        const struct conf_address *address);
+/* Is this address of a VIP a copy on another interface that answers nobody (host/silent.h)? */
+bool doctor_is_silent(const struct doctor *doctor, const struct kernel_address *address);
 /* What the daemon says of a node, NULL: nothing. */
 const json_t *doctor_node_facts(const struct doctor *doctor, const char *name);
 /* Does the daemon hear this node directly? Then its port is not probed. */

@@ -261,7 +261,17 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
 
     (void)conf_address_text(&address->address, false, text);
     (void)conf_address_text(&address->address, true, whole);
-    if (rival != NULL) {
+    if (link != NULL && link->isolated && address->address.family == AF_INET &&
+        (link->ifindex == KERNEL_LOOPBACK || strcmp(link->name, "kube-ipvs0") == 0)) {
+        doctor_say(line, DOCTOR_FAIL,
+                   "%s is on %s, and this host answers ARP for it whether it holds the VIP or not",
+                   text, interface);
+        doctor_remedy(line,
+                      "Run 'sysctl -w net.ipv4.conf.all.arp_ignore=1 "
+                      "net.ipv4.conf.all.arp_announce=2' (kube-proxy: strictARP), or 'ip addr del "
+                      "%s dev %s' if the address is not needed there",
+                      whole, interface);
+    } else if (rival != NULL) {
         doctor_say(line, DOCTOR_FAIL,
                    "%s is on %s and vipgossip did not put it there: %s (pid %ld) runs here, likely "
                    "it did",
@@ -309,6 +319,16 @@ static void say_own(const struct doctor *doctor, const struct kernel_address *ad
     }
 }
 
+static void say_silent(const struct doctor *doctor, const struct kernel_address *address,
+                       struct doctor_line *line)
+{
+    char text[CONF_ADDRESS_TEXT];
+
+    doctor_say(line, DOCTOR_OK, "%s is on %s, where it answers no neighbour: that is no conflict",
+               conf_address_text(&address->address, false, text),
+               host_find_link(&doctor->host, address->ifindex)->name);
+}
+
 void doctor_address(const struct doctor *doctor, struct doctor_line *line)
 {
     char release[128];
@@ -321,7 +341,9 @@ void doctor_address(const struct doctor *doctor, struct doctor_line *line)
 
         if (doctor_find_vip(doctor, &address->address) == NULL)
             continue;
-        if (kernel_address_is_ours(address, has_mark))
+        if (doctor_is_silent(doctor, address))
+            say_silent(doctor, address, line);
+        else if (kernel_address_is_ours(address, has_mark))
             say_own(doctor, address, line);
         else
             say_foreign(doctor, address, line);

@@ -248,11 +248,12 @@ static const char *node_of_mac(const struct doctor *doctor, const uint8_t *mac)
     return NULL;
 }
 
-/* Has this host the address, whoever added it? */
+/* Does this host answer for the address, whoever added it? */
 static bool is_here(const struct doctor *doctor, const struct conf_address *address)
 {
     for (size_t i = 0; i < doctor->host.address_count; i++)
-        if (conf_address_equal(&doctor->host.addresses[i].address, address))
+        if (conf_address_equal(&doctor->host.addresses[i].address, address) &&
+            !doctor_is_silent(doctor, &doctor->host.addresses[i]))
             return true;
     return false;
 }

@@ -4,6 +4,7 @@
  * address with /32.
  */
 #include "doctor.h"
+#include "host/silent.h"
 
 #include <arpa/inet.h>
 #include <linux/rtnetlink.h>
@@ -21,6 +22,32 @@ static long read_conf(const struct doctor *doctor, const char *interface, const 
     const long all = doctor_read_number(doctor, IPV4_CONF, "all", name);
 
     return own > all ? own : all;
+}
+
+bool doctor_is_silent(const struct doctor *doctor, const struct kernel_address *address)
+{
+    const struct conf_vip *vip = doctor_find_vip(doctor, &address->address);
+    const struct host_link *there = host_find_link(&doctor->host, address->ifindex);
+    const struct host_link *here;
+    char name[16];
+    unsigned index = 0;
+
+    if (vip == NULL || there == NULL)
+        return false;
+    while (
+        !conf_address_equal(&doctor->conf.addresses[vip->address_first + index], &address->address))
+        index++;
+    doctor_address_interface(doctor, vip, index, name);
+    here = name[0] == '\0' ? NULL : host_find_link_named(&doctor->host, name);
+    return here != there &&
+           silent_is(&(struct silent_facts){
+               .family = address->address.family,
+               .scope = address->scope,
+               .interface = there->name,
+               .set_up = there->up,
+               .isolated = there->isolated,
+               .is_routed = here != NULL && !here->ethernet,
+               .arp_ignore = read_conf(doctor, here != NULL ? here->name : "all", "arp_ignore")});
 }
 
 /* Nothing to look at without an IPv4 VIP whose interface is known. */
@@ -158,18 +185,38 @@ void doctor_arp_ignore(const struct doctor *doctor, struct doctor_line *line)
     finish(doctor, line);
 }
 
+/* A silent copy of an IPv4 VIP without a lifetime, so not one that vipgossip keeps. */
+static bool has_lasting_copy(const struct doctor *doctor)
+{
+    for (size_t i = 0; i < doctor->host.address_count; i++) {
+        const struct kernel_address *address = &doctor->host.addresses[i];
+
+        if (address->address.family == AF_INET && address->valid_s == UINT32_MAX &&
+            doctor_is_silent(doctor, address))
+            return true;
+    }
+    return false;
+}
+
 static void visit_arp_announce(const struct doctor *doctor, const char *interface,
                                struct doctor_line *line)
 {
     const long value = read_conf(doctor, interface, "arp_announce");
 
-    if (value < 0)
+    if (value < 0) {
         doctor_say(line, DOCTOR_SKIP, "arp_announce of %s cannot be read", interface);
-    else
+    } else if (value < 2 && has_lasting_copy(doctor)) {
+        doctor_say(line, DOCTOR_WARN,
+                   "arp_announce of %s is %ld, and another interface has a VIP: this host's ARP "
+                   "requests may claim the VIP while another node holds it",
+                   interface, value);
+        doctor_remedy(line, "Run 'sysctl -w net.ipv4.conf.all.arp_announce=2'");
+    } else {
         doctor_say(line, DOCTOR_OK,
                    "%ld on %s; every value will do, since vipgossipd writes its announcements "
                    "itself",
                    value, interface);
+    }
 }
 
 void doctor_arp_announce(const struct doctor *doctor, struct doctor_line *line)

@@ -99,6 +99,7 @@ static struct host_link describe_link(struct rtnl_link *link)
 
     (void)snprintf(ret.name, sizeof(ret.name), "%s", name != NULL ? name : "?");
     (void)snprintf(ret.kind, sizeof(ret.kind), "%.15s", kind != NULL ? kind : "");
+    ret.isolated = kernel_link_is_isolated(flags, ret.kind, rtnl_link_get_operstate(link));
     if (rtnl_link_get_arptype(link) == ARPHRD_ETHER && mac != NULL &&
         nl_addr_get_len(mac) == KERNEL_MAC_BYTES) {
         ret.ethernet = true;
@@ -213,6 +214,13 @@ static bool is_default(struct rtnl_route *route)
     return network == NULL || nl_addr_get_prefixlen(network) == 0;
 }
 
+/* Linux adds this route for an IPv6 address with prefix 128, such as a copy of a VIP on a dummy. */
+static bool is_of_lone_address(struct rtnl_route *route)
+{
+    return rtnl_route_get_protocol(route) == RTPROT_KERNEL &&
+           nl_addr_get_prefixlen(rtnl_route_get_dst(route)) == 128;
+}
+
 /* To a network, through one interface, without a gateway? */
 static bool read_connected(struct rtnl_route *route, struct local_route *ret)
 {
@@ -225,7 +233,7 @@ static bool read_connected(struct rtnl_route *route, struct local_route *ret)
      * nobody reaches an address through the loopback interface. */
     if (hop == NULL || rtnl_route_nh_get_gateway(hop) != NULL ||
         rtnl_route_nh_get_ifindex(hop) <= KERNEL_LOOPBACK ||
-        rtnl_route_get_protocol(route) == KERNEL_MARK ||
+        rtnl_route_get_protocol(route) == KERNEL_MARK || is_of_lone_address(route) ||
         nl_addr_get_len(network) > sizeof(found.network.bytes))
         return false;
     found.ifindex = (unsigned)rtnl_route_nh_get_ifindex(hop);

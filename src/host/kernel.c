@@ -5,6 +5,7 @@
 #include <linux/if_addr.h>
 #include <linux/if_arp.h>
 #include <linux/if_link.h>
+#include <linux/ip.h>
 #include <linux/netconf.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
@@ -66,26 +67,49 @@ bool kernel_is_switch(const char *kind)
     return false;
 }
 
-/* The master of a port says in it what kind it is. */
-static bool is_port(struct nlattr *info)
+bool kernel_link_is_isolated(unsigned flags, const char *kind, uint8_t state)
 {
-    struct nlattr *attributes[IFLA_INFO_SLAVE_KIND + 1] = {NULL};
-    char kind[16];
+    return (flags & IFF_LOWER_UP) == 0 || (flags & (IFF_LOOPBACK | IFF_NOARP)) != 0 ||
+           (strcmp(kind, "bridge") == 0 && state == IF_OPER_UNKNOWN);
+}
 
-    if (info == NULL || nla_parse_nested(attributes, IFLA_INFO_SLAVE_KIND, info, NULL) < 0 ||
-        attributes[IFLA_INFO_SLAVE_KIND] == NULL)
-        return false;
-    (void)nla_strlcpy(kind, attributes[IFLA_INFO_SLAVE_KIND], sizeof(kind));
-    return kernel_is_switch(kind);
+static struct nlattr *find_nested(struct nlattr *outer, int type)
+{
+    return outer == NULL ? NULL : nla_find(nla_data(outer), nla_len(outer), type);
+}
+
+/* IFLA_INFO_KIND of a link, or IFLA_INFO_SLAVE_KIND: that of its master. Empty if there is none. */
+static const char *read_kind(struct nlattr *info, int type, char kind[static 16])
+{
+    const struct nlattr *attribute = find_nested(info, type);
+
+    kind[0] = '\0';
+    if (attribute != NULL && nla_len(attribute) > 0)
+        (void)nla_strlcpy(kind, attribute, 16);
+    return kind;
+}
+
+/* IFLA_INET_CONF is an array of the sysctls, whose numbers begin with 1. */
+static int32_t read_arp_ignore(struct nlattr *families)
+{
+    const struct nlattr *values = find_nested(find_nested(families, AF_INET), IFLA_INET_CONF);
+    const size_t offset = (IPV4_DEVCONF_ARP_IGNORE - 1) * sizeof(int32_t);
+    int32_t value = 0;
+
+    if (values != NULL && nla_len(values) >= (int)(offset + sizeof(value)))
+        memcpy(&value, (const char *)nla_data(values) + offset, sizeof(value));
+    return value;
 }
 
 bool kernel_link_parse(struct nlmsghdr *message, struct kernel_link *ret)
 {
-    struct nlattr *attributes[IFLA_LINKINFO + 1] = {NULL};
+    struct nlattr *attributes[IFLA_AF_SPEC + 1] = {NULL};
     struct kernel_link found = {0};
+    uint8_t state = IF_OPER_UNKNOWN;
     struct ifinfomsg header;
+    char kind[16];
 
-    if (nlmsg_parse(message, sizeof(header), attributes, IFLA_LINKINFO, NULL) < 0)
+    if (nlmsg_parse(message, sizeof(header), attributes, IFLA_AF_SPEC, NULL) < 0)
         return false;
     memcpy(&header, nlmsg_data(message), sizeof(header));
     if (header.ifi_family != AF_UNSPEC || header.ifi_index <= 0 || attributes[IFLA_IFNAME] == NULL)
@@ -95,8 +119,13 @@ bool kernel_link_parse(struct nlmsghdr *message, struct kernel_link *ret)
         return false;
     found.set_up = (header.ifi_flags & IFF_UP) != 0 && message->nlmsg_type == RTM_NEWLINK;
     found.carrier = (header.ifi_flags & IFF_LOWER_UP) != 0;
-    if (is_port(attributes[IFLA_LINKINFO]) && attributes[IFLA_MASTER] != NULL &&
-        nla_len(attributes[IFLA_MASTER]) >= 4)
+    if (attributes[IFLA_OPERSTATE] != NULL && nla_len(attributes[IFLA_OPERSTATE]) >= 1)
+        state = nla_get_u8(attributes[IFLA_OPERSTATE]);
+    found.isolated = kernel_link_is_isolated(
+        header.ifi_flags, read_kind(attributes[IFLA_LINKINFO], IFLA_INFO_KIND, kind), state);
+    found.arp_ignore = read_arp_ignore(attributes[IFLA_AF_SPEC]);
+    if (kernel_is_switch(read_kind(attributes[IFLA_LINKINFO], IFLA_INFO_SLAVE_KIND, kind)) &&
+        attributes[IFLA_MASTER] != NULL && nla_len(attributes[IFLA_MASTER]) >= 4)
         found.port_of = nla_get_u32(attributes[IFLA_MASTER]);
     if (header.ifi_type == ARPHRD_ETHER && attributes[IFLA_ADDRESS] != NULL &&
         nla_len(attributes[IFLA_ADDRESS]) == KERNEL_MAC_BYTES) {

@@ -77,9 +77,17 @@ static const struct sock_filter advertisement_code[] = {
     BPF_STMT(BPF_RET | BPF_K, 0),
     BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 74), /* the end of the target */
 };
-#define HEAD_CODE (sizeof(arp_code) / sizeof(arp_code[0]))
+/* After arp_code: a broadcast, compared by its target instead of its sender. */
+static const struct sock_filter target_code[] = {
+    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (uint32_t)(SKF_AD_OFF + SKF_AD_PKTTYPE)),
+    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, PACKET_BROADCAST, 1, 0),
+    BPF_STMT(BPF_RET | BPF_K, 0),
+    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 38),
+};
+#define TARGET_CODE (sizeof(target_code) / sizeof(target_code[0]))
+#define HEAD_CODE   (sizeof(arp_code) / sizeof(arp_code[0]))
 _Static_assert(sizeof(arp_code) == sizeof(advertisement_code), "the same shape");
-#define CODE_MAX (HEAD_CODE + 2 * CONF_ADDRESSES_MAX + 1)
+#define CODE_MAX (HEAD_CODE + TARGET_CODE + 2 * CONF_ADDRESSES_MAX + 1)
 _Static_assert(CODE_MAX <= BPF_MAXINSNS, "a filter for every address");
 
 uint32_t packet_word(const struct conf_address *address)
@@ -89,7 +97,7 @@ uint32_t packet_word(const struct conf_address *address)
     return (uint32_t)end[0] << 24 | (uint32_t)end[1] << 16 | (uint32_t)end[2] << 8 | end[3];
 }
 
-static int set_filter(int fd, uint8_t family, const struct packet_wanted *wanted)
+static int set_filter(int fd, uint8_t family, bool by_target, const struct packet_wanted *wanted)
 {
     const struct sock_filter accept = BPF_STMT(BPF_RET | BPF_K, CAPTURE_BYTES);
     const struct sock_filter refuse = BPF_STMT(BPF_RET | BPF_K, 0);
@@ -97,6 +105,10 @@ static int set_filter(int fd, uint8_t family, const struct packet_wanted *wanted
     struct sock_fprog program = {.len = HEAD_CODE, .filter = code};
 
     memcpy(code, family == AF_INET ? arp_code : advertisement_code, sizeof(arp_code));
+    if (by_target) {
+        memcpy(code + HEAD_CODE, target_code, sizeof(target_code));
+        program.len += TARGET_CODE;
+    }
     for (unsigned i = 0; wanted != NULL && i < wanted->count; i++) {
         const struct sock_filter compare =
             BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, wanted->words[i], 0, 1);
@@ -108,7 +120,8 @@ static int set_filter(int fd, uint8_t family, const struct packet_wanted *wanted
     return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program));
 }
 
-int packet_listen(unsigned ifindex, uint8_t family, const struct packet_wanted *wanted)
+static int listen_for(unsigned ifindex, uint8_t family, bool by_target,
+                      const struct packet_wanted *wanted)
 {
     const struct sockaddr_ll on = {.sll_family = AF_PACKET,
                                    .sll_protocol =
@@ -120,7 +133,7 @@ int packet_listen(unsigned ifindex, uint8_t family, const struct packet_wanted *
 
     if (fd < 0)
         return fd;
-    if (set_filter(fd, family, wanted) < 0 ||
+    if (set_filter(fd, family, by_target, wanted) < 0 ||
         setsockopt(fd, SOL_SOCKET, SO_LOCK_FILTER, &lock, sizeof(lock)) < 0 ||
         bind(fd, (const struct sockaddr *)&on, sizeof(on)) < 0) {
         result = -errno;
@@ -128,6 +141,26 @@ int packet_listen(unsigned ifindex, uint8_t family, const struct packet_wanted *
         return result;
     }
     return fd;
+}
+
+int packet_listen(unsigned ifindex, uint8_t family, const struct packet_wanted *wanted)
+{
+    return listen_for(ifindex, family, false, wanted);
+}
+
+int packet_listen_for_requests(const struct packet_wanted *wanted)
+{
+    return listen_for(0, AF_INET, true, wanted);
+}
+
+int packet_receive_request(int fd)
+{
+    struct sockaddr_ll from = {0};
+    socklen_t from_length = sizeof(from);
+
+    if (recvfrom(fd, &(char){0}, 1, 0, (struct sockaddr *)&from, &from_length) < 0)
+        return -errno;
+    return from.sll_ifindex;
 }
 
 long packet_receive(int fd, unsigned ifindex, uint8_t *bytes, size_t size)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 vg_library(keeper
-  SOURCES announce.c confine.c control_socket.c due.c gateway.c goodbye.c groups.c here.c holding.c
-          keep.c keeper.c link.c listen.c lookup.c monitor.c netlink.c netlink_route.c network.c
+  SOURCES announce.c confine.c control_socket.c copies.c due.c gateway.c goodbye.c groups.c here.c
+          holding.c keep.c keeper.c link.c listen.c lookup.c monitor.c netlink.c netlink_route.c network.c
           notify.c options.c order.c outbox.c probe.c realtime.c reload.c request.c routes.c serve.c
           sibling.c spread.c start.c twin.c updates.c vip.c voted.c wait.c
           neighbours.c will.c

@@ -50,6 +50,7 @@ enum source {
     SOURCE_STEWARD,
     SOURCE_WRITER,
     SOURCE_SERVE,
+    SOURCE_SIBLINGS,
     SOURCE_GOODBYE,
     SOURCE_FRAMES = SOURCE_GOODBYE + GOODBYE_FAMILIES, /* and the rest */
 };
@@ -227,6 +228,8 @@ static uint64_t next_ns(const struct keeper *keeper)
     next = min_ns(next, min_ns(reload_next_ns(keeper), keep_next_ns(keeper)));
     next = min_ns(next, min_ns(link_next_ns(keeper), spread_next_ns(keeper)));
     next = min_ns(next, min_ns(routes_next_ns(keeper), here_next_ns(keeper)));
+    next = min_ns(next, copies_next_ns(&keeper->copies));
+    next = min_ns(next, sibling_next_ns(&keeper->sibling_socket));
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         const struct vip *state = &keeper->vips[vip];
 
@@ -293,6 +296,7 @@ static void run_timers(struct keeper *keeper)
     spread_due(keeper);
     routes_due(keeper);
     here_due(keeper);
+    copies_due(keeper);
     if (now_ns >= keeper->watchdog_ns) {
         keeper->watchdog_ns = now_ns + keeper->watchdog_every_ns;
         notify_send("WATCHDOG=1");
@@ -322,6 +326,7 @@ static unsigned fill_sources(const struct keeper *keeper, struct pollfd *sources
     sources[SOURCE_STEWARD] = steward_source(&keeper->steward);
     sources[SOURCE_WRITER] = (struct pollfd){.fd = keeper->steward.texts_fd, .events = POLLIN};
     sources[SOURCE_SERVE] = serve_source(keeper);
+    sources[SOURCE_SIBLINGS] = sibling_source(&keeper->sibling_socket);
     goodbye_sources(&keeper->goodbye, &sources[SOURCE_GOODBYE]);
     return SOURCE_FRAMES + listen_sources(keeper, sources + SOURCE_FRAMES);
 }
@@ -364,6 +369,8 @@ static void turn(struct keeper *keeper)
         read_signals(keeper);
     if (sources[SOURCE_MONITOR].revents != 0)
         updates_read(keeper);
+    if (sources[SOURCE_SIBLINGS].revents != 0)
+        sibling_read(keeper);
     if (sources[SOURCE_DUE].revents & POLLIN)
         due_clear(keeper);
     if (keeper->ended)

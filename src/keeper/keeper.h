@@ -12,6 +12,7 @@
 #ifndef KEEPER_KEEPER_H
 #define KEEPER_KEEPER_H
 
+#include "copies.h"
 #include "gateway.h"
 #include "goodbye.h"
 #include "host/kernel.h"
@@ -22,6 +23,7 @@
 #include "keeper/will.h"
 #include "monitor.h"
 #include "serve.h"
+#include "sibling.h"
 #include "steward/drain.h"
 #include "steward/recorder.h"
 #include "steward/steward.h"
@@ -183,6 +185,8 @@ struct keeper {
     struct link_budget link_budgets[CONF_VIPS_MAX];
     uint8_t macs_told[CONF_VIPS_MAX][FRAME_MAC_BYTES]; /* of the VIPs' interfaces, to the engine */
     struct sibling siblings[SIBLINGS_MAX];
+    struct sibling_socket sibling_socket;
+    struct copies copies;
     int control_fd; /* kept open so that nobody takes the socket's path meanwhile */
     int timer_fd;
     int due_fd;      /* that of IPC_FD_DUE */

@@ -175,6 +175,37 @@ int netlink_batch(struct netlink *netlink, struct netlink_item *items, size_t co
     return result < 0 ? fail_all(items, count, result) : first_error(items, count);
 }
 
+int netlink_get_link(struct netlink *netlink, unsigned ifindex, struct kernel_link *ret)
+{
+    const struct {
+        struct nlmsghdr header;
+        struct ifinfomsg link;
+    } request = {{.nlmsg_len = sizeof(request),
+                  .nlmsg_type = RTM_GETLINK,
+                  .nlmsg_flags = NLM_F_REQUEST,
+                  .nlmsg_seq = ++netlink->sequence},
+                 {.ifi_index = (int)ifindex}};
+    const int fd = nl_socket_get_fd(netlink->batch);
+    _Alignas(struct nlmsghdr) char buffer[16384];
+    struct nlmsghdr *message = (struct nlmsghdr *)(void *)buffer;
+    struct nlmsgerr answer;
+
+    if (send(fd, &request, sizeof(request), 0) < 0)
+        return -errno;
+    do {
+        const ssize_t received = recv(fd, buffer, sizeof(buffer), MSG_DONTWAIT);
+
+        if (received < 0 || !nlmsg_ok(message, (int)received))
+            return -EIO;
+    } while (message->nlmsg_seq != request.header.nlmsg_seq);
+    if (message->nlmsg_type == RTM_NEWLINK)
+        return kernel_link_parse(message, ret) ? 0 : -EIO;
+    if (message->nlmsg_type != NLMSG_ERROR || message->nlmsg_len < NLMSG_LENGTH(sizeof(answer)))
+        return -EIO;
+    memcpy(&answer, nlmsg_data(message), sizeof(answer));
+    return answer.error < 0 ? answer.error : -EIO;
+}
+
 struct dump {
     netlink_visit *visit;
     void *arg;

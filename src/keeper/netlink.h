@@ -14,6 +14,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+struct kernel_link;
 struct nl_msg;
 struct nl_sock;
 
@@ -77,6 +78,8 @@ static inline bool netlink_is_interrupted(int result, unsigned *tries)
 int netlink_dump_addresses(struct netlink *netlink, netlink_visit *visit, void *arg);
 int netlink_dump_ipv4_addresses(struct netlink *netlink, netlink_visit *visit, void *arg);
 int netlink_dump_links(struct netlink *netlink, netlink_visit *visit, void *arg);
+/* One link. May be called while a dump is read. 0 or -errno; -ENODEV: there is none. */
+int netlink_get_link(struct netlink *netlink, unsigned ifindex, struct kernel_link *ret);
 /* The unicast routes of the main table, of one family, through one interface (0: through any). */
 int netlink_dump_routes(struct netlink *netlink, uint8_t family, unsigned ifindex,
                         netlink_visit *visit, void *arg);

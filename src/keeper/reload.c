@@ -487,6 +487,7 @@ static void switch_over(struct keeper *keeper, struct renamed *renamed)
     listen_close(keeper); /* before what is copied names the same sockets twice */
     rename_all(keeper, renamed);
     listen_reconfigure(keeper);
+    sibling_open(keeper);
     keeper_tell(keeper, &switched);
     look_around(keeper, renamed);
     link_tell_anew(keeper);

@@ -2,14 +2,25 @@
 /*
  * sibling: other interfaces of this host in the network of a VIP, a wireless one beside a cable
  * say. Linux answers for every address of the host on each of them (arp_ignore 0), so the engine
- * tells the other nodes their MAC addresses too. A host of containers has hundreds of interfaces;
- * only those with an address in such a network count.
+ * tells the other nodes their MAC addresses too. A host of containers has hundreds of interfaces,
+ * so only two kinds count: those with an address in such a network, and those that receive an ARP
+ * broadcast about a VIP, whatever addresses they have.
  */
 #include "keeper.h"
 
+#include "host/clock.h"
 #include "host/local.h"
+#include "host/packet.h"
+#include "log/log.h"
 
+#include <errno.h>
 #include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+/* Frames read in one turn; after that many the socket is left alone for a moment. */
+#define READS_MAX 64
+#define QUIET_NS  (20 * NS_PER_MS)
 
 static struct sibling *find(struct keeper *keeper, unsigned ifindex)
 {
@@ -29,15 +40,74 @@ static bool has_vip(const struct conf *conf, const struct conf_address *network)
     return false;
 }
 
-void sibling_note_address(struct keeper *keeper, const struct kernel_address *address)
+static void add(struct keeper *keeper, unsigned ifindex)
 {
     struct sibling *free_one = find(keeper, 0);
+    struct kernel_link link;
 
-    if (free_one == NULL || find(keeper, address->ifindex) != NULL ||
-        !has_vip(&keeper->conf, &address->address))
+    if (free_one == NULL || find(keeper, ifindex) != NULL ||
+        netlink_get_link(&keeper->netlink, ifindex, &link) < 0)
         return;
-    *free_one = (struct sibling){.ifindex = address->ifindex};
-    keeper->resync = true; /* the dump of the links says which MAC address it has */
+    *free_one = (struct sibling){.ifindex = ifindex};
+    sibling_note_link(keeper, &link, false);
+}
+
+void sibling_note_address(struct keeper *keeper, const struct kernel_address *address)
+{
+    if (has_vip(&keeper->conf, &address->address))
+        add(keeper, address->ifindex);
+}
+
+void sibling_open(struct keeper *keeper)
+{
+    struct sibling_socket *socket = &keeper->sibling_socket;
+    struct packet_wanted wanted = {0};
+
+    if (socket->is_open)
+        (void)close(socket->fd);
+    socket->is_open = false;
+    for (unsigned i = 0; i < keeper->lookup.count; i++)
+        if (keeper->lookup.entries[i].address.family == AF_INET)
+            wanted.words[wanted.count++] = packet_word(&keeper->lookup.entries[i].address);
+    if (wanted.count == 0 || keeper->packet_fd < 0)
+        return;
+    socket->fd = packet_listen_for_requests(&wanted);
+    socket->is_open = socket->fd >= 0;
+    if (!socket->is_open)
+        log_warning("cannot listen for ARP requests on this host's other interfaces: %s",
+                    strerror(-socket->fd));
+}
+
+struct pollfd sibling_source(const struct sibling_socket *socket)
+{
+    const bool listens = socket->is_open && clock_now_ns() >= socket->quiet_ns;
+
+    return (struct pollfd){.fd = listens ? socket->fd : -1, .events = POLLIN};
+}
+
+uint64_t sibling_next_ns(const struct sibling_socket *socket)
+{
+    return socket->quiet_ns > clock_now_ns() ? socket->quiet_ns : CLOCK_NEVER_NS;
+}
+
+void sibling_read(struct keeper *keeper)
+{
+    for (int reads = 0; reads < READS_MAX; reads++) {
+        const int ifindex = packet_receive_request(keeper->sibling_socket.fd);
+
+        if (ifindex == -EAGAIN)
+            return;
+        if (ifindex > 0)
+            add(keeper, (unsigned)ifindex);
+    }
+    keeper->sibling_socket.quiet_ns = clock_now_ns() + QUIET_NS;
+}
+
+/* Every VRRP router of a group has this MAC address (keepalived: use_vmac): it names no host. */
+static bool is_of_vrrp(const uint8_t *mac)
+{
+    return memcmp(mac, (const uint8_t[]){0x00, 0x00, 0x5e, 0x00}, 4) == 0 &&
+           (mac[4] == 1 || mac[4] == 2);
 }
 
 void sibling_note_link(struct keeper *keeper, const struct kernel_link *link, bool gone)
@@ -48,7 +118,7 @@ void sibling_note_link(struct keeper *keeper, const struct kernel_link *link, bo
         return;
     if (gone)
         *sibling = (struct sibling){0};
-    else if (link->ethernet)
+    else if (link->ethernet && !is_of_vrrp(link->mac))
         memcpy(sibling->mac, link->mac, sizeof(sibling->mac));
 }
 

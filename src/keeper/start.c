@@ -126,12 +126,14 @@ static int open_kernel(struct keeper *keeper)
 
     if (result == 0)
         result = monitor_open(&keeper->monitor);
+    copies_open(&keeper->copies);
     keeper->packet_fd = -1;
     keeper->goodbye = (struct goodbye){{-1, -1}};
     if (result == 0 && !is_witness(keeper)) {
         keeper->packet_fd = packet_open();
         result = keeper->packet_fd < 0 ? keeper->packet_fd : 0;
         goodbye_open(&keeper->goodbye);
+        sibling_open(keeper);
     }
     if (result == 0)
         result = will_open(&keeper->will, &keeper->conf, keeper->self);

@@ -77,6 +77,7 @@ static void note_address(struct keeper *keeper, const struct kernel_address *fou
         return; /* order.c has removed it and added it again */
     if (gone) {
         note_address_gone(keeper, entry, found->ifindex);
+        copies_note_change(keeper, found->ifindex);
         return;
     }
     if (found->ifindex == interface->ifindex) {
@@ -92,6 +93,8 @@ static void note_address(struct keeper *keeper, const struct kernel_address *fou
     }
     if (kernel_address_is_served(found))
         return; /* for connections that are kept, see connections/connections.h */
+    if (found->ifindex != interface->ifindex && copies_is_silent(keeper, found, interface))
+        return;
     address->foreign_ifindex = found->ifindex;
     address->foreign_seen = true;
     note_loss(keeper, entry->vip, entry->index, IPC_LOST_CONFLICT);
@@ -115,6 +118,7 @@ static void note(void *arg, struct nlmsghdr *message)
         if (kernel_link_parse(message, &link)) {
             link_note(keeper, &link, message->nlmsg_type == RTM_DELLINK);
             sibling_note_link(keeper, &link, message->nlmsg_type == RTM_DELLINK);
+            copies_note_change(keeper, link.ifindex);
         }
         break;
     default:
@@ -171,6 +175,7 @@ int updates_compare(struct keeper *keeper)
     updates_read(keeper);
     keeper->resync = false;
     order_note_all(keeper);
+    copies_forget(&keeper->copies);
     result = compare_links(keeper);
     if (result == 0)
         result = compare_addresses(keeper);

@@ -342,6 +342,18 @@ int netlink_dump_links(struct netlink *netlink, netlink_visit *visit, void *arg)
     return dump_fails() ? -EINTR : 0;
 }
 
+int netlink_get_link(struct netlink *netlink, unsigned ifindex, struct kernel_link *ret)
+{
+    struct message message;
+    (void)netlink;
+    for (unsigned i = 0; i < FAKE_LINKS; i++)
+        if (ifindex != 0 && fake_kernel->links[i].ifindex == ifindex) {
+            MUST(kernel_link_parse(link_message(&message, &fake_kernel->links[i], false), ret));
+            return 0;
+        }
+    return -ENODEV;
+}
+
 static const uint8_t gateway_mac[KERNEL_MAC_BYTES] = {2, 0, 0, 0, 1, 1};
 
 int netlink_dump_routes(struct netlink *netlink, uint8_t family, unsigned ifindex,
@@ -450,6 +462,18 @@ int packet_listen(unsigned ifindex, uint8_t family, const struct packet_wanted *
     MUST(wanted == NULL || wanted->count > 0);
     const int fd = link_exists(ifindex) ? eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK) : -1;
     return fd < 0 ? -ENODEV : fd;
+}
+
+int packet_listen_for_requests(const struct packet_wanted *wanted)
+{
+    MUST(wanted->count > 0);
+    return -EPERM;
+}
+
+int packet_receive_request(int fd)
+{
+    (void)fd;
+    return -EAGAIN;
 }
 
 uint32_t packet_word(const struct conf_address *address)

@@ -22,6 +22,7 @@ struct host_link {
     bool up;       /* set up */
     bool carrier;
     bool ethernet;
+    bool isolated;                 /* see kernel_link_is_isolated() */
     uint8_t mac[KERNEL_MAC_BYTES]; /* if ethernet */
 };
 

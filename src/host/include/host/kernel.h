@@ -41,6 +41,8 @@ struct kernel_link {
     unsigned port_of; /* ifindex of the bridge, bond or team that it is a port of; 0: of none */
     bool ethernet;    /* `mac` is a MAC address */
     uint8_t mac[KERNEL_MAC_BYTES];
+    bool isolated;      /* see kernel_link_is_isolated() */
+    int32_t arp_ignore; /* its own value of that sysctl */
 };
 
 /* Reads RTM_NEWADDR or RTM_DELADDR. False: another family, or nothing that makes sense. */
@@ -53,6 +55,10 @@ bool kernel_link_parse(struct nlmsghdr *message, struct kernel_link *ret);
 /* True for a master that takes the frames of its ports: IP does not work on them. A VRF does
  * not. */
 bool kernel_is_switch(const char *kind);
+
+/* True for an interface that answers no neighbour: one that is down or has no carrier, lo, one
+ * without ARP such as a dummy, or a bridge without ports. `flags`: IFF_..., `state`: IF_OPER_... */
+bool kernel_link_is_isolated(unsigned flags, const char *kind, uint8_t state);
 
 /* Reads RTM_NEWNETCONF: does the interface forward packets? */
 bool kernel_forwarding_parse(struct nlmsghdr *message);

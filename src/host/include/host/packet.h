@@ -34,4 +34,12 @@ int packet_listen(unsigned ifindex, uint8_t family, const struct packet_wanted *
  * none of those, or -errno (-EAGAIN: there is no more). */
 long packet_receive(int fd, unsigned ifindex, uint8_t *bytes, size_t size);
 
+/* A socket that receives, on all interfaces, ARP broadcasts whose target is one of these addresses:
+ * requests, probes and announcements. The descriptor (close-on-exec, non-blocking), or -errno. */
+int packet_listen_for_requests(const struct packet_wanted *wanted);
+
+/* Receives one of those. The index of the interface that it came to, or -errno (-EAGAIN: there is
+ * no more). */
+int packet_receive_request(int fd);
+
 #endif

@@ -66,6 +66,21 @@ static void end_when_done(void *arg)
         uv_stop(&checker->loop);
 }
 
+/* The keeper may be waiting for units to stop, see keeper/handover.h. */
+static void report_stops(const struct checker *checker)
+{
+    const struct ipc_stops stops = {.serial = checker->setup->serial,
+                                    .pending = services_pending(&checker->services)};
+
+    (void)ipc_packet_send(checker->descriptors.supervisor, &stops, sizeof(stops));
+}
+
+static void on_service_idle(void *arg)
+{
+    report_stops(arg);
+    end_when_done(arg);
+}
+
 static void fail(struct checker *checker)
 {
     checker->exit_code = 1;
@@ -136,6 +151,7 @@ static void take_setup(struct checker *checker, int fd)
         error = tasks_take(&checker->tasks, setup);
         checker->setup = setup;
         services_take(&checker->services, setup);
+        report_stops(checker);
         checker->hook.conf = &setup->conf;
         checker->hook.node = setup->conf.nodes[setup->self].name;
         log_set_level(setup->verbose ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
@@ -210,7 +226,7 @@ static int open_all(struct checker *checker)
     checker->hook = (struct hook){.loop = loop, .changed = await_next, .arg = checker};
     hook_open(&checker->hook);
     checker->services = (struct services){
-        .loop = loop, .report = on_service, .idle = end_when_done, .arg = checker};
+        .loop = loop, .report = on_service, .idle = on_service_idle, .arg = checker};
     services_open(&checker->services);
     (void)uv_timer_init(loop, &checker->alive);
     checker->engine.data = checker->supervisor.data = checker->alive.data = checker;

@@ -21,6 +21,7 @@
 /* One call of systemctl. */
 struct order {
     bool is_start;
+    bool waits; /* systemctl ends when the job has, and not when it is queued */
     const struct conf *conf;
     const struct conf_words *units; /* of `conf` */
     spawn_ended *ended;
@@ -91,6 +92,7 @@ static void fail(struct service *service, const char *why)
                     "what is missing",
                     service->vip, verb, why);
     service->failed = true;
+    service->may_run = service->may_run && !service->wanted;
     report(service, IPC_SERVICE_FAILED, why);
     (void)uv_timer_start(&service->services->again, on_again, AGAIN_MS, 0);
 }
@@ -105,6 +107,7 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
         log_info("vip %s: its service is %s", service->vip,
                  service->wanted ? "started" : "stopped");
         service->failed = false;
+        service->may_run = service->wanted;
         report(service, service->wanted ? IPC_SERVICE_STARTED : IPC_SERVICE_STOPPED, "");
     } else {
         (void)snprintf(why, sizeof(why), "%s",
@@ -127,8 +130,7 @@ static int give(struct services *services, const struct order *order, struct spa
     unsigned count = 2;
     unsigned own;
 
-    /* The result of a start is waited for; a stop takes as long as it does. */
-    if (!order->is_start)
+    if (!order->waits)
         words[count++] = "--no-block";
     words[count++] = order->is_start ? "start" : "stop";
     own = count;
@@ -163,13 +165,18 @@ static void run(struct service *service)
     if (section == NULL)
         return;
     order.units = &section->services;
-    if (service->wanted)
+    order.waits = service->wanted || conf_vip_stop_wait_ns(section) != 0;
+    if (service->wanted) {
+        service->may_run = true;
         report(service, IPC_SERVICE_STARTING, "");
+    }
     error = give(service->services, &order, &service->spawn);
     if (error == -ENOENT)
         fail(service, "there is no systemctl: in a container nobody can start it");
     else if (error < 0)
         fail(service, strerror(-error));
+    else if (service->spawn == NULL)
+        service->may_run = false; /* its units go on for other VIPs */
 }
 
 static void on_again(uv_timer_t *timer)
@@ -205,6 +212,53 @@ bool services_are_done(const struct services *services, bool settled)
             return false;
     }
     return true;
+}
+
+static bool share_a_unit(const struct conf *conf, const struct conf_vip *one,
+                         const struct conf_vip *other)
+{
+    for (unsigned i = 0; i < one->services.count; i++)
+        for (unsigned j = 0; j < other->services.count; j++)
+            if (strcmp(conf_word(conf, &one->services, i), conf_word(conf, &other->services, j)) ==
+                0)
+                return true;
+    return false;
+}
+
+/* A unit of two VIPs is stopped on behalf of the one that goes last. A checker that has just
+ * replaced another one may not have ordered the stop yet. */
+static bool is_pending(const struct services *services, const struct conf_vip *section)
+{
+    const struct conf *conf = &services->setup->conf;
+    bool is_ordered = false;
+
+    for (unsigned i = 0; i < CONF_VIPS_MAX; i++) {
+        const struct service *service = &services->all[i];
+        const struct conf_vip *owner =
+            service->vip[0] == '\0' ? NULL : find_vip(conf, service->vip);
+
+        if (owner == NULL || service->wanted)
+            continue;
+        if ((service->spawn != NULL || service->may_run) && share_a_unit(conf, owner, section))
+            return true;
+        is_ordered = is_ordered || owner == section;
+    }
+    return !is_ordered;
+}
+
+uint32_t services_pending(const struct services *services)
+{
+    const struct ipc_checker_setup *setup = services->setup;
+    uint32_t pending = 0;
+
+    for (unsigned vip = 0; vip < setup->conf.vip_count; vip++) {
+        const struct conf_vip *section = &setup->conf.vips[vip];
+
+        if (conf_vip_stop_wait_ns(section) != 0 && is_away(setup, section->name) &&
+            is_pending(services, section))
+            pending |= UINT32_C(1) << vip;
+    }
+    return pending;
 }
 
 /* Their order counts, as it does for systemctl. */

@@ -2,7 +2,8 @@
 /*
  * services: systemd units that run where a VIP is. They are started when the address is about to
  * come, and stopped once it has gone, by systemctl(1) as the daemon's user: systemd asks polkit
- * whether that one may. The VIP never waits for them.
+ * whether that one may. The VIP never waits for a start. In mode quorum the next holder waits for
+ * the stop, see services_pending().
  *
  * What cannot be started is tried again while the VIP is here. A unit that has ended by itself is
  * left to systemd (Restart=).
@@ -20,9 +21,10 @@ struct spawn;
 struct service {
     char vip[CONF_NAME_MAX + 1]; /* empty: there is none here */
     struct services *services;
-    bool wanted;         /* the VIP is here */
-    uint32_t units;      /* hash of their names, when they were ordered last */
-    bool failed;         /* the last start */
+    bool wanted;    /* the VIP is here */
+    uint32_t units; /* hash of their names, when they were ordered last */
+    bool failed;    /* the last start */
+    bool may_run;   /* a start was ordered and has not failed, and no stop has succeeded since */
     struct spawn *spawn; /* systemctl */
 };
 
@@ -45,6 +47,10 @@ void services_close(struct services *services);
 /* Starts and stops what follows from the VIPs that `setup` says are here, and stops the units that
  * a reload has taken from them. It must live until the next one is taken. */
 void services_take(struct services *services, const struct ipc_checker_setup *setup);
+
+/* Bit per VIP that is away and whose stop is waited for: one of its units is still stopping, or
+ * has run and could not be stopped. */
+uint32_t services_pending(const struct services *services);
 
 /* Is nothing to be waited for at the end of the daemon? With `settled` the last VIP has gone. A
  * start that runs is left to systemd. */

@@ -150,6 +150,18 @@ int conf_set_vip_service(struct conf_target *target, const struct conf_place *pl
     return words_add(conf, place, services, text);
 }
 
+int conf_set_vip_stop_timeout(struct conf_target *target, const struct conf_place *place,
+                              const char *text)
+{
+    return conf_value_duration(place, text, (struct conf_range){0, 60 * NS_PER_M},
+                               &target->draft->conf.vips[target->vip].service_stop_timeout_ns);
+}
+
+uint64_t conf_vip_stop_wait_ns(const struct conf_vip *vip)
+{
+    return vip->mode == CONF_QUORUM && vip->services.count > 0 ? vip->service_stop_timeout_ns : 0;
+}
+
 int conf_set_hook_timeout(struct conf_target *target, const struct conf_place *place,
                           const char *text)
 {

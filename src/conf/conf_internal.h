@@ -180,7 +180,7 @@ int conf_vip_add(struct conf_draft *draft, const struct conf_place *place, const
 int conf_check_add(struct conf_draft *draft, const struct conf_place *place, const char *name);
 /* What can be said when all keys of a check are there. 0, or -1 after conf_fail(). */
 int conf_check_end(struct conf_target *target, const struct conf_place *place);
-conf_setter conf_set_hook, conf_set_hook_timeout, conf_set_vip_service;
+conf_setter conf_set_hook, conf_set_hook_timeout, conf_set_vip_service, conf_set_vip_stop_timeout;
 /* From the environment: that of this node, whichever it is. */
 conf_setter conf_environment_priority;
 

@@ -143,6 +143,24 @@ static const char *frozen_remedy(const struct conf_vip *vip, char remedy[static 
     return remedy;
 }
 
+static void note_service_overlap(const struct conf_vip *vip, const struct notes *notes)
+{
+    if (vip->services.count == 0)
+        return;
+    if (vip->service_stop_timeout_ns == 0)
+        say(notes,
+            "vip \"%s\": with service_stop_timeout = \"0s\", mode quorum does not keep its service "
+            "from running on two nodes, even in a planned move",
+            vip->name);
+    else
+        say(notes,
+            "vip \"%s\": mode quorum waits up to %" PRIu64
+            "ms (service_stop_timeout) for its service "
+            "to stop in a planned move; the service may still run on two nodes if the holder's "
+            "daemon is killed or frozen, or the holder is cut off",
+            vip->name, vip->service_stop_timeout_ns / NS_PER_MS);
+}
+
 /* What weakens the promise of mode quorum. */
 static void note_quorum(const struct conf *conf, const struct conf_vip *vip,
                         const struct notes *notes)
@@ -174,6 +192,7 @@ static void note_quorum(const struct conf *conf, const struct conf_vip *vip,
             "engine are frozen together; from 2500ms on it has 1s, which it may need when another "
             "program changes an address of the host in that very second",
             vip->name, lease_ms);
+    note_service_overlap(vip, notes);
     if (lease_ms < LEASE_SHORT_MS)
         say(notes,
             "vip \"%s\": a lease of %" PRIu64 "ms leaves the keeper %" PRIu64 "ms to remove the "

@@ -66,8 +66,9 @@ const struct conf_keyword conf_keywords_vip[] = {
     {"source", false, set_vip_source},                       /* what the host sends comes from it */
     {"route", true, set_vip_route},                          /* there while the VIP is held */
     {"service", true, conf_set_vip_service},                 /* systemd units that run there */
-    {"group", false, set_vip_group},                         /* VIPs of one are on one node */
-    {"nodes", true, set_vip_nodes},                          /* only these are candidates */
+    {"service_stop_timeout", false, conf_set_vip_stop_timeout}, /* waited for in mode quorum */
+    {"group", false, set_vip_group},                            /* VIPs of one are on one node */
+    {"nodes", true, set_vip_nodes},                             /* only these are candidates */
     {NULL, false, NULL},
 };
 
@@ -175,6 +176,7 @@ int conf_vip_add(struct conf_draft *draft, const struct conf_place *place, const
     vip->kernel_lease_s = 2;
     vip->announce_refresh_ns = 60 * NS_PER_S;
     vip->keep_connections_ns = 10 * NS_PER_M;
+    vip->service_stop_timeout_ns = 30 * NS_PER_S;
     for (int i = 0; i < conf->node_count; i++) {
         vip->priority[i] = conf->nodes[i].priority;
         if (!conf->nodes[i].witness)

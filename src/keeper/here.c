@@ -53,10 +53,11 @@ static uint32_t entry_of(const struct keeper *keeper, unsigned vip)
 }
 
 /* A failure needs no answer: the end of the steward is seen. */
-static void send_told(const struct keeper *keeper)
+static void send_told(struct keeper *keeper)
 {
     if (keeper->steward.fd >= 0)
-        (void)steward_tell_held(&keeper->steward, keeper->here_told, keeper->here_settled);
+        (void)steward_tell_held(&keeper->steward, keeper->here_told, keeper->here_settled,
+                                ++keeper->handover.serial);
 }
 
 void here_tell(struct keeper *keeper)
@@ -78,6 +79,7 @@ void here_note(struct keeper *keeper, unsigned vip, bool is_here)
     if (is_here == is_held(keeper, vip))
         return;
     keeper->here ^= UINT32_C(1) << vip;
+    handover_note(keeper, vip, is_here);
     here_tell(keeper);
 }
 

@@ -9,6 +9,7 @@
 #include "log/log.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -17,8 +18,11 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-/* How long a clean shutdown may take. */
+/* How long a clean shutdown may take, beside the wait for services to stop. */
 #define STOP_PATIENCE_NS (10 * NS_PER_S)
+
+/* TimeoutStopSec of vipgossipd.service. */
+#define UNIT_STOP_NS (15 * NS_PER_S)
 
 /* timeout(1) and some service managers signal a process and then its group: two signals within a
  * moment count as one. */
@@ -49,6 +53,7 @@ enum source {
     SOURCE_MONITOR,
     SOURCE_STEWARD,
     SOURCE_WRITER,
+    SOURCE_STOPS,
     SOURCE_SERVE,
     SOURCE_SIBLINGS,
     SOURCE_GOODBYE,
@@ -180,6 +185,17 @@ void keeper_due_after_wait(struct keeper *keeper)
         keeper_due(keeper);
 }
 
+/* Asks systemd to add the wait for services to the unit's TimeoutStopSec. */
+static void extend_timeout(uint64_t by_ns)
+{
+    char text[64];
+
+    (void)snprintf(text, sizeof(text), "EXTEND_TIMEOUT_USEC=%" PRIu64,
+                   (by_ns + UNIT_STOP_NS) / NS_PER_US);
+    if (by_ns != 0)
+        notify_send(text);
+}
+
 static void stop(struct keeper *keeper, uint32_t signal_number)
 {
     const struct ipc_message message = {.type = IPC_STOP};
@@ -199,7 +215,8 @@ static void stop(struct keeper *keeper, uint32_t signal_number)
     log_notice("stopping");
     notify_send("STOPPING=1\nSTATUS=stopping");
     keeper->stopping = true;
-    keeper->stop_end_ns = clock_now_ns() + STOP_PATIENCE_NS;
+    keeper->stop_end_ns = clock_now_ns() + STOP_PATIENCE_NS + handover_patience_ns(keeper);
+    extend_timeout(handover_patience_ns(keeper));
     keeper->repeat_ns = clock_now_ns() + REPEAT_NS;
     keeper_tell(keeper, &message);
 }
@@ -228,7 +245,7 @@ static uint64_t next_ns(const struct keeper *keeper)
     next = min_ns(next, min_ns(reload_next_ns(keeper), keep_next_ns(keeper)));
     next = min_ns(next, min_ns(link_next_ns(keeper), spread_next_ns(keeper)));
     next = min_ns(next, min_ns(routes_next_ns(keeper), here_next_ns(keeper)));
-    next = min_ns(next, copies_next_ns(&keeper->copies));
+    next = min_ns(next, min_ns(copies_next_ns(&keeper->copies), handover_next_ns(keeper)));
     next = min_ns(next, sibling_next_ns(&keeper->sibling_socket));
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         const struct vip *state = &keeper->vips[vip];
@@ -296,6 +313,7 @@ static void run_timers(struct keeper *keeper)
     spread_due(keeper);
     routes_due(keeper);
     here_due(keeper);
+    handover_due(keeper);
     copies_due(keeper);
     if (now_ns >= keeper->watchdog_ns) {
         keeper->watchdog_ns = now_ns + keeper->watchdog_every_ns;
@@ -303,7 +321,7 @@ static void run_timers(struct keeper *keeper)
     }
     if (now_ns >= keeper->stop_end_ns) {
         log_error("the engine has not stopped within %u s",
-                  (unsigned)(STOP_PATIENCE_NS / NS_PER_S));
+                  (unsigned)((STOP_PATIENCE_NS + handover_patience_ns(keeper)) / NS_PER_S));
         keeper_fail(keeper);
     }
     if (now_ns >= keeper->silent_end_ns) {
@@ -325,6 +343,7 @@ static unsigned fill_sources(const struct keeper *keeper, struct pollfd *sources
     sources[SOURCE_MONITOR] = (struct pollfd){.fd = monitor_fd(&keeper->monitor), .events = POLLIN};
     sources[SOURCE_STEWARD] = steward_source(&keeper->steward);
     sources[SOURCE_WRITER] = (struct pollfd){.fd = keeper->steward.texts_fd, .events = POLLIN};
+    sources[SOURCE_STOPS] = (struct pollfd){.fd = keeper->steward.stops_fd, .events = POLLIN};
     sources[SOURCE_SERVE] = serve_source(keeper);
     sources[SOURCE_SIBLINGS] = sibling_source(&keeper->sibling_socket);
     goodbye_sources(&keeper->goodbye, &sources[SOURCE_GOODBYE]);
@@ -359,6 +378,8 @@ static void turn(struct keeper *keeper)
         request_read(keeper);
     if (sources[SOURCE_WRITER].revents != 0)
         keep_read(keeper);
+    if (sources[SOURCE_STOPS].revents != 0)
+        handover_read(keeper);
     if (sources[SOURCE_STEWARD].revents != 0)
         reload_read(keeper);
     if (sources[SOURCE_SERVE].revents != 0)

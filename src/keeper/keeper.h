@@ -15,6 +15,7 @@
 #include "copies.h"
 #include "gateway.h"
 #include "goodbye.h"
+#include "handover.h"
 #include "host/kernel.h"
 #include "keeper/lookup.h"
 #include "keeper/outbox.h"
@@ -206,6 +207,7 @@ struct keeper {
     struct twin twin;
 
     struct steward steward; /* reads files, has the checker started */
+    struct handover handover;
     struct keep keep;
     struct recorder recorder; /* keeps events over a restart */
     struct serve serve;

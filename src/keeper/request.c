@@ -42,7 +42,8 @@ static void handle(struct keeper *keeper, const struct ipc_message *message)
         serve_wait(keeper, message->vip, CLOCK_NEVER_NS);
         result = holding_remove(keeper, message->vip);
         log_debug("vip %s: remove: %s", name, strerror(-result));
-        answer(keeper, message, IPC_REMOVED, result);
+        if (result < 0 || !handover_defer(keeper, message))
+            answer(keeper, message, IPC_REMOVED, result);
         break;
     case IPC_DEADLINE:
         vip_set_deadline(vip, message->deadline_ns);

@@ -80,6 +80,7 @@ static void keeper_init(struct keeper *keeper, const struct conf *conf)
     keeper->keep.end_ns = CLOCK_NEVER_NS;
     keeper->steward.fd = -1;
     keeper->steward.texts_fd = -1;
+    keeper->steward.stops_fd = -1;
     keeper->kernel_has_mark = uname(&system) < 0 || kernel_release_has_mark(system.release);
     lookup_build(conf, &keeper->lookup);
     for (unsigned vip = 0; vip < conf->vip_count; vip++)

@@ -27,9 +27,10 @@ int steward_ask(const struct steward *steward, enum steward_order what, uint32_t
 }
 
 int steward_tell_held(const struct steward *steward, const uint32_t held[static CONF_VIPS_MAX],
-                      bool knows)
+                      bool knows, uint32_t serial)
 {
-    struct steward_request request = {.order = STEWARD_HELD, .generation = knows ? 1 : 0};
+    struct steward_request request = {
+        .order = STEWARD_HELD, .generation = knows ? 1 : 0, .serial = serial};
 
     memcpy(request.held, held, sizeof(request.held));
     return order(steward, &request);
@@ -48,8 +49,16 @@ int steward_read(const struct steward *steward, struct steward_report *report, s
     return *length == sizeof(*report) ? 1 : 0;
 }
 
+void steward_close_stops(struct steward *steward)
+{
+    if (steward->stops_fd >= 0)
+        (void)close(steward->stops_fd);
+    steward->stops_fd = -1;
+}
+
 static void let_go(struct steward *steward)
 {
+    steward_close_stops(steward);
     if (steward->fd >= 0)
         (void)close(steward->fd);
     if (steward->texts_fd >= 0)

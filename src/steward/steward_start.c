@@ -29,10 +29,11 @@
 /* What the supervisor and its checker need to end, beside the hook. */
 #define SLACK_NS NS_PER_S
 
-/* Two socketpairs, the keeper's end first. */
+/* Three socketpairs, the keeper's end first. */
 struct ends {
     int orders[2];
     int texts[2]; /* for the writer */
+    int stops[2]; /* for the supervisor */
 };
 
 struct work {
@@ -40,6 +41,7 @@ struct work {
     char checker_path[4200];
     int checker_file; /* opened at the start; or -errno */
     int fd;
+    int stops_fd;
     struct supervisor supervisor;
     bool replaces;                   /* the supervisor retires, and the next one has other rights */
     struct ipc_checker_setup *setup; /* for the checker, as it was taken last */
@@ -67,6 +69,7 @@ static void close_own(const struct work *work)
 {
     (void)close(work->fd);
     (void)close(work->writer.fd);
+    (void)close(work->stops_fd);
     if (work->supervisor.pid != 0)
         (void)close(work->supervisor.control_fd);
 }
@@ -170,7 +173,8 @@ static int start_checker(struct work *work)
                                            .user = &work->begin->user,
                                            .path = work->checker_path,
                                            .file = work->checker_file,
-                                           .checker_fd = work->begin->checker_fd};
+                                           .checker_fd = work->begin->checker_fd,
+                                           .stops_fd = work->stops_fd};
 
     return supervisor_start(&begin, &work->supervisor);
 }
@@ -214,6 +218,7 @@ static void take_held(struct work *work, const struct steward_request *request)
 {
     memcpy(work->setup->held, request->held, sizeof(work->setup->held));
     work->setup->knows_held = request->generation != 0;
+    work->setup->serial = request->serial;
     if (work->supervisor.pid != 0 && !work->replaces)
         supervisor_tell(&work->supervisor, work->setup);
 }
@@ -272,7 +277,7 @@ static void close_others(const struct work *work)
 {
     for (int fd = LAUNCH_FD_FIRST; fd < LAUNCH_FDS_OPEN_MAX; fd++)
         if (fd != work->fd && fd != work->begin->checker_fd && fd != work->writer.fd &&
-            fd != work->writer.directory)
+            fd != work->writer.directory && fd != work->stops_fd)
             (void)close(fd);
 }
 
@@ -291,6 +296,7 @@ static _Noreturn void steward_main(const struct steward_begin *begin, const stru
     const pid_t keeper = getppid();
     struct work work = {.begin = begin,
                         .fd = ends->orders[1],
+                        .stops_fd = ends->stops[1],
                         .writer = {.fd = ends->texts[1], .directory = begin->drain_directory}};
     int error;
 
@@ -344,7 +350,8 @@ static void close_pair(const int fds[2])
 static int start_with(const struct steward_begin *begin, struct ends *ends, struct steward *ret)
 {
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends->orders) < 0 ||
-        socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends->texts) < 0)
+        socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends->texts) < 0 ||
+        socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends->stops) < 0)
         return -errno;
     ret->pid = fork();
     if (ret->pid == 0)
@@ -356,18 +363,20 @@ static int start_with(const struct steward_begin *begin, struct ends *ends, stru
         return -errno;
     ret->fd = ends->orders[0];
     ret->texts_fd = ends->texts[0];
-    ends->orders[0] = ends->texts[0] = -1;
+    ret->stops_fd = ends->stops[0];
+    ends->orders[0] = ends->texts[0] = ends->stops[0] = -1;
     return 0;
 }
 
 int steward_start(const struct steward_begin *begin, struct steward *ret)
 {
-    struct ends ends = {{-1, -1}, {-1, -1}};
+    struct ends ends = {{-1, -1}, {-1, -1}, {-1, -1}};
     const int error = start_with(begin, &ends, ret);
 
     /* These ends belong to the steward. It ends when the other ends are closed. */
     close_pair(ends.orders);
     close_pair(ends.texts);
+    close_pair(ends.stops);
     if (error < 0) {
         log_error("cannot start the process that reads the configuration: %s", strerror(-error));
         ret->pid = 0;

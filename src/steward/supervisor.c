@@ -44,6 +44,7 @@ struct supervised {
     struct launch_program program;
     struct ipc_checker_setup *setup; /* the newest, as in the memfd of `program` */
     int control_fd;                  /* our end of that in struct supervisor */
+    int stops_fd;                    /* of struct supervisor_begin */
     struct neighbour neighbour;
     pid_t checker;
     int checker_fd; /* our end of IPC_CHECKER_FD_SUPERVISOR */
@@ -91,7 +92,7 @@ static int start_checker(struct supervised *supervised)
     return -EAGAIN; /* whatever there is too little of */
 }
 
-/* Every message of the checker is a sign of life; some are questions. */
+/* Every message of the checker is a sign of life; some are questions, or for the keeper. */
 static void hear_checker(struct supervised *supervised)
 {
     struct ipc_neighbour question;
@@ -104,6 +105,8 @@ static void hear_checker(struct supervised *supervised)
             return;
         if (length == sizeof(question))
             neighbour_ask(&supervised->neighbour, &question, supervised->checker_fd);
+        else if (length == sizeof(struct ipc_stops))
+            (void)ipc_packet_send(supervised->stops_fd, &question, sizeof(struct ipc_stops));
     }
 }
 
@@ -258,10 +261,14 @@ static bool serve(struct supervised *supervised)
 /* What has to be open in the new process. */
 static void close_others(const struct supervised *supervised)
 {
-    const int kept[] = {supervised->program.fds[0],         supervised->program.fds[1],
-                        supervised->program.file,           supervised->control_fd,
-                        supervised->neighbour.send_fd,      supervised->neighbour.listen_fds[0],
-                        supervised->neighbour.listen_fds[1]};
+    const int kept[] = {supervised->program.fds[0],
+                        supervised->program.fds[1],
+                        supervised->program.file,
+                        supervised->control_fd,
+                        supervised->neighbour.send_fd,
+                        supervised->neighbour.listen_fds[0],
+                        supervised->neighbour.listen_fds[1],
+                        supervised->stops_fd};
 
     for (int fd = LAUNCH_FD_FIRST; fd < LAUNCH_FDS_OPEN_MAX; fd++) {
         bool keep = false;
@@ -332,6 +339,7 @@ int supervisor_start(const struct supervisor_begin *begin, struct supervisor *re
     struct supervised supervised = {.name = LAUNCH_CHECKER,
                                     .setup = begin->setup, /* the new process has its own copy */
                                     .control_fd = -1,
+                                    .stops_fd = begin->stops_fd,
                                     .checker_fd = -1,
                                     .wait_ms = WAIT_FIRST_MS};
     int control_fds[2] = {-1, -1};

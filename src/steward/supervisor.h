@@ -26,6 +26,7 @@ struct supervisor_begin {
     const char *path; /* of the checker's executable */
     int file;         /* the same, opened when the daemon started; or -errno */
     int checker_fd;   /* the checker's end of the socketpair with the engine */
+    int stops_fd;     /* to the keeper, for the checker's struct ipc_stops */
 };
 
 /* Starts supervisor and checker, and fills `ret`. 0, or -1 with the reason in the log. */

@@ -450,7 +450,7 @@ static void open_keeper(struct lab *lab)
     keeper->silent_end_ns = CLOCK_NEVER_NS;
     keeper->watchdog_ns = CLOCK_NEVER_NS;
     MUST(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, texts) == 0);
-    keeper->steward = (struct steward){.fd = -1, .texts_fd = texts[0]};
+    keeper->steward = (struct steward){.fd = -1, .texts_fd = texts[0], .stops_fd = -1};
     keeper->keep.end_ns = CLOCK_NEVER_NS;
     lab->writer = texts[1];
     lab->writes = 0;

@@ -322,6 +322,26 @@ static void test_notes_say_what_was_not_checked_and_what_is_unwise(void **state)
         "whole\n");
 }
 
+static void test_only_mode_quorum_waits_for_a_service_and_a_note_names_the_limits(void **state)
+{
+    (void)state;
+    static struct conf conf;
+    char notes[4096] = "";
+    read_good(GOOD "vip \"w\" { address = 192.168.4.9 service = a.service }\n"
+                   "vip \"x\" { address = 192.168.4.10 service = b.service mode = quorum }\n"
+                   "vip \"y\" { address = 192.168.4.11 service = c.service mode = quorum\n"
+                   " service_stop_timeout = 0s }\n",
+              &conf);
+    assert_int_equal(conf_vip_stop_wait_ns(&conf.vips[1]), 0);
+    assert_int_equal(conf_vip_stop_wait_ns(&conf.vips[2]), 30000000000);
+    assert_int_equal(conf_vip_stop_wait_ns(&conf.vips[3]), 0);
+    conf_notes(&conf, note_append, notes);
+    assert_null(strstr(notes, "vip \"w\": mode quorum"));
+    assert_non_null(strstr(notes, "vip \"x\": mode quorum waits up to 30000ms"));
+    assert_non_null(strstr(notes, "may still run on two nodes if the holder's daemon is killed"));
+    assert_non_null(strstr(notes, "vip \"y\": with service_stop_timeout = \"0s\""));
+}
+
 static void test_a_lease_fits_the_interval_in_mode_quorum(void **state)
 {
     (void)state;
@@ -502,6 +522,7 @@ int main(void)
         cmocka_unit_test(test_a_node_has_at_most_four_paths),
         cmocka_unit_test(test_the_example_file_is_right),
         cmocka_unit_test(test_notes_say_what_was_not_checked_and_what_is_unwise),
+        cmocka_unit_test(test_only_mode_quorum_waits_for_a_service_and_a_note_names_the_limits),
         cmocka_unit_test(test_a_lease_fits_the_interval_in_mode_quorum),
         cmocka_unit_test(test_notes_say_what_weakens_the_promise_of_mode_quorum),
         cmocka_unit_test(test_a_kernel_lease_that_outlives_systemds_patience_is_noted),

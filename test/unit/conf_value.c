@@ -254,6 +254,8 @@ static void test_vip_keys_at_both_ends(void **state)
         {"kernel_lease", "1500ms", "1500ms is not allowed, allowed are whole seconds and \"off\""},
         {"announce_refresh", "1s", NULL},
         {"announce_refresh", "60m", NULL},
+        {"service_stop_timeout", "0s", NULL},
+        {"service_stop_timeout", "61m", "61m" OUT "0ms to 60m"},
         {"keep_connections", "0s", NULL},
         {"keep_connections", "24h", NULL},
         {"keep_connections", "1441m", "1441m" OUT "0ms to 1440m"},

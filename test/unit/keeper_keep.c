@@ -37,7 +37,7 @@ static int set_up(void **state)
     assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, texts), 0);
     fixture->engine = engine[1];
     fixture->keeper->engine_fd = engine[0];
-    fixture->keeper->steward = (struct steward){.fd = -1, .texts_fd = texts[0]};
+    fixture->keeper->steward = (struct steward){.fd = -1, .texts_fd = texts[0], .stops_fd = -1};
     fixture->keeper->keep.end_ns = CLOCK_NEVER_NS;
     (void)snprintf(fixture->root, sizeof(fixture->root), "/tmp/vg-keep-XXXXXX");
     assert_non_null(mkdtemp(fixture->root));

@@ -91,6 +91,7 @@ struct conf_vip {
     bool allow_two_servers;           /* mode quorum: keep_connections is meant */
     bool source;                      /* what the host sends may come from the VIP */
     struct conf_words services;       /* systemd units that run where it is */
+    uint64_t service_stop_timeout_ns; /* see conf_vip_stop_wait_ns() */
     uint8_t priority[CONF_NODES_MAX]; /* per node: its own on this VIP, or the node's */
     uint64_t candidates;              /* bit per node: may hold (no witness; `nodes`, if given) */
 };
@@ -271,6 +272,10 @@ uint64_t conf_vip_lateness_ns(const struct conf_vip *vip);
 
 /* From this lease on that holds even if other programs change the host's addresses. */
 #define CONF_LEASE_FROZEN_NS UINT64_C(2500000000)
+
+/* How long a release of the VIP waits at most for its units to stop. 0: it does not wait, as in
+ * mode available. */
+uint64_t conf_vip_stop_wait_ns(const struct conf_vip *vip);
 
 /* The addresses (with prefix) of conf->vips[vip] as one number, in whatever order they stand. */
 uint32_t conf_vip_addresses_hash(const struct conf *conf, int vip);

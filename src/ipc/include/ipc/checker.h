@@ -11,9 +11,10 @@
  *   IPC_CHECKER_FD_CONF       a sealed memfd that holds one struct ipc_checker_setup
  *   IPC_CHECKER_FD_SUPERVISOR a SOCK_SEQPACKET socketpair with the supervisor
  * The checker sends a byte each second to the supervisor, the sign that its loop runs, and
- * questions, struct ipc_neighbour. It receives the answers, and after a reload a byte with another
- * memfd: the setup from there on. A byte alone says that no other setup comes, because the daemon
- * ends. An end of file means that another checker takes its place.
+ * questions, struct ipc_neighbour, and reports for the keeper, struct ipc_stops. It receives the
+ * answers, and after a reload a byte with another memfd: the setup from there on. A byte alone says
+ * that no other setup comes, because the daemon ends. An end of file means that another checker
+ * takes its place.
  */
 #ifndef IPC_CHECKER_H
 #define IPC_CHECKER_H
@@ -144,6 +145,14 @@ struct ipc_neighbour {
 };
 _Static_assert(sizeof(struct ipc_neighbour) == 26, "no padding");
 
+/* Checker to keeper, by way of the supervisor: which units are not known to have stopped. It can
+ * only shorten the keeper's wait, or make it last until service_stop_timeout. */
+struct ipc_stops {
+    uint32_t serial;  /* of the setup that the checker works with */
+    uint32_t pending; /* bit per VIP that is away: one of its units may still run */
+};
+_Static_assert(sizeof(struct ipc_stops) != sizeof(struct ipc_neighbour), "told by their size");
+
 /* Is this a result that a checker may send? */
 bool ipc_result_is_valid(const void *bytes, size_t length);
 
@@ -174,6 +183,7 @@ struct ipc_checker_setup {
     /* The id of each VIP that is here or about to be, IPC_AWAY() of each that is not; the rest is
      * 0. The services of a VIP that is not named are left as they are. */
     uint32_t held[CONF_VIPS_MAX];
+    uint32_t serial; /* one more with each `held` that the keeper sends */
     struct conf conf;
 };
 

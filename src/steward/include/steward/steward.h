@@ -22,6 +22,7 @@ struct steward {
     int pidfd;
     int fd;       /* -1: it was abandoned, and has yet to end */
     int texts_fd; /* to its writer; -1: as above */
+    int stops_fd; /* from the supervisor: struct ipc_stops; -1: as above */
 };
 
 struct steward_begin {
@@ -43,6 +44,7 @@ struct steward_request {
     uint32_t generation; /* STEWARD_TAKE: of the configuration; STEWARD_HELD: 1 if the other VIPs
                             are not here, as in struct ipc_checker_setup */
     uint32_t held[CONF_VIPS_MAX]; /* STEWARD_HELD: as there */
+    uint32_t serial;              /* likewise */
 };
 
 /* Crosses a socketpair; both ends are the same program. */
@@ -61,7 +63,10 @@ int steward_ask(const struct steward *steward, enum steward_order order, uint32_
 
 /* Sends STEWARD_HELD. 0, or -errno if the steward has ended. */
 int steward_tell_held(const struct steward *steward, const uint32_t held[static CONF_VIPS_MAX],
-                      bool knows);
+                      bool knows, uint32_t serial);
+
+/* Stops listening for struct ipc_stops. */
+void steward_close_stops(struct steward *steward);
 
 /*
  * Reads a piece of the report; `length` counts what is there. 1: it is complete, 0: more will come,

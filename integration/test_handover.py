@@ -103,6 +103,18 @@ def test_a_stop_that_systemd_refuses_does_not_count_as_done(make_cluster):
     assert_drain_takes_the_timeout(database)
 
 
+def test_a_stop_that_fails_once_is_tried_again_soon(make_cluster):
+    database = Database(make_cluster)
+    database.refusal.touch()
+    database.hold.unlink()
+    assert database.cluster["n1"].tool("drain").returncode == 0
+    database.cluster.wait_until(lambda: "is not stopped" in database.cluster["n1"].log_text(),
+                                "the stop fails")
+    database.refusal.unlink()
+    database.cluster.wait_holder("n2", seconds=10)
+    assert "n1 stopped" in database.events()
+
+
 def test_a_reload_that_removes_the_vip_does_not_wait(make_cluster):
     database = Database(make_cluster, other={"address": ["10.77.0.101"]})
     cluster = database.cluster

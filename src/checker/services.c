@@ -13,6 +13,10 @@
 
 #define AGAIN_MS 15000
 
+/* The first retries of a failed stop come sooner: the next holder may be waiting for it. */
+#define SOON_MS    250
+#define SOON_TRIES 4
+
 #define SYSTEMCTL "/usr/bin/systemctl"
 
 /* systemctl's own words, the units, and NULL. */
@@ -86,6 +90,7 @@ static void on_again(uv_timer_t *timer);
 static void fail(struct service *service, const char *why)
 {
     const char *verb = service->wanted ? "started" : "stopped";
+    uv_timer_t *again = &service->services->again;
 
     if (!service->failed)
         log_warning("vip %s: its service is not %s: %s; trying again, and 'vipgossip doctor' says "
@@ -94,7 +99,12 @@ static void fail(struct service *service, const char *why)
     service->failed = true;
     service->may_run = service->may_run && !service->wanted;
     report(service, IPC_SERVICE_FAILED, why);
-    (void)uv_timer_start(&service->services->again, on_again, AGAIN_MS, 0);
+    if (service->may_run && service->quick_retries < SOON_TRIES) {
+        service->quick_retries++;
+        (void)uv_timer_start(again, on_again, SOON_MS, 0);
+    } else if (uv_is_active((uv_handle_t *)again) == 0) {
+        (void)uv_timer_start(again, on_again, AGAIN_MS, 0);
+    }
 }
 
 static void on_ended(void *arg, enum spawn_end end, int number, const char *line)
@@ -168,6 +178,7 @@ static void run(struct service *service)
     order.waits = service->wanted || conf_vip_stop_wait_ns(section) != 0;
     if (service->wanted) {
         service->may_run = true;
+        service->quick_retries = 0;
         report(service, IPC_SERVICE_STARTING, "");
     }
     error = give(service->services, &order, &service->spawn);

@@ -25,7 +25,8 @@ struct service {
     uint32_t units; /* hash of their names, when they were ordered last */
     bool failed;    /* the last start */
     bool may_run;   /* a start was ordered and has not failed, and no stop has succeeded since */
-    struct spawn *spawn; /* systemctl */
+    unsigned quick_retries; /* of the stop, since the last start */
+    struct spawn *spawn;    /* systemctl */
 };
 
 struct services {

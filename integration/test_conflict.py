@@ -228,7 +228,8 @@ def test_a_node_behind_a_firewall_is_told_by_its_name_and_not_as_a_stranger(make
     cluster = make_cluster(2, vip={"web": vip})
     cluster.start()
     cluster.settle("n1")
-    cluster.net.rules.append("meta l4proto udp drop")  # the rest of the link is as it was
+    cluster.net.rules.append("meta l4proto udp drop")
+    cluster.net.rules.append("arp saddr ip 0.0.0.0 drop")  # else link probes keep n2 from claiming
     cluster.net.apply()
     cluster.wait_until(lambda: cluster.holders() == {"n1", "n2"}, "both hold")
 

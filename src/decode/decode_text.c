@@ -269,7 +269,8 @@ static void print_understands(const struct decode_text *text, unsigned understan
         {RECORD_BRIEF, "its addresses live for 1.75 intervals at most"},
         {RECORD_BRIEFER, "its addresses live for 1.7 intervals at most"},
         {RECORD_PACE, "understands a pace"},
-        {~(unsigned)RECORD_UNDERSTANDS_ALL, "understands more, of a later version"},
+        {RECORD_DEAF, "receives nothing"},
+        {~(unsigned)(RECORD_UNDERSTANDS_ALL | RECORD_DEAF), "understands more, of a later version"},
     };
 
     for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++)

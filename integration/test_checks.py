@@ -392,3 +392,17 @@ def test_the_engine_links_nothing_that_a_check_needs():
     assert "libuv" in linked
     for library in ("curl", "jansson", "libnl"):
         assert library not in linked
+
+
+def test_a_check_that_fails_on_all_nodes_moves_nothing(make_cluster):
+    """n2 would not run its check for another minute: only a fresh result keeps it from claiming."""
+    cluster = with_flags(make_cluster, nodes=2)
+    slow = flag_check(interval="60s", exec=[*TRUE, str(cluster["n2"].directory / "fit")])
+    cluster["n2"].write_config({**cluster.config, "check": {"fit": slow}})
+    cluster.start().settle("n1")
+    cluster.wait_until(lambda: check_of(cluster["n2"])["ok"], "n2 is healthy")
+    unfit(cluster, "n2")
+    unfit(cluster, "n1")
+    cluster.wait_until(lambda: check_of(cluster["n2"])["ok"] is False, "n2 checks again")
+    cluster.quiet(1, lambda: cluster.holders() == {"n1"})
+    assert cluster.changes() == 1

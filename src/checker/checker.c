@@ -97,7 +97,10 @@ static bool tell_next(struct checker *checker)
     if (length == -EAGAIN || length == -EINTR)
         return false;
     if (length > 0 && ipc_news_are_valid(news, (size_t)length)) {
-        hook_call(&checker->hook, news);
+        if (news->event == IPC_NEWS_RECHECK)
+            tasks_run_now(&checker->tasks, news->check);
+        else
+            hook_call(&checker->hook, news);
         return true;
     }
     if (length > 0) {

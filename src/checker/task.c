@@ -143,6 +143,12 @@ void task_begin(struct task *task)
     start_in(task, 0);
 }
 
+void task_run_now(struct task *task)
+{
+    if (!task->running)
+        start_in(task, 0);
+}
+
 void task_go_on(struct task *task)
 {
     /* The checker compares the addresses that a swarm names with those of the VIPs. */

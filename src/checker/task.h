@@ -76,6 +76,9 @@ void task_begin(struct task *task);
 /* The same check stands in another configuration, to which conf, check and node refer now. What
  * runs runs on; the next start is due as this configuration says. */
 void task_go_on(struct task *task);
+
+/* Starts a run now, unless one is under way. */
+void task_run_now(struct task *task);
 /* Gives up what runs, and starts nothing more. */
 void task_end(struct task *task);
 /* Is an ended task, or a program of it, still in use by the loop? */

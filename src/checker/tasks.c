@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 
 /* The task that runs the same check already, which is taken out of `running`; or NULL. */
 static struct task *take_out(struct tasks *tasks, const struct conf *conf, unsigned check)
@@ -111,6 +112,13 @@ int tasks_take(struct tasks *tasks, const struct ipc_checker_setup *setup)
     }
     choose_teller(tasks);
     return result;
+}
+
+void tasks_run_now(struct tasks *tasks, const char *name)
+{
+    for (unsigned i = 0; i < CONF_CHECKS_MAX; i++)
+        if (tasks->running[i] != NULL && strcmp(tasks->running[i]->check->name, name) == 0)
+            task_run_now(tasks->running[i]);
 }
 
 void tasks_hear(struct tasks *tasks, const struct ipc_neighbour *answer)

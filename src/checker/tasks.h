@@ -27,6 +27,9 @@ int tasks_take(struct tasks *tasks, const struct ipc_checker_setup *setup);
 /* The supervisor has something to say about a gateway. */
 void tasks_hear(struct tasks *tasks, const struct ipc_neighbour *answer);
 
+/* Starts the check of that name now, unless it is running. */
+void tasks_run_now(struct tasks *tasks, const char *name);
+
 void tasks_end(struct tasks *tasks);
 /* Frees the memory of those that have ended, and to which nothing refers any more: all of them once
  * the loop has nothing left to do. */

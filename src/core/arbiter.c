@@ -154,6 +154,9 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
     }
     switch (arbiter->state) {
     case VIP_STANDBY:
+        if (arbiter->rechecked.ns != 0) {
+            deadline = mono_min(deadline, mono_add(arbiter->rechecked, RECHECK_PATIENCE_NS));
+        }
         if (arbiter->released_to != NODE_NONE) {
             deadline = mono_min(deadline, claim_successor_deadline(core, vip));
         }

@@ -7,6 +7,7 @@
 #include "claim.h"
 
 #include "election.h"
+#include "fitness.h"
 #include "kept.h"
 #include "lease.h"
 #include "majority.h"
@@ -327,14 +328,56 @@ static void judge_successor(struct core *core, uint8_t vip)
     }
 }
 
+/* The checks whose older results may be all that ranks this node above the holder. */
+static uint64_t checks_to_confirm(const struct core *core, uint8_t vip)
+{
+    uint8_t holder = election_holder(core, vip);
+    if (holder == NODE_NONE || members_entry(core, holder, vip)->state != VIP_HOLDING ||
+        election_tier(core, vip, holder) == TIER_DRAINED) {
+        return 0;
+    }
+    uint64_t checks = fitness_checks(core, vip);
+    for (uint8_t check = 0; check < core->config.check_count; check++) {
+        bool matters = core->config.checks[check].weight != 0 ||
+                       election_tier(core, vip, holder) == TIER_UNHEALTHY;
+        checks &= matters ? checks : ~BIT(check);
+    }
+    return checks;
+}
+
+/* What made the holder's check fail may fail this node's too: it runs its own again before it
+ * claims [SPEC R79]. */
+static bool is_health_confirmed(struct core *core, uint8_t vip)
+{
+    struct arbiter *arbiter = &core->arbiters[vip];
+    bool begins = arbiter->rechecked.ns == 0;
+    uint64_t waiting = 0;
+    for (uint64_t left = checks_to_confirm(core, vip); left != 0; left &= left - 1) {
+        uint8_t check = (uint8_t)__builtin_ctzll(left);
+        struct health *health = &core->health[check];
+        if (begins && health->rechecked.ns != core->now.ns) { /* once for all VIPs */
+            health->rechecked = core->now;
+            outbox_action(core, ACTION_RECHECK)->recheck.check = check;
+        }
+        waiting |= begins || !mono_before(arbiter->rechecked, health->heard) ? BIT(check) : 0;
+    }
+    arbiter->rechecked = begins ? core->now : arbiter->rechecked;
+    return waiting == 0 || mono_elapsed(core->now, arbiter->rechecked) >= RECHECK_PATIENCE_NS;
+}
+
 void claim_begin(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     judge_successor(core, vip);
     if (arbiter->elected != core->config.self || core->phase != PHASE_SERVING ||
         start_is_asking(core, vip)) {
+        arbiter->rechecked = (struct mono){0};
         return;
     }
+    if (!is_health_confirmed(core, vip)) {
+        return;
+    }
+    arbiter->rechecked = (struct mono){0};
     arbiter->claim_rounds = 0;
     arbiter->claim_next = core->now;
     arbiter->waits_since = core->now;

@@ -4,6 +4,9 @@
 
 #include "state.h"
 
+/* The longest wait for fresh results of the checks before a claim [SPEC R79]. */
+#define RECHECK_PATIENCE_NS NS_PER_S
+
 void claim_forgive(struct core *core, uint8_t vip);
 void claim_begin(struct core *core, uint8_t vip);
 void claim_step(struct core *core, uint8_t vip);

@@ -67,6 +67,21 @@ bool fitness_has(const struct core *core, uint8_t vip, enum check_state state, b
     return false;
 }
 
+uint64_t fitness_checks(const struct core *core, uint8_t vip)
+{
+    uint32_t group = core->config.vips[vip].group;
+    uint64_t ret = 0;
+    for (uint8_t other = 0; other < core->config.vip_count; other++) {
+        if (other != vip && (group == ID_NONE || core->config.vips[other].group != group)) {
+            continue;
+        }
+        for (uint8_t check = 0; check < core->config.check_count; check++) {
+            ret |= concerns(&core->config.checks[check], other) ? BIT(check) : 0;
+        }
+    }
+    return ret;
+}
+
 bool fitness_of_node(const struct core *core)
 {
     for (uint8_t check = 0; check < core->config.check_count; check++) {

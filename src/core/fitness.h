@@ -20,5 +20,7 @@ bool fitness_swarm_is(const struct core *core, uint8_t vip, enum availability av
 bool fitness_swarm_drains(const struct core *core);
 /* Is a check of the VIP in that state, with newest results that contradict it or not? */
 bool fitness_has(const struct core *core, uint8_t vip, enum check_state state, bool is_turning);
+/* Bit per check that concerns the VIP or another one of its group. */
+uint64_t fitness_checks(const struct core *core, uint8_t vip);
 
 #endif

@@ -150,6 +150,7 @@ struct arbiter {
     struct mono holder_since;
     struct mono vacant_since; /* MONO_NEVER: somebody holds or claims it */
     struct mono ready_at;     /* preempt_delay ends */
+    struct mono rechecked;    /* its checks were run again before a claim; 0: they were not */
     uint8_t claim_rounds;
     struct mono claim_next;
     struct mono waits_since; /* for other claimants; `claimants` are those that it knows of */
@@ -236,7 +237,8 @@ struct health {
     bool trusted;   /* added by a reload while this node held a VIP: passes until it fails */
     uint8_t streak; /* results in a row that say otherwise */
     struct mono since;
-    struct mono heard; /* the last result, where there is one */
+    struct mono rechecked; /* the last ACTION_RECHECK */
+    struct mono heard;     /* the last result, where there is one */
 };
 
 /* What is known of the Docker Swarm that this node is in. */

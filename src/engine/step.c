@@ -5,6 +5,7 @@
 #include "log/log.h"
 #include "report.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 _Static_assert(ALL_ADDRESSES == IPC_ALL_ADDRESSES, "one word for all");
@@ -79,6 +80,7 @@ static void carry_out_address(struct engine *engine, const struct action *action
             keeper_link_deadline(keeper, vip, action->address.until);
         }
         break;
+    case ACTION_RECHECK:
     case ACTION_CHANGE:
     case ACTION_STOPPED:
     case ACTION_CLONED:
@@ -132,6 +134,18 @@ static bool carry_out_sends(struct engine *engine)
     return can_send(engine, taken, refused);
 }
 
+/* Without memory for the order, the core goes on after its patience. */
+static void order_recheck(struct engine *engine, uint8_t check)
+{
+    struct ipc_news *news = calloc(1, ipc_news_size(0));
+
+    if (news != NULL) {
+        news->event = IPC_NEWS_RECHECK;
+        ipc_text_set(news->check, sizeof news->check, engine->conf.checks[check].name);
+        checker_link_tell(&engine->checker, news);
+    }
+}
+
 static void carry_out_rest(struct engine *engine, const struct action *action, bool sent)
 {
     switch (action->type) {
@@ -139,6 +153,9 @@ static void carry_out_rest(struct engine *engine, const struct action *action, b
         if (sent || engine->mute) {
             carry_out_address(engine, action); /* mute: the core knows, and gives it all the same */
         }
+        break;
+    case ACTION_RECHECK:
+        order_recheck(engine, action->recheck.check);
         break;
     case ACTION_CHANGE:
         report_change(engine, &action->change);

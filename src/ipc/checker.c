@@ -116,10 +116,11 @@ static bool addresses_are_valid(const struct ipc_news *news)
 bool ipc_news_are_valid(const void *bytes, size_t length)
 {
     const struct ipc_news *news = bytes;
-    const bool is_health = length >= sizeof(*news) && news->event == IPC_NEWS_HEALTH;
+    const bool is_health = length >= sizeof(*news) && news->event >= IPC_NEWS_HEALTH;
 
-    if (length < sizeof(*news) || news->event < IPC_NEWS_HOLDING || news->event > IPC_NEWS_HEALTH ||
-        news->address_count > CONF_ADDRESSES_MAX || length != ipc_news_size(news->address_count))
+    if (length < sizeof(*news) || news->event < IPC_NEWS_HOLDING ||
+        news->event > IPC_NEWS_RECHECK || news->address_count > CONF_ADDRESSES_MAX ||
+        length != ipc_news_size(news->address_count))
         return false;
     return text_is_valid(news->state, sizeof(news->state)) &&
            text_is_valid(news->reason, sizeof(news->reason)) &&

@@ -196,6 +196,7 @@ static void check_address(struct core_guard *guard, const struct action *action,
         MUST((action->keep.others >> guard->config->self & 1) == 0);
         MUST(config->keep_connections_ns != 0);
         break;
+    case ACTION_RECHECK:
     case ACTION_CHANGE:
     case ACTION_STOPPED:
     case ACTION_CLONED:
@@ -365,6 +366,8 @@ void core_guard_step(struct core_guard *guard, const struct event *event)
             guard->ended = guard->stopping;
         else if (action->type == ACTION_CLONED)
             guard->ended = true;
+        else if (action->type == ACTION_RECHECK)
+            MUST(action->recheck.check < guard->config->check_count);
         else
             check_address(guard, action, event);
     }

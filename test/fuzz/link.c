@@ -93,6 +93,7 @@ static void carry_out(struct lab *lab, const struct action *action)
         break;
     case ACTION_KEEP:
         break;
+    case ACTION_RECHECK:
     case ACTION_CHANGE:
         tell_checker(lab, &action->change);
         break;

@@ -208,6 +208,11 @@ static void news_of_core(struct cluster *cluster, uint8_t node, const struct act
         cluster_tell(cluster, (struct cluster_news){
                                   .type = NEWS_CHANGE, .node = node, .change = &action->change});
         break;
+    case ACTION_RECHECK: /* cluster_kernel() fills in the result */
+        cluster_tell_frame(
+            cluster, node,
+            (struct event){.type = EVENT_CHECK, .check.check = action->recheck.check});
+        break;
     case ACTION_STOPPED:
     case ACTION_CLONED:
         if (cluster->config.trace != NULL) {
@@ -363,6 +368,10 @@ void cluster_deliver(struct cluster *cluster, uint8_t node, struct event event,
                      struct packet *packet)
 {
     struct host *host = &cluster->hosts[node];
+    if (event.type == EVENT_CHECK) {
+        uint64_t bit = UINT64_C(1) << event.check.check;
+        host->failing = event.check.passed ? host->failing & ~bit : host->failing | bit;
+    }
     if (!host->alive) {
         free(packet);
     } else if (cluster->now_ns < host->stalled_until_ns) {

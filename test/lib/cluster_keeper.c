@@ -166,6 +166,7 @@ void cluster_obey(struct cluster *cluster, uint8_t node, const struct action *ac
             keep_deadline(cluster, node, vip, action->address.until.ns);
         }
         break;
+    case ACTION_RECHECK:
     case ACTION_CHANGE:
     case ACTION_STOPPED:
     case ACTION_CLONED:
@@ -289,6 +290,9 @@ void cluster_kernel(struct cluster *cluster, struct item *item)
         item->at_ns = host->frozen_until_ns;
         cluster_push(cluster, *item);
         return;
+    }
+    if (item->event.type == EVENT_CHECK) {
+        item->event.check.passed = (host->failing >> item->event.check.check & 1) == 0;
     }
     if (item->event.type == EVENT_ADDRESS) {
         touch(cluster, item->node, &item->event);

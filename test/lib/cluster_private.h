@@ -118,6 +118,7 @@ struct host {
     uint64_t life;
     uint8_t priority;
     bool alive;
+    uint64_t failing;         /* bit per check whose next run fails */
     bool deaf;                /* it receives nothing */
     bool link_down;           /* that of the heartbeats */
     uint32_t vips_down;       /* bit per VIP whose interface is down */

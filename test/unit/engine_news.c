@@ -106,7 +106,7 @@ static bool is_valid_but_for(void (*spoil)(struct ipc_news *news), size_t more)
     }
 
 SPOIL(nothing, (void)news)
-SPOIL(event, news->event = IPC_NEWS_HEALTH + 1)
+SPOIL(event, news->event = IPC_NEWS_RECHECK + 1)
 SPOIL(vip, news->vip[0] = '\0')
 SPOIL(check, news->check[0] = 'c')
 SPOIL(state, memset(news->state, 'x', sizeof news->state))

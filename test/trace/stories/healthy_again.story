@@ -22,21 +22,21 @@ gap
 [  150.333] A vip0 holder - -> A: nobody held it
 [  150.485] B vip0 holder - -> A: heard from it
 [ 3000.000] A check0 ok -> failed: the check fails
-[ 3000.266] B vip0 standby -> claiming (A): the holder is not healthy
-[ 3000.519] A vip0 holding -> releasing (B): a preferred node claims it
-[ 3000.579] A vip0 releasing -> standby (B): a preferred node claims it
-[ 3000.763] B vip0 claiming -> holding (A): the holder is not healthy
-[ 3000.763] B vip0 holder A -> B: the holder handed it over
-[ 3000.949] A vip0 holder A -> B: a preferred node claims it
+[ 3000.366] B vip0 standby -> claiming (A): the holder is not healthy
+[ 3000.619] A vip0 holding -> releasing (B): a preferred node claims it
+[ 3000.679] A vip0 releasing -> standby (B): a preferred node claims it
+[ 3000.863] B vip0 claiming -> holding (A): the holder is not healthy
+[ 3000.863] B vip0 holder A -> B: the holder handed it over
+[ 3001.049] A vip0 holder A -> B: a preferred node claims it
 [ 3100.000] B check0 ok -> failed: the check fails
 = vip0: B
 # A is healthy again
 [ 6100.000] A check0 failed -> ok: the check passes
-[ 6100.000] A vip0 standby -> claiming (B): the holder is not healthy
-[ 6100.306] B vip0 holding -> releasing (A): a preferred node claims it
-[ 6100.366] B vip0 releasing -> standby (A): a preferred node claims it
-[ 6100.603] A vip0 claiming -> holding (B): the holder is not healthy
-[ 6100.603] A vip0 holder B -> A: the holder handed it over
-[ 6100.760] B vip0 holder B -> A: a preferred node claims it
+[ 6100.100] A vip0 standby -> claiming (B): the holder is not healthy
+[ 6100.383] B vip0 holding -> releasing (A): a preferred node claims it
+[ 6100.443] B vip0 releasing -> standby (A): a preferred node claims it
+[ 6100.640] A vip0 claiming -> holding (B): the holder is not healthy
+[ 6100.640] A vip0 holder B -> A: the holder handed it over
+[ 6100.829] B vip0 holder B -> A: a preferred node claims it
 = vip0: A
-= no holder for 0.237 ms at most
+= no holder for 0.197 ms at most

@@ -27,32 +27,32 @@ gap
 [  150.859] C vip0 holder - -> A: heard from it
 [  150.896] B vip0 holder - -> A: heard from it
 [ 3000.000] A check0 ok -> failed: the check fails
-[ 3000.074] B vip0 standby -> claiming (A): the holder is not healthy
-[ 3000.359] A vip0 holding -> releasing (B): a preferred node claims it
-[ 3000.419] A vip0 releasing -> standby (B): a preferred node claims it
-[ 3000.797] B vip0 claiming -> holding (A): the holder is not healthy
-[ 3000.797] B vip0 holder A -> B: the holder handed it over
-[ 3000.921] C vip0 holder A -> B: the holder handed it over
-[ 3001.132] A vip0 holder A -> B: a preferred node claims it
+[ 3000.174] B vip0 standby -> claiming (A): the holder is not healthy
+[ 3000.459] A vip0 holding -> releasing (B): a preferred node claims it
+[ 3000.519] A vip0 releasing -> standby (B): a preferred node claims it
+[ 3000.897] B vip0 claiming -> holding (A): the holder is not healthy
+[ 3000.897] B vip0 holder A -> B: the holder handed it over
+[ 3001.021] C vip0 holder A -> B: the holder handed it over
+[ 3001.232] A vip0 holder A -> B: a preferred node claims it
 = vip0: B
 [ 3500.000] B check0 ok -> failed: the check fails
-[ 3500.259] C vip0 standby -> claiming (B): the holder is not healthy
-[ 3500.559] B vip0 holding -> releasing (C): a preferred node claims it
-[ 3500.619] B vip0 releasing -> standby (C): a preferred node claims it
-[ 3501.030] C vip0 claiming -> holding (B): the holder is not healthy
-[ 3501.030] C vip0 holder B -> C: the holder handed it over
-[ 3501.087] B vip0 holder B -> C: a preferred node claims it
-[ 3501.292] A vip0 holder B -> C: the holder handed it over
+[ 3500.359] C vip0 standby -> claiming (B): the holder is not healthy
+[ 3500.659] B vip0 holding -> releasing (C): a preferred node claims it
+[ 3500.719] B vip0 releasing -> standby (C): a preferred node claims it
+[ 3501.130] C vip0 claiming -> holding (B): the holder is not healthy
+[ 3501.130] C vip0 holder B -> C: the holder handed it over
+[ 3501.187] B vip0 holder B -> C: a preferred node claims it
+[ 3501.392] A vip0 holder B -> C: the holder handed it over
 [ 4000.000] C check0 ok -> failed: the check fails
 = vip0: C
 [ 4500.000] B check0 failed -> ok: the check passes
-[ 4500.000] B vip0 standby -> claiming (C): the holder is not healthy
-[ 4500.281] C vip0 holding -> releasing (B): a preferred node claims it
-[ 4500.341] C vip0 releasing -> standby (B): a preferred node claims it
-[ 4500.706] B vip0 claiming -> holding (C): the holder is not healthy
-[ 4500.706] B vip0 holder C -> B: the holder handed it over
-[ 4500.988] C vip0 holder C -> B: a preferred node claims it
-[ 4501.012] A vip0 holder C -> B: the holder handed it over
+[ 4500.100] B vip0 standby -> claiming (C): the holder is not healthy
+[ 4500.217] C vip0 holding -> releasing (B): a preferred node claims it
+[ 4500.277] C vip0 releasing -> standby (B): a preferred node claims it
+[ 4500.535] B vip0 claiming -> holding (C): the holder is not healthy
+[ 4500.535] B vip0 holder C -> B: the holder handed it over
+[ 4500.790] A vip0 holder C -> B: the holder handed it over
+[ 4500.865] C vip0 holder C -> B: a preferred node claims it
 = vip0: B
 = two holders for 0.000 ms
 = no holder for 0.410 ms at most

@@ -30,6 +30,7 @@ enum action_type {
     ACTION_VERIFY,         /* `address`: one ARP probe, for address `index` alone */
     /* last: after the datagrams */
     ACTION_DEADLINE, /* `address`: the addresses of the VIP live until `until` */
+    ACTION_RECHECK,  /* `recheck`: run that check now [SPEC R79] */
     ACTION_CHANGE,   /* `change`: for the log, the list of events and hooks */
     ACTION_STOPPED,  /* the node has shut down cleanly */
     ACTION_CLONED,   /* another running daemon has proved to be this node: stop with a message */
@@ -217,6 +218,9 @@ struct action {
             uint8_t rank;   /* ACTION_LINK_PROBE: priority of a healthy holder, else 0 */
             uint8_t mac[6]; /* ACTION_LINK_REPLY */
         } link;
+        struct {
+            uint8_t check;
+        } recheck;
         struct change change;
     };
 };

@@ -101,6 +101,7 @@ enum ipc_news_event {
     IPC_NEWS_CONFLICT,    /* another node holds it too, or a foreign host uses it */
     IPC_NEWS_REASSERT,    /* and does not any more, while this one does: say again where it is */
     IPC_NEWS_HEALTH,      /* a check of this node has failed, or is ok again */
+    IPC_NEWS_RECHECK,     /* not for the hook: run `check` now */
 };
 
 #define IPC_NEWS_STATE_MAX  16

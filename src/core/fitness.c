@@ -105,6 +105,17 @@ bool fitness_of_vip(const struct core *core, uint8_t vip)
     return true;
 }
 
+bool fitness_has_failed(const struct core *core, uint8_t vip)
+{
+    for (uint8_t check = 0; check < core->config.check_count; check++) {
+        if (core->health[check].state == CHECK_FAILED &&
+            concerns(&core->config.checks[check], vip)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 uint8_t fitness_priority(const struct core *core, uint8_t vip)
 {
     int priority = core->config.vips[vip].priority;

@@ -6,6 +6,7 @@
  */
 #include "kept.h"
 
+#include "group.h"
 #include "members.h"
 #include "outbox.h"
 
@@ -116,7 +117,7 @@ void kept_release(struct core *core, uint8_t vip, enum reason reason)
     struct kept *kept = &core->kept[vip];
     const struct arbiter *arbiter = &core->arbiters[vip];
     if (span_ns(core, vip) == 0 || arbiter->released_to == NODE_NONE || !arbiter->in_kernel ||
-        arbiter->link_down || !is_planned(reason)) {
+        arbiter->link_down || !is_planned(reason) || group_fitness(core, vip).has_failed) {
         return;
     }
     kept->count = KEPT_UNKNOWN;
@@ -221,6 +222,9 @@ static enum reason why_serving_ends(const struct core *core, uint8_t vip)
     if (has_vip(core, vip) && !core->arbiters[vip].removing) {
         return REASON_KEPT_OWN;
     }
+    if (group_fitness(core, vip).has_failed) {
+        return REASON_KEPT_UNHEALTHY;
+    }
     return mono_reached(core->now, kept->until) ? REASON_KEPT_EXPIRED : REASON_KEPT_ENDED;
 }
 
@@ -268,7 +272,7 @@ void kept_step(struct core *core, bool changed)
         if (!is_used(core, vip) || (!changed && !due)) {
             continue;
         }
-        if (mono_reached(core->now, kept->until)) {
+        if (mono_reached(core->now, kept->until) || group_fitness(core, vip).has_failed) {
             kept->count = 0;
         }
         uint64_t others = others_of(core, vip);

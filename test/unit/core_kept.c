@@ -291,6 +291,48 @@ static void test_a_reload_may_end_it_or_make_it_shorter(void **unused)
     }
 }
 
+static void check_says(struct core *core, bool passed)
+{
+    step(core, 0, (struct event){.type = EVENT_CHECK, .check = {.passed = passed}});
+}
+
+static struct core *checking_core(int weight)
+{
+    struct core *core = keeping_core();
+    core->config.check_count = 1;
+    core->config.checks[0] =
+        (struct core_check){.rise = 1, .fall = 1, .weight = (int16_t)weight, .is_general = true};
+    core->health[0].state = CHECK_OK;
+    return core;
+}
+
+static void test_a_move_caused_by_a_failed_check_keeps_nothing(void **unused)
+{
+    (void)unused;
+    for (int weight = 0; weight >= -10; weight -= 10) {
+        struct core *core = checking_core(weight);
+        check_says(core, false);
+        hand_over(core);
+        assert_int_equal(core->record.vips[0].kept, 0);
+        free(core);
+    }
+}
+
+static void test_a_check_that_fails_after_the_move_ends_it(void **unused)
+{
+    (void)unused;
+    for (int weight = 0; weight >= -10; weight -= 10) {
+        struct core *core = checking_core(weight);
+        hand_over(core);
+        kernel_says(core, ADDRESS_REMOVED, 0);
+        answer(core, 30);
+        check_says(core, false);
+        assert_false(ordered().keep.serves);
+        assert_int_equal(core->record.vips[0].kept, 0);
+        free(core);
+    }
+}
+
 static void test_switched_off_nothing_is_ordered(void **unused)
 {
     (void)unused;
@@ -434,6 +476,8 @@ int main(void)
         cmocka_unit_test(test_what_an_earlier_run_left_is_served_on),
         cmocka_unit_test(test_a_former_holder_that_shuts_down_orders_all_of_the_time),
         cmocka_unit_test(test_a_reload_may_end_it_or_make_it_shorter),
+        cmocka_unit_test(test_a_move_caused_by_a_failed_check_keeps_nothing),
+        cmocka_unit_test(test_a_check_that_fails_after_the_move_ends_it),
         cmocka_unit_test(test_switched_off_nothing_is_ordered),
         cmocka_unit_test(test_a_holder_passes_on_as_soon_as_nothing_is_in_the_way),
         cmocka_unit_test(test_a_refusal_outlasts_the_order_that_cleans_up),

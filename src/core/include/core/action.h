@@ -104,6 +104,7 @@ enum action_type {
     X(KEPT_ELSEWHERE, "a former holder still serves connections")                                 \
     X(KEPT_ENDED, "the last of them has ended")                                                   \
     X(KEPT_EXPIRED, "keep_connections is over")                                                   \
+    X(KEPT_UNHEALTHY, "a check failed on this node")                                              \
     X(KEPT_OWN, "this node takes the VIP back")                                                   \
     X(KEPT_REFUSED, "this host cannot keep them")                                                 \
     X(KEPT_NOWHERE, "no former holder within reach has any left")                                 \

@@ -67,13 +67,18 @@ static struct vip_view seen(const struct core *core)
 }
 
 /* Node 1, preferred, claims what this node holds. */
-static void hand_over(struct core *core)
+static void hear_claim(struct core *core)
 {
-    hold(core);
     struct record claimant = record_of(1, 1, VIP_CLAIMING);
     claimant.vips[0].priority = 250;
     hear(core, 1, &claimant);
     assert_int_equal(count(ACTION_ADDRESS_REMOVE), 1);
+}
+
+static void hand_over(struct core *core)
+{
+    hold(core);
+    hear_claim(core);
 }
 
 /* It has released the VIP to node 1, and serves so many connections. */
@@ -311,8 +316,9 @@ static void test_a_move_caused_by_a_failed_check_keeps_nothing(void **unused)
     (void)unused;
     for (int weight = 0; weight >= -10; weight -= 10) {
         struct core *core = checking_core(weight);
+        hold(core);
         check_says(core, false);
-        hand_over(core);
+        hear_claim(core);
         assert_int_equal(core->record.vips[0].kept, 0);
         free(core);
     }

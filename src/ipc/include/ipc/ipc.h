@@ -67,7 +67,9 @@ enum ipc_type {
     /* keeper to engine */
     IPC_ADDED = 32, /* `error` 0: every address is in the kernel; else -errno, and what was added is
                        removed, as far as the kernel does that: IPC_REMOVED tells */
-    IPC_REMOVED,    /* `error` 0: none of the addresses is in the kernel any more; else -errno */
+    IPC_REMOVED,    /* `error` 0: none of the addresses is in the kernel any more; else -errno.
+                       In mode quorum it waits for the VIP's units to stop, at most for
+                       service_stop_timeout */
     IPC_LOST,  /* an address that the engine holds is gone; `reason` says why; the others may remain
                 */
     IPC_FRAME, /* another host, `mac`, uses address `address` of `vip`: it sent an ARP packet with

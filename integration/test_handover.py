@@ -67,6 +67,19 @@ def test_a_drain_waits_for_the_stop(make_cluster):
     database.assert_n2_waits_for_the_stop()
 
 
+def test_status_names_the_stop_that_a_drain_waits_for(make_cluster):
+    database = Database(make_cluster)
+    cluster = database.cluster
+    assert cluster["n1"].tool("drain").returncode == 0
+    database.wait("n1 stopping")
+    cluster.quiet(4, lambda: "n2 start" not in database.events())  # longer than kernel_lease + 1 s
+    for name in cluster.nodes:
+        problems = " ".join(cluster[name].status()["problems"])
+        assert "until its service has stopped on n1" in problems
+        assert "no other candidate lives" not in problems
+    database.assert_n2_waits_for_the_stop()
+
+
 def test_a_clean_shutdown_waits_for_the_stop(make_cluster):
     database = Database(make_cluster)
     database.cluster["n1"].process.send_signal(signal.SIGTERM)

@@ -315,6 +315,27 @@ static void judge_routes(const struct view *view, const json_t *vip)
     }
 }
 
+/* Is the VIP on its way to another node? A node that releases it is `holder`, but not in `holders`.
+ * In mode quorum that lasts until the service has stopped. */
+static bool judge_switchover(const struct view *view, const json_t *vip, const char *holder)
+{
+    const char *name = facts_text_or(vip, "name", "?");
+    const json_t *holders = json_object_get(vip, "holders");
+
+    if (!json_is_array(holders) || json_array_size(holders) > 0)
+        return facts_is(vip, "state", "claiming");
+    if (facts_is(vip, "mode", "quorum") && json_is_object(json_object_get(vip, "service")))
+        problems_add(view, STATUS_WARNING,
+                     "VIP %s is not served until its service has stopped on %s, or "
+                     "service_stop_timeout is over: type 'systemctl list-jobs' on %s",
+                     name, holder, holder);
+    else if (facts_number(vip, "tier") > 0)
+        problems_add(view, STATUS_WARNING,
+                     "VIP %s is being released by %s: if that lasts, type 'vipgossip doctor' on %s",
+                     name, holder, holder);
+    return true;
+}
+
 /* Unhealthy or drained nodes serve when nobody else lives (fail_open). */
 static void judge_tier(const struct view *view, const json_t *vip)
 {
@@ -322,7 +343,7 @@ static void judge_tier(const struct view *view, const json_t *vip)
     const char *holder = facts_text(vip, "holder");
     const int64_t tier = facts_number(vip, "tier");
 
-    if (holder == NULL)
+    if (holder == NULL || judge_switchover(view, vip, holder))
         return;
     if (tier == TIER_UNHEALTHY)
         problems_add(view, STATUS_WARNING,

@@ -58,10 +58,7 @@ def served_by(cluster, address):
     ("dummy0", VIP6, None), ("lo", VIP6, None)])
 def test_clients_are_served_although_every_node_has_a_silent_copy(make_cluster, device, address,
                                                                   where):
-    web = {"address": [address]}
-    if device == "lo":  # where kept connections would put their own copy
-        web["keep_connections"] = "0s"
-    cluster = make_cluster(2, vip={"web": web})
+    cluster = make_cluster(2, vip={"web": {"address": [address]}})
     for name in cluster.nodes:
         add_copy(cluster.net.hosts[name], device, address)
         if where is not None:
@@ -74,6 +71,29 @@ def test_clients_are_served_although_every_node_has_a_silent_copy(make_cluster, 
     wait_state(cluster, "n2", "holding")
     cluster.wait_until(lambda: served_by(cluster, address) == "n2", "n2 serves")
     assert address in cluster.net.hosts["n1"].ns.run("ip", "addr", "show", device)
+
+
+@pytest.mark.parametrize("address", [VIP, VIP6])
+def test_kept_connections_leave_a_copy_on_lo_alone(make_cluster, address):
+    cluster = make_cluster(2, vip={"web": {"address": [address], "keep_connections": "1m"}})
+    host = cluster.net.hosts["n1"]
+    add_copy(host, "lo", address)
+    ignore_arp(host, "all")
+    before = host.ns.run("ip", "addr", "show", "lo")
+    cluster.start()
+    wait_state(cluster, "n1", "holding")
+    cluster.wait_agreed("n1")
+    with contextlib.ExitStack() as stack:
+        with host.ns.inside():
+            stack.enter_context(socket.create_server(
+                ("", 81), family=socket.AF_INET6 if ":" in address else socket.AF_INET))
+        with cluster.net.hosts[network.CLIENT].ns.inside():
+            stack.enter_context(socket.create_connection((address, 81), 5))
+        assert cluster["n1"].tool("drain").returncode == 0
+        wait_state(cluster, "n2", "holding")
+        cluster.wait_until(lambda: cluster["n1"].vip()["kept_connections"]["error"], "a refusal")
+    assert host.ns.run("ip", "addr", "show", "lo") == before
+    cluster.wait_until(lambda: served_by(cluster, address) == "n2", "n2 serves")
 
 
 def test_a_copy_is_a_conflict_exactly_while_the_host_answers_for_it(make_cluster):

@@ -168,18 +168,11 @@ static void put_address(struct batch *batch, int type, const struct conf_address
     }
 }
 
-int host_serve(const struct host_served *served, uint32_t left_s)
-{
-    batch_begin(served->batch, served->route);
-    for (unsigned i = 0; i < served->count; i++)
-        put_address(served->batch, RTM_NEWADDR, &served->addresses[i], left_s);
-    return batch_run(served->batch, served->route);
-}
-
 struct search {
     const struct host_served *served;
     unsigned count;
     bool is_there[CONF_ADDRESSES_MAX];
+    bool has_foreign_copy; /* an administrator or another program has put one of them there */
 };
 
 static int visit_address(const struct nlmsghdr *answer, void *arg)
@@ -189,11 +182,15 @@ static int visit_address(const struct nlmsghdr *answer, void *arg)
     struct kernel_address found;
 
     if (!kernel_address_parse((struct nlmsghdr *)(uintptr_t)answer, &found) ||
-        !kernel_address_is_served(&found))
+        found.ifindex != KERNEL_LOOPBACK || found.mark == KERNEL_MARK)
         return MNL_CB_OK;
     for (unsigned i = 0; i < served->count; i++) {
         if (!conf_address_equal(&served->addresses[i], &found.address))
             continue;
+        if (!kernel_address_is_served(&found)) {
+            search->has_foreign_copy = true;
+            continue;
+        }
         search->is_there[i] = true;
         search->count++;
     }
@@ -209,6 +206,20 @@ static int search_served(const struct host_served *served, struct search *ret)
     return channel_ask(served->route,
                        channel_request(buffer, RTM_GETADDR, NLM_F_DUMP, &header, sizeof(header)),
                        visit_address, ret);
+}
+
+int host_serve(const struct host_served *served, uint32_t left_s)
+{
+    struct search search;
+
+    /* Adding would give that copy a lifetime, and so remove it in the end. */
+    (void)search_served(served, &search);
+    if (search.has_foreign_copy)
+        return -EEXIST;
+    batch_begin(served->batch, served->route);
+    for (unsigned i = 0; i < served->count; i++)
+        put_address(served->batch, RTM_NEWADDR, &served->addresses[i], left_s);
+    return batch_run(served->batch, served->route);
 }
 
 bool host_serves(const struct host_served *served)

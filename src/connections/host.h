@@ -32,7 +32,8 @@ struct host_served {
     unsigned count; /* CONF_ADDRESSES_MAX at most */
 };
 
-/* Adds or renews them; the kernel removes them when `left_s` is over. 0 or -errno. */
+/* Adds or renews them; the kernel removes them when `left_s` is over. 0 or -errno; -EEXIST: the
+ * loopback interface has another program's copy of one of them. */
 int host_serve(const struct host_served *served, uint32_t left_s);
 
 /* Is one of them there? */

@@ -63,6 +63,18 @@ static bool is_seen_holding(const struct core *core, uint8_t vip, uint8_t node)
            0;
 }
 
+static bool holds_deaf(const struct core *core, uint8_t vip)
+{
+    return core->deaf && core->arbiters[vip].state == VIP_HOLDING && can_probe(core, vip);
+}
+
+/* Would another node take the VIP if this one left it to `node`? That one knows nothing of the
+ * reply on the link, so there would be two holders again [SPEC R77]. */
+static bool has_successor(const struct core *core, uint8_t vip, uint8_t node)
+{
+    return election_best(core, vip, BIT(core->config.self) | BIT(node)) != NODE_NONE;
+}
+
 static void send_probe(struct core *core, uint8_t vip, bool asks_neighbours)
 {
     if (asks_neighbours) {
@@ -84,6 +96,12 @@ void linkprobe_received(struct core *core, struct mono at)
         }
     }
     if (core->deaf && mono_reached(at, core->deaf_since)) {
+        for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+            if (holds_deaf(core, vip)) {
+                core->arbiters[vip].listens =
+                    mono_add(core->now, timing_detection(core->config.interval_ns));
+            }
+        }
         core->deaf = false;
         core->dirty = true;
     }
@@ -99,7 +117,7 @@ static bool outranks(const struct core *core, uint8_t vip, uint8_t node, uint8_t
         return false;
     }
     /* A holder that this node hears probes only if it does not hear this node. */
-    if (is_seen_holding(core, vip, node)) {
+    if (is_seen_holding(core, vip, node) || has_successor(core, vip, node)) {
         return true;
     }
     return own != rank ? own > rank : election_wins_tie(core, vip, core->config.self, node);
@@ -144,6 +162,9 @@ void linkprobe_frame(struct core *core, uint8_t vip, const uint8_t mac[static 6]
     /* Its announcement may overtake the record that says "holding". */
     bool is_seen = is_seen_holding(core, vip, node) ||
                    (members_in(core, vip, IN_STATE(VIP_CLAIMING)) & BIT(node)) != 0;
+    if (!is_seen && mono_before(core->now, core->arbiters[vip].stalemate)) {
+        return;
+    }
     if (!is_seen && mono_elapsed(core->now, probe->sent) >= HOLDING_SPACING_NS) {
         send_probe(core, vip, false);
     }
@@ -167,6 +188,12 @@ static void take_reply(struct core *core, uint8_t vip, uint8_t node)
     if (arbiter->state == VIP_HOLDING) {
         if (is_seen_holding(core, vip, node)) {
             return; /* the records decide [SPEC R67] */
+        }
+        if (has_successor(core, vip, node)) {
+            /* The other holder yields, unless it has a successor too: then the two must not go on
+             * countering each other. */
+            arbiter->stalemate = mono_add(core->now, COUNTER_WINDOW_NS);
+            return;
         }
         vip_release(core, vip, NODE_NONE, REASON_HELD_ON_LINK);
     }
@@ -322,11 +349,6 @@ static void follow(struct core *core, uint8_t vip, uint8_t holder)
     probe_if_due(core, vip);
 }
 
-static bool holds_deaf(const struct core *core, uint8_t vip)
-{
-    return core->deaf && core->arbiters[vip].state == VIP_HOLDING && can_probe(core, vip);
-}
-
 static void step_vip(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -369,6 +391,9 @@ struct mono linkprobe_deadline(const struct core *core)
         const struct linkprobe *probe = &core->arbiters[vip].linkprobe;
         if (holds_deaf(core, vip)) {
             deadline = mono_min(deadline, mono_add(probe->sent, HOLDING_SPACING_NS));
+        }
+        if (mono_before(core->now, core->arbiters[vip].listens)) {
+            deadline = mono_min(deadline, core->arbiters[vip].listens);
         }
         if (probe->waits != REASON_NONE || probe->replied.ns != 0) { /* else the rounds wake it */
             deadline = mono_min(deadline, probe->next);

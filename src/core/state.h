@@ -168,6 +168,8 @@ struct arbiter {
     struct mono retry_at;
     uint64_t rivals;        /* live nodes that hold it beside this one, or are releasing it */
     bool may_yield;         /* to one of them, which does not hear this node */
+    struct mono listens;    /* it was deaf: until then it may not have heard the other holder */
+    struct mono stalemate;  /* until then it leaves a holder on the link alone [SPEC R77] */
     bool has_looked;        /* for rivals, since it holds */
     uint8_t rival;          /* one that holds it, as was told; NODE_NONE */
     uint64_t yielded;       /* live nodes that say that they have released it to this one */

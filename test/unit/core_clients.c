@@ -86,6 +86,42 @@ static void test_a_standby_that_receives_nothing_costs_the_client_nothing(void *
     }
 }
 
+static void test_a_deaf_standby_that_hears_a_third_node_first_takes_no_client(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start(3);
+    cluster_deafen(cluster, B, true);
+    cluster_run(cluster, MS(20000));
+    cluster_hold(cluster, C, B, MS(3000));
+    cluster_hold(cluster, A, B, MS(3020));
+    cluster_run(cluster, MS(2999));
+    uint64_t announcements = cluster_announcements(cluster, B);
+    cluster_deafen(cluster, B, false);
+    cluster_run(cluster, MS(1000));
+    assert_int_equal(cluster_announcements(cluster, B), announcements);
+    expect(cluster, 1U << A, MS(5));
+}
+
+/* The link of the VIP comes back, but the heartbeats of A do not. */
+static void test_a_yield_on_the_link_leaves_no_vacancy_to_a_third_node(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start(3);
+    for (uint8_t other = B; other <= C; other++) {
+        cluster_cut(cluster, A, other, true);
+        cluster_cut(cluster, other, A, true);
+    }
+    cluster_run(cluster, MS(10000));
+    for (uint8_t other = B; other <= C; other++) {
+        cluster_cut_beats(cluster, A, other);
+        cluster_cut_beats(cluster, other, A);
+    }
+    cluster_mark(cluster);
+    cluster_run(cluster, MS(130000)); /* with two periodic announcements */
+    assert_int_equal(cluster_takeovers(cluster), 0);
+    expect(cluster, 1U << B, MS(5));
+}
+
 static void test_a_deaf_standby_of_higher_priority_does_not_win(void **unused)
 {
     (void)unused;
@@ -300,6 +336,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_standby_that_receives_nothing_costs_the_client_nothing),
+        cmocka_unit_test(test_a_deaf_standby_that_hears_a_third_node_first_takes_no_client),
+        cmocka_unit_test(test_a_yield_on_the_link_leaves_no_vacancy_to_a_third_node),
         cmocka_unit_test(test_a_deaf_standby_of_higher_priority_does_not_win),
         cmocka_unit_test(test_a_deaf_holder_of_an_earlier_release_does_not_win_either),
         cmocka_unit_test(test_a_deaf_node_does_not_block_the_next_failover),

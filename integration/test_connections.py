@@ -1,12 +1,10 @@
 # SPDX-License-Identifier: MIT
-"""Connections that outlive a planned move of their VIP, below the daemon (lab/moves.py)."""
+"""Connections that outlive a planned move of their VIP, as their clients see it (lab/moves.py)."""
 import contextlib
-import errno
-import pathlib
+import functools
 import select
 import socket
 import struct
-import subprocess
 import time
 
 import pytest
@@ -14,25 +12,17 @@ import pytest
 from lab import frames, network
 from lab import moves as lab
 
+RESET = "ConnectionResetError"
+
 
 @pytest.fixture
-def make_moves(tmp_path):
-    made = []
-
-    def make(*arguments, **options):
-        made.append(lab.Moves(tmp_path, *arguments, **options))
-        return made[-1]
-
-    yield make
-    for one in made:
-        one.close()
+def make_moves(make_cluster):
+    return functools.partial(lab.Moves, make_cluster)
 
 
 @pytest.fixture
 def moves(make_moves):
-    one = make_moves()
-    one.put("n1")
-    return one
+    return make_moves()
 
 
 def lost(talks):
@@ -40,15 +30,25 @@ def lost(talks):
     return [(talk.at, answer) for talk in talks if (answer := talk.ask()) != talk.at]
 
 
-def wait_until(condition, what, seconds=20):
-    deadline = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < deadline, f"not in time: {what}"
-        time.sleep(0.05)
+def waiting(talks, seconds):
+    """What each client hears within that time, without sending anything."""
+    deadline, heard = time.monotonic() + seconds, []
+    for talk in talks:
+        is_woken = select.select([talk.socket], [], [], max(0, deadline - time.monotonic()))[0]
+        try:
+            heard.append(talk.socket.recv(1) if is_woken else "nothing")
+        except OSError as error:
+            heard.append(type(error).__name__)
+    return heard
+
+
+def outlast_window():
+    """At first the new holder forwards all that it did not see opened; then, what is listed."""
+    time.sleep(2.3)
 
 
 def test_connections_live_on_there_and_back_and_on_to_a_third_node(moves):
-    chatter = lab.Chatter([lab.Talk(moves.ns(), vip) for vip in lab.VIPS for _ in range(3)])
+    chatter = lab.Chatter([moves.talk(vip) for vip in lab.VIPS for _ in range(3)])
     idle = [moves.talk(vip) for vip in lab.VIPS for _ in range(3)]
     try:
         for name in ("n2", "n1", "n2", "n3", "n1", "n3"):
@@ -68,9 +68,6 @@ def test_connections_live_on_there_and_back_and_on_to_a_third_node(moves):
 
 def test_ipv6_connections_live_on_where_the_nodes_have_ipv4_addresses_alone(make_moves):
     moves = make_moves(families=("v4",))
-    moves.put("n1")
-    for one, other in (("n1", "n2"), ("n2", "n1")):  # as heartbeats do
-        frames.ping(moves.ns(one), moves.net.hosts[other].v4)
     talks = [moves.talk(vip) for vip in lab.VIPS]
     for name in ("n2", "n1", "n2"):
         moves.move(name)
@@ -82,7 +79,7 @@ def test_a_client_behind_a_router_and_a_container_behind_a_published_port(moves)
     for name in ("n1", "n2"):
         moves.add_box(name)
     talks = [moves.talk(vip, ns=far) for vip in lab.VIPS]
-    talks += [moves.talk(port=lab.BOX_PORT, ns=ns) for ns in (far, moves.ns())]
+    talks += [moves.talk(vip, lab.BOX_PORT, ns=ns) for vip in lab.VIPS for ns in (far, moves.ns())]
     for name in ("n2", "n1", "n2"):
         moves.move(name)
         talks.append(moves.talk(port=lab.BOX_PORT, ns=far))
@@ -111,47 +108,18 @@ def test_connections_live_on_where_firewalls_drop_invalid_packets(moves, loose):
             assert lost(talks) == []
 
 
-@contextlib.contextmanager
-def full_table(ns):
-    limit = pathlib.Path("/proc/sys/net/netfilter/nf_conntrack_max")
-    if not limit.exists() or not 0 < int(limit.read_text()) <= 262_144:
-        pytest.skip("this machine has no connection table that is small enough to fill")
-    with contextlib.closing(lab.Tracking(ns)) as tracking:
-        tracking.fill()
-        yield
-
-
-def test_tracked_connections_live_on_where_the_table_of_the_former_holder_is_full(moves):
-    drop_invalid(moves.ns("n1"))  # so that it tracks them from their start
-    talks = [moves.talk(vip) for vip in lab.VIPS]
-    with full_table(moves.ns("n1")):
-        moves.move("n2")
-        assert lost(talks) == []
-
-
-@pytest.mark.parametrize("name", ("n1", "n2"))
-def test_a_connection_that_a_full_table_does_not_know_waits_for_room(moves, name):
-    talk = moves.talk()
-    with full_table(moves.ns(name)):
-        moves.move("n2")
-        talk.socket.sendall(b"who\n")
-        assert select.select([talk.socket], [], [], 0.3)[0] == []  # neither answer nor reset
-    assert talk.file.readline() == b" n1\n"
-
-
 def test_the_former_holder_says_how_many_connections_it_has(moves):
     moves.add_box("n1")
     own = [moves.talk(vip) for vip in lab.VIPS for _ in range(3)]
-    forwarded = [moves.talk(port=lab.BOX_PORT) for _ in range(2)]
+    forwarded = [moves.talk(vip, lab.BOX_PORT) for vip in lab.VIPS for _ in range(2)]
     moves.move("n2")
-    moves.talk()  # one of n2's
-    order = {"nodes": ["n2"], "serves": True}
-    assert moves.orders["n1"].give(**order)["count"] == 8
-    for talk in (own[0], forwarded[0]):
+    assert moves.talk().at == "n2"
+    moves.wait_count("n1", 10)
+    for talk in (own.pop(), forwarded.pop(0), forwarded.pop()):
         talk.close()
-    wait_until(lambda: moves.orders["n1"].give(**order)["count"] == 6, "two have ended")
-    assert lost(own[1:] + forwarded[1:]) == []
-    assert moves.orders["n2"].give(["n1"], held=True)["count"] == 1
+    moves.wait_count("n1", 7)
+    moves.cluster.wait_until(lambda: moves.status("n2")["elsewhere"] == {"n1": 7}, "n2 knows")
+    assert lost(own + forwarded) == []
 
 
 def stray(host, client):
@@ -163,39 +131,31 @@ def stray(host, client):
         raw.sendto(ports[:16] + struct.pack("!H", total) + ports[18:], (lab.VIPS[0], 0))
 
 
-def test_the_second_of_two_nodes_resets_what_neither_knows(moves):
-    for _ in range(2):  # the first time there might be a third node
-        for name, other in (("n1", "n2"), ("n2", "n1")):
-            moves.orders[name].give([other], held=name == "n1")
-    client = moves.net.hosts[network.CLIENT]
-    with client.ns.inside():
-        heard = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_TCP)
-    with heard:
-        heard.settimeout(10)
-        stray(client.ns, client.v4)
-        while True:
-            packet = heard.recv(100)
-            if packet[22:24] == struct.pack("!H", 1234):
-                assert packet[33] & 4 != 0  # RST
-                return
-
-
 def received(moves):
     return sum(moves.ns(name).json("-s", "link", "show", "eth0")[0]["stats64"]["rx"]["packets"]
                for name in moves.names)
 
 
-@pytest.mark.parametrize("count", (2, 3))
-def test_a_packet_that_nobody_knows_does_not_circle(moves, count):
-    names = moves.names[:count]
-    for name in names:  # each passes on to all others
-        moves.orders[name].give(set(names) - {name}, held=name == "n1")
+@pytest.mark.parametrize("holders", (("n2",), ("n2", "n1"), ("n2", "n3", "n1")), ids="-".join)
+def test_a_packet_that_nobody_knows_is_reset_and_does_not_circle(moves, holders):
+    talks = []
+    for name in holders:
+        talks.append(moves.talk())
+        moves.move(name)
     client = moves.net.hosts[network.CLIENT]
-    moves.talk()
-    before = received(moves)
-    stray(client.ns, client.v4)
-    time.sleep(0.5)  # with a circle that is a hundred thousand
-    assert 1 <= received(moves) - before < 1000
+    with client.ns.inside():
+        heard = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_TCP)
+    with heard:
+        heard.settimeout(3)
+        for _ in ("right after the move", "later"):
+            before = received(moves)
+            stray(client.ns, client.v4)
+            while (packet := heard.recv(100))[22:24] != struct.pack("!H", 1234):
+                pass
+            assert packet[33] & 4 != 0  # RST
+            outlast_window()  # with a circle that is a hundred thousand packets
+            assert received(moves) - before < 2000
+    assert lost(talks) == []
 
 
 def test_large_answers_arrive_when_the_path_becomes_narrow_after_a_move(moves):
@@ -206,83 +166,114 @@ def test_large_answers_arrive_when_the_path_becomes_narrow_after_a_move(moves):
     assert [talk.ask(b"big\n") for talk in talks] == ["n1", "n1"]
 
 
-def test_without_a_new_order_everything_ends_by_itself(moves):
+def who_answers_arp(moves):
+    """The nodes that reply when the client asks for the VIP."""
+    with moves.ns().inside():
+        heard = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(0x0806))
+    with heard:
+        moves.net.flush_neighbours()
+        frames.ping(moves.ns(), lab.VIPS[0])
+        senders, deadline = set(), time.monotonic() + 0.5
+        while select.select([heard], [], [], max(0, deadline - time.monotonic()))[0]:
+            frame = heard.recv(100)
+            if frame[21] == 2 and frames.speaks_for(frame) == lab.VIPS[0]:
+                senders.add(frame[6:12].hex(":"))
+    return [name for name in moves.names if moves.net.hosts[name].mac in senders]
+
+
+def test_a_flush_of_all_rules_loses_nothing_and_only_the_holder_answers_arp(moves):
+    talks = [moves.talk(vip) for vip in lab.VIPS]
+    chatter = lab.Chatter([moves.talk(vip) for vip in lab.VIPS])
+    try:
+        moves.move("n2")
+        for name in ("n1", "n2"):
+            moves.ns(name).run("nft", "flush", "ruleset")
+        assert who_answers_arp(moves) == ["n2"]
+        outlast_window()
+    finally:
+        wrong = chatter.stop()
+    assert wrong == [] and lost(talks) == []
+    assert [moves.talk(vip).at for vip in lab.VIPS] == ["n2", "n2"]
+
+
+def test_connections_live_on_where_firewalls_do_not_track_them(moves):
+    for name in moves.names:
+        drop_invalid(moves.ns(name))
+        moves.ns(name).run("nft", "-f", "-", stdin="".join(
+            f"table inet wall {{ chain raw_{hook} {{ type filter hook {hook} priority raw; "
+            "meta l4proto tcp notrack; }; }\n" for hook in ("prerouting", "output")))
     talks = [moves.talk(vip) for vip in lab.VIPS]
     moves.move("n2")
-    for name, other in (("n1", "n2"), ("n2", "n1")):
-        assert moves.orders[name].give([other], held=name == "n2", serves=name == "n1",
-                                       life_ms=2000)["error"] == 0
-        moves.orders[name].kill()
-    loopback, tables = lab.kept(moves.ns("n1"))
-    assert sorted(loopback) == sorted(lab.VIPS) and len(tables) == 3
-    assert lost(talks) == []
-    wait_until(lambda: lab.kept(moves.ns("n1"))[0] == [], "the addresses are gone")
-    wait_until(lambda: len(lost(talks)) == 2, "the connections are gone")
-    assert {answer for _, answer in lost(talks)} <= {"ConnectionResetError", "BrokenPipeError"}
-    # What is empty goes with the next start.
-    moves.start("n1")
-    wait_until(lambda: lab.kept(moves.ns("n1"))[1] == [], "the tables are gone")
+    talks += [moves.talk(vip) for vip in lab.VIPS]
+    outlast_window()
+    assert [talk.ask() for talk in talks] == ["n1", "n1", "n2", "n2"]
 
 
-def test_the_next_run_goes_on_with_what_the_last_one_left(moves):
+def test_a_move_does_not_turn_connection_tracking_on(moves):
     talks = [moves.talk(vip) for vip in lab.VIPS]
     moves.move("n2")
-    moves.orders["n1"].kill()
-    moves.start("n1")
-    order = {"nodes": ["n2"], "serves": True, "adopts": True, "life_ms": 5000}
-    for _ in range(2):  # the answer to the first order may never be read
-        answer = moves.orders["n1"].give(**order)
-        assert answer["count"] == 2 and order["life_ms"] < answer["left_ms"] <= lab.LIFE_MS
+    talks += [moves.talk(vip) for vip in lab.VIPS]
+    outlast_window()
     assert lost(talks) == []
-    # Where there was nothing, nothing comes.
-    answer = moves.orders["n3"].give(**order)
-    assert answer["count"] == 0 and answer["left_ms"] < 1000
-    assert lab.kept(moves.ns("n3")) == ([], [])
+    for name in moves.names:
+        assert moves.ns(name).run("cat", "/proc/sys/net/netfilter/nf_conntrack_count") == "0\n"
 
 
-def test_what_another_program_empties_is_there_again_with_the_next_order(moves):
+def test_a_source_filter_on_the_switch_gives_a_plain_move_and_is_named(make_moves):
+    moves = make_moves(2)
+    for name in moves.names:
+        host = moves.net.hosts[name]
+        moves.net.rules += [
+            f'iifname "{name}" ip saddr != {{ {host.v4}, {lab.VIPS[0]} }} drop',
+            f'iifname "{name}" ip6 saddr != {{ {host.v6}, {lab.VIPS[1]}, fe80::/10, :: }} drop']
+    moves.net.apply()
+    talks = [moves.talk(vip, timeout=3) for vip in lab.VIPS]
+    moves.move("n2")
+    assert [moves.talk(vip).at for vip in lab.VIPS] == ["n2", "n2"]
+    assert [talk.ask() for talk in talks] == [RESET] * 2
+    moves.cluster.wait_until(lambda: moves.status("n1")["obstacles"] == {"n2": "filtered"},
+                             "n1 names the filter", 5)
+
+
+def test_waiting_clients_are_reset_when_a_stopped_former_holder_is_cut_off(moves):
+    talks = [moves.talk(vip) for vip in lab.VIPS]
+    assert moves.cluster["n1"].stop() == 0
+    moves.wait_holder("n2")
+    others = [moves.talk(vip) for vip in lab.VIPS]
+    outlast_window()
+    assert lost(talks) == []
+    moves.net.isolate("n1")
+    assert waiting(talks, 3) == [RESET] * 2
+    assert lost(others) == []
+
+
+def test_a_new_client_on_the_former_holder_reaches_the_new_holder(moves):
     talks = [moves.talk(vip) for vip in lab.VIPS]
     moves.move("n2")
-    moves.ns("n2").run("nft", "flush", "ruleset")
-    assert moves.orders["n2"].give(["n1"], held=True)["error"] == 0
+    moves.wait_count("n1", 2)
+    own = [moves.talk(vip, ns=moves.ns("n1"), timeout=3) for vip in lab.VIPS]
+    assert [talk.at for talk in own] == ["n2", "n2"]
+    outlast_window()
+    assert lost(talks + own) == []
+
+
+def test_tickle_resets_waiting_clients_when_the_host_of_the_holder_dies(make_moves):
+    moves = make_moves(tickle=True)
+    moves.add_box("n1")
+    talks = [moves.talk(vip, port) for port in (lab.PORT, lab.BOX_PORT) for vip in lab.VIPS]
+    assert waiting(talks, 2.5) == ["nothing"] * 4  # meanwhile the holder lists them
+    moves.net.isolate("n1")
+    moves.cluster["n1"].kill()
+    moves.cluster.wait_agreed("n2", nodes=["n2"])
+    assert waiting(talks, 3) == [RESET] * 4
+
+
+def test_cleanup_leaves_no_device_and_no_rule(moves):
+    node, ns = moves.cluster["n1"], moves.ns("n1")
+    talks = [moves.talk(vip) for vip in lab.VIPS]
+    assert node.stop() == 0
+    moves.wait_holder("n2")
     assert lost(talks) == []
-
-
-def test_a_kernel_that_refuses_leaves_nothing_half_done(moves):
-    ns = moves.ns("n1")
-    ns.sysctl(net__ipv6__conf__lo__disable_ipv6=1)
-    order = {"nodes": ["n2"], "held": True, "serves": True}
-    assert moves.orders["n1"].give(**order)["error"] != 0
-    assert lab.kept(ns) == ([], [])
-    ns.sysctl(net__ipv6__conf__lo__disable_ipv6=0)
-    assert moves.orders["n1"].give(**order)["error"] == 0
-
-
-def test_a_table_of_another_program_is_left_alone(moves):
-    ns = moves.ns("n1")
-    name = f"vipgossip-{lab.VIPS[0]}"
-    with subprocess.Popen(ns.command("nft", "-i"), stdin=subprocess.PIPE, text=True,
-                          stdout=subprocess.DEVNULL) as owner:
-        owner.stdin.write(f"add table ip {name} {{ flags owner; }}\n")
-        owner.stdin.flush()
-        wait_until(lambda: lab.kept(ns)[1] == [f"table ip {name}"], "it is there")
-        order = {"nodes": ["n2"], "held": True, "serves": True}
-        assert moves.orders["n1"].give(**order)["error"] == errno.EPERM
-        assert lab.kept(ns) == ([], [f"table ip {name}"])
-        owner.stdin.close()
-    assert moves.orders["n1"].give(**order)["error"] == 0
-
-
-def test_a_node_behind_a_router_is_named(moves):
-    moves.add_far_client()
-    moves.ns("n1").ip("route add 10.77.0.3/32 via 10.77.0.250",
-                      "route add fd77::3/128 via fd77::250")
-    answer = moves.orders["n1"].give(["n2", "n3"], held=True, serves=True)
-    assert (answer["error"], answer["unreachable"]) == (0, 1 << 2)
-
-
-def test_an_order_about_no_vip_ends_the_process(moves):
-    moves.orders["n3"].process.stdin.write("9 0 0 0 0 1000\n")
-    moves.orders["n3"].process.stdin.flush()
-    assert moves.orders["n3"].process.wait(10) == 1
-    moves.move("n2")
+    assert all(lab.parking(ns)) and lab.kept(ns) == ([lab.VIPS[0]], [])
+    ns.run(str(node.programs / "vipgossipd"), "--cleanup")
+    assert lab.parking(ns) == lab.kept(ns) == ([], [])

@@ -109,10 +109,8 @@ def test_a_vip_moves_also_without_the_process_that_keeps_connections(served, num
     served["n1"].tool("undrain")
     served.settle("n1")
     assert served.dual_ms() == 0
-    log = served["n1"].log_text()
-    wanted = "process that keeps connections has ended" if number == signal.SIGKILL else \
-        "without waiting for the process that keeps connections"
-    assert log.count(wanted) == 1, log
+    ended = served["n1"].log_text().count("process that keeps connections has ended")
+    assert ended == (number == signal.SIGKILL)
 
 
 def test_nothing_is_left_of_a_former_holder_that_crashed(served):
@@ -121,12 +119,7 @@ def test_nothing_is_left_of_a_former_holder_that_crashed(served):
     assert lost([one]) == []
     served["n1"].kill()
     host = served.net.hosts["n1"].ns
-
-    def is_gone():
-        return not any(found["local"] == lab.VIPS[0]
-                       for found in host.json("addr", "show", "dev", "lo")[0]["addr_info"])
-
-    served.wait_until(is_gone, "the address is gone", 20)
+    served.wait_until(lambda: lab.kept(host) == ([], []), "the address is gone", 20)
     assert lost([one]) != []
 
 
@@ -143,35 +136,42 @@ def test_nothing_is_passed_on_to_a_node_whose_keeper_was_killed(served, is_drain
     served.wait_until(lambda: lab.kept(served.net.hosts["n2"].ns) == ([], []), "n2 is done", 20)
 
 
-def test_a_former_holder_that_is_not_on_the_link_is_named_also_afterwards(served):
+def test_connections_live_on_where_heartbeats_go_through_a_router(served):
     one = talk(served)
     former = served.net.hosts["n1"].v4
-    served.net.hosts["n2"].ns.ip(f"route add {former}/32 via {former}")  # as if behind a router
+    served.net.hosts["n2"].ns.ip(f"route add {former}/32 via {former}")
     drain(served, "n1", "n2")
-    served.wait_until(lambda: kept(served["n2"])["not_with"] == ["n1"], "n2 names n1")
     new_at(served, "n2")
-    assert lost([one]) == [("n1", "ConnectionResetError")]
-    assert [kept(served["n2"])["not_with"] for _ in range(20)] == [["n1"]] * 20
-    served.net.isolate("n1")
-    served.wait_until(lambda: lab.kept(served.net.hosts["n2"].ns) == ([], []), "n2 is done", 20)
-    assert kept(served["n2"])["not_with"] == ["n1"]
+    assert lost([one]) == []
+    assert kept(served["n2"])["not_with"] == []
 
 
-def test_a_refusal_is_logged_once_and_stays_in_the_status_until_a_move_succeeds(make_cluster):
-    cluster = serve(make_cluster(2, vip={"web": {"address": list(lab.VIPS)}}))
-    node, host = cluster["n1"], cluster.net.hosts["n1"].ns
-    host.sysctl(net__ipv6__conf__lo__disable_ipv6=1)
+def test_a_refusal_is_logged_once_and_stays_in_the_status_until_a_move_succeeds(served):
+    node, host = served["n1"], served.net.hosts["n1"].ns
+    table = f"table netdev vipgossip-{lab.VIPS[0]}"
+    host.run("nft", f"add {table}")  # of another program
     for _ in range(2):
-        new_at(cluster, "n1")
+        one = new_at(served, "n1")
         assert node.tool("drain", "--wait", "15s").returncode == 0
-        cluster.wait_until(lambda: kept(node)["error"], "n1 is refused")
-        undrain(cluster, "n1")
-        assert "cannot pass them on (Permission denied)" in node.tool("status").stdout
-    assert node.log_text().count("its connections will break when it moves") == 1
-    host.sysctl(net__ipv6__conf__lo__disable_ipv6=0)
-    drain(cluster, "n1", "n2")
-    cluster.wait_until(lambda: kept(node)["here"] > 0, "n1 serves them")
+        new_at(served, "n2")
+        assert lost([one]) == [("n1", "ConnectionResetError")]
+        assert lab.kept(host) == ([], [table])
+        undrain(served, "n1")
+        assert "cannot keep them (File exists)" in node.tool("status").stdout
+    assert node.log_text().count("a planned move resets its connections") == 1
+    host.run("nft", f"delete {table}")
+    one = new_at(served, "n1")
+    drain(served, "n1", "n2")
+    served.wait_until(lambda: kept(node)["here"] > 0, "n1 serves them")
+    assert lost([one]) == []
     assert kept(node)["error"] is None
+
+
+def test_a_client_on_the_former_holder_itself_is_reset_and_not_counted(served):
+    one = lab.Talk(served.net.hosts["n1"].ns, timeout=3)
+    served.closers.append(one.close)
+    assert served["n1"].tool("drain", "--wait", "15s").stdout.endswith("held by n2\n")
+    assert one.ask() in ("ConnectionResetError", "ConnectionAbortedError")
 
 
 def wait_in_vain(node, *arguments):
@@ -187,18 +187,23 @@ def test_drain_waits_for_the_first_count_and_says_what_is_left_when_time_is_up(s
     node = served["n1"]
     talk(served)
     talk(served)
+    drain(served, "n1", "n2")
+    served.wait_agreed("n2")
+    served.wait_until(lambda: kept(node)["here"] == 2, "n1 has counted them")
+    assert re.fullmatch(r"n1 is drained\nweb: held by n2; 2 of its connections still here, "
+                        r"for at most 9 m.*\n", wait_in_vain(node))
+    assert json.loads(wait_in_vain(node, "--json")) == {
+        "node": "n1", "drained": True,
+        "vips": [{"name": "web", "holder": "n2", "connections_left": 2, "counting": False}]}
+    undrain(served, "n1")
     os.kill(keeping(node), signal.SIGSTOP)
     drain(served, "n1", "n2")
     served.wait_agreed("n2")
     assert wait_in_vain(node).endswith("held by n2; its connections here are not counted yet\n")
     assert json.loads(wait_in_vain(node, "--json"))["vips"][0]["counting"] is True
     os.kill(keeping(node), signal.SIGCONT)
-    served.wait_until(lambda: not kept(node)["counting"], "n1 has counted them")
-    assert re.fullmatch(r"n1 is drained\nweb: held by n2; 2 of its connections still here, "
-                        r"for at most 9 m.*\n", wait_in_vain(node))
-    assert json.loads(wait_in_vain(node, "--json")) == {
-        "node": "n1", "drained": True,
-        "vips": [{"name": "web", "holder": "n2", "connections_left": 2, "counting": False}]}
+    served.wait_until(lambda: not kept(node)["counting"], "n1 knows that the move was plain")
+    assert kept(node)["here"] == 0
 
 
 def read_until(terminal, pattern):

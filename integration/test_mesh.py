@@ -2,8 +2,6 @@
 """A published port of a swarm: its connections come in through the routing mesh of the node that
 has the VIP and end in a task elsewhere. They live on when the VIP moves. Run by
 `scripts/test --long mesh`."""
-import time
-
 import pytest
 
 from lab import mesh
@@ -12,18 +10,18 @@ from lab import moves as lab
 pytestmark = pytest.mark.mesh
 
 
-@pytest.fixture
-def moves(tmp_path):
+def with_mesh(make_cluster, **web):
     """Three nodes with a mesh on each; n1 has the VIP."""
     if mesh.missing():
         pytest.skip(mesh.missing())
-    one = lab.Moves(tmp_path, vips=lab.VIPS[:1], families=("v4",))
-    try:
-        one.mesh = mesh.Mesh(one.net, one.names, one.closers)
-        one.put("n1")
-        yield one
-    finally:
-        one.close()
+    one = lab.Moves(make_cluster, vips=lab.VIPS[:1], families=("v4",), **web)
+    one.mesh = mesh.Mesh(one.net, one.names, one.closers)
+    return one
+
+
+@pytest.fixture
+def moves(make_cluster):
+    return with_mesh(make_cluster)
 
 
 def talk(moves):
@@ -50,15 +48,9 @@ def test_connections_live_on_there_and_back_and_on_to_a_third_node(moves):
 def test_the_former_holder_counts_them_until_they_end(moves):
     talks = [talk(moves) for _ in range(2)]
     moves.move("n2")
-
-    def count():
-        return moves.orders["n1"].give(["n2"], serves=True)["count"]
-
-    assert count() == 2
+    moves.wait_count("n1", 2)
     talks.pop().close()
-    deadline = time.monotonic() + 20
-    while count() != 1:
-        assert time.monotonic() < deadline
+    moves.wait_count("n1", 1)
     assert mesh.lost(talks) == []
 
 
@@ -67,15 +59,13 @@ def test_when_the_former_holder_dies_its_clients_are_reset_and_others_are_not(mo
     moves.move("n2")
     second = talk(moves)
     moves.net.isolate("n1")
-    moves.orders["n2"].give([], held=True)  # what a keeper orders when a node is dead
     assert first.ask() in mesh.RESET
     assert mesh.lost([second]) == []
 
 
-def test_without_orders_the_new_holder_resets_them(moves):
-    """As with keep_connections = "0s"."""
+def test_with_0s_the_new_holder_resets_them(make_cluster):
+    moves = with_mesh(make_cluster, keep_connections="0s")
     one = talk(moves)
-    moves.take_away("n1")
-    moves.put("n2")
+    moves.move("n2")
     assert one.ask() in mesh.RESET
     talk(moves)

@@ -28,16 +28,26 @@ def restart(cluster):
     cluster.start()
 
 
-def test_a_holder_that_keeps_no_connections_any_more_is_not_mute(moved):
+def test_a_holder_that_keeps_no_connections_any_more_removes_what_was_parked(moved):
     moved.config["vip"]["web"]["keep_connections"] = "0s"
     restart(moved)
     moved.settle("n1")
     assert moves.kept(moved.net.hosts["n1"].ns) == ([], [])
 
 
-def test_an_address_that_the_vip_has_no_more_is_not_left_on_the_loopback_interface(moved):
+def test_an_address_that_another_vip_has_now_is_not_left_parked(moved):
     moved.config["vip"] = {"web": {"address": ["10.77.0.101"]},
                            "db": {"address": [VIP], "keep_connections": "0s", "nodes": ["n2"]}}
     restart(moved)
     moved.wait_holder("n2")
     assert moves.kept(moved.net.hosts["n1"].ns)[0] == []
+
+
+def test_what_the_earlier_design_left_on_the_loopback_interface_is_removed(moved):
+    host = moved.net.hosts["n1"].ns
+    host.ip(f"addr add {VIP}/32 dev lo scope host valid_lft 600 preferred_lft 0")
+    host.run("nft", f"add table arp vipgossip-{VIP}")
+    moved.start("n1")
+    moved.settle("n1")
+    assert VIP not in host.run("ip", "addr", "show", "dev", "lo")
+    assert "arp" not in host.run("nft", "list", "tables")

@@ -65,7 +65,7 @@ class Way:
         connections = next(memory.status(pid) for pid in self.node.pids()
                            if memory.status(pid)["Name"] == "vipgossip-conns")
         for name in ("CapEff", "CapPrm"):
-            assert int(connections[name], 16) == NET_ADMIN
+            assert int(connections[name], 16) == NET
         for status in (keeper, engine, connections):
             assert status["NoNewPrivs"] == "1"
             assert status["Seccomp"] == ("2" if paths.filtered() else "0")

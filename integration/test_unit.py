@@ -152,7 +152,7 @@ def test_the_unit_lets_a_voter_note_for_how_long_it_promises(make_machine):
 def test_a_real_systemd_runs_the_unit_and_restarts_what_crashed(machine):
     pids = machine.pids()
     # keeper, engine, steward, and what keeps the connections
-    for pid, capabilities in zip(pids, (NET, 0, NET_RAW, NET_ADMIN), strict=True):
+    for pid, capabilities in zip(pids, (NET, 0, NET_RAW, NET), strict=True):
         status = memory.status(pid)
         assert status["Uid"].split()[0] != "0"
         assert int(status["CapEff"], 16) == capabilities

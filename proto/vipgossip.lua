@@ -87,7 +87,8 @@ for _, flag in ipairs(FLAGS) do
     field(ProtoField.bool, "flag." .. (flag[3] or flag[1]), flag[1], 8, nil, flag[2])
 end
 field(ProtoField.uint8, "record.understands",
-      "Understands (1: renewals, 2: brief rounds, 4: a pace, 8: briefer rounds)", base.HEX)
+      "Understands (1: renewals, 2: brief rounds, 4: a pace, 8: briefer rounds, 64: lists)",
+      base.HEX)
 field(ProtoField.bytes, "record.anchor", "Anchor of the chain that renews it")
 id_field("unheard.node", "Node")
 id_field("unheard.relay", "Relay that it chose")

@@ -5,6 +5,8 @@ import json
 import os
 import time
 
+from lab import network
+
 TABLES = ("udp", "udp6", "raw", "raw6", "packet", "netlink", "unix")
 # What is meant to stay: the log is the laboratory's own, an order to drain outlives a restart, and
 # so do the last events and what a voter promised.
@@ -28,7 +30,8 @@ def sockets(host):
 def addresses(host):
     for link in json.loads(host.ns.run("ip", "-j", "addr")):
         for address in link.get("addr_info", []):
-            yield f"address {address['local']}/{address['prefixlen']} on {link['ifname']}"
+            if not address.get("label", "").startswith(network.PARKING):
+                yield f"address {address['local']}/{address['prefixlen']} on {link['ifname']}"
 
 
 def files(directory):

@@ -1,27 +1,22 @@
 # SPDX-License-Identifier: MIT
-"""A VIP that is moved by hand, without daemons: on each node runs the process that keeps
-connections, and vg-order gives it the orders that a keeper would give.
+"""A VIP that is moved on purpose between daemons, and connections to it.
 
     client ----.                            far -- router (10.77.0.250, fd77::250)
     n1 n2 n3 --+-- bridge --- router        box: a container on n1, behind port 8080
 """
 import contextlib
-import errno
 import itertools
-import json
 import socket
 import socketserver
-import struct
-import subprocess
 import threading
 import time
 
-from lab import config, frames, netns, network, paths
+from lab import netns, network
 
 VIPS = ("10.77.0.100", "fd77::100")
 PORT, BOX_PORT = 9000, 8080
-LIFE_MS = 30_000
 ROUTER_NUMBER = 250
+RULE_PRIORITY = 7112
 DOWNLOAD = b"x" * 65536
 
 
@@ -116,166 +111,78 @@ class Download:
         self.talk.close()
 
 
-class Tracking:
-    """The tracked connections of a namespace. Their limit is the machine's, and stays as it is; but
-    each namespace counts for itself. Numbers are those of linux/netfilter/nfnetlink_conntrack.h."""
-
-    NETLINK_NETFILTER, NEW, DELETE = 12, 0x100, 0x102
-    REQUEST, CREATE, NESTED = 1, 0x400, 0x8000
-    ASSURED = 0b1110  # with "seen reply" and "confirmed": the kernel evicts none for a new one
-
-    def __init__(self, ns):
-        with ns.inside():
-            self.socket = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, self.NETLINK_NETFILTER)
-
-    @staticmethod
-    def attribute(kind, value):
-        return struct.pack("HH", 4 + len(value), kind) + value + bytes(-len(value) % 4)
-
-    def message(self, kind, flags, body=b""):
-        return struct.pack("IHHIIB3x", 20 + len(body), kind, self.REQUEST | flags, 0, 0,
-                           socket.AF_INET) + body
-
-    def entry(self, client):
-        """Asks for one of UDP, between addresses to which nothing is ever sent."""
-        put, server = self.attribute, bytes(4)
-        ports = put(self.NESTED | 2, put(1, b"\x11") + put(2, b"\0\1") + put(3, b"\0\1"))
-        ways = [put(self.NESTED | way, put(self.NESTED | 1, put(1, source) + put(2, to)) + ports)
-                for way, source, to in ((1, client, server), (2, server, client))]
-        status, seconds = put(3, struct.pack("!I", self.ASSURED)), put(7, struct.pack("!I", 300))
-        return self.message(self.NEW, self.CREATE, b"".join(ways) + status + seconds)
-
-    def fill(self):
-        """Until the kernel refuses one."""
-        parts = self.entry(b"WHOM").split(b"WHOM")
-        for first in itertools.count(1, 64):
-            self.socket.send(b"".join(number.to_bytes(4, "big").join(parts)
-                                      for number in range(first, first + 64)))
-            with contextlib.suppress(BlockingIOError):
-                error, = struct.unpack_from("i", self.socket.recv(4096, socket.MSG_DONTWAIT), 16)
-                assert -error == errno.ENOMEM, errno.errorcode[-error]
-                return
-
-    def close(self):
-        """Empties the table."""
-        self.socket.send(self.message(self.DELETE, 0))
-        self.socket.close()
-
-
-class Orders:
-    """The keeper of one node, as far as connections go."""
-
-    def __init__(self, host, file, user=()):
-        self.host = host
-        self.process = subprocess.Popen(
-            host.ns.command(*user, paths.tool("vg-order"), str(file), "eth0"), text=True,
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True)
-        if self.process.stdout.readline() != "ready\n":
-            raise RuntimeError("vg-order does not start")
-
-    def give(self, nodes=(), held=False, serves=False, adopts=False, life_ms=LIFE_MS):
-        bits = sum(1 << (int(name[1:]) - 1) for name in nodes)
-        self.process.stdin.write(f"0 {held:d} {serves:d} {adopts:d} {bits} {life_ms}\n")
-        self.process.stdin.flush()
-        return json.loads(self.process.stdout.readline())
-
-    def kill(self):
-        """Both at once, without a last word."""
-        pids = [self.process.pid, *network.children(self.process.pid)]
-        network.kill(pids)
-        self.process.wait(5)
-        network.reap(pids)
-
-    def close(self):
-        self.process.stdin.close()
-        self.process.wait(10)
-        self.process.stdout.close()
-
-
 def kept(ns):
-    """The addresses and the tables that are there for connections."""
-    loopback = [one["local"] for one in ns.json("addr", "show", "dev", "lo")[0]["addr_info"]
-                if one["local"] in VIPS]
+    """The parked IPv4 addresses, and the tables that are there for connections."""
+    parked = [one["local"] for link in ns.json("-4", "addr") for one in link.get("addr_info", [])
+              if one.get("label", "").startswith(network.PARKING)]
     tables = [line for line in ns.run("nft", "list", "tables").splitlines() if "vipgossip-" in line]
-    return loopback, tables
+    return parked, tables
+
+
+def parking(ns):
+    """The devices and the routing rules that are there for parked addresses."""
+    devices = [link["ifname"] for link in ns.json("link")
+               if link["ifname"].startswith(network.PARKING)]
+    rules = [rule for family in ("-4", "-6") for rule in ns.json(family, "rule")
+             if rule["priority"] == RULE_PRIORITY]
+    return devices, rules
 
 
 class Moves:
-    """n1..nN, the VIP on none of them yet."""
+    """Running daemons n1..nN, each beside a server; n1 holds the VIP, whose options are `web`."""
 
-    def __init__(self, directory, nodes=3, vips=VIPS, families=("v4", "v6")):
+    def __init__(self, make_cluster, nodes=3, vips=VIPS, families=("v4", "v6"), **web):
+        self.cluster = make_cluster(nodes, vip={"web": {"address": list(vips), **web}})
         self.vips = vips
-        self.closers = []
-        self.talks = []
-        self.holder = None
-        self.former = set()  # who may have connections beside the holder
-        self.net = network.Network(nodes)
-        self.closers.append(self.net.close)
-        self.names = [f"n{number}" for number in range(1, nodes + 1)]
-        self.file = directory / "vipgossip.conf"
-        self.file.write_text(config.text({
-            "cluster": "lab", "vip": {"web": {"address": list(vips)}},
-            "node": {name: {"address": [getattr(self.net.hosts[name], one) for one in families]}
-                     for name in self.names}}))
-        self.orders = {}
-        for name in self.names:
-            self.prepare(name)
-
-    def prepare(self, name):
-        host = self.net.hosts[name]
-        host.ns.sysctl(net__ipv4__ip_forward=1,
-                       **{f"net__ipv4__conf__{one}__rp_filter": 1 for one in ("all", "eth0")})
-        self.closers.append(Server(host.ns, name, PORT).close)
-        self.start(name)
-
-    def start(self, name, **options):
-        self.orders[name] = Orders(self.net.hosts[name], self.file, **options)
-        self.closers.append(self.orders[name].close)
-
-    def close(self):
-        for talk in self.talks:
-            talk.close()
-        for closer in reversed(self.closers):
-            with contextlib.suppress(BrokenPipeError):
-                closer()
+        self.net = self.cluster.net
+        self.closers = self.cluster.closers
+        self.names = list(self.cluster.nodes)
+        for name, host in ((name, self.net.hosts[name]) for name in self.names):
+            self.cluster.config["node"][name]["address"] = [getattr(host, one) for one in families]
+            host.ns.sysctl(net__ipv4__ip_forward=1,
+                           **{f"net__ipv4__conf__{one}__rp_filter": 1 for one in ("all", "eth0")})
+            self.closers.append(Server(host.ns, name, PORT).close)
+        for node in self.cluster.nodes.values():
+            node.write_config(self.cluster.config)
+        self.cluster.start()
+        self.cluster.settle("n1")
+        self.wait_holder("n1")
 
     def ns(self, name=network.CLIENT):
         return self.net.hosts[name].ns
 
     def talk(self, *arguments, ns=None, **options):
-        self.talks.append(Talk(ns or self.ns(), *arguments, **options))
-        return self.talks[-1]
+        one = Talk(ns or self.ns(), *arguments, **options)
+        self.closers.append(one.close)
+        return one
 
-    # What a keeper does, in its order.
+    def status(self, name):
+        """What that node says about kept connections."""
+        return self.cluster[name].vip()["kept_connections"]
 
-    def put(self, name):
-        """The addresses on that node's interface, announced."""
-        host = self.net.hosts[name]
-        host.ns.ip(*(f"addr add {vip}/{128 if ':' in vip else 32} dev eth0 nodad"
-                     for vip in self.vips))
-        with host.ns.inside(), frames.open_raw("eth0") as raw:
-            for vip in self.vips:
-                raw.send(frames.claim(host.mac, vip))
+    def wait_count(self, name, count):
+        """Until that former holder says that it serves so many connections."""
+        self.cluster.wait_until(lambda: self.status(name)["here"] == count,
+                                f"{name} counts {count} connections", 10)
+
+    def on_link(self, name):
+        """The addresses of the VIP that this node has on its interface."""
+        link, = self.ns(name).json("addr", "show", "dev", "eth0")
+        return {one["local"] for one in link["addr_info"]} & set(self.vips)
+
+    def wait_holder(self, name):
+        self.cluster.wait_until(
+            lambda: all(self.on_link(one) == (set(self.vips) if one == name else set())
+                        for one in self.names), f"{name} alone has the addresses")
+        self.cluster.wait_agreed(name, nodes=[name])
         self.holder = name
 
-    def take_away(self, name):
-        self.net.hosts[name].ns.ip(*(f"addr del {vip}/{128 if ':' in vip else 32} dev eth0"
-                                     for vip in self.vips))
-
-    def others(self, name):
-        return self.former - {name}
-
     def move(self, name):
-        """From its holder to that node."""
-        last, self.holder = self.holder, name
-        self.former |= {last, name}
-        assert self.orders[last].give(self.others(last), held=True, serves=True)["error"] == 0
-        self.take_away(last)
-        assert self.orders[name].give(self.others(name))["error"] == 0
-        self.put(name)
-        assert self.orders[name].give(self.others(name), held=True)["error"] == 0
-        for one in self.former - {last, name}:
-            assert self.orders[one].give(self.others(one), serves=True)["error"] == 0
+        """From its holder to that node. The holder is drained last, so there is one move."""
+        assert self.cluster[name].tool("undrain").returncode == 0
+        for other in sorted(set(self.names) - {name}, key=lambda one: one == self.holder):
+            assert self.cluster[other].tool("drain").returncode == 0
+        self.wait_holder(name)
 
     # Further hosts.
 
@@ -302,12 +209,16 @@ class Moves:
         box = netns.Netns(f"{self.net.prefix}-box-{name}")
         self.closers.append(box.remove)
         host.ip(f"link add box type veth peer name eth0 netns {box.name}", "link set box up",
-                "addr add 172.18.0.1/16 dev box")
+                "addr add 172.18.0.1/16 dev box", "addr add fd18::1/64 dev box nodad")
+        box.sysctl(net__ipv6__conf__eth0__accept_dad=0)
         box.ip("link set lo up", "link set eth0 up", "addr add 172.18.0.2/16 dev eth0",
-               "route add default via 172.18.0.1")
-        host.run("nft", "-f", "-", stdin=f"""table ip nat {{ chain pre {{
-            type nat hook prerouting priority -100;
-            fib daddr type local tcp dport {BOX_PORT} dnat to 172.18.0.2:{BOX_PORT}; }}; }}""")
+               "addr add fd18::2/64 dev eth0 nodad", "route add default via 172.18.0.1",
+               "route add default via fd18::1")
+        host.sysctl(net__ipv6__conf__all__forwarding=1)
+        for family, target in (("ip", "172.18.0.2"), ("ip6", "[fd18::2]")):
+            host.run("nft", "-f", "-", stdin=f"""table {family} nat {{ chain pre {{
+                type nat hook prerouting priority -100;
+                fib daddr type local tcp dport {BOX_PORT} dnat to {target}:{BOX_PORT}; }}; }}""")
         self.closers.append(Server(box, f"box-{name}", BOX_PORT).close)
 
 

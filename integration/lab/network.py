@@ -19,6 +19,7 @@ from lab import netns
 
 CLIENT = "client"
 CLIENT_NUMBER = 200
+PARKING = "vipgossip"  # begins the name of a device on which a former holder parks a VIP
 V4 = "10.77.0.{}"
 V6 = "fd77::{}"
 COUNTER = itertools.count()

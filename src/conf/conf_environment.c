@@ -58,6 +58,7 @@ static const struct {
     {PREFIX "INTERFACE", NULL, conf_keywords_vip, "interface", NULL, CONF_ROLE_INTERFACE},
     {PREFIX "MODE", NULL, conf_keywords_vip, "mode", NULL, CONF_ROLE_NONE},
     {PREFIX "KEEP_CONNECTIONS", NULL, conf_keywords_vip, "keep_connections", NULL, CONF_ROLE_NONE},
+    {PREFIX "TICKLE", NULL, conf_keywords_vip, "tickle", NULL, CONF_ROLE_NONE},
     {PREFIX "DOCKER", take_docker, NULL, NULL, NULL, CONF_ROLE_NONE},
     {PREFIX "NODE", NULL, NULL, NULL, NULL, CONF_ROLE_NONE},
 };

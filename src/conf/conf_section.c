@@ -25,8 +25,8 @@ static conf_setter set_cluster, set_key_file, set_node_key_file, set_port, set_i
 static conf_setter set_node_address, set_node_priority, set_node_witness, set_node_public_key;
 static conf_setter set_vip_address, set_vip_interface, set_vip_mode, set_vip_preempt,
     set_vip_preempt_delay, set_vip_lease, set_vip_kernel_lease, set_vip_announce_refresh,
-    set_vip_keep_connections, set_vip_allow_two_servers, set_vip_group, set_vip_source,
-    set_vip_route, set_vip_nodes, set_vip_node_priority;
+    set_vip_keep_connections, set_vip_allow_two_servers, set_vip_tickle, set_vip_group,
+    set_vip_source, set_vip_route, set_vip_nodes, set_vip_node_priority;
 
 const struct conf_keyword conf_keywords_top[] = {
     {"cluster", false, set_cluster},                /* the name that all nodes share; required */
@@ -63,9 +63,10 @@ const struct conf_keyword conf_keywords_vip[] = {
     {"announce_refresh", false, set_vip_announce_refresh},   /* time between announcements */
     {"keep_connections", false, set_vip_keep_connections},   /* by a former holder, so long */
     {"allow_two_servers", false, set_vip_allow_two_servers}, /* the same in mode quorum */
-    {"source", false, set_vip_source},                       /* what the host sends comes from it */
-    {"route", true, set_vip_route},                          /* there while the VIP is held */
-    {"service", true, conf_set_vip_service},                 /* systemd units that run there */
+    {"tickle", false, set_vip_tickle},       /* clients of a dead holder are reset */
+    {"source", false, set_vip_source},       /* what the host sends comes from it */
+    {"route", true, set_vip_route},          /* there while the VIP is held */
+    {"service", true, conf_set_vip_service}, /* systemd units that run there */
     {"service_stop_timeout", false, conf_set_vip_stop_timeout}, /* waited for in mode quorum */
     {"group", false, set_vip_group},                            /* VIPs of one are on one node */
     {"nodes", true, set_vip_nodes},                             /* only these are candidates */
@@ -427,6 +428,12 @@ static int set_vip_allow_two_servers(struct conf_target *target, const struct co
 {
     return conf_value_boolean(place, text,
                               &target->draft->conf.vips[target->vip].allow_two_servers);
+}
+
+static int set_vip_tickle(struct conf_target *target, const struct conf_place *place,
+                          const char *text)
+{
+    return conf_value_boolean(place, text, &target->draft->conf.vips[target->vip].tickle);
 }
 
 static int set_vip_group(struct conf_target *target, const struct conf_place *place,

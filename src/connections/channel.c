@@ -13,13 +13,12 @@
 /* The kernel makes its answers as large as the reader allows, up to this. */
 #define ANSWER_BYTES 32768
 
-/* For a batch that names some ten thousand connections. Memory that is not used costs nothing. */
-#define BATCH_BYTES (16 * 1024 * 1024)
+/* A batch stays below the default limit of a socket buffer, which a container cannot raise. */
+#define BATCH_BYTES ((size_t)192 * 1024)
 
-int channel_open(struct channel *channel, int bus)
+static int channel_open(struct channel *channel, int bus)
 {
     const int on = 1;
-    const int bytes = 2 * BATCH_BYTES;
     const int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, bus);
 
     if (fd < 0)
@@ -30,8 +29,6 @@ int channel_open(struct channel *channel, int bus)
     (void)setsockopt(fd, SOL_NETLINK, NETLINK_CAP_ACK, &on, sizeof(on));
     if (bus == NETLINK_ROUTE)
         (void)setsockopt(fd, SOL_NETLINK, NETLINK_GET_STRICT_CHK, &on, sizeof(on));
-    if (setsockopt(fd, SOL_SOCKET, SO_SNDBUFFORCE, &bytes, sizeof(bytes)) < 0)
-        (void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &bytes, sizeof(bytes));
     return 0;
 }
 
@@ -56,7 +53,7 @@ static int send_all(const struct channel *channel, const void *bytes, size_t len
                : 0;
 }
 
-int channel_begin(struct channel *channel, struct nlmsghdr *request)
+static int begin(struct channel *channel, struct nlmsghdr *request)
 {
     request->nlmsg_seq = ++channel->sequence;
     channel->interrupted = false;
@@ -73,7 +70,8 @@ static int read_end(const struct nlmsghdr *message)
     return error < 0 ? error : 0;
 }
 
-int channel_go_on(struct channel *channel, mnl_cb_t visit, void *arg)
+/* Reads a piece of the answer. 1: more will come, 0: that was all, or -errno. */
+static int go_on(struct channel *channel, mnl_cb_t visit, void *arg)
 {
     _Alignas(struct nlmsghdr) char answer[ANSWER_BYTES];
     const ssize_t length = recv(channel->fd, answer, sizeof(answer), MSG_DONTWAIT);
@@ -88,7 +86,8 @@ int channel_go_on(struct channel *channel, mnl_cb_t visit, void *arg)
         if (message->nlmsg_type == NLMSG_ERROR || message->nlmsg_type == NLMSG_DONE)
             return read_end(message);
         channel->interrupted |= (message->nlmsg_flags & NLM_F_DUMP_INTR) != 0;
-        (void)visit(message, arg);
+        if (visit != NULL)
+            (void)visit(message, arg);
     }
     return 1;
 }
@@ -96,14 +95,20 @@ int channel_go_on(struct channel *channel, mnl_cb_t visit, void *arg)
 int channel_ask(struct channel *channel, struct nlmsghdr *request, mnl_cb_t visit, void *arg)
 {
     const bool is_dump = (request->nlmsg_flags & NLM_F_DUMP) == NLM_F_DUMP;
-    int result = channel_begin(channel, request);
+    int result = begin(channel, request);
 
     if (result < 0)
         return result;
     do {
-        result = channel_go_on(channel, visit, arg);
+        result = go_on(channel, visit, arg);
     } while (result > 0 && is_dump);
     return result < 0 ? result : 0;
+}
+
+int channel_order(struct channel *channel, struct nlmsghdr *request)
+{
+    request->nlmsg_flags |= NLM_F_ACK;
+    return channel_ask(channel, request, NULL, NULL);
 }
 
 static int visit_attribute(const struct nlattr *attribute, void *arg)
@@ -133,10 +138,30 @@ struct channel_nest channel_open_nest(const struct nlattr *outer)
     return nest;
 }
 
-int batch_open(struct batch *batch)
+int channels_open(struct channels *channels)
 {
-    *batch = (struct batch){.bytes = malloc(BATCH_BYTES), .size = BATCH_BYTES};
-    return batch->bytes == NULL ? -ENOMEM : 0;
+    int result;
+
+    *channels = (struct channels){.netfilter.fd = -1,
+                                  .route.fd = -1,
+                                  .diag.fd = -1,
+                                  .batch = {.bytes = malloc(BATCH_BYTES), .size = BATCH_BYTES}};
+    result = channels->batch.bytes == NULL ? -ENOMEM : 0;
+    if (result == 0)
+        result = channel_open(&channels->route, NETLINK_ROUTE);
+    if (result == 0)
+        result = channel_open(&channels->netfilter, NETLINK_NETFILTER);
+    return result == 0 ? channel_open(&channels->diag, NETLINK_SOCK_DIAG) : result;
+}
+
+void channels_close(struct channels *channels)
+{
+    const int fds[] = {channels->netfilter.fd, channels->route.fd, channels->diag.fd};
+
+    for (size_t i = 0; i < sizeof(fds) / sizeof(fds[0]); i++)
+        if (fds[i] >= 0)
+            (void)close(fds[i]);
+    free(channels->batch.bytes);
 }
 
 static void complete_last(struct batch *batch)
@@ -169,7 +194,8 @@ void batch_begin(struct batch *batch, const struct channel *channel)
 {
     batch->length = 0;
     batch->last = NULL;
-    batch->first = batch->next = channel->sequence + 1;
+    /* One number is left for a dump whose answers fill the batch. */
+    batch->first = batch->next = channel->sequence + 2;
     if (channel->bus == NETLINK_NETFILTER)
         add_mark(batch, NFNL_MSG_BATCH_BEGIN);
 }

@@ -31,8 +31,17 @@ struct batch {
     struct nlmsghdr *last;
 };
 
-/* 0 or -errno. */
-int channel_open(struct channel *channel, int bus);
+/* What every request to the kernel goes through. */
+struct channels {
+    struct channel netfilter;
+    struct channel route;
+    struct channel diag;
+    struct batch batch;
+};
+
+/* Opens all of them. 0 or -errno; channels_close() is due in both cases. */
+int channels_open(struct channels *channels);
+void channels_close(struct channels *channels);
 
 /* Room for a request, which begins with a header of `length` bytes after that of netlink. */
 struct nlmsghdr *channel_request(char buffer[static 256], int type, int flags, const void *header,
@@ -41,10 +50,8 @@ struct nlmsghdr *channel_request(char buffer[static 256], int type, int flags, c
 /* Sends the request and calls `visit` for each answer. 0 or -errno. */
 int channel_ask(struct channel *channel, struct nlmsghdr *request, mnl_cb_t visit, void *arg);
 
-/* The same in pieces: channel_begin() sends it, each channel_go_on() reads a piece. 1: more will
- * come, 0: that was all, or -errno. */
-int channel_begin(struct channel *channel, struct nlmsghdr *request);
-int channel_go_on(struct channel *channel, mnl_cb_t visit, void *arg);
+/* Sends a request that has no answer but its result. 0 or -errno. */
+int channel_order(struct channel *channel, struct nlmsghdr *request);
 
 /* Attributes by their type; NULL: there is none. */
 #define CHANNEL_ATTRIBUTES 32
@@ -55,8 +62,6 @@ struct channel_nest {
 struct channel_nest channel_attributes(const struct nlmsghdr *message, size_t header);
 struct channel_nest channel_open_nest(const struct nlattr *outer);
 
-/* 0 or -ENOMEM. It is used again and again, and never freed. */
-int batch_open(struct batch *batch);
 void batch_begin(struct batch *batch, const struct channel *channel);
 /* The next message of the batch; `header` as above. The one before it is complete. */
 struct nlmsghdr *batch_add(struct batch *batch, int type, int flags, const void *header,

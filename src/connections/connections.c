@@ -2,7 +2,11 @@
 /* The keeper's side. */
 #include "connections/connections.h"
 
+#include "legacy.h"
+#include "parking.h"
 #include "process.h"
+
+#include "ipc/checker.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -40,8 +44,7 @@ static int read_start(const struct connections *connections)
     return length == (ssize_t)sizeof(result) ? result : -EPIPE;
 }
 
-static int start(const struct conf *conf, unsigned self, const struct privilege_user *user,
-                 struct connections *ret)
+static int start(const struct connections_begin *begin, struct connections *ret)
 {
     int ends[2];
 
@@ -49,7 +52,7 @@ static int start(const struct conf *conf, unsigned self, const struct privilege_
         return -errno;
     ret->pid = fork();
     if (ret->pid == 0)
-        process_main(conf, self, user, ends[1]);
+        process_main(begin, ends[1]);
     (void)close(ends[1]);
     ret->fd = ends[0];
     if (ret->pid < 0)
@@ -58,21 +61,15 @@ static int start(const struct conf *conf, unsigned self, const struct privilege_
     return ret->pidfd < 0 ? -errno : read_start(ret);
 }
 
-int connections_start(const struct conf *conf, unsigned self, const struct privilege_user *user,
-                      struct connections *ret)
+int connections_start(const struct connections_begin *begin, struct connections *ret)
 {
     int result;
 
     *ret = (struct connections){.pidfd = -1, .fd = -1};
-    result = start(conf, self, user, ret);
+    result = start(begin, ret);
     if (result < 0)
         collect(ret);
     return result;
-}
-
-static int send_bytes(const struct connections *connections, const void *bytes, size_t length)
-{
-    return send(connections->fd, bytes, length, MSG_NOSIGNAL | MSG_DONTWAIT) < 0 ? -errno : 0;
 }
 
 int connections_configure(const struct connections *connections, const struct conf *conf,
@@ -86,23 +83,9 @@ int connections_configure(const struct connections *connections, const struct co
     setup->self = self;
     setup->conf = *conf;
     memset(setup->conf.words, 0, sizeof(setup->conf.words)); /* of checks and hook */
-    result = send_bytes(connections, setup, sizeof(*setup));
+    result = ipc_packet_send(connections->fd, setup, sizeof(*setup));
     free(setup);
     return result;
-}
-
-int connections_send(const struct connections *connections, const struct connections_order *order)
-{
-    return send_bytes(connections, order, sizeof(*order));
-}
-
-int connections_receive(const struct connections *connections, struct connections_answer *ret)
-{
-    const ssize_t length = recv(connections->fd, ret, sizeof(*ret), MSG_DONTWAIT);
-
-    if (length == (ssize_t)sizeof(*ret))
-        return 0;
-    return length < 0 ? -errno : -EPIPE;
 }
 
 void connections_stop(struct connections *connections, int patience_ms)
@@ -116,4 +99,20 @@ void connections_stop(struct connections *connections, int patience_ms)
     if (poll(&end, 1, patience_ms) != 1)
         (void)pidfd_send_signal(connections->pidfd, SIGKILL, NULL, 0);
     collect(connections);
+}
+
+int connections_clean_up(void)
+{
+    struct channels kernel;
+    int result = channels_open(&kernel);
+
+    if (result == 0) {
+        legacy_remove(&kernel, NULL);
+        result = parking_sweep(&kernel, true);
+    }
+    /* What a second sweep still finds could not be removed. */
+    if (result == 0)
+        result = parking_sweep(&kernel, false);
+    channels_close(&kernel);
+    return result > 0 ? -EPERM : result;
 }

@@ -1,54 +1,57 @@
 // SPDX-License-Identifier: MIT
+/* The life of the connections process. Each file calls only those below it:
+ *
+ *   process          start, confinement, the loop
+ *   keep             one VIP: orders, parcels, reports
+ *   former, holder   the two roles
+ *   state            what both share
+ *   the rest         the kernel (parking, table, listing, probe, tickle) and the formats
+ */
 #include "process.h"
 
-#include "order.h"
-#include "tracked.h"
+#include "keep.h"
+#include "legacy.h"
 
 #include "conf/change.h"
-#include "host/clock.h"
 #include "ipc/checker.h"
 #include "launch/launch.h"
 #include "log/log.h"
 #include "sandbox/sandbox.h"
 
 #include <errno.h>
-#include <linux/netlink.h>
+#include <netinet/in.h>
 #include <poll.h>
 #include <seccomp.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/prctl.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
-/* How often tables are looked for whose time is over. */
-#define SWEEP_MS 10000
+/* How often expired leftovers of earlier runs are looked for, while there are any. */
+#define SWEEP_NS (10 * NS_PER_S)
 
-/* Counting takes no more than a part in so many of the time, if nothing else changes. */
-#define COUNT_REST 20
+/* Messages of the engine in one turn. */
+#define MESSAGES_MAX 32
 
-struct process {
-    int fd;
-    struct order_desk desk;
-    struct channel conntrack;
-    struct tracked tracked;
-    uint64_t count_begin_ns;
-    uint64_t count_next_ns;
-    uint32_t uncounted;                            /* bit per VIP */
-    uint32_t forwarded[CONF_VIPS_MAX];             /* as last counted */
-    struct connections_answer last[CONF_VIPS_MAX]; /* without them */
-    unsigned tables;                               /* that may be left one day */
+enum source {
+    SOURCE_KEEPER,
+    SOURCE_ENGINE,
+    SOURCE_PROBES, /* one for each VIP */
+    SOURCE_COUNT = SOURCE_PROBES + CONF_VIPS_MAX,
 };
 
-union request {
-    struct connections_order order;
-    struct process_setup setup;
-};
-
-/* Sockets are open already. What is left: to speak, and to listen. */
+/* The only new sockets are those for probes and tickles. */
 static const struct sandbox_call calls[] = {
-    {SCMP_SYS(recv), {{0}}},     {SCMP_SYS(recvfrom), {{0}}}, {SCMP_SYS(recvmsg), {{0}}},
-    {SCMP_SYS(send), {{0}}},     {SCMP_SYS(sendto), {{0}}},   {SCMP_SYS(sendmsg), {{0}}},
+    {SCMP_SYS(socket), {{0, SANDBOX_WHOLE, AF_PACKET}}},
+    {SCMP_SYS(socket), {{0, SANDBOX_WHOLE, AF_INET}, {2, SANDBOX_WHOLE, IPPROTO_RAW}}},
+    {SCMP_SYS(socket), {{0, SANDBOX_WHOLE, AF_INET6}, {2, SANDBOX_WHOLE, IPPROTO_RAW}}},
+    {SCMP_SYS(bind), {{0}}},
+    {SCMP_SYS(setsockopt), {{0}}},
+    {SCMP_SYS(recv), {{0}}},
+    {SCMP_SYS(recvfrom), {{0}}},
+    {SCMP_SYS(recvmsg), {{0}}},
+    {SCMP_SYS(send), {{0}}},
+    {SCMP_SYS(sendto), {{0}}},
+    {SCMP_SYS(sendmsg), {{0}}},
     {SCMP_SYS(sendmmsg), {{0}}},
 };
 
@@ -66,136 +69,138 @@ static int confine(const struct privilege_user *user, pid_t keeper)
     return result == -ENOSYS ? 0 : result;
 }
 
-static void tell(const struct process *process, const struct connections_answer *answer)
-{
-    (void)send(process->fd, answer, sizeof(*answer), MSG_NOSIGNAL); /* its end is seen elsewhere */
-}
-
-static void tell_count(struct process *process, unsigned vip)
-{
-    struct connections_answer answer = process->last[vip];
-
-    answer.is_counted = 1;
-    answer.result.count += process->forwarded[vip];
-    process->uncounted &= ~(1U << vip);
-    tell(process, &answer);
-}
-
-static bool is_sound(const struct process *process, const struct connections_order *order)
-{
-    return order->vip < process->desk.conf.vip_count && order->is_held <= 1 && order->unused == 0;
-}
-
-static void obey(struct process *process, const struct connections_order *order)
-{
-    struct connections_answer *answer = &process->last[order->vip];
-    const struct order_known *known = &process->desk.known[order->vip];
-    /* A drain may end at the first count of a former holder: that must not be an old one. */
-    const bool repeats = known->is_there && known->serves == order->wanted.serves;
-
-    *answer = (struct connections_answer){.vip = order->vip};
-    order_carry_out(&process->desk, order, &answer->result);
-    tell(process, answer);
-    process->tables++;
-    process->uncounted |= 1U << order->vip;
-    if (answer->result.error < 0)
-        process->uncounted &= ~(1U << order->vip);
-    else if (repeats && clock_now_ns() < process->count_next_ns)
-        tell_count(process, order->vip);
-}
-
-static void configure(struct process *process, const struct process_setup *setup)
-{
-    while (process->tracked.active) /* the kernel answers one question at a time */
-        (void)tracked_go_on(&process->tracked, &process->conntrack);
-    order_configure(&process->desk, &setup->conf, setup->self);
-    process->uncounted = 0;
-}
-
 /* False: the keeper has ended, or has sent something invalid. */
-static bool serve(struct process *process, union request *request)
+static bool read_keeper(struct process *process)
 {
-    const long length = ipc_packet_receive(process->fd, request, sizeof(*request));
+    struct process_setup *setup = malloc(sizeof(*setup));
+    const long length =
+        setup == NULL ? -ENOMEM : ipc_packet_receive(process->keeper_fd, setup, sizeof(*setup));
+    const bool is_valid = length == (long)sizeof(*setup) && conf_is_sound(&setup->conf) &&
+                          setup->self < setup->conf.node_count;
 
-    if (length == (long)sizeof(request->order) && is_sound(process, &request->order)) {
-        obey(process, &request->order);
-        return true;
+    if (is_valid) {
+        keep_reconfigure(process, &setup->conf);
+        process->conf = setup->conf;
+        process->self = setup->self;
     }
-    if (length == (long)sizeof(request->setup) && conf_is_sound(&request->setup.conf)) {
-        configure(process, &request->setup);
-        return true;
-    }
-    if (length > 0)
-        log_error("the keeper sent what is no order; connections are not kept any more");
-    return false;
+    free(setup);
+    return is_valid || length == -EAGAIN;
 }
 
-/* A piece of it; another order comes before the next one. */
-static void count(struct process *process)
+/* Without its engine the process cleans up, and waits for the keeper to end it. */
+static void read_engine(struct process *process)
 {
-    const uint64_t now_ns = clock_now_ns();
-    struct tracked *tracked = &process->tracked;
+    for (unsigned i = 0; i < MESSAGES_MAX; i++) {
+        union ipc_keep_message message;
+        const long length = ipc_packet_receive(process->engine_fd, &message, sizeof(message));
 
-    if (!tracked->active) {
-        tracked_begin(tracked, &process->desk.conf, (unsigned)__builtin_ctz(process->uncounted));
-        process->count_begin_ns = now_ns;
-    }
-    if (!tracked_go_on(tracked, &process->conntrack))
-        return;
-    process->forwarded[tracked->vip] = tracked->count;
-    process->count_next_ns =
-        clock_now_ns() + COUNT_REST * (clock_now_ns() - process->count_begin_ns);
-    tell_count(process, tracked->vip);
-}
-
-static void run(struct process *process, union request *request)
-{
-    bool goes_on = true;
-
-    process->tables = table_sweep(&process->desk.nft, &process->desk.batch);
-    while (goes_on) {
-        struct pollfd source = {.fd = process->fd, .events = POLLIN};
-        const int wait_ms = process->uncounted != 0 ? 0 : process->tables > 0 ? SWEEP_MS : -1;
-        const int ready = poll(&source, 1, wait_ms);
-
-        if (ready > 0)
-            goes_on = serve(process, request);
-        else if (ready == 0 && process->uncounted != 0)
-            count(process);
-        else if (ready == 0)
-            process->tables = table_sweep(&process->desk.nft, &process->desk.batch);
+        if (length == -EAGAIN)
+            return;
+        if (length <= 0 || !ipc_keep_is_valid(&message, (size_t)length) ||
+            message.type == IPC_KEEP_REPORT) {
+            if (length > 0)
+                log_error("the engine sent an invalid message; connections are not kept any more");
+            keep_end_all(process);
+            (void)close(process->engine_fd);
+            process->engine_fd = -1;
+            return;
+        }
+        process->now_ns = clock_now_ns();
+        if (message.type == IPC_KEEP_ORDER)
+            keep_order(process, &message.order);
+        else
+            keep_parcel(process, &message.parcel);
     }
 }
 
-static int open_all(struct process *process, int fd)
+/* Returns the timeout for poll(). */
+static int step(struct process *process)
 {
-    process->fd = fd;
-    return channel_open(&process->conntrack, NETLINK_NETFILTER);
+    uint64_t now_ns = clock_now_ns();
+
+    if (now_ns >= process->sweep_ns)
+        process->sweep_ns =
+            parking_sweep(&process->kernel, false) > 0 ? now_ns + SWEEP_NS : CLOCK_NEVER_NS;
+    process->now_ns = clock_now_ns();
+    process->wake_ns = process->sweep_ns;
+    keep_step_all(process);
+    now_ns = clock_now_ns();
+    if (process->wake_ns == CLOCK_NEVER_NS)
+        return -1;
+    return process->wake_ns > now_ns ? (int)((process->wake_ns - now_ns) / NS_PER_MS) + 1 : 0;
 }
 
-void process_main(const struct conf *conf, unsigned self, const struct privilege_user *user, int fd)
+/* The keeper comes first, because an order may be about its new configuration. */
+static void run(struct process *process)
+{
+    for (;;) {
+        const int timeout_ms = step(process);
+        struct pollfd sources[SOURCE_COUNT] = {{.fd = process->keeper_fd, .events = POLLIN},
+                                               {.fd = process->engine_fd, .events = POLLIN}};
+        nfds_t count = SOURCE_PROBES;
+        struct keep *probed[SOURCE_COUNT];
+
+        for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++) {
+            if (process->keeps[vip] == NULL || process->keeps[vip]->probe_fd < 0)
+                continue;
+            probed[count] = process->keeps[vip];
+            sources[count++] = (struct pollfd){process->keeps[vip]->probe_fd, POLLIN, 0};
+        }
+        if (poll(sources, count, timeout_ms) <= 0)
+            continue;
+        process->now_ns = clock_now_ns();
+        for (nfds_t i = SOURCE_PROBES; i < count; i++)
+            if (sources[i].revents != 0)
+                keep_read_probes(probed[i]);
+        if (sources[SOURCE_KEEPER].revents != 0 && !read_keeper(process))
+            break;
+        if (sources[SOURCE_ENGINE].revents != 0)
+            read_engine(process);
+    }
+    if (process->engine_fd >= 0)
+        read_engine(process); /* its last orders */
+    keep_end_all(process);
+}
+
+/* No order will come for what an earlier run parked of a VIP that keeps nothing now. */
+static void remove_leftovers(struct process *process)
+{
+    legacy_remove(&process->kernel, &process->conf);
+    for (unsigned index = 0; index < process->conf.vip_count; index++) {
+        const struct vip_ref vip = {&process->conf, index};
+
+        if (vip_ref_count(vip) > 0 && process->conf.vips[index].keep_connections_ns == 0)
+            parking_remove(&process->kernel, parking_tag(vip));
+    }
+}
+
+void process_main(const struct connections_begin *begin, int fd)
 {
     const pid_t keeper = getppid();
     struct process *process = calloc(1, sizeof(*process));
-    union request *request = calloc(1, sizeof(*request));
-    int32_t result = process == NULL || request == NULL ? -ENOMEM : 0;
+    int32_t result = process == NULL ? -ENOMEM : 0;
 
     (void)prctl(PR_SET_NAME, "vipgossip-conns");
     for (int other = LAUNCH_FD_FIRST; other < LAUNCH_FDS_OPEN_MAX; other++)
-        if (other != fd)
+        if (other != fd && other != begin->engine_fd)
             (void)close(other);
     launch_leave_signals();
     sandbox_hide();
-    if (result == 0)
-        result = open_all(process, fd);
-    if (result == 0)
-        result = order_open(&process->desk);
-    if (result == 0)
-        order_configure(&process->desk, conf, self);
-    if (result == 0)
-        result = confine(user, keeper);
+    if (process != NULL) {
+        process->keeper_fd = fd;
+        process->engine_fd = begin->engine_fd;
+        process->conf = *begin->conf;
+        process->self = begin->self;
+        process->kernel_error = 1;
+        process->serial = (uint32_t)(clock_now_ns() / 1000); /* not those of an earlier run */
+        result = channels_open(&process->kernel);
+    }
+    if (result == 0) {
+        remove_leftovers(process);
+        result = confine(begin->user, keeper);
+    }
     (void)send(fd, &result, sizeof(result), MSG_NOSIGNAL);
     if (result == 0)
-        run(process, request);
+        run(process);
     _exit(result == 0 ? 0 : 1);
 }

@@ -12,7 +12,6 @@ struct process_setup {
 
 /* The life of the process, which ends with that of its keeper. `fd` is its end of the socketpair.
  * It says first whether it can work at all: an int32_t, 0 or -errno. */
-_Noreturn void process_main(const struct conf *conf, unsigned self,
-                            const struct privilege_user *user, int fd);
+_Noreturn void process_main(const struct connections_begin *begin, int fd);
 
 #endif

@@ -1,54 +1,28 @@
 // SPDX-License-Identifier: MIT
 #include "rules.h"
 
+#include "probe.h"
+
 #include <arpa/inet.h>
 #include <libnftnl/expr.h>
+#include <linux/if_ether.h>
+#include <linux/if_packet.h>
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
+#include <linux/rtnetlink.h>
 #include <netinet/icmp6.h>
-#include <netinet/in.h>
 #include <netinet/ip_icmp.h>
-#include <string.h>
-#include <sys/socket.h>
-
-#define LOOPBACK_IFINDEX 1U
-
-/* Bits of `ct state`. */
-#define STATE_INVALID 1U
-#define STATE_NEW     8U
 
 #define TCP_FLAGS_AT 13
 #define TCP_SYN      0x02
-#define TCP_OPENING  0x17 /* FIN, SYN, RST, ACK: of these only SYN is set in what opens one */
+#define TCP_ACK      0x10
 
-#define ARP_OPERATION_AT 6
-#define ARP_SENDER_AT    14
-
-/* As nft names types; several in one key are six bits each. */
-#define TYPE_IPV4 7U
-#define TYPE_IPV6 8U
-
-const struct rules_family rules_ipv4 = {.nf = NFPROTO_IPV4,
-                                        .af = AF_INET,
-                                        .bytes = 4,
-                                        .source = 12,
-                                        .destination = 16,
-                                        .icmp = IPPROTO_ICMP,
-                                        .icmp_too_large = ICMP_DEST_UNREACH,
-                                        .dscp_mask = {0x00, 0xfc},
-                                        .checksum = 10,
-                                        .set_type = TYPE_IPV4};
-
-const struct rules_family rules_ipv6 = {.nf = NFPROTO_IPV6,
-                                        .af = AF_INET6,
-                                        .bytes = 16,
-                                        .source = 8,
-                                        .destination = 24,
-                                        .icmp = IPPROTO_ICMPV6,
-                                        .icmp_too_large = ICMP6_PACKET_TOO_BIG,
-                                        .dscp_mask = {0x0f, 0xc0},
-                                        .checksum = 0,
-                                        .set_type = TYPE_IPV6};
+const struct rules_family rules_families[RULES_FAMILIES] = {
+    {AF_INET, ETH_P_IP, 12, 16, IPPROTO_ICMP, ICMP_DEST_UNREACH, 7, "vip4", "mine4", "kept4",
+     "tcp4", "open4"},
+    {AF_INET6, ETH_P_IPV6, 8, 24, IPPROTO_ICMPV6, ICMP6_PACKET_TOO_BIG, 8, "vip6", "mine6", "kept6",
+     "tcp6", "open6"},
+};
 
 /* --- expressions: each works on the register that the one before it has filled --- */
 
@@ -75,20 +49,6 @@ static void load(struct nftnl_rule *rule, struct field field, uint32_t to)
     nftnl_expr_set_u32(one, NFTNL_EXPR_PAYLOAD_OFFSET, field.at);
     nftnl_expr_set_u32(one, NFTNL_EXPR_PAYLOAD_LEN, field.bytes);
     nftnl_expr_set_u32(one, NFTNL_EXPR_PAYLOAD_DREG, to);
-}
-
-static void store(struct nftnl_rule *rule, struct field field, uint32_t checksum_at)
-{
-    struct nftnl_expr *one = add(rule, "payload");
-
-    nftnl_expr_set_u32(one, NFTNL_EXPR_PAYLOAD_SREG, NFT_REG_1);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_PAYLOAD_BASE, field.base);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_PAYLOAD_OFFSET, field.at);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_PAYLOAD_LEN, field.bytes);
-    if (checksum_at == 0)
-        return;
-    nftnl_expr_set_u32(one, NFTNL_EXPR_PAYLOAD_CSUM_TYPE, NFT_PAYLOAD_CSUM_INET);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_PAYLOAD_CSUM_OFFSET, checksum_at);
 }
 
 static void load_meta(struct nftnl_rule *rule, uint32_t key)
@@ -138,27 +98,6 @@ static void decide(struct nftnl_rule *rule, int verdict, const char *chain)
         nftnl_expr_set_str(one, NFTNL_EXPR_IMM_CHAIN, chain);
 }
 
-static void look_up(struct nftnl_rule *rule, uint32_t key, const char *set, uint32_t flags)
-{
-    struct nftnl_expr *one = add(rule, "lookup");
-
-    nftnl_expr_set_u32(one, NFTNL_EXPR_LOOKUP_SREG, key);
-    nftnl_expr_set_str(one, NFTNL_EXPR_LOOKUP_SET, set);
-    if (flags != 0)
-        nftnl_expr_set_u32(one, NFTNL_EXPR_LOOKUP_FLAGS, flags);
-}
-
-static void match_state(struct nftnl_rule *rule, uint32_t states)
-{
-    const uint32_t zero = 0;
-    struct nftnl_expr *one = add(rule, "ct");
-
-    nftnl_expr_set_u32(one, NFTNL_EXPR_CT_KEY, NFT_CT_STATE);
-    nftnl_expr_set_u32(one, NFTNL_EXPR_CT_DREG, NFT_REG_1);
-    change_bits(rule, &states, &zero, sizeof(states));
-    compare(rule, NFT_CMP_NEQ, &zero, sizeof(zero));
-}
-
 static struct field of_network(uint32_t at, uint32_t bytes)
 {
     return (struct field){NFT_PAYLOAD_NETWORK_HEADER, at, bytes};
@@ -169,109 +108,253 @@ static struct field of_transport(uint32_t at, uint32_t bytes)
     return (struct field){NFT_PAYLOAD_TRANSPORT_HEADER, at, bytes};
 }
 
-/* --- rules --- */
+static const struct field mac_destination = {NFT_PAYLOAD_LL_HEADER, 0, ETH_ALEN};
+static const struct field mac_source = {NFT_PAYLOAD_LL_HEADER, ETH_ALEN, ETH_ALEN};
 
-void rules_leave_loopback(struct nftnl_rule *rule)
+static void store(struct nftnl_rule *rule, struct field field)
 {
-    const uint32_t loopback = LOOPBACK_IFINDEX;
+    struct nftnl_expr *one = add(rule, "payload");
 
-    load_meta(rule, NFT_META_IIF);
-    compare(rule, NFT_CMP_EQ, &loopback, sizeof(loopback));
-    decide(rule, NFT_RETURN, NULL);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_PAYLOAD_SREG, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_PAYLOAD_BASE, field.base);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_PAYLOAD_OFFSET, field.at);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_PAYLOAD_LEN, field.bytes);
 }
 
-static void match_vip(struct nftnl_rule *rule, const struct rules_family *family, uint8_t protocol)
+static struct nftnl_expr *look_up(struct nftnl_rule *rule, const char *set)
 {
-    load(rule, of_network(family->destination, family->bytes), NFT_REG_1);
-    look_up(rule, NFT_REG_1, RULES_SET_VIP, 0);
+    struct nftnl_expr *one = add(rule, "lookup");
+
+    nftnl_expr_set_u32(one, NFTNL_EXPR_LOOKUP_SREG, NFT_REG_1);
+    nftnl_expr_set_str(one, NFTNL_EXPR_LOOKUP_SET, set);
+    return one;
+}
+
+/* --- statements --- */
+
+static void set_mac(struct nftnl_rule *rule, struct field field, const uint8_t *mac)
+{
+    fill(rule, NFT_REG_1, mac, ETH_ALEN);
+    store(rule, field);
+}
+
+static void match_mac(struct nftnl_rule *rule, struct field field, uint32_t operation,
+                      const uint8_t *mac)
+{
+    load(rule, field, NFT_REG_1);
+    compare(rule, operation, mac, ETH_ALEN);
+}
+
+static void match_not_local(struct nftnl_rule *rule)
+{
+    const uint32_t local = RTN_LOCAL;
+    struct nftnl_expr *one = add(rule, "fib");
+
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_DREG, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_RESULT, NFT_FIB_RESULT_ADDRTYPE);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_FLAGS, NFTA_FIB_F_DADDR);
+    compare(rule, NFT_CMP_NEQ, &local, sizeof(local));
+}
+
+static void match_family(struct nftnl_rule *rule, const struct rules_family *family)
+{
+    const uint16_t ethertype = htons(family->ethertype);
+
+    load_meta(rule, NFT_META_PROTOCOL);
+    compare(rule, NFT_CMP_EQ, &ethertype, sizeof(ethertype));
+}
+
+static void match_protocol(struct nftnl_rule *rule, uint8_t protocol)
+{
     load_meta(rule, NFT_META_L4PROTO);
     compare(rule, NFT_CMP_EQ, &protocol, sizeof(protocol));
 }
 
-void rules_find_tcp(struct nftnl_rule *rule, const struct rules_family *family)
+/* `at`: the offset of the address that has to be the VIP's. */
+static void match_vip(struct nftnl_rule *rule, const struct rules_family *family, uint8_t at)
 {
-    const uint8_t mask = TCP_OPENING;
-    const uint8_t zero = 0;
-    const uint8_t opening = TCP_SYN;
-    const uint32_t words = family->bytes / 4U;
+    const uint8_t host = PACKET_HOST;
 
-    match_vip(rule, family, IPPROTO_TCP);
+    match_family(rule, family);
+    load(rule, of_network(at, (uint32_t)flow_bytes(family->af)), NFT_REG_1);
+    (void)look_up(rule, family->set_vip);
+    load_meta(rule, NFT_META_PKTTYPE);
+    compare(rule, NFT_CMP_EQ, &host, sizeof(host));
+}
+
+/* Matches SYN, and none of the other flags in `mask`. */
+static void match_syn(struct nftnl_rule *rule, uint8_t mask)
+{
+    const uint8_t zero = 0;
+    const uint8_t syn = TCP_SYN;
+
+    match_protocol(rule, IPPROTO_TCP);
     load(rule, of_transport(TCP_FLAGS_AT, 1), NFT_REG_1);
     change_bits(rule, &mask, &zero, sizeof(mask));
-    compare(rule, NFT_CMP_NEQ, &opening, sizeof(opening));
-    match_state(rule, STATE_INVALID | STATE_NEW);
-    load(rule, of_network(family->source, family->bytes), NFT_REG32_00);
-    load(rule, of_network(family->destination, family->bytes), NFT_REG32_00 + words);
+    compare(rule, NFT_CMP_EQ, &syn, sizeof(syn));
+}
+
+/* The matches are redundant, but nft needs them to list the rule by name. */
+static void load_tuple(struct nftnl_rule *rule, const struct rules_family *family)
+{
+    const uint32_t bytes = (uint32_t)flow_bytes(family->af);
+    const uint32_t words = bytes / 4;
+
+    match_family(rule, family);
+    match_protocol(rule, IPPROTO_TCP);
+    load(rule, of_network(family->source, bytes), NFT_REG32_00);
+    load(rule, of_network(family->destination, bytes), NFT_REG32_00 + words);
     load(rule, of_transport(0, 2), NFT_REG32_00 + 2 * words);
     load(rule, of_transport(2, 2), NFT_REG32_00 + 2 * words + 1);
-    look_up(rule, NFT_REG32_00, RULES_SET_MINE, NFT_LOOKUP_F_INV);
-    decide(rule, NFT_JUMP, RULES_CHAIN_MOVED);
 }
 
-void rules_find_icmp(struct nftnl_rule *rule, const struct rules_family *family)
+/* Ends the rule unless the connection is listed. */
+static void address_to_owner(struct nftnl_rule *rule, const struct rules_family *family)
 {
-    match_vip(rule, family, family->icmp);
+    load_tuple(rule, family);
+    nftnl_expr_set_u32(look_up(rule, family->map_kept), NFTNL_EXPR_LOOKUP_DREG, NFT_REG_1);
+    store(rule, mac_destination);
+}
+
+static void send_out(struct nftnl_rule *rule, const struct rules *rules, bool is_copy)
+{
+    set_mac(rule, mac_source, rules->own);
+    fill(rule, NFT_REG_1, &rules->ifindex, sizeof(rules->ifindex));
+    if (is_copy)
+        nftnl_expr_set_u32(add(rule, "dup"), NFTNL_EXPR_DUP_SREG_DEV, NFT_REG_1);
+    else
+        nftnl_expr_set_u32(add(rule, "fwd"), NFTNL_EXPR_FWD_SREG_DEV, NFT_REG_1);
+}
+
+/* --- chains --- */
+
+static struct nftnl_rule *next(const struct rules *rules, const char *chain)
+{
+    return rules->append(rules->arg, chain);
+}
+
+static void write_forward(const struct rules *rules)
+{
+    struct nftnl_rule *rule = next(rules, RULES_CHAIN_FORWARD);
+
+    match_not_local(rule);
+    decide(rule, NF_DROP, NULL);
+    for (unsigned i = 0; i < rules->owner_count; i++) {
+        rule = next(rules, RULES_CHAIN_FORWARD);
+        match_mac(rule, mac_destination, NFT_CMP_EQ, rules->owners[i]);
+        match_mac(rule, mac_source, NFT_CMP_NEQ, rules->owners[i]);
+        send_out(rule, rules, false);
+    }
+    /* The rest stays, and this host's stack resets it. */
+    set_mac(next(rules, RULES_CHAIN_FORWARD), mac_destination, rules->own);
+}
+
+/* Every owner gets a copy of "too big", which may be about any of their connections. */
+static void write_icmp(const struct rules *rules)
+{
+    struct nftnl_rule *rule = next(rules, RULES_CHAIN_ICMP);
+
+    match_not_local(rule);
+    decide(rule, NF_ACCEPT, NULL);
+    for (unsigned i = 0; i < rules->owner_count; i++) {
+        rule = next(rules, RULES_CHAIN_ICMP);
+        match_mac(rule, mac_source, NFT_CMP_EQ, rules->owners[i]);
+        decide(rule, NF_ACCEPT, NULL);
+    }
+    for (unsigned i = 0; i < rules->owner_count; i++) {
+        rule = next(rules, RULES_CHAIN_ICMP);
+        set_mac(rule, mac_destination, rules->owners[i]);
+        send_out(rule, rules, true);
+    }
+    set_mac(next(rules, RULES_CHAIN_ICMP), mac_destination, rules->own);
+}
+
+void rules_write_shared(const struct rules *rules)
+{
+    write_forward(rules);
+    write_icmp(rules);
+}
+
+static void write_ingress(const struct rules *rules, const struct rules_family *family)
+{
+    const uint8_t reply = ICMP_ECHOREPLY;
+    const uint16_t id = htons(PROBE_ECHO_ID);
+    struct nftnl_rule *rule = next(rules, RULES_CHAIN_INGRESS);
+
+    match_vip(rule, family, family->destination);
+    match_protocol(rule, IPPROTO_TCP);
+    decide(rule, NFT_GOTO, family->chain_tcp);
+
+    rule = next(rules, RULES_CHAIN_INGRESS);
+    match_vip(rule, family, family->destination);
+    match_protocol(rule, family->icmp);
     load(rule, of_transport(0, 1), NFT_REG_1);
-    compare(rule, NFT_CMP_EQ, &family->icmp_too_large, 1);
-    match_state(rule, STATE_INVALID);
-    decide(rule, NFT_JUMP, RULES_CHAIN_MOVED);
-}
+    compare(rule, NFT_CMP_EQ, &family->icmp_too_big, 1);
+    decide(rule, NFT_GOTO, RULES_CHAIN_ICMP);
+    if (family->af != AF_INET)
+        return;
 
-void rules_end_marked(struct nftnl_rule *rule, const struct rules_family *family, int verdict)
-{
-    const uint8_t zero[2] = {0};
-
-    load(rule, of_network(0, 2), NFT_REG_1);
-    change_bits(rule, family->dscp_mask, zero, 2);
-    compare(rule, NFT_CMP_EQ, family->dscp_mask, 2);
-    decide(rule, verdict, NULL);
-}
-
-void rules_mark(struct nftnl_rule *rule, const struct rules_family *family)
-{
-    const uint8_t others[2] = {(uint8_t)~family->dscp_mask[0], (uint8_t)~family->dscp_mask[1]};
-
-    load(rule, of_network(0, 2), NFT_REG_1);
-    change_bits(rule, others, family->dscp_mask, 2);
-    store(rule, of_network(0, 2), family->checksum);
-}
-
-void rules_copy_to(struct nftnl_rule *rule, const struct rules_family *family, const uint8_t *node,
-                   uint32_t ifindex)
-{
-    struct nftnl_expr *copy;
-
-    fill(rule, NFT_REG_1, node, family->bytes);
-    fill(rule, NFT_REG_2, &ifindex, sizeof(ifindex));
-    copy = add(rule, "dup");
-    nftnl_expr_set_u32(copy, NFTNL_EXPR_DUP_SREG_ADDR, NFT_REG_1);
-    nftnl_expr_set_u32(copy, NFTNL_EXPR_DUP_SREG_DEV, NFT_REG_2);
-}
-
-void rules_drop(struct nftnl_rule *rule)
-{
+    rule = next(rules, RULES_CHAIN_INGRESS);
+    match_vip(rule, family, family->source);
+    match_protocol(rule, family->icmp);
+    load(rule, of_transport(0, 1), NFT_REG_1);
+    compare(rule, NFT_CMP_EQ, &reply, sizeof(reply));
+    load(rule, of_transport(4, 2), NFT_REG_1);
+    compare(rule, NFT_CMP_EQ, &id, sizeof(id));
     decide(rule, NF_DROP, NULL);
 }
 
-static void match_claim(struct nftnl_rule *rule)
+static void write_tcp(const struct rules *rules, const struct rules_family *family)
 {
-    load(rule, of_network(ARP_SENDER_AT, 4), NFT_REG_1);
-    look_up(rule, NFT_REG_1, RULES_SET_VIP, 0);
+    struct nftnl_rule *rule = next(rules, family->chain_tcp);
+
+    match_syn(rule, TCP_SYN);
+    decide(rule, NFT_GOTO, family->chain_open);
+    if (rules->owner_count == 0)
+        return;
+
+    rule = next(rules, family->chain_tcp);
+    load_tuple(rule, family);
+    (void)look_up(rule, family->set_mine);
+    decide(rule, NF_ACCEPT, NULL);
+
+    rule = next(rules, family->chain_tcp);
+    address_to_owner(rule, family);
+    decide(rule, NFT_GOTO, RULES_CHAIN_FORWARD);
+    if (rules->window == NULL)
+        return;
+
+    rule = next(rules, family->chain_tcp);
+    set_mac(rule, mac_destination, rules->window);
+    decide(rule, NFT_GOTO, RULES_CHAIN_FORWARD);
 }
 
-void rules_ask_as(struct nftnl_rule *rule, const uint8_t own[static 4])
+static void write_open(const struct rules *rules, const struct rules_family *family)
 {
-    const uint16_t request = htons(1);
+    struct nftnl_rule *rule = next(rules, family->chain_open);
+    struct nftnl_expr *insert;
 
-    load(rule, of_network(ARP_OPERATION_AT, 2), NFT_REG_1);
-    compare(rule, NFT_CMP_EQ, &request, sizeof(request));
-    match_claim(rule);
-    fill(rule, NFT_REG_1, own, 4);
-    store(rule, of_network(ARP_SENDER_AT, 4), 0);
-}
-
-void rules_claim_nothing(struct nftnl_rule *rule)
-{
-    match_claim(rule);
+    match_syn(rule, TCP_SYN | TCP_ACK);
+    match_not_local(rule);
     decide(rule, NF_DROP, NULL);
+    if (rules->owner_count == 0)
+        return;
+
+    rule = next(rules, family->chain_open);
+    if (rules->window == NULL) {
+        address_to_owner(rule, family);
+        set_mac(rule, mac_destination, rules->own);
+    }
+    load_tuple(rule, family);
+    insert = add(rule, "dynset");
+    nftnl_expr_set_u32(insert, NFTNL_EXPR_DYNSET_SREG_KEY, NFT_REG_1);
+    nftnl_expr_set_u32(insert, NFTNL_EXPR_DYNSET_OP, NFT_DYNSET_OP_ADD);
+    nftnl_expr_set_str(insert, NFTNL_EXPR_DYNSET_SET_NAME, family->set_mine);
+}
+
+void rules_write_family(const struct rules *rules, const struct rules_family *family)
+{
+    write_ingress(rules, family);
+    write_tcp(rules, family);
+    write_open(rules, family);
 }

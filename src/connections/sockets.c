@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "sockets.h"
+#include "listing.h"
 
 #include <errno.h>
 #include <linux/inet_diag.h>
@@ -12,7 +12,7 @@
 #define BIT(state) (1U << (state))
 
 /* The last of them is for a handshake under way; the kernel's headers keep its name. */
-#define STATES_ALL (0x1fffU & ~(BIT(TCP_LISTEN) | BIT(TCP_CLOSE)))
+#define STATES_ALL (0x1fffU & ~(BIT(TCP_LISTEN) | BIT(TCP_CLOSE) | BIT(TCP_TIME_WAIT)))
 
 /* The kernel compares with each address in turn. This is one piece of that program: "if it is this
  * address, go to the end; else on with the next piece". */
@@ -32,15 +32,7 @@ _Static_assert(sizeof(struct condition) == 32 &&
 
 /* What fits into one attribute. */
 #define CONDITIONS_MAX 1000
-_Static_assert(CONDITIONS_MAX >= CONF_ADDRESSES_MAX, "a VIP has no more addresses");
-
-struct list {
-    const struct conf *conf;
-    const struct conf_vip *vip;
-    struct table_connections *connections;
-    long open;
-    bool is_full;
-};
+_Static_assert(CONDITIONS_MAX >= CONF_ADDRESSES_MAX, "the VIPs have no more addresses");
 
 static struct condition condition_of(const struct conf_address *address, size_t after)
 {
@@ -60,18 +52,6 @@ static struct condition condition_of(const struct conf_address *address, size_t 
     return one;
 }
 
-static bool grow(struct table_connections *list)
-{
-    const size_t size = list->size == 0 ? 256 : 2 * list->size;
-    struct table_connection *items = reallocarray(list->items, size, sizeof(*items));
-
-    if (items == NULL)
-        return false;
-    list->items = items;
-    list->size = size;
-    return true;
-}
-
 static bool is_mapped(const uint32_t *address)
 {
     return address[0] == 0 && address[1] == 0 && address[2] == htonl(0xffff);
@@ -80,65 +60,87 @@ static bool is_mapped(const uint32_t *address)
 static int visit(const struct nlmsghdr *answer, void *arg)
 {
     const struct inet_diag_msg *socket = mnl_nlmsg_get_payload(answer);
-    struct list *list = arg;
-    struct table_connections *connections = list->connections;
     /* A program that listens for both families has its IPv4 connections in sockets of IPv6. */
     const bool mapped = socket->idiag_family == AF_INET6 && is_mapped(socket->id.idiag_src);
-    const bool is_ipv4 = socket->idiag_family == AF_INET || mapped;
-    struct table_connection *one;
+    struct flow flow = {.family = mapped ? AF_INET : socket->idiag_family,
+                        .client_port = socket->id.idiag_dport,
+                        .vip_port = socket->id.idiag_sport};
 
-    if (connections->count == connections->size && !grow(connections)) {
-        list->is_full = true;
-        return MNL_CB_OK;
-    }
-    one = &connections->items[connections->count++];
-    *one = (struct table_connection){.family = is_ipv4 ? AF_INET : AF_INET6,
-                                     .client_port = socket->id.idiag_dport,
-                                     .vip_port = socket->id.idiag_sport};
-    memcpy(one->client, socket->id.idiag_dst + (mapped ? 3 : 0), is_ipv4 ? 4 : 16);
-    memcpy(one->vip, socket->id.idiag_src + (mapped ? 3 : 0), is_ipv4 ? 4 : 16);
-    list->open += socket->idiag_state != TCP_TIME_WAIT;
+    memcpy(flow.client, socket->id.idiag_dst + (mapped ? 3 : 0), flow_bytes(flow.family));
+    memcpy(flow.vip, socket->id.idiag_src + (mapped ? 3 : 0), flow_bytes(flow.family));
+    listing_add(arg, &flow);
     return MNL_CB_OK;
 }
 
-static int list_family(struct channel *diag, struct list *list, uint8_t family)
+/* Returns how many conditions there are: one for each address of the VIPs. */
+static size_t write_filter(const struct listing *listing, struct condition *ret)
+{
+    const struct conf *conf = listing->conf;
+    size_t count = 0;
+    size_t done = 0;
+
+    for (uint32_t left = listing->vips; left != 0; left &= left - 1)
+        count += conf->vips[__builtin_ctz(left)].address_count;
+    for (uint32_t left = listing->vips; left != 0; left &= left - 1) {
+        const struct conf_vip *vip = &conf->vips[__builtin_ctz(left)];
+
+        for (unsigned i = 0; i < vip->address_count; i++, done++)
+            ret[done] = condition_of(&conf->addresses[vip->address_first + i], count - 1 - done);
+    }
+    return count;
+}
+
+static int list_family(struct channel *diag, struct listing *listing, uint8_t family)
 {
     const struct inet_diag_req_v2 header = {
         .sdiag_family = family, .sdiag_protocol = IPPROTO_TCP, .idiag_states = STATES_ALL};
-    const unsigned count = list->vip->address_count;
-    const size_t size = 256 + count * sizeof(struct condition);
-    char *buffer = calloc(1, size);
-    struct condition *conditions = calloc(count, sizeof(*conditions));
-    int result = -ENOMEM;
+    struct condition conditions[CONF_ADDRESSES_MAX];
+    _Alignas(struct nlmsghdr) char buffer[256 + sizeof(conditions)];
+    struct nlmsghdr *request =
+        channel_request(buffer, SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, &header, sizeof(header));
+    const size_t count = write_filter(listing, conditions);
 
-    if (buffer != NULL && conditions != NULL) {
-        struct nlmsghdr *request =
-            channel_request(buffer, SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, &header, sizeof(header));
-
-        for (unsigned i = 0; i < count; i++)
-            conditions[i] =
-                condition_of(&list->conf->addresses[list->vip->address_first + i], count - 1 - i);
-        mnl_attr_put(request, INET_DIAG_REQ_BYTECODE, count * sizeof(*conditions), conditions);
-        result = channel_ask(diag, request, visit, list);
-    }
-    free(conditions);
-    free(buffer);
-    return result;
+    mnl_attr_put(request, INET_DIAG_REQ_BYTECODE, count * sizeof(*conditions), conditions);
+    return channel_ask(diag, request, visit, listing);
 }
 
-long sockets_list(struct channel *diag, const struct conf *conf, unsigned vip,
-                  struct table_connections *ret)
+int sockets_list(struct channel *diag, struct listing *listing)
 {
-    struct list list = {.conf = conf, .vip = &conf->vips[vip], .connections = ret};
-    int result;
+    int result = list_family(diag, listing, AF_INET);
 
-    ret->count = 0;
-    result = list_family(diag, &list, AF_INET);
-    if (result == 0) {
-        result = list_family(diag, &list, AF_INET6);
-        result = result == -ENOENT ? 0 : result; /* a kernel without IPv6 */
-    }
     if (result < 0)
         return result;
-    return list.is_full ? -ENOMEM : list.open;
+    result = list_family(diag, listing, AF_INET6);
+    return result == -ENOENT ? 0 : result; /* a kernel without IPv6 */
+}
+
+static int note_cookie(const struct nlmsghdr *answer, void *arg)
+{
+    const struct inet_diag_msg *socket = mnl_nlmsg_get_payload(answer);
+    struct inet_diag_req_v2 *request = arg;
+
+    if (socket->idiag_state != TCP_LISTEN)
+        memcpy(request->id.idiag_cookie, socket->id.idiag_cookie, sizeof(socket->id.idiag_cookie));
+    return MNL_CB_OK;
+}
+
+void sockets_abort(struct channel *diag, const struct flow *flow)
+{
+    struct inet_diag_req_v2 header = {
+        .sdiag_family = flow->family,
+        .sdiag_protocol = IPPROTO_TCP,
+        .id = {.idiag_sport = flow->vip_port,
+               .idiag_dport = flow->client_port,
+               .idiag_cookie = {INET_DIAG_NOCOOKIE, INET_DIAG_NOCOOKIE}}};
+    _Alignas(struct nlmsghdr) char buffer[256];
+
+    memcpy(header.id.idiag_src, flow->vip, sizeof(flow->vip));
+    memcpy(header.id.idiag_dst, flow->client, sizeof(flow->client));
+    /* The kernel would fall back to the listener if the connection had gone. It never matches the
+     * cookie of a connection, so the cookie is asked for first. */
+    if (channel_ask(diag, channel_request(buffer, SOCK_DIAG_BY_FAMILY, 0, &header, sizeof(header)),
+                    note_cookie, &header) == 0 &&
+        header.id.idiag_cookie[0] != INET_DIAG_NOCOOKIE)
+        (void)channel_order(diag,
+                            channel_request(buffer, SOCK_DESTROY, 0, &header, sizeof(header)));
 }

@@ -1,46 +1,16 @@
 // SPDX-License-Identifier: MIT
-#include "tracked.h"
+#include "listing.h"
 
-#include "table.h"
-
+#include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nf_conntrack_tcp.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
+#include <netinet/in.h>
 #include <string.h>
-#include <sys/socket.h>
 
-/* Of Linux 5.8; an older kernel passes over them and lists everything. */
-#define ATTRIBUTE_FILTER       25
-#define ATTRIBUTE_FILTER_ORIG  1
-#define ATTRIBUTE_FILTER_REPLY 2
-#define FILTER_DESTINATION     (1U << 1)
-
-static bool is_vip(const struct tracked *tracked, const struct nlattr *bytes)
-{
-    const struct conf_vip *vip = &tracked->conf->vips[tracked->vip];
-    const size_t length = tracked->family == AF_INET ? 4 : 16;
-
-    if (bytes == NULL || mnl_attr_get_payload_len(bytes) != length)
-        return false;
-    for (unsigned i = 0; i < vip->address_count; i++) {
-        const struct conf_address *address = &tracked->conf->addresses[vip->address_first + i];
-
-        if (address->family == tracked->family &&
-            memcmp(address->bytes, mnl_attr_get_payload(bytes), length) == 0)
-            return true;
-    }
-    return false;
-}
-
-/* An end of the connection: its source or its destination. */
-static bool end_is_vip(const struct tracked *tracked, const struct nlattr *tuple, unsigned ipv4,
-                       unsigned ipv6)
-{
-    const struct channel_nest ends = channel_open_nest(tuple);
-    const struct channel_nest addresses = channel_open_nest(ends.items[CTA_TUPLE_IP]);
-
-    return is_vip(tracked, addresses.items[tracked->family == AF_INET ? ipv4 : ipv6]);
-}
+/* CTA_STATUS_MASK of Linux 5.15; an older kernel lists everything. The filter by address is not
+ * used, because many kernels invert it for IPv6. */
+#define ATTRIBUTE_STATUS_MASK 26
 
 static bool is_open(const struct nlattr *info)
 {
@@ -51,6 +21,7 @@ static bool is_open(const struct nlattr *info)
     if (state == NULL)
         return false;
     switch (mnl_attr_get_u8(state)) {
+    case TCP_CONNTRACK_SYN_SENT:
     case TCP_CONNTRACK_SYN_RECV:
     case TCP_CONNTRACK_ESTABLISHED:
     case TCP_CONNTRACK_FIN_WAIT:
@@ -62,85 +33,59 @@ static bool is_open(const struct nlattr *info)
     }
 }
 
-/* What the VIP itself answers ends in a socket of this host, and is counted there. */
+static bool copy(const struct nlattr *from, void *to, size_t bytes)
+{
+    if (from == NULL || mnl_attr_get_payload_len(from) != bytes)
+        return false;
+    memcpy(to, mnl_attr_get_payload(from), bytes);
+    return true;
+}
+
 static int visit(const struct nlmsghdr *answer, void *arg)
 {
-    struct tracked *tracked = arg;
-    const struct channel_nest all = channel_attributes(answer, sizeof(struct nfgenmsg));
+    const struct nfgenmsg *header = mnl_nlmsg_get_payload(answer);
+    const struct channel_nest all = channel_attributes(answer, sizeof(*header));
+    const struct channel_nest tuple = channel_open_nest(all.items[CTA_TUPLE_ORIG]);
+    const struct channel_nest addresses = channel_open_nest(tuple.items[CTA_TUPLE_IP]);
+    const struct channel_nest ports = channel_open_nest(tuple.items[CTA_TUPLE_PROTO]);
+    const bool ipv4 = header->nfgen_family == AF_INET;
+    struct flow flow = {.family = header->nfgen_family};
+    const size_t bytes = flow_bytes(flow.family);
+    uint32_t status = 0;
 
-    if (is_open(all.items[CTA_PROTOINFO]) &&
-        end_is_vip(tracked, all.items[CTA_TUPLE_ORIG], CTA_IP_V4_DST, CTA_IP_V6_DST) &&
-        !end_is_vip(tracked, all.items[CTA_TUPLE_REPLY], CTA_IP_V4_SRC, CTA_IP_V6_SRC))
-        tracked->count++;
+    if (copy(all.items[CTA_STATUS], &status, sizeof(status)) &&
+        (ntohl(status) & IPS_DST_NAT) != 0 && is_open(all.items[CTA_PROTOINFO]) &&
+        copy(addresses.items[ipv4 ? CTA_IP_V4_DST : CTA_IP_V6_DST], flow.vip, bytes) &&
+        copy(addresses.items[ipv4 ? CTA_IP_V4_SRC : CTA_IP_V6_SRC], flow.client, bytes) &&
+        copy(ports.items[CTA_PROTO_DST_PORT], &flow.vip_port, sizeof(flow.vip_port)) &&
+        copy(ports.items[CTA_PROTO_SRC_PORT], &flow.client_port, sizeof(flow.client_port)))
+        listing_add(arg, &flow);
     return MNL_CB_OK;
 }
 
-/* The address of the VIP in this family, if there is but one: the kernel can look for no more. */
-static const struct conf_address *only_address(const struct tracked *tracked)
+static int note_entries(const struct nlmsghdr *answer, void *arg)
 {
-    const struct conf_vip *vip = &tracked->conf->vips[tracked->vip];
-    const struct conf_address *found = NULL;
+    const struct channel_nest all = channel_attributes(answer, sizeof(struct nfgenmsg));
 
-    for (unsigned i = 0; i < vip->address_count; i++) {
-        const struct conf_address *address = &tracked->conf->addresses[vip->address_first + i];
-
-        if (address->family == tracked->family && found != NULL)
-            return NULL;
-        if (address->family == tracked->family)
-            found = address;
-    }
-    return found;
+    (void)copy(all.items[CTA_STATS_GLOBAL_ENTRIES], arg, sizeof(uint32_t));
+    return MNL_CB_OK;
 }
 
-static void put_filter(struct nlmsghdr *request, const struct conf_address *address)
+void tracked_list(struct channel *netfilter, struct listing *listing)
 {
-    const bool ipv4 = address->family == AF_INET;
-    struct nlattr *outer = mnl_attr_nest_start(request, CTA_TUPLE_ORIG);
-    struct nlattr *inner = mnl_attr_nest_start(request, CTA_TUPLE_IP);
-
-    mnl_attr_put(request, ipv4 ? CTA_IP_V4_DST : CTA_IP_V6_DST, ipv4 ? 4 : 16, address->bytes);
-    mnl_attr_nest_end(request, inner);
-    mnl_attr_nest_end(request, outer);
-    outer = mnl_attr_nest_start(request, ATTRIBUTE_FILTER);
-    mnl_attr_put_u32(request, ATTRIBUTE_FILTER_ORIG, FILTER_DESTINATION);
-    mnl_attr_put_u32(request, ATTRIBUTE_FILTER_REPLY, 0);
-    mnl_attr_nest_end(request, outer);
-}
-
-/* Asks for the next family from `family` on. False: there is none. */
-static bool ask(struct tracked *tracked, struct channel *netfilter, uint8_t family)
-{
-    const struct conf_vip *vip = &tracked->conf->vips[tracked->vip];
+    const struct nfgenmsg header = {.nfgen_family = AF_UNSPEC, .version = NFNETLINK_V0};
+    const int subsystem = NFNL_SUBSYS_CTNETLINK << 8;
     _Alignas(struct nlmsghdr) char buffer[256];
-    const struct conf_address *address;
-    struct nfgenmsg header = {.version = NFNETLINK_V0};
-    struct nlmsghdr *request;
+    struct nlmsghdr *request =
+        channel_request(buffer, subsystem | IPCTNL_MSG_CT_GET_STATS, 0, &header, sizeof(header));
+    uint32_t entries = 1;
 
-    if (family == AF_INET && !conf_vip_has_family(tracked->conf, vip, AF_INET))
-        family = AF_INET6;
-    if (family == AF_INET6 && !conf_vip_has_family(tracked->conf, vip, AF_INET6))
-        return false;
-    tracked->family = header.nfgen_family = family;
-    request = channel_request(buffer, NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET, NLM_F_DUMP,
-                              &header, sizeof(header));
-    address = only_address(tracked);
-    if (address != NULL)
-        put_filter(request, address);
-    return channel_begin(netfilter, request) == 0;
-}
-
-void tracked_begin(struct tracked *tracked, const struct conf *conf, unsigned vip)
-{
-    *tracked = (struct tracked){.active = true, .conf = conf, .vip = vip};
-}
-
-bool tracked_go_on(struct tracked *tracked, struct channel *netfilter)
-{
-    const bool more = tracked->family == 0
-                          ? ask(tracked, netfilter, AF_INET)
-                          : channel_go_on(netfilter, visit, tracked) > 0 ||
-                                (tracked->family == AF_INET && ask(tracked, netfilter, AF_INET6));
-
-    tracked->active = more;
-    return !more;
+    /* A dump walks all buckets, even of an empty table. */
+    if (channel_ask(netfilter, request, note_entries, &entries) < 0 || entries == 0)
+        return;
+    request =
+        channel_request(buffer, subsystem | IPCTNL_MSG_CT_GET, NLM_F_DUMP, &header, sizeof(header));
+    mnl_attr_put_u32(request, CTA_STATUS, htonl(IPS_DST_NAT));
+    mnl_attr_put_u32(request, ATTRIBUTE_STATUS_MASK, htonl(IPS_DST_NAT));
+    (void)channel_ask(netfilter, request, visit, listing);
 }

@@ -6,7 +6,6 @@
 #include "beat.h"
 
 #include "conflict.h"
-#include "kept.h"
 #include "lease.h"
 #include "majority.h"
 #include "members.h"
@@ -184,8 +183,8 @@ static bool waits_for_beat(const struct core *core, uint8_t vip)
     const struct arbiter *arbiter = &core->arbiters[vip];
     bool holds = arbiter->state == VIP_HOLDING && !mono_reached(core->now, arbiter->until);
     return (!holds && arbiter->state != VIP_STANDBY) || lease_is_needed(core, vip) ||
-           core->draft.vips[vip].released_to != ID_NONE || !kept_is_idle(core, vip) ||
-           core->conflicts[vip].mac != MAC_NONE || core->conflicts[vip].strange != MAC_NONE;
+           core->draft.vips[vip].released_to != ID_NONE || core->conflicts[vip].mac != MAC_NONE ||
+           core->conflicts[vip].strange != MAC_NONE;
 }
 
 bool beat_is_steady(const struct core *core)

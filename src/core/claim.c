@@ -8,7 +8,6 @@
 
 #include "election.h"
 #include "fitness.h"
-#include "kept.h"
 #include "lease.h"
 #include "majority.h"
 #include "members.h"
@@ -34,7 +33,6 @@ static void add(struct core *core, uint8_t vip)
     arbiter->kernel_asked = core->now;
     arbiter->released_to = NODE_NONE;
     arbiter->told_to = ID_NONE;
-    kept_take(core, vip);
     vip_order(core, vip, ACTION_ADDRESS_ADD);
 }
 

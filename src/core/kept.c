@@ -1,161 +1,163 @@
 // SPDX-License-Identifier: MIT
 /*
- * kept: connections that outlive a planned move. A node that releases a VIP goes on serving the
- * connections that it has, until they have ended or keep_connections is over; the new holder passes
- * on to it what opens no connection and belongs to none of its own [SPEC R70..R73].
+ * kept: the policy for the TCP connections of a VIP that moves. A healthy node that releases a VIP
+ * goes on serving its connections, and the new holder forwards their packets. In every other case
+ * the clients are reset [SPEC R70..R73]. The connections process carries the orders out.
  */
 #include "kept.h"
 
+#include "election.h"
 #include "group.h"
 #include "members.h"
 #include "outbox.h"
 
-/* The order to the keeper is repeated after the first span. The kernel forgets it after the second
- * one, so that nothing is left of a node that crashed. */
-#define RENEW_NS (2 * NS_PER_S)
-#define LIFE_NS  (10 * NS_PER_S)
+/* The longest that a release waits for the successor to get ready. */
+#define PREPARE_MAX_NS (200 * NS_PER_MS)
 
-/* So long after a move datagrams may still come to the former holder, whoever has connections. */
-#define SETTLE_NS (2 * NS_PER_S)
+static const struct keep_order no_order = {.successor = NODE_NONE, .standby = NODE_NONE};
 
 static uint64_t span_ns(const struct core *core, uint8_t vip)
 {
     return core->config.vips[vip].keep_connections_ns;
 }
 
-static bool has_vip(const struct core *core, uint8_t vip)
+static bool is_enabled(const struct core *core, uint8_t vip)
 {
-    return core->arbiters[vip].in_kernel || core->arbiters[vip].adding;
+    return span_ns(core, vip) != 0 || core->config.vips[vip].tickle;
 }
 
-/* The host of a node that has shut down cleanly lives on, and serves them until their time is over.
- */
-static bool serves_on(const struct core *core, uint8_t node, uint8_t vip)
+/* False for a node whose release cannot exchange lists of connections. */
+static bool takes_part(const struct core *core, uint8_t node)
 {
-    const struct member *member = &core->members[node];
-    return member->state == MEMBER_LEFT && !members_has_willed(core, node) &&
-           mono_elapsed(core->now, member->heard) < span_ns(core, vip);
+    return node != NODE_NONE && core->members[node].has_record &&
+           (core->members[node].record.understands & RECORD_LISTS) != 0;
 }
 
-static uint64_t servers(const struct core *core, uint8_t vip)
+/* Returns the nodes that are not known to have stopped serving. The host of a node that shut down
+ * cleanly serves on; the connections process probes it [SPEC R72]. */
+static uint64_t possible_servers(const struct core *core, uint8_t vip)
 {
     uint64_t ret = 0;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
-        const struct record_vip *entry = members_entry(core, node, vip);
-        if (node != core->config.self && entry != NULL && entry->kept > 0 &&
-            (members_is_live(core, node) || serves_on(core, node, vip))) {
-            ret |= BIT(node);
+        if (!members_is_peer(core, node) || core->members[node].state == MEMBER_DEAD ||
+            members_has_willed(core, node)) {
+            continue;
         }
+        const struct record_vip *entry = members_entry(core, node, vip);
+        ret |= entry == NULL || entry->kept > 0 ? BIT(node) : 0;
     }
     return ret;
 }
 
-/* Those of them to which packets get. Orders name the others too: the keeper leaves them out, and
- * looks for them again each time. */
-static uint64_t servers_reached(const struct core *core, uint8_t vip)
+/* Returns the node that gets the holder's list of connections [SPEC C6]. */
+static uint8_t standby_of(const struct core *core, uint8_t vip)
+{
+    if (!core->config.vips[vip].tickle || core->arbiters[vip].state != VIP_HOLDING) {
+        return NODE_NONE;
+    }
+    uint8_t next = group_best(core, vip, BIT(core->config.self));
+    return takes_part(core, next) ? next : NODE_NONE;
+}
+
+static struct keep_order order_of(const struct core *core, uint8_t vip)
 {
     const struct kept *kept = &core->kept[vip];
-    bool is_refused = kept->others != 0 && kept->pass_error != 0;
-    return span_ns(core, vip) == 0 || is_refused ? 0 : servers(core, vip) & ~kept->unreachable;
-}
-
-/* To whom this node passes on what it does not know. A former holder has to know the next one too,
- * from its claim on: datagrams of clients that have not heard of the move still come here, and may
- * belong to connections that the claimant has from an earlier time. */
-static uint64_t others_of(const struct core *core, uint8_t vip)
-{
-    if (span_ns(core, vip) == 0) {
-        return 0;
+    struct keep_order ret = no_order;
+    ret.vip = vip;
+    ret.move = kept->move;
+    if (!is_enabled(core, vip)) {
+        return ret;
     }
-    uint64_t next = members_in(core, vip, IN_STATE(VIP_CLAIMING) | IN_STATE(VIP_HOLDING));
-    if (core->kept[vip].count > 0) {
-        return servers(core, vip) | (next & ~BIT(core->config.self));
-    }
-    return has_vip(core, vip) ? servers(core, vip) : 0;
+    ret.holds = core->arbiters[vip].in_kernel;
+    ret.serves = kept->serves;
+    ret.adopts = kept->adopts;
+    ret.successor = kept->successor;
+    ret.standby = standby_of(core, vip);
+    ret.is_last = core->phase >= PHASE_STOPPING && (kept->serves || kept->successor != NODE_NONE);
+    ret.others = ret.holds ? possible_servers(core, vip) : 0;
+    ret.until = kept->serves ? kept->until : (struct mono){0};
+    return ret;
 }
 
-bool kept_is_idle(const struct core *core, uint8_t vip)
+static bool is_same(const struct keep_order *a, const struct keep_order *b)
 {
-    return core->kept[vip].others == 0 && others_of(core, vip) == 0;
+    return a->holds == b->holds && a->serves == b->serves && a->adopts == b->adopts &&
+           a->is_last == b->is_last && a->move == b->move && a->successor == b->successor &&
+           a->standby == b->standby && a->others == b->others && a->until.ns == b->until.ns;
 }
 
-static void order(struct core *core, uint8_t vip, uint64_t others)
+static void give_order(struct core *core, const struct keep_order *order)
 {
-    struct kept *kept = &core->kept[vip];
-    struct action *action = outbox_action(core, ACTION_KEEP);
-    bool is_last = core->phase >= PHASE_STOPPING; /* nobody will repeat it */
-    struct mono until = mono_add(core->now, is_last ? span_ns(core, vip) : LIFE_NS);
-    kept->serves = kept->count > 0;
-    kept->others = others;
-    kept->next = mono_add(core->now, RENEW_NS);
-    action->keep.vip = vip;
-    action->keep.serves = kept->serves;
-    action->keep.adopts = kept->adopts;
-    action->keep.others = others;
-    action->keep.until = kept->serves ? mono_min(until, kept->until) : until;
+    core->kept[order->vip].told = *order;
+    core->kept[order->vip].is_due = false;
+    outbox_action(core, ACTION_KEEP)->keep = *order;
 }
 
 void kept_init(struct core *core, uint8_t vip)
 {
-    bool adopts = span_ns(core, vip) != 0;
-    core->kept[vip] = (struct kept){.adopts = adopts,
+    bool adopts = span_ns(core, vip) != 0 &&
+                  (core->config.vips[vip].candidates & BIT(core->config.self)) != 0;
+    core->kept[vip] = (struct kept){.serves = adopts,
+                                    .adopts = adopts,
+                                    .is_due = adopts,
                                     .count = adopts ? KEPT_UNKNOWN : 0,
                                     .until = mono_add(core->now, span_ns(core, vip)),
-                                    .next = core->now};
+                                    .successor = NODE_NONE,
+                                    .told = no_order};
 }
 
-/* A node that cannot be reached, or that others take for dead, keeps nothing: a reset is better for
- * its clients than silence. */
-static bool is_planned(enum reason reason)
+/* In a split brain the other holder has connections of its own already, and nothing may delay the
+ * release. An interface without a MAC address, such as lo, has no link to forward on. */
+static bool may_keep(const struct core *core, uint8_t vip, enum reason reason)
 {
-    return reason == REASON_BETTER_CLAIMS || reason == REASON_BETTER_HOLDS ||
-           reason == REASON_STOPPING;
+    return span_ns(core, vip) != 0 &&
+           (reason == REASON_BETTER_CLAIMS || reason == REASON_STOPPING) &&
+           !core->arbiters[vip].link_down && core->conflicts[vip].own != MAC_NONE &&
+           !group_fitness(core, vip).has_failed;
+}
+
+/* The address has to be gone well before its deadline, which is not extended any more. */
+static struct mono release_deadline(const struct core *core, uint8_t vip)
+{
+    uint64_t wait_ns = mono_elapsed(core->arbiters[vip].until, core->now) / 3 * 2;
+    return mono_add(core->now, wait_ns < PREPARE_MAX_NS ? wait_ns : PREPARE_MAX_NS);
 }
 
 void kept_release(struct core *core, uint8_t vip, enum reason reason)
 {
     struct kept *kept = &core->kept[vip];
     const struct arbiter *arbiter = &core->arbiters[vip];
-    if (span_ns(core, vip) == 0 || arbiter->released_to == NODE_NONE || !arbiter->in_kernel ||
-        arbiter->link_down || !is_planned(reason) || group_fitness(core, vip).has_failed) {
+    if (!is_enabled(core, vip) || arbiter->released_to == NODE_NONE || !arbiter->in_kernel ||
+        arbiter->state != VIP_HOLDING) {
         return;
     }
-    kept->count = KEPT_UNKNOWN;
-    kept->is_counted = false;
+    kept->move++;
+    kept->successor = takes_part(core, arbiter->released_to) ? arbiter->released_to : NODE_NONE;
+    /* Without a successor that takes part, this only covers the packets that are in flight. */
+    kept->serves = may_keep(core, vip, reason);
     kept->adopts = false;
-    kept->released = core->now;
+    kept->count = kept->serves && kept->successor != NODE_NONE ? KEPT_UNKNOWN : 0;
     kept->until = mono_add(core->now, span_ns(core, vip));
-    order(core, vip, others_of(core, vip));
+    struct keep_order order = order_of(core, vip);
+    order.release_by = kept->serves ? release_deadline(core, vip) : (struct mono){0};
+    give_order(core, &order);
 }
 
-void kept_take(struct core *core, uint8_t vip)
+static void stop_serving(struct core *core, uint8_t vip, enum reason reason)
 {
     struct kept *kept = &core->kept[vip];
-    bool served = kept->serves;
-    kept->count = 0; /* they are the holder's own from now on */
+    kept->serves = false;
     kept->adopts = false;
-    uint64_t others = servers(core, vip);
-    if (span_ns(core, vip) != 0 && (others != 0 || served)) {
-        order(core, vip, others);
-    }
+    kept->count = 0;
+    kept->ended = reason;
 }
 
-/* An answer tells only of what its order has tried. One that ends everything succeeds on any host.
- */
-static void note_obstacles(struct kept *kept, const struct event *event)
+static enum reason why_none_is_left(const struct event *event)
 {
-    if (!kept->serves && kept->others == 0) {
-        return;
+    if (event->kept.error != 0) {
+        return REASON_KEPT_REFUSED;
     }
-    if (kept->serves) {
-        kept->serve_error = event->kept.error;
-    } else {
-        kept->pass_error = event->kept.error;
-    }
-    if (event->kept.error == 0) {
-        kept->pass_error = 0;
-        kept->unreachable = event->kept.unreachable;
-    }
+    return event->kept.obstacle != OBSTACLE_NONE ? REASON_KEPT_UNREACHED : REASON_KEPT_ENDED;
 }
 
 void kept_answer(struct core *core, const struct event *event)
@@ -163,77 +165,79 @@ void kept_answer(struct core *core, const struct event *event)
     uint8_t vip = event->kept.vip;
     ASSERT(vip < core->config.vip_count);
     struct kept *kept = &core->kept[vip];
-    note_obstacles(kept, event);
-    if (kept->count == 0) {
-        return; /* this node has taken the VIP back meanwhile */
+    kept->error = event->kept.error;
+    kept->obstacle = event->kept.obstacle;
+    kept->obstacle_node = event->kept.obstacle_node;
+    for (uint8_t node = 0; node < NODES_MAX; node++) {
+        kept->forwarded[node] = event->kept.forwarded == NULL ? 0 : event->kept.forwarded[node];
     }
-    bool settles = event->kept.error == 0 && !kept->adopts &&
-                   mono_elapsed(core->now, kept->released) < SETTLE_NS;
-    kept->count = event->kept.count == 0 && settles ? KEPT_UNKNOWN : event->kept.count;
-    kept->is_counted = true;
+    if (!kept->serves) {
+        return;
+    }
+    if (!event->kept.serves) {
+        stop_serving(core, vip, why_none_is_left(event));
+        return;
+    }
     if (kept->adopts) {
         kept->until = mono_min(kept->until, event->kept.until);
         kept->adopts = false;
     }
-    core->dirty = true;
-}
-
-/* A reload may have set the span to 0: what was ordered before has to end then. */
-static bool is_used(const struct core *core, uint8_t vip)
-{
-    const struct kept *kept = &core->kept[vip];
-    return span_ns(core, vip) != 0 || kept->count > 0 || kept->serves || kept->others != 0;
-}
-
-void kept_reload(struct core *core, uint8_t vip)
-{
-    struct kept *kept = &core->kept[vip];
-    kept->until = mono_min(kept->until, mono_add(core->now, span_ns(core, vip)));
-    kept->next = core->now;
-    if (!kept->serves && kept->others == 0) {
-        kept->unreachable = 0; /* they may have other addresses now, and no order will find out */
+    if (kept->count != 0) {
+        kept->count = event->kept.count;
+        kept->ended = why_none_is_left(event);
     }
 }
 
-/* A role begins with counted connections, so that a move without any makes no event. Passing goes
- * on while a former holder counts anew, as after its restart. */
+void kept_reload(struct core *core, uint8_t vip, uint64_t nodes)
+{
+    struct kept *kept = &core->kept[vip];
+    kept->until = mono_min(kept->until, mono_add(core->now, span_ns(core, vip)));
+    kept->is_due = is_enabled(core, vip) || !is_same(&kept->told, &no_order);
+    if (kept->successor != NODE_NONE && (nodes & BIT(kept->successor)) != 0) {
+        kept->successor = NODE_NONE;
+    }
+}
+
+/* Returns REASON_NONE while this node may go on serving. */
+static enum reason why_serving_ends(const struct core *core, uint8_t vip)
+{
+    const struct kept *kept = &core->kept[vip];
+    if (core->arbiters[vip].state == VIP_HOLDING) {
+        return REASON_KEPT_OWN;
+    }
+    if (mono_reached(core->now, kept->until)) {
+        return REASON_KEPT_EXPIRED;
+    }
+    if (group_fitness(core, vip).has_failed) {
+        return REASON_KEPT_UNHEALTHY;
+    }
+    /* An earlier release would forward by guesswork to any node whose record has a count. */
+    uint8_t holder = election_holder(core, vip);
+    bool is_old = holder != NODE_NONE && holder != core->config.self && !takes_part(core, holder);
+    return is_old && kept->count > 0 ? REASON_KEPT_UNREACHED : REASON_NONE;
+}
+
+/* A role begins with counted connections, so that a move without any makes no event. */
 static enum kept_role role_of(const struct core *core, uint8_t vip)
 {
     const struct kept *kept = &core->kept[vip];
     if (kept->count > 0) {
         return kept->count == KEPT_UNKNOWN ? KEPT_NONE : KEPT_SERVING;
     }
-    for (uint64_t left = kept->others == 0 ? 0 : servers_reached(core, vip); left != 0;
-         left &= left - 1) {
-        uint8_t node = (uint8_t)__builtin_ctzll(left);
-        if (kept->role == KEPT_PASSING || members_entry(core, node, vip)->kept != KEPT_UNKNOWN) {
+    for (uint8_t node = 0; node < core->config.node_count; node++) {
+        if (kept->forwarded[node] > 0 && core->arbiters[vip].state == VIP_HOLDING) {
             return KEPT_PASSING;
         }
     }
     return KEPT_NONE;
 }
 
-static enum reason why_serving_ends(const struct core *core, uint8_t vip)
+static enum reason why_forwarding_ends(const struct core *core, uint8_t vip)
 {
-    const struct kept *kept = &core->kept[vip];
-    if (kept->serve_error != 0) {
+    if (core->kept[vip].error != 0) {
         return REASON_KEPT_REFUSED;
     }
-    if (has_vip(core, vip) && !core->arbiters[vip].removing) {
-        return REASON_KEPT_OWN;
-    }
-    if (group_fitness(core, vip).has_failed) {
-        return REASON_KEPT_UNHEALTHY;
-    }
-    return mono_reached(core->now, kept->until) ? REASON_KEPT_EXPIRED : REASON_KEPT_ENDED;
-}
-
-static enum reason why_passing_ends(const struct core *core, uint8_t vip)
-{
-    if (core->kept[vip].pass_error != 0) {
-        return REASON_KEPT_REFUSED;
-    }
-    if (!has_vip(core, vip) || core->arbiters[vip].removing) {
+    if (core->arbiters[vip].state != VIP_HOLDING) {
         return REASON_KEPT_RELEASED;
     }
     return span_ns(core, vip) == 0 ? REASON_KEPT_EXPIRED : REASON_KEPT_NOWHERE;
@@ -253,12 +257,9 @@ static void tell_role(struct core *core, uint8_t vip)
                             .to = (uint8_t)role};
     if (role != KEPT_NONE) {
         change.reason = role == KEPT_SERVING ? REASON_KEPT_HERE : REASON_KEPT_ELSEWHERE;
-    } else if (kept->role == KEPT_SERVING) {
-        change.reason = why_serving_ends(core, vip);
-        change.error = kept->serve_error;
     } else {
-        change.reason = why_passing_ends(core, vip);
-        change.error = kept->pass_error;
+        change.reason = kept->role == KEPT_SERVING ? kept->ended : why_forwarding_ends(core, vip);
+        change.error = change.reason == REASON_KEPT_REFUSED ? kept->error : 0;
     }
     kept->role = role;
     outbox_change(core, &change);
@@ -268,19 +269,16 @@ void kept_step(struct core *core, bool changed)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         struct kept *kept = &core->kept[vip];
-        bool due = mono_reached(core->now, kept->next);
-        if (!is_used(core, vip) || (!changed && !due)) {
+        if (!changed && !kept->is_due) {
             continue;
         }
-        if (mono_reached(core->now, kept->until) || group_fitness(core, vip).has_failed) {
-            kept->count = 0;
+        enum reason end = kept->serves ? why_serving_ends(core, vip) : REASON_NONE;
+        if (end != REASON_NONE) {
+            stop_serving(core, vip, end);
         }
-        uint64_t others = others_of(core, vip);
-        bool serves = kept->count > 0;
-        if (serves != kept->serves || others != kept->others || (due && (serves || others != 0))) {
-            order(core, vip, others);
-        } else if (due) {
-            kept->next = MONO_NEVER;
+        struct keep_order order = order_of(core, vip);
+        if (kept->is_due || !is_same(&order, &kept->told)) {
+            give_order(core, &order);
         }
         tell_role(core, vip);
     }
@@ -290,25 +288,53 @@ struct mono kept_deadline(const struct core *core)
 {
     struct mono ret = MONO_NEVER;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        ret = span_ns(core, vip) == 0 ? ret : mono_min(ret, core->kept[vip].next);
+        ret = core->kept[vip].serves ? mono_min(ret, core->kept[vip].until) : ret;
     }
     return ret;
+}
+
+/* Only the holder knows whether it still forwards to a node whose daemon is stopped. */
+static uint16_t served_by(const struct core *core, uint8_t vip, uint8_t node)
+{
+    const struct record_vip *entry = members_entry(core, node, vip);
+    uint16_t forwarded = core->kept[vip].forwarded[node];
+    bool holds = core->arbiters[vip].state == VIP_HOLDING;
+    if (holds && forwarded == 0) {
+        return 0;
+    }
+    if (entry != NULL && entry->kept != KEPT_UNKNOWN && members_is_live(core, node)) {
+        return entry->kept;
+    }
+    return holds ? forwarded : 0;
+}
+
+static enum kept_obstacle obstacle_with(const struct core *core, uint8_t vip, uint8_t node)
+{
+    const struct kept *kept = &core->kept[vip];
+    uint64_t both = BIT(node) | BIT(core->config.self);
+    if ((core->config.vips[vip].candidates & both) != both) {
+        return OBSTACLE_NONE;
+    }
+    if (members_is_live(core, node) && core->members[node].has_record && !takes_part(core, node)) {
+        return OBSTACLE_OLD_RELEASE;
+    }
+    return node == kept->obstacle_node ? kept->obstacle : OBSTACLE_NONE;
 }
 
 void kept_view(const struct core *core, uint8_t vip, struct mono now, struct vip_view *ret)
 {
     const struct kept *kept = &core->kept[vip];
     ret->kept = kept->count == KEPT_UNKNOWN ? 0 : kept->count;
-    ret->kept_counting = kept->count > 0 && !kept->is_counted;
+    ret->kept_counting = kept->count == KEPT_UNKNOWN;
     ret->kept_ns = ret->kept == 0 ? 0 : mono_elapsed(kept->until, now);
     if (span_ns(core, vip) == 0) {
         return; /* nothing is in the way of what is switched off */
     }
-    ret->kept_error = kept->serve_error != 0 ? kept->serve_error : kept->pass_error;
-    ret->kept_not_by = kept->unreachable & core->config.vips[vip].candidates;
-    for (uint64_t left = servers_reached(core, vip); left != 0; left &= left - 1) {
-        uint8_t node = (uint8_t)__builtin_ctzll(left);
-        uint16_t count = members_entry(core, node, vip)->kept;
-        ret->kept_by[node] = count == KEPT_UNKNOWN ? 0 : count;
+    ret->kept_error = kept->error;
+    for (uint8_t node = 0; node < core->config.node_count; node++) {
+        if (members_is_peer(core, node)) {
+            ret->kept_by[node] = served_by(core, vip, node);
+            ret->kept_obstacles[node] = (uint8_t)obstacle_with(core, vip, node);
+        }
     }
 }

@@ -100,8 +100,7 @@ static void change_vips(struct core *core, const struct core_reload *reload)
             core->record.vips[vip] = (struct record_vip){.vip = ID_NONE};
         } else {
             forget_in_arbiter(&core->arbiters[vip], reload);
-            core->kept[vip].unreachable &= ~reload->nodes;
-            kept_reload(core, vip);
+            kept_reload(core, vip, reload->nodes);
             forget_in_lease(&core->leases[vip], reload);
         }
     }

@@ -185,18 +185,20 @@ struct arbiter {
 
 /* Connections of a VIP that outlive a planned move. */
 struct kept {
-    uint16_t count;       /* of those that this node serves and does not hold the VIP for */
-    bool adopts;          /* what an earlier run may have left; the keeper has not said yet */
-    bool is_counted;      /* by the keeper, since the release or the start */
-    struct mono released; /* this node had the VIP until then */
-    struct mono until;    /* it serves them no longer */
-    uint64_t unreachable; /* nodes to which nothing can be passed on, as the keeper says */
-    int32_t serve_error;  /* errno: the kernel refused when this node last had to serve */
-    int32_t pass_error;   /* likewise, to pass on as the holder, which asks less of it */
-    bool serves;          /* as the keeper was told last; `others` too */
-    uint64_t others;
-    struct mono next;    /* the order is repeated */
-    enum kept_role role; /* as the last change has told */
+    bool serves;       /* this host accepts packets for the VIP without holding it */
+    bool adopts;       /* an earlier run may have left connections; no report has come yet */
+    bool is_due;       /* the order is given even if it is unchanged */
+    uint8_t move;      /* counts the releases */
+    uint8_t successor; /* gets the list of connections of the last release; or NODE_NONE */
+    uint16_t count;    /* of the connections that this node serves, or KEPT_UNKNOWN */
+    struct mono until; /* the end of `serves` */
+    enum reason ended; /* why `count` fell to 0 */
+    int32_t error;     /* errno; this and the next three are as last reported */
+    enum kept_obstacle obstacle;
+    uint8_t obstacle_node;
+    uint16_t forwarded[NODES_MAX];
+    struct keep_order told; /* the last order */
+    enum kept_role role;    /* as the last change has told */
 };
 
 /* A host outside the cluster that uses the address of a VIP; MAC_NONE: there is none. */

@@ -23,7 +23,6 @@ void stop_begin(struct core *core)
     core->phase = PHASE_STOPPING;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         struct arbiter *arbiter = &core->arbiters[vip];
-        core->kept[vip].next = core->now; /* the last order is for all of the time that is left */
         if (arbiter->in_kernel || arbiter->adding) {
             core->stop_vips |= BIT(vip);
             vip_release(core, vip, group_best(core, vip, BIT(core->config.self)), REASON_STOPPING);

@@ -268,6 +268,7 @@ static void print_understands(const struct decode_text *text, unsigned understan
         {RECORD_RENEWAL, "understands renewals"},
         {RECORD_BRIEF, "its addresses live for 1.75 intervals at most"},
         {RECORD_BRIEFER, "its addresses live for 1.7 intervals at most"},
+        {RECORD_LISTS, "exchanges lists of connections"},
         {RECORD_PACE, "understands a pace"},
         {RECORD_DEAF, "receives nothing"},
         {~(unsigned)(RECORD_UNDERSTANDS_ALL | RECORD_DEAF), "understands more, of a later version"},

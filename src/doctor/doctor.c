@@ -71,7 +71,7 @@ static const struct {
     {"promote_secondaries", doctor_promote_secondaries, NEEDS_LINK, "whether it matters"},
     {"ipv6", doctor_ipv6, NEEDS_LINK, "on, where a VIP needs it"},
     {"ip_vs", doctor_ip_vs, NEEDS_CONF, "why recipes load it, and who needs it"},
-    {"connections", doctor_connections, NEEDS_LINK, "they live through a planned move"},
+    {"connections", doctor_connections, NEEDS_LINK, "can be kept across a planned move"},
     {"conntrack", doctor_conntrack, 0, "its table is not full"},
     {"firewall", doctor_firewall, NEEDS_CONF, "this host's own one lets heartbeats in and out"},
     {"peers", doctor_peers, NEEDS_CONF | NEEDS_DAEMON,

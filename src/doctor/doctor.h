@@ -11,7 +11,6 @@
 #define DOCTOR_H
 
 #include "conf/conf.h"
-#include "connections/firewall.h"
 #include "doctor_frame.h"
 #include "host/host.h"
 
@@ -93,8 +92,6 @@ struct doctor_wire {
 
 struct doctor_passing {
     int rules_error; /* errno; 0: it takes them */
-    bool has_barrier;
-    struct firewall_barrier barrier;
 };
 
 struct doctor {
@@ -231,6 +228,8 @@ void doctor_mac_text(const uint8_t mac[static KERNEL_MAC_BYTES], char text[stati
 void doctor_wire_ask(struct doctor *doctor);
 /* Asks the kernel whether it would keep connections. */
 void doctor_passing_ask(struct doctor *doctor);
+/* Returns whether /proc/net/ip_vs has a virtual service on an address of the VIP. */
+bool doctor_has_ipvs_service(const struct doctor *doctor, const struct conf_vip *vip);
 
 /* --- the checks --- */
 

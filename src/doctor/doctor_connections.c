@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Of the doctor: whether TCP connections would live through a planned move of their VIP.
+ * The doctor's check of whether this host can keep TCP connections across a planned move.
  */
 #include "doctor.h"
 
@@ -9,41 +9,31 @@
 
 #include <errno.h>
 #include <string.h>
-#include <sys/socket.h>
 
-static bool keeps(const struct doctor *doctor, const struct conf_vip *vip)
+static bool is_wanted(const struct doctor *doctor, const struct conf_vip *vip)
 {
     return vip->keep_connections_ns != 0 && doctor_is_candidate(doctor, vip);
 }
 
-/* --- gathering --- */
-
-static void find_barrier(const struct doctor *doctor, const struct conf_vip *vip, uint8_t family,
-                         struct doctor_passing *ret)
+static bool is_on_loopback(const struct doctor *doctor, const struct conf_vip *vip)
 {
-    struct firewall_way way = {.family = family};
-    const struct host_link *link;
+    char interface[16];
 
-    doctor_vip_interface(doctor, vip, way.interface);
-    link = host_find_link_named(&doctor->host, way.interface);
-    if (ret->has_barrier || link == NULL || !conf_vip_has_family(&doctor->conf, vip, family))
-        return;
-    way.ifindex = link->ifindex;
-    ret->has_barrier = firewall_find_barrier(&way, &ret->barrier) == 1;
+    doctor_vip_interface(doctor, vip, interface);
+    return strcmp(interface, "lo") == 0;
 }
+
+/* --- gathering --- */
 
 void doctor_passing_ask(struct doctor *doctor)
 {
     struct doctor_passing *passing = &doctor->passing;
 
-    for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
+    for (unsigned i = 0; i < doctor->conf.vip_count && passing->rules_error == 0; i++) {
         const struct conf_vip *vip = &doctor->conf.vips[i];
 
-        if (!keeps(doctor, vip) || passing->rules_error != 0)
-            continue;
-        passing->rules_error = -trial_run(&doctor->conf, i);
-        find_barrier(doctor, vip, AF_INET, passing);
-        find_barrier(doctor, vip, AF_INET6, passing);
+        if (is_wanted(doctor, vip) && !is_on_loopback(doctor, vip))
+            passing->rules_error = -trial_run(&doctor->conf, i);
     }
 }
 
@@ -54,95 +44,54 @@ static void judge_rules(const struct doctor *doctor, struct doctor_line *line)
     const int error = doctor->passing.rules_error;
 
     if (error == EPERM) {
-        doctor_say(line, DOCTOR_SKIP, "only root may ask the kernel and read its firewall");
+        doctor_say(line, DOCTOR_SKIP, "only root may ask the kernel");
     } else if (error != 0) {
         doctor_say(line, DOCTOR_WARN,
-                   "the kernel does not take the rules that pass connections on (%s): a planned "
-                   "move resets them",
+                   "the kernel refuses the rules that keep connections (%s): a planned move "
+                   "resets them",
                    strerror(error));
-        doctor_remedy(line, "Use a kernel with CONFIG_NF_TABLES, CONFIG_NF_TABLES_ARP, "
-                            "CONFIG_NFT_CT, CONFIG_NFT_DUP_IPV4 and CONFIG_NFT_DUP_IPV6, and "
-                            "install all of its modules");
+        doctor_remedy(line, "Use Linux 5.12 or later with NF_TABLES_NETDEV, NFT_FWD_NETDEV, "
+                            "NFT_DUP_NETDEV, NFT_FIB_NETDEV, BRIDGE, INET_DIAG and policy routing");
     }
 }
 
-/* nft(8) does not change what iptables has made, nor the other way round. */
-static void judge_firewall(const struct doctor *doctor, struct doctor_line *line)
+static void judge_ipvs(const struct doctor *doctor, const struct conf_vip *vip,
+                       struct doctor_line *line)
 {
-    const struct firewall_barrier *barrier = &doctor->passing.barrier;
-    const bool is_tables =
-        strcmp(barrier->chain, "OUTPUT") == 0 && strcmp(barrier->table, "filter") == 0;
-
-    if (!doctor->passing.has_barrier)
+    if (!doctor_has_ipvs_service(doctor, vip))
         return;
     doctor_say(line, DOCTOR_WARN,
-               "the firewall of this host (chain %s of table %s %s) drops what is passed on to a "
-               "former holder: a planned move breaks connections",
-               barrier->chain, barrier->family, barrier->table);
-    if (is_tables)
-        doctor_remedy(line,
-                      "Type '%s -I OUTPUT -m conntrack --ctstate UNTRACKED -j ACCEPT', and add "
-                      "the rule to the firewall's configuration",
-                      strcmp(barrier->family, "ip6") == 0 ? "ip6tables" : "iptables");
-    else
-        doctor_remedy(line,
-                      "Type 'nft insert rule %s %s %s ct state untracked accept', and add the "
-                      "rule to the firewall's configuration",
-                      barrier->family, barrier->table, barrier->chain);
+               "IPVS on this host balances VIP %s: a planned move resets those connections",
+               vip->name);
+    doctor_remedy(line, "Set keep_connections = \"0s\" for the VIP");
 }
 
-/* IPv4 connections need an IPv4 address there. For IPv6 any will do, because the MAC address is
- * known by it. */
-static bool is_on_link(const struct doctor *doctor, const struct conf_node *node, unsigned ifindex,
-                       bool ipv4)
-{
-    const struct host *host = &doctor->host;
-
-    for (unsigned i = 0; i < node->address_count; i++)
-        if ((!ipv4 || node->addresses[i].family == AF_INET) &&
-            local_find_interface(&node->addresses[i], host->routes, host->route_count) == ifindex)
-            return true;
-    return false;
-}
-
-static void judge_nodes(const struct doctor *doctor, const struct conf_vip *vip,
-                        struct doctor_line *line)
-{
-    const bool ipv4 = conf_vip_has_family(&doctor->conf, vip, AF_INET);
-    const struct host_link *link;
-    char interface[16];
-
-    doctor_vip_interface(doctor, vip, interface);
-    link = host_find_link_named(&doctor->host, interface);
-    for (unsigned i = 0; i < doctor->conf.node_count && link != NULL && doctor->self >= 0; i++) {
-        const struct conf_node *node = &doctor->conf.nodes[i];
-
-        if ((int)i == doctor->self || (vip->candidates >> i & 1) == 0 ||
-            is_on_link(doctor, node, link->ifindex, ipv4))
-            continue;
-        doctor_say(line, DOCTOR_WARN,
-                   "%s has no address in the networks of %s: a planned move of VIP %s between it "
-                   "and this node resets connections",
-                   node->name, interface, vip->name);
-        doctor_remedy(line, "Add its address there to its node section, or set keep_connections = "
-                            "\"0s\" for the VIP");
-    }
-}
-
-/* An IPv6 address needs IPv6 on the loopback interface. */
-static void judge_loopback(const struct doctor *doctor, const struct conf_vip *vip,
+/* An earlier release is no problem of this host, and ends with the upgrade. */
+static void judge_obstacle(const char *vip, const char *node, const char *obstacle,
                            struct doctor_line *line)
 {
-    if (!conf_vip_has_family(&doctor->conf, vip, AF_INET6) ||
-        doctor_read_number(doctor, "/proc/sys/net/ipv6/conf/lo/disable_ipv6") <= 0)
-        return;
-    doctor_say(line, DOCTOR_WARN,
-               "IPv6 is off for lo, where a former holder keeps the VIP: a planned move resets "
-               "connections");
-    doctor_remedy(line, "Type 'sysctl -w net.ipv6.conf.lo.disable_ipv6=0'");
+    static const struct {
+        const char *name, *cause, *remedy;
+    } obstacles[] = {
+        {"no_reply", "that node did not reply in time", "Check the load and the log of that node"},
+        {"refused", "that host cannot keep connections", "Run 'vipgossip doctor' on that node"},
+        {"filtered", "a test frame with a foreign source address did not arrive",
+         "Turn off port security or source filters for both nodes, or set keep_connections = "
+         "\"0s\" for the VIP"},
+        {"unreachable", "the former holder did not reply to probes",
+         "Check the link between both nodes, and that their firewalls allow ping to the VIP"},
+    };
+
+    for (size_t i = 0; i < sizeof(obstacles) / sizeof(obstacles[0]); i++) {
+        if (strcmp(obstacle, obstacles[i].name) != 0)
+            continue;
+        doctor_say(line, DOCTOR_WARN, "connections of VIP %s could not be kept with %s: %s", vip,
+                   node, obstacles[i].cause);
+        doctor_remedy(line, "%s", obstacles[i].remedy);
+    }
 }
 
-/* What the daemon met when it tried. */
+/* Reports what the daemon found during earlier moves. */
 static void judge_daemon(const struct doctor *doctor, struct doctor_line *line)
 {
     const json_t *vip;
@@ -150,37 +99,53 @@ static void judge_daemon(const struct doctor *doctor, struct doctor_line *line)
 
     json_array_foreach(json_object_get(doctor->facts, "vips"), i, vip)
     {
-        const char *error = facts_text(json_object_get(vip, "kept_connections"), "error");
+        const json_t *kept = json_object_get(vip, "kept_connections");
+        const char *name = facts_text_or(vip, "name", "?");
+        const char *error = facts_text(kept, "error");
+        const char *node;
+        json_t *obstacle;
 
-        if (error == NULL)
-            continue;
-        doctor_say(line, DOCTOR_WARN, "vipgossipd cannot keep the connections of VIP %s: %s",
-                   facts_text_or(vip, "name", "?"), error);
-        doctor_remedy(line, "The log of vipgossipd says more; where nothing else is wrong here, "
-                            "restart it");
+        if (error != NULL) {
+            doctor_say(line, DOCTOR_WARN, "vipgossipd cannot keep the connections of VIP %s: %s",
+                       name, error);
+            doctor_remedy(line, "Read the log of vipgossipd; if nothing else is wrong here, "
+                                "restart it");
+        }
+        json_object_foreach(json_object_get(kept, "obstacles"), node, obstacle)
+        {
+            if (json_is_string(obstacle))
+                judge_obstacle(name, node, json_string_value(obstacle), line);
+        }
     }
 }
 
 void doctor_connections(const struct doctor *doctor, struct doctor_line *line)
 {
+    const struct conf_vip *on_loopback = NULL;
     bool any = false;
 
     for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
         const struct conf_vip *vip = &doctor->conf.vips[i];
 
-        if (!keeps(doctor, vip))
+        if (!is_wanted(doctor, vip))
             continue;
+        if (is_on_loopback(doctor, vip)) {
+            on_loopback = vip;
+            continue;
+        }
         any = true;
-        judge_loopback(doctor, vip, line);
-        judge_nodes(doctor, vip, line);
+        judge_ipvs(doctor, vip, line);
     }
     if (!any) {
-        doctor_say(line, DOCTOR_OK, "a planned move resets them: keep_connections is 0s");
+        doctor_say(line, DOCTOR_OK, "a planned move resets them: %s",
+                   on_loopback != NULL ? "a VIP on lo keeps none" : "keep_connections is 0s");
         return;
     }
     judge_rules(doctor, line);
-    judge_firewall(doctor, line);
     judge_daemon(doctor, line);
     if (doctor->passing.rules_error == 0)
-        doctor_say(line, DOCTOR_OK, "they live through a planned move of their VIP");
+        doctor_say(line, DOCTOR_OK,
+                   "this host can keep connections%s; each planned move probes the path first, "
+                   "and resets them if that fails",
+                   on_loopback != NULL ? ", except those of a VIP on lo" : "");
 }

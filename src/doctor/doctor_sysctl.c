@@ -310,38 +310,50 @@ void doctor_ipv6(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_SKIP, "the interface of no VIP is known");
 }
 
-/* A virtual service of IPVS on a VIP: "TCP  0A4D0064:0050 rr". */
-static const struct conf_vip *find_service(const struct doctor *doctor, const char *table)
+/* Parses a line such as "TCP  0A4D0064:0050 rr" or "TCP  [2001:0db8:...:0064]:0050 rr". */
+static bool parse_service(const char *text, struct conf_address *ret)
 {
-    for (const char *at = strchr(table, '\n'); at != NULL; at = strchr(at + 1, '\n')) {
-        struct conf_address address = {.family = AF_INET, .prefix = 32};
-        const struct conf_vip *vip;
-        unsigned long ipv4;
-        char *end;
+    char ipv6[INET6_ADDRSTRLEN];
+    unsigned long ipv4;
+    char *end;
 
-        if (strncmp(at + 1, "TCP ", 4) != 0 && strncmp(at + 1, "UDP ", 4) != 0)
-            continue;
-        ipv4 = strtoul(at + 5, &end, 16);
-        if (*end != ':')
-            continue;
-        for (unsigned i = 0; i < 4; i++)
-            address.bytes[i] = (uint8_t)(ipv4 >> (24 - 8 * i));
-        vip = doctor_find_vip(doctor, &address);
-        if (vip != NULL)
-            return vip;
+    if (strncmp(text, "TCP ", 4) != 0 && strncmp(text, "UDP ", 4) != 0)
+        return false;
+    if (sscanf(text + 4, " [%45[0-9a-f:]", ipv6) == 1) {
+        *ret = (struct conf_address){.family = AF_INET6, .prefix = 128};
+        return inet_pton(AF_INET6, ipv6, ret->bytes) == 1;
     }
-    return NULL;
+    ipv4 = strtoul(text + 4, &end, 16);
+    *ret = (struct conf_address){.family = AF_INET, .prefix = 32};
+    for (unsigned i = 0; i < 4; i++)
+        ret->bytes[i] = (uint8_t)(ipv4 >> (24 - 8 * i));
+    return *end == ':';
+}
+
+bool doctor_has_ipvs_service(const struct doctor *doctor, const struct conf_vip *vip)
+{
+    char table[DOCTOR_FILE_MAX];
+
+    if (!doctor_read(doctor, "/proc/net/ip_vs", table, sizeof(table)))
+        return false;
+    for (const char *at = strchr(table, '\n'); at != NULL; at = strchr(at + 1, '\n')) {
+        struct conf_address address;
+
+        if (parse_service(at + 1, &address) && doctor_find_vip(doctor, &address) == vip)
+            return true;
+    }
+    return false;
 }
 
 void doctor_ip_vs(const struct doctor *doctor, struct doctor_line *line)
 {
-    char table[DOCTOR_FILE_MAX];
     const bool loaded =
         doctor_exists(doctor, "/sys/module/ip_vs") || doctor_exists(doctor, "/proc/net/ip_vs");
     const struct conf_vip *vip = NULL;
 
-    if (doctor_read(doctor, "/proc/net/ip_vs", table, sizeof(table)))
-        vip = find_service(doctor, table);
+    for (unsigned i = 0; i < doctor->conf.vip_count && vip == NULL; i++)
+        if (doctor_has_ipvs_service(doctor, &doctor->conf.vips[i]))
+            vip = &doctor->conf.vips[i];
     if (vip != NULL) {
         doctor_say(line, DOCTOR_WARN,
                    "an IPVS service stands on VIP %s: keepalived or ipvsadm put it there, and "

@@ -6,6 +6,7 @@
 #include "common/name.h"
 #include "drain.h"
 #include "orphan.h"
+#include "parcels.h"
 #include "reload.h"
 #include "report.h"
 #include "step.h"
@@ -104,7 +105,7 @@ void driver_on_datagram(void *arg, const uint8_t *bytes, size_t length)
     struct event event = {.type = EVENT_MESSAGE, .message = &engine->message};
 
     beat_in_time(engine);
-    if (engine->running && !engine->ending &&
+    if (!parcels_receive(engine, bytes, length) && engine->running && !engine->ending &&
         wire_ingress(&engine->wire, engine->core, bytes, length, &engine->message) == DROP_NONE) {
         step_feed(engine, &event);
     }
@@ -272,6 +273,7 @@ void driver_on_keeper(void *arg, const struct ipc_message *message)
         bool was_up = is_up(&engine->links[event.link.vip]);
 
         engine->links[event.link.vip] = *message;
+        connections_link_relocate(&engine->connections, event.link.vip, message->interface);
         if (was_up == event.link.up) {
             return; /* another name, or another reason why it is down */
         }

@@ -9,6 +9,7 @@
  *   driver        turns what happens into events for the core
  *   reload        another configuration
  *   orphan        the keeper has ended alone
+ *   parcels       connects the connections process to the core, the keeper and its peers
  *   drain         which VIPs this node is to hold last
  *   step          one event through the core, and what it wants done
  *   report        tells people of a change: log, hook, events
@@ -17,6 +18,7 @@
  *   request       what such a client asks
  *   recorder      has the events kept over a restart
  *   keeper_link   messages of the keeper
+ *   connections_link  messages of the connections process
  *   checker_link  messages of the checker
  *   udp           sockets of the own addresses
  *   paths         from which own address to which address of a peer
@@ -45,6 +47,7 @@
 #include "engine/mapping.h"
 #include "log/log.h"
 #include "orphan.h"
+#include "parcels.h"
 #include "reload.h"
 #include "report.h"
 #include "sandbox/sandbox.h"
@@ -163,6 +166,7 @@ int engine_run(struct ipc_setup *setup, const struct engine_descriptors *descrip
 static void on_prepare(uv_prepare_t *prepare)
 {
     struct engine *engine = prepare->data;
+    struct mono next;
 
     if (mono_reached(clock_now(), engine->second_due)) {
         on_second(engine);
@@ -170,10 +174,12 @@ static void on_prepare(uv_prepare_t *prepare)
     if (engine->keeper.ended && !engine->orphaned && !engine->ending) {
         orphan_begin(engine);
     }
+    parcels_step(engine);
     reload_step(engine);
-    clock_timer_set(&engine->timer, mono_min(driver_deadline(engine),
-                                             mono_add(engine->second_due, SECOND_SLACK_NS)));
-    if (engine->ending && (engine->keeper.gone || keeper_link_is_flushed(&engine->keeper))) {
+    next = mono_min(driver_deadline(engine), connections_link_deadline(&engine->connections));
+    clock_timer_set(&engine->timer, mono_min(next, mono_add(engine->second_due, SECOND_SLACK_NS)));
+    if (engine->ending && (engine->keeper.gone || keeper_link_is_flushed(&engine->keeper)) &&
+        !connections_link_is_busy(&engine->connections, clock_now())) {
         uv_stop(&engine->loop);
     }
 }
@@ -338,6 +344,10 @@ static int open_sources(struct engine *engine, const struct engine_descriptors *
     if (error != 0) {
         return error;
     }
+    error = parcels_open(engine, descriptors->connections);
+    if (error != 0) {
+        return error;
+    }
     error = recorder_open(&engine->recorder, &engine->loop, descriptors->events, &engine->events);
     if (error != 0) {
         return error;
@@ -395,6 +405,7 @@ static void close_all(struct engine *engine)
     if (engine->checker.fd >= 0) {
         checker_link_close(&engine->checker);
     }
+    connections_link_close(&engine->connections);
     recorder_close(&engine->recorder);
     control_close(&engine->control);
     udp_close(&engine->udp);

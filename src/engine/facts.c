@@ -196,6 +196,30 @@ static void pack_interface(const struct facts *facts, uint8_t index, struct pack
     pack_key_text(pack, "port_of", is_candidate ? text_or_nil(link->port_of) : NULL);
 }
 
+/* The nodes with which connections are not kept, and the cause for each. */
+static void pack_obstacles(const struct facts *facts, const struct vip_view *view,
+                           struct pack *pack)
+{
+    static const char *const names[OBSTACLE_COUNT] = {
+        [OBSTACLE_NO_REPLY] = "no_reply",       [OBSTACLE_REFUSED] = "refused",
+        [OBSTACLE_FILTERED] = "filtered",       [OBSTACLE_UNREACHABLE] = "unreachable",
+        [OBSTACLE_OLD_RELEASE] = "old_release",
+    };
+    uint64_t nodes = 0;
+
+    for (uint8_t n = 0; n < facts->conf->node_count; n++) {
+        nodes |= (uint64_t)(view->kept_obstacles[n] != OBSTACLE_NONE) << n;
+    }
+    pack_key_nodes(facts, pack, "not_with", nodes);
+    pack_key(pack, "obstacles");
+    pack_map(pack, (size_t)__builtin_popcountll(nodes));
+    for (; nodes != 0; nodes &= nodes - 1) {
+        const int n = __builtin_ctzll(nodes);
+
+        pack_key_text(pack, facts->conf->nodes[n].name, names[view->kept_obstacles[n]]);
+    }
+}
+
 /* Connections that outlive a planned move: those of this node, and to whom the holder passes on the
  * others. */
 static void pack_kept(const struct facts *facts, const struct vip_view *view, struct pack *pack)
@@ -206,7 +230,7 @@ static void pack_kept(const struct facts *facts, const struct vip_view *view, st
         elsewhere += view->kept_by[n] != 0 ? 1 : 0;
     }
     pack_key(pack, "kept_connections");
-    pack_map(pack, 6);
+    pack_map(pack, 7);
     pack_key_uint(pack, "here", view->kept);
     pack_key_bool(pack, "counting", view->kept_counting);
     pack_key_uint(pack, "ends_ms", view->kept_ns / NS_PER_MS);
@@ -218,7 +242,7 @@ static void pack_kept(const struct facts *facts, const struct vip_view *view, st
         }
     }
     pack_key_text(pack, "error", view->kept_error != 0 ? text_error(view->kept_error) : NULL);
-    pack_key_nodes(facts, pack, "not_with", view->kept_not_by);
+    pack_obstacles(facts, view, pack);
 }
 
 static void pack_service(const struct facts *facts, uint8_t index, struct pack *pack)

@@ -82,29 +82,9 @@ static void flush_wills(struct keeper_link *link)
     }
 }
 
-/* Before the addition or removal that it belongs to. */
-static bool flush_connections(struct keeper_link *link, uint8_t vip)
-{
-    struct ipc_message message = {
-        .type = IPC_CONNECTIONS, .vip = vip, .connections = link->connections[vip]};
-
-    if ((link->connections_wait >> vip & 1) == 0) {
-        return true;
-    }
-    if (!was_sent(link, ipc_send(link->fd, &message))) {
-        return false;
-    }
-    link->connections_wait &= ~(UINT32_C(1) << vip);
-    return true;
-}
-
 static bool flush_vip(struct keeper_link *link, uint8_t vip)
 {
     struct keeper_link_waiting *waiting = &link->waiting[vip];
-
-    if (!flush_connections(link, vip)) {
-        return false;
-    }
 
     if (waiting->request != 0) {
         if (!send_message(link, waiting->request, vip,
@@ -242,17 +222,6 @@ void keeper_link_announce(struct keeper_link *link, uint8_t vip, uint16_t index)
     flush(link);
 }
 
-void keeper_link_connections(struct keeper_link *link, uint8_t vip,
-                             const struct ipc_connections *order)
-{
-    const uint32_t sequence = link->connections[vip].sequence + 1;
-
-    link->connections[vip] = *order;
-    link->connections[vip].sequence = sequence;
-    link->connections_wait |= UINT32_C(1) << vip;
-    flush(link);
-}
-
 void keeper_link_probe(struct keeper_link *link, uint8_t vip)
 {
     link->waiting[vip].probe = true;
@@ -309,15 +278,11 @@ void keeper_link_refuse(struct keeper_link *link, int error)
     flush(link);
 }
 
-/* What waits is sent after the switch, and names nothing that went. What the keeper still answers
- * to an order about connections speaks of the former nodes: it is out of date. */
+/* What waits is sent after the switch, and names nothing that went. */
 static void forget(struct keeper_link *link, const struct conf_change *change)
 {
     link->wills &= ~change->nodes;
-    link->connections_wait &= ~change->vips;
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
-        link->connections[vip].nodes &= ~change->nodes;
-        link->connections[vip].sequence++;
         if ((change->vips >> vip & 1) != 0) {
             link->latest[vip] = 0;
             link->waiting[vip] = (struct keeper_link_waiting){.request = 0};
@@ -492,24 +457,6 @@ static bool answer_event(const struct keeper_link *link, const struct ipc_messag
     return true;
 }
 
-/* What the keeper says to an older order is out of date. */
-static bool served_event(const struct keeper_link *link, const struct ipc_message *message,
-                         struct event *ret)
-{
-    const struct ipc_connections *answer = &message->connections;
-
-    if (answer->sequence != link->connections[message->vip].sequence) {
-        return false;
-    }
-    ret->type = EVENT_KEPT;
-    ret->kept.vip = (uint8_t)message->vip;
-    ret->kept.count = answer->count < KEPT_UNKNOWN ? (uint16_t)answer->count : KEPT_UNKNOWN - 1;
-    ret->kept.error = -answer->error;
-    ret->kept.unreachable = answer->nodes;
-    ret->kept.until.ns = answer->until_ns;
-    return true;
-}
-
 static bool lost_event(const struct ipc_message *message, struct event *ret)
 {
     static const enum address_change changes[] = {
@@ -549,8 +496,6 @@ bool keeper_link_event(const struct keeper_link *link, const struct ipc_message 
         return answer_event(link, message, ret);
     case IPC_LOST:
         return lost_event(message, ret);
-    case IPC_SERVED:
-        return served_event(link, message, ret);
     case IPC_FRAME:
         ret->type = EVENT_FRAME;
         ret->frame.vip = (uint8_t)message->vip;

@@ -77,7 +77,7 @@ static struct ipc_setup *read_setup(void)
 int main(void)
 {
     struct engine_descriptors descriptors = {
-        IPC_FD_KEEPER, IPC_FD_CONTROL, IPC_FD_DUE, IPC_FD_ALIVE, -1, -1};
+        IPC_FD_KEEPER, IPC_FD_CONTROL, IPC_FD_DUE, IPC_FD_ALIVE, -1, -1, -1};
     struct ipc_setup *setup;
     int exit_code;
 
@@ -96,6 +96,7 @@ int main(void)
     log_set_level(setup->verbose != 0 ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
     if (setup->waits == 0) {
         descriptors.events = IPC_FD_EVENTS;
+        descriptors.connections = IPC_FD_CONNECTIONS;
     }
     if (setup->has_checker != 0) {
         descriptors.checker = IPC_FD_CHECKER;

@@ -33,6 +33,7 @@ static void map_vip(const struct conf *conf, uint8_t self, uint8_t index, struct
     ret->least_ns = lateness_ns == 0 ? 0 : lateness_ns + NS_PER_S;
     ret->announce_refresh_ns = vip->announce_refresh_ns;
     ret->keep_connections_ns = vip->keep_connections_ns;
+    ret->tickle = vip->tickle;
     ret->priority = vip->priority[self];
     ret->candidates = vip->candidates;
     ret->group = vip->group[0] == '\0' ? ID_NONE : name_id(vip->group);

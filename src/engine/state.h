@@ -7,6 +7,7 @@
 
 #include "engine/checker_link.h"
 #include "engine/clock.h"
+#include "engine/connections_link.h"
 #include "engine/control.h"
 #include "engine/events.h"
 #include "engine/evidence.h"
@@ -43,6 +44,7 @@ struct engine {
     struct clock_timer timer; /* for those, and for driver_deadline() */
     struct udp udp;
     struct keeper_link keeper;
+    struct connections_link connections;
     struct checker_link checker;
     struct checker_note checks[CONF_CHECKS_MAX];
     struct service_note services[CONF_VIPS_MAX];

@@ -18,18 +18,12 @@ void step_end(struct engine *engine, int exit_code)
     }
 }
 
-/* An order without anything in it ends what was wanted before. */
-static void order_connections(struct keeper_link *keeper, const struct action *action)
+static void order_connections(struct engine *engine, const struct keep_order *order)
 {
-    struct ipc_connections order = {0};
+    const struct connections_link_vip vip = {engine->core_config.vips[order->vip].id,
+                                             engine->links[order->vip].interface};
 
-    if (action->keep.serves || action->keep.others != 0) {
-        order.nodes = action->keep.others;
-        order.until_ns = action->keep.until.ns;
-        order.serves = action->keep.serves ? 1 : 0;
-        order.adopts = action->keep.adopts ? 1 : 0;
-    }
-    keeper_link_connections(keeper, action->keep.vip, &order);
+    connections_link_order(&engine->connections, order, vip, engine->now);
 }
 
 static void order_on_link(struct keeper_link *keeper, uint16_t type, const struct action *action)
@@ -48,16 +42,19 @@ static void carry_out_address(struct engine *engine, const struct action *action
 
     switch (action->type) {
     case ACTION_ADDRESS_ADD:
+        connections_link_cancel(&engine->connections, vip);
         keeper_link_add(keeper, vip, action->address.until);
         break;
     case ACTION_ADDRESS_REMOVE:
-        keeper_link_remove(keeper, vip);
+        if (!connections_link_defers(&engine->connections, vip)) {
+            keeper_link_remove(keeper, vip);
+        }
         break;
     case ACTION_ANNOUNCE:
         keeper_link_announce(keeper, vip, action->address.index);
         break;
     case ACTION_KEEP:
-        order_connections(keeper, action);
+        order_connections(engine, &action->keep);
         break;
     case ACTION_PROBE:
         keeper_link_probe(keeper, vip);

@@ -24,6 +24,14 @@ static uint32_t read_lifetime(struct nlattr *attribute)
     return info.ifa_valid;
 }
 
+bool kernel_name_is_parking(const char *name)
+{
+    const size_t prefix = strlen(KERNEL_PARKING_PREFIX);
+
+    return strncmp(name, KERNEL_PARKING_PREFIX, prefix) == 0 &&
+           strspn(name + prefix, "0123456789abcdef") == 6;
+}
+
 bool kernel_address_parse(struct nlmsghdr *message, struct kernel_address *ret)
 {
     struct nlattr *attributes[KERNEL_IFA_PROTO + 1] = {NULL};
@@ -53,6 +61,12 @@ bool kernel_address_parse(struct nlmsghdr *message, struct kernel_address *ret)
     if (attributes[KERNEL_IFA_PROTO] != NULL && nla_len(attributes[KERNEL_IFA_PROTO]) >= 1)
         found.mark = nla_get_u8(attributes[KERNEL_IFA_PROTO]);
     found.valid_s = read_lifetime(attributes[IFA_CACHEINFO]);
+    if (attributes[IFA_LABEL] != NULL) {
+        char label[IFNAMSIZ];
+
+        (void)nla_strlcpy(label, attributes[IFA_LABEL], sizeof(label));
+        found.is_parked = kernel_name_is_parking(label);
+    }
     *ret = found;
     return true;
 }
@@ -163,13 +177,15 @@ bool kernel_forwarding_parse(struct nlmsghdr *message)
 bool kernel_address_is_ours(const struct kernel_address *address, bool kernel_has_mark)
 {
     if (kernel_has_mark)
-        return address->mark == KERNEL_MARK;
+        return address->mark == KERNEL_MARK && !address->is_parked;
     return address->valid_s != UINT32_MAX && kernel_address_looks_ours(address) &&
            !kernel_address_is_served(address);
 }
 
 bool kernel_address_is_served(const struct kernel_address *address)
 {
+    if (address->is_parked)
+        return true;
     return address->ifindex == KERNEL_LOOPBACK && (address->flags & IFA_F_DEPRECATED) != 0 &&
            address->valid_s != UINT32_MAX && address->mark != KERNEL_MARK;
 }

@@ -1,34 +1,49 @@
 // SPDX-License-Identifier: MIT
 #include "ipc/connections.h"
 
-#include "ipc/ipc.h"
-
 #include <string.h>
 
-static bool is_order(const struct ipc_connections *order)
+#define ERRNO_MAX 4095
+
+size_t ipc_keep_parcel_size(const struct ipc_keep_parcel *parcel)
 {
-    if (order->error != 0 || order->count != 0 || order->unused[0] != 0 || order->unused[1] != 0)
-        return false;
-    if (order->serves > 1 || order->adopts > order->serves)
-        return false;
-    return order->until_ns != 0 || (order->serves == 0 && order->nodes == 0);
+    return offsetof(struct ipc_keep_parcel, bytes) + parcel->length;
 }
 
-bool ipc_valid_connections(const void *bytes, size_t length, const struct conf *conf, unsigned self)
+static bool is_node_or_none(uint8_t node)
 {
-    struct ipc_message message;
-    const uint64_t nodes = conf_nodes(conf) & ~(UINT64_C(1) << self);
-
-    if (length != sizeof(message))
-        return false;
-    memcpy(&message, bytes, sizeof(message));
-    return message.type == IPC_CONNECTIONS && message.vip < conf->vip_count &&
-           message.address == 0 && message.reason == 0 &&
-           (message.connections.nodes & ~nodes) == 0 && is_order(&message.connections);
+    return node < CONF_NODES_MAX || node == IPC_NODE_NONE;
 }
 
-bool ipc_valid_served(const struct ipc_connections *answer)
+static bool is_order(const struct ipc_keep_order *order)
 {
-    return answer->error <= 0 && answer->error >= -4095 && answer->serves == 0 &&
-           answer->adopts == 0 && answer->unused[0] == 0 && answer->unused[1] == 0;
+    return order->vip < CONF_VIPS_MAX && (order->holds | order->serves | order->is_last) <= 1 &&
+           order->adopts <= order->serves && is_node_or_none(order->successor) &&
+           is_node_or_none(order->standby) &&
+           memchr(order->interface, '\0', sizeof(order->interface)) != NULL;
+}
+
+static bool is_report(const struct ipc_keep_report *report)
+{
+    return report->vip < CONF_VIPS_MAX &&
+           (report->serves | report->is_preparing | report->is_busy) <= 1 &&
+           report->obstacle < IPC_OBSTACLE_COUNT && report->obstacle_node < CONF_NODES_MAX &&
+           report->error <= 0 && report->error >= -ERRNO_MAX;
+}
+
+bool ipc_keep_is_valid(const union ipc_keep_message *message, size_t length)
+{
+    if (length < offsetof(struct ipc_keep_parcel, bytes))
+        return false;
+    switch (message->type) {
+    case IPC_KEEP_ORDER:
+        return length == sizeof(message->order) && is_order(&message->order);
+    case IPC_KEEP_REPORT:
+        return length == sizeof(message->report) && is_report(&message->report);
+    case IPC_KEEP_PARCEL:
+        return message->parcel.node < CONF_NODES_MAX && message->parcel.length <= IPC_PARCEL_MAX &&
+               length == ipc_keep_parcel_size(&message->parcel);
+    default:
+        return false;
+    }
 }

@@ -21,7 +21,6 @@ enum field {
     FIELD_MAC_OR_NONE = 1U << 9,
     FIELD_FRAME = 1U << 11,          /* `reason`, of enum ipc_frame */
     FIELD_ADDRESS_OF_VIP = 1U << 10, /* the receiver knows its limit */
-    FIELD_SERVED = 1U << 12,         /* `connections` in place of what follows */
     FIELD_TAKEN = 1U << 13,          /* `reason`, of enum ipc_taken */
     FIELD_RANK = 1U << 14,           /* `address`, a priority or 0 */
 };
@@ -60,7 +59,6 @@ static const struct shape from_keeper[] = {
     {IPC_OTHER_MAC, FIELD_MAC},
     {IPC_SWITCHED, 0},
     {IPC_TAKEN, FIELD_VIP | FIELD_TAKEN},
-    {IPC_SERVED, FIELD_VIP | FIELD_SERVED},
     {IPC_FREED, FIELD_VIP},
     {IPC_ROUTE, FIELD_VIP | FIELD_ADDRESS_OF_VIP | FIELD_ERROR},
     {IPC_LINK_PROBED, FIELD_VIP | FIELD_RANK | FIELD_MAC},
@@ -127,8 +125,6 @@ static bool value_is_valid(const struct ipc_message *message, unsigned fields, s
 
     if (fields & FIELD_LINK)
         return names_are_valid(message);
-    if (fields & FIELD_SERVED)
-        return ipc_valid_served(&message->connections);
     if ((message->vips & ~vips) != 0)
         return false;
 

@@ -383,7 +383,7 @@ static void turn(struct keeper *keeper)
     if (sources[SOURCE_STEWARD].revents != 0)
         reload_read(keeper);
     if (sources[SOURCE_SERVE].revents != 0)
-        serve_read(keeper);
+        serve_lose(keeper);
     if (sources[SOURCE_GOODBYE].revents != 0 || sources[SOURCE_GOODBYE + 1].revents != 0)
         goodbye_read(keeper);
     if (sources[SOURCE_SIGNAL].revents & POLLIN)

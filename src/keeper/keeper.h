@@ -210,7 +210,7 @@ struct keeper {
     struct handover handover;
     struct keep keep;
     struct recorder recorder; /* keeps events over a restart */
-    struct serve serve;
+    struct connections connections;
     struct reload reload;
 
     bool stopping;

@@ -10,6 +10,7 @@
 
 #include "conf/alike.h"
 #include "conf/environment.h"
+#include "connections/connections.h"
 #include "log/log.h"
 #include "sandbox/sandbox.h"
 
@@ -96,6 +97,16 @@ static int run(const struct options *options, struct conf *conf)
     return start_daemon(conf, file, options->verbose);
 }
 
+static int clean_up(void)
+{
+    const int result = connections_clean_up();
+
+    if (result < 0)
+        log_error("cannot remove the devices and routing rules of kept connections: %s",
+                  strerror(-result));
+    return result < 0 ? START_EXIT_FAILED : START_EXIT_OK;
+}
+
 int main(int argc, char *argv[])
 {
     struct options options;
@@ -114,6 +125,8 @@ int main(int argc, char *argv[])
     }
     sandbox_hide();
     log_open("vipgossipd", options.verbose ? LOG_LEVEL_DEBUG : LOG_LEVEL_INFO);
+    if (options.action == OPTIONS_CLEANUP)
+        return clean_up();
     conf = calloc(1, sizeof(*conf));
     if (conf == NULL)
         return START_EXIT_FAILED;

@@ -7,13 +7,18 @@
 #include <stdio.h>
 #include <string.h>
 
-#define LETTERS "c:n:tgvVh"
+#define LETTERS "c:n:tgCvVh"
 
 static const struct option long_options[] = {
-    {"config", required_argument, NULL, 'c'}, {"test", no_argument, NULL, 't'},
-    {"groups", no_argument, NULL, 'g'},       {"node", required_argument, NULL, 'n'},
-    {"verbose", no_argument, NULL, 'v'},      {"version", no_argument, NULL, 'V'},
-    {"help", no_argument, NULL, 'h'},         {NULL, 0, NULL, 0},
+    {"config", required_argument, NULL, 'c'},
+    {"test", no_argument, NULL, 't'},
+    {"groups", no_argument, NULL, 'g'},
+    {"node", required_argument, NULL, 'n'},
+    {"verbose", no_argument, NULL, 'v'},
+    {"version", no_argument, NULL, 'V'},
+    {"help", no_argument, NULL, 'h'},
+    {"cleanup", no_argument, NULL, 'C'},
+    {NULL, 0, NULL, 0},
 };
 
 /* optopt is the letter of an option that is known, or the unknown letter, or 0 for a long word. */
@@ -47,6 +52,9 @@ static int apply(int option, struct options *options)
         return 0;
     case 'g':
         options->action = OPTIONS_GROUPS;
+        return 0;
+    case 'C':
+        options->action = OPTIONS_CLEANUP;
         return 0;
     case 'V':
         options->action = OPTIONS_VERSION;
@@ -87,6 +95,7 @@ const char *options_help(void)
     return "usage: vipgossipd [-c FILE] [-n NODE] [-v]\n"
            "       vipgossipd -t [-c FILE] [-n NODE] [-v]\n"
            "       vipgossipd -g [-c FILE]\n"
+           "       vipgossipd -C\n"
            "\n"
            "Holds virtual IP addresses: nodes gossip, and the best one that lives has them.\n"
            "Stays in the foreground and logs to standard error.\n"
@@ -98,6 +107,8 @@ const char *options_help(void)
            "checks\n"
            "                     use, let its group read FILE, and exit; the unit does that\n"
            "                     before each start\n"
+           "  -C, --cleanup      remove the devices and routing rules that a stopped daemon left\n"
+           "                     for kept connections, and exit\n"
            "  -n, --node NODE    which of the nodes this host is; otherwise its addresses tell\n"
            "  -v, --verbose      log everything; with -t print what has to be the same on every "
            "node\n"

@@ -31,15 +31,11 @@ static void handle(struct keeper *keeper, const struct ipc_message *message)
 
     switch (message->type) {
     case IPC_ADD:
-        serve_wait(keeper, message->vip, message->deadline_ns);
         result = holding_add(keeper, message->vip, message->deadline_ns);
         log_debug("vip %s: add: %s", name, strerror(-result));
         answer(keeper, message, IPC_ADDED, result);
-        if (result == 0)
-            serve_held(keeper, message->vip);
         break;
     case IPC_REMOVE:
-        serve_wait(keeper, message->vip, CLOCK_NEVER_NS);
         result = holding_remove(keeper, message->vip);
         log_debug("vip %s: remove: %s", name, strerror(-result));
         if (result < 0 || !handover_defer(keeper, message))
@@ -69,9 +65,6 @@ static void handle(struct keeper *keeper, const struct ipc_message *message)
     case IPC_ASK_NEIGHBOURS:
         neighbours_ask(keeper, message->vip);
         break;
-    case IPC_CONNECTIONS:
-        serve_order(keeper, message);
-        break;
     case IPC_DRAIN:
         keep_begin(keeper, message);
         break;
@@ -91,13 +84,11 @@ static void handle(struct keeper *keeper, const struct ipc_message *message)
     }
 }
 
-/* Last wills have a shape of their own, and orders about connections name nodes. */
+/* Last wills have a shape of their own. */
 static bool is_valid(const struct keeper *keeper, const union ipc_request *request, size_t length)
 {
     if (length >= sizeof(request->type) && request->type == IPC_WILL)
         return ipc_valid_will(request, length, keeper->conf.node_count, keeper->self);
-    if (length >= sizeof(request->type) && request->type == IPC_CONNECTIONS)
-        return ipc_valid_connections(request, length, &keeper->conf, keeper->self);
     return ipc_valid_from_engine(request, length, keeper->conf.vip_count);
 }
 

@@ -178,9 +178,16 @@ static int start_steward(struct keeper *keeper, struct ipc_setup *setup,
     return steward_start(begin, &keeper->steward);
 }
 
+/* Socketpairs between the engine, which gets the first end of each, and the other processes. */
+struct channels {
+    int checker[2];
+    int events[2];
+    int connections[2];
+};
+
 /* The engine runs, and ends when its keeper does not go on. */
-static int start_rest(struct keeper *keeper, struct ipc_setup *setup, int events_fd,
-                      const struct steward_begin *begin)
+static int start_rest(struct keeper *keeper, struct ipc_setup *setup,
+                      const struct channels *channels, const struct steward_begin *begin)
 {
     const struct confine confine = {.is_witness = is_witness(keeper),
                                     .may_kill = begin->user.change,
@@ -189,10 +196,10 @@ static int start_rest(struct keeper *keeper, struct ipc_setup *setup, int events
     if (start_steward(keeper, setup, begin) < 0)
         return -1;
     if (!is_witness(keeper))
-        serve_start(keeper, &begin->user);
+        serve_start(keeper, &begin->user, channels->connections[1]);
     recorder_start(&(struct recorder_begin){.path = keeper->conf.state_dir,
                                             .directory = keeper->drain.directory,
-                                            .fd = events_fd,
+                                            .fd = channels->events[1],
                                             .user = begin->user},
                    &keeper->recorder);
     drain_close(&keeper->drain);
@@ -209,7 +216,7 @@ static void close_end(int *fd)
 }
 
 static int start_with(struct keeper *keeper, struct ipc_setup *setup, const char *file,
-                      int checker[2], int events[2])
+                      struct channels *channels)
 {
     char path[4200];
     struct launch launch = {.path = path,
@@ -217,8 +224,9 @@ static int start_with(struct keeper *keeper, struct ipc_setup *setup, const char
                             .control_fd = keeper->control_fd,
                             .due_fd = keeper->due_fd,
                             .alive_fd = keeper->alive_fd,
-                            .events_fd = events[0],
-                            .checker_fd = checker[0],
+                            .events_fd = channels->events[0],
+                            .connections_fd = channels->connections[0],
+                            .checker_fd = channels->checker[0],
                             .user = privilege_find_user()};
     struct launch_result engine;
     int result;
@@ -232,36 +240,39 @@ static int start_with(struct keeper *keeper, struct ipc_setup *setup, const char
         keeper->engine_pidfd = engine.pidfd;
         keeper->engine_fd = engine.fd;
     }
-    close_end(&checker[0]);
-    close_end(&events[0]);
+    close_end(&channels->checker[0]);
+    close_end(&channels->events[0]);
+    close_end(&channels->connections[0]);
     if (result == 0)
-        result = start_rest(keeper, setup, events[1],
+        result = start_rest(keeper, setup, channels,
                             &(struct steward_begin){.file = file,
                                                     .setup = setup,
                                                     .user = launch.user,
-                                                    .checker_fd = checker[1],
+                                                    .checker_fd = channels->checker[1],
                                                     .drain_directory = keeper->drain.directory});
     return result;
 }
 
+static bool open_pair(int ends[2])
+{
+    return socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) == 0;
+}
+
 static int start_engine(struct keeper *keeper, struct ipc_setup *setup, const char *file)
 {
-    int checker[2] = {-1, -1};
-    int events[2] = {-1, -1};
-    int result = 0;
+    struct channels channels = {{-1, -1}, {-1, -1}, {-1, -1}};
+    int result = -1;
 
     setup->has_checker = file != NULL || conf_needs_checker(&keeper->conf);
-    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, events) < 0 ||
-        (setup->has_checker &&
-         socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, checker) < 0)) {
+    if (open_pair(channels.events) && open_pair(channels.connections) &&
+        (!setup->has_checker || open_pair(channels.checker)))
+        result = start_with(keeper, setup, file, &channels);
+    else
         log_error("cannot start the engine: %s", strerror(errno));
-        result = -1;
-    }
-    if (result == 0)
-        result = start_with(keeper, setup, file, checker, events);
     for (unsigned i = 0; i < 2; i++) {
-        close_end(&checker[i]);
-        close_end(&events[i]);
+        close_end(&channels.checker[i]);
+        close_end(&channels.events[i]);
+        close_end(&channels.connections[i]);
     }
     return result;
 }

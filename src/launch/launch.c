@@ -225,8 +225,9 @@ int launch_engine(const struct launch *launch, struct launch_result *ret)
         child.program.fds[IPC_FD_DUE - LAUNCH_FD_FIRST] = launch->due_fd;
         child.program.fds[IPC_FD_ALIVE - LAUNCH_FD_FIRST] = launch->alive_fd;
         child.program.fds[IPC_FD_EVENTS - LAUNCH_FD_FIRST] = launch->events_fd;
+        child.program.fds[IPC_FD_CONNECTIONS - LAUNCH_FD_FIRST] = launch->connections_fd;
         child.program.fds[IPC_FD_CHECKER - LAUNCH_FD_FIRST] = launch->checker_fd;
-        child.program.fd_count = launch->events_fd < 0 ? 5 : launch->checker_fd < 0 ? 6 : 7;
+        child.program.fd_count = launch->events_fd < 0 ? 5 : launch->checker_fd < 0 ? 7 : 8;
         result = start_with(&child, ret);
         (void)close(setup);
     }

@@ -141,7 +141,7 @@ int privilege_keep_network(const struct privilege_user *user)
         capng_get_caps_process() == 0 && capng_have_capability(CAPNG_EFFECTIVE, CAP_SETPCAP) != 0;
 
     capng_clear(CAPNG_SELECT_BOTH);
-    (void)capng_update(CAPNG_ADD, sets, CAP_NET_ADMIN);
+    (void)capng_updatev(CAPNG_ADD, sets, CAP_NET_ADMIN, CAP_NET_RAW, -1);
     if (user->change &&
         capng_change_id((int)user->uid, (int)user->gid,
                         (capng_flags_t)(CAPNG_DROP_SUPP_GRP |

@@ -48,7 +48,8 @@ static const char harmless_keys[] =
     "address allow_two_servers announce_refresh cluster control_socket fail_open fall gateway "
     "group hook_timeout interface interval keep_connections kernel_lease key_file lease log_level "
     "mode node_key_file nodes port preempt preempt_delay priority public_key realtime rise route "
-    "service service_stop_timeout source state_dir status timeout unix_socket vip weight witness ";
+    "service service_stop_timeout source state_dir status tickle timeout unix_socket vip weight "
+    "witness ";
 
 /* Bytes of what the daemon takes for a blank, too; 0: it is none. */
 static size_t blank_length(const char *text)

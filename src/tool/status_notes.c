@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <pwd.h>
 #include <stdbool.h>
+#include <string.h>
 
 #define LOSS_PERCENT 10.0
 #define STALLS_MANY  3
@@ -187,21 +188,36 @@ static void print_served(const char *node, int64_t count, const json_t *vip, FIL
                   count == 1 ? "" : "s", facts_text_or(vip, "name", "?"));
 }
 
-/* Other nodes that are behind a router, by the addresses that the configuration has. */
-static void print_not_with(const json_t *facts, const json_t *vip, const json_t *nodes, FILE *out)
+/* Explains why connections are reset instead of kept between this node and another one. */
+static void print_obstacle(const json_t *facts, const json_t *vip, const char *node,
+                           const char *obstacle, FILE *out)
 {
-    const json_t *node;
-    size_t i;
+    const char *self = facts_text_or(facts, "node", "this node");
+    const char *name = facts_text_or(vip, "name", "?");
 
-    json_array_foreach(nodes, i, node)
-    {
+    if (strcmp(obstacle, "old_release") == 0) {
         (void)fprintf(out,
                       "Note: a move of VIP %s between %s and %s resets its connections, because %s "
-                      "has no address in the network of %s: add one to its node section.\n",
-                      facts_text_or(vip, "name", "?"), facts_text_or(facts, "node", "this node"),
-                      json_string_value(node), json_string_value(node),
-                      facts_text_or(vip, "interface", "the VIP"));
+                      "runs an earlier release: upgrade it.\n",
+                      name, self, node, node);
+        return;
     }
+    (void)fprintf(out, "Note: connections of VIP %s could not be kept between %s and %s", name,
+                  self, node);
+    if (strcmp(obstacle, "no_reply") == 0)
+        (void)fprintf(out, ", because %s did not reply in time: check its load and its log", node);
+    else if (strcmp(obstacle, "refused") == 0)
+        (void)fprintf(out, ", because %s cannot keep connections: run 'vipgossip doctor' there",
+                      node);
+    else if (strcmp(obstacle, "filtered") == 0)
+        (void)fputs(", because a test frame with a foreign source address did not arrive: check "
+                    "port security or source filters on the link",
+                    out);
+    else if (strcmp(obstacle, "unreachable") == 0)
+        (void)fputs(", because the former holder did not reply to probes: check its host, link "
+                    "and firewall",
+                    out);
+    (void)fputs(".\n", out);
 }
 
 /* Connections that outlive a planned move. */
@@ -211,6 +227,7 @@ static void print_kept(const json_t *facts, const json_t *vip, FILE *out)
     const char *error = facts_text(kept, "error");
     const char *node;
     json_t *count;
+    json_t *obstacle;
 
     if (facts_number(kept, "here") > 0) {
         print_served(facts_text_or(facts, "node", "this node"), facts_number(kept, "here"), vip,
@@ -224,12 +241,15 @@ static void print_kept(const json_t *facts, const json_t *vip, FILE *out)
         (void)fputs(".\n", out);
     }
     if (error != NULL)
-        (void)fprintf(
-            out,
-            "Note: a planned move resets the connections of VIP %s, because the kernel of "
-            "this host cannot pass them on (%s): 'vipgossip doctor' says what is missing.\n",
-            facts_text_or(vip, "name", "?"), error);
-    print_not_with(facts, vip, json_object_get(kept, "not_with"), out);
+        (void)fprintf(out,
+                      "Note: a planned move resets the connections of VIP %s, because this host "
+                      "cannot keep them (%s): 'vipgossip doctor' says what is missing.\n",
+                      facts_text_or(vip, "name", "?"), error);
+    json_object_foreach(json_object_get(kept, "obstacles"), node, obstacle)
+    {
+        if (json_is_string(obstacle))
+            print_obstacle(facts, vip, node, json_string_value(obstacle), out);
+    }
 }
 
 void status_print_notes(const json_t *facts, FILE *out)

@@ -15,8 +15,9 @@ enum offset {
 };
 
 static const uint8_t magic[2] = {'v', 'g'};
+static const uint8_t parcel_magic[2] = {'v', 'c'};
 
-static uint64_t get(const uint8_t *bytes, unsigned width)
+uint64_t datagram_get(const uint8_t *bytes, unsigned width)
 {
     uint64_t number = 0;
     for (unsigned i = 0; i < width; i++)
@@ -30,31 +31,49 @@ void datagram_put(uint8_t *bytes, unsigned width, uint64_t number)
         bytes[i] = (uint8_t)(number >> (8 * (width - 1 - i)) & 0xFFU);
 }
 
-enum drop datagram_read_header(const uint8_t *bytes, size_t length, struct header *ret)
+bool datagram_is_parcel(const uint8_t *bytes, size_t length)
+{
+    return length >= sizeof(parcel_magic) &&
+           memcmp(bytes + OFFSET_MAGIC, parcel_magic, sizeof(parcel_magic)) == 0;
+}
+
+static enum drop read_header(const uint8_t *bytes, size_t length, bool is_parcel,
+                             struct header *ret)
 {
     if (length < DATAGRAM_HEADER)
         return DROP_TOO_SHORT;
     if (length > DATAGRAM_MAX)
         return DROP_TOO_LONG;
-    if (memcmp(bytes + OFFSET_MAGIC, magic, sizeof(magic)) != 0)
+    if (memcmp(bytes + OFFSET_MAGIC, is_parcel ? parcel_magic : magic, sizeof(magic)) != 0)
         return DROP_MAGIC;
     if (bytes[OFFSET_VERSION] != DATAGRAM_VERSION)
         return DROP_VERSION;
-    ret->cluster = (uint32_t)get(bytes + OFFSET_CLUSTER, 4);
-    ret->sender = (uint32_t)get(bytes + OFFSET_SENDER, 4);
-    ret->receiver = (uint32_t)get(bytes + OFFSET_RECEIVER, 4);
-    ret->incarnation = get(bytes + OFFSET_INCARNATION, 8);
-    ret->counter = get(bytes + OFFSET_COUNTER, 8);
+    ret->is_parcel = is_parcel;
+    ret->cluster = (uint32_t)datagram_get(bytes + OFFSET_CLUSTER, 4);
+    ret->sender = (uint32_t)datagram_get(bytes + OFFSET_SENDER, 4);
+    ret->receiver = (uint32_t)datagram_get(bytes + OFFSET_RECEIVER, 4);
+    ret->incarnation = datagram_get(bytes + OFFSET_INCARNATION, 8);
+    ret->counter = datagram_get(bytes + OFFSET_COUNTER, 8);
     ret->mac.key_id = bytes[OFFSET_KEY_ID];
     memcpy(ret->mac.bytes, bytes + DATAGRAM_MAC_OFFSET, MAC_BYTES);
     return DROP_NONE;
+}
+
+enum drop datagram_read_header(const uint8_t *bytes, size_t length, struct header *ret)
+{
+    return read_header(bytes, length, false, ret);
+}
+
+enum drop datagram_read_parcel_header(const uint8_t *bytes, size_t length, struct header *ret)
+{
+    return read_header(bytes, length, true, ret);
 }
 
 void datagram_seal(struct datagram *datagram, const struct keyring *keyring, uint8_t peer,
                    const struct header *header)
 {
     uint8_t *bytes = datagram->bytes;
-    memcpy(bytes + OFFSET_MAGIC, magic, sizeof(magic));
+    memcpy(bytes + OFFSET_MAGIC, header->is_parcel ? parcel_magic : magic, sizeof(magic));
     bytes[OFFSET_VERSION] = DATAGRAM_VERSION;
     bytes[OFFSET_KEY_ID] = keyring_mac_key_id(keyring, peer);
     datagram_put(bytes + OFFSET_CLUSTER, 4, header->cluster);

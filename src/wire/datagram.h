@@ -2,7 +2,7 @@
 /*
  * datagram: the header [SPEC D1], byte by byte, big endian.
  *
- *    0  magic "vg"        2
+ *    0  magic             2   "vg"; "vc" for a parcel [SPEC C1]
  *    2  version           1   DATAGRAM_VERSION
  *    3  key id            1   of the MAC's key
  *    4  cluster           4   id of the cluster's name
@@ -30,10 +30,15 @@ struct header {
     uint64_t incarnation;
     uint64_t counter;
     struct keyring_mac mac;
+    bool is_parcel;
 };
 
 /* Length, magic and version [SPEC D2]; the rest of the header into `ret`, unchecked. */
 enum drop datagram_read_header(const uint8_t *bytes, size_t length, struct header *ret);
+
+/* The same for a parcel. */
+bool datagram_is_parcel(const uint8_t *bytes, size_t length);
+enum drop datagram_read_parcel_header(const uint8_t *bytes, size_t length, struct header *ret);
 
 /* Writes the header of a datagram for node `peer` (index) whose items stand behind it already. */
 void datagram_seal(struct datagram *datagram, const struct keyring *keyring, uint8_t peer,
@@ -41,6 +46,7 @@ void datagram_seal(struct datagram *datagram, const struct keyring *keyring, uin
 
 /* A number, big endian. */
 void datagram_put(uint8_t *bytes, unsigned width, uint64_t number);
+uint64_t datagram_get(const uint8_t *bytes, unsigned width);
 
 /* The two parts that the MAC covers [SPEC D3]. */
 void datagram_mac_parts(const uint8_t *bytes, size_t length, struct keyring_span ret[static 2]);

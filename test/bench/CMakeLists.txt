@@ -14,10 +14,6 @@ target_link_libraries(bench_wire PRIVATE wire_fixture)
 add_executable(bench_core core.c)
 target_link_libraries(bench_core PRIVATE vg_cluster)
 
-# A keeper for one feature: orders about connections that outlive a move.
-add_executable(vg-order order.c)
-target_compile_definitions(vg-order PRIVATE _GNU_SOURCE)
-target_link_libraries(vg-order PRIVATE vg_connections)
 
 # The instructions of a heartbeat.
 add_executable(bench_steps steps.c)

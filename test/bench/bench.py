@@ -34,6 +34,7 @@ TABLE = [
     ("cut_from_second", 1, True),
     ("connections", 3, True), ("planned_moves", 1, True),
     ("many_addresses", 3, True), ("idle_3", None, True), ("idle_5", 1, True),
+    ("idle_tickle", 3, True),
     ("idle_20", 3, True), ("same_outage", 3, True), ("same_outage_20", 3, True),
     ("busy", 1, True), ("loss_20", 1, False), ("loss_30", 1, True), ("loss_40", 1, False),
 ]

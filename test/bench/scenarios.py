@@ -376,6 +376,19 @@ def idle_3(subject_class, _phase):
     return idle(subject_class, 3)
 
 
+def idle_tickle(subject_class, _phase):
+    """Three nodes and 1000 open connections, nothing happens: vipgossip with tickle = yes."""
+    if subject_class is subject.Vipgossip:
+        subject_class = subject.VipgossipTickle
+    with running(subject_class) as one, contextlib.ExitStack() as stack:
+        with one.net.hosts["n1"].ns.inside():
+            stack.enter_context(socket.create_server(("", moves.PORT), backlog=1000))
+        with one.net.hosts[network.CLIENT].ns.inside():
+            for _ in range(1000):
+                stack.enter_context(socket.create_connection((one.addresses[0], moves.PORT), 5))
+        return cost(one)
+
+
 def idle_5(subject_class, _phase):
     """Five nodes, nothing happens."""
     return idle(subject_class, 5)

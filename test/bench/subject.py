@@ -137,6 +137,7 @@ class Vipgossip(Subject):
     """vipgossip in mode available."""
 
     label = "vipgossip"
+    vip_keys = {}
 
     def make_node(self, name, index, count):
         if index == 0:
@@ -144,7 +145,8 @@ class Vipgossip(Subject):
         node = daemon.Vipgossip(self.net.hosts[name], self.directory / name)
         node.write_key(self.key)
         node.write_config(config.merge(lab_cluster.base_config(self.net, count), {
-            "interval": f"{self.interval_ms}ms", "vip": {"web": {"address": self.addresses}},
+            "interval": f"{self.interval_ms}ms",
+            "vip": {"web": {"address": self.addresses, **self.vip_keys}},
             "node": {f"n{i + 1}": {"priority": PRIORITIES[i]} for i in range(count)}}))
         return node
 
@@ -162,6 +164,12 @@ class VipgossipDefault(Vipgossip):
     """With the default interval. At 100 ms, 64 nodes on one machine keep each other waiting."""
 
     interval_ms = 200
+
+
+class VipgossipTickle(Vipgossip):
+    """The holder lists its connections for the next node."""
+
+    vip_keys = {"tickle": True}
 
 
 class VipgossipQuorum(Vipgossip):

@@ -6,11 +6,11 @@
  *
  *   NANOSECONDS NAME add|del ADDRESS/PREFIX valid=SECONDS scope=N proto=N
  *
- * Addresses of the loopback interface are left out: nobody reaches them there. Nanoseconds are
- * CLOCK_MONOTONIC when the kernel's event was seen. valid=-1 is for ever. One process with one
- * socket per namespace: times of different namespaces compare. What was seen at one look has one
- * time, because nobody knows its order: a witness that was late must not see two holders where
- * there was a handover. Ends when its standard input does.
+ * Addresses of the loopback interface and parked ones are left out: nobody reaches them there.
+ * Nanoseconds are CLOCK_MONOTONIC when the kernel's event was seen. valid=-1 is for ever. One
+ * process with one socket per namespace: times of different namespaces compare. What was seen at
+ * one look has one time, because nobody knows its order: a witness that was late must not see two
+ * holders where there was a handover. Ends when its standard input does.
  */
 #include "probe.h"
 
@@ -24,6 +24,7 @@
 #include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #define NAMESPACES_MAX 70
@@ -33,6 +34,7 @@
 #define READS_MAX      64 /* of one namespace at one look */
 #define VALID_FOREVER  UINT32_MAX
 #define LOOPBACK_INDEX 1
+#define PARKED_LABEL   "vipgossip"
 
 static int fail(const char *what, const char *name)
 {
@@ -79,6 +81,10 @@ static void print_address(int64_t at_ns, const char *name, const struct nlmsghdr
     /* libnl's signature lacks a const; it does not write. */
     if (nlmsg_parse((struct nlmsghdr *)(uintptr_t)header, sizeof message, attributes, IFA_MAX,
                     NULL) < 0) {
+        return;
+    }
+    if (attributes[IFA_LABEL] != NULL &&
+        strncmp(nla_get_string(attributes[IFA_LABEL]), PARKED_LABEL, strlen(PARKED_LABEL)) == 0) {
         return;
     }
     address = attributes[IFA_LOCAL] != NULL ? attributes[IFA_LOCAL] : attributes[IFA_ADDRESS];

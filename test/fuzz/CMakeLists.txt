@@ -71,3 +71,4 @@ vg_fuzzer(link LENGTH 1024 SOURCES link.c core_guard.c core_guard_votes.c LINK v
 vg_fuzzer(control LENGTH 1024 SOURCES control.c LINK vg_engine vg_tool)
 vg_fuzzer(import LENGTH 4096 SOURCES import.c LINK vg_import)
 vg_fuzzer(archive LENGTH 992 SOURCES archive.c LINK vg_ipc vg_tool)
+vg_fuzzer(parcel LENGTH 1400 SOURCES parcel.c LINK vg_connections PRIVATE connections)

@@ -27,6 +27,8 @@ void core_guard_config(uint8_t nodes, uint8_t vips, struct core_config *ret)
             .preempt = true,
             .lease_ns = 400 * NS_PER_MS,
             .announce_refresh_ns = 60 * NS_PER_S,
+            .keep_connections_ns = vip % 2U == 0 ? 5 * NS_PER_S : 0,
+            .tickle = vip % 4U < 2,
             .priority = 100,
             .candidates = nodes == NODES_MAX ? UINT64_MAX : (UINT64_C(1) << nodes) - 1,
         };
@@ -134,6 +136,20 @@ static bool is_put_back(const struct event *event, uint8_t vip)
            event->address.change == ADDRESS_LOST_FOREIGN;
 }
 
+/* With other nodes, and not for longer than the configuration allows. */
+static void check_keep(const struct core_guard *guard, const struct keep_order *order,
+                       const struct event *event)
+{
+    const struct core_vip *config = &guard->config->vips[order->vip];
+    MUST((order->others >> guard->config->self & 1) == 0);
+    MUST(order->successor != guard->config->self && order->standby != guard->config->self);
+    MUST(order->holds || order->others == 0);
+    MUST(order->serves || !order->adopts);
+    MUST(config->tickle || order->standby == NODE_NONE);
+    MUST(!order->serves || config->keep_connections_ns != 0);
+    MUST(mono_elapsed(order->until, event->now) <= config->keep_connections_ns);
+}
+
 static void check_address(struct core_guard *guard, const struct action *action,
                           const struct event *event)
 {
@@ -192,9 +208,8 @@ static void check_address(struct core_guard *guard, const struct action *action,
         MUST(vip->state == VIP_STANDBY && action->address.index < config->address_count);
         MUST(vip->holder != NODE_NONE && vip->holder != guard->config->self);
         break;
-    case ACTION_KEEP: /* with other nodes, and not for longer than the configuration allows */
-        MUST((action->keep.others >> guard->config->self & 1) == 0);
-        MUST(config->keep_connections_ns != 0);
+    case ACTION_KEEP:
+        check_keep(guard, &action->keep, event);
         break;
     case ACTION_RECHECK:
     case ACTION_CHANGE:

@@ -182,12 +182,6 @@ static void send_will(struct lab *lab)
     send_raw(lab, &will, sizeof(will));
 }
 
-static bool may_be_sent(const struct lab *lab, const void *bytes, size_t length)
-{
-    return ipc_valid_from_engine(bytes, length, VIPS) ||
-           ipc_valid_connections(bytes, length, &lab->keeper.conf, lab->keeper.self);
-}
-
 /* Any bytes; what is valid among them counts like the engine's own. */
 static void send_bytes(struct lab *lab)
 {
@@ -196,7 +190,7 @@ static void send_bytes(struct lab *lab)
     if (part.left == 0 || lab->asked_count == ANSWERS)
         return;
     memcpy(&message, part.bytes, part.left < sizeof(message) ? part.left : sizeof(message));
-    if (!may_be_sent(lab, part.bytes, part.left)) {
+    if (!ipc_valid_from_engine(part.bytes, part.left, VIPS)) {
         lab->nonsense = true;
     } else if (message.type == IPC_ADD || message.type == IPC_REMOVE) {
         lab->asked[lab->asked_count++] = message.sequence;
@@ -213,7 +207,7 @@ static void send_nearly(struct lab *lab)
     uint8_t bytes[sizeof(message)];
     memcpy(bytes, &message, sizeof(bytes));
     bytes[at] = input_u8(&lab->input);
-    if (may_be_sent(lab, bytes, sizeof(bytes)))
+    if (ipc_valid_from_engine(bytes, sizeof(bytes), VIPS))
         return; /* send_valid() does that */
     lab->nonsense = true;
     send_raw(lab, bytes, sizeof(bytes));

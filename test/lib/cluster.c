@@ -277,6 +277,9 @@ static bool execute(struct cluster *cluster, uint8_t node, const struct actions 
 void cluster_step(struct cluster *cluster, uint8_t node, struct event event)
 {
     struct host *host = &cluster->hosts[node];
+    if (event.type == EVENT_KEPT) {
+        cluster_report_connections(cluster, node, &event);
+    }
     if (!cluster_event_to_core(cluster, node, &event)) {
         return;
     }

@@ -77,6 +77,7 @@ struct cluster_config {
     bool fail_open;
     uint64_t preempt_delay_ns;
     uint64_t keep_connections_ns;
+    bool tickle;
     enum vip_mode mode;
     uint32_t available;  /* bit per VIP: whatever `mode` says, it is in mode available */
     uint64_t lease_ns;   /* 0: four intervals */
@@ -230,7 +231,7 @@ bool cluster_is_untold(const struct cluster *cluster, uint8_t node, uint8_t vip)
 /* By its own clock the node's address had to be gone before now [SPEC R37]. */
 bool cluster_is_overdue(const struct cluster *cluster, uint8_t node, uint8_t vip);
 /* Connections of the VIP that the node serves, though it has given the VIP away; and to which nodes
- * it passes on what it does not know [SPEC R70, R71]. */
+ * it may forward packets [SPEC R70, R71]. */
 uint16_t cluster_connections(const struct cluster *cluster, uint8_t node, uint8_t vip);
 uint64_t cluster_passes_to(const struct cluster *cluster, uint8_t node, uint8_t vip);
 /* Machines whose kernel has the address: nodes, and a copy of one. */

@@ -1,52 +1,53 @@
 // SPDX-License-Identifier: MIT
 /*
- * The connections of a VIP on a host that has given it away. They come with the VIP and end one by
- * one; what the keeper tells the kernel about them outlives the daemon, and ends by itself.
+ * The connections process of a node. The connections of a VIP stay on the host that has given it
+ * away, and end one by one. They outlive the daemon, but not the time that the order allows.
  */
 #include "cluster_private.h"
 
 #define CONNECTIONS_MAX 8U
+#define COUNT_EVERY_NS  (2 * NS_PER_S)
 
-/* Clients hang up: about half of them between two orders. */
-static uint16_t left_of(struct cluster *cluster, uint16_t count)
+static void report_after(struct cluster *cluster, uint8_t node, uint8_t vip, uint64_t span_ns)
 {
-    return count == 0
-               ? 0
-               : (uint16_t)(count - cluster_draw(cluster) % (count / 2U + 2U) % (count + 1U));
-}
-
-static void serve(struct cluster *cluster, uint8_t node, const struct action *action)
-{
-    struct vip_host *vip = &cluster->hosts[node].vips[action->keep.vip];
-    bool is_over = vip->served_until_ns <= cluster_local(cluster, node);
-    if (action->keep.adopts) {
-        vip->connections = is_over ? 0 : vip->connections;
-        return;
-    }
-    vip->connections = vip->present ? (uint16_t)(cluster_draw(cluster) % CONNECTIONS_MAX)
-                                    : left_of(cluster, is_over ? 0 : vip->connections);
-    vip->served_until_ns = action->keep.until.ns;
+    cluster_push(cluster, (struct item){.at_ns = cluster->now_ns + span_ns,
+                                        .type = ITEM_KERNEL,
+                                        .node = node,
+                                        .life = cluster->hosts[node].life,
+                                        .event = {.type = EVENT_KEPT, .kept = {.vip = vip}}});
 }
 
 void cluster_keep_connections(struct cluster *cluster, uint8_t node, const struct action *action)
 {
-    struct host *host = &cluster->hosts[node];
-    struct vip_host *vip = &host->vips[action->keep.vip];
-    struct event event = {.type = EVENT_KEPT, .kept = {.vip = action->keep.vip}};
-    vip->passes_to = action->keep.others;
-    if (action->keep.serves) {
-        serve(cluster, node, action);
-        event.kept.count = vip->connections;
-        event.kept.until.ns = vip->served_until_ns;
-    } else {
-        vip->connections = 0; /* they are those of a holder, or it is done with them */
-        vip->served_until_ns = 0;
+    const struct keep_order *order = &action->keep;
+    struct vip_host *vip = &cluster->hosts[node].vips[order->vip];
+    vip->passes_to = order->others;
+    if (!order->serves) {
+        vip->connections = 0;
+    } else if (order->release_by.ns != 0) {
+        /* Only a successor that takes part forwards their packets. */
+        vip->connections =
+            order->successor == NODE_NONE ? 0 : (uint16_t)(cluster_draw(cluster) % CONNECTIONS_MAX);
+        vip->served_until_ns = order->until.ns;
+    } else if (order->until.ns < vip->served_until_ns) {
+        vip->served_until_ns = order->until.ns;
     }
-    cluster_push(cluster, (struct item){.at_ns = cluster->now_ns + CLUSTER_ADD_NS,
-                                        .type = ITEM_KERNEL,
-                                        .node = node,
-                                        .life = host->life,
-                                        .event = event});
+    report_after(cluster, node, order->vip, CLUSTER_ADD_NS);
+}
+
+void cluster_report_connections(struct cluster *cluster, uint8_t node, struct event *event)
+{
+    struct vip_host *vip = &cluster->hosts[node].vips[event->kept.vip];
+    if (vip->served_until_ns <= cluster_local(cluster, node)) {
+        vip->connections = 0;
+    }
+    if (vip->connections > 0) {
+        vip->connections -= (uint16_t)(cluster_draw(cluster) % 2U); /* a client hangs up */
+        report_after(cluster, node, event->kept.vip, COUNT_EVERY_NS);
+    }
+    event->kept.serves = vip->connections > 0;
+    event->kept.count = vip->connections;
+    event->kept.until.ns = vip->served_until_ns;
 }
 
 uint64_t cluster_passes_to(const struct cluster *cluster, uint8_t node, uint8_t vip)

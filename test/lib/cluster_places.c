@@ -121,6 +121,8 @@ void cluster_actions_from_core(const struct cluster *cluster, uint8_t node)
             action->address.vip = vip_of(host, action->address.vip);
             if (action->type == ACTION_KEEP) {
                 action->keep.others = nodes_of(host, action->keep.others);
+                action->keep.successor = cluster_node_of(host, action->keep.successor);
+                action->keep.standby = cluster_node_of(host, action->keep.standby);
             }
         } else if (action->type == ACTION_CHANGE) {
             change_from_core(host, &action->change);

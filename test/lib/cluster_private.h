@@ -67,7 +67,7 @@ struct vip_host {
     uint64_t kept;            /* how often that has happened */
     uint16_t connections;     /* that the host serves, though it has given the VIP away */
     uint64_t served_until_ns; /* the kernel forgets them */
-    uint64_t passes_to;       /* bit per node: to these goes what nobody knows here */
+    uint64_t passes_to;       /* bit per node: packets may be forwarded to these */
 };
 
 /* The slots in which a core has what the cluster knows by number. */
@@ -224,6 +224,8 @@ void cluster_announce_on_link(struct cluster *cluster, uint8_t node, uint8_t vip
 void cluster_obey_on_link(struct cluster *cluster, uint8_t node, const struct action *action);
 
 /* cluster_connections.c */
+/* Fills an EVENT_KEPT just before the core gets it: the engine passes on no outdated report. */
+void cluster_report_connections(struct cluster *cluster, uint8_t node, struct event *event);
 void cluster_keep_connections(struct cluster *cluster, uint8_t node, const struct action *action);
 
 /* cluster_keeper.c */

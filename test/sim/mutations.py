@@ -3,6 +3,8 @@
 exactly once."""
 
 MUTANTS = {
+    "a holder forwards to nobody": {"core/kept.c": [(
+        "entry == NULL || entry->kept > 0 ?", "entry == NULL ?")]},
     "rounds counted by time instead of sent": {"core/suspicion.c": [(
         "    ask_round(core, node);\n",
         "    ask_round(core, node);\n    uint64_t interval_ns = members_interval(member);\n"
@@ -271,10 +273,14 @@ UNITS = {
             "        remember(member, link->other);", "        remember(member, link->own);")]},
     },
     "core_kept": {
-        "a node out of reach is left out of the order": {"core/kept.c": [(
-            "has_vip(core, vip) ? servers(", "has_vip(core, vip) ? servers_reached(")]},
-        "cleaning up shows that nothing is in the way": {"core/kept.c": [(
-            "kept->others == 0) {\n        return;", "false) {\n        return;")]},
+        "a sick node keeps its connections": {"core/kept.c": [(
+            "!group_fitness(core, vip).has_failed;", "true;")]},
+        "a check that fails after the move ends nothing": {"core/kept.c": [(
+            "if (group_fitness(core, vip).has_failed) {", "if (false) {")]},
+        "packets go to a dead node": {"core/kept.c": [(
+            "core->members[node].state == MEMBER_DEAD", "false")]},
+        "an earlier release is told of connections": {"core/kept.c": [(
+            "is_old && kept->count > 0 ?", "is_old && false ?")]},
     },
     "core_reload": {
         "a holder that went and may run on is taken for gone": {"core/reload.c": [(

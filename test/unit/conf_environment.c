@@ -267,11 +267,11 @@ static void test_bad_variables_are_refused_with_their_name(void **state)
         {{BASE, KEY, {"COLOUR", "red"}},
          "VIPGOSSIP_COLOUR: is unknown; known after VIPGOSSIP_ are CLUSTER, KEY, KEY_FILE, PORT, "
          "INTERVAL, LOG_LEVEL, PEERS, VIRTUAL_IPS, PRIORITY, INTERFACE, MODE, KEEP_CONNECTIONS, "
-         "DOCKER, NODE"},
+         "TICKLE, DOCKER, NODE"},
         {{BASE, KEY, {"PRIO", "7"}},
          "VIPGOSSIP_PRIO: is unknown, did you mean VIPGOSSIP_PRIORITY? Known after VIPGOSSIP_ are "
          "CLUSTER, KEY, KEY_FILE, PORT, INTERVAL, LOG_LEVEL, PEERS, VIRTUAL_IPS, PRIORITY, "
-         "INTERFACE, MODE, KEEP_CONNECTIONS, DOCKER, NODE"},
+         "INTERFACE, MODE, KEEP_CONNECTIONS, TICKLE, DOCKER, NODE"},
         {{BASE, KEY, {"CLUSTER", "''"}}, "VIPGOSSIP_CLUSTER: is empty; set it or unset it"},
         {{BASE, KEY, {"DOCKER", "docker.sock"}},
          "VIPGOSSIP_DOCKER: \"docker.sock\" is no path of a socket, allowed are absolute paths of "

@@ -43,6 +43,7 @@ static void test_every_key_left_out_has_its_default(void **state)
     assert_int_equal(vip->announce_refresh_ns, 60000000000);
     assert_int_equal(vip->keep_connections_ns, 600000000000);
     assert_false(vip->allow_two_servers);
+    assert_false(vip->tickle);
     assert_int_equal(vip->candidates, 3);
     assert_int_equal(vip->priority[0], 200);
     assert_int_equal(vip->priority[1], 100);
@@ -59,7 +60,7 @@ static void test_every_key_is_read(void **state)
               "vip \"v\" { address = {\"10.0.0.9/24\", \"fd00::9\"} interface = \"eth0\"\n"
               " mode = \"available\" preempt = false preempt_delay = \"3s\" kernel_lease = \"1m\"\n"
               " announce_refresh = \"90s\" keep_connections = 1h allow_two_servers = yes nodes = "
-              "{\"a\", \"b\"} node \"b\" { priority = 9 } }\n"
+              "{\"a\", \"b\"} node \"b\" { priority = 9 } tickle = yes }\n"
               "node \"a\" { address = {\"10.0.0.1\", \"fd00::1\"} priority = 255\n"
               " public_key = \"AQIDBAUGBwgJCgsMDQ4PEBESExQVFhcYGRobHB0eHyA=\" }\n"
               "node \"b\" { address = \"10.0.0.2\" }\n"
@@ -95,6 +96,7 @@ static void test_every_key_is_read(void **state)
     assert_int_equal(vip->announce_refresh_ns, 90000000000);
     assert_int_equal(vip->keep_connections_ns, 3600000000000);
     assert_true(vip->allow_two_servers);
+    assert_true(vip->tickle);
     assert_int_equal(vip->candidates, 3);
     assert_int_equal(vip->priority[0], 255);
     assert_int_equal(vip->priority[1], 9);

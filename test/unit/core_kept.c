@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Connections that outlive a planned move: who serves them, who passes them on, and until when
- * [SPEC R70..R73].
+ * The policy for the connections of a VIP that moves: who serves them, who forwards their packets,
+ * and until when [SPEC R70..R73].
  */
 #include "core_support.h"
 
@@ -9,390 +9,29 @@
 
 #define KEEP_NS (600 * NS_PER_S)
 
-static struct core *keeping_core(void)
-{
-    struct core_config config = default_config();
-    config.vips[0].keep_connections_ns = KEEP_NS;
-    struct core *core = serve_core(&config);
-    core->kept[0] = (struct kept){.next = MONO_NEVER}; /* an earlier run has left nothing */
-    return core;
-}
+/* The fields of a report of the connections process. */
+#define REPORT(core, ...) step(core, 0, (struct event){.type = EVENT_KEPT, .kept = {__VA_ARGS__}})
 
-/* What the last step ordered; there has to be something. */
-static struct action ordered(void)
+/* The newest order of the last step; there has to be one. */
+static struct keep_order ordered(void)
 {
-    struct action ret = {.type = ACTION_STOPPED};
+    struct keep_order ret = {0};
+    assert_int_not_equal(count(ACTION_KEEP), 0);
     for (uint32_t i = 0; i < actions.count; i++) {
-        ret = actions.items[i].type == ACTION_KEEP ? actions.items[i] : ret;
+        ret = actions.items[i].type == ACTION_KEEP ? actions.items[i].keep : ret;
     }
-    assert_int_equal(ret.type, ACTION_KEEP);
     return ret;
 }
 
-/* Where it stands among the actions of the last step. */
-static uint32_t place(enum action_type type)
+/* The order that comes before the removal in the last step. */
+static struct keep_order release_order(void)
 {
-    uint32_t ret = 0;
-    while (ret < actions.count && actions.items[ret].type != type) {
-        ret++;
-    }
-    assert_true(ret < actions.count);
-    return ret;
-}
-
-static void answer(struct core *core, uint16_t connections)
-{
-    step(core, 0, (struct event){.type = EVENT_KEPT, .kept = {.count = connections}});
-}
-
-static void refuse(struct core *core)
-{
-    step(core, 0, (struct event){.type = EVENT_KEPT, .kept = {.error = EACCES}});
-}
-
-static void reload_keeping(struct core *core, uint64_t keep_ns)
-{
-    const struct core_reload reload = {0};
-    struct core_config config = core->config;
-    config.vips[0].keep_connections_ns = keep_ns;
-    core_reconfigure(core, &config, &reload);
-    tick(core, 0);
-}
-
-static struct vip_view seen(const struct core *core)
-{
-    struct vip_view ret;
-    core_view_vip(core, 0, core->now, &ret);
-    return ret;
-}
-
-/* Node 1, preferred, claims what this node holds. */
-static void hear_claim(struct core *core)
-{
-    struct record claimant = record_of(1, 1, VIP_CLAIMING);
-    claimant.vips[0].priority = 250;
-    hear(core, 1, &claimant);
+    uint32_t i = 0;
     assert_int_equal(count(ACTION_ADDRESS_REMOVE), 1);
-}
-
-static void hand_over(struct core *core)
-{
-    hold(core);
-    hear_claim(core);
-}
-
-/* It has released the VIP to node 1, and serves so many connections. */
-static struct core *former_holder(uint16_t connections)
-{
-    struct core *core = keeping_core();
-    hand_over(core);
-    kernel_says(core, ADDRESS_REMOVED, 0);
-    answer(core, connections);
-    return core;
-}
-
-static void test_a_former_holder_serves_before_the_address_goes(void **unused)
-{
-    (void)unused;
-    struct core *core = keeping_core();
-    hand_over(core);
-    assert_true(place(ACTION_KEEP) < place(ACTION_ADDRESS_REMOVE));
-    assert_true(ordered().keep.serves);
-    assert_int_equal(core->record.vips[0].kept,
-                     KEPT_UNKNOWN); /* the successor reads it in this very record */
-    answer(core, 30);
-    run(core, 3 * NS_PER_S);
-    assert_int_equal(core->record.vips[0].kept, 30);
-    free(core);
-}
-
-/* The successor may have connections of an earlier time: none of their packets finds nobody. */
-static void test_it_passes_on_to_its_successor_what_it_does_not_know(void **unused)
-{
-    (void)unused;
-    struct core *core = keeping_core();
-    hand_over(core);
-    assert_int_equal(ordered().keep.others, BIT(1));
-    assert_true(ordered().keep.serves);
-    kernel_says(core, ADDRESS_REMOVED, 0);
-    answer(core, 30);
-    for (unsigned state = VIP_CLAIMING; state <= VIP_HOLDING; state++) {
-        struct record successor = record_of(1, state + 2, (enum vip_state)state);
-        hear(core, 1, &successor);
-        assert_int_equal(core->kept[0].others, BIT(1));
-        assert_true(core->kept[0].serves);
+    for (; actions.items[i].type != ACTION_KEEP; i++) {
+        assert_int_not_equal(actions.items[i].type, ACTION_ADDRESS_REMOVE);
     }
-    free(core);
-}
-
-static void test_it_ends_with_the_last_connection(void **unused)
-{
-    (void)unused;
-    struct core *core =
-        former_holder(0); /* at once: a datagram of a client may still be on its way */
-    assert_int_equal(core->kept[0].count, KEPT_UNKNOWN);
-    step(core, 3 * NS_PER_S, (struct event){.type = EVENT_KEPT});
-    assert_int_equal(core->kept[0].count, 0);
-    assert_false(ordered().keep.serves);
-    assert_int_equal(ordered().keep.others, 0);
-    run(core, 10 * NS_PER_S);
-    assert_int_equal(core->record.vips[0].kept, 0);
-    free(core);
-}
-
-static void test_it_ends_when_the_time_is_over(void **unused)
-{
-    (void)unused;
-    struct core *core = former_holder(30);
-    struct mono until = core->kept[0].until;
-    run(core, KEEP_NS + NS_PER_S);
-    assert_true(mono_reached(core->now, until));
-    assert_int_equal(core->kept[0].count, 0);
-    assert_false(core->kept[0].serves);
-    free(core);
-}
-
-static void test_the_new_holder_passes_on_from_its_first_packet(void **unused)
-{
-    (void)unused;
-    struct core *core = keeping_core();
-    struct record former = record_of(1, 1, VIP_HOLDING);
-    former.vips[0].priority = 1;
-    hear(core, 1, &former);
-    former.seq++;
-    former.vips[0].state = VIP_STANDBY;
-    former.vips[0].kept = 5;
-    hear(core, 1, &former);
-    assert_true(place(ACTION_KEEP) < place(ACTION_ADDRESS_ADD));
-    assert_int_equal(ordered().keep.others, BIT(1));
-    assert_false(ordered().keep.serves);
-    kernel_says(core, ADDRESS_ADDED, 0);
-    former.seq++;
-    former.vips[0].kept = 0;
-    hear(core, 1, &former);
-    assert_int_equal(ordered().keep.others, 0);
-    free(core);
-}
-
-/* Holding VIP 0, with a former holder, node 1, that serves five connections. */
-static struct core *holder_after_node_1(struct record *former)
-{
-    struct core *core = keeping_core();
-    *former = record_of(1, 1, VIP_STANDBY);
-    former->vips[0].priority = 1;
-    former->vips[0].kept = 5;
-    hear(core, 1, former);
-    kernel_says(core, ADDRESS_ADDED, 0);
-    assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
-    assert_int_equal(core->kept[0].others, BIT(1));
-    return core;
-}
-
-static void test_a_node_that_shut_down_cleanly_serves_on_until_the_time_is_over(void **unused)
-{
-    (void)unused;
-    struct record former;
-    struct core *core = holder_after_node_1(&former);
-    former.seq++;
-    former.flags |= RECORD_LEAVING;
-    hear(core, 1, &former);
-    assert_int_equal(core->members[1].state, MEMBER_LEFT);
-    run(core, KEEP_NS - 5 * NS_PER_S);
-    assert_int_equal(core->kept[0].others, BIT(1));
-    run(core, 10 * NS_PER_S);
-    assert_int_equal(core->kept[0].others, 0);
-    free(core);
-}
-
-static void test_nothing_is_passed_on_to_a_node_that_died(void **unused)
-{
-    (void)unused;
-    struct record former;
-    struct core *core = holder_after_node_1(&former);
-    run(core, 10 * NS_PER_S);
-    assert_int_equal(core->members[1].state, MEMBER_DEAD);
-    assert_int_equal(core->kept[0].others, 0);
-    free(core);
-}
-
-static void test_a_host_that_the_keeper_does_not_reach_causes_no_order_and_stays_named(
-    void **unused)
-{
-    (void)unused;
-    struct record former;
-    struct core *core = holder_after_node_1(&former);
-    step(core, 0, (struct event){.type = EVENT_KEPT, .kept = {.unreachable = BIT(1)}});
-    assert_int_equal(count(ACTION_KEEP), 0);
-    assert_int_equal(seen(core).kept_by[1], 0);
-    former.seq++;
-    former.vips[0].kept = 0;
-    hear(core, 1, &former);
-    assert_int_equal(ordered().keep.others, 0);
-    answer(core, 0);
-    assert_int_equal(count(ACTION_KEEP), 0);
-    assert_int_equal(seen(core).kept_not_by, BIT(1));
-    reload_keeping(core, KEEP_NS);
-    assert_int_equal(seen(core).kept_not_by, 0);
-    free(core);
-}
-
-static void test_a_holder_whose_interface_went_keeps_nothing(void **unused)
-{
-    (void)unused;
-    struct core *core = keeping_core();
-    hold(core);
-    step(core, 0, (struct event){.type = EVENT_LINK, .link = {.up = false}});
-    assert_int_equal(core->arbiters[0].reason, REASON_LINK);
-    assert_int_equal(count(ACTION_KEEP), 0);
-    assert_int_equal(core->record.vips[0].kept, 0);
-    free(core);
-}
-
-static void test_what_an_earlier_run_left_is_served_on(void **unused)
-{
-    (void)unused;
-    struct core_config config = default_config();
-    config.vips[0].keep_connections_ns = KEEP_NS;
-    struct core *core = serve_core(&config);
-    struct record holder = record_of(1, 1, VIP_HOLDING);
-    holder.vips[0].priority = 250;
-    hear(core, 1, &holder);
-    assert_true(ordered().keep.adopts);
-    assert_int_equal(core->record.vips[0].kept,
-                     KEPT_UNKNOWN); /* not known yet: the holder passes on */
-    step(core, 0,
-         (struct event){.type = EVENT_KEPT,
-                        .kept = {.count = 7, .until = mono_add(core->now, 100 * NS_PER_S)}});
-    run(core, 3 * NS_PER_S);
-    assert_int_equal(core->record.vips[0].kept, 7);
-    run(core, 100 * NS_PER_S);
-    assert_int_equal(core->kept[0].count, 0);
-    free(core);
-}
-
-/* It has handed the VIP over before, and nobody renews its orders any more. */
-static void test_a_former_holder_that_shuts_down_orders_all_of_the_time(void **unused)
-{
-    (void)unused;
-    struct core *core = former_holder(30);
-    step(core, 1000, (struct event){.type = EVENT_STOP});
-    assert_true(ordered().keep.serves);
-    assert_int_equal(ordered().keep.until.ns, core->kept[0].until.ns);
-    free(core);
-}
-
-static void test_a_reload_may_end_it_or_make_it_shorter(void **unused)
-{
-    static const uint64_t spans_ns[] = {0, 20 * NS_PER_S};
-    (void)unused;
-    for (unsigned i = 0; i < 2; i++) {
-        struct core *core = former_holder(30);
-        reload_keeping(core, spans_ns[i]);
-        assert_int_equal(ordered().keep.serves, spans_ns[i] > 0);
-        run(core, spans_ns[i] + NS_PER_S);
-        assert_int_equal(core->record.vips[0].kept, 0);
-        assert_false(core->kept[0].serves);
-        free(core);
-    }
-}
-
-static void check_says(struct core *core, bool passed)
-{
-    step(core, 0, (struct event){.type = EVENT_CHECK, .check = {.passed = passed}});
-}
-
-static struct core *checking_core(int weight)
-{
-    struct core *core = keeping_core();
-    core->config.check_count = 1;
-    core->config.checks[0] =
-        (struct core_check){.rise = 1, .fall = 1, .weight = (int16_t)weight, .is_general = true};
-    core->health[0].state = CHECK_OK;
-    return core;
-}
-
-static void test_a_move_caused_by_a_failed_check_keeps_nothing(void **unused)
-{
-    (void)unused;
-    for (int weight = 0; weight >= -10; weight -= 10) {
-        struct core *core = checking_core(weight);
-        hold(core);
-        check_says(core, false);
-        hear_claim(core);
-        assert_int_equal(core->record.vips[0].kept, 0);
-        free(core);
-    }
-}
-
-static void test_a_check_that_fails_after_the_move_ends_it(void **unused)
-{
-    (void)unused;
-    for (int weight = 0; weight >= -10; weight -= 10) {
-        struct core *core = checking_core(weight);
-        hand_over(core);
-        kernel_says(core, ADDRESS_REMOVED, 0);
-        answer(core, 30);
-        check_says(core, false);
-        assert_false(ordered().keep.serves);
-        assert_int_equal(core->record.vips[0].kept, 0);
-        free(core);
-    }
-}
-
-static void test_switched_off_nothing_is_ordered(void **unused)
-{
-    (void)unused;
-    struct core *core = new_core();
-    hand_over(core);
-    assert_int_equal(count(ACTION_KEEP), 0);
-    assert_int_equal(core->record.vips[0].kept, 0);
-    free(core);
-}
-
-static void test_a_holder_passes_on_as_soon_as_nothing_is_in_the_way(void **unused)
-{
-    (void)unused;
-    struct record former;
-    struct core *core = holder_after_node_1(&former);
-    step(core, 0, (struct event){.type = EVENT_KEPT, .kept = {.unreachable = BIT(1)}});
-    refuse(core);
-    assert_int_equal(count(ACTION_KEEP), 0);
-    assert_int_equal(seen(core).kept_error, EACCES);
-    assert_int_equal(seen(core).kept_not_by, BIT(1));
-    answer(core, 0);
-    assert_int_equal(seen(core).kept_error, 0);
-    assert_int_equal(seen(core).kept_not_by, 0);
-    assert_int_equal(seen(core).kept_by[1], 5);
-    free(core);
-}
-
-static void test_a_refusal_outlasts_the_order_that_cleans_up(void **unused)
-{
-    (void)unused;
-    struct core *core = keeping_core();
-    hand_over(core);
-    kernel_says(core, ADDRESS_REMOVED, 0);
-    refuse(core);
-    assert_false(ordered().keep.serves);
-    answer(core, 0);
-    assert_int_equal(seen(core).kept_error, EACCES);
-    reload_keeping(core, 0);
-    assert_int_equal(seen(core).kept_error, 0);
-    free(core);
-}
-
-static void test_not_counted_yet_is_not_the_same_as_none(void **unused)
-{
-    (void)unused;
-    struct core *core = keeping_core();
-    assert_false(seen(core).kept_counting);
-    hand_over(core);
-    kernel_says(core, ADDRESS_REMOVED, 0);
-    assert_true(seen(core).kept_counting);
-    answer(core, 0);
-    assert_false(seen(core).kept_counting);
-    assert_int_equal(seen(core).kept, 0);
-    free(core);
+    return actions.items[i].keep;
 }
 
 /* What the last step told of kept connections; REASON_NONE: nothing. */
@@ -406,90 +45,548 @@ static struct change told(void)
     return (struct change){.reason = REASON_NONE};
 }
 
-static void test_a_former_holder_tells_when_it_begins_and_why_it_ends(void **unused)
+static struct vip_view seen(const struct core *core)
+{
+    struct vip_view ret;
+    core_view_vip(core, 0, core->now, &ret);
+    return ret;
+}
+
+static struct core_config keeping(uint64_t keep_ns, bool tickle)
+{
+    struct core_config config = default_config();
+    config.vips[0].keep_connections_ns = keep_ns;
+    config.vips[0].tickle = tickle;
+    return config;
+}
+
+/* It holds the VIP on an interface with a MAC address. */
+static struct core *holder_with(struct core_config config)
+{
+    struct core *core = serve_core(&config);
+    hold(core);
+    step(core, 0, (struct event){.type = EVENT_MAC, .frame = {.mac = {2, [5] = 1}}});
+    return core;
+}
+
+static struct core *holder(void)
+{
+    return holder_with(keeping(KEEP_NS, false));
+}
+
+static void reload(struct core *core, uint64_t keep_ns, uint64_t nodes)
+{
+    const struct core_reload change = {.nodes = nodes};
+    struct core_config config = core->config;
+    config.vips[0].keep_connections_ns = keep_ns;
+    core_reconfigure(core, &config, &change);
+    tick(core, 0);
+}
+
+/* The next record of a node of this release. Only a standby is not preferred to this node. */
+static struct record peer(uint8_t node, enum vip_state state, uint16_t kept)
+{
+    static uint64_t seq;
+    struct record record = record_of(node, ++seq, state);
+    record.understands = RECORD_LISTS;
+    record.vips[0].priority = (uint8_t)((state == VIP_STANDBY ? 100 : 250) - node);
+    record.vips[0].kept = kept;
+    return record;
+}
+
+static void hear_peer(struct core *core, uint8_t node, enum vip_state state, uint16_t kept)
+{
+    const struct record record = peer(node, state, kept);
+    hear(core, node, &record);
+}
+
+static void hear_old_peer(struct core *core, uint8_t node, enum vip_state state)
+{
+    struct record record = peer(node, state, 0);
+    record.understands = 0;
+    hear(core, node, &record);
+}
+
+/* It releases the VIP to node 1, and serves 30 connections. */
+static struct core *after_move(struct core *core)
+{
+    hear_peer(core, 1, VIP_CLAIMING, 0);
+    kernel_says(core, ADDRESS_REMOVED, 0);
+    hear_peer(core, 1, VIP_HOLDING, 0);
+    REPORT(core, .serves = true, .count = 30);
+    assert_int_equal(told().reason, REASON_KEPT_HERE);
+    return core;
+}
+
+/* It holds the VIP, and forwards four of the five connections that node 1 has counted. */
+static struct core *forwarder(void)
+{
+    static const uint16_t forwarded[NODES_MAX] = {[1] = 4};
+    struct core *core = holder();
+    hear_peer(core, 1, VIP_STANDBY, 5);
+    REPORT(core, .forwarded = forwarded);
+    assert_int_equal(told().reason, REASON_KEPT_ELSEWHERE);
+    return core;
+}
+
+static void assert_serving_ended(const struct core *core, enum reason reason)
+{
+    assert_false(ordered().serves);
+    assert_int_equal(core->draft.vips[0].kept, 0);
+    assert_int_equal(told().to, KEPT_NONE);
+    assert_int_equal(told().reason, reason);
+}
+
+static void assert_plain_move(const struct core *core)
+{
+    assert_false(release_order().serves);
+    assert_int_equal(release_order().release_by.ns, 0);
+    assert_int_equal(release_order().successor, 1); /* which resets the clients */
+    assert_int_equal(core->record.vips[0].kept, 0);
+}
+
+static void test_a_healthy_holder_serves_before_the_address_goes(void **unused)
+{
+    (void)unused;
+    struct core *core = holder();
+    hear_peer(core, 1, VIP_CLAIMING, 0);
+    const struct keep_order order = release_order();
+    assert_true(order.serves && order.holds && !order.adopts && !order.is_last);
+    assert_int_equal(order.successor, 1);
+    assert_int_equal(order.move, 1);
+    assert_int_equal(order.until.ns, core->now.ns + KEEP_NS);
+    assert_true(mono_before(core->now, order.release_by));
+    assert_true(mono_before(order.release_by, core->arbiters[0].until));
+    assert_int_equal(core->record.vips[0].kept, KEPT_UNKNOWN);
+    assert_true(seen(core).kept_counting);
+    assert_int_equal(told().reason, REASON_NONE);
+    kernel_says(core, ADDRESS_REMOVED, 0);
+    assert_true(ordered().serves && !ordered().holds);
+    free(core);
+}
+
+static void test_a_long_interval_does_not_make_a_release_slow(void **unused)
+{
+    (void)unused;
+    struct core_config config = keeping(KEEP_NS, false);
+    config.interval_ns = NS_PER_S;
+    struct core *core = holder_with(config);
+    hear_peer(core, 1, VIP_CLAIMING, 0);
+    assert_int_equal(release_order().release_by.ns, core->now.ns + 200 * NS_PER_MS);
+    free(core);
+}
+
+static void test_a_count_is_published_and_causes_no_order(void **unused)
+{
+    (void)unused;
+    struct core *core = after_move(holder());
+    REPORT(core, .serves = true, .count = 20);
+    assert_int_equal(count(ACTION_KEEP), 0);
+    assert_int_equal(told().reason, REASON_NONE);
+    assert_int_equal(seen(core).kept, 20);
+    assert_in_range(seen(core).kept_ns, KEEP_NS - NS_PER_S, KEEP_NS);
+    run(core, mono_elapsed(core->beat_next, core->now));
+    assert_int_equal(core->record.vips[0].kept, 20);
+    free(core);
+}
+
+static void test_a_count_of_none_is_final(void **unused)
+{
+    (void)unused;
+    struct core *core = after_move(holder());
+    REPORT(core, .serves = true, .count = 0);
+    assert_int_equal(told().reason, REASON_KEPT_ENDED);
+    REPORT(core, .serves = true, .count = 1);
+    assert_int_equal(core->draft.vips[0].kept, 0);
+    assert_false(seen(core).kept_counting);
+    free(core);
+}
+
+static void test_a_report_ends_the_serving_and_says_why(void **unused)
 {
     static const struct {
-        uint64_t after_ns;
-        struct event event;
+        int32_t error;
+        enum kept_obstacle obstacle;
         enum reason reason;
     } ends[] = {
-        {0, {.type = EVENT_KEPT}, REASON_KEPT_ENDED},
-        {0, {.type = EVENT_KEPT, .kept = {.error = EACCES}}, REASON_KEPT_REFUSED},
-        {NS_PER_MS, {.type = EVENT_TIMER}, REASON_KEPT_EXPIRED},
+        {0, OBSTACLE_NONE, REASON_KEPT_ENDED},
+        {EACCES, OBSTACLE_NONE, REASON_KEPT_REFUSED},
+        {0, OBSTACLE_FILTERED, REASON_KEPT_UNREACHED},
     };
     (void)unused;
     for (size_t i = 0; i < sizeof ends / sizeof ends[0]; i++) {
-        struct core *core = former_holder(0);
-        assert_int_equal(told().reason, REASON_NONE);
-        answer(core, 30);
-        assert_int_equal(told().to, KEPT_SERVING);
-        answer(core, 20);
-        assert_int_equal(told().reason, REASON_NONE);
-        reload_keeping(core, NS_PER_MS);
-        step(core, ends[i].after_ns, ends[i].event);
-        assert_int_equal(told().to, KEPT_NONE);
-        assert_int_equal(told().reason, ends[i].reason);
-        assert_int_equal(told().error, ends[i].event.kept.error);
+        struct core *core = after_move(holder());
+        REPORT(core, .error = ends[i].error, .obstacle = ends[i].obstacle, .obstacle_node = 1);
+        assert_serving_ended(core, ends[i].reason);
+        assert_int_equal(told().error, ends[i].error);
+        assert_int_equal(seen(core).kept_error, ends[i].error);
+        assert_int_equal(seen(core).kept_obstacles[1], ends[i].obstacle);
+        assert_int_equal(seen(core).kept_obstacles[2], OBSTACLE_NONE);
         free(core);
     }
 }
 
-static void test_a_holder_tells_of_counted_connections_and_why_it_ends(void **unused)
+static void test_serving_ends_when_the_time_is_over(void **unused)
 {
-    static const struct {
-        uint16_t kept;
-        enum reason reason;
-    } story[] = {
-        {KEPT_UNKNOWN, REASON_NONE},
-        {0, REASON_KEPT_NOWHERE},
-        {KEPT_UNKNOWN, REASON_NONE},
-        {2, REASON_KEPT_ELSEWHERE},
-    };
     (void)unused;
-    struct record former;
-    struct core *core = holder_after_node_1(&former);
-    for (size_t i = 0; i < sizeof story / sizeof story[0]; i++) {
-        former.seq++;
-        former.vips[0].kept = story[i].kept;
-        hear(core, 1, &former);
-        if (told().reason == REASON_NONE) {
-            answer(core, 0); /* a mere number is looked at with the next renewal */
-        }
-        assert_int_equal(told().reason, story[i].reason);
+    struct core *core = after_move(holder_with(keeping(NS_PER_S, false)));
+    run(core, seen(core).kept_ns - 1);
+    assert_int_equal(seen(core).kept, 30);
+    assert_int_equal(core_deadline(core).ns, core->now.ns + 1);
+    tick(core, 1);
+    assert_serving_ended(core, REASON_KEPT_EXPIRED);
+    free(core);
+}
+
+static void test_serving_ends_when_the_vip_comes_back(void **unused)
+{
+    (void)unused;
+    struct core *core = after_move(holder());
+    hear_peer(core, 1, VIP_STANDBY, KEPT_UNKNOWN);
+    assert_int_equal(count(ACTION_ADDRESS_ADD), 1);
+    assert_int_equal(seen(core).kept, 30);
+    kernel_says(core, ADDRESS_ADDED, 0);
+    assert_serving_ended(core, REASON_KEPT_OWN);
+    assert_true(ordered().holds && (ordered().others & BIT(1)) != 0);
+    free(core);
+}
+
+static struct core *checking_holder(int weight)
+{
+    struct core *core = holder();
+    core->config.check_count = 1;
+    core->config.checks[0] =
+        (struct core_check){.rise = 1, .fall = 1, .weight = (int16_t)weight, .is_general = true};
+    core->health[0].state = CHECK_OK;
+    return core;
+}
+
+static void test_a_move_after_a_failed_check_is_plain(void **unused)
+{
+    (void)unused;
+    for (int weight = 0; weight >= -10; weight -= 10) {
+        struct core *core = checking_holder(weight);
+        step(core, 0, (struct event){.type = EVENT_CHECK, .check = {.passed = false}});
+        hear_peer(core, 1, VIP_CLAIMING, 0);
+        assert_plain_move(core);
+        free(core);
     }
-    refuse(core);
-    assert_int_equal(told().reason, REASON_KEPT_REFUSED);
-    answer(core, 0);
-    assert_int_equal(told().to, KEPT_PASSING);
+}
+
+static void test_a_check_that_fails_later_ends_the_serving(void **unused)
+{
+    (void)unused;
+    for (int weight = 0; weight >= -10; weight -= 10) {
+        struct core *core = after_move(checking_holder(weight));
+        step(core, 0, (struct event){.type = EVENT_CHECK, .check = {.passed = false}});
+        assert_serving_ended(core, REASON_KEPT_UNHEALTHY);
+        free(core);
+    }
+}
+
+static void test_a_split_brain_ends_with_a_plain_move(void **unused)
+{
+    (void)unused;
+    struct core *core = holder();
+    hear_peer(core, 1, VIP_HOLDING, 0);
+    assert_int_equal(core->arbiters[0].reason, REASON_BETTER_HOLDS);
+    assert_plain_move(core);
+    free(core);
+}
+
+static void test_a_move_from_a_link_that_is_down_is_plain(void **unused)
+{
+    (void)unused;
+    struct core *core = holder();
+    hear_peer(core, 1, VIP_STANDBY, 0);
+    step(core, 0, (struct event){.type = EVENT_LINK, .link = {.up = false}});
+    assert_plain_move(core);
+    free(core);
+}
+
+static void test_a_move_from_an_interface_without_a_mac_address_is_plain(void **unused)
+{
+    (void)unused;
+    const struct core_config config = keeping(KEEP_NS, false);
+    struct core *core = serve_core(&config);
+    hold(core);
+    hear_peer(core, 1, VIP_CLAIMING, 0);
+    assert_plain_move(core);
+    free(core);
+}
+
+static void test_a_successor_of_an_earlier_release_hears_of_no_connections(void **unused)
+{
+    (void)unused;
+    struct core *core = holder();
+    hear_old_peer(core, 1, VIP_CLAIMING);
+    assert_int_equal(release_order().successor, NODE_NONE);
+    assert_int_equal(core->record.vips[0].kept, 0);
+    assert_int_equal(seen(core).kept_obstacles[1], OBSTACLE_OLD_RELEASE);
+    kernel_says(core, ADDRESS_REMOVED, 0);
+    hear_old_peer(core, 1, VIP_HOLDING);
+    REPORT(core, .serves = true, .count = 30);
+    assert_int_equal(count(ACTION_KEEP), 0); /* packets in flight are still accepted */
+    assert_int_equal(core->record.vips[0].kept, 0);
+    free(core);
+}
+
+static void test_a_later_holder_of_an_earlier_release_ends_the_serving(void **unused)
+{
+    (void)unused;
+    struct core *core = after_move(holder());
+    hear_old_peer(core, 2, VIP_HOLDING);
+    hear_peer(core, 1, VIP_STANDBY, 0);
+    assert_serving_ended(core, REASON_KEPT_UNREACHED);
+    free(core);
+}
+
+static void test_a_node_that_cannot_hold_the_vip_is_no_obstacle_and_adopts_nothing(void **unused)
+{
+    (void)unused;
+    struct core_config config = keeping(KEEP_NS, false);
+    config.vips[0].candidates = ~BIT(0);
+    struct core *core = serve_core(&config);
+    hear_old_peer(core, 1, VIP_HOLDING);
+    assert_int_equal(count(ACTION_KEEP), 0);
+    assert_int_equal(seen(core).kept_obstacles[1], OBSTACLE_NONE);
+    free(core);
+}
+
+static void test_what_an_earlier_run_left_is_served_until_its_end(void **unused)
+{
+    (void)unused;
+    const struct core_config config = keeping(KEEP_NS, false);
+    struct core *core = serve_core(&config);
+    hear_peer(core, 1, VIP_HOLDING, 0);
+    assert_true(ordered().serves && ordered().adopts);
+    assert_int_equal(core->record.vips[0].kept, KEPT_UNKNOWN);
+    const struct mono end = mono_add(core->now, 100 * NS_PER_S);
+    REPORT(core, .serves = true, .count = 7, .until = end);
+    assert_true(ordered().serves && !ordered().adopts);
+    assert_int_equal(ordered().until.ns, end.ns);
+    assert_int_equal(seen(core).kept, 7);
+    free(core);
+}
+
+static void test_a_start_that_finds_nothing_makes_no_event(void **unused)
+{
+    (void)unused;
+    const struct core_config config = keeping(KEEP_NS, false);
+    struct core *core = serve_core(&config);
+    hear_peer(core, 1, VIP_HOLDING, 0);
+    REPORT(core, .serves = false);
+    assert_serving_ended(core, REASON_NONE);
+    free(core);
+}
+
+static void test_connections_outlive_a_stop(void **unused)
+{
+    (void)unused;
+    struct core *core = holder();
+    hear_peer(core, 1, VIP_STANDBY, 0);
     step(core, 0, (struct event){.type = EVENT_STOP});
+    assert_true(release_order().serves && release_order().is_last);
+    assert_int_equal(release_order().successor, 1);
+    free(core);
+
+    core = after_move(holder());
+    const uint64_t left_ns = seen(core).kept_ns;
+    step(core, 0, (struct event){.type = EVENT_STOP});
+    assert_true(ordered().serves && ordered().is_last);
+    assert_int_equal(ordered().until.ns, core->now.ns + left_ns);
+    free(core);
+}
+
+static void test_a_stop_after_a_plain_move_waits_for_the_list_to_be_sent(void **unused)
+{
+    (void)unused;
+    struct core *core = holder_with(keeping(0, true));
+    hear_peer(core, 1, VIP_STANDBY, 0);
+    step(core, 0, (struct event){.type = EVENT_STOP});
+    assert_plain_move(core);
+    assert_true(release_order().is_last);
+    free(core);
+}
+
+static void test_a_stop_during_a_release_is_the_same_move(void **unused)
+{
+    (void)unused;
+    struct core *core = holder();
+    hear_peer(core, 1, VIP_CLAIMING, 0);
+    step(core, 0, (struct event){.type = EVENT_STOP});
+    assert_true(ordered().serves && ordered().is_last);
+    assert_int_equal(ordered().move, 1);
+    free(core);
+}
+
+static void test_the_last_node_that_stops_leaves_nothing(void **unused)
+{
+    (void)unused;
+    struct core *core = holder();
+    step(core, 0, (struct event){.type = EVENT_STOP});
+    kernel_says(core, ADDRESS_REMOVED, 0);
+    assert_false(ordered().holds || ordered().serves || ordered().is_last);
+    free(core);
+}
+
+static void test_an_addition_that_is_not_finished_has_no_connections(void **unused)
+{
+    (void)unused;
+    const struct core_config config = keeping(0, true);
+    struct core *core = serve_core(&config);
+    hear_peer(core, 1, VIP_STANDBY, 0);
+    assert_int_equal(count(ACTION_ADDRESS_ADD), 1);
+    step(core, 0, (struct event){.type = EVENT_STOP});
+    assert_int_equal(count(ACTION_KEEP), 0);
+    free(core);
+}
+
+static void test_a_reload_may_shorten_the_serving_but_not_extend_it(void **unused)
+{
+    (void)unused;
+    struct core *core = after_move(holder());
+    reload(core, 20 * NS_PER_S, 0);
+    assert_int_equal(ordered().until.ns, core->now.ns + 20 * NS_PER_S);
+    reload(core, KEEP_NS, 0);
+    assert_int_equal(ordered().until.ns, core->now.ns + 20 * NS_PER_S);
+    assert_int_equal(ordered().successor, 1);
+    reload(core, KEEP_NS, BIT(1));
+    assert_int_equal(ordered().successor, NODE_NONE);
+    reload(core, 0, 0);
+    assert_serving_ended(core, REASON_KEPT_EXPIRED);
+    reload(core, 0, 0);
+    assert_false(ordered().serves);
+    free(core);
+}
+
+static void test_switched_off_nothing_is_ordered_or_in_the_way(void **unused)
+{
+    (void)unused;
+    struct core *core = holder_with(keeping(0, false));
+    reload(core, 0, 0);
+    assert_int_equal(count(ACTION_KEEP), 0);
+    hear_old_peer(core, 1, VIP_CLAIMING);
+    assert_int_equal(count(ACTION_ADDRESS_REMOVE), 1);
+    assert_int_equal(count(ACTION_KEEP), 0);
+    assert_int_equal(seen(core).kept_obstacles[1], OBSTACLE_NONE);
+    free(core);
+}
+
+static void test_with_tickle_the_next_holder_gets_the_list(void **unused)
+{
+    (void)unused;
+    struct core *core = holder_with(keeping(0, true));
+    hear_peer(core, 3, VIP_STANDBY, 0);
+    assert_int_equal(ordered().standby, 3);
+    hear_old_peer(core, 2, VIP_STANDBY);
+    assert_int_equal(ordered().standby, NODE_NONE);
+    hear_peer(core, 1, VIP_STANDBY, 0);
+    assert_int_equal(ordered().standby, 1);
+    hear_peer(core, 1, VIP_CLAIMING, 0);
+    assert_plain_move(core);
+    assert_int_equal(ordered().standby, NODE_NONE);
+    free(core);
+}
+
+static void test_forwarding_to_a_node_ends_with_its_last_connection(void **unused)
+{
+    (void)unused;
+    struct core *core = forwarder();
+    assert_int_equal(seen(core).kept_by[1], 5);
+    hear_peer(core, 1, VIP_STANDBY, KEPT_UNKNOWN);
+    assert_int_equal(seen(core).kept_by[1], 4);
+    hear_peer(core, 1, VIP_STANDBY, 0);
+    assert_int_equal(ordered().others & (BIT(0) | BIT(1)), 0);
+    assert_int_equal(ordered().standby, NODE_NONE);
+    REPORT(core, .forwarded = NULL);
+    assert_int_equal(told().reason, REASON_KEPT_NOWHERE);
+    free(core);
+}
+
+static void test_nothing_is_forwarded_to_a_node_that_died(void **unused)
+{
+    (void)unused;
+    struct core *core = forwarder();
+    while (core->members[1].state != MEMBER_DEAD) {
+        tick(core, mono_elapsed(core_deadline(core), core->now));
+    }
+    assert_int_equal(ordered().others & BIT(1), 0);
+    free(core);
+}
+
+static void test_forwarding_outlasts_a_clean_stop_but_not_a_last_will(void **unused)
+{
+    (void)unused;
+    for (unsigned is_will = 0; is_will < 2; is_will++) {
+        struct core *core = forwarder();
+        struct record last = peer(1, VIP_STANDBY, 5);
+        last.flags |= RECORD_LEAVING;
+        last.seq = is_will ? RECORD_SEQ_WILL : last.seq;
+        hear(core, 1, &last);
+        run(core, 20 * NS_PER_S);
+        assert_int_equal(seen(core).kept_by[1], 4);
+        reload(core, KEEP_NS, 0); /* repeats the order */
+        assert_int_equal(ordered().others & BIT(1), is_will ? 0 : BIT(1));
+        free(core);
+    }
+}
+
+static void test_a_holder_tells_why_it_stops_forwarding(void **unused)
+{
+    (void)unused;
+    struct core *core = forwarder();
+    REPORT(core, .error = EACCES);
+    assert_int_equal(told().reason, REASON_KEPT_REFUSED);
+    assert_int_equal(seen(core).kept_by[1], 0);
+    free(core);
+
+    core = forwarder();
+    step(core, 0, (struct event){.type = EVENT_LINK, .link = {.up = false}});
     assert_int_equal(told().reason, REASON_KEPT_RELEASED);
+    assert_int_equal(seen(core).kept_by[1], 5);
+    free(core);
+
+    core = forwarder();
+    reload(core, 0, 0);
+    assert_false(ordered().holds);
+    REPORT(core, .forwarded = NULL);
+    assert_int_equal(told().reason, REASON_KEPT_EXPIRED);
     free(core);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_a_former_holder_serves_before_the_address_goes),
-        cmocka_unit_test(test_it_passes_on_to_its_successor_what_it_does_not_know),
-        cmocka_unit_test(test_it_ends_with_the_last_connection),
-        cmocka_unit_test(test_it_ends_when_the_time_is_over),
-        cmocka_unit_test(test_the_new_holder_passes_on_from_its_first_packet),
-        cmocka_unit_test(test_a_node_that_shut_down_cleanly_serves_on_until_the_time_is_over),
-        cmocka_unit_test(test_nothing_is_passed_on_to_a_node_that_died),
-        cmocka_unit_test(
-            test_a_host_that_the_keeper_does_not_reach_causes_no_order_and_stays_named),
-        cmocka_unit_test(test_a_holder_whose_interface_went_keeps_nothing),
-        cmocka_unit_test(test_what_an_earlier_run_left_is_served_on),
-        cmocka_unit_test(test_a_former_holder_that_shuts_down_orders_all_of_the_time),
-        cmocka_unit_test(test_a_reload_may_end_it_or_make_it_shorter),
-        cmocka_unit_test(test_a_move_caused_by_a_failed_check_keeps_nothing),
-        cmocka_unit_test(test_a_check_that_fails_after_the_move_ends_it),
-        cmocka_unit_test(test_switched_off_nothing_is_ordered),
-        cmocka_unit_test(test_a_holder_passes_on_as_soon_as_nothing_is_in_the_way),
-        cmocka_unit_test(test_a_refusal_outlasts_the_order_that_cleans_up),
-        cmocka_unit_test(test_not_counted_yet_is_not_the_same_as_none),
-        cmocka_unit_test(test_a_former_holder_tells_when_it_begins_and_why_it_ends),
-        cmocka_unit_test(test_a_holder_tells_of_counted_connections_and_why_it_ends),
+        cmocka_unit_test(test_a_healthy_holder_serves_before_the_address_goes),
+        cmocka_unit_test(test_a_long_interval_does_not_make_a_release_slow),
+        cmocka_unit_test(test_a_count_is_published_and_causes_no_order),
+        cmocka_unit_test(test_a_count_of_none_is_final),
+        cmocka_unit_test(test_a_report_ends_the_serving_and_says_why),
+        cmocka_unit_test(test_serving_ends_when_the_time_is_over),
+        cmocka_unit_test(test_serving_ends_when_the_vip_comes_back),
+        cmocka_unit_test(test_a_move_after_a_failed_check_is_plain),
+        cmocka_unit_test(test_a_check_that_fails_later_ends_the_serving),
+        cmocka_unit_test(test_a_split_brain_ends_with_a_plain_move),
+        cmocka_unit_test(test_a_move_from_a_link_that_is_down_is_plain),
+        cmocka_unit_test(test_a_move_from_an_interface_without_a_mac_address_is_plain),
+        cmocka_unit_test(test_a_successor_of_an_earlier_release_hears_of_no_connections),
+        cmocka_unit_test(test_a_later_holder_of_an_earlier_release_ends_the_serving),
+        cmocka_unit_test(test_a_node_that_cannot_hold_the_vip_is_no_obstacle_and_adopts_nothing),
+        cmocka_unit_test(test_what_an_earlier_run_left_is_served_until_its_end),
+        cmocka_unit_test(test_a_start_that_finds_nothing_makes_no_event),
+        cmocka_unit_test(test_connections_outlive_a_stop),
+        cmocka_unit_test(test_a_stop_after_a_plain_move_waits_for_the_list_to_be_sent),
+        cmocka_unit_test(test_a_stop_during_a_release_is_the_same_move),
+        cmocka_unit_test(test_the_last_node_that_stops_leaves_nothing),
+        cmocka_unit_test(test_an_addition_that_is_not_finished_has_no_connections),
+        cmocka_unit_test(test_a_reload_may_shorten_the_serving_but_not_extend_it),
+        cmocka_unit_test(test_switched_off_nothing_is_ordered_or_in_the_way),
+        cmocka_unit_test(test_with_tickle_the_next_holder_gets_the_list),
+        cmocka_unit_test(test_forwarding_to_a_node_ends_with_its_last_connection),
+        cmocka_unit_test(test_nothing_is_forwarded_to_a_node_that_died),
+        cmocka_unit_test(test_forwarding_outlasts_a_clean_stop_but_not_a_last_will),
+        cmocka_unit_test(test_a_holder_tells_why_it_stops_forwarding),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

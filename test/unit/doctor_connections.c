@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The doctor's check of connections that live through a planned move. */
+/* The doctor's check of connections that are kept across a planned move. */
 #include "doctor_support.h"
 
 #include <errno.h>
@@ -24,7 +24,7 @@ static void test_connections_are_kept_where_nothing_is_in_the_way(void **state)
 {
     struct patient *patient = *state;
 
-    expect(patient, doctor_connections, DOCTOR_OK, "live through a planned move", "");
+    expect(patient, doctor_connections, DOCTOR_OK, "each planned move probes the path first", "");
     patient->doctor.conf.vips[0].keep_connections_ns = 0;
     patient->doctor.passing.rules_error = ENOENT;
     expect(patient, doctor_connections, DOCTOR_OK, "keep_connections is 0s", "");
@@ -35,53 +35,52 @@ static void test_a_kernel_that_refuses_the_rules_is_told_from_a_user_who_may_not
     struct patient *patient = *state;
 
     patient->doctor.passing.rules_error = ENOENT;
-    expect(patient, doctor_connections, DOCTOR_WARN, "does not take the rules",
-           "CONFIG_NFT_DUP_IPV4");
+    expect(patient, doctor_connections, DOCTOR_WARN, "refuses the rules", "NFT_FWD_NETDEV");
     patient->doctor.passing.rules_error = EPERM;
     expect(patient, doctor_connections, DOCTOR_SKIP, "only root", "");
 }
 
-static void test_a_firewall_in_the_way_is_told_which_rule_it_needs(void **state)
+static void test_a_vip_on_lo_keeps_none(void **state)
 {
     struct patient *patient = *state;
-    struct doctor_passing *passing = &patient->doctor.passing;
 
-    passing->has_barrier = true;
-    passing->barrier = (struct firewall_barrier){"inet", "mine", "out"};
-    expect(patient, doctor_connections, DOCTOR_WARN, "chain out of table inet mine",
-           "nft insert rule inet mine out ct state untracked accept");
-    passing->barrier = (struct firewall_barrier){"ip6", "filter", "OUTPUT"};
-    expect(patient, doctor_connections, DOCTOR_WARN, "drops",
-           "'ip6tables -I OUTPUT -m conntrack --ctstate UNTRACKED -j ACCEPT'");
+    (void)strcpy(patient->doctor.conf.vips[0].interface, "lo");
+    expect(patient, doctor_connections, DOCTOR_OK, "a VIP on lo keeps none", "");
 }
 
-static void test_nodes_that_are_not_on_the_link_of_a_vip_are_named(void **state)
+static void test_ipvs_on_a_vip_is_a_warning(void **state)
 {
     struct patient *patient = *state;
-    struct conf *conf = &patient->doctor.conf;
 
-    conf->nodes[1].addresses[0] = ipv4("10.9.0.2");
-    expect(patient, doctor_connections, DOCTOR_WARN, "two has no address in the networks of eth0",
-           "node section");
-    conf->nodes[1].address_count = 2;
-    conf->nodes[1].addresses[1] = ipv4("10.0.0.2");
-    expect(patient, doctor_connections, DOCTOR_OK, "live", "");
-    conf->nodes[1].address_count = 1;
-    conf->vips[0].candidates = 1; /* which never has to do with its connections */
-    expect(patient, doctor_connections, DOCTOR_OK, "live", "");
+    lay(patient, "/proc/net/ip_vs", "IP\nProt\n  ->\nTCP  0A000065:0050 rr \n");
+    expect(patient, doctor_connections, DOCTOR_OK, "can keep", "");
+    lay(patient, "/proc/net/ip_vs", "IP\nProt\n  ->\nTCP  0A000064:0050 rr \n");
+    expect(patient, doctor_connections, DOCTOR_WARN, "IPVS on this host balances VIP web", "0s");
+    patient->doctor.conf.addresses[0] =
+        (struct conf_address){.family = AF_INET6, .prefix = 128, .bytes = {0xfd, [15] = 0x64}};
+    lay(patient, "/proc/net/ip_vs",
+        "IP\nProt\n  ->\nTCP  [fd00:0000:0000:0000:0000:0000:0000:0064]:0050 rr \n");
+    expect(patient, doctor_connections, DOCTOR_WARN, "IPVS", "0s");
 }
 
-static void test_ipv6_needs_the_loopback_interface(void **state)
+#define WITH_OBSTACLE(name)                                                                   \
+    "{\"vips\": [{\"name\": \"web\", \"kept_connections\": {\"obstacles\": {\"two\": \"" name \
+    "\"}}}]}"
+
+static void test_each_obstacle_but_an_old_release_is_a_warning(void **state)
 {
     struct patient *patient = *state;
-    struct conf *conf = &patient->doctor.conf;
 
-    lay(patient, "/proc/sys/net/ipv6/conf/lo/disable_ipv6", "1\n");
-    expect(patient, doctor_connections, DOCTOR_OK, "live", "");
-    conf->addresses[0] = (struct conf_address){.family = AF_INET6, .prefix = 128};
-    (void)strcpy(conf->vips[0].interface, "eth0");
-    expect(patient, doctor_connections, DOCTOR_WARN, "IPv6 is off for lo",
-           "net.ipv6.conf.lo.disable_ipv6=0");
+    answer(patient, WITH_OBSTACLE("no_reply"));
+    expect(patient, doctor_connections, DOCTOR_WARN, "with two: that node did not reply", "load");
+    answer(patient, WITH_OBSTACLE("refused"));
+    expect(patient, doctor_connections, DOCTOR_WARN, "that host cannot", "vipgossip doctor");
+    answer(patient, WITH_OBSTACLE("filtered"));
+    expect(patient, doctor_connections, DOCTOR_WARN, "foreign source address", "port security");
+    answer(patient, WITH_OBSTACLE("unreachable"));
+    expect(patient, doctor_connections, DOCTOR_WARN, "did not reply to probes", "link");
+    answer(patient, WITH_OBSTACLE("old_release"));
+    expect(patient, doctor_connections, DOCTOR_OK, "can keep", "");
 }
 
 static void test_what_the_daemon_could_not_do_is_said(void **state)
@@ -89,7 +88,7 @@ static void test_what_the_daemon_could_not_do_is_said(void **state)
     struct patient *patient = *state;
 
     answer(patient, "{\"vips\": [{\"name\": \"web\", \"kept_connections\": {\"error\": null}}]}");
-    expect(patient, doctor_connections, DOCTOR_OK, "live", "");
+    expect(patient, doctor_connections, DOCTOR_OK, "can keep", "");
     answer(patient, "{\"vips\": [{\"name\": \"web\", \"kept_connections\": "
                     "{\"error\": \"Broken pipe\"}}]}");
     expect(patient, doctor_connections, DOCTOR_WARN, "of VIP web: Broken pipe", "restart it");
@@ -102,9 +101,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         KEEPING(test_connections_are_kept_where_nothing_is_in_the_way),
         KEEPING(test_a_kernel_that_refuses_the_rules_is_told_from_a_user_who_may_not_ask),
-        KEEPING(test_a_firewall_in_the_way_is_told_which_rule_it_needs),
-        KEEPING(test_nodes_that_are_not_on_the_link_of_a_vip_are_named),
-        KEEPING(test_ipv6_needs_the_loopback_interface),
+        KEEPING(test_a_vip_on_lo_keeps_none),
+        KEEPING(test_ipvs_on_a_vip_is_a_warning),
+        KEEPING(test_each_obstacle_but_an_old_release_is_a_warning),
         KEEPING(test_what_the_daemon_could_not_do_is_said),
     };
 

@@ -405,45 +405,21 @@ static void test_what_waits_names_no_node_and_no_vip_that_went(void **state)
 {
     static const struct conf after = {.node_count = 2, .vip_count = VIPS, .address_count = 4};
     const struct conf_change change = {.nodes = 1U << 2, .vips = 1U << 0};
-    const struct ipc_connections order = {.nodes = 1U << 1 | 1U << 2, .until_ns = 1};
-    union ipc_request request;
     struct pair pair;
 
     (void)state;
     open_pair(&pair);
     pair.link.blocked = true; /* the keeper does not read for a moment */
-    keeper_link_connections(&pair.link, 0, &order);
-    keeper_link_connections(&pair.link, 1, &order);
+    keeper_link_probe(&pair.link, 0);
+    keeper_link_probe(&pair.link, 1);
     keeper_link_deposit(&pair.link, 1U << 2);
     keeper_link_switch(&pair.link, &after, &change);
     pair.link.blocked = false;
     keeper_link_awake(&pair.link);
     assert_int_equal(read_message(&pair).type, IPC_SWITCH);
     assert_int_equal(read_message(&pair).type, IPC_AWAKE);
-    assert_true(ipc_receive_request(pair.keeper, &request) > 0);
-    assert_int_equal(request.type, IPC_CONNECTIONS);
-    assert_int_equal(request.message.vip, 1);
-    assert_int_equal(request.message.connections.nodes, 1U << 1);
-    assert_int_equal(request.message.connections.sequence, pair.link.connections[1].sequence);
+    assert_int_equal(read_message(&pair).vip, 1);
     assert_nothing_to_read(&pair);
-    close_pair(&pair);
-}
-
-/* It names nodes that cannot be reached, by what they were before. */
-static void test_an_answer_about_connections_of_before_a_reload_is_no_event(void **state)
-{
-    const struct ipc_connections order = {.nodes = 1U << 1, .until_ns = 1};
-    struct ipc_message answer = {.type = IPC_SERVED, .vip = 1};
-    struct event event;
-    struct pair pair;
-
-    (void)state;
-    open_pair(&pair);
-    keeper_link_connections(&pair.link, 1, &order);
-    answer.connections.sequence = pair.link.connections[1].sequence;
-    assert_true(keeper_link_event(&pair.link, &answer, &event));
-    switch_pair(&pair);
-    assert_false(keeper_link_event(&pair.link, &answer, &event));
     close_pair(&pair);
 }
 
@@ -637,7 +613,6 @@ int main(void)
         cmocka_unit_test(
             test_what_waits_of_a_vip_that_goes_is_forgotten_and_the_rest_comes_after_the_switch),
         cmocka_unit_test(test_what_waits_names_no_node_and_no_vip_that_went),
-        cmocka_unit_test(test_an_answer_about_connections_of_before_a_reload_is_no_event),
         cmocka_unit_test(test_until_the_keeper_has_switched_too_it_speaks_of_the_vip_that_went),
         cmocka_unit_test(test_an_index_that_neither_configuration_has_ends_the_link),
         cmocka_unit_test(test_a_configuration_that_is_refused_changes_no_index),

@@ -139,17 +139,12 @@ static const struct validity_case cases[] = {
     {"vips where none belong", {.type = IPC_STOPPED, .vips = 1}, false, false},
     {"kept", {.type = IPC_KEPT}, false, true},
     {"not kept", {.type = IPC_KEPT, .error = -EROFS}, false, true},
-    {"connections are no word of a keeper", {.type = IPC_CONNECTIONS}, false, false},
     {"freed", {.type = IPC_FREED, .vip = 2}, false, true},
     {"route", {.type = IPC_ROUTE, .vip = 2, .address = 63}, false, true},
     {"missing route", {.type = IPC_ROUTE, .vip = 2, .error = -EEXIST}, false, true},
     {"route of a third vip", {.type = IPC_ROUTE, .vip = 3}, false, false},
     {"route with a wild error", {.type = IPC_ROUTE, .error = 1}, false, false},
     {"freed by an address", {.type = IPC_FREED, .address = 1}, false, false},
-    {"served", {.type = IPC_SERVED, .vip = 2, .connections = {.count = 9}}, false, true},
-    {"not served", {.type = IPC_SERVED, .connections = {.error = -EPERM}}, false, true},
-    {"served with an order", {.type = IPC_SERVED, .connections = {.serves = 1}}, false, false},
-    {"served by the unknown", {.type = IPC_SERVED, .vip = 3}, false, false},
     {"unknown type", {.type = 31}, false, false},
     {"another unknown type", {.type = 63}, false, false},
 };
@@ -189,32 +184,6 @@ static void test_a_last_will_is_for_another_node_and_of_its_size(void **state)
     will.length = 3;
     will.type = IPC_STOPPED;
     assert_false(ipc_valid_will(&will, sizeof(will), 3, 0));
-}
-
-static void test_an_order_about_connections_names_other_nodes_and_an_end(void **state)
-{
-    const struct conf conf = {
-        .node_count = 4, .vip_count = 2, .nodes = {{.name = "a"}, {.name = "b"}, {.name = "c"}}};
-    const struct ipc_message order = {
-        .type = IPC_CONNECTIONS, .vip = 1, .connections = {.nodes = 6, .until_ns = 1, .serves = 1}};
-    struct ipc_message other = order;
-
-    (void)state;
-    assert_true(ipc_valid_connections(&order, sizeof(order), &conf, 0));
-    assert_false(ipc_valid_connections(&order, sizeof(order) - 1, &conf, 0));
-    assert_false(ipc_valid_connections(&order, sizeof(order), &conf, 1)); /* itself */
-    other.connections.nodes = 8;
-    assert_false(ipc_valid_connections(&other, sizeof(other), &conf, 0)); /* an empty slot */
-    other = order;
-    other.vip = 2;
-    assert_false(ipc_valid_connections(&other, sizeof(other), &conf, 0));
-    other = order;
-    other.connections.until_ns = 0;
-    assert_false(ipc_valid_connections(&other, sizeof(other), &conf, 0));
-    other.connections = (struct ipc_connections){0};
-    assert_true(ipc_valid_connections(&other, sizeof(other), &conf, 0)); /* the end of it */
-    other.connections.adopts = 1;
-    assert_false(ipc_valid_connections(&other, sizeof(other), &conf, 0));
 }
 
 static void test_a_message_of_another_length_is_not_valid(void **state)
@@ -461,7 +430,6 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_each_side_may_only_say_what_its_types_allow),
         cmocka_unit_test(test_a_last_will_is_for_another_node_and_of_its_size),
-        cmocka_unit_test(test_an_order_about_connections_names_other_nodes_and_an_end),
         cmocka_unit_test(test_a_message_of_another_length_is_not_valid),
         cmocka_unit_test(test_a_message_may_lie_at_an_odd_address),
         cmocka_unit_test(test_a_message_arrives_as_it_was_sent),

@@ -45,6 +45,8 @@ static void test_every_option_does_what_the_help_says(void **state)
         {{"-tc", "a.conf"}, {.action = OPTIONS_TEST, .file = "a.conf"}},
         {{"-g"}, {.action = OPTIONS_GROUPS}},
         {{"--groups", "-c", "a.conf"}, {.action = OPTIONS_GROUPS, .file = "a.conf"}},
+        {{"-C"}, {.action = OPTIONS_CLEANUP}},
+        {{"--cleanup"}, {.action = OPTIONS_CLEANUP}},
         {{"-n", "swarm-1"}, {.node = "swarm-1"}},
         {{"--node=swarm-1", "--test"}, {.action = OPTIONS_TEST, .node = "swarm-1"}},
         {{"-V"}, {.action = OPTIONS_VERSION}},
@@ -96,7 +98,8 @@ static void test_wrong_options_are_refused_by_name(void **state)
 static void test_the_help_names_every_option(void **state)
 {
     static const char *const options[] = {"-c, --config FILE", "-t, --test",    "-n, --node NODE",
-                                          "-v, --verbose",     "-V, --version", "-h, --help"};
+                                          "-v, --verbose",     "-C, --cleanup", "-V, --version",
+                                          "-h, --help"};
 
     (void)state;
     for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++)

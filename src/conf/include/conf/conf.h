@@ -89,6 +89,7 @@ struct conf_vip {
     uint64_t announce_refresh_ns;
     uint64_t keep_connections_ns;     /* by a former holder, after a planned move; 0: not at all */
     bool allow_two_servers;           /* mode quorum: keep_connections is meant */
+    bool tickle;                      /* the next holder resets the clients of a dead one */
     bool source;                      /* what the host sends may come from the VIP */
     struct conf_words services;       /* systemd units that run where it is */
     uint64_t service_stop_timeout_ns; /* see conf_vip_stop_wait_ns() */

@@ -13,6 +13,7 @@
 #ifndef CORE_ACTION_H
 #define CORE_ACTION_H
 
+#include "core/keep.h"
 #include "core/message.h"
 #include "core/mono.h"
 
@@ -105,6 +106,7 @@ enum action_type {
     X(KEPT_ENDED, "the last of them has ended")                                                   \
     X(KEPT_EXPIRED, "keep_connections is over")                                                   \
     X(KEPT_UNHEALTHY, "a check failed on this node")                                              \
+    X(KEPT_UNREACHED, "the holder does not forward their packets")                                \
     X(KEPT_OWN, "this node takes the VIP back")                                                   \
     X(KEPT_REFUSED, "this host cannot keep them")                                                 \
     X(KEPT_NOWHERE, "no former holder within reach has any left")                                 \
@@ -209,19 +211,13 @@ struct action {
         } address;
         struct {
             uint8_t vip;
-            bool serves;       /* this node had the VIP and serves its connections */
-            bool adopts;       /* only what is there already, from an earlier run */
-            uint64_t others;   /* bit per node to which goes what nobody here knows */
-            struct mono until; /* the kernel forgets it then */
-        } keep;
-        struct {
-            uint8_t vip;
             uint8_t rank;   /* ACTION_LINK_PROBE: priority of a healthy holder, else 0 */
             uint8_t mac[6]; /* ACTION_LINK_REPLY */
         } link;
         struct {
             uint8_t check;
         } recheck;
+        struct keep_order keep;
         struct change change;
     };
 };

@@ -5,6 +5,7 @@
 #ifndef CORE_EVENT_H
 #define CORE_EVENT_H
 
+#include "core/keep.h"
 #include "core/message.h"
 #include "core/mono.h"
 
@@ -13,7 +14,7 @@ enum event_type {
     EVENT_BEAT,        /* core_beat_deadline() is reached, and more is to be read [SPEC R10] */
     EVENT_MESSAGE,     /* an authenticated datagram */
     EVENT_ADDRESS,     /* what the kernel has done with the addresses of a VIP */
-    EVENT_KEPT,        /* the keeper's answer to ACTION_KEEP */
+    EVENT_KEPT,        /* the state of the connections, after the last ACTION_KEEP */
     EVENT_FRAME,       /* another host uses an address of a VIP */
     EVENT_LINK_PROBE,  /* a link probe, or what came of one [SPEC R74, R75] */
     EVENT_FREED,       /* a router outside the cluster says that it gives a VIP up [SPEC R66] */
@@ -79,10 +80,13 @@ struct event {
         } address;
         struct {
             uint8_t vip;
-            uint16_t count;       /* connections that this node serves; 0: it is done with them */
-            int32_t error;        /* errno: the kernel cannot do it */
-            uint64_t unreachable; /* bit per node to which nothing can be passed on */
-            struct mono until;    /* the end of what an earlier run has left; 0: nothing */
+            bool serves;    /* this host still accepts packets as the former holder */
+            uint16_t count; /* of the connections that it serves, or KEPT_UNKNOWN */
+            int32_t error;  /* errno: this host cannot keep connections */
+            enum kept_obstacle obstacle;
+            uint8_t obstacle_node;
+            const uint16_t *forwarded; /* connections per node, or NULL; belongs to the caller */
+            struct mono until;         /* the end of what an earlier run has left */
         } kept;
         struct {
             uint8_t vip;

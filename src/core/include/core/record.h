@@ -33,8 +33,10 @@ enum record_understands {
     RECORD_PACE = 1U << 2,    /* fewer heartbeats than the record promises [SPEC R17] */
     RECORD_BRIEFER = 1U << 3, /* its own addresses live for 1.7 T at most */
     RECORD_DEAF = 1U << 4,    /* a state, not an ability: it receives nothing at all [SPEC R78] */
+    RECORD_LISTS = 1U << 6,   /* it exchanges lists of connections [SPEC C1] */
 };
-#define RECORD_UNDERSTANDS_ALL (RECORD_RENEWAL | RECORD_BRIEF | RECORD_PACE | RECORD_BRIEFER)
+#define RECORD_UNDERSTANDS_ALL \
+    (RECORD_RENEWAL | RECORD_BRIEF | RECORD_PACE | RECORD_BRIEFER | RECORD_LISTS)
 
 /* seq of the last will: nothing of an incarnation comes after it [SPEC R44]. */
 #define RECORD_SEQ_WILL UINT64_MAX

@@ -45,8 +45,8 @@ struct vip_view {
     uint16_t
         kept_by[NODES_MAX]; /* the same of the other nodes, to which the holder passes them on */
     int32_t kept_error;     /* errno: this host cannot do it */
-    uint64_t kept_not_by;   /* bit per candidate that is not on the link, so that it cannot */
-    bool answered;          /* start-up: another host answers for it while no peer is heard */
+    uint8_t kept_obstacles[NODES_MAX]; /* enum kept_obstacle */
+    bool answered; /* start-up: another host answers for it while no peer is heard */
     uint8_t answered_mac[6];
 };
 

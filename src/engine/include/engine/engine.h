@@ -9,12 +9,13 @@
 #include "ipc/setup.h"
 
 struct engine_descriptors {
-    int keeper;  /* IPC_FD_KEEPER */
-    int control; /* IPC_FD_CONTROL, a listening socket; becomes the engine's */
-    int due;     /* IPC_FD_DUE; -1: deadlines go as messages */
-    int alive;   /* IPC_FD_ALIVE; -1: only messages show that the keeper runs */
-    int events;  /* IPC_FD_EVENTS, or -1 */
-    int checker; /* IPC_FD_CHECKER; -1: the configuration has nothing for a checker to do */
+    int keeper;      /* IPC_FD_KEEPER */
+    int control;     /* IPC_FD_CONTROL, a listening socket; becomes the engine's */
+    int due;         /* IPC_FD_DUE; -1: deadlines go as messages */
+    int alive;       /* IPC_FD_ALIVE; -1: only messages show that the keeper runs */
+    int events;      /* IPC_FD_EVENTS, or -1 */
+    int connections; /* IPC_FD_CONNECTIONS, or -1 */
+    int checker;     /* IPC_FD_CHECKER; -1: the configuration has nothing for a checker to do */
 };
 
 /* Runs until the keeper stops it or is gone. Wipes the keys in `setup`. Returns the exit code of

@@ -64,8 +64,6 @@ struct keeper_link {
     uint64_t sequence;
     uint64_t latest[VIPS_MAX]; /* sequence of the newest request of each VIP */
     struct keeper_link_waiting waiting[VIPS_MAX];
-    struct ipc_connections connections[VIPS_MAX]; /* the newest order of each VIP */
-    uint32_t connections_wait;                    /* bit per VIP whose order waits to be sent */
     struct {
         bool waits;   /* IPC_SWITCH waits to be sent, before everything else */
         int error;    /* that it carries */
@@ -91,10 +89,6 @@ void keeper_link_remove(struct keeper_link *link, uint8_t vip);
 void keeper_link_deadline(struct keeper_link *link, uint8_t vip, struct mono until);
 /* One address of the VIP, or ALL_ADDRESSES. Two that wait are all. */
 void keeper_link_announce(struct keeper_link *link, uint8_t vip, uint16_t index);
-/* What is wanted of the connections of a VIP; an addition or removal that is asked for later is
- * carried out after that. */
-void keeper_link_connections(struct keeper_link *link, uint8_t vip,
-                             const struct ipc_connections *order);
 /* The same for all that are held in mode available, by the timer that both processes have
  * [IPC_FD_DUE]. False if there is none. */
 bool keeper_link_renew(struct keeper_link *link, struct mono until);

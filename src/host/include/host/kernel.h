@@ -21,6 +21,9 @@
 
 #define KERNEL_MAC_BYTES 6
 
+/* With six hexadecimal digits, the name of a device on which a former holder parks a VIP. */
+#define KERNEL_PARKING_PREFIX "vipgossip"
+
 /* The loopback interface's index, in every network namespace. */
 #define KERNEL_LOOPBACK 1
 
@@ -31,6 +34,7 @@ struct kernel_address {
     uint8_t mark;  /* IFA_PROTO; 0 if there is none */
     uint32_t flags;
     uint32_t valid_s; /* UINT32_MAX: for ever */
+    bool is_parked;   /* on such a device */
 };
 
 struct kernel_link {
@@ -74,8 +78,10 @@ bool kernel_address_is_ours(const struct kernel_address *address, bool kernel_ha
  * IPv4 with scope host or prefix 32), or one that is alone in its prefix? */
 bool kernel_address_looks_ours(const struct kernel_address *address);
 
-/* Is it an address of a VIP that this host does not hold any more and goes on serving connections
- * of? Nobody else has one there that is deprecated and has a lifetime. */
+bool kernel_name_is_parking(const char *name);
+
+/* True for an address of a VIP that this host keeps only to serve connections: a parked one, or one
+ * that an earlier release left on lo, where nobody else has a deprecated one with a lifetime. */
 bool kernel_address_is_served(const struct kernel_address *address);
 
 /* Does a kernel of this release ("5.10.0-28-amd64") keep IFA_PROTO? */

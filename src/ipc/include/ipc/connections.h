@@ -1,17 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * connections: how the TCP connections of a VIP outlive a planned move. A node that gives the VIP
- * away goes on serving those that it has; the node that takes it passes on the others.
+ * connections: the messages between the engine and the connections process, on a SOCK_SEQPACKET
+ * socketpair of their own (IPC_FD_CONNECTIONS). The engine gives orders and gets reports. It also
+ * carries parcels between the connections processes of two nodes, and authenticates them.
  *
- * An order [IPC_CONNECTIONS] says what is wanted of one VIP as a whole and replaces the one before
- * it. It ends by itself at `until_ns`, so the engine repeats it in time. One without `serves`
- * and `nodes` ends it. The keeper answers each one with IPC_SERVED, also with an error;
- * then moves break connections as they do without all this.
- *
- * An order is given before the IPC_ADD or IPC_REMOVE that belongs to it: the keeper waits for the
- * kernel's rules before it touches the address, but no longer than some tens of milliseconds.
- * A node that takes the VIP: `serves` false, `nodes` all that may still serve connections. A node
- * that gives it away: `serves` true, `nodes` the same and the new holder; so on, until all is over.
+ * Each side validates what it receives. An order names no address: the connections process takes
+ * those from the configuration that the keeper gave it.
  */
 #ifndef IPC_CONNECTIONS_H
 #define IPC_CONNECTIONS_H
@@ -22,29 +16,85 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Part of struct ipc_message, for both types. */
-struct ipc_connections {
-    uint64_t nodes;    /* bit per node. Order: they get what opens no connection and belongs to
-                          none of this host. Answer: those that cannot be reached on the link of the
-                          VIP; the rest of the order is in force */
-    uint64_t until_ns; /* CLOCK_BOOTTIME. Order: the end of it. Answer to one that adopts: the end
-                          of what an earlier run left; else 0 */
-    int32_t error;     /* answer: 0, or -errno and nothing of the order is in force */
-    uint32_t count;    /* answer: connections of the VIP that this host has, in its own sockets and
-                          forwarded, to a container say */
-    uint32_t sequence; /* the answer carries that of the order */
-    uint8_t serves;    /* order: 1, this host had the VIP and goes on serving its connections */
-    uint8_t adopts;    /* order: 1, it serves only what an earlier run of the daemon has left */
-    uint8_t unused[2]; /* zero */
+#define IPC_NODE_NONE     UINT8_MAX
+#define IPC_COUNT_UNKNOWN UINT16_MAX
+#define IPC_PARCEL_MAX    1280
+
+enum ipc_connections_type {
+    IPC_KEEP_ORDER = 1,
+    IPC_KEEP_REPORT,
+    IPC_KEEP_PARCEL,
 };
 
-_Static_assert(sizeof(struct ipc_connections) == 32, "no padding is left to the compiler");
+/* The values of enum kept_obstacle that the connections process can find. */
+enum ipc_obstacle {
+    IPC_OBSTACLE_NONE,
+    IPC_OBSTACLE_NO_REPLY,
+    IPC_OBSTACLE_REFUSED,
+    IPC_OBSTACLE_FILTERED,
+    IPC_OBSTACLE_UNREACHABLE,
+    IPC_OBSTACLE_COUNT,
+};
 
-/* Is this an order that the engine of node `self` may give? */
-bool ipc_valid_connections(const void *bytes, size_t length, const struct conf *conf,
-                           unsigned self);
+/* The wanted state of one VIP; struct keep_order in core/keep.h explains the fields. */
+struct ipc_keep_order {
+    uint8_t type;
+    uint8_t vip; /* index of conf.vips */
+    uint8_t holds;
+    uint8_t serves;
+    uint8_t adopts;
+    uint8_t is_last;
+    uint8_t move;
+    uint8_t successor; /* index of conf.nodes, or IPC_NODE_NONE */
+    uint8_t standby;   /* likewise */
+    uint8_t unused[7];
+    uint32_t vip_id; /* of its name: a reload reaches the two processes at different times */
+    uint32_t sequence;
+    uint64_t others;
+    uint64_t until_ns; /* CLOCK_BOOTTIME */
+    char interface[16];
+};
 
-/* Is this an answer that a keeper may give? */
-bool ipc_valid_served(const struct ipc_connections *answer);
+/* The state of one VIP. It is sent after each order, and whenever it changes. */
+struct ipc_keep_report {
+    uint8_t type;
+    uint8_t vip;
+    uint8_t serves;
+    uint8_t is_preparing; /* the addresses should stay a moment longer */
+    uint8_t is_busy;      /* a handover is in progress, and needs the engine */
+    uint8_t obstacle;     /* enum ipc_obstacle */
+    uint8_t obstacle_node;
+    uint8_t unused[7];
+    uint16_t count;    /* connections that this host serves, or IPC_COUNT_UNKNOWN */
+    uint32_t sequence; /* of the newest order */
+    int32_t error;     /* 0 or -errno: this host cannot keep connections */
+    uint64_t until_ns; /* the end of `serves` */
+    uint16_t forwarded[CONF_NODES_MAX]; /* connections that go to each node */
+};
+
+/* Only `length` of the bytes are sent. */
+struct ipc_keep_parcel {
+    uint8_t type;
+    uint8_t node; /* index of conf.nodes: the receiver, or the sender */
+    uint16_t length;
+    uint8_t bytes[IPC_PARCEL_MAX];
+};
+
+_Static_assert(sizeof(struct ipc_keep_order) == 56 &&
+                   sizeof(struct ipc_keep_report) == 32 + 2 * CONF_NODES_MAX,
+               "no padding is left to the compiler");
+
+union ipc_keep_message {
+    uint8_t type; /* enum ipc_connections_type */
+    struct ipc_keep_order order;
+    struct ipc_keep_report report;
+    struct ipc_keep_parcel parcel;
+};
+
+/* Returns how many bytes of the parcel cross the socketpair. */
+size_t ipc_keep_parcel_size(const struct ipc_keep_parcel *parcel);
+
+/* Checks type, length and the range of every field. An index may still name an empty slot. */
+bool ipc_keep_is_valid(const union ipc_keep_message *message, size_t length);
 
 #endif

@@ -15,24 +15,25 @@
  *   IPC_FD_EVENTS  the socketpair with the process that keeps events over a restart: the events of
  *                  earlier runs come first, then each new one goes there (ipc/archive.h); not while
  *                  the engine waits for an address of a node
+ *   IPC_FD_CONNECTIONS the socketpair with the connections process, see ipc/connections.h; it is
+ *                  there whenever IPC_FD_EVENTS is
  *   IPC_FD_CHECKER the socketpair with the checker, see ipc/checker.h; where there is one
  */
 #ifndef IPC_IPC_H
 #define IPC_IPC_H
 
-#include "ipc/connections.h"
-
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
-#define IPC_FD_KEEPER  3
-#define IPC_FD_CONF    4
-#define IPC_FD_CONTROL 5
-#define IPC_FD_DUE     6
-#define IPC_FD_ALIVE   7
-#define IPC_FD_EVENTS  8
-#define IPC_FD_CHECKER 9
+#define IPC_FD_KEEPER      3
+#define IPC_FD_CONF        4
+#define IPC_FD_CONTROL     5
+#define IPC_FD_DUE         6
+#define IPC_FD_ALIVE       7
+#define IPC_FD_EVENTS      8
+#define IPC_FD_CONNECTIONS 9
+#define IPC_FD_CHECKER     10
 
 /* The engine ends so because another running daemon has proved to be this node. */
 #define IPC_EXIT_TWIN 3
@@ -58,7 +59,6 @@ enum ipc_type {
                      configuration; else -errno, and the former one stays. Answer to 0: IPC_SWITCHED
                    */
     IPC_AWAKE, /* the engine has read that it lost addresses for being late [IPC_LOST_DEADLINE] */
-    IPC_CONNECTIONS,    /* `connections`: those that outlive a planned move. Answer: IPC_SERVED */
     IPC_LINK_PROBE,     /* a link probe for the VIP with the rank in `address` [SPEC R74] */
     IPC_LINK_REPLY,     /* the reply to the link probe of `mac`, if the VIP is here */
     IPC_ASK_NEIGHBOURS, /* probe the neighbours on the VIP's link. Answers, where they apply:
@@ -89,12 +89,11 @@ enum ipc_type {
                       when the keeper learns of it */
     IPC_TAKEN, /* `reason`, enum ipc_taken: another program of this host has an address of `vip`, or
                   has it no longer */
-    IPC_SERVED, /* `connections`: what became of IPC_CONNECTIONS, and how many there are */
-    IPC_FREED,  /* a router, such as keepalived on another host, says by VRRP that it gives `vip` up
-                 */
-    IPC_ROUTE,  /* the VIP's `address`-th route from 0: `error` 0: it is there, or the VIP is not
-                   here; else -errno, and it is missing. Told when that changes. After IPC_SWITCHED
-                   those that are missing are told anew */
+    IPC_FREED, /* a router, such as keepalived on another host, says by VRRP that it gives `vip` up
+                */
+    IPC_ROUTE, /* the VIP's `address`-th route from 0: `error` 0: it is there, or the VIP is not
+                  here; else -errno, and it is missing. Told when that changes. After IPC_SWITCHED
+                  those that are missing are told anew */
     IPC_LINK_PROBED, /* `mac` has sent a link probe with the rank in `address`. Limited in number */
     IPC_LINK_REPLIED,     /* `mac` has replied to a link probe. Likewise */
     IPC_RECEIVED,         /* a frame arrived on the VIP's link at `deadline_ns` or later */
@@ -162,7 +161,6 @@ struct ipc_message {
             char interface[IPC_INTERFACE_BYTES]; /* empty: a witness has none */
             char port_of[IPC_INTERFACE_BYTES];   /* empty but for IPC_LINK_PORT */
         };
-        struct ipc_connections connections; /* IPC_CONNECTIONS, IPC_SERVED */
     };
 };
 

@@ -12,6 +12,7 @@ enum options_action {
     OPTIONS_RUN,
     OPTIONS_TEST,    /* -t */
     OPTIONS_GROUPS,  /* -g */
+    OPTIONS_CLEANUP, /* -C */
     OPTIONS_VERSION, /* -V */
     OPTIONS_HELP,
 };

@@ -17,7 +17,7 @@
 #define LAUNCH_CHECKER "vipgossip-checker"
 
 #define LAUNCH_FD_FIRST        3 /* where a program finds the first of its descriptors */
-#define LAUNCH_FDS_MAX         7
+#define LAUNCH_FDS_MAX         8
 #define LAUNCH_FDS_OPEN_MAX    1024 /* a fork without execve() closes those below */
 #define LAUNCH_ENVIRONMENT_MAX 8
 
@@ -37,8 +37,9 @@ struct launch {
     int control_fd;
     int due_fd;
     int alive_fd;
-    int events_fd;  /* the engine's end of the socketpair with the recorder, -1: there is none */
-    int checker_fd; /* the same with the checker; only beside the other */
+    int events_fd; /* the engine's end of the socketpair with the recorder, -1: there is none */
+    int connections_fd; /* the same with the connections process; there with `events_fd` */
+    int checker_fd;     /* the same with the checker; only beside the others */
     struct privilege_user user;
 };
 

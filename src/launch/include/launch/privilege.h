@@ -48,7 +48,7 @@ int privilege_drop_checker(const struct privilege_user *user, const struct conf 
  */
 int privilege_drop_steward(const struct privilege_user *user);
 
-/* In the process that keeps connections: CAP_NET_ADMIN alone, as the engine's user where there is
+/* In the connections process: CAP_NET_ADMIN and CAP_NET_RAW, as the engine's user where there is
  * one. 0 or -errno. */
 int privilege_keep_network(const struct privilege_user *user);
 

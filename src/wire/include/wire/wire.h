@@ -90,6 +90,7 @@ struct signed_record {
 
 struct wire_peer {
     struct replay_windows windows;
+    struct replay_window parcels;
     uint64_t counter;          /* of the next datagram to this node */
     uint64_t mac_failures;     /* datagrams that name this node as sender and whose MAC is wrong */
     uint64_t cluster_failures; /* the same, of another cluster */
@@ -103,8 +104,9 @@ struct wire_peer {
 struct wire {
     struct keyring keyring;
     uint64_t incarnation;
-    uint64_t first_counter; /* to a node that is new: it may have been in the file before, and
-                               remembers which counters it has had of this incarnation */
+    uint64_t first_counter;  /* to a node that is new: it may have been in the file before, and
+                                remembers which counters it has had of this incarnation */
+    uint64_t parcel_counter; /* of the last parcel, to whichever node */
     struct wire_peer peers[NODES_MAX];
     struct signed_record records[NODES_MAX]; /* newest of each node, as signed; own included */
     struct record said;                      /* the own one as the core gave it, with any seq */

@@ -20,6 +20,14 @@
     enabled: false
   when: __vipgossip_program.stat.exists
 
+# An earlier release does not know the option.
+- name: Remove what the daemon left for kept connections
+  ansible.builtin.command:
+    argv: ["{{ __vipgossip_daemon }}", --cleanup]
+  changed_when: false
+  failed_when: false
+  when: __vipgossip_program.stat.exists
+
 - name: Look for the package # noqa: command-instead-of-module
   ansible.builtin.command:
     argv: [dpkg-query, -W, vipgossip]

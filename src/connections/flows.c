@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: MIT
+#include "flows.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+int flow_find_address(const struct conf *conf, unsigned vip, uint8_t family, const uint8_t *bytes)
+{
+    const struct conf_vip *section = &conf->vips[vip];
+
+    for (int i = 0; i < section->address_count; i++) {
+        const struct conf_address *address = &conf->addresses[section->address_first + i];
+
+        if (address->family == family && memcmp(address->bytes, bytes, flow_bytes(family)) == 0)
+            return i;
+    }
+    return -1;
+}
+
+bool flows_add(struct flows *flows, const struct flow *flow)
+{
+    if (flows->count == flows->size) {
+        const size_t size = flows->size == 0 ? 256 : 2 * flows->size;
+        struct flow *items =
+            size > FLOWS_MAX ? NULL : reallocarray(flows->items, size, sizeof(*items));
+
+        if (items == NULL)
+            return false;
+        flows->items = items;
+        flows->size = size;
+    }
+    flows->items[flows->count++] = *flow;
+    return true;
+}
+
+static int compare(const void *a, const void *b)
+{
+    return memcmp(a, b, offsetof(struct flow, owner));
+}
+
+void flows_sort(struct flows *flows)
+{
+    size_t count = 1;
+
+    if (flows->count == 0)
+        return;
+    qsort(flows->items, flows->count, sizeof(*flows->items), compare);
+    for (size_t i = 1; i < flows->count; i++)
+        if (compare(&flows->items[i], &flows->items[count - 1]) != 0)
+            flows->items[count++] = flows->items[i];
+    flows->count = count;
+}
+
+bool flows_contain(const struct flows *flows, const struct flow *flow)
+{
+    return flows->count > 0 &&
+           bsearch(flow, flows->items, flows->count, sizeof(*flow), compare) != NULL;
+}
+
+void flows_clear(struct flows *flows)
+{
+    free(flows->items);
+    *flows = (struct flows){0};
+}

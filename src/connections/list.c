@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: MIT
+#include "list.h"
+
+#include "bytes.h"
+
+#include "ipc/connections.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define HEADER_BYTES ((size_t)3)
+#define OWNER_BYTES  ((size_t)18)
+
+static size_t flow_length(uint8_t family)
+{
+    return 6 + 2 * flow_bytes(family);
+}
+
+static void put_flow(uint8_t *at, const struct flow *flow)
+{
+    const size_t bytes = flow_bytes(flow->family);
+
+    at[0] = flow->owner;
+    at[1] = flow->family == AF_INET ? 4 : 6;
+    memcpy(at + 2, flow->vip, bytes);
+    memcpy(at + 2 + bytes, flow->client, bytes);
+    memcpy(at + 2 + 2 * bytes, &flow->vip_port, 2);
+    memcpy(at + 4 + 2 * bytes, &flow->client_port, 2);
+}
+
+uint8_t *list_encode(const struct list *list, size_t *ret_length)
+{
+    size_t length = HEADER_BYTES + OWNER_BYTES * list->owner_count;
+    uint8_t *bytes;
+    uint8_t *at;
+
+    for (size_t i = 0; i < list->flows.count; i++)
+        length += flow_length(list->flows.items[i].family);
+    bytes = malloc(length);
+    if (bytes == NULL)
+        return NULL;
+    bytes[0] = list->kind;
+    bytes[1] = list->obstacle;
+    bytes[2] = list->owner_count;
+    at = bytes + HEADER_BYTES;
+    for (unsigned i = 0; i < list->owner_count; i++, at += OWNER_BYTES) {
+        bytes_put32(at, list->owners[i].id);
+        bytes_put32(at + 4, list->owners[i].left_ms);
+        memcpy(at + 8, &list->owners[i].host, sizeof(struct list_host));
+    }
+    for (size_t i = 0; i < list->flows.count; i++) {
+        put_flow(at, &list->flows.items[i]);
+        at += flow_length(list->flows.items[i].family);
+    }
+    *ret_length = length;
+    return bytes;
+}
+
+/* Returns how many bytes the connection took, or 0. */
+static size_t take_flow(const uint8_t *at, size_t left, struct list *list)
+{
+    struct flow flow = {0};
+    size_t bytes;
+
+    if (left < 2 || (at[1] != 4 && at[1] != 6) ||
+        (at[0] != FLOW_RESET && at[0] >= list->owner_count))
+        return 0;
+    flow.owner = at[0];
+    flow.family = at[1] == 4 ? AF_INET : AF_INET6;
+    if (left < flow_length(flow.family))
+        return 0;
+    bytes = flow_bytes(flow.family);
+    memcpy(flow.vip, at + 2, bytes);
+    memcpy(flow.client, at + 2 + bytes, bytes);
+    memcpy(&flow.vip_port, at + 2 + 2 * bytes, 2);
+    memcpy(&flow.client_port, at + 4 + 2 * bytes, 2);
+    return flows_add(&list->flows, &flow) ? flow_length(flow.family) : 0;
+}
+
+bool list_decode(const uint8_t *bytes, size_t length, struct list *ret)
+{
+    size_t at = HEADER_BYTES;
+
+    *ret = (struct list){0};
+    if (length < HEADER_BYTES || bytes[0] > LIST_STANDBY || bytes[1] >= IPC_OBSTACLE_COUNT ||
+        bytes[2] > CONF_NODES_MAX || length - HEADER_BYTES < OWNER_BYTES * bytes[2])
+        return false;
+    ret->kind = bytes[0];
+    ret->obstacle = bytes[1];
+    ret->owner_count = bytes[2];
+    for (unsigned i = 0; i < ret->owner_count; i++, at += OWNER_BYTES) {
+        ret->owners[i].id = bytes_get32(bytes + at);
+        ret->owners[i].left_ms = bytes_get32(bytes + at + 4);
+        memcpy(&ret->owners[i].host, bytes + at + 8, sizeof(struct list_host));
+    }
+    while (at < length) {
+        const size_t taken = take_flow(bytes + at, length - at, ret);
+
+        if (taken == 0) {
+            flows_clear(&ret->flows);
+            return false;
+        }
+        at += taken;
+    }
+    return true;
+}

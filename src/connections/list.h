@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: MIT
+/*
+ * list: the connections of a VIP and the nodes that serve them, as they travel [SPEC C3].
+ *
+ *   kind 1, obstacle 1, number of owners 1
+ *   each owner:       id 4, milliseconds left 4, MAC address 6, own IPv4 address or zero 4
+ *   each connection:  owner 1 (from 0; 255: reset it), IP version 1 (4 or 6), address of the VIP
+ * and of the client (4 or 16 each), port of the VIP and of the client (2 each)
+ */
+#ifndef CONNECTIONS_LIST_H
+#define CONNECTIONS_LIST_H
+
+#include "flows.h"
+
+#define LIST_BYTES_MAX (3 + 18 * CONF_NODES_MAX + 38 * FLOWS_MAX)
+
+enum list_kind {
+    LIST_HANDOVER, /* the sender has released the VIP to the receiver */
+    LIST_STANDBY,  /* the sender holds it; the receiver resets these if it takes over */
+};
+
+/* How to reach a node on the VIP's link. */
+struct list_host {
+    uint8_t mac[6];
+    uint8_t ipv4[4]; /* zero: it has none there */
+};
+
+struct list_owner {
+    uint32_t id;
+    uint32_t left_ms;
+    struct list_host host;
+};
+
+struct list {
+    uint8_t kind;     /* enum list_kind */
+    uint8_t obstacle; /* enum ipc_obstacle: why the sender keeps nothing */
+    uint8_t owner_count;
+    struct list_owner owners[CONF_NODES_MAX];
+    struct flows flows; /* their `owner` is an index of `owners`, or FLOW_RESET */
+};
+
+/* Returns the bytes, for the caller to free; or NULL if memory is short. */
+uint8_t *list_encode(const struct list *list, size_t *ret_length);
+
+/* False: malformed or too large, and `ret` has nothing to free. */
+bool list_decode(const uint8_t *bytes, size_t length, struct list *ret);
+
+#endif

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: MIT
+/*
+ * listing: finds the TCP connections of VIPs on this host: its own sockets (sockets.c), and what it
+ * forwards by DNAT, such as the published ports of containers (tracked.c). Listing switches no
+ * connection tracking on.
+ */
+#ifndef CONNECTIONS_LISTING_H
+#define CONNECTIONS_LISTING_H
+
+#include "channel.h"
+#include "flows.h"
+
+/* One walk through the kernel's tables serves several VIPs. */
+struct listing {
+    const struct conf *conf;
+    uint32_t vips; /* bit per VIP */
+    struct flows flows[CONF_VIPS_MAX];
+};
+
+/* Adds a connection to the list of its VIP, if that is wanted. */
+static inline void listing_add(struct listing *listing, const struct flow *flow)
+{
+    for (uint32_t left = listing->vips; left != 0; left &= left - 1) {
+        const unsigned vip = (unsigned)__builtin_ctz(left);
+
+        if (flow_find_address(listing->conf, vip, flow->family, flow->vip) >= 0)
+            (void)flows_add(&listing->flows[vip], flow);
+    }
+}
+
+/* Returns 0 or -errno. */
+int sockets_list(struct channel *diag, struct listing *listing);
+/* Aborts the socket of a connection, where the kernel can (CONFIG_INET_DIAG_DESTROY). */
+void sockets_abort(struct channel *diag, const struct flow *flow);
+
+/* Finds nothing where the kernel tracks no connections. */
+void tracked_list(struct channel *netfilter, struct listing *listing);
+
+#endif

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: MIT
+#include "message.h"
+
+#include "bytes.h"
+#include "list.h"
+
+#include <string.h>
+
+void message_encode(const struct message *message, struct ipc_keep_parcel *ret)
+{
+    ret->type = IPC_KEEP_PARCEL;
+    ret->length = (uint16_t)(MESSAGE_HEADER + message->length);
+    ret->bytes[0] = message->type;
+    bytes_put32(ret->bytes + 1, message->vip);
+    bytes_put32(ret->bytes + 5, message->serial);
+    bytes_put32(ret->bytes + 9, message->number);
+    bytes_put32(ret->bytes + 13, message->total);
+    if (message->length > 0)
+        memcpy(ret->bytes + MESSAGE_HEADER, message->body, message->length);
+}
+
+bool message_decode(const struct ipc_keep_parcel *parcel, struct message *ret)
+{
+    if (parcel->length < MESSAGE_HEADER || parcel->length > IPC_PARCEL_MAX)
+        return false;
+    *ret = (struct message){.type = parcel->bytes[0],
+                            .vip = bytes_get32(parcel->bytes + 1),
+                            .serial = bytes_get32(parcel->bytes + 5),
+                            .number = bytes_get32(parcel->bytes + 9),
+                            .total = bytes_get32(parcel->bytes + 13),
+                            .body = parcel->bytes + MESSAGE_HEADER,
+                            .length = (size_t)parcel->length - MESSAGE_HEADER};
+    if (ret->type == MESSAGE_OFFER)
+        return ret->length >= MESSAGE_OFFER_BYTES;
+    if (ret->type == MESSAGE_CHUNK)
+        return ret->total <= LIST_BYTES_MAX && ret->number < ret->total && ret->length > 0 &&
+               ret->length <= ret->total - ret->number;
+    return ret->type >= MESSAGE_OFFER && ret->type <= MESSAGE_DONE;
+}

@@ -1,0 +1,401 @@
+// SPDX-License-Identifier: MIT
+#include "parking.h"
+
+#include <errno.h>
+#include <linux/fib_rules.h>
+#include <linux/if.h>
+#include <linux/if_addr.h>
+#include <linux/if_link.h>
+#include <linux/rtnetlink.h>
+#include <netinet/in.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define RULE_PRIORITY 7112
+#define TAG_MASK      0xffffffU
+#define TABLE_BASE    ((uint32_t)KERNEL_MARK << 24)
+#define TAGS_MAX      (2 * CONF_VIPS_MAX)
+#define TICKS_PER_S   100 /* USER_HZ */
+
+/* Addresses in one batch: the kernel's errors for them must fit into the socket. */
+#define BATCH_ADDRESSES 32
+
+uint32_t parking_tag(struct vip_ref vip)
+{
+    const struct conf_address *first = vip_ref_address(vip, 0);
+    uint32_t hash = 2166136261U; /* FNV-1a */
+
+    for (size_t i = 0; i < flow_bytes(first->family); i++)
+        hash = (hash ^ first->bytes[i]) * 16777619U;
+    return hash & TAG_MASK;
+}
+
+static const char *device_name(uint32_t tag, char ret[static IFNAMSIZ])
+{
+    (void)snprintf(ret, IFNAMSIZ, KERNEL_PARKING_PREFIX "%06x", tag & TAG_MASK);
+    return ret;
+}
+
+/* Creates the device, or sets it down. It is a bridge because other modules create devices of their
+ * own when they are loaded, and network managers configure Ethernet devices. */
+static int make_device(struct channel *route, uint32_t tag, uint32_t *ret_ifindex)
+{
+    const struct ifinfomsg header = {.ifi_change = IFF_UP};
+    _Alignas(struct nlmsghdr) char buffer[256];
+    struct nlmsghdr *request =
+        channel_request(buffer, RTM_NEWLINK, NLM_F_CREATE, &header, sizeof(header));
+    struct kernel_link link;
+    char name[IFNAMSIZ];
+    int result = place_find_link(route, device_name(tag, name), &link);
+
+    if (result < 0 || link.set_up) {
+        struct nlattr *info;
+
+        mnl_attr_put_strz(request, IFLA_IFNAME, name);
+        info = mnl_attr_nest_start(request, IFLA_LINKINFO);
+        mnl_attr_put_strz(request, IFLA_INFO_KIND, "bridge");
+        mnl_attr_nest_end(request, info);
+        result = channel_order(route, request);
+        if (result == 0)
+            result = place_find_link(route, name, &link);
+    }
+    *ret_ifindex = link.ifindex;
+    return result;
+}
+
+static struct nlmsghdr *rule_request(char buffer[static 256], int type, uint8_t family,
+                                     uint32_t tag)
+{
+    const struct fib_rule_hdr header = {.family = family, .action = FR_ACT_TO_TBL};
+    struct nlmsghdr *request = channel_request(
+        buffer, type, type == RTM_NEWRULE ? NLM_F_CREATE | NLM_F_EXCL : 0, &header, sizeof(header));
+
+    mnl_attr_put_u32(request, FRA_PRIORITY, RULE_PRIORITY);
+    mnl_attr_put_u32(request, FRA_TABLE, TABLE_BASE | tag);
+    return request;
+}
+
+static int add_rules(struct channel *route, uint32_t tag, uint8_t family, const char *interface)
+{
+    const uint8_t protocols[] = {IPPROTO_TCP, IPPROTO_UDP,
+                                 family == AF_INET ? IPPROTO_ICMP : IPPROTO_ICMPV6};
+
+    for (size_t i = 0; i < sizeof(protocols) && interface[0] != '\0'; i++) {
+        _Alignas(struct nlmsghdr) char buffer[256];
+        struct nlmsghdr *request = rule_request(buffer, RTM_NEWRULE, family, tag);
+        int result;
+
+        mnl_attr_put_strz(request, FRA_IIFNAME, interface);
+        mnl_attr_put_u8(request, FRA_IP_PROTO, protocols[i]);
+        /* systemd-networkd removes all rules that it does not know, but for these. */
+        mnl_attr_put_u8(request, FRA_PROTOCOL, RTPROT_KERNEL);
+        result = channel_order(route, request);
+        if (result < 0 && result != -EEXIST)
+            return result;
+    }
+    return 0;
+}
+
+struct lot {
+    struct batch *batch;
+    uint32_t table;
+    uint32_t ifindex;
+    uint32_t life_s;
+};
+
+static struct nlmsghdr *put_route(const struct lot *lot, int type,
+                                  const struct conf_address *address, uint32_t table)
+{
+    const size_t bytes = flow_bytes(address->family);
+    const struct rtmsg header = {.rtm_family = address->family,
+                                 .rtm_dst_len = (uint8_t)(8 * bytes),
+                                 .rtm_protocol = RTPROT_KERNEL,
+                                 .rtm_scope = RT_SCOPE_HOST,
+                                 .rtm_type = RTN_LOCAL};
+    struct nlmsghdr *message =
+        batch_add(lot->batch, type, type == RTM_NEWROUTE ? NLM_F_CREATE | NLM_F_REPLACE : 0,
+                  &header, sizeof(header));
+
+    mnl_attr_put(message, RTA_DST, bytes, address->bytes);
+    mnl_attr_put_u32(message, RTA_OIF, lot->ifindex);
+    mnl_attr_put_u32(message, RTA_TABLE, table);
+    return message;
+}
+
+/* The mark makes earlier releases remove the address when they start. Its route in table local goes
+ * in the same system call, so that no kill can leave it behind. */
+static void put_ipv4(const struct lot *lot, const struct conf_address *address)
+{
+    const struct ifaddrmsg header = {.ifa_family = AF_INET,
+                                     .ifa_prefixlen = 32,
+                                     .ifa_scope = RT_SCOPE_HOST,
+                                     .ifa_index = lot->ifindex};
+    const struct ifa_cacheinfo info = {.ifa_valid = lot->life_s};
+    struct nlmsghdr *message =
+        batch_add(lot->batch, RTM_NEWADDR, NLM_F_CREATE | NLM_F_REPLACE, &header, sizeof(header));
+
+    mnl_attr_put(message, IFA_LOCAL, 4, address->bytes);
+    mnl_attr_put_u32(message, IFA_FLAGS, IFA_F_NOPREFIXROUTE);
+    mnl_attr_put(message, IFA_CACHEINFO, sizeof(info), &info);
+    mnl_attr_put_u8(message, KERNEL_IFA_PROTO, KERNEL_MARK);
+    (void)put_route(lot, RTM_NEWROUTE, address, lot->table);
+    (void)put_route(lot, RTM_DELROUTE, address, RT_TABLE_LOCAL);
+}
+
+static bool is_parked(struct vip_ref vip, const struct parking *parking, unsigned i, uint8_t family)
+{
+    return parking->has[i] && vip_ref_address(vip, i)->family == family;
+}
+
+struct job {
+    struct channels *kernel;
+    struct vip_ref vip;
+    const struct parking *parking;
+    uint32_t life_s;
+};
+
+static int put_addresses(const struct job *job, const struct lot *lot, uint8_t family)
+{
+    const unsigned count = vip_ref_count(job->vip);
+
+    for (unsigned first = 0; first < count; first += BATCH_ADDRESSES) {
+        int result;
+
+        batch_begin(lot->batch, &job->kernel->route);
+        for (unsigned i = first; i < count && i < first + BATCH_ADDRESSES; i++) {
+            const struct conf_address *address = vip_ref_address(job->vip, i);
+
+            if (!is_parked(job->vip, job->parking, i, family))
+                continue;
+            if (family == AF_INET)
+                put_ipv4(lot, address);
+            else
+                mnl_attr_put_u32(put_route(lot, RTM_NEWROUTE, address, lot->table), RTA_EXPIRES,
+                                 lot->life_s);
+        }
+        result = batch_run(lot->batch, &job->kernel->route);
+        if (result < 0 && result != -ESRCH) /* a renewal finds no route in table local */
+            return result;
+    }
+    return 0;
+}
+
+static int set_family(const struct job *job, uint8_t family)
+{
+    const uint32_t tag = parking_tag(job->vip);
+    struct lot lot = {.batch = &job->kernel->batch,
+                      .table = TABLE_BASE | tag,
+                      .ifindex =
+                          job->parking->ifindex != 0 ? job->parking->ifindex : KERNEL_LOOPBACK,
+                      .life_s = job->life_s};
+    bool any = false;
+    int result;
+
+    for (unsigned i = 0; i < vip_ref_count(job->vip); i++)
+        any |= is_parked(job->vip, job->parking, i, family);
+    if (!any)
+        return 0;
+    /* The rules come first: without one, the kernel drops what the holder sends to this host's own
+     * clients, because its source is an address of this host. */
+    result = add_rules(&job->kernel->route, tag, family, job->parking->interface);
+    if (result == 0 && family == AF_INET)
+        result = make_device(&job->kernel->route, tag, &lot.ifindex);
+    return result < 0 ? result : put_addresses(job, &lot, family);
+}
+
+int parking_set(struct channels *kernel, struct vip_ref vip, const struct parking *parking,
+                uint32_t life_s)
+{
+    const struct job job = {kernel, vip, parking, life_s};
+    const int result = set_family(&job, AF_INET);
+
+    return result < 0 ? result : set_family(&job, AF_INET6);
+}
+
+/* What is parked under one tag. */
+struct survey {
+    uint32_t tag;
+    uint32_t ifindex; /* of the device */
+    uint32_t left_s;
+    const struct vip_ref *vip; /* NULL: `parking` is not filled */
+    struct parking *parking;
+};
+
+static void note_parked(struct survey *survey, const struct conf_address *address, uint32_t left_s)
+{
+    if (survey->vip != NULL) {
+        const int index = flow_find_address(survey->vip->conf, survey->vip->index, address->family,
+                                            address->bytes);
+
+        if (index < 0 || left_s == 0)
+            return;
+        survey->parking->has[index] = true;
+    }
+    survey->left_s = left_s > survey->left_s ? left_s : survey->left_s;
+}
+
+static void note_address(void *arg, const struct kernel_address *found)
+{
+    struct survey *survey = arg;
+
+    if (found->is_parked && found->ifindex == survey->ifindex)
+        note_parked(survey, &found->address, found->valid_s);
+}
+
+static int note_route(const struct nlmsghdr *answer, void *arg)
+{
+    struct survey *survey = arg;
+    const struct channel_nest all = channel_attributes(answer, sizeof(struct rtmsg));
+    const struct nlattr *to = all.items[RTA_DST];
+    const struct nlattr *times = all.items[RTA_CACHEINFO];
+    struct conf_address address = {.family = AF_INET6};
+    struct rta_cacheinfo info;
+
+    if (to == NULL || mnl_attr_get_payload_len(to) != sizeof(address.bytes) || times == NULL ||
+        mnl_attr_get_payload_len(times) < sizeof(info) || all.items[RTA_TABLE] == NULL ||
+        mnl_attr_get_u32(all.items[RTA_TABLE]) != (TABLE_BASE | survey->tag))
+        return MNL_CB_OK;
+    memcpy(address.bytes, mnl_attr_get_payload(to), sizeof(address.bytes));
+    memcpy(&info, mnl_attr_get_payload(times), sizeof(info));
+    note_parked(survey, &address,
+                info.rta_expires > 0 ? (uint32_t)info.rta_expires / TICKS_PER_S : 0);
+    return MNL_CB_OK;
+}
+
+static int visit_routes(struct channel *route, uint32_t tag, mnl_cb_t visit, void *arg)
+{
+    const struct rtmsg header = {.rtm_family = AF_INET6};
+    _Alignas(struct nlmsghdr) char buffer[256];
+    struct nlmsghdr *request =
+        channel_request(buffer, RTM_GETROUTE, NLM_F_DUMP, &header, sizeof(header));
+
+    mnl_attr_put_u32(request, RTA_TABLE, TABLE_BASE | tag);
+    return channel_ask(route, request, visit, arg);
+}
+
+static uint32_t run_survey(struct channel *route, struct survey *survey)
+{
+    struct kernel_link link;
+    char name[IFNAMSIZ];
+
+    if (place_find_link(route, device_name(survey->tag, name), &link) == 0) {
+        survey->ifindex = link.ifindex;
+        (void)place_visit_addresses(route, note_address, survey);
+    }
+    (void)visit_routes(route, survey->tag, note_route, survey);
+    return survey->left_s;
+}
+
+uint32_t parking_find(struct channels *kernel, struct vip_ref vip, struct parking *ret)
+{
+    struct survey survey = {.tag = parking_tag(vip), .vip = &vip, .parking = ret};
+
+    *ret = (struct parking){0};
+    return run_survey(&kernel->route, &survey);
+}
+
+struct removal {
+    struct batch *batch;
+    uint32_t table;
+};
+
+static int put_removal(const struct nlmsghdr *answer, void *arg)
+{
+    const struct removal *removal = arg;
+    const struct rtmsg header = {.rtm_family = AF_INET6, .rtm_dst_len = 128};
+    const struct channel_nest all = channel_attributes(answer, sizeof(header));
+    struct nlmsghdr *message;
+
+    if (all.items[RTA_DST] == NULL || all.items[RTA_TABLE] == NULL ||
+        mnl_attr_get_u32(all.items[RTA_TABLE]) != removal->table)
+        return MNL_CB_OK;
+    message = batch_add(removal->batch, RTM_DELROUTE, 0, &header, sizeof(header));
+    mnl_attr_put(message, RTA_DST, mnl_attr_get_payload_len(all.items[RTA_DST]),
+                 mnl_attr_get_payload(all.items[RTA_DST]));
+    mnl_attr_put_u32(message, RTA_TABLE, removal->table);
+    return MNL_CB_OK;
+}
+
+void parking_remove(struct channels *kernel, uint32_t tag)
+{
+    const uint8_t families[] = {AF_INET, AF_INET6};
+    const struct ifinfomsg header = {.ifi_family = AF_UNSPEC};
+    struct removal removal = {&kernel->batch, TABLE_BASE | tag};
+    _Alignas(struct nlmsghdr) char buffer[256];
+    struct nlmsghdr *request;
+    char name[IFNAMSIZ];
+
+    batch_begin(&kernel->batch, &kernel->route);
+    (void)visit_routes(&kernel->route, tag, put_removal, &removal);
+    (void)batch_run(&kernel->batch, &kernel->route);
+    for (size_t i = 0; i < sizeof(families); i++)
+        while (channel_order(&kernel->route, rule_request(buffer, RTM_DELRULE, families[i], tag)) ==
+               0)
+            ;
+    request = channel_request(buffer, RTM_DELLINK, 0, &header, sizeof(header));
+    mnl_attr_put_strz(request, IFLA_IFNAME, device_name(tag, name));
+    (void)channel_order(&kernel->route, request);
+}
+
+struct tags {
+    unsigned count;
+    uint32_t items[TAGS_MAX];
+};
+
+static void add_tag(struct tags *tags, uint32_t tag)
+{
+    for (unsigned i = 0; i < tags->count; i++)
+        if (tags->items[i] == tag)
+            return;
+    if (tags->count < TAGS_MAX)
+        tags->items[tags->count++] = tag;
+}
+
+static int note_rule(const struct nlmsghdr *answer, void *arg)
+{
+    const struct channel_nest all = channel_attributes(answer, sizeof(struct fib_rule_hdr));
+
+    if (all.items[FRA_PRIORITY] != NULL && all.items[FRA_TABLE] != NULL &&
+        mnl_attr_get_u32(all.items[FRA_PRIORITY]) == RULE_PRIORITY &&
+        (mnl_attr_get_u32(all.items[FRA_TABLE]) & ~TAG_MASK) == TABLE_BASE)
+        add_tag(arg, mnl_attr_get_u32(all.items[FRA_TABLE]) & TAG_MASK);
+    return MNL_CB_OK;
+}
+
+static int note_device(const struct nlmsghdr *answer, void *arg)
+{
+    struct kernel_link link;
+
+    if (kernel_link_parse((struct nlmsghdr *)(uintptr_t)answer, &link) &&
+        kernel_name_is_parking(link.name))
+        add_tag(arg, (uint32_t)strtoul(link.name + strlen(KERNEL_PARKING_PREFIX), NULL, 16));
+    return MNL_CB_OK;
+}
+
+int parking_sweep(struct channels *kernel, bool all)
+{
+    const struct fib_rule_hdr rules = {.family = AF_UNSPEC};
+    const struct ifinfomsg links = {.ifi_family = AF_UNSPEC};
+    _Alignas(struct nlmsghdr) char buffer[256];
+    struct tags tags = {0};
+    int left = 0;
+    const int result = channel_ask(
+        &kernel->route, channel_request(buffer, RTM_GETLINK, NLM_F_DUMP, &links, sizeof(links)),
+        note_device, &tags);
+
+    if (result < 0)
+        return result;
+    (void)channel_ask(&kernel->route,
+                      channel_request(buffer, RTM_GETRULE, NLM_F_DUMP, &rules, sizeof(rules)),
+                      note_rule, &tags);
+    for (unsigned i = 0; i < tags.count; i++) {
+        struct survey survey = {.tag = tags.items[i]};
+
+        if (all || run_survey(&kernel->route, &survey) == 0)
+            parking_remove(kernel, tags.items[i]);
+        else
+            left++;
+    }
+    return left;
+}

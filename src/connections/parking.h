@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: MIT
+/*
+ * parking: lets a former holder serve the connections of a VIP without owning the address.
+ *
+ *   ip rule add pref 7112 iif eth0 ipproto tcp lookup TABLE      and for UDP and ICMP; not for ARP
+ *   ip route add local 192.168.4.3 dev vipgossipXXXXXX table TABLE
+ *   ip addr add 192.168.4.3/32 dev vipgossipXXXXXX valid_lft 10  without its route in table local
+ *
+ * An IPv4 socket can send only while its address is on some device. That device stays down, which
+ * hides it from routing daemons. IPv6 needs only rule and route. Addresses and routes expire; the
+ * rules and the device have no effect without them. XXXXXX and TABLE follow from the first address.
+ */
+#ifndef CONNECTIONS_PARKING_H
+#define CONNECTIONS_PARKING_H
+
+#include "place.h"
+
+struct parking {
+    bool has[CONF_ADDRESSES_MAX]; /* which addresses of the VIP, from 0 */
+    char interface[16];           /* packets arrive there; empty: not known yet */
+    uint32_t ifindex;
+};
+
+/* Returns the number that names the device and the routing table of a VIP. */
+uint32_t parking_tag(struct vip_ref vip);
+
+/* Parks the addresses for so long, or renews and repairs them. 0 or -errno. */
+int parking_set(struct channels *kernel, struct vip_ref vip, const struct parking *parking,
+                uint32_t life_s);
+
+/* Finds what an earlier run has parked. Returns the seconds that are left, or 0. */
+uint32_t parking_find(struct channels *kernel, struct vip_ref vip, struct parking *ret);
+
+void parking_remove(struct channels *kernel, uint32_t tag);
+
+/* Removes the devices and rules of any VIP, configured or not, whose addresses have expired; with
+ * `all`, the others too. Returns how many are left, or -errno. */
+int parking_sweep(struct channels *kernel, bool all);
+
+#endif

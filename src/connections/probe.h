@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: MIT
+/*
+ * probe: frames that test the path from a holder to a former holder [SPEC C5]. The kernel of the
+ * former holder replies to them, so they work while its daemon is stopped.
+ */
+#ifndef CONNECTIONS_PROBE_H
+#define CONNECTIONS_PROBE_H
+
+#include "place.h"
+
+#define PROBE_ECHO_ID 0x7667
+
+enum probe_kind {
+    PROBE_ARP,  /* the host is there */
+    PROBE_ECHO, /* it accepts packets for the VIP and can reply; a firewall may hide this */
+    /* A frame with a client's source address passes the network. These get no reply: the daemon of
+     * the former holder sees them. */
+    PROBE_FOREIGN_IPV4,
+    PROBE_FOREIGN_IPV6,
+    PROBE_NONE,
+};
+#define PROBE_REPLY_KINDS 2
+
+/* Opens a socket that sends probes and receives what probe_receive() knows. It, or -errno. */
+int probe_open(uint32_t ifindex);
+
+void probe_send_foreign(int fd, const struct place *place, struct vip_ref vip,
+                        const struct list_host *to);
+void probe_send_requests(int fd, const struct place *place, struct vip_ref vip,
+                         const struct list_host *to);
+
+/* Receives one frame, and stores its sender. Returns an enum probe_kind, or -errno. */
+int probe_receive(int fd, struct vip_ref vip, uint8_t ret_mac[static KERNEL_MAC_BYTES]);
+
+#endif

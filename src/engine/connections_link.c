@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: MIT
+#include "engine/connections_link.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "core/action.h"
+#include "ipc/checker.h"
+
+/* Messages in one turn of the loop, so that lists delay no heartbeat. */
+#define MESSAGES_MAX 16U
+
+/* The longest that a stop waits for a handover. */
+#define BUSY_MAX_NS (4 * NS_PER_S)
+
+#define VIP_BIT(vip) (UINT32_C(1) << (vip))
+
+_Static_assert(IPC_NODE_NONE == NODE_NONE && IPC_COUNT_UNKNOWN == KEPT_UNKNOWN &&
+                   (int)IPC_OBSTACLE_COUNT == (int)OBSTACLE_OLD_RELEASE,
+               "the core and the messages agree");
+
+static void on_poll(uv_poll_t *poll, int status, int events);
+
+/* Every VIP that ever had an order gets an error. */
+static void lose(struct connections_link *link)
+{
+    link->gone = true;
+    (void)uv_poll_stop(&link->poll);
+    for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
+        link->unsent |= link->orders[vip].type != 0 ? VIP_BIT(vip) : 0;
+    }
+}
+
+static void flush(struct connections_link *link)
+{
+    if (link->gone) {
+        return;
+    }
+    while (link->unsent != 0) {
+        const struct ipc_keep_order *order = &link->orders[__builtin_ctz(link->unsent)];
+
+        if (ipc_packet_send(link->fd, order, sizeof *order) != 0) {
+            break; /* any error but a full socket shows as an end of file */
+        }
+        link->unsent &= link->unsent - 1;
+    }
+    (void)uv_poll_start(&link->poll, link->unsent != 0 ? UV_READABLE | UV_WRITABLE : UV_READABLE,
+                        on_poll);
+}
+
+static void take_report(struct connections_link *link, const struct ipc_keep_report *report)
+{
+    const uint8_t vip = report->vip;
+    struct event event = {.type = EVENT_KEPT,
+                          .kept = {.vip = vip,
+                                   .serves = report->serves != 0,
+                                   .count = report->count,
+                                   .error = -report->error,
+                                   .obstacle = (enum kept_obstacle)report->obstacle,
+                                   .obstacle_node = report->obstacle_node,
+                                   .forwarded = report->forwarded,
+                                   .until = {report->until_ns}}};
+
+    if (link->orders[vip].type == 0 || report->sequence != link->orders[vip].sequence) {
+        return; /* the report on the newest order follows */
+    }
+    if (report->is_preparing == 0) {
+        link->release_by[vip] = (struct mono){0};
+    }
+    if (report->is_busy == 0) {
+        link->busy &= ~VIP_BIT(vip);
+    }
+    link->handlers.report(link->handlers.arg, &event);
+}
+
+static void on_poll(uv_poll_t *poll, int status, int events)
+{
+    struct connections_link *link = poll->data;
+
+    if (status == 0 && (events & UV_WRITABLE) != 0) {
+        flush(link);
+    }
+    for (unsigned n = 0; n < MESSAGES_MAX && !link->gone; n++) {
+        union ipc_keep_message message;
+        const long length = ipc_packet_receive(link->fd, &message, sizeof message);
+
+        if (length == -EAGAIN) {
+            return;
+        }
+        if (length <= 0 || !ipc_keep_is_valid(&message, (size_t)length) ||
+            message.type == IPC_KEEP_ORDER) {
+            lose(link);
+        } else if (message.type == IPC_KEEP_REPORT) {
+            take_report(link, &message.report);
+        } else {
+            link->handlers.parcel(link->handlers.arg, &message.parcel);
+        }
+    }
+}
+
+int connections_link_open(struct connections_link *link, uv_loop_t *loop, int fd,
+                          const struct connections_link_handlers *handlers)
+{
+    int error;
+
+    *link = (struct connections_link){.fd = fd, .gone = fd < 0, .handlers = *handlers};
+    if (fd < 0) {
+        return 0;
+    }
+    error = uv_poll_init(loop, &link->poll, fd);
+    link->poll.data = link;
+    return error != 0 ? error : uv_poll_start(&link->poll, UV_READABLE, on_poll);
+}
+
+void connections_link_close(struct connections_link *link)
+{
+    if (link->fd >= 0) {
+        uv_close((uv_handle_t *)&link->poll, NULL);
+    }
+}
+
+static void queue(struct connections_link *link, uint8_t vip, const char *interface)
+{
+    struct ipc_keep_order *order = &link->orders[vip];
+
+    (void)snprintf(order->interface, sizeof order->interface, "%s", interface);
+    order->sequence++;
+    link->unsent |= VIP_BIT(vip);
+    flush(link);
+}
+
+void connections_link_order(struct connections_link *link, const struct keep_order *order,
+                            struct connections_link_vip vip, struct mono now)
+{
+    link->orders[order->vip] =
+        (struct ipc_keep_order){.type = IPC_KEEP_ORDER,
+                                .vip = order->vip,
+                                .holds = order->holds,
+                                .serves = order->serves,
+                                .adopts = order->adopts,
+                                .is_last = order->is_last,
+                                .move = order->move,
+                                .successor = order->successor,
+                                .standby = order->standby,
+                                .vip_id = vip.id,
+                                .sequence = link->orders[order->vip].sequence,
+                                .others = order->others,
+                                .until_ns = order->until.ns};
+    if (order->release_by.ns != 0 || !order->serves) {
+        link->release_by[order->vip] = order->release_by;
+    }
+    if (order->is_last) {
+        link->busy |= VIP_BIT(order->vip);
+        link->busy_until = mono_add(now, BUSY_MAX_NS);
+    }
+    queue(link, order->vip, vip.interface);
+}
+
+void connections_link_relocate(struct connections_link *link, uint8_t vip, const char *interface)
+{
+    if (link->orders[vip].type != 0 && strcmp(link->orders[vip].interface, interface) != 0) {
+        queue(link, vip, interface);
+    }
+}
+
+void connections_link_parcel(struct connections_link *link, const struct ipc_keep_parcel *parcel)
+{
+    if (!link->gone && link->unsent == 0) {
+        (void)ipc_packet_send(link->fd, parcel, ipc_keep_parcel_size(parcel));
+    }
+}
+
+bool connections_link_defers(struct connections_link *link, uint8_t vip)
+{
+    if (link->gone || link->release_by[vip].ns == 0) {
+        return false;
+    }
+    link->deferred |= VIP_BIT(vip);
+    return true;
+}
+
+void connections_link_cancel(struct connections_link *link, uint8_t vip)
+{
+    link->deferred &= ~VIP_BIT(vip);
+    link->release_by[vip] = (struct mono){0};
+}
+
+uint32_t connections_link_due(struct connections_link *link, struct mono now)
+{
+    uint32_t due = 0;
+
+    while (link->gone && link->unsent != 0) {
+        const uint8_t vip = (uint8_t)__builtin_ctz(link->unsent);
+
+        link->unsent &= ~VIP_BIT(vip);
+        take_report(link, &(struct ipc_keep_report){
+                              .vip = vip, .sequence = link->orders[vip].sequence, .error = -ESRCH});
+    }
+    for (uint32_t left = link->deferred; left != 0; left &= left - 1) {
+        const uint8_t vip = (uint8_t)__builtin_ctz(left);
+
+        if (mono_reached(now, link->release_by[vip])) {
+            connections_link_cancel(link, vip);
+            due |= VIP_BIT(vip);
+        }
+    }
+    return due;
+}
+
+bool connections_link_is_busy(const struct connections_link *link, struct mono now)
+{
+    return link->busy != 0 && !mono_reached(now, link->busy_until);
+}
+
+struct mono connections_link_deadline(const struct connections_link *link)
+{
+    struct mono ret = MONO_NEVER;
+
+    for (uint32_t left = link->deferred; left != 0; left &= left - 1) {
+        ret = mono_min(ret, link->release_by[__builtin_ctz(left)]);
+    }
+    return ret;
+}

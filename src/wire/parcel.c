@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: MIT
+#include "wire/parcel.h"
+
+#include <string.h>
+
+#include "check.h"
+#include "datagram.h"
+#include "replay.h"
+
+#define CONTENTS_OFFSET (DATAGRAM_MAX - WIRE_PARCEL_MAX)
+
+bool wire_is_parcel(const uint8_t *bytes, size_t length)
+{
+    return datagram_is_parcel(bytes, length);
+}
+
+bool wire_seal_parcel(struct wire *wire, const struct core *core, const struct wire_parcel *parcel,
+                      struct datagram *ret)
+{
+    const struct keyring *keyring = &wire->keyring;
+    CHECK(parcel->contents.length <= WIRE_PARCEL_MAX);
+    if (parcel->peer >= keyring->node_count || core_member_incarnation(core, parcel->peer) == 0)
+        return false;
+
+    const struct header header = {.cluster = keyring->cluster,
+                                  .sender = keyring->node_id[keyring->self],
+                                  .receiver = keyring->node_id[parcel->peer],
+                                  .incarnation = wire->incarnation,
+                                  .counter = ++wire->parcel_counter,
+                                  .is_parcel = true};
+    datagram_put(ret->bytes + DATAGRAM_HEADER, 8, core_member_incarnation(core, parcel->peer));
+    memcpy(ret->bytes + CONTENTS_OFFSET, parcel->contents.bytes, parcel->contents.length);
+    ret->length = (uint16_t)(CONTENTS_OFFSET + parcel->contents.length);
+    datagram_seal(ret, keyring, parcel->peer, &header);
+    wire->sent++;
+    return true;
+}
+
+static enum drop check_addressing(const struct keyring *keyring, const struct header *header,
+                                  uint8_t sender)
+{
+    if (header->cluster != keyring->cluster)
+        return DROP_CLUSTER;
+    if (sender == keyring->self)
+        return DROP_REFLECTED;
+    if (sender == NODE_NONE)
+        return DROP_SENDER;
+    return header->receiver == keyring->node_id[keyring->self] ? DROP_NONE : DROP_RECEIVER;
+}
+
+/* The sender's incarnation may have ended: a node that stops sends its list after it has left. */
+static enum drop admit(struct wire *wire, const struct core *core, struct keyring_span datagram,
+                       uint8_t *ret_sender)
+{
+    struct header header;
+    enum drop drop = datagram_read_parcel_header(datagram.bytes, datagram.length, &header);
+    if (drop != DROP_NONE)
+        return drop;
+    if (datagram.length < CONTENTS_OFFSET)
+        return DROP_TOO_SHORT;
+    const uint8_t sender = core_node_index(core, header.sender);
+    drop = check_addressing(&wire->keyring, &header, sender);
+    if (drop != DROP_NONE)
+        return drop;
+
+    struct keyring_span parts[2];
+    datagram_mac_parts(datagram.bytes, datagram.length, parts);
+    if (!keyring_mac_is_good(&wire->keyring, sender, parts, &header.mac))
+        return DROP_MAC;
+    if (header.incarnation == 0 || header.incarnation != core_member_incarnation(core, sender) ||
+        datagram_get(datagram.bytes + DATAGRAM_HEADER, 8) != wire->incarnation)
+        return DROP_DEAD_INCARNATION;
+
+    struct replay_window *window = &wire->peers[sender].parcels;
+    if (window->incarnation != header.incarnation)
+        *window = replay_empty(header.incarnation);
+    if (!replay_is_new(window, header.counter))
+        return DROP_REPLAYED;
+    replay_accept(window, header.counter);
+    *ret_sender = sender;
+    return DROP_NONE;
+}
+
+enum drop wire_open_parcel(struct wire *wire, const struct core *core, struct keyring_span datagram,
+                           struct wire_parcel *ret)
+{
+    const enum drop drop = admit(wire, core, datagram, &ret->peer);
+    wire->received++;
+    if (drop != DROP_NONE) {
+        wire->drops[drop]++;
+        return drop;
+    }
+    ret->contents =
+        (struct keyring_span){datagram.bytes + CONTENTS_OFFSET, datagram.length - CONTENTS_OFFSET};
+    return DROP_NONE;
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: MIT
+/* What the engine and the connections process accept from each other. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+
+#include <cmocka.h>
+
+#include "ipc/connections.h"
+
+#include <errno.h>
+
+/* The message is valid at this length and no other, or not at all. */
+static void expect(const union ipc_keep_message *message, size_t size, bool is_valid)
+{
+    for (size_t length = 0; length <= sizeof(*message) + 1; length++)
+        assert_int_equal(ipc_keep_is_valid(message, length), is_valid && length == size);
+}
+
+static void test_every_field_of_an_order_has_a_range(void **state)
+{
+    static const struct ipc_keep_order orders[] = {
+        {.vip = CONF_VIPS_MAX - 1, .serves = 1, .adopts = 1, .standby = IPC_NODE_NONE},
+        {.vip = CONF_VIPS_MAX},
+        {.holds = 2},
+        {.serves = 2},
+        {.is_last = 2},
+        {.adopts = 1},
+        {.successor = CONF_NODES_MAX},
+        {.standby = CONF_NODES_MAX},
+        {.interface = {'n', 'o', ' ', 'e', 'n', 'd', ' ', 'i', 'n', ' ', 's', 'i', 'g', 'h', 't',
+                       '!'}},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof(orders) / sizeof(orders[0]); i++) {
+        union ipc_keep_message message = {.order = orders[i]};
+        message.order.type = IPC_KEEP_ORDER;
+        expect(&message, sizeof(message.order), i == 0);
+    }
+}
+
+static void test_every_field_of_a_report_has_a_range(void **state)
+{
+    static const struct ipc_keep_report reports[] = {
+        {.serves = 1, .is_busy = 1, .obstacle = IPC_OBSTACLE_UNREACHABLE, .error = -EPERM},
+        {.vip = CONF_VIPS_MAX},
+        {.serves = 2},
+        {.is_preparing = 2},
+        {.is_busy = 2},
+        {.obstacle = IPC_OBSTACLE_COUNT},
+        {.obstacle_node = CONF_NODES_MAX},
+        {.error = 1},
+        {.error = INT32_MIN},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof(reports) / sizeof(reports[0]); i++) {
+        union ipc_keep_message message = {.report = reports[i]};
+        message.report.type = IPC_KEEP_REPORT;
+        expect(&message, sizeof(message.report), i == 0);
+    }
+}
+
+static void test_a_parcel_names_a_node_and_its_own_length(void **state)
+{
+    union ipc_keep_message message = {
+        .parcel = {.type = IPC_KEEP_PARCEL, .length = IPC_PARCEL_MAX}};
+    (void)state;
+    expect(&message, sizeof(message.parcel), true);
+    message.parcel.length++;
+    expect(&message, 0, false);
+    message.parcel.length = 3;
+    expect(&message, offsetof(struct ipc_keep_parcel, bytes) + 3, true);
+    message.parcel.node = CONF_NODES_MAX;
+    expect(&message, 0, false);
+}
+
+static void test_an_unknown_type_is_not_valid(void **state)
+{
+    (void)state;
+    expect(&(union ipc_keep_message){.parcel = {.type = 0}}, 0, false);
+    expect(&(union ipc_keep_message){.parcel = {.type = IPC_KEEP_PARCEL + 1}}, 0, false);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_every_field_of_an_order_has_a_range),
+        cmocka_unit_test(test_every_field_of_a_report_has_a_range),
+        cmocka_unit_test(test_a_parcel_names_a_node_and_its_own_length),
+        cmocka_unit_test(test_an_unknown_type_is_not_valid),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

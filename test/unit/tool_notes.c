@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: MIT
+/* The notes of `vipgossip status` about kept connections. */
+#include "../../src/tool/status_notes.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdint.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+static void expect_note(const char *obstacle, const char *wanted)
+{
+    json_t *facts = json_pack("{s:s, s:[{s:s, s:{s:{s:s}}}]}", "node", "one", "vips", "name", "web",
+                              "kept_connections", "obstacles", "two", obstacle);
+    char text[1024] = "";
+    FILE *out = fmemopen(text, sizeof(text), "w");
+
+    assert_non_null(facts);
+    assert_non_null(out);
+    status_print_notes(facts, out);
+    assert_int_equal(fclose(out), 0);
+    json_decref(facts);
+    assert_non_null(strstr(text, wanted));
+    assert_string_equal(strchr(text, '\n'), "\n");
+}
+
+static void test_each_obstacle_has_one_note_with_its_cause(void **state)
+{
+    (void)state;
+    expect_note("no_reply", "because two did not reply in time");
+    expect_note("refused", "because two cannot keep connections");
+    expect_note("filtered", "foreign source address");
+    expect_note("unreachable", "did not reply to probes");
+    expect_note("old_release", "because two runs an earlier release");
+    expect_note("of_a_later_release", "could not be kept between one and two.\n");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_each_obstacle_has_one_note_with_its_cause),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

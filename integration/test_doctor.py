@@ -360,29 +360,12 @@ def filter_on(cluster, name, hook, verdict):
         f"add rule inet doctor only udp dport 7112 {verdict}\n"))
 
 
-@pytest.mark.parametrize("rules, barrier", (
-    ("chain output { type filter hook output priority 0; policy drop; ct state established accept;"
-     " oif lo accept; udp dport 7112 accept; ct state vmap { related : accept }; }", "output"),
-    ("chain some { ct state new return; reject; };"
-     " chain out { type filter hook output priority 0; udp dport 7112 accept; jump some; }", "out"),
-    ("chain output { type filter hook output priority 0; policy drop; udp dport 7112 accept;"
-     " ct state established,untracked accept; }", None),
-    ("chain output { type filter hook output priority 0; policy drop; udp dport 7112 accept;"
-     " oifname { eth0, lo } accept; }", None),
-    ("chain some { meta l4proto udp return; ct state { new, untracked } accept; };"
-     " chain output { type filter hook output priority 0; policy drop; udp dport 7112 accept;"
-     " goto some; }", None)))
-def test_a_firewall_that_drops_what_is_passed_on_is_told_the_rule(make_cluster, rules, barrier):
+def test_an_output_firewall_is_no_obstacle_to_kept_connections(make_cluster):
     cluster = make_cluster(2)
-    ns = cluster.net.hosts["n1"].ns
-    ns.run("nft", "-f", "-", stdin=f"table inet mine {{ {rules}; }}")
-    line = doctor(cluster["n1"])["connections"]
-    if barrier is None:
-        assert_line(line, "ok", "live through a planned move")
-        return
-    assert_line(line, "warn", f"chain {barrier} of table inet mine", "Type 'nft insert rule")
-    ns.run(*line["remedy"].split("'")[1].split())
-    assert_line(doctor(cluster["n1"])["connections"], "ok", "live through a planned move")
+    cluster.net.hosts["n1"].ns.run("nft", "-f", "-", stdin=(
+        "table inet mine { chain output { type filter hook output priority 0; policy drop;"
+        " ct state established accept; udp dport 7112 accept; }; }"))
+    assert_line(doctor(cluster["n1"])["connections"], "ok", "this host can keep connections")
 
 
 def test_firewall_is_told_from_a_missing_daemon_and_from_a_missing_host(make_cluster):

@@ -5,6 +5,7 @@
 
 #include "common/name.h"
 
+#include <errno.h>
 #include <string.h>
 
 #define OFFER_AGAIN_NS (20 * NS_PER_MS)
@@ -125,7 +126,10 @@ static void begin_move(struct keep *keep)
         return;
     }
     memcpy(former->parking.has, keep->place.has, sizeof(former->parking.has));
-    result = has_successor ? keep_open_probes(keep) : 0;
+    /* With a copy the VIP stays local here, and only a holder may forward (rules.h). */
+    result = keep->place.has_copy ? -EEXIST : 0;
+    if (result == 0 && has_successor)
+        result = keep_open_probes(keep);
     if (result == 0)
         result = park(keep);
     if (result < 0) {
@@ -178,9 +182,12 @@ void former_order(struct keep *keep)
     } else if (order->serves == 0 && order->holds == 0) {
         unpark(keep);
     } else if (order->serves == 0 && former->is_parked && former->unpark_ns == 0) {
-        /* The VIP is back. Removing a device takes time, and tickles or probes may be due. */
+        /* The VIP is back, or a check has failed during the release; then the list is still due. */
         settle(keep);
-        former->phase = FORMER_IDLE;
+        if (former->released_ns != 0)
+            former->phase = FORMER_IDLE;
+        else if (former->phase == FORMER_OFFERING)
+            enter(keep, FORMER_LISTING, REMOVAL_MAX_NS);
     }
     if (order->serves != 0 && order->until_ns < former->until_ns)
         former->until_ns = order->until_ns;
@@ -252,12 +259,24 @@ static void step_offer(struct keep *keep)
     }
 }
 
+/* The packets of a client on the successor never leave that host. */
+static bool is_on_successor(const struct keep *keep, const struct flow *flow)
+{
+    const struct conf_node *node = &keep->process->conf.nodes[keep->former.peer];
+
+    for (unsigned i = 0; i < node->address_count; i++)
+        if (node->addresses[i].family == flow->family &&
+            memcmp(node->addresses[i].bytes, flow->client, flow_bytes(flow->family)) == 0)
+            return true;
+    return false;
+}
+
 static bool may_serve(struct keep *keep, const struct flow *flow)
 {
     const int index = flow_find_address(keep->vip.conf, keep->vip.index, flow->family, flow->vip);
 
     return keep->former.keeps && index >= 0 && keep->former.parking.has[index] &&
-           !place_is_local(&keep->place, keep->vip, flow) &&
+           !place_is_local(&keep->place, keep->vip, flow) && !is_on_successor(keep, flow) &&
            place_reaches(&keep->process->kernel.route, &keep->place, keep->vip, flow);
 }
 
@@ -363,6 +382,22 @@ static bool needs_confirming(struct keep *keep, size_t count)
     return is_first;
 }
 
+/* Forgets a connection that two listings in a row lack: its client may use the port again. */
+static void prune(struct flows *flows, const struct flows *found)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < flows->count; i++) {
+        struct flow flow = flows->items[i];
+        const bool was_missing = flow.owner == FLOW_RESET;
+
+        flow.owner = flows_contain(found, &flow) ? 0 : FLOW_RESET;
+        if (flow.owner == 0 || !was_missing)
+            flows->items[count++] = flow;
+    }
+    flows->count = count;
+}
+
 static void recount(struct keep *keep, const struct flows *found)
 {
     struct former *former = &keep->former;
@@ -373,6 +408,7 @@ static void recount(struct keep *keep, const struct flows *found)
             (void)flows_add(&former->flows, &found->items[i]);
         count += flows_contain(&former->flows, &found->items[i]);
     }
+    prune(&former->flows, found);
     if (needs_confirming(keep, count))
         return;
     former->is_adopted = false;
@@ -417,6 +453,9 @@ void former_step(struct keep *keep)
         step_listing(keep);
     if (former->phase == FORMER_SERVING && keep_is_due(keep, former->confirmed_ns + CONFIRMED_NS)) {
         keep_hinder(keep, former->peer, IPC_OBSTACLE_NO_REPLY);
+        /* No holder has the list, so only this host can tell the clients that wait. */
+        for (size_t i = 0; i < former->flows.count; i++)
+            sockets_abort(&keep->process->kernel.diag, &former->flows.items[i]);
         unpark(keep);
     }
     if (!former->is_parked)

@@ -102,7 +102,7 @@ static int prepare(struct keep *keep, uint8_t node, const struct list_host *host
     struct channels *kernel = &keep->process->kernel;
     int result = keep->process->kernel_error < 0 ? keep->process->kernel_error : keep_look(keep);
 
-    if (result < 0 || !keep->place.link.ethernet ||
+    if (result < 0 || !keep->place.link.ethernet || keep->place.has_copy ||
         keep->vip.conf->vips[keep->vip.index].keep_connections_ns == 0)
         return -EOPNOTSUPP;
     forget(keep, UINT64_MAX, false);
@@ -127,6 +127,9 @@ static void take_offer(struct keep *keep, uint8_t node, const struct message *of
     struct holder *holder = &keep->holder;
     struct list_host host;
 
+    /* The VIP returns before this host has listed its own connections. The offer is repeated. */
+    if (keep->former.keeps && keep->former.phase == FORMER_LISTING)
+        return;
     memcpy(&host, offer->body, sizeof(host));
     if (node != holder->offer_node || offer->serial != holder->offer_serial) {
         holder->offer_result = prepare(keep, node, &host);
@@ -180,7 +183,8 @@ static void take_handover(struct keep *keep, uint8_t node, struct list *list)
         struct flow flow = list->flows.items[i];
 
         flow.owner = flow.owner == FLOW_RESET ? FLOW_RESET : nodes[flow.owner];
-        if (flow.owner == FLOW_RESET || !flows_add(&holder->flows, &flow)) {
+        if (flow.owner == FLOW_RESET || place_is_local(&keep->place, keep->vip, &flow) ||
+            !flows_add(&holder->flows, &flow)) {
             reset_later(keep, &flow);
             continue;
         }

@@ -166,7 +166,7 @@ static void list_connections(struct process *process, uint32_t vips)
     process->wake_ns = process->now_ns;
 }
 
-/* `has_turn` false: the list waits for those of other VIPs. */
+/* Without its turn a list sends one chunk now and then, so that neither side gives up. */
 static void step_transfers(struct keep *keep, bool has_turn)
 {
     const uint64_t now_ns = keep->process->now_ns;
@@ -181,10 +181,10 @@ static void step_transfers(struct keep *keep, bool has_turn)
         keep->process->wake_ns = now_ns;
         return;
     }
-    while (has_turn && transfer_out_next(&keep->out, now_ns, &chunk))
+    while ((has_turn || now_ns >= keep->out.resend_ns) &&
+           transfer_out_next(&keep->out, now_ns, &chunk))
         keep_send(keep, keep->out.node, chunk);
-    if (has_turn)
-        (void)keep_is_due(keep, keep->out.resend_ns);
+    (void)keep_is_due(keep, keep->out.resend_ns);
 }
 
 static void report(struct keep *keep)

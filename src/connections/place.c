@@ -78,6 +78,7 @@ static void note_address(void *arg, const struct kernel_address *found)
 
     if (index >= 0) {
         place->has[index] |= is_here;
+        place->has_copy |= !is_here && found->mark != KERNEL_MARK && found->valid_s == UINT32_MAX;
         return;
     }
     if (place->own_count < PLACE_OWN_MAX && !found->is_parked)

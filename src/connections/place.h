@@ -18,6 +18,7 @@ struct place {
     struct list_host host;
     struct conf_address source;   /* an own address there, of the family of the VIP's first; or 0 */
     bool has[CONF_ADDRESSES_MAX]; /* which addresses of the VIP, from 0, are there */
+    bool has_copy;                /* another program has one of them on another interface */
     unsigned own_count;
     struct conf_address own[PLACE_OWN_MAX]; /* of the whole host, but for this VIP's */
 };

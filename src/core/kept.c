@@ -66,6 +66,8 @@ static struct keep_order order_of(const struct core *core, uint8_t vip)
     ret.vip = vip;
     ret.move = kept->move;
     if (!is_enabled(core, vip)) {
+        /* After a reload the clients that were forwarded are still to be reset. */
+        ret.holds = kept->told.holds && core->arbiters[vip].in_kernel;
         return ret;
     }
     ret.holds = core->arbiters[vip].in_kernel;

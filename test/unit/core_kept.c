@@ -549,7 +549,7 @@ static void test_a_holder_tells_why_it_stops_forwarding(void **unused)
 
     core = forwarder();
     reload(core, 0, 0);
-    assert_false(ordered().holds);
+    assert_true(ordered().holds); /* or no client would be reset */
     REPORT(core, .forwarded = NULL);
     assert_int_equal(told().reason, REASON_KEPT_EXPIRED);
     free(core);

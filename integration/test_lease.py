@@ -113,14 +113,14 @@ def switches(pid):
     return sum(int(line.split()[1]) for line in text.splitlines() if "ctxt_switches" in line)
 
 
-def announcements(cluster, many, seconds):
-    """How often n1 said so, in that time."""
+def announcements(cluster, many, seconds, enough=None):
+    """How often n1 said so, in that time or until that is often enough."""
     mac = bytes.fromhex(cluster.net.hosts["n1"].mac.replace(":", ""))
     deadline = time.monotonic() + seconds
     count = 0
     with wire.open_tap(cluster.net, "n1") as tap:
         tap.settimeout(0.2)
-        while time.monotonic() < deadline:
+        while time.monotonic() < deadline and count != enough:
             try:
                 frame = tap.recv(2048)
             except TimeoutError:
@@ -133,7 +133,7 @@ def silent_span(cluster, many, seconds=3):
     """A span in which n1 announced nothing, after the series of its takeover: how often its keeper
     ran, and what the kernel said of the addresses."""
     pid = cluster["n1"].process.pid
-    cluster.wait_until(lambda: announcements(cluster, many, 0.3) > 0, "the series goes on")
+    assert announcements(cluster, many, 25, enough=1) == 1, "the series does not go on"
     for _ in range(5):
         before, events = switches(pid), len(cluster.watch.snapshot())
         if announcements(cluster, many, seconds) == 0:

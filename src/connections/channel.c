@@ -56,7 +56,6 @@ static int send_all(const struct channel *channel, const void *bytes, size_t len
 static int begin(struct channel *channel, struct nlmsghdr *request)
 {
     request->nlmsg_seq = ++channel->sequence;
-    channel->interrupted = false;
     return send_all(channel, request, request->nlmsg_len);
 }
 
@@ -85,7 +84,6 @@ static int go_on(struct channel *channel, mnl_cb_t visit, void *arg)
             continue; /* to a question of before */
         if (message->nlmsg_type == NLMSG_ERROR || message->nlmsg_type == NLMSG_DONE)
             return read_end(message);
-        channel->interrupted |= (message->nlmsg_flags & NLM_F_DUMP_INTR) != 0;
         if (visit != NULL)
             (void)visit(message, arg);
     }

@@ -18,7 +18,6 @@ struct channel {
     int fd;
     int bus;
     uint32_t sequence;
-    bool interrupted; /* something changed during a dump, which may have left things out */
 };
 
 /* Messages that the kernel carries out one after the other; those of nftables all or none. */

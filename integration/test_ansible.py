@@ -377,7 +377,7 @@ def test_what_is_built_is_installed_and_then_upgraded(fleet, way):
                        vipgossip_vips=[{"name": "other", "address": "10.77.0.101"}])
     alone["vipgossip"]["hosts"] = {"n4": fleet.host_vars(4)}
     good(fleet.play("deploy", inventory=alone))
-    file = source / "src/engine/engine.c"
+    file = source / "src/daemon/engine/engine.c"
     file.write_text(file.read_text().replace('"version " VG_VERSION', '"edition " VG_VERSION'))
     good(fleet.play("upgrade", inventory=alone))
     assert "edition " in fleet.hosts["n4"].tool("events").stdout

@@ -33,7 +33,7 @@ format)
 cppcheck)
     need cppcheck
     set --
-    for include in src/*/include; do
+    for include in src/core/include src/*/*/include; do
         set -- "$@" -I "$include"
     done
     cppcheck --quiet --std=c11 --error-exitcode=1 --inline-suppr --max-configs=4 -j "$(nproc)" \

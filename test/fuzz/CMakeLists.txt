@@ -50,25 +50,25 @@ add_custom_target(fuzzers)
 vg_fuzzer(ingress LENGTH 1401 SOURCES ingress.c LINK wire_fixture)
 vg_fuzzer(sealed LENGTH 2048 SOURCES sealed.c core_guard.c core_guard_votes.c
           MUTATOR sealed_mutator.c
-          LINK vg_core vg_wire PkgConfig::SODIUM PRIVATE wire
+          LINK vg_core vg_wire PkgConfig::SODIUM PRIVATE lib/wire
           OPTIONS LINKER:--wrap=crypto_sign_detached LINKER:--wrap=crypto_sign_verify_detached)
 vg_fuzzer(core LENGTH 2048 SOURCES core.c core_draw.c core_guard.c core_guard_votes.c
-          LINK vg_core vg_wire PRIVATE wire)
+          LINK vg_core vg_wire PRIVATE lib/wire)
 vg_fuzzer(conf LENGTH 4096 SOURCES conf.c conf_guard.c LINK vg_conf vg_engine
-          PRIVATE conf)
+          PRIVATE lib/conf)
 vg_fuzzer(environment LENGTH 2048 SOURCES environment.c conf_guard.c LINK vg_conf vg_engine
-          PRIVATE conf)
+          PRIVATE lib/conf)
 # Its own netlink, packets and time.
 vg_fuzzer(keeper LENGTH 1024 SOURCES keeper.c fake_kernel.c quiet_log.c LINK vg_keeper
-          PRIVATE keeper OPTIONS LINKER:--wrap=poll LINKER:--wrap=__poll_chk
+          PRIVATE daemon/keeper OPTIONS LINKER:--wrap=poll LINKER:--wrap=__poll_chk
           LINKER:--wrap=clock_gettime LINKER:--wrap=if_nametoindex
           LINKER:--wrap=if_indextoname LINKER:--wrap=will_send LINKER:--wrap=launch_reap)
 # The linker's names for what it wraps begin with two underscores.
 set_source_files_properties(keeper.c fake_kernel.c sealed.c PROPERTIES
   COMPILE_OPTIONS "$<$<C_COMPILER_ID:Clang>:-Wno-reserved-identifier>")
 vg_fuzzer(link LENGTH 1024 SOURCES link.c core_guard.c core_guard_votes.c LINK vg_engine vg_wire
-          PRIVATE wire)
+          PRIVATE lib/wire)
 vg_fuzzer(control LENGTH 1024 SOURCES control.c LINK vg_engine vg_tool)
 vg_fuzzer(import LENGTH 4096 SOURCES import.c LINK vg_import)
 vg_fuzzer(archive LENGTH 992 SOURCES archive.c LINK vg_ipc vg_tool)
-vg_fuzzer(parcel LENGTH 1400 SOURCES parcel.c LINK vg_connections PRIVATE connections)
+vg_fuzzer(parcel LENGTH 1400 SOURCES parcel.c LINK vg_conns PRIVATE daemon/conns)

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""vipgossip.conf(5) against the tables of src/conf: the same keys in the same sections, the same
+"""vipgossip.conf(5) against the tables of src/lib/conf: the same keys in the same sections, the same
 environment variables.
 
 Usage: keys.py ROOT. One line per difference; exit 1 if there is one.
@@ -40,14 +40,14 @@ def differences(what, code, manual):
 def main():
     root = pathlib.Path(sys.argv[1])
     manual = (root / "src/man/vipgossip.conf.5").read_text(encoding="utf-8")
-    environment = (root / "src/conf/conf_environment.c").read_text(encoding="utf-8")
+    environment = (root / "src/lib/conf/conf_environment.c").read_text(encoding="utf-8")
     code = {}
     for source in ("conf_section.c", "conf_health.c"):
-        code |= keys_of_code((root / "src/conf" / source).read_text(encoding="utf-8"))
+        code |= keys_of_code((root / "src/lib/conf" / source).read_text(encoding="utf-8"))
     documented = keys_of_manual(manual)
     found = []
     if code.keys() != SECTIONS.keys() or not all(code.values()):
-        found.append(f"the tables of src/conf are {sorted(code)}, not {sorted(SECTIONS)}")
+        found.append(f"the tables of src/lib/conf are {sorted(code)}, not {sorted(SECTIONS)}")
     for table, heading in SECTIONS.items():
         found += differences(heading, code.get(table, set()), documented.get(heading, set()))
     variables = {"VIPGOSSIP_" + name for name in re.findall(r'\{PREFIX "(\w+)"', environment)}

@@ -58,7 +58,7 @@ MUTANTS = {
     "seq is not compared": {
         "core/receive.c": [("    if (record->seq <= member->seq) {",
                                "    if (record->seq == member->seq) {")],
-        "wire/ingress.c": [("record->seq <= core_member_seq(arrival->core, node)",
+        "lib/wire/ingress.c": [("record->seq <= core_member_seq(arrival->core, node)",
                             "record->seq == core_member_seq(arrival->core, node)")]},
     "leaving is ignored": {"core/receive.c": [(
         "    if ((member->record.flags & RECORD_LEAVING) != 0) {",
@@ -165,24 +165,24 @@ MUTANTS = {
     "what another program removed stays away": {"core/address.c": [(
         "    vip_put_back(core, vip);\n    arbiter->adding = true;",
         "    vip_order(core, vip, ACTION_ANNOUNCE);\n    arbiter->adding = true;")]},
-    "wire: no replay window": {"wire/replay.c": [(
+    "wire: no replay window": {"lib/wire/replay.c": [(
         "    if (counter > window->newest)\n        return true;\n    uint64_t age",
         "    if (counter != 0)\n        return true;\n    uint64_t age")]},
-    "wire: the MAC is not looked at": {"wire/ingress.c": [(
+    "wire: the MAC is not looked at": {"lib/wire/ingress.c": [(
         "    if (keyring_mac_is_good(", "    if (true || keyring_mac_is_good(")]},
     "wire: the receiver is not looked at": {
-        "wire/ingress.c": [(
+        "lib/wire/ingress.c": [(
             "    return arrival->header.receiver == self ? DROP_NONE : DROP_RECEIVER;",
             "    return DROP_NONE;")],
-        "wire/keyring.c": [(
+        "lib/wire/keyring.c": [(
             "    bool a_first = memcmp(a, b, KEY_BYTES) < 0;",
             "    static const uint8_t same[KEY_BYTES];\n"
             "    shared = a = b = same;\n"
             "    bool a_first = memcmp(a, b, KEY_BYTES) < 0;")]},
-    "wire: a relayed record without its age": {"wire/egress.c": [(
+    "wire: a relayed record without its age": {"lib/wire/egress.c": [(
         "    if (put_record(packing, record, age_ns))",
         "    age_ns = 0;\n    if (put_record(packing, record, age_ns))")]},
-    "wire: nothing is relayed": {"wire/egress.c": [(
+    "wire: nothing is relayed": {"lib/wire/egress.c": [(
         "        if (record->incarnation != 0 &&\n",
         "        if (record->incarnation == 0 &&\n")]},
     "VIPs stand in the same order in every file": {"core/members.c": [(
@@ -215,7 +215,7 @@ QUORUM = {
             ("(!same || claim->seq < promise->seq)", "!same")],
         "core/receive.c": [("    if (record->seq <= member->seq) {",
                                "    if (record->seq == member->seq) {")],
-        "wire/ingress.c": [("record->seq <= core_member_seq(arrival->core, node)",
+        "lib/wire/ingress.c": [("record->seq <= core_member_seq(arrival->core, node)",
                             "record->seq == core_member_seq(arrival->core, node)")]},
     "M5: grants count though it was released since": {"core/lease.c": [
         ("    __builtin_memset(lease->granted, 0, sizeof lease->granted);\n", ""),
@@ -287,7 +287,7 @@ UNITS = {
             "    arbiter->ever_held &= reload->nodes == 0;\n", "")]},
     },
     "wire_reload": {
-        "counters of who comes back start over": {"wire/wire.c": [(
+        "counters of who comes back start over": {"lib/wire/wire.c": [(
             "(struct wire_peer){.counter = wire->first_counter}",
             "(struct wire_peer){.counter = 1}")]},
     },
@@ -440,13 +440,13 @@ UNITS = {
             "vip, IN_STATE(VIP_HOLDING)")]},
     },
     "keeper_voted": {
-        "a slewed clock ends an abstention": {"keeper/voted.c": [(
+        "a slewed clock ends an abstention": {"daemon/keeper/voted.c": [(
             "abstain_ms + abstain_ms / 8", "abstain_ms")]},
-        "a note of the last run but one stays": {"keeper/voted.c": [(
+        "a note of the last run but one stays": {"daemon/keeper/voted.c": [(
             "    return unlink(path) < 0 && errno != ENOENT ? -errno : 0;", "    return 0;")]},
     },
     "keeper_vip": {
-        "a failed renewal is for all addresses alike": {"keeper/vip.c": [(
+        "a failed renewal is for all addresses alike": {"daemon/keeper/vip.c": [(
             "    vip->too_long = true; /* some of them may have been renewed for less */\n", "")]},
     },
     "core_suspicion": {
@@ -511,15 +511,15 @@ UNITS = {
             " ||\n        !voters_are_known(core, grant->voters)", "")]},
     },
     "conf_change": {
-        "voters go in any number with the last VIP in mode quorum": {"conf/conf_change.c": [(
+        "voters go in any number with the last VIP in mode quorum": {"lib/conf/conf_change.c": [(
             "    if (quorum_name(reload->before) == NULL && quorum_name(after) == NULL)",
             "    if (quorum_name(after) == NULL)")]},
-        "an address leaves mode quorum under another name": {"conf/conf_change.c": [(
+        "an address leaves mode quorum under another name": {"lib/conf/conf_change.c": [(
             "(now->mode != CONF_QUORUM && was->mode != CONF_QUORUM)",
             "now->mode != CONF_QUORUM")]},
     },
     "engine_mapping": {
-        "an address is added for less than the kernel counts in": {"engine/mapping.c": [(
+        "an address is added for less than the kernel counts in": {"daemon/engine/mapping.c": [(
             "lateness_ns == 0 ? 0 : lateness_ns + NS_PER_S", "lateness_ns")]},
     },
     "core_group": {
@@ -560,13 +560,13 @@ UNITS = {
             "core->steady_beats < NEWS_BEATS ||", "false ||")]},
     },
     "renewal": {
-        "any token will do": {"wire/chain.c": [(
+        "any token will do": {"lib/wire/chain.c": [(
             "return memcmp(walk.token, known->token, TOKEN_BYTES) == 0;", "return true;")]},
-        "what is sent once is known": {"wire/egress.c": [(
+        "what is sent once is known": {"lib/wire/egress.c": [(
             "#define TOLD_TIMES 2", "#define TOLD_TIMES 1")]},
-        "a changed record is renewed": {"wire/egress.c": [(
+        "a changed record is renewed": {"lib/wire/egress.c": [(
             "           memcmp(bytes, own->bytes, own->length) == 0;", "           true;")]},
-        "who restarts knows what it was told": {"wire/ingress.c": [(
+        "who restarts knows what it was told": {"lib/wire/ingress.c": [(
             "wire->peers[arrival.sender].told_times = 0;", "(void)0;")]},
     },
     "core_clients": {

@@ -264,7 +264,7 @@ class Hook(unittest.TestCase):
 
 class Manual(unittest.TestCase):
     def test_has_every_keyword_that_import_knows(self):
-        source = (ROOT / "src/import/keyword.c").read_text(encoding="utf-8")
+        source = (ROOT / "src/cli/import/keyword.c").read_text(encoding="utf-8")
         manual = (ROOT / "docs/KEEPALIVED.md").read_text(encoding="utf-8")
         known = re.findall(r'^    \{"(\w+)", (?:TAKEN|LEFT_OUT|LOOK),', source, re.M)
         self.assertGreaterEqual(len(known), 100)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 
 # vg_library(NAME SOURCES file... [LINK arrow...])
-# One static library per folder. Its public headers are src/NAME/include/NAME/*.h; private ones lie
+# One static library per folder. Its public headers are in include/NAME there; private ones lie
 # beside the sources. LINK names every library whose headers it may include, and no other is seen.
 function(vg_library NAME)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINK" ${ARGN})

@@ -4,7 +4,7 @@
  */
 #include "doctor.h"
 
-#include "connections/trial.h"
+#include "conns/trial.h"
 #include "tool/facts.h"
 
 #include <errno.h>

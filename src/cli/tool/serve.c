@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * `vipgossip serve`: becomes the program that speaks HTTP (src/serve).
+ * `vipgossip serve`: becomes the program that speaks HTTP (src/cli/serve).
  */
 #include "launch/launch.h"
 #include "tool/command.h"

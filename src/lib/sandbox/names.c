@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The names come from the headers of the build system (src/sandbox/CMakeLists.txt): libseccomp
+ * The names come from the headers of the build system (src/lib/sandbox/CMakeLists.txt): libseccomp
  * knows them too, but allocates, which a signal handler must not do.
  */
 #include "sandbox/sandbox.h"

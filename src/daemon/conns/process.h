@@ -2,7 +2,7 @@
 #ifndef CONNECTIONS_PROCESS_H
 #define CONNECTIONS_PROCESS_H
 
-#include "connections/connections.h"
+#include "conns/connections.h"
 
 /* A new configuration, as it crosses the socketpair. */
 struct process_setup {

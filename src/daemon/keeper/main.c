@@ -10,7 +10,7 @@
 
 #include "conf/alike.h"
 #include "conf/environment.h"
-#include "connections/connections.h"
+#include "conns/connections.h"
 #include "log/log.h"
 #include "sandbox/sandbox.h"
 

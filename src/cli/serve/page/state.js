@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* What the page knows, and what all parts of it share. The parts are one script, in the order of
- * src/serve/CMakeLists.txt. */
+ * src/cli/serve/CMakeLists.txt. */
 
 'use strict';
 const HOUR = 3600e3;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The keeper's side. */
-#include "connections/connections.h"
+#include "conns/connections.h"
 
 #include "legacy.h"
 #include "parking.h"

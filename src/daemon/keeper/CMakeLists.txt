@@ -5,7 +5,7 @@ vg_library(keeper
           neighbours.c netlink.c netlink_route.c network.c notify.c options.c order.c outbox.c
           probe.c realtime.c reload.c request.c routes.c serve.c sibling.c spread.c start.c twin.c
           updates.c vip.c voted.c wait.c will.c
-  LINK vg_conf vg_connections vg_host vg_ipc vg_launch vg_log vg_sandbox vg_steward PkgConfig::NL)
+  LINK vg_conf vg_conns vg_host vg_ipc vg_launch vg_log vg_sandbox vg_steward PkgConfig::NL)
 
 add_executable(vipgossipd main.c)
 target_link_libraries(vipgossipd PRIVATE vg_keeper)

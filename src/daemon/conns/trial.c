@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "connections/trial.h"
+#include "conns/trial.h"
 
 #include "table.h"
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-vg_library(connections
+vg_library(conns
   SOURCES channel.c connections.c flows.c former.c holder.c keep.c legacy.c list.c message.c
           parking.c place.c probe.c process.c rules.c segment.c sockets.c state.c table.c tickle.c
           tracked.c transfer.c trial.c

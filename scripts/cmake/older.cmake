@@ -7,7 +7,7 @@ foreach(HEADER sys/pidfd.h linux/landlock.h)
   get_filename_component(NAME ${HEADER} NAME_WE)
   check_include_file(${HEADER} VG_HAS_${NAME})
   if(NOT VG_HAS_${NAME})
-    include_directories(BEFORE src/cmake/older/${NAME})
+    include_directories(BEFORE scripts/cmake/older/${NAME})
   endif()
 endforeach()
 

@@ -6,7 +6,7 @@
 #ifndef KEEPER_SERVE_H
 #define KEEPER_SERVE_H
 
-#include "connections/connections.h"
+#include "conns/connections.h"
 
 #include <poll.h>
 

@@ -103,9 +103,9 @@ static void note_unruled(const struct doctor *doctor, const char *unit, struct u
     if (doctor_mentions(doctor, RULES, unit, found) || strstr(unruled->list, quoted) != NULL)
         return;
     unruled->count++;
-    if (used + strlen(quoted) + 2 < sizeof(unruled->list))
-        (void)snprintf(unruled->list + used, sizeof(unruled->list) - used, "%s%s",
-                       used > 0 ? ", " : "", quoted);
+    const size_t room = sizeof(unruled->list) - used;
+    if ((size_t)snprintf(unruled->list + used, room, "%s%s", used > 0 ? ", " : "", quoted) >= room)
+        unruled->list[used] = '\0';
 }
 
 static void say_unruled(const struct doctor *doctor, const struct unruled *unruled,

@@ -229,7 +229,7 @@ static const char *with_default(struct plan *plan, const char *word, const char 
 {
     const size_t name = strncmp(word, "${", 2) == 0 ? strspn(word + 2, NAME_BYTES) : 0;
 
-    return name > 0 && word[2 + name] == '}'
+    return name > 0 && name <= CONF_VARIABLE_MAX && word[2 + name] == '}'
                ? pool_format(plan->pool, "${%.*s:-%s}", (int)name, word + 2, placeholder)
                : placeholder;
 }

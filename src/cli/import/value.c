@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "conf/conf.h"
+
 #define DIGITS_MAX 7 /* of a number: more are out of every range, and cannot overflow */
 
 const struct statement *value_find(const struct statement *section, const char *keyword)
@@ -43,7 +45,7 @@ bool value_variable(const char *at, struct value_variable *ret)
     while (isalnum((unsigned char)at[name]) != 0 || at[name] == '_')
         name++;
     ret->word = at + name + 2;
-    if (name == 2 || strncmp(at + name, ":-", 2) != 0)
+    if (name == 2 || name - 2 > CONF_VARIABLE_MAX || strncmp(at + name, ":-", 2) != 0)
         return false;
     ret->word_length = strcspn(ret->word, "}\\");
     ret->length = name + 2 + ret->word_length + 1;

@@ -9,8 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define VARIABLE_MAX 128
-
 static int skip_blanks(struct conf_scanner *scanner);
 static size_t blank_length(const struct conf_scanner *scanner);
 static void skip_line(struct conf_scanner *scanner);
@@ -230,7 +228,7 @@ int conf_token_text(const struct conf_place *place, const struct conf_token *tok
 static const char *expand(const struct conf_place *place, const char *at, const char *end,
                           struct conf_string *ret)
 {
-    char name[VARIABLE_MAX] = "";
+    char name[CONF_VARIABLE_MAX + 1] = "";
     const char *begin = at + 2;
     size_t length = 0;
     while (isalnum((unsigned char)begin[length]) != 0 || begin[length] == '_')

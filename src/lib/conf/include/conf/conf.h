@@ -19,6 +19,7 @@
 #define CONF_ADDRESSES_MAX 1000 /* addresses of all VIPs together */
 #define CONF_PATHS_MAX     4    /* addresses of one node */
 #define CONF_NAME_MAX      63   /* bytes of a name, without the NUL */
+#define CONF_VARIABLE_MAX  127  /* bytes of NAME in ${NAME}, without the NUL */
 #define CONF_PATH_MAX      255  /* bytes of a file path, without the NUL */
 #define CONF_STATE_DIR     "/var/lib/vipgossip"
 #define CONF_FILE_DEFAULT  "/etc/vipgossip/vipgossip.conf"

@@ -108,6 +108,14 @@ void kept_init(struct core *core, uint8_t vip)
                                     .told = no_order};
 }
 
+/* One bad result is enough: `fall` guards against needless moves, but a needless reset only costs
+ * the clients what a plain move would have. */
+static bool is_suspect(const struct core *core, uint8_t vip)
+{
+    const struct group_fitness fitness = group_fitness(core, vip);
+    return fitness.has_failed || fitness.is_falling;
+}
+
 /* In a split brain the other holder has connections of its own already, and nothing may delay the
  * release. An interface without a MAC address, such as lo, has no link to forward on. */
 static bool may_keep(const struct core *core, uint8_t vip, enum reason reason)
@@ -115,7 +123,7 @@ static bool may_keep(const struct core *core, uint8_t vip, enum reason reason)
     return span_ns(core, vip) != 0 &&
            (reason == REASON_BETTER_CLAIMS || reason == REASON_STOPPING) &&
            !core->arbiters[vip].link_down && core->conflicts[vip].own != MAC_NONE &&
-           !group_fitness(core, vip).has_failed;
+           !is_suspect(core, vip);
 }
 
 /* The address has to be gone well before its deadline, which is not extended any more. */
@@ -210,7 +218,7 @@ static enum reason why_serving_ends(const struct core *core, uint8_t vip)
     if (mono_reached(core->now, kept->until)) {
         return REASON_KEPT_EXPIRED;
     }
-    if (group_fitness(core, vip).has_failed) {
+    if (is_suspect(core, vip)) {
         return REASON_KEPT_UNHEALTHY;
     }
     /* An earlier release would forward by guesswork to any node whose record has a count. */

@@ -274,9 +274,11 @@ UNITS = {
     },
     "core_kept": {
         "a sick node keeps its connections": {"core/kept.c": [(
-            "!group_fitness(core, vip).has_failed;", "true;")]},
+            "!is_suspect(core, vip);", "true;")]},
         "a check that fails after the move ends nothing": {"core/kept.c": [(
-            "if (group_fitness(core, vip).has_failed) {", "if (false) {")]},
+            "if (is_suspect(core, vip)) {", "if (false) {")]},
+        "kept connections wait for fall": {"core/kept.c": [(
+            "fitness.has_failed || fitness.is_falling;", "fitness.has_failed;")]},
         "packets go to a dead node": {"core/kept.c": [(
             "core->members[node].state == MEMBER_DEAD", "false")]},
         "an earlier release is told of connections": {"core/kept.c": [(

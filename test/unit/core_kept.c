@@ -284,6 +284,17 @@ static void test_a_check_that_fails_later_ends_the_serving(void **unused)
     }
 }
 
+static void test_the_first_bad_result_ends_the_serving(void **unused)
+{
+    (void)unused;
+    struct core *core = after_move(checking_holder(0));
+    core->config.checks[0].fall = 3;
+    step(core, 0, (struct event){.type = EVENT_CHECK, .check = {.passed = false}});
+    assert_int_equal(core->health[0].state, CHECK_OK);
+    assert_serving_ended(core, REASON_KEPT_UNHEALTHY);
+    free(core);
+}
+
 static void test_a_split_brain_ends_with_a_plain_move(void **unused)
 {
     (void)unused;
@@ -567,6 +578,7 @@ int main(void)
         cmocka_unit_test(test_serving_ends_when_the_vip_comes_back),
         cmocka_unit_test(test_a_move_after_a_failed_check_is_plain),
         cmocka_unit_test(test_a_check_that_fails_later_ends_the_serving),
+        cmocka_unit_test(test_the_first_bad_result_ends_the_serving),
         cmocka_unit_test(test_a_split_brain_ends_with_a_plain_move),
         cmocka_unit_test(test_a_move_from_a_link_that_is_down_is_plain),
         cmocka_unit_test(test_a_move_from_an_interface_without_a_mac_address_is_plain),

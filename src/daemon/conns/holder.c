@@ -11,9 +11,11 @@
 /* Without a chunk of the list for so long, the window closes. */
 #define WINDOW_NS (2 * NS_PER_S)
 
-#define PROBE_EVERY_NS (250 * NS_PER_MS)
+/* ARP goes out in every round. Pings go slower, because firewalls often limit their rate. */
+#define PROBE_EVERY_NS (100 * NS_PER_MS)
+#define ECHO_ROUNDS    3
+#define CONFIRM_ROUNDS 10
 #define MISSES_MAX     6
-#define CONFIRM_ROUNDS 4
 
 /* The record of a new owner may arrive after its offer. */
 #define RECORD_GRACE_NS (500 * NS_PER_MS)
@@ -140,7 +142,8 @@ static void take_offer(struct keep *keep, uint8_t node, const struct message *of
      * firewall is in the way, and later ones must get one too. */
     if (holder->offer_result == 0 && keep->probe_fd >= 0) {
         probe_send_foreign(keep->probe_fd, &keep->place, keep->vip, &host);
-        probe_send_requests(keep->probe_fd, &keep->place, keep->vip, &host);
+        probe_send_echo(keep->probe_fd, &keep->place, keep->vip, &host);
+        probe_send_arp(keep->probe_fd, &keep->place, &host);
     }
     keep_send(keep, node,
               (struct message){.type = MESSAGE_READY,
@@ -272,26 +275,32 @@ void holder_replied(struct keep *keep, const uint8_t *mac, enum probe_kind kind)
     }
 }
 
-/* Counts a round. True if a kind of probe has stopped getting replies, or none ever got one. */
-static bool has_failed(struct owner *owner)
+/* True if a kind of probe has stopped getting replies, or none ever got one. */
+static bool has_failed(const struct owner *owner)
 {
     unsigned silent = 0;
     bool failed = false;
 
     for (unsigned kind = 0; kind < PROBE_REPLY_KINDS; kind++) {
-        if (owner->misses[kind] < MISSES_MAX) {
-            owner->misses[kind]++;
-            continue;
+        if (owner->misses[kind] > MISSES_MAX) {
+            silent++;
+            failed |= owner->has_replied[kind];
         }
-        silent++;
-        failed |= owner->has_replied[kind];
     }
     return failed || silent == PROBE_REPLY_KINDS;
+}
+
+/* Counts the probe that is about to go out as missed; its reply clears the count. */
+static void count_probe(struct owner *owner, enum probe_kind kind)
+{
+    if (owner->misses[kind] <= MISSES_MAX)
+        owner->misses[kind]++;
 }
 
 static void probe_owners(struct keep *keep)
 {
     struct holder *holder = &keep->holder;
+    const bool pings = holder->round % ECHO_ROUNDS == 0;
     const bool confirms = holder->round++ % CONFIRM_ROUNDS == 0;
     struct kernel_link link;
 
@@ -304,12 +313,17 @@ static void probe_owners(struct keep *keep)
     for (uint64_t left = holder->active; left != 0; left &= left - 1) {
         const uint8_t node = (uint8_t)__builtin_ctzll(left);
 
+        count_probe(&holder->owners[node], PROBE_ARP);
+        if (pings)
+            count_probe(&holder->owners[node], PROBE_ECHO);
         if (has_failed(&holder->owners[node])) {
             keep_hinder(keep, node, IPC_OBSTACLE_UNREACHABLE);
             holder_drop(keep, NODE_BIT(node));
             continue;
         }
-        probe_send_requests(keep->probe_fd, &keep->place, keep->vip, &holder->hosts[node]);
+        probe_send_arp(keep->probe_fd, &keep->place, &holder->hosts[node]);
+        if (pings)
+            probe_send_echo(keep->probe_fd, &keep->place, keep->vip, &holder->hosts[node]);
         if (confirms)
             keep_send(keep, node, (struct message){.type = MESSAGE_FORWARDING});
     }

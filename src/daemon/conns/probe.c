@@ -117,16 +117,21 @@ void probe_send_foreign(int fd, const struct place *place, struct vip_ref vip,
     }
 }
 
-void probe_send_requests(int fd, const struct place *place, struct vip_ref vip,
-                         const struct list_host *to)
+void probe_send_echo(int fd, const struct place *place, struct vip_ref vip,
+                     const struct list_host *to)
 {
-    static const uint8_t none[4];
     const struct segment_ends ends = {place->source.family, place->source.bytes,
                                       vip_ref_address(vip, 0)->bytes, htons(PROBE_ECHO_ID), 0};
-    struct frame frame;
 
     if (place->source.family != 0)
         send_packet(fd, place, to, &ends);
+}
+
+void probe_send_arp(int fd, const struct place *place, const struct list_host *to)
+{
+    static const uint8_t none[4];
+    struct frame frame;
+
     if (memcmp(to->ipv4, none, sizeof(none)) == 0)
         return;
     frame_arp_probe(place->host.mac, to->ipv4, &frame);

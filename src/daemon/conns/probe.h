@@ -26,8 +26,9 @@ int probe_open(uint32_t ifindex);
 
 void probe_send_foreign(int fd, const struct place *place, struct vip_ref vip,
                         const struct list_host *to);
-void probe_send_requests(int fd, const struct place *place, struct vip_ref vip,
-                         const struct list_host *to);
+void probe_send_echo(int fd, const struct place *place, struct vip_ref vip,
+                     const struct list_host *to);
+void probe_send_arp(int fd, const struct place *place, const struct list_host *to);
 
 /* Receives one frame, and stores its sender. Returns an enum probe_kind, or -errno. */
 int probe_receive(int fd, struct vip_ref vip, uint8_t ret_mac[static KERNEL_MAC_BYTES]);

@@ -33,6 +33,14 @@ static bool is_better_kept(const struct core *core, uint8_t vip, uint8_t claiman
            voters_would_refuse(core, vip, claimant);
 }
 
+static enum reason why_nobody_is_elected(const struct core *core, uint8_t vip)
+{
+    if (group_fitness(core, vip).lacks_role) {
+        return REASON_ROLE_LOST;
+    }
+    return group_is_elsewhere(core, vip) ? REASON_GROUP : REASON_UNHEALTHY;
+}
+
 static void hold(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -52,13 +60,13 @@ static void hold(struct core *core, uint8_t vip)
         return;
     }
     if (elected == NODE_NONE) {
-        vip_release(core, vip, NODE_NONE,
-                    group_is_elsewhere(core, vip) ? REASON_GROUP : REASON_UNHEALTHY);
+        vip_release(core, vip, NODE_NONE, why_nobody_is_elected(core, vip));
         return;
     }
     const struct record_vip *entry = members_entry(core, elected, vip);
     if (entry->state == VIP_CLAIMING && !is_better_kept(core, vip, elected)) {
-        vip_release(core, vip, elected, REASON_BETTER_CLAIMS);
+        vip_release(core, vip, elected,
+                    group_fitness(core, vip).lacks_role ? REASON_ROLE_LOST : REASON_BETTER_CLAIMS);
     }
 }
 

@@ -220,7 +220,8 @@ static enum reason claim_reason(const struct core *core, uint8_t vip)
             return REASON_HANDED_OVER;
         }
         if (election_tier(core, vip, holder) <= election_tier(core, vip, core->config.self)) {
-            return REASON_PREFERRED;
+            bool is_ready = members_entry(core, holder, vip)->ready != VIP_READY_NO;
+            return is_ready ? REASON_PREFERRED : REASON_HOLDER_NOT_READY;
         }
         return election_tier(core, vip, holder) == TIER_DRAINED ? REASON_HOLDER_DRAINED
                                                                 : REASON_HOLDER_UNHEALTHY;

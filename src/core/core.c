@@ -233,7 +233,7 @@ static void take(struct core *core, const struct event *event)
         core->drained_vips = event->drain.vips;
         break;
     case EVENT_CHECK:
-        health_result(core, event->check.check, event->check.passed);
+        health_result(core, event->check.check, event->check.passed, event->check.is_final);
         break;
     case EVENT_SWARM:
         swarm_take(core, event->swarm.check, event->swarm.report);

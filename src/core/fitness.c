@@ -30,6 +30,16 @@ static bool concerns(const struct core_check *check, uint8_t vip)
     return check->is_general || (check->vips & BIT(vip)) != 0;
 }
 
+static bool is_role(const struct core *core, uint8_t check)
+{
+    return (core->config.roles & BIT(check)) != 0;
+}
+
+static bool decides_health(const struct core *core, uint8_t check)
+{
+    return core->config.checks[check].weight == 0 && !is_role(core, check);
+}
+
 bool fitness_swarm_is(const struct core *core, uint8_t vip, enum availability availability)
 {
     const struct swarm *swarm = &core->swarm;
@@ -86,7 +96,7 @@ bool fitness_of_node(const struct core *core)
 {
     for (uint8_t check = 0; check < core->config.check_count; check++) {
         const struct core_check *config = &core->config.checks[check];
-        if (config->weight == 0 && config->is_general && !passes(core, check)) {
+        if (decides_health(core, check) && config->is_general && !passes(core, check)) {
             return false;
         }
     }
@@ -97,12 +107,26 @@ bool fitness_of_vip(const struct core *core, uint8_t vip)
 {
     for (uint8_t check = 0; check < core->config.check_count; check++) {
         const struct core_check *config = &core->config.checks[check];
-        if (config->weight == 0 && !config->is_general && concerns(config, vip) &&
+        if (decides_health(core, check) && !config->is_general && concerns(config, vip) &&
             !passes(core, check)) {
             return false;
         }
     }
     return true;
+}
+
+/* Trust in a new check lets a node keep a VIP, but not take one. */
+bool fitness_lacks_role(const struct core *core, uint8_t vip)
+{
+    for (uint8_t check = 0; check < core->config.check_count; check++) {
+        const struct health *health = &core->health[check];
+        bool keeps = fitness_is_trusted(health) && core->arbiters[vip].state == VIP_HOLDING;
+        if (is_role(core, check) && concerns(&core->config.checks[check], vip) &&
+            health->state != CHECK_OK && !keeps) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool fitness_has_failed(const struct core *core, uint8_t vip)

@@ -12,7 +12,9 @@ bool fitness_is_pending(const struct core *core, uint8_t vip);
 /* Healthy by the checks for every VIP and by those for this one. */
 bool fitness_of_node(const struct core *core);
 bool fitness_of_vip(const struct core *core, uint8_t vip);
-/* Has a check of that VIP failed, with a weight or without? */
+/* Does a role check of that VIP say that it does not belong here? */
+bool fitness_lacks_role(const struct core *core, uint8_t vip);
+/* Has any check of that VIP failed, also one with a weight or a role? */
 bool fitness_has_failed(const struct core *core, uint8_t vip);
 /* The priority, with the weights of the checks that fail. */
 uint8_t fitness_priority(const struct core *core, uint8_t vip);

@@ -35,6 +35,7 @@ static void add(const struct core *core, uint8_t vip, struct group_fitness *sum)
     sum->is_rising |= fitness_has(core, vip, CHECK_FAILED, true);
     sum->is_down |= fitness_has(core, vip, CHECK_FAILED, false);
     sum->is_healthy &= fitness_of_vip(core, vip);
+    sum->lacks_role |= fitness_lacks_role(core, vip);
     sum->has_failed |= fitness_has_failed(core, vip);
     sum->is_drained |= (core->drained_vips & BIT(vip)) != 0;
     sum->is_drained_in_swarm |= fitness_swarm_is(core, vip, AVAILABILITY_DRAINED);

@@ -11,7 +11,8 @@ struct group_fitness {
     bool is_rising;  /* a check has failed, but its newest result is a pass */
     bool is_down;    /* a check has failed, and so has its newest run */
     bool is_healthy; /* but for the checks that are for every VIP */
-    bool has_failed; /* any check, also one with a weight */
+    bool lacks_role; /* a role check does not pass */
+    bool has_failed; /* any check, also one with a weight or a role */
     bool is_drained; /* by a person, but for a node that is drained for every VIP */
     bool is_drained_in_swarm;
     bool is_delayed; /* `preempt_delay` runs */

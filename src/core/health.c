@@ -2,8 +2,9 @@
 /*
  * health: what the checks say about this node. A check that is for every VIP makes the node
  * unhealthy, one that is for some makes it unhealthy for these; one with a weight changes the
- * priority instead. A check begins with neither: it has to pass `rise` times in a row before the
- * node claims anything, and has failed with the first result that says so [SPEC R55..R57].
+ * priority instead, and one with a role says where its VIPs belong. A check begins with neither: it
+ * has to pass `rise` times in a row before the node claims anything, and has failed with the first
+ * result that says so [SPEC R55..R57].
  */
 #include "health.h"
 
@@ -47,7 +48,7 @@ static unsigned fall_of(const struct core_check *config, const struct health *he
     return fitness_believed(health) == CHECK_UNKNOWN ? 1 : config->fall;
 }
 
-void health_result(struct core *core, uint8_t check, bool passed)
+void health_result(struct core *core, uint8_t check, bool passed, bool is_final)
 {
     ASSERT(check < core->config.check_count);
     const struct core_check *config = &core->config.checks[check];
@@ -63,7 +64,8 @@ void health_result(struct core *core, uint8_t check, bool passed)
         return;
     }
     health->streak++;
-    if (health->streak >= (passed ? config->rise : fall_of(config, health))) {
+    if (passed ? health->streak >= config->rise
+               : is_final || health->streak >= fall_of(config, health)) {
         set_state(core, check, said, passed ? REASON_CHECK_OK : REASON_CHECK_FAILED);
     }
 }

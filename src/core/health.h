@@ -7,7 +7,7 @@
 void health_init(struct core *core);
 /* Nothing is known of the check yet; an empty slot passes. */
 void health_begin(struct core *core, uint8_t check);
-void health_result(struct core *core, uint8_t check, bool passed);
+void health_result(struct core *core, uint8_t check, bool passed, bool is_final);
 void health_timer(struct core *core);
 struct mono health_deadline(const struct core *core);
 

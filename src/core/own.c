@@ -28,6 +28,12 @@ uint64_t own_holdings(const struct core *core)
     return ret;
 }
 
+static bool fails_open(const struct core_config *config, uint8_t vip)
+{
+    enum fail_open own = config->vips[vip].fail_open;
+    return own == FAIL_OPEN_DEFAULT ? config->fail_open : own == FAIL_OPEN_YES;
+}
+
 /* Wherever the group of the VIP is. A node in its hello counts as ready, so that others do not
  * claim before it and hand over at once. */
 static enum vip_ready ready(const struct core *core, uint8_t vip, const struct group_fitness *group)
@@ -45,7 +51,7 @@ static enum vip_ready ready(const struct core *core, uint8_t vip, const struct g
     }
     bool is_fit = fitness_of_node(core) && group->is_healthy && !core->drained &&
                   !group->is_drained && !group->is_drained_in_swarm;
-    if (!config->fail_open && !is_fit) {
+    if (group->lacks_role || (!is_fit && !fails_open(config, vip))) {
         return VIP_READY_NO;
     }
     /* No holder should give way to a node that is about to fail or to be refused [SPEC R79, R93].

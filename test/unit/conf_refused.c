@@ -216,7 +216,8 @@ static void test_unknown_keys_are_refused_with_what_was_meant(void **state)
          "f.conf:1: colour: unknown key, allowed are " TOP_KEYS},
         {"vip \"v\" { vrid = 1 }",
          "f.conf:1: vrid: unknown key of a section vip, allowed are address, interface, mode, "
-         "preempt, preempt_delay, lease, kernel_lease, announce_refresh, keep_connections, "
+         "preempt, preempt_delay, fail_open, lease, kernel_lease, announce_refresh, "
+         "keep_connections, "
          "allow_two_servers, tickle, source, route, service, service_stop_timeout, group, nodes, "
          "node"},
         {GOOD "vip \"w\" { address = 192.168.4.4\n node \"a\" {\n weight = 1 } }",
@@ -224,7 +225,7 @@ static void test_unknown_keys_are_refused_with_what_was_meant(void **state)
          "are priority"},
         {"vip \"v\" {\n interval = 1s }",
          "f.conf:2: interval: unknown key of a section vip, it stands outside of sections; allowed "
-         "are address, interface, mode, preempt, preempt_delay, lease, kernel_lease, "
+         "are address, interface, mode, preempt, preempt_delay, fail_open, lease, kernel_lease, "
          "announce_refresh, keep_connections, allow_two_servers, tickle, source, route, service, "
          "service_stop_timeout, group, nodes, node"},
     };

@@ -189,6 +189,65 @@ static void test_a_check_for_one_vip_concerns_no_other(void **state)
     assert_int_equal(entry(1)->ready, VIP_READY_NO);
 }
 
+static void test_a_vip_has_its_own_fail_open(void **state)
+{
+    static const struct core_check checks[] = {{1, 1, 0, true, 0}};
+
+    (void)state;
+    begin(checks, 1);
+    core.config.vips[1].fail_open = FAIL_OPEN_NO;
+    result(0, false);
+    assert_int_equal(entry(0)->ready, VIP_READY_YES);
+    assert_int_equal(entry(1)->ready, VIP_READY_NO);
+    core.config.fail_open = false;
+    core.config.vips[1].fail_open = FAIL_OPEN_YES;
+    own_compose(&core);
+    assert_int_equal(entry(0)->ready, VIP_READY_NO);
+    assert_int_equal(entry(1)->ready, VIP_READY_YES);
+}
+
+static void test_a_node_without_the_role_is_healthy_and_not_ready(void **state)
+{
+    static const struct core_check checks[] = {{1, 1, 0, true, 0}, {1, 1, 0, false, 2}};
+
+    (void)state;
+    begin(checks, 2);
+    core.config.roles = BIT(0) | BIT(1);
+    result(0, true);
+    result(1, false);
+    assert_int_equal(entry(0)->ready, VIP_READY_YES);
+    assert_int_equal(entry(1)->ready, VIP_READY_NO);
+    assert_int_equal(entry(1)->unhealthy, 0);
+    result(0, false);
+    assert_int_equal(entry(0)->ready, VIP_READY_NO);
+    assert_true(is_healthy());
+}
+
+static void test_a_role_check_that_a_reload_adds_has_to_pass_before_a_claim(void **state)
+{
+    static const struct core_check checks[] = {{1, 1, 0, true, 0}};
+
+    (void)state;
+    begin(checks, 1);
+    core.config.roles = BIT(0);
+    core.health[0].trusted = true;
+    core.arbiters[0].state = VIP_HOLDING;
+    own_compose(&core);
+    assert_int_equal(entry(0)->ready, VIP_READY_YES);
+    assert_int_equal(entry(1)->ready, VIP_READY_NO);
+}
+
+static void test_a_final_failure_counts_at_once(void **state)
+{
+    static const struct core_check checks[] = {{1, 3, 0, true, 0}};
+
+    (void)state;
+    begin(checks, 1);
+    result(0, true);
+    step((struct event){.type = EVENT_CHECK, .check = {.is_final = true}});
+    assert_int_equal(core.health[0].state, CHECK_FAILED);
+}
+
 static void test_weights_add_up_and_the_priority_stays_within_1_and_255(void **state)
 {
     static const struct core_check checks[] = {
@@ -278,6 +337,10 @@ int main(void)
         cmocka_unit_test(test_a_check_that_rises_and_falls_silent_has_failed_after_a_while),
         cmocka_unit_test(test_results_count_after_rise_or_fall_and_the_first_bad_one_at_once),
         cmocka_unit_test(test_a_check_for_one_vip_concerns_no_other),
+        cmocka_unit_test(test_a_vip_has_its_own_fail_open),
+        cmocka_unit_test(test_a_node_without_the_role_is_healthy_and_not_ready),
+        cmocka_unit_test(test_a_role_check_that_a_reload_adds_has_to_pass_before_a_claim),
+        cmocka_unit_test(test_a_final_failure_counts_at_once),
         cmocka_unit_test(test_weights_add_up_and_the_priority_stays_within_1_and_255),
         cmocka_unit_test(test_checks_without_a_result_have_failed_after_a_while),
         cmocka_unit_test(test_each_check_has_a_patience_of_its_own),

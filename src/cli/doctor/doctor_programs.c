@@ -4,6 +4,7 @@
  */
 #include "doctor.h"
 #include "tool/facts.h"
+#include "tool/problems.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -180,7 +181,7 @@ void doctor_checks(const struct doctor *doctor, struct doctor_line *line)
 
     json_array_foreach(checks, i, item)
     {
-        if (facts_is_true(item, "ok"))
+        if (facts_is_true(item, "ok") || problems_is_idle_role(item))
             ok++;
         else if (json_is_false(json_object_get(item, "ok")))
             say_failed(doctor, item, line);

@@ -68,8 +68,8 @@ static const char *const node_keys[] = {
 };
 
 static const char *const check_keys[] = {
-    "name",   "ok",          "detail",     "since_ms", "kind", "heard_ms",
-    "streak", "interval_ms", "timeout_ms", "weight",   "vips", NULL,
+    "name",        "ok",         "detail", "since_ms", "kind", "heard_ms", "streak",
+    "interval_ms", "timeout_ms", "weight", "vips",     "role", "error",    NULL,
 };
 
 static json_t *map_in_order(json_t *map, const char *const keys[]);

@@ -173,7 +173,7 @@ static void judge_check(const struct view *view, const json_t *check)
             "check %s counts as failed on %s, because it has had no result since the start: "
             "read the log of vipgossipd for what it says of the checker",
             name, view->self);
-    else if (facts_is_false(check, "ok"))
+    else if (facts_is_false(check, "ok") && !problems_is_idle_role(check))
         problems_add(view, STATUS_WARNING, "check %s fails on %s (%s): mend what it looks at", name,
                      view->self, detail);
     if (heard_ms > patience_ms && !view->checker_lost)

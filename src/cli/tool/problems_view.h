@@ -61,6 +61,8 @@ struct copy_text problems_copy(const struct view *view, const struct copy *copy)
 void problems_find_vip(const struct view *view, const json_t *vip);
 /* Another program has the VIP, on a node. True if nobody holds it for that reason. */
 bool problems_find_taken(const struct view *view, const json_t *vip);
+/* Is a VIP without a holder because its role check passes nowhere? True if that was said. */
+bool problems_find_role(const struct view *view, const json_t *vip);
 /* A node under whose name two daemons run, or NULL; it explains strange hosts and moves. */
 const json_t *problems_find_doubled(const struct view *view);
 void problems_say_doubled(const struct view *view);

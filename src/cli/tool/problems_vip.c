@@ -446,7 +446,7 @@ void problems_find_vip(const struct view *view, const json_t *vip)
         explained = judge_conflict(view, vip);
     explained = (!explained && judge_faults(view, vip)) || explained;
     explained = judge_majority(view, vip) || explained;
-    if (!explained && answered_by == NULL)
+    if (!explained && answered_by == NULL && !problems_find_role(view, vip))
         judge_vacancy(view, vip);
     judge_tier(view, vip);
     judge_service(view, vip);

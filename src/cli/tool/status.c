@@ -393,6 +393,8 @@ static void add_check_state(struct table *table, const json_t *check)
 {
     if (facts_is_true(check, "ok"))
         table_add(table, COLOUR_NONE, "ok");
+    else if (problems_is_idle_role(check))
+        table_add(table, COLOUR_NONE, "not here");
     else if (facts_is_false(check, "ok"))
         table_add(table, COLOUR_RED, "failed");
     else if (facts_number(check, "streak") > 0)
@@ -410,6 +412,8 @@ static void add_check_effect(struct table *table, const json_t *check)
     const size_t count = json_array_size(vips);
     char text[160] = "unhealthy";
 
+    if (facts_is_true(check, "role"))
+        (void)snprintf(text, sizeof(text), "no candidate");
     if (weight != 0)
         (void)snprintf(text, sizeof(text), "priority %+" PRId64, weight);
     if (vip == NULL)

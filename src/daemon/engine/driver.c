@@ -141,13 +141,15 @@ void driver_on_result(void *arg, const struct ipc_result *result)
     struct engine *engine = arg;
     struct checker_note *note;
     struct event event = {.type = EVENT_CHECK,
-                          .check = {.passed = result->outcome == IPC_OUTCOME_OK}};
+                          .check = {.passed = result->outcome == IPC_OUTCOME_OK,
+                                    .is_final = result->outcome == IPC_OUTCOME_GONE}};
 
     if (!find_check(engine, result->check, result->generation, &event.check.check)) {
         return;
     }
     note = &engine->checks[event.check.check];
     note->heard = true;
+    note->is_error = result->outcome == IPC_OUTCOME_ERROR;
     note->heard_at = clock_now();
     memcpy(note->detail, result->detail, sizeof note->detail);
     if (result->outcome != IPC_OUTCOME_UNKNOWN) {

@@ -564,7 +564,7 @@ static void pack_check(const struct facts *facts, uint8_t index, struct pack *pa
     struct check_view view;
 
     core_view_check(facts->core, index, facts->now, &view);
-    pack_map(pack, 11);
+    pack_map(pack, 13);
     pack_key_text(pack, "name", check->name);
     pack_key_text(pack, "kind", conf_check_kind_name((enum conf_check_kind)check->kind));
     if (view.state == CHECK_UNKNOWN) {
@@ -581,6 +581,8 @@ static void pack_check(const struct facts *facts, uint8_t index, struct pack *pa
     pack_key_uint(pack, "interval_ms", check->interval_ns / NS_PER_MS);
     pack_key_uint(pack, "timeout_ms", check->timeout_ns / NS_PER_MS);
     pack_key_int(pack, "weight", check->weight);
+    pack_key_bool(pack, "role", check->role);
+    pack_key_bool(pack, "error", note->is_error);
     pack_check_vips(facts, check, pack);
 }
 

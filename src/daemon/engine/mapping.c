@@ -26,6 +26,9 @@ static void map_vip(const struct conf *conf, uint8_t self, uint8_t index, struct
     ret->addresses = conf_vip_addresses_hash(conf, index);
     ret->address_count = vip->address_count;
     ret->mode = vip->mode == CONF_QUORUM ? VIP_QUORUM : VIP_AVAILABLE;
+    ret->fail_open = vip->fail_open == conf->fail_open ? FAIL_OPEN_DEFAULT
+                     : vip->fail_open                  ? FAIL_OPEN_YES
+                                                       : FAIL_OPEN_NO;
     ret->preempt = vip->preempt;
     ret->preempt_delay_ns = vip->preempt_delay_ns;
     ret->lease_ns = vip->lease_ns;
@@ -76,6 +79,7 @@ void mapping_core(const struct conf *conf, uint8_t self, struct core_config *ret
         uint64_t patience_ns = conf->checks[c].timeout_ns + CHECKER_START_NS;
 
         map_check(&conf->checks[c], &ret->checks[c]);
+        ret->roles |= conf->checks[c].role ? UINT64_C(1) << c : 0;
         if (conf->checks[c].kind == CONF_CHECK_DOCKER &&
             conf->checks[c].interval_ns + conf->checks[c].timeout_ns > ret->swarm_look_ns) {
             ret->swarm_look_ns = conf->checks[c].interval_ns + conf->checks[c].timeout_ns;

@@ -61,9 +61,11 @@ static void write_log(const struct engine *engine, const struct change *change, 
         {"VIPGOSSIP_FROM", words.from},     {"VIPGOSSIP_TO", words.to},
         {"VIPGOSSIP_REASON", words.reason}, {NULL, NULL},
     };
-    const bool is_bad = (change->type == CHANGE_VIP && change->to == VIP_FAULT) ||
-                        (change->type == CHANGE_VERIFIED && change->to == VERIFIED_NO) ||
-                        (change->type == CHANGE_CHECK && change->to == CHECK_FAILED);
+    const bool is_bad =
+        (change->type == CHANGE_VIP && change->to == VIP_FAULT) ||
+        (change->type == CHANGE_VERIFIED && change->to == VERIFIED_NO) ||
+        (change->type == CHANGE_CHECK && change->to == CHECK_FAILED &&
+         (!engine->conf.checks[change->check].role || engine->checks[change->check].is_error));
     char text[TEXT_MAX];
 
     (void)text_change(&engine->conf, change, text);

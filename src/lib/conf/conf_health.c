@@ -19,7 +19,7 @@ static const struct conf_range hook_timeout_range = {100 * NS_PER_MS, 10 * NS_PE
 
 static conf_setter set_docker, set_http, set_unix_socket, set_status, set_contains, set_header,
     set_tcp, set_exec, set_process, set_interface, set_gateway, set_interval, set_timeout, set_rise,
-    set_fall, set_weight, set_vip;
+    set_fall, set_weight, set_role, set_vip;
 
 const struct conf_keyword conf_keywords_check[] = {
     {"docker", false, set_docker}, /* Docker's socket: the engine is up, its swarm active */
@@ -38,6 +38,7 @@ const struct conf_keyword conf_keywords_check[] = {
     {"rise", false, set_rise},         /* good results in a row that count */
     {"fall", false, set_fall},         /* bad ones */
     {"weight", false, set_weight},     /* added to the priority while it fails */
+    {"role", false, set_role},         /* its VIPs belong where it passes */
     {"vip", true, set_vip},            /* only for these */
     {NULL, false, NULL},
 };
@@ -74,6 +75,11 @@ int conf_check_end(struct conf_target *target, const struct conf_place *place)
     if (check->kind != CONF_CHECK_HTTP && target->only_http != NULL)
         return conf_fail(place, "\"%s\" has %s, which is for a check with http only", check->name,
                          target->only_http);
+    if (check->role && check->weight != 0)
+        return conf_fail(place,
+                         "\"%s\" has role and weight; a node without the role never holds, so "
+                         "remove one of them",
+                         check->name);
     return 0;
 }
 
@@ -373,6 +379,11 @@ static int set_weight(struct conf_target *target, const struct conf_place *place
                          WEIGHT_MAX, WEIGHT_MAX);
     check_of(target)->weight = (int16_t)(negative ? -(int)number : (int)number);
     return 0;
+}
+
+static int set_role(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    return conf_value_boolean(place, text, &check_of(target)->role);
 }
 
 static int set_vip(struct conf_target *target, const struct conf_place *place, const char *text)

@@ -26,7 +26,7 @@ static conf_setter set_node_address, set_node_priority, set_node_witness, set_no
 static conf_setter set_vip_address, set_vip_interface, set_vip_mode, set_vip_preempt,
     set_vip_preempt_delay, set_vip_lease, set_vip_kernel_lease, set_vip_announce_refresh,
     set_vip_keep_connections, set_vip_allow_two_servers, set_vip_tickle, set_vip_group,
-    set_vip_source, set_vip_route, set_vip_nodes, set_vip_node_priority;
+    set_vip_fail_open, set_vip_source, set_vip_route, set_vip_nodes, set_vip_node_priority;
 
 const struct conf_keyword conf_keywords_top[] = {
     {"cluster", false, set_cluster},                /* the name that all nodes share; required */
@@ -58,6 +58,7 @@ const struct conf_keyword conf_keywords_vip[] = {
     {"mode", false, set_vip_mode},                   /* how many votes a holder needs */
     {"preempt", false, set_vip_preempt},             /* a better node takes it from a holder */
     {"preempt_delay", false, set_vip_preempt_delay}, /* and how long after it came */
+    {"fail_open", false, set_vip_fail_open},         /* in place of that of the top level */
     {"lease", false, set_vip_lease},                 /* how long a vote is good, in mode quorum */
     {"kernel_lease", false, set_vip_kernel_lease},   /* lifetime of the address in the kernel */
     {"announce_refresh", false, set_vip_announce_refresh},   /* time between announcements */
@@ -173,6 +174,7 @@ int conf_vip_add(struct conf_draft *draft, const struct conf_place *place, const
     vip->route_first = conf->route_count;
     vip->mode = CONF_AVAILABLE;
     vip->preempt = true;
+    vip->fail_open = conf->fail_open;
     vip->lease_ns = 4 * conf->interval_ns;
     vip->kernel_lease_s = 2;
     vip->announce_refresh_ns = 60 * NS_PER_S;
@@ -380,6 +382,12 @@ static int set_vip_preempt_delay(struct conf_target *target, const struct conf_p
 {
     return conf_value_duration(place, text, preempt_delay_range,
                                &target->draft->conf.vips[target->vip].preempt_delay_ns);
+}
+
+static int set_vip_fail_open(struct conf_target *target, const struct conf_place *place,
+                             const char *text)
+{
+    return conf_value_boolean(place, text, &target->draft->conf.vips[target->vip].fail_open);
 }
 
 static int set_vip_lease(struct conf_target *target, const struct conf_place *place,

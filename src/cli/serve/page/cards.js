@@ -123,8 +123,9 @@ function nodeLine(node, age) {
 }
 
 function checkLine(check, age) {
+  const failure = check.role && !check.error ? ['', 'not here'] : ['bad', 'fails'];
   const [tone, words] =
-    check.ok === null ? ['', 'no result yet'] : check.ok ? ['good', 'passes'] : ['bad', 'fails'];
+    check.ok === null ? ['', 'no result yet'] : check.ok ? ['good', 'passes'] : failure;
   return make(
     'li',
     null,

@@ -80,6 +80,8 @@ enum action_type {
     X(MAJORITY_LOST, "the majority of the voters was lost")                                       \
     X(RETRY, "trying again after a fault")                                                        \
     X(UNHEALTHY, "this node is not fit to serve")                                                 \
+    X(ROLE_LOST, "a role check does not pass on this node")                                       \
+    X(HOLDER_NOT_READY, "the holder has lost its role, or cannot keep it")                        \
     X(HOLDER_UNHEALTHY, "the holder is not healthy")                                              \
     X(HOLDER_DRAINED, "the holder is drained")                                                    \
     X(RIVAL, "another node holds it too")                                                         \

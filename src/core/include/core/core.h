@@ -15,11 +15,19 @@ struct core_node {
     bool witness;
 };
 
+/* May an unhealthy or drained node hold a VIP that no other node can take? */
+enum fail_open {
+    FAIL_OPEN_DEFAULT, /* as core_config.fail_open says */
+    FAIL_OPEN_YES,
+    FAIL_OPEN_NO,
+};
+
 struct core_vip {
     uint32_t id;
     uint32_t addresses;     /* hash */
     uint16_t address_count; /* at least 1 */
     enum vip_mode mode;
+    enum fail_open fail_open;
     bool preempt;
     uint64_t preempt_delay_ns;
     uint64_t lease_ns;
@@ -62,6 +70,7 @@ struct core_config {
     uint8_t check_count;
     uint64_t check_patience_ns; /* an unknown check without a result for that long has failed */
     struct core_check checks[CHECKS_MAX];
+    uint64_t roles;         /* bit per check that says where its VIPs belong; it has no weight */
     uint64_t swarm_look_ns; /* a manager's word on its swarm is at most that old, on any node */
 };
 

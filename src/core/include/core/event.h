@@ -121,6 +121,7 @@ struct event {
         struct {
             uint8_t check; /* index of core_config.checks */
             bool passed;
+            bool is_final; /* a failure that counts at once, whatever `fall` is */
         } check;
         struct {
             uint8_t check; /* index of core_config.checks: the one that has asked */

@@ -37,6 +37,7 @@ struct checker_link {
 struct checker_note {
     uint32_t since; /* generation of the first configuration that has this very check */
     bool heard;
+    bool is_error;        /* its newest result is IPC_OUTCOME_ERROR */
     struct mono heard_at; /* its newest result */
     char detail[IPC_DETAIL_MAX];
 };

@@ -84,6 +84,7 @@ struct conf_vip {
     uint8_t rank; /* as that of a node */
     enum conf_mode mode;
     bool preempt;
+    bool fail_open; /* its own, or that of the top level */
     uint64_t preempt_delay_ns;
     uint64_t lease_ns;
     uint32_t kernel_lease_s; /* whole seconds; 0: off, the address has no lifetime */
@@ -116,6 +117,7 @@ struct conf_check {
     uint8_t kind; /* enum conf_check_kind */
     uint8_t rise; /* results in a row */
     uint8_t fall;
+    bool role;                  /* it says where its VIPs belong, not whether the node is healthy */
     int16_t weight;             /* added to the priority while it fails; 0: none, it makes the node
                                    unhealthy */
     uint32_t vips;              /* bit per VIP that it is for; 0: for all */

@@ -38,6 +38,8 @@
 enum ipc_outcome {
     IPC_OUTCOME_OK = 1,
     IPC_OUTCOME_FAILED,
+    IPC_OUTCOME_GONE,    /* a failure that needs no repetition to count */
+    IPC_OUTCOME_ERROR,   /* a failure of the check itself: a problem even if it is a role check */
     IPC_OUTCOME_UNKNOWN, /* it cannot be said: what was known stays */
 };
 

@@ -7,6 +7,9 @@ target_link_libraries(vipgossip-sim PRIVATE vg_cluster vg_engine vg_conf)
 target_compile_definitions(vipgossip-sim PRIVATE _GNU_SOURCE)
 set_target_properties(vipgossip-sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 install(TARGETS vipgossip-sim RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
+if(NOT VG_TESTS)
+  return()
+endif()
 
 # A short campaign in each mode; scripts/test --long sim runs a long one, and every mutant.
 add_test(NAME sim_campaign

@@ -11,6 +11,7 @@ local vipgossip = Proto("vipgossip", "vipgossip")
 
 local PORT = 7112
 local HEADER_BYTES = 48
+local PARCEL_HEADER_BYTES = 56
 local COUNTER_WILL = "18446744073709551615" -- of the last will [SPEC R44]
 local VERSION = 1
 local ELEMENTS_MAX = 64
@@ -22,6 +23,7 @@ local MODES = {[0] = "available", "quorum"}
 local AVAILABILITIES = {[0] = "unknown", "active", "pause", "drain"}
 local WORDS = {[0] = "none", "part", "whole"}
 local VERDICTS = {[0] = "granted", "promised", "deferred", "abstained", "refused"}
+local MESSAGES = {"offer", "ready", "chunk", "ack", "forwarding", "done"}
 local FLAGS = {
     {"healthy", 0x01}, {"drained", 0x02}, {"witness", 0x04}, {"leaving", 0x08},
     {"sees a majority", 0x10, "majority"},
@@ -31,6 +33,9 @@ local RECORDS_MAX, OTHERS_MAX = 12, 4
 local RECORD_BYTES_MAX = 1214
 local SIGNATURE_BYTES = 64
 local TOKEN_BYTES = 12
+local MESSAGE_HEADER_BYTES, MESSAGE_BYTES_MAX = 17, 1280
+local OFFER_BYTES = 10
+local LIST_BYTES_MAX = 3 + 18 * 64 + 38 * 262144
 
 -- Least and most of what has a range of its own [SPEC I1] to [SPEC F4]; {0, as many bits as the
 -- field has} else.
@@ -87,7 +92,7 @@ for _, flag in ipairs(FLAGS) do
     field(ProtoField.bool, "flag." .. (flag[3] or flag[1]), flag[1], 8, nil, flag[2])
 end
 field(ProtoField.uint8, "record.understands",
-      "Understands (1: renewals, 2: brief rounds, 4: a pace, 8: briefer rounds, 64: lists)",
+      "Understands (1: renewals, 4: a pace, 8: fast rounds, 64: lists)",
       base.HEX)
 field(ProtoField.bytes, "record.anchor", "Anchor of the chain that renews it")
 id_field("unheard.node", "Node")
@@ -140,6 +145,14 @@ field(ProtoField.uint32, "pace.next", "The receiver's next beat comes within (ms
 field(ProtoField.uint8, "renewal.steps", "Steps since the record was signed")
 field(ProtoField.uint8, "record.renewed", "Renewed, steps since it was signed")
 field(ProtoField.bytes, "renewal.token", "Token (not verified)")
+
+field(ProtoField.uint64, "parcel.incarnation", "Incarnation of the receiver", base.HEX)
+field(ProtoField.uint8, "parcel.type", "Message", base.DEC, MESSAGES)
+id_field("parcel.vip", "VIP")
+field(ProtoField.uint32, "parcel.serial", "Serial")
+field(ProtoField.uint32, "parcel.number", "Number")
+field(ProtoField.uint32, "parcel.total", "Total")
+field(ProtoField.bytes, "parcel.body", "Body")
 
 for _, made in pairs(fields) do
     vipgossip.fields[#vipgossip.fields + 1] = made
@@ -628,8 +641,36 @@ local function dissect_items(tvb, tree)
     return said
 end
 
+-- [SPEC C1, C2]; what is said of it in the column Info.
+local function dissect_parcel(tvb, tree)
+    local at = PARCEL_HEADER_BYTES
+    local length = tvb:len() - at
+    if length < MESSAGE_HEADER_BYTES or length > MESSAGE_BYTES_MAX then
+        mark(tree, "a parcel of %d bytes", tvb:len())
+        return "malformed"
+    end
+    tree:add(fields["parcel.incarnation"], tvb(HEADER_BYTES, 8))
+    tree:add(fields["parcel.type"], tvb(at, 1))
+    for index, name in ipairs({"vip", "serial", "number", "total"}) do
+        tree:add(fields["parcel." .. name], tvb(at + 4 * index - 3, 4))
+    end
+    local body = length - MESSAGE_HEADER_BYTES
+    if body > 0 then
+        tree:add(fields["parcel.body"], tvb(at + MESSAGE_HEADER_BYTES))
+    end
+    local name = MESSAGES[tvb(at, 1):uint()] or "unknown message"
+    local number, total = tvb(at + 9, 4):uint(), tvb(at + 13, 4):uint()
+    if name == "offer" and body < OFFER_BYTES then
+        mark(tree, "an offer with a body of %d bytes", body)
+    elseif name == "chunk" and (body == 0 or number + body > total or total > LIST_BYTES_MAX) then
+        mark(tree, "a chunk that is no part of a list")
+    end
+    return string.format("%s for VIP %08x", name, tvb(at + 1, 4):uint())
+end
+
 function vipgossip.dissector(tvb, pinfo, tree)
-    if tvb:len() < HEADER_BYTES or tvb(0, 2):string() ~= "vg" then
+    local magic = tvb:len() >= HEADER_BYTES and tvb(0, 2):string()
+    if magic ~= "vg" and magic ~= "vc" then
         return 0
     end
     pinfo.cols.protocol = "vipgossip"
@@ -643,7 +684,11 @@ function vipgossip.dissector(tvb, pinfo, tree)
         pinfo.cols.info = info .. "  version " .. tvb(2, 1):uint()
         return tvb:len()
     end
-    pinfo.cols.info = info .. "  " .. table.concat(dissect_items(tvb, subtree), "; ")
+    if magic == "vc" then
+        pinfo.cols.info = info .. "  parcel: " .. dissect_parcel(tvb, subtree)
+    else
+        pinfo.cols.info = info .. "  " .. table.concat(dissect_items(tvb, subtree), "; ")
+    end
     return tvb:len()
 end
 

@@ -60,10 +60,10 @@ def build(target):
     source.mkdir(parents=True)
     run("tar", "-x", "-C", source, input=git("archive", commit()).stdout)
     # Programs tell versions apart by the number and by these headers; two commits may share both.
-    with open(source / "src/lib/ipc/include/ipc/ipc.h", "a", encoding="ascii") as header:
+    with open(next(source.glob("src/**/ipc/ipc.h")), "a", encoding="ascii") as header:
         header.write(f"/* {commit()} */\n")
     run("cmake", "-S", source, "-B", made, "-G", "Ninja", "-DCMAKE_BUILD_TYPE=RelWithDebInfo",
-        "-DCMAKE_C_FLAGS=-g0")
+        "-DCMAKE_C_FLAGS=-g0", "-DVG_TESTS=OFF")
     run("cmake", "--build", made, "--target", *(pathlib.Path(name).name for name in PROGRAMS))
     for name in PROGRAMS:
         (kept / name).parent.mkdir(parents=True, exist_ok=True)

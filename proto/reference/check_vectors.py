@@ -8,7 +8,7 @@ import sys
 import keys
 from judge import Judge
 
-GIVEN = ("about", "knows", "record", "renews", "receive", "send", "to", "will")
+GIVEN = ("about", "knows", "parcel", "record", "renews", "receive", "send", "to", "will")
 
 
 def expected(step):

@@ -6,8 +6,10 @@ datagram, or lets it send a message.
 """
 import collections
 
+import datagram
 import keys
 import notation
+import parcel
 from receiver import Knowledge, Receiver
 from sender import Sender
 
@@ -32,6 +34,7 @@ class Judge:
         record = notation.read(node["record"])
         knowledge.incarnation[keyring.self_name] = record["incarnation"]
         self._sender = Sender(self._receiver, record)
+        self._parcels_sent = 0
 
     def step(self, step):
         """What the step brings, under the keys that a vector has it under."""
@@ -49,7 +52,19 @@ class Judge:
         if "will" in step:
             will = self._sender.will(step["to"], notation.read(step["will"]))
             return {"datagrams": [will.hex()]}
+        if "parcel" in step:
+            return {"datagrams": self._seal_parcel(step["to"], bytes.fromhex(step["parcel"]))}
         return {}
+
+    def _seal_parcel(self, to, contents):
+        """[SPEC C1] None is sent to a node of which no incarnation is known."""
+        keyring, known = self._receiver.keyring, self._receiver.knowledge.incarnation
+        if known[to] == 0:
+            return []
+        self._parcels_sent += 1
+        header = {"magic": parcel.MAGIC, "incarnation": known[keyring.self_name],
+                  "counter": self._parcels_sent}
+        return [datagram.seal(keyring, to, header, parcel.wrap(known[to], contents)).hex()]
 
     def _learn(self, knows):
         knowledge = self._receiver.knowledge
@@ -67,6 +82,10 @@ class Judge:
         receiver = self._receiver
         receiver.drops, receiver.mac_failures = collections.Counter(), collections.Counter()
         message = receiver.receive(data)
+        if message is not None and "parcel" in message:
+            said = dict(message, parcel=message["parcel"].hex())
+        else:
+            said = notation.write_message(message)
         return {"counts": dict(receiver.drops),
                 "mac_failures": dict(receiver.mac_failures),
-                "message": notation.write_message(message)}
+                "message": said}

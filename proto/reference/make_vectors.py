@@ -11,6 +11,7 @@ import sys
 import cases_body
 import cases_header
 import cases_order
+import cases_parcel
 from stories import Story
 
 FILES = {
@@ -29,6 +30,7 @@ FILES = {
     "sending": cases_order.sending,
     "renewal": cases_order.renewal,
     "will": cases_order.will,
+    "parcel": cases_parcel.parcels,
 }
 
 

@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: MIT
-"""What a node does with a datagram that came: SPEC.md, D2 to D6."""
+"""What a node does with a datagram that came: SPEC.md, D2 to D6, and C1."""
 import collections
 import copy
 
 import datagram
 import items
 import keys
+import parcel
 from packing import Malformed
-from replay import Windows
+from replay import Window, Windows
 
 DROPS = (
     "too_short", "too_long", "magic", "version", "unknown_cluster", "reflected", "unknown_sender",
@@ -43,6 +44,7 @@ class Receiver:
         self.stored = {}  # node -> newest record item of its confirmed incarnation, as signed
         self.strangers = set()  # nodes that spoke as an unconfirmed incarnation since the last look
         self._windows = {name: Windows() for name in keyring.ids}
+        self._parcels = {name: Window() for name in keyring.ids}
 
     def receive(self, data):
         """The message, or None; then self.drops has counted why."""
@@ -58,6 +60,8 @@ class Receiver:
         header, parts = self._check_header(data)
         sender = self.keyring.names[header["sender"]]
         self._check_mac(sender, header["key_id"], parts)
+        if header["magic"] == parcel.MAGIC:
+            return self._receive_parcel(sender, header, parts[2])
         incarnation = header["incarnation"]
         if incarnation == 0:
             raise Malformed("incarnation 0")
@@ -71,6 +75,20 @@ class Receiver:
         self._windows[sender] = windows
         return {"peer": sender, "incarnation": incarnation,
                 **self._hand_on(sender, header, carried)}
+
+    def _receive_parcel(self, sender, header, body):
+        """[SPEC C1]"""
+        incarnation, known = header["incarnation"], self.knowledge.incarnation
+        addressed, contents = parcel.unwrap(body)
+        if (incarnation == 0 or incarnation != known[sender]
+                or addressed != known[self.keyring.self_name]):
+            raise Dropped("dead_incarnation")
+        if self._parcels[sender].incarnation != incarnation:
+            self._parcels[sender] = Window(incarnation)
+        if not self._parcels[sender].is_new(header["counter"]):
+            raise Dropped("replayed")
+        self._parcels[sender].remember(header["counter"])
+        return {"peer": sender, "parcel": contents}
 
     def _followed(self, sender):
         """The windows as the newest confirmation leaves them. What is dropped changes nothing."""
@@ -108,13 +126,13 @@ class Receiver:
 
     def _check_header(self, data):
         """[SPEC D2]"""
-        if len(data) < datagram.HEADER_BYTES:
+        if len(data) < (parcel.HEADER_BYTES if data[:2] == parcel.MAGIC else datagram.HEADER_BYTES):
             raise Dropped("too_short")
         if len(data) > datagram.DATAGRAM_MAX:
             raise Dropped("too_long")
         header, *parts = datagram.parse(data)
         for wrong, label in (
-                (header["magic"] != datagram.MAGIC, "magic"),
+                (header["magic"] not in (datagram.MAGIC, parcel.MAGIC), "magic"),
                 (header["version"] != datagram.VERSION, "version"),
                 (header["cluster"] != self.keyring.cluster_id, "unknown_cluster"),
                 (header["sender"] == self._own_id(), "reflected"),

@@ -8,6 +8,7 @@ import datagram
 import items
 import keys
 import notation
+import parcel
 import record as records
 from judge import Judge, make_keyring
 
@@ -78,6 +79,10 @@ class Peer:
         self._counter += 1
         header = {"incarnation": INCARNATIONS[self.name], "counter": self._counter, **header}
         return datagram.seal(self.keyring, to, header, b"".join(body))
+
+    def parcel(self, contents, addressed=INCARNATIONS["swarm-2"], **header):
+        """The next datagram as a parcel, for that incarnation of the receiver."""
+        return self.seal(parcel.wrap(addressed, contents), magic=parcel.MAGIC, **header)
 
 
 class Story:
@@ -151,6 +156,11 @@ class Story:
         if len(found["datagrams"]) != count:
             raise AssertionError(f"{self.vector['name']}: {len(found['datagrams'])} datagrams")
         return [bytes.fromhex(data) for data in found["datagrams"]]
+
+    def sends_parcel(self, to, contents, count):
+        found = self._add({"to": to, "parcel": contents.hex()})
+        if len(found["datagrams"]) != count:
+            raise AssertionError(f"{self.vector['name']}: {len(found['datagrams'])} parcels")
 
     def leaves_will(self, to, record):
         """The datagram of its last will to that node."""

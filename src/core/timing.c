@@ -47,13 +47,7 @@ struct haste {
 static struct haste haste_with(const struct member *member)
 {
     unsigned says = member == NULL ? RECORD_UNDERSTANDS_ALL : member->record.understands;
-    if ((says & RECORD_BRIEFER) != 0) {
-        return (struct haste){29, 45};
-    }
-    if ((says & RECORD_BRIEF) != 0) {
-        return (struct haste){26, 50};
-    }
-    return (struct haste){16, 75};
+    return (says & RECORD_FAST) != 0 ? (struct haste){29, 45} : (struct haste){16, 75};
 }
 
 /* Between two rounds of questions about a node. */

@@ -3,9 +3,9 @@
  * What the connections process of another node may send. Each input is read as a message and as a
  * list: what is accepted is within its bounds, and encodes to the same bytes again.
  */
+#include "conns/message.h"
 #include "input.h"
 #include "list.h"
-#include "message.h"
 
 #include <string.h>
 

@@ -61,8 +61,8 @@ struct cluster_news {
 
 enum cluster_release {
     RELEASE_THIS,
-    RELEASE_BRIEF, /* its addresses live for 1.75 T */
-    RELEASE_FIRST, /* for 2 T, and it knows neither renewals nor a pace */
+    RELEASE_SECOND, /* it knows neither link probes nor lists of connections */
+    RELEASE_FIRST,  /* its addresses live for 2 T, and it knows neither renewals nor a pace */
     RELEASE_COUNT,
 };
 

@@ -11,7 +11,7 @@ static const struct {
     uint8_t rounds_percent; /* of T [SPEC R3] */
 } releases[RELEASE_COUNT] = {
     [RELEASE_THIS] = {RECORD_UNDERSTANDS_ALL | RECORD_DEAF, 45},
-    [RELEASE_BRIEF] = {RECORD_RENEWAL | RECORD_BRIEF | RECORD_PACE, 50},
+    [RELEASE_SECOND] = {RECORD_RENEWAL | RECORD_PACE | RECORD_FAST, 45},
     [RELEASE_FIRST] = {0, 75},
 };
 

@@ -531,8 +531,8 @@ UNITS = {
             "        if (group_is_elsewhere(core, vip)) {", "        if (vip == VIP_NONE) {")]},
     },
     "core_timing": {
-        "a node with brief rounds gets briefer ones": {"core/timing.c": [(
-            "(says & RECORD_BRIEFER)", "(says & RECORD_BRIEF)")]},
+        "a node of the first release gets fast rounds": {"core/timing.c": [(
+            "(says & RECORD_FAST) != 0", "(says | RECORD_FAST) != 0")]},
     },
     "core_renewal": {
         "a heartbeat alone overlooks the own deadline": {"core/beat.c": [(

@@ -20,6 +20,7 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "proto/reference"))
+import parcel  # noqa: E402
 import pcap  # noqa: E402
 
 VECTORS = sorted((ROOT / "proto/vectors").glob("*.json"))
@@ -222,10 +223,15 @@ class Decode(unittest.TestCase):
             self.assertIn(f"seq {int(record['record']['seq'], 16)}", text)
             understands = record["record"].get("understands", 0)
             self.assertEqual("understands renewals" in text, understands % 2 == 1, text)
-            self.assertEqual("live for 1.75 intervals" in text, understands % 4 > 1, text)
             self.assertEqual("understands a pace" in text, understands % 8 > 3, text)
             self.assertEqual("live for 1.7 intervals" in text, understands % 16 > 7, text)
             self.assertEqual("of a later version" in text, understands > 15, text)
+        if "parcel" in message:
+            inner = parcel.decode(bytes.fromhex(message["parcel"]))
+            self.assertIn("ignored" if inner is None else
+                          f"{parcel.TYPES[inner.type]:9} vip ingress, serial {inner.serial}, "
+                          f"number {inner.number}, total {inner.total}, "
+                          f"body of {len(inner.body)} bytes", text)
         if "next_ms" in message:
             self.assertIn(f"the next heartbeat within {message['next_ms']} ms", text)
         if "renewed" in message:
@@ -233,6 +239,7 @@ class Decode(unittest.TestCase):
 
     def test_every_form_of_a_capture_says_the_same(self):
         files, datagrams = self.messages(12)
+        datagrams.append(pcap.of_vectors([ROOT / "proto/vectors/parcel.json"])[0])
         expected = None
         for name, data in forms(datagrams):
             with self.subTest(name):

@@ -10,8 +10,8 @@
 
 #include <arpa/inet.h>
 
+#include "conns/message.h"
 #include "list.h"
-#include "message.h"
 
 #define FIRST_FLOW  21
 #define SECOND_FLOW 35

@@ -144,7 +144,7 @@ static void test_a_deaf_holder_of_an_earlier_release_does_not_win_either(void **
     unsigned mixed = 0;
     for (uint64_t seed = 1; seed <= 12; seed++) {
         struct cluster_config config = config_of(3);
-        config.neighbour = RELEASE_BRIEF;
+        config.neighbour = RELEASE_SECOND;
         config.seed = seed;
         struct cluster *cluster = start_with(&config);
         mixed += cluster_knows_link_probes(cluster, C) ? 0 : 1;

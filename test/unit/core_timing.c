@@ -16,12 +16,11 @@ static void test_a_holder_is_dead_two_intervals_after_its_last_beat_or_a_little_
     (void)unused;
     assert_int_equal(timing_lifetime(240 * MS), 408 * MS);
     const struct member same = {.record = {.understands = RECORD_UNDERSTANDS_ALL}};
-    const struct member brief = {.record = {.understands = RECORD_BRIEF}};
+    const struct member retired = {.record = {.understands = RECORD_RETIRED}};
     const struct member earlier = {0};
     assert_true(ROUNDS * timing_round(240 * MS, &same) < 100 * MS); /* timers are late */
     assert_int_equal(timing_rounds(240 * MS, &same), 108 * MS);
-    assert_true(ROUNDS * timing_round(240 * MS, &brief) < 115 * MS);
-    assert_int_equal(timing_rounds(240 * MS, &brief), 120 * MS);
+    assert_int_equal(timing_rounds(240 * MS, &retired), 180 * MS);
     assert_int_equal(timing_rounds(240 * MS, &earlier), 180 * MS);
     assert_int_equal(timing_detection(100 * MS), 200 * MS);
     assert_int_equal(timing_detection(200 * MS), 400 * MS);

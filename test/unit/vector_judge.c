@@ -2,6 +2,7 @@
 #include "vector_judge.h"
 
 #include "common/name.h"
+#include "wire/parcel.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -108,21 +109,34 @@ static json_t *failed_macs(const struct vector_judge *judge, const struct wire *
     return failures;
 }
 
-static json_t *receive(struct vector_judge *judge, const json_t *digits)
+/* What the datagram says, or null if it is dropped. Parcels are told apart as in the engine. */
+static json_t *open_datagram(struct vector_judge *judge, struct keyring_span datagram)
 {
     struct message_in message;
+    struct wire_parcel parcel;
+    if (wire_is_parcel(datagram.bytes, datagram.length)) {
+        if (wire_open_parcel(&judge->wire, &judge->core, datagram, &parcel) != DROP_NONE)
+            return json_null();
+        return json_pack("{s:s, s:o}", "peer", judge->name[parcel.peer], "parcel",
+                         vector_json_hex(parcel.contents.bytes, parcel.contents.length));
+    }
+    if (wire_ingress(&judge->wire, &judge->core, datagram.bytes, datagram.length, &message) !=
+        DROP_NONE)
+        return json_null();
+    json_t *said = vector_json_write_message(&message);
+    (void)json_object_set_new(said, "peer", json_string(judge->name[message.peer]));
+    return said;
+}
+
+static json_t *receive(struct vector_judge *judge, const json_t *digits)
+{
     struct wire *before = malloc(sizeof(*before));
     size_t length = json_string_length(digits) / 2;
     uint8_t *bytes = malloc(length + 1); /* no byte more, for the sanitizer; and never 0 */
     vector_json_require(before != NULL && bytes != NULL);
     *before = judge->wire;
     vector_json_bytes(digits, bytes, length);
-    enum drop drop = wire_ingress(&judge->wire, &judge->core, bytes, length, &message);
-    json_t *said = json_null();
-    if (drop == DROP_NONE) {
-        said = vector_json_write_message(&message);
-        (void)json_object_set_new(said, "peer", json_string(judge->name[message.peer]));
-    }
+    json_t *said = open_datagram(judge, (struct keyring_span){bytes, length});
     json_t *ret = json_pack("{s:o, s:o, s:o}", "counts", counted(judge, before), "mac_failures",
                             failed_macs(judge, before), "message", said);
     free(bytes);
@@ -161,6 +175,19 @@ static json_t *send_will(const struct vector_judge *judge, const char *to, const
     return json_pack("{s:[o]}", "datagrams", vector_json_hex(datagram.bytes, datagram.length));
 }
 
+static json_t *send_parcel(struct vector_judge *judge, const char *to, const json_t *digits)
+{
+    uint8_t bytes[WIRE_PARCEL_MAX];
+    const struct wire_parcel parcel = {index_of(judge, to),
+                                       {bytes, json_string_length(digits) / 2}};
+    struct datagram datagram;
+    vector_json_require(parcel.contents.length <= sizeof(bytes));
+    vector_json_bytes(digits, bytes, parcel.contents.length);
+    if (!wire_seal_parcel(&judge->wire, &judge->core, &parcel, &datagram))
+        return json_pack("{s:[]}", "datagrams");
+    return json_pack("{s:[o]}", "datagrams", vector_json_hex(datagram.bytes, datagram.length));
+}
+
 json_t *vector_judge_step(struct vector_judge *judge, const json_t *step)
 {
     const json_t *record = json_object_get(step, "record");
@@ -180,5 +207,7 @@ json_t *vector_judge_step(struct vector_judge *judge, const json_t *step)
         return send(judge, text_of(step, "to"), message);
     if (will != NULL)
         return send_will(judge, text_of(step, "to"), will);
+    if (json_object_get(step, "parcel") != NULL)
+        return send_parcel(judge, text_of(step, "to"), json_object_get(step, "parcel"));
     return json_object();
 }

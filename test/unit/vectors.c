@@ -30,8 +30,8 @@ static json_t *load(const char *name)
 /* What a step has beside what it gives is what it must bring. */
 static json_t *expected_of(const json_t *step)
 {
-    static const char *const given[] = {"about",   "knows", "record", "renews",
-                                        "receive", "send",  "to",     "will"};
+    static const char *const given[] = {"about", "knows", "record", "renews", "receive",
+                                        "send",  "to",    "will",   "parcel"};
     json_t *expected = json_copy((json_t *)step);
     for (size_t i = 0; i < sizeof(given) / sizeof(given[0]); i++)
         (void)json_object_del(expected, given[i]);

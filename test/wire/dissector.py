@@ -18,6 +18,7 @@ sys.path[:0] = [str(ROOT / "proto/reference"), str(pathlib.Path(__file__).parent
 import datagram
 import differential
 import items
+import parcel
 import pcap
 import record as records
 import stories
@@ -163,6 +164,26 @@ class Dissector(unittest.TestCase):
         found = [data for data in (draw.datagram() for _ in range(DRAWN))
                  if len(data) >= 48 and data[:3] == b"vg\1"]
         self.assertGreater(self.check(found), DRAWN // 4)
+
+    def test_parcels_are_shown_as_they_are_decoded(self):
+        found = [data for data in pcap.of_vectors([ROOT / "proto/vectors/parcel.json"])
+                 if data[:3] == b"vc\1" and datagram.parse(data)[0]["incarnation"] != 0]
+        names = ("incarnation", *parcel.Message._fields)
+        lines = tshark(found, "-T", "fields", "-e_ws.expert.message", "-e_ws.col.Info",
+                       *(f"-evipgossip.parcel.{name}" for name in names)).splitlines()
+        self.assertEqual(len(lines), len(found))
+        types = set()
+        for data, line in zip(found, lines):
+            expert, info, *numbers, body = line.split("\t")
+            incarnation, contents = parcel.unwrap(datagram.parse(data)[3])
+            message = parcel.decode(contents)
+            self.assertEqual("Malformed" in expert or "unknown message" in info, not message, line)
+            if message:
+                types.add(message.type)
+                self.assertIn(f"parcel: {parcel.TYPES[message.type]} for VIP", info)
+                self.assertEqual([*(int(each, 0) for each in numbers), bytes.fromhex(body)],
+                                 [incarnation, *message])
+        self.assertEqual(types, set(parcel.TYPES))
 
     def test_a_person_can_read_it(self):
         unheard = [{"node": 0xB2ED2D31, "relays": [0xE116C9CB, 0]}]

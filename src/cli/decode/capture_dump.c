@@ -157,7 +157,9 @@ static bool give(struct capture *capture, struct captured *ret)
     const size_t length = capture->filled;
 
     capture->filled = 0;
-    if (length >= 2 && memcmp(capture->packet, "vg", 2) == 0) { /* a datagram begins so [SPEC D1] */
+    /* The magic of a datagram, and of a parcel [SPEC D1, C1]. */
+    if (length >= 2 &&
+        (memcmp(capture->packet, "vg", 2) == 0 || memcmp(capture->packet, "vc", 2) == 0)) {
         *ret = (struct captured){.bytes = capture->packet, .length = length};
         return true;
     }

@@ -12,7 +12,9 @@
 #define DATAGRAM_BYTES_MAX 65535
 
 static const char separators[] = {' ', '\t', '\r', ':', '-'};
-static const uint8_t beginning[] = {0x76, 0x67, 0x01}; /* [SPEC D1] magic and version */
+/* Magic and version of a datagram, and of a parcel [SPEC D1, C1]. */
+static const uint8_t beginning[] = {0x76, 0x67, 0x01};
+static const uint8_t parcel_beginning[] = {0x76, 0x63, 0x01};
 
 /* Where in a line the reader is. */
 struct place {
@@ -97,7 +99,8 @@ static int end_line(struct capture *capture, struct place *place, bool *ret_ende
 static bool begins_anew(const struct capture *capture, const struct place *place)
 {
     return place->first > 0 && capture->filled == place->first + sizeof(beginning) &&
-           memcmp(capture->packet + place->first, beginning, sizeof(beginning)) == 0;
+           (memcmp(capture->packet + place->first, beginning, sizeof(beginning)) == 0 ||
+            memcmp(capture->packet + place->first, parcel_beginning, sizeof(beginning)) == 0);
 }
 
 static int digit_of(int character)

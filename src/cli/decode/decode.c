@@ -183,6 +183,11 @@ static void decode_one(struct decoder *decoder, const struct captured *captured)
     if (!show_header(decoder, captured, &header) || !is_proved(decoder, captured, &header))
         return;
     decode_text_line(&decoder->text, "MAC", "good");
+    if (header.is_parcel) {
+        const struct inspect_parcel parcel = inspect_parcel(captured->bytes, captured->length);
+        decode_text_parcel(&decoder->text, &parcel);
+        return;
+    }
     if (!is_well_formed(decoder, captured, &header)) {
         bad(decoder, "malformed", "a receiver drops it as a whole (SPEC D7)");
         return;
@@ -210,12 +215,12 @@ static bool show_header(struct decoder *decoder, const struct captured *captured
 static const char *drop_text(enum drop drop)
 {
     if (drop == DROP_TOO_SHORT)
-        return "too short for a header (48 bytes, SPEC D1)";
+        return "too short for a header (48 bytes, SPEC D1; 56 in a parcel, C1)";
     if (drop == DROP_TOO_LONG)
         return "longer than any datagram (1400 bytes)";
     if (drop == DROP_VERSION)
         return "of another version of the protocol";
-    return "not one of vipgossip: it does not begin with 76 67";
+    return "not one of vipgossip: it does not begin with 76 67 or 76 63";
 }
 
 /* Did its sender write it for its receiver? If not, or if no key here can prove it, says why. */

@@ -3,6 +3,7 @@
 
 #include "common/name.h"
 #include "common/span.h"
+#include "conns/message.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -62,6 +63,38 @@ void decode_text_header(const struct decode_text *text, const struct inspect_hea
         cluster.text, node_name(text, header->sender).text, node_name(text, header->receiver).text,
         header->incarnation, header->counter,
         header->counter == WIRE_COUNTER_WILL ? " (last will)" : "", (unsigned)header->key_id);
+}
+
+static bool read_message(struct keyring_span contents, struct ipc_keep_parcel *copy,
+                         struct message *ret)
+{
+    if (contents.length > sizeof(copy->bytes))
+        return false;
+    copy->length = (uint16_t)contents.length;
+    memcpy(copy->bytes, contents.bytes, contents.length);
+    return message_decode(copy, ret);
+}
+
+void decode_text_parcel(const struct decode_text *text, const struct inspect_parcel *parcel)
+{
+    static const char *const types[] = {
+        [MESSAGE_OFFER] = "offer", [MESSAGE_READY] = "ready",           [MESSAGE_CHUNK] = "chunk",
+        [MESSAGE_ACK] = "ack",     [MESSAGE_FORWARDING] = "forwarding", [MESSAGE_DONE] = "done",
+    };
+    struct ipc_keep_parcel copy;
+    struct message message;
+
+    decode_text_line(text, "parcel", "for incarnation %016" PRIx64 ", %zu bytes",
+                     parcel->receiver_incarnation, parcel->contents.length);
+    if (!read_message(parcel->contents, &copy, &message)) {
+        decode_text_line(text, "ignored", "no message that this version knows (SPEC C2)");
+        return;
+    }
+    decode_text_line(text, types[message.type],
+                     "vip %s, serial %" PRIu32 ", number %" PRIu32 ", total %" PRIu32
+                     ", body of %zu bytes",
+                     vip_name(text, message.vip).text, message.serial, message.number,
+                     message.total, message.length);
 }
 
 void decode_text_line(const struct decode_text *text, const char *label, const char *format, ...)
@@ -266,12 +299,12 @@ static void print_understands(const struct decode_text *text, unsigned understan
         const char *text;
     } parts[] = {
         {RECORD_RENEWAL, "understands renewals"},
-        {RECORD_BRIEF, "its addresses live for 1.75 intervals at most"},
-        {RECORD_BRIEFER, "its addresses live for 1.7 intervals at most"},
+        {RECORD_FAST, "its addresses live for 1.7 intervals at most"},
         {RECORD_LISTS, "exchanges lists of connections"},
         {RECORD_PACE, "understands a pace"},
         {RECORD_DEAF, "receives nothing"},
-        {~(unsigned)(RECORD_UNDERSTANDS_ALL | RECORD_DEAF), "understands more, of a later version"},
+        {~(unsigned)(RECORD_UNDERSTANDS_ALL | RECORD_DEAF | RECORD_RETIRED),
+         "understands more, of a later version"},
     };
 
     for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++)

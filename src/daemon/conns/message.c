@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "message.h"
+#include "conns/message.h"
 
 #include "bytes.h"
 #include "list.h"

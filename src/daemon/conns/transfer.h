@@ -6,7 +6,7 @@
 #ifndef CONNECTIONS_TRANSFER_H
 #define CONNECTIONS_TRANSFER_H
 
-#include "message.h"
+#include "conns/message.h"
 
 struct transfer_out {
     uint8_t *bytes; /* NULL: nothing is being sent */

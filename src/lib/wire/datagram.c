@@ -40,7 +40,7 @@ bool datagram_is_parcel(const uint8_t *bytes, size_t length)
 static enum drop read_header(const uint8_t *bytes, size_t length, bool is_parcel,
                              struct header *ret)
 {
-    if (length < DATAGRAM_HEADER)
+    if (length < (is_parcel ? DATAGRAM_PARCEL_HEADER : DATAGRAM_HEADER))
         return DROP_TOO_SHORT;
     if (length > DATAGRAM_MAX)
         return DROP_TOO_LONG;

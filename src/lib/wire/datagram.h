@@ -18,9 +18,10 @@
 
 #include "wire/wire.h"
 
-#define DATAGRAM_VERSION    1 /* rises when older nodes could not take part [SPEC D8] */
-#define DATAGRAM_MAC_OFFSET 32
-#define DATAGRAM_ITEMS_MAX  (DATAGRAM_MAX - DATAGRAM_HEADER)
+#define DATAGRAM_VERSION       1 /* rises when older nodes could not take part [SPEC D8] */
+#define DATAGRAM_MAC_OFFSET    32
+#define DATAGRAM_PARCEL_HEADER (DATAGRAM_HEADER + 8) /* with the incarnation of the receiver */
+#define DATAGRAM_ITEMS_MAX     (DATAGRAM_MAX - DATAGRAM_HEADER)
 _Static_assert(DATAGRAM_MAC_OFFSET + MAC_BYTES == DATAGRAM_HEADER, "the MAC ends the header");
 
 struct header {

@@ -6,10 +6,16 @@
 #include "datagram.h"
 #include "item.h"
 
+static enum drop read_header(const uint8_t *bytes, size_t length, struct header *ret)
+{
+    return datagram_is_parcel(bytes, length) ? datagram_read_parcel_header(bytes, length, ret)
+                                             : datagram_read_header(bytes, length, ret);
+}
+
 enum drop inspect_header(const uint8_t *bytes, size_t length, struct inspect_header *ret)
 {
     struct header header;
-    const enum drop drop = datagram_read_header(bytes, length, &header);
+    const enum drop drop = read_header(bytes, length, &header);
     if (drop != DROP_NONE)
         return drop;
     *ret = (struct inspect_header){
@@ -19,6 +25,7 @@ enum drop inspect_header(const uint8_t *bytes, size_t length, struct inspect_hea
         .incarnation = header.incarnation,
         .counter = header.counter,
         .key_id = header.mac.key_id,
+        .is_parcel = header.is_parcel,
     };
     return DROP_NONE;
 }
@@ -28,10 +35,17 @@ bool inspect_mac_is_good(const struct keyring *keyring, uint8_t peer, const uint
 {
     struct header header;
     struct keyring_span parts[2];
-    if (datagram_read_header(bytes, length, &header) != DROP_NONE)
+    if (read_header(bytes, length, &header) != DROP_NONE)
         return false;
     datagram_mac_parts(bytes, length, parts);
     return keyring_mac_is_good(keyring, peer, parts, &header.mac);
+}
+
+struct inspect_parcel inspect_parcel(const uint8_t *bytes, size_t length)
+{
+    return (struct inspect_parcel){
+        datagram_get(bytes + DATAGRAM_HEADER, 8),
+        {bytes + DATAGRAM_PARCEL_HEADER, length - DATAGRAM_PARCEL_HEADER}};
 }
 
 bool inspect_items(const uint8_t *bytes, size_t length, struct inspect_items *ret)

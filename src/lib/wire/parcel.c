@@ -7,7 +7,8 @@
 #include "datagram.h"
 #include "replay.h"
 
-#define CONTENTS_OFFSET (DATAGRAM_MAX - WIRE_PARCEL_MAX)
+_Static_assert(DATAGRAM_PARCEL_HEADER + WIRE_PARCEL_MAX == DATAGRAM_MAX,
+               "the contents are the rest");
 
 bool wire_is_parcel(const uint8_t *bytes, size_t length)
 {
@@ -29,8 +30,8 @@ bool wire_seal_parcel(struct wire *wire, const struct core *core, const struct w
                                   .counter = ++wire->parcel_counter,
                                   .is_parcel = true};
     datagram_put(ret->bytes + DATAGRAM_HEADER, 8, core_member_incarnation(core, parcel->peer));
-    memcpy(ret->bytes + CONTENTS_OFFSET, parcel->contents.bytes, parcel->contents.length);
-    ret->length = (uint16_t)(CONTENTS_OFFSET + parcel->contents.length);
+    memcpy(ret->bytes + DATAGRAM_PARCEL_HEADER, parcel->contents.bytes, parcel->contents.length);
+    ret->length = (uint16_t)(DATAGRAM_PARCEL_HEADER + parcel->contents.length);
     datagram_seal(ret, keyring, parcel->peer, &header);
     wire->sent++;
     return true;
@@ -56,8 +57,6 @@ static enum drop admit(struct wire *wire, const struct core *core, struct keyrin
     enum drop drop = datagram_read_parcel_header(datagram.bytes, datagram.length, &header);
     if (drop != DROP_NONE)
         return drop;
-    if (datagram.length < CONTENTS_OFFSET)
-        return DROP_TOO_SHORT;
     const uint8_t sender = core_node_index(core, header.sender);
     drop = check_addressing(&wire->keyring, &header, sender);
     if (drop != DROP_NONE)
@@ -65,8 +64,10 @@ static enum drop admit(struct wire *wire, const struct core *core, struct keyrin
 
     struct keyring_span parts[2];
     datagram_mac_parts(datagram.bytes, datagram.length, parts);
-    if (!keyring_mac_is_good(&wire->keyring, sender, parts, &header.mac))
+    if (!keyring_mac_is_good(&wire->keyring, sender, parts, &header.mac)) {
+        wire->peers[sender].mac_failures++;
         return DROP_MAC;
+    }
     if (header.incarnation == 0 || header.incarnation != core_member_incarnation(core, sender) ||
         datagram_get(datagram.bytes + DATAGRAM_HEADER, 8) != wire->incarnation)
         return DROP_DEAD_INCARNATION;
@@ -90,7 +91,7 @@ enum drop wire_open_parcel(struct wire *wire, const struct core *core, struct ke
         wire->drops[drop]++;
         return drop;
     }
-    ret->contents =
-        (struct keyring_span){datagram.bytes + CONTENTS_OFFSET, datagram.length - CONTENTS_OFFSET};
+    ret->contents = (struct keyring_span){datagram.bytes + DATAGRAM_PARCEL_HEADER,
+                                          datagram.length - DATAGRAM_PARCEL_HEADER};
     return DROP_NONE;
 }

@@ -25,18 +25,17 @@ enum record_flag {
 };
 #define RECORD_FLAGS_ALL 0x1FU
 
-/* What a node understands beside the items that every release knows. Only ever added to: the
- * numbers are part of the protocol. */
+/* What a node understands beside the items that every release knows. The numbers are part of the
+ * protocol, and none is used again. */
 enum record_understands {
     RECORD_RENEWAL = 1U << 0, /* a record that holds on without another signature [SPEC R16] */
-    RECORD_BRIEF = 1U << 1,   /* its own addresses live for 1.75 T at most, not 2 T [SPEC R3] */
+    RECORD_RETIRED = 1U << 1, /* ignored; an earlier release sends it with RECORD_FAST */
     RECORD_PACE = 1U << 2,    /* fewer heartbeats than the record promises [SPEC R17] */
-    RECORD_BRIEFER = 1U << 3, /* its own addresses live for 1.7 T at most */
+    RECORD_FAST = 1U << 3,    /* its own addresses live for 1.7 T at most, not 2 T [SPEC R3] */
     RECORD_DEAF = 1U << 4,    /* a state, not an ability: it receives nothing at all [SPEC R78] */
     RECORD_LISTS = 1U << 6,   /* it exchanges lists of connections [SPEC C1] */
 };
-#define RECORD_UNDERSTANDS_ALL \
-    (RECORD_RENEWAL | RECORD_BRIEF | RECORD_PACE | RECORD_BRIEFER | RECORD_LISTS)
+#define RECORD_UNDERSTANDS_ALL (RECORD_RENEWAL | RECORD_PACE | RECORD_FAST | RECORD_LISTS)
 
 /* seq of the last will: nothing of an incarnation comes after it [SPEC R44]. */
 #define RECORD_SEQ_WILL UINT64_MAX

@@ -16,6 +16,12 @@ struct inspect_header {
     uint64_t incarnation;
     uint64_t counter;
     uint8_t key_id;
+    bool is_parcel; /* it has contents in place of items [SPEC C1] */
+};
+
+struct inspect_parcel {
+    uint64_t receiver_incarnation;
+    struct keyring_span contents; /* the bytes are those of the datagram */
 };
 
 /* A record as it was signed; the bytes are those of the datagram. */
@@ -37,6 +43,9 @@ enum drop inspect_header(const uint8_t *bytes, size_t length, struct inspect_hea
 /* Did `peer` and the node of the keyring make the MAC, one for the other? [SPEC D3] */
 bool inspect_mac_is_good(const struct keyring *keyring, uint8_t peer, const uint8_t *bytes,
                          size_t length);
+
+/* Of a datagram whose header says that it is a parcel. */
+struct inspect_parcel inspect_parcel(const uint8_t *bytes, size_t length);
 
 /* False if the items are malformed [SPEC D7]; `ret` is undefined then. */
 bool inspect_items(const uint8_t *bytes, size_t length, struct inspect_items *ret);

@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: MIT
-vg_library(core SOURCES outbox.c timing.c random.c names.c lease.c fitness.c members.c election.c
-  group.c gossip.c voters.c own.c health.c swarm.c verify.c kept.c suspicion.c votes.c voter.c vip.c
-  majority.c conflict.c rivals.c incarnation.c start.c stop.c claim.c holder.c address.c receive.c
-  linkprobe.c renewal.c pace.c rejoin.c reload.c view.c arbiter.c beat.c core.c
+vg_library(core
+  SOURCES address.c arbiter.c beat.c candidate.c claim.c conflict.c core.c election.c electorate.c
+          fitness.c gossip.c group.c health.c holder.c incarnation.c kept.c lease.c linkprobe.c
+          members.c names.c outbox.c own.c pace.c random.c receive.c rejoin.c reload.c renewal.c
+          split_brain.c start.c stop.c suspicion.c swarm.c tally.c timing.c verify.c view.c vip.c
+          voter.c
   LINK vg_common)
 
 # The core sees no header of the system: only the compiler's own (stdint, stdbool, stddef).

@@ -5,15 +5,15 @@
  */
 #include "address.h"
 
+#include "candidate.h"
 #include "lease.h"
-#include "majority.h"
 #include "outbox.h"
-#include "rivals.h"
+#include "split_brain.h"
 #include "start.h"
+#include "tally.h"
 #include "timing.h"
 #include "vip.h"
 #include "voter.h"
-#include "votes.h"
 
 #define ERRNO_EXISTS 17 /* EEXIST: the core includes no header of the system */
 #define ERRNO_TIME   62 /* ETIME: the deadline was reached before it was there */
@@ -42,7 +42,7 @@ static void added(struct core *core, uint8_t vip)
     } else if (first) {
         core->counters.takeovers++;
         core->counters.handovers += arbiter->reason == REASON_PREFERRED ? 1 : 0;
-        rivals_look(core, vip);
+        split_brain_look(core, vip);
         vip_set_state(core, vip, VIP_HOLDING, arbiter->reason);
         vip_announce_again(core, vip);
     }
@@ -93,7 +93,7 @@ static void add_failed(struct core *core, uint8_t vip, int32_t error)
     /* The address was to be put back: the VIP was held until now, and is being released. */
     core->arbiters[vip].in_kernel = core->arbiters[vip].state == VIP_HOLDING;
     if (error == ERRNO_TIME && lease_is_needed(core, vip)) {
-        majority_is_late(core, vip);
+        candidate_is_late(core, vip);
     } else {
         vip_fault(core, vip, error == ERRNO_EXISTS ? REASON_FOREIGN_OWNER : REASON_KERNEL_REFUSED,
                   error);
@@ -130,7 +130,7 @@ static void tell_removal(struct core *core, uint8_t vip)
 static bool is_lost_for_votes(const struct core *core, uint8_t vip)
 {
     return lease_is_needed(core, vip) && core->config.vips[vip].least_ns != 0 &&
-           mono_before(core->now, core->arbiters[vip].until) && !votes_are_sure(core, vip);
+           mono_before(core->now, core->arbiters[vip].until) && !tally_is_sure(core, vip);
 }
 
 /* Puts the address back. If too little of the lease is left for that, it claims the VIP again,
@@ -139,7 +139,7 @@ static void lost_to_another(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     if (arbiter->state == VIP_HOLDING && core->config.vips[vip].least_ns != 0 &&
-        !votes_are_sure(core, vip)) {
+        !tally_is_sure(core, vip)) {
         tell_removal(core, vip);
         vip_release(core, vip, NODE_NONE, REASON_FOREIGN_REMOVAL);
         return;
@@ -226,7 +226,7 @@ void address_deadline(struct core *core, uint8_t vip)
     if (arbiter->state == VIP_HOLDING && mono_reached(core->now, arbiter->until)) {
         overdue(core, vip);
     } else if (arbiter->state == VIP_HOLDING && lease_is_needed(core, vip) &&
-               votes_are_ending(core, vip)) {
+               tally_is_ending(core, vip)) {
         vip_release(core, vip, NODE_NONE, REASON_MAJORITY_LOST);
     }
 }

@@ -11,17 +11,17 @@
 #include "arbiter.h"
 
 #include "address.h"
+#include "candidate.h"
 #include "claim.h"
 #include "election.h"
+#include "electorate.h"
 #include "group.h"
 #include "holder.h"
 #include "lease.h"
-#include "majority.h"
 #include "members.h"
-#include "rivals.h"
+#include "split_brain.h"
 #include "timing.h"
 #include "vip.h"
-#include "voters.h"
 
 /* Would clients gain nothing from a switchover to this claimant? [SPEC R68, R79, R93] */
 static bool is_better_kept(const struct core *core, uint8_t vip, uint8_t claimant)
@@ -29,8 +29,8 @@ static bool is_better_kept(const struct core *core, uint8_t vip, uint8_t claiman
     bool is_recovering = members_entry(core, core->config.self, vip)->ready != VIP_READY_NO &&
                          election_tier(core, vip, core->config.self) != TIER_DRAINED &&
                          group_is_recovering(core, vip);
-    return is_recovering || rivals_is_deaf(core, claimant) ||
-           voters_would_refuse(core, vip, claimant);
+    return is_recovering || split_brain_is_deaf(core, claimant) ||
+           electorate_would_refuse(core, vip, claimant);
 }
 
 static enum reason why_nobody_is_elected(const struct core *core, uint8_t vip)
@@ -44,9 +44,9 @@ static enum reason why_nobody_is_elected(const struct core *core, uint8_t vip)
 static void hold(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    rivals_look(core, vip);
+    split_brain_look(core, vip);
     /* In mode quorum only leases decide: a record that still says "holding" may be out of date. */
-    uint8_t rival = lease_is_needed(core, vip) ? NODE_NONE : rivals_better(core, vip);
+    uint8_t rival = lease_is_needed(core, vip) ? NODE_NONE : split_brain_better(core, vip);
     if (rival != NODE_NONE) {
         vip_release(core, vip, rival, REASON_BETTER_HOLDS);
         return;
@@ -76,7 +76,7 @@ static void keep(struct core *core, uint8_t vip)
     const struct arbiter *arbiter = &core->arbiters[vip];
     bool wanted = arbiter->state == VIP_HOLDING || arbiter->adding;
     if (lease_is_needed(core, vip) && wanted) {
-        majority_keep(core, vip);
+        candidate_keep(core, vip);
     }
 }
 
@@ -115,7 +115,7 @@ void arbiter_step(struct core *core, uint8_t vip, bool timer)
     if (timer) {
         timers(core, vip);
     }
-    rivals_judge_deafness(core, vip);
+    split_brain_judge_deafness(core, vip);
     claim_forgive(core, vip);
     arbiter->elected = election_best(core, vip, 0);
     switch (arbiter->state) {
@@ -144,7 +144,7 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
     const uint64_t detection_ns = timing_detection(core->config.interval_ns);
-    struct mono deadline = majority_deadline(core, vip);
+    struct mono deadline = candidate_deadline(core, vip);
     if (arbiter->adding || arbiter->removing) {
         deadline = mono_min(deadline, mono_add(arbiter->kernel_asked, detection_ns));
     }

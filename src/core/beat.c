@@ -5,9 +5,9 @@
  */
 #include "beat.h"
 
+#include "candidate.h"
 #include "conflict.h"
 #include "lease.h"
-#include "majority.h"
 #include "members.h"
 #include "outbox.h"
 #include "pace.h"
@@ -138,7 +138,7 @@ static void beat(struct core *core)
     uint64_t next_ns = draft->next_ms * NS_PER_MS;
     uint64_t slow_ns = timing_slow(core->config.interval_ns, core->size);
     bool measure = mono_elapsed(core->now, core->measured_at) >= BEAT_SPANS_PER_MEASURE * slow_ns;
-    bool claims = majority_is_claimed(core);
+    bool claims = candidate_is_claimed(core);
     if (measure) {
         core->measured_at = core->now;
     }
@@ -244,7 +244,7 @@ void beat_finish(struct core *core, bool beats)
         draft->seq++;
         *published = *draft;
         core->signed_at = core->now;
-        majority_published(core, due || urgent);
+        candidate_published(core, due || urgent);
         if (due || urgent) {
             swarm_published(core);
             conflict_published(core);

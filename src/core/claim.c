@@ -6,16 +6,16 @@
  */
 #include "claim.h"
 
+#include "candidate.h"
 #include "election.h"
 #include "fitness.h"
 #include "lease.h"
-#include "majority.h"
 #include "members.h"
 #include "outbox.h"
 #include "start.h"
+#include "tally.h"
 #include "timing.h"
 #include "vip.h"
-#include "votes.h"
 
 #define PROBE_ROUNDS 3U
 
@@ -272,8 +272,8 @@ void claim_step(struct core *core, uint8_t vip)
         vip_fault(core, vip, is_cut_off(core) ? REASON_ADDRESS_ANSWERED : REASON_ADDRESS_USED, 0);
         return;
     }
-    if (lease_is_needed(core, vip) && !votes_are_sure(core, vip)) {
-        majority_seek(core, vip);
+    if (lease_is_needed(core, vip) && !tally_is_sure(core, vip)) {
+        candidate_seek(core, vip);
         return;
     }
     add(core, vip);
@@ -386,7 +386,7 @@ void claim_begin(struct core *core, uint8_t vip)
     arbiter->probe_next = core->now;
     arbiter->answered = false;
     arbiter->error = 0;
-    majority_begin(core, vip);
+    candidate_begin(core, vip);
     vip_set_state(core, vip, VIP_CLAIMING, claim_reason(core, vip));
     arbiter->elected = election_best(core, vip, 0);
     claim_step(core, vip);

@@ -21,19 +21,19 @@
  *   pace         who gets only some of the heartbeats
  *   conflict     hosts outside the cluster that use an address
  *   linkprobe    whether a silent holder is dead, or this node is cut off
- *   rivals       nodes that hold a VIP beside this one
- *   majority     mode quorum: asks for the votes that this node needs
+ *   split_brain  nodes that hold a VIP beside this one
+ *   candidate    mode quorum: asks for the votes that this node needs
  *   suspicion    rounds of questions, deaths, vacancy
  *   vip          all that can be done to one VIP
  *   voter        mode quorum: to whom this node promises its vote
- *   votes        mode quorum: until when the votes of this node are good
+ *   tally        mode quorum: until when the votes of this node are good
  *   health       results of the checks
  *   swarm        what the managers of a Docker Swarm say of its nodes
  *   kept         connections that outlive a planned move
  *   verify       whether the holder answers on the wire
  *   own          what this node says of its VIPs
  *   holder       reports who holds a VIP
- *   voters       mode quorum: whose votes count, while the set of voters changes
+ *   electorate   mode quorum: whose votes count, while the set of voters changes
  *   group        VIPs that are to be on one node
  *   election     who shall hold a VIP: the total order
  *   gossip       records that are passed on
@@ -48,12 +48,13 @@
 #include "address.h"
 #include "arbiter.h"
 #include "beat.h"
+#include "candidate.h"
 #include "claim.h"
 #include "conflict.h"
+#include "electorate.h"
 #include "health.h"
 #include "kept.h"
 #include "linkprobe.h"
-#include "majority.h"
 #include "members.h"
 #include "own.h"
 #include "receive.h"
@@ -68,7 +69,6 @@
 #include "verify.h"
 #include "vip.h"
 #include "voter.h"
-#include "voters.h"
 
 unsigned long core_size(void)
 {
@@ -113,7 +113,7 @@ void core_init(struct core *core, const struct core_config *config, struct mono 
     health_init(core);
     swarm_init(core);
     voter_init(core);
-    voters_init(core);
+    electorate_init(core);
     core->phase = PHASE_SERVING;
     start_hello(core);
     own_compose(core);
@@ -254,7 +254,7 @@ static void take(struct core *core, const struct event *event)
 static struct mono rest_deadline(const struct core *core)
 {
     struct mono deadline = mono_min(start_deadline(core), health_deadline(core));
-    deadline = mono_min(deadline, voters_deadline(core));
+    deadline = mono_min(deadline, electorate_deadline(core));
     deadline = mono_min(deadline, conflict_deadline(core));
     deadline = mono_min(deadline, verify_deadline(core));
     deadline = mono_min(deadline, linkprobe_deadline(core));
@@ -376,7 +376,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
     conflict_step(core);
     linkprobe_step(core);
     start_step(core, timer);
-    voters_step(core);
+    electorate_step(core);
     bool changed = core->dirty;
     /* Runs the arbiters again if one changed what concerns the others or the own record. Two passes
      * are enough, and bounded. */
@@ -392,7 +392,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
     kept_step(core, changed);
     own_compose(core);
     beat_finish(core, beats);
-    majority_finish(core);
+    candidate_finish(core);
     set_deadline(core, timer);
     check(core);
     core->actions = NULL;

@@ -10,7 +10,7 @@
 #include "members.h"
 #include "outbox.h"
 #include "random.h"
-#include "rivals.h"
+#include "split_brain.h"
 #include "suspicion.h"
 #include "timing.h"
 #include "verify.h"
@@ -207,7 +207,7 @@ static void confirm(struct core *core, uint8_t node, const struct echo *proof, u
                                      .next_ms = core->record.next_ms};
     member->has_record = true;
     members_index_entries(core, member);
-    rivals_forget(core, node);
+    split_brain_forget(core, node);
     verify_forget(core, node);
     member->heard = core->now;
     member->answered = core->now;

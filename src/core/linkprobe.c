@@ -12,7 +12,7 @@
 #include "lease.h"
 #include "members.h"
 #include "outbox.h"
-#include "rivals.h"
+#include "split_brain.h"
 #include "timing.h"
 #include "vip.h"
 
@@ -168,7 +168,7 @@ void linkprobe_frame(struct core *core, uint8_t vip, const uint8_t mac[static 6]
     if (!is_seen && mono_elapsed(core->now, probe->sent) >= HOLDING_SPACING_NS) {
         send_probe(core, vip, false);
     }
-    bool counters = is_seen ? rivals_is_deaf(core, node) : own_rank(core, vip) != 0;
+    bool counters = is_seen ? split_brain_is_deaf(core, node) : own_rank(core, vip) != 0;
     if (counters && may_counter(core, &core->arbiters[vip].counters)) {
         vip_announce_again(core, vip);
     }

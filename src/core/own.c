@@ -5,12 +5,12 @@
  */
 #include "own.h"
 
+#include "electorate.h"
 #include "fitness.h"
 #include "group.h"
 #include "lease.h"
 #include "members.h"
 #include "timing.h"
-#include "voters.h"
 
 /* The addresses are in the kernel, or may be [SPEC R64]. */
 bool own_may_hold(const struct core *core, uint8_t vip)
@@ -57,7 +57,7 @@ static enum vip_ready ready(const struct core *core, uint8_t vip, const struct g
     /* No holder should give way to a node that is about to fail or to be refused [SPEC R79, R93].
      */
     if (arbiter->deaf || group->is_delayed || group->is_falling ||
-        voters_would_refuse(core, vip, config->self)) {
+        electorate_would_refuse(core, vip, config->self)) {
         return VIP_READY_VACANT;
     }
     return VIP_READY_YES;
@@ -113,7 +113,7 @@ bool own_sees_majority(const struct core *core)
             seen |= BIT(node);
         }
     }
-    return voters_are_enough(core, seen) || holds_any(core);
+    return electorate_is_majority(core, seen) || holds_any(core);
 }
 
 struct mono own_sent_at(const struct core *core, uint64_t seq)

@@ -5,18 +5,18 @@
  */
 #include "receive.h"
 
+#include "candidate.h"
 #include "conflict.h"
+#include "electorate.h"
 #include "gossip.h"
 #include "incarnation.h"
-#include "majority.h"
 #include "members.h"
 #include "outbox.h"
-#include "rivals.h"
+#include "split_brain.h"
 #include "suspicion.h"
 #include "timing.h"
 #include "verify.h"
 #include "voter.h"
-#include "voters.h"
 
 /* Does the record say that its author hears this node directly? A full list takes turns [SPEC R14].
  */
@@ -97,7 +97,7 @@ static void rise(struct core *core, uint8_t node, const struct message_in *messa
     bool vouched = node != message->peer && members_is_live(core, message->peer);
     if (proved || vouched || keeps_beating(core, member)) {
         members_set_state(core, node, MEMBER_ALIVE, REASON_HEARD);
-        rivals_answer(core, node);
+        split_brain_answer(core, node);
         if (!members_is_unheard(core, node, core->judged)) {
             (void)outbox_to(core, node); /* the last record named it as not heard [SPEC R14] */
         }
@@ -155,11 +155,11 @@ static void take_news(struct core *core, const struct message_in *message, const
     if (news->before != NULL) {
         gossip_named(core, node, news->before);
     }
-    rivals_answer(core, node);
-    rivals_introduce(core, node, peer == node, is_new);
+    split_brain_answer(core, node);
+    split_brain_introduce(core, node, peer == node, is_new);
     conflict_heard(core, node);
     voter_heard(core, node, news->busy);
-    voters_heard(core, node);
+    electorate_heard(core, node);
 }
 
 /* `peer` has told of another incarnation of `node` than the confirmed one [SPEC R20]. */
@@ -272,7 +272,7 @@ void receive_message(struct core *core, const struct message_in *message)
         }
     }
     if (message->grant.vote_count > 0) {
-        majority_take(core, message);
+        candidate_take(core, message);
     }
     if (message->question.id != 0) {
         gossip_answer(core, peer, &message->question);

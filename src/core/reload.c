@@ -6,6 +6,7 @@
 #include "reload.h"
 
 #include "conflict.h"
+#include "electorate.h"
 #include "group.h"
 #include "health.h"
 #include "kept.h"
@@ -16,7 +17,6 @@
 #include "verify.h"
 #include "vip.h"
 #include "voter.h"
-#include "voters.h"
 
 /* The node of a slot, or NODE_NONE if it has gone. */
 static uint8_t staying(const struct core_reload *reload, uint8_t node)
@@ -189,7 +189,7 @@ void core_reconfigure(struct core *core, const struct core_config *config,
     bool is_gone = (core->nodes & reload->nodes) != 0;
 
     check_reload(core, config, reload);
-    voters_reload(core, config, reload);
+    electorate_reload(core, config, reload);
     core->config = *config;
     core->config.incarnation = former.incarnation;
     core->config.seed = former.seed;

@@ -7,7 +7,7 @@
 
 #include "lease.h"
 #include "members.h"
-#include "rivals.h"
+#include "split_brain.h"
 #include "timing.h"
 
 /* A node of an earlier release would see the old record again and again, and call this node dead.
@@ -35,7 +35,7 @@ static bool is_alone(const struct message_in *message)
 /* Others may want to hear of this node through this one [SPEC R13]. */
 static bool is_awaited(const struct core *core, uint8_t node)
 {
-    if (core->members[node].interest != 0 || rivals_of(core, node) != 0) {
+    if (core->members[node].interest != 0 || split_brain_of(core, node) != 0) {
         return true;
     }
     for (uint8_t peer = 0; peer < core->config.node_count; peer++) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "election.h"
+#include "electorate.h"
 #include "group.h"
 #include "kept.h"
 #include "lease.h"
@@ -7,9 +8,8 @@
 #include "own.h"
 #include "start.h"
 #include "swarm.h"
+#include "tally.h"
 #include "verify.h"
-#include "voters.h"
-#include "votes.h"
 
 static uint8_t granted(const struct core *core, uint8_t vip)
 {
@@ -17,7 +17,7 @@ static uint8_t granted(const struct core *core, uint8_t vip)
     if (state != VIP_CLAIMING && state != VIP_HOLDING) {
         return 0;
     }
-    return lease_is_needed(core, vip) ? votes_granted(core, vip) : 1;
+    return lease_is_needed(core, vip) ? tally_granted(core, vip) : 1;
 }
 
 static void view_conflict(const struct core *core, uint8_t vip, struct mono now,
@@ -52,10 +52,10 @@ void core_view_vip(const struct core *core, uint8_t vip, struct mono now, struct
         .error = arbiter->error,
         .in_kernel = arbiter->in_kernel,
         .may_be_there = own_may_hold(core, vip),
-        .votes_needed = votes_needed(core, vip),
+        .votes_needed = tally_needed(core, vip),
         .votes_granted = granted(core, vip),
-        .former_voters = lease_is_needed(core, vip) ? voters_former(core) : 0,
-        .former_needed = lease_is_needed(core, vip) ? voters_former_needed(core) : 0,
+        .former_voters = lease_is_needed(core, vip) ? electorate_former(core) : 0,
+        .former_needed = lease_is_needed(core, vip) ? electorate_former_needed(core) : 0,
         .lease_ns = arbiter->state == VIP_HOLDING && lease_is_needed(core, vip)
                         ? mono_elapsed(arbiter->until, now)
                         : 0,

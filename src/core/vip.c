@@ -9,9 +9,9 @@
 #include "lease.h"
 #include "outbox.h"
 #include "own.h"
+#include "tally.h"
 #include "timing.h"
 #include "voter.h"
-#include "votes.h"
 
 void vip_init(struct core *core, uint8_t vip)
 {
@@ -90,7 +90,7 @@ void vip_order(struct core *core, uint8_t vip, enum action_type type)
     action->address.vip = vip;
     action->address.index = ALL_ADDRESSES;
     action->address.until = lease_is_needed(core, vip)
-                                ? votes_until(core, vip)
+                                ? tally_until(core, vip)
                                 : mono_add(core->now, timing_lifetime(core->config.interval_ns));
     if (type == ACTION_ADDRESS_ADD || type == ACTION_DEADLINE) {
         core->arbiters[vip].until = action->address.until;

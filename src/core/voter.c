@@ -6,11 +6,11 @@
 #include "voter.h"
 
 #include "election.h"
+#include "electorate.h"
 #include "lease.h"
 #include "members.h"
 #include "outbox.h"
 #include "own.h"
-#include "voters.h"
 
 #define REFUSED_REST_NS NS_PER_S
 
@@ -94,7 +94,7 @@ static void say(struct core *core, uint8_t peer, const struct vote *vote)
     struct grant *grant = &outbox_to(core, peer)->grant;
     grant->incarnation = core->members[peer].incarnation;
     grant->seq = core->members[peer].seq;
-    grant->voters = voters_told(core, peer);
+    grant->voters = electorate_told(core, peer);
     for (uint8_t i = 0; i < grant->vote_count; i++) {
         if (grant->votes[i].vip == vote->vip) {
             grant->votes[i] = *vote;
@@ -130,9 +130,9 @@ void voter_grant_own(struct core *core, uint8_t vip)
     struct vote vote = vote_for(core, vip, self);
     if (vote.verdict == VERDICT_GRANTED) {
         const struct ballot own = {.voter = self,
-                                   .voters = voters_told(core, self),
+                                   .voters = electorate_told(core, self),
                                    .sent = own_sent_at(core, core->record.seq)};
-        voters_grant(core, lease, &own);
+        electorate_grant(core, lease, &own);
     } else {
         lease->refused[self] = mono_add(core->now, vote.rest_ms * NS_PER_MS);
     }

@@ -32,7 +32,7 @@ MUTANTS = {
     "VIPs of a group are elected one by one": {"core/own.c": [(
         "        if (group_is_elsewhere(core, vip)) {", "        if (vip == VIP_NONE) {")]},
     "rivals are not introduced": {"core/receive.c": [(
-        "    rivals_introduce(core, node, peer == node, is_new);\n", "")]},
+        "    split_brain_introduce(core, node, peer == node, is_new);\n", "")]},
     "no vacancy": {"core/suspicion.c": [(
         "        if (arbiter->elected != node || arbiter->vacant_since.ns == MONO_NEVER.ns) {",
         "        if (node != NODE_NONE) {")]},
@@ -134,13 +134,13 @@ MUTANTS = {
     "preempt_delay is ignored": {"core/start.c": [(
         "    arbiter->ready_at = mono_add(core->now, core->config.vips[vip].preempt_delay_ns);",
         "    arbiter->ready_at = core->now;")]},
-    "the lower of two holders stays": {"core/rivals.c": [(
-        "            election_prefers(core, vip, node, self) && !rivals_is_deaf(core, node)) {",
+    "the lower of two holders stays": {"core/split_brain.c": [(
+        "            election_prefers(core, vip, node, self) && !split_brain_is_deaf(core, node)) {",
         "            election_prefers(core, vip, node, self) && node == self) {")]},
-    "no announcement after a rival": {"core/rivals.c": [(
+    "no announcement after a rival": {"core/split_brain.c": [(
         "    if (is_new && !may_yield) {\n        vip_announce_again",
         "    if (is_new && arbiter->state == VIP_STANDBY) {\n        vip_announce_again")]},
-    "a deaf rival is endured": {"core/rivals.c": [(
+    "a deaf rival is endured": {"core/split_brain.c": [(
         "        arbiter->deaf = unheard;\n        vip_release(core, vip, NODE_NONE, "
         "REASON_NOT_HEARD);", "        arbiter->deaf = unheard;")]},
     "the own deadline is not looked at": {"core/address.c": [(
@@ -159,7 +159,7 @@ MUTANTS = {
         "    action->address.until = mono_add(core->now, "
         "timing_detection(core->config.interval_ns));\n"
         "    core->arbiters[vip].until = action->address.until;")]},
-    "a rival out of sight is forgotten": {"core/rivals.c": [(
+    "a rival out of sight is forgotten": {"core/split_brain.c": [(
         "        released |= entry->released_to != ID_NONE ? BIT(node) : 0;",
         "        released |= entry->released_to != ID_NONE ? 0 : 0;")]},
     "what another program removed stays away": {"core/address.c": [(
@@ -199,8 +199,8 @@ MUTANTS = {
 
 # Of mode quorum: M1 to M5, M7 and M10 are those of a prototype; caught with --mode quorum.
 QUORUM = {
-    "M1: a grant counts from its receipt": {"core/majority.c": [(
-        "        voters_grant(core, lease, ballot);",
+    "M1: a grant counts from its receipt": {"core/candidate.c": [(
+        "        electorate_grant(core, lease, ballot);",
         "        lease_grant(lease, voter, core->claim_now);")]},
     "M2: a restarted voter does not abstain": {"core/voter.c": [(
         "    core->abstain_until = mono_add(core->vote_now, core->config.abstain_ns);",
@@ -224,10 +224,10 @@ QUORUM = {
         "core/lease.c": [(
             "    return lease_ns / DRIFT_DENOMINATOR * DRIFT_NUMERATOR - lease_removal(lease_ns);",
             "    return lease_ns;")],
-        "core/votes.c": [("#define SLEW_NUMERATOR   89U", "#define SLEW_NUMERATOR   100U"),
+        "core/tally.c": [("#define SLEW_NUMERATOR   89U", "#define SLEW_NUMERATOR   100U"),
                             ("    return lease_removal(core->config.vips[vip].lease_ns) / 2;",
                              "    return core->now.ns == vip ? 1 : 0;")]},
-    "M10: the keeper is given too much time": {"core/votes.c": [(
+    "M10: the keeper is given too much time": {"core/tally.c": [(
         "    return mono_add(core->now, left_ns / SLEW_DENOMINATOR * SLEW_NUMERATOR);",
         "    return mono_add(core->now, left_ns * 2);")]},
     "a voter promises to everybody": {"core/lease.c": [(
@@ -245,8 +245,8 @@ QUORUM = {
     "one clock is believed": {"core/core.c": [
         ("span_ns > raw_ns ? span_ns : raw_ns", "span_ns"),
         ("span_ns < raw_ns ? span_ns : raw_ns", "span_ns")]},
-    "nobody asks again": {"core/majority.c": [(
-        "    if (!votes_are_answered(core, vip) && mono_reached(",
+    "nobody asks again": {"core/candidate.c": [(
+        "    if (!tally_is_answered(core, vip) && mono_reached(",
         "    if (false && mono_reached(")]},
     "a promise ends when its node leaves the file": {"core/reload.c": [(
         "            forget_in_lease(&core->leases[vip], reload);\n",
@@ -257,10 +257,10 @@ QUORUM = {
 
 # Of the change of voters; caught by test/unit/core_voters.c.
 VOTERS = {
-    "a change is done as soon as it is begun": {"core/voters.c": [(
-        "    if (!voters->changing || !voters_are_enough(core, voters->adopted)) {",
+    "a change is done as soon as it is begun": {"core/electorate.c": [(
+        "    if (!voters->changing || !electorate_is_majority(core, voters->adopted)) {",
         "    if (!voters->changing) {")]},
-    "the next change waits for nothing": {"core/voters.c": [
+    "the next change waits for nothing": {"core/electorate.c": [
         ("        return hash == core->voters.former_hash ? VOTERS_ALLOWED : VOTERS_CHANGING;",
          "        return VOTERS_ALLOWED;"),
         ("    ASSERT(!voters->changing || hash_of(next) == voters->former_hash);\n", "")]},
@@ -294,7 +294,7 @@ UNITS = {
             "(struct wire_peer){.counter = 1}")]},
     },
     "core_lease": {
-        "who asks in vain asks on": {"core/majority.c": [(
+        "who asks in vain asks on": {"core/candidate.c": [(
             "    if (lease->rounds == ROUNDS) {", "    if (lease->rounds == 255) {")]},
     },
     "core_promise": {
@@ -331,22 +331,22 @@ UNITS = {
     "core_asking": {
         "who has granted after all stays refused": {"core/lease.c": [(
             "    lease->refused[voter] = (struct mono){0};\n", "")]},
-        "who asks the wire wakes all the time": {"core/majority.c": [(
+        "who asks the wire wakes all the time": {"core/candidate.c": [(
             " &&\n                 mono_reached(core->now, arbiter->probe_next)", "")]},
-        "who has granted is asked again": {"core/majority.c": [(
+        "who has granted is asked again": {"core/candidate.c": [(
             "        if (!mono_before(lease_granted(lease, node), core->beat_sent) ||\n",
             "        if (")]},
-        "who has refused is asked again": {"core/majority.c": [(
+        "who has refused is asked again": {"core/candidate.c": [(
             " ||\n            !mono_reached(core->now, lease->refused[node])", "")]},
-        "far voters are asked as often as near ones": {"core/majority.c": [(
+        "far voters are asked as often as near ones": {"core/candidate.c": [(
             "    return near_ns > least_ns ? near_ns : least_ns;", "    return least_ns;")]},
-        "every record has to be granted": {"core/majority.c": [(
+        "every record has to be granted": {"core/candidate.c": [(
             "    core->beat_sent = beat ? core->claim_now : core->beat_sent;",
             "    core->beat_sent = core->claim_now;")]},
         "a release changes nothing for a claimant": {"core/voter.c": [(
             "        } else if ((busy_before & 1U << vip) != 0) {\n"
             "            voter_ask_anew(core, vip);\n", "")]},
-        "an older refusal counts": {"core/majority.c": [(
+        "an older refusal counts": {"core/candidate.c": [(
             "    if (mono_before(ballot->sent, lease_granted(lease, voter))) {",
             "    if (ballot->sent.ns == 0) {")]},
         "a grant counts for whatever record was sent since": {"core/own.c": [(
@@ -361,7 +361,7 @@ UNITS = {
             "            !members_is_unheard(core, node, then) && core->",
             "            core->")]},
         "a holder needs more than votes": {"core/own.c": [(
-            "voters_are_enough(core, seen) || holds_any(core)", "voters_are_enough(core, seen)")]},
+            "electorate_is_majority(core, seen) || holds_any(core)", "electorate_is_majority(core, seen)")]},
     },
     "core_slots": {
         "rivals that went are rivals": {"core/reload.c": [(
@@ -372,7 +372,7 @@ UNITS = {
             "    arbiter->released_to = staying(reload, arbiter->released_to);\n", "")]},
         "whoever has the slot is a relay": {"core/reload.c": [(
             "        member->relays[i] = staying(reload, member->relays[i]);\n", "")]},
-        "whoever has the slot was a voter": {"core/voters.c": [(
+        "whoever has the slot was a voter": {"core/electorate.c": [(
             "    voters->former = staying;\n", "    voters->former = core->nodes;\n")]},
         "whoever has the slot has voted": {"core/reload.c": [(
             "    for (uint8_t node = 0; node < NODES_MAX; node++) {\n"
@@ -393,33 +393,33 @@ UNITS = {
             "is_empty ? CHECK_OK : CHECK_UNKNOWN", "CHECK_UNKNOWN")]},
     },
     "core_change": {
-        "a majority of the own set is enough while it changes": {"core/voters.c": [(
+        "a majority of the own set is enough while it changes": {"core/electorate.c": [(
             "    return voters->changing ? both : mono_max(own, both);",
             "    return lease_sent_of(lease, core->nodes, LEASE_MAJORITY(core->size));")]},
-        "a majority of the former set is enough while it changes": {"core/voters.c": [(
+        "a majority of the former set is enough while it changes": {"core/electorate.c": [(
             "        mono_min(lease_sent_of(lease, core->nodes, LEASE_MAJORITY(core->size)),",
             "        mono_max((struct mono){0},")]},
-        "who is settled counts nobody that lags": {"core/voters.c": [(
+        "who is settled counts nobody that lags": {"core/electorate.c": [(
             "    return voters->changing ? both : mono_max(own, both);",
             "    return voters->changing ? both : own;")]},
-        "a change needs no majority of those before": {"core/voters.c": [(
+        "a change needs no majority of those before": {"core/electorate.c": [(
             "            count_of(nodes & voters->former) >= LEASE_MAJORITY(voters->former_count)",
             "            true")]},
-        "the next change is adopted already": {"core/voters.c": [(
+        "the next change is adopted already": {"core/electorate.c": [(
             "    voters->adopted = 0;\n", "")]},
-        "an answer of before the change adopts it": {"core/voters.c": [(
+        "an answer of before the change adopts it": {"core/electorate.c": [(
             "mono_add(core->now, next->interval_ns / RECORD_AGE_PART)", "core->now")]},
-        "a change waits by the wrong clock": {"core/voters.c": [(
+        "a change waits by the wrong clock": {"core/electorate.c": [(
             "mono_reached(core->vote_now, voters->settles)",
             "mono_reached(core->now, voters->settles)")]},
         "a lease ends by everybody's clock at once": {"core/lease.c": [(
             "(lease_ns / DRIFT_NUMERATOR + 1) * DRIFT_DENOMINATOR", "lease_ns")]},
         "a grant names the set of the file": {"core/voter.c": [(
-            "    grant->voters = voters_told(core, peer);",
+            "    grant->voters = electorate_told(core, peer);",
             "    grant->voters = core->voters.hash;")]},
-        "what a set before the former one granted counts on": {"core/voters.c": [(
+        "what a set before the former one granted counts on": {"core/electorate.c": [(
             "        keep_grants(&core->leases[vip], voters->changing);\n", "")]},
-        "nodes come one by one without a VIP in mode quorum": {"core/voters.c": [(
+        "nodes come one by one without a VIP in mode quorum": {"core/electorate.c": [(
             "    if (!lease_is_used(core)) {", "    if (core == NULL) {")]},
     },
     "core_membership": {
@@ -504,13 +504,13 @@ UNITS = {
             "start_unmuted(core);", "start_hello(core);")]},
     },
     "core_removal": {
-        "a claim begins with what was said before": {"core/majority.c": [(
+        "a claim begins with what was said before": {"core/candidate.c": [(
             "lease_begin(&core->leases[vip], core->record.seq + 1);",
             "lease_begin(&core->leases[vip], core->record.seq);")]},
     },
     "core_votes": {
-        "a vote for whatever set counts": {"core/majority.c": [(
-            " ||\n        !voters_are_known(core, grant->voters)", "")]},
+        "a vote for whatever set counts": {"core/candidate.c": [(
+            " ||\n        !electorate_is_known(core, grant->voters)", "")]},
     },
     "conf_change": {
         "voters go in any number with the last VIP in mode quorum": {"lib/conf/conf_change.c": [(
@@ -572,7 +572,7 @@ UNITS = {
             "wire->peers[arrival.sender].told_times = 0;", "(void)0;")]},
     },
     "core_clients": {
-        "a holder yields to a deaf node": {"core/rivals.c": [(
+        "a holder yields to a deaf node": {"core/split_brain.c": [(
             "return members_receiving(core, BIT(node)) == 0 || is_outvoted(core, node);",
             "return is_outvoted(core, node);")]},
         "announcements are not countered": {"core/linkprobe.c": [(
@@ -585,8 +585,8 @@ UNITS = {
     "core_needless": {
         "a reload lowers what a voter grants": {"core/voter.c": [(
             "lease_ns > core->promisable_ns ? lease_ns : core->promisable_ns", "lease_ns")]},
-        "a refused claimant goes on": {"core/majority.c": [(
-            "    return rejected != 0 && !voters", "    return false && !voters")]},
+        "a refused claimant goes on": {"core/candidate.c": [(
+            "    return rejected != 0 && !electorate", "    return false && !voters")]},
     },
     "core_stall": {
         "only a missed deadline shows a stall": {"core/core.c": [(

@@ -3,8 +3,8 @@
  * Other voters by reload, a rule at a time [SPEC R100..R104].
  */
 #include "core_support.h"
+#include "electorate.h"
 #include "lease.h"
-#include "voters.h"
 
 #define LEASE_NS (400 * NS_PER_MS)
 #define FORMER   1U /* hashes of configurations */
@@ -90,7 +90,7 @@ static void test_a_change_is_done_when_majorities_of_both_sets_have_had_it_for_a
     assert_false(core->voters.changing);
     reload(core, 4, OWN);
     assert_true(core->voters.changing);
-    assert_int_equal(voters_needed(core), 3);
+    assert_int_equal(electorate_needed(core), 3);
     answer(core, 3, 1, OWN); /* two of four, one of three */
     wait_lease(core);
     wait_lease(core);
@@ -100,7 +100,7 @@ static void test_a_change_is_done_when_majorities_of_both_sets_have_had_it_for_a
     assert_true(core->voters.changing);
     tick(core, 10 * NS_PER_MS);
     assert_false(core->voters.changing);
-    assert_int_equal(voters_needed(core), 3);
+    assert_int_equal(electorate_needed(core), 3);
     free(core);
 }
 
@@ -172,7 +172,7 @@ static void test_next_change_waits_and_may_only_be_taken_back(void **unused)
     assert_int_equal(may_have(core, 3, FORMER), VOTERS_ALLOWED);
     reload(core, 3, FORMER);
     assert_true(core->voters.changing);
-    assert_int_equal(voters_told(core, 1), core->voters.hash);
+    assert_int_equal(electorate_told(core, 1), core->voters.hash);
     answer(core, 1, 2, FORMER);
     answer(core, 2, 2, FORMER); /* three of four */
     wait_lease(core);
@@ -214,20 +214,20 @@ static void test_a_vote_says_for_which_set_it_counts(void **unused)
     assert_int_not_equal(own, former);
     answer(core, 1, 2, OWN);
     answer(core, 3, 1, OWN);
-    assert_int_equal(voters_told(core, 1), former); /* it has not been settled on the new one */
+    assert_int_equal(electorate_told(core, 1), former); /* it has not been settled on the new one */
     (void)vote_for(core, 1, 3);
     assert_int_equal(actions.out[1].grant.voters, former);
-    assert_int_equal(voters_told(core, 2), former);
+    assert_int_equal(electorate_told(core, 2), former);
     wait_lease(core);
-    assert_int_equal(voters_told(core, 1), own);
-    assert_int_equal(voters_told(core, 2), former); /* who still has the former file */
+    assert_int_equal(electorate_told(core, 1), own);
+    assert_int_equal(electorate_told(core, 2), former); /* who still has the former file */
     free(core);
 }
 
 static void grant(const struct core *core, struct lease *lease, uint8_t voter, uint32_t voters)
 {
     struct ballot ballot = {.voter = voter, .voters = voters, .sent = {7}};
-    voters_grant(core, lease, &ballot);
+    electorate_grant(core, lease, &ballot);
 }
 
 static void test_majorities_of_both_sets_are_needed_while_it_changes(void **unused)
@@ -242,18 +242,18 @@ static void test_majorities_of_both_sets_are_needed_while_it_changes(void **unus
     grant(core, &lease, 4, own);
     grant(core, &lease, 3, former);
     grant(core, &lease, 2, former);
-    assert_int_equal(voters_sent(core, &lease).ns, 0); /* three of five, but two of four */
+    assert_int_equal(electorate_sent(core, &lease).ns, 0); /* three of five, but two of four */
     grant(core, &lease, 1, former);
-    assert_int_equal(voters_sent(core, &lease).ns, 7);
-    assert_false(voters_are_known(core, own + 1));
+    assert_int_equal(electorate_sent(core, &lease).ns, 7);
+    assert_false(electorate_is_known(core, own + 1));
     core->voters.changing = false;
     memset(&lease, 0, sizeof lease);
     grant(core, &lease, 4, own);
     grant(core, &lease, 3, own);
     grant(core, &lease, 2, former);
-    assert_int_equal(voters_sent(core, &lease).ns, 0); /* two of five by its own set */
+    assert_int_equal(electorate_sent(core, &lease).ns, 0); /* two of five by its own set */
     grant(core, &lease, 2, own);
-    assert_int_equal(voters_sent(core, &lease).ns, 7);
+    assert_int_equal(electorate_sent(core, &lease).ns, 7);
     free(core);
 }
 
@@ -313,9 +313,9 @@ static void test_a_holder_holds_on_through_the_change(void **unused)
     grant(core, lease, 1, core->voters.hash);
     grant(core, lease, 2, core->voters.hash);
     reload(core, 4, OWN);
-    assert_int_equal(voters_sent(core, &core->leases[0]).ns, 7);
+    assert_int_equal(electorate_sent(core, &core->leases[0]).ns, 7);
     reload(core, 3, FORMER);
-    assert_int_equal(voters_sent(core, &core->leases[0]).ns, 7);
+    assert_int_equal(electorate_sent(core, &core->leases[0]).ns, 7);
     free(core);
 }
 
@@ -330,9 +330,9 @@ static void test_two_files_that_leave_out_another_node_each_make_no_two_majoriti
     reload(core, 3, OWN);
     lease = &core->leases[0];
     /* Two of three; but 2 and 3 are two of the three of the other file. */
-    assert_int_equal(voters_sent(core, lease).ns, 0);
+    assert_int_equal(electorate_sent(core, lease).ns, 0);
     grant(core, lease, 2, core->voters.former_hash);
-    assert_int_equal(voters_sent(core, lease).ns, 7);
+    assert_int_equal(electorate_sent(core, lease).ns, 7);
     free(core);
 }
 
@@ -341,7 +341,7 @@ static void test_who_left_is_missed_by_the_majority_that_has_to_adopt_a_change(v
     (void)unused;
     struct core *core = core_with(4);
     reload(core, 3, OWN);
-    assert_int_equal(voters_needed(core), 3);
+    assert_int_equal(electorate_needed(core), 3);
     answer(core, 1, 2, OWN); /* two of three, but two of four */
     wait_lease(core);
     wait_lease(core);
@@ -364,16 +364,16 @@ static void test_who_is_settled_may_count_those_that_lag_with_both_sets(void **u
     memset(&lease, 0, sizeof lease);
     grant(core, &lease, 0, core->voters.hash);
     grant(core, &lease, 1, former);
-    assert_int_equal(voters_sent(core, &lease).ns, 0); /* two of three, but two of four */
+    assert_int_equal(electorate_sent(core, &lease).ns, 0); /* two of three, but two of four */
     grant(core, &lease, 2, former);
-    assert_int_equal(voters_sent(core, &lease).ns, 7);
+    assert_int_equal(electorate_sent(core, &lease).ns, 7);
     free(core);
 }
 
 static void grant_now(struct core *core, uint8_t voter, uint32_t voters)
 {
     const struct ballot ballot = {.voter = voter, .voters = voters, .sent = core->claim_now};
-    voters_grant(core, &core->leases[0], &ballot);
+    electorate_grant(core, &core->leases[0], &ballot);
 }
 
 static void test_next_change_waits_while_votes_for_the_former_set_are_needed(void **unused)
@@ -443,12 +443,12 @@ static void test_what_was_granted_for_the_set_before_the_former_one_does_not_cou
     grant(core, lease, 0, core->voters.hash);
     grant(core, lease, 1, core->voters.hash);
     grant(core, lease, 2, first); /* it lags */
-    assert_int_equal(voters_sent(core, lease).ns, 7);
+    assert_int_equal(electorate_sent(core, lease).ns, 7);
     reload(core, 5, 3);
     lease = &core->leases[0];
-    assert_int_equal(voters_sent(core, lease).ns, 0);
+    assert_int_equal(electorate_sent(core, lease).ns, 0);
     grant(core, lease, 2, core->voters.former_hash);
-    assert_int_equal(voters_sent(core, lease).ns, 7);
+    assert_int_equal(electorate_sent(core, lease).ns, 7);
     free(core);
 }
 

@@ -6,7 +6,7 @@
 #include "core_quorum.h"
 #include "lease.h"
 #include "own.h"
-#include "votes.h"
+#include "tally.h"
 
 #define USABLE_NS lease_usable(LEASE_NS)
 
@@ -259,7 +259,7 @@ static void test_a_majority_is_of_distinct_voters(void **unused)
         vote_at(core, 1, core->record.seq, VERDICT_GRANTED);
         assert_int_equal(count(ACTION_ADDRESS_ADD), 0);
     }
-    assert_int_equal(votes_granted(core, 0), 2);
+    assert_int_equal(tally_granted(core, 0), 2);
     vote_at(core, 2, core->record.seq, VERDICT_GRANTED);
     assert_int_equal(count(ACTION_ADDRESS_ADD), 1);
     free(core);

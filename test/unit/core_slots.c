@@ -4,9 +4,9 @@
  * whoever has its slot now, and an empty slot counts for nothing [SPEC R47, R102].
  */
 #include "core_support.h"
+#include "electorate.h"
 #include "lease.h"
 #include "members.h"
-#include "voters.h"
 
 #define FOUR 4U
 
@@ -142,10 +142,10 @@ static void test_an_empty_slot_is_no_voter(void **unused)
     config.vips[0].mode = VIP_QUORUM;
     config.vips[0].lease_ns = 400 * NS_PER_MS;
     struct core *core = serve_core(&config);
-    assert_int_equal(voters_needed(core), 2);
-    assert_true(voters_are_enough(core, BIT(0) | BIT(4)));
-    assert_false(voters_are_enough(core, BIT(0)));
-    assert_int_equal(voters_sent(core, &lease).ns, 5);
+    assert_int_equal(electorate_needed(core), 2);
+    assert_true(electorate_is_majority(core, BIT(0) | BIT(4)));
+    assert_false(electorate_is_majority(core, BIT(0)));
+    assert_int_equal(electorate_sent(core, &lease).ns, 5);
     free(core);
 }
 
@@ -158,8 +158,8 @@ static void test_who_has_the_slot_of_a_former_voter_is_none(void **unused)
     config.vips[0].lease_ns = 400 * NS_PER_MS;
     struct core *core = serve_core(&config);
     replace_node_1(core, ID_NONE);
-    assert_int_equal(voters_former(core), BIT(0) | BIT(2) | BIT(3));
-    assert_int_equal(voters_former_needed(core), 3);
+    assert_int_equal(electorate_former(core), BIT(0) | BIT(2) | BIT(3));
+    assert_int_equal(electorate_former_needed(core), 3);
     free(core);
 }
 

@@ -3,11 +3,11 @@
  * Mode quorum, the corners: sets of one node, votes that nobody asked for, orders that came too
  * late [SPEC R91..R102].
  */
+#include "candidate.h"
 #include "core_support.h"
+#include "electorate.h"
 #include "lease.h"
-#include "majority.h"
 #include "timing.h"
-#include "voters.h"
 
 #define LEASE_NS (400 * NS_PER_MS)
 #define LATE     62 /* ETIME, as the keeper says it */
@@ -190,11 +190,11 @@ static void test_a_grant_names_the_former_set_for_whom_has_the_former_file(void 
     core->voters.former_count = 2;
     core->voters.former_hash = 99;
     core->voters.former_config = core->config.config;
-    assert_int_equal(voters_told(core, 1), core->voters.hash); /* the same file: the same set */
+    assert_int_equal(electorate_told(core, 1), core->voters.hash); /* the same file: the same set */
     core->config.config++;
-    assert_int_equal(voters_told(core, 1), 99);
+    assert_int_equal(electorate_told(core, 1), 99);
     core->members[1].record.config = core->config.config;
-    assert_int_equal(voters_told(core, 1), core->voters.hash);
+    assert_int_equal(electorate_told(core, 1), core->voters.hash);
     free(core);
 }
 
@@ -226,7 +226,7 @@ static void test_who_is_in_fault_asks_for_no_votes(void **unused)
     kernel_says(core, ADDRESS_ADD_FAILED, 1);
     kernel_says(core, ADDRESS_REMOVED, 0);
     assert_int_equal(core->arbiters[0].state, VIP_FAULT);
-    assert_false(majority_is_claimed(core));
+    assert_false(candidate_is_claimed(core));
     free(core);
 }
 

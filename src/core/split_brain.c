@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * rivals: others that hold what this node holds. Two holders are the exception that ends as soon as
- * they hear each other; this is how [SPEC R67, R68].
+ * split_brain: others that hold what this node holds. Two holders are the exception that ends as
+ * soon as they hear each other; this is how [SPEC R67, R68].
  */
-#include "rivals.h"
+#include "split_brain.h"
 
 #include "election.h"
 #include "gossip.h"
@@ -30,7 +30,7 @@ static bool is_outvoted(const struct core *core, uint8_t node)
 
 /* A node that receives nothing serves no client. Earlier releases do not say so, but their list of
  * unheard nodes shows it [SPEC R68, R78]. */
-bool rivals_is_deaf(const struct core *core, uint8_t node)
+bool split_brain_is_deaf(const struct core *core, uint8_t node)
 {
     return members_receiving(core, BIT(node)) == 0 || is_outvoted(core, node);
 }
@@ -41,7 +41,7 @@ static uint64_t serving(const struct core *core, uint8_t vip)
     uint64_t ret = members_in(core, vip, IN_STATE(VIP_HOLDING)) & ~BIT(core->config.self);
     for (uint64_t left = ret; left != 0; left &= left - 1) {
         uint8_t node = (uint8_t)__builtin_ctzll(left);
-        ret &= rivals_is_deaf(core, node) ? ~BIT(node) : ret;
+        ret &= split_brain_is_deaf(core, node) ? ~BIT(node) : ret;
     }
     return ret;
 }
@@ -60,7 +60,7 @@ static bool any_misses_this(const struct core *core, uint64_t nodes)
  * and this one yields. It is then not ready as long as the other's record says so; a record that
  * does not know this incarnation cannot say it [SPEC R68].
  */
-void rivals_judge_deafness(struct core *core, uint8_t vip)
+void split_brain_judge_deafness(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     if (lease_is_needed(core, vip)) {
@@ -121,7 +121,7 @@ static void tell_rivals(struct core *core, uint8_t vip, uint64_t holds, uint64_t
  * VIP again. It does so once more when the successor's name goes from a record, because the VIP may
  * have been released twice meanwhile [SPEC R67].
  */
-void rivals_look(struct core *core, uint8_t vip)
+void split_brain_look(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     uint64_t others = ~BIT(core->config.self);
@@ -155,7 +155,7 @@ void rivals_look(struct core *core, uint8_t vip)
     bool may_yield = !lease_is_needed(core, vip) && any_misses_this(core, serving(core, vip));
     /* A holder whose reception has just returned may hear a standby before the holder that has the
      * clients. An announcement would reset their connections [SPEC R78]. */
-    if ((rivals | yielded) != 0 && rivals_better(core, vip) == NODE_NONE) {
+    if ((rivals | yielded) != 0 && split_brain_better(core, vip) == NODE_NONE) {
         arbiter->listens = (struct mono){0};
     }
     may_yield |= mono_before(core->now, arbiter->listens);
@@ -167,7 +167,7 @@ void rivals_look(struct core *core, uint8_t vip)
 }
 
 /* It has restarted: what it did before its first record is unknown. */
-void rivals_forget(struct core *core, uint8_t node)
+void split_brain_forget(struct core *core, uint8_t node)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         core->arbiters[vip].seen &= ~BIT(node);
@@ -180,13 +180,13 @@ static bool claims_or_holds(const struct record_vip *entry)
 }
 
 /* Two holders have met: does the other one rank first? */
-uint8_t rivals_better(const struct core *core, uint8_t vip)
+uint8_t split_brain_better(const struct core *core, uint8_t vip)
 {
     uint8_t self = core->config.self;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         if ((core->arbiters[vip].rivals & BIT(node)) != 0 &&
             members_entry(core, node, vip)->state == VIP_HOLDING &&
-            election_prefers(core, vip, node, self) && !rivals_is_deaf(core, node)) {
+            election_prefers(core, vip, node, self) && !split_brain_is_deaf(core, node)) {
             return node;
         }
     }
@@ -195,7 +195,7 @@ uint8_t rivals_better(const struct core *core, uint8_t vip)
 
 /* A record came of a node that may hold the same VIP: it gets this node's record at once [SPEC
  * R67]. */
-void rivals_answer(struct core *core, uint8_t node)
+void split_brain_answer(struct core *core, uint8_t node)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         const struct record_vip *entry = members_entry(core, node, vip);
@@ -216,7 +216,7 @@ static void introduce_again(struct core *core, uint8_t node)
     }
 }
 
-uint64_t rivals_of(const struct core *core, uint8_t node)
+uint64_t split_brain_of(const struct core *core, uint8_t node)
 {
     uint64_t ret = 0;
     for (uint8_t vip = 0; members_is_live(core, node) && vip < core->config.vip_count; vip++) {
@@ -234,13 +234,13 @@ uint64_t rivals_of(const struct core *core, uint8_t node)
  * them the other's record, unasked: at once, and with each heartbeat from then on, because a
  * datagram may be lost; but not with every question of a claimant [SPEC R13].
  */
-void rivals_introduce(struct core *core, uint8_t node, bool straight, bool is_new)
+void split_brain_introduce(struct core *core, uint8_t node, bool straight, bool is_new)
 {
     struct member *member = &core->members[node];
     if (is_new) {
         introduce_again(core, node);
     }
-    uint64_t rivals = straight ? rivals_of(core, node) : 0;
+    uint64_t rivals = straight ? split_brain_of(core, node) : 0;
     if (rivals == 0) {
         return;
     }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * votes: until when this node may hold a VIP in mode quorum, by the votes that it has [SPEC R95,
+ * tally: until when this node may hold a VIP in mode quorum, by the votes that it has [SPEC R95,
  * R96].
  */
-#include "votes.h"
+#include "tally.h"
 
+#include "electorate.h"
 #include "lease.h"
-#include "voters.h"
 
 /* A grant is worth less than this when a kernel is still to be asked. */
 #define ADD_NS (2 * NS_PER_MS)
@@ -19,17 +19,17 @@
 #define SLEW_DENOMINATOR 100U
 
 /* The core releases that long before the keeper would have to. */
-uint64_t votes_early_ns(const struct core *core, uint8_t vip)
+uint64_t tally_early_ns(const struct core *core, uint8_t vip)
 {
     return lease_removal(core->config.vips[vip].lease_ns) / 2;
 }
 
-uint8_t votes_needed(const struct core *core, uint8_t vip)
+uint8_t tally_needed(const struct core *core, uint8_t vip)
 {
-    return lease_is_needed(core, vip) ? voters_needed(core) : 1;
+    return lease_is_needed(core, vip) ? electorate_needed(core) : 1;
 }
 
-uint8_t votes_granted(const struct core *core, uint8_t vip)
+uint8_t tally_granted(const struct core *core, uint8_t vip)
 {
     const struct lease *lease = &core->leases[vip];
     uint64_t usable_ns = lease_usable(core->config.vips[vip].lease_ns);
@@ -44,38 +44,38 @@ uint8_t votes_granted(const struct core *core, uint8_t vip)
 }
 
 /* The end of the lease by the claimant's clock. */
-struct mono votes_end(const struct core *core, uint8_t vip)
+struct mono tally_end(const struct core *core, uint8_t vip)
 {
-    struct mono sent = voters_sent(core, &core->leases[vip]);
+    struct mono sent = electorate_sent(core, &core->leases[vip]);
     return lease_end(sent, core->config.vips[vip].lease_ns);
 }
 
 /* The deadline for the keeper, by its clock. */
-struct mono votes_until(const struct core *core, uint8_t vip)
+struct mono tally_until(const struct core *core, uint8_t vip)
 {
-    uint64_t left_ns = mono_elapsed(votes_end(core, vip), core->claim_now);
+    uint64_t left_ns = mono_elapsed(tally_end(core, vip), core->claim_now);
     return mono_add(core->now, left_ns / SLEW_DENOMINATOR * SLEW_NUMERATOR);
 }
 
 /* Is enough of the lease left for an addition? The keeper may be late by the time of a removal
  * [SPEC R96]. */
-bool votes_are_sure(const struct core *core, uint8_t vip)
+bool tally_is_sure(const struct core *core, uint8_t vip)
 {
     const struct core_vip *config = &core->config.vips[vip];
-    struct mono until = votes_until(core, vip);
+    struct mono until = tally_until(core, vip);
     uint64_t least_ns = config->least_ns + lease_removal(config->lease_ns);
-    uint64_t worth_ns = config->least_ns == 0 ? votes_early_ns(core, vip) : least_ns;
+    uint64_t worth_ns = config->least_ns == 0 ? tally_early_ns(core, vip) : least_ns;
     return mono_before(mono_add(core->now, worth_ns + ADD_NS), until);
 }
 
 /* Is it time to release, before the keeper does? */
-bool votes_are_ending(const struct core *core, uint8_t vip)
+bool tally_is_ending(const struct core *core, uint8_t vip)
 {
-    return mono_reached(mono_add(core->now, votes_early_ns(core, vip)), core->arbiters[vip].until);
+    return mono_reached(mono_add(core->now, tally_early_ns(core, vip)), core->arbiters[vip].until);
 }
 
-bool votes_are_answered(const struct core *core, uint8_t vip)
+bool tally_is_answered(const struct core *core, uint8_t vip)
 {
     const struct lease *lease = &core->leases[vip];
-    return mono_reached(voters_sent(core, lease), core->beat_sent);
+    return mono_reached(electorate_sent(core, lease), core->beat_sent);
 }

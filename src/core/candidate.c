@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: MIT
 /*
- * majority: the votes that this node needs for a VIP in mode quorum. They count from the moment
+ * candidate: the votes that this node needs for a VIP in mode quorum. They count from the moment
  * when the claim was sent, whenever the answers come. The address lives until the oldest vote of
  * the newest majority runs out, and the keeper knows that moment [SPEC R95..R98].
  */
-#include "majority.h"
+#include "candidate.h"
 
 #include "election.h"
+#include "electorate.h"
 #include "gossip.h"
 #include "lease.h"
 #include "members.h"
 #include "outbox.h"
 #include "own.h"
+#include "tally.h"
 #include "timing.h"
 #include "vip.h"
 #include "voter.h"
-#include "voters.h"
-#include "votes.h"
 
 /* How often a voter is shown the same release: datagrams may be lost. */
 #define SHOWN_MAX 3U
@@ -28,7 +28,7 @@ static bool is_claimed(const struct core *core, uint8_t vip)
 }
 
 /* Does this node ask for votes with its heartbeats? */
-bool majority_is_claimed(const struct core *core)
+bool candidate_is_claimed(const struct core *core)
 {
     bool any = false;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -107,13 +107,13 @@ static void ask(struct core *core, uint8_t vip)
     lease->ask_next = mono_max(mono_add(core->now, spacing_ns(core)), able_at(core, vip));
 }
 
-void majority_begin(struct core *core, uint8_t vip)
+void candidate_begin(struct core *core, uint8_t vip)
 {
     lease_begin(&core->leases[vip], core->record.seq + 1);
     core->leases[vip].ask_next = core->now;
 }
 
-void majority_withdraw(struct core *core, uint8_t vip, enum reason reason)
+void candidate_withdraw(struct core *core, uint8_t vip, enum reason reason)
 {
     uint64_t out_ns = 2 * core->config.vips[vip].lease_ns;
     core->leases[vip].out_until = mono_add(core->now, out_ns);
@@ -123,13 +123,13 @@ void majority_withdraw(struct core *core, uint8_t vip, enum reason reason)
 /* A busy machine: the keeper got the order to add the address when too little of the lease was
  * left. The next answers make the lease longer. Any address that was added is being removed, and
  * the votes are kept until the kernel has confirmed that. */
-void majority_is_late(struct core *core, uint8_t vip)
+void candidate_is_late(struct core *core, uint8_t vip)
 {
     struct lease *lease = &core->leases[vip];
     if (core->arbiters[vip].state != VIP_CLAIMING) {
         vip_set_state(core, vip, VIP_RELEASING, REASON_MAJORITY_LOST);
     } else if (lease->rounds == ROUNDS) {
-        majority_withdraw(core, vip, REASON_MAJORITY_LOST);
+        candidate_withdraw(core, vip, REASON_MAJORITY_LOST);
     } else {
         lease->rounds++;
     }
@@ -143,23 +143,23 @@ static bool is_hopeless(const struct core *core, uint8_t vip)
     for (uint8_t node = 0; rejected != 0 && node < core->config.node_count; node++) {
         willing |= members_is_live(core, node) ? BIT(node) & ~rejected : 0;
     }
-    return rejected != 0 && !voters_are_enough(core, willing);
+    return rejected != 0 && !electorate_is_majority(core, willing);
 }
 
 /* A claimant without a majority asks twelve times, then lets others claim for a while [SPEC
  * R98]. */
-void majority_seek(struct core *core, uint8_t vip)
+void candidate_seek(struct core *core, uint8_t vip)
 {
     struct lease *lease = &core->leases[vip];
     if (is_hopeless(core, vip)) {
-        majority_withdraw(core, vip, REASON_LEASE_REFUSED);
+        candidate_withdraw(core, vip, REASON_LEASE_REFUSED);
         return;
     }
     if (!mono_reached(core->now, lease->ask_next)) {
         return;
     }
     if (lease->rounds == ROUNDS) {
-        majority_withdraw(core, vip, REASON_NO_MAJORITY);
+        candidate_withdraw(core, vip, REASON_NO_MAJORITY);
         return;
     }
     lease->rounds++;
@@ -167,14 +167,14 @@ void majority_seek(struct core *core, uint8_t vip)
 }
 
 /* A holder whose heartbeat a majority has not answered asks again until it has [SPEC R97]. */
-void majority_keep(struct core *core, uint8_t vip)
+void candidate_keep(struct core *core, uint8_t vip)
 {
-    if (!votes_are_answered(core, vip) && mono_reached(core->now, core->leases[vip].ask_next)) {
+    if (!tally_is_answered(core, vip) && mono_reached(core->now, core->leases[vip].ask_next)) {
         ask(core, vip);
     }
 }
 
-struct mono majority_deadline(const struct core *core, uint8_t vip)
+struct mono candidate_deadline(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
     const struct lease *lease = &core->leases[vip];
@@ -186,9 +186,9 @@ struct mono majority_deadline(const struct core *core, uint8_t vip)
         deadline = lease->out_until;
     }
     if (arbiter->state == VIP_HOLDING) {
-        deadline = mono_min(deadline, mono_sub(arbiter->until, votes_early_ns(core, vip)));
+        deadline = mono_min(deadline, mono_sub(arbiter->until, tally_early_ns(core, vip)));
     }
-    bool keeps = arbiter->state == VIP_HOLDING && !votes_are_answered(core, vip);
+    bool keeps = arbiter->state == VIP_HOLDING && !tally_is_answered(core, vip);
     /* No voter is asked again until the probes have ended without an answer [SPEC R66]. */
     bool seeks = arbiter->state == VIP_CLAIMING && !arbiter->adding && !arbiter->removing &&
                  election_holder(core, vip) == NODE_NONE &&
@@ -237,7 +237,7 @@ static void take_vote(struct core *core, const struct ballot *ballot, const stru
     uint8_t vip = vip_index(core, vote->vip);
     struct lease *lease = &core->leases[vip];
     if (vote->verdict == VERDICT_GRANTED) {
-        voters_grant(core, lease, ballot);
+        electorate_grant(core, lease, ballot);
         return;
     }
     if (mono_before(ballot->sent, lease_granted(lease, voter))) {
@@ -257,13 +257,13 @@ static void take_vote(struct core *core, const struct ballot *ballot, const stru
  * than the claim, and only in the set of voters that the voter names. So two majorities have a
  * voter in common [SPEC R95, R101].
  */
-void majority_take(struct core *core, const struct message_in *message)
+void candidate_take(struct core *core, const struct message_in *message)
 {
     const struct grant *grant = &message->grant;
     const struct ballot ballot = {
         .voter = message->peer, .voters = grant->voters, .sent = own_sent_at(core, grant->seq)};
     if (grant->incarnation != core->config.incarnation || ballot.sent.ns == 0 ||
-        !voters_are_known(core, grant->voters)) {
+        !electorate_is_known(core, grant->voters)) {
         return;
     }
     for (uint8_t i = 0; i < grant->vote_count; i++) {
@@ -277,7 +277,7 @@ void majority_take(struct core *core, const struct message_in *message)
 }
 
 /* Notes when this node has published a record, and takes its own vote, which needs no datagram. */
-void majority_published(struct core *core, bool beat)
+void candidate_published(struct core *core, bool beat)
 {
     uint64_t seq = core->record.seq;
     core->sent[seq % SENT_MAX].seq = seq;
@@ -297,7 +297,7 @@ void majority_published(struct core *core, bool beat)
 }
 
 /* The end of a step: new grants move the deadline of the address. */
-void majority_finish(struct core *core)
+void candidate_finish(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         const struct arbiter *arbiter = &core->arbiters[vip];
@@ -306,7 +306,7 @@ void majority_finish(struct core *core)
         if (!is_claimed(core, vip) || !wanted) {
             continue;
         }
-        struct mono end = votes_end(core, vip);
+        struct mono end = tally_end(core, vip);
         /* Grants that came too late move nothing. */
         if (mono_before(lease->until, end) && mono_before(core->claim_now, end)) {
             lease->until = end;

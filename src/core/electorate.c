@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * voters: the nodes whose votes count, while their set changes by one node at a time. A node with a
- * new file needs a majority of the former set too, until majorities of both sets have the new file;
- * only then may it go on to a third set. So any two majorities of sets in use have a voter in
- * common [SPEC R100..R104].
+ * electorate: the nodes whose votes count, while their set changes by one node at a time. A node
+ * with a new file needs a majority of the former set too, until majorities of both sets have the
+ * new file; only then may it go on to a third set. So any two majorities of sets in use have a
+ * voter in common [SPEC R100..R104].
  */
-#include "voters.h"
+#include "electorate.h"
 
 #include "election.h"
 #include "lease.h"
@@ -38,7 +38,7 @@ static void note_lease(struct voters *voters, const struct core_config *config)
     }
 }
 
-void voters_init(struct core *core)
+void electorate_init(struct core *core)
 {
     core->voters = (struct voters){.hash = hash_of(&core->config)};
     note_lease(&core->voters, &core->config);
@@ -97,8 +97,8 @@ static void begin_change(struct core *core, const struct core_config *next, uint
     voters->began = mono_add(core->now, next->interval_ns / RECORD_AGE_PART);
 }
 
-void voters_reload(struct core *core, const struct core_config *next,
-                   const struct core_reload *reload)
+void electorate_reload(struct core *core, const struct core_config *next,
+                       const struct core_reload *reload)
 {
     struct voters *voters = &core->voters;
     uint8_t changes = count_changes(core, next, reload);
@@ -149,7 +149,7 @@ static bool needs_former_votes(const struct core *core, const struct core_config
         uint64_t settled = granting(core, vip, core->leases[vip].granted);
         uint64_t lagging = granting(core, vip, core->leases[vip].of_former) & ~settled;
         if (lagging != 0 &&
-            !(voters_are_enough(core, settled) && are_majority_of(core, settled, next))) {
+            !(electorate_is_majority(core, settled) && are_majority_of(core, settled, next))) {
             return true;
         }
     }
@@ -176,24 +176,24 @@ enum voters_answer core_may_change_voters(const struct core *core, const struct 
     return is_third && needs_former_votes(core, next) ? VOTERS_LAG : VOTERS_ALLOWED;
 }
 
-uint8_t voters_needed(const struct core *core)
+uint8_t electorate_needed(const struct core *core)
 {
     uint8_t now = core->size;
     uint8_t former = core->voters.changing ? core->voters.former_count : 0;
     return LEASE_MAJORITY(now > former ? now : former);
 }
 
-uint64_t voters_former(const struct core *core)
+uint64_t electorate_former(const struct core *core)
 {
     return core->voters.changing ? core->voters.former : 0;
 }
 
-uint8_t voters_former_needed(const struct core *core)
+uint8_t electorate_former_needed(const struct core *core)
 {
     return core->voters.changing ? LEASE_MAJORITY(core->voters.former_count) : 0;
 }
 
-bool voters_are_enough(const struct core *core, uint64_t nodes)
+bool electorate_is_majority(const struct core *core, uint64_t nodes)
 {
     const struct voters *voters = &core->voters;
     return count_of(nodes) >= LEASE_MAJORITY(core->size) &&
@@ -212,7 +212,7 @@ static bool adopts(const struct core *core, uint8_t node)
 
 /* A node with the same file is asked whether it still has it: a datagram on its way proves
  * nothing. */
-void voters_heard(struct core *core, uint8_t node)
+void electorate_heard(struct core *core, uint8_t node)
 {
     const struct member *member = &core->members[node];
     if (core->voters.changing && (core->voters.adopted & BIT(node)) == 0 &&
@@ -222,13 +222,13 @@ void voters_heard(struct core *core, uint8_t node)
     }
 }
 
-void voters_step(struct core *core)
+void electorate_step(struct core *core)
 {
     struct voters *voters = &core->voters;
     for (uint8_t node = 0; voters->changing && node < core->config.node_count; node++) {
         voters->adopted |= adopts(core, node) ? BIT(node) : 0;
     }
-    if (!voters->changing || !voters_are_enough(core, voters->adopted)) {
+    if (!voters->changing || !electorate_is_majority(core, voters->adopted)) {
         return;
     }
     if (voters->settles.ns == 0) {
@@ -247,7 +247,7 @@ void voters_step(struct core *core)
     }
 }
 
-struct mono voters_deadline(const struct core *core)
+struct mono electorate_deadline(const struct core *core)
 {
     const struct voters *voters = &core->voters;
     return voters->settles.ns == 0
@@ -255,7 +255,7 @@ struct mono voters_deadline(const struct core *core)
                : mono_add(core->now, mono_elapsed(voters->settles, core->vote_now));
 }
 
-uint32_t voters_told(const struct core *core, uint8_t peer)
+uint32_t electorate_told(const struct core *core, uint8_t peer)
 {
     const struct voters *voters = &core->voters;
     if (voters->changing) {
@@ -266,7 +266,7 @@ uint32_t voters_told(const struct core *core, uint8_t peer)
     return lags ? voters->former_hash : voters->hash;
 }
 
-void voters_grant(const struct core *core, struct lease *lease, const struct ballot *ballot)
+void electorate_grant(const struct core *core, struct lease *lease, const struct ballot *ballot)
 {
     const struct voters *voters = &core->voters;
     if (ballot->voters == voters->hash) {
@@ -277,13 +277,13 @@ void voters_grant(const struct core *core, struct lease *lease, const struct bal
     }
 }
 
-bool voters_are_known(const struct core *core, uint32_t hash)
+bool electorate_is_known(const struct core *core, uint32_t hash)
 {
     const struct voters *voters = &core->voters;
     return hash == voters->hash || (voters->former_count > 0 && hash == voters->former_hash);
 }
 
-struct mono voters_sent(const struct core *core, const struct lease *lease)
+struct mono electorate_sent(const struct core *core, const struct lease *lease)
 {
     const struct voters *voters = &core->voters;
     struct mono own = lease_sent(lease, core->size);
@@ -312,7 +312,7 @@ static uint64_t longest_told_ns(const struct core *core, uint8_t voter)
     return longest_ms * NS_PER_MS;
 }
 
-bool voters_would_refuse(const struct core *core, uint8_t vip, uint8_t node)
+bool electorate_would_refuse(const struct core *core, uint8_t vip, uint8_t node)
 {
     uint64_t live = 0;
     uint64_t willing = 0;
@@ -328,5 +328,5 @@ bool voters_would_refuse(const struct core *core, uint8_t vip, uint8_t node)
             willing |= longest_told_ns(core, voter) >= lease_ns ? BIT(voter) : 0;
         }
     }
-    return willing != live && !voters_are_enough(core, willing);
+    return willing != live && !electorate_is_majority(core, willing);
 }

@@ -85,6 +85,8 @@ static void test_what_every_node_must_agree_on_counts(void **state)
         BASE_TOP BASE_A BASE_B BASE_W BASE_V "vip x { address = 10.0.0.9/24 }\n",
         BASE_TOP BASE_A BASE_B BASE_W BASE_V "vip x { address = 10.0.0.9 preempt = no }\n",
         BASE_TOP BASE_A BASE_B BASE_W BASE_V "vip x { address = 10.0.0.9 group = g }\n",
+        BASE_TOP BASE_A BASE_B BASE_W BASE_V
+        "vip x { address = 10.0.0.9 mac = 02:00:00:00:00:01 }\n",
         BASE_TOP BASE_A BASE_B BASE_W BASE_V "vip x { address = 10.0.0.9 nodes = a }\n",
         BASE_TOP BASE_A BASE_B BASE_W BASE_V "vip x { address = 10.0.0.9 nodes = b }\n",
         BASE_TOP BASE_A BASE_B BASE_W "vip v { address = {10.0.0.8, 10.0.0.9} }\n"

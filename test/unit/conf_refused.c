@@ -218,7 +218,8 @@ static void test_unknown_keys_are_refused_with_what_was_meant(void **state)
          "f.conf:1: vrid: unknown key of a section vip, allowed are address, interface, mode, "
          "preempt, preempt_delay, fail_open, lease, kernel_lease, announce_refresh, "
          "keep_connections, "
-         "allow_two_servers, tickle, source, route, service, service_stop_timeout, group, nodes, "
+         "allow_two_servers, tickle, source, mac, route, service, service_stop_timeout, group, "
+         "nodes, "
          "node"},
         {GOOD "vip \"w\" { address = 192.168.4.4\n node \"a\" {\n weight = 1 } }",
          "f.conf:7: weight: unknown key of a section node, it stands in a section check; allowed "
@@ -226,7 +227,8 @@ static void test_unknown_keys_are_refused_with_what_was_meant(void **state)
         {"vip \"v\" {\n interval = 1s }",
          "f.conf:2: interval: unknown key of a section vip, it stands outside of sections; allowed "
          "are address, interface, mode, preempt, preempt_delay, fail_open, lease, kernel_lease, "
-         "announce_refresh, keep_connections, allow_two_servers, tickle, source, route, service, "
+         "announce_refresh, keep_connections, allow_two_servers, tickle, source, mac, route, "
+         "service, "
          "service_stop_timeout, group, nodes, node"},
     };
     ASSERT_REFUSED(files);
@@ -474,9 +476,30 @@ static void test_vips_of_one_group_can_be_on_the_same_nodes(void **state)
     ASSERT_REFUSED(files);
 }
 
+static void test_vips_share_a_mac_address_only_in_a_group_or_on_different_interfaces(void **state)
+{
+    (void)state;
+    static struct conf conf;
+    static const struct refused files[] = {
+        {GOOD "vip w { address = 192.168.4.4 mac = 02:00:00:00:00:01 }\n"
+              "vip x { address = 192.168.4.5 mac = 02:00:00:00:00:01 }",
+         "f.conf:6: mac: \"w\" and \"x\" have the same MAC address; give each its own, put them "
+         "in one group, or name their different interfaces"},
+    };
+    ASSERT_REFUSED(files);
+    read_good("vip w { address = 192.168.4.4 mac = 02:00:00:00:0a:B1 group = g }\n"
+              "vip x { address = 192.168.4.5 mac = 02:00:00:00:0a:B1 group = g }\n"
+              "vip y { address = 192.168.5.5 mac = 02:00:00:00:0a:B1 interface = eth1 }\n" GOOD,
+              &conf);
+    assert_true(conf.vips[0].has_mac);
+    assert_memory_equal(conf.vips[0].mac, "\x02\0\0\0\x0a\xb1", CONF_MAC_BYTES);
+    assert_false(conf.vips[3].has_mac);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_vips_share_a_mac_address_only_in_a_group_or_on_different_interfaces),
         cmocka_unit_test(test_vips_of_one_group_can_be_on_the_same_nodes),
         cmocka_unit_test(test_what_has_no_end_is_refused_where_it_begins),
         cmocka_unit_test(test_a_value_that_needs_quotes_says_so),

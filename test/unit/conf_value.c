@@ -46,6 +46,8 @@ static void assert_values(const char *before, const char *after, const struct va
 #define NO_SPAN    " is no duration (a whole number and ms, s, m or h, no blank), allowed is "
 #define OUT        " is out of range, allowed is "
 #define NO_BOOLEAN " is not allowed, allowed is true, yes, on, false, no or off"
+#define NO_MAC     " is not a MAC address, allowed is one such as 02:00:5e:10:00:01, or none"
+#define NO_UNICAST " is not a unicast MAC address; try one that begins with 02"
 #define NO_NAME    " is no name, allowed are 1 to 63 letters, digits and . _ : -"
 
 static void test_top_keys_at_both_ends(void **state)
@@ -261,6 +263,13 @@ static void test_vip_keys_at_both_ends(void **state)
         {"keep_connections", "1441m", "1441m" OUT "0ms to 1440m"},
         {"allow_two_servers", "yes", NULL},
         {"source", "yes", NULL},
+        {"mac", "00:00:5E:00:01:33", NULL},
+        {"mac", "none", NULL},
+        {"mac", "02:00:5e:10:00", "\"02:00:5e:10:00\"" NO_MAC},
+        {"mac", "02:00:5e:10:00:0g", "\"02:00:5e:10:00:0g\"" NO_MAC},
+        {"mac", "02-00-5e-10-00-01", "\"02-00-5e-10-00-01\"" NO_MAC},
+        {"mac", "01:00:5e:00:00:01", "01:00:5e:00:00:01" NO_UNICAST},
+        {"mac", "00:00:00:00:00:00", "00:00:00:00:00:00" NO_UNICAST},
         {"group", "a b", "\"a b\" is no name, allowed are 1 to 63 letters, digits and . _ : -"},
         {"announce_refresh", "999ms", "999ms" OUT "1s to 60m"},
         {"announce_refresh", "3601s", "3601s" OUT "1s to 60m"},

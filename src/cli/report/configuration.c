@@ -47,7 +47,8 @@ static const char program_keys[] = "exec hook process ";
 static const char harmless_keys[] =
     "address allow_two_servers announce_refresh cluster control_socket fail_open fall gateway "
     "group hook_timeout interface interval keep_connections kernel_lease key_file lease log_level "
-    "mode node_key_file nodes port preempt preempt_delay priority public_key realtime rise role "
+    "mac mode node_key_file nodes port preempt preempt_delay priority public_key realtime rise "
+    "role "
     "route "
     "service service_stop_timeout source state_dir status tickle timeout unix_socket vip weight "
     "witness ";

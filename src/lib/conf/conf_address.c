@@ -17,6 +17,13 @@ const char *conf_address_text(const struct conf_address *address, bool with_pref
     return text;
 }
 
+const char *conf_mac_text(const uint8_t mac[static CONF_MAC_BYTES], char *text)
+{
+    (void)snprintf(text, CONF_MAC_TEXT, "%02x:%02x:%02x:%02x:%02x:%02x", mac[0], mac[1], mac[2],
+                   mac[3], mac[4], mac[5]);
+    return text;
+}
+
 const char *conf_route_text(const struct conf_route *route, char *text)
 {
     char network[CONF_ADDRESS_TEXT];

@@ -36,6 +36,8 @@ static void print_vip(const struct conf *conf, const struct conf_vip *vip, FILE 
             (void)fprintf(out, "vip %s: may be on node %s\n", vip->name, conf->nodes[i].name);
     if (vip->group[0] != '\0')
         (void)fprintf(out, "vip %s: group %s\n", vip->name, vip->group);
+    if (vip->has_mac)
+        (void)fprintf(out, "vip %s: mac %s\n", vip->name, conf_mac_text(vip->mac, text));
 }
 
 static void print_all(const struct conf *conf, FILE *out)

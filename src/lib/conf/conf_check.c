@@ -35,7 +35,7 @@ int conf_validate(struct conf_draft *draft)
         return -1;
     if (check_candidates(draft) < 0 || check_leases(draft) < 0 || check_connections(draft) < 0)
         return -1;
-    return check_routes(draft) < 0 ? -1 : check_groups(draft);
+    return check_routes(draft) < 0 || conf_mac_check(draft) < 0 ? -1 : check_groups(draft);
 }
 
 static int check_is_complete(const struct conf_draft *draft)

@@ -88,6 +88,8 @@ static struct digest vip_digest(const struct conf *conf, const struct conf_vip *
     part_number(&part, vip->preempt);
     if (vip->group[0] != '\0') /* a neighbouring release may not know the key [SPEC D9] */
         part_bytes(&part, vip->group, strlen(vip->group) + 1);
+    if (vip->has_mac)
+        part_bytes(&part, vip->mac, sizeof(vip->mac));
     return part_digest(&part);
 }
 

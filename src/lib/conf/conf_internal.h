@@ -35,6 +35,7 @@ struct conf_draft {
     int vip_keep_line[CONF_VIPS_MAX];
     int vip_lease_line[CONF_VIPS_MAX];
     int vip_group_line[CONF_VIPS_MAX];
+    int vip_mac_line[CONF_VIPS_MAX];
     int vip_address_line[CONF_ADDRESSES_MAX];
     int route_line[CONF_ROUTES_MAX];
 };
@@ -183,6 +184,12 @@ int conf_check_end(struct conf_target *target, const struct conf_place *place);
 conf_setter conf_set_hook, conf_set_hook_timeout, conf_set_vip_service, conf_set_vip_stop_timeout;
 /* From the environment: that of this node, whichever it is. */
 conf_setter conf_environment_priority;
+
+/* conf_mac.c */
+
+conf_setter conf_set_vip_mac;
+/* Refuses VIPs that could put one MAC address on two nodes. 0, or -1 after conf_fail(). */
+int conf_mac_check(const struct conf_draft *draft);
 
 /* conf_check.c */
 

@@ -66,6 +66,7 @@ const struct conf_keyword conf_keywords_vip[] = {
     {"allow_two_servers", false, set_vip_allow_two_servers}, /* the same in mode quorum */
     {"tickle", false, set_vip_tickle},       /* clients of a dead holder are reset */
     {"source", false, set_vip_source},       /* what the host sends comes from it */
+    {"mac", false, conf_set_vip_mac},        /* moves with the VIP */
     {"route", true, set_vip_route},          /* there while the VIP is held */
     {"service", true, conf_set_vip_service}, /* systemd units that run there */
     {"service_stop_timeout", false, conf_set_vip_stop_timeout}, /* waited for in mode quorum */

@@ -24,6 +24,7 @@
 #define CONF_STATE_DIR     "/var/lib/vipgossip"
 #define CONF_FILE_DEFAULT  "/etc/vipgossip/vipgossip.conf"
 #define CONF_KEY_BYTES     32
+#define CONF_MAC_BYTES     6
 #define CONF_CHECKS_MAX    32   /* check sections */
 #define CONF_ROUTES_MAX    64   /* routes of all VIPs together */
 #define CONF_ARGUMENTS_MAX 64   /* of a check or the hook, the program included */
@@ -89,10 +90,12 @@ struct conf_vip {
     uint64_t lease_ns;
     uint32_t kernel_lease_s; /* whole seconds; 0: off, the address has no lifetime */
     uint64_t announce_refresh_ns;
-    uint64_t keep_connections_ns;     /* by a former holder, after a planned move; 0: not at all */
-    bool allow_two_servers;           /* mode quorum: keep_connections is meant */
-    bool tickle;                      /* the next holder resets the clients of a dead one */
-    bool source;                      /* what the host sends may come from the VIP */
+    uint64_t keep_connections_ns; /* by a former holder, after a planned move; 0: not at all */
+    bool allow_two_servers;       /* mode quorum: keep_connections is meant */
+    bool tickle;                  /* the next holder resets the clients of a dead one */
+    bool source;                  /* what the host sends may come from the VIP */
+    bool has_mac;
+    uint8_t mac[CONF_MAC_BYTES];      /* moves with the VIP; all 0 without has_mac */
     struct conf_words services;       /* systemd units that run where it is */
     uint64_t service_stop_timeout_ns; /* see conf_vip_stop_wait_ns() */
     uint8_t priority[CONF_NODES_MAX]; /* per node: its own on this VIP, or the node's */
@@ -205,6 +208,10 @@ void conf_notes(const struct conf *conf, void (*note)(void *arg, const char *tex
 /* "192.168.4.3/32" or "fe80::1/128"; `text` of at least CONF_ADDRESS_TEXT bytes. Returns `text`. */
 #define CONF_ADDRESS_TEXT 52
 const char *conf_address_text(const struct conf_address *address, bool with_prefix, char *text);
+
+/* Writes "02:00:5e:10:00:01" into `text`, and returns `text`. */
+#define CONF_MAC_TEXT 18
+const char *conf_mac_text(const uint8_t mac[static CONF_MAC_BYTES], char *text);
 
 /* "10.20.0.0/16 via 192.168.4.9 dev eth1"; `text` of at least CONF_ROUTE_TEXT bytes. Returns
  * `text`. */

@@ -177,6 +177,12 @@ static void on_service(void *arg, const struct ipc_service *service)
     MUST(service->state < IPC_SERVICE_STATE_COUNT);
 }
 
+static void on_hook(void *arg, const struct ipc_hook_result *result)
+{
+    (void)arg;
+    MUST(result->wait_s <= IPC_HOOK_WAIT_MAX_S);
+}
+
 static void on_checker_gone(void *arg, const char *why)
 {
     const struct lab *lab = arg;
@@ -426,6 +432,7 @@ static void open_lab(struct lab *lab)
     const struct checker_link_handlers checker = {.result = on_result,
                                                   .swarm = on_swarm,
                                                   .service = on_service,
+                                                  .hook = on_hook,
                                                   .gone = on_checker_gone,
                                                   .arg = lab};
     core_guard_config((uint8_t)(1 + input_below(&lab->input, 3)), VIPS, &lab->config);

@@ -76,8 +76,7 @@ static void say_cloud(const struct doctor *doctor, const struct cloud *cloud,
                    "this is %s: an address goes where its API says, announcements on the link move "
                    "nothing",
                    cloud->name);
-        doctor_remedy(line,
-                      "Set a hook that types '%.*s%s%s' (scripts/hooks/move-address shows one)",
+        doctor_remedy(line, "Set a hook from docs/howto/cloud.md, or one that runs '%.*s%s%s'",
                       (int)(gap - cloud->command), cloud->command, vip, gap + 2);
     } else if (is_reached(doctor)) {
         doctor_say(line, DOCTOR_OK, "this is %s, and it lets a VIP pass", cloud->name);

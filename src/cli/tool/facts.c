@@ -17,6 +17,7 @@ static const char *const vip_keys[] = {
     "group",
     "service",
     "routes",
+    "move_error",
     "mode",
     "state",
     "holder",

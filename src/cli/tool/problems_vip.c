@@ -298,6 +298,18 @@ static void judge_service(const struct view *view, const json_t *vip)
                      facts_text_or(service, "detail", "no reason given"));
 }
 
+/* In a cloud the holder gets no traffic until the hook has succeeded. */
+static void judge_move(const struct view *view, const json_t *vip)
+{
+    const char *error = facts_text(vip, "move_error");
+
+    if (error != NULL)
+        problems_add(view, STATUS_CRITICAL,
+                     "VIP %s is held by %s, but the hook has not moved its addresses there (%s): "
+                     "fix that, and vipgossipd tries again by itself",
+                     facts_text_or(vip, "name", "?"), view->self, error);
+}
+
 /* It is held without its routes rather than not at all. */
 static void judge_routes(const struct view *view, const json_t *vip)
 {
@@ -417,6 +429,7 @@ void problems_find_vip(const struct view *view, const json_t *vip)
     const char *answered_by = facts_text(vip, "answered_by");
     bool explained = problems_find_taken(view, vip);
 
+    judge_move(view, vip);
     explained = judge_link(view, vip) || explained;
     explained = judge_held_on_link(view, vip) || explained;
     if (is_consequence(view, vip)) {

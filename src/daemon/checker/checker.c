@@ -57,6 +57,13 @@ static void on_service(void *arg, const struct ipc_service *service)
     (void)ipc_packet_send(checker->descriptors.engine, service, sizeof(*service));
 }
 
+static void on_hook_result(void *arg, const struct ipc_hook_result *result)
+{
+    const struct checker *checker = arg;
+
+    (void)ipc_packet_send(checker->descriptors.engine, result, sizeof(*result));
+}
+
 /* The VIPs go before the daemon ends, and then their services have to be stopped. */
 static void end_when_done(void *arg)
 {
@@ -226,7 +233,8 @@ static int open_all(struct checker *checker)
                                     .report = on_result,
                                     .tell = on_swarm,
                                     .arg = checker};
-    checker->hook = (struct hook){.loop = loop, .changed = await_next, .arg = checker};
+    checker->hook =
+        (struct hook){.loop = loop, .changed = await_next, .ended = on_hook_result, .arg = checker};
     hook_open(&checker->hook);
     checker->services = (struct services){
         .loop = loop, .report = on_service, .idle = on_service_idle, .arg = checker};

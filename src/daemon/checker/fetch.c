@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: MIT
 #include "fetch.h"
 
+#include "tls/trust.h"
+
 #include <curl/curl.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 /* Tests can select the behaviour of an older version. */
 #ifndef FETCH_CURL_VERSION
@@ -295,28 +296,6 @@ static void set_options_of_version(CURL *easy)
 #endif
 }
 
-/* The portable packages bring Debian's libcurl to systems that keep their CA certificates in
- * another place than the one compiled into it. */
-static void set_system_certificates(CURL *easy)
-{
-    static const char *const bundles[] = {
-        "/etc/pki/tls/certs/ca-bundle.crt",                  /* RHEL */
-        "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", /* Fedora */
-        "/etc/ssl/ca-bundle.pem",                            /* SUSE */
-        "/etc/ssl/cert.pem",                                 /* Alpine */
-    };
-    const char *built_in = curl_version_info(CURLVERSION_NOW)->cainfo;
-
-    if (built_in == NULL || access(built_in, F_OK) == 0)
-        return;
-    for (size_t i = 0; i < sizeof(bundles) / sizeof(bundles[0]); i++) {
-        if (access(bundles[i], R_OK) == 0) {
-            (void)curl_easy_setopt(easy, CURLOPT_CAINFO, bundles[i]);
-            return;
-        }
-    }
-}
-
 static void set_options(struct fetch *fetch, const struct fetch_plan *plan)
 {
     CURL *easy = fetch->easy;
@@ -324,7 +303,7 @@ static void set_options(struct fetch *fetch, const struct fetch_plan *plan)
     (void)curl_easy_setopt(easy, CURLOPT_PRIVATE, fetch);
     (void)curl_easy_setopt(easy, CURLOPT_URL, plan->url);
     set_options_of_version(easy);
-    set_system_certificates(easy);
+    trust_system_certificates(easy);
     if (plan->socket != NULL)
         (void)curl_easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH, plan->socket);
     (void)curl_easy_setopt(easy, CURLOPT_PROXY, "");

@@ -14,7 +14,7 @@
 #include <string.h>
 
 #define LOOK_AGAIN_MS 1000
-#define VARIABLES     9
+#define VARIABLES     11
 #define VARIABLE_TEXT 320
 #define ADDRESS_TEXT  ((size_t)CONF_ADDRESSES_MAX * CONF_ADDRESS_TEXT + 32)
 
@@ -40,6 +40,7 @@ static void write_addresses(const struct ipc_news *news, char *text, size_t size
 
 static struct environment *make_environment(const struct hook *hook, const struct ipc_news *news)
 {
+    char timeout_ms[24];
     const struct {
         const char *name;
         const char *value;
@@ -53,11 +54,14 @@ static struct environment *make_environment(const struct hook *hook, const struc
         {"VIPGOSSIP_NODE", hook->node},
         {"VIPGOSSIP_CLUSTER", hook->conf->cluster},
         {"VIPGOSSIP_CHECK", news->check},
+        {"HOOK_SOCKET", hook->conf->control_socket},
+        {"HOOK_TIMEOUT_MS", timeout_ms},
     };
     struct environment *environment = calloc(1, sizeof(*environment));
 
     if (environment == NULL)
         return NULL;
+    (void)snprintf(timeout_ms, sizeof(timeout_ms), "%" PRIu64, hook->timeout_ms);
     for (unsigned i = 0; i < VARIABLES; i++) {
         (void)snprintf(environment->texts[i], VARIABLE_TEXT, "%s=%s", variables[i].name,
                        variables[i].value);
@@ -123,6 +127,34 @@ static void wait_for_room(struct hook *hook)
     (void)uv_timer_start(&hook->limit, look_again, LOOK_AGAIN_MS, 0);
 }
 
+/* Tells the engine how a call ended that may have had to move addresses. */
+static void report(const struct hook *hook, enum ipc_hook_end end, const char *line)
+{
+    struct ipc_hook_result result = {.end = end};
+
+    if (hook->vip[0] == '\0')
+        return;
+    if (end == IPC_HOOK_END_NOT_MOVED && strncmp(line, IPC_HOOK_WAIT, strlen(IPC_HOOK_WAIT)) == 0) {
+        char *rest;
+        const unsigned long wait_s = strtoul(line + strlen(IPC_HOOK_WAIT), &rest, 10);
+
+        result.wait_s = wait_s < IPC_HOOK_WAIT_MAX_S ? (uint32_t)wait_s : IPC_HOOK_WAIT_MAX_S;
+        line = rest + strspn(rest, " ");
+    }
+    ipc_text_set(result.vip, sizeof(result.vip), hook->vip);
+    ipc_text_set(result.detail, sizeof(result.detail), line);
+    hook->ended(hook->arg, &result);
+}
+
+static enum ipc_hook_end end_of_exit(const struct hook *hook, int code)
+{
+    if (code == 0)
+        return IPC_HOOK_END_DONE;
+    if (hook->vip[0] != '\0' && code == IPC_HOOK_MOVED)
+        return IPC_HOOK_END_MOVED;
+    return code == IPC_HOOK_NOT_MOVED ? IPC_HOOK_END_NOT_MOVED : IPC_HOOK_END_FAILED;
+}
+
 static void on_limit(uv_timer_t *timer)
 {
     struct hook *hook = timer->data;
@@ -131,6 +163,7 @@ static void on_limit(uv_timer_t *timer)
                 hook->program, hook->event, hook->timeout_ms);
     spawn_kill(hook->spawn);
     hook->spawn = NULL;
+    report(hook, IPC_HOOK_END_FAILED, "not done within hook_timeout");
     if (hook_state(hook) == HOOK_HANGS)
         wait_for_room(hook);
     hook->changed(hook->arg);
@@ -140,6 +173,8 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
 {
     struct hook *hook = arg;
     const char *colon = line[0] != '\0' ? ": " : "";
+    const enum ipc_hook_end how =
+        end == SPAWN_EXITED ? end_of_exit(hook, number) : IPC_HOOK_END_FAILED;
 
     hook->spawn = NULL;
     (void)uv_timer_stop(&hook->limit);
@@ -149,11 +184,12 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
     else if (end == SPAWN_SIGNALED)
         log_warning("hook %s, %s: killed by signal %d (%s)%s%s", hook->program, hook->event, number,
                     strsignal(number), colon, line);
-    else if (number != 0)
+    else if (how != IPC_HOOK_END_DONE && how != IPC_HOOK_END_MOVED)
         log_warning("hook %s, %s: exit code %d%s%s", hook->program, hook->event, number, colon,
                     line);
     else
         log_info("hook %s, %s: done%s%s", hook->program, hook->event, colon, line);
+    report(hook, how, line);
     if (hook_state(hook) == HOOK_HANGS)
         wait_for_room(hook);
     hook->changed(hook->arg);
@@ -208,11 +244,13 @@ enum hook_state hook_state(const struct hook *hook)
 
 void hook_call(struct hook *hook, const struct ipc_news *news)
 {
+    const bool may_move = news->event == IPC_NEWS_HOLDING || news->event == IPC_NEWS_REASSERT;
     int error;
 
     if (hook->conf->hook.count == 0)
         return; /* a reload has removed it while the event was on its way */
     hook->event = ipc_news_event_name((enum ipc_news_event)news->event);
+    ipc_text_set(hook->vip, sizeof(hook->vip), may_move ? news->vip : "");
     hook->timeout_ms = hook->conf->hook_timeout_ns / NS_PER_MS;
     (void)snprintf(hook->program, sizeof(hook->program), "%s",
                    conf_word(hook->conf, &hook->conf->hook, 0));

@@ -13,6 +13,7 @@ union packet {
     struct ipc_result result;
     struct ipc_swarm swarm;
     struct ipc_service service;
+    struct ipc_hook_result hook;
 };
 
 static void lose(struct checker_link *link, const char *why)
@@ -81,6 +82,10 @@ static bool take(struct checker_link *link, const union packet *packet, size_t l
     }
     if (is_result && ipc_result_is_valid(&packet->result, length)) {
         link->handlers.result(link->handlers.arg, &packet->result);
+        return true;
+    }
+    if (ipc_hook_result_is_valid(&packet->hook, length)) {
+        link->handlers.hook(link->handlers.arg, &packet->hook);
         return true;
     }
     if (ipc_service_is_valid(&packet->service, length)) {

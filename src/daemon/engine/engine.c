@@ -27,6 +27,7 @@
  *   events        the last changes, for `vipgossip events`
  *   evidence      what explains silence and unrest
  *   news          which changes the hook is told of
+ *   assignment    whether the hook has moved a VIP in its cloud, and when to call it again
  *   mapping       the configuration in the terms of the core and of the keyring
  *   text          changes in words
  *   pack          msgpack for the control socket
@@ -216,6 +217,7 @@ static void on_status(void *arg, struct pack *pack)
         .udp = &engine->udp.counters,
         .checks = engine->checks,
         .services = engine->services,
+        .assignments = engine->assignments,
         .routes = engine->routes,
         .evidence = &engine->evidence,
         .checker_lost = engine->checker.gone,
@@ -305,6 +307,7 @@ static void on_second(struct engine *engine)
     }
     recorder_tell(&engine->recorder);
     orphan_watch(engine);
+    report_repeat_hook(engine);
     bind_addresses(engine);
     evidence_look(&engine->evidence, &engine->wire, engine->core, clock_now());
     if (engine->running && mono_elapsed(clock_now(), engine->started) >= HINT_AFTER_NS) {
@@ -320,8 +323,9 @@ static int open_sources(struct engine *engine, const struct engine_descriptors *
                                                 .reload = reload_on_configuration,
                                                 .failure = reload_on_failure,
                                                 .arg = engine};
-    const struct checker_link_handlers checker = {driver_on_result, driver_on_swarm,
-                                                  driver_on_service, on_checker_gone, engine};
+    const struct checker_link_handlers checker = {driver_on_result,  driver_on_swarm,
+                                                  driver_on_service, report_on_hook,
+                                                  on_checker_gone,   engine};
     const struct control_source control = {.status = on_status,
                                            .events = on_events,
                                            .drain = drain_set,

@@ -268,6 +268,17 @@ static void pack_service(const struct facts *facts, uint8_t index, struct pack *
     pack_key_text(pack, "detail", is_heard && note->detail[0] != '\0' ? note->detail : NULL);
 }
 
+/* Why the hook has not moved the addresses to this node, or NULL. */
+static const char *move_error(const struct facts *facts, uint8_t index, const struct vip_view *view)
+{
+    const struct assignment *assignment = &facts->assignments[index];
+
+    if (view->state != VIP_HOLDING || facts->conf->hook.count == 0 || !assignment->failed) {
+        return NULL;
+    }
+    return assignment->detail[0] != '\0' ? assignment->detail : "no reason given";
+}
+
 static void pack_routes(const struct facts *facts, const struct conf_vip *vip, struct pack *pack)
 {
     char text[CONF_ROUTE_TEXT];
@@ -292,12 +303,13 @@ static void pack_vip(const struct facts *facts, uint8_t index, struct pack *pack
     char mac[TEXT_MAC];
 
     core_view_vip(facts->core, index, facts->now, &view);
-    pack_map(pack, 28 + SIGNS_OF_VIP);
+    pack_map(pack, 29 + SIGNS_OF_VIP);
     pack_key_text(pack, "name", vip->name);
     pack_addresses(&conf->addresses[vip->address_first], vip->address_count, true, pack);
     pack_interface(facts, index, pack);
     pack_service(facts, index, pack);
     pack_routes(facts, vip, pack);
+    pack_key_text(pack, "move_error", move_error(facts, index, &view));
     pack_key_text(pack, "group", vip->group[0] != '\0' ? vip->group : NULL);
     pack_key_text(pack, "mode", vip->mode == CONF_QUORUM ? "quorum" : "available");
     pack_key_text(pack, "state", vip_state_name(view.state));

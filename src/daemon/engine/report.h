@@ -9,6 +9,11 @@
 
 void report_change(struct engine *engine, const struct change *change);
 
+/* Takes the result of a call of the hook; `arg` is the engine. */
+void report_on_hook(void *arg, const struct ipc_hook_result *result);
+/* Calls a hook that moves addresses again where that is due. Runs each second. */
+void report_repeat_hook(struct engine *engine);
+
 /* An event about this daemon, for those who ask for the events: `to` is "started" or "stopped". */
 void report_daemon(struct engine *engine, const char *to, const char *reason);
 

@@ -5,6 +5,7 @@
 #ifndef ENGINE_STATE_H
 #define ENGINE_STATE_H
 
+#include "engine/assignment.h"
 #include "engine/checker_link.h"
 #include "engine/clock.h"
 #include "engine/connections_link.h"
@@ -48,6 +49,7 @@ struct engine {
     struct checker_link checker;
     struct checker_note checks[CONF_CHECKS_MAX];
     struct service_note services[CONF_VIPS_MAX];
+    struct assignment assignments[CONF_VIPS_MAX];
     struct swarm_report swarm; /* of the last EVENT_SWARM */
     uint8_t swarm_check;       /* the check that it came from */
     struct control control;

@@ -54,6 +54,18 @@ bool ipc_service_is_valid(const void *bytes, size_t length)
            text_is_valid(service.detail, sizeof(service.detail));
 }
 
+bool ipc_hook_result_is_valid(const void *bytes, size_t length)
+{
+    struct ipc_hook_result result;
+
+    if (length != sizeof(result))
+        return false;
+    memcpy(&result, bytes, sizeof(result));
+    return name_is_valid(result.vip) && result.end >= IPC_HOOK_END_DONE &&
+           result.end <= IPC_HOOK_END_FAILED && result.wait_s <= IPC_HOOK_WAIT_MAX_S &&
+           text_is_valid(result.detail, sizeof(result.detail));
+}
+
 #define KEY_MASK (~UINT64_C(3))
 
 bool ipc_swarm_is_valid(const void *bytes, size_t length)

@@ -15,6 +15,7 @@ struct checker_link_handlers {
     void (*result)(void *arg, const struct ipc_result *result);
     void (*swarm)(void *arg, const struct ipc_swarm *swarm);
     void (*service)(void *arg, const struct ipc_service *service);
+    void (*hook)(void *arg, const struct ipc_hook_result *result);
     /* There is no checker any more, and there will be none. `why` is a phrase. */
     void (*gone)(void *arg, const char *why);
     void *arg;

@@ -8,6 +8,7 @@
 
 #include "conf/conf.h"
 #include "core/core.h"
+#include "engine/assignment.h"
 #include "engine/checker_link.h"
 #include "engine/evidence.h"
 #include "engine/pack.h"
@@ -22,9 +23,10 @@ struct facts {
     const struct core *core;
     const struct wire *wire;
     const struct udp_counters *udp;
-    const struct checker_note *checks;   /* of each check */
-    const struct service_note *services; /* of each VIP */
-    const int32_t *routes;               /* of each route: -errno: why it is missing */
+    const struct checker_note *checks;    /* of each check */
+    const struct service_note *services;  /* of each VIP */
+    const struct assignment *assignments; /* of each VIP */
+    const int32_t *routes;                /* of each route: -errno: why it is missing */
     const struct evidence *evidence;
     bool checker_lost;
     bool mute;             /* the last heartbeat could not be sent to any node */

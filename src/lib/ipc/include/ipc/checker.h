@@ -75,6 +75,37 @@ _Static_assert(sizeof(struct ipc_service) != sizeof(struct ipc_result), "told by
 /* Is this what a checker may send? */
 bool ipc_service_is_valid(const void *bytes, size_t length);
 
+/* Exit codes of a hook that moves addresses, for `holding` and `reassert`; see vipgossip.conf(5).
+ * With the first, its line may begin with "wait=SECONDS ". */
+#define IPC_HOOK_NOT_MOVED  75
+#define IPC_HOOK_MOVED      76
+#define IPC_HOOK_WAIT       "wait="
+#define IPC_HOOK_WAIT_MAX_S 3600
+
+enum ipc_hook_end {
+    IPC_HOOK_END_DONE = 1, /* exit code 0 */
+    IPC_HOOK_END_MOVED,
+    IPC_HOOK_END_NOT_MOVED,
+    IPC_HOOK_END_FAILED, /* in any other way */
+};
+
+/* Checker to engine: a call of the hook for `holding` or `reassert` has ended. All texts are
+ * printable, the rest NUL. */
+struct ipc_hook_result {
+    char vip[CONF_NAME_MAX + 1];
+    uint32_t end;    /* enum ipc_hook_end */
+    uint32_t wait_s; /* before the next call, at least */
+    char detail[IPC_DETAIL_MAX];
+};
+_Static_assert(sizeof(struct ipc_hook_result) == CONF_NAME_MAX + 1 + 8 + IPC_DETAIL_MAX,
+               "no padding");
+_Static_assert(sizeof(struct ipc_hook_result) != sizeof(struct ipc_result) &&
+                   sizeof(struct ipc_hook_result) != sizeof(struct ipc_service),
+               "told by their size");
+
+/* Is this what a checker may send? */
+bool ipc_hook_result_is_valid(const void *bytes, size_t length);
+
 #define IPC_EXCEPTIONS_MAX 256
 
 /* Checker to engine: what the Docker engine of a check says of its swarm. A key is the hash of a

@@ -1,0 +1,221 @@
+# SPDX-License-Identifier: MIT
+"""vipgossip-cloud against mocks (lab/clouds.py). Every endpoint is overridden, and the namespaces
+have no route out."""
+import contextlib
+import subprocess
+import threading
+
+import pytest
+
+from lab import clouds, paths
+from lab.clouds import TOKEN, Aws, DigitalOcean, Hetzner
+from lab.cluster import Cluster
+
+V4, V6 = "203.0.113.7", "2001:db8:7::1"
+VIP = {"web": {"address": [V4], "interface": "lo"}}
+N1, N2, DEAD = 101, 102, 999
+NOT_MOVED, MOVED = 75, 76
+
+every_cloud = pytest.mark.parametrize("kind", [Hetzner, DigitalOcean, Aws])
+json_clouds = pytest.mark.parametrize("kind", [Hetzner, DigitalOcean])
+
+
+def command(cloud, node):
+    token = node.directory / "token"
+    token.write_text(f"{TOKEN}\n")
+    return [str(paths.BUILD / "libexec/vipgossip-cloud"), cloud.name,
+            "--api", f"{clouds.URL}/api", "--metadata", f"{clouds.URL}/metadata",
+            *([] if cloud.name == "aws" else ["--token-file", str(token)])]
+
+
+class Caller:
+    """Calls the hook as n1's daemon would, while that holds the VIP."""
+
+    def __init__(self, cluster):
+        self.node, self.ns = cluster["n1"], cluster.net.hosts["n1"].ns
+        self.cloud = None
+
+    def open(self, kind, owners):
+        self.cloud = kind(owners)
+        self.cloud.listen(self.ns, N1)
+        return self.cloud
+
+    def call(self, *extra, **variables):
+        environment = {"VIPGOSSIP_EVENT": "holding", "VIPGOSSIP_VIP": "web", "VIPGOSSIP_NODE": "n1",
+                       "VIPGOSSIP_ADDRESSES": " ".join(self.cloud.owners),
+                       "HOOK_SOCKET": str(self.node.socket), "HOOK_TIMEOUT_MS": "30000"}
+        done = subprocess.run(self.ns.command(*command(self.cloud, self.node), *extra),
+                              env=environment | variables, capture_output=True, text=True,
+                              timeout=40, check=False)
+        assert TOKEN not in done.stdout and done.stderr == ""
+        return done.returncode, done.stdout.strip()
+
+
+@pytest.fixture(scope="module")
+def holder():
+    with contextlib.closing(Cluster(1, vip=VIP)) as cluster:
+        cluster.start()
+        cluster.wait_agreed("n1")
+        yield cluster
+
+
+@pytest.fixture
+def hook(holder):
+    caller = Caller(holder)
+    yield caller
+    caller.cloud.close()
+
+
+@every_cloud
+def test_addresses_are_taken_from_a_dead_holder_and_the_hook_waits_for_that(hook, kind):
+    owners = {V4: DEAD, "203.0.113.8" if kind is Aws else V6: None}
+    cloud = hook.open(kind, owners)
+    assert hook.call() == (MOVED, f"web is assigned to {cloud.instance(N1)}")
+    assert set(owners.values()) == {N1}
+    assert hook.call(VIPGOSSIP_EVENT="reassert")[0] == MOVED
+    assert len(cloud.actions) == 2
+
+
+@json_clouds
+def test_an_address_is_unassigned_first_where_the_api_wants_that(hook, kind):
+    cloud = hook.open(kind, {V4: DEAD})
+    cloud.wants_unassign, cloud.action_seconds = True, 0
+    assert hook.call()[0] == MOVED
+    assert [action.server for action in cloud.actions] == [None, N1]
+
+
+@json_clouds
+def test_an_action_of_the_former_holder_is_waited_for(hook, kind):
+    cloud = hook.open(kind, {V4: None})
+    cloud.start_action(V4, DEAD)
+    cloud.action_seconds = 0
+    assert hook.call()[0] == MOVED
+    assert cloud.owner(V4) == N1
+
+
+@json_clouds
+def test_an_action_that_fails_is_a_failure(hook, kind):
+    cloud = hook.open(kind, {V4: DEAD})
+    cloud.actions_fail, cloud.action_seconds = True, 0
+    code, line = hook.call()
+    assert code == NOT_MOVED and line.startswith(f"{V4}: action 1 failed")
+
+
+@json_clouds
+def test_the_instance_may_be_configured_for_each_node(hook, kind):
+    cloud = hook.open(kind, {V4: DEAD})
+    cloud.action_seconds, cloud.metadata = 0, None
+    assert hook.call("--instance", "n1=7", "--instance", "n10=8", "--instance", "n=9")[0] == MOVED
+    assert cloud.owner(V4) == 7
+
+
+def test_aws_takes_only_an_interface_of_this_instance(hook):
+    hook.open(Aws, {V4: DEAD}).action_seconds = 0
+    assert hook.call("--instance", "eni-5") == (
+        NOT_MOVED, f"{V4}: this instance has no network interface eni-5")
+    assert hook.call("--instance", f"eni-{N1}", "--region", Aws.REGION)[0] == MOVED
+
+
+@pytest.mark.parametrize("kind, seconds", [(Hetzner, 1), (DigitalOcean, 1), (Aws, 2)])
+def test_nothing_is_sent_during_a_rate_limit(hook, kind, seconds):
+    cloud = hook.open(kind, {V4: N1, "203.0.113.8": N1})
+    cloud.intercept = lambda request: cloud.rate_limit() if len(cloud.requests) == 1 else None
+    assert hook.call()[0] == MOVED
+    assert cloud.requests[1].time - cloud.requests[0].time >= seconds - 0.01
+
+
+@every_cloud
+def test_a_refusal_is_not_repeated_and_its_message_shows_no_token(hook, kind):
+    cloud = hook.open(kind, {V4: DEAD})
+    cloud.intercept = lambda request: cloud.error(403, "forbidden", "not allowed")
+    assert hook.call() == (NOT_MOVED, f"{V4}: HTTP 403 forbidden: not allowed")
+    assert len(cloud.requests) == 1
+    cloud.intercept = lambda request: cloud.error(401, "unauthorized", f"{'x' * 200} {TOKEN}")
+    assert hook.call() == (NOT_MOVED, f"{V4}: the API's error message quotes the credentials")
+
+
+@pytest.mark.parametrize("extra, variables, code, said", [
+    ([], {"VIPGOSSIP_EVENT": "standby"}, 0, ""),
+    (["--vip", "mail"], {}, 0, ""),
+    ([], {"VIPGOSSIP_VIP": "mail"}, 0, "no longer holds mail"),
+    ([], {"HOOK_SOCKET": "/no/such/socket"}, NOT_MOVED, "/no/such/socket"),
+    (["--token-file", "/no/such/file"], {}, NOT_MOVED, "/no/such/file: No such file"),
+    (["--token-file", "/dev/null"], {}, NOT_MOVED, "must contain the API token"),
+    (["--token", TOKEN], {}, NOT_MOVED, "--token-file must be the absolute path"),
+    (["--instance", "web-1"], {}, NOT_MOVED, "is not a number"),
+    (["--region", "fsn1"], {}, NOT_MOVED, "for aws only"),
+    (["--colour"], {}, NOT_MOVED, "an option is unknown")])
+def test_the_api_is_left_alone(hook, extra, variables, code, said):
+    cloud = hook.open(Hetzner, {V4: DEAD})
+    result = hook.call(*extra, **variables)
+    assert result[0] == code and said in result[1]
+    assert cloud.requests == []
+
+
+def test_the_hook_ends_by_itself_before_hook_timeout(hook):
+    hook.open(Hetzner, {V4: DEAD}).action_seconds = 60
+    assert hook.call(HOOK_TIMEOUT_MS="1000")[0] == NOT_MOVED
+
+
+@pytest.fixture
+def in_cloud(make_cluster):
+    """Makes a cluster whose daemons call the hook themselves."""
+    with contextlib.ExitStack() as stack:
+        def make(kind, nodes):
+            cluster, cloud = make_cluster(nodes, vip=VIP), kind({V4: None})
+            stack.callback(cloud.close)
+            for server, (name, node) in enumerate(cluster.nodes.items(), N1):
+                cloud.listen(cluster.net.hosts[name].ns, server)
+                node.write_config({**cluster.config, "hook": command(cloud, node)})
+            return cluster, cloud
+
+        yield make
+
+
+def test_a_refused_move_is_critical_until_it_succeeds(in_cloud):
+    cluster, cloud = in_cloud(Aws, 1)
+    node = cluster["n1"]
+    cloud.intercept = lambda request: cloud.error(403, "UnauthorizedOperation", "no")
+    cluster.start()
+    cluster.wait_until(lambda: len(cloud.requests) >= 2, "the daemon has tried again")
+    status = node.tool("status")
+    assert status.returncode == 2 and "HTTP 403 UnauthorizedOperation" in status.stdout
+    cloud.intercept = lambda request: None
+    cluster.wait_until(lambda: node.tool("status").returncode == 0, "all is well")
+    assert cloud.owner(V4) == N1
+    assert TOKEN not in node.log_text() and Aws.SECRET not in node.log_text()
+
+
+def test_a_rate_limit_longer_than_hook_timeout_holds_the_daemon_back(in_cloud):
+    cluster, cloud = in_cloud(DigitalOcean, 1)
+    cloud.intercept = lambda request: cloud.rate_limit(600)
+    cluster.start()
+    cluster.wait_until(lambda: (cluster["n1"].vip() or {}).get("move_error"), "the hook has failed")
+    assert cluster["n1"].vip()["move_error"].startswith(f"{V4}: HTTP 429")
+    cluster.quiet(2.5, lambda: len(cloud.requests) == 1)
+
+
+@pytest.mark.parametrize("late", ["lookup", "change"])
+def test_a_former_holder_does_not_take_the_address_back(in_cloud, late):
+    """A request of n1 arrives after n2 has moved the address. After a late lookup n1 changes
+    nothing. A late change cannot be stopped, so n2 undoes it."""
+    cluster, cloud = in_cloud(DigitalOcean, 2)
+    came, go = threading.Event(), threading.Event()
+
+    def delay(request):
+        if request.server == N1 and cloud.is_change(request) == (late == "change"):
+            came.set()
+            go.wait(30)
+
+    cloud.intercept, cloud.action_seconds = delay, 0
+    cluster.start("n1")
+    cluster.wait_until(came.is_set, "n1 has sent the request")
+    cluster.start("n2")
+    cluster.wait_alive("n1", "n2")
+    assert cluster["n1"].tool("drain", "--wait", "5s").returncode == 0
+    cluster.wait_until(lambda: "web is assigned" in cluster["n2"].log_text(), "n2 has moved it")
+    go.set()
+    expected = [N2, N1, N2] if late == "change" else [N2]
+    cluster.wait_until(lambda: "no longer holds web" in cluster["n1"].log_text(), "n1 has given up")
+    cluster.wait_until(lambda: [action.server for action in cloud.actions] == expected,
+                       "the address is at n2")

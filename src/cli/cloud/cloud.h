@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: MIT
+/*
+ * vipgossip-cloud: a hook that has a cloud's API move the addresses of a VIP to this node.
+ *
+ *   main          arguments, environment, exit code
+ *   move          the order of the requests, which is the same for every provider
+ *   aws, digitalocean, hetzner   the requests
+ *   rest          what the JSON APIs have in common: a bearer token, errors, actions
+ *   http          one request
+ */
+#ifndef CLOUD_CLOUD_H
+#define CLOUD_CLOUD_H
+
+#include <curl/curl.h>
+#include <netinet/in.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#define CLOUD_ID_MAX     64
+#define CLOUD_SECRET_MAX 8192 /* session tokens of AWS have no documented limit */
+#define CLOUD_URL_MAX    512
+
+enum outcome {
+    OUTCOME_DONE,
+    OUTCOME_AGAIN,   /* in progress, or a failure that may pass by itself */
+    OUTCOME_REFUSED, /* needs an operator, so this call does not try again */
+};
+
+/* One call of the hook. */
+struct call {
+    const struct provider *provider;
+    const char *api;        /* base URL; NULL: AWS derives it from the region */
+    const char *metadata;   /* base URL */
+    const char *token_file; /* or NULL */
+    const char *instance;   /* from the arguments; NULL: the metadata service knows it */
+    const char *region;     /* likewise; AWS only */
+    const char *vip;
+    const char *socket; /* the daemon's control socket */
+
+    CURL *curl;
+    int64_t deadline_ms;  /* by http_now_ms() */
+    int64_t throttled_ms; /* the rate limit allows no request before this */
+    char token[CLOUD_SECRET_MAX];
+    struct {
+        char session[CLOUD_SECRET_MAX]; /* for the metadata service */
+        char key_id[256];
+        char secret_key[256];
+        char region[CLOUD_ID_MAX];
+    } aws;
+    char error[256]; /* of the last step that was not OUTCOME_DONE */
+};
+
+enum place {
+    PLACE_NOWHERE, /* unassigned, or the API does not say */
+    PLACE_ELSEWHERE,
+    PLACE_IN_TRANSIT,
+    PLACE_HERE,
+};
+
+/* The move of one address. */
+struct move {
+    char address[INET6_ADDRSTRLEN];
+    int family;
+    uint8_t bytes[16];
+    char target[CLOUD_ID_MAX];   /* this node's server, droplet or network interface */
+    char resource[CLOUD_ID_MAX]; /* Hetzner: id of the floating IP; AWS: MAC address of `target` */
+    enum place place;
+    int64_t action;     /* id of the asynchronous action that runs; 0: none */
+    bool must_unassign; /* the API wants the address taken off its present server first */
+    bool assigned;      /* the API has accepted the assignment */
+    enum outcome outcome;
+};
+
+/* A step that does not return OUTCOME_DONE says why in call->error. */
+typedef enum outcome provider_step(struct call *call, struct move *move);
+
+struct provider {
+    const char *name;
+    const char *api;
+    const char *metadata;
+    provider_step *prepare; /* gets the credentials and sets `target` */
+    provider_step *locate;  /* sets `place` */
+    provider_step *assign;  /* or unassigns, if `must_unassign`; may set that, or `action` */
+    provider_step *await;   /* looks at `action` once; NULL if the API has none */
+};
+
+extern const struct provider aws_provider;
+extern const struct provider digitalocean_provider;
+extern const struct provider hetzner_provider;
+
+#endif

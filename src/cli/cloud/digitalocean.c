@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: MIT
+/*
+ * digitalocean: Reserved IPs (formerly Floating IPs), https://github.com/digitalocean/openapi
+ */
+#include "rest.h"
+
+#include "tool/facts.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define PATH_BYTES 128
+
+/* The burst limit sends Retry-After. The hourly one sends a time, by the API's clock. */
+static int64_t rate_limit_s(const struct http_reply *reply)
+{
+    if (reply->retry_after_s > 0)
+        return reply->retry_after_s;
+    return reply->date_s > 0 ? reply->reset_s - reply->date_s : 0;
+}
+
+static enum outcome request(struct call *call, const char *path, const char *body,
+                            struct rest_reply *ret)
+{
+    const enum outcome outcome = rest_send(call, path, body, ret);
+
+    if (outcome != OUTCOME_DONE || ret->http.status / 100 == 2)
+        return outcome;
+    if (ret->http.status == 429)
+        http_throttle(call, rate_limit_s(&ret->http));
+    return http_reject(call, ret->http.status, facts_text_or(ret->json, "id", ""),
+                       facts_text_or(ret->json, "message", ""));
+}
+
+static const char *collection(const struct move *move)
+{
+    return move->family == AF_INET ? "reserved_ips" : "reserved_ipv6";
+}
+
+static enum outcome prepare(struct call *call, struct move *move)
+{
+    return rest_prepare(call, move, "/id");
+}
+
+static enum outcome locate(struct call *call, struct move *move)
+{
+    struct rest_reply reply;
+    char path[PATH_BYTES];
+    enum outcome outcome;
+    const json_t *ip;
+
+    (void)snprintf(path, sizeof(path), "/%s/%s", collection(move), move->address);
+    outcome = request(call, path, NULL, &reply);
+    ip = json_object_get(reply.json, move->family == AF_INET ? "reserved_ip" : "reserved_ipv6");
+    rest_set_place(move, json_object_get(json_object_get(ip, "droplet"), "id"));
+    if (facts_is_true(ip, "locked"))
+        move->place = PLACE_IN_TRANSIT;
+    json_decref(reply.json);
+    return outcome;
+}
+
+/* Status 422 has no documented codes, so only its message tells the cases apart. */
+static enum outcome judge_unprocessable(struct move *move, const char *message)
+{
+    if (strcasestr(message, "pending") != NULL)
+        return OUTCOME_AGAIN;
+    if (strcasestr(message, "already assigned") == NULL || move->place != PLACE_ELSEWHERE)
+        return OUTCOME_REFUSED;
+    move->must_unassign = true;
+    return OUTCOME_AGAIN;
+}
+
+static enum outcome assign(struct call *call, struct move *move)
+{
+    struct rest_reply reply;
+    char path[PATH_BYTES];
+    char body[CLOUD_ID_MAX + 40];
+    enum outcome outcome;
+
+    (void)snprintf(path, sizeof(path), "/%s/%s/actions", collection(move), move->address);
+    (void)snprintf(body, sizeof(body), "{\"type\":\"assign\",\"droplet_id\":%s}", move->target);
+    outcome = request(call, path, move->must_unassign ? "{\"type\":\"unassign\"}" : body, &reply);
+    if (outcome == OUTCOME_DONE)
+        outcome = rest_note_action(call, move, reply.json);
+    else if (reply.http.status == 422)
+        outcome = judge_unprocessable(move, facts_text_or(reply.json, "message", ""));
+    json_decref(reply.json);
+    return outcome;
+}
+
+static enum outcome await(struct call *call, struct move *move)
+{
+    struct rest_reply reply;
+    char path[PATH_BYTES];
+    enum outcome outcome;
+    const json_t *action;
+
+    /* The first needs no further scope of the token, but exists for IPv4 only. */
+    if (move->family == AF_INET)
+        (void)snprintf(path, sizeof(path), "/reserved_ips/%s/actions/%" PRId64, move->address,
+                       move->action);
+    else
+        (void)snprintf(path, sizeof(path), "/actions/%" PRId64, move->action);
+    outcome = request(call, path, NULL, &reply);
+    action = json_object_get(reply.json, "action");
+    if (facts_is(action, "status", "errored"))
+        outcome = http_fail(call, OUTCOME_REFUSED, "action %" PRId64 " failed", move->action);
+    else if (outcome == OUTCOME_DONE && !facts_is(action, "status", "completed"))
+        outcome = http_fail(call, OUTCOME_AGAIN, "action %" PRId64 " still runs", move->action);
+    json_decref(reply.json);
+    return outcome;
+}
+
+const struct provider digitalocean_provider = {
+    .name = "digitalocean",
+    .api = "https://api.digitalocean.com/v2",
+    .metadata = "http://169.254.169.254/metadata/v1",
+    .prepare = prepare,
+    .locate = locate,
+    .assign = assign,
+    .await = await,
+};

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: MIT
+/*
+ * hetzner: Floating IPs of Hetzner Cloud, https://docs.hetzner.cloud/reference/cloud
+ */
+#include "rest.h"
+
+#include "tool/facts.h"
+
+#include <arpa/inet.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define PAGES_MAX    100
+#define IPV6_NETWORK 8 /* bytes: a floating IPv6 is a /64 */
+
+static enum outcome request(struct call *call, const char *path, const char *body,
+                            struct rest_reply *ret)
+{
+    const enum outcome outcome = rest_send(call, path, body, ret);
+    const json_t *error = json_object_get(ret->json, "error");
+
+    if (outcome != OUTCOME_DONE || ret->http.status / 100 == 2)
+        return outcome;
+    /* One request is refunded each second; RateLimit-Reset says when all of them are. */
+    if (ret->http.status == 429)
+        http_throttle(call, ret->http.retry_after_s);
+    return http_reject(call, ret->http.status, facts_text_or(error, "code", ""),
+                       facts_text_or(error, "message", ""));
+}
+
+static enum outcome prepare(struct call *call, struct move *move)
+{
+    return rest_prepare(call, move, "/instance-id");
+}
+
+static bool contains(const json_t *floating_ip, const struct move *move)
+{
+    const char *ip = facts_text_or(floating_ip, "ip", "");
+    char text[INET6_ADDRSTRLEN];
+    uint8_t bytes[16];
+
+    (void)snprintf(text, sizeof(text), "%.*s", (int)strcspn(ip, "/"), ip);
+    return inet_pton(move->family, text, bytes) == 1 &&
+           memcmp(bytes, move->bytes, move->family == AF_INET ? 4 : IPV6_NETWORK) == 0;
+}
+
+static bool find_in_page(const json_t *page, struct move *move)
+{
+    const json_t *floating_ip;
+    size_t i;
+
+    json_array_foreach(json_object_get(page, "floating_ips"), i, floating_ip)
+    {
+        if (!contains(floating_ip, move))
+            continue;
+        (void)snprintf(move->resource, sizeof(move->resource), "%" PRId64,
+                       facts_number(floating_ip, "id"));
+        rest_set_place(move, json_object_get(floating_ip, "server"));
+        return true;
+    }
+    return false;
+}
+
+/* The API cannot filter by address. */
+static enum outcome locate(struct call *call, struct move *move)
+{
+    int64_t page = 1;
+
+    for (unsigned i = 0; i < PAGES_MAX && page > 0; i++) {
+        struct rest_reply reply;
+        char path[64];
+        enum outcome outcome;
+        bool found;
+
+        (void)snprintf(path, sizeof(path), "/floating_ips?per_page=50&page=%" PRId64, page);
+        outcome = request(call, path, NULL, &reply);
+        found = find_in_page(reply.json, move);
+        page = facts_number(json_object_get(json_object_get(reply.json, "meta"), "pagination"),
+                            "next_page");
+        json_decref(reply.json);
+        if (outcome != OUTCOME_DONE || found)
+            return outcome;
+    }
+    return http_fail(call, OUTCOME_REFUSED, "the token's project has no such floating IP");
+}
+
+static enum outcome assign(struct call *call, struct move *move)
+{
+    struct rest_reply reply;
+    char path[CLOUD_ID_MAX + 64];
+    char body[CLOUD_ID_MAX + 16];
+    enum outcome outcome;
+
+    (void)snprintf(path, sizeof(path), "/floating_ips/%s/actions/%s", move->resource,
+                   move->must_unassign ? "unassign" : "assign");
+    (void)snprintf(body, sizeof(body), "{\"server\":%s}", move->target);
+    outcome = request(call, path, move->must_unassign ? "{}" : body, &reply);
+    if (outcome == OUTCOME_DONE) {
+        outcome = rest_note_action(call, move, reply.json);
+    } else if (facts_is(json_object_get(reply.json, "error"), "code", "floating_ip_assigned")) {
+        move->must_unassign = true;
+        outcome = OUTCOME_AGAIN;
+    }
+    json_decref(reply.json);
+    return outcome;
+}
+
+static enum outcome await(struct call *call, struct move *move)
+{
+    struct rest_reply reply;
+    char path[64];
+    enum outcome outcome;
+    const json_t *action;
+    const json_t *error;
+
+    (void)snprintf(path, sizeof(path), "/actions/%" PRId64, move->action);
+    outcome = request(call, path, NULL, &reply);
+    action = json_object_get(reply.json, "action");
+    error = json_object_get(action, "error");
+    if (facts_is(action, "status", "error"))
+        outcome = http_fail(call, OUTCOME_REFUSED, "action %" PRId64 " failed: %s", move->action,
+                            facts_text_or(error, "message", "no reason given"));
+    else if (outcome == OUTCOME_DONE && !facts_is(action, "status", "success"))
+        outcome = http_fail(call, OUTCOME_AGAIN, "action %" PRId64 " still runs", move->action);
+    json_decref(reply.json);
+    return outcome;
+}
+
+const struct provider hetzner_provider = {
+    .name = "hetzner",
+    .api = "https://api.hetzner.cloud/v1",
+    .metadata = "http://169.254.169.254/hetzner/v1/metadata",
+    .prepare = prepare,
+    .locate = locate,
+    .assign = assign,
+    .await = await,
+};

@@ -1,0 +1,221 @@
+// SPDX-License-Identifier: MIT
+/*
+ * The arguments come from the key `hook`, the environment from vipgossipd. A mistake in them ends
+ * with IPC_HOOK_NOT_MOVED like any other failure, so that `vipgossip status` shows it.
+ */
+#include "http.h"
+#include "move.h"
+
+#include "ipc/checker.h"
+
+#include <arpa/inet.h>
+#include <getopt.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/time.h>
+#include <unistd.h>
+
+#define USAGE                                                                          \
+    "usage: vipgossip-cloud hetzner|digitalocean --token-file FILE [OPTION...]\n"      \
+    "       vipgossip-cloud aws [--region REGION] [OPTION...]\n"                       \
+    "A hook for vipgossipd that moves the addresses of a VIP to this node. Options:\n" \
+    "  --instance [NODE=]ID  this node's server, droplet or (AWS) network interface\n" \
+    "  --vip NAME            move this VIP only; may be repeated\n"                    \
+    "  --api URL             the API, instead of the provider's\n"                     \
+    "  --metadata URL        the metadata service, instead of the provider's\n"
+
+#define BASE_URL_MAX (CLOUD_URL_MAX / 2) /* leaves room for the longest path */
+
+static const struct provider *const providers[] = {
+    &aws_provider,
+    &digitalocean_provider,
+    &hetzner_provider,
+};
+
+struct arguments {
+    bool help;
+    bool names_vips;
+    bool names_this_vip;
+};
+
+static const char *variable(const char *name)
+{
+    const char *value = getenv(name);
+
+    return value != NULL ? value : "";
+}
+
+/* "ID" is for any node, "NODE=ID" for one, so that all nodes can have the same configuration. */
+static void take_instance(struct call *call, const char *text)
+{
+    const char *node = variable("VIPGOSSIP_NODE");
+    const char *equals = strrchr(text, '=');
+
+    if (equals == NULL)
+        call->instance = text;
+    else if (strlen(node) == (size_t)(equals - text) && strncmp(text, node, strlen(node)) == 0)
+        call->instance = equals + 1;
+}
+
+static bool take_options(int argc, char **argv, struct call *call, struct arguments *ret)
+{
+    static const struct option options[] = {
+        {"api", required_argument, NULL, 'a'},      {"help", no_argument, NULL, 'h'},
+        {"instance", required_argument, NULL, 'i'}, {"metadata", required_argument, NULL, 'm'},
+        {"region", required_argument, NULL, 'r'},   {"token-file", required_argument, NULL, 't'},
+        {"vip", required_argument, NULL, 'v'},      {NULL, 0, NULL, 0},
+    };
+
+    opterr = 0; /* getopt would print what follows "--token=" */
+    for (;;) {
+        switch (getopt_long(argc, argv, "", options, NULL)) {
+        case -1:
+            return true;
+        case 'a':
+            call->api = optarg;
+            break;
+        case 'h':
+            ret->help = true;
+            break;
+        case 'i':
+            take_instance(call, optarg);
+            break;
+        case 'm':
+            call->metadata = optarg;
+            break;
+        case 'r':
+            call->region = optarg;
+            break;
+        case 't':
+            call->token_file = optarg;
+            break;
+        case 'v':
+            ret->names_vips = true;
+            ret->names_this_vip = ret->names_this_vip || strcmp(optarg, call->vip) == 0;
+            break;
+        default:
+            return false;
+        }
+    }
+}
+
+static bool is_base_url(const char *url)
+{
+    return (strncmp(url, "https://", 8) == 0 || strncmp(url, "http://", 7) == 0) &&
+           http_is_word(url) && strlen(url) < BASE_URL_MAX && url[strlen(url) - 1] != '/';
+}
+
+/* Returns what is wrong, or NULL. */
+static const char *take_arguments(int argc, char **argv, struct call *call, struct arguments *ret)
+{
+    if (!take_options(argc, argv, call, ret))
+        return "an option is unknown or lacks its value; see vipgossip-cloud --help";
+    for (size_t i = 0; i < sizeof(providers) / sizeof(providers[0]); i++) {
+        if (optind == argc - 1 && strcmp(argv[optind], providers[i]->name) == 0)
+            call->provider = providers[i];
+    }
+    if (call->provider == NULL)
+        return "name one provider: aws, digitalocean or hetzner";
+    if (call->provider == &aws_provider && call->token_file != NULL)
+        return "aws uses the instance's IAM role, not --token-file";
+    if (call->provider != &aws_provider && call->region != NULL)
+        return "--region is for aws only";
+    if (call->provider != &aws_provider && (call->token_file == NULL || call->token_file[0] != '/'))
+        return "--token-file must be the absolute path of a file with the API token";
+    if (call->api == NULL)
+        call->api = call->provider->api;
+    if (call->metadata == NULL)
+        call->metadata = call->provider->metadata;
+    if ((call->api != NULL && !is_base_url(call->api)) || !is_base_url(call->metadata))
+        return "--api and --metadata take an http or https URL without a trailing slash";
+    return NULL;
+}
+
+/* Returns their number; 0 if one of them is no address. */
+static size_t take_addresses(const char *text, struct move ret[CONF_ADDRESSES_MAX])
+{
+    size_t count = 0;
+
+    for (; text[0] != '\0' && count < CONF_ADDRESSES_MAX; text += strspn(text, " ")) {
+        struct move *move = &ret[count++];
+        const size_t length = strcspn(text, " ");
+
+        (void)snprintf(move->address, sizeof(move->address), "%.*s", (int)length, text);
+        move->family = strchr(move->address, ':') != NULL ? AF_INET6 : AF_INET;
+        move->outcome = OUTCOME_AGAIN;
+        if (inet_pton(move->family, move->address, move->bytes) != 1)
+            return 0;
+        text += length;
+    }
+    return count;
+}
+
+static void on_alarm(int number)
+{
+    static const char text[] = "not done within hook_timeout\n";
+    const ssize_t written = write(STDOUT_FILENO, text, sizeof(text) - 1);
+
+    (void)number;
+    (void)written;
+    _exit(IPC_HOOK_NOT_MOVED);
+}
+
+/* A hook that is killed after hook_timeout tells the daemon nothing, so this one ends before. The
+ * alarm is for what ignores the deadline: a resolver or a file system that hangs. */
+static void set_deadline(struct call *call, long timeout_ms)
+{
+    const long alarm_ms = timeout_ms - timeout_ms / 10;
+    const struct itimerval timer = {.it_value = {alarm_ms / 1000, alarm_ms % 1000 * 1000}};
+
+    call->deadline_ms = http_now_ms() + timeout_ms - timeout_ms / 5;
+    (void)signal(SIGALRM, on_alarm);
+    (void)setitimer(ITIMER_REAL, &timer, NULL);
+}
+
+static int refuse(const char *why)
+{
+    (void)puts(why);
+    return IPC_HOOK_NOT_MOVED;
+}
+
+static int run(struct call *call)
+{
+    const long timeout_ms = strtol(variable("HOOK_TIMEOUT_MS"), NULL, 10);
+    struct move moves[CONF_ADDRESSES_MAX] = {0};
+    const size_t count = take_addresses(variable("VIPGOSSIP_ADDRESSES"), moves);
+    int exit_code;
+
+    if (count == 0 || timeout_ms <= 0 || timeout_ms > INT32_MAX)
+        return refuse("VIPGOSSIP_ADDRESSES or HOOK_TIMEOUT_MS is not as vipgossipd sets it");
+    set_deadline(call, timeout_ms);
+    (void)signal(SIGPIPE, SIG_IGN);
+    call->curl = curl_easy_init();
+    if (call->curl == NULL)
+        return refuse("libcurl cannot start");
+    exit_code = move_all(call, moves, count);
+    (void)fflush(stdout);
+    curl_easy_cleanup(call->curl);
+    return exit_code;
+}
+
+int main(int argc, char **argv)
+{
+    const char *event = variable("VIPGOSSIP_EVENT");
+    struct call call = {.vip = variable("VIPGOSSIP_VIP"), .socket = variable("HOOK_SOCKET")};
+    struct arguments arguments = {0};
+    const char *mistake = take_arguments(argc, argv, &call, &arguments);
+
+    if (arguments.help || event[0] == '\0') {
+        (void)fputs(USAGE, arguments.help ? stdout : stderr);
+        return arguments.help ? 0 : 2;
+    }
+    if (strcmp(event, "holding") != 0 && strcmp(event, "reassert") != 0)
+        return 0;
+    if (mistake != NULL)
+        return refuse(mistake);
+    if (arguments.names_vips && !arguments.names_this_vip)
+        return 0;
+    return run(&call);
+}

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: MIT
+/*
+ * rest: what the APIs of Hetzner Cloud and DigitalOcean have in common: JSON, a bearer token,
+ * numeric ids, and changes that run as asynchronous actions.
+ */
+#ifndef CLOUD_REST_H
+#define CLOUD_REST_H
+
+#include "http.h"
+
+#include <jansson.h>
+
+/* Reads the token, and sets move->target from the arguments or the metadata service's `path`. */
+enum outcome rest_prepare(struct call *call, struct move *move, const char *path);
+
+struct rest_reply {
+    struct http_reply http; /* without its body */
+    json_t *json;           /* NULL if the body is none; the caller releases it in any case */
+};
+
+/* Sends a GET, or a POST if there is a `body`. Returns OUTCOME_DONE for a reply of any status. */
+enum outcome rest_send(struct call *call, const char *path, const char *body,
+                       struct rest_reply *ret);
+
+/* Sets move->place from the id of the server that has the address, which may be null. */
+void rest_set_place(struct move *move, const json_t *server);
+
+/* Notes the action that a reply describes in move->action. */
+enum outcome rest_note_action(struct call *call, struct move *move, const json_t *reply);
+
+#endif

@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: MIT
+vg_library(tls SOURCES trust.c LINK PkgConfig::CURL)

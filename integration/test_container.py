@@ -25,8 +25,6 @@ DUAL_MS = 3500
 IN_ORDER_MS = 100
 PATIENCE = 60
 KEYS = "/etc/vipgossip"
-# What the packages are that the image is made of, where no registry is within reach.
-RUN = ["systemd", "systemd-sysv", "dbus", "libpam-systemd"]
 
 
 class Lab:
@@ -105,8 +103,7 @@ def lab(tmp_path_factory):
     for reason in (lab_engine.probe(), roots.missing()):
         if reason:
             pytest.skip(reason)
-    run_root = roots.debian([*RUN, *roots.group("run")])
-    build_root = roots.debian(roots.group("build"))
+    build_root = roots.debian(roots.group("image"))
     cluster = lab_cluster.Cluster(3)
     engines = {name: lab_engine.Engine(cluster.net.hosts[name]) for name in cluster.nodes}
     try:
@@ -114,7 +111,6 @@ def lab(tmp_path_factory):
             cluster.net.hosts[name].add_address(f"{ADDRESSES[name]}/24")
             one.start()
         first = engines["n1"]
-        first.import_root(run_root, "debian:bookworm-slim")
         first.import_root(build_root, "with-what-it-is-built-of")
         first.docker("build", "-t", IMAGE, "-f", SCRIPTS / "Dockerfile", "--build-arg",
                      "BUILD_BASE=with-what-it-is-built-of", paths.ROOT, seconds=900)

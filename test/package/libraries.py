@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
 """Every library that a program is linked with is in a package of `scripts/install-deps run`, which
-is what the container's image gets.
+is what a host gets whose programs were built elsewhere.
 
 Usage: libraries.py ROOT PROGRAM... Exit 1 with what is missing, 77 (ctest: skipped) where there is
 no dpkg.

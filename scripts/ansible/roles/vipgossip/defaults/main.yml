@@ -42,17 +42,21 @@ vipgossip_witness: false
 vipgossip_key_path: "{{ inventory_dir }}/vipgossip-{{ vipgossip_cluster }}.key"
 
 # ----------------------------------------------------------------------------------- installation
-# deb:         the package vipgossip_deb: a path on the controller, or a URL
+# deb:         the .deb in vipgossip_release, or vipgossip_deb: a path on the controller, or a URL
+# tarball:     the tarball in vipgossip_release, for any distribution
+# rpm:         the .rpm in vipgossip_release
 # archive:     vipgossip_archive, a path on the controller: what DESTDIR=... cmake --install made
 # controller:  the same, built on the controller from vipgossip_source
 # host:        built from vipgossip_source on each host
 # none:        it is there already
 vipgossip_install: deb
+# A release folder on the controller. Each host gets the file for its processor.
+# vipgossip_release: ...
 # vipgossip_archive: ...
 vipgossip_source: "{{ playbook_dir | dirname | dirname }}"
 # Else the newest one that scripts/package has made there.
 # vipgossip_deb: ...
-# Below which the programs are.
+# Below which the programs are. The tarball and the .rpm have their own fixed places.
 vipgossip_prefix: "{{ '/usr' if vipgossip_install == 'deb' else '/usr/local' }}"
 # Libraries for what is no package of Debian, as apt-get takes them; [] if the hosts have them.
 vipgossip_libraries:

@@ -9,7 +9,8 @@
       - vipgossip_vips | selectattr('name', 'defined') | selectattr('address', 'defined')
         | length == vipgossip_vips | length
       - vipgossip_checks | selectattr('name', 'defined') | length == vipgossip_checks | length
-      - vipgossip_install in ['deb', 'archive', 'controller', 'host', 'none']
+      - vipgossip_install in ['deb', 'tarball', 'rpm', 'archive', 'controller', 'host', 'none']
+      - not __vipgossip_portable or vipgossip_release is defined
       - vipgossip_install != 'archive' or vipgossip_archive is defined
       - vipgossip_priority | int in range(1, 256)
       - vipgossip_firewall in ['auto', 'none', 'ufw', 'firewalld', 'nftables']
@@ -57,12 +58,19 @@
 - name: Look at the node
   ansible.builtin.include_tasks: observe.yml
 
+- name: Choose a file of the release
+  ansible.builtin.include_tasks: choose.yml
+  when:
+    - vipgossip_release is defined
+    - __vipgossip_portable or (vipgossip_install == 'deb' and not vipgossip_deb | default(''))
+    - not __vipgossip_program.stat.exists or vipgossip_upgrade | default(false) | bool
+
 - name: A package has to be there where one is installed
   ansible.builtin.assert:
     that: __vipgossip_deb is truthy
     fail_msg: >-
       There is no package in {{ vipgossip_source }}/build-deb. Make one with scripts/package, or say
-      where one is with vipgossip_deb.
+      where one is with vipgossip_release or vipgossip_deb.
     quiet: true
   when: vipgossip_install == 'deb'
         and (not __vipgossip_program.stat.exists or vipgossip_upgrade | default(false) | bool)

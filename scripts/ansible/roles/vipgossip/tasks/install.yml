@@ -8,6 +8,7 @@
     __vipgossip_drained_here: false
 
 - name: Install, or replace
-  ansible.builtin.include_tasks: "install_{{ vipgossip_install }}.yml"
+  ansible.builtin.include_tasks: "install_{{ 'release' if __vipgossip_portable
+    else vipgossip_install }}.yml"
   when: vipgossip_install != 'none'
         and (not __vipgossip_program.stat.exists or vipgossip_upgrade | default(false) | bool)

@@ -43,6 +43,13 @@
     __vipgossip_apt: [purge, vipgossip]
   when: __vipgossip_packaged.rc | default(1) == 0
 
+- name: Remove the tarball's files, or the .rpm
+  ansible.builtin.command:
+    argv: "{{ ['rpm', '--erase', 'vipgossip'] if vipgossip_install == 'rpm'
+      else ['/usr/local/libexec/vipgossip/uninstall'] }}"
+    removes: "{{ __vipgossip_prefix }}/libexec/vipgossip/setup"
+  when: __vipgossip_portable
+
 - name: List what an archive has installed # noqa: command-instead-of-module
   ansible.builtin.command:
     argv: [tar, -tzf, /var/cache/vipgossip/installed.tar.gz]
@@ -76,7 +83,7 @@
     path: "{{ item }}"
     state: absent
   loop:
-    - "{{ vipgossip_prefix }}/libexec/vipgossip"
+    - "{{ __vipgossip_prefix }}/libexec/vipgossip"
     - /etc/vipgossip
     - /etc/sysctl.d/50-vipgossip.conf
     - /etc/modules-load.d/vipgossip.conf
@@ -88,7 +95,7 @@
 
 - name: Remove the documentation of what was no package
   ansible.builtin.file:
-    path: "{{ vipgossip_prefix }}/share/doc/vipgossip"
+    path: "{{ __vipgossip_prefix }}/share/doc/vipgossip"
     state: absent
   when: vipgossip_install != 'deb'
 

@@ -1,7 +1,11 @@
 # SPDX-License-Identifier: MIT
 ---
-__vipgossip_daemon: "{{ vipgossip_prefix }}/sbin/vipgossipd"
-__vipgossip_tool: "{{ vipgossip_prefix }}/bin/vipgossip"
+__vipgossip_portable: "{{ vipgossip_install in ['tarball', 'rpm'] }}"
+# The tarball and the .rpm have fixed places.
+__vipgossip_prefix: "{{ {'tarball': '/usr/local', 'rpm': '/usr'}.get(vipgossip_install,
+  vipgossip_prefix) }}"
+__vipgossip_daemon: "{{ __vipgossip_prefix }}/sbin/vipgossipd"
+__vipgossip_tool: "{{ __vipgossip_prefix }}/bin/vipgossip"
 __vipgossip_directory: /etc/vipgossip
 __vipgossip_polkit: /etc/polkit-1/rules.d/50-vipgossip.rules
 __vipgossip_units: "{{ vipgossip_vips | selectattr('service', 'defined')
@@ -19,8 +23,8 @@ __vipgossip_votes: "{{ vipgossip_vips | selectattr('mode', 'defined')
   | selectattr('mode', 'equalto', 'quorum') | length > 0 }}"
 __vipgossip_key_form: "^[A-Za-z0-9+/]{43}=$"
 __vipgossip_retries: "{{ [1, vipgossip_wait | int] | max }}"
-__vipgossip_deb: "{{ vipgossip_deb | default(lookup('ansible.builtin.pipe',
-  'ls -t ' ~ (vipgossip_source | quote)
+__vipgossip_deb: "{{ vipgossip_deb | default(__vipgossip_artifact | default(''), true)
+  | default(lookup('ansible.builtin.pipe', 'ls -t ' ~ (vipgossip_source | quote)
   ~ '/build-deb/vipgossip_*.deb 2>/dev/null | head -n 1'), true) }}"
 __vipgossip_package: /var/cache/vipgossip/package.deb
 __vipgossip_local: "{{ vipgossip_archive if vipgossip_install == 'archive'

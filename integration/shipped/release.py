@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: MIT
+"""Builds releases in a Debian 12 of their own, so that this machine needs no cross compiler."""
+import pathlib
+import shutil
+import subprocess
+
+from lab import chroot, earlier, roots
+
+# The release from which users upgrade.
+EARLIER = "04a0ba4"
+BUILD_SECONDS = 3600
+
+
+def builder() -> chroot.Chroot:
+    return chroot.Chroot(roots.release(roots.SUITE, "--arch", "arm64", "--arch", "armhf",
+                                       "package"))
+
+
+def build(folder: pathlib.Path, source: str, umask: str) -> None:
+    """Runs scripts/release in a copy of the tree that has the path `source` and new file times."""
+    root = builder()
+    try:
+        chroot.copy_tree(root.root / source.lstrip("/"))
+        root.share(folder)
+        when = earlier.git("log", "-1", "--format=%ct", text=True).stdout.strip() or "1"
+        root.call("sh", "-ec", f"find {source} -exec touch {{}} +; umask {umask}; "
+                  f"SOURCE_DATE_EPOCH={when} {source}/scripts/release {folder}",
+                  seconds=BUILD_SECONDS)
+    finally:
+        root.close()
+
+
+def earlier_package(architecture: str) -> pathlib.Path:
+    """Returns the .deb of EARLIER, which is built once and kept."""
+    package = roots.CACHE / f"vipgossip_{EARLIER}_{architecture}.deb"
+    if package.exists():
+        return package
+    archive = earlier.git("archive", "--prefix=src/", EARLIER)
+    if archive.returncode != 0:
+        raise LookupError(f"commit {EARLIER} is not in this clone (git fetch --unshallow)")
+    root = builder()
+    try:
+        subprocess.run(["tar", "-C", root.root, "-x"], input=archive.stdout, check=True)
+        # The script of EARLIER takes a library of another processor for this machine's.
+        shutil.copy(roots.SCRIPT, root.root / "src/scripts")
+        made = root.call("/src/scripts/package", "--arch", architecture, "/out").split()[-1]
+        pathlib.Path(shutil.copy(root.root / made.lstrip("/"),
+                                 package.with_suffix(".draft"))).rename(package)
+    finally:
+        root.close()
+    return package

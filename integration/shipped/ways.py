@@ -1,0 +1,205 @@
+# SPDX-License-Identifier: MIT
+"""How each artifact is installed, run and removed: the commands of docs/INSTALL.md."""
+import shlex
+
+from shipped import hosts
+
+PAGE = "0.0.0.0:9712"
+PEER = "10.77.0.2 peer.test"
+# What the system itself writes, whatever is installed.
+NOT_OURS = (r"^/(tmp|root)/|^/var/(log|cache|tmp)/|^/var/lib/(dpkg|apt|systemd|rpm|private)"
+            r"|^/etc/([a-z]*-|\.pwd\.lock|\.updated|ld\.so\.cache)$")
+NETWORK = "ip -o link | cut -d: -f2; ip -o -4 address | awk '{ print $2, $4 }'; ip route"
+
+
+class Way:
+    """A package on a host with systemd."""
+
+    def __init__(self, host: hosts.Host) -> None:
+        self.host = host
+        self.shared = host.shared
+
+    def prepare(self) -> None:
+        """Makes the host know and trust the peer's web server."""
+        self.host.sh(f"""echo {PEER} >>/etc/hosts
+            mkdir -p $(dirname {self.host.certificates})
+            cp {self.shared}/peer.crt {self.host.certificates}""")
+
+    def install(self) -> None:
+        raise NotImplementedError
+
+    def purge(self) -> None:
+        raise NotImplementedError
+
+    def install_earlier(self) -> None:
+        """Puts programs and units where `cmake --install` does."""
+        self.host.sh(f"""dpkg-deb -x {self.shared}/earlier.deb /tmp/earlier
+            cd /tmp/earlier
+            mv lib/systemd usr/lib
+            sed -i -E 's,/usr/(s?bin/vipgossip),/usr/local/\\1,' usr/lib/systemd/system/*
+            rm -r usr/share
+            mkdir -p /usr/local
+            cp -R usr/. /usr/local
+            systemd-sysusers; systemd-tmpfiles --create vipgossip.conf
+            systemctl daemon-reload; systemctl enable vipgossipd""")
+
+    def upgrade_earlier(self) -> None:
+        self.install()
+
+    def reinstall(self) -> None:
+        self.install()
+
+    def configure(self) -> None:
+        self.host.sh(f"""cp {self.shared}/vipgossip.conf {self.shared}/cluster.key /etc/vipgossip
+            chmod 600 /etc/vipgossip/cluster.key""")
+
+    def start(self) -> None:
+        self.host.sh(f"""mkdir -p /run/systemd/system/vipgossip-serve.service.d
+            printf '[Service]\\nEnvironment=LISTEN={PAGE}\\n' \\
+                >/run/systemd/system/vipgossip-serve.service.d/listen.conf
+            systemctl daemon-reload
+            systemctl start vipgossipd vipgossip-serve""")
+
+    def run(self, script: str) -> tuple[int, str]:
+        """Runs shell commands where vipgossip is installed."""
+        return self.host.run(script)
+
+    def log(self) -> str:
+        return self.host.run("journalctl -o cat -u 'vipgossip*'")[1]
+
+    def inventory(self) -> set[str]:
+        """Lists all that an installation could leave behind."""
+        return set(self.host.sh(f"""find / -xdev | grep -Ev '{NOT_OURS}'
+            find /run -maxdepth 1 -name 'vipgossip*'
+            cut -d: -f1 /etc/passwd /etc/group
+            {NETWORK}; ! command -v nft >/dev/null || nft list tables""").splitlines())
+
+
+class Deb(Way):
+    def install(self) -> None:
+        self.host.sh(f"dpkg -i {self.shared}/vipgossip_*.deb")
+
+    def install_earlier(self) -> None:
+        self.host.sh(f"dpkg -i {self.shared}/earlier.deb")
+
+    def purge(self) -> None:
+        self.host.sh("dpkg --purge vipgossip")
+
+
+class Tarball(Way):
+    def install(self) -> None:
+        self.host.sh(f"""cd /tmp; umask 077
+            tar -xzf {self.shared}/vipgossip-*-linux-*.tar.gz
+            vipgossip-*-linux-*/install
+            rm -r vipgossip-*-linux-*""")
+
+    def purge(self) -> None:
+        self.host.sh("/usr/local/libexec/vipgossip/uninstall --purge")
+
+
+class TarballWithoutSystemd(Tarball):
+    def start(self) -> None:
+        self.host.sh(f"""vipgossipd >>/tmp/log 2>&1 &
+            echo $! >/tmp/pids
+            vipgossip serve --listen {PAGE} >>/tmp/log 2>&1 &
+            echo $! >>/tmp/pids""")
+
+    def stop(self) -> None:
+        self.host.sh("""for pid in $(cat /tmp/pids); do
+                kill $pid
+                while [ -e /proc/$pid/exe ]; do sleep 0.1; done
+            done""")
+
+    def reinstall(self) -> None:
+        self.install()
+        self.stop()
+        self.start()
+
+    def purge(self) -> None:
+        code, said = self.host.run("/usr/local/libexec/vipgossip/uninstall --purge")
+        assert code == 1 and "still running" in said, said
+        self.stop()
+        super().purge()
+
+    def log(self) -> str:
+        return self.host.run("cat /tmp/log")[1]
+
+
+class Rpm(Way):
+    def prepare(self) -> None:
+        super().prepare()
+        self.host.sh(f"rpm -i {self.shared}/shell.rpm")
+
+    def install(self) -> None:
+        self.host.sh(f"rpm -U {self.shared}/vipgossip-*.rpm; rpm --verify vipgossip")
+
+    def upgrade_earlier(self) -> None:
+        self.host.sh("""systemctl disable --now vipgossipd vipgossip-serve
+            cd /tmp/earlier/usr
+            find . -type f | sed 's,^.,/usr/local,' | xargs rm
+            rmdir /usr/local/libexec/vipgossip""")
+        self.install()
+        self.start()
+
+    def reinstall(self) -> None:
+        self.host.sh(f"rpm --reinstall {self.shared}/vipgossip-*.rpm")
+
+    def purge(self) -> None:
+        self.host.sh("/usr/libexec/vipgossip/setup purge && rpm -e vipgossip")
+
+
+class Image(Way):
+    mounts = ""
+
+    def prepare(self) -> None:
+        if not isinstance(self.host, hosts.Docker):
+            self.host.sh("""modprobe overlay
+                systemd-run dockerd --bridge none --iptables=false
+                until docker version; do sleep 2; done""")
+
+    def install(self) -> None:
+        self.host.sh(f"docker load -i {self.shared}/vipgossip-*-image-*.tar.gz")
+        self.mounts = ""
+
+    def install_earlier(self) -> None:
+        """The earlier image had the same libraries, so only the programs are replaced."""
+        self.install()
+        self.mounts = " ".join(f"-v {self.shared}/earlier/{path}:/{path}:ro" for path in (
+            "usr/sbin/vipgossipd", "usr/bin/vipgossip", "usr/libexec/vipgossip/vipgossip-engine",
+            "usr/libexec/vipgossip/vipgossip-checker", "usr/libexec/vipgossip/vipgossip-serve"))
+
+    def upgrade_earlier(self) -> None:
+        self.reinstall()
+
+    def reinstall(self) -> None:
+        self.install()
+        self.host.sh("docker stop vipgossip; docker rm vipgossip")
+        self.start()
+
+    def configure(self) -> None:
+        """The files are mounted at the start."""
+
+    def start(self) -> None:
+        address, name = PEER.split()
+        self.host.sh(f"""docker run -d --name vipgossip --net=host --cap-drop=ALL \\
+                --cap-add=NET_ADMIN --cap-add=NET_RAW --read-only --tmpfs /run/vipgossip \\
+                -v vipgossip:/var/lib/vipgossip --add-host {name}:{address} \\
+                -v {self.shared}/vipgossip.conf:/etc/vipgossip/vipgossip.conf:ro \\
+                -v {self.shared}/cluster.key:/etc/vipgossip/cluster.key:ro \\
+                -v {self.shared}/peer.crt:{self.host.certificates}:ro {self.mounts} vipgossip
+            docker exec -d vipgossip vipgossip serve --listen {PAGE}""")
+
+    def run(self, script: str) -> tuple[int, str]:
+        return self.host.run(f"docker exec vipgossip sh -ec {shlex.quote(script)}")
+
+    def log(self) -> str:
+        return self.host.run("docker logs vipgossip")[1]
+
+    def purge(self) -> None:
+        self.host.sh("""docker stop vipgossip; docker rm vipgossip; docker volume rm vipgossip
+            docker run --rm --net=host --cap-add=NET_ADMIN vipgossip vipgossipd --cleanup
+            docker rmi -f $(docker images -q vipgossip | sort -u)""")
+
+    def inventory(self) -> set[str]:
+        return set(self.host.sh("docker ps -aq; docker volume ls -q; docker images -q; "
+                                f"{NETWORK}; nft list tables").splitlines())

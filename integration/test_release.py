@@ -1,0 +1,252 @@
+# SPDX-License-Identifier: MIT
+"""The artifacts of scripts/release as they are shipped, each on a host of its own that shares a
+cluster with a node of this machine. Run by `scripts/test --long release`. VG_RELEASE names a
+release folder to test in place of a new one."""
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import tarfile
+import time
+
+import pytest
+
+from lab import ansible, config, netns, network, roots, systemd
+from lab.cluster import VIP
+from shipped import guest, hosts, peer, release, ways
+
+pytestmark = pytest.mark.long
+MACHINES = {"amd64": "x86_64", "arm64": "aarch64", "armhf": "armv7hl"}
+PACKAGES = (ways.Deb, ways.Tarball, ways.Rpm)
+UPGRADED = [*((hosts.Debian, way) for way in PACKAGES), (hosts.Docker, ways.Image),
+            *((host, way) for host in (guest.Arm64, guest.Armhf)
+              for way in (*PACKAGES, ways.Image))]
+# The earlier release has no build that runs on these hosts.
+INSTALLED = [*UPGRADED, (hosts.Debian13, ways.Tarball), (hosts.Musl, ways.TarballWithoutSystemd)]
+# An emulated processor on a busy machine is slow.
+INTERVAL = "1s"
+PATIENCE = 180
+CHECKS = {"tls": {"http": f"https://{peer.NAME}:{peer.TLS_PORT}/", "rise": 1, "interval": "10s",
+                  "timeout": "9s"},
+          "program": {"exec": ["/bin/true"], "rise": 1, "interval": "10s", "timeout": "9s"}}
+SHELL_SPEC = """Name: shell
+Version: 1
+Release: 1
+Summary: Tells the rpm of Debian what that of an RPM system knows
+License: MIT
+BuildArch: noarch
+Provides: /bin/sh
+%description
+%files
+"""
+
+
+def named(thing):
+    return thing.__name__.lower()
+
+
+@pytest.fixture(scope="module")
+def folder(tmp_path_factory):
+    for reason in (systemd.missing(), roots.missing()):
+        if reason:
+            pytest.skip(reason)
+    if "VG_RELEASE" in os.environ:
+        return pathlib.Path(os.environ["VG_RELEASE"]).resolve()
+    made = tmp_path_factory.mktemp("release")
+    release.build(made, "/src", "022")
+    return made
+
+
+@pytest.fixture(scope="module")
+def shell_rpm(tmp_path_factory):
+    work = tmp_path_factory.mktemp("rpm")
+    (work / "shell.spec").write_text(SHELL_SPEC)
+    netns.run("rpmbuild", "-bb", f"--define=_topdir {work}", f"--define=_dbpath {work}/db",
+              str(work / "shell.spec"), timeout=PATIENCE)
+    return next(work.rglob("*.rpm"))
+
+
+class Site:
+    """n1, which is preferred, is the host under test. n2 runs, and holds the VIP."""
+
+    def __init__(self, cluster, files):
+        self.cluster = cluster
+        self.files = files
+        self.way = None
+        self.clean = None
+        (files / "cluster.key").touch(0o600)
+        (files / "cluster.key").write_text(cluster.key)
+        (files / "vipgossip.conf").write_text(config.text(config.merge(
+            cluster.config, {"key_file": "/etc/vipgossip/cluster.key", "check": CHECKS})))
+        for directory in (None, files):
+            cluster.closers.append(peer.Server(cluster.net.hosts["n2"], directory).close)
+        cluster.start("n2")
+
+    def boot(self, host, way):
+        booted = host(self.cluster.net.hosts["n1"], self.files)
+        self.cluster.closers.append(booted.close)
+        self.way = way(booted)
+        self.way.prepare()
+        self.clean = self.way.inventory()
+        self.wait_served("n2")
+
+    def sh(self, script):
+        code, said = self.way.run(script)
+        assert code == 0, f"{script}\n{said}\n{self.way.log()}"
+        return said
+
+    def ask(self, command):
+        code, said = self.way.run(f"vipgossip {command} --json 2>/dev/null")
+        return json.loads(said) if code < 3 and said.startswith(("{", "[")) else None
+
+    def wait(self, condition, what):
+        deadline = time.monotonic() + PATIENCE
+        while not condition():
+            assert time.monotonic() < deadline, (
+                f"still not: {what}\n{self.way.run('vipgossip status')[1]}\n{self.way.log()}")
+            time.sleep(0.5)
+
+    def wait_served(self, name):
+        """Until that node answers the client, and n2 has the VIP only if it is that node."""
+        client = self.cluster.net.hosts[network.CLIENT]
+        self.wait(lambda: peer.served_by(client, VIP) == name
+                  and ("n2" in self.cluster.holders()) == (name == "n2"), f"{name} serves")
+
+    def wait_well(self):
+        self.wait_served("n1")
+        self.wait(lambda: self.way.run("vipgossip status")[0] == 0, "the status is OK")
+        assert [check["ok"] for check in self.ask("status")["checks"]] == [True, True]
+
+    def engine(self):
+        """Returns the directory of n1's engine in /proc."""
+        own = "$(readlink /proc/self/ns/net)"
+        return self.sh(f"""for at in /proc/[0-9]*; do
+            read -r name 2>/dev/null <$at/comm && [ "$name" = vipgossip-engin ] || continue
+            [ ! -e /.dockerenv ] && [ "$(readlink $at/ns/net)" != "{own}" ] || echo $at
+        done""").strip()
+
+    def purge(self):
+        assert "the sandbox does not allow" not in self.way.log()
+        self.way.purge()
+        self.wait_served("n2")
+        return self.way.inventory() ^ self.clean
+
+
+@pytest.fixture
+def site(make_cluster, folder, shell_rpm, tmp_path, host):
+    for path in folder.iterdir():
+        if host.architecture in path.name or MACHINES[host.architecture] in path.name:
+            shutil.copy(path, tmp_path)
+    shutil.copy(shell_rpm, tmp_path / "shell.rpm")
+    return Site(make_cluster(2, interval=INTERVAL), tmp_path)
+
+
+def test_the_folder_has_each_artifact_its_checksum_and_the_licences(folder):
+    listed = subprocess.run(["sha256sum", "--check", "SHA256SUMS"], cwd=folder, text=True,
+                            capture_output=True, check=True).stdout
+    names = {path.name for path in folder.iterdir()}
+    assert set(re.findall(r"^(.*): OK$", listed, re.M)) == names - {"SHA256SUMS"}
+    version = next(folder.glob("*.deb")).name.split("_")[1]
+    for name, machine in MACHINES.items():
+        assert names >= {f"vipgossip_{version}_{name}.deb", f"vipgossip-{version}-1.{machine}.rpm",
+                         f"vipgossip-{version}-linux-{name}.tar.gz"}
+        with tarfile.open(folder / f"vipgossip-{version}-image-{name}.tar.gz") as image:
+            assert image.getmember("layer.tar").size < 30_000_000
+    licences = (folder / "THIRD-PARTY-LICENSES.txt").read_text()
+    for package in ("libc6", "libsodium23", "libssl3", "busybox-static", "ca-certificates"):
+        assert f"\n{package}, from the source " in licences
+
+
+def test_a_second_build_elsewhere_is_identical(folder, tmp_path):
+    release.build(tmp_path, "/opt/another-place", "077")
+    assert (tmp_path / "SHA256SUMS").read_text() == (folder / "SHA256SUMS").read_text()
+
+
+@pytest.mark.parametrize(("host", "way"), INSTALLED, ids=named)
+def test_it_is_installed_serves_fails_over_and_is_removed(site, host, way):
+    site.boot(host, way)
+    site.way.install()
+    site.way.configure()
+    site.way.start()
+    site.wait_well()
+    engine = site.engine()
+    assert "Seccomp:\t2" in site.sh(f"cat {engine}/status")
+    if issubclass(host, guest.Arm64):
+        kernel = next(one for one in site.ask("doctor")["checks"] if one["name"] == "kernel")
+        assert "has Landlock and seccomp" in str(kernel)
+    if issubclass(way, (ways.Tarball, ways.Rpm)):
+        libraries = re.findall(r"/\S+\.so\S*", site.sh(f"cat {engine}/maps"))
+        assert libraries and all("/lib/vipgossip/" in path for path in libraries), libraries
+    assert "history" in site.sh("vipgossip-sim --seed 7 --runs 1 --hours 0.001 --cheap-signatures")
+
+    site.cluster.net.isolate("n1")
+    site.wait_served("n2")
+    site.cluster.net.heal()
+    site.wait_well()
+
+    began = time.monotonic()
+    site.way.reinstall()
+    site.wait_well()
+    assert site.ask("status")["uptime_ms"] <= 1000 * (time.monotonic() - began)
+    assert not site.purge()
+
+
+@pytest.mark.parametrize(("host", "way"), UPGRADED, ids=named)
+def test_it_upgrades_the_earlier_release_with_its_stored_state(site, host, way):
+    try:
+        package = release.earlier_package(host.architecture)
+    except LookupError as error:
+        pytest.skip(str(error))
+    shutil.copy(package, site.files / "earlier.deb")
+    netns.run("dpkg-deb", "-x", str(package), str(site.files / "earlier"))
+    site.boot(host, way)
+    site.way.install_earlier()
+    site.way.configure()
+    site.way.start()
+    site.wait_well()
+    site.sh("vipgossip drain")
+    site.wait_served("n2")
+    site.wait(lambda: site.ask("status")["drain"]["kept"], "the drain is stored")
+    events = site.sh("vipgossip events --json").splitlines()
+    began = time.monotonic()
+
+    site.way.upgrade_earlier()
+    site.wait(lambda: site.ask("status"), "the new daemon answers")
+    status = site.ask("status")
+    assert status["uptime_ms"] <= 1000 * (time.monotonic() - began)
+    assert status["drain"]["node"]
+    times = set(re.findall(r'"time": ?"(.*?)"', "".join(events)))
+    assert times and times <= set(re.findall(r'"time": ?"(.*?)"',
+                                             site.sh("vipgossip events --json")))
+    site.sh("vipgossip undrain")
+    site.wait_well()
+    # `cmake --install` leaves directories that are not vipgossip's alone.
+    assert not [path for path in site.purge()
+                if "vipgossip" in path or not path.startswith("/usr/local/")]
+
+
+@pytest.mark.parametrize("way", ["deb", "tarball", "rpm"])
+def test_the_ansible_role_installs_from_the_folder(folder, shell_rpm, way):
+    if ansible.missing():
+        pytest.skip(ansible.missing())
+    fleet = ansible.Fleet("2.14", 1, members=1)
+    try:
+        host = fleet.hosts["n1"]
+        shutil.copy(shell_rpm, host.path("root/shell.rpm"))
+        assert host.call("env", "HOME=/root", "rpm", "-i", "/root/shell.rpm").returncode == 0
+        fleet.inventory = fleet.vary(vipgossip_install=way, vipgossip_release=str(folder))
+        for arguments in (("deploy", "--check"), ("deploy",)):
+            done = fleet.play(*arguments)
+            assert done.code == 0, done.text
+        assert fleet.holders() == {"n1"}
+        done = fleet.play("upgrade")
+        assert (done.code, done.changed()) == (0, {}), done.text
+        done = fleet.play("remove", "-e", "node=all")
+        assert done.code == 0, done.text
+        assert fleet.holders() == set()
+        assert host.call("sh", "-c", "ls -d /etc/vipgossip /usr/*/vipgossip* "
+                         "/usr/local/*/vipgossip* 2>/dev/null").stdout == ""
+    finally:
+        fleet.close()

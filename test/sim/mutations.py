@@ -586,7 +586,7 @@ UNITS = {
         "a reload lowers what a voter grants": {"core/voter.c": [(
             "lease_ns > core->promisable_ns ? lease_ns : core->promisable_ns", "lease_ns")]},
         "a refused claimant goes on": {"core/candidate.c": [(
-            "    return rejected != 0 && !electorate", "    return false && !voters")]},
+            "    return rejected != 0 && !electorate", "    return false && !electorate")]},
     },
     "core_stall": {
         "only a missed deadline shows a stall": {"core/core.c": [(

@@ -6,6 +6,7 @@
 
 #include "common/name.h"
 #include "conf/character.h"
+#include "conf/members.h"
 #include "core/core.h"
 #include "engine/mapping.h"
 #include "input.h"
@@ -43,7 +44,7 @@ static void check_address(const struct conf_address *address)
 
 static void check_nodes(const struct conf *conf)
 {
-    MUST(conf->node_count >= 1 && conf->node_count <= CONF_NODES_MAX);
+    MUST((conf->node_count >= 1 || conf->is_open) && conf->node_count <= CONF_NODES_MAX);
     for (uint8_t n = 0; n < conf->node_count; n++) {
         const struct conf_node *node = &conf->nodes[n];
         MUST(is_text(node->name, sizeof(node->name)) && node->priority >= 1);
@@ -119,10 +120,14 @@ void conf_guard_check(int result, const struct conf *ret, const struct conf_erro
     MUST(is_text(ret->control_socket, 108) && is_text(ret->state_dir, sizeof(ret->state_dir)));
     MUST(ret->port != 0 && ret->log_level <= LOG_LEVEL_DEBUG);
     MUST(ret->interval_ns >= 10 * NS_PER_MS && ret->interval_ns <= NS_OF_10S);
-    MUST(ret->self_name[0] == '\0' || conf_node_index(ret, ret->self_name) >= 0);
+    MUST(ret->is_open || ret->self_name[0] == '\0' || conf_node_index(ret, ret->self_name) >= 0);
     check_nodes(ret);
     check_vips(ret);
     MUST(conf_hash(ret) == conf_hash(ret));
     conf_notes(ret, note, NULL);
-    check_core(ret);
+    static struct conf joined;
+    joined = *ret;
+    if (joined.node_count == 0)
+        MUST(conf_members_add(&joined, &(struct conf_node){.name = "host", .priority = 100}) == 0);
+    check_core(&joined);
 }

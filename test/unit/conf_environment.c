@@ -266,11 +266,13 @@ static void test_bad_variables_are_refused_with_their_name(void **state)
          "VIPGOSSIP_KEY: this is a third key, allowed are one or two"},
         {{BASE, KEY, {"COLOUR", "red"}},
          "VIPGOSSIP_COLOUR: is unknown; known after VIPGOSSIP_ are CLUSTER, KEY, KEY_FILE, PORT, "
-         "INTERVAL, LOG_LEVEL, PEERS, VIRTUAL_IPS, PRIORITY, INTERFACE, MODE, KEEP_CONNECTIONS, "
+         "INTERVAL, LOG_LEVEL, PEERS, JOIN, PRIORITY, PRIORITIES, "
+         "VIRTUAL_IPS, INTERFACE, MODE, KEEP_CONNECTIONS, "
          "TICKLE, DOCKER, NODE"},
         {{BASE, KEY, {"PRIO", "7"}},
          "VIPGOSSIP_PRIO: is unknown, did you mean VIPGOSSIP_PRIORITY? Known after VIPGOSSIP_ are "
-         "CLUSTER, KEY, KEY_FILE, PORT, INTERVAL, LOG_LEVEL, PEERS, VIRTUAL_IPS, PRIORITY, "
+         "CLUSTER, KEY, KEY_FILE, PORT, INTERVAL, LOG_LEVEL, PEERS, JOIN, PRIORITY, PRIORITIES, "
+         "VIRTUAL_IPS, "
          "INTERFACE, MODE, KEEP_CONNECTIONS, TICKLE, DOCKER, NODE"},
         {{BASE, KEY, {"CLUSTER", "''"}}, "VIPGOSSIP_CLUSTER: is empty; set it or unset it"},
         {{BASE, KEY, {"DOCKER", "docker.sock"}},
@@ -314,8 +316,6 @@ static void test_bad_addresses_are_refused_with_their_variable(void **state)
 {
     (void)state;
     static const struct refused cases[] = {
-        {{KEY, {"VIRTUAL_IPS", "10.0.0.9"}},
-         "VIPGOSSIP_PEERS: is not set, such as 192.168.4.1=200,192.168.4.2=100"},
         {{KEY, {"PEERS", "10.0.0.1"}}, "VIPGOSSIP_VIRTUAL_IPS: is not set, such as 192.168.4.3"},
         {{KEY, {"PEERS", ""}}, "VIPGOSSIP_PEERS: is empty; set it or unset it"},
         {{KEY, {"PEERS", " , "}}, "VIPGOSSIP_PEERS: names no address"},

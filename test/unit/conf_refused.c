@@ -29,8 +29,9 @@ static void assert_refused(const struct refused *files, size_t count)
 #define COLLISION_1 "n109809"
 #define COLLISION_2 "n139505"
 
-#define TOP_KEYS                                                                               \
-    "cluster, key_file, node_key_file, port, interval, control_socket, state_dir, fail_open, " \
+#define TOP_KEYS                                                           \
+    "cluster, key_file, node_key_file, join, priority, "                   \
+    "forget_after, port, interval, control_socket, state_dir, fail_open, " \
     "hook, hook_timeout, realtime, log_level, node, vip, check"
 
 static void test_what_has_no_end_is_refused_where_it_begins(void **state)
@@ -219,7 +220,7 @@ static void test_unknown_keys_are_refused_with_what_was_meant(void **state)
          "preempt, preempt_delay, fail_open, lease, kernel_lease, announce_refresh, "
          "keep_connections, "
          "allow_two_servers, tickle, source, mac, route, service, service_stop_timeout, group, "
-         "nodes, "
+         "priority, nodes, "
          "node"},
         {GOOD "vip \"w\" { address = 192.168.4.4\n node \"a\" {\n weight = 1 } }",
          "f.conf:7: weight: unknown key of a section node, it stands in a section check; allowed "
@@ -229,7 +230,7 @@ static void test_unknown_keys_are_refused_with_what_was_meant(void **state)
          "are address, interface, mode, preempt, preempt_delay, fail_open, lease, kernel_lease, "
          "announce_refresh, keep_connections, allow_two_servers, tickle, source, mac, route, "
          "service, "
-         "service_stop_timeout, group, nodes, node"},
+         "service_stop_timeout, group, priority, nodes, node"},
     };
     ASSERT_REFUSED(files);
 }
@@ -306,11 +307,12 @@ static void test_what_is_missing_is_named(void **state)
     static const struct refused files[] = {
         {"port = 1\n", "f.conf:1: cluster = \"NAME\" is missing"},
         {"cluster = \"a\"\n",
-         "f.conf:1: no node; at least one section node NAME { address = ... } is needed"},
+         "f.conf:1: no VIP; at least one section vip NAME { address = ... } is needed"},
         {"cluster = \"a\"\nnode \"a\" { address = \"192.168.4.1\" }\n",
          "f.conf:1: no VIP; at least one section vip NAME { address = ... } is needed"},
-        {"cluster = \"a\"\nnode \"a\" {\n priority = 3\n}\n",
-         "f.conf:4: node: \"a\" ends here without address = \"192.168.4.1\""},
+        {GOOD "node \"c\" {\n priority = 3\n}\n",
+         "f.conf:7: node: \"c\" ends here without address = \"192.168.4.1\"; give every node an "
+         "address, or none, or set join"},
         {GOOD "vip \"w\" { }\n",
          "f.conf:5: vip: \"w\" ends here without address = \"192.168.4.3\""},
         {GOOD "vip \"w\" { address = 192.168.4.4 node \"a\" {\n} }\n",

@@ -51,7 +51,7 @@ static const char harmless_keys[] =
     "role "
     "route "
     "service service_stop_timeout source state_dir status tickle timeout unix_socket vip weight "
-    "witness ";
+    "forget_after join witness ";
 
 /* Bytes of what the daemon takes for a blank, too; 0: it is none. */
 static size_t blank_length(const char *text)

@@ -49,6 +49,7 @@ void conf_draft_init(struct conf_draft *draft, const char *file, struct conf_err
     conf->port = 7112;
     conf->interval_ns = UINT64_C(200000000);
     conf->fail_open = true;
+    conf->forget_after_ns = 24 * 60 * NS_PER_M;
     conf->hook_timeout_ns = UINT64_C(10000000000);
     conf->log_level = LOG_LEVEL_INFO;
 }
@@ -84,7 +85,8 @@ static int self_set(struct conf_draft *draft, const struct conf_place *place, co
         memcpy(conf->self_name, conf->nodes[index].name, sizeof(conf->self_name));
         return 0;
     }
-    return conf_fail_node(place, conf, name);
+    return conf->is_open ? conf_value_name(place, name, conf->self_name)
+                         : conf_fail_node(place, conf, name);
 }
 
 int conf_fail_node(const struct conf_place *place, const struct conf *conf, const char *name)
@@ -101,6 +103,7 @@ static int read_with(int (*read)(struct conf_draft *draft), struct conf_draft *d
     draft->error->text[0] = '\0';
     if (read(draft) < 0 || conf_validate(draft) < 0 || conf_self_find(draft, self_name) < 0)
         return -1;
+    conf_open_finish(&draft->conf);
     *ret = draft->conf;
     return 0;
 }

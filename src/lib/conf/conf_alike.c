@@ -31,7 +31,10 @@ static void print_vip(const struct conf *conf, const struct conf_vip *vip, FILE 
     for (unsigned i = 0; i < vip->address_count; i++)
         (void)fprintf(out, "vip %s: address %s\n", vip->name,
                       conf_address_text(&conf->addresses[vip->address_first + i], true, text));
-    for (unsigned i = 0; i < conf->node_count; i++)
+    for (unsigned i = 0; i < conf->settings_count && conf->is_open && vip->is_restricted; i++)
+        if ((vip->named_candidates >> i & 1) != 0)
+            (void)fprintf(out, "vip %s: may be on node %s\n", vip->name, conf->settings[i].name);
+    for (unsigned i = 0; i < conf->node_count && !conf->is_open; i++)
         if ((vip->candidates >> i & 1) != 0)
             (void)fprintf(out, "vip %s: may be on node %s\n", vip->name, conf->nodes[i].name);
     if (vip->group[0] != '\0')
@@ -43,7 +46,9 @@ static void print_vip(const struct conf *conf, const struct conf_vip *vip, FILE 
 static void print_all(const struct conf *conf, FILE *out)
 {
     (void)fprintf(out, "cluster %s\n", conf->cluster);
-    for (unsigned i = 0; i < conf->node_count; i++)
+    if (conf->is_open)
+        (void)fprintf(out, "cluster is open: any host that has the key may join\n");
+    for (unsigned i = 0; i < conf->node_count && !conf->is_open; i++)
         if ((conf_nodes(conf) >> i & 1) != 0)
             print_node(&conf->nodes[i], out);
     for (unsigned i = 0; i < conf->vip_count; i++)
@@ -86,4 +91,8 @@ void conf_alike_print(const struct conf *conf, FILE *out)
         print_sorted(text, count, out);
     }
     free(text);
+    if (conf->join.count > 0)
+        (void)fprintf(out, "What may differ between nodes:\n");
+    for (unsigned i = 0; i < conf->join.count; i++)
+        (void)fprintf(out, "join %s\n", conf_word(conf, &conf->join, i));
 }

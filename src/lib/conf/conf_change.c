@@ -333,7 +333,7 @@ static bool counts_are_sound(const struct conf *conf)
     return conf->node_count > 0 && conf->node_count <= CONF_NODES_MAX &&
            conf->vip_count <= CONF_VIPS_MAX && conf->address_count <= CONF_ADDRESSES_MAX &&
            conf->route_count <= CONF_ROUTES_MAX && conf->check_count <= CONF_CHECKS_MAX &&
-           conf->words_length <= CONF_WORDS_BYTES;
+           conf->words_length <= CONF_WORDS_BYTES && conf->settings_count <= CONF_NODES_MAX;
 }
 
 bool conf_is_sound(const struct conf *conf)
@@ -341,8 +341,11 @@ bool conf_is_sound(const struct conf *conf)
     if (!IS_ENDED(conf->cluster) || !IS_ENDED(conf->key_file) || !IS_ENDED(conf->node_key_file) ||
         !IS_ENDED(conf->control_socket) || !IS_ENDED(conf->state_dir) ||
         !IS_ENDED(conf->self_name) || !counts_are_sound(conf) ||
-        !words_are_sound(conf, &conf->hook))
+        !words_are_sound(conf, &conf->hook) || !words_are_sound(conf, &conf->join))
         return false;
+    for (unsigned i = 0; i < conf->settings_count; i++)
+        if (!IS_ENDED(conf->settings[i].name))
+            return false;
     for (unsigned i = 0; i < conf->node_count; i++)
         if (!IS_ENDED(conf->nodes[i].name) || conf->nodes[i].address_count > CONF_PATHS_MAX)
             return false;

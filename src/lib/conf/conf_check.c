@@ -29,9 +29,9 @@ static struct conf_place place_of(const struct conf_draft *draft, int line, cons
 
 int conf_validate(struct conf_draft *draft)
 {
-    if (check_is_complete(draft) < 0 || check_node_names(draft) < 0 || check_vip_names(draft) < 0 ||
-        check_node_addresses(draft) < 0 || check_vip_addresses(draft) < 0 ||
-        check_link_local(draft) < 0)
+    if (conf_open_check(draft) < 0 || check_is_complete(draft) < 0 || check_node_names(draft) < 0 ||
+        check_vip_names(draft) < 0 || check_node_addresses(draft) < 0 ||
+        check_vip_addresses(draft) < 0 || check_link_local(draft) < 0)
         return -1;
     if (check_candidates(draft) < 0 || check_leases(draft) < 0 || check_connections(draft) < 0)
         return -1;
@@ -41,9 +41,6 @@ int conf_validate(struct conf_draft *draft)
 static int check_is_complete(const struct conf_draft *draft)
 {
     struct conf_place place = {draft->file, 1, NULL, draft->error};
-    if (draft->conf.node_count == 0)
-        return conf_fail(&place, "no node; at least one section node NAME { address = ... } is "
-                                 "needed");
     if (draft->conf.vip_count == 0)
         return conf_fail(&place, "no VIP; at least one section vip NAME { address = ... } is "
                                  "needed");
@@ -177,7 +174,7 @@ static int check_candidates(const struct conf_draft *draft)
     for (int i = 0; i < draft->conf.vip_count; i++) {
         struct conf_place place =
             place_of(draft, draft->vip_line[i], "vip", "VIPGOSSIP_VIRTUAL_IPS");
-        if (draft->conf.vips[i].candidates == 0)
+        if (draft->conf.vips[i].candidates == 0 && !draft->conf.is_open)
             return conf_fail(&place,
                              "\"%s\" has no candidate; at least one node must not be a "
                              "witness",
@@ -265,7 +262,8 @@ static int check_group_pair(const struct conf_draft *draft, int vip, int earlier
     struct conf_place place = place_of(draft, draft->vip_group_line[vip], "group", "group");
     if (b->group[0] == '\0' || strcmp(a->group, b->group) != 0)
         return 0;
-    if (a->mode != b->mode || a->candidates != b->candidates)
+    if (a->mode != b->mode || a->candidates != b->candidates ||
+        (draft->conf.is_open && a->is_restricted != b->is_restricted))
         return conf_fail(&place, "\"%s\" and \"%s\" are in one group; give them the same %s",
                          a->name, b->name, a->mode != b->mode ? "mode" : "nodes");
     return 0;

@@ -25,7 +25,7 @@
 static conf_setter take_port, take_peers, take_virtual_ips, take_key, take_key_file, take_docker;
 static int list_each(conf_setter *set, struct conf_target *target, const struct conf_place *place,
                      const char *text);
-static conf_setter take_peer, take_virtual_ip;
+static conf_setter take_peer, take_virtual_ip, take_join, take_priorities;
 static int variable_take(size_t index, struct conf_target *target, const struct conf_place *place);
 static int names_check(struct conf_draft *draft);
 static int name_check(struct conf_draft *draft, const char *name);
@@ -52,9 +52,11 @@ static const struct {
     {PREFIX "PORT", take_port, NULL, NULL, NULL, CONF_ROLE_NONE},
     {PREFIX "INTERVAL", NULL, conf_keywords_top, "interval", NULL, CONF_ROLE_NONE},
     {PREFIX "LOG_LEVEL", NULL, conf_keywords_top, "log_level", NULL, CONF_ROLE_NONE},
-    {PREFIX "PEERS", take_peers, NULL, NULL, "192.168.4.1=200,192.168.4.2=100", CONF_ROLE_PEERS},
-    {PREFIX "VIRTUAL_IPS", take_virtual_ips, NULL, NULL, "192.168.4.3", CONF_ROLE_VIRTUAL_IPS},
+    {PREFIX "PEERS", take_peers, NULL, NULL, NULL, CONF_ROLE_PEERS},
+    {PREFIX "JOIN", take_join, NULL, NULL, NULL, CONF_ROLE_NONE},
     {PREFIX "PRIORITY", conf_environment_priority, NULL, NULL, NULL, CONF_ROLE_PRIORITY},
+    {PREFIX "PRIORITIES", take_priorities, NULL, NULL, NULL, CONF_ROLE_NONE},
+    {PREFIX "VIRTUAL_IPS", take_virtual_ips, NULL, NULL, "192.168.4.3", CONF_ROLE_VIRTUAL_IPS},
     {PREFIX "INTERFACE", NULL, conf_keywords_vip, "interface", NULL, CONF_ROLE_INTERFACE},
     {PREFIX "MODE", NULL, conf_keywords_vip, "mode", NULL, CONF_ROLE_NONE},
     {PREFIX "KEEP_CONNECTIONS", NULL, conf_keywords_vip, "keep_connections", NULL, CONF_ROLE_NONE},
@@ -88,13 +90,13 @@ int conf_environment_read(struct conf_draft *draft)
 
 bool conf_environment_is_source(void)
 {
-    return conf_environment_is_used() ||
-           (conf_keepalived_is_set() && access(CONF_FILE_DEFAULT, F_OK) != 0);
+    const bool has_vip = getenv(PREFIX "VIRTUAL_IPS") != NULL || conf_keepalived_is_set();
+    return conf_environment_is_used() || (has_vip && access(CONF_FILE_DEFAULT, F_OK) != 0);
 }
 
 bool conf_environment_may_lack_self(void)
 {
-    return !conf_environment_is_used() && conf_environment_is_source();
+    return !conf_environment_is_used() && conf_keepalived_is_set() && conf_environment_is_source();
 }
 
 bool conf_environment_guesses_interface(void)
@@ -240,6 +242,34 @@ static int take_peer(struct conf_target *target, const struct conf_place *place,
     return result;
 }
 
+static int take_join(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    return list_each(conf_set_join, target, place, text);
+}
+
+static int take_named_priority(struct conf_target *target, const struct conf_place *place,
+                               const char *text)
+{
+    char name[CONF_ITEM_MAX + 1];
+    const size_t length = strcspn(text, "=");
+    if (text[length] == '\0')
+        return conf_fail(place, "\"%.64s\" is not NAME=PRIORITY, such as swarm-1=200", text);
+    memcpy(name, text, length);
+    name[length] = '\0';
+    target->node = conf_node_named(target->draft, place, name);
+    if (target->node < 0)
+        return -1;
+    if (target->draft->conf.settings[target->node].priority != 0)
+        return conf_fail(place, "\"%.64s\" has a priority already", name);
+    return conf_key_set(conf_keywords_node, "priority", target, place, text + length + 1);
+}
+
+static int take_priorities(struct conf_target *target, const struct conf_place *place,
+                           const char *text)
+{
+    return list_each(take_named_priority, target, place, text);
+}
+
 static int take_virtual_ips(struct conf_target *target, const struct conf_place *place,
                             const char *text)
 {
@@ -257,11 +287,7 @@ static int take_virtual_ip(struct conf_target *target, const struct conf_place *
 int conf_environment_priority(struct conf_target *target, const struct conf_place *place,
                               const char *text)
 {
-    uint64_t priority;
-    if (conf_value_number(place, text, (struct conf_range){1, 255}, &priority) < 0)
-        return -1;
-    target->draft->conf.self_priority = (uint8_t)priority;
-    return 0;
+    return conf_value_priority(place, text, &target->draft->conf.self_priority);
 }
 
 static int take_key(struct conf_target *target, const struct conf_place *place, const char *text)
@@ -332,7 +358,7 @@ static int names_check(struct conf_draft *draft)
 static int name_check(struct conf_draft *draft, const char *name)
 {
     struct conf_place place = {NULL, 0, name, draft->error};
-    char names[256] = "";
+    char names[400] = "";
     for (size_t i = 0; i < VARIABLE_COUNT; i++) {
         if (strcmp(name, variables[i].name) == 0)
             return 0;

@@ -35,7 +35,7 @@ uint32_t conf_hash(const struct conf *conf)
 {
     struct digest nodes = {{0}};
     struct digest vips = {{0}};
-    for (int i = 0; i < conf->node_count; i++)
+    for (int i = 0; i < conf->node_count && !conf->is_open; i++)
         if ((conf_nodes(conf) >> i & 1) != 0)
             set_add(&nodes, node_digest(&conf->nodes[i]));
     for (int i = 0; i < conf->vip_count; i++)
@@ -68,17 +68,30 @@ static struct digest node_digest(const struct conf_node *node)
     return part_digest(&part);
 }
 
+static struct digest name_digest(const char *name)
+{
+    struct part part = {.length = 0};
+    part_bytes(&part, name, strlen(name) + 1);
+    return part_digest(&part);
+}
+
+static struct digest candidates_digest(const struct conf *conf, const struct conf_vip *vip)
+{
+    struct digest set = {{0}};
+    for (int i = 0; i < CONF_NODES_MAX; i++) {
+        if (!conf->is_open && (vip->candidates >> i & 1) != 0)
+            set_add(&set, name_digest(conf->nodes[i].name));
+        if (conf->is_open && vip->is_restricted && (vip->named_candidates >> i & 1) != 0)
+            set_add(&set, name_digest(conf->settings[i].name));
+    }
+    return set;
+}
+
 static struct digest vip_digest(const struct conf *conf, const struct conf_vip *vip)
 {
     struct digest addresses =
         addresses_digest(&conf->addresses[vip->address_first], vip->address_count);
-    struct digest candidates = {{0}};
-    for (int i = 0; i < conf->node_count; i++) {
-        struct part name = {.length = 0};
-        part_bytes(&name, conf->nodes[i].name, strlen(conf->nodes[i].name) + 1);
-        if ((vip->candidates & (UINT64_C(1) << i)) != 0)
-            set_add(&candidates, part_digest(&name));
-    }
+    struct digest candidates = candidates_digest(conf, vip);
     struct part part = {.length = 0};
     part_bytes(&part, vip->name, strlen(vip->name) + 1);
     part_bytes(&part, addresses.bytes, sizeof(addresses.bytes));

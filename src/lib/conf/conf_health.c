@@ -89,8 +89,8 @@ static struct conf_check *check_of(const struct conf_target *target)
 }
 
 /* Appends a string to `words`, which must be the last that were appended to. */
-static int words_add(struct conf *conf, const struct conf_place *place, struct conf_words *words,
-                     const char *text)
+int conf_words_add(struct conf *conf, const struct conf_place *place, struct conf_words *words,
+                   const char *text)
 {
     size_t size = strlen(text) + 1;
     if (size > (size_t)(CONF_WORDS_BYTES - conf->words_length))
@@ -121,7 +121,7 @@ static int words_add_argument(struct conf_target *target, const struct conf_plac
     if (words->count == CONF_ARGUMENTS_MAX)
         return conf_fail(place, "is one argument too many, allowed are %d with the program",
                          CONF_ARGUMENTS_MAX);
-    return words_add(&target->draft->conf, place, words, text);
+    return conf_words_add(&target->draft->conf, place, words, text);
 }
 
 int conf_set_hook(struct conf_target *target, const struct conf_place *place, const char *text)
@@ -153,7 +153,7 @@ int conf_set_vip_service(struct conf_target *target, const struct conf_place *pl
         return conf_fail(place, "vipgossipd.service cannot follow a VIP: it holds them");
     if (services->count == CONF_ARGUMENTS_MAX)
         return conf_fail(place, "is one unit too many, allowed are %d", CONF_ARGUMENTS_MAX);
-    return words_add(conf, place, services, text);
+    return conf_words_add(conf, place, services, text);
 }
 
 int conf_set_vip_stop_timeout(struct conf_target *target, const struct conf_place *place,
@@ -192,7 +192,7 @@ static int set_target(const struct conf_target *target, const struct conf_place 
 {
     if (set_kind(target, place, kind) < 0)
         return -1;
-    return words_add(&target->draft->conf, place, &check_of(target)->target, text);
+    return conf_words_add(&target->draft->conf, place, &check_of(target)->target, text);
 }
 
 /* Its path, also from the form that DOCKER_HOST has; NULL after conf_fail(). */
@@ -244,8 +244,9 @@ static int set_unix_socket(struct conf_target *target, const struct conf_place *
 {
     target->only_http = place->key;
     const char *path = socket_path(place, text);
-    return path != NULL ? words_add(&target->draft->conf, place, &check_of(target)->socket, path)
-                        : -1;
+    return path != NULL
+               ? conf_words_add(&target->draft->conf, place, &check_of(target)->socket, path)
+               : -1;
 }
 
 /* "200" or "200-399". */
@@ -276,7 +277,7 @@ static int set_contains(struct conf_target *target, const struct conf_place *pla
     target->only_http = place->key;
     if (text[0] == '\0')
         return conf_fail(place, "is empty; every answer contains that");
-    return words_add(&target->draft->conf, place, &check_of(target)->contains, text);
+    return conf_words_add(&target->draft->conf, place, &check_of(target)->contains, text);
 }
 
 static int set_header(struct conf_target *target, const struct conf_place *place, const char *text)
@@ -285,7 +286,7 @@ static int set_header(struct conf_target *target, const struct conf_place *place
     target->only_http = place->key;
     if (colon == NULL || colon == text || has_control_characters(text))
         return conf_fail(place, "\"%.64s\" is no header, allowed is \"Name: value\"", text);
-    return words_add(&target->draft->conf, place, &check_of(target)->headers, text);
+    return conf_words_add(&target->draft->conf, place, &check_of(target)->headers, text);
 }
 
 static int set_tcp(struct conf_target *target, const struct conf_place *place, const char *text)

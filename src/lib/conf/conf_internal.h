@@ -12,6 +12,7 @@
 #include "conf/character.h"
 #include "conf/conf.h"
 #include "conf/key.h"
+#include "conf/members.h"
 
 #define CONF_FILE_BYTES_MAX (1024 * 1024)
 
@@ -29,6 +30,7 @@ struct conf_draft {
     const char *file; /* NULL: the environment */
     struct conf_error *error;
     int node_line[CONF_NODES_MAX];
+    int node_end_line[CONF_NODES_MAX];
     int node_address_line[CONF_NODES_MAX][CONF_PATHS_MAX];
     int vip_line[CONF_VIPS_MAX];
     bool vip_keep_is_given[CONF_VIPS_MAX];
@@ -147,7 +149,6 @@ struct conf_target {
     int node;               /* index, in a node section */
     int vip;                /* index, in a vip section */
     int check;              /* index, in a check section */
-    bool nodes_are_given;   /* vip: `nodes` has been seen; out-parameter of its setter */
     bool is_last;           /* no other value of the key follows */
     uint64_t node_sections; /* vip: bit per node that has a section in it */
     const char *only_http;  /* check: a key that is for http only has been seen */
@@ -177,6 +178,9 @@ int conf_vip_add(struct conf_draft *draft, const struct conf_place *place, const
 
 /* conf_health.c */
 
+/* Appends `text` to `words`, which must be the last ones in `conf`. 0, or -1 after conf_fail(). */
+int conf_words_add(struct conf *conf, const struct conf_place *place, struct conf_words *words,
+                   const char *text);
 /* Appends a check with its defaults. Returns its index, or -1 after conf_fail(). */
 int conf_check_add(struct conf_draft *draft, const struct conf_place *place, const char *name);
 /* What can be said when all keys of a check are there. 0, or -1 after conf_fail(). */
@@ -190,6 +194,20 @@ conf_setter conf_environment_priority;
 conf_setter conf_set_vip_mac;
 /* Refuses VIPs that could put one MAC address on two nodes. 0, or -1 after conf_fail(). */
 int conf_mac_check(const struct conf_draft *draft);
+
+/* conf_open.c */
+
+/* Known once the top level and the nodes are read. */
+bool conf_draft_is_open(const struct conf_draft *draft);
+conf_setter conf_set_join, conf_set_forget_after, conf_set_own_priority, conf_set_vip_own_priority;
+int conf_value_priority(const struct conf_place *place, const char *text, uint8_t *ret);
+int conf_node_end(struct conf_target *target, const struct conf_place *place);
+/* Finds a node that another key names; an open cluster adds it. -1 after conf_fail(). */
+int conf_node_named(struct conf_draft *draft, const struct conf_place *place, const char *name);
+/* Sets is_open, and refuses what does not go with it. 0, or -1 after conf_fail(). */
+int conf_open_check(struct conf_draft *draft);
+/* Fills conf.settings, and leaves only those in conf.nodes that have an address. */
+void conf_open_finish(struct conf *conf);
 
 /* conf_check.c */
 

@@ -28,6 +28,8 @@ struct known {
     const char *why; /* it is not needed, or what to do instead */
 };
 
+static const char tells_apart[] = "the key tells clusters apart";
+
 static const struct known known[] = {
     {"UNICAST_PEERS", CONF_ROLE_PEERS, NULL},
     {"UNICAST_PEER_#", CONF_ROLE_PEERS, NULL},
@@ -43,9 +45,9 @@ static const struct known known[] = {
     {"NOTIFY", CONF_ROLE_HOOK, NULL},
     {"NOTIFY_SCRIPT", CONF_ROLE_HOOK, NULL},
     {"STATE", CONF_ROLE_NONE, "the live node with the highest priority holds the address"},
-    {"ROUTER_ID", CONF_ROLE_NONE, "the key tells clusters apart"},
-    {"VIRTUAL_ROUTER_ID", CONF_ROLE_NONE, "the key tells clusters apart"},
-    {"VRID", CONF_ROLE_NONE, "the key tells clusters apart"},
+    {"ROUTER_ID", CONF_ROLE_NONE, tells_apart},
+    {"VIRTUAL_ROUTER_ID", CONF_ROLE_NONE, tells_apart},
+    {"VRID", CONF_ROLE_NONE, tells_apart},
     {"VIRTUAL_MASK", CONF_ROLE_NONE, "the address of a VIP needs no prefix"},
     {"TRACK_INTERFACE_#", CONF_ROLE_NONE, "the interface of the address is watched in any case"},
     {"ADVERT_INT", CONF_ROLE_NONE, "VIPGOSSIP_INTERVAL says how often the nodes speak"},
@@ -177,15 +179,33 @@ static int take_all(enum conf_role role, struct conf_target *target)
     return 0;
 }
 
-/* Keepalived can do without the addresses of its peers, by multicast. */
+/* Several groups on one link may have one password; their router ids tell them apart. */
+static int name_cluster(struct conf_target *target)
+{
+    static const char *const names[] = {PREFIX "VIRTUAL_ROUTER_ID", PREFIX "VRID",
+                                        PREFIX "ROUTER_ID"};
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        if (getenv(names[i]) == NULL || getenv("VIPGOSSIP_CLUSTER") != NULL)
+            continue;
+        const struct conf_place place = {NULL, 0, names[i], target->draft->error};
+        char name[CONF_NAME_MAX + 1];
+        char *id = conf_environment_value(names[i]);
+        if (id == NULL)
+            return conf_fail(&place, "out of memory");
+        (void)snprintf(name, sizeof(name), "vrid-%.32s", id);
+        free(id);
+        return conf_key_set(conf_keywords_top, "cluster", target, &place, name);
+    }
+    return 0;
+}
+
+/* Without peers keepalived uses multicast, and vipgossip is an open cluster. */
 static int find_nodes(struct conf_target *target)
 {
-    const struct conf_place place = {NULL, 0, PREFIX "UNICAST_PEERS", target->draft->error};
     if (take_all(CONF_ROLE_PEERS, target) < 0)
         return -1;
     if (target->draft->conf.node_count == 0)
-        return conf_fail(&place, "names nobody; vipgossip uses no multicast and needs the address "
-                                 "of every node, such as VIPGOSSIP_PEERS=192.168.4.1,192.168.4.2");
+        return name_cluster(target);
     return getenv("VIPGOSSIP_NODE") == NULL ? 0
                                             : take_value(CONF_ROLE_PEERS, target, "VIPGOSSIP_NODE");
 }
@@ -380,6 +400,9 @@ static void note_variable(const char *entry, const char *name, conf_noter *note,
     const struct known *one = find_known(entry);
     if (one != NULL && one->role == CONF_ROLE_HOOK)
         note_notify(name, note, arg);
+    if (one != NULL && one->why == tells_apart && !has(CONF_ROLE_PEERS) &&
+        getenv("VIPGOSSIP_PEERS") == NULL)
+        return; /* see name_cluster() */
     if (one != NULL && one->why == NULL)
         return;
     if (one != NULL)

@@ -32,7 +32,8 @@ static void say(const struct notes *notes, const char *format, ...)
 static void note_unchecked(const struct notes *notes);
 static void note_keys(const struct conf *conf, const struct notes *notes);
 static void note_checks(const struct conf *conf, const struct notes *notes);
-static void note_vip(const struct conf_vip *vip, const struct notes *notes);
+static void note_vip(const struct conf *conf, const struct conf_vip *vip,
+                     const struct notes *notes);
 static void note_quorum(const struct conf *conf, const struct conf_vip *vip,
                         const struct notes *notes);
 static void note_unit(const struct conf *conf, const struct notes *notes);
@@ -44,7 +45,7 @@ void conf_notes(const struct conf *conf, void (*note)(void *arg, const char *tex
     note_keys(conf, &notes);
     note_checks(conf, &notes);
     for (int i = 0; i < conf->vip_count; i++)
-        note_vip(&conf->vips[i], &notes);
+        note_vip(conf, &conf->vips[i], &notes);
     for (int i = 0; i < conf->vip_count; i++) {
         if (conf->vips[i].mode == CONF_QUORUM)
             note_quorum(conf, &conf->vips[i], &notes);
@@ -111,9 +112,10 @@ static void note_checks(const struct conf *conf, const struct notes *notes)
     }
 }
 
-static void note_vip(const struct conf_vip *vip, const struct notes *notes)
+static void note_vip(const struct conf *conf, const struct conf_vip *vip, const struct notes *notes)
 {
-    if ((vip->candidates & (vip->candidates - 1)) == 0)
+    const uint64_t candidates = conf->is_open ? vip->named_candidates : vip->candidates;
+    if ((candidates & (candidates - 1)) == 0 && (!conf->is_open || vip->is_restricted))
         say(notes, "vip \"%s\" has one candidate; nobody takes it over", vip->name);
     if (!vip->preempt && vip->preempt_delay_ns != 0)
         say(notes, "vip \"%s\": preempt_delay has no meaning with preempt = false", vip->name);

@@ -11,7 +11,6 @@
 
 #define CONTROL_SOCKET_MAX 107 /* sun_path of sockaddr_un, without the NUL */
 
-static const struct conf_range priority_range = {1, 255};
 static const struct conf_range port_range = {1, 65535};
 static const struct conf_range interval_range = {10 * NS_PER_MS, 10 * NS_PER_S};
 static const struct conf_range preempt_delay_range = {0, 60 * NS_PER_M};
@@ -32,6 +31,9 @@ const struct conf_keyword conf_keywords_top[] = {
     {"cluster", false, set_cluster},                /* the name that all nodes share; required */
     {"key_file", false, set_key_file},              /* the cluster key */
     {"node_key_file", false, set_node_key_file},    /* this node's own key, with public_key */
+    {"join", true, conf_set_join},                  /* where to look for the cluster */
+    {"priority", false, conf_set_own_priority},     /* of this node */
+    {"forget_after", false, conf_set_forget_after}, /* a node that joined and is gone */
     {"port", false, set_port},                      /* UDP, the same on every node */
     {"interval", false, set_interval},              /* T: heartbeat of a holder */
     {"control_socket", false, set_control_socket},  /* what the tool connects to */
@@ -45,7 +47,7 @@ const struct conf_keyword conf_keywords_top[] = {
 };
 
 const struct conf_keyword conf_keywords_node[] = {
-    {"address", true, set_node_address},        /* where it listens; each is a path; required */
+    {"address", true, set_node_address},        /* where it listens; each is a path */
     {"priority", false, set_node_priority},     /* the highest one alive holds */
     {"witness", false, set_node_witness},       /* votes and relays, never holds */
     {"public_key", false, set_node_public_key}, /* in place of the one that the cluster key gives */
@@ -71,6 +73,7 @@ const struct conf_keyword conf_keywords_vip[] = {
     {"service", true, conf_set_vip_service}, /* systemd units that run there */
     {"service_stop_timeout", false, conf_set_vip_stop_timeout}, /* waited for in mode quorum */
     {"group", false, set_vip_group},                            /* VIPs of one are on one node */
+    {"priority", false, conf_set_vip_own_priority},             /* of this node on this VIP */
     {"nodes", true, set_vip_nodes},                             /* only these are candidates */
     {NULL, false, NULL},
 };
@@ -91,9 +94,8 @@ static const struct conf_section section_node = {
     .name = "node",
     .keys = conf_keywords_node,
     .inner = (const struct conf_section *const[]){NULL},
-    .required = "address",
-    .example = "\"192.168.4.1\"",
     .begin = begin_node,
+    .end = conf_node_end,
 };
 const struct conf_section conf_section_vip_node = {
     .name = "node",
@@ -182,7 +184,6 @@ int conf_vip_add(struct conf_draft *draft, const struct conf_place *place, const
     vip->keep_connections_ns = 10 * NS_PER_M;
     vip->service_stop_timeout_ns = 30 * NS_PER_S;
     for (int i = 0; i < conf->node_count; i++) {
-        vip->priority[i] = conf->nodes[i].priority;
         if (!conf->nodes[i].witness)
             vip->candidates |= UINT64_C(1) << i;
     }
@@ -208,9 +209,9 @@ static int begin_vip(struct conf_target *target, const struct conf_place *place,
 static int begin_vip_node(struct conf_target *target, const struct conf_place *place,
                           const char *name)
 {
-    target->node = conf_node_index(&target->draft->conf, name);
+    target->node = conf_node_named(target->draft, place, name);
     if (target->node < 0)
-        return conf_fail_node(place, &target->draft->conf, name);
+        return -1;
     const uint64_t bit = UINT64_C(1) << target->node;
     if ((target->node_sections & bit) != 0)
         return conf_fail(place, "\"%s\" is there twice; names are unique", name);
@@ -313,10 +314,10 @@ static int set_node_address(struct conf_target *target, const struct conf_place 
 static int set_node_priority(struct conf_target *target, const struct conf_place *place,
                              const char *text)
 {
-    uint64_t priority;
-    if (conf_value_number(place, text, priority_range, &priority) < 0)
+    struct conf *conf = &target->draft->conf;
+    if (conf_value_priority(place, text, &conf->settings[target->node].priority) < 0)
         return -1;
-    target->draft->conf.nodes[target->node].priority = (uint8_t)priority;
+    conf->nodes[target->node].priority = conf->settings[target->node].priority;
     return 0;
 }
 
@@ -478,14 +479,14 @@ static int set_vip_nodes(struct conf_target *target, const struct conf_place *pl
 {
     struct conf *conf = &target->draft->conf;
     struct conf_vip *vip = &conf->vips[target->vip];
-    int node = conf_node_index(conf, text);
+    int node = conf_node_named(target->draft, place, text);
     if (node < 0)
-        return conf_fail_node(place, conf, text);
+        return -1;
     if (conf->nodes[node].witness)
         return conf_fail(place, "\"%.64s\" is a witness, which never holds", text);
-    if (!target->nodes_are_given)
+    if (!vip->is_restricted)
         vip->candidates = 0;
-    target->nodes_are_given = true;
+    vip->is_restricted = true;
     vip->candidates |= UINT64_C(1) << node;
     return 0;
 }
@@ -493,13 +494,11 @@ static int set_vip_nodes(struct conf_target *target, const struct conf_place *pl
 static int set_vip_node_priority(struct conf_target *target, const struct conf_place *place,
                                  const char *text)
 {
-    uint64_t priority;
-    if (conf_value_number(place, text, priority_range, &priority) < 0)
-        return -1;
     struct conf_vip *vip = &target->draft->conf.vips[target->vip];
+    if (conf_value_priority(place, text, &vip->named_priority[target->node]) < 0)
+        return -1;
     if ((vip->candidates & (UINT64_C(1) << target->node)) == 0)
         return conf_fail(place, "\"%.64s\" cannot hold this VIP, so its priority has no meaning",
                          target->draft->conf.nodes[target->node].name);
-    vip->priority[target->node] = (uint8_t)priority;
     return 0;
 }

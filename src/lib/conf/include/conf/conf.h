@@ -18,6 +18,7 @@
 #define CONF_VIPS_MAX      32   /* vip sections */
 #define CONF_ADDRESSES_MAX 1000 /* addresses of all VIPs together */
 #define CONF_PATHS_MAX     4    /* addresses of one node */
+#define CONF_JOIN_MAX      64   /* entries of `join` */
 #define CONF_NAME_MAX      63   /* bytes of a name, without the NUL */
 #define CONF_VARIABLE_MAX  127  /* bytes of NAME in ${NAME}, without the NUL */
 #define CONF_PATH_MAX      255  /* bytes of a file path, without the NUL */
@@ -72,6 +73,15 @@ struct conf_node {
     bool witness;
     bool has_public_key;
     uint8_t public_key[CONF_KEY_BYTES];
+    bool joined;        /* by itself: the configuration does not give its addresses */
+    uint64_t swarm_key; /* of a node that joined: its key in a Docker Swarm [SPEC F7]; 0: none */
+};
+
+/* What the configuration says about the node of a name, whether or not it has joined. */
+struct conf_settings {
+    char name[CONF_NAME_MAX + 1];
+    uint8_t priority; /* 0: not given */
+    bool witness;
 };
 
 struct conf_vip {
@@ -100,6 +110,10 @@ struct conf_vip {
     uint64_t service_stop_timeout_ns; /* see conf_vip_stop_wait_ns() */
     uint8_t priority[CONF_NODES_MAX]; /* per node: its own on this VIP, or the node's */
     uint64_t candidates;              /* bit per node: may hold (no witness; `nodes`, if given) */
+    bool is_restricted;               /* `nodes` is given */
+    uint8_t own_priority;             /* `priority`: of this node, whichever it is; 0: not given */
+    uint64_t named_candidates;        /* `candidates` by index of conf.settings */
+    uint8_t named_priority[CONF_NODES_MAX]; /* likewise, from its sections node; 0: not given */
 };
 
 enum conf_check_kind {
@@ -146,6 +160,12 @@ struct conf {
                          */
     uint16_t port;
     uint8_t self_priority; /* VIPGOSSIP_PRIORITY; 0: none. conf_set_self() applies it */
+    uint8_t own_priority;  /* the top-level `priority`; likewise */
+    bool is_open;          /* any host that has the key may join; see conf/members.h */
+    struct conf_words join;
+    uint64_t forget_after_ns;
+    uint8_t settings_count;
+    struct conf_settings settings[CONF_NODES_MAX];
     uint64_t interval_ns;
     bool fail_open;
     bool realtime;
@@ -193,8 +213,8 @@ bool conf_environment_ignored(char *text, size_t size);
 int conf_read_environment(const char *self_name, struct conf *ret, struct conf_error *error);
 
 /*
- * Says which node this is: self_name becomes its name, and VIPGOSSIP_PRIORITY its priority, also on
- * every VIP. `index` is one of conf->nodes.
+ * Says which node this is: self_name becomes its name, and it gets the priorities that are given
+ * for "this node". `index` is one of conf->nodes.
  */
 void conf_set_self(struct conf *conf, int index);
 
@@ -270,6 +290,7 @@ bool conf_is_path(const struct conf_node *own, unsigned from, const struct conf_
  * What must be the same on every node, as one number: cluster, nodes (name, addresses, witness,
  * public_key) and VIPs (name, addresses, mode, lease, candidates, preempt, group). The order in the
  * file does not count, nor does anything local. Two nodes compare it for "config same|differs".
+ * In an open cluster the nodes do not count, but the names in `nodes` of a VIP do.
  */
 uint32_t conf_hash(const struct conf *conf);
 

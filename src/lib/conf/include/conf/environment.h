@@ -10,8 +10,8 @@
 
 /*
  * Is the environment the configuration, where no file is named? It is with VIPGOSSIP_PEERS
- * (conf_environment_is_used(), which refuses a file), and with KEEPALIVED_* where there is no
- * CONF_FILE_DEFAULT.
+ * (conf_environment_is_used(), which refuses a file), and with VIPGOSSIP_VIRTUAL_IPS or
+ * KEEPALIVED_* where there is no CONF_FILE_DEFAULT.
  */
 bool conf_environment_is_source(void);
 

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: MIT
+/* Reading the keys of an open cluster, and what such a cluster cannot have. */
+#include "conf_internal.h"
+
+#include <arpa/inet.h>
+#include <string.h>
+
+#define DAY_NS (24 * 60 * NS_PER_M)
+
+#define NEEDS_CLOSED \
+    "needs a closed cluster: give every node a section with its address, and leave join out"
+
+bool conf_draft_is_open(const struct conf_draft *draft)
+{
+    for (int i = 0; i < draft->conf.node_count; i++) {
+        if (draft->conf.nodes[i].address_count > 0)
+            return draft->conf.join.count > 0;
+    }
+    return true;
+}
+
+/* The last label of a host name is no number (RFC 1123 2.1): such a text is a mistyped address. */
+static bool is_dns_name(const char *text)
+{
+    static const char allowed[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+                                  "0123456789._-";
+    const size_t length = strlen(text);
+    return length > 0 && length <= CONF_HOST_MAX && strspn(text, allowed) == length &&
+           strspn(text, "0123456789.") < length && text[0] != '.' && text[0] != '-' &&
+           strstr(text, "..") == NULL;
+}
+
+int conf_set_join(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    struct conf *conf = &target->draft->conf;
+    struct conf_address address;
+    if (conf->join.count == CONF_JOIN_MAX)
+        return conf_fail(place, "\"%.64s\" is one too many, allowed are %d", text, CONF_JOIN_MAX);
+    if (inet_pton(AF_INET, text, address.bytes) == 1 ||
+        inet_pton(AF_INET6, text, address.bytes) == 1) {
+        if (conf_value_node_address(place, text, &address) < 0)
+            return -1;
+    } else if (!is_dns_name(text)) {
+        return conf_fail(place,
+                         "\"%.64s\" is neither an address nor a DNS name; write one without "
+                         "prefix or port, such as \"192.168.4.1\" or \"lb1.example.org\"",
+                         text);
+    }
+    return conf_words_add(conf, place, &conf->join, text);
+}
+
+int conf_set_forget_after(struct conf_target *target, const struct conf_place *place,
+                          const char *text)
+{
+    return conf_value_duration(place, text, (struct conf_range){NS_PER_S, 365 * DAY_NS},
+                               &target->draft->conf.forget_after_ns);
+}
+
+int conf_value_priority(const struct conf_place *place, const char *text, uint8_t *ret)
+{
+    uint64_t priority;
+    if (conf_value_number(place, text, (struct conf_range){1, 255}, &priority) < 0)
+        return -1;
+    *ret = (uint8_t)priority;
+    return 0;
+}
+
+int conf_set_own_priority(struct conf_target *target, const struct conf_place *place,
+                          const char *text)
+{
+    return conf_value_priority(place, text, &target->draft->conf.own_priority);
+}
+
+int conf_set_vip_own_priority(struct conf_target *target, const struct conf_place *place,
+                              const char *text)
+{
+    return conf_value_priority(place, text, &target->draft->conf.vips[target->vip].own_priority);
+}
+
+int conf_node_end(struct conf_target *target, const struct conf_place *place)
+{
+    target->draft->node_end_line[target->node] = place->line;
+    return 0;
+}
+
+int conf_node_named(struct conf_draft *draft, const struct conf_place *place, const char *name)
+{
+    struct conf *conf = &draft->conf;
+    int node = conf_node_index(conf, name);
+    if (node >= 0)
+        return node;
+    if (!conf_draft_is_open(draft))
+        return conf_fail_node(place, conf, name);
+    node = conf_node_add(draft, place, name);
+    for (int i = 0; node >= 0 && i < conf->vip_count; i++) {
+        if (!conf->vips[i].is_restricted)
+            conf->vips[i].candidates |= UINT64_C(1) << node;
+    }
+    return node;
+}
+
+static int check_closed(const struct conf_draft *draft)
+{
+    for (int i = 0; i < draft->conf.node_count; i++) {
+        const struct conf_place place = {draft->file, draft->node_end_line[i], "node",
+                                         draft->error};
+        if (draft->conf.nodes[i].address_count == 0)
+            return conf_fail(&place,
+                             "\"%s\" ends here without address = \"192.168.4.1\"; give every node "
+                             "an address, or none, or set join",
+                             draft->conf.nodes[i].name);
+    }
+    return 0;
+}
+
+static int check_open(const struct conf_draft *draft)
+{
+    const struct conf *conf = &draft->conf;
+    const struct conf_place environment = {NULL, 0, "VIPGOSSIP_MODE", draft->error};
+    for (int i = 0; i < conf->vip_count; i++) {
+        const struct conf_place place = {draft->file, draft->vip_line[i], "vip", draft->error};
+        if (conf->vips[i].mode != CONF_QUORUM)
+            continue;
+        if (draft->file == NULL)
+            return conf_fail(&environment, "mode quorum needs a closed cluster: list every node in "
+                                           "VIPGOSSIP_PEERS, and leave VIPGOSSIP_JOIN out");
+        return conf_fail(&place, "\"%s\": mode quorum " NEEDS_CLOSED, conf->vips[i].name);
+    }
+    for (int i = 0; i < conf->node_count; i++) {
+        const struct conf_place place = {draft->file, draft->node_line[i], "node", draft->error};
+        if (conf->nodes[i].has_public_key)
+            return conf_fail(&place, "\"%s\": public_key " NEEDS_CLOSED, conf->nodes[i].name);
+    }
+    if (conf->node_key_file[0] != '\0')
+        return conf_fail(&(struct conf_place){draft->file, 1, "node_key_file", draft->error},
+                         "goes with public_key, which " NEEDS_CLOSED);
+    return 0;
+}
+
+int conf_open_check(struct conf_draft *draft)
+{
+    draft->conf.is_open = conf_draft_is_open(draft);
+    return draft->conf.is_open ? check_open(draft) : check_closed(draft);
+}
+
+void conf_open_finish(struct conf *conf)
+{
+    const unsigned count = conf->node_count;
+    for (unsigned i = 0; i < count; i++) {
+        memcpy(conf->settings[i].name, conf->nodes[i].name, sizeof(conf->settings[i].name));
+        conf->settings[i].witness = conf->nodes[i].witness;
+    }
+    conf->settings_count = (uint8_t)count;
+    for (unsigned i = 0; i < conf->vip_count; i++) {
+        conf->vips[i].named_candidates = conf->vips[i].candidates;
+        conf->vips[i].candidates = 0;
+        memset(conf->vips[i].priority, 0, sizeof(conf->vips[i].priority));
+    }
+    conf->node_count = 0;
+    for (unsigned i = 0; i < count; i++) {
+        const struct conf_node node = conf->nodes[i];
+        conf->nodes[i] = (struct conf_node){.address_count = 0};
+        if (node.address_count > 0)
+            (void)conf_members_add(conf, &node);
+    }
+}

@@ -12,12 +12,13 @@ import time
 import pytest
 
 from lab import cluster as lab
-from lab import earlier, paths
+from lab import earlier, moves, network, paths
 
 BOOT_ID = pathlib.Path("/proc/sys/kernel/random/boot_id").read_text(encoding="ascii").strip()
 LEASE_MS = 400
 MODES = ("available", "quorum")
 VERSIONS = ("earlier", "this")
+PROMPT_SECONDS = 5  # for a reply or a reset; a few retransmissions fit into it
 CHECKER = "vipgossip-check"  # what the kernel keeps of its name
 SUPERVISOR = "vipgossip-watch"
 
@@ -139,9 +140,48 @@ def test_a_holder_that_ends_in_any_way_is_followed_by_the_other_version(mixed, p
                                    for name in ("n1", "n2", "n3")), "all is well", 90)
 
 
+@pytest.mark.parametrize("holder_first", (False, True), ids=("standby_first", "holder_first"))
+@pytest.mark.parametrize("version", VERSIONS)
+def test_open_connections_live_or_are_reset_while_the_version_changes(make_cluster, programs,
+                                                                      version, holder_first):
+    """An upgrade or a downgrade, with connections from before and after each move. None hangs."""
+    cluster = make_cluster(2)
+    talks = []
+
+    def connect(holder):
+        talk = moves.Talk(cluster.net.hosts[network.CLIENT].ns, timeout=PROMPT_SECONDS)
+        cluster.closers.append(talk.close)
+        return talk if talk.at == holder else None
+
+    def check(holder):
+        talks.append(cluster.wait_until(lambda: connect(holder), f"a connection to {holder}"))
+        for talk in list(talks):
+            answer = talk.ask()
+            assert answer in (talk.at, "ConnectionResetError"), f"a connection to {talk.at}"
+            if answer != talk.at:
+                talks.remove(talk)
+
+    for name, node in cluster.nodes.items():
+        node.programs = programs[version]
+        cluster.closers.append(moves.Server(cluster.net.hosts[name].ns, name, moves.PORT).close)
+    cluster.start()
+    cluster.settle("n1")
+    check("n1")
+    for name in ("n1", "n2") if holder_first else ("n2", "n1"):
+        assert cluster[name].stop() == 0
+        holder = "n2" if name == "n1" else "n1"
+        cluster.wait_holder(holder)
+        check(holder)
+        cluster[name].programs = programs[other(version)]
+        cluster.start(name)
+        cluster.settle("n1", seconds=30)
+        check("n1")
+    assert cluster.dual_ms() < 5
+
+
 @pytest.mark.parametrize("version", VERSIONS)
 def test_a_frozen_holder_gets_the_time_that_its_addresses_live(mixed, version):
-    """Versions differ in that by a twentieth of the interval or more: here 150 ms [SPEC R3]."""
+    """Its successor has to read that time from the record of another version [SPEC R3]."""
     cluster = mixed([version, other(version)], interval="3s")
     since = time.monotonic_ns()
     os.kill(cluster["n1"].engine_pid(), signal.SIGSTOP)

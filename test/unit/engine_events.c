@@ -357,9 +357,44 @@ static void test_the_daemon_has_events_of_its_own(void **state)
     pack_free(&pack);
 }
 
+static void test_maps_and_arrays_count_themselves_in_the_shortest_form(void **state)
+{
+    static const size_t counts[] = {0, 15, 16, 65535, 65536};
+    (void)state;
+
+    for (size_t i = 0; i < sizeof counts / sizeof counts[0]; i++) {
+        msgpack_sbuffer expected;
+        msgpack_packer packer;
+        struct pack pack;
+
+        msgpack_sbuffer_init(&expected);
+        msgpack_packer_init(&packer, &expected, msgpack_sbuffer_write);
+        (void)msgpack_pack_map(&packer, 1);
+        (void)msgpack_pack_str_with_body(&packer, "a", 1);
+        (void)msgpack_pack_array(&packer, counts[i]);
+        pack_init(&pack);
+        pack_map(&pack);
+        pack_key_array(&pack, "a");
+        for (size_t n = 0; n < counts[i]; n++) {
+            (void)msgpack_pack_nil(&packer);
+            pack_text(&pack, NULL);
+        }
+        pack_end(&pack);
+        pack_end(&pack);
+        assert_false(pack.failed);
+        assert_int_equal(pack.length, expected.size);
+        assert_memory_equal(pack.bytes, expected.data, expected.size);
+        pack_end(&pack);
+        assert_true(pack.failed);
+        pack_free(&pack);
+        msgpack_sbuffer_destroy(&expected);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_maps_and_arrays_count_themselves_in_the_shortest_form),
         cmocka_unit_test(test_the_log_line_says_who_and_why),
         cmocka_unit_test(test_a_change_without_reason_ends_after_the_states),
         cmocka_unit_test(test_an_event_has_every_key_that_is_documented),

@@ -97,8 +97,9 @@ static void send_bytes(struct control_client *client, const struct pack *pack)
 
 static void pack_error(struct pack *pack, const char *text)
 {
-    pack_map(pack, 1);
+    pack_map(pack);
     pack_key_text(pack, "error", text);
+    pack_end(pack);
 }
 
 /* The user that has connected, or -1. */
@@ -124,7 +125,8 @@ static void answer_drain(const struct control_client *client, bool drained, cons
     if (refusal != NULL) {
         pack_error(pack, refusal);
     } else {
-        pack_map(pack, 0);
+        pack_map(pack);
+        pack_end(pack);
     }
 }
 
@@ -205,8 +207,9 @@ static void answer(struct control_client *client, enum request request, const ch
         answer_drain(client, request == REQUEST_DRAIN, name, &pack);
         break;
     case REQUEST_RELOAD:
-        pack_map(&pack, 1);
+        pack_map(&pack);
         pack_key_uint(&pack, "number", source->reload(source->arg));
+        pack_end(&pack);
         break;
     case REQUEST_UNKNOWN:
     case REQUEST_PARTIAL:

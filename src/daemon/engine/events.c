@@ -57,7 +57,7 @@ static void pack_event(int64_t wall_ms, const struct events_words *words, const 
     char time[TIME_TEXT];
 
     time_text(wall_ms, time);
-    pack_map(pack, 11);
+    pack_map(pack);
     pack_key_text(pack, "time", time);
     pack_key_text(pack, "kind", words->kind);
     pack_key_text(pack, "vip", words->vip);
@@ -69,6 +69,7 @@ static void pack_event(int64_t wall_ms, const struct events_words *words, const 
     pack_key_text(pack, "detail", rest->detail);
     pack_key_text(pack, "error", rest->error);
     pack_key_text(pack, "mac", rest->mac);
+    pack_end(pack);
 }
 
 void events_pack_entry(const struct events_entry *entry, const struct conf *conf, struct pack *pack)

@@ -15,18 +15,19 @@ static void pack_vips(const struct facts *facts, struct pack *pack);
 static void pack_nodes(const struct facts *facts, struct pack *pack);
 static void pack_checks(const struct facts *facts, struct pack *pack);
 static void pack_drain(const struct facts *facts, struct pack *pack);
-static void pack_reload(const struct facts *facts, struct pack *pack);
+
 /* The last reload. */
 static void pack_reload(const struct facts *facts, struct pack *pack)
 {
     const bool any = facts->reload.any;
     const bool failed = any && facts->reload.failed;
 
-    pack_map(pack, 4);
+    pack_key_map(pack, "reload");
     pack_key_uint(pack, "number", facts->reload.number);
     pack_key_bool(pack, "pending", facts->reload.pending);
     pack_key_text(pack, "applied", any && !failed ? facts->reload.text : NULL);
     pack_key_text(pack, "error", failed ? facts->reload.text : NULL);
+    pack_end(pack);
 }
 
 static void pack_swarm(const struct facts *facts, struct pack *pack)
@@ -37,10 +38,10 @@ static void pack_swarm(const struct facts *facts, struct pack *pack)
         pack_key_nil(pack, "swarm_split");
         return;
     }
-    pack_key(pack, "swarm_split");
-    pack_array(pack, 2);
+    pack_key_array(pack, "swarm_split");
     pack_text(pack, facts->conf->nodes[nodes[0]].name);
     pack_text(pack, facts->conf->nodes[nodes[1]].name);
+    pack_end(pack);
 }
 
 static void pack_counters(const struct facts *facts, struct pack *pack);
@@ -80,7 +81,7 @@ void facts_pack(const struct facts *facts, struct pack *pack)
 {
     const struct conf *conf = facts->conf;
 
-    pack_map(pack, 18 + SIGNS_OF_HOST);
+    pack_map(pack);
     pack_key_text(pack, "version", VG_VERSION);
     pack_key_text(pack, "cluster", conf->cluster);
     pack_key_text(pack, "node",
@@ -95,20 +96,15 @@ void facts_pack(const struct facts *facts, struct pack *pack)
     pack_key_uint(pack, "abstains_ms", (core_abstains_ns(facts->core) + NS_PER_MS - 1) / NS_PER_MS);
     pack_key_bool(pack, "mute", facts->mute);
     signs_pack_host(facts, pack);
-    pack_key(pack, "vips");
     pack_vips(facts, pack);
-    pack_key(pack, "nodes");
     pack_nodes(facts, pack);
-    pack_key(pack, "checks");
     pack_checks(facts, pack);
     pack_key_bool(pack, "checker_lost", facts->checker_lost);
     pack_swarm(facts, pack);
-    pack_key(pack, "drain");
     pack_drain(facts, pack);
-    pack_key(pack, "reload");
     pack_reload(facts, pack);
-    pack_key(pack, "counters");
     pack_counters(facts, pack);
+    pack_end(pack);
 }
 
 static void pack_addresses(const struct conf_address *addresses, unsigned count, bool with_prefix,
@@ -116,11 +112,11 @@ static void pack_addresses(const struct conf_address *addresses, unsigned count,
 {
     char text[CONF_ADDRESS_TEXT];
 
-    pack_key(pack, "addresses");
-    pack_array(pack, count);
+    pack_key_array(pack, "addresses");
     for (unsigned i = 0; i < count; i++) {
         pack_text(pack, conf_address_text(&addresses[i], with_prefix, text));
     }
+    pack_end(pack);
 }
 
 /* The names of a set of nodes. */
@@ -129,18 +125,14 @@ static void pack_key_nodes(const struct facts *facts, struct pack *pack, const c
 {
     uint8_t slots[CONF_NODES_MAX];
     unsigned count = conf_slots_of_nodes(facts->conf, slots);
-    size_t named = 0;
 
-    for (unsigned i = 0; i < count; i++) {
-        named += set >> slots[i] & 1;
-    }
-    pack_key(pack, key);
-    pack_array(pack, named);
+    pack_key_array(pack, key);
     for (unsigned i = 0; i < count; i++) {
         if ((set >> slots[i] & 1) != 0) {
             pack_text(pack, facts->conf->nodes[slots[i]].name);
         }
     }
+    pack_end(pack);
 }
 
 static void pack_key_span(struct pack *pack, const char *key, uint64_t span_ns, uint64_t unit_ns)
@@ -154,13 +146,13 @@ static void pack_key_span(struct pack *pack, const char *key, uint64_t span_ns, 
 
 static void pack_votes(const struct facts *facts, const struct vip_view *view, struct pack *pack)
 {
-    pack_key(pack, "votes");
-    pack_map(pack, 5);
+    pack_key_map(pack, "votes");
     pack_key_uint(pack, "needed", view->votes_needed);
     pack_key_uint(pack, "granted", view->votes_granted);
     pack_key_uint(pack, "lease_ms", view->lease_ns / NS_PER_MS);
     pack_key_nodes(facts, pack, "former", view->former_voters);
     pack_key_uint(pack, "former_needed", view->former_needed);
+    pack_end(pack);
 }
 
 static void pack_conflict(const struct facts *facts, const struct vip_view *view, struct pack *pack)
@@ -171,12 +163,12 @@ static void pack_conflict(const struct facts *facts, const struct vip_view *view
         pack_key_nil(pack, "conflict");
         return;
     }
-    pack_key(pack, "conflict");
-    pack_map(pack, 4);
+    pack_key_map(pack, "conflict");
     pack_key_text(pack, "mac", text_mac(view->conflict_mac, mac));
     pack_key_text(pack, "node", text_node(facts->conf, view->conflict_node));
     pack_key_uint(pack, "count", view->conflict_count);
     pack_key_uint(pack, "last_ms", view->conflict_last_ns / NS_PER_MS);
+    pack_end(pack);
 }
 
 static const char *text_or_nil(const char *text)
@@ -211,38 +203,33 @@ static void pack_obstacles(const struct facts *facts, const struct vip_view *vie
         nodes |= (uint64_t)(view->kept_obstacles[n] != OBSTACLE_NONE) << n;
     }
     pack_key_nodes(facts, pack, "not_with", nodes);
-    pack_key(pack, "obstacles");
-    pack_map(pack, (size_t)__builtin_popcountll(nodes));
+    pack_key_map(pack, "obstacles");
     for (; nodes != 0; nodes &= nodes - 1) {
         const int n = __builtin_ctzll(nodes);
 
         pack_key_text(pack, facts->conf->nodes[n].name, names[view->kept_obstacles[n]]);
     }
+    pack_end(pack);
 }
 
 /* Connections that outlive a planned move: those of this node, and to whom the holder passes on the
  * others. */
 static void pack_kept(const struct facts *facts, const struct vip_view *view, struct pack *pack)
 {
-    size_t elsewhere = 0;
-
-    for (uint8_t n = 0; n < facts->conf->node_count; n++) {
-        elsewhere += view->kept_by[n] != 0 ? 1 : 0;
-    }
-    pack_key(pack, "kept_connections");
-    pack_map(pack, 7);
+    pack_key_map(pack, "kept_connections");
     pack_key_uint(pack, "here", view->kept);
     pack_key_bool(pack, "counting", view->kept_counting);
     pack_key_uint(pack, "ends_ms", view->kept_ns / NS_PER_MS);
-    pack_key(pack, "elsewhere");
-    pack_map(pack, elsewhere);
+    pack_key_map(pack, "elsewhere");
     for (uint8_t n = 0; n < facts->conf->node_count; n++) {
         if (view->kept_by[n] != 0) {
             pack_key_uint(pack, facts->conf->nodes[n].name, view->kept_by[n]);
         }
     }
+    pack_end(pack);
     pack_key_text(pack, "error", view->kept_error != 0 ? text_error(view->kept_error) : NULL);
     pack_obstacles(facts, view, pack);
+    pack_end(pack);
 }
 
 static void pack_service(const struct facts *facts, uint8_t index, struct pack *pack)
@@ -262,10 +249,10 @@ static void pack_service(const struct facts *facts, uint8_t index, struct pack *
     }
     note = &facts->services[index];
     is_heard = note->vip == name_id(vip->name);
-    pack_key(pack, "service");
-    pack_map(pack, 2);
+    pack_key_map(pack, "service");
     pack_key_text(pack, "state", states[is_heard ? note->state : IPC_SERVICE_UNKNOWN]);
     pack_key_text(pack, "detail", is_heard && note->detail[0] != '\0' ? note->detail : NULL);
+    pack_end(pack);
 }
 
 /* Why the hook has not moved the addresses to this node, or NULL. */
@@ -283,16 +270,17 @@ static void pack_routes(const struct facts *facts, const struct conf_vip *vip, s
 {
     char text[CONF_ROUTE_TEXT];
 
-    pack_key(pack, "routes");
-    pack_array(pack, vip->route_count);
+    pack_key_array(pack, "routes");
     for (unsigned i = 0; i < vip->route_count; i++) {
         const unsigned index = vip->route_first + i;
         const int32_t error = facts->routes[index];
 
-        pack_map(pack, 2);
+        pack_map(pack);
         pack_key_text(pack, "route", conf_route_text(&facts->conf->routes[index], text));
         pack_key_text(pack, "error", error != 0 ? ipc_route_error(error) : NULL);
+        pack_end(pack);
     }
+    pack_end(pack);
 }
 
 static void pack_vip(const struct facts *facts, uint8_t index, struct pack *pack)
@@ -303,7 +291,7 @@ static void pack_vip(const struct facts *facts, uint8_t index, struct pack *pack
     char mac[TEXT_MAC];
 
     core_view_vip(facts->core, index, facts->now, &view);
-    pack_map(pack, 29 + SIGNS_OF_VIP);
+    pack_map(pack);
     pack_key_text(pack, "name", vip->name);
     pack_addresses(&conf->addresses[vip->address_first], vip->address_count, true, pack);
     pack_interface(facts, index, pack);
@@ -336,6 +324,7 @@ static void pack_vip(const struct facts *facts, uint8_t index, struct pack *pack
     pack_conflict(facts, &view, pack);
     pack_kept(facts, &view, pack);
     signs_pack_vip(facts, index, pack);
+    pack_end(pack);
 }
 
 static void pack_vips(const struct facts *facts, struct pack *pack)
@@ -343,23 +332,26 @@ static void pack_vips(const struct facts *facts, struct pack *pack)
     uint8_t slots[CONF_VIPS_MAX];
     unsigned count = conf_slots_of_vips(facts->conf, slots);
 
-    pack_array(pack, count);
+    pack_key_array(pack, "vips");
     for (unsigned i = 0; i < count; i++) {
         pack_vip(facts, slots[i], pack);
     }
+    pack_end(pack);
 }
 
-static void pack_vip_names(const struct facts *facts, uint32_t vips, struct pack *pack)
+static void pack_key_vips(const struct facts *facts, struct pack *pack, const char *key,
+                          uint32_t vips)
 {
     uint8_t slots[CONF_VIPS_MAX];
     unsigned count = conf_slots_of_vips(facts->conf, slots);
 
-    pack_array(pack, (size_t)__builtin_popcount(vips));
+    pack_key_array(pack, key);
     for (unsigned i = 0; i < count; i++) {
         if ((vips >> slots[i] & 1) != 0) {
             pack_text(pack, facts->conf->vips[slots[i]].name);
         }
     }
+    pack_end(pack);
 }
 
 /* What a node says of one VIP. */
@@ -393,11 +385,11 @@ static void pack_priorities(const struct facts *facts, const struct record *reco
     struct word words[CONF_VIPS_MAX];
     unsigned count = list_words(facts, record, words);
 
-    pack_key(pack, "effective_priority");
-    pack_map(pack, count);
+    pack_key_map(pack, "effective_priority");
     for (unsigned i = 0; i < count; i++) {
         pack_key_uint(pack, facts->conf->vips[words[i].vip].name, words[i].said->priority);
     }
+    pack_end(pack);
 }
 
 static void pack_elects(const struct facts *facts, const struct record *record, struct pack *pack)
@@ -405,13 +397,13 @@ static void pack_elects(const struct facts *facts, const struct record *record, 
     struct word words[CONF_VIPS_MAX];
     unsigned count = list_words(facts, record, words);
 
-    pack_key(pack, "elects");
-    pack_map(pack, count);
+    pack_key_map(pack, "elects");
     for (unsigned i = 0; i < count; i++) {
         uint8_t elected = core_node_index(facts->core, words[i].said->elects);
 
         pack_key_text(pack, facts->conf->vips[words[i].vip].name, text_node(facts->conf, elected));
     }
+    pack_end(pack);
 }
 
 /* Names of the VIPs that a node is drained for, beside its flag for all of them. */
@@ -425,8 +417,7 @@ static void pack_drained_vips(const struct facts *facts, const struct record *re
     for (unsigned i = 0; i < count; i++) {
         vips |= (uint32_t)(words[i].said->drained != 0) << words[i].vip;
     }
-    pack_key(pack, "drained_vips");
-    pack_vip_names(facts, vips, pack);
+    pack_key_vips(facts, pack, "drained_vips", vips);
 }
 
 /* The VIPs for which that node is unhealthy although it is healthy as such. */
@@ -440,8 +431,7 @@ static void pack_unhealthy_vips(const struct facts *facts, const struct record *
     for (unsigned i = 0; i < count; i++) {
         vips |= (uint32_t)(words[i].said->unhealthy != 0) << words[i].vip;
     }
-    pack_key(pack, "unhealthy_vips");
-    pack_vip_names(facts, vips, pack);
+    pack_key_vips(facts, pack, "unhealthy_vips", vips);
 }
 
 static void pack_key_flag(struct pack *pack, const char *key, const struct record *record,
@@ -529,7 +519,7 @@ static void pack_node(const struct facts *facts, uint8_t index, struct pack *pac
     if (facts->nameless) {
         view.record = NULL; /* the core takes this host for the first node */
     }
-    pack_map(pack, 22 + SIGNS_OF_NODE);
+    pack_map(pack);
     pack_key_text(pack, "name", node->name);
     pack_addresses(node->addresses, node->address_count, false, pack);
     pack_key_bool(pack, "witness", node->witness);
@@ -548,6 +538,7 @@ static void pack_node(const struct facts *facts, uint8_t index, struct pack *pac
     pack_key_uint(pack, "mac_failures", facts->wire->peers[index].mac_failures);
     pack_unhealthy_vips(facts, view.record, pack);
     signs_pack_node(facts, index, view.record, pack);
+    pack_end(pack);
 }
 
 static void pack_nodes(const struct facts *facts, struct pack *pack)
@@ -555,18 +546,11 @@ static void pack_nodes(const struct facts *facts, struct pack *pack)
     uint8_t slots[CONF_NODES_MAX];
     unsigned count = conf_slots_of_nodes(facts->conf, slots);
 
-    pack_array(pack, count);
+    pack_key_array(pack, "nodes");
     for (unsigned i = 0; i < count; i++) {
         pack_node(facts, slots[i], pack);
     }
-}
-
-/* The VIPs that a check is for; none named: all. */
-static void pack_check_vips(const struct facts *facts, const struct conf_check *check,
-                            struct pack *pack)
-{
-    pack_key(pack, "vips");
-    pack_vip_names(facts, check->vips, pack);
+    pack_end(pack);
 }
 
 static void pack_check(const struct facts *facts, uint8_t index, struct pack *pack)
@@ -576,7 +560,7 @@ static void pack_check(const struct facts *facts, uint8_t index, struct pack *pa
     struct check_view view;
 
     core_view_check(facts->core, index, facts->now, &view);
-    pack_map(pack, 13);
+    pack_map(pack);
     pack_key_text(pack, "name", check->name);
     pack_key_text(pack, "kind", conf_check_kind_name((enum conf_check_kind)check->kind));
     if (view.state == CHECK_UNKNOWN) {
@@ -595,7 +579,8 @@ static void pack_check(const struct facts *facts, uint8_t index, struct pack *pa
     pack_key_int(pack, "weight", check->weight);
     pack_key_bool(pack, "role", check->role);
     pack_key_bool(pack, "error", note->is_error);
-    pack_check_vips(facts, check, pack);
+    pack_key_vips(facts, pack, "vips", check->vips); /* none: the check is for all */
+    pack_end(pack);
 }
 
 static void pack_checks(const struct facts *facts, struct pack *pack)
@@ -603,10 +588,11 @@ static void pack_checks(const struct facts *facts, struct pack *pack)
     uint8_t slots[CONF_CHECKS_MAX];
     unsigned count = conf_slots_of_checks(facts->conf, slots);
 
-    pack_array(pack, count);
+    pack_key_array(pack, "checks");
     for (unsigned i = 0; i < count; i++) {
         pack_check(facts, slots[i], pack);
     }
+    pack_end(pack);
 }
 
 static const char *why_not_kept(int error)
@@ -619,16 +605,16 @@ static void pack_drain(const struct facts *facts, struct pack *pack)
 {
     bool failed = facts->drain_error != 0;
 
-    pack_map(pack, 4);
+    pack_key_map(pack, "drain");
     pack_key_bool(pack, "node", facts->drained);
-    pack_key(pack, "vips");
-    pack_vip_names(facts, facts->drained_vips, pack);
+    pack_key_vips(facts, pack, "vips", facts->drained_vips);
     if (facts->drain_pending) {
         pack_key_nil(pack, "kept");
     } else {
         pack_key_bool(pack, "kept", !failed);
     }
     pack_key_text(pack, "error", failed ? why_not_kept(facts->drain_error) : NULL);
+    pack_end(pack);
 }
 
 static void pack_counters(const struct facts *facts, struct pack *pack)
@@ -636,7 +622,7 @@ static void pack_counters(const struct facts *facts, struct pack *pack)
     const struct core_counters *core = core_counters(facts->core);
     const struct udp_counters *udp = facts->udp;
 
-    pack_map(pack, 12);
+    pack_key_map(pack, "counters");
     pack_key_uint(pack, "received", udp->received);
     pack_key_uint(pack, "receive_errors", udp->receive_errors);
     pack_key_uint(pack, "sent", udp->sent);
@@ -648,9 +634,10 @@ static void pack_counters(const struct facts *facts, struct pack *pack)
     pack_key_uint(pack, "lateness_max_us", core->lateness_max_ns / 1000);
     pack_key_uint(pack, "stalls", core->stalls);
     pack_key_uint(pack, "conflicts", core->conflicts);
-    pack_key(pack, "drops");
-    pack_map(pack, DROP_COUNT - 1);
+    pack_key_map(pack, "drops");
     for (unsigned d = DROP_NONE + 1; d < DROP_COUNT; d++) {
         pack_key_uint(pack, drop_name((enum drop)d), facts->wire->drops[d]);
     }
+    pack_end(pack);
+    pack_end(pack);
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #define PACK_BYTES_FIRST 2048
+#define HEADER_BYTES_MAX 5 /* of a map or an array */
 
 static bool grow(struct pack *pack, size_t needed)
 {
@@ -55,33 +56,79 @@ void pack_free(struct pack *pack)
     pack->bytes = NULL;
 }
 
-void pack_map(struct pack *pack, size_t pairs)
+/* Counts one value, for which the packer is returned. */
+static msgpack_packer *next_value(struct pack *pack)
 {
-    (void)msgpack_pack_map(&pack->packer, pairs);
+    if (pack->depth > 0) {
+        pack->nests[pack->depth - 1].values++;
+    }
+    return &pack->packer;
 }
 
-void pack_array(struct pack *pack, size_t items)
+static void begin(struct pack *pack, bool is_map)
 {
-    (void)msgpack_pack_array(&pack->packer, items);
+    if (pack->depth == PACK_DEPTH_MAX) {
+        pack->failed = true;
+        return;
+    }
+    (void)next_value(pack);
+    pack->nests[pack->depth++] = (struct pack_nest){.begin = pack->length, .is_map = is_map};
+}
+
+void pack_map(struct pack *pack)
+{
+    begin(pack, true);
+}
+
+void pack_array(struct pack *pack)
+{
+    begin(pack, false);
+}
+
+/* The size of a header depends on the count, so it is packed last and moved to the front. */
+void pack_end(struct pack *pack)
+{
+    if (pack->depth == 0) {
+        pack->failed = true;
+        return;
+    }
+    const struct pack_nest *nest = &pack->nests[--pack->depth];
+    const size_t end = pack->length;
+    char header[HEADER_BYTES_MAX];
+
+    (void)(nest->is_map ? msgpack_pack_map(&pack->packer, nest->values / 2)
+                        : msgpack_pack_array(&pack->packer, nest->values));
+    if (pack->failed) {
+        return;
+    }
+    const size_t size = pack->length - end;
+    memcpy(header, pack->bytes + end, size);
+    memmove(pack->bytes + nest->begin + size, pack->bytes + nest->begin, end - nest->begin);
+    memcpy(pack->bytes + nest->begin, header, size);
 }
 
 void pack_text(struct pack *pack, const char *text)
 {
-    if (text == NULL) {
-        (void)msgpack_pack_nil(&pack->packer);
-        return;
-    }
-    (void)msgpack_pack_str_with_body(&pack->packer, text, strlen(text));
+    (void)(text == NULL ? msgpack_pack_nil(next_value(pack))
+                        : msgpack_pack_str_with_body(next_value(pack), text, strlen(text)));
 }
 
 void pack_packed(struct pack *pack, const char *bytes, size_t length)
 {
+    (void)next_value(pack);
     (void)append(pack, bytes, length);
 }
 
-void pack_key(struct pack *pack, const char *key)
+void pack_key_map(struct pack *pack, const char *key)
 {
     pack_text(pack, key);
+    pack_map(pack);
+}
+
+void pack_key_array(struct pack *pack, const char *key)
+{
+    pack_text(pack, key);
+    pack_array(pack);
 }
 
 void pack_key_text(struct pack *pack, const char *key, const char *text)
@@ -92,26 +139,26 @@ void pack_key_text(struct pack *pack, const char *key, const char *text)
 
 void pack_key_int(struct pack *pack, const char *key, int64_t value)
 {
-    pack_key(pack, key);
-    (void)msgpack_pack_int64(&pack->packer, value);
+    pack_text(pack, key);
+    (void)msgpack_pack_int64(next_value(pack), value);
 }
 
 void pack_key_uint(struct pack *pack, const char *key, uint64_t value)
 {
     pack_text(pack, key);
-    (void)msgpack_pack_uint64(&pack->packer, value);
+    (void)msgpack_pack_uint64(next_value(pack), value);
 }
 
 void pack_key_bool(struct pack *pack, const char *key, bool value)
 {
     pack_text(pack, key);
-    (void)(value ? msgpack_pack_true(&pack->packer) : msgpack_pack_false(&pack->packer));
+    (void)(value ? msgpack_pack_true(next_value(pack)) : msgpack_pack_false(next_value(pack)));
 }
 
 void pack_key_double(struct pack *pack, const char *key, double value)
 {
     pack_text(pack, key);
-    (void)msgpack_pack_double(&pack->packer, value);
+    (void)msgpack_pack_double(next_value(pack), value);
 }
 
 void pack_key_nil(struct pack *pack, const char *key)

@@ -48,11 +48,11 @@ static void pack_taken(const struct facts *facts, uint8_t vip, struct pack *pack
 {
     uint64_t left = core_view_taken(facts->core, vip);
 
-    pack_key(pack, "taken_on");
-    pack_array(pack, (size_t)__builtin_popcountll(left));
+    pack_key_array(pack, "taken_on");
     for (; left != 0; left &= left - 1) {
         pack_text(pack, facts->conf->nodes[__builtin_ctzll(left)].name);
     }
+    pack_end(pack);
 }
 
 /* The holder that lost the VIP last because it fell silent, though it ran. */
@@ -66,11 +66,11 @@ static void pack_fall(const struct facts *facts, uint8_t vip, struct pack *pack)
         pack_key_nil(pack, "fell_silent");
         return;
     }
-    pack_key(pack, "fell_silent");
-    pack_map(pack, 3);
+    pack_key_map(pack, "fell_silent");
     pack_key_text(pack, "node", facts->conf->nodes[node].name);
     pack_key_uint(pack, "count", spell_count(&fall->spell, facts->now));
     pack_key_uint(pack, "last_ms", age_ns / NS_PER_MS);
+    pack_end(pack);
 }
 
 void signs_pack_vip(const struct facts *facts, uint8_t vip, struct pack *pack)
@@ -102,21 +102,15 @@ static const char *refusal_text(const struct facts *facts, uint8_t index)
 /* The nodes that it does not hear directly; a node whose file differs may name others. */
 static void pack_unheard(const struct facts *facts, const struct record *record, struct pack *pack)
 {
-    uint8_t nodes[UNHEARD_MAX];
-    unsigned count = 0;
-
+    pack_key_array(pack, "unheard");
     for (unsigned i = 0; record != NULL && i < record->unheard_count; i++) {
         uint8_t node = core_node_index(facts->core, record->unheard[i].node);
 
         if (node != NODE_NONE) {
-            nodes[count++] = node;
+            pack_text(pack, facts->conf->nodes[node].name);
         }
     }
-    pack_key(pack, "unheard");
-    pack_array(pack, count);
-    for (unsigned i = 0; i < count; i++) {
-        pack_text(pack, facts->conf->nodes[nodes[i]].name);
-    }
+    pack_end(pack);
 }
 
 /* Has the node this VIP as this node has it? */
@@ -138,18 +132,14 @@ static void pack_vips(const struct facts *facts, const struct record *record, st
 {
     uint8_t slots[CONF_VIPS_MAX];
     unsigned slot_count = record != NULL ? conf_slots_of_vips(facts->conf, slots) : 0;
-    unsigned count = 0;
 
+    pack_key_array(pack, "config_vips");
     for (unsigned i = 0; i < slot_count; i++) {
         if (!has_vip(&facts->core_config->vips[slots[i]], record)) {
-            slots[count++] = slots[i];
+            pack_text(pack, facts->conf->vips[slots[i]].name);
         }
     }
-    pack_key(pack, "config_vips");
-    pack_array(pack, count);
-    for (unsigned i = 0; i < count; i++) {
-        pack_text(pack, facts->conf->vips[slots[i]].name);
-    }
+    pack_end(pack);
 }
 
 /* Of itself a node knows it over restarts. */

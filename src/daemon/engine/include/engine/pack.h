@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * pack: a bounded buffer that msgpack values are written to, and the few shapes that the engine
- * writes. Running out of room or memory is remembered and asked for once, at the end.
+ * writes. Maps and arrays count their own elements. Running out of room or memory is remembered and
+ * asked for once, at the end.
  */
 #ifndef ENGINE_PACK_H
 #define ENGINE_PACK_H
@@ -14,19 +15,33 @@
 /* More than 64 nodes, 32 VIPs and 1000 addresses with the longest names come to. */
 #define PACK_BYTES_MAX (1024 * 1024)
 
+#define PACK_DEPTH_MAX 8 /* maps and arrays inside each other */
+
+/* A map or an array that is not ended yet. */
+struct pack_nest {
+    size_t begin;  /* of its elements in `bytes`; its header is put there at the end */
+    size_t values; /* keys count too */
+    bool is_map;
+};
+
 struct pack {
     msgpack_packer packer;
     char *bytes;
     size_t length;
     size_t capacity;
+    struct pack_nest nests[PACK_DEPTH_MAX];
+    unsigned depth;
     bool failed; /* what is in `bytes` is not whole */
 };
 
 void pack_init(struct pack *pack);
 void pack_free(struct pack *pack);
 
-void pack_map(struct pack *pack, size_t pairs);
-void pack_array(struct pack *pack, size_t items);
+/* Begins a map or an array; what is packed until the matching pack_end() is in it. */
+void pack_map(struct pack *pack);
+void pack_array(struct pack *pack);
+void pack_end(struct pack *pack);
+
 /* NULL is nil. */
 void pack_text(struct pack *pack, const char *text);
 
@@ -34,7 +49,8 @@ void pack_text(struct pack *pack, const char *text);
 void pack_packed(struct pack *pack, const char *bytes, size_t length);
 
 /* A key and its value, inside of a map. */
-void pack_key(struct pack *pack, const char *key);
+void pack_key_map(struct pack *pack, const char *key);
+void pack_key_array(struct pack *pack, const char *key);
 void pack_key_text(struct pack *pack, const char *key, const char *text);
 void pack_key_int(struct pack *pack, const char *key, int64_t value);
 void pack_key_uint(struct pack *pack, const char *key, uint64_t value);

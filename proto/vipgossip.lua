@@ -41,7 +41,7 @@ local LIST_BYTES_MAX = 3 + 18 * 64 + 38 * 262144
 -- field has} else.
 local RANGES = {
     ["record.interval"] = {10, 10000}, ["record.next"] = {0, 100000}, ["record.flags"] = {0, 31},
-    ["record.understands"] = {0, 255},
+    ["record.understands"] = {0, 255}, ["record.epoch"] = {0, 0xFFFFFFFF},
     ["pace.next"] = {1, 100000}, ["vip.priority"] = {1, 255}, ["vip.lease"] = {0, 60000},
     ["vip.kept"] = {0, 65535}, ["item.key_id"] = {0, 255},
     ["vote.verdict"] = {0, 4}, ["vote.rest"] = {0, 60000},
@@ -95,6 +95,7 @@ field(ProtoField.uint8, "record.understands",
       "Understands (1: renewals, 4: a pace, 8: fast rounds, 64: lists)",
       base.HEX)
 field(ProtoField.bytes, "record.anchor", "Anchor of the chain that renews it")
+field(ProtoField.uint32, "record.epoch", "Epoch of routed VIPs")
 id_field("unheard.node", "Node")
 id_field("unheard.relay", "Relay that it chose")
 
@@ -470,6 +471,9 @@ local function dissect_record(outer, tree)
         if elements > 12 then
             subtree:add(fields["record.anchor"], cursor:bytes(TOKEN_BYTES, TOKEN_BYTES))
         end
+        if elements > 13 then
+            add_integer(cursor, subtree, "record.epoch")
+        end
         if numbers.node == UInt64(outer.tvb(8, 4):uint())
                 and numbers.incarnation ~= outer.tvb(16, 8):uint64() then
             mark(subtree, "another incarnation than the header's")
@@ -481,7 +485,7 @@ local function dissect_record(outer, tree)
             end
         end
         seq = numbers.seq
-        return said, math.min(elements, 13) - 9
+        return said, math.min(elements, 14) - 9
     end)
     if cursor.at ~= cursor.stop then
         complain("something follows the record")

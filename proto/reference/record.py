@@ -121,7 +121,10 @@ def decode(data):
     if count > listed + 3:
         anchor = reader.string(TOKEN_BYTES, TOKEN_BYTES)
         record.update({"anchor": anchor} if any(anchor) else {})
-        reader.skip(count - listed - 4)
+    if count > listed + 4:
+        epoch = reader.integer(0, ID_MAX)
+        record.update({"epoch": epoch} if epoch else {})
+        reader.skip(count - listed - 5)
     if not reader.at_end():
         raise Malformed("something follows the record")
     if len({vip["vip"] for vip in record["vips"]}) != len(record["vips"]):
@@ -145,8 +148,9 @@ def elements(record):
 def _appended(record):
     """Up to the last element that says something [SPEC F6]."""
     swarm, link = record.get("swarm"), record.get("link")
-    anchor = record.get("anchor")
-    appended = [[0, 0, []], [0, 0, 0], record.get("understands", 0), anchor]
+    anchor, epoch = record.get("anchor"), record.get("epoch")
+    appended = [[0, 0, []], [0, 0, 0], record.get("understands", 0), anchor or bytes(TOKEN_BYTES),
+                epoch]
     if swarm:
         appended[0] = [swarm["availability"] + 4 * swarm["word"], swarm["index"],
                        list(swarm["exceptions"])]
@@ -155,7 +159,7 @@ def _appended(record):
         while said and said[-1] == 0:
             said.pop()
         appended[1] = [link["vip"], link["own"], link["seen"], *said]
-    last = 4 if anchor else 3 if appended[2] else 2 if link else 1 if swarm else 0
+    last = 5 if epoch else 4 if anchor else 3 if appended[2] else 2 if link else 1 if swarm else 0
     return appended[:last]
 
 

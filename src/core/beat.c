@@ -62,10 +62,12 @@ static void compose_unheard(struct core *core)
 void beat_compose(struct core *core)
 {
     core->draft.understands = 0;
+    core->draft.epoch = 0;
     compose_unheard(core);
     swarm_fit_kept(&core->draft);
     conflict_compose(core, &core->draft);
     swarm_fit_understands(&core->draft);
+    swarm_fit_epoch(&core->draft, core->epoch);
     if (core->deaf && core->draft.understands != 0) {
         core->draft.understands |= RECORD_DEAF;
     }

@@ -8,6 +8,7 @@
 
 #include "candidate.h"
 #include "election.h"
+#include "epoch.h"
 #include "fitness.h"
 #include "lease.h"
 #include "members.h"
@@ -33,6 +34,7 @@ static void add(struct core *core, uint8_t vip)
     arbiter->kernel_asked = core->now;
     arbiter->released_to = NODE_NONE;
     arbiter->told_to = ID_NONE;
+    epoch_begin(core, vip);
     vip_order(core, vip, ACTION_ADDRESS_ADD);
 }
 

@@ -459,7 +459,8 @@ void conflict_compose(const struct core *core, struct record *draft)
         return;
     }
     uint8_t vip = next_vip(core);
-    if (core->conflicts[vip].own != MAC_NONE || seen(core, vip) != MAC_NONE) {
+    if (core->config.vips[vip].routed || core->conflicts[vip].own != MAC_NONE ||
+        seen(core, vip) != MAC_NONE) {
         draft->link = (struct record_link){.vip = core->config.vips[vip].id,
                                            .own = core->conflicts[vip].own,
                                            .seen = seen(core, vip),

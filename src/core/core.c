@@ -31,6 +31,7 @@
  *   swarm        what the managers of a Docker Swarm say of its nodes
  *   kept         connections that outlive a planned move
  *   verify       whether the holder answers on the wire
+ *   epoch        the number by which a router prefers the newest holder
  *   own          what this node says of its VIPs
  *   holder       reports who holds a VIP
  *   electorate   mode quorum: whose votes count, while the set of voters changes
@@ -88,6 +89,7 @@ void core_init(struct core *core, const struct core_config *config, struct mono 
 
     __builtin_memset(core, 0, sizeof *core);
     core->config = *config;
+    core->epoch = config->epoch;
     members_count(core);
     core->claim_now = now;
     core->vote_now = now;
@@ -211,6 +213,9 @@ static void take(struct core *core, const struct event *event)
         break;
     case EVENT_LINK_PROBE:
         linkprobe_take(core, event);
+        break;
+    case EVENT_PING:
+        verify_ping(core, event);
         break;
     case EVENT_MAC:
         conflict_own(core, event->frame.vip, event->frame.mac);

@@ -8,6 +8,7 @@
 #include "candidate.h"
 #include "conflict.h"
 #include "electorate.h"
+#include "epoch.h"
 #include "gossip.h"
 #include "incarnation.h"
 #include "members.h"
@@ -157,6 +158,7 @@ static void take_news(struct core *core, const struct message_in *message, const
     }
     split_brain_answer(core, node);
     split_brain_introduce(core, node, peer == node, is_new);
+    epoch_heard(core, node);
     conflict_heard(core, node);
     voter_heard(core, node, news->busy);
     electorate_heard(core, node);

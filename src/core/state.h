@@ -127,6 +127,7 @@ struct arbiter {
     enum vip_state state;
     enum reason reason;
     int32_t error;
+    uint32_t epoch; /* of this tenure, if the VIP is routed [SPEC E1] */
     bool in_kernel; /* the kernel has confirmed the addresses */
     bool adding;    /* ACTION_ADDRESS_ADD is not answered yet */
     bool removing;  /* ACTION_ADDRESS_REMOVE is not answered yet */
@@ -227,6 +228,7 @@ struct verify {
     enum verified result;
     bool waits;      /* for an answer, until `next` */
     bool is_proxied; /* a host has answered that may do so for others */
+    uint8_t pings;   /* a routed VIP: bit per enum ping_news since the last probe */
     uint8_t misses;  /* questions in a row without one */
     uint16_t turn;   /* which of the addresses */
     struct mono next;
@@ -366,6 +368,7 @@ struct core {
     bool drained;
     uint64_t drained_vips; /* bit per VIP, beside `drained` */
     uint64_t retired;      /* bit per VIP that goes with the next reload */
+    uint32_t epoch;        /* the highest that this node has seen or used [SPEC E1] */
     bool peer_heard;       /* some peer was confirmed since this node started */
     bool mute;             /* not one datagram of the last heartbeat could be sent */
     bool deaf;             /* nothing at all was received since `deaf_since` [SPEC R78] */

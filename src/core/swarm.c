@@ -23,7 +23,8 @@
 #define BYTES_LINK      39U /* array, VIP, three MAC addresses, one id of two [SPEC F8] */
 #define BYTES_NO_LINK   4U  /* what stands in its place before something that comes later */
 #define BYTES_BITS      (1U + 2U + TOKEN_BYTES) /* what the author understands, and the anchor */
-#define SHORT_LIST      15U                     /* elements whose count takes one byte */
+#define BYTES_EPOCH     5U
+#define SHORT_LIST      15U /* elements whose count takes one byte */
 
 /* A swarm has one log. Two managers that differ for this long, beyond two looks, while both stand
  * still, are in two swarms. */
@@ -235,7 +236,8 @@ static uint32_t taken_by(const struct record *draft)
     return taken_by_vips(draft) + BYTES_FIXED + 2 * BYTES_LIST +
            BYTES_UNHEARD * draft->unheard_count + BYTES_SWARM +
            (draft->link.vip != ID_NONE ? BYTES_LINK : 0) +
-           (draft->understands != 0 ? taken_by_understands(draft) : 0);
+           (draft->understands != 0 ? taken_by_understands(draft) : 0) +
+           (draft->epoch != 0 ? BYTES_EPOCH : 0);
 }
 
 void swarm_fit_kept(struct record *draft)
@@ -255,6 +257,12 @@ void swarm_fit_understands(struct record *draft)
     uint32_t others = taken_by(draft) + 1 + BYTES_EXCEPTION;
     bool fits = others + taken_by_understands(draft) <= BYTES_RECORD;
     draft->understands = fits ? RECORD_UNDERSTANDS_ALL : 0;
+}
+
+void swarm_fit_epoch(struct record *draft, uint32_t epoch)
+{
+    bool fits = taken_by(draft) + 1 + BYTES_EXCEPTION + BYTES_EPOCH <= BYTES_RECORD;
+    draft->epoch = fits && draft->understands != 0 ? epoch : 0;
 }
 
 /* How many exceptions have room in a record with so many VIPs and nodes not heard. */

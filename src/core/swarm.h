@@ -14,6 +14,8 @@ void swarm_fit_kept(struct record *draft);
 bool swarm_leaves_room(const struct record *draft);
 /* What this node understands is said where that leaves room for one exception. */
 void swarm_fit_understands(struct record *draft);
+/* Likewise the epoch, which comes after that. */
+void swarm_fit_epoch(struct record *draft, uint32_t epoch);
 /* Fills its part of the own record, which already has its VIPs and the nodes not heard. */
 void swarm_compose(struct core *core, struct record *draft);
 /* A heartbeat has gone: the next one names the next part. */

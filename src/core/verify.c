@@ -3,7 +3,8 @@
  * verify: checks that a VIP is reachable on its holder. Now and then a standby asks by ARP or
  * neighbour discovery who has one of its addresses, and tells in its records whether the holder has
  * answered [SPEC R86, R87]. Only this shows a network that passes heartbeats and drops the address,
- * as a cloud's port security does. It decides nothing, and is only reported.
+ * as a cloud's port security does. A routed VIP has no link, and is pinged through the router
+ * instead [SPEC E2]. It decides nothing, and is only reported.
  */
 #include "verify.h"
 
@@ -47,7 +48,8 @@ static uint32_t asked_for(const struct core *core, uint8_t vip)
     uint8_t holder = arbiter->holder;
     bool is_standby = core->phase == PHASE_SERVING && arbiter->state == VIP_STANDBY &&
                       (core->config.vips[vip].candidates & BIT(core->config.self)) != 0;
-    bool can_ask = !arbiter->link_down && core->conflicts[vip].own != MAC_NONE;
+    bool can_ask = !arbiter->link_down &&
+                   (core->config.vips[vip].routed || core->conflicts[vip].own != MAC_NONE);
     if (!is_standby || !can_ask || holder == NODE_NONE || holder == core->config.self) {
         return ID_NONE;
     }
@@ -122,11 +124,13 @@ static void rest(struct core *core, uint8_t vip, enum verified result)
 }
 
 /* The holder did not answer the last question: asks the same again, soon or after a while, unless
- * another host answered that may do so for the holder. */
+ * another host answered that may do so for the holder, or ICMP does not pass at all. */
 static void miss(struct core *core, uint8_t vip)
 {
     struct verify *verify = &core->verifies[vip];
-    if (verify->is_proxied) {
+    bool is_filtered =
+        core->config.vips[vip].routed && (verify->pings & BIT(PING_NODE_REPLIED)) == 0;
+    if (verify->is_proxied || is_filtered) {
         rest(core, vip, VERIFIED_UNKNOWN);
         return;
     }
@@ -157,6 +161,8 @@ static void step_vip(struct core *core, uint8_t vip)
         struct action *action = outbox_action(core, ACTION_VERIFY);
         action->address.vip = vip;
         action->address.index = verify->turn;
+        action->address.holder = core->arbiters[vip].holder;
+        verify->pings = 0;
         verify->waits = true;
         verify->is_proxied = false;
         verify->next = mono_add(core->now, ANSWER_NS);
@@ -183,6 +189,26 @@ void verify_frame(struct core *core, const struct event *event, uint64_t mac)
     } else if (event->frame.is_gateway || (core->members[holder].links_told & BIT(vip)) == 0) {
         verify->is_proxied = true;
     } /* else the MAC of another host: R82 judges it */
+}
+
+void verify_ping(struct core *core, const struct event *event)
+{
+    uint8_t vip = event->ping.vip;
+    uint8_t node = event->ping.node;
+    ASSERT(vip < core->config.vip_count && node < core->config.node_count);
+    struct verify *verify = &core->verifies[vip];
+    const struct member *member = &core->members[node];
+    if (!verify->waits || core->config.nodes[node].id != verify->holder ||
+        event->ping.address != verify->turn) {
+        return;
+    }
+    /* An earlier release does not confirm, nor does a holder that has the VIP on a link. */
+    bool confirms = member->record.epoch != 0 && member->macs[vip] == MAC_NONE;
+    uint64_t needed = BIT(PING_VIP_REPLIED) | (confirms ? BIT(PING_CONFIRMED) : 0);
+    verify->pings |= (uint8_t)BIT(event->ping.news);
+    if ((verify->pings & needed) == needed) {
+        rest(core, vip, VERIFIED_YES);
+    }
 }
 
 void verify_heard(struct core *core, uint8_t node, uint8_t vip)

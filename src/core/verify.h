@@ -8,6 +8,8 @@ void verify_step(struct core *core);
 struct mono verify_deadline(const struct core *core);
 /* A frame of another host says that it has that address of the VIP. */
 void verify_frame(struct core *core, const struct event *event, uint64_t mac);
+/* Takes EVENT_PING. */
+void verify_ping(struct core *core, const struct event *event);
 /* A newer record of that node tells of that VIP. */
 void verify_heard(struct core *core, uint8_t node, uint8_t vip);
 /* The node is dead or has left: its statement does not count. */

@@ -89,6 +89,7 @@ void vip_order(struct core *core, uint8_t vip, enum action_type type)
     struct action *action = outbox_action(core, type);
     action->address.vip = vip;
     action->address.index = ALL_ADDRESSES;
+    action->address.epoch = type == ACTION_ADDRESS_ADD ? core->arbiters[vip].epoch : 0;
     action->address.until = lease_is_needed(core, vip)
                                 ? tally_until(core, vip)
                                 : mono_add(core->now, timing_lifetime(core->config.interval_ns));
@@ -128,6 +129,7 @@ void vip_put_back(struct core *core, uint8_t vip)
 {
     struct action *action = outbox_action(core, ACTION_ADDRESS_ADD);
     action->address.vip = vip;
+    action->address.epoch = core->arbiters[vip].epoch;
     action->address.until = core->arbiters[vip].until;
 }
 

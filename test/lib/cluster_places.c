@@ -62,6 +62,10 @@ bool cluster_event_to_core(const struct cluster *cluster, uint8_t node, struct e
     case EVENT_LINK_PROBE:
         event->probe.vip = vip_at(host, event->probe.vip);
         return event->probe.vip != VIP_NONE;
+    case EVENT_PING:
+        event->ping.vip = vip_at(host, event->ping.vip);
+        event->ping.node = node_at(host, event->ping.node);
+        return event->ping.vip != VIP_NONE && event->ping.node != NODE_NONE;
     case EVENT_LINK:
         event->link.vip = vip_at(host, event->link.vip);
         return event->link.vip != VIP_NONE;

@@ -109,7 +109,9 @@ class Draw:
         if self.chance(60) and name in self._counter:
             author = (record["node"], record["incarnation"])
             record["anchor"] = self.chain(name, author, record["seq"])[0]
-        for key in ("anchor", "understands", "link", "swarm"):
+        if self.chance(20):
+            record["epoch"] = self.number(1, records.ID_MAX)
+        for key in ("epoch", "anchor", "understands", "link", "swarm"):
             # Only many VIPs can fill it, and to encode takes time.
             if len(record["vips"]) > 16 and len(records.encode(record)) > items.RECORD_BYTES_MAX:
                 record.pop(key, None)  # there is no room for it [SPEC F6]
@@ -323,6 +325,7 @@ class Draw:
             self._own = dict(self.record(SELF), seq=self.rng.getrandbits(62) + 1)
             if len(records.encode(self._own)) + 2 + keys.TOKEN_BYTES > items.RECORD_BYTES_MAX:
                 self._own.pop("understands", None)  # nor for an anchor
+                self._own.pop("epoch", None)
         else:
             step = self.rng.choice([0, 1, 1, 1, 2, 300])
             self._own = dict(self._own, seq=self._own["seq"] + step)

@@ -210,6 +210,8 @@ static void print_record(const struct decode_text *text, const struct message_re
     print_swarm(text, &record->swarm);
     print_link(text, &record->link);
     print_understands(text, record->understands);
+    if (record->epoch != 0)
+        decode_text_line(text, "", "epoch %" PRIu32, record->epoch);
 }
 
 static void print_flags(const struct decode_text *text, const struct record *record)

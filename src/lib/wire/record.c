@@ -12,7 +12,7 @@
 #define SWARM_ELEMENTS   3
 #define LINK_ELEMENTS    3 /* at least; verifies, misses and the other MAC came later */
 #define LINK_APPENDED    3
-#define APPENDED         4 /* swarm, link, what the author understands, and the anchor */
+#define APPENDED         5 /* swarm, link, what the author understands, anchor, epoch */
 
 /* state, ready, mode, health and drain of a VIP share one byte, so that 32 VIPs fit [SPEC F4]. */
 #define READY_SHIFT  3U
@@ -64,8 +64,10 @@ static bool has_anchor(const struct record *record)
 /* What is appended to a record, as far as it says anything [SPEC F6]. */
 static unsigned appended(const struct record *record)
 {
-    if (has_anchor(record))
+    if (record->epoch != 0)
         return APPENDED;
+    if (has_anchor(record))
+        return 4;
     if (record->understands != 0)
         return 3;
     if (record->link.vip != ID_NONE)
@@ -106,9 +108,11 @@ bool record_encode(const struct record *record, struct buffer *buffer)
         failed |= encode_link(&packer, &record->link);
     if (appended(record) > 2)
         failed |= msgpack_pack_uint8(&packer, record->understands);
-    if (appended(record) == APPENDED)
+    if (appended(record) > 3)
         failed |= msgpack_pack_bin(&packer, TOKEN_BYTES) |
                   msgpack_pack_bin_body(&packer, record->anchor, TOKEN_BYTES);
+    if (appended(record) > 4)
+        failed |= msgpack_pack_uint32(&packer, record->epoch);
     return failed == 0;
 }
 
@@ -150,8 +154,9 @@ bool record_decode(const uint8_t *bytes, size_t length, struct record *ret)
     if (elements > RECORD_ELEMENTS + 2)
         ret->understands = (uint8_t)cursor_uint(&cursor, (struct cursor_range){0, UINT8_MAX});
     memset(ret->anchor, 0, sizeof(ret->anchor));
-    if (elements >= RECORD_ELEMENTS + APPENDED)
+    if (elements > RECORD_ELEMENTS + 3)
         decode_anchor(&cursor, ret->anchor);
+    ret->epoch = elements > RECORD_ELEMENTS + 4 ? (uint32_t)cursor_uint(&cursor, any_u32) : 0;
     if (!cursor.failed && elements > RECORD_ELEMENTS + APPENDED)
         cursor_skip(&cursor, elements - RECORD_ELEMENTS - APPENDED);
     return cursor_is_done(&cursor) && vips_differ(ret);

@@ -209,6 +209,8 @@ struct action {
             uint8_t vip;
             uint16_t index; /* ACTION_VERIFY, ACTION_ANNOUNCE: of the VIP's addresses, or
                                ALL_ADDRESSES */
+            uint8_t holder; /* ACTION_VERIFY: the node that should answer */
+            uint32_t epoch; /* ACTION_ADDRESS_ADD of a routed VIP [SPEC E1]; else 0 */
             struct mono until;
         } address;
         struct {

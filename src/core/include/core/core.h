@@ -29,6 +29,7 @@ struct core_vip {
     enum vip_mode mode;
     enum fail_open fail_open;
     bool preempt;
+    bool routed; /* it has no link: a router prefers the holder with the newest epoch [SPEC E1] */
     uint64_t preempt_delay_ns;
     uint64_t lease_ns;
     uint64_t least_ns; /* so much of a lease has to be left for an addition; 0: anything */
@@ -63,6 +64,7 @@ struct core_config {
     uint32_t config;       /* hash of what has to be the same everywhere */
     uint64_t incarnation;  /* random, not 0 */
     uint64_t seed;         /* of the core's own generator (challenges, whom to ask) */
+    uint32_t epoch;        /* the highest that an earlier run knew of [SPEC E1] */
     uint64_t abstain_ns;   /* an earlier run may have promised its vote for that long [SPEC R99] */
     uint64_t lease_max_ns; /* no voter promises for longer, whatever its configuration is or was */
     struct core_node nodes[NODES_MAX];
@@ -94,8 +96,8 @@ struct core_reload {
 /*
  * Gives `core`, between two steps, another configuration: the incarnation goes on, and so does
  * every node, VIP and check that was there before [SPEC R47]. It may hold no VIP that goes, see
- * EVENT_RETIRE. The timer is due at once: the peers are told. Incarnation and seed of `config` do
- * not count.
+ * EVENT_RETIRE. The timer is due at once: the peers are told. Incarnation, seed and epoch of
+ * `config` do not count.
  */
 void core_reconfigure(struct core *core, const struct core_config *config,
                       const struct core_reload *reload);
@@ -129,6 +131,8 @@ struct mono core_beat_deadline(const struct core *core);
 
 /* The node's own record as it has to be signed now. Valid until the next step. */
 const struct record *core_record(const struct core *core);
+/* The highest epoch that this node knows of, for the next run's core_config [SPEC E1]. */
+uint32_t core_epoch(const struct core *core);
 /* Does every other node understand that a record is renewed? [SPEC R16] */
 bool core_renews(const struct core *core);
 

@@ -17,6 +17,7 @@ enum event_type {
     EVENT_KEPT,        /* the state of the connections, after the last ACTION_KEEP */
     EVENT_FRAME,       /* another host uses an address of a VIP */
     EVENT_LINK_PROBE,  /* a link probe, or what came of one [SPEC R74, R75] */
+    EVENT_PING,        /* what came of ACTION_VERIFY for a routed VIP [SPEC E2] */
     EVENT_FREED,       /* a router outside the cluster says that it gives a VIP up [SPEC R66] */
     EVENT_MAC,         /* the MAC address of the interface of a VIP is known, or another one */
     EVENT_OTHER_MAC,   /* that of another interface of this host, in the network of a VIP: the
@@ -44,6 +45,13 @@ enum link_news {
     LINK_REPLY,    /* the daemon at `mac` holds the VIP, and this node is to leave it there */
     LINK_RECEIVED, /* some frame arrived at `since` or later */
     LINK_NEIGHBOURS_ASKED, /* there was a neighbour to probe */
+};
+
+/* [EVENT_PING] */
+enum ping_news {
+    PING_VIP_REPLIED,  /* some host has the address */
+    PING_CONFIRMED,    /* the request to the address has reached `node`, which holds the VIP */
+    PING_NODE_REPLIED, /* from its own address: ICMP passes */
 };
 
 enum address_change {
@@ -104,6 +112,12 @@ struct event {
             enum link_news news;
             struct mono since;
         } probe;
+        struct {
+            uint8_t vip;
+            uint8_t node;     /* the holder that the request was for */
+            uint16_t address; /* which one of the VIP's, from 0 */
+            enum ping_news news;
+        } ping;
         struct {
             uint8_t peer;
         } unreachable;

@@ -159,6 +159,7 @@ struct record {
     struct record_link link;
     uint8_t understands;         /* enum record_understands, and what later releases add */
     uint8_t anchor[TOKEN_BYTES]; /* of the chain that renews it, opaque to the core; 0: none does */
+    uint32_t epoch;              /* the highest that the author knows of [SPEC E1]; 0: none */
 };
 
 #endif

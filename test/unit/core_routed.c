@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: MIT
+/* Routed VIPs: the epoch, and verification through the router [SPEC E1, E2]. */
+#include "core_support.h"
+
+static struct core *routed_core(uint32_t stored_epoch)
+{
+    struct core_config config = default_config();
+    config.node_count = 3;
+    config.vips[0].routed = true;
+    config.epoch = stored_epoch;
+    return serve_core(&config);
+}
+
+static void node_says(struct core *core, enum vip_state state, uint32_t epoch)
+{
+    static uint64_t seq;
+    struct record record = record_of(1, ++seq, state);
+    record.vips[0].priority = state == VIP_HOLDING ? 250 : 1;
+    record.epoch = epoch;
+    hear(core, 1, &record);
+}
+
+static void test_a_new_holder_has_a_higher_epoch_than_any_that_it_knows(void **unused)
+{
+    static const struct {
+        uint32_t stored, heard, expected;
+    } cases[] = {{0, 0, 1}, {7, 3, 8}, {3, 7, 8}, {0, UINT32_MAX, UINT32_MAX}};
+    (void)unused;
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct core *core = routed_core(cases[i].stored);
+        node_says(core, VIP_STANDBY, cases[i].heard);
+        assert_int_equal(count(ACTION_ADDRESS_ADD), 1);
+        kernel_says(core, ADDRESS_ADDED, 0);
+        assert_int_equal(core_record(core)->epoch, cases[i].expected);
+        /* An address that is put back keeps the epoch of its tenure. */
+        node_says(core, VIP_STANDBY, UINT32_MAX);
+        kernel_says(core, ADDRESS_LOST_FOREIGN, 0);
+        assert_int_equal(actions.items[0].type, ACTION_ADDRESS_ADD);
+        assert_int_equal(actions.items[0].address.epoch, cases[i].expected);
+        assert_int_equal(core_epoch(core), UINT32_MAX);
+        free(core);
+    }
+}
+
+static void test_a_vip_on_a_link_has_no_epoch(void **unused)
+{
+    (void)unused;
+    struct core *core = new_core();
+    hold(core);
+    assert_int_equal(core_record(core)->epoch, 0);
+    free(core);
+}
+
+/* Node 1 holds for 6 s, and each probe brings these news (bit each). */
+static struct vip_view after_pings(uint32_t holder_epoch, uint64_t news)
+{
+    struct core *core = routed_core(0);
+    struct vip_view view;
+    for (uint64_t ns = 0; ns < 6 * NS_PER_S; ns += T_NS / 2) {
+        node_says(core, VIP_HOLDING, holder_epoch);
+        tick(core, T_NS / 2);
+        for (enum ping_news one = PING_VIP_REPLIED; one <= PING_NODE_REPLIED; one++) {
+            if ((news & BIT(one)) != 0) {
+                step(core, 1, (struct event){.type = EVENT_PING, .ping = {.node = 1, .news = one}});
+            }
+        }
+    }
+    core_view_vip(core, 0, core->now, &view);
+    free(core);
+    return view;
+}
+
+static void test_a_routed_vip_is_verified_by_what_its_pings_bring(void **unused)
+{
+    static const struct {
+        uint32_t holder_epoch;
+        uint64_t news, verified, unverified;
+    } cases[] = {
+        {1, BIT(PING_VIP_REPLIED) | BIT(PING_CONFIRMED), 1, 0},
+        {0, BIT(PING_VIP_REPLIED), 1, 0},                          /* an earlier release */
+        {1, BIT(PING_VIP_REPLIED) | BIT(PING_NODE_REPLIED), 0, 1}, /* routed to another host */
+        {1, BIT(PING_CONFIRMED) | BIT(PING_NODE_REPLIED), 0, 1},   /* no way back */
+        {1, BIT(PING_NODE_REPLIED), 0, 1},                         /* no route */
+        {1, 0, 0, 0},                                              /* ICMP is filtered */
+    };
+    (void)unused;
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct vip_view view = after_pings(cases[i].holder_epoch, cases[i].news);
+        assert_int_equal(view.verified, cases[i].verified);
+        assert_int_equal(view.unverified, cases[i].unverified);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_new_holder_has_a_higher_epoch_than_any_that_it_knows),
+        cmocka_unit_test(test_a_vip_on_a_link_has_no_epoch),
+        cmocka_unit_test(test_a_routed_vip_is_verified_by_what_its_pings_bring),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -82,7 +82,11 @@ static void test_interface_that_cannot_carry_a_vip_is_named(void **state)
     expect(patient, doctor_interface, DOCTOR_FAIL, "eth0 is down", "ip link set eth0 up");
     (void)strcpy(patient->doctor.conf.vips[0].interface, "lo");
     patient->links[0].carrier = true;
-    expect(patient, doctor_interface, DOCTOR_WARN, "lo is no Ethernet", "vip section");
+    expect(patient, doctor_interface, DOCTOR_OK, "lo is up", "");
+    expect(patient, doctor_route, DOCTOR_OK, "a routed VIP", "");
+    (void)strcpy(patient->links[0].name, "tun0");
+    (void)strcpy(patient->doctor.conf.vips[0].interface, "tun0");
+    expect(patient, doctor_interface, DOCTOR_WARN, "tun0 is no Ethernet", "vip section");
     (void)strcpy(patient->doctor.conf.vips[0].interface, "eth7");
     expect(patient, doctor_interface, DOCTOR_FAIL, "no interface eth7", "ip link");
     expect(patient, doctor_route, DOCTOR_WARN, "its network is on eth0", "ip route get 10.0.0.100");

@@ -5,6 +5,7 @@
  */
 #include "doctor.h"
 
+#include "conf/routed.h"
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -138,6 +139,9 @@ static void look_at_link(const struct doctor *doctor, const char *name, struct d
                    "ports: the other nodes take them for hosts outside the cluster",
                    name);
         doctor_remedy(line, "Give it the mode active-backup, 802.3ad or balance-tlb");
+    } else if (conf_is_routed(name)) {
+        doctor_say(line, DOCTOR_OK,
+                   "%s is up; a routing daemon or a cloud hook must bring its VIPs here", name);
     } else if (!link->ethernet) {
         doctor_say(line, DOCTOR_WARN, "%s is no Ethernet: nobody can be told who holds the VIP",
                    name);
@@ -188,10 +192,15 @@ void doctor_route(const struct doctor *doctor, struct doctor_line *line)
     char text[CONF_ADDRESS_TEXT];
     char name[16];
     unsigned count = 0;
+    bool any_routed = false;
 
     for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
         const struct conf_vip *vip = &doctor->conf.vips[i];
 
+        if (conf_is_routed(vip->interface)) {
+            any_routed = true;
+            continue;
+        }
         doctor_vip_interface(doctor, vip, name);
         for (unsigned j = 0; name[0] != '\0' && j < vip->address_count; j++) {
             const struct conf_address *address = &doctor->conf.addresses[vip->address_first + j];
@@ -218,8 +227,10 @@ void doctor_route(const struct doctor *doctor, struct doctor_line *line)
         }
     }
     if (count > 0)
-        doctor_say(line, DOCTOR_OK, "a connected network contains the address%s of every VIP",
-                   count == 1 ? "" : "es");
+        doctor_say(line, DOCTOR_OK, "a connected network contains the address%s of every VIP%s",
+                   count == 1 ? "" : "es", any_routed ? " that is not routed" : "");
+    else if (any_routed)
+        doctor_say(line, DOCTOR_OK, "a routed VIP needs no connected network");
     else
         doctor_say(line, DOCTOR_SKIP, "the interface of no VIP is known");
 }

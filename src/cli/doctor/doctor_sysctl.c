@@ -3,6 +3,7 @@
  * Of the doctor: the sysctls that guides for virtual addresses change, and their effect on an
  * address with /32.
  */
+#include "conf/routed.h"
 #include "doctor.h"
 #include "host/silent.h"
 
@@ -99,6 +100,15 @@ static bool has_scope_host(const struct doctor *doctor, const char *interface)
     return !doctor_has_own_ipv4(doctor, interface);
 }
 
+/* No client's packet arrives on lo, so its settings do not matter. True if that was said. */
+static bool say_routed(const char *interface, struct doctor_line *line)
+{
+    if (!conf_is_routed(interface))
+        return false;
+    doctor_say(line, DOCTOR_OK, "every value will do for a routed VIP");
+    return true;
+}
+
 /* net/ipv4/arp.c, arp_ignore(): 3 wants more than scope host; 2 wants the asker in a network of the
  * interface that the VIP is in as well. */
 static void visit_arp_ignore(const struct doctor *doctor, const char *interface,
@@ -107,6 +117,8 @@ static void visit_arp_ignore(const struct doctor *doctor, const char *interface,
     const long value = read_conf(doctor, interface, "arp_ignore");
     char name[16];
 
+    if (say_routed(interface, line))
+        return;
     doctor_sysctl_name(interface, name);
     if (value < 0) {
         doctor_say(line, DOCTOR_SKIP, "arp_ignore of %s cannot be read", interface);
@@ -236,6 +248,8 @@ static void visit_rp_filter(const struct doctor *doctor, const char *interface,
     const struct host_link *out = host_find_link(&doctor->host, way_out);
     char name[16];
 
+    if (say_routed(interface, line))
+        return;
     if (value < 0) {
         doctor_say(line, DOCTOR_SKIP, "rp_filter of %s cannot be read", interface);
         return;

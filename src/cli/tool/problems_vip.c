@@ -2,6 +2,7 @@
 /*
  * problems_vip: the problems of one VIP.
  */
+#include "conf/routed.h"
 #include "problems_view.h"
 #include "tool/duration.h"
 #include "tool/facts.h"
@@ -395,6 +396,14 @@ static void judge_reach(const struct view *view, const json_t *vip)
     /* The standby that verified it may be restarting. */
     if (verified_ms >= 0 && verified_ms < RESTART_MS)
         return;
+    if (conf_is_routed(facts_text_or(vip, "interface", ""))) {
+        problems_add(view, STATUS_CRITICAL,
+                     "VIP %s is held by %s, but pings from %s do not reach it there through the "
+                     "router: check the routing daemon or the cloud hook on %s, the router's route "
+                     "to the VIP, and that firewalls allow ping",
+                     name, holder, problems_join(unverified).text, holder);
+        return;
+    }
     problems_add(
         view, STATUS_CRITICAL,
         "VIP %s is held by %s and reached by nobody: %s asked on the wire who has it and got "

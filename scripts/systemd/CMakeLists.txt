@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 # Below the prefix, not below its libdir: systemd looks into /usr/lib and /usr/local/lib.
 install(FILES vipgossipd.service vipgossip-serve.service vipgossip-follow.service
+        vipgossip-scripts.service vipgossip-scripts.socket
         DESTINATION lib/systemd/system)
 install(CODE "set(VG_SBINDIR [==[${CMAKE_INSTALL_SBINDIR}]==])")
 install(CODE "set(VG_BINDIR [==[${CMAKE_INSTALL_BINDIR}]==])")

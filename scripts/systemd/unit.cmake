@@ -4,7 +4,7 @@
 get_filename_component(PREFIX "${CMAKE_INSTALL_PREFIX}" ABSOLUTE)
 get_filename_component(SBINDIR "${VG_SBINDIR}" ABSOLUTE BASE_DIR "${PREFIX}")
 get_filename_component(BINDIR "${VG_BINDIR}" ABSOLUTE BASE_DIR "${PREFIX}")
-foreach(NAME vipgossipd vipgossip-serve vipgossip-follow)
+foreach(NAME vipgossipd vipgossip-serve vipgossip-follow vipgossip-scripts)
   set(FILE "$ENV{DESTDIR}${PREFIX}/lib/systemd/system/${NAME}.service")
   file(READ "${FILE}" UNIT)
   string(REPLACE "/usr/sbin/vipgossipd" "${SBINDIR}/vipgossipd" UNIT "${UNIT}")

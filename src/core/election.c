@@ -100,6 +100,9 @@ bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b
     if (entry_a->priority != entry_b->priority) {
         return entry_a->priority > entry_b->priority;
     }
+    if (config->holder_wins_tie && has_a != has_b) {
+        return has_a;
+    }
     return election_wins_tie(core, vip, a, b);
 }
 

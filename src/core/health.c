@@ -42,6 +42,14 @@ void health_init(struct core *core)
     }
 }
 
+static unsigned rise_of(const struct core *core, uint8_t check)
+{
+    bool is_first = core->health[check].state == CHECK_UNKNOWN;
+    return is_first && (core->config.rise_at_once & BIT(check)) != 0
+               ? 1
+               : core->config.checks[check].rise;
+}
+
 /* A check that never passed has failed with the first bad result. */
 static unsigned fall_of(const struct core_check *config, const struct health *health)
 {
@@ -64,7 +72,7 @@ void health_result(struct core *core, uint8_t check, bool passed, bool is_final)
         return;
     }
     health->streak++;
-    if (passed ? health->streak >= config->rise
+    if (passed ? health->streak >= rise_of(core, check)
                : is_final || health->streak >= fall_of(config, health)) {
         set_state(core, check, said, passed ? REASON_CHECK_OK : REASON_CHECK_FAILED);
     }

@@ -15,6 +15,7 @@ SECTIONS = {
     "conf_keywords_node": "Section node",
     "conf_keywords_vip": "Section vip",
     "conf_keywords_vip_node": "Section node within a vip",
+    "conf_keywords_notify": "Section notify within a vip",
     "conf_keywords_check": "Section check",
 }
 
@@ -42,7 +43,7 @@ def main():
     manual = (root / "src/man/vipgossip.conf.5").read_text(encoding="utf-8")
     environment = (root / "src/lib/conf/conf_environment.c").read_text(encoding="utf-8")
     code = {}
-    for source in ("conf_section.c", "conf_health.c"):
+    for source in ("conf_section.c", "conf_health.c", "conf_notify.c"):
         code |= keys_of_code((root / "src/lib/conf" / source).read_text(encoding="utf-8"))
     documented = keys_of_manual(manual)
     found = []

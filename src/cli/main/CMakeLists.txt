@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 vg_library(cli SOURCES cli.c complete.c options.c
-  LINK vg_conf vg_decode vg_doctor vg_import vg_ipc vg_report vg_tool)
+  LINK vg_conf vg_decode vg_doctor vg_import vg_ipc vg_migrate vg_report vg_scripts vg_tool)
 target_compile_definitions(vg_cli PRIVATE VG_VERSION="${PROJECT_VERSION}")
 
 add_executable(vipgossip main.c)

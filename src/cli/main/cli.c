@@ -12,7 +12,9 @@
 #include "doctor/command.h"
 #include "import/command.h"
 #include "ipc/control.h"
+#include "migrate/command.h"
 #include "report/command.h"
+#include "scripts/command.h"
 #include "tool/command.h"
 #include "tool/duration.h"
 #include "tool/problems.h"
@@ -152,13 +154,32 @@ static const struct command commands[] = {
     {
         .name = "import",
         .run = import_command,
-        .usage = "import FILE...",
+        .usage = "import [FILE...]",
         .help =
-            "a vipgossip.conf out of the keepalived.conf of one node or, better, of every node;\n"
-            "on standard error what has no counterpart, and what to do instead.\n"
-            "Exits with 0 all is taken over, 1 something is to be looked at, 2 no result",
+            "converts this host's keepalived.conf, or the FILE of each node, to a vipgossip.conf;\n"
+            "lists every difference in behaviour on standard error.\n"
+            "Exits with 0 same behaviour, 1 differences to review, 2 no result",
         .operand = "FILE",
         .takes_several = true,
+        .usage_exit = TOOL_USAGE,
+    },
+    {
+        .name = "migrate",
+        .run = migrate_command,
+        .usage = "migrate prepare|finish|back",
+        .help = "moves this host from keepalived to vipgossip, or back;\n"
+                "run prepare on every host, then finish on every host. If the host has no\n"
+                "cluster key yet, prepare reads it from standard input",
+        .operand = "STEP",
+        .usage_exit = TOOL_USAGE,
+    },
+    {
+        .name = "scripts",
+        .run = scripts_command,
+        .usage = "scripts [-c FILE]",
+        .help = "runs the checks and notify programs that have a user;\n"
+                "started by vipgossip-scripts.socket",
+        .flags = FLAG_CONFIG,
         .usage_exit = TOOL_USAGE,
     },
     {

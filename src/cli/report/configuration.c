@@ -40,7 +40,7 @@ struct printer {
 };
 
 /* Each list has a blank behind each word. The value of a key that is in none of them is hidden. */
-static const char sections[] = "check node vip ";
+static const char sections[] = "check node notify vip ";
 static const char secret_keys[] = "contains header ";
 static const char url_keys[] = "docker http tcp ";
 static const char program_keys[] = "exec hook process ";
@@ -51,7 +51,7 @@ static const char harmless_keys[] =
     "role "
     "route "
     "service service_stop_timeout source state_dir status tickle timeout unix_socket vip weight "
-    "forget_after join witness ";
+    "forget_after join preempt_equal rise_at_start user witness ";
 
 /* Bytes of what the daemon takes for a blank, too; 0: it is none. */
 static size_t blank_length(const char *text)

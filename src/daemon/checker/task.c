@@ -33,7 +33,7 @@ static void count(struct task *task, const struct ipc_result *result)
     if (result->outcome != IPC_OUTCOME_OK)
         task->passed = 0;
     else if (!task->has_risen)
-        task->has_risen = ++task->passed >= task->check->rise;
+        task->has_risen = ++task->passed >= (task->check->rise_at_start ? task->check->rise : 1U);
 }
 
 /* From one start to the next. While a check rises, the node waits for it and claims nothing, so

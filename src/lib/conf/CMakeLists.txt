@@ -5,4 +5,5 @@ vg_library(conf
           conf_key.c conf_lifetime.c conf_mac.c conf_nearest.c conf_node.c conf_notes.c conf_route.c
           conf_scan.c conf_section.c conf_slots.c conf_text.c conf_unit.c conf_unknown.c
           conf_members.c conf_open.c conf_value.c conf_virtual.c conf_words.c endpoint.c
+          conf_notify.c
   LINK vg_common vg_log PkgConfig::SODIUM)

@@ -27,7 +27,7 @@ static void print_vip(const struct conf *conf, const struct conf_vip *vip, FILE 
 
     (void)fprintf(out, "vip %s: mode %s, lease %" PRIu64 "ms, preempt %s\n", vip->name,
                   vip->mode == CONF_QUORUM ? "quorum" : "available", vip->lease_ns / 1000000,
-                  vip->preempt ? "yes" : "no");
+                  vip->preempt ? (vip->preempt_equal ? "yes" : "by a higher priority") : "no");
     for (unsigned i = 0; i < vip->address_count; i++)
         (void)fprintf(out, "vip %s: address %s\n", vip->name,
                       conf_address_text(&conf->addresses[vip->address_first + i], true, text));

@@ -30,6 +30,7 @@ bool conf_change_is_same_check(const struct conf_reload *reload, unsigned before
     return strcmp(was->name, now->name) == 0 && was->kind == now->kind &&
            was->status_min == now->status_min && was->status_max == now->status_max &&
            words_equal(reload, &was->target, &now->target) &&
+           words_equal(reload, &was->user, &now->user) &&
            words_equal(reload, &was->socket, &now->socket) &&
            words_equal(reload, &was->contains, &now->contains) &&
            words_equal(reload, &was->headers, &now->headers);
@@ -318,14 +319,16 @@ static bool vip_is_sound(const struct conf *conf, const struct conf_vip *vip)
            (vip->address_count > 0 || vip->name[0] == '\0') &&
            (unsigned)vip->address_first + vip->address_count <= conf->address_count &&
            vip->route_first + vip->route_count <= conf->route_count &&
+           vip->notify_first + vip->notify_count <= conf->notify_count &&
            words_are_sound(conf, &vip->services);
 }
 
 static bool check_is_sound(const struct conf *conf, const struct conf_check *check)
 {
     return IS_ENDED(check->name) && check->kind < CONF_CHECK_KIND_COUNT &&
-           words_are_sound(conf, &check->target) && words_are_sound(conf, &check->socket) &&
-           words_are_sound(conf, &check->contains) && words_are_sound(conf, &check->headers);
+           words_are_sound(conf, &check->user) && words_are_sound(conf, &check->target) &&
+           words_are_sound(conf, &check->socket) && words_are_sound(conf, &check->contains) &&
+           words_are_sound(conf, &check->headers);
 }
 
 static bool counts_are_sound(const struct conf *conf)
@@ -333,7 +336,8 @@ static bool counts_are_sound(const struct conf *conf)
     return conf->node_count > 0 && conf->node_count <= CONF_NODES_MAX &&
            conf->vip_count <= CONF_VIPS_MAX && conf->address_count <= CONF_ADDRESSES_MAX &&
            conf->route_count <= CONF_ROUTES_MAX && conf->check_count <= CONF_CHECKS_MAX &&
-           conf->words_length <= CONF_WORDS_BYTES && conf->settings_count <= CONF_NODES_MAX;
+           conf->notify_count <= CONF_NOTIFIES_MAX && conf->words_length <= CONF_WORDS_BYTES &&
+           conf->settings_count <= CONF_NODES_MAX;
 }
 
 bool conf_is_sound(const struct conf *conf)
@@ -351,6 +355,10 @@ bool conf_is_sound(const struct conf *conf)
             return false;
     for (unsigned i = 0; i < conf->vip_count; i++)
         if (!vip_is_sound(conf, &conf->vips[i]))
+            return false;
+    for (unsigned i = 0; i < conf->notify_count; i++)
+        if (!words_are_sound(conf, &conf->notifies[i].exec) ||
+            !words_are_sound(conf, &conf->notifies[i].user))
             return false;
     for (unsigned i = 0; i < conf->route_count; i++)
         if (!IS_ENDED(conf->routes[i].interface))

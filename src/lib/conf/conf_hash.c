@@ -98,7 +98,7 @@ static struct digest vip_digest(const struct conf *conf, const struct conf_vip *
     part_number(&part, (uint64_t)vip->mode);
     part_number(&part, vip->lease_ns);
     part_bytes(&part, candidates.bytes, sizeof(candidates.bytes));
-    part_number(&part, vip->preempt);
+    part_number(&part, vip->preempt ? (vip->preempt_equal ? 1 : 2) : 0);
     if (vip->group[0] != '\0') /* a neighbouring release may not know the key [SPEC D9] */
         part_bytes(&part, vip->group, strlen(vip->group) + 1);
     if (vip->has_mac)

@@ -19,7 +19,7 @@ static const struct conf_range hook_timeout_range = {100 * NS_PER_MS, 10 * NS_PE
 
 static conf_setter set_docker, set_http, set_unix_socket, set_status, set_contains, set_header,
     set_tcp, set_exec, set_process, set_interface, set_gateway, set_interval, set_timeout, set_rise,
-    set_fall, set_weight, set_role, set_vip;
+    set_fall, set_weight, set_role, set_user, set_rise_at_start, set_vip;
 
 const struct conf_keyword conf_keywords_check[] = {
     {"docker", false, set_docker}, /* Docker's socket: the engine is up, its swarm active */
@@ -30,16 +30,18 @@ const struct conf_keyword conf_keywords_check[] = {
     {"header", true, set_header},            /* ... when asked with these */
     {"tcp", false, set_tcp},                 /* host:port that takes a connection */
     {"exec", true, set_exec},                /* program and arguments that exit with 0 */
+    {"user", false, set_user},               /* ... as this user */
     {"process", false, set_process},         /* a process of that name, or of that pidfile, runs */
     {"interface", false, set_interface},     /* an interface has a carrier */
     {"gateway", false, set_gateway},   /* a neighbour answers ARP or neighbour solicitations */
     {"interval", false, set_interval}, /* between two starts */
     {"timeout", false, set_timeout},   /* after which it has failed */
     {"rise", false, set_rise},         /* good results in a row that count */
-    {"fall", false, set_fall},         /* bad ones */
-    {"weight", false, set_weight},     /* added to the priority while it fails */
-    {"role", false, set_role},         /* its VIPs belong where it passes */
-    {"vip", true, set_vip},            /* only for these */
+    {"rise_at_start", false, set_rise_at_start}, /* ... after the start too */
+    {"fall", false, set_fall},                   /* bad ones */
+    {"weight", false, set_weight},               /* added to the priority while it fails */
+    {"role", false, set_role},                   /* its VIPs belong where it passes */
+    {"vip", true, set_vip},                      /* only for these */
     {NULL, false, NULL},
 };
 
@@ -56,6 +58,7 @@ int conf_check_add(struct conf_draft *draft, const struct conf_place *place, con
             return conf_fail(place, "\"%s\" is there twice; names are unique", check->name);
     }
     check->rise = 2;
+    check->rise_at_start = true;
     check->fall = 3;
     check->interval_ns = NS_PER_S;
     check->timeout_ns = 500 * NS_PER_MS;
@@ -75,6 +78,9 @@ int conf_check_end(struct conf_target *target, const struct conf_place *place)
     if (check->kind != CONF_CHECK_HTTP && target->only_http != NULL)
         return conf_fail(place, "\"%s\" has %s, which is for a check with http only", check->name,
                          target->only_http);
+    if (check->kind != CONF_CHECK_EXEC && check->user.count > 0)
+        return conf_fail(place, "\"%s\" has user, which is for a check with exec only",
+                         check->name);
     if (check->role && check->weight != 0)
         return conf_fail(place,
                          "\"%s\" has role and weight; a node without the role never holds, so "
@@ -105,8 +111,8 @@ int conf_words_add(struct conf *conf, const struct conf_place *place, struct con
 }
 
 /* A program is a path: there is no shell and no PATH. */
-static int words_add_argument(struct conf_target *target, const struct conf_place *place,
-                              struct conf_words *words, const char *text)
+int conf_add_argument(struct conf_target *target, const struct conf_place *place,
+                      struct conf_words *words, const char *text)
 {
     if (words->count == 0 && text[0] != '/')
         return conf_fail(place,
@@ -124,9 +130,19 @@ static int words_add_argument(struct conf_target *target, const struct conf_plac
     return conf_words_add(&target->draft->conf, place, words, text);
 }
 
+int conf_set_user(struct conf_target *target, const struct conf_place *place,
+                  struct conf_words *user, const char *text)
+{
+    char name[CONF_NAME_MAX + 1];
+
+    if (conf_value_name(place, text, name) < 0)
+        return -1;
+    return conf_words_add(&target->draft->conf, place, user, name);
+}
+
 int conf_set_hook(struct conf_target *target, const struct conf_place *place, const char *text)
 {
-    return words_add_argument(target, place, &target->draft->conf.hook, text);
+    return conf_add_argument(target, place, &target->draft->conf.hook, text);
 }
 
 /* What systemd allows in a name, and a type, without which systemctl assumes one. */
@@ -305,7 +321,7 @@ static int set_exec(struct conf_target *target, const struct conf_place *place, 
 {
     if (set_kind(target, place, CONF_CHECK_EXEC) < 0)
         return -1;
-    return words_add_argument(target, place, &check_of(target)->target, text);
+    return conf_add_argument(target, place, &check_of(target)->target, text);
 }
 
 static int set_process(struct conf_target *target, const struct conf_place *place, const char *text)
@@ -380,6 +396,17 @@ static int set_weight(struct conf_target *target, const struct conf_place *place
                          WEIGHT_MAX, WEIGHT_MAX);
     check_of(target)->weight = (int16_t)(negative ? -(int)number : (int)number);
     return 0;
+}
+
+static int set_user(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    return conf_set_user(target, place, &check_of(target)->user, text);
+}
+
+static int set_rise_at_start(struct conf_target *target, const struct conf_place *place,
+                             const char *text)
+{
+    return conf_value_boolean(place, text, &check_of(target)->rise_at_start);
 }
 
 static int set_role(struct conf_target *target, const struct conf_place *place, const char *text)

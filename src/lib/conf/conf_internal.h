@@ -185,6 +185,11 @@ int conf_words_add(struct conf *conf, const struct conf_place *place, struct con
 int conf_check_add(struct conf_draft *draft, const struct conf_place *place, const char *name);
 /* What can be said when all keys of a check are there. 0, or -1 after conf_fail(). */
 int conf_check_end(struct conf_target *target, const struct conf_place *place);
+/* Appends the program, or one of its arguments, to `words`. */
+int conf_add_argument(struct conf_target *target, const struct conf_place *place,
+                      struct conf_words *words, const char *text);
+int conf_set_user(struct conf_target *target, const struct conf_place *place,
+                  struct conf_words *user, const char *text);
 conf_setter conf_set_hook, conf_set_hook_timeout, conf_set_vip_service, conf_set_vip_stop_timeout;
 /* From the environment: that of this node, whichever it is. */
 conf_setter conf_environment_priority;
@@ -254,5 +259,9 @@ bool conf_key_path_is_secret(const char *path);
  * of the text is named. Fills ret->cluster and ret->cluster_count.
  */
 int conf_keys_read_text(const struct conf_place *place, const char *text, struct conf_keys *ret);
+
+/* conf_notify.c */
+extern const struct conf_keyword conf_keywords_notify[];
+int conf_notify_begin(struct conf_target *target, const struct conf_place *place, const char *name);
 
 #endif

@@ -23,9 +23,10 @@ static conf_setter set_cluster, set_key_file, set_node_key_file, set_port, set_i
     set_control_socket, set_state_dir, set_fail_open, set_realtime, set_log_level;
 static conf_setter set_node_address, set_node_priority, set_node_witness, set_node_public_key;
 static conf_setter set_vip_address, set_vip_interface, set_vip_mode, set_vip_preempt,
-    set_vip_preempt_delay, set_vip_lease, set_vip_kernel_lease, set_vip_announce_refresh,
-    set_vip_keep_connections, set_vip_allow_two_servers, set_vip_tickle, set_vip_group,
-    set_vip_fail_open, set_vip_source, set_vip_route, set_vip_nodes, set_vip_node_priority;
+    set_vip_preempt_delay, set_vip_preempt_equal, set_vip_lease, set_vip_kernel_lease,
+    set_vip_announce_refresh, set_vip_keep_connections, set_vip_allow_two_servers, set_vip_tickle,
+    set_vip_group, set_vip_fail_open, set_vip_source, set_vip_route, set_vip_nodes,
+    set_vip_node_priority;
 
 const struct conf_keyword conf_keywords_top[] = {
     {"cluster", false, set_cluster},                /* the name that all nodes share; required */
@@ -61,6 +62,7 @@ const struct conf_keyword conf_keywords_vip[] = {
     {"preempt", false, set_vip_preempt},             /* a better node takes it from a holder */
     {"preempt_delay", false, set_vip_preempt_delay}, /* and how long after it came */
     {"fail_open", false, set_vip_fail_open},         /* in place of that of the top level */
+    {"preempt_equal", false, set_vip_preempt_equal}, /* also one of equal priority */
     {"lease", false, set_vip_lease},                 /* how long a vote is good, in mode quorum */
     {"kernel_lease", false, set_vip_kernel_lease},   /* lifetime of the address in the kernel */
     {"announce_refresh", false, set_vip_announce_refresh},   /* time between announcements */
@@ -105,10 +107,18 @@ const struct conf_section conf_section_vip_node = {
     .example = "100",
     .begin = begin_vip_node,
 };
+static const struct conf_section section_notify = {
+    .name = "notify",
+    .keys = conf_keywords_notify,
+    .inner = (const struct conf_section *const[]){NULL},
+    .required = "exec",
+    .example = "{\"/PATH\", \"ARGUMENT\"}",
+    .begin = conf_notify_begin,
+};
 const struct conf_section conf_section_vip = {
     .name = "vip",
     .keys = conf_keywords_vip,
-    .inner = (const struct conf_section *const[]){&conf_section_vip_node, NULL},
+    .inner = (const struct conf_section *const[]){&conf_section_vip_node, &section_notify, NULL},
     .required = "address",
     .example = "\"192.168.4.3\"",
     .begin = begin_vip,
@@ -127,9 +137,9 @@ const struct conf_section conf_section_top = {
     .required = "cluster",
     .example = "\"NAME\"",
 };
-const struct conf_section *const conf_sections[] = {&conf_section_top, &section_node,
-                                                    &conf_section_vip, &conf_section_vip_node,
-                                                    &section_check,    NULL};
+const struct conf_section *const conf_sections[] = {
+    &conf_section_top, &section_node, &conf_section_vip, &conf_section_vip_node, &section_notify,
+    &section_check,    NULL};
 
 const struct conf_keyword *conf_keyword_find(const struct conf_section *section,
                                              const struct conf_token *name)
@@ -177,6 +187,7 @@ int conf_vip_add(struct conf_draft *draft, const struct conf_place *place, const
     vip->route_first = conf->route_count;
     vip->mode = CONF_AVAILABLE;
     vip->preempt = true;
+    vip->preempt_equal = true;
     vip->fail_open = conf->fail_open;
     vip->lease_ns = 4 * conf->interval_ns;
     vip->kernel_lease_s = 2;
@@ -382,6 +393,10 @@ static int set_vip_preempt(struct conf_target *target, const struct conf_place *
 static int set_vip_preempt_delay(struct conf_target *target, const struct conf_place *place,
                                  const char *text)
 {
+    if (strcasecmp(text, "never") == 0) {
+        target->draft->conf.vips[target->vip].preempt_delay_ns = CONF_DELAY_NEVER_NS;
+        return 0;
+    }
     return conf_value_duration(place, text, preempt_delay_range,
                                &target->draft->conf.vips[target->vip].preempt_delay_ns);
 }
@@ -390,6 +405,12 @@ static int set_vip_fail_open(struct conf_target *target, const struct conf_place
                              const char *text)
 {
     return conf_value_boolean(place, text, &target->draft->conf.vips[target->vip].fail_open);
+}
+
+static int set_vip_preempt_equal(struct conf_target *target, const struct conf_place *place,
+                                 const char *text)
+{
+    return conf_value_boolean(place, text, &target->draft->conf.vips[target->vip].preempt_equal);
 }
 
 static int set_vip_lease(struct conf_target *target, const struct conf_place *place,

@@ -72,11 +72,23 @@ const char *conf_check_kind_name(enum conf_check_kind kind)
     return kind_names[kind];
 }
 
+const char *conf_notify_state_name(enum conf_notify_when state)
+{
+    static const char *const names[] = {"", "MASTER", "BACKUP", "FAULT", "STOP"};
+
+    return names[state];
+}
+
+bool conf_notify_is_for(const struct conf_notify *notify, enum conf_notify_when state)
+{
+    return notify->when == state || notify->when > CONF_NOTIFY_STOP;
+}
+
 bool conf_needs_checker(const struct conf *conf)
 {
     bool follows = false;
 
     for (unsigned i = 0; i < conf->vip_count; i++)
         follows = follows || conf->vips[i].services.count > 0;
-    return conf->check_count > 0 || conf->hook.count > 0 || follows;
+    return conf->check_count > 0 || conf->notify_count > 0 || conf->hook.count > 0 || follows;
 }

@@ -29,6 +29,7 @@ struct core_vip {
     enum vip_mode mode;
     enum fail_open fail_open;
     bool preempt;
+    bool holder_wins_tie; /* against a candidate of equal priority */
     bool routed; /* it has no link: a router prefers the holder with the newest epoch [SPEC E1] */
     uint64_t preempt_delay_ns;
     uint64_t lease_ns;
@@ -73,6 +74,7 @@ struct core_config {
     uint64_t check_patience_ns; /* an unknown check without a result for that long has failed */
     struct core_check checks[CHECKS_MAX];
     uint64_t roles;         /* bit per check that says where its VIPs belong; it has no weight */
+    uint64_t rise_at_once;  /* bit per check that one good result takes from unknown to ok */
     uint64_t swarm_look_ns; /* a manager's word on its swarm is at most that old, on any node */
 };
 

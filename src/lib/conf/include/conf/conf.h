@@ -28,8 +28,11 @@
 #define CONF_MAC_BYTES     6
 #define CONF_CHECKS_MAX    32   /* check sections */
 #define CONF_ROUTES_MAX    64   /* routes of all VIPs together */
+#define CONF_NOTIFIES_MAX  160  /* notify sections of all VIPs together */
 #define CONF_ARGUMENTS_MAX 64   /* of a check or the hook, the program included */
 #define CONF_WORDS_BYTES   8192 /* text of all checks and the hook */
+/* preempt_delay = never: a hundred years. */
+#define CONF_DELAY_NEVER_NS UINT64_C(3155760000000000000)
 /* The longest lease that there is, in mode quorum. */
 #define CONF_LEASE_MAX_NS UINT64_C(10000000000)
 
@@ -84,6 +87,23 @@ struct conf_settings {
     bool witness;
 };
 
+/* When a notify section is called. The first four are the states of keepalived. */
+enum conf_notify_when {
+    CONF_NOTIFY_NONE,
+    CONF_NOTIFY_MASTER,
+    CONF_NOTIFY_BACKUP,
+    CONF_NOTIFY_FAULT,
+    CONF_NOTIFY_STOP,
+    CONF_NOTIFY_ANY,   /* in every state, which follows the arguments, with the priority */
+    CONF_NOTIFY_GROUP, /* the same with priority 0 */
+};
+
+struct conf_notify {
+    struct conf_words exec;
+    struct conf_words user; /* count 0: that of the checker */
+    uint8_t when;           /* enum conf_notify_when */
+};
+
 struct conf_vip {
     char name[CONF_NAME_MAX + 1];
     char interface[16]; /* empty: found by the connected route that contains the first address */
@@ -95,6 +115,9 @@ struct conf_vip {
     uint8_t rank; /* as that of a node */
     enum conf_mode mode;
     bool preempt;
+    bool preempt_equal;   /* a candidate of equal priority may take it from the holder */
+    uint8_t notify_first; /* into conf.notifies */
+    uint8_t notify_count;
     bool fail_open; /* its own, or that of the top level */
     uint64_t preempt_delay_ns;
     uint64_t lease_ns;
@@ -134,6 +157,7 @@ struct conf_check {
     uint8_t kind; /* enum conf_check_kind */
     uint8_t rise; /* results in a row */
     uint8_t fall;
+    bool rise_at_start;         /* else the first good result after the start counts */
     bool role;                  /* it says where its VIPs belong, not whether the node is healthy */
     int16_t weight;             /* added to the priority while it fails; 0: none, it makes the node
                                    unhealthy */
@@ -141,6 +165,7 @@ struct conf_check {
     uint64_t interval_ns;       /* between two starts of it */
     uint64_t timeout_ns;        /* after which it has failed */
     struct conf_words target;   /* what the key of its kind says */
+    struct conf_words user;     /* exec: whom vipgossip-scripts runs it as */
     struct conf_words socket;   /* http: the Unix socket instead of host and port */
     struct conf_words contains; /* http: what the answer must have in it */
     struct conf_words headers;  /* http: sent with the question, "Name: value" */
@@ -180,6 +205,8 @@ struct conf {
     struct conf_route routes[CONF_ROUTES_MAX];
     struct conf_words hook; /* program and arguments; count 0: none */
     uint64_t hook_timeout_ns;
+    uint8_t notify_count;
+    struct conf_notify notifies[CONF_NOTIFIES_MAX];
     uint8_t check_count;
     uint16_t words_length; /* bytes in use */
     struct conf_check checks[CONF_CHECKS_MAX];
@@ -265,6 +292,11 @@ bool conf_check_gateway(const struct conf *conf, unsigned check, struct conf_add
 
 /* "tcp", "exec"...: the key that makes a check one of that kind. */
 const char *conf_check_kind_name(enum conf_check_kind kind);
+
+/* Returns "MASTER", "BACKUP", "FAULT" or "STOP". */
+const char *conf_notify_state_name(enum conf_notify_when state);
+/* Returns true if the section is called in that state. */
+bool conf_notify_is_for(const struct conf_notify *notify, enum conf_notify_when state);
 
 /* Is there a check, a hook or a service, so that a checker is needed? */
 bool conf_needs_checker(const struct conf *conf);

@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: MIT
+vg_library(migrate SOURCES migrate.c standing.c LINK vg_conf vg_ipc vg_script vg_tool PkgConfig::SODIUM)

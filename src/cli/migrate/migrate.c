@@ -1,0 +1,325 @@
+// SPDX-License-Identifier: MIT
+/*
+ * `vipgossip migrate`: from keepalived to vipgossip and back, with the same commands on each host.
+ *
+ * Both programs take an address that a keepalived releases. So `prepare` stops the keepalived of a
+ * backup and leaves a watcher behind, which stops the keepalived of a master as soon as any other
+ * releases a VIP, well within VRRP's skew time. Until then a node is drained for the VIPs of other
+ * hosts, so that each VIP stays on its host and its connections survive.
+ */
+#include "migrate/command.h"
+
+#include "standing.h"
+
+#include "conf/key.h"
+#include "ipc/control.h"
+#include "script/script.h"
+#include "tool/client.h"
+#include "tool/facts.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <poll.h>
+#include <sodium.h>
+#include <spawn.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define WATCHER      "vipgossip-migrate.service"
+#define LOOK_MS      20
+#define IDLE_LOOK_MS 200
+#define READY_MS     90000 /* longer than the longest timeout of a check */
+#define TAKEOVER_MS  3000
+#define VRRP_ADVERTS 4 /* a keepalived that hears nobody is master after fewer intervals */
+#define MS_PER_S     1000
+
+#define RUN(self, ...) run(self, (const char *const[]){__VA_ARGS__, NULL})
+
+struct migration {
+    const char *socket;
+    FILE *in;
+    FILE *out;
+    FILE *err;
+    json_t *facts; /* the newest status; NULL: the daemon did not answer */
+    struct conf conf;
+};
+
+static bool run(const struct migration *self, const char *const *words)
+{
+    int status = -1;
+    pid_t pid;
+
+    (void)fflush(NULL);
+    const int error =
+        posix_spawnp(&pid, words[0], NULL, NULL, (char *const *)(uintptr_t)words, environ);
+    if (error != 0)
+        (void)fprintf(self->err, "vipgossip: cannot run %s: %s\n", words[0], strerror(error));
+    return error == 0 && waitpid(pid, &status, 0) == pid && status == 0;
+}
+
+static json_t *ask(const struct migration *self, const char *request)
+{
+    struct client_error error;
+    struct client client;
+    json_t *answer = NULL;
+
+    if (client_open(self->socket, request, false, &client, &error) < 0)
+        return NULL;
+    if (client_next(&client, &answer, &error) != 1)
+        answer = NULL;
+    client_close(&client);
+    return answer;
+}
+
+static bool look(struct migration *self)
+{
+    json_decref(self->facts);
+    self->facts = ask(self, CONTROL_STATUS);
+    return self->facts != NULL;
+}
+
+static bool await(struct migration *self, bool (*is_so)(const json_t *facts), int limit_ms)
+{
+    for (int waited_ms = 0; waited_ms < limit_ms; waited_ms += LOOK_MS) {
+        if (look(self) && is_so(self->facts))
+            return true;
+        (void)poll(NULL, 0, LOOK_MS);
+    }
+    return false;
+}
+
+/* Sends `order` for each VIP that keepalived does not have on this host. */
+static void order_for_others(const struct migration *self, const char *order)
+{
+    const json_t *vip;
+    size_t i;
+
+    json_array_foreach(json_object_get(self->facts, "vips"), i, vip)
+    {
+        char request[CONTROL_REQUEST_MAX];
+
+        (void)snprintf(request, sizeof(request), "%s %s", order, facts_text_or(vip, "name", ""));
+        if (!standing_is_taken_here(self->facts, vip) &&
+            (strcmp(order, CONTROL_UNDRAIN) == 0 || facts_text(vip, "holder") == NULL))
+            json_decref(ask(self, request));
+    }
+}
+
+static bool install_key(const struct migration *self)
+{
+    const char *path = self->conf.key_file;
+    char line[2 * CONF_KEY_TEXT] = "";
+    uint8_t key[CONF_KEY_BYTES];
+    bool ret = false;
+
+    if (access(path, F_OK) == 0)
+        return true;
+    if (isatty(fileno(self->in)) == 0 && fgets(line, sizeof(line), self->in) != NULL &&
+        conf_key_parse(line, strcspn(line, "\n"), key) == 0) {
+        const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+
+        ret = fd >= 0 && write(fd, line, strlen(line)) == (ssize_t)strlen(line) && fsync(fd) == 0;
+        if (!ret)
+            (void)fprintf(self->err, "vipgossip: cannot write %s: %s\n", path, strerror(errno));
+        if (fd >= 0)
+            (void)close(fd);
+    } else {
+        (void)fprintf(self->err,
+                      "vipgossip: %s does not exist.\nCreate one key for all hosts with 'vipgossip "
+                      "keygen cluster.key', and run 'vipgossip migrate prepare <cluster.key'.\n",
+                      path);
+    }
+    sodium_memzero(line, sizeof(line));
+    sodium_memzero(key, sizeof(key));
+    return ret;
+}
+
+static bool has_script_service(const struct migration *self)
+{
+    unsigned users = 0;
+
+    for (unsigned i = 0; i < self->conf.check_count; i++)
+        users += self->conf.checks[i].user.count;
+    for (unsigned i = 0; i < self->conf.notify_count; i++)
+        users += self->conf.notifies[i].user.count;
+    if (users == 0 || access(SCRIPT_SOCKET, F_OK) == 0)
+        return true;
+    (void)fprintf(self->err,
+                  "vipgossip: the configuration has scripts with a user.\nRun '" SCRIPT_ENABLE
+                  "', or remove the user lines if the scripts need no privileges.\n");
+    return false;
+}
+
+static bool start_watcher(const struct migration *self)
+{
+    char program[PATH_MAX] = "";
+
+    return RUN(self, "systemctl", "--quiet", "is-active", WATCHER) ||
+           (readlink("/proc/self/exe", program, sizeof(program) - 1) > 0 &&
+            RUN(self, "systemd-run", "--quiet", "--collect", "--unit", WATCHER, program, "migrate",
+                "watch"));
+}
+
+static bool is_placed(const json_t *facts)
+{
+    return standing_is_taken(facts) || standing_is_served(facts);
+}
+
+static bool prepare(struct migration *self)
+{
+    if (!has_script_service(self) || !install_key(self) ||
+        !RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd"))
+        return false;
+    if (!await(self, standing_is_ready, READY_MS)) {
+        (void)fprintf(self->err, "vipgossip: vipgossipd is not ready, and keepalived still "
+                                 "runs.\nSee 'vipgossip doctor'.\n");
+        return false;
+    }
+    (void)await(self, is_placed, TAKEOVER_MS); /* a foreign address shows with the first probe */
+    const bool is_master = standing_is_taken_here(self->facts, NULL);
+    if (!RUN(self, "systemctl", "--quiet", "disable", "keepalived") ||
+        (!is_master && !RUN(self, "systemctl", "stop", "keepalived")))
+        return false;
+    order_for_others(self, CONTROL_DRAIN);
+    if (!start_watcher(self)) {
+        order_for_others(self, CONTROL_UNDRAIN);
+        return false;
+    }
+    (void)fprintf(self->out,
+                  "vipgossipd runs; keepalived %s.\nWhen every host is prepared, run 'vipgossip "
+                  "migrate finish' on each.\n",
+                  is_master ? "still serves on this host" : "was a backup here and has stopped");
+    return true;
+}
+
+static bool watch(struct migration *self)
+{
+    json_t *before = NULL;
+
+    for (;;) {
+        if (look(self) && standing_is_ready(self->facts)) {
+            if (standing_has_released(before, self->facts))
+                (void)RUN(self, "systemctl", "stop", "--no-block", "keepalived");
+            if (!standing_is_taken(self->facts))
+                break;
+            json_decref(before);
+            before = json_incref(self->facts);
+        }
+        (void)poll(NULL, 0, standing_is_taken_here(self->facts, NULL) ? LOOK_MS : IDLE_LOOK_MS);
+    }
+    json_decref(before);
+    (void)await(self, standing_is_served, TAKEOVER_MS);
+    order_for_others(self, CONTROL_UNDRAIN);
+    return true;
+}
+
+static bool is_complete(const json_t *facts)
+{
+    return !standing_is_taken(facts) && standing_is_served(facts);
+}
+
+static bool finish(struct migration *self)
+{
+    if (!look(self) || !standing_is_ready(self->facts)) {
+        (void)fprintf(self->err, "vipgossip: vipgossipd is not ready.\nRun 'vipgossip migrate "
+                                 "prepare' first.\n");
+        return false;
+    }
+    if (!standing_allows_finish(self->facts, self->err))
+        return false;
+    if (standing_is_taken(self->facts) && !standing_is_taken_here(self->facts, NULL)) {
+        (void)fprintf(self->out, "This host is done. keepalived still serves on another host: run "
+                                 "'vipgossip migrate finish' there.\n");
+        return true;
+    }
+    if (!RUN(self, "systemctl", "--quiet", "disable", "--now", "keepalived"))
+        return false;
+    (void)await(self, is_complete, TAKEOVER_MS);
+    order_for_others(self, CONTROL_UNDRAIN); /* a reboot may have ended the watcher */
+    if (!await(self, is_complete, TAKEOVER_MS)) {
+        (void)fprintf(self->err, "vipgossip: keepalived has stopped, but the cluster does not hold "
+                                 "every VIP.\nSee 'vipgossip status'.\n");
+        return false;
+    }
+    (void)fprintf(self->out, "keepalived has stopped, and vipgossip serves every VIP.\n");
+    return true;
+}
+
+/* Beside a holder, keepalived's scripts and its MAC address would collide with ours. */
+static bool can_overlap(const struct conf *conf)
+{
+    for (unsigned i = 0; i < conf->vip_count; i++) {
+        if (conf->vips[i].services.count > 0 || conf->vips[i].has_mac)
+            return false;
+    }
+    return conf->notify_count == 0;
+}
+
+static bool back(struct migration *self)
+{
+    const int interval_ms = (int)(self->conf.interval_ns / (UINT64_C(1000) * MS_PER_S));
+    const bool is_last =
+        look(self) && !standing_has_peer(self->facts) && !standing_is_taken(self->facts);
+
+    if (RUN(self, "systemctl", "--quiet", "is-active", WATCHER)) {
+        (void)RUN(self, "systemctl", "stop", WATCHER);
+        order_for_others(self, CONTROL_UNDRAIN);
+    }
+    if (is_last && can_overlap(&self->conf)) {
+        if (!RUN(self, "systemctl", "start", "keepalived"))
+            return false;
+        (void)poll(NULL, 0,
+                   VRRP_ADVERTS * (interval_ms > MS_PER_S ? interval_ms : MS_PER_S) + MS_PER_S);
+    }
+    if (!RUN(self, "systemctl", "--quiet", "disable", "--now", "vipgossipd") ||
+        (is_last && !RUN(self, "systemctl", "--quiet", "enable", "--now", "keepalived")))
+        return false;
+    (void)fprintf(self->out,
+                  "vipgossipd has stopped%s.\nWhen it has stopped on every host, run 'systemctl "
+                  "enable --now keepalived' on each.\n",
+                  is_last ? ", and keepalived takes over on this host" : "");
+    return true;
+}
+
+static int run_step(const struct invocation *invocation, bool (*step)(struct migration *self))
+{
+    struct migration *self = calloc(1, sizeof(*self));
+    struct conf_error error;
+    bool is_done = false;
+
+    if (self == NULL)
+        return TOOL_REFUSED;
+    self->in = invocation->streams.in;
+    self->out = invocation->streams.out;
+    self->err = invocation->streams.err;
+    self->socket = invocation->socket_is_given ? invocation->socket : self->conf.control_socket;
+    if (conf_read_file(CONF_FILE_DEFAULT, NULL, &self->conf, &error) == 0)
+        is_done = step(self);
+    else
+        (void)fprintf(self->err,
+                      "vipgossip: %s\nTo create it, run 'vipgossip import >" CONF_FILE_DEFAULT
+                      "'.\n",
+                      error.text);
+    json_decref(self->facts);
+    free(self);
+    return is_done ? TOOL_DONE : TOOL_REFUSED;
+}
+
+int migrate_command(const struct invocation *invocation)
+{
+    static const struct {
+        const char *name;
+        bool (*run)(struct migration *self);
+    } steps[] = {{"prepare", prepare}, {"watch", watch}, {"finish", finish}, {"back", back}};
+
+    for (size_t i = 0; invocation->operand != NULL && i < sizeof(steps) / sizeof(steps[0]); i++) {
+        if (strcmp(steps[i].name, invocation->operand) == 0)
+            return run_step(invocation, steps[i].run);
+    }
+    (void)fprintf(invocation->streams.err,
+                  "vipgossip: usage: vipgossip migrate prepare|finish|back\n");
+    return TOOL_USAGE;
+}

@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: MIT
+/* command: `vipgossip scripts`. */
+#ifndef SCRIPTS_COMMAND_H
+#define SCRIPTS_COMMAND_H
+
+#include "tool/tool.h"
+
+/* Serves the listening socket on standard input. Returns an exit code, and only after an error. */
+int scripts_command(const struct invocation *invocation);
+
+#endif

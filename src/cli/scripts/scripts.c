@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: MIT
+/*
+ * `vipgossip scripts`: runs the checks and notify programs that have a `user`, on behalf of the
+ * unprivileged daemon (script/script.h). It runs as root and trusts only the configuration file: a
+ * request chooses among the commands there, and passes no descriptor, input or search path.
+ */
+#include "scripts/command.h"
+
+#include "script/script.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <grp.h>
+#include <poll.h>
+#include <pwd.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/pidfd.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define REQUESTS_MAX    64 /* at a time: every check, and room for those that are being killed */
+#define REQUEST_WAIT_MS 5000
+#define EXIT_SIGNALED   128 /* plus the signal, as in a shell */
+
+struct server {
+    const char *path; /* of the configuration */
+    FILE *log;
+    struct conf conf; /* as it was when the service started */
+};
+
+/* Whoever can write the file can run anything as root. */
+static bool load(struct server *server)
+{
+    struct conf_error error;
+    struct stat status;
+
+    if (stat(server->path, &status) == 0 &&
+        (status.st_uid != geteuid() || (status.st_mode & (S_IWGRP | S_IWOTH)) != 0)) {
+        (void)fprintf(server->log,
+                      "vipgossip: %s must be writable by root only; run 'chown root %s; chmod go-w "
+                      "%s'\n",
+                      server->path, server->path, server->path);
+        return false;
+    }
+    if (conf_read_file(server->path, NULL, &server->conf, &error) == 0)
+        return true;
+    (void)fprintf(server->log, "vipgossip: %s\n", error.text);
+    return false;
+}
+
+static bool become_user(const char *name)
+{
+    const struct passwd *user = getpwnam(name);
+
+    return user != NULL && initgroups(name, user->pw_gid) == 0 && setgid(user->pw_gid) == 0 &&
+           setuid(user->pw_uid) == 0;
+}
+
+/* Standard output is discarded, because a check may print every second; errors go to the log. */
+static _Noreturn void become_program(const struct script_request *request, FILE *log)
+{
+    const int null = open("/dev/null", O_RDWR | O_CLOEXEC);
+
+    (void)setsid();
+    (void)clearenv();
+    (void)setenv("PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", 1);
+    (void)setenv("VIPGOSSIP_NODE", request->node, 1);
+    if (!become_user(request->user)) {
+        (void)fprintf(log, "vipgossip: cannot switch to user %s\n", request->user);
+        _exit(SCRIPT_NOT_RUN);
+    }
+    /* Like keepalived, execvp() hands a script without #! to the shell. */
+    if (null >= 0 && dup2(null, STDIN_FILENO) >= 0 && dup2(null, STDOUT_FILENO) >= 0)
+        (void)execvp(request->arguments[0], (char *const *)(uintptr_t)request->arguments);
+    (void)fprintf(log, "vipgossip: cannot run %s: %s\n", request->arguments[0], strerror(errno));
+    _exit(SCRIPT_NOT_RUN);
+}
+
+/* Runs the program until it ends or the client hangs up. Returns its exit code. */
+static uint8_t run(const struct script_request *request, int client, FILE *log)
+{
+    const pid_t pid = fork();
+    int status = 0;
+
+    if (pid == 0)
+        become_program(request, log);
+    if (pid < 0)
+        return SCRIPT_NOT_RUN;
+    struct pollfd ends[] = {{.fd = pidfd_open(pid, 0), .events = POLLIN}, {.fd = client}};
+    if (ends[0].fd < 0 || poll(ends, 2, -1) < 0 || ends[0].revents == 0) {
+        (void)kill(pid, SIGKILL); /* it may not have its own process group yet */
+        (void)kill(-pid, SIGKILL);
+    }
+    if (waitpid(pid, &status, 0) != pid)
+        return SCRIPT_NOT_RUN;
+    return (uint8_t)(WIFEXITED(status) ? WEXITSTATUS(status) : EXIT_SIGNALED + WTERMSIG(status));
+}
+
+/* Runs in a child. The daemon may have either version of an edited file, so both are allowed. */
+static void serve(struct server *server, int client)
+{
+    char bytes[SCRIPT_REQUEST_BYTES];
+    struct script_request request;
+    uint8_t code = SCRIPT_NOT_RUN;
+
+    (void)poll(&(struct pollfd){.fd = client, .events = POLLIN}, 1, REQUEST_WAIT_MS);
+    const ssize_t length = recv(client, bytes, sizeof(bytes), MSG_DONTWAIT | MSG_TRUNC);
+    if (length <= 0)
+        return;
+    if (script_decode(bytes, (size_t)length, &request) &&
+        (script_is_listed(&server->conf, &request) ||
+         (load(server) && script_is_listed(&server->conf, &request))))
+        code = run(&request, client, server->log);
+    else
+        (void)fprintf(server->log, "vipgossip: refused a command that %s does not list\n",
+                      server->path);
+    (void)send(client, &code, sizeof(code), MSG_NOSIGNAL);
+}
+
+static int accept_all(struct server *server)
+{
+    unsigned running = 0;
+
+    for (;;) {
+        const int client = accept4(STDIN_FILENO, NULL, NULL, SOCK_CLOEXEC);
+
+        if (client < 0 && errno != EINTR && errno != ECONNABORTED)
+            break;
+        while (running > 0 && waitpid(-1, NULL, running < REQUESTS_MAX ? WNOHANG : 0) > 0)
+            running--;
+        if (client < 0)
+            continue;
+        const pid_t pid = fork();
+        if (pid == 0) {
+            (void)dup2(client, STDIN_FILENO); /* closes the listening socket */
+            serve(server, client);
+            _exit(0);
+        }
+        running += pid > 0 ? 1 : 0;
+        (void)close(client);
+    }
+    (void)fprintf(server->log, "vipgossip: cannot accept a request: %s\n", strerror(errno));
+    return TOOL_REFUSED;
+}
+
+int scripts_command(const struct invocation *invocation)
+{
+    int is_listening = 0;
+    socklen_t size = sizeof(is_listening);
+
+    if (getsockopt(STDIN_FILENO, SOL_SOCKET, SO_ACCEPTCONN, &is_listening, &size) < 0 ||
+        is_listening == 0) {
+        (void)fprintf(invocation->streams.err,
+                      "vipgossip: systemd starts this command; run '" SCRIPT_ENABLE "'\n");
+        return TOOL_USAGE;
+    }
+    struct server *server = calloc(1, sizeof(*server));
+    if (server == NULL)
+        return TOOL_REFUSED;
+    server->path = invocation->config != NULL ? invocation->config : CONF_FILE_DEFAULT;
+    server->log = invocation->streams.err;
+    (void)load(server); /* after a failure the list is empty, and each request tries again */
+    (void)fcntl(STDIN_FILENO, F_SETFL, 0); /* systemd's socket does not block */
+    const int code = accept_all(server);
+    free(server);
+    return code;
+}

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: MIT
+#include "notifier.h"
+
+#include "core/view.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define PRIORITY_OWNER 255 /* weights take a priority up to one below, as in keepalived */
+
+/* Returns a bit per VIP that moves together with `vip`, itself included. */
+static uint32_t group_of(const struct conf *conf, uint8_t vip)
+{
+    const char *group = conf->vips[vip].group;
+    uint32_t ret = UINT32_C(1) << vip;
+
+    for (uint8_t i = 0; i < conf->vip_count && group[0] != '\0'; i++)
+        ret |= (uint32_t)(strcmp(conf->vips[i].group, group) == 0) << i;
+    return ret;
+}
+
+static enum check_state state_of(const struct engine *engine, uint8_t check, uint32_t vips)
+{
+    const struct conf_check *section = &engine->conf.checks[check];
+    struct check_view view;
+
+    core_view_check(engine->core, check, engine->now, &view);
+    return section->vips == 0 || (section->vips & vips) != 0 ? view.state : CHECK_OK;
+}
+
+static uint8_t priority_of(const struct engine *engine, uint8_t vip)
+{
+    const int own = engine->core_config.vips[vip].priority;
+    int sum = own;
+
+    for (uint8_t i = 0; i < engine->conf.check_count; i++) {
+        if (state_of(engine, i, UINT32_C(1) << vip) == CHECK_FAILED)
+            sum += engine->conf.checks[i].weight;
+    }
+    return (uint8_t)(sum < 1 ? 1 : sum > own && sum >= PRIORITY_OWNER ? PRIORITY_OWNER - 1 : sum);
+}
+
+static void tell(struct engine *engine, uint8_t vip, enum conf_notify_when state)
+{
+    const struct conf_vip *section = &engine->conf.vips[vip];
+
+    for (uint8_t i = 0; i < section->notify_count; i++) {
+        struct ipc_news *news =
+            conf_notify_is_for(&engine->conf.notifies[section->notify_first + i], state)
+                ? calloc(1, ipc_news_size(0))
+                : NULL;
+
+        if (news == NULL)
+            continue;
+        news->event = IPC_NEWS_NOTIFY;
+        news->notify = (struct ipc_notify){
+            .section = i, .state = (uint8_t)state, .priority = priority_of(engine, vip)};
+        ipc_text_set(news->vip, sizeof news->vip, section->name);
+        checker_link_tell(&engine->checker, news);
+    }
+}
+
+static void add_fitness(const struct engine *engine, uint8_t vip, struct vrrp_facts *facts)
+{
+    const uint32_t group = group_of(&engine->conf, vip);
+
+    for (uint8_t i = 0; i < engine->conf.check_count; i++) {
+        const struct conf_check *check = &engine->conf.checks[i];
+        const enum check_state state = state_of(engine, i, group);
+
+        facts->is_undecided |= state == CHECK_UNKNOWN;
+        facts->is_faulty |= state == CHECK_FAILED && check->weight == 0 && !check->role;
+    }
+    for (uint8_t i = 0; i < engine->conf.vip_count; i++) {
+        const unsigned reason = engine->links[i].reason;
+
+        facts->is_faulty |= (group >> i & 1) != 0 && reason != 0 && reason != IPC_LINK_UP;
+    }
+}
+
+static struct vrrp_facts facts_of(const struct engine *engine, uint8_t vip)
+{
+    const struct conf_vip *section = &engine->conf.vips[vip];
+    struct vip_view view;
+    struct node_view self;
+
+    core_view_vip(engine->core, vip, engine->now, &view);
+    core_view_node(engine->core, engine->core_config.self, engine->now, &self);
+    struct vrrp_facts ret = {
+        .holds = view.state == VIP_HOLDING || view.state == VIP_RELEASING,
+        .is_undecided = core_is_starting(engine->core) ||
+                        (self.record != NULL && (self.record->flags & RECORD_LEAVING) != 0),
+        .is_faulty = view.state == VIP_FAULT,
+        .is_foreign = core_view_taken(engine->core, vip) != 0 ||
+                      (view.state == VIP_FAULT && view.in_conflict),
+    };
+    add_fitness(engine, vip, &ret);
+    for (uint8_t i = 0; i < section->notify_count; i++)
+        ret.has_stop |=
+            conf_notify_is_for(&engine->conf.notifies[section->notify_first + i], CONF_NOTIFY_STOP);
+    return ret;
+}
+
+void notifier_step(struct engine *engine)
+{
+    for (uint8_t vip = 0; vip < engine->conf.vip_count && !engine->ending; vip++) {
+        struct vrrp_state *state = &engine->vrrp_states[vip];
+        const uint32_t id = engine->core_config.vips[vip].id;
+        enum conf_notify_when next;
+
+        if (state->vip != id || engine->conf.vips[vip].notify_count == 0)
+            *state = (struct vrrp_state){.vip = id};
+        if (engine->conf.vips[vip].notify_count == 0)
+            continue;
+        const struct vrrp_facts facts = facts_of(engine, vip);
+        while ((next = vrrp_state_next(state, &facts, engine->now)) != CONF_NOTIFY_NONE)
+            tell(engine, vip, next);
+    }
+}
+
+struct mono notifier_deadline(const struct engine *engine)
+{
+    struct mono ret = MONO_NEVER;
+
+    for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
+        if (engine->vrrp_states[vip].quiet_until.ns != 0)
+            ret = mono_min(ret, engine->vrrp_states[vip].quiet_until);
+    }
+    return ret;
+}
+
+void notifier_stop(struct engine *engine)
+{
+    for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
+        if (engine->vrrp_states[vip].told != CONF_NOTIFY_NONE)
+            tell(engine, vip, CONF_NOTIFY_STOP);
+    }
+}

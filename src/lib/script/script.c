@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: MIT
+#include "script/script.h"
+
+#include <string.h>
+
+#define DIGITS     "0123456789"
+#define NAME_BYTES "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz._:-" DIGITS
+
+static bool append(char *bytes, size_t *length, const char *text)
+{
+    const size_t size = strlen(text) + 1;
+
+    if (size > SCRIPT_REQUEST_BYTES - *length)
+        return false;
+    memcpy(bytes + *length, text, size);
+    *length += size;
+    return true;
+}
+
+size_t script_encode(const struct script_request *request, char ret[static SCRIPT_REQUEST_BYTES])
+{
+    size_t length = 0;
+    bool fits = append(ret, &length, request->user) && append(ret, &length, request->node);
+
+    for (unsigned i = 0; fits && request->arguments[i] != NULL; i++)
+        fits = append(ret, &length, request->arguments[i]);
+    return fits ? length : 0;
+}
+
+static bool consists_of(const char *text, const char *allowed, size_t length_max)
+{
+    const size_t length = strlen(text);
+
+    return length > 0 && length <= length_max && strspn(text, allowed) == length;
+}
+
+bool script_decode(const char *bytes, size_t length, struct script_request *ret)
+{
+    unsigned count = 0;
+
+    *ret = (struct script_request){0};
+    if (length == 0 || length > SCRIPT_REQUEST_BYTES || bytes[length - 1] != '\0')
+        return false;
+    for (size_t at = 0; at < length; at += strlen(bytes + at) + 1) {
+        if (ret->user == NULL)
+            ret->user = bytes + at;
+        else if (ret->node == NULL)
+            ret->node = bytes + at;
+        else if (count < SCRIPT_ARGUMENTS_MAX)
+            ret->arguments[count++] = bytes + at;
+        else
+            return false;
+    }
+    return count > 0 && consists_of(ret->node, NAME_BYTES, CONF_NAME_MAX);
+}
+
+/* Returns the arguments that follow the listed command, or NULL if the request is for another. */
+static const char *const *match(const struct conf *conf, const struct conf_words *user,
+                                const struct conf_words *command,
+                                const struct script_request *request)
+{
+    if (user->count == 0 || strcmp(conf_word(conf, user, 0), request->user) != 0)
+        return NULL;
+    for (unsigned i = 0; i < command->count; i++) {
+        if (request->arguments[i] == NULL ||
+            strcmp(conf_word(conf, command, i), request->arguments[i]) != 0)
+            return NULL;
+    }
+    return request->arguments + command->count;
+}
+
+static bool is_state_and_priority(const char *const *rest)
+{
+    bool is_state = false;
+
+    for (unsigned state = CONF_NOTIFY_MASTER; rest[0] != NULL && state <= CONF_NOTIFY_STOP; state++)
+        is_state |= strcmp(rest[0], conf_notify_state_name((enum conf_notify_when)state)) == 0;
+    return is_state && rest[1] != NULL && consists_of(rest[1], DIGITS, 3) && rest[2] == NULL;
+}
+
+bool script_is_listed(const struct conf *conf, const struct script_request *request)
+{
+    for (unsigned i = 0; i < conf->check_count; i++) {
+        const struct conf_check *check = &conf->checks[i];
+        const char *const *rest = match(conf, &check->user, &check->target, request);
+
+        if (rest != NULL && rest[0] == NULL)
+            return true;
+    }
+    for (unsigned i = 0; i < conf->notify_count; i++) {
+        const struct conf_notify *notify = &conf->notifies[i];
+        const char *const *rest = match(conf, &notify->user, &notify->exec, request);
+
+        if (rest != NULL &&
+            (notify->when > CONF_NOTIFY_STOP ? is_state_and_priority(rest) : rest[0] == NULL))
+            return true;
+    }
+    return false;
+}

@@ -7,7 +7,7 @@ import threading
 
 import pytest
 
-from lab import clouds, paths
+from lab import clouds, config, paths, systemd
 from lab.clouds import TOKEN, Aws, DigitalOcean, Hetzner
 from lab.cluster import Cluster
 
@@ -219,3 +219,26 @@ def test_a_former_holder_does_not_take_the_address_back(in_cloud, late):
     cluster.wait_until(lambda: "no longer holds web" in cluster["n1"].log_text(), "n1 has given up")
     cluster.wait_until(lambda: [action.server for action in cloud.actions] == expected,
                        "the address is at n2")
+
+
+@pytest.mark.skipif(systemd.missing() is not None or not paths.filtered(),
+                    reason="needs systemd-nspawn and a build without sanitizers")
+def test_the_installed_hook_takes_over_from_a_dead_node_under_the_systemd_unit(in_cloud):
+    cluster, cloud = in_cloud(Hetzner, 2)
+    machine = systemd.Machine(cluster["n2"].host)
+    cluster.closers.append(machine.close)
+    installed = next(path for prefix in ("usr/local", "usr") for path in
+                     machine.root.glob(f"{prefix}/libexec/vipgossip/vipgossip-cloud"))
+    hook = [f"/{installed.relative_to(machine.root)}", *command(cloud, cluster["n2"])[1:-1],
+            "/etc/vipgossip/token"]
+    machine.write("token", TOKEN, 0o644)
+    machine.write("cluster.key", cluster.key)
+    machine.write("vipgossip.conf", config.text(
+        {**cluster.config, "key_file": "/etc/vipgossip/cluster.key", "hook": hook}), 0o644)
+    cluster.start("n1")
+    machine.boot()
+    cluster.wait_alive("n1", "n2")
+    cluster.wait_until(lambda: cloud.owner(V4) == N1, "the address is at n1")
+    cluster["n1"].kill()
+    cluster.wait_until(lambda: f"web is assigned to {N2}" in machine.journal(), "n2 has moved it")
+    assert cloud.owner(V4) == N2

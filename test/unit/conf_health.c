@@ -145,8 +145,8 @@ static void test_what_is_wrong_with_a_check_is_said(void **state)
         {"tcp = \"a:1\" timeout = \"2m\"", "timeout: 2m is out of range, allowed is 10ms to 1m"},
         {"tcp = \"a:1\" shell = true",
          "shell: unknown key of a section check, allowed are docker, http, unix_socket, status, "
-         "contains, header, tcp, exec, process, interface, gateway, interval, timeout, rise, "
-         "fall, weight, role, vip"},
+         "contains, header, tcp, exec, user, process, interface, gateway, interval, timeout, "
+         "rise, rise_at_start, fall, weight, role, vip"},
         {"tcp = \"a:1\" role = yes weight = -5",
          "check: \"c\" has role and weight; a node without the role never holds, so remove one of "
          "them"},

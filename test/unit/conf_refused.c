@@ -217,11 +217,11 @@ static void test_unknown_keys_are_refused_with_what_was_meant(void **state)
          "f.conf:1: colour: unknown key, allowed are " TOP_KEYS},
         {"vip \"v\" { vrid = 1 }",
          "f.conf:1: vrid: unknown key of a section vip, allowed are address, interface, mode, "
-         "preempt, preempt_delay, fail_open, lease, kernel_lease, announce_refresh, "
+         "preempt, preempt_delay, fail_open, preempt_equal, lease, kernel_lease, announce_refresh, "
          "keep_connections, "
          "allow_two_servers, tickle, source, mac, route, service, service_stop_timeout, group, "
          "priority, nodes, "
-         "node"},
+         "node, notify"},
         {GOOD "vip \"w\" { address = 192.168.4.4\n node \"a\" {\n weight = 1 } }",
          "f.conf:7: weight: unknown key of a section node, it stands in a section check; allowed "
          "are priority"},

@@ -35,7 +35,8 @@ static const struct usage_case usage_cases[] = {
      TOOL_USAGE,
      "",
      "unknown command 'nothing'; there are status, events, follow, metrics, serve, drain, "
-     "undrain, doctor, report, reload, keygen, pubkey, decode, import and help"},
+     "undrain, doctor, report, reload, keygen, pubkey, decode, import, migrate, "
+     "scripts and help"},
     {{"--nothing"}, TOOL_USAGE, "", "unknown option '--nothing'"},
     {{"events", "--nothing"}, TOOL_USAGE, "", "unknown option '--nothing'"},
     {{"events", "-x"}, TOOL_USAGE, "", "unknown option '-x'"},

@@ -216,6 +216,8 @@ static void test_peers_are_told_which_direction_fails(void **state)
     expect(patient, doctor_peers, DOCTOR_FAIL, "another cluster name", "vipgossip status");
     answer(patient, TWO("\"state\": \"left\""));
     expect(patient, doctor_peers, DOCTOR_OK, "shut down cleanly", "");
+    answer(patient, TWO("\"state\": \"left\", \"crashed\": true"));
+    expect(patient, doctor_peers, DOCTOR_WARN, "ended without being stopped", "journalctl");
     answer(patient, TWO("\"state\": \"alive\", \"path\": \"direct\", \"loss_percent\": 20.0"));
     expect(patient, doctor_peers, DOCTOR_WARN, "20 % are lost", "ip -s link");
 }

@@ -64,6 +64,7 @@ static void test_a_duration_is_read_as_the_configuration_writes_it(void **state)
         {"s", -1},           {"10 s", -1},   {"10S", -1},      {"-1s", -1},
         {"1.5s", -1},        {"010s", -1},   {"10sx", -1},     {"1h", 3600000},
         {"9999999999s", -1}, {"25h", -1},    {"90sec", 90000}, {"1min", 60000},
+        {"1d", 86400000},    {"1w", -1},
     };
     (void)state;
 

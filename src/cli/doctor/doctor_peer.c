@@ -6,7 +6,7 @@
 #include "doctor.h"
 #include "tool/duration.h"
 #include "tool/facts.h"
-#include "tool/problems.h"
+#include "tool/peer.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -23,15 +23,6 @@ static void first_address(const struct doctor *doctor, const char *name,
     (void)snprintf(text, CONF_ADDRESS_TEXT, "%s", name);
     if (index >= 0)
         (void)conf_address_text(&doctor->conf.nodes[index].addresses[0], false, text);
-}
-
-/* A daemon of an earlier release only counts wrong MACs, which says something of the present as
- * long as the node was never heard. */
-static bool has_other_key(const json_t *node)
-{
-    if (json_object_get(node, "wrong_key_ms") == NULL)
-        return facts_is(node, "state", "unknown") && facts_number(node, "mac_failures") > 0;
-    return problems_has_other_key(node);
 }
 
 static void say_dead(const struct doctor *doctor, const json_t *node, struct doctor_line *line)
@@ -52,17 +43,15 @@ static void say_dead(const struct doctor *doctor, const json_t *node, struct doc
                   name, (unsigned)doctor->conf.port, address);
 }
 
-/* Which direction fails? A relayed record says whether its node hears this one. */
-static void say_half_heard(const struct doctor *doctor, const json_t *node, bool we_hear,
+static void say_half_heard(const struct doctor *doctor, const json_t *node, enum peer_path path,
                            struct doctor_line *line)
 {
     const char *name = facts_text_or(node, "name", "?");
-    const bool hears_us = facts_is_true(node, "hears_me");
     const unsigned port = doctor->conf.port;
     char address[CONF_ADDRESS_TEXT];
 
     first_address(doctor, name, address);
-    if (we_hear) {
+    if (path == PEER_PATH_INBOUND) {
         doctor_say(line, DOCTOR_FAIL,
                    "%s does not hear this node directly, though it is heard: UDP port %u is "
                    "blocked from here to %s",
@@ -70,7 +59,7 @@ static void say_half_heard(const struct doctor *doctor, const json_t *node, bool
         doctor_remedy(line,
                       "Let UDP port %u in on %s ('nft list ruleset', security group) and out here",
                       port, name);
-    } else if (hears_us) {
+    } else if (path == PEER_PATH_OUTBOUND) {
         doctor_say(line, DOCTOR_FAIL,
                    "%s hears this node, but is not heard directly: UDP port %u is blocked from %s "
                    "to here",
@@ -92,21 +81,24 @@ static void say_half_heard(const struct doctor *doctor, const json_t *node, bool
 static void look_at_peer(const struct doctor *doctor, const json_t *node, struct doctor_line *line)
 {
     const char *name = facts_text_or(node, "name", "?");
-    const char *path = facts_text_or(node, "path", "none");
+    const enum peer_state state = peer_state(node);
     const json_t *loss = json_object_get(node, "loss_percent");
 
-    if (has_other_key(node)) {
+    if (state == PEER_OTHER_KEY) {
         doctor_say(line, DOCTOR_FAIL, "%s sends what another key has signed", name);
         doctor_remedy(line, "Make key_file the same here and there: 'vipgossip status' says how");
-    } else if (problems_has_other_cluster(node)) {
+    } else if (state == PEER_OTHER_CLUSTER) {
         doctor_say(line, DOCTOR_FAIL, "%s has another cluster name", name);
         doctor_remedy(line, "Make cluster the same here and there: 'vipgossip status' says how");
-    } else if (facts_is(node, "state", "left")) {
+    } else if (state == PEER_CRASHED) {
+        doctor_say(line, DOCTOR_WARN, "%s ended without being stopped", name);
+        doctor_remedy(line, "Run 'journalctl -u vipgossipd' on %s, which says why", name);
+    } else if (state == PEER_LEFT) {
         doctor_say(line, DOCTOR_OK, "%s was shut down cleanly", name);
-    } else if (!facts_is(node, "state", "alive")) {
+    } else if (state != PEER_ALIVE) {
         say_dead(doctor, node, line);
-    } else if (strcmp(path, "direct") != 0 || facts_is_false(node, "hears_me")) {
-        say_half_heard(doctor, node, strcmp(path, "direct") == 0, line);
+    } else if (peer_path(node) != PEER_PATH_BOTH) {
+        say_half_heard(doctor, node, peer_path(node), line);
     } else if (json_is_number(loss) && json_number_value(loss) > LOSS_WORTH_A_WORD) {
         doctor_say(line, DOCTOR_WARN, "of the datagrams of %s %.0f %% are lost", name,
                    json_number_value(loss));

@@ -5,6 +5,7 @@
 #include "tool/client.h"
 #include "tool/duration.h"
 #include "tool/facts.h"
+#include "tool/peer.h"
 
 #include <inttypes.h>
 #include <stdbool.h>
@@ -119,7 +120,7 @@ static void print_facts(const json_t *facts, FILE *out)
         print_node(node, out);
         json_array_foreach(vips, j, vip)
         {
-            if (facts_is(node, "state", "alive") || facts_is(node, "state", "suspect"))
+            if (peer_is_live(node))
                 print_vip(node, vip, out);
         }
     }

@@ -2,6 +2,7 @@
 #include "problems_cause.h"
 
 #include "tool/facts.h"
+#include "tool/peer.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -17,24 +18,19 @@ struct silence {
     json_t *no_host;
 };
 
-static bool is_silent(const json_t *node)
-{
-    return facts_is(node, "state", "dead") || facts_is(node, "state", "unknown");
-}
-
 static void note(struct silence *silence, const json_t *node)
 {
     json_t *name = json_object_get(node, "name");
 
-    if (problems_has_other_key(node))
+    if (peer_state(node) == PEER_OTHER_KEY)
         (void)json_array_append(silence->wrong_key, name);
-    if (problems_has_other_cluster(node))
+    if (peer_state(node) == PEER_OTHER_CLUSTER)
         (void)json_array_append(silence->other_cluster, name);
     if (facts_is(node, "state", "left"))
         return;
     silence->count++;
     (void)json_array_append(silence->names, name);
-    if (!is_silent(node))
+    if (!peer_is_silent(node))
         return;
     silence->silent++;
     if (facts_is(node, "refusal", "port closed"))

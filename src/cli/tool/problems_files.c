@@ -6,38 +6,10 @@
  */
 #include "problems_view.h"
 #include "tool/facts.h"
+#include "tool/peer.h"
 
 #include <stdio.h>
 #include <string.h>
-
-/* Datagrams that do not fit come with each heartbeat, so a sign that is older is history. */
-#define RECENT_MS 60000
-
-static bool is_recent(const json_t *node, const char *key)
-{
-    const int64_t age_ms = facts_number(node, key);
-    const int64_t heard_ms = facts_number(node, "last_heard_ms");
-
-    /* What a node said before it was heard last is mended. */
-    return age_ms >= 0 && age_ms < RECENT_MS && (heard_ms < 0 || age_ms < heard_ms);
-}
-
-static bool is_live(const json_t *node)
-{
-    return facts_is(node, "state", "alive") || facts_is(node, "state", "suspect");
-}
-
-bool problems_has_other_key(const json_t *node)
-{
-    return !is_live(node) && is_recent(node, "wrong_key_ms") &&
-           (!is_recent(node, "other_cluster_ms") ||
-            facts_number(node, "wrong_key_ms") <= facts_number(node, "other_cluster_ms"));
-}
-
-bool problems_has_other_cluster(const json_t *node)
-{
-    return !is_live(node) && is_recent(node, "other_cluster_ms") && !problems_has_other_key(node);
-}
 
 /* Nodes that live and have the same configuration as `hash`; those that do not live say nothing of
  * the present. */
@@ -49,7 +21,8 @@ static json_t *camp_of(const struct view *view, const char *hash)
 
     json_array_foreach(json_object_get(view->facts, "nodes"), i, node)
     {
-        if ((facts_is_true(node, "self") || is_live(node)) && facts_is(node, "config_hash", hash))
+        if ((facts_is_true(node, "self") || peer_is_live(node)) &&
+            facts_is(node, "config_hash", hash))
             (void)json_array_append(names, json_object_get(node, "name"));
     }
     return names;
@@ -138,7 +111,7 @@ static bool misses_a_node(const struct view *view)
 {
     const int64_t age_ms = facts_number(view->facts, "stranger_ms");
 
-    return age_ms >= 0 && age_ms < RECENT_MS;
+    return age_ms >= 0 && age_ms < PEER_RECENT_MS;
 }
 
 void problems_find_files(const struct view *view)
@@ -152,7 +125,8 @@ void problems_find_files(const struct view *view)
 
     json_array_foreach(json_object_get(view->facts, "nodes"), i, node)
     {
-        if (!facts_is_true(node, "self") && is_live(node) && facts_is(node, "config", "differs"))
+        if (!facts_is_true(node, "self") && peer_is_live(node) &&
+            facts_is(node, "config", "differs"))
             (void)json_array_append(others, json_object_get(node, "name"));
     }
     if (best_other != NULL && misses_a_node(view) && (best == NULL || !is_in(best, view->self)))

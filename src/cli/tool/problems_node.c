@@ -5,19 +5,9 @@
 #include "problems_view.h"
 #include "tool/duration.h"
 #include "tool/facts.h"
+#include "tool/peer.h"
 
 #include <string.h>
-
-static bool is_live(const json_t *node)
-{
-    return facts_is(node, "state", "alive") || facts_is(node, "state", "suspect");
-}
-
-/* A shutdown is no problem, and neither are other files of a node that somebody has shut down. */
-static bool is_silent(const json_t *node)
-{
-    return facts_is(node, "state", "dead") || facts_is(node, "state", "unknown");
-}
 
 /* This node and those that it hears: they have one key and one name of the cluster. */
 static size_t count_live(const struct view *view)
@@ -28,23 +18,21 @@ static size_t count_live(const struct view *view)
 
     json_array_foreach(json_object_get(view->facts, "nodes"), i, node)
     {
-        if (!facts_is_true(node, "self") && is_live(node))
+        if (!facts_is_true(node, "self") && peer_is_live(node))
             count++;
     }
     return count;
 }
 
 /* A node with other files, which does not take part therefore. Only a majority hands out its own:
- * else this node may be the odd one. True if it was said. */
-static bool judge_strange(const struct view *view, const json_t *node)
+ * else this node may be the odd one. */
+static void judge_strange(const struct view *view, const json_t *node)
 {
     const char *name = facts_text_or(node, "name", "?");
-    const bool is_key = problems_has_other_key(node);
+    const bool is_key = peer_state(node) == PEER_OTHER_KEY;
     const struct copy copy = {
         .from = view->self, .to = name, .is_key = is_key, .then = "systemctl restart vipgossipd"};
 
-    if (!is_key && !problems_has_other_cluster(node))
-        return false;
     if (problems_is_majority(view, count_live(view)))
         problems_add(view, STATUS_WARNING,
                      "node %s has another cluster %s than %s, so it takes part in nothing: %s",
@@ -60,7 +48,6 @@ static bool judge_strange(const struct view *view, const json_t *node)
             "the cluster names of %s and %s differ: compare `cluster` in vipgossip.conf on both, "
             "correct the wrong one, and type 'systemctl restart vipgossipd' there",
             view->self, name);
-    return true;
 }
 
 /* What came back in place of an answer says where to look. */
@@ -106,24 +93,25 @@ static void judge_silence(const struct view *view, const json_t *node)
 {
     const char *name = facts_text_or(node, "name", "?");
     const struct duration_text heard = duration_from_ms(facts_number(node, "last_heard_ms"));
+    const enum peer_state state = peer_state(node);
 
     if (view->mute || view->cut_off[0] != '\0')
         return;
-    if (facts_is(node, "state", "suspect"))
+    if (state == PEER_SUSPECT)
         problems_add(
             view, STATUS_WARNING,
             "node %s is suspect, last heard %s ago: if it stays so, look at its load ('uptime' on "
             "%s) and at the network to it",
             name, heard.text, name);
-    else if (judge_strange(view, node))
-        return;
-    else if (facts_is_true(node, "crashed"))
+    else if (state == PEER_OTHER_KEY || state == PEER_OTHER_CLUSTER)
+        judge_strange(view, node);
+    else if (state == PEER_CRASHED)
         problems_add(
             view, STATUS_WARNING,
             "node %s ended %s ago without being stopped: type 'systemctl restart vipgossipd' on "
             "%s; 'journalctl -u vipgossipd' there says why it ended",
             name, heard.text, name);
-    else if (is_silent(node) && !(facts_is(node, "state", "unknown") && view->starting))
+    else if (state == PEER_DEAD || (state == PEER_NEVER_HEARD && !view->starting))
         judge_dead(view, node);
 }
 
@@ -180,7 +168,7 @@ static bool hears_nobody(const struct view *view, const json_t *node)
     json_array_foreach(json_object_get(view->facts, "nodes"), i, other)
     {
         if (!json_equal(json_object_get(other, "name"), json_object_get(node, "name")) &&
-            (facts_is_true(other, "self") || is_live(other)))
+            (facts_is_true(other, "self") || peer_is_live(other)))
             count++;
     }
     return count > 1 && json_array_size(unheard) >= count;
@@ -204,7 +192,7 @@ static void judge_path(const struct view *view, const json_t *node)
                      "node %s is heard by %s only through %s: type 'vipgossip doctor' on %s, which "
                      "says where the network or a firewall drops UDP between the two",
                      name, view->self, path + sizeof(relayed) - 1, view->self);
-    else if (facts_is_false(node, "hears_me") && !view->starting && !view->mute)
+    else if (peer_path(node) == PEER_PATH_INBOUND && !view->starting && !view->mute)
         problems_add(view, STATUS_WARNING,
                      "node %s does not hear %s directly: type 'vipgossip doctor' on %s, which says "
                      "where the network or a firewall drops UDP between the two",
@@ -231,7 +219,7 @@ void problems_find_node(const struct view *view, const json_t *node)
     if (facts_is_true(node, "self") || facts_is_true(node, "doubled"))
         return;
     judge_silence(view, node);
-    if (!is_live(node))
+    if (!peer_is_live(node))
         return;
     judge_fitness(view, node);
     if (!facts_is(node, "config", "differs"))

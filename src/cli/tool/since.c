@@ -1,24 +1,23 @@
 // SPDX-License-Identifier: MIT
 #include "tool/since.h"
 
+#include "common/span.h"
+
+#include <ctype.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
+/* Leading zeros are allowed here, as in the times and dates: "05m". */
 static int64_t parse_span_ms(const char *text)
 {
-    static const struct {
-        const char *word;
-        int64_t seconds;
-    } units[] = {{"s", 1}, {"m", 60}, {"min", 60}, {"h", 3600}, {"d", 86400}, {"w", 604800}};
-    const size_t digits = strspn(text, "0123456789");
+    while (text[0] == '0' && isdigit((unsigned char)text[1]))
+        text++;
+    const int64_t ms = span_parse_ms(text);
 
-    for (size_t i = 0; digits > 0 && digits < 8 && i < sizeof(units) / sizeof(units[0]); i++)
-        if (strcmp(text + digits, units[i].word) == 0)
-            return strtol(text, NULL, 10) * units[i].seconds * 1000;
-    return -1;
+    return ms != SPAN_TOO_LONG ? ms : -1;
 }
 
 /* The rest of a time behind its seconds: ".123", and then nothing, "Z" or "+01:00". False: it is

@@ -12,16 +12,6 @@
 
 #define DIGITS_MAX 9 /* of a number: more are out of every range, and cannot overflow */
 
-/* The units of a duration: first those that messages use, the longest first. */
-static const struct {
-    const char *word;
-    uint64_t ns;
-} units[] = {{"m", NS_PER_M},   {"s", NS_PER_S},   {"ms", NS_PER_MS},
-             {"min", NS_PER_M}, {"sec", NS_PER_S}, {"h", 60 * NS_PER_M}};
-
-#define UNIT_COUNT       (sizeof(units) / sizeof(units[0]))
-#define UNIT_COUNT_SHOWN 3
-
 static size_t digits_parse(const char *text, uint64_t *ret);
 static void duration_text(uint64_t ns, char *text, size_t size);
 static int address_parse(const struct conf_place *place, const char *text,
@@ -98,22 +88,19 @@ int conf_value_duration(const struct conf_place *place, const char *text, struct
     duration_text(range.max, max, sizeof(max));
     uint64_t number = 0;
     size_t length = digits_parse(text, &number);
-    size_t unit = 0;
-    while (unit < UNIT_COUNT && strcmp(text + length, units[unit].word) != 0)
-        unit++;
+    int64_t ms = span_parse_ms(text);
     if (length > 0 && text[length] == '\0')
         return conf_fail(place,
                          "\"%.32s\" has no unit: write %.32sms or %.32ss, allowed is %s to %s",
                          text, text, text, min, max);
-    if (length == 0 || unit == UNIT_COUNT)
+    if (ms < 0)
         return conf_fail(place,
                          "\"%.64s\" is no duration (a whole number and ms, s, m or h, no blank), "
                          "allowed is %s to %s",
                          text, min, max);
-    if (length > DIGITS_MAX || number * units[unit].ns < range.min ||
-        number * units[unit].ns > range.max)
+    if ((uint64_t)ms > range.max / NS_PER_MS || (uint64_t)ms * NS_PER_MS < range.min)
         return conf_fail(place, "%.64s is out of range, allowed is %s to %s", text, min, max);
-    *ret = number * units[unit].ns;
+    *ret = (uint64_t)ms * NS_PER_MS;
     return 0;
 }
 
@@ -199,10 +186,12 @@ static size_t digits_parse(const char *text, uint64_t *ret)
 
 static void duration_text(uint64_t ns, char *text, size_t size)
 {
-    size_t unit = 0;
-    while (unit < UNIT_COUNT_SHOWN - 1 && (ns == 0 || ns % units[unit].ns != 0))
-        unit++;
-    (void)snprintf(text, size, "%" PRIu64 "%s", ns / units[unit].ns, units[unit].word);
+    if (ns != 0 && ns % NS_PER_M == 0)
+        (void)snprintf(text, size, "%" PRIu64 "m", ns / NS_PER_M);
+    else if (ns != 0 && ns % NS_PER_S == 0)
+        (void)snprintf(text, size, "%" PRIu64 "s", ns / NS_PER_S);
+    else
+        (void)snprintf(text, size, "%" PRIu64 "ms", ns / NS_PER_MS);
 }
 
 /* As keepalived has it ("192.168.4.3/24 dev eth0"), or several in one string. */

@@ -39,9 +39,4 @@ void problems_deinit(struct problems *problems);
 /* Does this entry of `checks` only say that the role is not on this node? That is no problem. */
 bool problems_is_idle_role(const json_t *check);
 
-/* Is this one of `nodes` unheard because it sends with another key, or as a node of another
- * cluster? That is about the present, so at most one of the two is true. */
-bool problems_has_other_key(const json_t *node);
-bool problems_has_other_cluster(const json_t *node);
-
 #endif

@@ -15,4 +15,12 @@
 /* A process that was killed ends at once, unless a disk holds it. */
 #define KILLED_WAIT_MS 500
 
+#define SPAN_TOO_LONG INT64_MAX
+
+/*
+ * Parses a duration: a whole number without a leading 0, and then ms, s, sec, m, min, h, d or w.
+ * Returns milliseconds, SPAN_TOO_LONG for more than nine digits, or -1 if `text` is no duration.
+ */
+int64_t span_parse_ms(const char *text);
+
 #endif

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: MIT
+#include "common/span.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define DIGITS_MAX 9 /* so many weeks do not overflow */
+
+int64_t span_parse_ms(const char *text)
+{
+    static const struct {
+        const char *word;
+        int64_t ms;
+    } units[] = {{"ms", 1},      {"s", 1000},    {"sec", 1000},   {"m", 60000},
+                 {"min", 60000}, {"h", 3600000}, {"d", 86400000}, {"w", 604800000}};
+    const size_t digits = strspn(text, "0123456789");
+
+    if (digits == 0 || (text[0] == '0' && digits > 1))
+        return -1;
+    for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++)
+        if (strcmp(text + digits, units[i].word) == 0)
+            return digits > DIGITS_MAX ? SPAN_TOO_LONG : strtol(text, NULL, 10) * units[i].ms;
+    return -1;
+}

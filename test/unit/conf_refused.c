@@ -227,10 +227,10 @@ static void test_unknown_keys_are_refused_with_what_was_meant(void **state)
          "are priority"},
         {"vip \"v\" {\n interval = 1s }",
          "f.conf:2: interval: unknown key of a section vip, it stands outside of sections; allowed "
-         "are address, interface, mode, preempt, preempt_delay, fail_open, lease, kernel_lease, "
-         "announce_refresh, keep_connections, allow_two_servers, tickle, source, mac, route, "
-         "service, "
-         "service_stop_timeout, group, priority, nodes, node"},
+         "are address, interface, mode, preempt, preempt_delay, fail_open, preempt_equal, lease, "
+         "kernel_lease, announce_refresh, keep_connections, allow_two_servers, tickle, source, "
+         "mac, route, service, "
+         "service_stop_timeout, group, priority, nodes, node, notify"},
     };
     ASSERT_REFUSED(files);
 }

@@ -39,10 +39,8 @@ pkg_check_modules(CAPNG REQUIRED IMPORTED_TARGET libcap-ng)
 pkg_check_modules(SECCOMP REQUIRED IMPORTED_TARGET libseccomp)
 include(scripts/cmake/msgpack.cmake)
 
-# The arrows: core <- wire <- engine; {log, ipc, conf, sandbox} <- engine, steward, keeper;
-# {log, ipc, conf} <- checker; conf <- {host, launch} <- {steward, connections} <- keeper;
-# {conf, ipc, launch} <- tool <- doctor, decode, import <- cli; doctor <- report <- cli;
-# {host, connections} <- doctor; wire <- decode; {tool, launch, log, sandbox} <- serve.
+# src/core decides; src/daemon has one folder for each process; src/cli is the command; src/lib is
+# what they share. CONTRIBUTING.md has the map.
 # A folder that is not named in a folder's vg_library() call cannot be included from it.
 add_subdirectory(src/lib/common)
 add_subdirectory(src/core)
@@ -58,8 +56,10 @@ add_subdirectory(src/daemon/engine)
 add_subdirectory(src/daemon/checker)
 add_subdirectory(src/lib/launch)
 add_subdirectory(src/daemon/conns)
-add_subdirectory(src/daemon/steward)
 add_subdirectory(src/daemon/keeper)
+add_subdirectory(src/daemon/gateway)
+add_subdirectory(src/daemon/state)
+add_subdirectory(src/daemon/parent)
 add_subdirectory(src/cli/tool)
 add_subdirectory(src/cli/doctor)
 add_subdirectory(src/cli/decode)

@@ -181,7 +181,7 @@ class Figures:
 
     def __init__(self, cluster, name, witness):
         self.node = cluster[name]
-        self.pids = self.node.pids()[:2]
+        self.pids = [self.node.keeper_pid(), self.node.engine_pid()]
         self.beats = attack.Beats(cluster.net, name, witness)
         self.began_ns = time.monotonic_ns()
         self.ran_s, self.waited_s = attack.cpu_s(self.pids[1])

@@ -345,7 +345,7 @@ def test_a_killed_checker_is_started_again_and_the_last_results_count_on(make_cl
     os.kill(first, signal.SIGKILL)
     cluster.quiet(0.5, lambda: cluster.holders() == {"n1"})
     cluster.wait_until(lambda: checker_pid(cluster["n1"]) not in (None, first), "a new checker")
-    assert "the checker was killed by signal 9" in cluster["n1"].log_text()
+    assert "vipgossip-checker was killed by signal 9" in cluster["n1"].log_text()
     unfit(cluster, "n1")
     cluster.wait_holder("n2")
 
@@ -368,12 +368,12 @@ def test_checker_and_what_it_started_end_with_the_daemon(make_cluster):
     cluster = make_cluster(1, check={"hangs": flag_check(exec=["/bin/sleep", "1000"])})
     cluster.start()
     node = cluster["n1"]
-    cluster.wait_until(lambda: len(node.pids()) >= 5, "keeper, engine, supervisor, checker, sleep")
+    cluster.wait_until(lambda: len(node.pids()) >= 8, "six of the daemon, a subreaper, sleep")
     pids = node.pids()
     assert node.stop() == 0
     assert network.wait_gone(pids)
     node.start()
-    cluster.wait_until(lambda: len(node.pids()) >= 5, "all of them again")
+    cluster.wait_until(lambda: len(node.pids()) >= 8, "all of them again")
     pids = node.pids()
     os.kill(pids[0], signal.SIGKILL)
     network.reap(pids[1:])
@@ -384,7 +384,7 @@ def test_without_checks_there_is_no_checker(make_cluster):
     cluster = make_cluster(1).start()
     cluster.wait_holder("n1")
     assert checker_pid(cluster["n1"]) is None
-    assert len(cluster["n1"].pids()) == 4  # keeper, engine, steward, connections
+    assert len(cluster["n1"].pids()) == 5  # parent, keeper, conns, state, engine
 
 
 def test_the_engine_links_nothing_that_a_check_needs():

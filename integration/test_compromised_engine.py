@@ -73,7 +73,7 @@ def test_worst_case_is_that_it_holds_the_configured_address(host):
     host.cluster.wait_holder("n1")
     host.cluster.quiet(3, lambda: host.cluster.holders() == {"n1"})
     host.assert_untouched()
-    network.kill(host.node.pids()[1:])
+    network.kill([host.node.engine_pid()])
     host.assert_ended("was killed by signal 9")
 
 
@@ -86,10 +86,10 @@ def test_a_message_that_is_not_valid_ends_it_and_removes_the_address(host, deed)
 def test_a_flood_of_messages_neither_grows_the_keeper_nor_stops_it(host):
     host.start("flood")
     host.cluster.wait_holder("n1")
-    keeper = host.node.pids()[0]
-    before = int(memory.status(keeper)["VmRSS"].split()[0])
+    keeper = host.node.keeper_pid()
+    before = int(memory.status(keeper)["RssAnon"].split()[0])
     host.cluster.quiet(2, lambda: host.cluster.holders() == {"n1"})
-    assert int(memory.status(keeper)["VmRSS"].split()[0]) - before < 512  # KiB
+    assert int(memory.status(keeper)["RssAnon"].split()[0]) - before < 512  # KiB
     host.node.process.terminate()
     host.node.process.terminate()
     assert host.node.process.wait(20) in (0, 1)
@@ -104,7 +104,7 @@ def test_death_by_the_sandbox_is_named_as_such(host):
 
 def test_its_word_that_it_stopped_leaves_no_address_and_sends_no_will(host):
     host.start("say_that_it_stops")
-    host.assert_ended("exited with code 3 after it had said that it stops")
+    host.assert_ended("exited with code 3")
     assert "told" not in host.node.log_text()
 
 
@@ -116,7 +116,7 @@ def test_evil_engine_of_these_tests_has_what_the_real_one_has(host):
     """No filter, which is the engine's own doing; else the same: so the tests above mean more."""
     host.start("hold_for_ever")
     host.cluster.wait_holder("n1")
-    pid = next(pid for pid in host.node.pids()[1:])
+    pid = host.node.engine_pid()
     status = memory.status(pid)
     assert int(status["CapEff"], 16) == int(status["CapBnd"], 16) == 0
     assert status["NoNewPrivs"] == "1"

@@ -202,21 +202,20 @@ def test_frozen_standby_costs_nothing(three):
 
 def test_engine_whose_keeper_was_killed_claims_until_the_kernel_lets_go(three):
     engine = three["n1"].engine_pid()
-    network.kill([three["n1"].process.pid])
-    three["n1"].process.wait()
+    network.kill([three["n1"].keeper_pid()])
     # Of its lifetime of 2 s there is between 1 and 2 s left.
     three.quiet(0.5, lambda: three.holders() == {"n1"})
     assert three["n2"].vip()["holder"] == "n1"
     three.wait_holder("n2")
     assert three.dual_ms() == 0
     assert network.wait_gone([engine])
+    assert three["n1"].wait_exit() == 1
     three.wait_alive("n2", "n1", state="left")
 
 
 def test_standby_whose_keeper_was_killed_leaves_at_once(three):
     engine = three["n2"].engine_pid()
-    network.kill([three["n2"].process.pid])
-    three["n2"].process.wait()
+    network.kill([three["n2"].keeper_pid()])
     three.wait_alive("n1", "n2", state="left")
     assert network.wait_gone([engine], 2)
 
@@ -224,40 +223,37 @@ def test_standby_whose_keeper_was_killed_leaves_at_once(three):
 def test_node_whose_keeper_is_frozen_leaves_when_the_kernel_has_let_go(three):
     """Alone it renews nothing: the address goes, and who still claimed it would be believed."""
     since_ns = time.monotonic_ns()
-    network.kill([three["n1"].process.pid], signal.SIGSTOP)
+    network.kill([three["n1"].keeper_pid()], signal.SIGSTOP)
     three.wait_holder("n2")
     assert three.dual_ms(since_ns=since_ns) == 0
     three.wait_alive("n2", "n1", state="left")
     assert "stands still" in three["n1"].log_text()
-    network.kill([three["n1"].process.pid], signal.SIGCONT)
+    network.kill([three["n1"].keeper_pid()], signal.SIGCONT)
     assert three["n1"].wait_exit() == 1
     three.quiet(1, lambda: three.holders() == {"n2"})
 
 
 def test_frozen_keeper_of_a_standby_is_noticed_too(three):
     """Else it would claim after the holder's end, and never hold."""
-    network.kill([three["n2"].process.pid], signal.SIGSTOP)
+    network.kill([three["n2"].keeper_pid()], signal.SIGSTOP)
     three.wait_alive("n1", "n2", state="left")
     assert three["n1"].stop() == 0
     three.wait_holder("n3")
 
 
 def test_keeper_that_stands_still_for_a_moment_costs_a_moment(three):
-    network.kill([three["n1"].process.pid], signal.SIGSTOP)
+    network.kill([three["n1"].keeper_pid()], signal.SIGSTOP)
     time.sleep(1.5)
-    network.kill([three["n1"].process.pid], signal.SIGCONT)
+    network.kill([three["n1"].keeper_pid()], signal.SIGCONT)
     three.settle("n1")
     three.quiet(3, lambda: three.holders() == {"n1"})
 
 
-def is_engine(pid):
-    return os.readlink(f"/proc/{pid}/exe").endswith("vipgossip-engine")
-
-
-def test_node_whose_keeper_was_killed_can_be_started_again_at_once(three):
-    network.kill([three["n1"].process.pid])
+def test_node_whose_parent_and_keeper_were_killed_can_be_started_again_at_once(three):
+    orphan, both = three["n1"].engine_pid(), [three["n1"].process.pid, three["n1"].keeper_pid()]
+    network.kill(both, signal.SIGSTOP)
+    network.kill(both)
     three["n1"].process.wait()
-    orphan = next(pid for pid in three["n1"].host.pids() if is_engine(pid))
     three.start("n1")
     assert network.wait_gone([orphan])
     three.settle("n1")
@@ -269,7 +265,7 @@ def test_without_a_kernel_lease_the_address_stays_until_the_next_start(make_clus
     cluster = make_cluster(2, vip={"web": {"kernel_lease": "off"}})
     cluster.start()
     cluster.settle("n1")
-    network.kill([cluster["n1"].process.pid])
+    network.kill([cluster["n1"].keeper_pid()])
     cluster["n1"].process.wait()
     cluster.wait_until(lambda: "n2" in cluster.holders(), "n2 takes over")
     assert "off" in cluster["n1"].log_text()

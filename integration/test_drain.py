@@ -107,9 +107,9 @@ def test_what_cannot_be_kept_is_said(make_cluster):
 
 def test_a_disk_that_hangs_is_said_and_costs_no_deadline(patient):
     """In its place the process that writes stands still."""
-    steward = patient["n1"].pids()[2]
+    writer = patient["n1"].pid_of("state")
     since = time.monotonic_ns()
-    os.kill(steward, signal.SIGSTOP)
+    os.kill(writer, signal.SIGSTOP)
     try:
         done = patient["n1"].tool("drain", "--vip", "web")
         assert done.returncode == 1
@@ -121,7 +121,7 @@ def test_a_disk_that_hangs_is_said_and_costs_no_deadline(patient):
         assert drained(patient["n1"])["kept"] is False
         assert "deadline" not in patient["n1"].log_text()
     finally:
-        os.kill(steward, signal.SIGCONT)
+        os.kill(writer, signal.SIGCONT)
     patient.wait_until(lambda: drained(patient["n1"])["kept"], "the last order is kept")
     assert (patient["n1"].state / "drained").read_text() == ""
     assert "is kept now" in patient["n1"].log_text()
@@ -132,13 +132,14 @@ def hanging_reload(node):
     """A reload, and who reads the file for it: that one stands still, as on a disk that does not
     answer. It lives for some milliseconds only, and is not caught each time."""
     node.file.write_text(node.file.read_text() + 30000 * "# long enough to be caught\n")
-    children = pathlib.Path("/proc/{0}/task/{0}/children".format(node.pids()[2]))
+    children = pathlib.Path("/proc/{0}/task/{0}/children".format(node.process.pid))
+    lasting = set(children.read_text().split())
     for _ in range(20):
         reload = subprocess.Popen([paths.TOOL, "reload", "--socket", node.socket],
                                   stdout=subprocess.PIPE, text=True)
         found = []
         while not found and reload.poll() is None:
-            found = children.read_text().split()
+            found = list(set(children.read_text().split()) - lasting)
         with contextlib.suppress(IndexError, ProcessLookupError):
             os.kill(int(found[0]), signal.SIGSTOP)
             try:

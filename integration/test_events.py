@@ -59,22 +59,21 @@ def test_garbage_in_the_file_costs_only_what_it_covers(two):
 
 def test_a_disk_that_hangs_costs_no_heartbeat_and_no_event(patient):
     """In its place the process that writes stands still."""
-    node = patient["n1"]
-    recorder = next(pid for pid in node.host.pids() if "vipgossip-notes" in
-                    open(f"/proc/{pid}/status", encoding="ascii").readline())
-    os.kill(recorder, signal.SIGSTOP)
+    node = patient["n2"]
+    writer = node.pid_of("state")
+    os.kill(writer, signal.SIGSTOP)
     try:
         for _ in range(3):
-            assert node.tool("drain", "--wait", "20s").returncode == 0
+            assert patient["n1"].tool("drain", "--wait", "20s").returncode == 0
             patient.wait_holder("n2")
-            assert node.tool("undrain").returncode == 0
+            assert patient["n1"].tool("undrain").returncode == 0
             patient.wait_holder("n1")
         assert "deadline" not in node.log_text()
         told = [one for one in events(node) if one["kind"] == "holder"]
     finally:
-        os.kill(recorder, signal.SIGCONT)
+        os.kill(writer, signal.SIGCONT)
     assert node.stop() == 0
-    restart(patient, "n1", "started", "stopped")
+    restart(patient, "n2", "started", "stopped")
     assert [one for one in events(node) if one["kind"] == "holder"][:len(told)] == told
 
 

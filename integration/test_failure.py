@@ -81,7 +81,7 @@ def test_last_node_that_stops_takes_the_address_with_it(two):
     two.wait_holder(None)
 
 
-def test_engine_killed_takes_the_address_along_and_the_keeper_exits_1(three):
+def test_engine_killed_takes_the_address_along_and_the_daemon_exits_1(three):
     killed_ns = time.monotonic_ns()
     network.kill([three["n1"].engine_pid()])
     three.wait_until(lambda: "n1" not in three.holders(), "n1 gave the address up", seconds=2)
@@ -118,10 +118,8 @@ def test_both_processes_frozen_the_kernel_removes_the_address(two):
 
 
 def test_keeper_killed_alone_ends_in_a_takeover_and_the_engine_ends_too(three):
-    keeper = three["n1"].process
     engine = three["n1"].engine_pid()
-    network.kill([keeper.pid])
-    keeper.wait()
+    network.kill([three["n1"].keeper_pid()])
     three.wait_holder("n2")
     assert three.dual_ms() < KERNEL_SECONDS * 1000
     assert network.wait_gone([engine])

@@ -114,7 +114,7 @@ def test_the_kernel_ends_what_a_killed_keeper_leaves_and_the_next_start_the_rest
     if all_of_them:
         routers["n1"].kill()
     else:
-        network.kill([routers["n1"].pids()[0]])
+        network.kill([routers["n1"].keeper_pid()])
     routers.wait_holder("n2", seconds=LIFETIME_SECONDS)
     wait_routed(routers, "n2", (NETWORK, NETWORK6), seconds=LIFETIME_SECONDS)
     assert uses(routers, "n1", PLAIN)  # no address ties it to the VIP

@@ -157,7 +157,7 @@ def test_a_reload_ends_no_call_and_each_is_told_the_names_of_its_moment(make_clu
     node = cluster["n1"]
     cluster.start()
     cluster.wait_holder("n1")  # the first call is for the check, and the second waits
-    before = node.pids()
+    lasting = [node.pid_of(name) for name in ("keeper", "engine", "checker")]
     cluster.config["vip"] = {"another": {"address": ["10.77.0.103", "10.77.0.104"]},
                              **cluster.config["vip"]}
     cluster.config["check"]["up"]["fall"] = 7
@@ -169,7 +169,7 @@ def test_a_reload_ends_no_call_and_each_is_told_the_names_of_its_moment(make_clu
             for variables, data in hooks["n1"].calls()]
     assert told == [("health", None, "", "up"), ("holding", "web", "10.77.0.100", None),
                     ("holding", "another", "10.77.0.103 10.77.0.104", None)]
-    assert node.pids()[:4] == before[:4] and "ended" not in node.log_text()
+    assert set(lasting) <= set(node.pids()) and "ended" not in node.log_text()
 
 
 CHANGING = {"exec": ["/bin/true"], "interval": "100ms", "timeout": "2s", "rise": 1, "fall": 1}
@@ -190,14 +190,14 @@ def test_a_slow_hook_gets_every_event_once_and_in_order_over_three_reloads(make_
     go = gated(hooks["n1"])
     cluster.start()
     cluster.wait_holder("n1")  # the call for the check runs, that for the VIP waits
-    before = node.pids()[:5]  # the checker is the last of them
+    before = node.pid_of("checker")
     for program, wanted in (("/bin/false", False), ("/bin/true", True), ("/bin/false", False)):
         cluster.config["check"]["up"]["exec"] = [program]
         node.write_config({**cluster.config, "hook": [str(hooks["n1"].program), "argument"]})
         reload(cluster, "n1")
         cluster.wait_until(lambda want=wanted: node.status()["checks"][0]["ok"] is want,
                            "the new check has run, and did not wait for the hook")
-    assert hooks["n1"].calls() == [] and node.pids()[:5] == before
+    assert hooks["n1"].calls() == [] and node.pid_of("checker") == before
     go.touch()
     cluster.wait_until(lambda: len(hooks["n1"].calls()) == 5, "five calls")
     assert node.stop() == 0
@@ -228,8 +228,7 @@ def test_another_hook_is_called_from_the_next_event_on(make_cluster):
     assert (node.directory / "told").read_text().split() == ["holding", "standby"]
 
 
-def test_a_checker_that_needs_other_rights_is_replaced_and_no_event_is_lost(make_cluster):
-    """To ask for a gateway takes sockets that only a new process can get."""
+def test_a_gateway_check_that_a_reload_adds_works_and_no_event_is_lost(make_cluster):
     cluster, hooks = with_hooks(make_cluster, nodes=1, hook_timeout="60s",
                                 check={"up": dict(CHANGING)})
     node = cluster["n1"]
@@ -239,7 +238,7 @@ def test_a_checker_that_needs_other_rights_is_replaced_and_no_event_is_lost(make
     cluster.config["check"]["router"] = {"gateway": "10.77.0.254", "interval": "100ms", "fall": 1}
     node.write_config({**cluster.config, "hook": [str(hooks["n1"].program), "argument"]})
     reload(cluster, "n1")
-    del cluster.config["check"]["up"]  # meanwhile it waits for the call that runs
+    del cluster.config["check"]["up"]  # which leaves an empty slot
     node.write_config({**cluster.config, "hook": [str(hooks["n1"].program), "argument"]})
     reload(cluster, "n1")
     go.touch()

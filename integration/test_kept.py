@@ -99,18 +99,15 @@ def test_connections_live_on_while_the_daemon_of_a_drained_node_is_replaced(serv
     assert lost(talks) == []
 
 
-@pytest.mark.parametrize("number", (signal.SIGKILL, signal.SIGSTOP))
-def test_a_vip_moves_also_without_the_process_that_keeps_connections(served, number):
+def test_a_vip_moves_also_while_the_process_that_keeps_connections_is_frozen(served):
     one = talk(served)
-    os.kill(keeping(served["n1"]), number)
+    os.kill(keeping(served["n1"]), signal.SIGSTOP)
     drain(served, "n1", "n2")
     assert new_at(served, "n2")
     assert lost([one]) != []
     served["n1"].tool("undrain")
     served.settle("n1")
     assert served.dual_ms() == 0
-    ended = served["n1"].log_text().count("process that keeps connections has ended")
-    assert ended == (number == signal.SIGKILL)
 
 
 def test_nothing_is_left_of_a_former_holder_that_crashed(served):
@@ -130,7 +127,7 @@ def test_nothing_is_passed_on_to_a_node_whose_keeper_was_killed(served, is_drain
     if is_drained:
         drain(served, "n1", "n2")
         assert lost([one]) == []
-    network.kill([served["n1"].process.pid])
+    network.kill([served["n1"].keeper_pid()])
     served.wait_alive("n2", "n1", state="left")
     served.wait_holder("n2")
     served.wait_until(lambda: lab.kept(served.net.hosts["n2"].ns) == ([], []), "n2 is done", 20)

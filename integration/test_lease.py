@@ -132,7 +132,7 @@ def announcements(cluster, many, seconds, enough=None):
 def silent_span(cluster, many, seconds=3):
     """A span in which n1 announced nothing, after the series of its takeover: how often its keeper
     ran, and what the kernel said of the addresses."""
-    pid = cluster["n1"].process.pid
+    pid = cluster["n1"].keeper_pid()
     assert announcements(cluster, many, 25, enough=1) == 1, "the series does not go on"
     for _ in range(5):
         before, events = switches(pid), len(cluster.watch.snapshot())

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The ways in which the daemon is started, and what its two processes may do in each."""
+"""The ways in which the daemon is started, and what its processes may do in each."""
 import os
 import pathlib
 import shutil
@@ -53,7 +53,7 @@ class Way:
 
     def status(self):
         """/proc/PID/status of keeper and engine."""
-        return memory.status(self.node.pids()[0]), memory.status(self.node.engine_pid())
+        return memory.status(self.node.keeper_pid()), memory.status(self.node.engine_pid())
 
     def assert_capabilities(self, keeper_has):
         keeper, engine = self.status()
@@ -62,11 +62,12 @@ class Way:
         assert int(keeper["CapAmb"], 16) == 0
         for name in ("CapInh", "CapPrm", "CapEff", "CapAmb"):
             assert int(engine[name], 16) == 0, name
-        connections = next(memory.status(pid) for pid in self.node.pids()
-                           if memory.status(pid)["Name"] == "vipgossip-conns")
+        connections, state = (memory.status(self.node.pid_of(one)) for one in ("conns", "state"))
+        assert int(memory.status(self.node.process.pid)["CapPrm"], 16) & NET_ADMIN == 0
+        assert int(state["CapPrm"], 16) == 0
         for name in ("CapEff", "CapPrm"):
             assert int(connections[name], 16) == NET
-        for status in (keeper, engine, connections):
+        for status in (keeper, engine, connections, state):
             assert status["NoNewPrivs"] == "1"
             assert status["Seccomp"] == ("2" if paths.filtered() else "0")
 

@@ -171,7 +171,7 @@ def test_cut_off_and_then_frozen_nobody_holds_beside_another(make_quorum, web, s
 @pytest.mark.parametrize("first, seconds", [("cut", 0.2), ("cut", 1.5), ("kill", 0.5)])
 def test_cut_off_and_without_its_keeper_nobody_holds_beside_another(make_quorum, first, seconds):
     cluster = make_quorum(3, web={"lease": "3000ms"})
-    keeper = [cluster["n1"].process.pid]
+    keeper = [cluster["n1"].keeper_pid()]
     if first == "cut":
         cut(cluster, ("n1",), ("n2", "n3"))
         time.sleep(seconds)

@@ -15,7 +15,7 @@ def is_allowed():
 
 
 def policies(node):
-    """Program to the policies of its processes; the keeper is the first."""
+    """Program to the policies of its processes: the parent, the keeper, the others."""
     found = {}
     for pid in node.pids():
         try:
@@ -32,12 +32,12 @@ def test_keeper_and_engine_have_real_time_priority_and_nobody_else(make_cluster)
     cluster.start()
     cluster.settle("n1")
     found = policies(cluster["n1"])
-    keeper, *others = found.pop("vipgossipd")
-    assert keeper == RR_ON_FORK
+    parent, keeper, *others = found.pop("vipgossipd")
+    assert (parent, keeper) == (os.SCHED_OTHER, RR_ON_FORK)
     assert found.pop("vipgossip-engine") == [RR_ON_FORK]
     others += [one for own in found.values() for one in own]
     assert len(others) >= 2 and set(others) == {os.SCHED_OTHER}
-    keeper, engine = cluster["n1"].process.pid, cluster["n1"].engine_pid()
+    keeper, engine = cluster["n1"].keeper_pid(), cluster["n1"].engine_pid()
     assert os.sched_getparam(keeper).sched_priority > os.sched_getparam(engine).sched_priority
     assert "real-time priority" not in cluster["n1"].log_text()
     assert cluster["n1"].stop() == 0

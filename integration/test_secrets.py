@@ -4,6 +4,7 @@ import base64
 import binascii
 import os
 import pathlib
+import signal
 import sys
 
 import pytest
@@ -17,6 +18,8 @@ import keys as reference  # noqa: E402
 pytestmark = pytest.mark.skipif(
     not paths.filtered(), reason="a sanitizer has terabytes of memory and locks none of it")
 
+CHILDREN = ("keeper", "engine", "conns", "state", "checker")
+
 
 def forms(secret):
     """A secret as bytes and as people and programs write it; halves, too."""
@@ -26,16 +29,16 @@ def forms(secret):
 
 
 class Secrets:
-    """Every secret of node n1 of a cluster, by name."""
+    """Every secret of a node in a cluster of n1 and n2, by name."""
 
-    def __init__(self, cluster):
-        key = base64.b64decode(cluster.key)
+    def __init__(self, cluster, own="n1", text=None):
+        key = base64.b64decode(text or cluster.key)
         name = cluster.config["cluster"]
         seeds = {node: reference.node_seed(key, name, node) for node in cluster.nodes}
-        public = reference.public_of_seed(seeds["n2"])
+        public = reference.public_of_seed(seeds["n2" if own == "n1" else "n1"])
         self.key = key
-        self.seed = seeds["n1"]
-        self.pair = reference.pair_key(seeds["n1"], public)
+        self.seed = seeds[own]
+        self.pair = reference.pair_key(seeds[own], public)
 
     def all(self):
         return {"cluster key": self.key, "seed": self.seed, "pair key": self.pair}
@@ -54,13 +57,52 @@ def has(area, secret):
     return any(form in area.data for form in forms(secret))
 
 
-def test_keeper_has_no_key_in_its_memory(verbose):
-    areas = memory.areas(verbose["n1"].pids()[0])
-    text = b"".join(area.data for area in areas)
-    assert b"lab" in text and len(text) > 1_000_000  # that it was looked at
-    for name, secret in Secrets(verbose).all().items():
-        for form in forms(secret):
-            assert form not in text, f"the keeper's memory has the {name}"
+def assert_keys_are_in_their_places(node, secrets):
+    """The parent has the cluster key, the engine what is derived from it, the others nothing."""
+    engine = node.engine_pid()
+    children = [node.pid_of(name) for name in CHILDREN]
+    assert None not in children
+    for pid in children:
+        text = b"".join(area.data for area in memory.areas(pid) if "wr" in area.flags)
+        assert b"lab" in text  # the cluster's name: the right memory was searched
+        for name, secret in (item for one in secrets for item in one.all().items()):
+            if pid != engine or name == "cluster key":
+                assert not any(form in text for form in forms(secret)), \
+                    f"{memory.status(pid)['Name']} has the {name}"
+
+
+def test_cluster_key_reaches_no_child_during_or_after_a_reload(make_cluster):
+    cluster = make_cluster(2, check={"up": {"exec": ["/bin/true"]}})
+    cluster.start()
+    cluster.settle("n1")
+    node = cluster["n2"]
+    second = base64.b64encode(os.urandom(32)).decode()
+    secrets = [Secrets(cluster, "n2"), Secrets(cluster, "n2", second)]
+    assert_keys_are_in_their_places(node, secrets)
+
+    # The engine has the offer and has switched; the keeper has not even read it.
+    node.write_key(f"{cluster.key.strip()}\n{second}\n")
+    os.kill(node.keeper_pid(), signal.SIGSTOP)
+    os.kill(node.process.pid, signal.SIGHUP)
+    cluster.wait_until(lambda: any(has(area, secrets[1].seed) for area in
+                                   memory.areas(node.engine_pid())), "the engine has the keyring")
+    os.kill(node.engine_pid(), signal.SIGSTOP)  # or it loses patience with the keeper
+    assert_keys_are_in_their_places(node, secrets)
+    os.kill(node.keeper_pid(), signal.SIGCONT)
+    cluster.wait_until(lambda: "reload: applied" in node.log_text(), "the keeper has switched")
+    os.kill(node.engine_pid(), signal.SIGCONT)
+    assert node.tool("reload").returncode == 0
+
+    # A fork of a parent that has just handled keys.
+    former = node.pid_of("state")
+    os.kill(former, signal.SIGKILL)
+    cluster.wait_until(lambda: node.pid_of("state") not in (None, former), "a new state process")
+    assert_keys_are_in_their_places(node, secrets)
+    areas = memory.areas(node.process.pid)
+    for one in secrets:
+        found = [area.flags for area in areas if has(area, one.key)]
+        assert found and all({"lo", "dd", "wf"} <= set(flags) for flags in found)
+        assert not [area.name for area in areas if has(area, one.seed) or has(area, one.pair)]
 
 
 def test_engine_keeps_only_keys_that_it_uses_locked_and_out_of_core_files(verbose):
@@ -90,10 +132,10 @@ def test_key_of_the_environment_is_wiped_from_it(make_cluster):
     cluster = make_cluster(2)
     start_without_a_file(cluster, "n1")
     cluster.wait_holder("n1")
-    areas = [memory.areas(pid) for pid in cluster["n1"].pids()]
-    assert len(areas) == 4  # keeper, engine, steward, the one that keeps connections
-    for one in areas:
-        for area in one:
+    parent, *children = [memory.areas(pid) for pid in cluster["n1"].pids()]
+    assert len(children) == 4  # keeper, conns, state, engine
+    for areas in ([area for area in parent if "wf" not in area.flags], *children):
+        for area in areas:
             assert not has(area, base64.b64decode(cluster.key)), area.name
     for pid in cluster["n1"].pids():
         environment = pathlib.Path(f"/proc/{pid}/environ").read_bytes()
@@ -108,7 +150,7 @@ def start_without_a_file(cluster, name):
         INTERVAL="100ms")
 
 
-def test_neither_process_leaves_a_core_file_or_lets_others_look(verbose):
+def test_no_process_leaves_a_core_file_or_lets_others_look(verbose):
     for pid in verbose["n1"].pids():
         limits = pathlib.Path(f"/proc/{pid}/limits").read_text(encoding="ascii")
         line = next(line for line in limits.splitlines() if line.startswith("Max core file size"))

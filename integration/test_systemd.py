@@ -257,9 +257,10 @@ def test_a_drop_in_with_the_environment_is_configuration_enough(make_cluster):
 
 
 def test_watchdog_ends_a_daemon_that_stands_still_and_starts_it_again(make_machine):
+    """The parent alone is frozen, which nothing else notices."""
     machine = make_machine()
     os.kill(machine.pids()[0], signal.SIGSTOP)
-    machine.cluster.wait_holder("n2", seconds=WATCHDOG_SECONDS)
+    machine.cluster.wait_holder("n2", seconds=2 * WATCHDOG_SECONDS)
     machine.cluster.wait_holder("n1", seconds=2 * WATCHDOG_SECONDS)
     assert machine.show("NRestarts") == "1"
     assert "Watchdog timeout" in machine.run("-u", "vipgossipd", "--no-pager",

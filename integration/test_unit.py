@@ -151,8 +151,8 @@ def test_the_unit_lets_a_voter_note_for_how_long_it_promises(make_machine):
 
 def test_a_real_systemd_runs_the_unit_and_restarts_what_crashed(machine):
     pids = machine.pids()
-    # keeper, engine, steward, and what keeps the connections
-    for pid, capabilities in zip(pids, (NET, 0, NET_RAW, NET), strict=True):
+    # parent, keeper, conns, state, engine
+    for pid, capabilities in zip(pids, (NET_RAW, NET, NET, 0, 0), strict=True):
         status = memory.status(pid)
         assert status["Uid"].split()[0] != "0"
         assert int(status["CapEff"], 16) == capabilities
@@ -165,7 +165,7 @@ def test_a_real_systemd_runs_the_unit_and_restarts_what_crashed(machine):
     journal = machine.journal()
     assert "warning" not in journal and "cannot" not in journal and "failed" not in journal
     assert "Landlock" not in journal
-    os.kill(pids[1], signal.SIGKILL)
+    os.kill(memory.named(pids, "engine"), signal.SIGKILL)
     machine.cluster.wait_holder("n2")
     machine.cluster.wait_holder("n1")  # systemd started it again, and it is preferred
     assert machine.show("NRestarts") == "1"
@@ -217,7 +217,7 @@ def test_systemctl_reload_says_whether_it_was_applied(machine):
     assert "vipgossip.conf:1: " in machine.journal()
     assert "the running configuration stays" in machine.journal()
     assert machine.show("ActiveState") == "active"
-    assert machine.pids()[:2] == pids[:2]
+    assert machine.pids()[:5] == pids[:5]
     assert machine.cluster.holders() == {"n1"} == machine.cluster.holders("10.77.0.101")
 
 

@@ -20,7 +20,6 @@ MODES = ("available", "quorum")
 VERSIONS = ("earlier", "this")
 PROMPT_SECONDS = 5  # for a reply or a reset; a few retransmissions fit into it
 CHECKER = "vipgossip-check"  # what the kernel keeps of its name
-SUPERVISOR = "vipgossip-watch"
 
 
 @pytest.fixture(scope="session")
@@ -286,7 +285,7 @@ def checker(node):
     that has just been started has that name too, but not that parent."""
     for pid in node.pids()[1:]:
         with contextlib.suppress(FileNotFoundError):  # it has ended meanwhile
-            if name_of(pid) == CHECKER and name_of(parent(pid)) == SUPERVISOR:
+            if name_of(pid) == CHECKER and parent(pid) == node.process.pid:
                 return pid, os.stat(f"/proc/{pid}/exe").st_ino
     return None, None
 

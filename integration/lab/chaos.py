@@ -17,7 +17,8 @@ FREEZE_SECONDS = (0.05, 3.0)
 FREEZE_SPARED_SECONDS = (0.05, 0.8)
 EXIT_SECONDS = 30
 # Faults by which a daemon ends, or may be ended by its keeper.
-ENDING = ("kill engine", "kill keeper", "kill both", "freeze engine", "freeze keeper",
+ENDING = ("kill parent",
+          "kill engine", "kill keeper", "kill both", "freeze engine", "freeze keeper",
           "freeze both", "stop", "start")
 
 
@@ -38,7 +39,8 @@ class Chaos:
         self.downed = set()
         self.gone = None       # this node is not in the file of the others, and runs on
         self.orphans = []
-        self.kinds = {"kill engine": self.kill_engine, "kill keeper": self.kill_keeper,
+        self.kinds = {"kill parent": self.kill_parent,
+                      "kill engine": self.kill_engine, "kill keeper": self.kill_keeper,
                       "kill both": self.kill_both, "kill checker": self.kill_checker,
                       "freeze engine": self.freeze_engine, "freeze keeper": self.freeze_keeper,
                       "freeze both": self.freeze_both, "stop": self.stop, "start": self.start_one,
@@ -86,6 +88,9 @@ class Chaos:
     def engine(self, name):
         return self.of_program(name, "vipgossip-engine")
 
+    def keeper(self, name):
+        return [pid for pid in [self.cluster[name].keeper_pid()] if pid is not None]
+
     def kill_engine(self):
         name = self.pick()
         if name is not None:
@@ -97,9 +102,16 @@ class Chaos:
     def kill_keeper(self):
         name = self.pick()
         if name is not None:
+            self.doomed("kill keeper", name, dead=False)
+            network.kill(self.keeper(name))
+        return name
+
+    def kill_parent(self):
+        name = self.pick()
+        if name is not None:
             node = self.cluster[name]
             pids = node.pids()
-            self.doomed("kill keeper", name, dead=False)
+            self.doomed("kill parent", name, dead=False)
             network.kill(pids[:1])
             node.process.wait()
             self.orphans += pids[1:]
@@ -134,7 +146,7 @@ class Chaos:
         return self.freeze("freeze engine", self.engine)
 
     def freeze_keeper(self):
-        return self.freeze("freeze keeper", lambda name: [self.cluster[name].process.pid])
+        return self.freeze("freeze keeper", self.keeper)
 
     def freeze_both(self):
         return self.freeze("freeze both", lambda name: self.cluster[name].pids())

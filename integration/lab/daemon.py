@@ -6,7 +6,7 @@ import pathlib
 import signal
 import subprocess
 
-from lab import config, network, paths, safety
+from lab import config, memory, network, paths, safety
 
 STOP_SECONDS = 20
 # Without a file a daemon keeps things in /run and /var/lib: each test has its own.
@@ -98,11 +98,15 @@ class Vipgossip(Daemon):
         self.socket = pathlib.Path(f"/proc/{self.process.pid}/root/run/vipgossip/control.sock")
         return self
 
+    def pid_of(self, name):
+        """The child vipgossip-NAME, or None."""
+        return memory.named(self.pids(), name)
+
+    def keeper_pid(self):
+        return self.pid_of("keeper")
+
     def engine_pid(self):
-        for pid in self.pids()[1:]:
-            if os.readlink(f"/proc/{pid}/exe").endswith("vipgossip-engine"):
-                return pid
-        return None
+        return self.pid_of("engine")
 
     def tool(self, command, *arguments):
         """Runs `vipgossip COMMAND --socket ...`; the finished process."""

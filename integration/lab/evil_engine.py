@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""An engine that somebody has taken over: it has what the keeper gave it, and does one deed.
+"""An engine that somebody has taken over: it has what the parent gave it, and does one deed.
 
 Stands in the place of vipgossip-engine (test_compromised_engine.py). The deed stands
 in a file beside it."""
@@ -20,7 +20,6 @@ FOREVER = 2 ** 63
 class Keeper:
     def __init__(self):
         self.socket = socket.socket(fileno=KEEPER_FD)
-        self.keys = self.socket.recv(4096)
 
     def send(self, kind, vip=0, deadline_ns=0, sequence=0, **fields):
         self.socket.send(struct.pack(

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """What a process has in its memory, as root sees it."""
+import contextlib
 import re
 
 HEAD = re.compile(r"([0-9a-f]+)-([0-9a-f]+) (\S+) \S+ \S+ \S+ *(.*)")
@@ -39,3 +40,12 @@ def status(pid):
     with open(f"/proc/{pid}/status", encoding="ascii", errors="replace") as file:
         return {name: rest.strip() for name, _, rest in
                 (line.partition(":") for line in file)}
+
+
+def named(pids, name):
+    """The first of these processes that is called vipgossip-NAME, or None."""
+    for pid in pids:
+        with contextlib.suppress(OSError):
+            if status(pid)["Name"] == f"vipgossip-{name}"[:15]:
+                return pid
+    return None

@@ -136,7 +136,7 @@ class Machine:
         return self.run("-u", "vipgossipd", "-o", "cat", "--no-pager", program="journalctl")
 
     def pids(self):
-        """Keeper and engine, as this machine numbers them."""
+        """The parent and its children, as this machine numbers them."""
         inside = int(self.show("MainPID"))
         for pid in network.children(self.init):
             status = pathlib.Path(f"/proc/{pid}/status").read_text(encoding="ascii",

@@ -62,13 +62,14 @@ vg_fuzzer(environment LENGTH 2048 SOURCES environment.c conf_guard.c LINK vg_con
 vg_fuzzer(keeper LENGTH 1024 SOURCES keeper.c fake_kernel.c quiet_log.c LINK vg_keeper
           PRIVATE daemon/keeper OPTIONS LINKER:--wrap=poll LINKER:--wrap=__poll_chk
           LINKER:--wrap=clock_gettime LINKER:--wrap=if_nametoindex
-          LINKER:--wrap=if_indextoname LINKER:--wrap=will_send LINKER:--wrap=launch_reap)
+          LINKER:--wrap=if_indextoname LINKER:--wrap=will_send)
 # The linker's names for what it wraps begin with two underscores.
 set_source_files_properties(keeper.c fake_kernel.c sealed.c PROPERTIES
   COMPILE_OPTIONS "$<$<C_COMPILER_ID:Clang>:-Wno-reserved-identifier>")
 vg_fuzzer(link LENGTH 1024 SOURCES link.c core_guard.c core_guard_votes.c LINK vg_engine vg_wire
           PRIVATE lib/wire)
-vg_fuzzer(control LENGTH 1024 SOURCES control.c LINK vg_engine vg_tool)
+vg_fuzzer(control LENGTH 1024 SOURCES control.c LINK vg_engine vg_parent vg_tool
+          PRIVATE daemon/parent)
 vg_fuzzer(import LENGTH 4096 SOURCES import.c LINK vg_import)
 vg_fuzzer(archive LENGTH 992 SOURCES archive.c LINK vg_ipc vg_tool)
 vg_fuzzer(parcel LENGTH 1400 SOURCES parcel.c LINK vg_conns PRIVATE daemon/conns)

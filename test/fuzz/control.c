@@ -17,6 +17,7 @@
 #include "engine/facts.h"
 #include "engine/mapping.h"
 #include "input.h"
+#include "keys.h"
 #include "tool/measure.h"
 
 #define CLIENTS    20U /* some more than the server takes that ask */
@@ -112,7 +113,7 @@ static void prepare(struct lab *lab)
     lab->config.incarnation = 1;
     keys.cluster_count = 1;
     memset(keys.cluster, 1, sizeof(keys.cluster));
-    mapping_keyring(conf, &keys, 0, &keyring);
+    keys_describe(conf, &keys, 0, &keyring);
     MUST(wire_init(&lab->wire, &keyring, 1) == 0);
     lab->core = malloc(core_size());
     MUST(lab->core != NULL);

@@ -16,14 +16,13 @@
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/mman.h>
-#include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "fake_kernel.h"
 #include "host/clock.h"
+#include "ipc/checker.h"
 #include "keeper.h"
-#include "launch/launch.h"
 #include "log/log.h"
 
 #define VIPS      3U
@@ -35,8 +34,8 @@ struct lab {
     struct input input;
     struct fake_kernel kernel;
     struct keeper keeper;
-    int engine;     /* the engine's end */
-    int signals[2]; /* a pipe in place of the signalfd */
+    int engine; /* the engine's end */
+    int parent; /* the parent's end; -1: it has ended */
     bool engine_ended;
     bool sent; /* something waits for the keeper */
     unsigned turns;
@@ -44,9 +43,9 @@ struct lab {
     uint64_t sequence;
     uint64_t asked[ANSWERS]; /* sequences of requests, in order */
     unsigned asked_count;
-    bool nonsense;   /* something invalid was sent */
-    int writer;      /* its end; -1: it has ended */
-    unsigned writes; /* orders that it has not answered */
+    bool nonsense; /* something invalid was sent */
+    int checker;   /* the checker's end */
+    int own[2];    /* the keeper's ends of these two */
 };
 
 /* poll() and the end of the engine are told nothing but what the program has. */
@@ -56,8 +55,6 @@ int __real_poll(struct pollfd *sources, nfds_t count, int timeout_ms);
 int __wrap_poll(struct pollfd *sources, nfds_t count, int timeout_ms);
 int __wrap___poll_chk(struct pollfd *sources, nfds_t count, int timeout_ms, size_t bytes);
 unsigned __wrap_will_send(const struct will *will);
-enum launch_end __wrap_launch_reap(const struct launch_result *engine, int wait_ms, char *text,
-                                   size_t size);
 
 static void add_address(struct conf *conf, unsigned vip, const uint8_t *bytes, uint8_t family)
 {
@@ -213,51 +210,27 @@ static void send_nearly(struct lab *lab)
     send_raw(lab, bytes, sizeof(bytes));
 }
 
-static void send_drain(struct lab *lab)
+/* The checker says anything. */
+static void act_as_checker(struct lab *lab)
 {
-    const uint8_t bits = input_u8(&lab->input);
-    const struct ipc_message message = {.type = IPC_DRAIN,
-                                        .reason = (uint16_t)(IPC_DRAIN_VIPS + (bits & 1U)),
-                                        .vips = bits >> 1 & ((1U << VIPS) - 1),
-                                        .sequence = lab->sequence};
-    if (ipc_valid_from_engine(&message, sizeof(message), VIPS))
-        send_raw(lab, &message, sizeof(message));
+    const struct input part = input_take(&lab->input, 1 + input_u8(&lab->input) % 12U);
+
+    if (part.left > 0)
+        (void)ipc_packet_send(lab->checker, part.bytes, part.left);
 }
 
-/* The writer has written what it was told, has not yet, says nonsense, or ends. */
-static void serve_writer(struct lab *lab)
+/* The parent orders a stop or the end, or ends itself. */
+static void act_as_parent(struct lab *lab)
 {
-    const uint8_t bits = input_u8(&lab->input);
-    struct writer_answer answer = {.error = (bits & 8U) != 0 ? -ENOSPC : 0};
-    static struct writer_order order;
-    ssize_t length = lab->writer < 0 ? -1 : recv(lab->writer, &order, sizeof(order), MSG_DONTWAIT);
+    static const uint16_t types[] = {IPC_PARENT_STOP, IPC_PARENT_ABORT, 0};
+    const struct ipc_order order = {.type = types[input_below(&lab->input, 3)]};
 
-    if (length > 0) {
-        MUST(length == sizeof(order) && order.length <= DRAIN_TEXT_MAX);
-        lab->writes++;
-        MUST(lab->writes == 1);
+    if (order.type != 0) {
+        (void)ipc_packet_send(lab->parent, &order, sizeof(order));
+    } else if (lab->parent >= 0) {
+        (void)close(lab->parent);
+        lab->parent = -1;
     }
-    if (lab->writer < 0 || (bits & 3U) == 0)
-        return;
-    if ((bits & 0xf0U) == 0xf0U) {
-        (void)close(lab->writer);
-        lab->writer = -1;
-        return;
-    }
-    if ((bits & 0xf0U) == 0xe0U)
-        answer.error = EIO;
-    if (lab->writes == 0 && answer.error <= 0)
-        return;
-    lab->writes = 0;
-    answer.sequence = order.sequence;
-    (void)send(lab->writer, &answer, sizeof(answer), MSG_NOSIGNAL | MSG_DONTWAIT);
-}
-
-static void signal_keeper(struct lab *lab)
-{
-    static const uint32_t numbers[] = {SIGTERM, SIGINT, SIGHUP};
-    const struct signalfd_siginfo info = {.ssi_signo = numbers[input_below(&lab->input, 3)]};
-    MUST(write(lab->signals[1], &info, sizeof(info)) == sizeof(info));
 }
 
 static void receive_frame(struct lab *lab)
@@ -301,7 +274,7 @@ static void act(struct lab *lab)
         send_nearly(lab);
         break;
     case 4:
-        signal_keeper(lab);
+        act_as_parent(lab);
         break;
     case 5:
         receive_frame(lab);
@@ -312,10 +285,8 @@ static void act(struct lab *lab)
     case 7:
         if ((op & 16U) != 0)
             send_will(lab);
-        else if ((op & 32U) != 0)
-            serve_writer(lab);
         else
-            send_drain(lab);
+            act_as_checker(lab);
         break;
     case 8: /* the host sleeps */
         lab->kernel.now_ns += (uint64_t)(op >> 4) * NS_PER_S;
@@ -333,14 +304,9 @@ static void act(struct lab *lab)
 /* The engine reads, unless the input says that it does not. */
 static void read_answers(struct lab *lab)
 {
-    static union ipc_answer answer;
+    struct ipc_message message;
     long length;
-    while ((length = ipc_receive_answer(lab->engine, &answer)) > 0) {
-        const struct ipc_message message = answer.message;
-        if (answer.type == IPC_FAILURE) {
-            MUST(ipc_valid_failure(&answer.failure, (size_t)length));
-            continue;
-        }
+    while ((length = ipc_receive(lab->engine, &message)) > 0) {
         MUST(ipc_valid_from_keeper(&message, (size_t)length, VIPS, lab->keeper.conf.address_count));
         if (message.type != IPC_ADDED && message.type != IPC_REMOVED)
             continue;
@@ -369,12 +335,10 @@ static void fill(struct lab *lab, struct pollfd *sources, nfds_t count)
         if (fd == lab->keeper.engine_fd)
             sources[i].revents = (short)((lab->sent ? POLLIN : 0) | (sources[i].events & POLLOUT) |
                                          (lab->engine_ended ? POLLHUP : 0));
-        else if (fd == lab->keeper.signal_fd)
+        else if (fd == lab->own[0] || fd == lab->own[1])
             sources[i].revents = POLLIN;
         else if (fd == -2)
             sources[i].revents = lab->kernel.news_count > 0 || lab->kernel.news_lost ? POLLIN : 0;
-        else if (fd >= 0 && fd == lab->keeper.steward.texts_fd)
-            sources[i].revents = POLLIN;
         else if (fd >= 0 && fd != lab->keeper.timer_fd && fd != lab->keeper.engine_pidfd)
             sources[i].revents = lab->kernel.frame_length > 0 ? POLLIN : 0;
     }
@@ -393,6 +357,8 @@ int __wrap_poll(struct pollfd *sources, nfds_t count, int timeout_ms)
     struct lab *lab = running;
     if (lab == NULL)
         return __real_poll(sources, count, timeout_ms);
+    if (count == 1 && sources[0].fd == lab->keeper.engine_pidfd)
+        return lab->turns % 3 != 2; /* has the engine ended? */
     check(lab, false);
     read_answers(lab);
     lab->kernel.frame_length = 0;
@@ -408,16 +374,6 @@ int __wrap_poll(struct pollfd *sources, nfds_t count, int timeout_ms)
     return 1;
 }
 
-enum launch_end __wrap_launch_reap(const struct launch_result *engine, int wait_ms, char *text,
-                                   size_t size)
-{
-    static const enum launch_end ends[] = {LAUNCH_END_CLEAN, LAUNCH_END_FAILED, LAUNCH_END_UNKNOWN};
-    (void)engine;
-    (void)wait_ms;
-    (void)snprintf(text, size, "ended");
-    return ends[running->turns % 3];
-}
-
 /* Somebody else takes over in this moment [SPEC R44]. */
 unsigned __wrap_will_send(const struct will *will)
 {
@@ -431,28 +387,26 @@ static void open_keeper(struct lab *lab)
 {
     struct keeper *keeper = &lab->keeper;
     int ends[2];
-    int texts[2];
+    int parent[2];
+    int checker[2];
     memset(keeper, 0, sizeof(*keeper));
     configure(&keeper->conf);
     fake_kernel_reset(&lab->kernel, &keeper->conf);
     MUST(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends) == 0);
-    MUST(pipe2(lab->signals, O_CLOEXEC | O_NONBLOCK) == 0);
     keeper->self = SELF;
-    keeper->control_fd = -1;
     keeper->packet_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     keeper->stop_end_ns = CLOCK_NEVER_NS;
     keeper->silent_end_ns = CLOCK_NEVER_NS;
-    keeper->watchdog_ns = CLOCK_NEVER_NS;
-    MUST(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, texts) == 0);
-    keeper->steward = (struct steward){.fd = -1, .texts_fd = texts[0], .stops_fd = -1};
-    keeper->keep.end_ns = CLOCK_NEVER_NS;
-    lab->writer = texts[1];
-    lab->writes = 0;
+    MUST(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, parent) == 0);
+    MUST(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, checker) == 0);
+    keeper->parent.fd = lab->own[0] = parent[0];
+    keeper->checker_fd = lab->own[1] = checker[0];
+    lab->parent = parent[1];
+    lab->checker = checker[1];
     keeper->kernel_has_mark = !input_bool(&lab->input); /* Linux 5.18 and newer have */
     keeper->engine_fd = ends[0];
     keeper->engine_pidfd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     keeper->timer_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    keeper->signal_fd = lab->signals[0];
     lab->engine = ends[1];
     lookup_build(&keeper->conf, &keeper->lookup);
     keeper->interface_count = FAKE_LINKS;
@@ -474,13 +428,12 @@ static void close_keeper(struct lab *lab)
     (void)close(lab->keeper.timer_fd);
     (void)close(lab->keeper.packet_fd);
     listen_close(&lab->keeper);
-    (void)close(lab->signals[0]);
-    (void)close(lab->signals[1]);
     (void)close(lab->engine);
-    if (lab->keeper.steward.texts_fd >= 0)
-        (void)close(lab->keeper.steward.texts_fd);
-    if (lab->writer >= 0)
-        (void)close(lab->writer);
+    (void)close(lab->own[0]);
+    (void)close(lab->own[1]);
+    (void)close(lab->checker);
+    if (lab->parent >= 0)
+        (void)close(lab->parent);
 }
 
 /* What an earlier run left is gone before the engine starts. */

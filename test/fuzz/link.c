@@ -282,7 +282,7 @@ static void keeper_send(struct lab *lab, const void *bytes, size_t length)
 {
     if (!lab->closed && length > 0 &&
         send(lab->keeper, bytes, length, MSG_NOSIGNAL | MSG_DONTWAIT) == (ssize_t)length)
-        lab->nonsense |= !ipc_valid_from_keeper(bytes, length, VIPS, ADDRESSES); /* or a reload */
+        lab->nonsense |= !ipc_valid_from_keeper(bytes, length, VIPS, ADDRESSES);
 }
 
 /* The answer to a request, the oldest as a rule; it may be answered again. */
@@ -336,9 +336,7 @@ static void keeper_tell(struct lab *lab)
             message = (struct ipc_message){.type = IPC_OTHER_MAC, .mac = {2, [5] = bits}};
         break;
     default:
-        message = (struct ipc_message){.type = (bits & 0xF0U) == 0 ? IPC_STOP : IPC_KEPT};
-        if (message.type == IPC_KEPT && (bits & 8U) != 0)
-            message.error = -5;
+        message = (struct ipc_message){.type = (bits & 0xF0U) == 0 ? IPC_STOP : IPC_FREED};
         break;
     }
     keeper_send(lab, &message, sizeof(message));
@@ -381,10 +379,7 @@ static void act(struct lab *lab)
         lab->deaf = !lab->deaf;
         break;
     case 5:
-        if ((op & 8U) != 0)
-            keeper_link_keep_drain(&lab->link, (op & 16U) != 0, op >> 5 & ((1U << VIPS) - 1));
-        else
-            keeper_link_deposit(&lab->link, (UINT64_C(1) << lab->config.node_count) - 2);
+        keeper_link_deposit(&lab->link, (UINT64_C(1) << lab->config.node_count) - 2);
         break;
     case 6:
         pass(lab, (1U + (op >> 3)) * 20 * NS_PER_MS);
@@ -407,26 +402,10 @@ static void act(struct lab *lab)
     }
 }
 
-static void on_reload(void *arg, struct ipc_reload *reload)
-{
-    (void)arg;
-    MUST(conf_is_sound(&reload->setup.conf));
-}
-
-static void on_failure(void *arg, const struct ipc_failure *failure)
-{
-    (void)arg;
-    MUST(memchr(failure->text, '\0', sizeof(failure->text)) != NULL);
-}
-
 static void open_lab(struct lab *lab)
 {
-    const struct keeper_link_handlers handlers = {.message = on_message,
-                                                  .gone = on_gone,
-                                                  .will = on_will,
-                                                  .reload = on_reload,
-                                                  .failure = on_failure,
-                                                  .arg = lab};
+    const struct keeper_link_handlers handlers = {
+        .message = on_message, .gone = on_gone, .will = on_will, .arg = lab};
     const int bytes = BUFFER;
     int ends[2];
     const struct checker_link_handlers checker = {.result = on_result,

@@ -2,6 +2,7 @@
 /* The checker in this process, with a child as its engine's other end: what it reports of checks.
  */
 #include "checker_support.h"
+#include "ipc/alive.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -147,14 +148,13 @@ static void test_tcp_tells_a_listener_from_none(void **state)
 static void test_it_runs_each_check_again_and_says_that_it_lives(void **state)
 {
     struct run *run = new_run();
-    char byte;
 
     (void)state;
     add_shell(run, "exit 0");
     start(run);
     for (int n = 0; n < 5; n++)
         assert_int_equal(next_result(run).outcome, IPC_OUTCOME_OK);
-    assert_int_equal(read(run->supervisor, &byte, 1), 1);
+    assert_true(ipc_alive_look(run->alive));
     finish(run);
 }
 
@@ -191,7 +191,7 @@ static void test_a_program_runs_on_when_its_check_is_in_the_next_setup_too(void 
     setup->conf.checks[1] = setup->conf.checks[2];
     setup->generation = 1;
     next = ipc_checker_setup_write(setup);
-    assert_int_equal(ipc_checker_setup_send(run->supervisor, next), 0);
+    assert_int_equal(ipc_packet_send_fd(run->parent, next), 0);
     do {
         result = next_result(run);
         assert_string_equal(result.detail, check_of(&result) == 0 ? "done" : "new");

@@ -16,6 +16,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "ipc/alive.h"
 #include "ipc/setup.h"
 #include "log/log.h"
 
@@ -59,28 +60,39 @@ void start(struct run *run)
 {
     int ends[2];
     int talk[2];
+    int held[2];
+    int probes[2];
     int conf;
 
     assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends), 0);
     assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, talk), 0);
+    assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, held), 0);
+    assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, probes), 0);
+    run->alive = ipc_alive_open();
     conf = ipc_checker_setup_write(&run->setup);
     assert_true(conf >= 0);
     run->pid = fork();
     assert_true(run->pid >= 0);
     if (run->pid == 0) {
-        const struct checker_descriptors descriptors = {ends[1], conf, talk[1]};
+        const struct checker_descriptors descriptors = {ends[1], conf,      talk[1],
+                                                        held[1], probes[1], run->alive};
 
         (void)close(ends[0]);
         (void)close(talk[0]);
+        (void)close(held[0]);
         (void)signal(SIGPIPE, SIG_IGN);
         log_open("checker", LOG_LEVEL_ERROR);
         _exit(checker_run(&descriptors));
     }
     (void)close(ends[1]);
     (void)close(talk[1]);
+    (void)close(held[1]);
+    (void)close(probes[0]);
+    (void)close(probes[1]);
     (void)close(conf);
     run->engine = ends[0];
-    run->supervisor = talk[0];
+    run->parent = talk[0];
+    run->keeper = held[0];
 }
 
 struct ipc_swarm next_swarm(const struct run *run, struct ipc_result *ret)
@@ -128,6 +140,8 @@ void finish(struct run *run)
     assert_int_equal(waitpid(run->pid, &status, 0), run->pid);
     assert_true(WIFEXITED(status));
     assert_int_equal(WEXITSTATUS(status), 0);
-    (void)close(run->supervisor);
+    (void)close(run->parent);
+    (void)close(run->keeper);
+    (void)close(run->alive);
     free(run);
 }

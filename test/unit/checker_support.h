@@ -10,8 +10,10 @@
 
 struct run {
     struct ipc_checker_setup setup;
-    int engine;     /* this end */
-    int supervisor; /* likewise */
+    int engine; /* this end */
+    int parent; /* likewise */
+    int keeper; /* likewise */
+    int alive;  /* the checker's timer */
     pid_t pid;
 };
 

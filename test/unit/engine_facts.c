@@ -13,6 +13,7 @@
 
 #include "engine/facts.h"
 #include "engine/mapping.h"
+#include "keys.h"
 
 #define NODES     3
 #define STEPS_MAX 20000
@@ -136,7 +137,7 @@ static struct cluster *new_cluster(void)
         mapping_core(&cluster->conf, n, &peer->config);
         peer->config.incarnation = 1000U + n;
         peer->config.seed = n;
-        mapping_keyring(&cluster->conf, &cluster->keys, n, &keyring);
+        keys_describe(&cluster->conf, &cluster->keys, n, &keyring);
         assert_int_equal(wire_init(&peer->wire, &keyring, peer->config.incarnation), 0);
         peer->core = calloc(1, core_size());
         assert_non_null(peer->core);
@@ -531,7 +532,7 @@ static void test_the_largest_cluster_fits(void **state)
     mapping_core(&cluster->conf, 0, &config);
     config.incarnation = 1;
     cluster->peers[0].config = config;
-    mapping_keyring(&cluster->conf, &cluster->keys, 0, &keyring);
+    keys_describe(&cluster->conf, &cluster->keys, 0, &keyring);
     assert_int_equal(wire_init(&cluster->peers[0].wire, &keyring, 1), 0);
     core_init(cluster->peers[0].core, &config, cluster->now);
     pack_of(cluster, 0, &pack);

@@ -325,33 +325,6 @@ static void test_the_answer_to_an_older_request_is_no_event(void **state)
     close_pair(&pair);
 }
 
-static void test_what_is_to_be_kept_is_pending_until_the_newest_is_answered(void **state)
-{
-    struct ipc_message answer = {.type = IPC_KEPT};
-    struct pair pair;
-
-    (void)state;
-    open_pair(&pair);
-    keeper_link_keep_drain(&pair.link, false, 1);
-    keeper_link_keep_drain(&pair.link, false, 2);
-    assert_true(keeper_link_is_keeping(&pair.link));
-    answer.sequence = read_message(&pair).sequence;
-    assert_int_equal(ipc_send(pair.keeper, &answer), 0);
-    keeper_link_read_all(&pair.link);
-    assert_int_equal(pair.messages, 0);
-    assert_true(keeper_link_is_keeping(&pair.link));
-    answer.sequence = read_message(&pair).sequence;
-    for (int times = 1; times <= 2; times++) { /* not in time; and then after all */
-        answer.error = times == 1 ? -ETIMEDOUT : 0;
-        assert_int_equal(ipc_send(pair.keeper, &answer), 0);
-        keeper_link_read_all(&pair.link);
-        assert_int_equal(pair.messages, times);
-        assert_int_equal(pair.last.error, answer.error);
-        assert_false(keeper_link_is_keeping(&pair.link));
-    }
-    close_pair(&pair);
-}
-
 /* VIP 0 goes and another one has its slot; 1 and 2 stay. */
 static void switch_pair(struct pair *pair)
 {
@@ -429,7 +402,6 @@ static void test_until_the_keeper_has_switched_too_it_speaks_of_the_vip_that_wen
         {.type = IPC_LINK, .vip = 0, .reason = IPC_LINK_DOWN}, /* gone */
         {.type = IPC_LINK, .vip = 1, .reason = IPC_LINK_DOWN},
         {.type = IPC_LOST, .vip = 2, .address = 4, .reason = IPC_LOST_FOREIGN},
-        {.type = IPC_KEPT},
     };
     const struct ipc_message switched = {.type = IPC_SWITCHED};
     const struct ipc_message later = {.type = IPC_LINK, .vip = 0, .reason = IPC_LINK_UP};
@@ -609,7 +581,6 @@ int main(void)
         cmocka_unit_test(test_the_keepers_news_become_events),
         cmocka_unit_test(test_frames_links_and_the_stop_become_events),
         cmocka_unit_test(test_the_answer_to_an_older_request_is_no_event),
-        cmocka_unit_test(test_what_is_to_be_kept_is_pending_until_the_newest_is_answered),
         cmocka_unit_test(
             test_what_waits_of_a_vip_that_goes_is_forgotten_and_the_rest_comes_after_the_switch),
         cmocka_unit_test(test_what_waits_names_no_node_and_no_vip_that_went),

@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "engine/mapping.h"
+#include "keys.h"
 
 #include "common/name.h"
 
@@ -118,7 +119,7 @@ static void test_keyring_gets_names_and_keys(void **state)
     struct keyring_config keyring;
 
     (void)state;
-    mapping_keyring(&conf, &keys, 2, &keyring);
+    keys_describe(&conf, &keys, 2, &keyring);
     assert_string_equal(keyring.cluster, "swarm");
     assert_int_equal(keyring.self, 2);
     assert_int_equal(keyring.node_count, 3);

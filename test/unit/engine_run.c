@@ -19,6 +19,7 @@
 #include "engine/clock.h"
 #include "engine/engine.h"
 #include "ipc/ipc.h"
+#include "keys.h"
 #include "log/log.h"
 
 #define PATIENCE_MS 10000
@@ -69,8 +70,6 @@ static struct run *new_run(void)
     conf->vips[0].candidates = 1;
     memset(conf->vips[0].priority, 100, sizeof conf->vips[0].priority);
     (void)snprintf(run->setup.interfaces[0], sizeof run->setup.interfaces[0], "eth0");
-    run->setup.keys.cluster_count = 1;
-    run->setup.keys.cluster[0][0] = 7;
     return run;
 }
 
@@ -91,8 +90,22 @@ static int listen_for(struct run *run)
     return fd;
 }
 
+/* A socket from a parent that has sent the keyring and ended. */
+static int send_keyring(const struct run *run)
+{
+    static struct keys keys = {.current = {.cluster_count = 1, .cluster = {{7}}}};
+    int fds[2];
+
+    assert_int_equal(keys_derive(&keys, &keys.current, &run->setup.conf, 0), 0);
+    assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, fds), 0);
+    assert_int_equal(send(fds[0], &keys.keyring, sizeof keys.keyring, 0), sizeof keys.keyring);
+    (void)close(fds[0]);
+    return fds[1];
+}
+
 static void start(struct run *run)
 {
+    const int parent = send_keyring(run);
     int listener = listen_for(run);
     int fds[2];
 
@@ -100,7 +113,8 @@ static void start(struct run *run)
     run->pid = fork();
     assert_true(run->pid >= 0);
     if (run->pid == 0) {
-        const struct engine_descriptors descriptors = {fds[1], listener, -1, -1, -1, -1, -1};
+        const struct engine_descriptors descriptors = {fds[1], listener, -1, -1,     -1,
+                                                       -1,     -1,       -1, parent, -1};
 
         (void)close(fds[0]);
         (void)close(run->control);
@@ -109,6 +123,7 @@ static void start(struct run *run)
     }
     (void)close(fds[1]);
     (void)close(listener);
+    (void)close(parent);
     run->keeper = fds[0];
 }
 
@@ -257,18 +272,6 @@ static void test_the_status_is_there_before_its_own_address_is(void **state)
     assert_int_equal(finish(run), 0);
 }
 
-static void test_keys_that_do_not_fit_are_refused(void **state)
-{
-    struct run *run = new_run();
-
-    (void)state;
-    add_node(&run->setup.conf, "n1", HERE);
-    run->setup.conf.nodes[0].has_public_key = true;
-    memset(run->setup.conf.nodes[0].public_key, 0xff, CONF_KEY_BYTES);
-    start(run);
-    assert_int_equal(finish(run), 1);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -278,7 +281,6 @@ int main(void)
         cmocka_unit_test(test_who_can_send_nothing_and_knows_of_nobody_keeps_its_address),
         cmocka_unit_test(test_without_its_own_address_it_waits_and_can_be_stopped),
         cmocka_unit_test(test_the_status_is_there_before_its_own_address_is),
-        cmocka_unit_test(test_keys_that_do_not_fit_are_refused),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -126,19 +126,10 @@ static const struct validity_case cases[] = {
     {"awake", {.type = IPC_AWAKE}, true, false},
     {"awake with a vip", {.type = IPC_AWAKE, .vip = 1}, false, false},
     {"a last will of a message's size", {.type = IPC_WILL}, false, false},
-    {"read", {.type = IPC_READ, .sequence = 1}, true, false},
-    {"read for a vip", {.type = IPC_READ, .vip = 1, .sequence = 1}, false, false},
     {"switch", {.type = IPC_SWITCH}, true, false},
     {"no switch", {.type = IPC_SWITCH, .error = -EINVAL}, true, false},
     {"switched", {.type = IPC_SWITCHED}, false, true},
     {"switched with an error", {.type = IPC_SWITCHED, .error = -EINVAL}, false, false},
-    {"drain", {.type = IPC_DRAIN, .reason = IPC_DRAIN_VIPS, .vips = 7}, true, false},
-    {"drain of the node", {.type = IPC_DRAIN, .reason = IPC_DRAIN_NODE}, true, false},
-    {"drain of neither", {.type = IPC_DRAIN, .vips = 1}, false, false},
-    {"drain of an unknown vip", {.type = IPC_DRAIN, .reason = 1, .vips = 8}, false, false},
-    {"vips where none belong", {.type = IPC_STOPPED, .vips = 1}, false, false},
-    {"kept", {.type = IPC_KEPT}, false, true},
-    {"not kept", {.type = IPC_KEPT, .error = -EROFS}, false, true},
     {"freed", {.type = IPC_FREED, .vip = 2}, false, true},
     {"route", {.type = IPC_ROUTE, .vip = 2, .address = 63}, false, true},
     {"missing route", {.type = IPC_ROUTE, .vip = 2, .error = -EEXIST}, false, true},
@@ -318,8 +309,6 @@ static struct ipc_setup *setup_new(void)
     setup->self = 1;
     setup->conf.node_count = 2;
     setup->conf.vip_count = 1;
-    setup->keys.cluster_count = 1;
-    memset(setup->keys.cluster[0], 0xa5, sizeof(setup->keys.cluster[0]));
     memcpy(setup->interfaces[0], "eth0", 5);
     return setup;
 }
@@ -331,7 +320,6 @@ static void test_the_setup_arrives_as_it_was_written(void **state)
     const int fd = ipc_setup_write(setup);
 
     (void)state;
-    memset(&setup->keys, 0, sizeof(setup->keys)); /* they go another way */
     assert_non_null(copy);
     assert_true(fd >= 0);
     assert_int_equal(fcntl(fd, F_GETFD) & FD_CLOEXEC, FD_CLOEXEC);
@@ -339,26 +327,6 @@ static void test_the_setup_arrives_as_it_was_written(void **state)
     assert_memory_equal(copy, setup, sizeof(*setup));
     (void)close(fd);
     free(copy);
-    free(setup);
-}
-
-static void test_the_keys_arrive_once_and_nothing_else_is_taken_for_them(void **state)
-{
-    const struct ipc_message message = {.type = IPC_STOP};
-    struct ipc_setup *setup = setup_new();
-    struct conf_keys keys = {0};
-    int ends[2];
-
-    (void)state;
-    pair_open(ends);
-    assert_int_equal(ipc_keys_receive(ends[1], &keys), -EAGAIN);
-    assert_int_equal(ipc_keys_send(ends[0], &setup->keys), 0);
-    assert_int_equal(ipc_send(ends[0], &message), 0);
-    assert_int_equal(ipc_keys_receive(ends[1], &keys), 0);
-    assert_memory_equal(&keys, &setup->keys, sizeof(keys));
-    assert_int_equal(ipc_keys_receive(ends[1], &keys), -EBADMSG);
-    (void)close(ends[0]);
-    (void)close(ends[1]);
     free(setup);
 }
 
@@ -439,7 +407,6 @@ int main(void)
         cmocka_unit_test(test_the_last_results_of_a_dead_checker_are_heard_though_it_read_nothing),
         cmocka_unit_test(test_a_peer_that_does_not_read_gives_eagain),
         cmocka_unit_test(test_the_setup_arrives_as_it_was_written),
-        cmocka_unit_test(test_the_keys_arrive_once_and_nothing_else_is_taken_for_them),
         cmocka_unit_test(test_nobody_can_change_the_setup_afterwards),
         cmocka_unit_test(test_a_setup_of_another_build_is_refused),
         cmocka_unit_test(test_a_setup_that_is_not_sealed_or_too_short_is_refused),

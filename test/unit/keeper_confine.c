@@ -4,8 +4,6 @@
 
 #include "confine_support.h"
 
-#include "keeper/notify.h"
-
 #include <linux/if_ether.h>
 #include <net/if.h>
 #include <setjmp.h>
@@ -17,14 +15,13 @@
 #include <string.h>
 #include <sys/pidfd.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <cmocka.h>
 
 static int confine(void)
 {
-    return confine_keeper(&(struct confine){.control_socket = "/tmp/vg-never"});
+    return confine_keeper(&(struct confine){.is_witness = false});
 }
 
 static void name_an_interface(void)
@@ -35,33 +32,15 @@ static void name_an_interface(void)
         confine_refused();
 }
 
-static void tell_systemd(void)
-{
-    (void)setenv("NOTIFY_SOCKET", "@vg-never", 1);
-    notify_send("READY=1");
-}
-
 static void open_a_packet_socket(void)
 {
     /* Who has no CAP_NET_RAW is told so, and lives. */
     (void)socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 }
 
-static void wait_for_a_child(void)
-{
-    siginfo_t info;
-
-    (void)waitid(P_ALL, 0, &info, WEXITED | WNOHANG);
-}
-
 static void end_the_engine(void)
 {
     (void)pidfd_send_signal(STDERR_FILENO, SIGKILL, NULL, 0); /* no pidfd: refused */
-}
-
-static void remove_the_socket(void)
-{
-    (void)unlink("/tmp/vg-never");
 }
 
 static void test_nothing_that_harms_the_host_is_possible(void **state)
@@ -73,9 +52,9 @@ static void test_nothing_that_harms_the_host_is_possible(void **state)
 static void test_what_the_keeper_is_there_for_is_possible(void **state)
 {
     static const struct deed deeds[] = {
-        {"the name of an interface", name_an_interface}, {"sd_notify", tell_systemd},
-        {"a packet socket", open_a_packet_socket},       {"waitid", wait_for_a_child},
-        {"pidfd_send_signal", end_the_engine},           {"unlink", remove_the_socket},
+        {"the name of an interface", name_an_interface},
+        {"a packet socket", open_a_packet_socket},
+        {"pidfd_send_signal", end_the_engine},
     };
 
     (void)state;

@@ -314,9 +314,7 @@ static void reload_without_second_address(struct keeper *keeper, const char *int
     struct reload *reload = &keeper->reload;
     struct ipc_setup *setup;
 
-    reload->report = calloc(1, sizeof(*reload->report));
     reload->offer = calloc(1, sizeof(*reload->offer));
-    assert_non_null(reload->report);
     assert_non_null(reload->offer);
     setup = &reload->offer->setup;
     setup->conf = keeper->conf;
@@ -328,11 +326,8 @@ static void reload_without_second_address(struct keeper *keeper, const char *int
     for (unsigned vip = 0; vip < setup->conf.vip_count; vip++) {
         (void)snprintf(setup->interfaces[vip], sizeof(setup->interfaces[vip]), "%s", interface);
     }
-    reload->report->setup = *setup;
-    reload->phase = RELOAD_OFFERED;
+    keeper->parent.fd = -1;
     reload_answer(keeper, 0);
-    free(reload->report);
-    free(reload->offer);
 }
 
 static void test_an_address_that_a_reload_drops_does_not_stay_on_a_renamed_interface(void **state)

@@ -355,7 +355,7 @@ static void child_has_no_files(void)
         _exit(2);
     if (open("/etc/passwd", O_RDONLY | O_CLOEXEC) >= 0 || errno != EACCES)
         _exit(3);
-    if (open(file, O_WRONLY | O_CLOEXEC) >= 0 || errno != EACCES)
+    if (open(file, O_WRONLY | O_CLOEXEC) < 0)
         _exit(4);
     if (rmdir(kept) == 0 || errno != EACCES)
         _exit(5);
@@ -364,7 +364,7 @@ static void child_has_no_files(void)
     (void)dprintf(STDERR_FILENO, "%s %s", path, kept);
 }
 
-static void test_no_file_can_be_touched_but_one_may_be_removed(void **state)
+static void test_no_file_can_be_touched_but_in_one_directory(void **state)
 {
     struct end end;
     char *second;
@@ -438,7 +438,7 @@ int main(void)
         cmocka_unit_test(test_a_ring_is_refused_as_by_a_kernel_without_and_ends_nobody),
         cmocka_unit_test(test_a_failure_ends_as_it_would_without_a_sandbox),
         cmocka_unit_test(test_a_stop_and_a_continue_do_no_harm),
-        cmocka_unit_test(test_no_file_can_be_touched_but_one_may_be_removed),
+        cmocka_unit_test(test_no_file_can_be_touched_but_in_one_directory),
         cmocka_unit_test(test_files_that_stay_open_for_another_reason_are_a_warning),
         cmocka_unit_test(test_there_is_no_core_file_and_no_debugger),
         cmocka_unit_test(test_calls_have_names),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * gateway: a neighbour answers ARP or neighbour solicitations. The supervisor sends the question
- * (steward/neighbour.h), because this process must not open a packet socket.
+ * gateway: a neighbour answers ARP or neighbour solicitations. The gateway process sends the probe
+ * (gateway/process.h), because this process must not open a packet socket.
  */
 #include "gateway.h"
 
@@ -34,7 +34,7 @@ void gateway_answer(struct task *task, const struct ipc_neighbour *answer)
 static void start(struct task *task)
 {
     const struct ipc_neighbour question = {.address = address_of(task)};
-    const int error = ipc_packet_send(task->supervisor, &question, sizeof(question));
+    const int error = ipc_packet_send(task->gateway, &question, sizeof(question));
 
     if (error < 0)
         task_done(task, IPC_OUTCOME_FAILED, "cannot ask: %s", strerror(-error));

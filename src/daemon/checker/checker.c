@@ -6,6 +6,7 @@
 #include "services.h"
 #include "tasks.h"
 
+#include "ipc/alive.h"
 #include "log/log.h"
 
 #include <errno.h>
@@ -16,7 +17,9 @@
 struct checker {
     uv_loop_t loop;
     uv_poll_t engine;
-    uv_poll_t supervisor;
+    uv_poll_t parent;
+    uv_poll_t keeper;
+    uv_poll_t gateway;
     uv_timer_t alive;
     struct checker_descriptors descriptors;
     struct ipc_checker_setup *setup; /* in use */
@@ -24,9 +27,10 @@ struct checker {
     struct tasks tasks;
     struct hook hook;
     struct services services;
-    bool over;    /* the engine has ended, and everything is told */
-    bool settled; /* no other setup comes */
-    bool retired; /* another checker makes the next call of the hook */
+    struct ipc_held stale; /* the last one that was sent to a former checker */
+    bool over;             /* the engine has ended, and everything is told */
+    bool settled;          /* the keeper has ended: no VIP comes or goes any more */
+    bool retired;          /* another checker makes the next call of the hook */
     _Alignas(struct ipc_news) char inbox[IPC_NEWS_BYTES_MAX];
     int exit_code;
 };
@@ -73,13 +77,14 @@ static void end_when_done(void *arg)
         uv_stop(&checker->loop);
 }
 
-/* The keeper may be waiting for units to stop, see keeper/handover.h. */
+/* The keeper may be waiting for units to stop, see keeper/handover.h. The first report asks it
+ * which VIPs are here. */
 static void report_stops(const struct checker *checker)
 {
-    const struct ipc_stops stops = {.serial = checker->setup->serial,
+    const struct ipc_stops stops = {.serial = checker->services.held.serial,
                                     .pending = services_pending(&checker->services)};
 
-    (void)ipc_packet_send(checker->descriptors.supervisor, &stops, sizeof(stops));
+    (void)ipc_packet_send(checker->descriptors.keeper, &stops, sizeof(stops));
 }
 
 static void on_service_idle(void *arg)
@@ -177,40 +182,77 @@ static void take_setup(struct checker *checker, int fd)
     fail(checker);
 }
 
-static void on_supervisor(uv_poll_t *poll, int status, int events)
+/* Notes which VIPs the keeper says are here. */
+static void read_keeper(struct checker *checker)
+{
+    struct ipc_held held;
+    long length;
+
+    while ((length = ipc_packet_receive(checker->descriptors.keeper, &held, sizeof(held))) ==
+           (long)sizeof(held))
+        services_note(&checker->services, &held);
+    if (length == -EAGAIN)
+        return;
+    (void)uv_poll_stop(&checker->keeper);
+    checker->settled = true;
+    if (checker->services.held.serial == 0)
+        services_note(&checker->services, &checker->stale); /* it has ended without an answer */
+}
+
+static void on_keeper(uv_poll_t *poll, int status, int events)
 {
     struct checker *checker = poll->data;
-    struct ipc_neighbour answer;
-    long length;
-    int setup;
 
     (void)status;
     (void)events;
-    do {
-        length = ipc_packet_receive_with(checker->descriptors.supervisor, &answer, sizeof(answer),
-                                         &setup);
-        if (setup >= 0)
-            take_setup(checker, setup);
-        else if (length == sizeof(answer))
-            tasks_hear(&checker->tasks, &answer);
-        else if (length == 1)
-            checker->settled = true;
-    } while (length > 0);
-    end_when_done(checker);
-    if (length == 0) {
-        (void)uv_poll_stop(poll);
+    if (checker->setup == NULL)
+        return; /* the checker ends */
+    read_keeper(checker);
+    services_take(&checker->services, checker->setup);
+    on_service_idle(checker);
+}
+
+/* Without its parent the checker goes on until the engine has handed the VIPs over. */
+static void on_parent(uv_poll_t *poll, int status, int events)
+{
+    struct checker *checker = poll->data;
+    int setup;
+    const long length = ipc_packet_receive_with(checker->descriptors.parent, &(char){0}, 1, &setup);
+
+    (void)status;
+    (void)events;
+    if (setup >= 0) {
+        if (checker->setup != NULL)
+            read_keeper(checker); /* what it has said of the new configuration was sent before */
+        take_setup(checker, setup);
+        end_when_done(checker);
+    } else if (length == 1) {
         checker->retired = true;
-        checker->settled = true;
         await_next(checker);
+    } else if (length != -EAGAIN) {
+        (void)uv_poll_stop(poll);
     }
 }
 
-/* A full socket says it too. */
+static void on_gateway(uv_poll_t *poll, int status, int events)
+{
+    struct checker *checker = poll->data;
+    struct ipc_neighbour answer;
+    const long length = ipc_packet_receive(checker->descriptors.gateway, &answer, sizeof(answer));
+
+    (void)status;
+    (void)events;
+    if (length == (long)sizeof(answer))
+        tasks_hear(&checker->tasks, &answer);
+    else if (length == 0)
+        (void)uv_poll_stop(poll);
+}
+
 static void on_alive(uv_timer_t *timer)
 {
     const struct checker *checker = timer->data;
 
-    (void)ipc_packet_send(checker->descriptors.supervisor, "", 1);
+    ipc_alive_give(checker->descriptors.alive, 2 * IPC_ALIVE_S);
 }
 
 static int open_all(struct checker *checker)
@@ -221,7 +263,11 @@ static int open_all(struct checker *checker)
     if (error == 0)
         error = uv_poll_init(loop, &checker->engine, checker->descriptors.engine);
     if (error == 0)
-        error = uv_poll_init(loop, &checker->supervisor, checker->descriptors.supervisor);
+        error = uv_poll_init(loop, &checker->parent, checker->descriptors.parent);
+    if (error == 0)
+        error = uv_poll_init(loop, &checker->keeper, checker->descriptors.keeper);
+    if (error == 0)
+        error = uv_poll_init(loop, &checker->gateway, checker->descriptors.gateway);
     if (error != 0)
         return error;
     checker->fetcher = fetcher_new(loop);
@@ -229,7 +275,7 @@ static int open_all(struct checker *checker)
         return UV_ENOMEM;
     checker->tasks = (struct tasks){.loop = loop,
                                     .fetcher = checker->fetcher,
-                                    .supervisor = checker->descriptors.supervisor,
+                                    .gateway = checker->descriptors.gateway,
                                     .report = on_result,
                                     .tell = on_swarm,
                                     .arg = checker};
@@ -240,9 +286,12 @@ static int open_all(struct checker *checker)
         .loop = loop, .report = on_service, .idle = on_service_idle, .arg = checker};
     services_open(&checker->services);
     (void)uv_timer_init(loop, &checker->alive);
-    checker->engine.data = checker->supervisor.data = checker->alive.data = checker;
-    (void)uv_timer_start(&checker->alive, on_alive, 0, IPC_CHECKER_ALIVE_MS);
-    (void)uv_poll_start(&checker->supervisor, UV_READABLE, on_supervisor);
+    checker->engine.data = checker->parent.data = checker->keeper.data = checker;
+    checker->gateway.data = checker->alive.data = checker;
+    (void)uv_timer_start(&checker->alive, on_alive, 0, (uint64_t)IPC_ALIVE_S * 1000);
+    (void)uv_poll_start(&checker->parent, UV_READABLE, on_parent);
+    (void)uv_poll_start(&checker->keeper, UV_READABLE, on_keeper);
+    (void)uv_poll_start(&checker->gateway, UV_READABLE, on_gateway);
     return uv_poll_start(&checker->engine, UV_READABLE, on_engine);
 }
 
@@ -253,9 +302,11 @@ static void close_all(struct checker *checker)
     services_close(&checker->services);
     fetcher_close(checker->fetcher);
     uv_close((uv_handle_t *)&checker->engine, NULL);
-    uv_close((uv_handle_t *)&checker->supervisor, NULL);
+    uv_close((uv_handle_t *)&checker->parent, NULL);
+    uv_close((uv_handle_t *)&checker->keeper, NULL);
+    uv_close((uv_handle_t *)&checker->gateway, NULL);
     uv_close((uv_handle_t *)&checker->alive, NULL);
-    /* Programs that run are being ended; the supervisor ends a checker that waits for too long. */
+    /* Programs that run are being ended; the parent ends a checker that waits for too long. */
     (void)uv_run(&checker->loop, UV_RUN_DEFAULT);
     tasks_free(&checker->tasks);
     fetcher_free(checker->fetcher);
@@ -277,6 +328,9 @@ int checker_run(const struct checker_descriptors *descriptors)
     if (error != 0) {
         log_error("cannot start: %s", uv_strerror(error));
     } else {
+        while (ipc_packet_receive(descriptors->keeper, &checker->stale, sizeof(checker->stale)) >
+               0) {
+        }
         take_setup(checker, descriptors->conf);
         (void)uv_run(&checker->loop, UV_RUN_DEFAULT);
         exit_code = checker->exit_code;

@@ -4,7 +4,7 @@
 
 #include "task.h"
 
-/* An answer of the supervisor about a gateway: ends the task that waits for it. */
+/* An answer of the gateway process: ends the task that waits for it. */
 void gateway_answer(struct task *task, const struct ipc_neighbour *answer);
 
 #endif

@@ -12,8 +12,8 @@
 
 #define EXIT_USAGE 2
 
-/* A SOCK_SEQPACKET socket and a sealed file: only the supervisor starts it with these. */
-static bool was_started_by_supervisor(void)
+/* A SOCK_SEQPACKET socket and a sealed file: only the parent starts it with these. */
+static bool was_started_by_parent(void)
 {
     int type = 0;
     socklen_t length = sizeof(type);
@@ -24,17 +24,18 @@ static bool was_started_by_supervisor(void)
 
 int main(void)
 {
-    const struct checker_descriptors descriptors = {IPC_CHECKER_FD_ENGINE, IPC_CHECKER_FD_CONF,
-                                                    IPC_CHECKER_FD_SUPERVISOR};
+    const struct checker_descriptors descriptors = {IPC_CHECKER_FD_ENGINE,  IPC_CHECKER_FD_CONF,
+                                                    IPC_CHECKER_FD_PARENT,  IPC_CHECKER_FD_KEEPER,
+                                                    IPC_CHECKER_FD_GATEWAY, IPC_CHECKER_FD_ALIVE};
 
     log_open("vipgossip-checker", LOG_LEVEL_INFO);
     (void)prctl(PR_SET_NAME, "vipgossip-checker"); /* it was started by descriptor */
-    if (!was_started_by_supervisor()) {
+    if (!was_started_by_parent()) {
         log_error("vipgossip-checker is started by vipgossipd only; start that");
         return EXIT_USAGE;
     }
     (void)signal(SIGPIPE, SIG_IGN);
-    for (int fd = IPC_CHECKER_FD_ENGINE; fd <= IPC_CHECKER_FD_SUPERVISOR; fd++)
+    for (int fd = IPC_CHECKER_FD_ENGINE; fd <= IPC_CHECKER_FD_ALIVE; fd++)
         (void)fcntl(fd, F_SETFD, FD_CLOEXEC);
     return checker_run(&descriptors);
 }

@@ -52,34 +52,36 @@ static const struct conf_vip *find_vip(const struct conf *conf, const char *name
     return NULL;
 }
 
-static bool is_listed(const struct ipc_checker_setup *setup, uint32_t entry)
+static bool is_listed(const struct services *services, uint32_t entry)
 {
     for (unsigned i = 0; i < CONF_VIPS_MAX; i++)
-        if (setup->held[i] == entry)
+        if (services->held.vips[i] == entry)
             return true;
     return false;
 }
 
-static bool is_here(const struct ipc_checker_setup *setup, const char *vip)
+static bool is_here(const struct services *services, const char *vip)
 {
-    return is_listed(setup, name_id(vip));
+    return is_listed(services, name_id(vip));
 }
 
 /* A VIP that another program has on this host is neither here nor away. */
-static bool is_away(const struct ipc_checker_setup *setup, const char *vip)
+static bool is_away(const struct services *services, const char *vip)
 {
-    return is_listed(setup, IPC_AWAY(name_id(vip)));
+    return is_listed(services, IPC_AWAY(name_id(vip)));
 }
 
 /* A unit of two VIPs is stopped when both are away. */
-static bool is_needed(const struct ipc_checker_setup *setup, const char *unit)
+static bool is_needed(const struct services *services, const char *unit)
 {
+    const struct ipc_checker_setup *setup = services->setup;
+
     for (unsigned vip = 0; vip < setup->conf.vip_count; vip++) {
         const struct conf_vip *section = &setup->conf.vips[vip];
 
         for (unsigned i = 0; i < section->services.count; i++)
             if (strcmp(conf_word(&setup->conf, &section->services, i), unit) == 0 &&
-                !is_away(setup, section->name))
+                !is_away(services, section->name))
                 return true;
     }
     return false;
@@ -147,7 +149,7 @@ static int give(struct services *services, const struct order *order, struct spa
     for (unsigned i = 0; i < order->units->count; i++) {
         const char *unit = conf_word(order->conf, order->units, i);
 
-        if (order->is_start || !is_needed(services->setup, unit))
+        if (order->is_start || !is_needed(services, unit))
             words[count++] = unit;
     }
     if (count == own)
@@ -265,7 +267,7 @@ uint32_t services_pending(const struct services *services)
     for (unsigned vip = 0; vip < setup->conf.vip_count; vip++) {
         const struct conf_vip *section = &setup->conf.vips[vip];
 
-        if (conf_vip_stop_wait_ns(section) != 0 && is_away(setup, section->name) &&
+        if (conf_vip_stop_wait_ns(section) != 0 && is_away(services, section->name) &&
             is_pending(services, section))
             pending |= UINT32_C(1) << vip;
     }
@@ -334,7 +336,7 @@ static void review(struct services *services, const struct conf *former, struct 
     const bool is_same = now != NULL && units_of(&setup->conf, now) == service->units;
     const bool may_run = service->wanted || service->failed || service->spawn != NULL;
 
-    if (is_same && (is_here(setup, service->vip) || is_away(setup, service->vip)))
+    if (is_same && (is_here(services, service->vip) || is_away(services, service->vip)))
         return;
     let_go(service);
     if (!is_same && may_run && before != NULL)
@@ -346,8 +348,9 @@ static void follow(struct services *services, const struct conf_vip *section)
 {
     const struct ipc_checker_setup *setup = services->setup;
     struct service *service = entry_of(services, section->name);
-    const bool wanted = is_here(setup, section->name);
-    const bool is_decided = wanted || (setup->knows_held && is_away(setup, section->name));
+    const bool wanted = is_here(services, section->name);
+    const bool is_decided =
+        wanted || (services->held.is_settled != 0 && is_away(services, section->name));
 
     if (service == NULL || (service->vip[0] == '\0' ? !is_decided : service->wanted == wanted))
         return;
@@ -357,11 +360,32 @@ static void follow(struct services *services, const struct conf_vip *section)
     run(service);
 }
 
+/* The keeper switches to a new configuration before this process gets it. Until then only what it
+ * says of the VIPs of the present one counts: a VIP that has lost its units would be forgotten
+ * before they are stopped. */
+void services_note(struct services *services, const struct ipc_held *held)
+{
+    const struct ipc_checker_setup *setup = services->setup;
+
+    services->newest = *held;
+    services->held.serial = held->serial;
+    services->held.is_settled = held->is_settled;
+    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++) {
+        const uint32_t id = name_id(setup->conf.vips[vip].name);
+        const uint32_t entry = held->vips[vip];
+
+        if (held->generation <= setup->generation || entry == id || entry == IPC_AWAY(id))
+            services->held.vips[vip] = entry;
+    }
+}
+
 void services_take(struct services *services, const struct ipc_checker_setup *setup)
 {
     const struct ipc_checker_setup *former = services->setup;
+    const struct ipc_held newest = services->newest;
 
     services->setup = setup;
+    services_note(services, &newest);
     for (unsigned i = 0; former != NULL && i < CONF_VIPS_MAX; i++)
         if (services->all[i].vip[0] != '\0')
             review(services, &former->conf, &services->all[i]);

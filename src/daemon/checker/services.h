@@ -12,6 +12,7 @@
 #define CHECKER_SERVICES_H
 
 #include "ipc/checker.h"
+#include "ipc/held.h"
 
 #include <uv.h>
 
@@ -35,6 +36,8 @@ struct services {
     void (*idle)(void *arg); /* nothing runs any more */
     void *arg;
     const struct ipc_checker_setup *setup; /* NULL: none yet */
+    struct ipc_held held;                  /* as far as it fits that setup */
+    struct ipc_held newest;                /* as the keeper has sent it */
     uv_timer_t again;
     unsigned lingering; /* see struct spawn_plan */
     struct service all[CONF_VIPS_MAX];
@@ -45,8 +48,11 @@ void services_open(struct services *services);
 /* Lets go of what runs: systemd goes on. `services` must live until the loop has run once more. */
 void services_close(struct services *services);
 
-/* Starts and stops what follows from the VIPs that `setup` says are here, and stops the units that
- * a reload has taken from them. It must live until the next one is taken. */
+/* Notes which VIPs are here; services_take() acts on it. */
+void services_note(struct services *services, const struct ipc_held *held);
+
+/* Starts and stops what follows from the VIPs that are here, and stops the units that
+ * a reload has taken from them. `setup` must live until another one is taken. */
 void services_take(struct services *services, const struct ipc_checker_setup *setup);
 
 /* Bit per VIP that is away and whose stop is waited for: one of its units is still stopping, or

@@ -47,7 +47,7 @@ struct task {
     const struct conf_check *check;
     const char *node; /* this node's name */
     struct fetcher *fetcher;
-    int supervisor; /* socket, for questions about gateways */
+    int gateway; /* socket to the gateway process */
     const struct task_kind *kind;
     uv_timer_t due;
     uv_timer_t limit;
@@ -70,7 +70,7 @@ struct task {
     struct task *next; /* of those that have ended */
 };
 
-/* Starts it, and again every interval. loop, conf, check, node, fetcher, supervisor, report and arg
+/* Starts it, and again every interval. loop, conf, check, node, fetcher, gateway, report and arg
  * are set. */
 void task_begin(struct task *task);
 /* The same check stands in another configuration, to which conf, check and node refer now. What

@@ -67,7 +67,7 @@ static void place(const struct tasks *tasks, struct task *task,
     task->check = &setup->conf.checks[check];
     task->node = setup->conf.nodes[setup->self].name;
     task->fetcher = tasks->fetcher;
-    task->supervisor = tasks->supervisor;
+    task->gateway = tasks->gateway;
     task->report = tasks->report;
     task->arg = tasks->arg;
 }
@@ -97,8 +97,11 @@ int tasks_take(struct tasks *tasks, const struct ipc_checker_setup *setup)
         stay[i] = take_out(tasks, &setup->conf, i);
     tasks_end(tasks);
     for (unsigned i = 0; i < setup->conf.check_count; i++) {
-        struct task *task = stay[i] != NULL ? stay[i] : calloc(1, sizeof(*task));
+        struct task *task;
 
+        if (setup->conf.checks[i].kind == CONF_CHECK_NONE)
+            continue; /* an empty slot, after a reload */
+        task = stay[i] != NULL ? stay[i] : calloc(1, sizeof(*task));
         tasks->running[i] = task;
         if (task == NULL) {
             result = -ENOMEM;

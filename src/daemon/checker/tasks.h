@@ -11,7 +11,7 @@
 struct tasks {
     uv_loop_t *loop;
     struct fetcher *fetcher;
-    int supervisor; /* socket */
+    int gateway; /* socket */
     void (*report)(void *arg, const struct ipc_result *result);
     void (*tell)(void *arg, const struct ipc_swarm *swarm);
     void *arg;
@@ -24,7 +24,7 @@ struct tasks {
  * checks do not run. */
 int tasks_take(struct tasks *tasks, const struct ipc_checker_setup *setup);
 
-/* The supervisor has something to say about a gateway. */
+/* The gateway process has something to say about a gateway. */
 void tasks_hear(struct tasks *tasks, const struct ipc_neighbour *answer);
 
 /* Starts the check of that name now, unless it is running. */

@@ -7,14 +7,13 @@
  *   state            what both share
  *   the rest         the kernel (parking, table, listing, probe, tickle) and the formats
  */
-#include "process.h"
+#include "conns/connections.h"
 
 #include "keep.h"
 #include "legacy.h"
 
-#include "conf/change.h"
+#include "ipc/alive.h"
 #include "ipc/checker.h"
-#include "launch/launch.h"
 #include "log/log.h"
 #include "sandbox/sandbox.h"
 
@@ -23,7 +22,7 @@
 #include <poll.h>
 #include <seccomp.h>
 #include <stdlib.h>
-#include <sys/prctl.h>
+#include <string.h>
 #include <unistd.h>
 
 /* How often expired leftovers of earlier runs are looked for, while there are any. */
@@ -33,7 +32,7 @@
 #define MESSAGES_MAX 32
 
 enum source {
-    SOURCE_KEEPER,
+    SOURCE_PARENT,
     SOURCE_ENGINE,
     SOURCE_PROBES, /* one for each VIP */
     SOURCE_COUNT = SOURCE_PROBES + CONF_VIPS_MAX,
@@ -55,39 +54,37 @@ static const struct sandbox_call calls[] = {
     {SCMP_SYS(sendmmsg), {{0}}},
 };
 
-static int confine(const struct privilege_user *user, pid_t keeper)
+static int confine(const struct privilege_user *user)
 {
     const struct sandbox_list list = {calls, sizeof(calls) / sizeof(calls[0])};
     int result = privilege_keep_network(user);
 
-    if (result == 0)
-        result = launch_die_with(keeper);
     if (result < 0)
         return result;
+    sandbox_hide(); /* a change of user may have undone it */
     sandbox_shut_files(NULL, "process that keeps connections");
     result = sandbox_filter_calls(&list);
     return result == -ENOSYS ? 0 : result;
 }
 
-/* False: the keeper has ended, or has sent something invalid. */
-static bool read_keeper(struct process *process)
+/* Without its parent the process goes on: the engine is about to hand the VIPs over. */
+static void read_parent(struct process *process)
 {
-    struct process_setup *setup = malloc(sizeof(*setup));
+    struct ipc_setup *setup = malloc(sizeof(*setup));
     const long length =
-        setup == NULL ? -ENOMEM : ipc_packet_receive(process->keeper_fd, setup, sizeof(*setup));
-    const bool is_valid = length == (long)sizeof(*setup) && conf_is_sound(&setup->conf) &&
-                          setup->self < setup->conf.node_count;
+        setup == NULL ? -ENOMEM : ipc_packet_receive(process->parent_fd, setup, sizeof(*setup));
 
-    if (is_valid) {
+    if (length == (long)sizeof(*setup) && ipc_setup_is_sound(setup)) {
         keep_reconfigure(process, &setup->conf);
         process->conf = setup->conf;
         process->self = setup->self;
+    } else if (length != -EAGAIN) {
+        process->parent_fd = -1;
     }
     free(setup);
-    return is_valid || length == -EAGAIN;
 }
 
-/* Without its engine the process cleans up, and waits for the keeper to end it. */
+/* Without its engine the process cleans up. */
 static void read_engine(struct process *process)
 {
     for (unsigned i = 0; i < MESSAGES_MAX; i++) {
@@ -125,17 +122,17 @@ static int step(struct process *process)
     process->wake_ns = process->sweep_ns;
     keep_step_all(process);
     now_ns = clock_now_ns();
-    if (process->wake_ns == CLOCK_NEVER_NS)
-        return -1;
+    if (process->wake_ns >= now_ns + IPC_ALIVE_SLEEP_MS * NS_PER_MS)
+        return IPC_ALIVE_SLEEP_MS;
     return process->wake_ns > now_ns ? (int)((process->wake_ns - now_ns) / NS_PER_MS) + 1 : 0;
 }
 
-/* The keeper comes first, because an order may be about its new configuration. */
-static void run(struct process *process)
+/* The parent comes first, because an order may be about its new configuration. */
+static void run(struct process *process, int alive_fd)
 {
-    for (;;) {
+    while (process->parent_fd >= 0 || process->engine_fd >= 0) {
         const int timeout_ms = step(process);
-        struct pollfd sources[SOURCE_COUNT] = {{.fd = process->keeper_fd, .events = POLLIN},
+        struct pollfd sources[SOURCE_COUNT] = {{.fd = process->parent_fd, .events = POLLIN},
                                                {.fd = process->engine_fd, .events = POLLIN}};
         nfds_t count = SOURCE_PROBES;
         struct keep *probed[SOURCE_COUNT];
@@ -146,20 +143,18 @@ static void run(struct process *process)
             probed[count] = process->keeps[vip];
             sources[count++] = (struct pollfd){process->keeps[vip]->probe_fd, POLLIN, 0};
         }
+        ipc_alive_give(alive_fd, IPC_ALIVE_SLEEP_S);
         if (poll(sources, count, timeout_ms) <= 0)
             continue;
         process->now_ns = clock_now_ns();
         for (nfds_t i = SOURCE_PROBES; i < count; i++)
             if (sources[i].revents != 0)
                 keep_read_probes(probed[i]);
-        if (sources[SOURCE_KEEPER].revents != 0 && !read_keeper(process))
-            break;
+        if (sources[SOURCE_PARENT].revents != 0)
+            read_parent(process);
         if (sources[SOURCE_ENGINE].revents != 0)
             read_engine(process);
     }
-    if (process->engine_fd >= 0)
-        read_engine(process); /* its last orders */
-    keep_end_all(process);
 }
 
 /* No order will come for what an earlier run parked of a VIP that keeps nothing now. */
@@ -174,33 +169,32 @@ static void remove_leftovers(struct process *process)
     }
 }
 
-void process_main(const struct connections_begin *begin, int fd)
+int connections_main(const struct connections_setup *setup)
 {
-    const pid_t keeper = getppid();
     struct process *process = calloc(1, sizeof(*process));
-    int32_t result = process == NULL ? -ENOMEM : 0;
+    int result = -ENOMEM;
 
-    (void)prctl(PR_SET_NAME, "vipgossip-conns");
-    for (int other = LAUNCH_FD_FIRST; other < LAUNCH_FDS_OPEN_MAX; other++)
-        if (other != fd && other != begin->engine_fd)
-            (void)close(other);
-    launch_leave_signals();
-    sandbox_hide();
     if (process != NULL) {
-        process->keeper_fd = fd;
-        process->engine_fd = begin->engine_fd;
-        process->conf = *begin->conf;
-        process->self = begin->self;
+        process->parent_fd = setup->parent_fd;
+        process->engine_fd = setup->engine_fd;
+        process->conf = setup->setup->conf;
+        process->self = setup->setup->self;
         process->kernel_error = 1;
         process->serial = (uint32_t)(clock_now_ns() / 1000); /* not those of an earlier run */
         result = channels_open(&process->kernel);
     }
     if (result == 0) {
         remove_leftovers(process);
-        result = confine(begin->user, keeper);
+        result = confine(&setup->user);
     }
-    (void)send(fd, &result, sizeof(result), MSG_NOSIGNAL);
-    if (result == 0)
-        run(process);
-    _exit(result == 0 ? 0 : 1);
+    if (result == 0) {
+        (void)ipc_packet_send(setup->parent_fd, "", 1);
+        run(process, setup->alive_fd);
+    } else {
+        log_warning("connections will break when a VIP moves: the process that keeps them does not "
+                    "start: %s",
+                    strerror(-result));
+    }
+    free(process);
+    return result == 0 ? 0 : 1;
 }

@@ -95,7 +95,7 @@ struct keep {
 };
 
 struct process {
-    int keeper_fd;
+    int parent_fd;
     int engine_fd;
     struct conf conf;
     unsigned self;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * drain: the VIPs that this node holds last, as an operator has ordered. The order counts at once,
- * and the keeper stores it for the next start.
+ * and the state process stores it for the next start.
  */
 #include "drain.h"
 
@@ -109,14 +109,9 @@ const char *drain_set(void *arg, bool drained, const char *name, int64_t uid)
     }
     set(engine, drained, vip);
     tell(engine, drained, vip >= 0 ? name : NULL, uid);
-    keeper_link_keep_drain(&engine->keeper, engine->drain.node, engine->drain.vips);
+    state_link_store_drained(&engine->state, &engine->conf, engine->drain.node, engine->drain.vips);
     if (engine->running) {
         tell_core(engine);
     }
     return NULL;
-}
-
-void drain_kept(struct engine *engine, int error)
-{
-    engine->drain.error = -error;
 }

@@ -9,7 +9,5 @@ void drain_begin(struct engine *engine, const struct ipc_setup *setup);
 void drain_start(struct engine *engine);
 /* See control_source.drain. Not from within a step. */
 const char *drain_set(void *arg, bool drained, const char *name, int64_t uid);
-/* The keeper's answer, 0 or -errno. */
-void drain_kept(struct engine *engine, int error);
 
 #endif

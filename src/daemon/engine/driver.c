@@ -264,10 +264,6 @@ void driver_on_keeper(void *arg, const struct ipc_message *message)
         note_route(engine, message);
         return;
     }
-    if (message->type == IPC_KEPT) {
-        drain_kept(engine, message->error);
-        return;
-    }
     if (!keeper_link_event(&engine->keeper, message, &event)) {
         return;
     }

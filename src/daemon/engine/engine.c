@@ -16,7 +16,8 @@
  *   will          the last will for each other node
  *   control       clients of the control socket
  *   request       what such a client asks
- *   recorder      has the events kept over a restart
+ *   state_link    has events and drains stored
+ *   parent_link   keys and configurations
  *   keeper_link   messages of the keeper
  *   connections_link  messages of the connections process
  *   checker_link  messages of the checker
@@ -28,7 +29,7 @@
  *   evidence      what explains silence and unrest
  *   news          which changes the hook is told of
  *   assignment    whether the hook has moved a VIP in its cloud, and when to call it again
- *   mapping       the configuration in the terms of the core and of the keyring
+ *   mapping       the configuration in the terms of the core
  *   text          changes in words
  *   pack          msgpack for the control socket
  *   clock         the clocks, and the timer of the core
@@ -46,6 +47,7 @@
 #include "driver.h"
 #include "engine/facts.h"
 #include "engine/mapping.h"
+#include "ipc/alive.h"
 #include "log/log.h"
 #include "orphan.h"
 #include "parcels.h"
@@ -73,7 +75,7 @@ static void lock_keys(struct engine *engine)
     int error = sandbox_lock_secret(&engine->wire.keyring, sizeof engine->wire.keyring);
 
     if (error == 0) {
-        error = reload_lock(engine);
+        error = sandbox_lock_secret(&engine->parent.keyring, sizeof engine->parent.keyring);
     }
     if (error != 0) {
         log_warning("cannot lock the keys in memory: %s; they may be swapped out: raise the limit "
@@ -82,13 +84,11 @@ static void lock_keys(struct engine *engine)
     }
 }
 
-/* Takes what the setup says, and wipes the keys out of it. */
-static int take_setup(struct engine *engine, struct ipc_setup *setup)
+/* Takes what the setup says, and the keyring from the parent. */
+static int take_setup(struct engine *engine, const struct ipc_setup *setup, int parent_fd)
 {
-    /* Locked in memory, with guard pages around it. */
-    struct keyring_config *keyring = sodium_malloc(sizeof *keyring);
     uint64_t incarnation = 0;
-    int error = -1;
+    int error;
 
     engine->conf = setup->conf;
     mapping_links(setup, engine->links);
@@ -103,27 +103,20 @@ static int take_setup(struct engine *engine, struct ipc_setup *setup)
     lock_keys(engine);
     engine->nameless = setup->waits != 0;
     engine->retry.ns = setup->retry_ns;
-    if (keyring != NULL && engine->nameless) {
-        sodium_free(keyring);
-        error = 0; /* nothing will be signed */
-    } else if (keyring != NULL) {
-        memset(keyring, 0, sizeof *keyring);
-        mapping_keyring(&engine->conf, &setup->keys, setup->self, keyring);
-        error = wire_init(&engine->wire, keyring, incarnation);
-        sodium_free(keyring); /* wipes it */
+    if (engine->nameless) {
+        return 0; /* nothing will be signed */
     }
-    sodium_memzero(&setup->keys, sizeof setup->keys);
-    sodium_memzero(setup->conf.key_text, sizeof setup->conf.key_text);
-    sodium_memzero(engine->conf.key_text, sizeof engine->conf.key_text);
-    if (error != 0) {
-        log_error("the keys do not fit: node_key_file must hold the secret of the public_key that "
-                  "node %s is configured with, and every public_key must be one",
-                  engine->conf.nodes[setup->self].name);
+    error = parent_link_await_keyring(&engine->parent, parent_fd);
+    if (error == 0) {
+        wire_init_derived(&engine->wire, &engine->parent.keyring, incarnation);
+    } else {
+        log_error("the parent has sent no keys: %s", strerrordesc_np(-error));
     }
+    keyring_wipe(&engine->parent.keyring);
     return error;
 }
 
-int engine_run(struct ipc_setup *setup, const struct engine_descriptors *descriptors)
+int engine_run(const struct ipc_setup *setup, const struct engine_descriptors *descriptors)
 {
     struct engine *engine;
     int exit_code = 1;
@@ -139,7 +132,8 @@ int engine_run(struct ipc_setup *setup, const struct engine_descriptors *descrip
         exit(1);
     }
     engine->started = clock_now();
-    if (take_setup(engine, setup) == 0) {
+    engine->alive_fd = descriptors->own_alive;
+    if (take_setup(engine, setup, descriptors->parent) == 0) {
         error = open_all(engine, descriptors);
         if (error == 0) {
             error = confine_engine();
@@ -157,7 +151,7 @@ int engine_run(struct ipc_setup *setup, const struct engine_descriptors *descrip
         }
     }
     wire_wipe(&engine->wire);
-    keyring_wipe(&engine->reload.keyring);
+    keyring_wipe(&engine->parent.keyring);
     free(engine->core);
     free(engine);
     return exit_code;
@@ -196,13 +190,14 @@ static void on_keeper_gone(void *arg, const char *why)
     /* Else on_prepare() does it, because this may be in the middle of a step. */
 }
 
-/* The node goes on with the last results of its checks; `status` says so. */
+/* Until the daemon has ended, the last results of the checks count; `status` says so. */
 static void on_checker_gone(void *arg, const char *why)
 {
-    driver_lose_swarm(arg);
-    log_error("the checker is lost: %s; the last results of the checks count on and the hook is "
-              "not called; restart vipgossipd",
-              why);
+    struct engine *engine = arg;
+
+    driver_lose_swarm(engine);
+    log_error("the checker is lost: %s; the daemon ends, so that it is restarted", why);
+    parent_link_lose_checker(&engine->parent);
 }
 
 static void on_status(void *arg, struct pack *pack)
@@ -229,8 +224,8 @@ static void on_status(void *arg, struct pack *pack)
         .drained_vips = engine->drain.vips,
         .drained_ms = engine->drain.since != 0 ? clock_wall_ms() - engine->drain.since : -1,
         .drained_by = engine->drain.by,
-        .drain_pending = keeper_link_is_keeping(&engine->keeper),
-        .drain_error = engine->drain.error,
+        .drain_pending = engine->state.is_pending,
+        .drain_error = engine->state.error,
         .reload = {.number = engine->reload.number,
                    .pending = reload_is_pending(engine),
                    .any = engine->reload.any,
@@ -302,10 +297,13 @@ static void on_bind(uv_timer_t *timer)
 static void on_second(struct engine *engine)
 {
     engine->second_due = mono_add(clock_now(), NS_PER_S);
+    if (engine->alive_fd >= 0) {
+        ipc_alive_give(engine->alive_fd, 2 * IPC_ALIVE_S);
+    }
     if (engine->ending) {
         return;
     }
-    recorder_tell(&engine->recorder);
+    state_link_send_events(&engine->state);
     orphan_watch(engine);
     report_repeat_hook(engine);
     bind_addresses(engine);
@@ -317,12 +315,9 @@ static void on_second(struct engine *engine)
 
 static int open_sources(struct engine *engine, const struct engine_descriptors *descriptors)
 {
-    const struct keeper_link_handlers keeper = {.message = driver_on_keeper,
-                                                .gone = on_keeper_gone,
-                                                .will = will_compose,
-                                                .reload = reload_on_configuration,
-                                                .failure = reload_on_failure,
-                                                .arg = engine};
+    const struct keeper_link_handlers keeper = {
+        .message = driver_on_keeper, .gone = on_keeper_gone, .will = will_compose, .arg = engine};
+    const struct parent_link_handlers parent = {reload_on_configuration, reload_on_failure, engine};
     const struct checker_link_handlers checker = {driver_on_result,  driver_on_swarm,
                                                   driver_on_service, report_on_hook,
                                                   on_checker_gone,   engine};
@@ -352,7 +347,15 @@ static int open_sources(struct engine *engine, const struct engine_descriptors *
     if (error != 0) {
         return error;
     }
-    error = recorder_open(&engine->recorder, &engine->loop, descriptors->events, &engine->events);
+    engine->state = (struct state_link){.events_fd = descriptors->events,
+                                        .drained_fd = descriptors->drained,
+                                        .events = &engine->events,
+                                        .path = engine->conf.state_dir};
+    error = state_link_open(&engine->state, &engine->loop);
+    if (error != 0) {
+        return error;
+    }
+    error = parent_link_open(&engine->parent, &engine->loop, descriptors->parent, &parent);
     if (error != 0) {
         return error;
     }
@@ -410,7 +413,8 @@ static void close_all(struct engine *engine)
         checker_link_close(&engine->checker);
     }
     connections_link_close(&engine->connections);
-    recorder_close(&engine->recorder);
+    state_link_close(&engine->state);
+    parent_link_close(&engine->parent);
     control_close(&engine->control);
     udp_close(&engine->udp);
     /* One turn, so that the callbacks of closing free the clients. */

@@ -137,30 +137,15 @@ static void flush_switch(struct keeper_link *link)
     }
 }
 
-static void flush_read(struct keeper_link *link)
-{
-    struct ipc_message message = {.type = IPC_READ, .sequence = link->reads};
-
-    if (link->reads != 0 && !link->blocked && !link->gone &&
-        was_sent(link, ipc_send(link->fd, &message))) {
-        link->reads = 0;
-    }
-}
-
 static void flush(struct keeper_link *link)
 {
     flush_switch(link);
     flush_wills(link);
-    flush_read(link);
     if (link->awake && !link->blocked && !link->gone && send_message(link, IPC_AWAKE, 0, 0)) {
         link->awake = false;
     }
     for (uint8_t vip = 0; vip < link->vip_count && !link->blocked && !link->gone; vip++) {
         (void)flush_vip(link, vip);
-    }
-    if (link->has_drain && !link->blocked && !link->gone &&
-        was_sent(link, ipc_send(link->fd, &link->drain))) {
-        link->has_drain = false;
     }
     if (link->stopped && !link->blocked && !link->gone && send_message(link, IPC_STOPPED, 0, 0)) {
         link->stopped = false;
@@ -249,28 +234,6 @@ void keeper_link_awake(struct keeper_link *link)
     flush(link);
 }
 
-void keeper_link_keep_drain(struct keeper_link *link, bool node, uint32_t vips)
-{
-    link->drain = (struct ipc_message){.type = IPC_DRAIN,
-                                       .reason = node ? IPC_DRAIN_NODE : IPC_DRAIN_VIPS,
-                                       .vips = vips,
-                                       .sequence = ++link->sequence};
-    link->has_drain = true;
-    link->keeping = true;
-    flush(link);
-}
-
-bool keeper_link_is_keeping(const struct keeper_link *link)
-{
-    return link->keeping;
-}
-
-void keeper_link_read(struct keeper_link *link, uint64_t sequence)
-{
-    link->reads = sequence;
-    flush(link);
-}
-
 void keeper_link_refuse(struct keeper_link *link, int error)
 {
     link->change.waits = true;
@@ -356,42 +319,15 @@ static bool take_message(struct keeper_link *link, struct ipc_message *message, 
     if (message->type == IPC_SWITCHED) {
         link->change.pending = false;
     }
-    if (message->type == IPC_KEPT) {
-        if (message->sequence != link->drain.sequence) {
-            return true; /* overtaken by a newer order */
-        }
-        link->keeping = false;
-    }
     link->handlers.message(link->handlers.arg, message);
     return true;
-}
-
-static bool take(struct keeper_link *link, union ipc_answer *answer, size_t length)
-{
-    const struct keeper_link_handlers *handlers = &link->handlers;
-    bool fits = length >= sizeof answer->type && !link->change.pending;
-
-    if (fits && answer->type == IPC_RELOAD) {
-        if (!ipc_valid_reload(&answer->reload, length)) {
-            return false;
-        }
-        handlers->reload(handlers->arg, &answer->reload);
-        return true;
-    }
-    if (fits && answer->type == IPC_FAILURE) {
-        if (!ipc_valid_failure(&answer->failure, length)) {
-            return false;
-        }
-        handlers->failure(handlers->arg, &answer->failure);
-        return true;
-    }
-    return take_message(link, &answer->message, length);
 }
 
 void keeper_link_read_all(struct keeper_link *link)
 {
     for (unsigned n = 0; n < DRAIN_MAX && !link->gone; n++) {
-        long length = ipc_receive_answer(link->fd, &link->answer);
+        struct ipc_message message;
+        long length = ipc_receive(link->fd, &message);
 
         if (length == -EAGAIN) {
             return;
@@ -401,7 +337,7 @@ void keeper_link_read_all(struct keeper_link *link)
             lose(link, "it has ended");
             return;
         }
-        if (!take(link, &link->answer, (size_t)length)) {
+        if (!take_message(link, &message, (size_t)length)) {
             lose(link, "it sent a message that is none of this version");
             return;
         }

@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,8 +18,8 @@
 
 #define EXIT_USAGE 2
 
-/* A SOCK_SEQPACKET socket, a file and a listening socket: only the keeper starts it with these. */
-static bool was_started_by_keeper(void)
+/* A SOCK_SEQPACKET socket, a file and a listening socket: only the parent starts it with these. */
+static bool was_started_by_parent(void)
 {
     int type = 0;
     int listening = 0;
@@ -38,9 +37,9 @@ static bool was_started_by_keeper(void)
     return fcntl(IPC_FD_CONF, F_GET_SEALS) >= 0;
 }
 
-/* A signal to the whole process group (Ctrl-C, systemd's stop) is meant for the keeper, which shuts
- * the engine down. If the keeper dies, the engine sees the end of its descriptor. */
-static void leave_signals_to_keeper(void)
+/* A signal to the whole process group (Ctrl-C, systemd's stop) is meant for the parent, which has
+ * the engine shut down. */
+static void leave_signals_to_parent(void)
 {
     static const int signals[] = {SIGINT, SIGTERM, SIGHUP, SIGPIPE};
 
@@ -58,14 +57,10 @@ static struct ipc_setup *read_setup(void)
         log_error("out of memory");
         return NULL;
     }
-    (void)sandbox_lock_secret(&setup->keys, sizeof setup->keys); /* engine.c tells who cannot */
     error = ipc_setup_read(IPC_FD_CONF, setup);
     (void)close(IPC_FD_CONF);
-    if (error == 0) {
-        error = ipc_keys_receive(IPC_FD_KEEPER, &setup->keys);
-    }
     if (error != 0) {
-        log_error("cannot read the setup from the keeper: %s; are vipgossipd and "
+        log_error("cannot read the setup from the parent: %s; are vipgossipd and "
                   "vipgossip-engine of one installation?",
                   strerrordesc_np(-error));
         free(setup);
@@ -77,17 +72,17 @@ static struct ipc_setup *read_setup(void)
 int main(void)
 {
     struct engine_descriptors descriptors = {
-        IPC_FD_KEEPER, IPC_FD_CONTROL, IPC_FD_DUE, IPC_FD_ALIVE, -1, -1, -1};
+        IPC_FD_KEEPER, IPC_FD_CONTROL, IPC_FD_DUE, IPC_FD_ALIVE, -1, -1, -1, -1, -1, -1};
     struct ipc_setup *setup;
     int exit_code;
 
     log_open("vipgossip-engine", LOG_LEVEL_INFO);
     log_open_journal(LOG_JOURNAL_SOCKET);
-    if (!was_started_by_keeper()) {
+    if (!was_started_by_parent()) {
         log_error("vipgossip-engine is started by vipgossipd only; start that");
         return EXIT_USAGE;
     }
-    leave_signals_to_keeper();
+    leave_signals_to_parent();
     sandbox_hide(); /* again: it is another program now */
     setup = read_setup();
     if (setup == NULL) {
@@ -97,12 +92,12 @@ int main(void)
     if (setup->waits == 0) {
         descriptors.events = IPC_FD_EVENTS;
         descriptors.connections = IPC_FD_CONNECTIONS;
-    }
-    if (setup->has_checker != 0) {
         descriptors.checker = IPC_FD_CHECKER;
+        descriptors.drained = IPC_FD_DRAINED;
+        descriptors.parent = IPC_FD_PARENT;
+        descriptors.own_alive = IPC_FD_OWN_ALIVE;
     }
     exit_code = engine_run(setup, &descriptors);
-    sodium_memzero(setup, sizeof *setup);
     free(setup);
     return exit_code;
 }

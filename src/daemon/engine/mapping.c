@@ -12,7 +12,6 @@
 _Static_assert(CONF_NODES_MAX == NODES_MAX, "conf and core have the same bound of nodes");
 _Static_assert(CONF_VIPS_MAX == VIPS_MAX, "conf and core have the same bound of VIPs");
 _Static_assert(CONF_CHECKS_MAX == CHECKS_MAX, "conf and core have the same bound of checks");
-_Static_assert(CONF_KEY_BYTES == KEY_BYTES, "conf and wire have the same size of keys");
 
 static void map_vip(const struct conf *conf, uint8_t self, uint8_t index, struct core_vip *ret)
 {
@@ -95,24 +94,6 @@ void mapping_reload(const struct conf_change *change, struct core_reload *ret)
     ret->nodes = change->nodes;
     ret->vips = change->vips;
     ret->checks = change->checks;
-}
-
-void mapping_keyring(const struct conf *conf, const struct conf_keys *keys, uint8_t self,
-                     struct keyring_config *ret)
-{
-    memset(ret, 0, sizeof *ret);
-    ret->cluster = conf->cluster;
-    ret->self = self;
-    ret->node_count = conf->node_count;
-    ret->key_count = keys->cluster_count;
-    ret->keys = keys->cluster;
-    ret->has_node_key = keys->has_node_key;
-    memcpy(ret->node_key, keys->node_key, sizeof ret->node_key);
-    for (uint8_t n = 0; n < conf->node_count; n++) {
-        ret->nodes[n].name = conf->nodes[n].name;
-        ret->nodes[n].has_public_key = conf->nodes[n].has_public_key;
-        memcpy(ret->nodes[n].public_key, conf->nodes[n].public_key, KEY_BYTES);
-    }
 }
 
 void mapping_links(const struct ipc_setup *setup, struct ipc_message ret[static CONF_VIPS_MAX])

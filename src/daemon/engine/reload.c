@@ -1,33 +1,22 @@
 // SPDX-License-Identifier: MIT
 /*
- * reload: the running engine takes a new configuration, which the keeper has checked. First the
+ * reload: the running engine takes a new configuration, which the parent has checked. First the
  * VIPs that go are released, while all nodes still know them; then everything takes the new
  * configuration at once, between two events.
  */
 #include "reload.h"
 
 #include <errno.h>
-#include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "engine/mapping.h"
 #include "log/log.h"
-#include "sandbox/sandbox.h"
 #include "step.h"
 #include "will.h"
 
 /* The kernel removes an address at once. If it refuses, the reload must not wait for ever. */
 #define RELEASE_PATIENCE_NS (5 * NS_PER_S)
-
-int reload_lock(struct engine *engine)
-{
-    const int error = sandbox_lock_secret(&engine->reload.keyring, sizeof engine->reload.keyring);
-
-    return error != 0 ? error
-                      : sandbox_lock_secret(&engine->keeper.answer.reload.setup.keys,
-                                            sizeof engine->keeper.answer.reload.setup.keys);
-}
 
 static void conclude(struct engine *engine, uint64_t number, bool failed, const char *text)
 {
@@ -54,7 +43,7 @@ uint64_t reload_request(void *arg)
                   "start only: type 'systemctl restart vipgossipd', or what starts it here");
         return engine->reload.asked;
     }
-    keeper_link_read(&engine->keeper, ++engine->reload.asked);
+    parent_link_read(&engine->parent, ++engine->reload.asked);
     return engine->reload.asked;
 }
 
@@ -67,35 +56,19 @@ void reload_on_failure(void *arg, const struct ipc_failure *failure)
 {
     struct engine *engine = arg;
 
+    keeper_link_read_all(&engine->keeper); /* the end of the last reload may wait there */
     if (engine->reload.phase == RELOAD_IDLE) {
         conclude(engine, failure->sequence, true, failure->text);
     }
 }
 
-/* Refuses the configuration that the keeper has sent. */
+/* Refuses the configuration that the parent has offered. */
 static void refuse(struct engine *engine, uint64_t number, const char *why)
 {
     log_error("reload: %s; the running configuration stays", why);
-    sodium_memzero(&engine->reload.keyring, sizeof engine->reload.keyring);
+    keyring_wipe(&engine->parent.keyring);
     keeper_link_refuse(&engine->keeper, -EINVAL);
     conclude(engine, number, true, why);
-}
-
-/* Derives the keys, and wipes their sources. */
-static int take_keys(struct engine *engine, struct ipc_reload *from)
-{
-    /* Locked in memory, with guard pages around it. */
-    struct keyring_config *config = sodium_malloc(sizeof *config);
-    int error = -1;
-
-    if (config != NULL) {
-        memset(config, 0, sizeof *config);
-        mapping_keyring(&from->setup.conf, &from->setup.keys, from->setup.self, config);
-        error = keyring_init(&engine->reload.keyring, config);
-        sodium_free(config); /* wipes it */
-    }
-    sodium_memzero(&from->setup.keys, sizeof from->setup.keys);
-    return error;
 }
 
 static void feed_retire(struct engine *engine, uint64_t vips)
@@ -131,21 +104,16 @@ static const char *find_obstacle(const struct engine *engine, const struct ipc_s
     return NULL;
 }
 
-void reload_on_configuration(void *arg, struct ipc_reload *from)
+void reload_on_configuration(void *arg, const struct ipc_reload *from)
 {
     struct engine *engine = arg;
     struct reload *reload = &engine->reload;
-    int error = take_keys(engine, from);
     const char *obstacle;
 
+    keeper_link_read_all(&engine->keeper); /* the end of the last reload may wait there */
     if (engine->ending || reload->phase != RELOAD_IDLE) {
+        keyring_wipe(&engine->parent.keyring);
         keeper_link_refuse(&engine->keeper, -EBUSY);
-        return;
-    }
-    if (error != 0) {
-        refuse(engine, from->sequence,
-               "the keys do not fit: node_key_file must hold the secret of the public_key "
-               "that this node is configured with, and every public_key must be one");
         return;
     }
     obstacle = find_obstacle(engine, &from->setup);
@@ -220,8 +188,8 @@ static void switch_over(struct engine *engine)
     engine->reload.phase = RELOAD_SWITCHING;
     keeper_link_switch(&engine->keeper, &setup->conf, &next->change);
     evidence_forget(&engine->evidence, &next->change);
-    wire_reconfigure(&engine->wire, &engine->reload.keyring, next->change.nodes);
-    sodium_memzero(&engine->reload.keyring, sizeof engine->reload.keyring);
+    wire_reconfigure(&engine->wire, &engine->parent.keyring, next->change.nodes);
+    keyring_wipe(&engine->parent.keyring);
     engine->drain.vips &= ~next->change.vips;
     change_links(engine);
     engine->mac_hinted = 0;
@@ -232,7 +200,8 @@ static void switch_over(struct engine *engine)
     log_set_level(setup->verbose != 0 ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
     will_deposit(engine);
     if (had_drain) {
-        keeper_link_keep_drain(&engine->keeper, engine->drain.node, engine->drain.vips);
+        state_link_store_drained(&engine->state, &engine->conf, engine->drain.node,
+                                 engine->drain.vips);
     }
 }
 

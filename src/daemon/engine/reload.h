@@ -4,13 +4,11 @@
 
 #include "state.h"
 
-/* Allocates the memory for keys. 0 or -errno: it cannot be locked in memory. */
-int reload_lock(struct engine *engine);
 /* See control_source.reload. */
 uint64_t reload_request(void *arg);
 bool reload_is_pending(const struct engine *engine);
-/* A message of the keeper. Not from within a step. */
-void reload_on_configuration(void *arg, struct ipc_reload *from);
+/* A message of the parent. Not from within a step. */
+void reload_on_configuration(void *arg, const struct ipc_reload *from);
 void reload_on_failure(void *arg, const struct ipc_failure *failure);
 void reload_on_switched(struct engine *engine);
 /* Switches over once every VIP that goes is released. Not from within a step. */

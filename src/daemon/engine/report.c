@@ -95,7 +95,7 @@ void report_repeat_hook(struct engine *engine)
 static void keep_event(struct engine *engine, struct pack *pack)
 {
     events_add(&engine->events, pack);
-    recorder_tell(&engine->recorder);
+    state_link_send_events(&engine->state);
     if (control_is_followed(&engine->control)) {
         control_publish(&engine->control, pack);
     }

@@ -13,7 +13,8 @@
 #include "engine/events.h"
 #include "engine/evidence.h"
 #include "engine/keeper_link.h"
-#include "engine/recorder.h"
+#include "engine/parent_link.h"
+#include "engine/state_link.h"
 #include "engine/udp.h"
 #include "ipc/setup.h"
 
@@ -31,10 +32,9 @@ struct reload {
     bool any;        /* one has ended; the last one: */
     bool failed;
     char text[IPC_SENTENCE_MAX];
-    uint64_t retired;       /* bit per VIP that goes */
-    struct mono until;      /* patience with the kernel ends */
-    struct ipc_reload next; /* without keys */
-    struct keyring keyring; /* of it; wiped once it is in use */
+    uint64_t retired;  /* bit per VIP that goes */
+    struct mono until; /* patience with the kernel ends */
+    struct ipc_reload next;
 };
 
 struct engine {
@@ -44,6 +44,8 @@ struct engine {
     struct mono second_due;   /* checks each second: addresses that come late, hints for people */
     struct clock_timer timer; /* for those, and for driver_deadline() */
     struct udp udp;
+    struct parent_link parent;
+    int alive_fd; /* IPC_FD_OWN_ALIVE, or -1 */
     struct keeper_link keeper;
     struct connections_link connections;
     struct checker_link checker;
@@ -60,12 +62,11 @@ struct engine {
     struct core *core;
     struct wire wire;
     struct events events;
-    struct recorder recorder;
+    struct state_link state;
     struct evidence evidence;
     struct {
         bool node;     /* for every VIP */
         uint32_t vips; /* bit per VIP, beside `node` */
-        int error;     /* the last one that was to be kept is not: errno, 0 */
         int64_t since; /* of the newest order to drain, in ms since 1970; 0: not known */
         int64_t by;    /* the user that gave it, -1: an earlier run was told */
     } drain;

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * The keeper has CAP_NET_ADMIN for ever, so its list is short: netlink and packet sockets, the
- * socketpair, the end of the engine. No program is started from here on and no file is opened; one
- * may be removed, the control socket.
+ * socketpair, the end of the engine. No program is started from here on and no file is opened.
  */
 #include "confine.h"
 
@@ -12,13 +11,10 @@
 #include "sandbox/sandbox.h"
 
 #include <errno.h>
-#include <libgen.h>
 #include <seccomp.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
-#include <sys/un.h>
 
 #define SOCKET(family, type)                 \
     {                                        \
@@ -33,8 +29,8 @@
 
 static const struct sandbox_call calls[] = {
     SOCKET(AF_PACKET, SOCK_RAW), /* listens for other owners of a VIP */
-    SOCKET(AF_UNIX, SOCK_DGRAM), /* tells systemd; names of interfaces */
-    SOCKET(AF_INET, SOCK_DGRAM), /* names of interfaces */
+    SOCKET(AF_UNIX, SOCK_DGRAM), /* names of interfaces */
+    SOCKET(AF_INET, SOCK_DGRAM),
     SOCKET(AF_INET6, SOCK_DGRAM),
     {SCMP_SYS(bind), {{0}}},
     {SCMP_SYS(setsockopt), {{0}}},
@@ -49,21 +45,8 @@ static const struct sandbox_call calls[] = {
     {SCMP_SYS(sendmmsg), {{0}}},
     {SCMP_SYS(ioctl), {{1, SANDBOX_WHOLE, SIOCGIFNAME}}},
     {SCMP_SYS(ioctl), {{1, SANDBOX_WHOLE, SIOCGIFINDEX}}},
-    /* the end of the engine, and of the control socket */
-    {SCMP_SYS(waitid), {{0}}},
-    {SCMP_SYS(wait4), {{0}}},
-    {SCMP_SYS(pidfd_send_signal), {{0}}},
-    {SCMP_SYS(unlink), {{0}}},
-    {SCMP_SYS(unlinkat), {{0}}},
+    {SCMP_SYS(pidfd_send_signal), {{0}}}, /* its only pidfd is the engine's */
 };
-
-static void close_files(const char *control_socket)
-{
-    char copy[sizeof(((struct sockaddr_un *)0)->sun_path)];
-
-    (void)snprintf(copy, sizeof(copy), "%s", control_socket);
-    sandbox_shut_files(dirname(copy), "keeper");
-}
 
 int confine_keeper(const struct confine *confine)
 {
@@ -72,7 +55,7 @@ int confine_keeper(const struct confine *confine)
 
     if (result < 0)
         log_warning("cannot drop capabilities that are not needed: %s", strerror(-result));
-    close_files(confine->control_socket);
+    sandbox_shut_files(NULL, "keeper");
     result = sandbox_filter_calls(&list);
     if (result == -ENOSYS) {
         log_info("no filter of system calls in the keeper: not built in, or the kernel has none");

@@ -4,6 +4,7 @@
 #include "host/clock.h"
 #include "keeper.h"
 
+#include "ipc/checker.h"
 #include "log/log.h"
 
 #include <errno.h>
@@ -20,13 +21,13 @@ void handover_note(struct keeper *keeper, unsigned vip, bool is_here)
 }
 
 /* No node takes over a VIP that a reload removes, and the engine gives a reload only a few seconds.
- * Without the steward no report comes. */
+ * Without a checker no report comes. */
 static bool is_pointless(const struct keeper *keeper, unsigned vip)
 {
     const struct reload *reload = &keeper->reload;
 
-    return keeper->steward.fd < 0 ||
-           (reload->phase == RELOAD_OFFERED && (reload->offer->change.vips >> vip & 1) != 0);
+    return keeper->checker_fd < 0 ||
+           (reload->offer != NULL && (reload->offer->change.vips >> vip & 1) != 0);
 }
 
 bool handover_defer(struct keeper *keeper, const struct ipc_message *request)
@@ -46,16 +47,18 @@ bool handover_defer(struct keeper *keeper, const struct ipc_message *request)
 
 void handover_read(struct keeper *keeper)
 {
-    for (int i = 0; i < READS_MAX && keeper->steward.stops_fd >= 0; i++) {
+    for (int i = 0; i < READS_MAX && keeper->checker_fd >= 0; i++) {
         struct ipc_stops report;
-        const long length = ipc_packet_receive(keeper->steward.stops_fd, &report, sizeof(report));
+        const long length = ipc_packet_receive(keeper->checker_fd, &report, sizeof(report));
 
         if (length == -EAGAIN || length == -EINTR)
             return;
-        if (length == sizeof(report))
+        if (length <= 0)
+            keeper->checker_fd = -1; /* it has ended after the parent */
+        else if (length == sizeof(report) && report.serial == 0)
+            keeper->here_unsent = true; /* a new checker */
+        else if (length == sizeof(report))
             keeper->handover.report = report;
-        else
-            steward_close_stops(&keeper->steward); /* it has ended, or is faulty */
     }
 }
 

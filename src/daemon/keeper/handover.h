@@ -8,7 +8,7 @@
 #ifndef KEEPER_HANDOVER_H
 #define KEEPER_HANDOVER_H
 
-#include "ipc/checker.h"
+#include "ipc/held.h"
 #include "ipc/ipc.h"
 
 struct keeper;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * here: which VIPs are here, for the checker, which starts and stops the systemd units that follow
- * them. It is told by way of the steward before an address is added and after it has gone.
+ * them. It is told before an address is added and after it has gone.
  *
  * Two kinds of services run on for a while without their VIP, in case it comes: those that a crash
  * of the daemon has left, and those that serve an address which another program had on this host,
@@ -13,6 +13,7 @@
 #include "common/name.h"
 #include "ipc/checker.h"
 
+#include <errno.h>
 #include <string.h>
 
 #define BACK_NS (10 * NS_PER_S)
@@ -52,12 +53,15 @@ static uint32_t entry_of(const struct keeper *keeper, unsigned vip)
     return is_held(keeper, vip) ? name_id(section->name) : IPC_AWAY(name_id(section->name));
 }
 
-/* A failure needs no answer: the end of the steward is seen. */
+/* What a full socket does not take is sent when the loop finds room. */
 static void send_told(struct keeper *keeper)
 {
-    if (keeper->steward.fd >= 0)
-        (void)steward_tell_held(&keeper->steward, keeper->here_told, keeper->here_settled,
-                                ++keeper->handover.serial);
+    struct ipc_held held = {.generation = keeper->reload.generation,
+                            .serial = ++keeper->handover.serial,
+                            .is_settled = keeper->here_settled};
+
+    memcpy(held.vips, keeper->here_told, sizeof(held.vips));
+    keeper->here_unsent = ipc_packet_send(keeper->checker_fd, &held, sizeof(held)) == -EAGAIN;
 }
 
 void here_tell(struct keeper *keeper)
@@ -68,7 +72,7 @@ void here_tell(struct keeper *keeper)
         keeper->spared_ns[vip] = spared_until_ns(keeper, vip);
         held[vip] = entry_of(keeper, vip);
     }
-    if (memcmp(held, keeper->here_told, sizeof(held)) == 0)
+    if (!keeper->here_unsent && memcmp(held, keeper->here_told, sizeof(held)) == 0)
         return;
     memcpy(keeper->here_told, held, sizeof(held));
     send_told(keeper);

@@ -3,43 +3,31 @@
 
 #include "host/clock.h"
 #include "ipc/alive.h"
-#include "keeper/notify.h"
-#include "launch/launch.h"
+#include "keeper/process.h"
 
 #include "log/log.h"
 
 #include <errno.h>
-#include <inttypes.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
-#include <sys/signalfd.h>
+#include <sys/pidfd.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-/* How long a clean shutdown may take, beside the wait for services to stop. */
-#define STOP_PATIENCE_NS (10 * NS_PER_S)
+/* An engine that closed its socket is about to end; it is killed after this. */
+#define END_WAIT_MS 200
 
-/* TimeoutStopSec of vipgossipd.service. */
-#define UNIT_STOP_NS (15 * NS_PER_S)
-
-/* timeout(1) and some service managers signal a process and then its group: two signals within a
- * moment count as one. */
-#define REPEAT_NS NS_PER_S
-
-/* An engine that closed its socket is about to end; its exit status is awaited no longer than
- * this. */
-#define REAP_WAIT_MS 200
+/* An engine that was killed may have to be swapped in before it can end. */
+#define KILLED_END_MS 5000
 
 /* An engine that was late and has lost addresses for it may be swapped out, or stuck for good. */
 #define SILENCE_NS (2 * NS_PER_S)
 
 /* At the end: what the kernel refuses to remove that often it keeps until its lifetime is over. */
 #define REMOVE_TRIES_MAX 10
-
-/* What steward and checker need to end, beside the hook. */
-#define STEWARD_SLACK_NS (2 * NS_PER_S)
 
 /* Netlink messages that could not be settled in one turn are looked at again after this. */
 #define PENDING_WAIT_MS 10
@@ -49,12 +37,9 @@ enum source {
     SOURCE_ENGINE_END,
     SOURCE_TIMER,
     SOURCE_DUE,
-    SOURCE_SIGNAL,
+    SOURCE_PARENT,
     SOURCE_MONITOR,
-    SOURCE_STEWARD,
-    SOURCE_WRITER,
-    SOURCE_STOPS,
-    SOURCE_SERVE,
+    SOURCE_CHECKER,
     SOURCE_SIBLINGS,
     SOURCE_GOODBYE,
     SOURCE_FRAMES = SOURCE_GOODBYE + GOODBYE_FAMILIES, /* and the rest */
@@ -185,48 +170,13 @@ void keeper_due_after_wait(struct keeper *keeper)
         keeper_due(keeper);
 }
 
-/* Asks systemd to add the wait for services to the unit's TimeoutStopSec. */
-static void extend_timeout(uint64_t by_ns)
-{
-    char text[64];
-
-    (void)snprintf(text, sizeof(text), "EXTEND_TIMEOUT_USEC=%" PRIu64,
-                   (by_ns + UNIT_STOP_NS) / NS_PER_US);
-    if (by_ns != 0)
-        notify_send(text);
-}
-
-static void stop(struct keeper *keeper, uint32_t signal_number)
+static void stop(struct keeper *keeper)
 {
     const struct ipc_message message = {.type = IPC_STOP};
 
-    if (signal_number == SIGHUP) {
-        if (!keeper->stopping)
-            reload_begin(keeper);
-        return;
-    }
-    if (keeper->stopping && clock_now_ns() < keeper->repeat_ns)
-        return;
-    if (keeper->stopping) {
-        log_warning("asked to stop a second time: not waiting any longer");
-        keeper_fail(keeper);
-        return;
-    }
-    log_notice("stopping");
-    notify_send("STOPPING=1\nSTATUS=stopping");
     keeper->stopping = true;
-    keeper->stop_end_ns = clock_now_ns() + STOP_PATIENCE_NS + handover_patience_ns(keeper);
-    extend_timeout(handover_patience_ns(keeper));
-    keeper->repeat_ns = clock_now_ns() + REPEAT_NS;
+    keeper->stop_end_ns = clock_now_ns() + KEEPER_STOP_PATIENCE_NS + handover_patience_ns(keeper);
     keeper_tell(keeper, &message);
-}
-
-static void read_signals(struct keeper *keeper)
-{
-    struct signalfd_siginfo info;
-
-    while (read(keeper->signal_fd, &info, sizeof(info)) == sizeof(info))
-        stop(keeper, info.ssi_signo);
 }
 
 static uint64_t min_ns(uint64_t a, uint64_t b)
@@ -238,11 +188,9 @@ static uint64_t min_ns(uint64_t a, uint64_t b)
 static uint64_t next_ns(const struct keeper *keeper)
 {
     const uint64_t now_ns = clock_now_ns();
-    uint64_t next =
-        min_ns(min_ns(listen_next_ns(keeper), keeper->stop_end_ns), keeper->watchdog_ns);
+    uint64_t next = min_ns(listen_next_ns(keeper), keeper->stop_end_ns);
 
     next = min_ns(next, min_ns(keeper->silent_end_ns, keeper->alive_ns));
-    next = min_ns(next, min_ns(reload_next_ns(keeper), keep_next_ns(keeper)));
     next = min_ns(next, min_ns(link_next_ns(keeper), spread_next_ns(keeper)));
     next = min_ns(next, min_ns(routes_next_ns(keeper), here_next_ns(keeper)));
     next = min_ns(next, min_ns(copies_next_ns(&keeper->copies), handover_next_ns(keeper)));
@@ -307,21 +255,15 @@ static void run_timers(struct keeper *keeper)
     const uint64_t now_ns = clock_now_ns();
 
     give_sign_of_life(keeper, now_ns); /* with whatever woke this process */
-    reload_due(keeper);
-    keep_due(keeper);
     link_due(keeper);
     spread_due(keeper);
     routes_due(keeper);
     here_due(keeper);
     handover_due(keeper);
     copies_due(keeper);
-    if (now_ns >= keeper->watchdog_ns) {
-        keeper->watchdog_ns = now_ns + keeper->watchdog_every_ns;
-        notify_send("WATCHDOG=1");
-    }
     if (now_ns >= keeper->stop_end_ns) {
         log_error("the engine has not stopped within %u s",
-                  (unsigned)((STOP_PATIENCE_NS + handover_patience_ns(keeper)) / NS_PER_S));
+                  (unsigned)((KEEPER_STOP_PATIENCE_NS + handover_patience_ns(keeper)) / NS_PER_S));
         keeper_fail(keeper);
     }
     if (now_ns >= keeper->silent_end_ns) {
@@ -332,19 +274,17 @@ static void run_timers(struct keeper *keeper)
 
 static unsigned fill_sources(const struct keeper *keeper, struct pollfd *sources)
 {
-    const bool writes = keeper->outbox.count > 0 || reload_waits(keeper);
+    const bool writes = keeper->outbox.count > 0;
 
     sources[SOURCE_ENGINE] = (struct pollfd){.fd = keeper->engine_fd,
                                              .events = (short)(POLLIN | (writes ? POLLOUT : 0))};
     sources[SOURCE_ENGINE_END] = (struct pollfd){.fd = keeper->engine_pidfd, .events = POLLIN};
     sources[SOURCE_TIMER] = (struct pollfd){.fd = keeper->timer_fd, .events = POLLIN};
     sources[SOURCE_DUE] = (struct pollfd){.fd = keeper->due_fd, .events = POLLIN};
-    sources[SOURCE_SIGNAL] = (struct pollfd){.fd = keeper->signal_fd, .events = POLLIN};
+    sources[SOURCE_PARENT] = parent_link_source(&keeper->parent);
     sources[SOURCE_MONITOR] = (struct pollfd){.fd = monitor_fd(&keeper->monitor), .events = POLLIN};
-    sources[SOURCE_STEWARD] = steward_source(&keeper->steward);
-    sources[SOURCE_WRITER] = (struct pollfd){.fd = keeper->steward.texts_fd, .events = POLLIN};
-    sources[SOURCE_STOPS] = (struct pollfd){.fd = keeper->steward.stops_fd, .events = POLLIN};
-    sources[SOURCE_SERVE] = serve_source(keeper);
+    sources[SOURCE_CHECKER] = (struct pollfd){
+        .fd = keeper->checker_fd, .events = (short)(POLLIN | (keeper->here_unsent ? POLLOUT : 0))};
     sources[SOURCE_SIBLINGS] = sibling_source(&keeper->sibling_socket);
     goodbye_sources(&keeper->goodbye, &sources[SOURCE_GOODBYE]);
     return SOURCE_FRAMES + listen_sources(keeper, sources + SOURCE_FRAMES);
@@ -357,6 +297,7 @@ static void turn(struct keeper *keeper)
     unsigned count;
 
     listen_open(keeper);
+    parent_link_report(keeper);
     count = fill_sources(keeper, sources);
     if (poll(sources, count, arm_timer(keeper)) < 0) {
         if (errno != EINTR) {
@@ -373,21 +314,16 @@ static void turn(struct keeper *keeper)
     }
     if (outbox_flush(&keeper->outbox, keeper->engine_fd) < 0)
         keeper_engine_gone(keeper);
-    reload_send(keeper);
+    if (sources[SOURCE_PARENT].revents != 0)
+        parent_link_read(keeper);
     if (sources[SOURCE_ENGINE].revents & POLLIN)
         request_read(keeper);
-    if (sources[SOURCE_WRITER].revents != 0)
-        keep_read(keeper);
-    if (sources[SOURCE_STOPS].revents != 0)
+    if (sources[SOURCE_CHECKER].revents != 0)
         handover_read(keeper);
-    if (sources[SOURCE_STEWARD].revents != 0)
-        reload_read(keeper);
-    if (sources[SOURCE_SERVE].revents != 0)
-        serve_lose(keeper);
     if (sources[SOURCE_GOODBYE].revents != 0 || sources[SOURCE_GOODBYE + 1].revents != 0)
         goodbye_read(keeper);
-    if (sources[SOURCE_SIGNAL].revents & POLLIN)
-        read_signals(keeper);
+    if (keeper->stop_wanted && !keeper->stopping)
+        stop(keeper);
     if (sources[SOURCE_MONITOR].revents != 0)
         updates_read(keeper);
     if (sources[SOURCE_SIBLINGS].revents != 0)
@@ -427,39 +363,34 @@ static void send_will(struct keeper *keeper, bool removed, bool ended)
     log_notice("all addresses are removed; %u node%s told", told, told == 1 ? " is" : "s are");
 }
 
+/* Kills the engine unless it ends by itself. True: it has certainly ended. The pidfd says so even
+ * while the parent, which collects the engine, is stopped or dead. */
+static bool end_engine(const struct keeper *keeper)
+{
+    struct pollfd end = {.fd = keeper->engine_pidfd, .events = POLLIN};
+
+    if (poll(&end, 1, keeper->engine_gone ? END_WAIT_MS : 0) == 1)
+        return true;
+    if (pidfd_send_signal(keeper->engine_pidfd, SIGKILL, NULL, 0) == 0)
+        log_error("the keeper kills the engine");
+    else if (errno != ESRCH)
+        log_error("the engine cannot be killed: %s", strerror(errno));
+    return poll(&end, 1, KILLED_END_MS) == 1;
+}
+
 /* The addresses are gone already, if `removed`; now the engine. Returns the exit code. */
 static int finish(struct keeper *keeper, bool removed)
 {
-    const struct launch_result engine = {keeper->engine_pid, keeper->engine_pidfd,
-                                         keeper->engine_fd};
     const bool stopped = request_was_stopped(keeper);
-    char text[128];
-    const enum launch_end end =
-        launch_reap(&engine, keeper->engine_gone ? REAP_WAIT_MS : 0, text, sizeof(text));
-    const bool is_clean = keeper->stopping && stopped && end == LAUNCH_END_CLEAN;
+    const bool ended = end_engine(keeper);
 
-    if (!is_clean)
-        log_error("the engine %s%s", text,
-                  stopped            ? " after it had said that it stops"
-                  : keeper->stopping ? " before it had shut down"
-                                     : "");
     /* The will goes first: the kernel takes milliseconds to close a packet socket. */
     if (!stopped)
-        send_will(keeper, removed, end != LAUNCH_END_UNKNOWN);
+        send_will(keeper, removed, ended);
     listen_close(keeper);
     goodbye_close(&keeper->goodbye);
-    serve_stop(keeper);
-    /* After a clean shutdown the hook is called; an engine that failed has to be restarted soon. */
-    if (keeper->stopping && stopped)
-        steward_stop(&keeper->steward, keeper->conf.hook_timeout_ns + STEWARD_SLACK_NS);
-    if (is_clean) {
-        log_notice("stopped");
-        return 0;
-    }
-    if (end == LAUNCH_END_TWIN)
-        twin_met(&keeper->twin);
-    steward_stop(&keeper->steward, STEWARD_SLACK_NS / 10);
-    return 1;
+    free(keeper->reload.offer);
+    return keeper->stopping && stopped ? 0 : 1;
 }
 
 int keeper_run(struct keeper *keeper)

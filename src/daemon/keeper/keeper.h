@@ -19,19 +19,13 @@
 #include "host/kernel.h"
 #include "keeper/lookup.h"
 #include "keeper/outbox.h"
-#include "keeper/twin.h"
 #include "keeper/vip.h"
 #include "keeper/will.h"
 #include "monitor.h"
-#include "serve.h"
+#include "parent_link.h"
 #include "sibling.h"
-#include "steward/drain.h"
-#include "steward/recorder.h"
-#include "steward/steward.h"
-#include "steward/writer.h"
 
 #include "conf/conf.h"
-#include "ipc/reload.h"
 
 #include <poll.h>
 #include <sys/types.h>
@@ -116,41 +110,16 @@ struct loss {
         remover; /* netlink port of the program that removed it: mostly its pid; 0: not known */
 };
 
-enum reload_phase {
-    RELOAD_IDLE,
-    RELOAD_READING,  /* the steward reads */
-    RELOAD_OFFERING, /* the new configuration is to be sent to the engine */
-    RELOAD_OFFERED,  /* the engine has it, and has not answered */
-    RELOAD_TELLING,  /* the reason of a failure is to be sent to the engine */
-};
-
 struct reload {
-    enum reload_phase phase;
-    bool again;      /* asked for meanwhile */
-    uint64_t asked;  /* sequence of the newest IPC_READ */
-    uint64_t covers; /* of the newest one before the file was read */
-    bool from_environment;
-    bool renamed;        /* in this turn: the interfaces have other indexes now */
-    uint32_t generation; /* of the configuration: how many reloads were applied */
-    uint64_t end_ns;     /* patience with the steward ends */
-    size_t length;       /* bytes of the report that are there */
-    struct steward_report *report;
-    struct ipc_reload *offer;
-    struct ipc_failure failure;
-};
-
-/* Writes to disk what this node is drained for. */
-struct keep {
-    bool asked;                /* the steward's writer has an order */
-    bool waits;                /* `order` comes after that one */
-    struct writer_order order; /* the newest */
-    uint64_t end_ns;           /* it is answered by then; CLOCK_NEVER_NS: it has been */
+    struct ipc_reload *offer; /* the engine has it too, and has not answered; NULL: there is none */
+    bool renamed;             /* in this turn: the interfaces have other indexes now */
+    uint32_t generation;      /* of the configuration: how many reloads were applied */
+    uint32_t answered;        /* how many the engine has taken or refused */
 };
 
 struct keeper {
     struct conf conf;
     uint8_t self;
-    bool verbose;
 
     struct interface interfaces[CONF_VIPS_MAX];
     unsigned interface_count;
@@ -171,7 +140,8 @@ struct keeper {
     uint32_t here;     /* bit per VIP: it is here, or about to be */
     uint64_t here_ns;  /* from then on a VIP that is not here has not just been away */
     bool here_settled; /* that was told */
-    uint32_t here_told[CONF_VIPS_MAX]; /* as `held` of struct ipc_checker_setup */
+    uint32_t here_told[CONF_VIPS_MAX]; /* as `vips` of struct ipc_held */
+    bool here_unsent;                  /* the checker has yet to get that */
     uint64_t spared_ns[CONF_VIPS_MAX]; /* its services are another program's until then; 0: ours */
     uint64_t spread_ns; /* when networks are looked for that addresses belong to; 0: not due */
     struct ipc_message links_told[CONF_VIPS_MAX];
@@ -188,35 +158,25 @@ struct keeper {
     struct sibling siblings[SIBLINGS_MAX];
     struct sibling_socket sibling_socket;
     struct copies copies;
-    int control_fd; /* kept open so that nobody takes the socket's path meanwhile */
     int timer_fd;
-    int due_fd;      /* that of IPC_FD_DUE */
-    int alive_fd;    /* that of IPC_FD_ALIVE */
-    uint64_t due_ns; /* it expires then, as was read last; 0: it does not run */
-    int signal_fd;
-    uint64_t watchdog_every_ns; /* 0: systemd does not watch */
-    uint64_t alive_ns;          /* when the next sign of life is due */
-    uint64_t watchdog_ns;       /* when it is told next; CLOCK_NEVER_NS: never */
+    int due_fd;        /* that of IPC_FD_DUE */
+    int alive_fd;      /* that of IPC_FD_ALIVE */
+    uint64_t due_ns;   /* it expires then, as was read last; 0: it does not run */
+    uint64_t alive_ns; /* when the next sign of life is due */
 
-    pid_t engine_pid;
+    struct parent_link parent;
+    int checker_fd; /* -1: no checker will come any more */
     int engine_fd;
     int engine_pidfd;
     struct outbox outbox;
     struct will will;
-    struct drain drain; /* as it was at start */
-    struct twin twin;
-
-    struct steward steward; /* reads files, has the checker started */
     struct handover handover;
-    struct keep keep;
-    struct recorder recorder; /* keeps events over a restart */
-    struct connections connections;
     struct reload reload;
 
+    bool stop_wanted; /* the parent has said so, or has ended */
     bool stopping;
     bool stopped;           /* the engine said so */
     uint64_t stop_end_ns;   /* patience ends; CLOCK_NEVER_NS: not stopping */
-    uint64_t repeat_ns;     /* a second signal counts from here on */
     uint64_t silent_end_ns; /* an engine that lost addresses for being late says something until
                                then, or is killed; CLOCK_NEVER_NS: it is not late */
     bool ended;
@@ -302,40 +262,8 @@ int holding_remove_strays(struct keeper *keeper);
 
 /* reload.c */
 
-/* Starts reading the configuration again, or once more if that is under way. */
-void reload_begin(struct keeper *keeper);
-
-/* Reads the steward's answer. */
-void reload_read(struct keeper *keeper);
-
-/* Gives it up. */
-void reload_lose_steward(struct keeper *keeper);
-
-/* When patience with it ends; CLOCK_NEVER_NS: it is asked nothing. */
-uint64_t reload_next_ns(const struct keeper *keeper);
-void reload_due(struct keeper *keeper);
-
-/* Is something to be sent to the engine, which may not read at the moment? */
-bool reload_waits(const struct keeper *keeper);
-void reload_send(struct keeper *keeper);
-
 /* The engine's answer: 0, all its messages from here on mean the new configuration; or -errno. */
 void reload_answer(struct keeper *keeper, int error);
-
-/* keep.c */
-
-/* Stores what the message says for the next start; IPC_KEPT follows in bounded time. */
-void keep_begin(struct keeper *keeper, const struct ipc_message *message);
-
-/* Reads the writer's answer. */
-void keep_read(struct keeper *keeper);
-
-/* When patience with it ends; CLOCK_NEVER_NS: nothing is to be answered. */
-uint64_t keep_next_ns(const struct keeper *keeper);
-void keep_due(struct keeper *keeper);
-
-/* The steward has been given up. */
-void keep_lost(struct keeper *keeper);
 
 /* link.c */
 
@@ -374,7 +302,7 @@ void network_bring(struct keeper *keeper, unsigned vip);
 
 /* The VIP is about to be added, or has gone: its services follow it. */
 void here_note(struct keeper *keeper, unsigned vip, bool is_here);
-/* Says which VIPs are here, if that has changed. */
+/* Says which VIPs are here, if that has changed or the checker does not have it. */
 void here_tell(struct keeper *keeper);
 uint64_t here_next_ns(const struct keeper *keeper);
 void here_due(struct keeper *keeper);

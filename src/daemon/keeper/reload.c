@@ -1,267 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
- * reload: a new configuration while addresses are held. The steward reads it. This process checks
- * it and puts what the file names into its slot, for all processes. The engine gives up what goes,
- * and says when it uses the new one. Then this process takes it too, and only those addresses are
- * touched that came or went.
+ * reload: a new configuration while addresses are held. The parent offers it to keeper and engine.
+ * The engine releases what goes, and says when it uses the new one. Then this process takes it too,
+ * and only those addresses are touched that came or went.
  */
-#include "conf/slots.h"
-#include "host/clock.h"
 #include "keeper.h"
-#include "keeper/notify.h"
 
 #include "log/log.h"
 
 #include <errno.h>
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
-
-/* Beyond what the steward's own child may take. */
-#define READ_PATIENCE_NS (30 * NS_PER_S)
-
-#define ENVIRONMENT_TEXT                                                                      \
-    "the configuration is the environment, which a running process cannot be given: restart " \
-    "it"
-
-static void tell_ready(void)
-{
-    notify_send("READY=1");
-}
-
-/* There is no new configuration: writes the reason to the log and sends it to the engine, which
- * answers the client. */
-static void give_up(struct keeper *keeper, const char *text)
-{
-    struct reload *reload = &keeper->reload;
-
-    log_error("reload: %s; the running configuration stays", text);
-    reload->phase = RELOAD_TELLING;
-    reload->failure = (struct ipc_failure){.type = IPC_FAILURE, .sequence = reload->covers};
-    (void)snprintf(reload->failure.text, sizeof(reload->failure.text), "%s", text);
-    tell_ready();
-    reload_send(keeper);
-}
-
-/* The keeper must not keep the keys in it, whatever the result. */
-static void wipe_report(struct keeper *keeper)
-{
-    struct ipc_setup *setup = &keeper->reload.report->setup;
-
-    explicit_bzero(&setup->keys, sizeof(setup->keys));
-}
-
-void reload_lose_steward(struct keeper *keeper)
-{
-    static const char text[] = "the process that reads the configuration has ended: restart "
-                               "the daemon when that suits";
-
-    steward_abandon(&keeper->steward);
-    keep_lost(keeper);
-    if (keeper->reload.phase == RELOAD_READING) {
-        wipe_report(keeper);
-        give_up(keeper, text);
-    } else {
-        log_error("%s", text);
-    }
-}
-
-void reload_begin(struct keeper *keeper)
-{
-    struct reload *reload = &keeper->reload;
-    char text[80];
-
-    if (reload->phase != RELOAD_IDLE) {
-        reload->again = true;
-        return;
-    }
-    (void)snprintf(text, sizeof(text), "RELOADING=1\nMONOTONIC_USEC=%" PRIu64,
-                   clock_monotonic_us());
-    notify_send(text);
-    reload->again = false;
-    reload->covers = reload->asked;
-    if (keeper->steward.fd < 0 || reload->from_environment) {
-        give_up(keeper, reload->from_environment
-                            ? ENVIRONMENT_TEXT
-                            : "there is no process any more that reads the configuration: "
-                              "restart the daemon");
-        return;
-    }
-    log_info("reading the configuration again");
-    reload->length = 0;
-    if (steward_ask(&keeper->steward, STEWARD_READ, 0) < 0) {
-        reload_lose_steward(keeper);
-        return;
-    }
-    reload->phase = RELOAD_READING;
-    reload->end_ns = clock_now_ns() + READ_PATIENCE_NS;
-}
-
-static bool report_is_sound(const struct steward_report *report)
-{
-    const struct ipc_setup *setup = &report->setup;
-
-    if (setup->magic != IPC_SETUP_MAGIC || setup->build != ipc_build() ||
-        !conf_is_sound(&setup->conf) || setup->self >= setup->conf.node_count)
-        return false;
-    for (unsigned i = 0; i < setup->conf.vip_count; i++)
-        if (memchr(setup->interfaces[i], '\0', sizeof(setup->interfaces[i])) == NULL)
-            return false;
-    return true;
-}
-
-static void name_interfaces(const struct keeper *keeper, char names[static CONF_VIPS_MAX][16])
-{
-    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
-        memcpy(names[vip], keeper->interfaces[keeper->interface_of[vip]].name, sizeof(names[vip]));
-}
-
-/* From here on everything has its slot, in every process. What is needed of it later is kept
- * without keys; the rest goes to the engine. */
-static void accept(struct keeper *keeper, const struct conf_reload *change)
-{
-    struct reload *reload = &keeper->reload;
-    struct ipc_reload *offer = reload->offer;
-    struct ipc_setup *setup = &reload->report->setup;
-
-    conf_slots_keep(change, &setup->conf, setup->interfaces);
-    setup->self = keeper->self;
-    *offer = (struct ipc_reload){.type = IPC_RELOAD, .sequence = reload->covers, .setup = *setup};
-    conf_change_find(change, &offer->change);
-    conf_change_text(change, &offer->change, offer->text, sizeof(offer->text));
-    offer->generation = reload->generation + 1;
-    explicit_bzero(offer->setup.conf.words, sizeof(offer->setup.conf.words));
-    reload->phase = RELOAD_OFFERING;
-    reload_send(keeper);
-}
-
-/* The VIP of that name before, or -1. */
-static int former_vip(const struct keeper *keeper, const char *name)
-{
-    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
-        if (strcmp(keeper->conf.vips[vip].name, name) == 0)
-            return (int)vip;
-    return -1;
-}
-
-/* Where the file says the same as before, link.c knows best where a VIP is: what was read may have
- * found its interface, or its network, gone for a moment or just come. */
-static void keep_places(const struct keeper *keeper, struct ipc_setup *setup)
-{
-    for (unsigned vip = 0; vip < setup->conf.vip_count; vip++) {
-        const struct conf_vip *after = &setup->conf.vips[vip];
-        const int was = former_vip(keeper, after->name);
-        const struct conf_vip *before = was < 0 ? NULL : &keeper->conf.vips[was];
-
-        if (before != NULL && strcmp(before->interface, after->interface) == 0 &&
-            conf_address_equal(&keeper->conf.addresses[before->address_first],
-                               &setup->conf.addresses[after->address_first]))
-            memcpy(setup->interfaces[vip], keeper->interfaces[keeper->interface_of[was]].name,
-                   sizeof(setup->interfaces[vip]));
-    }
-}
-
-static void judge_change(struct keeper *keeper, struct ipc_setup *setup)
-{
-    char before[CONF_VIPS_MAX][16];
-    const struct conf_reload change = {.before = &keeper->conf,
-                                       .after = &setup->conf,
-                                       .self = keeper->self,
-                                       .interfaces_before = (const char(*)[16])before,
-                                       .interfaces_after = (const char(*)[16])setup->interfaces};
-    struct conf_error error;
-
-    name_interfaces(keeper, before);
-    keep_places(keeper, setup);
-    if (conf_change_is_allowed(&change, &error) < 0)
-        give_up(keeper, error.text);
-    else
-        accept(keeper, &change);
-}
-
-/* The report is complete. */
-static void judge(struct keeper *keeper)
-{
-    struct steward_report *report = keeper->reload.report;
-
-    report->error.text[sizeof(report->error.text) - 1] = '\0';
-    if (report->result != 0)
-        give_up(keeper, report->error.text);
-    else if (!report_is_sound(report))
-        give_up(keeper, "what was read is not sound: a fault of vipgossip");
-    else
-        judge_change(keeper, &report->setup);
-    wipe_report(keeper);
-}
-
-void reload_read(struct keeper *keeper)
-{
-    struct reload *reload = &keeper->reload;
-    int result;
-
-    if (keeper->steward.fd < 0) {
-        steward_reap(&keeper->steward);
-        return;
-    }
-    if (reload->phase != RELOAD_READING) {
-        reload_lose_steward(keeper); /* it answers unasked: it has ended, or is faulty */
-        return;
-    }
-    result = steward_read(&keeper->steward, reload->report, &reload->length);
-    if (result < 0) {
-        reload_lose_steward(keeper);
-    } else if (result == 1) {
-        judge(keeper);
-    }
-}
-
-uint64_t reload_next_ns(const struct keeper *keeper)
-{
-    return keeper->reload.phase == RELOAD_READING ? keeper->reload.end_ns : CLOCK_NEVER_NS;
-}
-
-void reload_due(struct keeper *keeper)
-{
-    if (clock_now_ns() >= reload_next_ns(keeper))
-        reload_lose_steward(keeper);
-}
-
-bool reload_waits(const struct keeper *keeper)
-{
-    return keeper->reload.phase == RELOAD_OFFERING || keeper->reload.phase == RELOAD_TELLING;
-}
-
-static void finish(struct keeper *keeper)
-{
-    keeper->reload.phase = RELOAD_IDLE;
-    if (keeper->reload.again)
-        reload_begin(keeper);
-}
-
-void reload_send(struct keeper *keeper)
-{
-    struct reload *reload = &keeper->reload;
-    const bool offers = reload->phase == RELOAD_OFFERING;
-    int result;
-
-    if (!reload_waits(keeper) || keeper->outbox.count > 0)
-        return;
-    result = offers ? ipc_send_reload(keeper->engine_fd, reload->offer)
-                    : ipc_send_failure(keeper->engine_fd, &reload->failure);
-    if (result == -EAGAIN)
-        return;
-    if (offers)
-        explicit_bzero(&reload->offer->setup.keys, sizeof(reload->offer->setup.keys));
-    if (result < 0) {
-        keeper_engine_gone(keeper);
-    } else if (offers) {
-        reload->phase = RELOAD_OFFERED;
-    } else {
-        finish(keeper);
-    }
-}
 
 /* The same address of the same VIP before, or -1. */
 static int former_address(const struct keeper *keeper, const struct conf_address *wanted,
@@ -414,11 +163,10 @@ static void rename_all(struct keeper *keeper, const struct renamed *renamed)
     memcpy(keeper->losses, renamed->losses, sizeof(keeper->losses));
     memcpy(keeper->addresses, renamed->addresses, sizeof(keeper->addresses));
     keeper->interface_count = renamed->interface_count;
-    /* With the words, which the report still has: the next reload compares them. */
-    keeper->conf = keeper->reload.report->setup.conf;
+    keeper->conf = keeper->reload.offer->setup.conf;
+    keeper->reload.generation = keeper->reload.offer->generation;
     begin_vips(keeper);
     lookup_build(&keeper->conf, &keeper->lookup);
-    serve_reconfigure(keeper);
 }
 
 /* New interfaces and addresses are looked up as at a start. */
@@ -496,19 +244,11 @@ static void switch_over(struct keeper *keeper, struct renamed *renamed)
     settle(keeper, renamed);
 }
 
-void reload_answer(struct keeper *keeper, int error)
+static void take_offer(struct keeper *keeper)
 {
-    struct reload *reload = &keeper->reload;
-    struct renamed *renamed;
+    const bool verbose = keeper->reload.offer->setup.verbose != 0;
+    struct renamed *renamed = calloc(1, sizeof(*renamed));
 
-    if (reload->phase != RELOAD_OFFERED)
-        return; /* to what nobody asked */
-    if (error < 0) {
-        tell_ready(); /* the engine has said why */
-        finish(keeper);
-        return;
-    }
-    renamed = calloc(1, sizeof(*renamed));
     if (renamed == NULL) {
         log_error("out of memory");
         keeper_fail(keeper);
@@ -516,13 +256,21 @@ void reload_answer(struct keeper *keeper, int error)
     }
     switch_over(keeper, renamed);
     free(renamed);
-    reload->renamed = true;
-    reload->generation++;
-    if (steward_ask(&keeper->steward, STEWARD_TAKE, reload->generation) < 0)
-        log_error("checks and hook stay as they were: the process that starts them has ended");
+    keeper->reload.renamed = true;
     here_tell(keeper);
-    log_set_level(keeper->verbose ? LOG_LEVEL_DEBUG : (enum log_level)keeper->conf.log_level);
-    log_notice("reload: applied: %s", reload->offer->text);
-    tell_ready();
-    finish(keeper);
+    log_set_level(verbose ? LOG_LEVEL_DEBUG : (enum log_level)keeper->conf.log_level);
+}
+
+void reload_answer(struct keeper *keeper, int error)
+{
+    struct reload *reload = &keeper->reload;
+
+    parent_link_read(keeper); /* the offer was sent to this process before the engine got it */
+    if (reload->offer == NULL)
+        return; /* an answer to nothing */
+    if (error == 0)
+        take_offer(keeper);
+    free(reload->offer);
+    reload->offer = NULL;
+    reload->answered++;
 }

@@ -65,13 +65,6 @@ static void handle(struct keeper *keeper, const struct ipc_message *message)
     case IPC_ASK_NEIGHBOURS:
         neighbours_ask(keeper, message->vip);
         break;
-    case IPC_DRAIN:
-        keep_begin(keeper, message);
-        break;
-    case IPC_READ:
-        keeper->reload.asked = message->sequence;
-        reload_begin(keeper);
-        break;
     case IPC_SWITCH:
         reload_answer(keeper, message->error);
         break;

@@ -167,7 +167,7 @@ union beside {
     char bytes[CMSG_SPACE(sizeof(int))];
 };
 
-int ipc_checker_setup_send(int fd, int setup)
+int ipc_packet_send_fd(int fd, int passed)
 {
     struct iovec byte = {.iov_base = &(char){0}, .iov_len = 1};
     union beside beside = {{0}};
@@ -177,8 +177,8 @@ int ipc_checker_setup_send(int fd, int setup)
                                    .msg_controllen = sizeof(beside)};
 
     beside.header = (struct cmsghdr){
-        .cmsg_len = CMSG_LEN(sizeof(setup)), .cmsg_level = SOL_SOCKET, .cmsg_type = SCM_RIGHTS};
-    memcpy(CMSG_DATA(&beside.header), &setup, sizeof(setup));
+        .cmsg_len = CMSG_LEN(sizeof(passed)), .cmsg_level = SOL_SOCKET, .cmsg_type = SCM_RIGHTS};
+    memcpy(CMSG_DATA(&beside.header), &passed, sizeof(passed));
     return sendmsg(fd, &message, MSG_NOSIGNAL | MSG_DONTWAIT) < 0 ? -errno : 0;
 }
 

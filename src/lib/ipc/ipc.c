@@ -17,7 +17,6 @@ enum field {
     FIELD_MAC = 1U << 5,
     FIELD_DEADLINE = 1U << 6,
     FIELD_SEQUENCE = 1U << 7,
-    FIELD_DRAIN = 1U << 8, /* `reason`, of enum ipc_drain, and `vips` */
     FIELD_MAC_OR_NONE = 1U << 9,
     FIELD_FRAME = 1U << 11,          /* `reason`, of enum ipc_frame */
     FIELD_ADDRESS_OF_VIP = 1U << 10, /* the receiver knows its limit */
@@ -38,9 +37,7 @@ static const struct shape from_engine[] = {
     {IPC_PROBE, FIELD_VIP},
     {IPC_VERIFY, FIELD_VIP | FIELD_ADDRESS_OF_VIP},
     {IPC_STOPPED, 0},
-    {IPC_DRAIN, FIELD_DRAIN | FIELD_SEQUENCE},
     {IPC_AWAKE, 0},
-    {IPC_READ, FIELD_SEQUENCE},
     {IPC_SWITCH, FIELD_ERROR},
     {IPC_LINK_PROBE, FIELD_VIP | FIELD_RANK},
     {IPC_LINK_REPLY, FIELD_VIP | FIELD_MAC},
@@ -54,7 +51,6 @@ static const struct shape from_keeper[] = {
     {IPC_FRAME, FIELD_VIP | FIELD_ADDRESS | FIELD_MAC | FIELD_FRAME},
     {IPC_STOP, 0},
     {IPC_LINK, FIELD_VIP | FIELD_LINK},
-    {IPC_KEPT, FIELD_ERROR | FIELD_SEQUENCE},
     {IPC_MAC, FIELD_VIP | FIELD_MAC_OR_NONE},
     {IPC_OTHER_MAC, FIELD_MAC},
     {IPC_SWITCHED, 0},
@@ -94,8 +90,6 @@ static bool reason_is_valid(const struct ipc_message *message, unsigned fields)
         return message->reason == IPC_FRAME_HOST || message->reason == IPC_FRAME_GATEWAY;
     if (fields & FIELD_TAKEN)
         return message->reason == IPC_TAKEN_HERE || message->reason == IPC_TAKEN_GONE;
-    if (fields & FIELD_DRAIN)
-        return message->reason == IPC_DRAIN_VIPS || message->reason == IPC_DRAIN_NODE;
     return message->reason == 0;
 }
 
@@ -118,15 +112,12 @@ static bool names_are_valid(const struct ipc_message *message)
            (message->port_of[0] != '\0') == (message->reason == IPC_LINK_PORT);
 }
 
-static bool value_is_valid(const struct ipc_message *message, unsigned fields, struct limits limits)
+static bool value_is_valid(const struct ipc_message *message, unsigned fields)
 {
     static const uint8_t zero[sizeof(message->unused)];
-    const uint64_t vips = (fields & FIELD_DRAIN) ? (UINT64_C(1) << limits.vip_count) - 1 : 0;
 
     if (fields & FIELD_LINK)
         return names_are_valid(message);
-    if ((message->vips & ~vips) != 0)
-        return false;
 
     /* An errno is a small number. */
     if ((fields & FIELD_ERROR) ? message->error > 0 || message->error < -4095 : message->error != 0)
@@ -145,7 +136,7 @@ static bool message_is_valid(const struct ipc_message *message, unsigned fields,
                              struct limits limits)
 {
     return index_is_valid(message, fields, limits) && reason_is_valid(message, fields) &&
-           value_is_valid(message, fields, limits);
+           value_is_valid(message, fields);
 }
 
 /* The bytes may lie anywhere, so they are copied before they are looked at. */

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MIT
 #include "ipc/setup.h"
 
+#include "conf/change.h"
 #include "ipc/checker.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stddef.h>
+#include <string.h>
 #include <sys/mman.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 /* No process with the descriptor can change or resize the file, or remove these seals. */
@@ -29,22 +29,14 @@ static int write_all(int fd, const void *bytes, size_t length)
     return 0;
 }
 
-struct span {
-    const void *bytes;
-    size_t size;
-};
-
-#define SPANS_MAX 3 /* a size of 0 is nothing */
-
-static int write_sealed(const struct span parts[static SPANS_MAX])
+static int write_sealed(const void *bytes, size_t size)
 {
     const int fd = memfd_create("vipgossip-setup", MFD_CLOEXEC | MFD_ALLOW_SEALING);
-    int result = 0;
+    int result;
 
     if (fd < 0)
         return -errno;
-    for (size_t i = 0; result == 0 && i < SPANS_MAX; i++)
-        result = write_all(fd, parts[i].bytes, parts[i].size);
+    result = write_all(fd, bytes, size);
     if (result == 0 && fcntl(fd, F_ADD_SEALS, SEALS) < 0)
         result = -errno;
     if (result < 0) {
@@ -82,15 +74,7 @@ uint32_t ipc_build(void)
 
 int ipc_setup_write(const struct ipc_setup *setup)
 {
-    static const struct conf_keys no_keys;
-    const size_t after = offsetof(struct ipc_setup, keys) + sizeof(setup->keys);
-    const struct span parts[SPANS_MAX] = {
-        {setup, offsetof(struct ipc_setup, keys)},
-        {&no_keys, sizeof(no_keys)},
-        {(const char *)setup + after, sizeof(*setup) - after},
-    };
-
-    return write_sealed(parts);
+    return write_sealed(setup, sizeof(*setup));
 }
 
 int ipc_setup_read(int fd, struct ipc_setup *ret)
@@ -108,9 +92,7 @@ int ipc_setup_read(int fd, struct ipc_setup *ret)
 
 int ipc_checker_setup_write(const struct ipc_checker_setup *setup)
 {
-    const struct span parts[SPANS_MAX] = {{setup, sizeof(*setup)}};
-
-    return write_sealed(parts);
+    return write_sealed(setup, sizeof(*setup));
 }
 
 int ipc_checker_setup_read(int fd, struct ipc_checker_setup *ret)
@@ -126,18 +108,13 @@ int ipc_checker_setup_read(int fd, struct ipc_checker_setup *ret)
     return 0;
 }
 
-int ipc_keys_send(int fd, const struct conf_keys *keys)
+bool ipc_setup_is_sound(const struct ipc_setup *setup)
 {
-    const ssize_t length = send(fd, keys, sizeof(*keys), MSG_NOSIGNAL | MSG_DONTWAIT);
-
-    return length == (ssize_t)sizeof(*keys) ? 0 : -errno;
-}
-
-int ipc_keys_receive(int fd, struct conf_keys *ret)
-{
-    const ssize_t length = recv(fd, ret, sizeof(*ret), MSG_DONTWAIT | MSG_TRUNC);
-
-    if (length < 0)
-        return -errno;
-    return length == (ssize_t)sizeof(*ret) && ret->cluster_count <= 2 ? 0 : -EBADMSG;
+    if (setup->magic != IPC_SETUP_MAGIC || setup->build != IPC_BUILD ||
+        !conf_is_sound(&setup->conf) || setup->self >= setup->conf.node_count)
+        return false;
+    for (unsigned i = 0; i < setup->conf.vip_count; i++)
+        if (memchr(setup->interfaces[i], '\0', sizeof(setup->interfaces[i])) == NULL)
+            return false;
+    return true;
 }

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "launch/launch.h"
 
-#include "ipc/ipc.h"
-#include "log/log.h"
+#include "common/span.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -13,18 +12,19 @@
 #include <string.h>
 #include <sys/pidfd.h>
 #include <sys/prctl.h>
-#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 /* Descriptors are moved up here first, so that none is in the way of its own place. */
-#define FD_ASIDE 16
+#define FD_ASIDE (LAUNCH_FD_FIRST + LAUNCH_FDS_MAX)
 
-/* The part of our environment that the engine gets: not a key in VIPGOSSIP_KEY. */
+/* Without close_range(), before Linux 5.9, descriptors are closed one by one up to here. */
+#define FDS_OPEN_MAX 1024
+
+/* The part of our environment that a program gets: not a key in VIPGOSSIP_KEY. */
 static const char *const passed_names[] = {"JOURNAL_STREAM", "TZ", "ASAN_OPTIONS", "UBSAN_OPTIONS",
                                            "LSAN_OPTIONS"};
 #define PASSED_COUNT (sizeof(passed_names) / sizeof(passed_names[0]))
-_Static_assert(PASSED_COUNT < LAUNCH_ENVIRONMENT_MAX, "room for each, and the end");
 
 void launch_find(const char *name, char *path, size_t size)
 {
@@ -54,43 +54,44 @@ int launch_open(const char *name, char *path, size_t size)
     return file < 0 ? -errno : file;
 }
 
-/* What the child needs, none of it allocated after fork(). */
-struct child {
-    const struct launch *launch;
-    struct launch_program program;
-    int report; /* errno of a failure; closed by execve() */
-};
-
-/* Puts the descriptors where the program looks for them, and closes all others but `spared`, which
- * execve() closes. */
-static int place_fds(const struct launch_program *program, int *spared)
+int launch_fork(struct launch_process *ret)
 {
-    int fds[LAUNCH_FDS_MAX];
-    int null;
+    const pid_t pid = fork();
+    int pidfd;
+    int error;
 
-    for (unsigned i = 0; i < program->fd_count; i++) {
-        fds[i] = fcntl(program->fds[i], F_DUPFD_CLOEXEC, FD_ASIDE);
-        if (fds[i] < 0)
-            return -errno;
+    if (pid <= 0)
+        return pid < 0 ? -errno : 0;
+    pidfd = pidfd_open(pid, 0);
+    if (pidfd >= 0) {
+        *ret = (struct launch_process){pid, pidfd};
+        return 1;
     }
-    if (*spared >= 0) {
-        *spared = fcntl(*spared, F_DUPFD_CLOEXEC, FD_ASIDE);
-        if (*spared < 0)
-            return -errno;
-    }
-    for (unsigned i = 0; i < program->fd_count; i++)
-        if (dup2(fds[i], LAUNCH_FD_FIRST + (int)i) < 0)
-            return -errno;
-    null = open("/dev/null", O_RDONLY | O_CLOEXEC);
-    if (null < 0 || dup2(null, STDIN_FILENO) < 0)
-        return -errno;
-    /* Sets close-on-exec for all other descriptors. Ours have it; this is for descriptors that the
-     * keeper inherited. Kernels before 5.11 cannot do it. */
-    (void)close_range(LAUNCH_FD_FIRST + program->fd_count, ~0U, CLOSE_RANGE_CLOEXEC);
-    return 0;
+    error = -errno;
+    (void)kill(pid, SIGKILL);
+    (void)waitpid(pid, NULL, 0);
+    return error;
 }
 
-void launch_leave_signals(void)
+void launch_close_others(const int *fds, size_t count)
+{
+    int last = LAUNCH_FD_FIRST - 1;
+
+    for (size_t i = 0; i < count; i++)
+        last = fds[i] > last ? fds[i] : last;
+    if (close_range((unsigned)last + 1, ~0U, 0) < 0 && last < FDS_OPEN_MAX)
+        last = FDS_OPEN_MAX;
+    for (int fd = LAUNCH_FD_FIRST; fd <= last; fd++) {
+        bool is_named = false;
+
+        for (size_t i = 0; i < count; i++)
+            is_named |= fds[i] == fd;
+        if (!is_named)
+            (void)close(fd);
+    }
+}
+
+void launch_ignore_signals(void)
 {
     sigset_t none;
 
@@ -101,173 +102,111 @@ void launch_leave_signals(void)
     (void)sigprocmask(SIG_SETMASK, &none, NULL);
 }
 
-int launch_die_with(pid_t parent)
+/* Moves the descriptors to where the program looks for them, and `*file` out of their way. */
+static int place_fds(const struct launch_program *program, int *file)
 {
-    if (prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0) < 0)
-        return -errno;
-    return getppid() == parent ? 0 : -ESRCH;
+    int aside[LAUNCH_FDS_MAX + 1];
+    int null;
+
+    if (program->fd_count > LAUNCH_FDS_MAX)
+        return -EMFILE;
+    for (size_t i = 0; i <= program->fd_count; i++) {
+        const int fd = i < program->fd_count ? program->fds[i] : *file;
+
+        aside[i] = fd < 0 ? -1 : fcntl(fd, F_DUPFD_CLOEXEC, FD_ASIDE);
+        if (fd >= 0 && aside[i] < 0)
+            return -errno;
+    }
+    *file = aside[program->fd_count];
+    launch_close_others(aside, program->fd_count + 1);
+    for (size_t i = 0; i < program->fd_count; i++)
+        if (aside[i] >= 0 && dup2(aside[i], LAUNCH_FD_FIRST + (int)i) < 0)
+            return -errno;
+    null = open("/dev/null", O_RDONLY | O_CLOEXEC);
+    return null < 0 || dup2(null, STDIN_FILENO) < 0 ? -errno : 0;
 }
 
-int launch_become(const struct launch_program *program, pid_t parent)
+static char *find_variable(const char *name)
 {
-    char *const arguments[] = {program->name, NULL};
-    int file = program->file;
-    int result = place_fds(program, &file);
+    const size_t length = strlen(name);
 
-    if (result == 0)
-        result = launch_die_with(parent);
-    if (result < 0)
-        return result;
-    (void)execveat(file, "", arguments, program->environment, AT_EMPTY_PATH);
-    return -errno;
+    for (char **entry = environ; entry != NULL && *entry != NULL; entry++)
+        if (strncmp(*entry, name, length) == 0 && (*entry)[length] == '=')
+            return *entry;
+    return NULL;
 }
 
-/* Returns only with an error: -errno. */
-static int become_engine(struct child *child)
+int launch_exec(const struct launch_program *program)
 {
-    char *const arguments[] = {child->program.name, NULL};
-    int result = place_fds(&child->program, &child->report);
-
-    if (result < 0)
-        return result;
-    launch_leave_signals();
-    result = privilege_drop_engine(&child->launch->user);
-    if (result < 0)
-        return result;
-    (void)execve(child->program.path, arguments, child->program.environment);
-    return -errno;
-}
-
-void launch_fill_environment(struct launch_program *program)
-{
+    char name[32];
+    char *const arguments[] = {name, NULL};
+    char *environment[PASSED_COUNT + 1] = {NULL};
     size_t count = 0;
+    int file = program->file;
+    const int result = place_fds(program, &file);
 
-    for (size_t i = 0; i < PASSED_COUNT; i++) {
-        const char *value = getenv(passed_names[i]);
-
-        if (value != NULL &&
-            asprintf(&program->environment[count], "%s=%s", passed_names[i], value) >= 0)
-            count++;
-    }
-    program->environment[count] = NULL;
-}
-
-void launch_free_environment(const struct launch_program *program)
-{
-    for (size_t i = 0; program->environment[i] != NULL; i++)
-        free(program->environment[i]);
-}
-
-/* Forks; 0 once the engine's program runs, else -errno. */
-static int start(struct child *child, pid_t *ret_pid)
-{
-    int ends[2];
-    int error = 0;
-    ssize_t length;
-    pid_t pid;
-
-    if (pipe2(ends, O_CLOEXEC) < 0)
-        return -errno;
-    child->report = ends[1];
-    pid = fork();
-    if (pid == 0) {
-        error = become_engine(child);
-        (void)!write(child->report, &error, sizeof(error));
-        _exit(127);
-    }
-    if (pid < 0)
-        error = -errno;
-    (void)close(ends[1]);
-    do {
-        length = pid < 0 ? 0 : read(ends[0], &error, sizeof(error));
-    } while (length < 0 && errno == EINTR);
-    (void)close(ends[0]);
-    if (error < 0 && pid > 0)
-        (void)waitpid(pid, NULL, 0);
-    *ret_pid = pid;
-    return error;
-}
-
-static int start_with(struct child *child, struct launch_result *ret)
-{
-    int ends[2];
-    int result;
-
-    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) < 0)
-        return -errno;
-    child->program.fds[0] = ends[1];
-    result = ipc_keys_send(ends[0], &child->launch->setup->keys);
-    if (result == 0) {
-        launch_fill_environment(&child->program);
-        result = start(child, &ret->pid);
-        launch_free_environment(&child->program);
-    }
-    (void)close(ends[1]); /* or its end would never be seen */
-    if (result < 0) {
-        (void)close(ends[0]);
+    if (result < 0)
         return result;
+    (void)snprintf(name, sizeof(name), "%s", program->name);
+    for (size_t i = 0; i < PASSED_COUNT; i++) {
+        environment[count] = find_variable(passed_names[i]);
+        count += environment[count] != NULL ? 1 : 0;
     }
-    ret->fd = ends[0];
-    ret->pidfd = pidfd_open(ret->pid, 0);
-    return ret->pidfd < 0 ? -errno : 0;
-}
-
-int launch_engine(const struct launch *launch, struct launch_result *ret)
-{
-    struct child child = {.launch = launch,
-                          .program = {.path = launch->path, .name = (char[]){LAUNCH_ENGINE}}};
-    const int setup = ipc_setup_write(launch->setup);
-    int result = setup;
-
-    if (setup >= 0) {
-        child.program.fds[IPC_FD_CONF - LAUNCH_FD_FIRST] = setup;
-        child.program.fds[IPC_FD_CONTROL - LAUNCH_FD_FIRST] = launch->control_fd;
-        child.program.fds[IPC_FD_DUE - LAUNCH_FD_FIRST] = launch->due_fd;
-        child.program.fds[IPC_FD_ALIVE - LAUNCH_FD_FIRST] = launch->alive_fd;
-        child.program.fds[IPC_FD_EVENTS - LAUNCH_FD_FIRST] = launch->events_fd;
-        child.program.fds[IPC_FD_CONNECTIONS - LAUNCH_FD_FIRST] = launch->connections_fd;
-        child.program.fds[IPC_FD_CHECKER - LAUNCH_FD_FIRST] = launch->checker_fd;
-        child.program.fd_count = launch->events_fd < 0 ? 5 : launch->checker_fd < 0 ? 7 : 8;
-        result = start_with(&child, ret);
-        (void)close(setup);
-    }
-    if (result < 0) {
-        log_error("cannot start the engine, %s: %s", launch->path, strerror(-result));
-        return -1;
-    }
-    return 0;
-}
-
-enum launch_end launch_reap(const struct launch_result *engine, int wait_ms, char *text,
-                            size_t size)
-{
-    struct pollfd ended = {.fd = engine->pidfd, .events = POLLIN};
-    siginfo_t info = {0};
-    const char *hint;
-    bool killed = false;
-
-    if (poll(&ended, 1, wait_ms) != 1) {
-        killed = true;
-        if (pidfd_send_signal(engine->pidfd, SIGKILL, NULL, 0) < 0) {
-            (void)snprintf(text, size, "cannot be killed: %s", strerror(errno));
-            return LAUNCH_END_UNKNOWN;
-        }
-    }
-    while (waitid(P_PIDFD, (id_t)engine->pidfd, &info, WEXITED) < 0) {
-        if (errno != EINTR) {
-            (void)snprintf(text, size, "ended unseen: %s", strerror(errno));
-            return LAUNCH_END_UNKNOWN;
-        }
-    }
-    hint = info.si_status == SIGSYS ? ": its own line in the log names the system call" : "";
-    if (info.si_code == CLD_EXITED)
-        (void)snprintf(text, size, "exited with code %d", info.si_status);
+    if (file >= 0)
+        (void)execveat(file, "", arguments, environment, AT_EMPTY_PATH);
     else
-        (void)snprintf(text, size, "was killed by signal %d (%s)%s", info.si_status,
-                       strsignal(info.si_status), killed ? ", sent by its keeper" : hint);
-    if (info.si_code != CLD_EXITED)
-        return LAUNCH_END_FAILED;
-    if (info.si_status == IPC_EXIT_TWIN)
-        return LAUNCH_END_TWIN;
-    return info.si_status == 0 ? LAUNCH_END_CLEAN : LAUNCH_END_FAILED;
+        (void)execve(program->path, arguments, environment);
+    return -errno;
+}
+
+struct launch_title launch_find_title(int argc, char *argv[])
+{
+    char *end = argv[0];
+
+    for (int i = 0; i < argc && argv[i] == end; i++)
+        end += strlen(end) + 1;
+    for (char **entry = environ; *entry != NULL && *entry == end; entry++)
+        end += strlen(end) + 1;
+    return (struct launch_title){argv[0], (size_t)(end - argv[0])};
+}
+
+/* A name that is longer than the command line runs on into the environment, where the kernel
+ * follows it; see /proc/pid/cmdline in proc(5). */
+void launch_set_title(struct launch_title title, const char *name)
+{
+    (void)prctl(PR_SET_NAME, name);
+    if (title.size == 0)
+        return;
+    (void)clearenv();
+    memset(title.bytes, 0, title.size);
+    (void)snprintf(title.bytes, title.size, "%s", name);
+}
+
+void launch_kill(const struct launch_process *process)
+{
+    if (process->pid != 0)
+        (void)pidfd_send_signal(process->pidfd, SIGKILL, NULL, 0);
+}
+
+bool launch_collect(struct launch_process *process, int wait_ms, struct launch_end *ret)
+{
+    struct pollfd ended = {.fd = process->pidfd, .events = POLLIN};
+    siginfo_t info = {0};
+
+    (void)poll(&ended, 1, wait_ms);
+    if (waitid(P_PIDFD, (id_t)process->pidfd, &info, WEXITED | WNOHANG) == 0 && info.si_pid == 0)
+        return false;
+    (void)close(process->pidfd);
+    process->pid = 0;
+    *ret = info.si_code == CLD_EXITED ? (struct launch_end){.code = info.si_status}
+                                      : (struct launch_end){.code = -1, .signal = info.si_status};
+    return true;
+}
+
+bool launch_stop(struct launch_process *process, int patience_ms, struct launch_end *ret)
+{
+    if (launch_collect(process, patience_ms, ret))
+        return true;
+    launch_kill(process);
+    return launch_collect(process, KILLED_WAIT_MS, ret);
 }

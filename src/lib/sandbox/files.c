@@ -19,9 +19,13 @@
      LANDLOCK_ACCESS_FS_MAKE_REG | LANDLOCK_ACCESS_FS_MAKE_SOCK | LANDLOCK_ACCESS_FS_MAKE_FIFO |   \
      LANDLOCK_ACCESS_FS_MAKE_BLOCK | LANDLOCK_ACCESS_FS_MAKE_SYM)
 
-static int allow_removal(int rules, const char *directory)
+#define RIGHTS_FILES                                                                              \
+    (LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_WRITE_FILE | LANDLOCK_ACCESS_FS_MAKE_REG | \
+     LANDLOCK_ACCESS_FS_REMOVE_FILE)
+
+static int allow_files(int rules, const char *directory)
 {
-    struct landlock_path_beneath_attr beneath = {.allowed_access = LANDLOCK_ACCESS_FS_REMOVE_FILE};
+    struct landlock_path_beneath_attr beneath = {.allowed_access = RIGHTS_FILES};
     int result = 0;
 
     beneath.parent_fd = open(directory, O_PATH | O_CLOEXEC);
@@ -33,7 +37,7 @@ static int allow_removal(int rules, const char *directory)
     return result;
 }
 
-int sandbox_close_files(const char *remove_from)
+int sandbox_close_files(const char *directory)
 {
     const struct landlock_ruleset_attr handled = {.handled_access_fs = RIGHTS_FIRST};
     const int rules = (int)syscall(SYS_landlock_create_ruleset, &handled, sizeof(handled), 0);
@@ -41,8 +45,8 @@ int sandbox_close_files(const char *remove_from)
 
     if (rules < 0)
         return -errno;
-    if (remove_from != NULL)
-        result = allow_removal(rules, remove_from);
+    if (directory != NULL)
+        result = allow_files(rules, directory);
     if (result == 0 && syscall(SYS_landlock_restrict_self, rules, 0) < 0)
         result = -errno;
     (void)close(rules);

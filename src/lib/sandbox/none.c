@@ -4,9 +4,9 @@
 
 #include <errno.h>
 
-int sandbox_close_files(const char *remove_from)
+int sandbox_close_files(const char *directory)
 {
-    (void)remove_from;
+    (void)directory;
     return -ENOSYS;
 }
 

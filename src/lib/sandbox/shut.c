@@ -6,9 +6,9 @@
 #include <errno.h>
 #include <string.h>
 
-void sandbox_shut_files(const char *remove_from, const char *process)
+void sandbox_shut_files(const char *directory, const char *process)
 {
-    const int result = sandbox_close_files(remove_from);
+    const int result = sandbox_close_files(directory);
 
     if (result == -ENOSYS || result == -EOPNOTSUPP)
         log_debug("the kernel cannot close the file system to the %s: it has no Landlock", process);

@@ -15,11 +15,14 @@ struct engine_descriptors {
     int alive;       /* IPC_FD_ALIVE; -1: only messages show that the keeper runs */
     int events;      /* IPC_FD_EVENTS, or -1 */
     int connections; /* IPC_FD_CONNECTIONS, or -1 */
-    int checker;     /* IPC_FD_CHECKER; -1: the configuration has nothing for a checker to do */
+    int checker;     /* IPC_FD_CHECKER, or -1 */
+    int drained;     /* IPC_FD_DRAINED, or -1 */
+    int parent;      /* IPC_FD_PARENT; -1 only if the setup `waits` */
+    int own_alive;   /* IPC_FD_OWN_ALIVE, or -1 */
 };
 
-/* Runs until the keeper stops it or is gone. Wipes the keys in `setup`. Returns the exit code of
+/* Runs until the keeper stops it or is gone. Returns the exit code of
  * the process: 0 after a clean shutdown, 1 otherwise, with the reason in the log. */
-int engine_run(struct ipc_setup *setup, const struct engine_descriptors *descriptors);
+int engine_run(const struct ipc_setup *setup, const struct engine_descriptors *descriptors);
 
 #endif

@@ -11,11 +11,11 @@
 
 #include <uv.h>
 
+#include "conf/change.h"
 #include "core/action.h"
 #include "core/event.h"
 #include "core/limits.h"
 #include "ipc/ipc.h"
-#include "ipc/reload.h"
 
 struct keeper_link_handlers {
     void (*message)(void *arg, const struct ipc_message *message);
@@ -23,9 +23,6 @@ struct keeper_link_handlers {
     void (*gone)(void *arg, const char *why);
     /* Makes the last will for one node, now that the keeper takes it. */
     void (*will)(void *arg, uint8_t node, struct ipc_will *ret);
-    /* A new configuration; its keys are to be wiped once they are taken. */
-    void (*reload)(void *arg, struct ipc_reload *reload);
-    void (*failure)(void *arg, const struct ipc_failure *failure);
     void *arg;
 };
 
@@ -56,11 +53,7 @@ struct keeper_link {
     bool blocked;     /* the keeper does not read: wait until it does */
     bool awake;       /* IPC_AWAKE waits to be sent */
     bool stopped;     /* IPC_STOPPED waits to be sent, after everything else */
-    bool has_drain;   /* `drain` waits to be sent */
-    bool keeping;     /* it is not answered */
-    struct ipc_message drain;
-    uint64_t reads; /* sequence of IPC_READ that waits to be sent, 0: none */
-    uint64_t wills; /* bit per node: its last will waits to be sent, before everything else */
+    uint64_t wills;   /* bit per node: its last will waits to be sent, before everything else */
     uint64_t sequence;
     uint64_t latest[VIPS_MAX]; /* sequence of the newest request of each VIP */
     struct keeper_link_waiting waiting[VIPS_MAX];
@@ -74,7 +67,6 @@ struct keeper_link {
         uint16_t former_address_count;
     } change;
     struct keeper_link_handlers handlers;
-    union ipc_answer answer; /* what came last; keys are wiped by who takes them */
 };
 
 /* Starts to listen on `fd`, which stays the caller's. Returns 0 or -errno. `link` must live until
@@ -102,19 +94,12 @@ void keeper_link_stopped(struct keeper_link *link);
 /* Deposits the last will for each of these nodes (bit each) [SPEC R44]. */
 void keeper_link_deposit(struct keeper_link *link, uint64_t nodes);
 
-/* Asks the keeper to read the configuration again [IPC_READ]. */
-void keeper_link_read(struct keeper_link *link, uint64_t sequence);
-/* The configuration that the keeper has sent is not taken: -errno. */
+/* The configuration that the parent has offered is not taken: -errno. */
 void keeper_link_refuse(struct keeper_link *link, int error);
 /* From here on the new configuration counts, which is `conf`. What waits to be sent about a VIP
  * that went is forgotten. */
 void keeper_link_switch(struct keeper_link *link, const struct conf *conf,
                         const struct conf_change *change);
-
-/* What is to be kept for the next start; see IPC_DRAIN. */
-void keeper_link_keep_drain(struct keeper_link *link, bool node, uint32_t vips);
-/* Is the keeper's answer to that still to come? */
-bool keeper_link_is_keeping(const struct keeper_link *link);
 
 /* Is everything sent? */
 bool keeper_link_is_flushed(const struct keeper_link *link);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * alive: how the engine knows that the keeper's loop runs, without being woken for it: a timer that
- * both have [IPC_FD_ALIVE]. Nobody waits for it, and neither can make the other one wait, as with
- * anything that is written and read.
+ * alive: how a process shows that its loop runs, without waking anybody: it pushes a timer ahead.
+ * The parent has the timer of each child, and the engine that of the keeper. Neither side can make
+ * the other one wait, as it could with anything that is written and read.
  */
 #ifndef IPC_ALIVE_H
 #define IPC_ALIVE_H
@@ -13,13 +13,17 @@
 #define IPC_ALIVE_S      1U
 #define IPC_ALIVE_IDLE_S 4U
 
+/* A process that has nothing else to wake for sleeps this long between two signs. */
+#define IPC_ALIVE_SLEEP_S  8U
+#define IPC_ALIVE_SLEEP_MS 7500
+
 /* The timer, or -errno. */
 int ipc_alive_open(void);
 
-/* The keeper's part: it runs, and gives its next sign within so many seconds. */
+/* Says that this process runs, and gives its next sign within so many seconds. */
 void ipc_alive_give(int fd, unsigned next_s);
 
-/* The engine's part. False: the next sign is overdue. */
+/* Looks at another process. False: the next sign is overdue. */
 bool ipc_alive_look(int fd);
 
 #endif

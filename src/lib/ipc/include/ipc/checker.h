@@ -5,16 +5,14 @@
  * hook the other way. Each kind has a size of its own and no pointer, and is checked before anybody
  * looks at it. The engine links nothing that a check needs, and never waits for one.
  *
- * The checker is started by its supervisor (execve of libexec/vipgossip-checker) with these
- * descriptors, whenever conf_needs_checker():
- *   IPC_CHECKER_FD_ENGINE     the socketpair
- *   IPC_CHECKER_FD_CONF       a sealed memfd that holds one struct ipc_checker_setup
- *   IPC_CHECKER_FD_SUPERVISOR a SOCK_SEQPACKET socketpair with the supervisor
- * The checker sends a byte each second to the supervisor, the sign that its loop runs, and
- * questions, struct ipc_neighbour, and reports for the keeper, struct ipc_stops. It receives the
- * answers, and after a reload a byte with another memfd: the setup from there on. A byte alone says
- * that no other setup comes, because the daemon ends. An end of file means that another checker
- * takes its place.
+ * The checker is started by the parent (execve of libexec/vipgossip-checker) with these
+ * descriptors, whenever conf_needs_checker(): IPC_CHECKER_FD_ENGINE  the socketpair
+ *   IPC_CHECKER_FD_CONF    a sealed memfd that holds one struct ipc_checker_setup
+ *   IPC_CHECKER_FD_PARENT  a socketpair. A byte with another memfd is the setup after a reload; a
+ *                          byte alone says that another checker takes this one's place
+ *   IPC_CHECKER_FD_KEEPER  a socketpair, see ipc/held.h
+ *   IPC_CHECKER_FD_GATEWAY a socketpair with the gateway process, for struct ipc_neighbour
+ *   IPC_CHECKER_FD_ALIVE   a timer that shows that the checker's loop runs, see ipc/alive.h
  */
 #ifndef IPC_CHECKER_H
 #define IPC_CHECKER_H
@@ -25,11 +23,12 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define IPC_CHECKER_FD_ENGINE     3
-#define IPC_CHECKER_FD_CONF       4
-#define IPC_CHECKER_FD_SUPERVISOR 5
-
-#define IPC_CHECKER_ALIVE_MS 1000 /* between two bytes for the supervisor */
+#define IPC_CHECKER_FD_ENGINE  3
+#define IPC_CHECKER_FD_CONF    4
+#define IPC_CHECKER_FD_PARENT  5
+#define IPC_CHECKER_FD_KEEPER  6
+#define IPC_CHECKER_FD_GATEWAY 7
+#define IPC_CHECKER_FD_ALIVE   8
 
 #define IPC_CHECKER_MAGIC 0x76695043U
 
@@ -170,22 +169,14 @@ bool ipc_news_are_valid(const void *bytes, size_t length);
 /* "holding", "standby"... */
 const char *ipc_news_event_name(enum ipc_news_event event);
 
-/* Checker to supervisor: ask the gateway of a check whether it is there. Back: it is, by `mac`; or
- * it could not be asked. */
+/* Checker to gateway process: probe the gateway of a check. Back: it has replied, from `mac`; or
+ * it could not be probed. */
 struct ipc_neighbour {
     struct conf_address address;
     uint8_t mac[6];
     int16_t error; /* errno, or 0 */
 };
 _Static_assert(sizeof(struct ipc_neighbour) == 26, "no padding");
-
-/* Checker to keeper, by way of the supervisor: which units are not known to have stopped. It can
- * only shorten the keeper's wait, or make it last until service_stop_timeout. */
-struct ipc_stops {
-    uint32_t serial;  /* of the setup that the checker works with */
-    uint32_t pending; /* bit per VIP that is away: one of its units may still run */
-};
-_Static_assert(sizeof(struct ipc_stops) != sizeof(struct ipc_neighbour), "told by their size");
 
 /* Is this a result that a checker may send? */
 bool ipc_result_is_valid(const void *bytes, size_t length);
@@ -197,27 +188,21 @@ void ipc_text_set(char *ret, size_t size, const char *text);
 /* Sends one message. 0, -EAGAIN if the peer does not read, -EPIPE if it is gone, or another -errno.
  */
 int ipc_packet_send(int fd, const void *bytes, size_t size);
+/* Sends one byte with a descriptor, which stays the caller's. Returns likewise. */
+int ipc_packet_send_fd(int fd, int passed);
 /* Receives one. Its real length, which may be more than `size`, 0 at end of file, or -errno
  * (-EAGAIN: none). */
 long ipc_packet_receive(int fd, void *ret, size_t size);
 /* The same; a descriptor that came with it is in `ret_fd` (close-on-exec), else -1. */
 long ipc_packet_receive_with(int fd, void *ret, size_t size, int *ret_fd);
 
-#define IPC_AWAY(id) (~(id))
-
 /* What the checker gets of the configuration: all but the keys. */
 struct ipc_checker_setup {
     uint32_t magic;
-    uint32_t build; /* ipc_build() of the supervisor, see ipc/setup.h */
+    uint32_t build; /* ipc_build() of the parent, see ipc/setup.h */
     uint8_t self;   /* index of conf.nodes */
     uint8_t verbose;
-    uint8_t knows_held; /* 0: the VIPs that are away may come back in a moment */
-    uint8_t unused;
     uint32_t generation; /* one more with each reload */
-    /* The id of each VIP that is here or about to be, IPC_AWAY() of each that is not; the rest is
-     * 0. The services of a VIP that is not named are left as they are. */
-    uint32_t held[CONF_VIPS_MAX];
-    uint32_t serial; /* one more with each `held` that the keeper sends */
     struct conf conf;
 };
 
@@ -225,7 +210,5 @@ struct ipc_checker_setup {
 int ipc_checker_setup_write(const struct ipc_checker_setup *setup);
 /* Reads it back from `fd`. 0, or -errno (-EBADMSG: not of this build). */
 int ipc_checker_setup_read(int fd, struct ipc_checker_setup *ret);
-/* Sends the memfd, which stays the caller's, with one byte. 0 or -errno, as ipc_packet_send(). */
-int ipc_checker_setup_send(int fd, int setup);
 
 #endif

@@ -4,20 +4,23 @@
  * SOCK_SEQPACKET socketpair, and are checked by ipc_valid_from_*() before anybody looks at them:
  * the keeper trusts the engine for nothing but a deadline.
  *
- * The engine is started by the keeper (execve of libexec/vipgossip-engine) with these descriptors:
- *   IPC_FD_KEEPER  the socketpair; the keys come first (ipc/setup.h), then messages
+ * The engine is started by the parent (execve of libexec/vipgossip-engine) with these descriptors:
+ *   IPC_FD_KEEPER  the socketpair
  *   IPC_FD_CONF    a sealed memfd that holds one struct ipc_setup (see ipc/setup.h)
  *   IPC_FD_CONTROL the listening control socket, already bound with the right owner and mode
  *   IPC_FD_DUE     a timer of CLOCK_BOOTTIME. While it runs, the addresses that are held in mode
  *                  available live on: the engine sets it to their deadline with each heartbeat, and
  *                  the keeper sleeps until it expires. (A message each time would wake the keeper.)
  *   IPC_FD_ALIVE   a timer that shows that the keeper's loop runs, see ipc/alive.h
- *   IPC_FD_EVENTS  the socketpair with the process that keeps events over a restart: the events of
- *                  earlier runs come first, then each new one goes there (ipc/archive.h); not while
- *                  the engine waits for an address of a node
- *   IPC_FD_CONNECTIONS the socketpair with the connections process, see ipc/connections.h; it is
- *                  there whenever IPC_FD_EVENTS is
- *   IPC_FD_CHECKER the socketpair with the checker, see ipc/checker.h; where there is one
+ *   IPC_FD_EVENTS  a socketpair with the state process: the events of earlier runs come first, then
+ *                  each new one goes there (ipc/archive.h)
+ *   IPC_FD_CONNECTIONS the socketpair with the connections process, see ipc/connections.h
+ *   IPC_FD_CHECKER the socketpair with the checker, see ipc/checker.h
+ *   IPC_FD_DRAINED another socketpair with the state process, see ipc/state.h
+ *   IPC_FD_PARENT  the socketpair with the parent, see ipc/parent.h
+ *   IPC_FD_OWN_ALIVE a timer that shows the parent that the engine's loop runs
+ * An engine that only says what the daemon waits for has the first five, and the parent in the
+ * keeper's place.
  */
 #ifndef IPC_IPC_H
 #define IPC_IPC_H
@@ -34,6 +37,9 @@
 #define IPC_FD_EVENTS      8
 #define IPC_FD_CONNECTIONS 9
 #define IPC_FD_CHECKER     10
+#define IPC_FD_DRAINED     11
+#define IPC_FD_PARENT      12
+#define IPC_FD_OWN_ALIVE   13
 
 /* The engine ends so because another running daemon has proved to be this node. */
 #define IPC_EXIT_TWIN 3
@@ -52,9 +58,6 @@ enum ipc_type {
     IPC_VERIFY,   /* the same for one address alone, the VIP's `address`-th from 0 */
     IPC_STOPPED,  /* the engine has shut down cleanly and exits now */
     IPC_WILL,     /* struct ipc_will */
-    IPC_DRAIN,    /* keep for the next start which VIPs this node is drained for: `reason` is enum
-                     ipc_drain, `vips` the VIPs. Answer: IPC_KEPT, to the newest one */
-    IPC_READ,     /* read the configuration. Answer: struct ipc_reload or struct ipc_failure */
     IPC_SWITCH,   /* to struct ipc_reload: `error` 0: every message after this one means the new
                      configuration; else -errno, and the former one stays. Answer to 0: IPC_SWITCHED
                    */
@@ -79,12 +82,8 @@ enum ipc_type {
     IPC_LINK,  /* interface of `vip`, which is `interface` now: `reason` is enum ipc_link. Told at
                   the  start, after a reload, and when something of it changes */
     IPC_SWITCHED, /* the keeper's messages mean the new configuration from here on */
-    IPC_RELOAD,   /* struct ipc_reload, see ipc/reload.h */
-    IPC_FAILURE,  /* struct ipc_failure, see ipc/reload.h */
-    IPC_KEPT, /* `error` 0: what IPC_DRAIN said outlives a restart; else -errno, and it does not.
-                 After  -ETIMEDOUT another may follow, when a disk that hung goes on */
-    IPC_MAC,  /* `mac` is that of the interface of `vip` now; all zero: there is none. Told at the
-                 start, and when it changes */
+    IPC_MAC, /* `mac` is that of the interface of `vip` now; all zero: there is none. Told at the
+                start, and when it changes */
     IPC_OTHER_MAC, /* `mac` is that of another interface of this host, in the network of a VIP. Told
                       when the keeper learns of it */
     IPC_TAKEN, /* `reason`, enum ipc_taken: another program of this host has an address of `vip`, or
@@ -135,27 +134,20 @@ enum ipc_taken {
     IPC_TAKEN_GONE,
 };
 
-enum ipc_drain {
-    IPC_DRAIN_VIPS = 1, /* those in `vips`, which may be none */
-    IPC_DRAIN_NODE,     /* every VIP, now and later */
-};
-
 struct ipc_message {
     uint16_t type;    /* enum ipc_type */
     uint16_t vip;     /* index of conf.vips */
     uint16_t address; /* IPC_FRAME, IPC_LOST: index of conf.addresses. IPC_VERIFY, IPC_ANNOUNCE: of
                          the VIP's, from 0; or IPC_ALL_ADDRESSES */
-    uint16_t reason;  /* enum ipc_lost, enum ipc_frame, enum ipc_link, enum ipc_drain,
-                         enum ipc_taken */
+    uint16_t reason;  /* enum ipc_lost, enum ipc_frame, enum ipc_link, enum ipc_taken */
     union {
         struct {
             int32_t error;        /* 0 or -errno */
             uint8_t mac[6];       /* IPC_FRAME, IPC_MAC, IPC_OTHER_MAC: of one host */
-            uint8_t unused[2];    /* zero; no padding is left to the compiler */
-            uint32_t vips;        /* IPC_DRAIN: bit per VIP */
+            uint8_t unused[6];    /* zero; no padding is left to the compiler */
             uint64_t deadline_ns; /* CLOCK_BOOTTIME */
-            uint64_t sequence; /* of IPC_ADD, IPC_REMOVE, IPC_READ and IPC_DRAIN; the answer carries
-                                  the same: an old answer is recognised */
+            uint64_t sequence;    /* of IPC_ADD and IPC_REMOVE; the answer carries
+                                     the same: an old answer is recognised */
         };
         struct {                                 /* IPC_LINK; both end in a zero */
             char interface[IPC_INTERFACE_BYTES]; /* empty: a witness has none */

@@ -1,91 +1,75 @@
 // SPDX-License-Identifier: MIT
 /*
- * launch: starts the engine as a program of its own, with three descriptors and no other right, and
- * collects it at its end.
+ * launch: starts, kills and collects processes. Every process of the daemon begins here. A child
+ * inherits only the descriptors that its caller names, and is known by a pidfd.
  */
 #ifndef LAUNCH_LAUNCH_H
 #define LAUNCH_LAUNCH_H
 
-#include "launch/privilege.h"
-
-#include "ipc/setup.h"
-
+#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 
-#define LAUNCH_ENGINE  "vipgossip-engine"
-#define LAUNCH_CHECKER "vipgossip-checker"
+#define LAUNCH_FD_FIRST 3 /* where a program finds the first of its descriptors */
+#define LAUNCH_FDS_MAX  12
 
-#define LAUNCH_FD_FIRST        3 /* where a program finds the first of its descriptors */
-#define LAUNCH_FDS_MAX         8
-#define LAUNCH_FDS_OPEN_MAX    1024 /* a fork without execve() closes those below */
-#define LAUNCH_ENVIRONMENT_MAX 8
-
-/* A program that is about to run in a process. */
-struct launch_program {
-    const char *path;
-    char *name;
-    int file;                /* as launch_open() opened it; launch_become() only */
-    int fds[LAUNCH_FDS_MAX]; /* from LAUNCH_FD_FIRST on */
-    unsigned fd_count;
-    char *environment[LAUNCH_ENVIRONMENT_MAX]; /* ends with NULL */
-};
-
-struct launch {
-    const char *path; /* of the engine's executable */
-    const struct ipc_setup *setup;
-    int control_fd;
-    int due_fd;
-    int alive_fd;
-    int events_fd; /* the engine's end of the socketpair with the recorder, -1: there is none */
-    int connections_fd; /* the same with the connections process; there with `events_fd` */
-    int checker_fd;     /* the same with the checker; only beside the others */
-    struct privilege_user user;
-};
-
-struct launch_result {
-    pid_t pid;
+struct launch_process {
+    pid_t pid; /* 0: there is none, and `pidfd` means nothing */
     int pidfd;
-    int fd; /* our end of the socketpair */
 };
 
-/* Where an executable is: libexec/NAME beside this program, or else where it is installed. */
+/* Finds a program: libexec/NAME beside this one, or else where it is installed. */
 void launch_find(const char *name, char *path, size_t size);
 
-/* The same, opened, so that a later start runs this very file even if an upgrade has replaced it.
- * The descriptor (close-on-exec), or -errno. */
+/* Finds and opens it, so that a later start runs this very file even if an upgrade has replaced it.
+ * Returns the descriptor (close-on-exec), or -errno. */
 int launch_open(const char *name, char *path, size_t size);
 
-/* What of our environment such a program gets. */
-void launch_fill_environment(struct launch_program *program);
-void launch_free_environment(const struct launch_program *program);
+/* Forks. Returns 0 in the child; 1 in the parent, and fills `ret`; or -errno. */
+int launch_fork(struct launch_process *ret);
 
-/* For a process that is told over a socketpair to shut down: the terminal's ^C and the signal that
- * systemd sends to the whole group must not end it before. */
-void launch_leave_signals(void);
+/* Closes every descriptor from LAUNCH_FD_FIRST on that is not in `fds`. */
+void launch_close_others(const int *fds, size_t count);
 
-/* Ends this process with its parent. 0, or -errno: the parent has ended already. */
-int launch_die_with(pid_t parent);
+/* Ignores the signals that a terminal or systemd sends to all processes of the daemon: the parent
+ * alone decides what follows from them. */
+void launch_ignore_signals(void);
 
-/* The process becomes the program, of which `file` is open, and ends with its parent. Returns only
- * with an error: -errno. */
-int launch_become(const struct launch_program *program, pid_t parent);
-
-/* Returns when the engine runs. 0 or -1 with the reason in the log. */
-int launch_engine(const struct launch *launch, struct launch_result *ret);
-
-enum launch_end {
-    LAUNCH_END_CLEAN,   /* exit code 0 */
-    LAUNCH_END_TWIN,    /* exit code IPC_EXIT_TWIN */
-    LAUNCH_END_FAILED,  /* any other way */
-    LAUNCH_END_UNKNOWN, /* it may still run */
+struct launch_program {
+    const char *name;
+    const char *path;
+    int file;       /* of launch_open(); -1: `path` is executed */
+    const int *fds; /* become LAUNCH_FD_FIRST and the following; a negative one leaves a gap */
+    size_t fd_count;
 };
 
-/*
- * Waits for the end of an engine that has closed its socket or is not to be trusted, at most
- * `wait_ms`, then kills it. Writes how it ended into `text`.
- */
-enum launch_end launch_reap(const struct launch_result *engine, int wait_ms, char *text,
-                            size_t size);
+/* Executes the program, with almost no environment. Returns only with an error: -errno. */
+int launch_exec(const struct launch_program *program);
+
+/* The memory of the command line and the environment, which ps(1) shows. */
+struct launch_title {
+    char *bytes;
+    size_t size;
+};
+
+/* Finds that memory. To be called before the environment is changed. */
+struct launch_title launch_find_title(int argc, char *argv[]);
+
+/* Names a fork in ps(1). It has no arguments and no environment afterwards. */
+void launch_set_title(struct launch_title title, const char *name);
+
+/* Sends SIGKILL. */
+void launch_kill(const struct launch_process *process);
+
+struct launch_end {
+    int code;   /* the exit code; -1: killed by `signal` */
+    int signal; /* else 0 */
+};
+
+/* Waits at most `wait_ms` for the end of the process, and collects it. False: it still runs. */
+bool launch_collect(struct launch_process *process, int wait_ms, struct launch_end *ret);
+
+/* The same, but kills it after `patience_ms`. False: it hangs in the kernel, a disk perhaps. */
+bool launch_stop(struct launch_process *process, int patience_ms, struct launch_end *ret);
 
 #endif

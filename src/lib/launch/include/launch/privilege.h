@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * privilege: the rights of each process. The keeper keeps CAP_NET_ADMIN and CAP_NET_RAW. The engine
- * has none, and its own user where the host has one and the keeper may change to it.
+ * privilege: the rights of each process. The keeper and the connections process have CAP_NET_ADMIN
+ * and CAP_NET_RAW. Engine and checker have none, and a user of their own where the host has one and
+ * the parent may change to it.
  */
 #ifndef LAUNCH_PRIVILEGE_H
 #define LAUNCH_PRIVILEGE_H
@@ -15,7 +16,7 @@
 #define PRIVILEGE_GROUP "vipgossip"
 
 struct privilege_user {
-    bool change; /* else: the same user as the keeper, with empty capability sets */
+    bool change; /* else: the same user as the parent, with empty capability sets */
     uid_t uid;
     gid_t gid;
 };
@@ -26,7 +27,7 @@ const char *privilege_missing(void);
 /* The engine's user. */
 struct privilege_user privilege_find_user(void);
 
-/* In the engine's process, before it is executed. 0 or -errno. */
+/* Drops every capability, and becomes `user`: for the engine and the like. 0 or -errno. */
 int privilege_drop_engine(const struct privilege_user *user);
 
 /* The groups that may write to the Unix sockets of the checks, `none` in the place of one that is
@@ -35,27 +36,25 @@ size_t privilege_socket_groups(const struct conf *conf, gid_t none,
                                gid_t ret_groups[static CONF_CHECKS_MAX]);
 
 /*
- * In the supervisor's process, before it starts the checker: as the engine, but with the groups
+ * In the checker's process, before it is executed: as the engine, but with the groups
  * that may write to the Unix sockets of the checks. 0 or -errno. A member of group docker can
  * become root, and so can a check with that socket.
  */
 int privilege_drop_checker(const struct privilege_user *user, const struct conf *conf);
 
 /*
- * In the steward's process: what it takes to read the files that could be read at start, to open a
- * socket for checks that ask for a gateway, and, where the engine's user is another one, to start a
- * checker as that user and to end it. 0 or -errno.
+ * In the parent, once keeper and connections process run. It retains what it takes to read the
+ * files that it read at start, to open the sockets of the gateway process, and, where the engine's
+ * user is another one, to start children as that user and to kill them. 0 or -errno.
  */
-int privilege_drop_steward(const struct privilege_user *user);
+int privilege_drop_parent(const struct privilege_user *user);
 
 /* In the connections process: CAP_NET_ADMIN and CAP_NET_RAW, as the engine's user where there is
  * one. 0 or -errno. */
 int privilege_keep_network(const struct privilege_user *user);
 
-/* In the keeper, once the engine runs. `holds`: it adds addresses; a witness does not. `may_kill`:
- * the engine has another user, and without CAP_KILL the keeper could not end it, nor would the
- * kernel end it with the keeper. 0 or -errno.
- */
+/* In the keeper. `holds`: it adds addresses; a witness does not. `may_kill`:
+ * the engine has another user, and without CAP_KILL the keeper could not end it. 0 or -errno. */
 int privilege_drop_keeper(bool holds, bool may_kill);
 
 #endif

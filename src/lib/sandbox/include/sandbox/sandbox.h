@@ -9,7 +9,7 @@
  *
  * The lists are those of the processes themselves (engine/confine.c, keeper/confine.c); here is
  * what both need because the C library does. It knows nothing of users and capabilities, which are
- * the keeper's business (launch/privilege.h).
+ * in launch/privilege.h.
  */
 #ifndef SANDBOX_SANDBOX_H
 #define SANDBOX_SANDBOX_H
@@ -49,16 +49,21 @@ void sandbox_hide(void);
  * be swapped out. The caller wipes it. */
 int sandbox_lock_secret(void *bytes, size_t length);
 
+/* Maps zeroed memory that is in no core file and that a fork finds zeroed. NULL: out of memory. */
+void *sandbox_map_private(size_t size);
+/* Wipes and unmaps it. Accepts NULL. */
+void sandbox_unmap_private(void *bytes, size_t size);
+
 /*
- * From here on no file can be opened, made, changed or removed, except that files may be removed
- * from the directory `remove_from` (NULL: nowhere). Needs no_new_privs. 0; -ENOSYS or -EOPNOTSUPP:
+ * From here on no file can be opened, made, changed or removed, except regular files below
+ * `directory` (NULL: nowhere). Needs no_new_privs. 0; -ENOSYS or -EOPNOTSUPP:
  * the kernel has no Landlock; another -errno.
  */
-int sandbox_close_files(const char *remove_from);
+int sandbox_close_files(const char *directory);
 
 /* The same for the `process` ("engine"), which goes on without; if that is for another reason than
  * a kernel without Landlock, the log has a warning. */
-void sandbox_shut_files(const char *remove_from, const char *process);
+void sandbox_shut_files(const char *directory, const char *process);
 
 /*
  * From here on io_uring answers ENOSYS, as on a kernel without it, and nothing else changes. For a

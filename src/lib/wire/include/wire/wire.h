@@ -119,6 +119,8 @@ struct wire {
 
 /* Errors: as keyring_init(). `incarnation` is that of core_config; so is the order of the nodes. */
 int wire_init(struct wire *wire, const struct keyring_config *config, uint64_t incarnation);
+/* The same with keys that another process has derived. */
+void wire_init_derived(struct wire *wire, const struct keyring *keyring, uint64_t incarnation);
 /*
  * Goes on with other keys, or other nodes: `keyring` takes the place of the former one. What is
  * known of a node stays, but for those in `nodes` (bit per slot), which went or are new. No

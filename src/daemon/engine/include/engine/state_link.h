@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: MIT
+/*
+ * state_link: the engine's sockets to the state process, one for events and one for the file
+ * "drained". That process may hang in a disk, and is replaced if it dies, so the engine never waits
+ * for it: what it does not take is sent later.
+ */
+#ifndef ENGINE_STATE_LINK_H
+#define ENGINE_STATE_LINK_H
+
+#include <uv.h>
+
+#include "engine/events.h"
+#include "ipc/state.h"
+
+struct state_link {
+    uv_poll_t events_poll;
+    uv_poll_t drained_poll;
+    uv_timer_t patience;
+    int events_fd;  /* -1: there is none, or it has ended */
+    int drained_fd; /* likewise */
+    struct events *events;
+    const char *path;         /* of state_dir, for the log */
+    struct ipc_drained order; /* the newest */
+    uint64_t sent;            /* sequence of the order that is being written; 0: none */
+    bool is_pending;          /* the newest order is not answered, and its time is not over */
+    int error;                /* errno: why the newest order is not on the disk; or 0 */
+};
+
+/* Takes the events of earlier runs as they come. The descriptors, `events` and `path` are set; the
+ * descriptors stay the caller's. Returns 0 or -errno. */
+int state_link_open(struct state_link *link, uv_loop_t *loop);
+/* Also sends an order that still waits. */
+void state_link_close(struct state_link *link);
+
+/* Sends the events that the process does not have yet, as far as it takes them now. */
+void state_link_send_events(struct state_link *link);
+
+/* Has stored that the whole `node` is drained, and `vips`. `is_pending` ends in bounded time. */
+void state_link_store_drained(struct state_link *link, const struct conf *conf, bool node,
+                              uint32_t vips);
+
+#endif

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: MIT
+/*
+ * vipgossip-gateway: probes gateways by ARP and neighbour discovery, for the checker. It runs only
+ * while a `gateway` check is configured.
+ *
+ * Probes need packet sockets. The checker must not have them, because it contains libcurl and runs
+ * other people's programs; nor may the parent read frames, because it has the cluster key. This
+ * process opens them, drops every right, and probes only the gateways of the configuration.
+ */
+#ifndef GATEWAY_PROCESS_H
+#define GATEWAY_PROCESS_H
+
+#include "ipc/setup.h"
+#include "launch/privilege.h"
+
+struct gateway_setup {
+    struct ipc_setup *setup; /* overwritten by each reload */
+    int parent_fd;           /* see ipc/parent.h */
+    int checker_fd;          /* struct ipc_neighbour, both ways */
+    int alive_fd;            /* see ipc/alive.h */
+    struct privilege_user user;
+};
+
+bool gateway_is_needed(const struct conf *conf);
+
+/* Runs the process, in a fork that has CAP_NET_RAW. Returns its exit code: 0 once the parent has
+ * closed its socket. */
+int gateway_main(const struct gateway_setup *setup);
+
+#endif

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: MIT
+#include "gateway/process.h"
+
+#include "host/packet.h"
+#include "host/place.h"
+
+#include "ipc/alive.h"
+#include "ipc/checker.h"
+#include "log/log.h"
+#include "sandbox/sandbox.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <net/if.h>
+#include <net/if_arp.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+/* Frames or requests in one turn: a flood holds nothing up. */
+#define READS_MAX 64
+
+struct prober {
+    const struct conf *conf;
+    int checker_fd;
+    int send_fd;
+    int listen_fds[2]; /* IPv4, IPv6; any interface */
+};
+
+bool gateway_is_needed(const struct conf *conf)
+{
+    bool is_needed = false;
+
+    for (unsigned i = 0; i < conf->check_count; i++)
+        is_needed |= conf->checks[i].kind == CONF_CHECK_GATEWAY;
+    return is_needed;
+}
+
+/* 0 and its MAC, or -errno. */
+static int look_up_mac(unsigned ifindex, uint8_t mac[static FRAME_MAC_BYTES])
+{
+    const int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    struct ifreq request = {0};
+    int result = 0;
+
+    if (fd < 0)
+        return -errno;
+    if (if_indextoname(ifindex, request.ifr_name) == NULL || ioctl(fd, SIOCGIFHWADDR, &request) < 0)
+        result = -errno;
+    else if (request.ifr_hwaddr.sa_family != ARPHRD_ETHER)
+        result = -EAFNOSUPPORT;
+    else
+        memcpy(mac, request.ifr_hwaddr.sa_data, FRAME_MAC_BYTES);
+    (void)close(fd);
+    return result;
+}
+
+/* Sends one probe. 0 or -errno. */
+static int probe(const struct prober *prober, const struct conf_address *address)
+{
+    const unsigned ifindex = place_find_neighbour(address);
+    uint8_t mac[FRAME_MAC_BYTES];
+    struct frame frame = {0};
+    int result = ifindex == 0 ? -ENETUNREACH : look_up_mac(ifindex, mac);
+
+    if (result < 0)
+        return result;
+    if (address->family == AF_INET)
+        frame_arp_probe(mac, address->bytes, &frame);
+    else
+        frame_solicitation(mac, address->bytes, &frame);
+    return packet_send(prober->send_fd, ifindex, &frame, 1);
+}
+
+/* Is there a check for a gateway with this address? */
+static bool is_gateway(const struct prober *prober, const struct conf_address *address)
+{
+    struct conf_address gateway;
+
+    for (unsigned i = 0; i < prober->conf->check_count; i++)
+        if (conf_check_gateway(prober->conf, i, &gateway) && conf_address_equal(&gateway, address))
+            return true;
+    return false;
+}
+
+static void take_requests(const struct prober *prober)
+{
+    for (int n = 0; n < READS_MAX; n++) {
+        struct ipc_neighbour request;
+        int result;
+
+        if (ipc_packet_receive(prober->checker_fd, &request, sizeof(request)) != sizeof(request))
+            return;
+        result = is_gateway(prober, &request.address) ? probe(prober, &request.address) : -EINVAL;
+        request.error = (int16_t)-result;
+        if (result < 0)
+            (void)ipc_packet_send(prober->checker_fd, &request, sizeof(request));
+    }
+}
+
+static void take_frames(const struct prober *prober, int frames)
+{
+    uint8_t bytes[256];
+
+    for (int n = 0; n < READS_MAX; n++) {
+        const long length = packet_receive(frames, 0, bytes, sizeof(bytes));
+        struct ipc_neighbour answer = {.error = 0};
+        struct frame_binding binding;
+
+        if (length == -EAGAIN || (length < 0 && length != -EINTR && length != -ENETDOWN))
+            return;
+        if (length <= 0 || !frame_parse(bytes, (size_t)length, &binding) ||
+            !is_gateway(prober, &binding.address))
+            continue;
+        answer.address = binding.address;
+        memcpy(answer.mac, binding.mac, sizeof(answer.mac));
+        (void)ipc_packet_send(prober->checker_fd, &answer, sizeof(answer));
+    }
+}
+
+/* False: the parent has closed its socket. */
+static bool turn(const struct prober *prober, const struct gateway_setup *setup)
+{
+    struct pollfd sources[] = {{.fd = setup->parent_fd, .events = POLLIN},
+                               {.fd = prober->checker_fd, .events = POLLIN},
+                               {.fd = prober->listen_fds[0], .events = POLLIN},
+                               {.fd = prober->listen_fds[1], .events = POLLIN}};
+
+    ipc_alive_give(setup->alive_fd, IPC_ALIVE_SLEEP_S);
+    (void)poll(sources, sizeof(sources) / sizeof(sources[0]), IPC_ALIVE_SLEEP_MS);
+    if (sources[0].revents != 0 &&
+        ipc_packet_receive(setup->parent_fd, setup->setup, sizeof(*setup->setup)) !=
+            sizeof(*setup->setup))
+        return false;
+    if (sources[1].revents != 0)
+        take_requests(prober);
+    for (unsigned i = 0; i < 2; i++)
+        if (sources[2 + i].revents != 0)
+            take_frames(prober, prober->listen_fds[i]);
+    return true;
+}
+
+int gateway_main(const struct gateway_setup *setup)
+{
+    const struct prober prober = {
+        .conf = &setup->setup->conf,
+        .checker_fd = setup->checker_fd,
+        .send_fd = packet_open(),
+        .listen_fds = {packet_listen(0, AF_INET, NULL), packet_listen(0, AF_INET6, NULL)}};
+    int error = prober.send_fd < 0 ? prober.send_fd : prober.listen_fds[0];
+
+    if (error >= 0)
+        error = privilege_drop_engine(&setup->user);
+    if (error < 0) {
+        log_error("cannot probe gateways: %s", strerror(-error));
+        return 1;
+    }
+    sandbox_hide();
+    sandbox_shut_files(NULL, "gateway process");
+    while (turn(&prober, setup)) {
+    }
+    return 0;
+}

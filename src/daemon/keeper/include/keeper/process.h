@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: MIT
+/*
+ * vipgossip-keeper, as the parent sees it.
+ */
+#ifndef KEEPER_PROCESS_H
+#define KEEPER_PROCESS_H
+
+#include "common/span.h"
+#include "ipc/setup.h"
+
+/* How long a clean shutdown may take, beside the wait for services to stop. */
+#define KEEPER_STOP_PATIENCE_NS (10 * NS_PER_S)
+
+struct keeper_setup {
+    const struct ipc_setup *setup;
+    int parent_fd;  /* see ipc/parent.h */
+    int engine_fd;  /* see ipc/ipc.h */
+    int checker_fd; /* see ipc/held.h */
+    int due_fd;     /* see IPC_FD_DUE */
+    int alive_fd;   /* see ipc/alive.h */
+    bool may_kill;  /* see privilege_drop_keeper() */
+};
+
+/*
+ * Runs the process, in a fork that has CAP_NET_ADMIN and CAP_NET_RAW. It removes what an earlier
+ * run has left, and then reports to the parent, which starts the engine. Returns its exit code: 0
+ * after a clean shutdown. A parent that dies causes one.
+ */
+int keeper_main(const struct keeper_setup *setup);
+
+/* Only removes what an earlier run has left. 0, or -errno with the reason in the log. */
+int keeper_clean_up(const struct conf *conf);
+
+#endif

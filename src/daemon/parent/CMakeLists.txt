@@ -1,0 +1,13 @@
+# SPDX-License-Identifier: MIT
+vg_library(parent
+  SOURCES abstain.c child.c children.c control_socket.c duplicate.c groups.c keys.c notify.c
+          options.c realtime.c reload.c start.c supervise.c wait.c
+  LINK vg_conf vg_conns vg_gateway vg_host vg_ipc vg_keeper vg_launch vg_log vg_sandbox vg_state
+       vg_wire)
+
+add_executable(vipgossipd main.c)
+target_link_libraries(vipgossipd PRIVATE vg_parent)
+target_link_options(vipgossipd PRIVATE -Wl,--as-needed ${VG_WHOLE_PROGRAM})
+target_compile_definitions(vipgossipd PRIVATE _GNU_SOURCE VG_VERSION="${PROJECT_VERSION}")
+set_target_properties(vipgossipd PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
+install(TARGETS vipgossipd DESTINATION ${CMAKE_INSTALL_SBINDIR})

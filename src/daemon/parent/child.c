@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: MIT
+#include "child.h"
+
+#include "host/clock.h"
+#include "ipc/alive.h"
+#include "ipc/checker.h"
+#include "log/log.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+/* Looks are counted, not seconds: while the whole host was paused, no child was late. */
+#define LOOK_NS NS_PER_S
+
+#define PAUSE_FIRST_NS NS_PER_S
+#define PAUSE_MAX_NS   (30 * NS_PER_S)
+#define RAN_WELL_NS    (60 * NS_PER_S) /* after such a run the pause is the first one again */
+
+enum source {
+    SOURCE_SOCKET,
+    SOURCE_END,
+    SOURCE_ALIVE,
+};
+
+int child_init(struct child *child, const char *name)
+{
+    *child = (struct child){.name = name, .fd = -1, .alive_fd = ipc_alive_open()};
+    return child->alive_fd < 0 ? child->alive_fd : 0;
+}
+
+bool child_runs(const struct child *child)
+{
+    return child->process.pid != 0;
+}
+
+static void begin_as_child(const struct child *child, const struct child_fds *inherited)
+{
+    int fds[LAUNCH_FDS_MAX + 2] = {child->fd, child->alive_fd};
+
+    launch_ignore_signals();
+    if (inherited == NULL)
+        return;
+    memcpy(fds + 2, inherited->fds, inherited->count * sizeof(fds[0]));
+    launch_close_others(fds, 2 + inherited->count);
+}
+
+int child_fork(struct child *child, const struct child_fds *inherited)
+{
+    int ends[2] = {-1, -1};
+    int result;
+
+    child->started_ns = clock_now_ns();
+    child->overdue = 0;
+    child->is_killed = false;
+    ipc_alive_give(child->alive_fd, IPC_ALIVE_IDLE_S);
+    result = socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) < 0
+                 ? -errno
+                 : launch_fork(&child->process);
+    child->fd = ends[result == 0 ? 1 : 0];
+    if (result == 0) {
+        begin_as_child(child, inherited);
+        return 0;
+    }
+    if (ends[1] >= 0)
+        (void)close(ends[1]);
+    if (result > 0)
+        return 1;
+    child_close_socket(child);
+    log_error("cannot start %s: %s", child->name, strerror(-result));
+    return -1;
+}
+
+long child_await(struct child *child, void *ret, size_t size)
+{
+    long length = -EAGAIN;
+
+    while (length == -EAGAIN) {
+        (void)poll(&(struct pollfd){.fd = child->fd, .events = POLLIN}, 1, -1);
+        length = ipc_packet_receive(child->fd, ret, size);
+    }
+    if (length > 0)
+        return length;
+    child_stop(child, NS_PER_S);
+    return 0;
+}
+
+static bool is_looked_at(const struct child *child)
+{
+    return child_runs(child) && (child->overdue > 0 || child->is_killed);
+}
+
+void child_sources(const struct child *child, struct pollfd ret[static CHILD_SOURCES])
+{
+    const bool runs = child_runs(child);
+
+    ret[SOURCE_SOCKET] = (struct pollfd){.fd = child->fd, .events = POLLIN};
+    ret[SOURCE_END] = (struct pollfd){.fd = runs ? child->process.pidfd : -1, .events = POLLIN};
+    ret[SOURCE_ALIVE] = (struct pollfd){.fd = runs && !is_looked_at(child) ? child->alive_fd : -1,
+                                        .events = POLLIN};
+}
+
+uint64_t child_next_ns(const struct child *child)
+{
+    return is_looked_at(child) ? child->look_ns : CLOCK_NEVER_NS;
+}
+
+/* Stops waiting for a process that does not end although it was killed. There is room for one, so
+ * that a disk that hangs collects no more of them. */
+static bool leave_behind(struct child *child)
+{
+    struct launch_end end;
+
+    if (child->lingering.pid != 0 && !launch_collect(&child->lingering, 0, &end))
+        return false;
+    log_warning("%s was killed and has not ended: it hangs in the kernel", child->name);
+    child->lingering = child->process;
+    child->process.pid = 0;
+    child->end = (struct launch_end){.code = -1, .signal = SIGKILL};
+    return true;
+}
+
+bool child_update(struct child *child, const struct pollfd sources[static CHILD_SOURCES])
+{
+    const uint64_t now_ns = clock_now_ns();
+    bool has_ended;
+
+    if (!child_runs(child))
+        return false;
+    has_ended = sources[SOURCE_END].revents != 0 && launch_collect(&child->process, 0, &child->end);
+    if (!has_ended && (sources[SOURCE_ALIVE].revents != 0 || now_ns >= child_next_ns(child))) {
+        child->look_ns = now_ns + LOOK_NS;
+        child->overdue = ipc_alive_look(child->alive_fd) ? 0 : child->overdue + 1;
+        has_ended = child->is_killed && sources[SOURCE_ALIVE].revents == 0 && leave_behind(child);
+    }
+    if (has_ended)
+        child_close_socket(child);
+    return has_ended;
+}
+
+void child_close_socket(struct child *child)
+{
+    if (child->fd >= 0)
+        (void)close(child->fd);
+    child->fd = -1;
+}
+
+void child_kill(struct child *child)
+{
+    launch_kill(&child->process);
+    child->is_killed = true;
+    child->look_ns = clock_now_ns() + LOOK_NS;
+}
+
+void child_stop(struct child *child, uint64_t patience_ns)
+{
+    if (child_runs(child) &&
+        !launch_stop(&child->process, (int)(patience_ns / NS_PER_MS), &child->end))
+        (void)leave_behind(child);
+    child_close_socket(child);
+}
+
+uint64_t child_back_off(struct child *child)
+{
+    const uint64_t now_ns = clock_now_ns();
+
+    if (child->pause_ns == 0 || now_ns - child->started_ns >= RAN_WELL_NS)
+        child->pause_ns = PAUSE_FIRST_NS;
+    else
+        child->pause_ns = 2 * child->pause_ns < PAUSE_MAX_NS ? 2 * child->pause_ns : PAUSE_MAX_NS;
+    child->restart_ns = now_ns + child->pause_ns;
+    return child->pause_ns;
+}
+
+const char *child_describe_end(const struct child *child, char *text, size_t size)
+{
+    const int signal = child->end.signal;
+
+    if (child->end.code >= 0)
+        (void)snprintf(text, size, "exited with code %d", child->end.code);
+    else
+        (void)snprintf(text, size, "was killed by signal %d (%s)%s", signal, strsignal(signal),
+                       signal == SIGSYS ? ": its own line in the log names the system call" : "");
+    return text;
+}

@@ -1,0 +1,375 @@
+// SPDX-License-Identifier: MIT
+#include "children.h"
+
+#include "realtime.h"
+
+#include "conns/connections.h"
+#include "gateway/process.h"
+#include "host/clock.h"
+#include "ipc/checker.h"
+#include "ipc/ipc.h"
+#include "keeper/process.h"
+#include "log/log.h"
+#include "sandbox/sandbox.h"
+#include "state/process.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#define EXIT_NOT_EXECUTED 127
+
+/* The place of a descriptor in the list of a program. */
+#define AT(fd) [(fd)-LAUNCH_FD_FIRST]
+
+static const char *const names[CHILD_COUNT] = {
+    [CHILD_KEEPER] = "vipgossip-keeper",   [CHILD_ENGINE] = "vipgossip-engine",
+    [CHILD_CONNS] = "vipgossip-conns",     [CHILD_STATE] = "vipgossip-state",
+    [CHILD_GATEWAY] = "vipgossip-gateway", [CHILD_CHECKER] = "vipgossip-checker",
+};
+
+int children_init(struct parent *parent)
+{
+    int result = 0;
+
+    for (unsigned id = 0; id < CHILD_COUNT && result == 0; id++)
+        result = child_init(&parent->children[id], names[id]);
+    for (unsigned i = 0; i < CHANNEL_COUNT && result == 0; i++)
+        if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, parent->channels[i]) < 0)
+            result = -errno;
+    return result;
+}
+
+static void close_fd(int *fd)
+{
+    (void)close(*fd);
+    *fd = -1;
+}
+
+/* Forks a child that executes no program. Returns as child_fork(). */
+static int fork_named(struct parent *parent, struct child *child, const struct child_fds *inherited)
+{
+    const int result = child_fork(child, inherited);
+
+    if (result == 0) {
+        log_open(child->name, parent->setup->verbose
+                                  ? LOG_LEVEL_DEBUG
+                                  : (enum log_level)parent->setup->conf.log_level);
+        launch_set_title(parent->title, child->name);
+    }
+    return result;
+}
+
+/* In the child; `error` is that of dropping its rights. */
+static _Noreturn void execute(const struct launch_program *program, int error)
+{
+    if (error == 0)
+        error = launch_exec(program);
+    log_error("cannot start %s: %s", program->path, strerror(-error));
+    _exit(EXIT_NOT_EXECUTED);
+}
+
+static int start_keeper(struct parent *parent)
+{
+    struct child *child = &parent->children[CHILD_KEEPER];
+    struct keeper_setup setup = {.setup = parent->setup,
+                                 .engine_fd = parent->channels[CHANNEL_ENGINE_KEEPER][1],
+                                 .checker_fd = parent->channels[CHANNEL_KEEPER_CHECKER][0],
+                                 .due_fd = parent->due_fd,
+                                 .alive_fd = child->alive_fd,
+                                 .may_kill = parent->user.change};
+    /* With the control socket: no other daemon may start while this keeper can touch an address. */
+    const struct child_fds inherited = {
+        {setup.engine_fd, setup.checker_fd, setup.due_fd, parent->control_fd}, 4};
+    const int result = fork_named(parent, child, &inherited);
+    long length;
+
+    if (result == 0) {
+        setup.parent_fd = child->fd;
+        _exit(keeper_main(&setup));
+    }
+    close_fd(&parent->channels[CHANNEL_ENGINE_KEEPER][1]);
+    close_fd(&parent->channels[CHANNEL_KEEPER_CHECKER][0]);
+    length = result < 0 ? 0 : child_await(child, &parent->places, sizeof(parent->places));
+    return ipc_valid_places(&parent->places, (size_t)length) ? 0 : -1;
+}
+
+/* Where it cannot work at all, it says so in the log and VIPs move without their connections. */
+static void start_conns(struct parent *parent)
+{
+    struct child *child = &parent->children[CHILD_CONNS];
+    const int engine_fd = parent->channels[CHANNEL_ENGINE_CONNS][1];
+    const int result = fork_named(parent, child, &(struct child_fds){{engine_fd}, 1});
+
+    if (result == 0)
+        _exit(connections_main(&(struct connections_setup){parent->setup, child->fd, engine_fd,
+                                                           child->alive_fd, parent->user}));
+    if (result > 0)
+        (void)child_await(child, &(char){0}, 1);
+}
+
+static int start_state(struct parent *parent)
+{
+    struct child *child = &parent->children[CHILD_STATE];
+    const struct state_setup setup = {.path = parent->setup->conf.state_dir,
+                                      .directory = parent->state_directory,
+                                      .events_fd = parent->channels[CHANNEL_ENGINE_EVENTS][1],
+                                      .drained_fd = parent->channels[CHANNEL_ENGINE_DRAINED][1],
+                                      .alive_fd = child->alive_fd,
+                                      .recalls = child->started_ns == 0,
+                                      .user = parent->user};
+    const struct child_fds inherited = {{setup.directory, setup.events_fd, setup.drained_fd}, 3};
+    const int result = fork_named(parent, child, &inherited);
+
+    if (result == 0)
+        _exit(state_main(&setup));
+    return result < 0 ? -1 : 0;
+}
+
+static int start_gateway(struct parent *parent)
+{
+    struct child *child = &parent->children[CHILD_GATEWAY];
+    const int checker_fd = parent->channels[CHANNEL_CHECKER_GATEWAY][1];
+    const int result = fork_named(parent, child, &(struct child_fds){{checker_fd}, 1});
+
+    if (result == 0)
+        _exit(gateway_main(&(struct gateway_setup){parent->setup, child->fd, checker_fd,
+                                                   child->alive_fd, parent->user}));
+    return result < 0 ? -1 : 0;
+}
+
+static _Noreturn void become_engine(struct parent *parent, const char *path)
+{
+    const struct child *child = &parent->children[CHILD_ENGINE];
+    const bool waits = parent->setup->waits != 0;
+    int fds[] = {
+        AT(IPC_FD_KEEPER) = waits ? child->fd : parent->channels[CHANNEL_ENGINE_KEEPER][0],
+        AT(IPC_FD_CONTROL) = parent->control_fd,
+        AT(IPC_FD_DUE) = parent->due_fd,
+        AT(IPC_FD_ALIVE) = parent->children[CHILD_KEEPER].alive_fd,
+        AT(IPC_FD_EVENTS) = parent->channels[CHANNEL_ENGINE_EVENTS][0],
+        AT(IPC_FD_CONNECTIONS) = parent->channels[CHANNEL_ENGINE_CONNS][0],
+        AT(IPC_FD_CHECKER) = parent->channels[CHANNEL_ENGINE_CHECKER][0],
+        AT(IPC_FD_DRAINED) = parent->channels[CHANNEL_ENGINE_DRAINED][0],
+        AT(IPC_FD_PARENT) = child->fd,
+        AT(IPC_FD_OWN_ALIVE) = child->alive_fd,
+    };
+    const size_t count = waits ? IPC_FD_EVENTS - LAUNCH_FD_FIRST : sizeof(fds) / sizeof(fds[0]);
+    int setup;
+
+    /* The engine does not get the arguments of checks and hook. */
+    explicit_bzero(parent->setup->conf.words, sizeof(parent->setup->conf.words));
+    setup = ipc_setup_write(parent->setup);
+    fds[IPC_FD_CONF - LAUNCH_FD_FIRST] = setup;
+    execute(&(struct launch_program){child->name, path, -1, fds, count},
+            setup < 0 ? setup : privilege_drop_engine(&parent->user));
+}
+
+int children_start_engine(struct parent *parent)
+{
+    struct child *child = &parent->children[CHILD_ENGINE];
+    char path[PATH_MAX];
+    int result;
+
+    launch_find(child->name, path, sizeof(path));
+    if (access(path, X_OK) < 0) {
+        log_error("cannot start the engine, %s: %s", path, strerror(errno));
+        return -1;
+    }
+    result = child_fork(child, NULL);
+    if (result == 0)
+        become_engine(parent, path);
+    return result < 0 ? -1 : 0;
+}
+
+/* A message that cannot be sent means that its receiver has ended, which the loop sees. */
+static int start_engine_with_keys(struct parent *parent)
+{
+    const struct child *engine = &parent->children[CHILD_ENGINE];
+    struct keys *keys = parent->keys;
+    int result = keys_derive(keys, &keys->current, &parent->setup->conf, parent->setup->self);
+
+    if (result < 0)
+        log_error(KEYS_MISMATCH);
+    else
+        result = children_start_engine(parent);
+    if (result == 0) {
+        (void)ipc_packet_send_fd(parent->children[CHILD_KEEPER].fd, engine->process.pidfd);
+        (void)ipc_packet_send(engine->fd, &keys->keyring, sizeof(keys->keyring));
+    }
+    keys_wipe_keyring(keys);
+    return result;
+}
+
+/* Returns a memfd with the checker's part of the running configuration, or -errno. */
+static int write_checker_setup(const struct parent *parent)
+{
+    struct ipc_checker_setup *setup = sandbox_map_private(sizeof(*setup));
+    int fd;
+
+    if (setup == NULL)
+        return -ENOMEM;
+    setup->magic = IPC_CHECKER_MAGIC;
+    setup->build = ipc_build();
+    setup->self = parent->setup->self;
+    setup->verbose = parent->setup->verbose;
+    setup->generation = parent->generation;
+    setup->conf = parent->setup->conf;
+    fd = ipc_checker_setup_write(setup);
+    sandbox_unmap_private(setup, sizeof(*setup));
+    return fd;
+}
+
+static _Noreturn void become_checker(const struct parent *parent)
+{
+    const struct child *child = &parent->children[CHILD_CHECKER];
+    const int setup = write_checker_setup(parent);
+    const int fds[] = {
+        AT(IPC_CHECKER_FD_ENGINE) = parent->channels[CHANNEL_ENGINE_CHECKER][1],
+        AT(IPC_CHECKER_FD_CONF) = setup,
+        AT(IPC_CHECKER_FD_PARENT) = child->fd,
+        AT(IPC_CHECKER_FD_KEEPER) = parent->channels[CHANNEL_KEEPER_CHECKER][1],
+        AT(IPC_CHECKER_FD_GATEWAY) = parent->channels[CHANNEL_CHECKER_GATEWAY][0],
+        AT(IPC_CHECKER_FD_ALIVE) = child->alive_fd,
+    };
+
+    execute(&(struct launch_program){child->name, child->name, parent->checker_file, fds,
+                                     sizeof(fds) / sizeof(fds[0])},
+            setup < 0 ? setup : privilege_drop_checker(&parent->user, &parent->setup->conf));
+}
+
+static int start_checker(struct parent *parent)
+{
+    struct child *child = &parent->children[CHILD_CHECKER];
+    int result;
+
+    if (parent->checker_file < 0) {
+        log_error("cannot start the checker, %s: %s", child->name, strerror(-parent->checker_file));
+        child->started_ns = clock_now_ns();
+        return -1;
+    }
+    result = child_fork(child, NULL);
+    if (result == 0)
+        become_checker(parent);
+    if (result > 0)
+        parent->checker_retires = false;
+    return result < 0 ? -1 : 0;
+}
+
+/* A checker that has retired is replaced even if nothing is configured for it any more: the engine
+ * may have news for the former hook under way. */
+bool children_is_wanted(const struct parent *parent, enum child_id id)
+{
+    const struct conf *conf = &parent->setup->conf;
+
+    if (id == CHILD_CHECKER)
+        return conf_needs_checker(conf) || parent->checker_retires;
+    return id == CHILD_STATE || (id == CHILD_GATEWAY && gateway_is_needed(conf));
+}
+
+int children_replace(struct parent *parent, enum child_id id)
+{
+    if (id == CHILD_STATE)
+        return start_state(parent);
+    return id == CHILD_GATEWAY ? start_gateway(parent) : start_checker(parent);
+}
+
+/* What the parent retained of keeper and engine would hide their end from the others. */
+static void close_fixed_ends(struct parent *parent)
+{
+    for (unsigned i = CHANNEL_ENGINE_KEEPER; i <= CHANNEL_ENGINE_CHECKER; i++)
+        close_fd(&parent->channels[i][0]);
+    close_fd(&parent->channels[CHANNEL_ENGINE_CONNS][1]);
+    close_fd(&parent->due_fd);
+}
+
+int children_start(struct parent *parent)
+{
+    const struct ipc_setup *setup = parent->setup;
+    char path[PATH_MAX];
+    int result = start_keeper(parent); /* first: it removes what an earlier run has left */
+
+    parent->checker_file = launch_open(names[CHILD_CHECKER], path, sizeof(path));
+    if (result == 0 && !setup->conf.nodes[setup->self].witness)
+        start_conns(parent);
+    for (unsigned id = CHILD_STATE; id < CHILD_COUNT && result == 0; id++)
+        if (children_is_wanted(parent, (enum child_id)id))
+            result = children_replace(parent, (enum child_id)id);
+    if (result == 0)
+        result = start_engine_with_keys(parent);
+    close_fixed_ends(parent);
+    if (result < 0)
+        return -1;
+    if (setup->conf.realtime)
+        realtime_begin(parent->children[CHILD_KEEPER].process.pid,
+                       parent->children[CHILD_ENGINE].process.pid);
+    result = privilege_drop_parent(&parent->user);
+    if (result < 0)
+        log_error("cannot drop the rights that the parent must not have: %s", strerror(-result));
+    return result < 0 ? -1 : 0;
+}
+
+/* Is each Unix socket that `other` has checks for in `conf` too? */
+static bool has_sockets_of(const struct conf *conf, const struct conf *other)
+{
+    for (unsigned i = 0; i < other->check_count; i++) {
+        const char *path = conf_check_socket(other, i);
+        bool found = path[0] == '\0';
+
+        for (unsigned j = 0; j < conf->check_count; j++)
+            found |= strcmp(conf_check_socket(conf, j), path) == 0;
+        if (!found)
+            return false;
+    }
+    return true;
+}
+
+bool children_checker_fits(const struct privilege_user *user, const struct conf *conf,
+                           const struct conf *other)
+{
+    return !user->change || (has_sockets_of(conf, other) && has_sockets_of(other, conf));
+}
+
+/* A child that does not take a configuration cannot go on: its indexes would name other things. */
+static void check_sent(struct child *child, int error)
+{
+    if (error == 0)
+        return;
+    log_error("%s does not take the new configuration: %s", child->name, strerror(-error));
+    child_kill(child);
+}
+
+static void reconfigure_checker(struct parent *parent, bool fits)
+{
+    struct child *child = &parent->children[CHILD_CHECKER];
+    int setup;
+
+    child->restart_ns = 0; /* another configuration is a reason to try again */
+    if (child->fd < 0 || parent->checker_retires)
+        return; /* the next one begins with it */
+    if (!fits) {
+        parent->checker_retires = true;
+        check_sent(child, ipc_packet_send(child->fd, "", 1));
+        return;
+    }
+    setup = write_checker_setup(parent);
+    check_sent(child, setup < 0 ? setup : ipc_packet_send_fd(child->fd, setup));
+    if (setup >= 0)
+        (void)close(setup);
+}
+
+void children_reconfigure(struct parent *parent, bool checker_fits)
+{
+    struct child *const forks[] = {&parent->children[CHILD_CONNS],
+                                   &parent->children[CHILD_GATEWAY]};
+
+    if (!gateway_is_needed(&parent->setup->conf))
+        child_close_socket(&parent->children[CHILD_GATEWAY]);
+    for (size_t i = 0; i < sizeof(forks) / sizeof(forks[0]); i++)
+        if (forks[i]->fd >= 0)
+            check_sent(forks[i],
+                       ipc_packet_send(forks[i]->fd, parent->setup, sizeof(*parent->setup)));
+    reconfigure_checker(parent, checker_fits);
+}

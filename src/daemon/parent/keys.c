@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: MIT
+#include "keys.h"
+
+#include "conf/environment.h"
+#include "launch/reader.h"
+#include "log/log.h"
+#include "sandbox/sandbox.h"
+
+#include <sodium.h>
+#include <string.h>
+
+/* More than a derivation uses. */
+#define STACK_BYTES 16384
+
+_Static_assert(CONF_KEY_BYTES == KEY_BYTES, "conf and wire have the same size of keys");
+
+struct report {
+    struct conf_keys keys;
+    int result;
+    struct conf_error error;
+};
+
+/* Where locking fails it fails in the engine too, which says so. */
+static void *map_locked(size_t size)
+{
+    void *bytes = sandbox_map_private(size);
+
+    if (bytes != NULL)
+        (void)sandbox_lock_secret(bytes, size);
+    return bytes;
+}
+
+struct keys *keys_new(void)
+{
+    return map_locked(sizeof(struct keys));
+}
+
+void keys_free(struct keys *keys)
+{
+    sandbox_unmap_private(keys, sizeof(*keys));
+}
+
+static void read_in_child(void *conf, void *ret)
+{
+    struct report *report = ret;
+
+    report->result = conf_keys_read(conf, &report->keys, &report->error);
+}
+
+int keys_read(struct keys *keys, struct conf *conf)
+{
+    struct report *report = map_locked(sizeof(*report));
+    const struct reader_job job = {.work = read_in_child,
+                                   .arg = conf,
+                                   .report = report,
+                                   .size = sizeof(*report),
+                                   .what = conf->key_file,
+                                   .patience_ms = READER_PATIENCE_MS};
+    struct conf_error error = {"out of memory"};
+    int result = report == NULL ? -1 : reader_run(&job, &error);
+
+    if (result == 0) {
+        result = report->result;
+        error = report->error;
+        keys->current = report->keys;
+    }
+    sandbox_unmap_private(report, sizeof(*report));
+    explicit_bzero(conf->key_text, sizeof(conf->key_text));
+    conf_environment_wipe_key();
+    if (result < 0)
+        log_error("%s", error.text);
+    return result;
+}
+
+void keys_describe(const struct conf *conf, const struct conf_keys *source, uint8_t self,
+                   struct keyring_config *ret)
+{
+    memset(ret, 0, sizeof(*ret));
+    ret->cluster = conf->cluster;
+    ret->self = self;
+    ret->node_count = conf->node_count;
+    ret->key_count = source->cluster_count;
+    ret->keys = source->cluster;
+    ret->has_node_key = source->has_node_key;
+    memcpy(ret->node_key, source->node_key, sizeof(ret->node_key));
+    for (uint8_t n = 0; n < conf->node_count; n++) {
+        ret->nodes[n].name = conf->nodes[n].name;
+        ret->nodes[n].has_public_key = conf->nodes[n].has_public_key;
+        memcpy(ret->nodes[n].public_key, conf->nodes[n].public_key, KEY_BYTES);
+    }
+}
+
+int keys_derive(struct keys *keys, const struct conf_keys *source, const struct conf *conf,
+                uint8_t self)
+{
+    int result;
+
+    keys_describe(conf, source, self, &keys->config);
+    result = keyring_init(&keys->keyring, &keys->config);
+    sodium_memzero(&keys->config, sizeof(keys->config));
+    sodium_stackzero(STACK_BYTES); /* a later fork inherits the stack */
+    return result;
+}
+
+void keys_wipe_keyring(struct keys *keys)
+{
+    keyring_wipe(&keys->keyring);
+}

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: MIT
+/*
+ * vipgossipd: reads the command line and the configuration, and runs the daemon.
+ */
+#include "groups.h"
+#include "options.h"
+#include "start.h"
+
+#include "conf/alike.h"
+#include "conf/environment.h"
+#include "conns/connections.h"
+#include "host/adapt.h"
+#include "launch/reader.h"
+#include "log/log.h"
+#include "sandbox/sandbox.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static void print_note(void *arg, const char *text)
+{
+    (void)arg;
+    printf("note: %s\n", text);
+}
+
+/* The file that is read; NULL: the environment. -1 if both are asked for. */
+static int choose_source(const struct options *options, const char **ret)
+{
+    const bool is_used =
+        options->file != NULL ? conf_environment_is_used() : conf_environment_is_source();
+
+    if (!is_used) {
+        *ret = options->file != NULL ? options->file : CONF_FILE_DEFAULT;
+        return 0;
+    }
+    if (options->file != NULL) {
+        (void)fprintf(stderr, "vipgossipd: -c and VIPGOSSIP_PEERS cannot be used together: the "
+                              "configuration is either the file or the environment\n");
+        return -1;
+    }
+    *ret = NULL;
+    return 0;
+}
+
+static int test_configuration(const struct conf *conf, const char *file, bool verbose)
+{
+    conf_environment_notes(print_note, NULL);
+    conf_notes(conf, print_note, NULL);
+    if (verbose) {
+        printf("What has to be the same on every node, %08x in one number:\n",
+               (unsigned)conf_hash(conf));
+        conf_alike_print(conf, stdout);
+    }
+    printf("%s: the configuration is valid\n", file != NULL ? file : "environment");
+    return fflush(stdout) == 0 ? START_EXIT_OK : START_EXIT_FAILED;
+}
+
+static void log_note(void *arg, const char *text)
+{
+    (void)arg;
+    log_warning("%s", text);
+}
+
+static void report_error(const struct options *options, const char *text)
+{
+    if (options->action == OPTIONS_TEST)
+        (void)fprintf(stderr, "%s\n", text);
+    else
+        log_error("%s", text);
+}
+
+static int run(const struct options *options, struct ipc_setup *setup, struct launch_title title)
+{
+    struct conf *conf = &setup->conf;
+    struct conf_error error;
+    const char *file;
+    char key[256];
+
+    if (choose_source(options, &file) < 0)
+        return START_EXIT_CONF;
+    if (options->action == OPTIONS_GROUPS && file != NULL)
+        groups_let_read(file);
+    if (reader_read(file, options->node, conf, &error) < 0) {
+        report_error(options, error.text);
+        if (file == NULL && conf_environment_offer_key(key, sizeof(key)))
+            report_error(options, key);
+        return START_EXIT_CONF;
+    }
+    if (options->action == OPTIONS_TEST)
+        return test_configuration(conf, file, options->verbose);
+    if (options->action == OPTIONS_GROUPS)
+        return groups_join(conf) == 0 ? START_EXIT_OK : START_EXIT_FAILED;
+    conf_environment_notes(log_note, NULL);
+    if (file == NULL)
+        adapt_to_host(conf);
+    log_set_level(options->verbose ? LOG_LEVEL_DEBUG : (enum log_level)conf->log_level);
+    setup->verbose = options->verbose;
+    return start_daemon(setup, file, title);
+}
+
+static int clean_up(void)
+{
+    const int result = connections_clean_up();
+
+    if (result < 0)
+        log_error("cannot remove the devices and routing rules of kept connections: %s",
+                  strerror(-result));
+    return result < 0 ? START_EXIT_FAILED : START_EXIT_OK;
+}
+
+int main(int argc, char *argv[])
+{
+    const struct launch_title title = launch_find_title(argc, argv);
+    struct options options;
+    struct ipc_setup *setup;
+    char error[256];
+    int result;
+
+    if (options_parse(argc, argv, &options, error, sizeof(error)) < 0) {
+        (void)fprintf(stderr, "vipgossipd: %s\n", error);
+        return START_EXIT_CONF;
+    }
+    if (options.action == OPTIONS_HELP || options.action == OPTIONS_VERSION) {
+        (void)printf("%s", options.action == OPTIONS_HELP ? options_help()
+                                                          : "vipgossipd " VG_VERSION "\n");
+        return START_EXIT_OK;
+    }
+    sandbox_hide();
+    log_open("vipgossipd", options.verbose ? LOG_LEVEL_DEBUG : LOG_LEVEL_INFO);
+    if (options.action == OPTIONS_CLEANUP)
+        return clean_up();
+    setup = calloc(1, sizeof(*setup));
+    if (setup == NULL)
+        return START_EXIT_FAILED;
+    result = run(&options, setup, title);
+    explicit_bzero(setup, sizeof(*setup));
+    free(setup);
+    return result;
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: MIT
+/*
+ * parent: vipgossipd itself. It reads configuration and keys, starts the other processes and
+ * supervises them, and talks to systemd. It relays nothing: its children have sockets to each
+ * other, so VIPs and their services move even while it is stopped. Once they run it has no
+ * CAP_NET_ADMIN, reads no packet and waits for no disk. docs/ARCHITECTURE.md has the tree.
+ */
+#ifndef PARENT_PARENT_H
+#define PARENT_PARENT_H
+
+#include "child.h"
+#include "duplicate.h"
+#include "keys.h"
+
+#include "ipc/parent.h"
+#include "launch/privilege.h"
+#include "launch/reader.h"
+
+enum child_id {
+    /* If one of these ends, the daemon ends. */
+    CHILD_KEEPER,
+    CHILD_ENGINE,
+    CHILD_CONNS,
+    /* These are replaced. */
+    CHILD_STATE,
+    CHILD_GATEWAY,
+    CHILD_CHECKER,
+    CHILD_COUNT,
+};
+
+/* Socketpairs between children; end 0 is that of the first one named. The parent retains the ends
+ * of the children that it can replace, so that the other side notices nothing, and never reads
+ * them. */
+enum channel {
+    CHANNEL_ENGINE_KEEPER,
+    CHANNEL_ENGINE_CONNS,
+    CHANNEL_ENGINE_EVENTS,  /* to the state process */
+    CHANNEL_ENGINE_DRAINED, /* likewise */
+    CHANNEL_ENGINE_CHECKER,
+    CHANNEL_KEEPER_CHECKER,
+    CHANNEL_CHECKER_GATEWAY,
+    CHANNEL_COUNT,
+};
+
+/* See reload.c. */
+struct reload {
+    struct reader reader;
+    struct reload_report *report; /* while the reader reads; else NULL */
+    struct ipc_reload *offer;     /* until keeper and engine have answered it; else NULL */
+    bool is_wanted;               /* a read was asked for while one was under way */
+    bool was_announced;           /* systemd has heard RELOADING=1 */
+    uint64_t asked;               /* sequence of the engine's newest request */
+    uint64_t covers;              /* of the newest one before the file was read */
+    uint32_t offered;             /* how many were sent */
+};
+
+struct parent {
+    const char *file; /* NULL: the configuration is the environment */
+    struct launch_title title;
+    struct privilege_user user;
+    struct ipc_setup *setup;  /* the running configuration */
+    uint32_t generation;      /* how many reloads were applied */
+    struct ipc_places places; /* the keeper's newest report */
+    struct keys *keys;
+    struct reload reload;
+    struct duplicate duplicate;
+
+    struct child children[CHILD_COUNT];
+    int channels[CHANNEL_COUNT][2]; /* -1: closed here */
+    int signal_fd;
+    int control_fd;
+    int due_fd;           /* see IPC_FD_DUE */
+    int state_directory;  /* or -errno */
+    int checker_file;     /* its program, opened at start; or -errno */
+    bool checker_retires; /* the next one needs other groups */
+
+    uint64_t watchdog_every_ns;
+    uint64_t watchdog_ns;  /* when systemd is told next; CLOCK_NEVER_NS: it does not watch */
+    uint64_t stop_wait_ns; /* the longest service_stop_timeout that was configured in this run */
+    uint64_t stop_end_ns;  /* keeper and engine are killed then; CLOCK_NEVER_NS: no stop */
+    uint64_t signalled_ns; /* of the first signal to stop; 0: there was none */
+    bool has_failed;
+};
+
+#endif

@@ -1,0 +1,299 @@
+// SPDX-License-Identifier: MIT
+#include "reload.h"
+
+#include "children.h"
+#include "notify.h"
+
+#include "conf/slots.h"
+#include "host/clock.h"
+#include "host/place.h"
+#include "ipc/checker.h"
+#include "log/log.h"
+#include "sandbox/sandbox.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define ENVIRONMENT_TEXT                                                                      \
+    "the configuration is the environment, which a running process cannot be given: restart " \
+    "it"
+
+/* What the reader sends. */
+struct reload_report {
+    struct conf_keys keys;
+    int result; /* 0, or -1 and `error` says why */
+    struct conf_error error;
+    struct ipc_setup setup;
+};
+
+bool reload_is_under_way(const struct parent *parent)
+{
+    return parent->reload.report != NULL || parent->reload.offer != NULL;
+}
+
+void reload_close(struct parent *parent)
+{
+    struct reload *reload = &parent->reload;
+
+    sandbox_unmap_private(reload->report, sizeof(*reload->report));
+    sandbox_unmap_private(reload->offer, sizeof(*reload->offer));
+    reload->report = NULL;
+    reload->offer = NULL;
+    explicit_bzero(&parent->keys->next, sizeof(parent->keys->next));
+}
+
+static void finish(struct parent *parent)
+{
+    reload_close(parent);
+    if (parent->reload.was_announced)
+        notify_send("READY=1");
+    parent->reload.was_announced = false;
+}
+
+static void log_refusal(const char *text)
+{
+    log_error("reload: %s; the running configuration stays", text);
+}
+
+/* Ends a read without a new configuration. The engine passes the reason on to its client. */
+static void fail(struct parent *parent, const char *text)
+{
+    struct ipc_failure failure = {.type = IPC_PARENT_FAILURE, .sequence = parent->reload.covers};
+
+    log_refusal(text);
+    (void)snprintf(failure.text, sizeof(failure.text), "%s", text);
+    (void)ipc_packet_send(parent->children[CHILD_ENGINE].fd, &failure, sizeof(failure));
+    finish(parent);
+}
+
+/* Completes a setup that has only its configuration: which node this is, and where the VIPs belong.
+ * 0, or -1 and the reason in `error`. */
+static int complete(const struct parent *parent, struct ipc_setup *setup, struct conf_error *error)
+{
+    struct place_interfaces interfaces;
+    int self;
+    int result;
+
+    log_keep_errors(error->text, sizeof(error->text));
+    self = place_find_self(&setup->conf);
+    result = self < 0 ? -1 : place_find_interfaces(&setup->conf, self, &interfaces);
+    log_keep_errors(NULL, 0);
+    if (result < 0)
+        return -1;
+    conf_set_self(&setup->conf, self);
+    setup->magic = IPC_SETUP_MAGIC;
+    setup->build = ipc_build();
+    setup->verbose = parent->setup->verbose;
+    setup->self = (uint8_t)self;
+    memcpy(setup->interfaces, interfaces.names, sizeof(setup->interfaces));
+    return 0;
+}
+
+static void read_in_child(void *arg, void *ret)
+{
+    const struct parent *parent = arg;
+    struct reload_report *report = ret;
+    struct conf *conf = &report->setup.conf;
+
+    report->result = -1;
+    if (conf_read_file(parent->file, parent->setup->conf.self_name, conf, &report->error) == 0 &&
+        complete(parent, &report->setup, &report->error) == 0)
+        report->result = conf_keys_read(conf, &report->keys, &report->error);
+}
+
+static void start_reader(struct parent *parent)
+{
+    struct reload *reload = &parent->reload;
+    struct reload_report *report = sandbox_map_private(sizeof(*report));
+    const struct reader_job job = {.work = read_in_child,
+                                   .arg = parent,
+                                   .report = report,
+                                   .size = sizeof(*report),
+                                   .what = parent->file,
+                                   .patience_ms = READER_PATIENCE_MS,
+                                   .closes_others = true};
+    struct conf_error error = {"out of memory"};
+
+    log_info("reading the configuration again");
+    reload->report = report;
+    if (report != NULL)
+        (void)sandbox_lock_secret(&report->keys, sizeof(report->keys));
+    if (report == NULL || reader_begin(&reload->reader, &job, &error) < 0)
+        fail(parent, error.text);
+}
+
+void reload_begin(struct parent *parent)
+{
+    struct reload *reload = &parent->reload;
+    char text[80];
+
+    reload->is_wanted = reload_is_under_way(parent);
+    if (reload->is_wanted)
+        return;
+    (void)snprintf(text, sizeof(text), "RELOADING=1\nMONOTONIC_USEC=%" PRIu64,
+                   clock_monotonic_us());
+    notify_send(text);
+    reload->was_announced = true;
+    reload->covers = reload->asked;
+    if (parent->file == NULL)
+        fail(parent, ENVIRONMENT_TEXT);
+    else
+        start_reader(parent);
+}
+
+/* Where the configuration says the same as before, the keeper knows best where a VIP is: the reader
+ * may have found its interface, or its network, gone for a moment or just come. */
+static void retain_places(const struct parent *parent, struct ipc_setup *setup)
+{
+    const struct conf *conf = &parent->setup->conf;
+
+    for (unsigned vip = 0; vip < setup->conf.vip_count; vip++) {
+        const struct conf_vip *after = &setup->conf.vips[vip];
+
+        for (unsigned was = 0; was < conf->vip_count; was++) {
+            const struct conf_vip *before = &conf->vips[was];
+
+            if (strcmp(before->name, after->name) == 0 &&
+                strcmp(before->interface, after->interface) == 0 &&
+                conf_address_equal(&conf->addresses[before->address_first],
+                                   &setup->conf.addresses[after->address_first]))
+                memcpy(setup->interfaces[vip], parent->places.interfaces[was],
+                       sizeof(setup->interfaces[vip]));
+        }
+    }
+}
+
+/* The keeper first, so that it has the offer when the engine tells it to switch. Neither gets the
+ * arguments of checks and hook. A child that does not take a message is beyond repair. */
+static void send_offer(struct parent *parent)
+{
+    struct child *keeper = &parent->children[CHILD_KEEPER];
+    struct child *engine = &parent->children[CHILD_ENGINE];
+    struct ipc_reload *offer = parent->reload.offer;
+    struct keyring *keyring = &parent->keys->keyring;
+    char words[sizeof(offer->setup.conf.words)];
+
+    memcpy(words, offer->setup.conf.words, sizeof(words));
+    memset(offer->setup.conf.words, 0, sizeof(words));
+    parent->reload.offered++;
+    if (ipc_reload_send(keeper->fd, offer, NULL, 0) < 0 ||
+        ipc_reload_send(engine->fd, offer, keyring, sizeof(*keyring)) < 0) {
+        log_error("keeper and engine do not both take the new configuration");
+        child_kill(engine);
+    }
+    memcpy(offer->setup.conf.words, words, sizeof(words));
+    keys_wipe_keyring(parent->keys);
+}
+
+/* Checks `reload.offer`, which has its setup, and sends it with a keyring from the next keys. 0, or
+ * -1 and the reason in `error`. */
+static int make_offer(struct parent *parent, struct conf_error *error)
+{
+    struct ipc_reload *offer = parent->reload.offer;
+    struct ipc_setup *setup = &offer->setup;
+    const struct conf_reload change = {.before = &parent->setup->conf,
+                                       .after = &setup->conf,
+                                       .self = parent->setup->self,
+                                       .interfaces_before =
+                                           (const char(*)[16])parent->places.interfaces,
+                                       .interfaces_after = (const char(*)[16])setup->interfaces};
+
+    (void)snprintf(error->text, sizeof(error->text),
+                   "the configuration is not sound: a fault of vipgossip");
+    if (!ipc_setup_is_sound(setup))
+        return -1;
+    retain_places(parent, setup);
+    if (conf_change_is_allowed(&change, error) < 0)
+        return -1;
+    conf_slots_keep(&change, &setup->conf, setup->interfaces);
+    setup->self = parent->setup->self;
+    if (keys_derive(parent->keys, &parent->keys->next, &setup->conf, setup->self) < 0) {
+        (void)snprintf(error->text, sizeof(error->text), KEYS_MISMATCH);
+        return -1;
+    }
+    offer->type = IPC_PARENT_RELOAD;
+    offer->generation = parent->generation + 1;
+    offer->sequence = parent->reload.covers;
+    conf_change_find(&change, &offer->change);
+    conf_change_text(&change, &offer->change, offer->text, sizeof(offer->text));
+    send_offer(parent);
+    return 0;
+}
+
+int reload_apply(struct parent *parent, const struct conf *conf)
+{
+    struct conf_error error = {"out of memory"};
+    struct ipc_reload *offer;
+
+    if (reload_is_under_way(parent))
+        return -EBUSY;
+    offer = sandbox_map_private(sizeof(*offer));
+    parent->reload.offer = offer;
+    if (offer != NULL) {
+        offer->setup.conf = *conf;
+        memcpy(offer->setup.conf.self_name, parent->setup->conf.self_name, sizeof(conf->self_name));
+        parent->keys->next = parent->keys->current;
+        if (complete(parent, &offer->setup, &error) == 0 && make_offer(parent, &error) == 0)
+            return 0;
+    }
+    log_refusal(error.text);
+    finish(parent);
+    return -EINVAL;
+}
+
+static void take_report(struct parent *parent)
+{
+    struct reload *reload = &parent->reload;
+    struct reload_report *report = reload->report;
+    struct conf_error error = {"out of memory"};
+
+    if (report->result != 0) {
+        fail(parent, report->error.text);
+        return;
+    }
+    reload->offer = sandbox_map_private(sizeof(*reload->offer));
+    if (reload->offer != NULL) {
+        reload->offer->setup = report->setup;
+        parent->keys->next = report->keys;
+    }
+    sandbox_unmap_private(report, sizeof(*report));
+    reload->report = NULL;
+    if (reload->offer == NULL || make_offer(parent, &error) < 0)
+        fail(parent, error.text);
+}
+
+/* Keeper and engine have switched. */
+static void commit(struct parent *parent)
+{
+    const struct ipc_reload *offer = parent->reload.offer;
+    const struct conf *conf = &offer->setup.conf;
+    const bool checker_fits = children_checker_fits(&parent->user, &parent->setup->conf, conf);
+
+    *parent->setup = offer->setup;
+    parent->generation = offer->generation;
+    parent->keys->current = parent->keys->next;
+    children_reconfigure(parent, checker_fits);
+    log_set_level(offer->setup.verbose ? LOG_LEVEL_DEBUG : (enum log_level)conf->log_level);
+    log_notice("reload: applied: %s", offer->text);
+}
+
+void reload_step(struct parent *parent)
+{
+    struct reload *reload = &parent->reload;
+    struct conf_error error;
+    const enum reader_state state = reader_serve(&reload->reader, &error);
+
+    if (state == READER_FAILED)
+        fail(parent, error.text);
+    else if (state == READER_DONE)
+        take_report(parent);
+    if (reload->offer != NULL && parent->places.answered == reload->offered) {
+        if (parent->places.generation == reload->offer->generation)
+            commit(parent); /* else the engine has said why not */
+        finish(parent);
+    }
+    if (reload->is_wanted)
+        reload_begin(parent);
+}

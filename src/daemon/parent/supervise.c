@@ -1,0 +1,345 @@
+// SPDX-License-Identifier: MIT
+#include "supervise.h"
+
+#include "children.h"
+#include "control_socket.h"
+#include "notify.h"
+#include "reload.h"
+
+#include "host/clock.h"
+#include "ipc/checker.h"
+#include "ipc/ipc.h"
+#include "keeper/process.h"
+#include "log/log.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <signal.h>
+#include <stdio.h>
+#include <sys/signalfd.h>
+#include <unistd.h>
+
+/* A child is frozen when its sign of life is overdue at so many looks, a second apart. */
+#define FROZEN_LOOKS 8
+
+/* TimeoutStopSec of vipgossipd.service. */
+#define UNIT_STOP_NS (15 * NS_PER_S)
+
+/* Beyond the keeper's own patience with the engine. */
+#define STOP_SLACK_NS (4 * NS_PER_S)
+
+/* timeout(1) and some service managers signal a process and then its group: two signals within a
+ * moment count as one. */
+#define REPEAT_NS NS_PER_S
+
+/* For the other children to end. After a failure the restart must not wait long. */
+#define HURRY_NS       (200 * NS_PER_MS)
+#define CONNS_END_NS   (3 * NS_PER_S)
+#define CHECKER_END_NS (2 * NS_PER_S) /* beside the hook */
+#define STATE_END_MS   1000
+
+/* Messages of one child in one turn: a flood holds nothing up. */
+#define READS_MAX 64
+
+enum source {
+    SOURCE_SIGNAL = CHILD_COUNT * CHILD_SOURCES, /* after those of the children */
+    SOURCE_READER,
+    SOURCE_COUNT,
+};
+
+static bool is_stopping(const struct parent *parent)
+{
+    return parent->stop_end_ns != CLOCK_NEVER_NS;
+}
+
+/* Do both keeper and engine run? Without one of them the daemon is about to end. */
+static bool is_whole(const struct parent *parent)
+{
+    return child_runs(&parent->children[CHILD_KEEPER]) &&
+           child_runs(&parent->children[CHILD_ENGINE]);
+}
+
+static void order_keeper(const struct parent *parent, enum ipc_parent_type type)
+{
+    const struct ipc_order order = {.type = (uint16_t)type};
+
+    (void)ipc_packet_send(parent->children[CHILD_KEEPER].fd, &order, sizeof(order));
+}
+
+/* A wait for a service may have begun before a reload has shortened its timeout. */
+static void note_stop_wait(struct parent *parent)
+{
+    const struct conf *conf = &parent->setup->conf;
+
+    for (unsigned vip = 0; vip < conf->vip_count; vip++)
+        if (conf_vip_stop_wait_ns(&conf->vips[vip]) > parent->stop_wait_ns)
+            parent->stop_wait_ns = conf_vip_stop_wait_ns(&conf->vips[vip]);
+}
+
+static void stop(struct parent *parent)
+{
+    char text[64];
+
+    if (is_stopping(parent))
+        return;
+    log_notice("stopping");
+    notify_send("STOPPING=1\nSTATUS=stopping");
+    (void)snprintf(text, sizeof(text), "EXTEND_TIMEOUT_USEC=%" PRIu64,
+                   (parent->stop_wait_ns + UNIT_STOP_NS) / NS_PER_US);
+    if (parent->stop_wait_ns != 0)
+        notify_send(text);
+    parent->stop_end_ns =
+        clock_now_ns() + KEEPER_STOP_PATIENCE_NS + parent->stop_wait_ns + STOP_SLACK_NS;
+    order_keeper(parent, IPC_PARENT_STOP);
+}
+
+static void stop_for_restart(struct parent *parent)
+{
+    parent->has_failed |= parent->signalled_ns == 0;
+    if (is_whole(parent))
+        stop(parent);
+}
+
+static void read_signals(struct parent *parent)
+{
+    struct signalfd_siginfo info;
+
+    while (read(parent->signal_fd, &info, sizeof(info)) == sizeof(info)) {
+        if (info.ssi_signo == SIGHUP) {
+            if (!is_stopping(parent) && is_whole(parent))
+                reload_begin(parent);
+        } else if (parent->signalled_ns == 0) {
+            parent->signalled_ns = clock_now_ns();
+            stop(parent);
+        } else if (clock_now_ns() >= parent->signalled_ns + REPEAT_NS) {
+            log_warning("asked to stop a second time: not waiting any longer");
+            order_keeper(parent, IPC_PARENT_ABORT);
+        }
+    }
+}
+
+/* False: it is not valid. */
+static bool take_from_engine(struct parent *parent, const struct ipc_order *order, size_t length)
+{
+    if (length != sizeof(*order))
+        return false;
+    if (order->type == IPC_PARENT_READ) {
+        parent->reload.asked = order->sequence;
+        reload_begin(parent);
+    } else if (order->type == IPC_PARENT_CHECKER_LOST) {
+        stop_for_restart(parent);
+    }
+    return order->type == IPC_PARENT_READ || order->type == IPC_PARENT_CHECKER_LOST;
+}
+
+static void read_child(struct parent *parent, enum child_id id)
+{
+    struct child *child = &parent->children[id];
+
+    for (unsigned n = 0; n < READS_MAX && child->fd >= 0; n++) {
+        union {
+            struct ipc_order order;
+            struct ipc_places places;
+        } message;
+        const long length = ipc_packet_receive(child->fd, &message, sizeof(message));
+
+        if (length == -EAGAIN)
+            return;
+        if (length <= 0) {
+            child_close_socket(child); /* its end, or its silence, follows */
+        } else if (id == CHILD_KEEPER && ipc_valid_places(&message.places, (size_t)length)) {
+            parent->places = message.places;
+        } else if (id != CHILD_ENGINE ||
+                   !take_from_engine(parent, &message.order, (size_t)length)) {
+            log_error("%s sent a message that is not valid; it is killed", child->name);
+            child_close_socket(child);
+            child_kill(child);
+        }
+    }
+}
+
+static void put_off(struct child *child, const char *why)
+{
+    log_warning("%s %s; it is started again in %u s", child->name, why,
+                (unsigned)(child_back_off(child) / NS_PER_S));
+}
+
+/* A child exits with 0 only when it was told to, or when the engine has ended. */
+static void on_end(struct parent *parent, enum child_id id)
+{
+    struct child *child = &parent->children[id];
+    char text[128];
+
+    if (id == CHILD_KEEPER && child_runs(&parent->children[CHILD_ENGINE]) && child->end.code < 0) {
+        /* The engine has stopped answering, and the next daemon need not wait for its end. */
+        control_socket_close(parent->control_fd, parent->setup->conf.control_socket);
+        parent->control_fd = -1;
+    }
+    if (id == CHILD_ENGINE && child->end.code == IPC_EXIT_TWIN)
+        duplicate_record(&parent->duplicate);
+    (void)child_describe_end(child, text, sizeof(text));
+    if (id >= CHILD_STATE && child->end.code != 0) {
+        put_off(child, text);
+    } else if (id >= CHILD_STATE) {
+        const bool was_told =
+            id == CHILD_GATEWAY || (id == CHILD_CHECKER && parent->checker_retires);
+
+        if (!was_told)
+            (void)child_back_off(child); /* the engine's end is seen before that is over */
+    } else if (child->end.code != 0) {
+        log_error("%s %s%s", child->name, text,
+                  id == CHILD_CONNS ? "; the daemon ends, so that it is restarted" : "");
+        if (id == CHILD_CONNS)
+            stop_for_restart(parent);
+    }
+}
+
+/* A frozen keeper is left to the engine, which knows when the kernel has dropped the addresses, and
+ * to systemd's watchdog. */
+static void kill_if_frozen(struct parent *parent, enum child_id id)
+{
+    struct child *child = &parent->children[id];
+
+    if (!child_runs(child) || child->is_killed)
+        return;
+    if (id <= CHILD_ENGINE && clock_now_ns() >= parent->stop_end_ns) {
+        log_error("%s has not stopped in time; it is killed", child->name);
+        child_kill(child);
+    } else if (child->overdue >= FROZEN_LOOKS &&
+               (id != CHILD_KEEPER || !child_runs(&parent->children[CHILD_ENGINE]))) {
+        log_error("%s is frozen; it is killed", child->name);
+        child_kill(child);
+    }
+}
+
+static uint64_t restart_ns(const struct parent *parent, enum child_id id)
+{
+    const struct child *child = &parent->children[id];
+
+    return is_whole(parent) && !child_runs(child) && children_is_wanted(parent, id)
+               ? child->restart_ns
+               : CLOCK_NEVER_NS;
+}
+
+/* The watchdog hears nothing while the keeper's loop does not run. */
+static void feed_watchdog(struct parent *parent)
+{
+    const struct child *keeper = &parent->children[CHILD_KEEPER];
+    const uint64_t now_ns = clock_now_ns();
+
+    if (now_ns < parent->watchdog_ns)
+        return;
+    if (child_runs(keeper) && keeper->overdue == 0) {
+        notify_send("WATCHDOG=1");
+        parent->watchdog_ns = now_ns + parent->watchdog_every_ns;
+    } else {
+        parent->watchdog_ns = now_ns + parent->watchdog_every_ns / 8;
+    }
+}
+
+static uint64_t min_ns(uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
+}
+
+static int wait_ms(const struct parent *parent)
+{
+    const uint64_t now_ns = clock_now_ns();
+    const int reader_ms = reader_wait_ms(&parent->reload.reader);
+    uint64_t next_ns = parent->watchdog_ns;
+
+    if (reader_ms >= 0)
+        next_ns = min_ns(next_ns, now_ns + (uint64_t)reader_ms * NS_PER_MS);
+    for (unsigned id = 0; id < CHILD_COUNT; id++) {
+        const struct child *child = &parent->children[id];
+
+        next_ns = min_ns(next_ns, min_ns(child_next_ns(child), restart_ns(parent, id)));
+        if (id <= CHILD_ENGINE && child_runs(child) && !child->is_killed)
+            next_ns = min_ns(next_ns, parent->stop_end_ns);
+    }
+    if (next_ns == CLOCK_NEVER_NS)
+        return -1;
+    return next_ns <= now_ns ? 0 : (int)(min_ns(next_ns - now_ns, NS_PER_M) / NS_PER_MS) + 1;
+}
+
+static void turn(struct parent *parent)
+{
+    struct pollfd sources[SOURCE_COUNT];
+
+    for (size_t id = 0; id < CHILD_COUNT; id++)
+        child_sources(&parent->children[id], &sources[id * CHILD_SOURCES]);
+    sources[SOURCE_SIGNAL] = (struct pollfd){.fd = parent->signal_fd, .events = POLLIN};
+    sources[SOURCE_READER] = reader_source(&parent->reload.reader);
+    if (poll(sources, SOURCE_COUNT, wait_ms(parent)) < 0)
+        return;
+    if (sources[SOURCE_SIGNAL].revents != 0)
+        read_signals(parent);
+    for (unsigned id = 0; id < CHILD_COUNT; id++) {
+        const struct pollfd *own = &sources[(size_t)id * CHILD_SOURCES];
+
+        if (own->revents != 0)
+            read_child(parent, id);
+        if (child_update(&parent->children[id], own))
+            on_end(parent, id);
+        kill_if_frozen(parent, id);
+    }
+    reload_step(parent);
+    note_stop_wait(parent);
+    for (unsigned id = 0; id < CHILD_COUNT; id++)
+        if (clock_now_ns() >= restart_ns(parent, id) && children_replace(parent, id) < 0)
+            put_off(&parent->children[id], "does not start");
+    feed_watchdog(parent);
+}
+
+/* Has the keeper removed everything after a clean shutdown of the engine? */
+static bool has_stopped(const struct parent *parent)
+{
+    const struct child *keeper = &parent->children[CHILD_KEEPER];
+
+    return is_stopping(parent) && !child_runs(keeper) && keeper->end.code == 0;
+}
+
+bool supervise_run(struct parent *parent)
+{
+    parent->watchdog_every_ns = notify_watchdog_ns();
+    parent->watchdog_ns = parent->watchdog_every_ns == 0 ? CLOCK_NEVER_NS : clock_now_ns();
+    note_stop_wait(parent);
+    while (child_runs(&parent->children[CHILD_KEEPER]) ||
+           child_runs(&parent->children[CHILD_ENGINE]))
+        turn(parent);
+    return has_stopped(parent) && parent->children[CHILD_ENGINE].end.code == 0 &&
+           !parent->has_failed;
+}
+
+/* The checker stops the units and makes the last calls of the hook. One that retires, or has died,
+ * leaves that to one more. */
+static void finish_checker(struct parent *parent)
+{
+    struct child *checker = &parent->children[CHILD_CHECKER];
+    const uint64_t patience_ns = parent->setup->conf.hook_timeout_ns + CHECKER_END_NS;
+    const bool has_died = !child_runs(checker) && checker->end.code != 0;
+
+    child_stop(checker, has_stopped(parent) ? patience_ns : HURRY_NS);
+    if (has_stopped(parent) && (has_died || parent->checker_retires) &&
+        children_is_wanted(parent, CHILD_CHECKER) && children_replace(parent, CHILD_CHECKER) == 0)
+        child_stop(checker, patience_ns);
+}
+
+void supervise_finish(struct parent *parent)
+{
+    struct child *state = &parent->children[CHILD_STATE];
+
+    /* These two still run only after a start that has failed. */
+    child_stop(&parent->children[CHILD_ENGINE], 0);
+    child_close_socket(&parent->children[CHILD_KEEPER]);
+    child_stop(&parent->children[CHILD_KEEPER], KEEPER_STOP_PATIENCE_NS);
+
+    child_close_socket(&parent->children[CHILD_CONNS]);
+    child_stop(&parent->children[CHILD_CONNS], is_stopping(parent) ? CONNS_END_NS : HURRY_NS);
+    finish_checker(parent);
+    child_stop(&parent->children[CHILD_GATEWAY], 0);
+    /* It is not killed: if it waits for a disk, it writes the last events when it can. */
+    if (child_runs(state))
+        (void)launch_collect(&state->process, STATE_END_MS, &state->end);
+    reload_close(parent);
+}

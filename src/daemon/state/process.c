@@ -1,0 +1,225 @@
+// SPDX-License-Identifier: MIT
+#include "state/process.h"
+
+#include "state/drained.h"
+
+#include "ipc/alive.h"
+#include "ipc/archive.h"
+#include "ipc/checker.h"
+#include "ipc/state.h"
+#include "log/log.h"
+#include "sandbox/sandbox.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <seccomp.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define BATCH_MAX 32
+/* After each batch: a node that flaps, or an engine gone mad, wears no disk out. The socket and
+ * then the engine keep what comes meanwhile. */
+#define REST_MS 50
+/* While the disk is full. */
+#define SLOW_MS 1000
+
+static const struct sandbox_call calls[] = {
+    {SCMP_SYS(recv), {{0}}},      {SCMP_SYS(recvfrom), {{0}}}, {SCMP_SYS(send), {{0}}},
+    {SCMP_SYS(sendto), {{0}}},    {SCMP_SYS(pread64), {{0}}},  {SCMP_SYS(pwrite64), {{0}}},
+    {SCMP_SYS(fdatasync), {{0}}}, {SCMP_SYS(fsync), {{0}}},    {SCMP_SYS(flock), {{0}}},
+    {SCMP_SYS(openat), {{0}}},    {SCMP_SYS(unlinkat), {{0}}}, {SCMP_SYS(renameat), {{0}}},
+    {SCMP_SYS(renameat2), {{0}}},
+};
+
+/* Events that came together go to the disk together. */
+struct batch {
+    uint64_t newest; /* number of the last event */
+    size_t count;
+    struct archive_slot slots[BATCH_MAX];
+};
+
+struct state {
+    const struct state_setup *setup;
+    int file;       /* of the events; or -errno, and they are dropped */
+    int drained_fd; /* -1: the engine has closed it */
+};
+
+/* Returns the file of the events, or -errno. */
+static int open_events(int directory)
+{
+    const int flags = O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK;
+    struct stat status;
+    int file;
+
+    if (directory < 0)
+        return directory;
+    file = openat(directory, ARCHIVE_FILE, flags, 0600);
+    if (file < 0)
+        return -errno;
+    if (fstat(file, &status) < 0 || !S_ISREG(status.st_mode)) {
+        (void)close(file);
+        return -EINVAL;
+    }
+    /* A disk that is full later does not matter then. Where it is full now, writing says so. */
+    (void)posix_fallocate(file, 0, (off_t)ARCHIVE_SLOTS * ARCHIVE_SLOT_BYTES);
+    return file;
+}
+
+/* Becomes the engine's user only if state_dir is that user's: files have to be created there. */
+static int confine(struct state *state)
+{
+    const struct sandbox_list list = {calls, sizeof(calls) / sizeof(calls[0])};
+    const struct state_setup *setup = state->setup;
+    struct privilege_user user = setup->user;
+    struct stat status;
+    int result;
+
+    if (setup->directory >= 0 && fstat(setup->directory, &status) == 0 && status.st_uid != user.uid)
+        user.change = false;
+    state->file = open_events(setup->directory);
+    result = privilege_drop_engine(&user);
+    if (result < 0)
+        return result;
+    if (state->file == -EACCES) /* root without CAP_DAC_OVERRIDE may not, but the owner may */
+        state->file = open_events(setup->directory);
+    sandbox_shut_files(setup->directory >= 0 ? setup->path : NULL, "state process");
+    result = sandbox_filter_calls(&list);
+    return result == -ENOSYS ? 0 : result;
+}
+
+/* Carries out one order to drain. The order stays in the socket until it is answered, so that the
+ * next process finds it if this one is killed. */
+static void store_drained(struct state *state)
+{
+    struct ipc_drained order;
+    struct ipc_stored answer = {.error = -EINVAL};
+    const ssize_t length =
+        recv(state->drained_fd, &order, sizeof(order), MSG_DONTWAIT | MSG_PEEK | MSG_TRUNC);
+
+    if (length == 0)
+        state->drained_fd = -1;
+    if (length <= 0)
+        return;
+    if (length == (ssize_t)sizeof(order) && order.length <= IPC_DRAINED_TEXT_MAX) {
+        answer.sequence = order.sequence;
+        answer.error = drained_write(state->setup->directory, order.text, order.length);
+    }
+    (void)ipc_packet_send(state->drained_fd, &answer, sizeof(answer));
+    (void)ipc_packet_receive(state->drained_fd, &order, sizeof(order));
+}
+
+/* Waits at most `wait_ms` for `events` on the socket of the events, or for its end, and carries out
+ * an order to drain meanwhile. Returns what poll() says of that socket. */
+static int await(struct state *state, short events, int wait_ms)
+{
+    struct pollfd sources[] = {{.fd = state->setup->events_fd, .events = events},
+                               {.fd = state->drained_fd, .events = POLLIN}};
+
+    ipc_alive_give(state->setup->alive_fd, IPC_ALIVE_SLEEP_S);
+    (void)poll(sources, 2, wait_ms);
+    if (sources[1].revents != 0)
+        store_drained(state);
+    return sources[0].revents;
+}
+
+/* Takes the file, which the process of a daemon that has just crashed may still be writing: two
+ * would give their events the same numbers. */
+static void lock_events(struct state *state)
+{
+    while (flock(state->file, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK)
+        if (await(state, 0, REST_MS) != 0)
+            (void)poll(NULL, 0, REST_MS); /* the engine has ended, and its events still wait */
+}
+
+/* Sends the engine what the file has, the oldest first. */
+static void recall(struct state *state, uint64_t newest)
+{
+    struct archive_slot slot;
+
+    for (uint64_t n = archive_oldest(newest); n <= newest; n++) {
+        int result = archive_read(state->file, n, &slot) ? -EAGAIN : 0;
+
+        while (result == -EAGAIN) {
+            (void)await(state, POLLOUT, IPC_ALIVE_SLEEP_MS);
+            result = ipc_packet_send(state->setup->events_fd, slot.event, slot.length);
+        }
+        if (result < 0)
+            return; /* the engine has ended */
+    }
+}
+
+/* Takes the events that have come. False: the engine has ended. */
+static bool take_events(int fd, struct batch *batch)
+{
+    char event[ARCHIVE_EVENT_MAX];
+    long length = ipc_packet_receive(fd, event, sizeof(event));
+    const bool goes_on = length > 0 || length == -EAGAIN;
+
+    batch->count = 0;
+    while (length > 0) {
+        if (archive_is_event(event, (size_t)length)) /* else the engine is not what it should be */
+            archive_fill(&batch->slots[batch->count++], ++batch->newest, event, (size_t)length);
+        length = batch->count < BATCH_MAX ? ipc_packet_receive(fd, event, sizeof(event)) : 0;
+    }
+    return goes_on;
+}
+
+/* Tries until the events are on the disk, or the engine has ended. */
+static void store_events(struct state *state, const struct batch *batch)
+{
+    const char *path = state->setup->path;
+    int error = archive_write(state->file, batch->slots, batch->count);
+
+    if (error == 0)
+        return;
+    log_warning("%s/" ARCHIVE_FILE ": events are not kept over a restart for now: %s", path,
+                strerror(-error));
+    while (error != 0 && await(state, 0, SLOW_MS) == 0)
+        error = archive_write(state->file, batch->slots, batch->count);
+    if (error == 0)
+        log_notice("%s/" ARCHIVE_FILE ": events are kept again", path);
+}
+
+static void run(struct state *state)
+{
+    struct batch batch; /* not cleared: most of it is never touched */
+
+    batch.newest = 0;
+    if (state->file >= 0) {
+        lock_events(state);
+        batch.newest = archive_newest(state->file);
+        if (state->setup->recalls)
+            recall(state, batch.newest);
+    }
+    while (take_events(state->setup->events_fd, &batch)) {
+        if (batch.count > 0 && state->file >= 0) {
+            store_events(state, &batch);
+            (void)await(state, 0, REST_MS);
+        }
+        (void)await(state, POLLIN, IPC_ALIVE_SLEEP_MS);
+    }
+    /* The engine's last orders. */
+    while (poll(&(struct pollfd){state->drained_fd, POLLIN, 0}, 1, 0) > 0)
+        store_drained(state);
+}
+
+int state_main(const struct state_setup *setup)
+{
+    struct state state = {.setup = setup, .drained_fd = setup->drained_fd};
+    const int error = confine(&state);
+
+    if (error < 0) {
+        log_error("cannot drop the rights that the state process must not have: %s",
+                  strerror(-error));
+        return 1;
+    }
+    if (state.file < 0)
+        log_notice("%s/" ARCHIVE_FILE ": events are not kept over a restart: %s", setup->path,
+                   strerror(-state.file));
+    run(&state);
+    return 0;
+}

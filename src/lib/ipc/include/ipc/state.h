@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: MIT
+/*
+ * state: how the engine has the file "drained" written by the state process, over a SOCK_SEQPACKET
+ * socketpair. Events take another socketpair, so that an order never queues behind them; see
+ * ipc/archive.h.
+ */
+#ifndef IPC_STATE_H
+#define IPC_STATE_H
+
+#include "conf/conf.h"
+
+/* The file has one line each: the name of a VIP, or this for the whole node. */
+#define IPC_DRAINED_NODE     "*"
+#define IPC_DRAINED_TEXT_MAX (CONF_VIPS_MAX * (CONF_NAME_MAX + 1) + 2)
+
+struct ipc_drained {
+    uint64_t sequence;
+    uint32_t length; /* of `text`, at most IPC_DRAINED_TEXT_MAX */
+    char text[IPC_DRAINED_TEXT_MAX + 2];
+};
+
+struct ipc_stored {
+    uint64_t sequence; /* of the order */
+    int32_t error;     /* 0: the text is on the disk; or -errno */
+    uint32_t unused;
+};
+
+/* Fills in text and length for the whole `node`, and for `vips` (bit each). */
+void ipc_drained_fill(const struct conf *conf, bool node, uint32_t vips, struct ipc_drained *ret);
+
+#endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "hook.h"
 
-#include "spawn.h"
+#include "delegate.h"
 
 #include "common/span.h"
 #include "log/log.h"
@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define SEARCH_PATH   "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 #define LOOK_AGAIN_MS 1000
 #define VARIABLES     11
 #define VARIABLE_TEXT 320
@@ -45,7 +46,7 @@ static struct environment *make_environment(const struct hook *hook, const struc
         const char *name;
         const char *value;
     } variables[VARIABLES] = {
-        {"PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"},
+        {"PATH", SEARCH_PATH},
         {"VIPGOSSIP_EVENT", hook->event},
         {"VIPGOSSIP_VIP", news->vip},
         {"VIPGOSSIP_STATE", news->state},
@@ -221,6 +222,67 @@ static int start(struct hook *hook, const struct ipc_news *news)
     return error;
 }
 
+static const struct conf_notify *find_notify(const struct conf *conf, const struct ipc_news *news)
+{
+    for (unsigned i = 0; i < conf->vip_count; i++) {
+        const struct conf_vip *vip = &conf->vips[i];
+
+        if (strcmp(vip->name, news->vip) == 0 && news->notify.section < vip->notify_count)
+            return &conf->notifies[vip->notify_first + news->notify.section];
+    }
+    return NULL;
+}
+
+static int start_notify(struct hook *hook, const struct conf_notify *notify,
+                        const struct ipc_news *news)
+{
+    struct script_request request = {.user = conf_word(hook->conf, &notify->user, 0),
+                                     .node = hook->node};
+    char node[VARIABLE_TEXT];
+    char priority[sizeof("255")];
+    struct spawn_plan plan = {.environment = (const char *const[]){"PATH=" SEARCH_PATH, node, NULL},
+                              .keep_others = true,
+                              .lingering = &hook->lingering,
+                              .ended = on_ended,
+                              .arg = hook};
+    unsigned count = 0;
+
+    (void)snprintf(node, sizeof(node), "VIPGOSSIP_NODE=%s", hook->node);
+    (void)snprintf(priority, sizeof(priority), "%d",
+                   notify->when == CONF_NOTIFY_GROUP ? 0 : news->notify.priority);
+    for (; count < notify->exec.count && count < CONF_ARGUMENTS_MAX; count++)
+        request.arguments[count] = conf_word(hook->conf, &notify->exec, count);
+    if (notify->when > CONF_NOTIFY_STOP) {
+        request.arguments[count] = hook->event;
+        request.arguments[count + 1] = priority;
+    }
+    if (notify->user.count > 0 && !delegate_is_enabled())
+        log_warning("notify %s runs without privileges, not as %s; run '" SCRIPT_ENABLE "'",
+                    hook->program, request.user);
+    delegate_plan(&request, &plan);
+    return spawn_start(hook->loop, &plan, &hook->spawn);
+}
+
+/* A reload may have changed the sections while the event was on its way. */
+static void call_notify(struct hook *hook, const struct ipc_news *news)
+{
+    const struct conf_notify *notify = find_notify(hook->conf, news);
+    const enum conf_notify_when state = (enum conf_notify_when)news->notify.state;
+
+    if (notify == NULL || !conf_notify_is_for(notify, state))
+        return;
+    hook->event = conf_notify_state_name(state);
+    hook->timeout_ms = hook->conf->hook_timeout_ns / NS_PER_MS;
+    (void)snprintf(hook->program, sizeof(hook->program), "%s",
+                   conf_word(hook->conf, &notify->exec, 0));
+    const int error = start_notify(hook, notify, news);
+    if (error == 0)
+        (void)uv_timer_start(&hook->limit, on_limit, hook->timeout_ms, 0);
+    else
+        log_warning("notify %s, %s: cannot be started: %s", hook->program, hook->event,
+                    strerror(-error));
+}
+
 void hook_open(struct hook *hook)
 {
     (void)uv_timer_init(hook->loop, &hook->limit);
@@ -247,6 +309,10 @@ void hook_call(struct hook *hook, const struct ipc_news *news)
     const bool may_move = news->event == IPC_NEWS_HOLDING || news->event == IPC_NEWS_REASSERT;
     int error;
 
+    if (news->event == IPC_NEWS_NOTIFY) {
+        call_notify(hook, news);
+        return;
+    }
     if (hook->conf->hook.count == 0)
         return; /* a reload has removed it while the event was on its way */
     hook->event = ipc_news_event_name((enum ipc_news_event)news->event);

@@ -5,6 +5,7 @@
 
 #include "common/name.h"
 #include "drain.h"
+#include "notifier.h"
 #include "orphan.h"
 #include "parcels.h"
 #include "reload.h"
@@ -59,7 +60,8 @@ struct mono driver_deadline(const struct engine *engine)
     if (!engine->running || engine->ending) {
         return MONO_NEVER;
     }
-    return mono_min(core_deadline(engine->core), orphan_deadline(engine));
+    return mono_min(core_deadline(engine->core),
+                    mono_min(orphan_deadline(engine), notifier_deadline(engine)));
 }
 
 /* The own heartbeat goes before the next datagram, however many wait: a flood may delay what others
@@ -90,6 +92,8 @@ void driver_on_timer(void *arg)
     keeper_link_read_all(&engine->keeper);
     udp_read_all(&engine->udp, READ_MAX);
     orphan_step(engine, reached);
+    engine->now = mono_max(engine->now, reached);
+    notifier_step(engine);
     for (unsigned n = 0; n < TIMERS_MAX && engine->running && !engine->ending &&
                          mono_reached(reached, core_deadline(engine->core));
          n++) {

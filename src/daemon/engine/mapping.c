@@ -29,6 +29,7 @@ static void map_vip(const struct conf *conf, uint8_t self, uint8_t index, struct
                      : vip->fail_open                  ? FAIL_OPEN_YES
                                                        : FAIL_OPEN_NO;
     ret->preempt = vip->preempt;
+    ret->holder_wins_tie = !vip->preempt_equal;
     ret->preempt_delay_ns = vip->preempt_delay_ns;
     ret->lease_ns = vip->lease_ns;
     /* Else the keeper has no whole second for the kernel. */
@@ -78,6 +79,7 @@ void mapping_core(const struct conf *conf, uint8_t self, struct core_config *ret
         uint64_t patience_ns = conf->checks[c].timeout_ns + CHECKER_START_NS;
 
         map_check(&conf->checks[c], &ret->checks[c]);
+        ret->rise_at_once |= conf->checks[c].rise_at_start ? 0 : UINT64_C(1) << c;
         ret->roles |= conf->checks[c].role ? UINT64_C(1) << c : 0;
         if (conf->checks[c].kind == CONF_CHECK_DOCKER &&
             conf->checks[c].interval_ns + conf->checks[c].timeout_ns > ret->swarm_look_ns) {

@@ -16,6 +16,7 @@
 #include "engine/parent_link.h"
 #include "engine/state_link.h"
 #include "engine/udp.h"
+#include "engine/vrrp_state.h"
 #include "ipc/setup.h"
 
 enum reload_phase {
@@ -51,6 +52,7 @@ struct engine {
     struct checker_link checker;
     struct checker_note checks[CONF_CHECKS_MAX];
     struct service_note services[CONF_VIPS_MAX];
+    struct vrrp_state vrrp_states[CONF_VIPS_MAX];
     struct assignment assignments[CONF_VIPS_MAX];
     struct swarm_report swarm; /* of the last EVENT_SWARM */
     uint8_t swarm_check;       /* the check that it came from */

@@ -3,6 +3,7 @@
 
 #include "core/view.h"
 #include "log/log.h"
+#include "notifier.h"
 #include "report.h"
 
 #include <stdlib.h>
@@ -158,6 +159,7 @@ static void carry_out_rest(struct engine *engine, const struct action *action, b
         report_change(engine, &action->change);
         break;
     case ACTION_STOPPED:
+        notifier_stop(engine);
         report_daemon(engine, "stopped", "it shut down in order");
         keeper_link_stopped(&engine->keeper);
         step_end(engine, engine->orphaned ? 1 : 0);
@@ -216,6 +218,7 @@ void step_feed(struct engine *engine, struct event *event)
     event->raw = clock_raw();
     core_step(engine->core, event, &engine->actions);
     sent = carry_out(engine);
+    notifier_step(engine);
     if (!engine->actions.beats || sent != engine->mute || engine->ending) {
         return;
     }

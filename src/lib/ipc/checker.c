@@ -105,6 +105,7 @@ static const char *const event_names[] = {
     [IPC_NEWS_HOLDING] = "holding",   [IPC_NEWS_STANDBY] = "standby",
     [IPC_NEWS_FAULT] = "fault",       [IPC_NEWS_CONFLICT] = "conflict",
     [IPC_NEWS_REASSERT] = "reassert", [IPC_NEWS_HEALTH] = "health",
+    [IPC_NEWS_NOTIFY] = "notify",
 };
 
 const char *ipc_news_event_name(enum ipc_news_event event)
@@ -133,6 +134,9 @@ bool ipc_news_are_valid(const void *bytes, size_t length)
     if (length < sizeof(*news) || news->event < IPC_NEWS_HOLDING ||
         news->event > IPC_NEWS_RECHECK || news->address_count > CONF_ADDRESSES_MAX ||
         length != ipc_news_size(news->address_count))
+        return false;
+    if (news->event == IPC_NEWS_NOTIFY &&
+        (news->notify.state < CONF_NOTIFY_MASTER || news->notify.state > CONF_NOTIFY_STOP))
         return false;
     return text_is_valid(news->state, sizeof(news->state)) &&
            text_is_valid(news->reason, sizeof(news->reason)) &&

@@ -132,12 +132,19 @@ enum ipc_news_event {
     IPC_NEWS_FAULT,       /* the kernel refused, or somebody else owns an address */
     IPC_NEWS_CONFLICT,    /* another node holds it too, or a foreign host uses it */
     IPC_NEWS_REASSERT,    /* and does not any more, while this one does: say again where it is */
+    IPC_NEWS_NOTIFY,      /* not for the hook: call a notify section of the VIP */
     IPC_NEWS_HEALTH,      /* a check of this node has failed, or is ok again */
     IPC_NEWS_RECHECK,     /* not for the hook: run `check` now */
 };
 
 #define IPC_NEWS_STATE_MAX  16
 #define IPC_NEWS_REASON_MAX 232
+
+struct ipc_notify {
+    uint16_t section; /* among those of the VIP */
+    uint8_t state;    /* CONF_NOTIFY_MASTER to CONF_NOTIFY_STOP */
+    uint8_t priority;
+};
 
 /*
  * Engine to checker: something changed. Names and addresses are those of that moment: a reload may
@@ -147,6 +154,7 @@ enum ipc_news_event {
 struct ipc_news {
     uint16_t event;                   /* enum ipc_news_event */
     uint16_t address_count;           /* of the VIP */
+    struct ipc_notify notify;         /* IPC_NEWS_NOTIFY */
     char state[IPC_NEWS_STATE_MAX];   /* of the VIP on this node, or of the check */
     char reason[IPC_NEWS_REASON_MAX]; /* for people */
     char vip[CONF_NAME_MAX + 1];      /* IPC_NEWS_HEALTH: none */
@@ -154,8 +162,8 @@ struct ipc_news {
     char check[CONF_NAME_MAX + 1];    /* IPC_NEWS_HEALTH */
     struct conf_address addresses[];
 };
-_Static_assert(sizeof(struct ipc_news) ==
-                   4 + IPC_NEWS_STATE_MAX + IPC_NEWS_REASON_MAX + 3 * (CONF_NAME_MAX + 1),
+_Static_assert(sizeof(struct ipc_news) == 4 + sizeof(struct ipc_notify) + IPC_NEWS_STATE_MAX +
+                                              IPC_NEWS_REASON_MAX + 3 * (CONF_NAME_MAX + 1),
                "no padding");
 _Static_assert(sizeof(struct conf_address) == 18, "no padding");
 

@@ -68,8 +68,8 @@ set_source_files_properties(keeper.c fake_kernel.c sealed.c PROPERTIES
   COMPILE_OPTIONS "$<$<C_COMPILER_ID:Clang>:-Wno-reserved-identifier>")
 vg_fuzzer(link LENGTH 1024 SOURCES link.c core_guard.c core_guard_votes.c LINK vg_engine vg_wire
           PRIVATE lib/wire)
-vg_fuzzer(control LENGTH 1024 SOURCES control.c LINK vg_engine vg_parent vg_tool
+vg_fuzzer(control LENGTH 1024 SOURCES control.c LINK vg_engine vg_parent vg_shared
           PRIVATE daemon/parent)
 vg_fuzzer(import LENGTH 4096 SOURCES import.c LINK vg_import)
-vg_fuzzer(archive LENGTH 992 SOURCES archive.c LINK vg_ipc vg_tool)
+vg_fuzzer(archive LENGTH 992 SOURCES archive.c LINK vg_ipc vg_shared)
 vg_fuzzer(parcel LENGTH 1400 SOURCES parcel.c LINK vg_conns PRIVATE daemon/conns)

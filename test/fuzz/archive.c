@@ -6,7 +6,7 @@
  */
 #include "ipc/archive.h"
 #include "input.h"
-#include "tool/convert.h"
+#include "shared/convert.h"
 
 #include <string.h>
 

@@ -18,7 +18,7 @@
 #include "engine/mapping.h"
 #include "input.h"
 #include "keys.h"
-#include "tool/measure.h"
+#include "shared/measure.h"
 
 #define CLIENTS    20U /* some more than the server takes that ask */
 #define OPS_MAX    120U

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* What status advises where the wrong advice would do harm. This node is "a". */
-#include "tool/problems.h"
+#include "status/problems.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-#include "tool/client.h"
-#include "tool/tool.h"
+#include "shared/client.h"
+#include "shared/invocation.h"
 #include "tool_support.h"
 
 #include <msgpack.h>
@@ -21,41 +21,41 @@ struct usage_case {
 };
 
 static const struct usage_case usage_cases[] = {
-    {{NULL}, TOOL_USAGE, "", "Usage: vipgossip"},
-    {{"--help"}, TOOL_DONE, "Usage: vipgossip", ""},
-    {{"-h"}, TOOL_DONE, "keygen [FILE]", ""},
-    {{"help"}, TOOL_DONE, "Usage: vipgossip", ""},
-    {{"help", "status"}, TOOL_DONE, "Usage: vipgossip status [--json] [--watch]", ""},
-    {{"help", "nothing"}, TOOL_USAGE, "", "unknown command 'nothing'"},
-    {{"import"}, TOOL_USAGE, "", "import needs the keepalived.conf of each node"},
-    {{"status", "--help"}, TOOL_DONE, "Usage: vipgossip status", ""},
-    {{"--version"}, TOOL_DONE, "vipgossip ", ""},
-    {{"-V"}, TOOL_DONE, "vipgossip ", ""},
+    {{NULL}, CLI_USAGE, "", "Usage: vipgossip"},
+    {{"--help"}, CLI_DONE, "Usage: vipgossip", ""},
+    {{"-h"}, CLI_DONE, "keygen [FILE]", ""},
+    {{"help"}, CLI_DONE, "Usage: vipgossip", ""},
+    {{"help", "status"}, CLI_DONE, "Usage: vipgossip status [--json] [--watch]", ""},
+    {{"help", "nothing"}, CLI_USAGE, "", "unknown command 'nothing'"},
+    {{"import"}, CLI_USAGE, "", "import needs the keepalived.conf of each node"},
+    {{"status", "--help"}, CLI_DONE, "Usage: vipgossip status", ""},
+    {{"--version"}, CLI_DONE, "vipgossip ", ""},
+    {{"-V"}, CLI_DONE, "vipgossip ", ""},
     {{"nothing"},
-     TOOL_USAGE,
+     CLI_USAGE,
      "",
      "unknown command 'nothing'; there are status, events, follow, metrics, serve, drain, "
      "undrain, doctor, report, reload, keygen, pubkey, decode, import, migrate, "
      "scripts and help"},
-    {{"--nothing"}, TOOL_USAGE, "", "unknown option '--nothing'"},
-    {{"events", "--nothing"}, TOOL_USAGE, "", "unknown option '--nothing'"},
-    {{"events", "-x"}, TOOL_USAGE, "", "unknown option '-x'"},
-    {{"events", "--watch"}, TOOL_USAGE, "", "events does not know --watch"},
-    {{"events", "now"}, TOOL_USAGE, "", "'now' is too much"},
-    {{"events", "--socket"}, TOOL_USAGE, "", "option '--socket' needs a value"},
-    {{"keygen", "--json"}, TOOL_USAGE, "", "keygen does not know --json"},
-    {{"keygen", "a", "b"}, TOOL_USAGE, "", "'b' is too much"},
-    {{"pubkey", "a"}, TOOL_USAGE, "", "'a' is too much"},
-    {{"doctor", "--help"}, TOOL_DONE, "ip_nonlocal_bind", ""},
-    {{"doctor", "-c"}, TOOL_USAGE, "", "option '-c' needs a value"},
-    {{"doctor", "--watch"}, TOOL_USAGE, "", "doctor does not know --watch"},
-    {{"doctor", "now"}, TOOL_USAGE, "", "'now' is too much"},
-    {{"metrics", "--format", "xml"}, TOOL_USAGE, "", "say prometheus or openmetrics"},
-    {{"events", "--format", "xml"}, TOOL_USAGE, "", "events does not know --format"},
-    {{"decode", "--json"}, TOOL_USAGE, "", "decode does not know --json"},
-    {{"decode", "--config"}, TOOL_USAGE, "", "option '--config' needs a value"},
+    {{"--nothing"}, CLI_USAGE, "", "unknown option '--nothing'"},
+    {{"events", "--nothing"}, CLI_USAGE, "", "unknown option '--nothing'"},
+    {{"events", "-x"}, CLI_USAGE, "", "unknown option '-x'"},
+    {{"events", "--watch"}, CLI_USAGE, "", "events does not know --watch"},
+    {{"events", "now"}, CLI_USAGE, "", "'now' is too much"},
+    {{"events", "--socket"}, CLI_USAGE, "", "option '--socket' needs a value"},
+    {{"keygen", "--json"}, CLI_USAGE, "", "keygen does not know --json"},
+    {{"keygen", "a", "b"}, CLI_USAGE, "", "'b' is too much"},
+    {{"pubkey", "a"}, CLI_USAGE, "", "'a' is too much"},
+    {{"doctor", "--help"}, CLI_DONE, "ip_nonlocal_bind", ""},
+    {{"doctor", "-c"}, CLI_USAGE, "", "option '-c' needs a value"},
+    {{"doctor", "--watch"}, CLI_USAGE, "", "doctor does not know --watch"},
+    {{"doctor", "now"}, CLI_USAGE, "", "'now' is too much"},
+    {{"metrics", "--format", "xml"}, CLI_USAGE, "", "say prometheus or openmetrics"},
+    {{"events", "--format", "xml"}, CLI_USAGE, "", "events does not know --format"},
+    {{"decode", "--json"}, CLI_USAGE, "", "decode does not know --json"},
+    {{"decode", "--config"}, CLI_USAGE, "", "option '--config' needs a value"},
     {{"status", "--config", "a"}, 3, "", "status does not know --config"},
-    {{"pubkey", "--follow"}, TOOL_USAGE, "", "pubkey does not know --follow"},
+    {{"pubkey", "--follow"}, CLI_USAGE, "", "pubkey does not know --follow"},
     /* status has the codes of monitoring plugins: a usage error is UNKNOWN */
     {{"status", "--nothing"}, 3, "", "unknown option '--nothing'"},
     {{"--nothing", "status"}, 3, "", "unknown option '--nothing'"},
@@ -109,7 +109,7 @@ static void test_without_a_daemon_every_question_ends_with_3_and_names_the_socke
     run_free(&run);
 
     run = run_tool(events, "");
-    assert_int_equal(run.code, TOOL_NO_DAEMON);
+    assert_int_equal(run.code, CLI_NO_DAEMON);
     assert_said(run.err, path.text);
     run_free(&run);
     directory_remove(&directory);
@@ -305,7 +305,7 @@ static void test_events_are_lines_in_the_time_of_the_reader(void **state)
     assert_int_equal(setenv("TZ", "EAST-1", 1), 0); /* one hour east of Greenwich */
     struct run run = run_against((const char *const[4]){"events"}, &events.buffer, "events");
     assert_int_equal(unsetenv("TZ"), 0);
-    assert_int_equal(run.code, TOOL_DONE);
+    assert_int_equal(run.code, CLI_DONE);
     assert_string_equal(
         run.out,
         "2026-11-22 15:03:11.123  ingress       holder   swarm-1 -> nobody  its holder died\n"
@@ -329,7 +329,7 @@ static void test_events_json_is_one_object_per_line_as_the_daemon_said_it(void *
     pack_events(&events);
     struct run run =
         run_against((const char *const[4]){"events", "--json"}, &events.buffer, "events");
-    assert_int_equal(run.code, TOOL_DONE);
+    assert_int_equal(run.code, CLI_DONE);
     assert_memory_equal(run.out, first, sizeof(first) - 1);
     for (const char *p = run.out; *p != '\0'; p++)
         lines += *p == '\n';
@@ -346,7 +346,7 @@ static void test_following_ends_with_3_when_the_daemon_goes(void **state)
     pack_events(&events);
     struct run run =
         run_against((const char *const[4]){"events", "--follow"}, &events.buffer, "events follow");
-    assert_int_equal(run.code, TOOL_NO_DAEMON);
+    assert_int_equal(run.code, CLI_NO_DAEMON);
     assert_said(run.out, "its holder died");
     assert_said(run.err, "it stopped or restarts");
     run_free(&run);
@@ -397,7 +397,7 @@ static void test_a_refusal_is_told_as_it_is_also_when_it_comes_before_the_questi
         struct daemon daemon = daemon_start_hasty(path.text, refusal, sizeof(refusal) - 1);
         struct run run = run_tool((const char *const[]){"drain", "--socket", path.text, NULL}, "");
 
-        assert_int_equal(run.code, TOOL_REFUSED);
+        assert_int_equal(run.code, CLI_REFUSED);
         assert_string_equal(run.err, "vipgossip: vipgossipd refuses: full: wait\n");
         (void)daemon_finish(&daemon);
         run_free(&run);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "tool/convert.h"
+#include "shared/convert.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "tool/duration.h"
+#include "shared/duration.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

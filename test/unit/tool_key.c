@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "tool/tool.h"
+#include "shared/invocation.h"
 #include "tool_support.h"
 
 #include <fcntl.h>
@@ -22,7 +22,7 @@ static void test_keygen_prints_a_new_key_each_time(void **state)
     struct run second = run_tool((const char *const[]){"keygen", NULL}, "");
     (void)state;
 
-    assert_int_equal(first.code, TOOL_DONE);
+    assert_int_equal(first.code, CLI_DONE);
     assert_int_equal(strlen(first.out), KEY_LINE);
     assert_int_equal(first.out[KEY_LINE - 1], '\n');
     assert_string_equal(first.err, "");
@@ -41,7 +41,7 @@ static void test_keygen_makes_a_file_for_its_owner_alone_whatever_the_umask(void
 
     struct run run = run_tool((const char *const[]){"keygen", path.text, NULL}, "");
     (void)umask(before);
-    assert_int_equal(run.code, TOOL_DONE);
+    assert_int_equal(run.code, CLI_DONE);
     assert_string_equal(run.out, "");
     assert_int_equal(stat(path.text, &status), 0);
     assert_int_equal(status.st_mode & 07777, 0600);
@@ -62,7 +62,7 @@ static void test_keygen_never_overwrites_a_key(void **state)
     assert_true(fputs("precious\n", file) >= 0);
     assert_int_equal(fclose(file), 0);
     struct run run = run_tool((const char *const[]){"keygen", path.text, NULL}, "");
-    assert_int_equal(run.code, TOOL_REFUSED);
+    assert_int_equal(run.code, CLI_REFUSED);
     assert_non_null(strstr(run.err, "exists and is not overwritten"));
     assert_non_null(strstr(run.err, path.text));
     file = fopen(path.text, "re");
@@ -83,7 +83,7 @@ static void test_keygen_follows_no_symbolic_link(void **state)
 
     assert_int_equal(symlink(target.text, path.text), 0);
     struct run run = run_tool((const char *const[]){"keygen", path.text, NULL}, "");
-    assert_int_equal(run.code, TOOL_REFUSED);
+    assert_int_equal(run.code, CLI_REFUSED);
     assert_int_equal(access(target.text, F_OK), -1);
     run_free(&run);
     directory_remove(&directory);
@@ -100,7 +100,7 @@ static void test_keygen_says_what_else_is_in_the_place_of_its_file(void **state)
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct run run = run_tool((const char *const[]){"keygen", cases[i][0], NULL}, "");
-        assert_int_equal(run.code, TOOL_REFUSED);
+        assert_int_equal(run.code, CLI_REFUSED);
         assert_non_null(strstr(run.err, cases[i][1]));
         run_free(&run);
     }
@@ -113,7 +113,7 @@ static void test_keygen_names_a_missing_directory(void **state)
     (void)state;
 
     struct run run = run_tool((const char *const[]){"keygen", path.text, NULL}, "");
-    assert_int_equal(run.code, TOOL_REFUSED);
+    assert_int_equal(run.code, CLI_REFUSED);
     assert_non_null(strstr(run.err, "its directory does not exist"));
     run_free(&run);
     directory_remove(&directory);
@@ -130,7 +130,7 @@ static void check_warning(mode_t mode, bool expected)
     assert_int_equal(fchmod(fileno(out), mode), 0);
     struct run run = run_tool_to((const char *const[]){"keygen", NULL}, "", out);
     assert_int_equal(fclose(out), 0);
-    assert_int_equal(run.code, TOOL_DONE);
+    assert_int_equal(run.code, CLI_DONE);
     assert_int_equal(strstr(run.err, "everybody can read") != NULL, expected);
     run_free(&run);
     directory_remove(&directory);
@@ -153,7 +153,7 @@ static void test_a_key_that_could_not_be_written_is_a_failure(void **state)
     assert_non_null(out);
     struct run run = run_tool_to((const char *const[]){"keygen", NULL}, "", out);
     (void)fclose(out);
-    assert_int_equal(run.code, TOOL_REFUSED);
+    assert_int_equal(run.code, CLI_REFUSED);
     assert_non_null(strstr(run.err, "cannot write the output"));
     run_free(&run);
 }
@@ -174,7 +174,7 @@ static void test_pubkey_gives_the_public_key_of_rfc_8032(void **state)
 
     for (size_t i = 0; i < sizeof(known_keys) / sizeof(known_keys[0]); i++) {
         struct run run = run_tool((const char *const[]){"pubkey", NULL}, known_keys[i][0]);
-        assert_int_equal(run.code, TOOL_DONE);
+        assert_int_equal(run.code, CLI_DONE);
         assert_string_equal(run.out, known_keys[i][1]);
         run_free(&run);
     }
@@ -188,7 +188,7 @@ static void test_pubkey_takes_a_key_file_as_the_daemon_does(void **state)
     (void)snprintf(input, sizeof(input), "\xef\xbb\xbf# the key of node 1\r\n\"%.44s\"\r\n",
                    known_keys[0][0]);
     struct run run = run_tool((const char *const[]){"pubkey", NULL}, input);
-    assert_int_equal(run.code, TOOL_DONE);
+    assert_int_equal(run.code, CLI_DONE);
     assert_string_equal(run.out, known_keys[0][1]);
     run_free(&run);
 }
@@ -208,13 +208,13 @@ static void test_pubkey_refuses_what_is_no_key(void **state)
 
     for (size_t i = 0; i < sizeof(inputs) / sizeof(inputs[0]); i++) {
         struct run run = run_tool((const char *const[]){"pubkey", NULL}, inputs[i]);
-        assert_int_equal(run.code, TOOL_REFUSED);
+        assert_int_equal(run.code, CLI_REFUSED);
         assert_string_equal(run.out, "");
         assert_non_null(strstr(run.err, "standard input is no key"));
         run_free(&run);
     }
     struct run wide = run_tool((const char *const[]){"pubkey", NULL}, "\xff\xfen");
-    assert_int_equal(wide.code, TOOL_REFUSED);
+    assert_int_equal(wide.code, CLI_REFUSED);
     assert_string_equal(wide.err,
                         "vipgossip: standard input is text in UTF-16; save it as UTF-8\n");
     run_free(&wide);
@@ -222,7 +222,7 @@ static void test_pubkey_refuses_what_is_no_key(void **state)
     longest[sizeof(longest) - 1] = '\0';
     memcpy(longest, known_keys[0][0], KEY_LINE - 1);
     struct run run = run_tool((const char *const[]){"pubkey", NULL}, longest);
-    assert_int_equal(run.code, TOOL_REFUSED);
+    assert_int_equal(run.code, CLI_REFUSED);
     run_free(&run);
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "tool/measure.h"
+#include "shared/measure.h"
 
 #include <msgpack.h>
 #include <setjmp.h>

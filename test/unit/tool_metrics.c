@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "tool/metrics.h"
+#include "status/metrics.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The notes of `vipgossip status` about kept connections. */
-#include "../../src/cli/tool/status_notes.h"
+#include "../../src/cli/status/status_notes.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "tool/problems.h"
+#include "status/problems.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "tool/since.h"
+#include "events/since.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

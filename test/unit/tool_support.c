@@ -36,7 +36,7 @@ struct run run_tool_to(const char *const arguments[], const char *input, FILE *o
     FILE *err = open_memstream(&run.err, &size);
     assert_non_null(in);
     assert_non_null(err);
-    const struct tool_streams streams = {.in = in, .out = out, .err = err};
+    const struct cli_streams streams = {.in = in, .out = out, .err = err};
     run.code = cli_run(argc, argv, &streams);
     assert_int_equal(fclose(in), 0);
     assert_int_equal(fclose(err), 0);

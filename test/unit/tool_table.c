@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "tool/table.h"
+#include "shared/table.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

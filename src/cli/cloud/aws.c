@@ -5,7 +5,7 @@
  */
 #include "http.h"
 
-#include "tool/facts.h"
+#include "shared/facts.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

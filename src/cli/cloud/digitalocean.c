@@ -4,7 +4,7 @@
  */
 #include "rest.h"
 
-#include "tool/facts.h"
+#include "shared/facts.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -10,8 +10,8 @@
 
 #include "ipc/checker.h"
 #include "ipc/control.h"
-#include "tool/client.h"
-#include "tool/facts.h"
+#include "shared/client.h"
+#include "shared/facts.h"
 
 #include <inttypes.h>
 #include <poll.h>

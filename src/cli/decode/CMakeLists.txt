@@ -2,4 +2,4 @@
 vg_library(decode
   SOURCES capture.c capture_dump.c capture_hex.c capture_packet.c capture_pcap.c decode.c
           decode_text.c unpack.c
-  LINK vg_conf vg_conns vg_tool vg_wire PkgConfig::SODIUM)
+  LINK vg_conf vg_conns vg_shared vg_wire PkgConfig::SODIUM)

@@ -21,7 +21,7 @@
 #define NO_SELF      (-1)
 
 struct decoder {
-    const struct tool_streams *streams;
+    const struct cli_streams *streams;
     struct decode_text text;
     struct conf conf;
     struct conf_keys keys;
@@ -54,12 +54,12 @@ static void bad(struct decoder *decoder, const char *label, const char *what);
 int decode_command(const struct invocation *invocation)
 {
     struct decoder *decoder = calloc(1, sizeof(*decoder));
-    int code = TOOL_REFUSED;
+    int code = CLI_REFUSED;
 
     if (decoder == NULL || sodium_init() < 0) {
         (void)fprintf(invocation->streams.err, "vipgossip: out of memory\n");
         free(decoder);
-        return TOOL_REFUSED;
+        return CLI_REFUSED;
     }
     decoder->streams = &invocation->streams;
     decoder->text.out = invocation->streams.out;
@@ -122,7 +122,7 @@ static int decode_all(struct decoder *decoder, const char *path)
 
     if (file == NULL) {
         (void)fprintf(decoder->streams->err, "vipgossip: %s: %s\n", path, strerror(errno));
-        return TOOL_REFUSED;
+        return CLI_REFUSED;
     }
     const uint16_t port = decoder->text.conf != NULL ? decoder->conf.port : PORT_DEFAULT;
     count = decode_file(decoder, file, port, &result);
@@ -130,16 +130,16 @@ static int decode_all(struct decoder *decoder, const char *path)
         (void)fclose(file);
     if (result < 0) {
         (void)fprintf(decoder->streams->err, "vipgossip: %s: %s\n", name, decoder->capture.error);
-        return TOOL_REFUSED;
+        return CLI_REFUSED;
     }
     if (count == 0) {
         (void)fprintf(decoder->streams->err,
                       "vipgossip: %s: no datagram from or to port %u; give a capture "
                       "(tcpdump -w FILE udp port %u) or hexadecimal digits\n",
                       name, (unsigned)port, (unsigned)port);
-        return TOOL_REFUSED;
+        return CLI_REFUSED;
     }
-    return decoder->any_bad ? TOOL_REFUSED : TOOL_DONE;
+    return decoder->any_bad ? CLI_REFUSED : CLI_DONE;
 }
 
 /* A compressed one as the program for it reads it; where it cannot, the error says what to type. */

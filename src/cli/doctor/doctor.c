@@ -12,9 +12,9 @@
 #include "host/adapt.h"
 #include "ipc/control.h"
 #include "launch/reader.h"
-#include "tool/client.h"
-#include "tool/facts.h"
-#include "tool/table.h"
+#include "shared/client.h"
+#include "shared/facts.h"
+#include "shared/table.h"
 
 #include <errno.h>
 #include <sodium.h>
@@ -337,7 +337,7 @@ int doctor_command(const struct invocation *invocation)
         (void)fprintf(invocation->streams.err, "vipgossip: out of memory\n");
         free(doctor);
         free(lines);
-        return TOOL_REFUSED;
+        return CLI_REFUSED;
     }
     doctor->root = "";
     gather(doctor, invocation);

@@ -4,7 +4,7 @@
  */
 #include "conf/key.h"
 #include "doctor.h"
-#include "tool/facts.h"
+#include "shared/facts.h"
 
 #include <errno.h>
 #include <pwd.h>

@@ -5,7 +5,7 @@
 #include "doctor.h"
 
 #include "conns/trial.h"
-#include "tool/facts.h"
+#include "shared/facts.h"
 
 #include <errno.h>
 #include <string.h>

@@ -3,9 +3,9 @@
  * Of the doctor: the running daemon, its port, its unit.
  */
 #include "doctor.h"
-#include "tool/duration.h"
-#include "tool/facts.h"
-#include "tool/problems.h"
+#include "shared/duration.h"
+#include "shared/facts.h"
+#include "status/problems.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

@@ -6,7 +6,7 @@
  */
 #include "doctor.h"
 
-#include "tool/facts.h"
+#include "shared/facts.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>

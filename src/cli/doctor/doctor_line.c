@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "doctor.h"
-#include "tool/table.h"
+#include "shared/table.h"
 
 #include <ctype.h>
 #include <stdarg.h>

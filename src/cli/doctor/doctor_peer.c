@@ -4,9 +4,9 @@
  * other users of the VIPs.
  */
 #include "doctor.h"
-#include "tool/duration.h"
-#include "tool/facts.h"
-#include "tool/peer.h"
+#include "shared/duration.h"
+#include "shared/facts.h"
+#include "status/peer.h"
 
 #include <stdio.h>
 #include <string.h>

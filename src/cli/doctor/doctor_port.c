@@ -3,7 +3,7 @@
  * Of the doctor: the UDP port, here and on the other nodes.
  */
 #include "doctor.h"
-#include "tool/facts.h"
+#include "shared/facts.h"
 
 #include <stdio.h>
 #include <stdlib.h>

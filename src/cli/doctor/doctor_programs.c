@@ -3,8 +3,8 @@
  * Of the doctor: what checks and hook need, and what the daemon's checks have found.
  */
 #include "doctor.h"
-#include "tool/facts.h"
-#include "tool/problems.h"
+#include "shared/facts.h"
+#include "status/problems.h"
 
 #include <stdio.h>
 #include <string.h>

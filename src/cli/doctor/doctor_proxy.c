@@ -4,7 +4,7 @@
  * another way. It is told from a host that has the VIP by addresses that nobody has.
  */
 #include "doctor.h"
-#include "tool/facts.h"
+#include "shared/facts.h"
 
 #include <string.h>
 #include <sys/socket.h>

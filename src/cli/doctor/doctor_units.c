@@ -4,7 +4,7 @@
  * them, so polkit has to know a rule.
  */
 #include "doctor.h"
-#include "tool/facts.h"
+#include "shared/facts.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "doctor.h"
-#include "tool/facts.h"
+#include "shared/facts.h"
 
 #include <linux/rtnetlink.h>
 #include <stdio.h>

@@ -4,4 +4,4 @@ vg_library(import
           member.c naming.c note.c plan.c plan_check.c plan_group.c plan_hook.c plan_node.c
           plan_priority.c plan_route.c plan_vip.c pool.c program.c sequence.c source.c track.c
           tree.c unit.c value.c write.c
-  LINK vg_conf vg_tool)
+  LINK vg_conf vg_shared)

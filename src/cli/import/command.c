@@ -13,7 +13,7 @@ int import_command(const struct invocation *invocation)
         (void)fprintf(invocation->streams.err,
                       "vipgossip: import needs the keepalived.conf of each node: vipgossip import "
                       "FILE...; - is standard input\n");
-        return TOOL_USAGE;
+        return CLI_USAGE;
     }
     for (size_t i = 0; i < invocation->operand_count; i++) {
         const char *name = invocation->operands[i];

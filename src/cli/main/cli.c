@@ -8,16 +8,18 @@
 #include "complete.h"
 #include "table.h"
 
+#include "admin/command.h"
 #include "decode/command.h"
 #include "doctor/command.h"
+#include "events/command.h"
 #include "import/command.h"
 #include "ipc/control.h"
 #include "migrate/command.h"
 #include "report/command.h"
 #include "scripts/command.h"
-#include "tool/command.h"
-#include "tool/duration.h"
-#include "tool/problems.h"
+#include "shared/duration.h"
+#include "status/command.h"
+#include "status/problems.h"
 
 #include <errno.h>
 #include <getopt.h>
@@ -43,7 +45,7 @@ static const struct command commands[] = {
         .usage = "events [--follow] [--json] [--since TIME]",
         .help = "every change with its reason, also of before a restart",
         .flags = FLAG_JSON | FLAG_FOLLOW | FLAG_SINCE,
-        .usage_exit = TOOL_USAGE,
+        .usage_exit = CLI_USAGE,
     },
     {
         .name = "follow",
@@ -55,7 +57,7 @@ static const struct command commands[] = {
         .operand = "PROGRAM",
         .takes_several = true,
         .flags = FLAG_VIP,
-        .usage_exit = TOOL_USAGE,
+        .usage_exit = CLI_USAGE,
     },
     {
         .name = "metrics",
@@ -66,7 +68,7 @@ static const struct command commands[] = {
             "FORMAT is openmetrics, which is the default, or prometheus, the older text format\n"
             "that node_exporter's textfile collector reads",
         .flags = FLAG_FORMAT,
-        .usage_exit = TOOL_USAGE,
+        .usage_exit = CLI_USAGE,
     },
     {
         .name = "serve",
@@ -76,7 +78,7 @@ static const struct command commands[] = {
                 "/, /status, /metrics and /events are its addresses. It changes nothing. There is\n"
                 "no password: who can reach ADDRESS:PORT can read it",
         .flags = FLAG_LISTEN,
-        .usage_exit = TOOL_USAGE,
+        .usage_exit = CLI_USAGE,
     },
     {
         .name = "drain",
@@ -86,7 +88,7 @@ static const struct command commands[] = {
                 "also after a restart; waits until they are served elsewhere and the connections\n"
                 "of this node have ended. DURATION is a whole number and ms, s, m or h",
         .flags = FLAG_VIP | FLAG_WAIT | FLAG_JSON,
-        .usage_exit = TOOL_USAGE,
+        .usage_exit = CLI_USAGE,
     },
     {
         .name = "undrain",
@@ -94,7 +96,7 @@ static const struct command commands[] = {
         .usage = "undrain [--vip NAME]",
         .help = "takes that back",
         .flags = FLAG_VIP,
-        .usage_exit = TOOL_USAGE,
+        .usage_exit = CLI_USAGE,
     },
     {
         .name = "doctor",
@@ -104,7 +106,7 @@ static const struct command commands[] = {
                 "each check is a line: ok, warn, fail or skip, and what to type. Changes nothing.\n"
                 "Exits with 0 ok, 1 warn, 2 fail",
         .flags = FLAG_JSON | FLAG_CONFIG,
-        .usage_exit = TOOL_USAGE,
+        .usage_exit = CLI_USAGE,
         .more = doctor_list_checks,
     },
     {
@@ -116,14 +118,14 @@ static const struct command commands[] = {
                 "and arguments of programs",
         .operand = "FILE",
         .flags = FLAG_CONFIG,
-        .usage_exit = TOOL_USAGE,
+        .usage_exit = CLI_USAGE,
     },
     {
         .name = "reload",
         .run = reload_command,
         .usage = "reload",
         .help = "lets the daemon read its configuration and keys again, and prints the result",
-        .usage_exit = TOOL_USAGE,
+        .usage_exit = CLI_USAGE,
     },
     {
         .name = "keygen",
@@ -131,14 +133,14 @@ static const struct command commands[] = {
         .usage = "keygen [FILE]",
         .help = "a new key, on standard output or in a new FILE that only its owner can read",
         .operand = "FILE",
-        .usage_exit = TOOL_USAGE,
+        .usage_exit = CLI_USAGE,
     },
     {
         .name = "pubkey",
         .run = pubkey_command,
         .usage = "pubkey",
         .help = "the public key of the key on standard input",
-        .usage_exit = TOOL_USAGE,
+        .usage_exit = CLI_USAGE,
     },
     {
         .name = "decode",
@@ -149,7 +151,7 @@ static const struct command commands[] = {
             "FILE or on standard input. Without the key of the configuration only headers",
         .operand = "FILE",
         .flags = FLAG_CONFIG,
-        .usage_exit = TOOL_USAGE,
+        .usage_exit = CLI_USAGE,
     },
     {
         .name = "import",
@@ -161,7 +163,7 @@ static const struct command commands[] = {
             "Exits with 0 same behaviour, 1 differences to review, 2 no result",
         .operand = "FILE",
         .takes_several = true,
-        .usage_exit = TOOL_USAGE,
+        .usage_exit = CLI_USAGE,
     },
     {
         .name = "migrate",
@@ -171,7 +173,7 @@ static const struct command commands[] = {
                 "run prepare on every host, then finish on every host. If the host has no\n"
                 "cluster key yet, prepare reads it from standard input",
         .operand = "STEP",
-        .usage_exit = TOOL_USAGE,
+        .usage_exit = CLI_USAGE,
     },
     {
         .name = "scripts",
@@ -180,7 +182,7 @@ static const struct command commands[] = {
         .help = "runs the checks and notify programs that have a user;\n"
                 "started by vipgossip-scripts.socket",
         .flags = FLAG_CONFIG,
-        .usage_exit = TOOL_USAGE,
+        .usage_exit = CLI_USAGE,
     },
     {
         .name = "help",
@@ -188,7 +190,7 @@ static const struct command commands[] = {
         .usage = "help [COMMAND]",
         .help = "this text, or that of one command",
         .operand = "COMMAND",
-        .usage_exit = TOOL_USAGE,
+        .usage_exit = CLI_USAGE,
     },
 };
 #define COMMAND_COUNT (sizeof(commands) / sizeof(commands[0]))
@@ -218,14 +220,14 @@ static void take_mistake(int option, const char *word, struct request *request);
 static void take_wait(const char *text, struct request *request);
 static void take_word(const char *word, struct request *request);
 static const struct command *find_command(const char *name);
-static int run_request(const struct request *request, const struct tool_streams *streams);
+static int run_request(const struct request *request, const struct cli_streams *streams);
 static int refuse_unknown(const char *name, FILE *err);
 static bool fits(const struct command *command, const struct request *request, FILE *err);
-static int flush(int code, const struct command *command, const struct tool_streams *streams);
+static int flush(int code, const struct command *command, const struct cli_streams *streams);
 static void print_overview(FILE *out);
 static void print_help(const struct command *command, FILE *out);
 
-int cli_run(int argc, char *argv[], const struct tool_streams *streams)
+int cli_run(int argc, char *argv[], const struct cli_streams *streams)
 {
     struct request request = {.wait_ms = -1};
 
@@ -347,7 +349,7 @@ static const struct command *find_command(const char *name)
     return NULL;
 }
 
-static int run_request(const struct request *request, const struct tool_streams *streams)
+static int run_request(const struct request *request, const struct cli_streams *streams)
 {
     const struct command *command = NULL;
 
@@ -358,19 +360,19 @@ static int run_request(const struct request *request, const struct tool_streams 
     }
     if (request->mistake[0] != '\0') {
         (void)fprintf(streams->err, "vipgossip: %s; see 'vipgossip --help'\n", request->mistake);
-        return command != NULL ? command->usage_exit : TOOL_USAGE;
+        return command != NULL ? command->usage_exit : CLI_USAGE;
     }
     if ((request->flags & FLAG_VERSION) != 0) {
         (void)fprintf(streams->out, "vipgossip %s\n", VG_VERSION);
-        return flush(TOOL_DONE, command, streams);
+        return flush(CLI_DONE, command, streams);
     }
     if ((request->flags & FLAG_HELP) != 0) {
         print_help(command, streams->out);
-        return flush(TOOL_DONE, command, streams);
+        return flush(CLI_DONE, command, streams);
     }
     if (command == NULL) {
         print_overview(streams->err);
-        return TOOL_USAGE;
+        return CLI_USAGE;
     }
     if (!fits(command, request, streams->err))
         return command->usage_exit;
@@ -400,7 +402,7 @@ static int refuse_unknown(const char *name, FILE *err)
         (void)fprintf(err, "%s%s", before, commands[i].name);
     }
     (void)fprintf(err, "\n");
-    return TOOL_USAGE;
+    return CLI_USAGE;
 }
 
 /* Does the command know these options and operands? If not, says so. */
@@ -428,12 +430,12 @@ static bool fits(const struct command *command, const struct request *request, F
 }
 
 /* If the output could not be written, the command has failed: returns `code`, or failure. */
-static int flush(int code, const struct command *command, const struct tool_streams *streams)
+static int flush(int code, const struct command *command, const struct cli_streams *streams)
 {
     if (fflush(streams->out) == 0 && ferror(streams->out) == 0)
         return code;
     (void)fprintf(streams->err, "vipgossip: cannot write the output: %s\n", strerror(errno));
-    return command != NULL && command->usage_exit == STATUS_UNKNOWN ? STATUS_UNKNOWN : TOOL_REFUSED;
+    return command != NULL && command->usage_exit == STATUS_UNKNOWN ? STATUS_UNKNOWN : CLI_REFUSED;
 }
 
 static int help_command(const struct invocation *invocation)
@@ -442,13 +444,13 @@ static int help_command(const struct invocation *invocation)
 
     if (invocation->operand == NULL) {
         print_overview(invocation->streams.out);
-        return TOOL_DONE;
+        return CLI_DONE;
     }
     command = find_command(invocation->operand);
     if (command == NULL)
         return refuse_unknown(invocation->operand, invocation->streams.err);
     print_help(command, invocation->streams.out);
-    return TOOL_DONE;
+    return CLI_DONE;
 }
 
 static void print_overview(FILE *out)

@@ -2,9 +2,9 @@
 #include "complete.h"
 
 #include "ipc/control.h"
-#include "tool/client.h"
-#include "tool/facts.h"
-#include "tool/table.h"
+#include "shared/client.h"
+#include "shared/facts.h"
+#include "shared/table.h"
 
 #include <string.h>
 
@@ -143,7 +143,7 @@ int complete_print(const struct commands *commands, char *const words[], FILE *o
     struct line line = {.socket = CONTROL_SOCKET_DEFAULT};
 
     if (words[0] == NULL)
-        return TOOL_USAGE;
+        return CLI_USAGE;
     for (; words[1] != NULL; words++)
         take_word(&line, commands, words[0]);
     take_last_word(&line, words[0]);
@@ -156,5 +156,5 @@ int complete_print(const struct commands *commands, char *const words[], FILE *o
         offer_commands(&line, commands, out);
     else if (line.command != NULL && line.command->operand != NULL)
         (void)fprintf(out, COMPLETE_FILES "\n");
-    return TOOL_DONE;
+    return CLI_DONE;
 }

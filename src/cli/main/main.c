@@ -3,7 +3,7 @@
 
 int main(int argc, char *argv[])
 {
-    const struct tool_streams streams = {.in = stdin, .out = stdout, .err = stderr};
+    const struct cli_streams streams = {.in = stdin, .out = stdout, .err = stderr};
 
     return cli_run(argc, argv, &streams);
 }

@@ -2,8 +2,8 @@
 #include "table.h"
 
 #include "conf/conf.h"
+#include "events/since.h"
 #include "ipc/control.h"
-#include "tool/since.h"
 
 #include <string.h>
 

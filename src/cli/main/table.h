@@ -6,7 +6,7 @@
 #ifndef CLI_TABLE_H
 #define CLI_TABLE_H
 
-#include "tool/tool.h"
+#include "shared/invocation.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -28,7 +28,7 @@ struct commands {
     size_t count;
 };
 
-/* Flags that every command knows; the others are in tool/tool.h. */
+/* Flags that every command knows; the others are in shared/invocation.h. */
 #define FLAG_SOCKET    (1U << 29)
 #define FLAG_HELP      (1U << 30)
 #define FLAG_VERSION   (1U << 31)
@@ -52,5 +52,8 @@ const struct option_row *options_find(const char *word);
 int options_summary(const char *help);
 /* Prints a line for each option that is in `flags`. */
 void options_print(unsigned flags, FILE *out);
+
+/* Replaces this process by vipgossip-serve; returns an exit code only if that fails. */
+int serve_command(const struct invocation *invocation);
 
 #endif

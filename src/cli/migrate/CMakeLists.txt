@@ -1,2 +1,3 @@
 # SPDX-License-Identifier: MIT
-vg_library(migrate SOURCES migrate.c standing.c LINK vg_conf vg_ipc vg_script vg_tool PkgConfig::SODIUM)
+vg_library(migrate SOURCES migrate.c standing.c
+  LINK vg_conf vg_ipc vg_script vg_shared PkgConfig::SODIUM)

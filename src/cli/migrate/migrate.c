@@ -14,8 +14,8 @@
 #include "conf/key.h"
 #include "ipc/control.h"
 #include "script/script.h"
-#include "tool/client.h"
-#include "tool/facts.h"
+#include "shared/client.h"
+#include "shared/facts.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -291,7 +291,7 @@ static int run_step(const struct invocation *invocation, bool (*step)(struct mig
     bool is_done = false;
 
     if (self == NULL)
-        return TOOL_REFUSED;
+        return CLI_REFUSED;
     self->in = invocation->streams.in;
     self->out = invocation->streams.out;
     self->err = invocation->streams.err;
@@ -305,7 +305,7 @@ static int run_step(const struct invocation *invocation, bool (*step)(struct mig
                       error.text);
     json_decref(self->facts);
     free(self);
-    return is_done ? TOOL_DONE : TOOL_REFUSED;
+    return is_done ? CLI_DONE : CLI_REFUSED;
 }
 
 int migrate_command(const struct invocation *invocation)
@@ -321,5 +321,5 @@ int migrate_command(const struct invocation *invocation)
     }
     (void)fprintf(invocation->streams.err,
                   "vipgossip: usage: vipgossip migrate prepare|finish|back\n");
-    return TOOL_USAGE;
+    return CLI_USAGE;
 }

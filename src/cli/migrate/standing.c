@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "standing.h"
 
-#include "tool/facts.h"
+#include "shared/facts.h"
 
 #include <string.h>
 

@@ -2,10 +2,10 @@
 #include "heard.h"
 
 #include "ipc/control.h"
-#include "tool/client.h"
-#include "tool/duration.h"
-#include "tool/facts.h"
-#include "tool/peer.h"
+#include "shared/client.h"
+#include "shared/duration.h"
+#include "shared/facts.h"
+#include "status/peer.h"
 
 #include <inttypes.h>
 #include <stdbool.h>

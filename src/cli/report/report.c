@@ -7,10 +7,11 @@
 #include "conf/conf.h"
 #include "configuration.h"
 #include "doctor/command.h"
+#include "events/command.h"
 #include "heard.h"
 #include "report/command.h"
 #include "secrets.h"
-#include "tool/command.h"
+#include "status/command.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -156,19 +157,19 @@ static int write_file(const char *path, const char *text, FILE *err)
                       "vipgossip: cannot write %s: %s; name a new file in a directory that "
                       "you may write to\n",
                       path, strerror(errno));
-        return TOOL_REFUSED;
+        return CLI_REFUSED;
     }
-    return TOOL_DONE;
+    return CLI_DONE;
 }
 
 int report_command(const struct invocation *invocation)
 {
     char *text = make(invocation);
-    int code = TOOL_DONE;
+    int code = CLI_DONE;
 
     if (text == NULL) {
         (void)fprintf(invocation->streams.err, "vipgossip: out of memory\n");
-        return TOOL_REFUSED;
+        return CLI_REFUSED;
     }
     if (invocation->operand != NULL)
         code = write_file(invocation->operand, text, invocation->streams.err);

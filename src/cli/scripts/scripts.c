@@ -144,7 +144,7 @@ static int accept_all(struct server *server)
         (void)close(client);
     }
     (void)fprintf(server->log, "vipgossip: cannot accept a request: %s\n", strerror(errno));
-    return TOOL_REFUSED;
+    return CLI_REFUSED;
 }
 
 int scripts_command(const struct invocation *invocation)
@@ -156,11 +156,11 @@ int scripts_command(const struct invocation *invocation)
         is_listening == 0) {
         (void)fprintf(invocation->streams.err,
                       "vipgossip: systemd starts this command; run '" SCRIPT_ENABLE "'\n");
-        return TOOL_USAGE;
+        return CLI_USAGE;
     }
     struct server *server = calloc(1, sizeof(*server));
     if (server == NULL)
-        return TOOL_REFUSED;
+        return CLI_REFUSED;
     server->path = invocation->config != NULL ? invocation->config : CONF_FILE_DEFAULT;
     server->log = invocation->streams.err;
     (void)load(server); /* after a failure the list is empty, and each request tries again */

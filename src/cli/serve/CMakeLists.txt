@@ -11,7 +11,7 @@ add_custom_command(OUTPUT ${PAGE_BYTES}
 
 vg_library(serve
   SOURCES answer.c ask.c board.c confine.c listen.c page.c request.c server.c stream.c ${PAGE_BYTES}
-  LINK vg_conf vg_ipc vg_launch vg_log vg_sandbox vg_tool PkgConfig::UV PkgConfig::MICROHTTPD
+  LINK vg_conf vg_ipc vg_launch vg_log vg_sandbox vg_status PkgConfig::UV PkgConfig::MICROHTTPD
        PkgConfig::JANSSON PkgConfig::SODIUM PkgConfig::SECCOMP)
 
 # `vipgossip serve` becomes this program. It alone links libmicrohttpd.

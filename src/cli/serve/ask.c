@@ -2,7 +2,7 @@
 #include "ask.h"
 
 #include "ipc/control.h"
-#include "tool/client.h"
+#include "shared/client.h"
 
 #include <errno.h>
 #include <stdlib.h>

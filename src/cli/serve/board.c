@@ -2,8 +2,8 @@
 #include "board.h"
 
 #include "ipc/control.h"
-#include "tool/facts.h"
-#include "tool/problems.h"
+#include "shared/facts.h"
+#include "status/problems.h"
 
 #include <stdio.h>
 #include <stdlib.h>

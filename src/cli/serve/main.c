@@ -8,7 +8,7 @@
 #include "sandbox/sandbox.h"
 #include "serve/listen.h"
 #include "serve/server.h"
-#include "tool/tool.h"
+#include "shared/invocation.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -49,21 +49,21 @@ static int run(uv_loop_t *loop, int fd, const char *socket)
     int error;
 
     if (watch_signals(loop, &signals) != 0)
-        return TOOL_REFUSED;
+        return CLI_REFUSED;
     server = server_open(loop, fd, socket);
     if (server == NULL)
-        return TOOL_REFUSED;
+        return CLI_REFUSED;
     error = confine_server();
     if (error < 0) {
         log_error("cannot filter the system calls: %s", strerror(-error));
-        return TOOL_REFUSED;
+        return CLI_REFUSED;
     }
     (void)uv_run(loop, UV_RUN_DEFAULT);
     server_close(server);
     uv_close((uv_handle_t *)&signals, NULL);
     (void)uv_run(loop, UV_RUN_DEFAULT);
     server_free(server);
-    return TOOL_DONE;
+    return CLI_DONE;
 }
 
 static int serve(int fd, const char *socket)
@@ -76,7 +76,7 @@ static int serve(int fd, const char *socket)
         error = uv_loop_init(&loop);
     if (error != 0) {
         log_error("cannot start: %s", strerror(-error));
-        return TOOL_REFUSED;
+        return CLI_REFUSED;
     }
     code = run(&loop, fd, socket);
     (void)uv_loop_close(&loop);
@@ -93,27 +93,27 @@ int main(int argc, char *argv[])
     log_open("vipgossip serve", LOG_LEVEL_INFO);
     if (argc != 3) {
         log_error("this program is started by 'vipgossip serve'; type that");
-        return TOOL_USAGE;
+        return CLI_USAGE;
     }
     if (!listen_parse(argv[1], &endpoint)) {
         log_error("--listen '%.80s' is no address with a port, such as 127.0.0.1:9712 or "
                   "[::1]:9712",
                   argv[1]);
-        return TOOL_USAGE;
+        return CLI_USAGE;
     }
     if (strlen(argv[2]) >= sizeof(((struct sockaddr_un *)0)->sun_path)) {
         log_error("--socket '%.120s' is too long for the path of a socket", argv[2]);
-        return TOOL_USAGE;
+        return CLI_USAGE;
     }
     fd = listen_open(&endpoint);
     if (fd < 0) {
         log_error("cannot listen at %s: %s", argv[1], strerror(-fd));
-        return TOOL_REFUSED;
+        return CLI_REFUSED;
     }
     error = confine_user(argv[2]);
     if (error < 0) {
         log_error("cannot give up the rights of this process: %s", strerror(-error));
-        return TOOL_REFUSED;
+        return CLI_REFUSED;
     }
     listen_describe(fd, where);
     log_info("%s shows the cluster; /metrics, /status and /events are for programs", where);

@@ -5,7 +5,7 @@
 #ifndef DECODE_COMMAND_H
 #define DECODE_COMMAND_H
 
-#include "tool/tool.h"
+#include "shared/invocation.h"
 
 /* Returns the exit code. */
 int decode_command(const struct invocation *invocation);

@@ -5,7 +5,7 @@
 #ifndef DOCTOR_COMMAND_H
 #define DOCTOR_COMMAND_H
 
-#include "tool/tool.h"
+#include "shared/invocation.h"
 
 #include <stdbool.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
 #ifndef IMPORT_COMMAND_H
 #define IMPORT_COMMAND_H
 
-#include "tool/tool.h"
+#include "shared/invocation.h"
 
 /* Returns the exit code. */
 int import_command(const struct invocation *invocation);

@@ -6,9 +6,9 @@
 #ifndef CLI_CLI_H
 #define CLI_CLI_H
 
-#include "tool/tool.h"
+#include "shared/invocation.h"
 
 /* Runs `vipgossip` with these arguments (argv[0] included) and returns its exit code. */
-int cli_run(int argc, char *argv[], const struct tool_streams *streams);
+int cli_run(int argc, char *argv[], const struct cli_streams *streams);
 
 #endif

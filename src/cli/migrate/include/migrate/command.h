@@ -3,7 +3,7 @@
 #ifndef MIGRATE_COMMAND_H
 #define MIGRATE_COMMAND_H
 
-#include "tool/tool.h"
+#include "shared/invocation.h"
 
 /* Returns the exit code. */
 int migrate_command(const struct invocation *invocation);

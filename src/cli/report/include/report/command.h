@@ -5,7 +5,7 @@
 #ifndef REPORT_COMMAND_H
 #define REPORT_COMMAND_H
 
-#include "tool/tool.h"
+#include "shared/invocation.h"
 
 /* Returns the exit code. */
 int report_command(const struct invocation *invocation);

@@ -3,7 +3,7 @@
 #ifndef SCRIPTS_COMMAND_H
 #define SCRIPTS_COMMAND_H
 
-#include "tool/tool.h"
+#include "shared/invocation.h"
 
 /* Serves the listening socket on standard input. Returns an exit code, and only after an error. */
 int scripts_command(const struct invocation *invocation);

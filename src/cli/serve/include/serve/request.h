@@ -6,7 +6,7 @@
 #ifndef SERVE_REQUEST_H
 #define SERVE_REQUEST_H
 
-#include "tool/metrics.h"
+#include "status/metrics.h"
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: MIT
+/*
+ * `vipgossip drain` and `vipgossip undrain`: this node gives its VIPs away, and takes none while
+ * another candidate lives. That outlives a restart.
+ */
+#include "admin/command.h"
+#include "ipc/control.h"
+#include "shared/duration.h"
+#include "shared/facts.h"
+#include "shared/query.h"
+
+#include <inttypes.h>
+#include <stdbool.h>
+#include <string.h>
+#include <unistd.h>
+
+/* The keeper writes one small file: longer than that is a disk that hangs. */
+#define KEPT_WAIT_MS 5000
+#define SLOW_POLL_MS 500 /* for connections to end */
+
+struct order {
+    const struct invocation *invocation;
+    bool drained;
+    int64_t begin_ms;
+};
+
+static int send_order(const struct order *order)
+{
+    const char *word = order->drained ? CONTROL_DRAIN : CONTROL_UNDRAIN;
+    const char *vip = order->invocation->vip;
+    char request[CONTROL_REQUEST_MAX];
+    json_t *answer = NULL;
+    int length = snprintf(request, sizeof(request), "%s%s%s", word, vip != NULL ? " " : "",
+                          vip != NULL ? vip : "");
+
+    if (length >= (int)sizeof(request) - 1 || strchr(request, '\n') != NULL) {
+        (void)fprintf(order->invocation->streams.err,
+                      "vipgossip: '%s' is no name of a VIP: 'vipgossip status' lists them\n", vip);
+        return CLI_REFUSED;
+    }
+    length = query_daemon(order->invocation, request, &answer);
+    json_decref(answer);
+    return length;
+}
+
+/* Is the order about that VIP? */
+static bool concerns(const struct order *order, const json_t *vip)
+{
+    const char *name = order->invocation->vip;
+
+    return name == NULL || facts_is(vip, "name", name);
+}
+
+/* Is that VIP served by another node? */
+static bool is_elsewhere(const json_t *facts, const json_t *vip)
+{
+    const char *holder = facts_text(vip, "holder");
+
+    return holder != NULL && !facts_is(facts, "node", holder) &&
+           facts_is(vip, "state", "standby") && !facts_is_true(vip, "in_kernel");
+}
+
+/* Connections of that VIP that this node still serves. */
+static int64_t kept_connections(const json_t *vip)
+{
+    const int64_t count = facts_number(json_object_get(vip, "kept_connections"), "here");
+
+    return count > 0 ? count : 0;
+}
+
+/* Until the daemon has counted them, its 0 says nothing. */
+static bool is_counting(const json_t *vip)
+{
+    return facts_is_true(json_object_get(vip, "kept_connections"), "counting");
+}
+
+/* Is nothing of that VIP left on this node? */
+static bool is_gone(const json_t *facts, const json_t *vip)
+{
+    return is_elsewhere(facts, vip) && !is_counting(vip) && kept_connections(vip) == 0;
+}
+
+/* Of all VIPs that the order is about. */
+static int64_t all_kept(const struct order *order, const json_t *facts)
+{
+    const json_t *vip;
+    int64_t ret = 0;
+    size_t i;
+
+    json_array_foreach(json_object_get(facts, "vips"), i, vip)
+    {
+        ret += concerns(order, vip) ? kept_connections(vip) : 0;
+    }
+    return ret;
+}
+
+static bool every_vip(const struct order *order, const json_t *facts,
+                      bool (*is_so)(const json_t *facts, const json_t *vip))
+{
+    const json_t *vip;
+    size_t i;
+
+    json_array_foreach(json_object_get(facts, "vips"), i, vip)
+    {
+        if (concerns(order, vip) && !is_so(facts, vip))
+            return false;
+    }
+    return true;
+}
+
+/* "ingress: held by swarm-2", and why not if it is not. */
+static void print_vip(const json_t *facts, const json_t *vip, FILE *out)
+{
+    const char *name = facts_text_or(vip, "name", "?");
+    const char *holder = facts_text(vip, "holder");
+    const char *next = facts_text(vip, "next");
+
+    if (is_elsewhere(facts, vip) && kept_connections(vip) > 0)
+        (void)fprintf(
+            out, "%s: held by %s; %" PRId64 " of its connections still here, for at most %s\n",
+            name, holder, kept_connections(vip),
+            duration_from_ms(facts_number(json_object_get(vip, "kept_connections"), "ends_ms"))
+                .text);
+    else if (is_elsewhere(facts, vip) && is_counting(vip))
+        (void)fprintf(out, "%s: held by %s; its connections here are not counted yet\n", name,
+                      holder);
+    else if (is_elsewhere(facts, vip))
+        (void)fprintf(out, "%s: held by %s\n", name, holder);
+    else if (holder == NULL)
+        (void)fprintf(out, "%s: held by nobody at the moment; see 'vipgossip status'\n", name);
+    else if (next != NULL)
+        (void)fprintf(out, "%s: still here, it goes to %s\n", name, next);
+    else
+        (void)fprintf(out,
+                      "%s: stays here, no other candidate lives; it goes when one does. See "
+                      "'vipgossip status'\n",
+                      name);
+}
+
+static void print_state(const struct order *order, const json_t *facts)
+{
+    FILE *out = order->invocation->streams.out;
+    const char *vip = order->invocation->vip;
+    const json_t *item;
+    size_t i;
+
+    (void)fprintf(out, "%s is %s%s%s\n", facts_text_or(facts, "node", "this node"),
+                  order->drained ? "drained" : "not drained any more", vip != NULL ? " for " : "",
+                  vip != NULL ? vip : "");
+    if (!order->drained)
+        return;
+    json_array_foreach(json_object_get(facts, "vips"), i, item)
+    {
+        if (concerns(order, item))
+            print_vip(facts, item, out);
+    }
+}
+
+/* For scripts: one object with what print_state() says. */
+static void print_json(const struct order *order, const json_t *facts)
+{
+    json_t *vips = json_array();
+    const json_t *vip;
+    size_t i;
+
+    json_array_foreach(json_object_get(facts, "vips"), i, vip)
+    {
+        if (concerns(order, vip))
+            (void)json_array_append_new(
+                vips, json_pack("{s:O, s:O, s:I, s:b}", "name", json_object_get(vip, "name"),
+                                "holder", json_object_get(vip, "holder"), "connections_left",
+                                (json_int_t)kept_connections(vip), "counting", is_counting(vip)));
+    }
+    json_t *answer = json_pack("{s:O, s:b, s:o}", "node", json_object_get(facts, "node"), "drained",
+                               order->drained, "vips", vips);
+    (void)json_dumpf(answer, order->invocation->streams.out, JSON_PRESERVE_ORDER | JSON_INDENT(2));
+    (void)fputc('\n', order->invocation->streams.out);
+    json_decref(answer);
+}
+
+/* Is there nothing left to wait for? */
+static bool is_over(const struct order *order, const json_t *facts)
+{
+    const json_t *kept = json_object_get(json_object_get(facts, "drain"), "kept");
+    const int64_t waited_ms = query_now_ms() - order->begin_ms;
+    const int64_t wait_ms = order->invocation->wait_ms;
+
+    if (json_is_null(kept) && waited_ms < KEPT_WAIT_MS)
+        return false;
+    return wait_ms < 0 || waited_ms >= wait_ms || every_vip(order, facts, is_gone);
+}
+
+static int conclude(const struct order *order, const json_t *facts)
+{
+    const json_t *drain = json_object_get(facts, "drain");
+    FILE *err = order->invocation->streams.err;
+    int code = CLI_DONE;
+
+    if ((order->invocation->flags & FLAG_JSON) != 0)
+        print_json(order, facts);
+    else
+        print_state(order, facts);
+    if (!facts_is_true(drain, "kept")) {
+        (void)fprintf(
+            err,
+            "vipgossip: this holds until the daemon is started again, since it cannot be "
+            "kept (%s): state_dir has to be a directory that vipgossipd can write to, on a "
+            "disk that answers\n",
+            facts_text_or(drain, "error", "no answer from the disk"));
+        code = CLI_REFUSED;
+    }
+    if (order->invocation->wait_ms >= 0 && !every_vip(order, facts, is_elsewhere)) {
+        (void)fprintf(err, "vipgossip: not every VIP is served elsewhere after %" PRId64 " ms\n",
+                      order->invocation->wait_ms);
+        code = CLI_REFUSED;
+    }
+    return code;
+}
+
+/* On a terminal one line tells, each second, what is still waited for. */
+static void print_progress(const struct order *order, const json_t *facts)
+{
+    FILE *out = order->invocation->streams.out;
+    const int64_t count = all_kept(order, facts);
+
+    if (count == 0 || (order->invocation->flags & FLAG_JSON) != 0 || isatty(fileno(out)) != 1)
+        return;
+    (void)fprintf(
+        out, "\r\033[K%" PRId64 " connection%s left, waiting for %s more", count,
+        count == 1 ? "" : "s",
+        duration_from_ms(order->begin_ms + order->invocation->wait_ms - query_now_ms()).text);
+    (void)fflush(out);
+}
+
+static void end_progress(const struct order *order)
+{
+    FILE *out = order->invocation->streams.out;
+
+    if ((order->invocation->flags & FLAG_JSON) == 0 && isatty(fileno(out)) == 1)
+        (void)fputs("\r\033[K", out);
+}
+
+static int run(const struct order *order)
+{
+    json_t *facts = NULL;
+    int code = send_order(order);
+
+    while (code == CLI_DONE) {
+        code = query_daemon(order->invocation, CONTROL_STATUS, &facts);
+        if (code == CLI_DONE && is_over(order, facts)) {
+            end_progress(order);
+            code = conclude(order, facts);
+            json_decref(facts);
+            break;
+        }
+        print_progress(order, facts);
+        query_pause_ms(all_kept(order, facts) > 0 ? SLOW_POLL_MS : QUERY_POLL_MS);
+        json_decref(facts);
+        facts = NULL;
+    }
+    return code;
+}
+
+int drain_command(const struct invocation *invocation)
+{
+    return run(
+        &(struct order){.invocation = invocation, .drained = true, .begin_ms = query_now_ms()});
+}
+
+int undrain_command(const struct invocation *invocation)
+{
+    return run(
+        &(struct order){.invocation = invocation, .drained = false, .begin_ms = query_now_ms()});
+}

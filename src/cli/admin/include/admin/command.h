@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: MIT
+/*
+ * command: the subcommands that change this node or make its keys.
+ * Each returns its exit code.
+ */
+#ifndef ADMIN_COMMAND_H
+#define ADMIN_COMMAND_H
+
+#include "shared/invocation.h"
+
+int drain_command(const struct invocation *invocation);
+int undrain_command(const struct invocation *invocation);
+int reload_command(const struct invocation *invocation);
+int keygen_command(const struct invocation *invocation);
+int pubkey_command(const struct invocation *invocation);
+
+#endif

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: MIT
+#include "events/since.h"
+
+#include "common/span.h"
+
+#include <ctype.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+/* Leading zeros are allowed here, as in the times and dates: "05m". */
+static int64_t parse_span_ms(const char *text)
+{
+    while (text[0] == '0' && isdigit((unsigned char)text[1]))
+        text++;
+    const int64_t ms = span_parse_ms(text);
+
+    return ms != SPAN_TOO_LONG ? ms : -1;
+}
+
+/* The rest of a time behind its seconds: ".123", and then nothing, "Z" or "+01:00". False: it is
+ * something else. `ret_zone_s` is how far the zone is ahead of UTC, and stays if there is none. */
+static bool take_rest(const char *rest, int64_t *ret_ms, long *ret_zone_s, bool *ret_has_zone)
+{
+    struct tm zone = {.tm_sec = 0};
+    const char *end;
+
+    if (*rest == '.') {
+        *ret_ms = (int64_t)(strtod(rest, NULL) * 1000 + 0.5);
+        rest += 1 + strspn(rest + 1, "0123456789");
+    }
+    *ret_has_zone = *rest != '\0';
+    if (*rest == '\0' || strcmp(rest, "Z") == 0)
+        return true;
+    end = *rest == '+' || *rest == '-' ? strptime(rest + 1, "%H:%M", &zone) : NULL;
+    *ret_zone_s = (zone.tm_hour * 60L + zone.tm_min) * 60L * (*rest == '-' ? -1 : 1);
+    return end != NULL && *end == '\0';
+}
+
+static int64_t parse_date_ms(const char *text)
+{
+    static const char *const forms[] = {"%Y-%m-%dT%H:%M:%S", "%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M",
+                                        "%Y-%m-%d %H:%M", "%Y-%m-%d"};
+
+    for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
+        struct tm date = {.tm_isdst = -1};
+        const char *rest = strptime(text, forms[i], &date);
+        int64_t fraction_ms = 0;
+        long zone_s = 0;
+        bool has_zone = false;
+
+        if (rest != NULL && take_rest(rest, &fraction_ms, &zone_s, &has_zone))
+            return ((has_zone ? timegm(&date) : mktime(&date)) - zone_s) * INT64_C(1000) +
+                   fraction_ms;
+    }
+    return -1;
+}
+
+/* The last time that the clock showed it. */
+static int64_t parse_clock_ms(const char *text, int64_t now_ms)
+{
+    const time_t now = (time_t)(now_ms / 1000);
+    struct tm date;
+    struct tm today;
+    const char *rest;
+
+    if (localtime_r(&now, &date) == NULL)
+        return -1;
+    date.tm_sec = 0;
+    date.tm_isdst = -1;
+    rest = strptime(text, "%H:%M", &date);
+    if (rest != NULL && *rest == ':')
+        rest = strptime(rest, ":%S", &date);
+    if (rest == NULL || *rest != '\0')
+        return -1;
+    today = date;
+    if (mktime(&today) > now)
+        date.tm_mday--;
+    return (int64_t)mktime(&date) * 1000;
+}
+
+int64_t since_parse_ms(const char *text, int64_t now_ms)
+{
+    const int64_t span_ms = parse_span_ms(text);
+    const int64_t clock_ms = parse_clock_ms(text, now_ms);
+
+    if (span_ms >= 0)
+        return span_ms < now_ms ? now_ms - span_ms : 0;
+    return clock_ms >= 0 ? clock_ms : parse_date_ms(text);
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: MIT
+#include "events/stored.h"
+
+#include "ipc/archive.h"
+#include "shared/convert.h"
+
+#include <fcntl.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#define PATH_BYTES_MAX 4200
+
+/* archive_read() has seen that it is a flat map: unpacking allocates no more than that takes. */
+static bool hand_over(const struct archive_slot *slot, const struct stored_reader *reader)
+{
+    msgpack_unpacked unpacked;
+    json_t *event = NULL;
+    size_t offset = 0;
+
+    msgpack_unpacked_init(&unpacked);
+    if (msgpack_unpack_next(&unpacked, slot->event, slot->length, &offset) ==
+        MSGPACK_UNPACK_SUCCESS)
+        event = convert_value(&unpacked.data);
+    msgpack_unpacked_destroy(&unpacked);
+    if (event == NULL)
+        return false;
+    reader->take(reader->arg, event);
+    json_decref(event);
+    return true;
+}
+
+size_t stored_events(const char *state_dir, const struct stored_reader *reader)
+{
+    char path[PATH_BYTES_MAX];
+    struct archive_slot slot;
+    size_t count = 0;
+    uint64_t newest;
+    int file;
+
+    (void)snprintf(path, sizeof(path), "%s/" ARCHIVE_FILE, state_dir);
+    file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (file < 0)
+        return 0;
+    newest = archive_newest(file);
+    for (uint64_t n = archive_oldest(newest); n <= newest; n++)
+        if (archive_read(file, n, &slot) && hand_over(&slot, reader))
+            count++;
+    (void)close(file);
+    return count;
+}

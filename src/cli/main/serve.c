@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: MIT
+/*
+ * `vipgossip serve`: becomes the program that speaks HTTP (src/cli/serve).
+ */
+#include "launch/launch.h"
+#include "table.h"
+
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#define SERVE_PROGRAM "vipgossip-serve"
+#define SERVE_LISTEN  "127.0.0.1:9712"
+
+int serve_command(const struct invocation *invocation)
+{
+    const char *listen = invocation->listen != NULL ? invocation->listen : SERVE_LISTEN;
+    char path[4096];
+
+    launch_find(SERVE_PROGRAM, path, sizeof(path));
+    (void)execl(path, SERVE_PROGRAM, listen, invocation->socket, (char *)NULL);
+    (void)fprintf(invocation->streams.err,
+                  "vipgossip: cannot start %s: %s; it is part of the installation of vipgossip\n",
+                  path, strerror(errno));
+    return CLI_REFUSED;
+}

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: MIT
+/*
+ * invocation: what every subcommand of `vipgossip` gets, and what it gives back.
+ */
+#ifndef SHARED_INVOCATION_H
+#define SHARED_INVOCATION_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+
+/* Exit codes of every command but `status`, whose codes are those of monitoring plugins. */
+enum cli_exit {
+    CLI_DONE = 0,
+    CLI_REFUSED = 1, /* refused, failed */
+    CLI_USAGE = 2,
+    CLI_NO_DAEMON = 3, /* no daemon answers, or no access to its socket */
+};
+
+/* Standard input, output and error; tests hand in their own. They stay the caller's. */
+struct cli_streams {
+    FILE *in;
+    FILE *out;
+    FILE *err;
+};
+
+enum command_flag {
+    FLAG_JSON = 1U << 0,
+    FLAG_WATCH = 1U << 1,
+    FLAG_FOLLOW = 1U << 2,
+    FLAG_VIP = 1U << 3,
+    FLAG_WAIT = 1U << 4,
+    FLAG_CONFIG = 1U << 5,
+    FLAG_FORMAT = 1U << 6,
+    FLAG_LISTEN = 1U << 7,
+    FLAG_SINCE = 1U << 8,
+    FLAG_PERFDATA = 1U << 9,
+};
+
+#define OPERANDS_MAX 64
+
+struct invocation {
+    const char *socket; /* path of the control socket */
+    bool socket_is_given;
+    const char *operand; /* the first one; NULL: none was given */
+    const char *const *operands;
+    size_t operand_count;
+    unsigned flags;     /* of enum command_flag */
+    const char *vip;    /* NULL: all */
+    int64_t wait_ms;    /* -1: not at all */
+    const char *config; /* NULL: where the daemon looks */
+    const char *format; /* of metrics; NULL: openmetrics */
+    const char *listen; /* of serve; NULL: where it listens by itself */
+    const char *since;  /* NULL: all */
+    struct cli_streams streams;
+};
+
+#endif

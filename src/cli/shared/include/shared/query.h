@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: MIT
+/*
+ * query: for commands that have the daemon do something and wait for the result.
+ */
+#ifndef SHARED_QUERY_H
+#define SHARED_QUERY_H
+
+#include "shared/invocation.h"
+
+#include <jansson.h>
+
+/* Sends a request and reads its one answer. CLI_DONE with a new reference, or an exit code after
+ * saying why. */
+int query_daemon(const struct invocation *invocation, const char *request, json_t **ret);
+
+/* Between two looks at whether it is done. */
+#define QUERY_POLL_MS 20
+
+/* CLOCK_BOOTTIME. */
+int64_t query_now_ms(void);
+void query_pause_ms(long ms);
+
+#endif

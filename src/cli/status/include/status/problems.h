@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: MIT
+/*
+ * problems: what the facts mean. The one place with the rules for OK, WARNING and CRITICAL, and
+ * with the sentences that say what is wrong and what to do. A pure function of the facts.
+ */
+#ifndef STATUS_PROBLEMS_H
+#define STATUS_PROBLEMS_H
+
+#include <jansson.h>
+#include <stdbool.h>
+
+/* The numbers are the exit codes of monitoring plugins. */
+enum status {
+    STATUS_OK,
+    STATUS_WARNING,
+    STATUS_CRITICAL,
+    STATUS_UNKNOWN, /* no daemon answered */
+    STATUS_COUNT,
+};
+
+/* "ok", "warning", "critical", "unknown". */
+const char *problems_status_name(enum status status);
+
+struct problems {
+    enum status status;
+    json_t *critical; /* arrays of sentences, owned */
+    json_t *warnings;
+};
+
+/* Looks for problems in `facts` (docs/STATUS.md). A fact that is missing or null is no problem.
+ * `ret` is to be given to problems_deinit(). */
+void problems_find(const json_t *facts, struct problems *ret);
+
+/* Adds `status` and `problems` (the worst first) to `facts`. */
+void problems_write(const struct problems *problems, json_t *facts);
+
+void problems_deinit(struct problems *problems);
+
+/* Does this entry of `checks` only say that the role is not on this node? That is no problem. */
+bool problems_is_idle_role(const json_t *check);
+
+#endif

@@ -1,0 +1,423 @@
+// SPDX-License-Identifier: MIT
+/*
+ * `vipgossip metrics`: what `status` knows as text for a collector. Each family is a line of a
+ * table: its fact, and the unit of that fact; a fact that is not known has no sample. Names and
+ * units follow the rules of OpenMetrics: base units, and `_total` for counters. The samples are the
+ * same in both formats; what differs is how a family is announced.
+ */
+#include "status/metrics.h"
+#include "ipc/control.h"
+#include "shared/facts.h"
+#include "shared/query.h"
+#include "status/command.h"
+#include "status/problems.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <string.h>
+
+enum unit {
+    UNIT_PLAIN,
+    UNIT_MS,      /* to seconds */
+    UNIT_US,      /* to seconds */
+    UNIT_PERCENT, /* to a ratio */
+    UNIT_DIFFERS, /* "differs" to 1, "same" to 0 */
+};
+
+/* A number, a truth or the length of a list in the facts. */
+struct family {
+    const char *name; /* without vipgossip_, and _total of a counter */
+    const char *help;
+    const char *part; /* map in which `key` stands; NULL: in the thing itself */
+    const char *key;
+    enum unit unit;
+    bool is_counter;
+};
+
+static const struct family whole_families[] = {
+    {"uptime_seconds", "Since this daemon started.", NULL, "uptime_ms", UNIT_MS, false},
+    {"starting", "1: it says hello and claims nothing yet.", NULL, "starting", UNIT_PLAIN, false},
+    {"mute", "1: the last heartbeat could be sent to nobody.", NULL, "mute", UNIT_PLAIN, false},
+};
+
+static const struct family vip_families[] = {
+    {"vip_holder_age_seconds", "How long its holder, or that there is none, has lasted.", NULL,
+     "since_ms", UNIT_MS, false},
+    {"vip_holders", "Live nodes that say that they hold it; more than one is a conflict.", NULL,
+     "holders", UNIT_PLAIN, false},
+    {"vip_faults", "Live nodes that are in fault on it.", NULL, "faults", UNIT_PLAIN, false},
+    {"vip_in_kernel", "1: the kernel of this node has confirmed its addresses.", NULL, "in_kernel",
+     UNIT_PLAIN, false},
+    {"vip_verified", "Standbys that asked on the wire and were answered by its holder.", NULL,
+     "verified_by", UNIT_PLAIN, false},
+    {"vip_unverified", "Standbys that asked on the wire and were not.", NULL, "unverified_by",
+     UNIT_PLAIN, false},
+    {"vip_votes_needed", "Votes that a holder needs.", "votes", "needed", UNIT_PLAIN, false},
+    {"vip_votes_granted", "Votes that this node has, while it claims or holds.", "votes", "granted",
+     UNIT_PLAIN, false},
+    {"vip_lease_seconds", "Until this node's keeper removes the addresses; 0 in mode available.",
+     "votes", "lease_ms", UNIT_MS, false},
+    {"vip_sees_majority", "Mode quorum: 1 if this node and a majority hear each other.", NULL,
+     "sees_majority", UNIT_PLAIN, false},
+    {"vip_tier", "Of its holder: 0 healthy, 1 unhealthy, 2 drained.", NULL, "tier", UNIT_PLAIN,
+     false},
+    {"vip_kept_connections", "That this node serves since it gave the VIP away.",
+     "kept_connections", "here", UNIT_PLAIN, false},
+    {"vip_taken", "Nodes on whose host another program has it.", NULL, "taken_on", UNIT_PLAIN,
+     false},
+    {"vip_moves", "Times another node became its holder, in the spell of moves that lasts.", NULL,
+     "moves", UNIT_PLAIN, false},
+    {"vip_foreign_removals", "Times another program removed an address, and it was put back.", NULL,
+     "foreign_removals", UNIT_PLAIN, true},
+};
+
+static const struct family node_families[] = {
+    {"node_last_heard_seconds", "Age of its newest record.", NULL, "last_heard_ms", UNIT_MS, false},
+    {"node_rtt_seconds", "Smoothed round trip to it.", NULL, "rtt_us", UNIT_US, false},
+    {"node_loss_ratio", "Of datagrams from it.", NULL, "loss_percent", UNIT_PERCENT, false},
+    {"node_hears_me", "1: it hears this node directly, by its record.", NULL, "hears_me",
+     UNIT_PLAIN, false},
+    {"node_healthy", "1: its checks pass, as it says.", NULL, "healthy", UNIT_PLAIN, false},
+    {"node_drained", "1: it is drained for every VIP, as it says.", NULL, "drained", UNIT_PLAIN,
+     false},
+    {"node_config_differs", "1: its configuration is not that of this node.", NULL, "config",
+     UNIT_DIFFERS, false},
+    {"node_wrong_macs", "Datagrams that named it as sender and had a wrong MAC.", NULL,
+     "mac_failures", UNIT_PLAIN, true},
+};
+
+static const struct family check_families[] = {
+    {"check_ok", "1: it counts as passed.", NULL, "ok", UNIT_PLAIN, false},
+    {"check_heard_seconds", "Age of its newest result.", NULL, "heard_ms", UNIT_MS, false},
+};
+
+static const struct family counter_families[] = {
+    {"received_datagrams", "Datagrams that came, on every path.", "counters", "received",
+     UNIT_PLAIN, true},
+    {"sent_datagrams", "Datagrams that went, on every path.", "counters", "sent", UNIT_PLAIN, true},
+    {"receive_errors", "Times the kernel refused.", "counters", "receive_errors", UNIT_PLAIN, true},
+    {"send_errors", "Times the kernel refused.", "counters", "send_errors", UNIT_PLAIN, true},
+    {"takeovers", "Times this node came to hold a VIP.", "counters", "takeovers", UNIT_PLAIN, true},
+    {"handovers", "Of these, handed over by a live holder.", "counters", "handovers", UNIT_PLAIN,
+     true},
+    {"suspicions", "Of other nodes.", "counters", "suspicions", UNIT_PLAIN, true},
+    {"deaths", "Of other nodes, as this one judged.", "counters", "deaths", UNIT_PLAIN, true},
+    {"stalls", "Times a timer was later than T/2.", "counters", "stalls", UNIT_PLAIN, true},
+    {"lateness_max_seconds", "How late a timer was at worst.", "counters", "lateness_max_us",
+     UNIT_US, false},
+    {"conflicts", "Hosts outside the cluster that began to use a VIP.", "counters", "conflicts",
+     UNIT_PLAIN, true},
+};
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+static const char *const vip_states[] = {"standby", "claiming", "holding", "releasing", "fault"};
+static const char *const node_states[] = {"alive", "suspect", "dead", "left", "unknown"};
+
+enum type {
+    TYPE_GAUGE,
+    TYPE_COUNTER,
+    TYPE_INFO,     /* labels that say something; 1 */
+    TYPE_STATESET, /* one sample for each possible state */
+    TYPE_COUNT,
+};
+
+/* OpenMetrics names the family, the older format what its samples are called; that one refuses a
+ * whole text for a type that it does not know. */
+static const struct {
+    const char *name;
+    const char *name_before; /* in Prometheus' own format */
+    const char *ending;      /* of its samples */
+} types[] = {
+    [TYPE_GAUGE] = {"gauge", "gauge", ""},
+    [TYPE_COUNTER] = {"counter", "counter", "_total"},
+    [TYPE_INFO] = {"info", "gauge", "_info"},
+    [TYPE_STATESET] = {"stateset", "gauge", ""},
+};
+_Static_assert(COUNT(types) == TYPE_COUNT, "a line for each type");
+
+/* Where the text goes, and for whom it is. */
+struct text {
+    FILE *out;
+    enum metrics_format format;
+};
+
+static void print_head(const struct text *text, const char *name, enum type type, const char *help)
+{
+    const bool open = text->format == METRICS_OPENMETRICS;
+    const char *ending = open ? "" : types[type].ending;
+
+    (void)fprintf(text->out, "# TYPE vipgossip_%s%s %s\n# HELP vipgossip_%s%s %s\n", name, ending,
+                  open ? types[type].name : types[type].name_before, name, ending, help);
+}
+
+/* A name comes from a configuration: it must not be able to end the label. */
+static void print_label(FILE *out, const char *name, const char *value, const char *before)
+{
+    (void)fprintf(out, "%s%s=\"", before, name);
+    for (const char *at = value; *at != '\0'; at++) {
+        if (*at == '\n')
+            (void)fputs("\\n", out);
+        else if (*at == '"' || *at == '\\')
+            (void)fprintf(out, "\\%c", *at);
+        else
+            (void)fputc(*at, out);
+    }
+    (void)fputc('"', out);
+}
+
+/* False: it is not known. */
+static bool value_of(const json_t *fact, enum unit unit, double *ret)
+{
+    static const double parts[] = {[UNIT_PLAIN] = 1,
+                                   [UNIT_MS] = 1e3,
+                                   [UNIT_US] = 1e6,
+                                   [UNIT_PERCENT] = 100,
+                                   [UNIT_DIFFERS] = 1};
+
+    if (unit == UNIT_DIFFERS && json_is_string(fact))
+        *ret = strcmp(json_string_value(fact), "differs") == 0 ? 1 : 0;
+    else if (json_is_number(fact))
+        *ret = json_number_value(fact) / parts[unit];
+    else if (json_is_boolean(fact))
+        *ret = json_is_true(fact) ? 1 : 0;
+    else if (json_is_array(fact))
+        *ret = (double)json_array_size(fact);
+    else
+        return false;
+    return true;
+}
+
+static const json_t *fact_of(const struct family *family, const json_t *thing)
+{
+    const json_t *map = family->part != NULL ? json_object_get(thing, family->part) : thing;
+
+    return json_object_get(map, family->key);
+}
+
+/* `label` is what a thing is called in its labels; NULL: there is one such thing. */
+static void print_sample(FILE *out, const struct family *family, const char *label,
+                         const json_t *thing)
+{
+    double value;
+
+    if (!value_of(fact_of(family, thing), family->unit, &value))
+        return;
+    (void)fprintf(out, "vipgossip_%s%s", family->name, family->is_counter ? "_total" : "");
+    if (label != NULL) {
+        print_label(out, label, facts_text_or(thing, "name", "?"), "{");
+        (void)fputc('}', out);
+    }
+    (void)fprintf(out, " %.15g\n", value);
+}
+
+static void print_family_head(const struct text *text, const struct family *family)
+{
+    print_head(text, family->name, family->is_counter ? TYPE_COUNTER : TYPE_GAUGE, family->help);
+}
+
+static void print_families(const struct text *text, const struct family *families, size_t count,
+                           const json_t *facts)
+{
+    for (size_t i = 0; i < count; i++) {
+        print_family_head(text, &families[i]);
+        print_sample(text->out, &families[i], NULL, facts);
+    }
+}
+
+/* A list of the facts, and the label that names one of its items. */
+struct things {
+    const json_t *list;
+    const char *label;
+};
+
+static void print_families_of(const struct text *text, const struct family *families, size_t count,
+                              const struct things *things)
+{
+    const json_t *thing;
+    size_t at;
+
+    for (size_t i = 0; i < count; i++) {
+        print_family_head(text, &families[i]);
+        json_array_foreach(things->list, at, thing)
+        {
+            print_sample(text->out, &families[i], things->label, thing);
+        }
+    }
+}
+
+/* One sample for each possible state: 1 for the present one, 0 for the others. */
+static void print_states(const struct text *text, const struct things *things,
+                         const char *const *states, size_t count)
+{
+    char name[32];
+    const json_t *thing;
+    size_t at;
+
+    (void)snprintf(name, sizeof(name), "%s_state", things->label);
+    print_head(text, name, TYPE_STATESET, "As this node sees it.");
+    json_array_foreach(things->list, at, thing)
+    {
+        for (size_t i = 0; i < count; i++) {
+            (void)fprintf(text->out, "vipgossip_%s", name);
+            print_label(text->out, things->label, facts_text_or(thing, "name", "?"), "{");
+            (void)fprintf(text->out, ",vipgossip_%s=\"%s\"} %d\n", name, states[i],
+                          facts_is(thing, "state", states[i]) ? 1 : 0);
+        }
+    }
+}
+
+/* Who holds each VIP; one that nobody holds has no sample. */
+static void print_holders(const struct text *text, const json_t *vips)
+{
+    const json_t *vip;
+    size_t at;
+
+    print_head(text, "vip_holder", TYPE_GAUGE, "1, with the node that holds it.");
+    json_array_foreach(vips, at, vip)
+    {
+        const char *holder = facts_text(vip, "holder");
+
+        if (holder == NULL)
+            continue;
+        (void)fputs("vipgossip_vip_holder", text->out);
+        print_label(text->out, "vip", facts_text_or(vip, "name", "?"), "{");
+        print_label(text->out, "node", holder, ",");
+        (void)fputs("} 1\n", text->out);
+    }
+}
+
+/* Every node knows these numbers. Only the holder has samples, so that a sum is right. */
+static void print_passed(const struct text *text, const json_t *vips)
+{
+    const json_t *vip;
+    size_t at;
+
+    print_head(text, "vip_passed_connections", TYPE_GAUGE,
+               "That this node, its holder, passes on to that former holder.");
+    json_array_foreach(vips, at, vip)
+    {
+        json_t *elsewhere = json_object_get(json_object_get(vip, "kept_connections"), "elsewhere");
+        const char *node;
+        json_t *count;
+
+        if (!facts_is(vip, "state", "holding"))
+            continue;
+        json_object_foreach(elsewhere, node, count)
+        {
+            (void)fputs("vipgossip_vip_passed_connections", text->out);
+            print_label(text->out, "vip", facts_text_or(vip, "name", "?"), "{");
+            print_label(text->out, "node", node, ",");
+            (void)fprintf(text->out, "} %" JSON_INTEGER_FORMAT "\n", json_integer_value(count));
+        }
+    }
+}
+
+static void print_foreign_hosts(const struct text *text, const json_t *vips)
+{
+    const json_t *vip;
+    size_t at;
+
+    print_head(text, "vip_conflict", TYPE_GAUGE,
+               "Frames of a host that uses it and must not, by its MAC address; gone with it.");
+    json_array_foreach(vips, at, vip)
+    {
+        const json_t *conflict = json_object_get(vip, "conflict");
+
+        if (!json_is_object(conflict))
+            continue;
+        (void)fputs("vipgossip_vip_conflict", text->out);
+        print_label(text->out, "vip", facts_text_or(vip, "name", "?"), "{");
+        print_label(text->out, "mac", facts_text_or(conflict, "mac", "?"), ",");
+        (void)fprintf(text->out, "} %" JSON_INTEGER_FORMAT "\n",
+                      (json_int_t)facts_number(conflict, "count"));
+    }
+}
+
+static void print_drops(const struct text *text, const json_t *counters)
+{
+    json_t *drops = json_object_get(counters, "drops");
+    const char *reason;
+    json_t *count;
+
+    print_head(text, "drops", TYPE_COUNTER,
+               "Datagrams, and records inside of them, that were not used.");
+    json_object_foreach(drops, reason, count)
+    {
+        (void)fputs("vipgossip_drops_total", text->out);
+        print_label(text->out, "reason", reason, "{");
+        (void)fprintf(text->out, "} %" JSON_INTEGER_FORMAT "\n", json_integer_value(count));
+    }
+}
+
+static void print_whole(const struct text *text, const json_t *facts)
+{
+    struct problems problems;
+
+    print_head(text, "build", TYPE_INFO, "The daemon, its cluster and its node.");
+    (void)fputs("vipgossip_build_info", text->out);
+    print_label(text->out, "version", facts_text_or(facts, "version", "?"), "{");
+    print_label(text->out, "cluster", facts_text_or(facts, "cluster", "?"), ",");
+    print_label(text->out, "node", facts_text_or(facts, "node", "?"), ",");
+    (void)fputs("} 1\n", text->out);
+    problems_find(facts, &problems);
+    print_head(text, "status", TYPE_GAUGE, "As vipgossip status: 0 OK, 1 WARNING, 2 CRITICAL.");
+    (void)fprintf(text->out, "vipgossip_status %d\n", (int)problems.status);
+    problems_deinit(&problems);
+    print_families(text, whole_families, COUNT(whole_families), facts);
+}
+
+void metrics_print(const json_t *facts, enum metrics_format format, FILE *out)
+{
+    const struct text text = {out, format};
+    const struct things vips = {json_object_get(facts, "vips"), "vip"};
+    const struct things nodes = {json_object_get(facts, "nodes"), "node"};
+    const struct things checks = {json_object_get(facts, "checks"), "check"};
+
+    print_whole(&text, facts);
+    print_states(&text, &vips, vip_states, COUNT(vip_states));
+    print_holders(&text, vips.list);
+    print_families_of(&text, vip_families, COUNT(vip_families), &vips);
+    print_passed(&text, vips.list);
+    print_foreign_hosts(&text, vips.list);
+    print_states(&text, &nodes, node_states, COUNT(node_states));
+    print_families_of(&text, node_families, COUNT(node_families), &nodes);
+    print_families_of(&text, check_families, COUNT(check_families), &checks);
+    print_families(&text, counter_families, COUNT(counter_families), facts);
+    print_drops(&text, json_object_get(facts, "counters"));
+    if (format == METRICS_OPENMETRICS)
+        (void)fputs("# EOF\n", out);
+}
+
+int metrics_format_parse(const char *text)
+{
+    static const char *const names[] = {
+        [METRICS_OPENMETRICS] = "openmetrics", [METRICS_PROMETHEUS] = "prometheus"};
+
+    for (size_t i = 0; i < COUNT(names); i++) {
+        if (strcmp(text, names[i]) == 0)
+            return (int)i;
+    }
+    return -1;
+}
+
+int metrics_command(const struct invocation *invocation)
+{
+    const int format =
+        invocation->format != NULL ? metrics_format_parse(invocation->format) : METRICS_OPENMETRICS;
+    json_t *facts = NULL;
+    int code;
+
+    if (format < 0) {
+        (void)fprintf(invocation->streams.err,
+                      "vipgossip: --format '%.40s' is none: say prometheus or openmetrics\n",
+                      invocation->format);
+        return CLI_USAGE;
+    }
+    code = query_daemon(invocation, CONTROL_STATUS, &facts);
+    if (code != CLI_DONE)
+        return code;
+    metrics_print(facts, (enum metrics_format)format, invocation->streams.out);
+    json_decref(facts);
+    return CLI_DONE;
+}

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: MIT
+/*
+ * problems_taken: what keeps a VIP from staying where it is: another program of a node's host that
+ * has it too, and a holder that changes again and again.
+ */
+#include "problems_view.h"
+#include "shared/duration.h"
+#include "shared/facts.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+/* Fewer moves are a restart of the nodes one by one, each there and back. */
+#define MOVES_MANY 12
+/* So often a node has to fall silent to be the reason for that. */
+#define LAPSES_MANY 3
+/* So often a node has to have lost the VIP for that. */
+#define FALLS_MANY 3
+
+bool problems_find_taken(const struct view *view, const json_t *vip)
+{
+    const json_t *nodes = json_object_get(vip, "taken_on");
+    const char *name = facts_text_or(vip, "name", "?");
+    const char *holder = facts_text(vip, "holder");
+    const json_t *node;
+    size_t i;
+
+    json_array_foreach(nodes, i, node)
+    {
+        const char *where = json_string_value(node);
+        const bool is_here = where != NULL && strcmp(where, view->self) == 0;
+
+        if (holder != NULL)
+            problems_add(
+                view, STATUS_CRITICAL,
+                "VIP %s is on %s too, where another program or a person added it, "
+                "keepalived perhaps; so two hosts answer for it, the other one is %s: type "
+                "'vipgossip doctor' on %s, which says who it was and how to take it away",
+                name, where, holder, where);
+        else
+            problems_add(view, STATUS_CRITICAL,
+                         "VIP %s is on %s, added by keepalived on %s host or by somebody else, so "
+                         "no node claims it: to move from keepalived, type 'systemctl disable "
+                         "--now keepalived' on all other hosts first and on %s last; else type "
+                         "'vipgossip doctor' on %s, which says who added it",
+                         name, where, is_here ? "this" : "that", where, where);
+    }
+    return json_array_size(nodes) > 0 && holder == NULL;
+}
+
+const json_t *problems_find_doubled(const struct view *view)
+{
+    const json_t *node;
+    size_t i;
+
+    json_array_foreach(json_object_get(view->facts, "nodes"), i, node)
+    {
+        if (facts_is_true(node, "doubled"))
+            return node;
+    }
+    return NULL;
+}
+
+/* The MAC address of the one that the others do not believe, if a VIP was seen there. */
+static const char *other_mac(const struct view *view)
+{
+    const json_t *vip;
+    size_t i;
+
+    json_array_foreach(json_object_get(view->facts, "vips"), i, vip)
+    {
+        const char *mac = facts_text(json_object_get(vip, "conflict"), "mac");
+
+        if (mac != NULL)
+            return mac;
+    }
+    return NULL;
+}
+
+void problems_say_doubled(const struct view *view)
+{
+    const json_t *node = problems_find_doubled(view);
+    const char *name = facts_text_or(node, "name", "?");
+    const char *mac = other_mac(view);
+
+    if (node == NULL)
+        return;
+    problems_add(
+        view, STATUS_CRITICAL,
+        "two hosts run as node %s, a cloned machine perhaps, and take the VIPs from each "
+        "other: type 'systemctl disable --now vipgossipd' on %s%s, then give it an address "
+        "and a node section of its own",
+        name, mac != NULL ? "the host with MAC address " : "one of them", mac != NULL ? mac : "");
+}
+
+/* The node that falls silent most often, of those that do so again and again. */
+static const json_t *find_lapsing(const struct view *view)
+{
+    const json_t *found = NULL;
+    int64_t most = LAPSES_MANY - 1;
+    const json_t *node;
+    size_t i;
+
+    json_array_foreach(json_object_get(view->facts, "nodes"), i, node)
+    {
+        if (facts_number(node, "lapses") > most) {
+            most = facts_number(node, "lapses");
+            found = node;
+        }
+    }
+    return found;
+}
+
+void problems_find_moves(const struct view *view, const json_t *vip)
+{
+    const int64_t moves = facts_number(vip, "moves");
+    const json_t *fallen = json_object_get(vip, "fell_silent");
+    const bool is_known = facts_number(fallen, "count") >= FALLS_MANY;
+    const bool is_here = facts_number(view->facts, "stalls_lately") >= LAPSES_MANY;
+    const char *node = is_here    ? view->self
+                       : is_known ? facts_text(fallen, "node")
+                                  : facts_text(find_lapsing(view), "name");
+    char text[256];
+
+    if (moves < MOVES_MANY && !is_known)
+        return;
+    (void)snprintf(text, sizeof(text), "VIP %s has changed its holder %" PRId64 " times in %s",
+                   facts_text_or(vip, "name", "?"), moves,
+                   duration_from_ms(facts_number(vip, "moves_ms")).text);
+    if (node != NULL)
+        problems_add(view, STATUS_WARNING,
+                     "%s, because %s %s again and again: type 'vipgossip drain' on %s, then look "
+                     "at its load ('uptime')%s; `realtime = true` in vipgossip.conf keeps load "
+                     "from the heartbeats",
+                     text, node, is_here ? "stands still" : "falls silent", node,
+                     is_here ? "" : " and its network");
+    else
+        problems_add(view, STATUS_WARNING,
+                     "%s: type 'vipgossip events' on %s, which has the reason of each", text,
+                     view->self);
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: MIT
+/*
+ * problems_view: what the rules for problems share.
+ */
+#ifndef STATUS_PROBLEMS_VIEW_H
+#define STATUS_PROBLEMS_VIEW_H
+
+#include "status/problems.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#define PROBLEMS_CONFIG_FILE "/etc/vipgossip/vipgossip.conf"
+
+/* What every rule needs beside the VIP, node or check that it looks at. */
+struct view {
+    const json_t *facts;
+    const char *self; /* name of this node */
+    int64_t interval_ms;
+    bool starting;
+    bool mute; /* no node hears this one, so the silence of the others means nothing */
+    bool checker_lost;
+    char cut_off[2560]; /* why this node hears nobody, or a minority only; else empty */
+    struct problems *problems;
+};
+
+/* "swarm-1, swarm-2 and swarm-3" */
+struct names {
+    char text[512];
+};
+
+struct names problems_join(const json_t *list);
+
+/* The only place where the status gets worse. */
+void problems_add(const struct view *view, enum status status, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
+/* A node by its name, or NULL. */
+const json_t *problems_node(const struct view *view, const char *name);
+
+/* Are so many nodes more than half of all? Those that are down count: they may be the right ones.
+ */
+bool problems_is_majority(const struct view *view, size_t count);
+
+const char *problems_key_file(const struct view *view);
+
+/* What to type so that `to` has the file of `from`, and a copy of its former one. A node that has
+ * its configuration from the environment has no file. */
+struct copy {
+    const char *from;
+    const char *to;
+    bool is_key;      /* else the configuration */
+    const char *then; /* the command that has the daemon read it */
+};
+struct copy_text {
+    char text[1600];
+};
+struct copy_text problems_copy(const struct view *view, const struct copy *copy);
+
+void problems_find_vip(const struct view *view, const json_t *vip);
+/* Another program has the VIP, on a node. True if nobody holds it for that reason. */
+bool problems_find_taken(const struct view *view, const json_t *vip);
+/* Is a VIP without a holder because its role check passes nowhere? True if that was said. */
+bool problems_find_role(const struct view *view, const json_t *vip);
+/* A node under whose name two daemons run, or NULL; it explains strange hosts and moves. */
+const json_t *problems_find_doubled(const struct view *view);
+void problems_say_doubled(const struct view *view);
+/* A VIP that moves again and again. */
+void problems_find_moves(const struct view *view, const json_t *vip);
+/* Nodes whose files are others than those of the rest. */
+void problems_find_files(const struct view *view);
+void problems_find_node(const struct view *view, const json_t *node);
+
+#endif

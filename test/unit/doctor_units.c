@@ -109,6 +109,28 @@ static void test_without_polkit_only_root_can_start_units(void **state)
     expect(patient, doctor_units, DOCTOR_OK, "1 unit", "");
 }
 
+static void test_a_generated_unit_is_installed(void **state)
+{
+    const struct patient *patient = FOLLOW("mnt.mount", 1);
+
+    lay(patient, RULES, "mnt.mount");
+    lay(patient, "/run/systemd/generator/mnt.mount", "[Mount]\n");
+    expect(patient, doctor_units, DOCTOR_OK, "1 unit", "");
+}
+
+static void test_polkit_0_105_fails_even_with_a_rule(void **state)
+{
+    const struct patient *patient = FOLLOW("a.service", 1);
+    char path[128];
+
+    (void)snprintf(path, sizeof(path), "%s/usr/lib/polkit-1/polkitd", patient->root);
+    assert_int_equal(unlink(path), 0);
+    lay(patient, "/usr/libexec/polkitd", "");
+    lay(patient, "/etc/polkit-1/localauthority.conf.d/50-localauthority.conf", "");
+    lay(patient, RULES, "a.service");
+    expect(patient, doctor_units, DOCTOR_FAIL, "polkit 0.105", "notify sections");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -117,6 +139,8 @@ int main(void)
         CHECKED(test_a_unit_is_installed_not_masked_and_left_to_the_vip),
         CHECKED(test_polkit_has_to_know_a_rule_unless_the_daemon_has_started_them),
         CHECKED(test_polkit_is_asked_about_the_unit_behind_an_alias),
+        CHECKED(test_a_generated_unit_is_installed),
+        CHECKED(test_polkit_0_105_fails_even_with_a_rule),
         CHECKED(test_without_polkit_only_root_can_start_units),
     };
 

@@ -12,9 +12,12 @@
 
 #define RULES "/etc/polkit-1/rules.d"
 
-static const char *const places[] = {"/etc/systemd/system", "/run/systemd/system",
-                                     "/usr/local/lib/systemd/system", "/usr/lib/systemd/system",
-                                     "/lib/systemd/system"};
+/* In the order of systemd.unit(5). Generators make units of fstab, init scripts and Quadlet. */
+static const char *const places[] = {
+    "/run/systemd/transient",       "/run/systemd/generator.early",  "/etc/systemd/system",
+    "/etc/systemd/system.attached", "/run/systemd/system",           "/run/systemd/system.attached",
+    "/run/systemd/generator",       "/usr/local/lib/systemd/system", "/usr/lib/systemd/system",
+    "/lib/systemd/system",          "/run/systemd/generator.late"};
 
 /* An alias, such as mysql.service, is a link. polkit is asked about the unit that it leads to, and
  * a unit that is masked leads to null. */
@@ -73,6 +76,16 @@ static bool has_polkit(const struct doctor *doctor)
            doctor_exists(doctor, "/usr/libexec/polkit-1/polkitd");
 }
 
+/* polkit 0.105 (Debian 11, Ubuntu 22.04 and older) reads only .pkla files. Those cannot name a
+ * unit, and the right to manage every unit would make the daemon root. */
+static bool has_polkit_without_rules(const struct doctor *doctor)
+{
+    return !doctor_exists(doctor, "/usr/lib/polkit-1/polkitd") &&
+           doctor_exists(doctor, "/etc/polkit-1/localauthority.conf.d") &&
+           (doctor_exists(doctor, "/usr/libexec/polkitd") ||
+            doctor_exists(doctor, "/usr/lib/policykit-1/polkitd"));
+}
+
 /* Has the daemon started the units of this VIP? Then it may, whatever the files say. */
 static bool has_started(const struct doctor *doctor, const char *vip)
 {
@@ -100,7 +113,8 @@ static void note_unruled(const struct doctor *doctor, const char *unit, struct u
     const size_t used = strlen(unruled->list);
 
     (void)snprintf(quoted, sizeof(quoted), "\"%s\"", unit);
-    if (doctor_mentions(doctor, RULES, unit, found) || strstr(unruled->list, quoted) != NULL)
+    if ((!has_polkit_without_rules(doctor) && doctor_mentions(doctor, RULES, unit, found)) ||
+        strstr(unruled->list, quoted) != NULL)
         return;
     unruled->count++;
     const size_t room = sizeof(unruled->list) - used;
@@ -114,7 +128,14 @@ static void say_unruled(const struct doctor *doctor, const struct unruled *unrul
     char rules[DOCTOR_PATH_MAX];
 
     (void)snprintf(rules, sizeof(rules), "%s" RULES, doctor->root);
-    if (!has_polkit(doctor)) {
+    if (has_polkit_without_rules(doctor)) {
+        doctor_say(line, DOCTOR_FAIL,
+                   "'service' cannot work with polkit 0.105, which has no rules for single units "
+                   "such as %s",
+                   unruled->list);
+        doctor_remedy(line, "Start and stop them from notify sections with user = \"root\" "
+                            "instead; see vipgossip.conf(5)");
+    } else if (!has_polkit(doctor)) {
         doctor_say(line, DOCTOR_FAIL, "without polkit vipgossipd may not start %s", unruled->list);
         doctor_remedy(line, "Type 'apt install polkitd', and 'vipgossip doctor' again");
     } else if (access(rules, F_OK) == 0 && access(rules, R_OK) < 0) {

@@ -7,6 +7,17 @@
   register: __vipgossip_polkitd
   when: __vipgossip_units | length > 0
 
+- name: Refuse service where polkit is 0.105
+  ansible.builtin.fail:
+    msg: >-
+      'service' cannot work on this release: polkit 0.105 has no rules for single units. Start and
+      stop {{ __vipgossip_units | join(', ') }} from notify sections with user = "root" instead.
+  when:
+    - __vipgossip_units | length > 0 and not __vipgossip_polkitd.stat.exists
+    - >-
+      ansible_facts.distribution_major_version | default('') | int(99)
+      < {'Debian': 12, 'Ubuntu': 23}.get(ansible_facts.distribution | default(''), 0)
+
 - name: Install polkit
   ansible.builtin.include_tasks: packages.yml
   vars:

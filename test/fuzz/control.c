@@ -18,7 +18,7 @@
 #include "engine/mapping.h"
 #include "input.h"
 #include "keys.h"
-#include "shared/measure.h"
+#include "shared/convert.h"
 
 #define CLIENTS    20U /* some more than the server takes that ask */
 #define OPS_MAX    120U
@@ -163,19 +163,21 @@ static void check_answer(struct client *client)
 {
     size_t at = 0;
     while (at < client->length) {
-        const struct measure measure = measure_value(client->answer + at, client->length - at);
+        json_t *json = NULL;
+        size_t taken = 0;
         size_t offset = 0;
         msgpack_unpacked unpacked;
-        MUST(measure.state != MEASURE_BAD);
-        if (measure.state == MEASURE_SHORT)
+        const int result = convert_value(client->answer + at, client->length - at, &taken, &json);
+        if (result == 0)
             break;
+        MUST(result == 1 && json_is_object(json));
+        json_decref(json);
         msgpack_unpacked_init(&unpacked);
-        const msgpack_unpack_return result =
-            msgpack_unpack_next(&unpacked, client->answer + at, measure.length, &offset);
-        MUST(result == MSGPACK_UNPACK_SUCCESS && offset == measure.length);
-        MUST(unpacked.data.type == MSGPACK_OBJECT_MAP);
+        MUST(msgpack_unpack_next(&unpacked, client->answer + at, taken, &offset) ==
+                 MSGPACK_UNPACK_SUCCESS &&
+             offset == taken);
         msgpack_unpacked_destroy(&unpacked);
-        at += measure.length;
+        at += taken;
     }
     client->length -= at;
     memmove(client->answer, client->answer + at, client->length);

@@ -362,10 +362,10 @@ static void test_answers_that_are_none_end_with_unknown(void **state)
     } answers[] = {
         {"", 0, "closed the connection without an answer"},
         {"\x82\xa1", 2, "is cut short"},
-        {"\xc1", 1, "is no msgpack"},
+        {"\xc1", 1, "is not understood"},
         {"\x93\x01\x02\x03", 4, "is not understood"},
         {"\x81\x01\x02", 3, "is not understood"},
-        {"\xdd\xff\xff\xff\xff", 5, "is larger than 4194304 bytes"},
+        {"\xdd\xff\xff\xff\xff", 5, "is cut short"},
         {"\x81\xa5"
          "error\xa2no",
          10, "vipgossipd refuses: no"},

@@ -25,6 +25,10 @@ static const struct convert_case cases[] = {
     {BYTES("\xc3"), "true"},
     {BYTES("\x07"), "7"},
     {BYTES("\xff"), "-1"},
+    {BYTES("\x93\xcc\xff\xcd\xff\xfe\xce\xff\xff\xff\xfd"), "[255,65534,4294967293]"},
+    {BYTES("\x94\xd0\x7f\xd0\x80\xd1\xff\xfe\xd2\xff\xff\xff\xfd"), "[127,-128,-2,-3]"},
+    {BYTES("\xdc\0\3\xd9\1x\xda\0\1y\xdb\0\0\0\1z"), "[\"x\",\"y\",\"z\"]"},
+    {BYTES("\xde\0\1\xa1x\xdf\0\0\0\1\xa1y\xdd\0\0\0\1\7"), "{\"x\":{\"y\":[7]}}"},
     {BYTES("\xd3\x80\x00\x00\x00\x00\x00\x00\x00"), "-9223372036854775808"},
     {BYTES("\xcf\x7f\xff\xff\xff\xff\xff\xff\xff"), "9223372036854775807"},
     {BYTES("\xcf\xff\xff\xff\xff\xff\xff\xff\xff"), "1.8446744073709552e19"},
@@ -59,7 +63,10 @@ static const struct convert_case cases[] = {
            "a\0\x01"),
      NULL},
     /* a key that is not UTF-8 */
-    {BYTES("\x81\xa1\xff\x01"), NULL},
+    {BYTES("\x81\xa1\xff\x01"), "{\"?\":1}"},
+    {BYTES("\x81\xa0\xa0"), "{\"\":\"\"}"},
+    /* the byte that msgpack does not use */
+    {BYTES("\x92\x01\xc1"), NULL},
     /* binary data, an extension, also further down */
     {BYTES("\xc4\x01\x00"), NULL},
     {BYTES("\xd4\x01\x00"), NULL},
@@ -78,29 +85,61 @@ static void test_every_kind_of_value_becomes_its_json_or_is_refused(void **state
     (void)state;
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        msgpack_unpacked value;
-        size_t offset = 0;
-        msgpack_unpacked_init(&value);
-        assert_int_equal(msgpack_unpack_next(&value, cases[i].bytes, cases[i].length, &offset),
-                         MSGPACK_UNPACK_SUCCESS);
-        json_t *json = convert_value(&value.data);
+        json_t *json = NULL;
+        size_t taken = 0;
+        assert_int_equal(convert_value(cases[i].bytes, cases[i].length, &taken, &json),
+                         cases[i].json != NULL ? 1 : -1);
         if (cases[i].json == NULL) {
             assert_null(json);
         } else {
             char *text = json_dumps(json, JSON_ENCODE_ANY | JSON_COMPACT);
             assert_non_null(text);
             assert_string_equal(text, cases[i].json);
+            assert_int_equal(taken, cases[i].length);
             free(text);
         }
         json_decref(json);
-        msgpack_unpacked_destroy(&value);
     }
+}
+
+static void test_every_beginning_of_a_value_needs_more_bytes(void **state)
+{
+    json_t *json = NULL;
+    size_t taken = 0;
+    (void)state;
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+        for (size_t length = 0; cases[i].json != NULL && length < cases[i].length; length++)
+            assert_int_equal(convert_value(cases[i].bytes, length, &taken, &json), 0);
+    assert_null(json);
+}
+
+static void *allocate_little(size_t size)
+{
+    assert_in_range(size, 1, 1024);
+    return malloc(size);
+}
+
+static void test_what_a_header_announces_is_not_allocated(void **state)
+{
+    static const char *const headers[] = {"\xdd\xff\xff\xff\xff\x01", "\xdf\xff\xff\xff\xff\xa0",
+                                          "\xdb\xff\xff\xff\xff\x01"};
+    json_t *json = NULL;
+    size_t taken = 0;
+    (void)state;
+
+    json_set_alloc_funcs(allocate_little, free);
+    for (size_t i = 0; i < sizeof(headers) / sizeof(headers[0]); i++)
+        assert_int_equal(convert_value(headers[i], 6, &taken, &json), 0);
+    json_set_alloc_funcs(malloc, free);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_every_kind_of_value_becomes_its_json_or_is_refused),
+        cmocka_unit_test(test_every_beginning_of_a_value_needs_more_bytes),
+        cmocka_unit_test(test_what_a_header_announces_is_not_allocated),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

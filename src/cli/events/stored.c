@@ -11,19 +11,12 @@
 
 #define PATH_BYTES_MAX 4200
 
-/* archive_read() has seen that it is a flat map: unpacking allocates no more than that takes. */
 static bool hand_over(const struct archive_slot *slot, const struct stored_reader *reader)
 {
-    msgpack_unpacked unpacked;
     json_t *event = NULL;
-    size_t offset = 0;
+    size_t taken = 0;
 
-    msgpack_unpacked_init(&unpacked);
-    if (msgpack_unpack_next(&unpacked, slot->event, slot->length, &offset) ==
-        MSGPACK_UNPACK_SUCCESS)
-        event = convert_value(&unpacked.data);
-    msgpack_unpacked_destroy(&unpacked);
-    if (event == NULL)
+    if (convert_value(slot->event, slot->length, &taken, &event) != 1)
         return false;
     reader->take(reader->arg, event);
     json_decref(event);

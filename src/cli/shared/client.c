@@ -3,7 +3,6 @@
 
 #include "ipc/control.h"
 #include "shared/convert.h"
-#include "shared/measure.h"
 
 #include <errno.h>
 #include <grp.h>
@@ -24,7 +23,7 @@ static int send_request(int fd, const char *request);
 static int explain_connect(const char *path, int reason, struct client_error *error);
 static int explain_access(const char *path, struct client_error *error);
 static int receive(struct client *client, struct client_error *error);
-static int take_value(const char *bytes, size_t length, json_t **ret, struct client_error *error);
+static int take_value(json_t *value, json_t **ret, struct client_error *error);
 
 int client_open(const char *path, const char *request, bool follow, struct client *ret,
                 struct client_error *error)
@@ -71,18 +70,14 @@ int client_next(struct client *client, json_t **ret, struct client_error *error)
 int client_take(const char *bytes, size_t length, size_t *ret_taken, json_t **ret,
                 struct client_error *error)
 {
-    const struct measure measure = measure_value(bytes, length);
+    json_t *value = NULL;
 
-    if (measure.state == MEASURE_BAD)
-        return fail(error, "what the daemon says is no msgpack: is it a vipgossipd of another "
-                           "version, or another program? Compare 'vipgossipd -V'");
-    if (measure.length > CLIENT_VALUE_BYTES_MAX)
+    if (convert_value(bytes, length, ret_taken, &value) != 0)
+        return take_value(value, ret, error);
+    if (length >= CLIENT_VALUE_BYTES_MAX)
         return fail(error, "the answer is larger than %u bytes: is that a vipgossipd?",
                     CLIENT_VALUE_BYTES_MAX);
-    if (measure.state != MEASURE_WHOLE)
-        return 0;
-    *ret_taken = measure.length;
-    return take_value(bytes, measure.length, ret, error);
+    return 0;
 }
 
 void client_close(struct client *client)
@@ -203,17 +198,11 @@ static int receive(struct client *client, struct client_error *error)
     return got > 0 ? 1 : 0;
 }
 
-static int take_value(const char *bytes, size_t length, json_t **ret, struct client_error *error)
+/* Owns `value`, which is NULL if the bytes were none. */
+static int take_value(json_t *value, json_t **ret, struct client_error *error)
 {
-    msgpack_unpacked unpacked;
-    size_t offset = 0;
-    json_t *value = NULL;
     const char *refusal;
 
-    msgpack_unpacked_init(&unpacked);
-    if (msgpack_unpack_next(&unpacked, bytes, length, &offset) == MSGPACK_UNPACK_SUCCESS)
-        value = convert_value(&unpacked.data);
-    msgpack_unpacked_destroy(&unpacked);
     if (!json_is_object(value)) {
         json_decref(value);
         return fail(error, "the answer of vipgossipd is not understood: does 'vipgossipd -V' say "

@@ -76,7 +76,7 @@ static void keep(struct core *core, uint8_t vip)
     const struct arbiter *arbiter = &core->arbiters[vip];
     bool wanted = arbiter->state == VIP_HOLDING || arbiter->adding;
     if (lease_is_needed(core, vip) && wanted) {
-        candidate_keep(core, vip);
+        candidate_renew(core, vip);
     }
 }
 

@@ -167,7 +167,7 @@ void candidate_seek(struct core *core, uint8_t vip)
 }
 
 /* A holder whose heartbeat a majority has not answered asks again until it has [SPEC R97]. */
-void candidate_keep(struct core *core, uint8_t vip)
+void candidate_renew(struct core *core, uint8_t vip)
 {
     if (!tally_is_answered(core, vip) && mono_reached(core->now, core->leases[vip].ask_next)) {
         ask(core, vip);

@@ -170,7 +170,7 @@ static void take_mute(struct core *core, bool mute)
         start_unmuted(core);
         return;
     }
-    vip_keep_former_deadlines(core);
+    vip_retain_former_deadlines(core);
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         rejoin_lose(core, vip);
     }

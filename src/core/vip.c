@@ -113,7 +113,7 @@ void vip_extend_deadline(struct core *core, uint8_t vip)
 
 /* The datagrams of the step before could not be sent: the keeper has not got its deadlines [SPEC
  * R64]. */
-void vip_keep_former_deadlines(struct core *core)
+void vip_retain_former_deadlines(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         struct arbiter *arbiter = &core->arbiters[vip];

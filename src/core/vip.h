@@ -9,7 +9,7 @@ bool vip_is_being_freed(const struct core *core, uint8_t vip);
 void vip_init(struct core *core, uint8_t vip);
 void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum reason reason);
 void vip_extend_deadline(struct core *core, uint8_t vip);
-void vip_keep_former_deadlines(struct core *core);
+void vip_retain_former_deadlines(struct core *core);
 /* Puts back what another program removed, with the former deadline [SPEC R69]. */
 void vip_put_back(struct core *core, uint8_t vip);
 void vip_order(struct core *core, uint8_t vip, enum action_type type);

@@ -393,7 +393,7 @@ static bool keep_slots(const struct cluster *cluster, const struct host *host,
     struct conf_error error;
     bool allowed = conf_change_is_allowed(&reload, &error) == 0;
     if (allowed) {
-        conf_slots_keep(&reload, after, none);
+        conf_slots_preserve(&reload, after, none);
         conf_change_find(&reload, &change);
         next->change = (struct core_reload){.nodes = change.nodes, .vips = change.vips};
         find_kept_places(cluster, &next->file, after, &next->places);

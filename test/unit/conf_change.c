@@ -70,7 +70,7 @@ static struct pair *new_pair(void)
 
 static void keep(struct pair *pair, struct conf_change *ret)
 {
-    conf_slots_keep(&pair->reload, &pair->after, pair->interfaces[1]);
+    conf_slots_preserve(&pair->reload, &pair->after, pair->interfaces[1]);
     conf_change_find(&pair->reload, ret);
 }
 

@@ -50,7 +50,7 @@ static enum reader_state go_on(struct reader *reader, struct conf_error *error)
         struct pollfd source = reader_source(reader);
 
         (void)poll(&source, 1, reader_wait_ms(reader));
-        state = reader_serve(reader, error);
+        state = reader_step(reader, error);
     }
     return state;
 }
@@ -151,7 +151,7 @@ static void test_a_child_that_cannot_be_ended_is_left_behind_and_collected_later
     let_go(holder);
     source = reader_source(&reader);
     assert_int_equal(poll(&source, 1, 10000), 1);
-    assert_int_equal(reader_serve(&reader, &error), READER_WAITS);
+    assert_int_equal(reader_step(&reader, &error), READER_WAITS);
     assert_int_equal(reader.child.pid, 0);
     assert_int_equal(reader_begin(&reader, &job, &error), 0);
     assert_int_equal(go_on(&reader, &error), READER_DONE);

@@ -165,7 +165,7 @@ static bool start_watcher(const struct migration *self)
 
 static bool is_placed(const json_t *facts)
 {
-    return standing_is_taken(facts) || standing_is_served(facts);
+    return standing_is_taken(facts) || standing_has_holders(facts);
 }
 
 static bool prepare(struct migration *self)
@@ -211,14 +211,14 @@ static bool watch(struct migration *self)
         (void)poll(NULL, 0, standing_is_taken_here(self->facts, NULL) ? LOOK_MS : IDLE_LOOK_MS);
     }
     json_decref(before);
-    (void)await(self, standing_is_served, TAKEOVER_MS);
+    (void)await(self, standing_has_holders, TAKEOVER_MS);
     order_for_others(self, CONTROL_UNDRAIN);
     return true;
 }
 
 static bool is_complete(const json_t *facts)
 {
-    return !standing_is_taken(facts) && standing_is_served(facts);
+    return !standing_is_taken(facts) && standing_has_holders(facts);
 }
 
 static bool finish(struct migration *self)

@@ -71,7 +71,7 @@ bool standing_is_taken(const json_t *facts)
     return false;
 }
 
-bool standing_is_served(const json_t *facts)
+bool standing_has_holders(const json_t *facts)
 {
     const json_t *vip;
 

@@ -17,7 +17,7 @@ bool standing_is_taken_here(const json_t *facts, const json_t *vip);
 bool standing_is_taken(const json_t *facts);
 
 /* Returns true if a node of the cluster holds each VIP. */
-bool standing_is_served(const json_t *facts);
+bool standing_has_holders(const json_t *facts);
 
 bool standing_has_peer(const json_t *facts);
 

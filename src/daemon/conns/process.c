@@ -57,7 +57,7 @@ static const struct sandbox_call calls[] = {
 static int confine(const struct privilege_user *user)
 {
     const struct sandbox_list list = {calls, sizeof(calls) / sizeof(calls[0])};
-    int result = privilege_keep_network(user);
+    int result = privilege_retain_network(user);
 
     if (result < 0)
         return result;

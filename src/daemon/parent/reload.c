@@ -207,7 +207,7 @@ static int make_offer(struct parent *parent, struct conf_error *error)
     retain_places(parent, setup);
     if (conf_change_is_allowed(&change, error) < 0)
         return -1;
-    conf_slots_keep(&change, &setup->conf, setup->interfaces);
+    conf_slots_preserve(&change, &setup->conf, setup->interfaces);
     setup->self = parent->setup->self;
     if (keys_derive(parent->keys, &parent->keys->next, &setup->conf, setup->self) < 0) {
         (void)snprintf(error->text, sizeof(error->text), KEYS_MISMATCH);
@@ -283,7 +283,7 @@ void reload_step(struct parent *parent)
 {
     struct reload *reload = &parent->reload;
     struct conf_error error;
-    const enum reader_state state = reader_serve(&reload->reader, &error);
+    const enum reader_state state = reader_step(&reload->reader, &error);
 
     if (state == READER_FAILED)
         fail(parent, error.text);

@@ -109,7 +109,8 @@ static void move_checks(const struct conf *read, const struct choice *vips,
     ret->check_count = checks->count;
 }
 
-void conf_slots_keep(const struct conf_reload *reload, struct conf *conf, char (*interfaces)[16])
+void conf_slots_preserve(const struct conf_reload *reload, struct conf *conf,
+                         char (*interfaces)[16])
 {
     const struct choice nodes = choose(reload, conf->node_count, find_node);
     const struct choice vips = choose(reload, conf->vip_count, find_vip);

@@ -134,7 +134,7 @@ int privilege_drop_parent(const struct privilege_user *user)
     return apply_sets(false);
 }
 
-int privilege_keep_network(const struct privilege_user *user)
+int privilege_retain_network(const struct privilege_user *user)
 {
     const capng_type_t sets = (capng_type_t)(CAPNG_EFFECTIVE | CAPNG_PERMITTED);
     const bool bounds =

@@ -115,7 +115,7 @@ int reader_wait_ms(const struct reader *reader)
     return now < reader->end_ms ? (int)(reader->end_ms - now) : 0;
 }
 
-enum reader_state reader_serve(struct reader *reader, struct conf_error *error)
+enum reader_state reader_step(struct reader *reader, struct conf_error *error)
 {
     const struct reader_job *job = &reader->job;
     struct pollfd source = reader_source(reader);
@@ -184,7 +184,7 @@ int reader_run(const struct reader_job *job, struct conf_error *error)
         struct pollfd source = reader_source(&reader);
 
         (void)poll(&source, 1, reader_wait_ms(&reader));
-        state = reader_serve(&reader, error);
+        state = reader_step(&reader, error);
     }
     return state == READER_DONE ? 0 : -1;
 }

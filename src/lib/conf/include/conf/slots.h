@@ -16,7 +16,8 @@
  * new takes the first free slot. There is always one, because a slot is free as soon as its owner
  * is gone; struct conf_change says whose former owner must not be mistaken for the new one.
  */
-void conf_slots_keep(const struct conf_reload *reload, struct conf *conf, char (*interfaces)[16]);
+void conf_slots_preserve(const struct conf_reload *reload, struct conf *conf,
+                         char (*interfaces)[16]);
 
 /* The slots in use in the order of the file, for people. Returns how many. */
 unsigned conf_slots_of_nodes(const struct conf *conf, uint8_t ret[static CONF_NODES_MAX]);

@@ -51,7 +51,7 @@ int privilege_drop_parent(const struct privilege_user *user);
 
 /* In the connections process: CAP_NET_ADMIN and CAP_NET_RAW, as the engine's user where there is
  * one. 0 or -errno. */
-int privilege_keep_network(const struct privilege_user *user);
+int privilege_retain_network(const struct privilege_user *user);
 
 /* In the keeper. `holds`: it adds addresses; a witness does not. `may_kill`:
  * the engine has another user, and without CAP_KILL the keeper could not end it. 0 or -errno. */

@@ -58,6 +58,6 @@ struct pollfd reader_source(const struct reader *reader);
 int reader_wait_ms(const struct reader *reader);
 /* Goes on with it, after that wait. A child whose time is over is killed; that takes 500 ms at
  * most, whether it ends or not. */
-enum reader_state reader_serve(struct reader *reader, struct conf_error *error);
+enum reader_state reader_step(struct reader *reader, struct conf_error *error);
 
 #endif

@@ -195,7 +195,7 @@ void verify_ping(struct core *core, const struct event *event)
 {
     uint8_t vip = event->ping.vip;
     uint8_t node = event->ping.node;
-    ASSERT(vip < core->config.vip_count && node < core->config.node_count);
+    ASSERT(vip < core->config.vip_count && node < NODES_MAX);
     struct verify *verify = &core->verifies[vip];
     const struct member *member = &core->members[node];
     if (!verify->waits || core->config.nodes[node].id != verify->holder ||

@@ -99,6 +99,7 @@ static int take_setup(struct engine *engine, const struct ipc_setup *setup, int 
     }
     engine->core_config.incarnation = incarnation;
     engine->core_config.abstain_ns = setup->abstain_ns;
+    engine->core_config.epoch = setup->epoch;
     randombytes_buf(&engine->core_config.seed, sizeof engine->core_config.seed);
     lock_keys(engine);
     engine->nameless = setup->waits != 0;
@@ -351,6 +352,7 @@ static int open_sources(struct engine *engine, const struct engine_descriptors *
                                         .drained_fd = descriptors->drained,
                                         .events = &engine->events,
                                         .path = engine->conf.state_dir};
+    engine->state.epoch = engine->state.epoch_sent = engine->core_config.epoch;
     error = state_link_open(&engine->state, &engine->loop);
     if (error != 0) {
         return error;

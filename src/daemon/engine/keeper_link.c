@@ -62,6 +62,9 @@ static bool send_message(struct keeper_link *link, uint16_t type, uint8_t vip, u
 {
     struct ipc_message message = {.type = type, .vip = vip, .deadline_ns = deadline_ns};
 
+    if (type == IPC_ADD) {
+        message.epoch = link->epochs[vip];
+    }
     if (type == IPC_ADD || type == IPC_REMOVE) {
         message.sequence = link->latest[vip];
     }
@@ -296,8 +299,8 @@ static bool take_former(const struct keeper_link *link, struct ipc_message *mess
     if (!*ret_valid || !ipc_names_vip(message->type)) {
         return *ret_valid;
     }
-    if (message->type == IPC_ROUTE) {
-        return false; /* what is missing is told anew */
+    if (message->type == IPC_ROUTE || message->type == IPC_PINGED) {
+        return false; /* what is missing is told anew; a ping is repeated */
     }
     message->address = 0;
     return (link->change.vips >> message->vip & 1) == 0;
@@ -422,6 +425,18 @@ static bool probe_event(const struct ipc_message *message, enum link_news news, 
     return true;
 }
 
+static bool ping_event(const struct ipc_message *message, struct event *ret)
+{
+    ret->type = EVENT_PING;
+    ret->ping.vip = (uint8_t)message->vip;
+    ret->ping.node = (uint8_t)message->node;
+    ret->ping.address = message->address;
+    ret->ping.news = message->reason == IPC_PINGED_VIP         ? PING_VIP_REPLIED
+                     : message->reason == IPC_PINGED_CONFIRMED ? PING_CONFIRMED
+                                                               : PING_NODE_REPLIED;
+    return message->node < NODES_MAX;
+}
+
 bool keeper_link_event(const struct keeper_link *link, const struct ipc_message *message,
                        struct event *ret)
 {
@@ -451,6 +466,8 @@ bool keeper_link_event(const struct keeper_link *link, const struct ipc_message 
         return probe_event(message, LINK_RECEIVED, ret);
     case IPC_NEIGHBOURS_ASKED:
         return probe_event(message, LINK_NEIGHBOURS_ASKED, ret);
+    case IPC_PINGED:
+        return ping_event(message, ret);
     case IPC_FREED:
         ret->type = EVENT_FREED;
         ret->frame.vip = (uint8_t)message->vip;

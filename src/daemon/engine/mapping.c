@@ -2,6 +2,7 @@
 #include "engine/mapping.h"
 
 #include "common/name.h"
+#include "conf/routed.h"
 
 #include <string.h>
 
@@ -29,6 +30,7 @@ static void map_vip(const struct conf *conf, uint8_t self, uint8_t index, struct
                      : vip->fail_open                  ? FAIL_OPEN_YES
                                                        : FAIL_OPEN_NO;
     ret->preempt = vip->preempt;
+    ret->routed = conf_is_routed(vip->interface);
     ret->holder_wins_tie = !vip->preempt_equal;
     ret->preempt_delay_ns = vip->preempt_delay_ns;
     ret->lease_ns = vip->lease_ns;

@@ -165,12 +165,14 @@ static void switch_core(struct engine *engine)
     uint64_t incarnation = config->incarnation;
     uint64_t seed = config->seed;
     uint64_t abstain_ns = config->abstain_ns; /* of a core that does not run yet */
+    uint32_t epoch = config->epoch;           /* likewise */
     struct core_reload change;
 
     mapping_core(&engine->conf, engine->reload.next.setup.self, config);
     config->incarnation = incarnation;
     config->seed = seed;
     config->abstain_ns = abstain_ns;
+    config->epoch = epoch;
     if (engine->running) {
         mapping_reload(&engine->reload.next.change, &change);
         core_reconfigure(engine->core, config, &change);

@@ -86,6 +86,26 @@ static void send_order(struct state_link *link)
     }
 }
 
+static void send_epoch(struct state_link *link)
+{
+    const struct ipc_epoch order = {.epoch = link->epoch};
+
+    if (link->epoch != link->epoch_sent && link->drained_fd >= 0 &&
+        ipc_packet_send(link->drained_fd, &order, sizeof order) == 0) {
+        link->epoch_sent = link->epoch;
+        link->writes_epoch = true;
+    }
+}
+
+/* One is under way at a time, so that a disk that hangs leaves room for an order to drain. */
+void state_link_store_epoch(struct state_link *link, uint32_t epoch)
+{
+    link->epoch = epoch;
+    if (!link->writes_epoch) {
+        send_epoch(link);
+    }
+}
+
 static void on_stored(uv_poll_t *poll, int status, int events)
 {
     struct state_link *link = poll->data;
@@ -96,6 +116,11 @@ static void on_stored(uv_poll_t *poll, int status, int events)
     if (status != 0 || (length <= 0 && length != -EAGAIN)) {
         lose(poll, &link->drained_fd);
         link->sent = 0;
+        return;
+    }
+    if (length == (long)sizeof answer && answer.sequence == IPC_EPOCH_SEQUENCE) {
+        link->writes_epoch = false;
+        send_epoch(link);
         return;
     }
     /* A process that was killed, and the next one, may both answer an order. */
@@ -148,6 +173,7 @@ void state_link_close(struct state_link *link)
     if (link->sent != 0 && link->sent != link->order.sequence) {
         send_order(link);
     }
+    send_epoch(link);
     uv_close((uv_handle_t *)&link->patience, NULL);
     if (link->events_poll.data != NULL) {
         uv_close((uv_handle_t *)&link->events_poll, NULL);

@@ -36,6 +36,20 @@ static void order_on_link(struct keeper_link *keeper, uint16_t type, const struc
     keeper_link_try(keeper, &message);
 }
 
+static void order_verify(struct engine *engine, const struct action *action)
+{
+    const struct ipc_message ping = {.type = IPC_PING,
+                                     .vip = action->address.vip,
+                                     .address = action->address.index,
+                                     .node = action->address.holder};
+
+    if (engine->core_config.vips[action->address.vip].routed) {
+        keeper_link_try(&engine->keeper, &ping);
+    } else {
+        keeper_link_verify(&engine->keeper, action->address.vip, action->address.index);
+    }
+}
+
 static void carry_out_address(struct engine *engine, const struct action *action)
 {
     struct keeper_link *keeper = &engine->keeper;
@@ -44,6 +58,7 @@ static void carry_out_address(struct engine *engine, const struct action *action
     switch (action->type) {
     case ACTION_ADDRESS_ADD:
         connections_link_cancel(&engine->connections, vip);
+        keeper->epochs[vip] = action->address.epoch;
         keeper_link_add(keeper, vip, action->address.until);
         break;
     case ACTION_ADDRESS_REMOVE:
@@ -70,7 +85,7 @@ static void carry_out_address(struct engine *engine, const struct action *action
         order_on_link(keeper, IPC_LINK_REPLY, action);
         break;
     case ACTION_VERIFY:
-        keeper_link_verify(keeper, vip, action->address.index);
+        order_verify(engine, action);
         break;
     case ACTION_DEADLINE:
         if (engine->conf.vips[vip].mode != CONF_AVAILABLE ||
@@ -218,6 +233,7 @@ void step_feed(struct engine *engine, struct event *event)
     event->raw = clock_raw();
     core_step(engine->core, event, &engine->actions);
     sent = carry_out(engine);
+    state_link_store_epoch(&engine->state, core_epoch(engine->core));
     notifier_step(engine);
     if (!engine->actions.beats || sent != engine->mute || engine->ending) {
         return;

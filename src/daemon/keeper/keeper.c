@@ -41,7 +41,8 @@ enum source {
     SOURCE_MONITOR,
     SOURCE_CHECKER,
     SOURCE_SIBLINGS,
-    SOURCE_GOODBYE,
+    SOURCE_PINGER,
+    SOURCE_GOODBYE = SOURCE_PINGER + PINGER_SOURCES,
     SOURCE_FRAMES = SOURCE_GOODBYE + GOODBYE_FAMILIES, /* and the rest */
 };
 
@@ -194,7 +195,7 @@ static uint64_t next_ns(const struct keeper *keeper)
     next = min_ns(next, min_ns(link_next_ns(keeper), spread_next_ns(keeper)));
     next = min_ns(next, min_ns(routes_next_ns(keeper), here_next_ns(keeper)));
     next = min_ns(next, min_ns(copies_next_ns(&keeper->copies), handover_next_ns(keeper)));
-    next = min_ns(next, sibling_next_ns(&keeper->sibling_socket));
+    next = min_ns(next, min_ns(sibling_next_ns(&keeper->sibling_socket), pinger_next_ns(keeper)));
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         const struct vip *state = &keeper->vips[vip];
 
@@ -286,6 +287,7 @@ static unsigned fill_sources(const struct keeper *keeper, struct pollfd *sources
     sources[SOURCE_CHECKER] = (struct pollfd){
         .fd = keeper->checker_fd, .events = (short)(POLLIN | (keeper->here_unsent ? POLLOUT : 0))};
     sources[SOURCE_SIBLINGS] = sibling_source(&keeper->sibling_socket);
+    pinger_sources(&keeper->pinger, &sources[SOURCE_PINGER]);
     goodbye_sources(&keeper->goodbye, &sources[SOURCE_GOODBYE]);
     return SOURCE_FRAMES + listen_sources(keeper, sources + SOURCE_FRAMES);
 }
@@ -342,6 +344,7 @@ static void turn(struct keeper *keeper)
     if (!keeper->reload.renamed)
         listen_read(keeper, sources + SOURCE_FRAMES, count - SOURCE_FRAMES);
     keeper->reload.renamed = false;
+    pinger_read(keeper, &sources[SOURCE_PINGER]);
     if (!keeper->ended)
         run_sweeps(keeper);
 }
@@ -389,6 +392,7 @@ static int finish(struct keeper *keeper, bool removed)
         send_will(keeper, removed, ended);
     listen_close(keeper);
     goodbye_close(&keeper->goodbye);
+    pinger_close(&keeper->pinger);
     free(keeper->reload.offer);
     return keeper->stopping && stopped ? 0 : 1;
 }

@@ -23,6 +23,7 @@
 #include "keeper/will.h"
 #include "monitor.h"
 #include "parent_link.h"
+#include "pinger.h"
 #include "sibling.h"
 
 #include "conf/conf.h"
@@ -152,6 +153,7 @@ struct keeper {
     struct monitor monitor;
     int packet_fd; /* sends frames; -1: a witness, which sends none */
     struct goodbye goodbye;
+    struct pinger pinger;
     struct heard heard[CONF_VIPS_MAX][LISTEN_SLOTS];
     struct link_budget link_budgets[CONF_VIPS_MAX];
     uint8_t macs_told[CONF_VIPS_MAX][FRAME_MAC_BYTES]; /* of the VIPs' interfaces, to the engine */

@@ -56,6 +56,9 @@ static void handle(struct keeper *keeper, const struct ipc_message *message)
     case IPC_VERIFY:
         probe_start_of(keeper, message->vip, message->address);
         break;
+    case IPC_PING:
+        pinger_send(keeper, message);
+        break;
     case IPC_LINK_PROBE:
         probe_link(keeper, message->vip, (uint8_t)message->address);
         break;

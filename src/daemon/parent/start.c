@@ -31,6 +31,7 @@
 #include "keeper/process.h"
 #include "log/log.h"
 #include "state/drained.h"
+#include "state/epoch_file.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -171,6 +172,7 @@ static int complete_setup(struct parent *parent)
     setup->drained = drained.node ? 1 : 0;
     setup->drained_vips = drained.vips;
     setup->drained_since_ms = drained.since_ms;
+    setup->epoch = epoch_file_read(drained.directory, setup->conf.state_dir);
     return recall_votes(setup);
 }
 

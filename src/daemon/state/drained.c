@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "state/drained.h"
 
+#include "replace.h"
+
 #include "ipc/state.h"
 #include "log/log.h"
 
@@ -12,7 +14,6 @@
 #include <unistd.h>
 
 #define FILE_NAME "drained"
-#define NEW_NAME  FILE_NAME ".new"
 
 static void take_line(struct drained *drain, const struct conf *conf, const char *line)
 {
@@ -90,27 +91,6 @@ void drained_close(struct drained *drain)
     drain->directory = -EBADF;
 }
 
-/* 0 once the text is on the disk under a name of its own, or -errno. */
-static int write_new(int directory, const char *text, size_t length)
-{
-    int error = 0;
-    ssize_t written;
-    int fd;
-
-    (void)unlinkat(directory, NEW_NAME, 0); /* of a write that a crash has ended */
-    fd = openat(directory, NEW_NAME, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
-    if (fd < 0)
-        return -errno;
-    written = write(fd, text, length);
-    if (written < 0 || fsync(fd) < 0)
-        error = -errno;
-    else if ((size_t)written < length)
-        error = -ENOSPC;
-    if (close(fd) < 0 && error == 0)
-        error = -errno;
-    return error;
-}
-
 static bool is_written(int directory, const char *text, size_t length)
 {
     char there[IPC_DRAINED_TEXT_MAX + 1];
@@ -124,14 +104,7 @@ static bool is_written(int directory, const char *text, size_t length)
 
 int drained_write(int directory, const char *text, size_t length)
 {
-    int error;
-
     if (directory >= 0 && is_written(directory, text, length))
         return 0;
-    error = directory < 0 ? directory : write_new(directory, text, length);
-    if (error < 0)
-        return error;
-    if (renameat(directory, NEW_NAME, directory, FILE_NAME) < 0 || fsync(directory) < 0)
-        return -errno;
-    return 0;
+    return replace_file(directory, FILE_NAME, text, length);
 }

@@ -2,6 +2,7 @@
 #include "state/process.h"
 
 #include "state/drained.h"
+#include "state/epoch_file.h"
 
 #include "ipc/alive.h"
 #include "ipc/archive.h"
@@ -91,11 +92,14 @@ static int confine(struct state *state)
     return result == -ENOSYS ? 0 : result;
 }
 
-/* Carries out one order to drain. The order stays in the socket until it is answered, so that the
- * next process finds it if this one is killed. */
-static void store_drained(struct state *state)
+/* Carries out one order to store something. The order stays in the socket until it is answered, so
+ * that the next process finds it if this one is killed. */
+static void carry_out_order(struct state *state)
 {
-    struct ipc_drained order;
+    union {
+        struct ipc_drained drained;
+        struct ipc_epoch epoch;
+    } order;
     struct ipc_stored answer = {.error = -EINVAL};
     const ssize_t length =
         recv(state->drained_fd, &order, sizeof(order), MSG_DONTWAIT | MSG_PEEK | MSG_TRUNC);
@@ -104,9 +108,13 @@ static void store_drained(struct state *state)
         state->drained_fd = -1;
     if (length <= 0)
         return;
-    if (length == (ssize_t)sizeof(order) && order.length <= IPC_DRAINED_TEXT_MAX) {
-        answer.sequence = order.sequence;
-        answer.error = drained_write(state->setup->directory, order.text, order.length);
+    if (length == (ssize_t)sizeof(order.drained) && order.drained.length <= IPC_DRAINED_TEXT_MAX) {
+        answer.sequence = order.drained.sequence;
+        answer.error =
+            drained_write(state->setup->directory, order.drained.text, order.drained.length);
+    } else if (length == (ssize_t)sizeof(order.epoch)) {
+        epoch_file_write(state->setup->directory, state->setup->path, order.epoch.epoch);
+        answer = (struct ipc_stored){.sequence = IPC_EPOCH_SEQUENCE};
     }
     (void)ipc_packet_send(state->drained_fd, &answer, sizeof(answer));
     (void)ipc_packet_receive(state->drained_fd, &order, sizeof(order));
@@ -122,7 +130,7 @@ static int await(struct state *state, short events, int wait_ms)
     ipc_alive_give(state->setup->alive_fd, IPC_ALIVE_SLEEP_S);
     (void)poll(sources, 2, wait_ms);
     if (sources[1].revents != 0)
-        store_drained(state);
+        carry_out_order(state);
     return sources[0].revents;
 }
 
@@ -204,7 +212,7 @@ static void run(struct state *state)
     }
     /* The engine's last orders. */
     while (poll(&(struct pollfd){state->drained_fd, POLLIN, 0}, 1, 0) > 0)
-        store_drained(state);
+        carry_out_order(state);
 }
 
 int state_main(const struct state_setup *setup)

@@ -22,6 +22,8 @@ enum field {
     FIELD_ADDRESS_OF_VIP = 1U << 10, /* the receiver knows its limit */
     FIELD_TAKEN = 1U << 13,          /* `reason`, of enum ipc_taken */
     FIELD_RANK = 1U << 14,           /* `address`, a priority or 0 */
+    FIELD_NUMBER = 1U << 15,         /* `epoch`, or `node`, whose limit the receiver knows */
+    FIELD_PINGED = 1U << 16,         /* `reason`, of enum ipc_pinged */
 };
 
 struct shape {
@@ -30,7 +32,7 @@ struct shape {
 };
 
 static const struct shape from_engine[] = {
-    {IPC_ADD, FIELD_VIP | FIELD_DEADLINE | FIELD_SEQUENCE},
+    {IPC_ADD, FIELD_VIP | FIELD_DEADLINE | FIELD_SEQUENCE | FIELD_NUMBER},
     {IPC_REMOVE, FIELD_VIP | FIELD_SEQUENCE},
     {IPC_DEADLINE, FIELD_VIP | FIELD_DEADLINE},
     {IPC_ANNOUNCE, FIELD_VIP | FIELD_ADDRESS_OF_VIP},
@@ -42,6 +44,7 @@ static const struct shape from_engine[] = {
     {IPC_LINK_PROBE, FIELD_VIP | FIELD_RANK},
     {IPC_LINK_REPLY, FIELD_VIP | FIELD_MAC},
     {IPC_ASK_NEIGHBOURS, FIELD_VIP},
+    {IPC_PING, FIELD_VIP | FIELD_ADDRESS_OF_VIP | FIELD_NUMBER},
 };
 
 static const struct shape from_keeper[] = {
@@ -61,6 +64,7 @@ static const struct shape from_keeper[] = {
     {IPC_LINK_REPLIED, FIELD_VIP | FIELD_MAC},
     {IPC_RECEIVED, FIELD_VIP | FIELD_DEADLINE},
     {IPC_NEIGHBOURS_ASKED, FIELD_VIP},
+    {IPC_PINGED, FIELD_VIP | FIELD_ADDRESS_OF_VIP | FIELD_NUMBER | FIELD_PINGED},
 };
 
 struct limits {
@@ -88,6 +92,8 @@ static bool reason_is_valid(const struct ipc_message *message, unsigned fields)
         return message->reason >= IPC_LINK_DOWN && message->reason < IPC_LINK_COUNT;
     if (fields & FIELD_FRAME)
         return message->reason == IPC_FRAME_HOST || message->reason == IPC_FRAME_GATEWAY;
+    if (fields & FIELD_PINGED)
+        return message->reason >= IPC_PINGED_VIP && message->reason <= IPC_PINGED_NODE;
     if (fields & FIELD_TAKEN)
         return message->reason == IPC_TAKEN_HERE || message->reason == IPC_TAKEN_GONE;
     return message->reason == 0;
@@ -128,6 +134,8 @@ static bool value_is_valid(const struct ipc_message *message, unsigned fields)
     if ((fields & FIELD_DEADLINE) ? message->deadline_ns == 0 : message->deadline_ns != 0)
         return false;
     if (!(fields & FIELD_SEQUENCE) && message->sequence != 0)
+        return false;
+    if (!(fields & FIELD_NUMBER) && message->epoch != 0)
         return false;
     return memcmp(message->unused, zero, sizeof(message->unused)) == 0;
 }

@@ -56,6 +56,7 @@ struct keeper_link {
     uint64_t wills;   /* bit per node: its last will waits to be sent, before everything else */
     uint64_t sequence;
     uint64_t latest[VIPS_MAX]; /* sequence of the newest request of each VIP */
+    uint32_t epochs[VIPS_MAX]; /* for IPC_ADD; set before keeper_link_add() */
     struct keeper_link_waiting waiting[VIPS_MAX];
     struct {
         bool waits;   /* IPC_SWITCH waits to be sent, before everything else */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * state_link: the engine's sockets to the state process, one for events and one for the file
- * "drained". That process may hang in a disk, and is replaced if it dies, so the engine never waits
- * for it: what it does not take is sent later.
+ * state_link: the engine's sockets to the state process, one for events and one for the files
+ * "drained" and "epoch". That process may hang in a disk, and is replaced if it dies, so the engine
+ * never waits for it: what it does not take is sent later.
  */
 #ifndef ENGINE_STATE_LINK_H
 #define ENGINE_STATE_LINK_H
@@ -24,6 +24,9 @@ struct state_link {
     uint64_t sent;            /* sequence of the order that is being written; 0: none */
     bool is_pending;          /* the newest order is not answered, and its time is not over */
     int error;                /* errno: why the newest order is not on the disk; or 0 */
+    uint32_t epoch;           /* the newest */
+    uint32_t epoch_sent;
+    bool writes_epoch; /* `epoch_sent` is not answered yet */
 };
 
 /* Takes the events of earlier runs as they come. The descriptors, `events` and `path` are set; the
@@ -38,5 +41,8 @@ void state_link_send_events(struct state_link *link);
 /* Has stored that the whole `node` is drained, and `vips`. `is_pending` ends in bounded time. */
 void state_link_store_drained(struct state_link *link, const struct conf *conf, bool node,
                               uint32_t vips);
+
+/* Has the epoch stored, if it has changed [SPEC E1]. */
+void state_link_store_epoch(struct state_link *link, uint32_t epoch);
 
 #endif

@@ -46,8 +46,8 @@
 
 enum ipc_type {
     /* engine to keeper; `vip` is an index of conf.vips */
-    IPC_ADD =
-        1, /* add all addresses of the VIP; `deadline_ns` as in IPC_DEADLINE. Answer: IPC_ADDED */
+    IPC_ADD = 1,  /* add all addresses of the VIP; `deadline_ns` as in IPC_DEADLINE, and `epoch`
+       for a routed VIP. Answer: IPC_ADDED */
     IPC_REMOVE,   /* remove them. Answer: IPC_REMOVED */
     IPC_DEADLINE, /* the VIP's addresses live until CLOCK_BOOTTIME is `deadline_ns`, and no moment
                      longer */
@@ -66,6 +66,7 @@ enum ipc_type {
     IPC_LINK_REPLY,     /* the reply to the link probe of `mac`, if the VIP is here */
     IPC_ASK_NEIGHBOURS, /* probe the neighbours on the VIP's link. Answers, where they apply:
                            IPC_RECEIVED and IPC_NEIGHBOURS_ASKED */
+    IPC_PING, /* as IPC_VERIFY for a routed VIP, which `node` holds. Answers: IPC_PINGED */
 
     /* keeper to engine */
     IPC_ADDED = 32, /* `error` 0: every address is in the kernel; else -errno, and what was added is
@@ -97,6 +98,7 @@ enum ipc_type {
     IPC_LINK_REPLIED,     /* `mac` has replied to a link probe. Likewise */
     IPC_RECEIVED,         /* a frame arrived on the VIP's link at `deadline_ns` or later */
     IPC_NEIGHBOURS_ASKED, /* there was a neighbour to probe */
+    IPC_PINGED, /* what came of IPC_PING with the same fields: `reason` is enum ipc_pinged */
 };
 
 #define IPC_ALL_ADDRESSES UINT16_MAX
@@ -129,6 +131,12 @@ enum ipc_frame {
     IPC_FRAME_GATEWAY, /* the default gateway, which may answer for others (proxy ARP) */
 };
 
+enum ipc_pinged {
+    IPC_PINGED_VIP = 1,   /* the VIP has replied */
+    IPC_PINGED_CONFIRMED, /* the holder has received the request to the VIP */
+    IPC_PINGED_NODE,      /* the holder's own address has replied */
+};
+
 enum ipc_taken {
     IPC_TAKEN_HERE = 1,
     IPC_TAKEN_GONE,
@@ -142,9 +150,13 @@ struct ipc_message {
     uint16_t reason;  /* enum ipc_lost, enum ipc_frame, enum ipc_link, enum ipc_taken */
     union {
         struct {
-            int32_t error;        /* 0 or -errno */
-            uint8_t mac[6];       /* IPC_FRAME, IPC_MAC, IPC_OTHER_MAC: of one host */
-            uint8_t unused[6];    /* zero; no padding is left to the compiler */
+            int32_t error;     /* 0 or -errno */
+            uint8_t mac[6];    /* IPC_FRAME, IPC_MAC, IPC_OTHER_MAC: of one host */
+            uint8_t unused[2]; /* zero; no padding is left to the compiler */
+            union {
+                uint32_t epoch; /* IPC_ADD [SPEC E1] */
+                uint32_t node;  /* IPC_PING, IPC_PINGED: index of conf.nodes */
+            };
             uint64_t deadline_ns; /* CLOCK_BOOTTIME */
             uint64_t sequence;    /* of IPC_ADD and IPC_REMOVE; the answer carries
                                      the same: an old answer is recognised */

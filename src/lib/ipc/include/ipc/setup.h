@@ -23,6 +23,7 @@ struct ipc_setup {
     uint64_t retry_ns;        /* `waits` for the name, which another host has, and until then in
                                  CLOCK_BOOTTIME; 0: it does not */
     uint64_t abstain_ns;      /* an earlier run may have promised its vote for that long */
+    uint32_t epoch;           /* the highest that an earlier run knew of [SPEC E1] */
     struct conf conf;
     char interfaces[CONF_VIPS_MAX]
                    [16]; /* of each VIP, as the parent found it; empty: not found yet */

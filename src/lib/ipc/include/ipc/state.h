@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * state: how the engine has the file "drained" written by the state process, over a SOCK_SEQPACKET
- * socketpair. Events take another socketpair, so that an order never queues behind them; see
- * ipc/archive.h.
+ * state: how the engine has the files "drained" and "epoch" written by the state process, over a
+ * SOCK_SEQPACKET socketpair. Events take another socketpair, so that an order never queues behind
+ * them; see ipc/archive.h.
  */
 #ifndef IPC_STATE_H
 #define IPC_STATE_H
@@ -18,6 +18,12 @@ struct ipc_drained {
     uint32_t length; /* of `text`, at most IPC_DRAINED_TEXT_MAX */
     char text[IPC_DRAINED_TEXT_MAX + 2];
 };
+
+/* Told from an order to drain by its size. The answer has IPC_EPOCH_SEQUENCE. */
+struct ipc_epoch {
+    uint32_t epoch;
+};
+#define IPC_EPOCH_SEQUENCE UINT64_MAX
 
 struct ipc_stored {
     uint64_t sequence; /* of the order */

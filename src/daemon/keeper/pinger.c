@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: MIT
+#include "pinger.h"
+
+#include "common/name.h"
+#include "conf/routed.h"
+#include "host/clock.h"
+#include "host/ping.h"
+#include "keeper.h"
+#include "log/log.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+/* After each turn the sockets are left alone for a moment, so a flood delays no deadline. */
+#define READS_MAX 32
+#define QUIET_NS  (20 * NS_PER_MS)
+
+static const uint8_t families[PINGER_SOURCES] = {AF_INET, AF_INET6};
+
+void pinger_open(struct pinger *pinger)
+{
+    for (unsigned i = 0; i < PINGER_SOURCES; i++) {
+        pinger->fds[i] = ping_open(families[i]);
+        if (pinger->fds[i] < 0 && pinger->fds[i] != -EAFNOSUPPORT)
+            log_info("routed VIPs cannot be verified: no ICMP socket: %s",
+                     strerror(-pinger->fds[i]));
+    }
+    pinger->is_open = true;
+}
+
+void pinger_close(struct pinger *pinger)
+{
+    for (unsigned i = 0; pinger->is_open && i < PINGER_SOURCES; i++)
+        if (pinger->fds[i] >= 0)
+            (void)close(pinger->fds[i]);
+    pinger->is_open = false;
+}
+
+static int send_to(const struct keeper *keeper, const struct conf_address *to,
+                   const struct ping *ping)
+{
+    return ping_send(keeper->pinger.fds[to->family == AF_INET ? 0 : 1], to, ping);
+}
+
+/* Returns the node's first address of that family, or NULL. */
+static const struct conf_address *address_of(const struct conf_node *node, uint8_t family)
+{
+    for (unsigned i = 0; i < node->address_count; i++)
+        if (node->addresses[i].family == family)
+            return &node->addresses[i];
+    return NULL;
+}
+
+void pinger_send(struct keeper *keeper, const struct ipc_message *request)
+{
+    const struct conf *conf = &keeper->conf;
+    const struct conf_vip *vip = &conf->vips[request->vip];
+    const struct conf_address *address;
+    struct ping ping = {.kind = PING_TO_VIP, .address = request->address};
+
+    if (!keeper->pinger.is_open || request->address >= vip->address_count ||
+        request->node >= conf->node_count)
+        return;
+    ping.vip = name_id(vip->name);
+    ping.standby = name_id(conf->nodes[keeper->self].name);
+    ping.holder = name_id(conf->nodes[request->node].name);
+    address = &conf->addresses[vip->address_first + request->address];
+    /* If this host has no way to the VIP, the holder is not to blame. */
+    if (send_to(keeper, address, &ping) < 0)
+        return;
+    ping.kind = PING_TO_HOLDER;
+    address = address_of(&conf->nodes[request->node], address->family);
+    if (address != NULL)
+        (void)send_to(keeper, address, &ping);
+}
+
+/* These two return the index, or -1. */
+static int find_node(const struct conf *conf, uint32_t id)
+{
+    for (int i = 0; i < conf->node_count; i++)
+        if (conf->nodes[i].address_count > 0 && name_id(conf->nodes[i].name) == id)
+            return i;
+    return -1;
+}
+
+static int find_vip(const struct conf *conf, uint32_t id)
+{
+    for (int i = 0; i < conf->vip_count; i++)
+        if (conf_is_routed(conf->vips[i].interface) && name_id(conf->vips[i].name) == id)
+            return i;
+    return -1;
+}
+
+/* It is an echo request: a stateful firewall would drop a reply that nobody has asked for. */
+static void confirm(const struct keeper *keeper, const struct conf_node *standby, uint8_t family,
+                    struct ping ping)
+{
+    const struct conf_address *address = address_of(standby, family);
+
+    ping.kind = PING_CONFIRMATION;
+    (void)send_to(keeper, address != NULL ? address : &standby->addresses[0], &ping);
+}
+
+/* Returns enum ipc_pinged, or 0 if the message means nothing to a standby. */
+static uint16_t news_of(const struct ping *ping)
+{
+    if (ping->kind == PING_CONFIRMATION)
+        return ping->is_reply ? 0 : IPC_PINGED_CONFIRMED;
+    if (!ping->is_reply)
+        return 0;
+    return ping->kind == PING_TO_VIP ? IPC_PINGED_VIP : IPC_PINGED_NODE;
+}
+
+static void take(struct keeper *keeper, const struct ping *ping, uint8_t family)
+{
+    const int vip = find_vip(&keeper->conf, ping->vip);
+    const int standby = find_node(&keeper->conf, ping->standby);
+    const int holder = find_node(&keeper->conf, ping->holder);
+    const struct ipc_message message = {.type = IPC_PINGED,
+                                        .vip = (uint16_t)vip,
+                                        .address = ping->address,
+                                        .reason = news_of(ping),
+                                        .node = (uint32_t)holder};
+
+    if (vip < 0 || standby < 0 || holder < 0)
+        return;
+    if (holder == keeper->self && ping->kind == PING_TO_VIP && !ping->is_reply &&
+        keeper->vips[vip].phase == VIP_HELD)
+        confirm(keeper, &keeper->conf.nodes[standby], family, *ping);
+    else if (standby == keeper->self && message.reason != 0 &&
+             keeper->outbox.count < OUTBOX_MESSAGES_MAX / 2)
+        keeper_tell(keeper, &message);
+}
+
+void pinger_sources(const struct pinger *pinger, struct pollfd *ret)
+{
+    const bool reads = pinger->is_open && pinger->quiet_ns == 0;
+
+    for (unsigned i = 0; i < PINGER_SOURCES; i++)
+        ret[i] = (struct pollfd){.fd = reads ? pinger->fds[i] : -1, .events = POLLIN};
+}
+
+uint64_t pinger_next_ns(const struct keeper *keeper)
+{
+    return keeper->pinger.quiet_ns != 0 ? keeper->pinger.quiet_ns : CLOCK_NEVER_NS;
+}
+
+void pinger_read(struct keeper *keeper, const struct pollfd *sources)
+{
+    if (keeper->pinger.quiet_ns != 0 && clock_now_ns() >= keeper->pinger.quiet_ns)
+        keeper->pinger.quiet_ns = 0;
+    for (unsigned i = 0; i < PINGER_SOURCES; i++) {
+        uint8_t bytes[128]; /* more than the longest IPv4 header and PING_BYTES */
+        struct ping ping;
+
+        if (sources[i].revents == 0)
+            continue;
+        for (int reads = 0; reads < READS_MAX; reads++) {
+            const ssize_t length = recv(sources[i].fd, bytes, sizeof(bytes), 0);
+
+            if (length < 0)
+                break;
+            if (ping_parse(bytes, (size_t)length, families[i], &ping))
+                take(keeper, &ping, families[i]);
+        }
+        keeper->pinger.quiet_ns = clock_now_ns() + QUIET_NS;
+    }
+}

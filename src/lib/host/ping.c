@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: MIT
+#include "host/ping.h"
+
+#include <errno.h>
+#include <linux/filter.h>
+#include <netinet/icmp6.h>
+#include <netinet/in.h>
+#include <netinet/ip_icmp.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#define MAGIC UINT32_C(0x76677270) /* "vgrp" */
+
+/* Offsets in the ICMP message; all numbers are big-endian. */
+enum {
+    AT_TYPE = 0,
+    AT_CHECKSUM = 2,
+    AT_IDENTIFIER = 4, /* with the sequence number */
+    AT_MAGIC = 8,
+    AT_KIND = 12,
+    AT_ADDRESS = 14,
+    AT_VIP = 16,
+    AT_STANDBY = 20,
+    AT_HOLDER = 24,
+};
+
+static void put(uint8_t *at, size_t size, uint32_t number)
+{
+    for (size_t i = 0; i < size; i++)
+        at[i] = (uint8_t)(number >> 8 * (size - 1 - i));
+}
+
+static uint32_t get(const uint8_t *at, size_t size)
+{
+    uint32_t number = 0;
+
+    for (size_t i = 0; i < size; i++)
+        number = number << 8 | at[i];
+    return number;
+}
+
+/* RFC 1071. */
+static uint16_t checksum(const uint8_t bytes[static PING_BYTES])
+{
+    uint32_t sum = 0;
+
+    for (size_t i = 0; i < PING_BYTES; i += 2)
+        sum += get(bytes + i, 2);
+    sum = (sum & 0xffff) + (sum >> 16);
+    return (uint16_t) ~(sum + (sum >> 16));
+}
+
+void ping_write(const struct ping *ping, uint8_t family, uint8_t ret[static PING_BYTES])
+{
+    memset(ret, 0, PING_BYTES);
+    ret[AT_TYPE] = family == AF_INET ? ICMP_ECHO : ICMP6_ECHO_REQUEST;
+    put(ret + AT_IDENTIFIER, 4, ping->standby); /* a NAT tells senders apart by it */
+    put(ret + AT_MAGIC, 4, MAGIC);
+    ret[AT_KIND] = ping->kind;
+    put(ret + AT_ADDRESS, 2, ping->address);
+    put(ret + AT_VIP, 4, ping->vip);
+    put(ret + AT_STANDBY, 4, ping->standby);
+    put(ret + AT_HOLDER, 4, ping->holder);
+    if (family == AF_INET) /* the kernel fills in that of ICMPv6 */
+        put(ret + AT_CHECKSUM, 2, checksum(ret));
+}
+
+bool ping_parse(const uint8_t *bytes, size_t length, uint8_t family, struct ping *ret)
+{
+    const uint8_t request = family == AF_INET ? ICMP_ECHO : ICMP6_ECHO_REQUEST;
+    const uint8_t reply = family == AF_INET ? ICMP_ECHOREPLY : ICMP6_ECHO_REPLY;
+    const size_t header = family == AF_INET && length > 0 ? (size_t)(bytes[0] & 0xf) * 4 : 0;
+
+    if (length != header + PING_BYTES)
+        return false;
+    bytes += header;
+    *ret = (struct ping){.is_reply = bytes[AT_TYPE] == reply,
+                         .kind = bytes[AT_KIND],
+                         .address = (uint16_t)get(bytes + AT_ADDRESS, 2),
+                         .vip = get(bytes + AT_VIP, 4),
+                         .standby = get(bytes + AT_STANDBY, 4),
+                         .holder = get(bytes + AT_HOLDER, 4)};
+    return (ret->is_reply || bytes[AT_TYPE] == request) && get(bytes + AT_MAGIC, 4) == MAGIC &&
+           ret->kind >= PING_TO_VIP && ret->kind <= PING_CONFIRMATION;
+}
+
+int ping_open(uint8_t family)
+{
+    const bool is_ipv4 = family == AF_INET;
+    struct sock_filter code[] = {
+        /* X is where the ICMP message begins. */
+        BPF_STMT(is_ipv4 ? BPF_LDX | BPF_B | BPF_MSH : BPF_LDX | BPF_IMM, 0),
+        BPF_STMT(BPF_LD | BPF_W | BPF_IND, AT_MAGIC),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, MAGIC, 0, 1),
+        BPF_STMT(BPF_RET | BPF_K, UINT16_MAX),
+        BPF_STMT(BPF_RET | BPF_K, 0),
+    };
+    const struct sock_fprog filter = {sizeof(code) / sizeof(code[0]), code};
+    const int fd = socket(family, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC,
+                          is_ipv4 ? IPPROTO_ICMP : IPPROTO_ICMPV6);
+    int error;
+
+    if (fd < 0)
+        return -errno;
+    if (setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter)) == 0)
+        return fd;
+    error = -errno;
+    (void)close(fd);
+    return error;
+}
+
+int ping_send(int fd, const struct conf_address *to, const struct ping *ping)
+{
+    union {
+        struct sockaddr any;
+        struct sockaddr_in ipv4;
+        struct sockaddr_in6 ipv6;
+    } address = {.ipv6 = {.sin6_family = to->family}};
+    uint8_t bytes[PING_BYTES];
+
+    if (to->family == AF_INET)
+        memcpy(&address.ipv4.sin_addr, to->bytes, sizeof(address.ipv4.sin_addr));
+    else
+        memcpy(&address.ipv6.sin6_addr, to->bytes, sizeof(address.ipv6.sin6_addr));
+    ping_write(ping, to->family, bytes);
+    return sendto(fd, bytes, sizeof(bytes), 0, &address.any, sizeof(address)) < 0 ? -errno : 0;
+}

@@ -441,10 +441,10 @@ UNITS = {
             "vip, IN_STATE(VIP_HOLDING) | IN_STATE(VIP_RELEASING)",
             "vip, IN_STATE(VIP_HOLDING)")]},
     },
-    "keeper_voted": {
-        "a slewed clock ends an abstention": {"daemon/keeper/voted.c": [(
+    "parent_abstain": {
+        "a slewed clock ends an abstention": {"daemon/parent/abstain.c": [(
             "abstain_ms + abstain_ms / 8", "abstain_ms")]},
-        "a note of the last run but one stays": {"daemon/keeper/voted.c": [(
+        "a note of the last run but one stays": {"daemon/parent/abstain.c": [(
             "    return unlink(path) < 0 && errno != ENOENT ? -errno : 0;", "    return 0;")]},
     },
     "keeper_vip": {

@@ -1,4 +1,4 @@
 # SPDX-License-Identifier: MIT
 vg_library(shared
   SOURCES client.c convert.c duration.c facts.c query.c table.c
-  LINK vg_conf vg_ipc PkgConfig::JANSSON vg_msgpack)
+  LINK vg_conf vg_ipc PkgConfig::JANSSON)

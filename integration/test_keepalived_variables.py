@@ -25,8 +25,8 @@ def run(make_cluster):
 
     def start(name, *arguments, **changes):
         variables = {key: text for key, text in {**COMPOSE, **changes}.items() if text}
-        node = container.Container(cluster.net.hosts[name], cluster.directory / f"run-{name}",
-                                   variables, *arguments)
+        directory = cluster.directory / f"run-{name}-{len(cluster.closers)}"
+        node = container.Container(cluster.net.hosts[name], directory, variables, *arguments)
         cluster.closers.append(node.close)
         return node.start()
 
@@ -78,6 +78,35 @@ def test_an_address_goes_on_its_own_interface_and_brings_its_network(run):
     assert "203.0.113.5" in host.ns.run("ip", "address", "show", "eth1")
 
 
+def test_two_containers_on_a_host_differ_in_their_router_id_only(run):
+    """They start in another order on each host, and one has the current options of osixia."""
+    other, nodes = "10.77.0.101", []
+    first = ((), {"KEEPALIVED_ROUTER_ID": "51"})
+    second = (("--log-level", "warning", "--log-format", "json", "--debug", "--keep-alive"),
+              {"KEEPALIVED_VIRTUAL_IPS": other})
+    for name, order in (("n1", (first, second)), ("n2", (second, first))):
+        for (arguments, changes), priority in zip(order, ("200", "100")):
+            nodes.append(run(name, *arguments, KEEPALIVED_PRIORITY=priority,
+                             VIPGOSSIP_PREEMPT_DELAY="0s", **changes))
+    run.cluster.wait_holder("n1")
+    run.cluster.wait_holder("n2", other)
+    wait_well(run, nodes)
+    assert nodes[0].stop() == 0
+    run.cluster.wait_holder("n2")
+    assert run.cluster.holders(other) == {"n2"}
+
+
+def test_a_check_script_moves_the_vip(run):
+    flag = run.cluster.directory / "fit"
+    flag.touch()
+    run("n1", KEEPALIVED_PRIORITY="200", KEEPALIVED_CHECK_SCRIPT=f"test -e {flag} || exit 1",
+        KEEPALIVED_CHECK_RISE="1", KEEPALIVED_CHECK_FALL="1")
+    run("n2", KEEPALIVED_PRIORITY="100", VIPGOSSIP_PREEMPT_DELAY="0s")
+    run.cluster.wait_holder("n1")
+    flag.unlink()
+    run.cluster.wait_holder("n2")
+
+
 def test_our_own_variables_work_beside_theirs(run):
     key = lab_cluster.KEY_EXAMPLE
     nodes = [run("n1", KEEPALIVED_PASSWORD=None, VIPGOSSIP_KEY=key, KEEPALIVED_PRIORITY="200"),
@@ -99,7 +128,8 @@ def test_without_a_password_it_says_which_line_to_add(run):
 def test_the_address_of_a_network_that_comes_later_is_waited_for(run):
     host = run.cluster.net.hosts["n1"]
     host.ns.ip(f"addr del {host.v4}/16 dev eth0")
-    nodes = [run("n1", KEEPALIVED_UNICAST_PEERS="10.77.0.2", KEEPALIVED_PRIORITY="200"),
+    nodes = [run("n1", KEEPALIVED_UNICAST_PEERS="10.77.0.2", KEEPALIVED_PRIORITY="200",
+                 VIPGOSSIP_PREEMPT_DELAY="0s"),
              run("n2", KEEPALIVED_UNICAST_PEERS="10.77.0.1", KEEPALIVED_PRIORITY="100")]
     run.cluster.wait_holder("n2")
     host.add_address(f"{host.v4}/16")

@@ -137,8 +137,11 @@ void kept_release(struct core *core, uint8_t vip, enum reason reason)
 {
     struct kept *kept = &core->kept[vip];
     const struct arbiter *arbiter = &core->arbiters[vip];
-    if (!is_enabled(core, vip) || arbiter->released_to == NODE_NONE || !arbiter->in_kernel ||
-        arbiter->state != VIP_HOLDING) {
+    if (!is_enabled(core, vip) || !arbiter->in_kernel || arbiter->state != VIP_HOLDING) {
+        return;
+    }
+    kept->owes_list = arbiter->released_to == NODE_NONE && reason == REASON_ROLE_LOST;
+    if (arbiter->released_to == NODE_NONE) {
         return;
     }
     kept->move++;
@@ -151,6 +154,25 @@ void kept_release(struct core *core, uint8_t vip, enum reason reason)
     struct keep_order order = order_of(core, vip);
     order.release_by = kept->serves ? release_deadline(core, vip) : (struct mono){0};
     give_order(core, &order);
+}
+
+/* A primary is demoted before the next one is promoted. The node that then takes the VIP gets the
+ * list late, and resets the clients that still wait [SPEC R70]. */
+static void pay_list(struct core *core, uint8_t vip)
+{
+    struct kept *kept = &core->kept[vip];
+    if (!kept->owes_list || core->arbiters[vip].state == VIP_RELEASING) {
+        return;
+    }
+    uint8_t holder = election_holder(core, vip);
+    if (holder == NODE_NONE) {
+        return;
+    }
+    kept->owes_list = false;
+    if (holder != core->config.self && takes_part(core, holder)) {
+        kept->move++;
+        kept->successor = holder;
+    }
 }
 
 static void stop_serving(struct core *core, uint8_t vip, enum reason reason)
@@ -282,6 +304,7 @@ void kept_step(struct core *core, bool changed)
         if (!changed && !kept->is_due) {
             continue;
         }
+        pay_list(core, vip);
         enum reason end = kept->serves ? why_serving_ends(core, vip) : REASON_NONE;
         if (end != REASON_NONE) {
             stop_serving(core, vip, end);

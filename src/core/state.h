@@ -189,6 +189,7 @@ struct kept {
     bool serves;       /* this host accepts packets for the VIP without holding it */
     bool adopts;       /* an earlier run may have left connections; no report has come yet */
     bool is_due;       /* the order is given even if it is unchanged */
+    bool owes_list;    /* it released the VIP to nobody, so no node has reset its clients */
     uint8_t move;      /* counts the releases */
     uint8_t successor; /* gets the list of connections of the last release; or NODE_NONE */
     uint16_t count;    /* of the connections that this node serves, or KEPT_UNKNOWN */

@@ -265,15 +265,17 @@ static void test_bad_variables_are_refused_with_their_name(void **state)
         {{BASE, {"KEY", KEY_1 "," KEY_2 "," KEY_1}},
          "VIPGOSSIP_KEY: this is a third key, allowed are one or two"},
         {{BASE, KEY, {"COLOUR", "red"}},
-         "VIPGOSSIP_COLOUR: is unknown; known after VIPGOSSIP_ are CLUSTER, KEY, KEY_FILE, PORT, "
-         "INTERVAL, LOG_LEVEL, PEERS, JOIN, PRIORITY, PRIORITIES, "
-         "VIRTUAL_IPS, INTERFACE, MODE, KEEP_CONNECTIONS, "
-         "TICKLE, DOCKER, NODE"},
+         "VIPGOSSIP_COLOUR: is unknown; known after VIPGOSSIP_ are CONFIG, CLUSTER, KEY, KEY_FILE, "
+         "PORT, INTERVAL, LOG_LEVEL, PEERS, JOIN, PRIORITY, PRIORITIES, VIRTUAL_IPS, INTERFACE, "
+         "MODE, KEEP_CONNECTIONS, TICKLE, PREEMPT, PREEMPT_DELAY, DOCKER, FOLLOW, CHECK_TCP, "
+         "CHECK_HTTP, CHECK_DNS, NODE"},
         {{BASE, KEY, {"PRIO", "7"}},
          "VIPGOSSIP_PRIO: is unknown, did you mean VIPGOSSIP_PRIORITY? Known after VIPGOSSIP_ are "
-         "CLUSTER, KEY, KEY_FILE, PORT, INTERVAL, LOG_LEVEL, PEERS, JOIN, PRIORITY, PRIORITIES, "
+         "CONFIG, CLUSTER, KEY, KEY_FILE, PORT, INTERVAL, LOG_LEVEL, PEERS, JOIN, PRIORITY, "
+         "PRIORITIES, "
          "VIRTUAL_IPS, "
-         "INTERFACE, MODE, KEEP_CONNECTIONS, TICKLE, DOCKER, NODE"},
+         "INTERFACE, MODE, KEEP_CONNECTIONS, TICKLE, PREEMPT, PREEMPT_DELAY, DOCKER, FOLLOW, "
+         "CHECK_TCP, CHECK_HTTP, CHECK_DNS, NODE"},
         {{BASE, KEY, {"CLUSTER", "''"}}, "VIPGOSSIP_CLUSTER: is empty; set it or unset it"},
         {{BASE, KEY, {"DOCKER", "docker.sock"}},
          "VIPGOSSIP_DOCKER: \"docker.sock\" is no path of a socket, allowed are absolute paths of "

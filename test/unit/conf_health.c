@@ -123,7 +123,8 @@ static void test_what_is_wrong_with_a_check_is_said(void **state)
         const char *keys;
         const char *message;
     } cases[] = {
-        {"", "check: \"c\" ends here without what it looks at, one of docker, http, tcp, exec, "
+        {"", "check: \"c\" ends here without what it looks at, one of docker, container, http, "
+             "dns, tcp, exec, "
              "process, interface and gateway"},
         {"tcp = \"a:1\" exec = \"/bin/true\"",
          "exec: \"c\" looks at tcp already; write a second check for this"},
@@ -144,9 +145,25 @@ static void test_what_is_wrong_with_a_check_is_said(void **state)
          "interval: 10ms is out of range, allowed is 100ms to 60m"},
         {"tcp = \"a:1\" timeout = \"2m\"", "timeout: 2m is out of range, allowed is 10ms to 1m"},
         {"tcp = \"a:1\" shell = true",
-         "shell: unknown key of a section check, allowed are docker, http, unix_socket, status, "
-         "contains, header, tcp, exec, user, process, interface, gateway, interval, timeout, "
+         "shell: unknown key of a section check, allowed are docker, container, docker_socket, "
+         "http, unix_socket, status, contains, header, ca_file, cert_file, cert_key_file, "
+         "insecure, dns, server, tcp, exec, user, process, interface, gateway, interval, timeout, "
          "rise, rise_at_start, fall, weight, role, vip"},
+        {"container = \"a/b\"", "container: \"a/b\" is no name of a service or container, allowed "
+                                "are letters, digits and _.- as in proxy_traefik"},
+        {"dns = \"a..b\"", "dns: \"a..b\" is no DNS name, allowed is such as pi.hole"},
+        {"dns = \"a\" server = \"ns1\"", "server: \"ns1\" is no address of a DNS server, allowed "
+                                         "is such as 127.0.0.1, 127.0.0.1:5335 or [::1]:53"},
+        {"tcp = \"a:1\" server = \"::1\"",
+         "check: \"c\" has server, which is for a check with dns only"},
+        {"docker = \"/a\" docker_socket = \"/a\"",
+         "check: \"c\" has docker_socket, which is for a check with container only"},
+        {"http = \"http://a\" ca_file = \"/a\"",
+         "check: \"c\" has ca_file, which is for an https URL only"},
+        {"http = \"https://a\" cert_key_file = \"/a\"",
+         "check: \"c\" has cert_key_file, but no cert_file"},
+        {"http = \"https://a\" ca_file = \"/a\" insecure = yes",
+         "check: \"c\" has ca_file, which insecure would ignore; remove one of them"},
         {"tcp = \"a:1\" role = yes weight = -5",
          "check: \"c\" has role and weight; a node without the role never holds, so remove one of "
          "them"},

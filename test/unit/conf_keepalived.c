@@ -17,13 +17,7 @@ static struct conf conf;
 /* "NAME=VALUE" each, up to NULL; they stay set. */
 static int read_environment(const char *const *variables, struct conf_error *error)
 {
-    environment_clear(NULL);
-    for (; *variables != NULL; variables++) {
-        char name[64];
-        const size_t length = strcspn(*variables, "=");
-        (void)snprintf(name, sizeof(name), "%.*s", (int)length, *variables);
-        setenv(name, *variables + length + 1, 1);
-    }
+    environment_set(variables);
     return conf_read_environment(NULL, &conf, error);
 }
 
@@ -229,7 +223,7 @@ static void test_what_cannot_be_is_refused_with_the_remedy(void **state)
         read_bad_environment(cases[i].variables, cases[i].message);
 }
 
-static void test_a_missing_key_is_offered_and_never_the_same(void **state)
+static void test_a_missing_key_is_offered_anew_without_a_directory(void **state)
 {
     (void)state;
     static const char *const without[] = {"KEEPALIVED_UNICAST_PEERS=10.0.0.1",
@@ -237,15 +231,15 @@ static void test_a_missing_key_is_offered_and_never_the_same(void **state)
     static const char *const with[] = {COMPOSE, NULL};
     char first[256], second[256];
     read_bad_environment(without, "is needed");
-    assert_true(conf_environment_offer_key(first, sizeof(first)));
-    assert_true(conf_environment_offer_key(second, sizeof(second)));
+    assert_true(conf_environment_offer_key(NULL, first, sizeof(first)));
+    assert_true(conf_environment_offer_key(NULL, second, sizeof(second)));
     assert_non_null(strstr(first, "VIPGOSSIP_KEY="));
     assert_string_not_equal(first, second);
     setenv("VIPGOSSIP_KEY", strstr(first, "KEY=") + 4, 1);
     struct conf_error error;
     assert_int_equal(conf_read_environment(NULL, &conf, &error), 0);
     read_good_environment(with);
-    assert_false(conf_environment_offer_key(first, sizeof(first)));
+    assert_false(conf_environment_offer_key(NULL, first, sizeof(first)));
 }
 
 static void collect(void *arg, const char *text)
@@ -257,12 +251,12 @@ static void collect(void *arg, const char *text)
 static void test_every_variable_is_taken_or_named(void **state)
 {
     (void)state;
-    static const char *const variables[] = {COMPOSE, "KEEPALIVED_CHECK_PORT=443", NULL};
-    static const char *const named[] = {"KEEPALIVED_ROUTER_ID is not needed",
+    static const char *const variables[] = {COMPOSE, "KEEPALIVED_GARP_DELAY=443", NULL};
+    static const char *const named[] = {"router id 83 selects UDP port 7283",
                                         "KEEPALIVED_STATE is not needed",
                                         "KEEPALIVED_COMMAND_LINE_ARGUMENTS is not needed",
                                         "KEEPALIVED_NOTIFY is not called",
-                                        "KEEPALIVED_CHECK_PORT does not count",
+                                        "KEEPALIVED_GARP_DELAY does not count",
                                         "set VIPGOSSIP_KEY to what it prints"};
     static const char *const taken[] = {"KEEPALIVED_PRIORITY", "KEEPALIVED_VIRTUAL_IPS",
                                         "KEEPALIVED_UNICAST_PEERS", "wh1sper"};
@@ -355,7 +349,7 @@ int main(void)
         cmocka_unit_test(test_nodes_without_a_priority_have_that_of_the_images),
         cmocka_unit_test(test_a_script_is_called_as_keepalived_does),
         cmocka_unit_test(test_what_cannot_be_is_refused_with_the_remedy),
-        cmocka_unit_test(test_a_missing_key_is_offered_and_never_the_same),
+        cmocka_unit_test(test_a_missing_key_is_offered_anew_without_a_directory),
         cmocka_unit_test(test_every_variable_is_taken_or_named),
         cmocka_unit_test(test_the_password_does_not_stay_in_the_environment),
         cmocka_unit_test(test_a_mounted_keepalived_conf_is_named_with_what_to_do),

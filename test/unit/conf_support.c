@@ -70,3 +70,14 @@ void assert_address(const struct conf_address *address, const char *text)
     char found[CONF_ADDRESS_TEXT];
     assert_string_equal(conf_address_text(address, true, found), text);
 }
+
+void environment_set(const char *const *variables)
+{
+    environment_clear(NULL);
+    for (; *variables != NULL; variables++) {
+        char name[64];
+        const size_t length = strcspn(*variables, "=");
+        (void)snprintf(name, sizeof(name), "%.*s", (int)length, *variables);
+        setenv(name, *variables + length + 1, 1);
+    }
+}

@@ -6,6 +6,7 @@
 #include "shared/facts.h"
 #include "status/problems.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -90,6 +91,28 @@ static void look_at_socket(const struct doctor *doctor, const char *subject, con
     }
 }
 
+static void look_at_certificate(const struct doctor *doctor, const char *subject, const char *path,
+                                struct doctor_line *line)
+{
+    char text[DOCTOR_WHY_MAX];
+    struct passwd user;
+    struct stat status;
+
+    if (path[0] == '\0')
+        return;
+    const char *why = stat(path, &status) < 0 ? strerror(errno) : doctor_unseen(doctor, path, text);
+
+    if (why == NULL && doctor_unit_user(doctor, &user) && !doctor_may(&status, &user, 4))
+        why = "it is closed to user " DOCTOR_UNIT_USER;
+    if (why == NULL)
+        return;
+    doctor_say(line, DOCTOR_FAIL, "%s: vipgossipd cannot read %s: %s", subject, path, why);
+    doctor_remedy(line,
+                  "Name a copy that it may read: 'install -m 640 -g " DOCTOR_UNIT_USER
+                  " %s /etc/vipgossip/'",
+                  path);
+}
+
 void doctor_programs(const struct doctor *doctor, struct doctor_line *line)
 {
     const struct conf *conf = &doctor->conf;
@@ -108,6 +131,9 @@ void doctor_programs(const struct doctor *doctor, struct doctor_line *line)
             look_at_socket(doctor, subject, conf_word(conf, &check->target, 0), line);
         else if (check->socket.count > 0)
             look_at_socket(doctor, subject, conf_word(conf, &check->socket, 0), line);
+        look_at_certificate(doctor, subject, conf_word(conf, &check->ca_file, 0), line);
+        look_at_certificate(doctor, subject, conf_word(conf, &check->cert_file, 0), line);
+        look_at_certificate(doctor, subject, conf_word(conf, &check->cert_key_file, 0), line);
     }
     if (conf->hook.count > 0)
         look_at_program(doctor, "hook", conf_word(conf, &conf->hook, 0), line);

@@ -45,13 +45,12 @@ static const char secret_keys[] = "contains header ";
 static const char url_keys[] = "docker http tcp ";
 static const char program_keys[] = "exec hook process ";
 static const char harmless_keys[] =
-    "address allow_two_servers announce_refresh cluster control_socket fail_open fall gateway "
-    "group hook_timeout interface interval keep_connections kernel_lease key_file lease log_level "
-    "mac mode node_key_file nodes port preempt preempt_delay priority public_key realtime rise "
-    "role "
-    "route "
-    "service service_stop_timeout source state_dir status tickle timeout unix_socket vip weight "
-    "forget_after join preempt_equal rise_at_start user witness ";
+    "address allow_two_servers announce_refresh ca_file cert_file cert_key_file cluster container "
+    "control_socket dns docker_socket fail_open fall forget_after gateway group hook_timeout "
+    "insecure interface interval join keep_connections kernel_lease key_file lease log_level mac "
+    "mode node_key_file nodes port preempt preempt_delay preempt_equal priority public_key "
+    "realtime rise rise_at_start role route server service service_stop_timeout source state_dir "
+    "status tickle timeout unix_socket user vip weight witness ";
 
 /* Bytes of what the daemon takes for a blank, too; 0: it is none. */
 static size_t blank_length(const char *text)

@@ -15,14 +15,13 @@
  * the list is out of date for a while, which does no harm because it has an index, and then the
  * request hangs; /info says why.
  */
-#include "fetch.h"
+#include "docker.h"
 #include "nodes.h"
 #include "task.h"
 
 #include "common/span.h"
 #include "log/log.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdarg.h>
@@ -357,49 +356,15 @@ static void judge_header(struct task *task, const char *header)
         fail_state(task, state, "");
 }
 
-/* No connection: each has another remedy. */
-static void fail_connection(struct task *task, const struct fetch_answer *answer)
-{
-    char text[2 * IPC_DETAIL_MAX];
-
-    switch (answer->os_error) {
-    case ENOENT:
-        fail(task, "Docker's socket is not there: is Docker installed, and running?", "");
-        break;
-    case ECONNREFUSED:
-        fail(task, "the Docker engine is down: its socket takes no connection", "");
-        break;
-    case EACCES:
-        (void)snprintf(text, sizeof(text), TASK_DENIED,
-                       conf_word(task->conf, &task->check->target, 0));
-        fail(task, text, "");
-        break;
-    case EAGAIN: /* the queue of a listener that accepts nothing is full */
-        fail(task, "the Docker engine takes no connection any more: it hangs", "");
-        break;
-    default:
-        fail(task, answer->error, "");
-    }
-}
-
-/* Paths without a version are deprecated, but for /_ping, which says the version. */
-static void note_version(struct task_docker *docker, const char *version)
-{
-    const size_t length = version != NULL ? strspn(version, "0123456789.") : 0;
-    const bool is_one = length > 0 && length < sizeof(docker->version) && version[length] == '\0';
-
-    (void)snprintf(docker->version, sizeof(docker->version), "%s", is_one ? version : "");
-}
-
 static void on_ping(void *arg, const struct fetch_answer *answer)
 {
     struct task *task = arg;
     const char *swarm = fetch_header(answer->fetch, "Swarm");
     char text[32];
 
-    note_version(&task->docker, fetch_header(answer->fetch, "Api-Version"));
+    docker_note_version(answer, task->docker.version);
     if (answer->error != NULL) {
-        fail_connection(task, answer);
+        fail(task, docker_explain(answer, conf_word(task->conf, &task->check->target, 0)).text, "");
     } else if (answer->status != 200) {
         (void)snprintf(text, sizeof(text), "/_ping: status %ld", answer->status);
         fail(task, text, "");
@@ -413,16 +378,13 @@ static void on_ping(void *arg, const struct fetch_answer *answer)
 
 static void ask(struct task *task, const char *path, fetch_done *done)
 {
-    const char *version = done != on_ping ? task->docker.version : "";
-    char url[64];
-    const struct fetch_plan plan = {.url = url,
+    const struct docker_text url = docker_url(done != on_ping ? task->docker.version : "", path);
+    const struct fetch_plan plan = {.url = url.text,
                                     .socket = conf_word(task->conf, &task->check->target, 0),
-                                    .keep_body = true,
+                                    .body_max = FETCH_BODY_MAX,
                                     .done = done,
                                     .arg = task};
 
-    (void)snprintf(url, sizeof(url), "http://docker%s%s%s", version[0] != '\0' ? "/v" : "", version,
-                   path);
     task->run = fetch_start(task->fetcher, &plan);
     if (task->run == NULL)
         task_done(task, IPC_OUTCOME_FAILED, "out of memory");
@@ -435,9 +397,7 @@ static void start(struct task *task)
     docker->seen = 0;
     docker->was_info = false;
     docker->looks += docker->looks > 0 ? 1 : 0;
-    task_expect(task, IPC_OUTCOME_FAILED,
-                "the Docker engine does not answer within %" PRIu64 " ms: it hangs",
-                timeout_ms(task));
+    task_expect(task, IPC_OUTCOME_FAILED, DOCKER_HANGS, timeout_ms(task));
     ask(task, "/_ping", on_ping);
 }
 
@@ -448,4 +408,4 @@ static void stop(struct task *task)
     fetch_stop(task->run);
 }
 
-const struct task_kind check_docker = {start, stop};
+const struct task_kind check_docker = {.start = start, .stop = stop};

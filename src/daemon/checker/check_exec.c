@@ -69,7 +69,7 @@ static void start(struct task *task)
     if (error == 0)
         task->run = spawn;
     else
-        task_done(task, IPC_OUTCOME_FAILED, "cannot be started: %s", strerror(-error));
+        task_done(task, IPC_OUTCOME_ERROR, "cannot be started: %s", strerror(-error));
 }
 
 static void stop(struct task *task)
@@ -77,4 +77,4 @@ static void stop(struct task *task)
     spawn_kill(task->run);
 }
 
-const struct task_kind check_exec = {start, stop};
+const struct task_kind check_exec = {.start = start, .stop = stop};

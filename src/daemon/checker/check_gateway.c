@@ -46,4 +46,4 @@ static void stop(struct task *task)
     (void)task;
 }
 
-const struct task_kind check_gateway = {start, stop};
+const struct task_kind check_gateway = {.start = start, .stop = stop};

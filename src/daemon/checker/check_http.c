@@ -5,6 +5,9 @@
 
 #include <errno.h>
 #include <string.h>
+#include <unistd.h>
+
+#define PATH_SHOWN 50 /* leaves room for the key and the reason */
 
 static void judge(struct task *task, const struct fetch_answer *answer)
 {
@@ -12,9 +15,10 @@ static void judge(struct task *task, const struct fetch_answer *answer)
     const char *text = conf_word(task->conf, &check->contains, 0);
 
     if (answer->os_error == EACCES && check->socket.count > 0)
-        task_done(task, IPC_OUTCOME_FAILED, TASK_DENIED, conf_word(task->conf, &check->socket, 0));
+        task_done(task, IPC_OUTCOME_ERROR, TASK_DENIED, conf_word(task->conf, &check->socket, 0));
     else if (answer->error != NULL)
-        task_done(task, IPC_OUTCOME_FAILED, "%s", answer->error);
+        task_done(task, answer->is_tls_error ? IPC_OUTCOME_ERROR : IPC_OUTCOME_FAILED, "%s",
+                  answer->error);
     else if (answer->status < check->status_min || answer->status > check->status_max)
         task_done(task, IPC_OUTCOME_FAILED, "status %ld, wanted is %u to %u", answer->status,
                   check->status_min, check->status_max);
@@ -30,19 +34,46 @@ static void on_done(void *arg, const struct fetch_answer *answer)
     judge(arg, answer);
 }
 
+static const char *word_or_null(const struct task *task, const struct conf_words *words)
+{
+    return words->count > 0 ? conf_word(task->conf, words, 0) : NULL;
+}
+
+/* Ends the run if a file cannot be read. libcurl would not say why. */
+static bool lacks_file(struct task *task, const char *key, const char *path)
+{
+    if (path == NULL || access(path, R_OK) == 0)
+        return false;
+    /* The end of a long path says more than its start. */
+    const size_t length = strlen(path);
+    const size_t cut = length > PATH_SHOWN ? length - PATH_SHOWN : 0;
+
+    task_done(task, IPC_OUTCOME_ERROR, "%s %s%s: %s", key, cut > 0 ? "..." : "", path + cut,
+              strerror(errno));
+    return true;
+}
+
 static void start(struct task *task)
 {
     const struct conf_check *check = task->check;
     const struct fetch_plan plan = {
         .url = conf_word(task->conf, &check->target, 0),
-        .socket = check->socket.count > 0 ? conf_word(task->conf, &check->socket, 0) : NULL,
+        .socket = word_or_null(task, &check->socket),
         .conf = task->conf,
         .headers = &check->headers,
-        .keep_body = check->contains.count > 0,
+        .tls = {.ca_file = word_or_null(task, &check->ca_file),
+                .cert_file = word_or_null(task, &check->cert_file),
+                .key_file = word_or_null(task, &check->cert_key_file),
+                .insecure = check->insecure},
+        .body_max = check->contains.count > 0 ? FETCH_BODY_MAX : 0,
         .done = on_done,
         .arg = task,
     };
 
+    if (lacks_file(task, "ca_file", plan.tls.ca_file) ||
+        lacks_file(task, "cert_file", plan.tls.cert_file) ||
+        lacks_file(task, "cert_key_file", plan.tls.key_file))
+        return;
     task->run = fetch_start(task->fetcher, &plan);
     if (task->run == NULL)
         task_done(task, IPC_OUTCOME_FAILED, "out of memory");
@@ -53,4 +84,4 @@ static void stop(struct task *task)
     fetch_stop(task->run);
 }
 
-const struct task_kind check_http = {start, stop};
+const struct task_kind check_http = {.start = start, .stop = stop};

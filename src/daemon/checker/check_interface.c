@@ -41,4 +41,4 @@ static void stop(struct task *task)
     (void)task;
 }
 
-const struct task_kind check_interface = {start, stop};
+const struct task_kind check_interface = {.start = start, .stop = stop};

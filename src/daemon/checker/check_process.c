@@ -214,4 +214,4 @@ static void stop(struct task *task)
     spawn_kill(task->run);
 }
 
-const struct task_kind check_process = {start, stop};
+const struct task_kind check_process = {.start = start, .stop = stop};

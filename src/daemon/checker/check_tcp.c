@@ -154,4 +154,4 @@ static void stop(struct task *task)
         (void)uv_cancel((uv_req_t *)&run->lookup); /* on_found() comes, now or later */
 }
 
-const struct task_kind check_tcp = {start, stop};
+const struct task_kind check_tcp = {.start = start, .stop = stop};

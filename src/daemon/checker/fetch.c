@@ -31,7 +31,7 @@ struct fetch {
     CURL *easy;
     struct curl_slist *headers;
     char error[CURL_ERROR_SIZE];
-    bool keep_body;
+    size_t body_max;
     bool cut;
     bool has_name; /* of the server: known, or not needed */
     bool is_left;
@@ -39,6 +39,7 @@ struct fetch {
     size_t head_length;
     char *body;
     size_t length;
+    fetch_line *line;
     fetch_done *done;
     void *arg;
 };
@@ -82,6 +83,8 @@ static void finish(struct fetch *fetch, CURLcode code)
     /* This side ends an answer that is too long. */
     if (code != CURLE_OK && !(code == CURLE_WRITE_ERROR && fetch->cut))
         answer.error = fetch->error[0] != '\0' ? fetch->error : curl_easy_strerror(code);
+    answer.is_tls_error = code == CURLE_SSL_CERTPROBLEM || code == CURLE_SSL_CACERT_BADFILE ||
+                          code == CURLE_PEER_FAILED_VERIFICATION;
     (void)curl_easy_getinfo(fetch->easy, CURLINFO_OS_ERRNO, &os_error);
     /* libcurl waits when a Unix socket's queue is full (EAGAIN), and finds no error then. */
     if (code == CURLE_COULDNT_CONNECT)
@@ -181,15 +184,29 @@ static int on_socket_wanted(CURL *easy, curl_socket_t socket, int what, void *ar
     return uv_poll_start(&watched->poll, events, on_poll) == 0 ? 0 : -1;
 }
 
+/* Passes on the lines that are complete, and keeps the rest. */
+static void pass_lines(struct fetch *fetch)
+{
+    const char *line = fetch->body;
+    const char *end;
+
+    while ((end = memchr(line, '\n', fetch->length)) != NULL) {
+        fetch->line(fetch->arg, line, (size_t)(end - line));
+        fetch->length -= (size_t)(end + 1 - line);
+        line = end + 1;
+    }
+    memmove(fetch->body, line, fetch->length + 1);
+}
+
 static size_t on_body(char *bytes, size_t unit, size_t count, void *arg)
 {
     struct fetch *fetch = arg;
     const size_t size = unit * count;
     char *grown;
 
-    if (!fetch->keep_body)
+    if (fetch->body_max == 0)
         return size;
-    if (size > FETCH_BODY_MAX - fetch->length) {
+    if (size > fetch->body_max - fetch->length) {
         fetch->cut = true;
         return 0;
     }
@@ -200,6 +217,8 @@ static size_t on_body(char *bytes, size_t unit, size_t count, void *arg)
     fetch->body = grown;
     fetch->length += size;
     grown[fetch->length] = '\0';
+    if (fetch->line != NULL)
+        pass_lines(fetch);
     return size;
 }
 
@@ -296,6 +315,22 @@ static void set_options_of_version(CURL *easy)
 #endif
 }
 
+static void set_tls(CURL *easy, const struct fetch_tls *tls)
+{
+    if (tls->ca_file != NULL || tls->insecure) {
+        (void)curl_easy_setopt(easy, CURLOPT_CAINFO, tls->ca_file);
+        (void)curl_easy_setopt(easy, CURLOPT_CAPATH, (const char *)NULL);
+    } else {
+        trust_system_certificates(easy);
+    }
+    (void)curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, tls->insecure ? 0L : 1L);
+    (void)curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, tls->insecure ? 0L : 2L);
+    (void)curl_easy_setopt(easy, CURLOPT_SSLCERT, tls->cert_file);
+    (void)curl_easy_setopt(easy, CURLOPT_SSLKEY, tls->key_file);
+    /* Without one, OpenSSL would wait for the passphrase of an encrypted key on the terminal. */
+    (void)curl_easy_setopt(easy, CURLOPT_KEYPASSWD, "");
+}
+
 static void set_options(struct fetch *fetch, const struct fetch_plan *plan)
 {
     CURL *easy = fetch->easy;
@@ -303,7 +338,7 @@ static void set_options(struct fetch *fetch, const struct fetch_plan *plan)
     (void)curl_easy_setopt(easy, CURLOPT_PRIVATE, fetch);
     (void)curl_easy_setopt(easy, CURLOPT_URL, plan->url);
     set_options_of_version(easy);
-    trust_system_certificates(easy);
+    set_tls(easy, &plan->tls);
     if (plan->socket != NULL)
         (void)curl_easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH, plan->socket);
     (void)curl_easy_setopt(easy, CURLOPT_PROXY, "");
@@ -329,7 +364,8 @@ struct fetch *fetch_start(struct fetcher *fetcher, const struct fetch_plan *plan
     if (fetch == NULL)
         return NULL;
     fetch->fetcher = fetcher;
-    fetch->keep_body = plan->keep_body;
+    fetch->body_max = plan->line != NULL ? FETCH_BODY_MAX : plan->body_max;
+    fetch->line = plan->line;
     fetch->done = plan->done;
     fetch->arg = plan->arg;
     fetch->easy = curl_easy_init();

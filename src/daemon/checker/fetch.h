@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * fetch: one HTTP request and its answer, over TCP, TLS or a Unix socket. No proxy, no redirect, no
- * connection is kept, so each request starts from nothing. The answer's body is kept up to a bound.
+ * connection is kept, so each request starts from nothing. The answer's body is kept up to a bound,
+ * or passed on line by line.
  */
 #ifndef CHECKER_FETCH_H
 #define CHECKER_FETCH_H
@@ -20,6 +21,7 @@ struct fetch;
 struct fetch_answer {
     const char *error; /* NULL: there is an answer */
     int os_error;      /* errno of the connection that could not be made, 0: none */
+    bool is_tls_error; /* a certificate or key cannot be used, or the server's is not trusted */
     long status;
     const char *body; /* ends with a NUL that is not counted */
     size_t length;
@@ -30,12 +32,25 @@ struct fetch_answer {
 /* How it went. The answer is gone when it returns. */
 typedef void fetch_done(void *arg, const struct fetch_answer *answer);
 
+/* One line of a body, without its end. Must neither start nor stop a request. */
+typedef void fetch_line(void *arg, const char *line, size_t length);
+
+/* Paths; NULL: not given. */
+struct fetch_tls {
+    const char *ca_file; /* trusted in place of the system's certificates */
+    const char *cert_file;
+    const char *key_file;
+    bool insecure;
+};
+
 struct fetch_plan {
     const char *url;
     const char *socket;               /* path of a Unix socket instead of host and port, or NULL */
     const struct conf *conf;          /* where `headers` are */
     const struct conf_words *headers; /* to be sent, or NULL */
-    bool keep_body;
+    struct fetch_tls tls;
+    size_t body_max;  /* bytes of the body that are kept; 0: none */
+    fetch_line *line; /* gets the body instead, line by line; or NULL */
     fetch_done *done; /* called once, from the loop */
     void *arg;
 };

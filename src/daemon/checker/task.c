@@ -18,7 +18,8 @@ static const struct task_kind *const kinds[CONF_CHECK_KIND_COUNT] = {
     [CONF_CHECK_DOCKER] = &check_docker,   [CONF_CHECK_HTTP] = &check_http,
     [CONF_CHECK_TCP] = &check_tcp,         [CONF_CHECK_EXEC] = &check_exec,
     [CONF_CHECK_PROCESS] = &check_process, [CONF_CHECK_INTERFACE] = &check_interface,
-    [CONF_CHECK_GATEWAY] = &check_gateway,
+    [CONF_CHECK_GATEWAY] = &check_gateway, [CONF_CHECK_CONTAINER] = &check_container,
+    [CONF_CHECK_DNS] = &check_dns,
 };
 
 static void on_due(uv_timer_t *timer);
@@ -66,14 +67,29 @@ static void finish(struct task *task, const struct ipc_result *result)
     task->report(task->arg, result);
 }
 
-static void finish_with(struct task *task, enum ipc_outcome outcome, const char *detail)
+static struct ipc_result result_of(const struct task *task, enum ipc_outcome outcome,
+                                   const char *detail)
 {
     struct ipc_result result = {.outcome = outcome};
-    const uint64_t took_us = (uv_hrtime() - task->started_ns) / NS_PER_US;
 
     ipc_text_set(result.check, sizeof(result.check), task->check->name);
-    result.took_us = took_us > UINT32_MAX ? UINT32_MAX : (uint32_t)took_us;
     ipc_text_set(result.detail, sizeof(result.detail), detail);
+    return result;
+}
+
+void task_report(struct task *task, enum ipc_outcome outcome, const char *detail)
+{
+    const struct ipc_result result = result_of(task, outcome, detail);
+
+    task->report(task->arg, &result);
+}
+
+static void finish_with(struct task *task, enum ipc_outcome outcome, const char *detail)
+{
+    struct ipc_result result = result_of(task, outcome, detail);
+    const uint64_t took_us = (uv_hrtime() - task->started_ns) / NS_PER_US;
+
+    result.took_us = took_us > UINT32_MAX ? UINT32_MAX : (uint32_t)took_us;
     finish(task, &result);
 }
 
@@ -149,6 +165,14 @@ void task_run_now(struct task *task)
         start_in(task, 0);
 }
 
+void task_run_within(struct task *task, uint64_t wait_ns)
+{
+    const uint64_t wait_ms = wait_ns / NS_PER_MS + 1;
+
+    if (wait_ms < uv_timer_get_due_in(&task->due))
+        start_in(task, wait_ms);
+}
+
 void task_go_on(struct task *task)
 {
     /* The checker compares the addresses that a swarm names with those of the VIPs. */
@@ -170,6 +194,8 @@ void task_end(struct task *task)
     if (task->running)
         task->kind->stop(task);
     task->running = false;
+    if (task->kind->end != NULL)
+        task->kind->end(task);
     uv_close((uv_handle_t *)&task->due, on_closed);
     uv_close((uv_handle_t *)&task->limit, on_closed);
 }

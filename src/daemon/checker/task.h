@@ -7,6 +7,8 @@
 #ifndef CHECKER_TASK_H
 #define CHECKER_TASK_H
 
+#include "docker.h"
+
 #include "conf/conf.h"
 #include "ipc/checker.h"
 
@@ -20,15 +22,17 @@ struct task_kind {
     void (*start)(struct task *task);
     /* Gives up: task_done() must not be called any more for this start. */
     void (*stop)(struct task *task);
+    /* Frees `state`; may be NULL. */
+    void (*end)(struct task *task);
 };
 
 /* docker: what is remembered of the engine from one start to the next. */
 struct task_docker {
-    char version[8];  /* of its API, as it says: "1.41"; empty: it does not */
-    char state[32];   /* header Swarm of /_ping; empty: there is none */
-    unsigned looks;   /* starts since /info was asked last; 0: ask it */
-    bool is_manager;  /* as it said last */
-    bool is_known;    /* it has said whether this node is in a swarm */
+    char version[DOCKER_VERSION_SIZE]; /* of its API, as it says: "1.41"; empty: it does not */
+    char state[32];                    /* header Swarm of /_ping; empty: there is none */
+    unsigned looks;                    /* starts since /info was asked last; 0: ask it */
+    bool is_manager;                   /* as it said last */
+    bool is_known;                     /* it has said whether this node is in a swarm */
     bool complains;   /* it has an error to tell, that of a swarm without quorum say */
     uint64_t own;     /* key of this node's NodeID; 0: it is in none */
     char address[64]; /* by which the swarm knew this node then */
@@ -58,6 +62,7 @@ struct task {
     unsigned passed;     /* times in a row, before that */
     uint64_t started_ns; /* uv_hrtime() */
     void *run;           /* of the kind, while it runs */
+    void *state;         /* of the kind, from one run to the next */
     unsigned lingering;  /* exec: see struct spawn_plan */
     struct {
         uint16_t outcome;            /* enum ipc_outcome */
@@ -79,6 +84,8 @@ void task_go_on(struct task *task);
 
 /* Starts a run now, unless one is under way. */
 void task_run_now(struct task *task);
+/* After task_done(): starts the next run in `wait_ns`, unless it is due sooner. */
+void task_run_within(struct task *task, uint64_t wait_ns);
 /* Gives up what runs, and starts nothing more. */
 void task_end(struct task *task);
 /* Is an ended task, or a program of it, still in use by the loop? */
@@ -88,6 +95,9 @@ bool task_is_in_use(const struct task *task);
 void task_done(struct task *task, enum ipc_outcome outcome, const char *detail, ...)
     __attribute__((format(printf, 3, 4)));
 
+/* Reports a result that no run has found; one that is under way goes on. */
+void task_report(struct task *task, enum ipc_outcome outcome, const char *detail);
+
 /* The result if the rest of the running start takes too long. Valid until the next start. */
 void task_expect(struct task *task, enum ipc_outcome outcome, const char *detail, ...)
     __attribute__((format(printf, 3, 4)));
@@ -96,7 +106,7 @@ void task_expect(struct task *task, enum ipc_outcome outcome, const char *detail
 #define TASK_DENIED "permission denied on %s: type 'vipgossip doctor'"
 
 /* Each in the file of its name. */
-extern const struct task_kind check_docker, check_exec, check_gateway, check_http, check_interface,
-    check_process, check_tcp;
+extern const struct task_kind check_container, check_dns, check_docker, check_exec, check_gateway,
+    check_http, check_interface, check_process, check_tcp;
 
 #endif

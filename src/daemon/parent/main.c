@@ -83,7 +83,9 @@ static int run(const struct options *options, struct ipc_setup *setup, struct la
         groups_let_read(file);
     if (reader_read(file, options->node, conf, &error) < 0) {
         report_error(options, error.text);
-        if (file == NULL && conf_environment_offer_key(key, sizeof(key)))
+        if (file == NULL &&
+            conf_environment_offer_key(options->action == OPTIONS_TEST ? NULL : CONF_STATE_DIR, key,
+                                       sizeof(key)))
             report_error(options, key);
         return START_EXIT_CONF;
     }

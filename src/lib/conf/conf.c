@@ -24,7 +24,7 @@ int conf_read_file(const char *path, const char *self_name, struct conf *ret,
 
 bool conf_environment_is_used(void)
 {
-    return getenv("VIPGOSSIP_PEERS") != NULL;
+    return getenv("VIPGOSSIP_PEERS") != NULL || getenv("VIPGOSSIP_CONFIG") != NULL;
 }
 
 int conf_read_environment(const char *self_name, struct conf *ret, struct conf_error *error)

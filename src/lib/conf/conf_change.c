@@ -33,7 +33,11 @@ bool conf_change_is_same_check(const struct conf_reload *reload, unsigned before
            words_equal(reload, &was->user, &now->user) &&
            words_equal(reload, &was->socket, &now->socket) &&
            words_equal(reload, &was->contains, &now->contains) &&
-           words_equal(reload, &was->headers, &now->headers);
+           words_equal(reload, &was->headers, &now->headers) && was->insecure == now->insecure &&
+           words_equal(reload, &was->server, &now->server) &&
+           words_equal(reload, &was->ca_file, &now->ca_file) &&
+           words_equal(reload, &was->cert_file, &now->cert_file) &&
+           words_equal(reload, &was->cert_key_file, &now->cert_key_file);
 }
 
 void conf_change_find(const struct conf_reload *reload, struct conf_change *ret)
@@ -328,7 +332,9 @@ static bool check_is_sound(const struct conf *conf, const struct conf_check *che
     return IS_ENDED(check->name) && check->kind < CONF_CHECK_KIND_COUNT &&
            words_are_sound(conf, &check->user) && words_are_sound(conf, &check->target) &&
            words_are_sound(conf, &check->socket) && words_are_sound(conf, &check->contains) &&
-           words_are_sound(conf, &check->headers);
+           words_are_sound(conf, &check->headers) && words_are_sound(conf, &check->server) &&
+           words_are_sound(conf, &check->ca_file) && words_are_sound(conf, &check->cert_file) &&
+           words_are_sound(conf, &check->cert_key_file);
 }
 
 static bool counts_are_sound(const struct conf *conf)

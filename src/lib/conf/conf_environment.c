@@ -22,7 +22,7 @@
     "^[^=]*_(SERVICE_HOST=|SERVICE_PORT(_[^=]+)?=|PORT=(tcp|udp|sctp)://|" \
     "PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?=)"
 
-static conf_setter take_port, take_peers, take_virtual_ips, take_key, take_key_file, take_docker;
+static conf_setter take_port, take_peers, take_virtual_ips, take_key, take_key_file, take_config;
 static int list_each(conf_setter *set, struct conf_target *target, const struct conf_place *place,
                      const char *text);
 static conf_setter take_peer, take_virtual_ip, take_join, take_priorities;
@@ -46,10 +46,11 @@ static const struct {
     const char *example;   /* what is missing, if it is required */
     enum conf_role theirs; /* what KEEPALIVED_* say about it, where it is not set */
 } variables[] = {
+    {PREFIX "CONFIG", take_config, NULL, NULL, NULL, CONF_ROLE_NONE},
     {PREFIX "CLUSTER", NULL, conf_keywords_top, "cluster", NULL, CONF_ROLE_NONE},
     {PREFIX "KEY", take_key, NULL, NULL, NULL, CONF_ROLE_KEY},
     {PREFIX "KEY_FILE", take_key_file, NULL, NULL, NULL, CONF_ROLE_NONE},
-    {PREFIX "PORT", take_port, NULL, NULL, NULL, CONF_ROLE_NONE},
+    {PREFIX "PORT", take_port, NULL, NULL, NULL, CONF_ROLE_PORT},
     {PREFIX "INTERVAL", NULL, conf_keywords_top, "interval", NULL, CONF_ROLE_NONE},
     {PREFIX "LOG_LEVEL", NULL, conf_keywords_top, "log_level", NULL, CONF_ROLE_NONE},
     {PREFIX "PEERS", take_peers, NULL, NULL, NULL, CONF_ROLE_PEERS},
@@ -61,7 +62,13 @@ static const struct {
     {PREFIX "MODE", NULL, conf_keywords_vip, "mode", NULL, CONF_ROLE_NONE},
     {PREFIX "KEEP_CONNECTIONS", NULL, conf_keywords_vip, "keep_connections", NULL, CONF_ROLE_NONE},
     {PREFIX "TICKLE", NULL, conf_keywords_vip, "tickle", NULL, CONF_ROLE_NONE},
-    {PREFIX "DOCKER", take_docker, NULL, NULL, NULL, CONF_ROLE_NONE},
+    {PREFIX "PREEMPT", NULL, conf_keywords_vip, "preempt", NULL, CONF_ROLE_NONE},
+    {PREFIX "PREEMPT_DELAY", NULL, conf_keywords_vip, "preempt_delay", NULL, CONF_ROLE_NONE},
+    {PREFIX "DOCKER", conf_environment_docker, NULL, NULL, NULL, CONF_ROLE_NONE},
+    {PREFIX "FOLLOW", conf_environment_follow, NULL, NULL, NULL, CONF_ROLE_NONE},
+    {PREFIX "CHECK_TCP", conf_environment_tcp, NULL, NULL, NULL, CONF_ROLE_NONE},
+    {PREFIX "CHECK_HTTP", conf_environment_http, NULL, NULL, NULL, CONF_ROLE_NONE},
+    {PREFIX "CHECK_DNS", conf_environment_dns, NULL, NULL, NULL, CONF_ROLE_NONE},
     {PREFIX "NODE", NULL, NULL, NULL, NULL, CONF_ROLE_NONE},
 };
 
@@ -79,7 +86,7 @@ int conf_environment_read(struct conf_draft *draft)
         if (variable_take(i, &target, &place) < 0)
             return -1;
     }
-    if (conf_keepalived_is_set() && conf_keepalived_take(CONF_ROLE_HOOK, &target) < 0)
+    if (conf_keepalived_is_set() && conf_keepalived_finish(&target) < 0)
         return -1;
     struct conf_place place = {NULL, 0, NULL, draft->error};
     if (draft->conf.key_file[0] == '\0' && draft->conf.key_text[0] == '\0')
@@ -114,22 +121,6 @@ void conf_environment_notes(conf_noter *note, void *arg)
         conf_keepalived_notes(note, arg);
 }
 
-bool conf_environment_offer_key(char *text, size_t size)
-{
-    uint8_t key[CONF_KEY_BYTES];
-    char base64[CONF_KEY_TEXT];
-    if (!conf_environment_is_source() || getenv(PREFIX "KEY") != NULL ||
-        getenv(PREFIX "KEY_FILE") != NULL || conf_keepalived_has_password() || sodium_init() < 0)
-        return false;
-    randombytes_buf(key, sizeof(key));
-    conf_key_text(key, base64);
-    (void)snprintf(text, size,
-                   "this is a new key; add this line to the environment of every node, "
-                   "with the same key on each: " PREFIX "KEY=%s",
-                   base64);
-    return true;
-}
-
 void conf_environment_wipe_key(void)
 {
     static const char *const names[] = {PREFIX "KEY", "KEEPALIVED_PASSWORD",
@@ -149,7 +140,7 @@ static int variable_take(size_t index, struct conf_target *target, const struct 
     if (getenv(place->key) == NULL) {
         if (theirs != CONF_ROLE_NONE && conf_keepalived_is_set())
             result = conf_keepalived_take(theirs, target);
-        else if (variables[index].example != NULL)
+        else if (variables[index].example != NULL && getenv(PREFIX "CONFIG") == NULL)
             result = conf_fail(place, "is not set, such as %s", variables[index].example);
         return result;
     }
@@ -201,6 +192,20 @@ int conf_key_set_vips(const char *name, struct conf_target *target, const struct
             return -1;
     }
     return 0;
+}
+
+/* The other variables apply on top of the text, but for those on which its sections depend. */
+static int take_config(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    static const char *const inside[] = {PREFIX "INTERVAL", PREFIX "PEERS", PREFIX "JOIN",
+                                         PREFIX "PRIORITIES", PREFIX "VIRTUAL_IPS"};
+    for (size_t i = 0; i < sizeof(inside) / sizeof(inside[0]); i++) {
+        if (getenv(inside[i]) != NULL)
+            return conf_fail(place, "is a whole configuration; move what %s says into it",
+                             inside[i]);
+    }
+    conf_draft_init(target->draft, place->key, place->error);
+    return conf_file_parse(target->draft, text, strlen(text));
 }
 
 static int take_port(struct conf_target *target, const struct conf_place *place, const char *text)
@@ -297,6 +302,7 @@ static int take_key(struct conf_target *target, const struct conf_place *place, 
         return conf_fail(place, "only one of " PREFIX "KEY and " PREFIX "KEY_FILE is allowed");
     if (strlen(text) >= sizeof(conf->key_text))
         return conf_fail(place, "is too long, allowed are one or two keys of 44 characters");
+    conf->key_file[0] = '\0';
     (void)snprintf(conf->key_text, sizeof(conf->key_text), "%s", text);
     struct conf_keys keys;
     int result = conf_keys_read_text(place, conf->key_text, &keys);
@@ -308,14 +314,6 @@ static int take_key_file(struct conf_target *target, const struct conf_place *pl
                          const char *text)
 {
     return conf_key_set(conf_keywords_top, "key_file", target, place, text);
-}
-
-/* The path of Docker's socket, of which one check is made. */
-static int take_docker(struct conf_target *target, const struct conf_place *place, const char *text)
-{
-    target->check = conf_check_add(target->draft, place, "docker");
-    return target->check < 0 ? -1
-                             : conf_key_set(conf_keywords_check, "docker", target, place, text);
 }
 
 /* Calls `set` for each item of a list; an empty list is refused. */

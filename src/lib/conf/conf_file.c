@@ -55,14 +55,21 @@ int conf_file_read(struct conf_draft *draft)
     struct conf_text text;
     if (conf_text_read(&place, &text) < 0)
         return -1;
+    const int result = conf_file_parse(draft, text.begin, text.length);
+    free(text.bytes);
+    return result;
+}
+
+int conf_file_parse(struct conf_draft *draft, const char *text, size_t length)
+{
+    const struct conf_place place = {draft->file, 0, NULL, draft->error};
     int result = 0;
     for (size_t i = 0; conf_sections[i] != NULL && result == 0; i++) {
         struct parser parser = {
             .section = &conf_section_top, .taken = conf_sections[i], .target = {.draft = draft}};
-        conf_scanner_init(&parser.scanner, &place, &text);
+        conf_scanner_init(&parser.scanner, &place, text, length);
         result = file_parse(&parser);
     }
-    free(text.bytes);
     return result;
 }
 

@@ -1,42 +1,54 @@
 // SPDX-License-Identifier: MIT
 /*
- * Sections check, and the hook: what the checker process does. Their text has any length, so it
- * goes into the common pool conf.words.
+ * Sections check. Their text has any length, so it goes into the common pool conf.words.
  */
 #include "conf_internal.h"
 
+#include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>
 
-#define SOCKET_MAX 107 /* sun_path of sockaddr_un, without the NUL */
-#define WEIGHT_MAX 254
+#define SOCKET_MAX    107 /* sun_path of sockaddr_un, without the NUL */
+#define WEIGHT_MAX    254
+#define LABEL_MAX     63 /* of a DNS name */
+#define DOCKER_SOCKET "/var/run/docker.sock"
+#define ALPHANUMERIC  "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
 
 static const struct conf_range interval_range = {100 * NS_PER_MS, 60 * NS_PER_M};
 static const struct conf_range timeout_range = {10 * NS_PER_MS, 1 * NS_PER_M};
 static const struct conf_range count_range = {1, 100};
 static const struct conf_range status_range = {100, 599};
-static const struct conf_range hook_timeout_range = {100 * NS_PER_MS, 10 * NS_PER_M};
 
-static conf_setter set_docker, set_http, set_unix_socket, set_status, set_contains, set_header,
-    set_tcp, set_exec, set_process, set_interface, set_gateway, set_interval, set_timeout, set_rise,
-    set_fall, set_weight, set_role, set_user, set_rise_at_start, set_vip;
+static conf_setter set_docker, set_container, set_docker_socket, set_dns, set_server, set_ca_file,
+    set_cert_file, set_cert_key_file, set_insecure, set_http, set_unix_socket, set_status,
+    set_contains, set_header, set_tcp, set_exec, set_process, set_interface, set_gateway,
+    set_interval, set_timeout, set_rise, set_fall, set_weight, set_role, set_user,
+    set_rise_at_start, set_vip;
 
 const struct conf_keyword conf_keywords_check[] = {
-    {"docker", false, set_docker}, /* Docker's socket: the engine is up, its swarm active */
-    {"http", false, set_http},     /* URL that is asked for */
-    {"unix_socket", false, set_unix_socket}, /* ... through this socket */
-    {"status", false, set_status},           /* ... and answered with one of these */
-    {"contains", false, set_contains},       /* ... and with this text in it */
-    {"header", true, set_header},            /* ... when asked with these */
-    {"tcp", false, set_tcp},                 /* host:port that takes a connection */
-    {"exec", true, set_exec},                /* program and arguments that exit with 0 */
-    {"user", false, set_user},               /* ... as this user */
-    {"process", false, set_process},         /* a process of that name, or of that pidfile, runs */
-    {"interface", false, set_interface},     /* an interface has a carrier */
-    {"gateway", false, set_gateway},   /* a neighbour answers ARP or neighbour solicitations */
-    {"interval", false, set_interval}, /* between two starts */
-    {"timeout", false, set_timeout},   /* after which it has failed */
-    {"rise", false, set_rise},         /* good results in a row that count */
+    {"docker", false, set_docker},       /* Docker's socket: the engine is up, its swarm active */
+    {"container", false, set_container}, /* of that service or name runs here */
+    {"docker_socket", false, set_docker_socket}, /* ... says this engine */
+    {"http", false, set_http},                   /* URL that is asked for */
+    {"unix_socket", false, set_unix_socket},     /* ... through this socket */
+    {"status", false, set_status},               /* ... and answered with one of these */
+    {"contains", false, set_contains},           /* ... and with this text in it */
+    {"header", true, set_header},                /* ... when asked with these */
+    {"ca_file", false, set_ca_file},             /* ... by a server that this CA has signed */
+    {"cert_file", false, set_cert_file},         /* ... to a client with this certificate */
+    {"cert_key_file", false, set_cert_key_file}, /* ... and key */
+    {"insecure", false, set_insecure},           /* ... by any server */
+    {"dns", false, set_dns},                     /* a name resolves */
+    {"server", false, set_server},               /* ... at this server */
+    {"tcp", false, set_tcp},                     /* host:port that takes a connection */
+    {"exec", true, set_exec},                    /* program and arguments that exit with 0 */
+    {"user", false, set_user},                   /* ... as this user */
+    {"process", false, set_process},     /* a process of that name, or of that pidfile, runs */
+    {"interface", false, set_interface}, /* an interface has a carrier */
+    {"gateway", false, set_gateway},     /* a neighbour answers ARP or neighbour solicitations */
+    {"interval", false, set_interval},   /* between two starts */
+    {"timeout", false, set_timeout},     /* after which it has failed */
+    {"rise", false, set_rise},           /* good results in a row that count */
     {"rise_at_start", false, set_rise_at_start}, /* ... after the start too */
     {"fall", false, set_fall},                   /* bad ones */
     {"weight", false, set_weight},               /* added to the priority while it fails */
@@ -57,7 +69,6 @@ int conf_check_add(struct conf_draft *draft, const struct conf_place *place, con
         if (strcmp(conf->checks[i].name, check->name) == 0)
             return conf_fail(place, "\"%s\" is there twice; names are unique", check->name);
     }
-    check->rise = 2;
     check->rise_at_start = true;
     check->fall = 3;
     check->interval_ns = NS_PER_S;
@@ -67,128 +78,62 @@ int conf_check_add(struct conf_draft *draft, const struct conf_place *place, con
     return conf->check_count++;
 }
 
+static int check_tls(const struct conf_target *target, const struct conf_place *place)
+{
+    const struct conf *conf = &target->draft->conf;
+    const struct conf_check *check = &conf->checks[target->check];
+    if (target->tls_key != NULL && strncmp(conf_word(conf, &check->target, 0), "https:", 6) != 0)
+        return conf_fail(place, "\"%s\" has %s, which is for an https URL only", check->name,
+                         target->tls_key);
+    if (check->cert_key_file.count > 0 && check->cert_file.count == 0)
+        return conf_fail(place, "\"%s\" has cert_key_file, but no cert_file", check->name);
+    if (check->insecure && check->ca_file.count > 0)
+        return conf_fail(place,
+                         "\"%s\" has ca_file, which insecure would ignore; remove one of them",
+                         check->name);
+    return 0;
+}
+
+/* The defaults that depend on the kind. */
+static int complete(struct conf_target *target, const struct conf_place *place)
+{
+    struct conf_check *check = &target->draft->conf.checks[target->check];
+    /* A container is started, or found healthy, once: asking again adds nothing. */
+    if (check->rise == 0)
+        check->rise = check->kind == CONF_CHECK_CONTAINER ? 1 : 2;
+    if (check->kind == CONF_CHECK_CONTAINER && check->socket.count == 0)
+        return set_docker_socket(target, place, DOCKER_SOCKET);
+    if (check->kind == CONF_CHECK_DNS && check->server.count == 0)
+        return set_server(target, place, "127.0.0.1");
+    return 0;
+}
+
 int conf_check_end(struct conf_target *target, const struct conf_place *place)
 {
     const struct conf_check *check = &target->draft->conf.checks[target->check];
     if (check->kind == CONF_CHECK_NONE)
-        return conf_fail(place,
-                         "\"%s\" ends here without what it looks at, one of docker, http, tcp, "
-                         "exec, process, interface and gateway",
-                         check->name);
-    if (check->kind != CONF_CHECK_HTTP && target->only_http != NULL)
-        return conf_fail(place, "\"%s\" has %s, which is for a check with http only", check->name,
-                         target->only_http);
-    if (check->kind != CONF_CHECK_EXEC && check->user.count > 0)
-        return conf_fail(place, "\"%s\" has user, which is for a check with exec only",
-                         check->name);
+        return conf_fail(
+            place,
+            "\"%s\" ends here without what it looks at, one of docker, container, http, dns, tcp, "
+            "exec, process, interface and gateway",
+            check->name);
+    for (unsigned kind = 0; kind < CONF_CHECK_KIND_COUNT; kind++) {
+        if (kind != check->kind && target->key_of_kind[kind] != NULL)
+            return conf_fail(place, "\"%s\" has %s, which is for a check with %s only", check->name,
+                             target->key_of_kind[kind],
+                             conf_check_kind_name((enum conf_check_kind)kind));
+    }
     if (check->role && check->weight != 0)
         return conf_fail(place,
                          "\"%s\" has role and weight; a node without the role never holds, so "
                          "remove one of them",
                          check->name);
-    return 0;
+    return check_tls(target, place) < 0 ? -1 : complete(target, place);
 }
 
 static struct conf_check *check_of(const struct conf_target *target)
 {
     return &target->draft->conf.checks[target->check];
-}
-
-/* Appends a string to `words`, which must be the last that were appended to. */
-int conf_words_add(struct conf *conf, const struct conf_place *place, struct conf_words *words,
-                   const char *text)
-{
-    size_t size = strlen(text) + 1;
-    if (size > (size_t)(CONF_WORDS_BYTES - conf->words_length))
-        return conf_fail(place, "all checks and the hook together have more than %d bytes of text",
-                         CONF_WORDS_BYTES);
-    if (words->count == 0)
-        words->first = conf->words_length;
-    memcpy(conf->words + conf->words_length, text, size);
-    conf->words_length = (uint16_t)(conf->words_length + size);
-    words->count++;
-    return 0;
-}
-
-/* A program is a path: there is no shell and no PATH. */
-int conf_add_argument(struct conf_target *target, const struct conf_place *place,
-                      struct conf_words *words, const char *text)
-{
-    if (words->count == 0 && text[0] != '/')
-        return conf_fail(place,
-                         "\"%.64s\" is no absolute path; the program is started without a shell "
-                         "and without PATH, its arguments follow in the list",
-                         text);
-    if (words->count == 0 && target->is_last && strpbrk(text, " \t") != NULL)
-        return conf_fail(place,
-                         "\"%.64s\" is one string; the program and each argument are values of a "
-                         "list: %s = {\"%.*s\", \"ARGUMENT\"}",
-                         text, place->key, (int)strcspn(text, " \t"), text);
-    if (words->count == CONF_ARGUMENTS_MAX)
-        return conf_fail(place, "is one argument too many, allowed are %d with the program",
-                         CONF_ARGUMENTS_MAX);
-    return conf_words_add(&target->draft->conf, place, words, text);
-}
-
-int conf_set_user(struct conf_target *target, const struct conf_place *place,
-                  struct conf_words *user, const char *text)
-{
-    char name[CONF_NAME_MAX + 1];
-
-    if (conf_value_name(place, text, name) < 0)
-        return -1;
-    return conf_words_add(&target->draft->conf, place, user, name);
-}
-
-int conf_set_hook(struct conf_target *target, const struct conf_place *place, const char *text)
-{
-    return conf_add_argument(target, place, &target->draft->conf.hook, text);
-}
-
-/* What systemd allows in a name, and a type, without which systemctl assumes one. */
-static bool is_unit(const char *text)
-{
-    static const char allowed[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
-                                  "0123456789:_.\\@-";
-    const char *type = strrchr(text, '.');
-    const size_t length = strlen(text);
-
-    return length < 256 && text[0] != '-' && strspn(text, allowed) == length && type != NULL &&
-           type != text && type[1] != '\0';
-}
-
-int conf_set_vip_service(struct conf_target *target, const struct conf_place *place,
-                         const char *text)
-{
-    struct conf *conf = &target->draft->conf;
-    struct conf_words *services = &conf->vips[target->vip].services;
-    if (!is_unit(text))
-        return conf_fail(
-            place, "\"%.64s\" is no systemd unit, allowed are names such as haproxy.service", text);
-    if (strcmp(text, "vipgossipd.service") == 0)
-        return conf_fail(place, "vipgossipd.service cannot follow a VIP: it holds them");
-    if (services->count == CONF_ARGUMENTS_MAX)
-        return conf_fail(place, "is one unit too many, allowed are %d", CONF_ARGUMENTS_MAX);
-    return conf_words_add(conf, place, services, text);
-}
-
-int conf_set_vip_stop_timeout(struct conf_target *target, const struct conf_place *place,
-                              const char *text)
-{
-    return conf_value_duration(place, text, (struct conf_range){0, 60 * NS_PER_M},
-                               &target->draft->conf.vips[target->vip].service_stop_timeout_ns);
-}
-
-uint64_t conf_vip_stop_wait_ns(const struct conf_vip *vip)
-{
-    return vip->mode == CONF_QUORUM && vip->services.count > 0 ? vip->service_stop_timeout_ns : 0;
-}
-
-int conf_set_hook_timeout(struct conf_target *target, const struct conf_place *place,
-                          const char *text)
-{
-    return conf_value_duration(place, text, hook_timeout_range,
-                               &target->draft->conf.hook_timeout_ns);
 }
 
 /* A check looks at one thing. */
@@ -255,14 +200,111 @@ static int set_http(struct conf_target *target, const struct conf_place *place, 
     return set_target(target, place, CONF_CHECK_HTTP, text);
 }
 
-static int set_unix_socket(struct conf_target *target, const struct conf_place *place,
-                           const char *text)
+static int set_socket(struct conf_target *target, const struct conf_place *place,
+                      enum conf_check_kind kind, const char *text)
 {
-    target->only_http = place->key;
+    target->key_of_kind[kind] = place->key;
     const char *path = socket_path(place, text);
     return path != NULL
                ? conf_words_add(&target->draft->conf, place, &check_of(target)->socket, path)
                : -1;
+}
+
+static int set_unix_socket(struct conf_target *target, const struct conf_place *place,
+                           const char *text)
+{
+    return set_socket(target, place, CONF_CHECK_HTTP, text);
+}
+
+static int set_docker_socket(struct conf_target *target, const struct conf_place *place,
+                             const char *text)
+{
+    return set_socket(target, place, CONF_CHECK_CONTAINER, text);
+}
+
+static int set_container(struct conf_target *target, const struct conf_place *place,
+                         const char *text)
+{
+    if (text[0] == '\0' || text[strspn(text, ALPHANUMERIC "_.-")] != '\0')
+        return conf_fail(place,
+                         "\"%.64s\" is no name of a service or container, allowed are letters, "
+                         "digits and _.- as in proxy_traefik",
+                         text);
+    return set_target(target, place, CONF_CHECK_CONTAINER, text);
+}
+
+static bool is_dns_name(const char *text)
+{
+    const char *label = text;
+    do {
+        const size_t length = strspn(label, ALPHANUMERIC "_-");
+        if (length == 0 || length > LABEL_MAX)
+            return false;
+        label += length;
+    } while (*label == '.' && *++label != '\0');
+    return *label == '\0' && strlen(text) <= CONF_HOST_MAX;
+}
+
+static int set_dns(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    if (!is_dns_name(text))
+        return conf_fail(place, "\"%.64s\" is no DNS name, allowed is such as pi.hole", text);
+    return set_target(target, place, CONF_CHECK_DNS, text);
+}
+
+static int set_server(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    char host[CONF_HOST_MAX + 1];
+    char server[CONF_HOST_MAX + 16];
+    struct in6_addr unused;
+    uint16_t port = 53;
+    target->key_of_kind[CONF_CHECK_DNS] = place->key;
+    if (!conf_split_host_port(text, host, &port))
+        (void)snprintf(host, sizeof(host), "%s", text);
+    if (inet_pton(AF_INET, host, &unused) == 1)
+        (void)snprintf(server, sizeof(server), "%s:%u", host, port);
+    else if (inet_pton(AF_INET6, host, &unused) == 1)
+        (void)snprintf(server, sizeof(server), "[%s]:%u", host, port);
+    else
+        return conf_fail(place,
+                         "\"%.64s\" is no address of a DNS server, allowed is such as 127.0.0.1, "
+                         "127.0.0.1:5335 or [::1]:53",
+                         text);
+    return conf_words_add(&target->draft->conf, place, &check_of(target)->server, server);
+}
+
+static int set_tls_file(struct conf_target *target, const struct conf_place *place,
+                        struct conf_words *words, const char *text)
+{
+    char path[CONF_PATH_MAX + 1];
+    target->key_of_kind[CONF_CHECK_HTTP] = target->tls_key = place->key;
+    if (conf_value_path(place, text, CONF_PATH_MAX, path) < 0)
+        return -1;
+    return conf_words_add(&target->draft->conf, place, words, path);
+}
+
+static int set_ca_file(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    return set_tls_file(target, place, &check_of(target)->ca_file, text);
+}
+
+static int set_cert_file(struct conf_target *target, const struct conf_place *place,
+                         const char *text)
+{
+    return set_tls_file(target, place, &check_of(target)->cert_file, text);
+}
+
+static int set_cert_key_file(struct conf_target *target, const struct conf_place *place,
+                             const char *text)
+{
+    return set_tls_file(target, place, &check_of(target)->cert_key_file, text);
+}
+
+static int set_insecure(struct conf_target *target, const struct conf_place *place,
+                        const char *text)
+{
+    target->key_of_kind[CONF_CHECK_HTTP] = target->tls_key = place->key;
+    return conf_value_boolean(place, text, &check_of(target)->insecure);
 }
 
 /* "200" or "200-399". */
@@ -272,7 +314,7 @@ static int set_status(struct conf_target *target, const struct conf_place *place
     const char *dash = strchr(text, '-');
     char first[8] = "";
     uint64_t min, max;
-    target->only_http = place->key;
+    target->key_of_kind[CONF_CHECK_HTTP] = place->key;
     size_t length = dash != NULL ? (size_t)(dash - text) : strlen(text);
     if (length < sizeof(first))
         memcpy(first, text, length);
@@ -290,7 +332,7 @@ static int set_status(struct conf_target *target, const struct conf_place *place
 static int set_contains(struct conf_target *target, const struct conf_place *place,
                         const char *text)
 {
-    target->only_http = place->key;
+    target->key_of_kind[CONF_CHECK_HTTP] = place->key;
     if (text[0] == '\0')
         return conf_fail(place, "is empty; every answer contains that");
     return conf_words_add(&target->draft->conf, place, &check_of(target)->contains, text);
@@ -299,7 +341,7 @@ static int set_contains(struct conf_target *target, const struct conf_place *pla
 static int set_header(struct conf_target *target, const struct conf_place *place, const char *text)
 {
     const char *colon = strchr(text, ':');
-    target->only_http = place->key;
+    target->key_of_kind[CONF_CHECK_HTTP] = place->key;
     if (colon == NULL || colon == text || has_control_characters(text))
         return conf_fail(place, "\"%.64s\" is no header, allowed is \"Name: value\"", text);
     return conf_words_add(&target->draft->conf, place, &check_of(target)->headers, text);

@@ -121,7 +121,7 @@ struct conf_string {
 
 /* `text` has to outlive the scanner and its tokens. */
 void conf_scanner_init(struct conf_scanner *scanner, const struct conf_place *place,
-                       const struct conf_text *text);
+                       const char *text, size_t length);
 /* The next token. 0, or -1 after conf_fail(). */
 int conf_scan(struct conf_scanner *scanner, struct conf_token *ret);
 /* What a word or a string says, with ${NAME} replaced. 0, or -1 after conf_fail(). */
@@ -131,6 +131,8 @@ int conf_token_text(const struct conf_place *place, const struct conf_token *tok
 /* conf_file.c */
 
 int conf_file_read(struct conf_draft *draft);
+/* The same for the text of a file, which ends with a NUL behind `length` bytes. */
+int conf_file_parse(struct conf_draft *draft, const char *text, size_t length);
 
 /* conf_environment.c */
 
@@ -151,7 +153,9 @@ struct conf_target {
     int check;              /* index, in a check section */
     bool is_last;           /* no other value of the key follows */
     uint64_t node_sections; /* vip: bit per node that has a section in it */
-    const char *only_http;  /* check: a key that is for http only has been seen */
+    /* check: a key that has been seen, and is for that kind only */
+    const char *key_of_kind[CONF_CHECK_KIND_COUNT];
+    const char *tls_key; /* check: the same for an https URL */
 };
 
 /* Takes one value, or says with conf_fail() what is allowed and returns -1. */
@@ -185,6 +189,9 @@ int conf_words_add(struct conf *conf, const struct conf_place *place, struct con
 int conf_check_add(struct conf_draft *draft, const struct conf_place *place, const char *name);
 /* What can be said when all keys of a check are there. 0, or -1 after conf_fail(). */
 int conf_check_end(struct conf_target *target, const struct conf_place *place);
+
+/* conf_program.c */
+
 /* Appends the program, or one of its arguments, to `words`. */
 int conf_add_argument(struct conf_target *target, const struct conf_place *place,
                       struct conf_words *words, const char *text);

@@ -18,6 +18,14 @@
 /* What these images take where nothing is said. */
 #define PRIORITY_DEFAULT 150
 
+/* The router id of osixia's image, which keeps the default port. */
+#define ROUTER_ID_DEFAULT 51
+#define ROUTER_PORT_BASE  7200
+
+/* These images have nopreempt. Without a check, nothing says when the containers beside this one
+ * serve again after a restart of Docker; a swarm takes 5 to 10 s. */
+#define PREEMPT_DELAY_NS (15 * NS_PER_S)
+
 /* A container may have no more memory than 50 MB; a small board takes a second for it. */
 #define PASSWORD_MEMORY (16 * 1024 * 1024)
 #define PASSWORD_ROUNDS 8
@@ -27,8 +35,6 @@ struct known {
     enum conf_role role;
     const char *why; /* it is not needed, or what to do instead */
 };
-
-static const char tells_apart[] = "the key tells clusters apart";
 
 static const struct known known[] = {
     {"UNICAST_PEERS", CONF_ROLE_PEERS, NULL},
@@ -44,10 +50,18 @@ static const struct known known[] = {
     {"AUTH_PASS", CONF_ROLE_KEY, NULL},
     {"NOTIFY", CONF_ROLE_HOOK, NULL},
     {"NOTIFY_SCRIPT", CONF_ROLE_HOOK, NULL},
+    {"CHECK_SCRIPT", CONF_ROLE_CHECK, NULL},
+    {"CHECK_PORT", CONF_ROLE_CHECK, NULL},
+    {"CHECK_IP", CONF_ROLE_CHECK, NULL},
+    {"CHECK_INTERVAL", CONF_ROLE_CHECK, NULL},
+    {"CHECK_TIMEOUT", CONF_ROLE_CHECK, NULL},
+    {"CHECK_RISE", CONF_ROLE_CHECK, NULL},
+    {"CHECK_FALL", CONF_ROLE_CHECK, NULL},
+    {"CHECK_WEIGHT", CONF_ROLE_CHECK, NULL},
     {"STATE", CONF_ROLE_NONE, "the live node with the highest priority holds the address"},
-    {"ROUTER_ID", CONF_ROLE_NONE, tells_apart},
-    {"VIRTUAL_ROUTER_ID", CONF_ROLE_NONE, tells_apart},
-    {"VRID", CONF_ROLE_NONE, tells_apart},
+    {"ROUTER_ID", CONF_ROLE_PORT, NULL},
+    {"VIRTUAL_ROUTER_ID", CONF_ROLE_PORT, NULL},
+    {"VRID", CONF_ROLE_PORT, NULL},
     {"VIRTUAL_MASK", CONF_ROLE_NONE, "the address of a VIP needs no prefix"},
     {"TRACK_INTERFACE_#", CONF_ROLE_NONE, "the interface of the address is watched in any case"},
     {"ADVERT_INT", CONF_ROLE_NONE, "VIPGOSSIP_INTERVAL says how often the nodes speak"},
@@ -142,7 +156,8 @@ static bool has(enum conf_role role)
 
 bool conf_keepalived_is_set(void)
 {
-    return has(CONF_ROLE_PEERS) || has(CONF_ROLE_VIRTUAL_IPS);
+    return getenv("VIPGOSSIP_CONFIG") == NULL &&
+           (has(CONF_ROLE_PEERS) || has(CONF_ROLE_VIRTUAL_IPS));
 }
 
 const char *conf_keepalived_file(void)
@@ -179,23 +194,36 @@ static int take_all(enum conf_role role, struct conf_target *target)
     return 0;
 }
 
-/* Several groups on one link may have one password; their router ids tell them apart. */
-static int name_cluster(struct conf_target *target)
+/* Returns the virtual router id, or 0. In some images ROUTER_ID is the name of the host instead. */
+static unsigned router_id(void)
 {
     static const char *const names[] = {PREFIX "VIRTUAL_ROUTER_ID", PREFIX "VRID",
                                         PREFIX "ROUTER_ID"};
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        if (getenv(names[i]) == NULL || getenv("VIPGOSSIP_CLUSTER") != NULL)
-            continue;
-        const struct conf_place place = {NULL, 0, names[i], target->draft->error};
-        char name[CONF_NAME_MAX + 1];
-        char *id = conf_environment_value(names[i]);
-        if (id == NULL)
-            return conf_fail(&place, "out of memory");
-        (void)snprintf(name, sizeof(name), "vrid-%.32s", id);
-        free(id);
-        return conf_key_set(conf_keywords_top, "cluster", target, &place, name);
+    struct conf_error unused;
+    const struct conf_place quiet = {NULL, 0, NULL, &unused};
+    uint64_t id = 0;
+    for (size_t i = 0; id == 0 && i < sizeof(names) / sizeof(names[0]); i++) {
+        char *text = getenv(names[i]) != NULL ? conf_environment_value(names[i]) : NULL;
+        if (text != NULL && conf_value_number(&quiet, text, (struct conf_range){1, 255}, &id) < 0)
+            id = 0;
+        free(text);
     }
+    return (unsigned)id;
+}
+
+/* Two containers on a host need two ports. Returns 0 where the default stays. */
+static uint16_t router_port(void)
+{
+    const unsigned id = router_id();
+    return id == 0 || id == ROUTER_ID_DEFAULT ? 0 : (uint16_t)(ROUTER_PORT_BASE + id);
+}
+
+/* Several groups on one link may have one password; their router ids tell them apart. */
+static int name_cluster(struct conf_target *target)
+{
+    struct conf *conf = &target->draft->conf;
+    if (router_id() != 0 && getenv("VIPGOSSIP_CLUSTER") == NULL)
+        (void)snprintf(conf->cluster, sizeof(conf->cluster), "vrid-%u", router_id());
     return 0;
 }
 
@@ -251,9 +279,30 @@ int conf_keepalived_take(enum conf_role role, struct conf_target *target)
     case CONF_ROLE_INTERFACE:
     case CONF_ROLE_HOOK:
         return take_all(role, target);
+    case CONF_ROLE_PORT:
+        if (router_port() != 0)
+            target->draft->conf.port = router_port();
+        break;
+    case CONF_ROLE_CHECK:
+        return conf_keepalived_checks(target);
     case CONF_ROLE_NONE:
         break;
     }
+    return 0;
+}
+
+int conf_keepalived_finish(struct conf_target *target)
+{
+    struct conf *conf = &target->draft->conf;
+    if (conf_keepalived_take(CONF_ROLE_HOOK, target) < 0 ||
+        conf_keepalived_take(CONF_ROLE_CHECK, target) < 0)
+        return -1;
+    /* The engine's own check passes before its containers run. */
+    const bool sees_service = conf->check_count > (getenv("VIPGOSSIP_DOCKER") != NULL ? 1 : 0);
+    if (sees_service || getenv("VIPGOSSIP_PREEMPT_DELAY") != NULL)
+        return 0;
+    for (int i = 0; i < conf->vip_count; i++)
+        conf->vips[i].preempt_delay_ns = conf->vips[i].preempt ? PREEMPT_DELAY_NS : 0;
     return 0;
 }
 
@@ -400,9 +449,6 @@ static void note_variable(const char *entry, const char *name, conf_noter *note,
     const struct known *one = find_known(entry);
     if (one != NULL && one->role == CONF_ROLE_HOOK)
         note_notify(name, note, arg);
-    if (one != NULL && one->why == tells_apart && !has(CONF_ROLE_PEERS) &&
-        getenv("VIPGOSSIP_PEERS") == NULL)
-        return; /* see name_cluster() */
     if (one != NULL && one->why == NULL)
         return;
     if (one != NULL)
@@ -422,6 +468,13 @@ void conf_keepalived_notes(conf_noter *note, void *arg)
     const char *file = conf_keepalived_file();
     for (char *const *entry = environ; next_set(&entry, name); entry++)
         note_variable(*entry, name, note, arg);
+    if (router_port() != 0 && getenv("VIPGOSSIP_PORT") == NULL) {
+        (void)snprintf(text, sizeof(text),
+                       "router id %u selects UDP port %u; to join nodes of a release that ignored "
+                       "the router id, set VIPGOSSIP_PORT=7112",
+                       router_id(), router_port());
+        note(arg, text);
+    }
     if (conf_keepalived_has_password())
         note(arg, "the key is made of the password of keepalived, which went through the "
                   "network in clear text; for one that nobody has seen, type 'vipgossip "

@@ -18,6 +18,8 @@ enum conf_role {
     CONF_ROLE_INTERFACE,
     CONF_ROLE_KEY,
     CONF_ROLE_HOOK,
+    CONF_ROLE_PORT,
+    CONF_ROLE_CHECK,
 };
 
 /* Do they name peers or addresses? */
@@ -25,6 +27,9 @@ bool conf_keepalived_is_set(void);
 
 /* Takes what they say about that. 0, also if they say nothing, or -1 after conf_fail(). */
 int conf_keepalived_take(enum conf_role role, struct conf_target *target);
+
+/* Takes their hook and their checks, once all else is known. 0, or -1 after conf_fail(). */
+int conf_keepalived_finish(struct conf_target *target);
 
 /* Is the key made of their password? */
 bool conf_keepalived_has_password(void);
@@ -59,6 +64,13 @@ int conf_virtual_read(struct conf_virtuals *list, const struct conf_place *place
 /* Makes the VIPs of them, once the nodes are known. 0, or -1 after conf_fail(). */
 int conf_virtual_take(struct conf_virtuals *list, struct conf_target *target,
                       const struct conf_place *place);
+
+/* conf_environment_check.c */
+
+conf_setter conf_environment_docker, conf_environment_follow, conf_environment_tcp,
+    conf_environment_http, conf_environment_dns;
+/* Adds the checks of KEEPALIVED_CHECK_*. 0, or -1 after conf_fail(). */
+int conf_keepalived_checks(struct conf_target *target);
 
 /* conf_environment.c */
 

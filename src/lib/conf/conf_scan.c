@@ -25,9 +25,9 @@ static void string_append(struct conf_string *string, const char *text, size_t l
 static bool is_word_byte(char byte);
 
 void conf_scanner_init(struct conf_scanner *scanner, const struct conf_place *place,
-                       const struct conf_text *text)
+                       const char *text, size_t length)
 {
-    *scanner = (struct conf_scanner){*place, text->begin, text->begin + text->length};
+    *scanner = (struct conf_scanner){*place, text, text + length};
     scanner->place.line = 1;
 }
 

@@ -11,6 +11,7 @@ static const char *const kind_names[] = {
     [CONF_CHECK_HTTP] = "http",           [CONF_CHECK_TCP] = "tcp",
     [CONF_CHECK_EXEC] = "exec",           [CONF_CHECK_PROCESS] = "process",
     [CONF_CHECK_INTERFACE] = "interface", [CONF_CHECK_GATEWAY] = "gateway",
+    [CONF_CHECK_CONTAINER] = "container", [CONF_CHECK_DNS] = "dns",
 };
 _Static_assert(sizeof(kind_names) / sizeof(kind_names[0]) == CONF_CHECK_KIND_COUNT, "a name each");
 

@@ -72,6 +72,7 @@ vipgossip_libraries:
   - libmnl0
   - libnftnl11
   - libmicrohttpd12
+  - ^libc-?ares2$
 
 # -------------------------------------------------------------------------------------- the host
 # net.ipv4.ip_nonlocal_bind and its like for IPv6: a service that listens on the VIP itself, not on

@@ -148,6 +148,8 @@ enum conf_check_kind {
     CONF_CHECK_PROCESS,
     CONF_CHECK_INTERFACE,
     CONF_CHECK_GATEWAY,
+    CONF_CHECK_CONTAINER,
+    CONF_CHECK_DNS,
     CONF_CHECK_KIND_COUNT,
 };
 
@@ -166,10 +168,15 @@ struct conf_check {
     uint64_t timeout_ns;        /* after which it has failed */
     struct conf_words target;   /* what the key of its kind says */
     struct conf_words user;     /* exec: whom vipgossip-scripts runs it as */
-    struct conf_words socket;   /* http: the Unix socket instead of host and port */
+    struct conf_words socket;   /* http: instead of host and port; container: Docker's */
     struct conf_words contains; /* http: what the answer must have in it */
     struct conf_words headers;  /* http: sent with the question, "Name: value" */
-    uint16_t status_min;        /* http: the answer's status is in this range */
+    struct conf_words server;   /* dns: "address:port" or "[address]:port" */
+    struct conf_words ca_file;  /* http: trusted in place of the system's certificates */
+    struct conf_words cert_file; /* http: the client's certificate */
+    struct conf_words cert_key_file;
+    bool insecure;       /* http: the server's certificate is not verified */
+    uint16_t status_min; /* http: the answer's status is in this range */
     uint16_t status_max;
 };
 
@@ -226,7 +233,7 @@ struct conf_error {
 int conf_read_file(const char *path, const char *self_name, struct conf *ret,
                    struct conf_error *error);
 
-/* Is VIPGOSSIP_PEERS set, so that the environment is the configuration? */
+/* Is VIPGOSSIP_PEERS or VIPGOSSIP_CONFIG set, so that the environment is the configuration? */
 bool conf_environment_is_used(void);
 
 /*

@@ -26,9 +26,10 @@ typedef void conf_noter(void *arg, const char *text);
 /* What is to be said about variables: those that do not count or are not needed, and why. */
 void conf_environment_notes(conf_noter *note, void *arg);
 
-/* Where the environment is the configuration and has no key: a sentence with a fresh one. False:
- * there is a key. */
-bool conf_environment_offer_key(char *text, size_t size);
+/* Where the environment is the configuration and has no key: a sentence that offers one. It is the
+ * same at each call with that `directory`, where it is kept; NULL: a fresh one. False: there is a
+ * key. */
+bool conf_environment_offer_key(const char *directory, char *text, size_t size);
 
 /* Overwrites what a key was read from; /proc shows the environment as it was. */
 void conf_environment_wipe_key(void);

@@ -1,0 +1,157 @@
+# SPDX-License-Identifier: MIT
+"""The part of Docker's Engine API that a `container` check uses: /_ping, /containers/json,
+/containers/ID/json and /events. test_docker_stack.py compares it with a real engine."""
+import collections
+import http.server
+import json
+import os
+import pathlib
+import queue
+import re
+import secrets
+import socketserver
+import threading
+import urllib.parse
+from typing import Any, Optional
+
+SWARM_SERVICE = "com.docker.swarm.service.name"
+COMPOSE_SERVICE = "com.docker.compose.service"
+HEALTH = {None: "", "starting": " (health: starting)", "healthy": " (healthy)",
+          "unhealthy": " (unhealthy)"}
+
+
+class Container:
+    """Each method does what the docker command of its name does, with the same events."""
+
+    def __init__(self, engine: "Engine", name: str, labels: dict[str, str]) -> None:
+        self.engine = engine
+        self.id = secrets.token_hex(32)
+        self.name = name
+        self.labels = labels
+        self.state = "created"
+        self.health: Optional[str] = None
+        self.config: dict[str, Any] = {}
+
+    def change(self, state: str, action: str, **attributes: str) -> None:
+        self.state = state
+        self.engine.emit({"Type": "container", "Action": action, "Actor": {
+            "ID": self.id, "Attributes": {**self.labels, "name": self.name, **attributes}}})
+
+    def start(self) -> None:
+        self.change("running", "start")
+
+    def kill(self, number: int) -> None:
+        """The process lives on until end()."""
+        self.change(self.state, "kill", signal=str(int(number)))
+
+    def end(self) -> None:
+        self.change("exited", "die", exitCode="0")
+
+    def pause(self) -> None:
+        self.change("paused", "pause")
+
+    def unpause(self) -> None:
+        self.change("running", "unpause")
+
+    def turn(self, health: str) -> None:
+        self.health = health
+        self.change(self.state, f"health_status: {health}")
+
+    def listed(self) -> dict[str, Any]:
+        more = " (Paused)" if self.state == "paused" else HEALTH[self.health]
+        return {"Id": self.id, "Names": [f"/{self.name}"], "Labels": self.labels,
+                "State": self.state, "Status": f"Up 2 minutes{more}"}
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    server: "Engine"
+
+    def log_message(self, *_: Any) -> None:
+        pass
+
+    def reply(self, status: int, body: bytes) -> None:
+        self.send_response(status)
+        self.send_header("Api-Version", "1.41")
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
+
+    def stream(self, filters: dict[str, list[str]]) -> None:
+        events: queue.Queue[Optional[dict[str, Any]]] = queue.Queue()
+        self.server.streams.append(events)
+        self.send_response(200)
+        self.send_header("Transfer-Encoding", "chunked")
+        self.end_headers()
+        self.close_connection = True
+        while (event := events.get()) is not None:
+            if event["Type"] in filters["type"] and \
+                    event["Action"].partition(":")[0] in filters["event"]:
+                line = json.dumps(event).encode() + b"\n"
+                for part in (line[:20], line[20:]):  # a chunk need not be a line
+                    self.wfile.write(b"%x\r\n%s\r\n" % (len(part), part))
+
+    def do_GET(self) -> None:
+        url = urllib.parse.urlsplit(self.path)
+        path = re.sub(r"^/v1\.41/", "/", url.path)
+        engine = self.server
+        engine.requests[path] += 1
+        engine.awake.wait()
+        details = {f"/containers/{one.id}/json": one.config for one in engine.containers}
+        if path in engine.overrides:
+            self.reply(*engine.overrides[path])
+        elif path == "/_ping":
+            self.reply(200, b"OK")
+        elif path == "/events":
+            self.stream(json.loads(urllib.parse.parse_qs(url.query)["filters"][0]))
+        elif path == "/containers/json":
+            self.reply(200, json.dumps([one.listed() for one in engine.containers
+                                        if one.state in ("running", "paused")]).encode())
+        elif path in details:
+            self.reply(200, json.dumps({"Config": details[path]}).encode())
+        else:
+            self.reply(404, b'{"message":"page not found"}')
+
+
+class Engine(socketserver.ThreadingUnixStreamServer):
+    """Listens at `path` until close(). It hangs while `awake` is cleared."""
+
+    daemon_threads = True
+
+    def __init__(self, path: pathlib.Path) -> None:
+        super().__init__(str(path), Handler)
+        os.chmod(path, 0o666)
+        self.path = path
+        self.containers: list[Container] = []
+        self.streams: list[queue.Queue[Optional[dict[str, Any]]]] = []
+        self.requests: collections.Counter[str] = collections.Counter()
+        self.overrides: dict[str, tuple[int, bytes]] = {}
+        self.awake = threading.Event()
+        self.awake.set()
+        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
+
+    def handle_error(self, *_: Any) -> None:
+        """A check that times out closes its connection."""
+
+    def run(self, name: str, labels: Optional[dict[str, str]] = None,
+            health: Optional[str] = None, **config: Any) -> Container:
+        container = Container(self, name, labels or {})
+        container.health, container.config = health, config
+        self.containers.append(container)
+        container.start()
+        return container
+
+    def task(self, service: str, health: Optional[str] = "healthy", **config: Any) -> Container:
+        return self.run(f"{service}.1.{secrets.token_hex(12)}", {SWARM_SERVICE: service}, health,
+                        **config)
+
+    def emit(self, event: Optional[dict[str, Any]]) -> None:
+        """None ends every stream."""
+        for stream in self.streams:
+            stream.put(event)
+
+    def close(self) -> None:
+        self.awake.set()
+        self.emit(None)
+        self.shutdown()
+        self.server_close()

@@ -1,0 +1,140 @@
+# SPDX-License-Identifier: MIT
+"""The check `container`, against mock engines. `scripts/test --long docker` has real ones."""
+import signal
+
+import pytest
+
+from lab import mock_docker
+
+NEVER = {"interval": "60m"}  # whatever happens after the first run is due to an event
+OFTEN = {"interval": "100ms"}
+
+
+@pytest.fixture
+def following(make_cluster):
+    """Makes a cluster that follows the service `proxy`, and its engines. It is not started."""
+    engines = {}
+
+    def make(nodes=1, **changes):
+        cluster = make_cluster(nodes)
+        for name, node in cluster.nodes.items():
+            engines[name] = mock_docker.Engine(node.directory / "docker.sock")
+            node.write_config({**cluster.config, "check": {"proxy": {
+                "container": "proxy", "docker_socket": str(engines[name].path), "role": True,
+                "timeout": "5s", **changes}}})
+        return cluster, *engines.values()
+
+    yield make
+    for engine in engines.values():
+        engine.close()
+
+
+def wait_status(cluster, name, code, text):
+    def says():
+        done = cluster[name].tool("status")
+        return done.returncode == code and text in done.stdout
+    cluster.wait_until(says, f"status of {name} exits with {code} and says: {text}")
+
+
+def start_held(cluster, engine):
+    cluster.start().wait_holder("n1")
+    cluster.wait_until(lambda: engine.streams, "the events are followed")
+
+
+def test_the_vip_follows_a_task_from_the_stop_signal_on(following):
+    cluster, first, second = following(2, **NEVER)
+    task = first.task("proxy")
+    start_held(cluster, first)
+    cluster.settle("n1")
+    wait_status(cluster, "n2", 0, "not here")
+    cluster.wait_until(lambda: second.streams, "the events are followed")
+    task.kill(signal.SIGTERM)  # and it is listed as running all along
+    cluster.wait_holder(None)
+    wait_status(cluster, "n1", 2, "role check proxy passes on no node")
+    successor = second.task("proxy", health="starting")
+    wait_status(cluster, "n2", 2, "a container of proxy is starting")
+    successor.turn("healthy")
+    cluster.wait_holder("n2")
+    wait_status(cluster, "n1", 0, "was told to stop")
+    assert cluster.dual_ms() == 0
+
+
+def test_each_way_out_of_service_and_back(following):
+    cluster, engine = following(**NEVER)
+    task = engine.task("proxy", StopSignal="SIGUSR1")
+    start_held(cluster, engine)
+    for leave, back in ((task.pause, task.unpause), (task.end, task.start),
+                        (lambda: task.turn("unhealthy"), lambda: task.turn("healthy")),
+                        (lambda: task.kill(signal.SIGUSR1), task.start)):
+        leave()
+        cluster.wait_holder(None)
+        back()
+        cluster.wait_holder("n1")
+
+
+def test_a_reload_signal_another_service_and_one_task_of_two_change_nothing(following):
+    cluster, engine = following(**NEVER)
+    one, two, other = engine.task("proxy"), engine.task("proxy"), engine.task("proxy2")
+    start_held(cluster, engine)
+    changes = cluster.changes()
+    other.end()
+    one.kill(signal.SIGHUP)
+    two.kill(signal.SIGTERM)
+    cluster.quiet(0.5, lambda: cluster.changes() == changes)
+    one.end()
+    cluster.wait_holder(None)
+
+
+def test_a_compose_service_and_a_named_container_count_but_no_one_off(following):
+    cluster, engine = following(**NEVER)
+    compose = {mock_docker.COMPOSE_SERVICE: "proxy"}
+    engine.run("web-proxy-run-1", {**compose, "com.docker.compose.oneoff": "True"})
+    engine.task("web_proxy")
+    cluster.start()
+    wait_status(cluster, "n1", 2, "no service or container named proxy runs here; did you mean "
+                                  "web_proxy?")
+    cluster.wait_until(lambda: engine.streams, "the events are followed")
+    for name, labels in (("web-proxy-1", compose), ("proxy", {})):
+        container = engine.run(name, labels)
+        cluster.wait_holder("n1")
+        container.end()
+        cluster.wait_holder(None)
+
+
+def test_the_list_is_fetched_again_only_after_the_stream_has_broken(following):
+    cluster, engine = following(**OFTEN)
+    task = engine.task("proxy")
+    start_held(cluster, engine)
+    lists, pings = engine.requests["/containers/json"], engine.requests["/_ping"]
+    cluster.wait_until(lambda: engine.requests["/_ping"] > pings + 5, "five runs")
+    assert engine.requests["/containers/json"] == lists
+    engine.emit(None)
+    task.end()
+    cluster.wait_holder(None)
+
+
+def test_an_engine_that_refuses_events_is_polled(following):
+    cluster, engine = following(**OFTEN)
+    engine.overrides["/events"] = (403, b"forbidden")
+    task = engine.task("proxy")
+    cluster.start()
+    wait_status(cluster, "n1", 0, "(polled: /events is refused)")
+    cluster.wait_holder("n1")
+    task.end()
+    cluster.wait_holder(None)
+
+
+def test_an_engine_that_cannot_be_asked_is_a_warning_that_names_the_cause(following):
+    cluster, first, second = following(2, **OFTEN, timeout="300ms")
+    first.task("proxy")
+    cluster.start().settle("n1")
+    second.overrides["/containers/json"] = (200, b"<html>")
+    second.emit(None)
+    wait_status(cluster, "n2", 1, "/containers/json is not what Docker answers")
+    second.awake.clear()
+    wait_status(cluster, "n2", 1, "the Docker engine does not answer within 300 ms: it hangs")
+    second.path.chmod(0)
+    wait_status(cluster, "n2", 1, "permission denied on")
+    second.path.unlink()
+    wait_status(cluster, "n2", 1, "Docker's socket is not there")
+    assert cluster["n1"].sees("n2")["state"] == "alive"

@@ -1,0 +1,116 @@
+# SPDX-License-Identifier: MIT
+"""The check `dns`, and `http` with a private CA or a client certificate."""
+import socket
+import ssl
+import struct
+import subprocess
+import threading
+
+from lab import answering
+
+FAST = {"interval": "100ms", "timeout": "2s", "rise": 1, "fall": 1}
+A, AAAA = 1, 28
+RCODES = {"servfail": 2, "nxdomain": 3, "refused": 5}
+
+
+def expect(cluster, checks, wanted):
+    """Starts a node with these checks; each has to end up as (ok, part of its detail) says."""
+    node = cluster["n1"]
+    node.write_config({**cluster.config,
+                       "check": {name: {**FAST, **keys} for name, keys in checks.items()}})
+    cluster.start()
+
+    def found():
+        return {one["name"]: one for one in (node.status() or {"checks": []})["checks"]}
+
+    for name, (ok, text) in wanted.items():
+        cluster.wait_until(lambda: (one := found().get(name)) and one["ok"] is ok
+                           and text in one["detail"], f"check {name} says: {text}")
+    return found()
+
+
+def reply_to(query):
+    """The first label of the name says what the server does."""
+    label = query[13:13 + query[12]].decode()
+    end = query.index(0, 12) + 5
+    kind = struct.unpack("!H", query[end - 4:end - 2])[0]
+    size = {("four", A): 4, ("six", AAAA): 16}.get((label, kind))
+    answer = struct.pack("!HHHIH", 0xC00C, kind, 1, 60, size) + bytes(size) if size else b""
+    head = struct.pack("!HHHHH", 0x8180 | RCODES.get(label, 0), 1, bool(size), 0, 0)
+    return None if label == "silent" else query[:2] + head + query[12:end] + answer
+
+
+def serve_dns(server):
+    while True:
+        query, client = server.recvfrom(512)
+        if not query:
+            return
+        if reply := reply_to(query):
+            server.sendto(reply, client)
+
+
+def test_dns_passes_with_an_address_and_names_each_other_outcome(make_cluster):
+    cluster = make_cluster(1)
+    with cluster.net.hosts["n1"].ns.inside():
+        server = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
+    server.bind(("::", 53))
+    thread = threading.Thread(target=serve_dns, args=(server,), daemon=True)
+    thread.start()
+    wanted = {"four": (True, "127.0.0.1:53 resolves four.example"),
+              "six": (True, "[::1]:53 resolves six.example"),
+              "empty": (False, "the name has no address"), "nxdomain": (False, "NXDOMAIN"),
+              "servfail": (False, "SERVFAIL"), "refused": (False, "REFUSED"),
+              "silent": (False, "no reply within 200 ms"),
+              "closed": (False, "127.0.0.1:5335: no DNS server listens there")}
+    checks = {name: {"dns": f"{name}.example"} for name in wanted}
+    checks["six"]["server"] = "::1"
+    checks["silent"]["timeout"] = "200ms"
+    checks["closed"]["server"] = "127.0.0.1:5335"
+    try:
+        expect(cluster, checks, wanted)
+        assert cluster["n1"].stop() == 0
+    finally:
+        server.sendto(b"", ("::1", 53))
+        thread.join(10)
+        server.close()
+
+
+def certificate(directory, name):
+    """Makes a self-signed one, which the checker may read; returns its path and its key's."""
+    files = directory / f"{name}.crt", directory / f"{name}.key"
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
+                    "ec_paramgen_curve:prime256v1", "-nodes", "-days", "2", "-subj", f"/CN={name}",
+                    "-addext", "subjectAltName=IP:127.0.0.1", "-out", files[0], "-keyout",
+                    files[1]], check=True, capture_output=True)
+    files[1].chmod(0o644)
+    return tuple(map(str, files))
+
+
+def test_https_with_a_private_ca_and_a_client_certificate(make_cluster):
+    cluster = make_cluster(1)
+    directory = cluster["n1"].directory
+    own, client, closed = (certificate(directory, name) for name in ("server", "client", "closed"))
+    (directory / "closed.key").chmod(0)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(*own)
+    context.load_verify_locations(client[0])
+    context.verify_mode = ssl.CERT_REQUIRED
+    web = answering.Answering(8443, {"/": (200, {}, b"")}, ns=cluster.net.hosts["n1"].ns)
+    cluster.closers.append(web.close)
+    web.server.socket = context.wrap_socket(web.server.socket, server_side=True)
+    base = {"http": "https://127.0.0.1:8443/", "interval": "1s", "role": True}
+    known = {**base, "cert_file": client[0], "cert_key_file": client[1]}
+    found = expect(cluster, {
+        "both": {**known, "ca_file": own[0]},
+        "insecure": {**known, "insecure": True},
+        "anonymous": {**base, "ca_file": own[0]},
+        "other-ca": {**known, "ca_file": client[0]},
+        "missing": {**known, "ca_file": "/no/such.crt"},
+        "closed": {**known, "ca_file": own[0], "cert_key_file": closed[1]},
+        "swapped": {**known, "ca_file": own[0], "cert_file": client[1]},
+    }, {"both": (True, "status 200"), "insecure": (True, "status 200"), "anonymous": (False, ""),
+        "other-ca": (False, "certificate"), "swapped": (False, "client certificate"),
+        "missing": (False, "ca_file /no/such.crt: No such file or directory"),
+        "closed": (False, "closed.key: Permission denied")})
+    assert {name for name, one in found.items() if one["error"]} == {
+        "other-ca", "missing", "closed", "swapped"}

@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: MIT
+"""A check with `role` says where a VIP belongs, and `fail_open` can be set for one VIP."""
+import socket
+
+import pytest
+
+from lab import cluster as lab_cluster
+from lab import network
+
+PRIMARY, REPLICA = lab_cluster.VIP, "10.77.0.101"
+VIPS = {"web": {"address": [PRIMARY]}, "read": {"address": [REPLICA]}}
+
+
+def flagged(make_cluster, checks, vips=None, **changes):
+    """Each check passes on a node while the node has a file of the check's name."""
+    cluster = make_cluster(2, vip=vips or VIPS, **changes)
+    for node in cluster.nodes.values():
+        node.write_config({**cluster.config, "check": {
+            name: {"exec": ["/usr/bin/test", "-e", str(node.directory / name)], "rise": 1,
+                   "fall": 1, "interval": "100ms", "timeout": "5s", **keys}
+            for name, keys in checks.items()}})
+    return cluster
+
+
+def wait_status(cluster, code):
+    cluster.wait_until(lambda: {node.tool("status").returncode for node in cluster.nodes.values()}
+                       == {code}, f"status exits with {code} on all nodes")
+
+
+def test_one_vip_follows_the_primary_and_one_the_replica(make_cluster):
+    cluster = flagged(make_cluster, {"primary": {"role": True, "vip": ["web"]},
+                                     "replica": {"role": True, "vip": ["read"]}})
+    one, two = cluster["n1"].directory, cluster["n2"].directory
+    (two / "primary").touch()
+    (one / "replica").touch()
+    cluster.start().settle("n2")
+    cluster.wait_holder("n1", REPLICA)
+    wait_status(cluster, 0)
+    (two / "primary").unlink()
+    cluster.wait_holder(None)
+    wait_status(cluster, 2)
+    assert "VIP web has no holder, because role check primary passes on no node" in \
+        cluster["n1"].status()["problems"][0]
+    (one / "replica").rename(one / "primary")
+    (two / "replica").touch()
+    cluster.wait_holder("n1")
+    cluster.wait_holder("n2", REPLICA)
+    wait_status(cluster, 0)
+    assert cluster.dual_ms() == cluster.dual_ms(REPLICA) == 0
+
+
+@pytest.mark.parametrize("successor", ["ready", "later"])
+def test_losing_the_role_resets_a_client_that_only_waits(make_cluster, successor):
+    cluster = flagged(make_cluster, {"primary": {"role": True}})
+    flags = {name: node.directory / "primary" for name, node in cluster.nodes.items()}
+    flags["n1"].touch()
+    if successor == "ready":
+        flags["n2"].touch()
+    cluster.start().settle("n1")
+    with cluster.net.hosts["n1"].ns.inside():
+        server = socket.create_server(("", 5432))
+    with cluster.net.hosts[network.CLIENT].ns.inside():
+        client = socket.create_connection((PRIMARY, 5432), timeout=10)
+    with server, client, server.accept()[0]:
+        flags["n1"].unlink()
+        if successor == "later":
+            cluster.wait_holder(None)
+            flags["n2"].touch()
+        cluster.wait_holder("n2")
+        with pytest.raises(ConnectionResetError):
+            client.recv(1)
+
+
+def test_a_vip_has_a_fail_open_of_its_own(make_cluster):
+    cluster = flagged(make_cluster, {"fit": {}}, fail_open=False,
+                      vips={**VIPS, "read": {"address": [REPLICA], "fail_open": True}})
+    cluster.start().wait_until(lambda: cluster.holders(REPLICA), "an unhealthy node holds")
+    cluster.quiet(0.5, lambda: not cluster.holders(PRIMARY))

@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: MIT
+/*
+ * dns: a server resolves a name to an IPv4 or an IPv6 address. Only that server is asked: no
+ * /etc/hosts, no search domain, no cache. Each run has a c-ares channel of its own.
+ */
+#include "task.h"
+
+#include "common/span.h"
+
+/* What replaces these calls is missing in the c-ares of Debian 12. */
+#define CARES_NO_DEPRECATED
+#include <ares.h>
+#include <arpa/nameser.h>
+#include <stdlib.h>
+
+struct run {
+    struct task *task;
+    ares_channel channel;
+    struct watched *sockets; /* UDP, and TCP after a truncated reply */
+    int type;                /* of the record that is asked for */
+    bool is_done;
+    int status;
+};
+
+struct watched {
+    uv_poll_t poll;
+    ares_socket_t socket;
+    struct run *run;
+    struct watched *next;
+};
+
+static const char *name_of(const struct task *task)
+{
+    return conf_word(task->conf, &task->check->target, 0);
+}
+
+static const char *server_of(const struct task *task)
+{
+    return conf_word(task->conf, &task->check->server, 0);
+}
+
+static const char *status_text(int status)
+{
+    switch (status) {
+    case ARES_ENOTFOUND:
+        return "no such name (NXDOMAIN)";
+    case ARES_ENODATA:
+        return "the name has no address";
+    case ARES_ESERVFAIL:
+        return "server failure (SERVFAIL)";
+    case ARES_EREFUSED:
+        return "the query was refused (REFUSED)";
+    case ARES_ECONNREFUSED:
+        return "no DNS server listens there";
+    default:
+        return ares_strerror(status);
+    }
+}
+
+/* The channel closes its sockets through on_socket(). */
+static void run_free(struct run *run)
+{
+    ares_destroy(run->channel);
+    free(run);
+}
+
+static void on_reply(void *arg, int status, int timeouts, unsigned char *reply, int length)
+{
+    struct run *run = arg;
+
+    (void)timeouts;
+    (void)reply;
+    (void)length;
+    run->is_done = true;
+    run->status = status;
+}
+
+/* Not from on_reply(): c-ares does not let a callback destroy its channel. */
+static void go_on(struct run *run)
+{
+    struct task *task = run->task;
+
+    if (run->is_done && run->status == ARES_ENODATA && run->type == ns_t_a) {
+        run->is_done = false;
+        run->type = ns_t_aaaa;
+        ares_query(run->channel, name_of(task), ns_c_in, run->type, on_reply, run);
+    }
+    if (!run->is_done)
+        return;
+    if (run->status == ARES_SUCCESS)
+        task_done(task, IPC_OUTCOME_OK, "%s resolves %s", server_of(task), name_of(task));
+    else
+        task_done(task, IPC_OUTCOME_FAILED, "%s: %s: %s", server_of(task), status_text(run->status),
+                  name_of(task));
+    run_free(run);
+}
+
+static void on_poll(uv_poll_t *poll, int status, int events)
+{
+    const struct watched *watched = poll->data;
+    struct run *run = watched->run;
+    const bool reads = status < 0 || (events & UV_READABLE) != 0; /* a read finds the error */
+    const bool writes = status >= 0 && (events & UV_WRITABLE) != 0;
+
+    ares_process_fd(run->channel, reads ? watched->socket : ARES_SOCKET_BAD,
+                    writes ? watched->socket : ARES_SOCKET_BAD);
+    go_on(run);
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+    free(handle->data);
+}
+
+static struct watched *watch(struct run *run, ares_socket_t socket)
+{
+    struct watched *watched = calloc(1, sizeof(*watched));
+
+    if (watched == NULL || uv_poll_init_socket(run->task->loop, &watched->poll, socket) != 0) {
+        free(watched);
+        return NULL;
+    }
+    watched->poll.data = watched;
+    watched->socket = socket;
+    watched->run = run;
+    return watched;
+}
+
+/* A socket that cannot be watched makes the run time out. */
+static void on_socket(void *arg, ares_socket_t socket, int reads, int writes)
+{
+    struct run *run = arg;
+    struct watched **at = &run->sockets;
+    const int events = (reads != 0 ? UV_READABLE : 0) | (writes != 0 ? UV_WRITABLE : 0);
+
+    while (*at != NULL && (*at)->socket != socket)
+        at = &(*at)->next;
+    if (*at == NULL && events != 0)
+        *at = watch(run, socket);
+    struct watched *watched = *at;
+
+    if (watched == NULL)
+        return;
+    if (events != 0) {
+        (void)uv_poll_start(&watched->poll, events, on_poll);
+        return;
+    }
+    *at = watched->next;
+    uv_close((uv_handle_t *)&watched->poll, on_closed);
+}
+
+/* One try, which the task's timeout ends: `fall` is what tolerates a lost packet. */
+static int open_channel(struct run *run)
+{
+    struct ares_options options = {.flags = ARES_FLAG_NOCHECKRESP,
+                                   .timeout = (int)(2 * run->task->check->timeout_ns / NS_PER_MS),
+                                   .tries = 1,
+                                   .sock_state_cb = on_socket,
+                                   .sock_state_cb_data = run};
+    int status = ares_init_options(&run->channel, &options,
+                                   ARES_OPT_FLAGS | ARES_OPT_TIMEOUTMS | ARES_OPT_TRIES |
+                                       ARES_OPT_SOCK_STATE_CB);
+
+    if (status != ARES_SUCCESS)
+        return status;
+    status = ares_set_servers_ports_csv(run->channel, server_of(run->task));
+    if (status != ARES_SUCCESS)
+        ares_destroy(run->channel);
+    return status;
+}
+
+static void start(struct task *task)
+{
+    struct run *run = calloc(1, sizeof(*run));
+    int status = ARES_ENOMEM;
+
+    if (run != NULL) {
+        *run = (struct run){.task = task, .type = ns_t_a};
+        status = open_channel(run);
+    }
+    if (status != ARES_SUCCESS) {
+        free(run);
+        task_done(task, IPC_OUTCOME_ERROR, "cannot start a query: %s", ares_strerror(status));
+        return;
+    }
+    task->run = run;
+    task_expect(task, IPC_OUTCOME_FAILED, "%s: no reply within %u ms: %s", server_of(task),
+                (unsigned)(task->check->timeout_ns / NS_PER_MS), name_of(task));
+    ares_query(run->channel, name_of(task), ns_c_in, run->type, on_reply, run);
+    go_on(run);
+}
+
+static void stop(struct task *task)
+{
+    run_free(task->run);
+}
+
+const struct task_kind check_dns = {.start = start, .stop = stop};

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: MIT
+/*
+ * containers: the containers of one service on this host, as the Docker engine lists them and as
+ * its events change them. No I/O: the caller brings the engine's JSON and the time.
+ */
+#ifndef CHECKER_CONTAINERS_H
+#define CHECKER_CONTAINERS_H
+
+#include "ipc/checker.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#define CONTAINERS_MAX    64 /* of one service on one host; more are not looked at */
+#define CONTAINER_ID_SIZE 65
+
+/* From best to worst. */
+enum container_state {
+    CONTAINER_HEALTHY,
+    CONTAINER_RUNNING, /* it has no health check */
+    CONTAINER_STARTING,
+    CONTAINER_UNHEALTHY,
+    CONTAINER_PAUSED,
+    CONTAINER_STOPPING,
+};
+
+struct container {
+    char id[CONTAINER_ID_SIZE];
+    enum container_state state;
+    bool is_inspected;
+    int stop_signal;          /* 0: only SIGTERM and SIGKILL stop it */
+    uint64_t stop_timeout_ns; /* from the stop signal to SIGKILL */
+    uint64_t serves_at_ns;    /* without a health check it gets time to open its ports */
+    uint64_t stops_until_ns;  /* the engine lists it as running while it stops */
+};
+
+/* All 0 at first. */
+struct containers {
+    struct container all[CONTAINERS_MAX];
+    unsigned count;
+    bool is_listed;               /* a list has been taken */
+    char similar[IPC_DETAIL_MAX]; /* another service here whose name contains the wanted one */
+};
+
+struct containers_input {
+    const char *name; /* of the Swarm service, Compose service or container */
+    const char *json;
+    size_t length;
+    uint64_t now_ns;
+};
+
+/* Takes the answer to /containers/json. False: it is none, and nothing has changed. */
+bool containers_take_list(struct containers *containers, const struct containers_input *input);
+
+/* Takes a line of /events. True: it concerns the service, so the list has to be fetched again. */
+bool containers_take_event(struct containers *containers, const struct containers_input *input);
+
+/* Returns the first container whose details are missing, or NULL. */
+struct container *containers_uninspected(struct containers *containers);
+
+/* Takes the answer to /containers/ID/json; what it does not say keeps Docker's default. */
+void containers_take_details(struct container *container, const char *json, size_t length);
+
+struct containers_verdict {
+    bool serves;
+    uint64_t wait_ns; /* until one serves without a further event; 0: none will */
+    char detail[2 * IPC_DETAIL_MAX];
+};
+struct containers_verdict containers_judge(const struct containers *containers, const char *name,
+                                           uint64_t now_ns);
+
+#endif

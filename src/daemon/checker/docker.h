@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: MIT
+/* docker: what the checks that talk to a Docker engine have in common. */
+#ifndef CHECKER_DOCKER_H
+#define CHECKER_DOCKER_H
+
+#include "fetch.h"
+#include "ipc/checker.h"
+
+#define DOCKER_VERSION_SIZE 8
+
+/* For task_expect(), with the timeout in milliseconds. */
+#define DOCKER_HANGS "the Docker engine does not answer within %" PRIu64 " ms: it hangs"
+
+struct docker_text {
+    char text[4 * IPC_DETAIL_MAX];
+};
+
+/* Explains a request through `socket` that got no answer. */
+struct docker_text docker_explain(const struct fetch_answer *answer, const char *socket);
+
+/* Copies the API version, such as "1.41", from the answer to /_ping; empty if it has none. */
+void docker_note_version(const struct fetch_answer *answer, char ret[static DOCKER_VERSION_SIZE]);
+
+/* Returns the URL of `path`. Only /_ping may go without a version: elsewhere that is deprecated. */
+struct docker_text docker_url(const char *version, const char *path);
+
+#endif

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: MIT
+/* What the environment says about checks and preemption, and a whole configuration in it. */
+#include "conf_support.h"
+
+#include "common/span.h"
+#include "conf/environment.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#define KEY    "VIPGOSSIP_KEY=AQIDBAUGBwgJCgsMDQ4PEBESExQVFhcYGRobHB0eHyA="
+#define OURS   KEY, "VIPGOSSIP_VIRTUAL_IPS=10.0.0.9"
+#define THEIRS KEY, "KEEPALIVED_UNICAST_PEERS=10.0.0.1", "KEEPALIVED_VIRTUAL_IPS=10.0.0.9"
+#define TEXT   "VIPGOSSIP_CONFIG=cluster = web\nvip a { address = 10.0.0.9 }\n"
+
+#define READ(...) read_all((const char *const[]){__VA_ARGS__, NULL})
+
+static struct conf conf;
+static struct conf_error error;
+
+/* Returns the error, or "". The variables stay set. */
+static const char *read_all(const char *const *variables)
+{
+    environment_set(variables);
+    (void)conf_read_environment(NULL, &conf, &error);
+    return error.text;
+}
+
+static const char *word(const struct conf_words *words)
+{
+    return conf_word(&conf, words, 0);
+}
+
+static void test_each_check_variable_makes_one_check(void **state)
+{
+    (void)state;
+    assert_string_equal(READ(OURS, "VIPGOSSIP_FOLLOW=proxy_traefik", "VIPGOSSIP_CHECK_TCP=80",
+                             "VIPGOSSIP_CHECK_HTTP=http://a/b", "VIPGOSSIP_CHECK_DNS=pi.hole@::1"),
+                        "");
+    assert_int_equal(conf.check_count, 4);
+    assert_int_equal(conf.checks[0].kind, CONF_CHECK_CONTAINER);
+    assert_true(conf.checks[0].role);
+    assert_string_equal(word(&conf.checks[0].target), "proxy_traefik");
+    assert_string_equal(conf_check_socket(&conf, 0), "/var/run/docker.sock");
+    assert_string_equal(word(&conf.checks[1].target), "127.0.0.1:80");
+    assert_false(conf.checks[1].role);
+    assert_int_equal(conf.checks[1].rise, 2);
+    assert_string_equal(word(&conf.checks[2].target), "http://a/b");
+    assert_string_equal(word(&conf.checks[3].target), "pi.hole");
+    assert_string_equal(word(&conf.checks[3].server), "[::1]:53");
+    assert_string_equal(READ(OURS, "VIPGOSSIP_FOLLOW=a", "VIPGOSSIP_DOCKER=/d.sock"), "");
+    assert_string_equal(conf_check_socket(&conf, 1), "/d.sock");
+    assert_non_null(strstr(READ(OURS, "VIPGOSSIP_CHECK_TCP=web"),
+                           "VIPGOSSIP_CHECK_TCP: \"web\" is no host and port"));
+}
+
+static void test_a_whole_configuration_takes_the_key_and_other_variables_on_top(void **state)
+{
+    (void)state;
+    assert_string_equal(READ(TEXT, KEY, "VIPGOSSIP_PREEMPT=no", "KEEPALIVED_VIRTUAL_IPS=10.0.0.8"),
+                        "");
+    assert_true(conf_environment_is_source());
+    assert_string_equal(conf.cluster, "web");
+    assert_int_equal(conf.vip_count, 1);
+    assert_false(conf.vips[0].preempt);
+    assert_string_equal(conf.key_file, "");
+    assert_string_equal(READ(TEXT "key_file = \"/k\""), "");
+    assert_string_equal(conf.key_file, "/k");
+    assert_non_null(strstr(READ(TEXT "colour = red"), "VIPGOSSIP_CONFIG:3: colour: unknown key"));
+    assert_non_null(strstr(READ(TEXT, OURS), "move what VIPGOSSIP_VIRTUAL_IPS says into it"));
+}
+
+static void test_the_checks_of_keepalived_images_are_taken(void **state)
+{
+    (void)state;
+    assert_string_equal(READ(THEIRS, "KEEPALIVED_CHECK_PORT=53", "KEEPALIVED_CHECK_IP=any"), "");
+    assert_string_equal(word(&conf.checks[0].target), "127.0.0.1:53");
+    assert_string_equal(READ(THEIRS, "KEEPALIVED_CHECK_PORT=53", "KEEPALIVED_CHECK_IP=fd00::1"),
+                        "");
+    assert_string_equal(word(&conf.checks[0].target), "[fd00::1]:53");
+    assert_string_equal(READ(THEIRS, "KEEPALIVED_CHECK_SCRIPT=a || b",
+                             "KEEPALIVED_CHECK_PORT=", "KEEPALIVED_CHECK_INTERVAL=5",
+                             "KEEPALIVED_CHECK_FALL=4", "KEEPALIVED_CHECK_WEIGHT=10"),
+                        "");
+    assert_int_equal(conf.check_count, 1);
+    assert_string_equal(conf_word(&conf, &conf.checks[0].target, 2), "a || b");
+    assert_int_equal(conf.checks[0].interval_ns, 5 * NS_PER_S);
+    assert_int_equal(conf.checks[0].timeout_ns, 5 * NS_PER_S);
+    assert_int_equal(conf.checks[0].fall, 4);
+    assert_int_equal(conf.checks[0].weight, -10);
+}
+
+static void test_with_their_variables_a_node_without_a_check_waits_before_it_preempts(void **state)
+{
+    (void)state;
+    assert_string_equal(READ(THEIRS), "");
+    assert_int_equal(conf.vips[0].preempt_delay_ns, 15 * NS_PER_S);
+    assert_string_equal(READ(THEIRS, "VIPGOSSIP_PREEMPT_DELAY=2s"), "");
+    assert_int_equal(conf.vips[0].preempt_delay_ns, 2 * NS_PER_S);
+    assert_string_equal(READ(THEIRS, "VIPGOSSIP_FOLLOW=a"), "");
+    assert_int_equal(conf.vips[0].preempt_delay_ns, 0);
+}
+
+static void test_the_router_id_selects_the_port(void **state)
+{
+    (void)state;
+    assert_string_equal(READ(THEIRS, "KEEPALIVED_ROUTER_ID=51"), "");
+    assert_int_equal(conf.port, 7112);
+    assert_string_equal(READ(THEIRS, "KEEPALIVED_ROUTER_ID=host-1", "KEEPALIVED_VRID=52"), "");
+    assert_int_equal(conf.port, 7252);
+    assert_string_equal(READ(THEIRS, "KEEPALIVED_ROUTER_ID=52", "VIPGOSSIP_PORT=7112"), "");
+    assert_int_equal(conf.port, 7112);
+}
+
+static void test_the_key_that_is_offered_is_kept_for_the_next_start(void **state)
+{
+    char directory[] = "/tmp/vg-offer-XXXXXX";
+    char path[64], first[256], second[256];
+
+    (void)state;
+    assert_non_null(mkdtemp(directory));
+    assert_non_null(
+        strstr(READ("VIPGOSSIP_PEERS=10.0.0.1", "VIPGOSSIP_VIRTUAL_IPS=10.0.0.9"), "is needed"));
+    assert_true(conf_environment_offer_key(directory, first, sizeof(first)));
+    assert_true(conf_environment_offer_key(directory, second, sizeof(second)));
+    (void)snprintf(path, sizeof(path), "%s/offered.key", directory);
+    assert_int_equal(unlink(path), 0);
+    assert_int_equal(rmdir(directory), 0);
+    assert_string_equal(first, second);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_each_check_variable_makes_one_check),
+        cmocka_unit_test(test_a_whole_configuration_takes_the_key_and_other_variables_on_top),
+        cmocka_unit_test(test_the_checks_of_keepalived_images_are_taken),
+        cmocka_unit_test(test_with_their_variables_a_node_without_a_check_waits_before_it_preempts),
+        cmocka_unit_test(test_the_router_id_selects_the_port),
+        cmocka_unit_test(test_the_key_that_is_offered_is_kept_for_the_next_start),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

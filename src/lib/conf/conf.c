@@ -1,8 +1,52 @@
 // SPDX-License-Identifier: MIT
+/*
+ * The rooms of conf. Each calls only rooms below it, which test/rooms.sh checks. First the parser:
+ *
+ *   conf                    the entry points, and which node this is
+ *   conf_offer              a new key for a container that has none
+ *   conf_text               a file as text in memory
+ *   conf_environment        VIPGOSSIP_*
+ *   conf_keepalived         KEEPALIVED_*
+ *   conf_environment_check  the checks that variables ask for
+ *   conf_virtual            the addresses of KEEPALIVED_VIRTUAL_IPS
+ *   conf_variable           one variable and its value
+ *   conf_check              what can be checked only when all sections are known
+ *   conf_file               the grammar
+ *   conf_unknown            what was meant by an unknown key
+ *   conf_scan               tokens
+ *   conf_section            the keys of each section
+ *   conf_open               the keys of an open cluster
+ *   conf_notify             section notify
+ *   conf_health             section check
+ *   conf_program            the hook and the units
+ *   conf_route              key route
+ *   conf_mac                key mac
+ *   conf_draft              defaults, and adding a node
+ *   conf_value              one function per kind of value
+ *   conf_nearest            the word with the fewest typing errors
+ *
+ * Then what works on a configuration that was read. A program that needs only these does not link
+ * the parser:
+ *
+ *   conf_notes              warnings about an allowed configuration
+ *   conf_alike              what has to be equal on all nodes, as text
+ *   conf_slots              indexes that stay over a reload
+ *   conf_change             what a reload changes
+ *   conf_hash               what has to be equal on all nodes, as a number
+ *   conf_key                cluster keys and node keys
+ *   conf_members            adding nodes, and this node's priority
+ *   conf_node               finding nodes, VIPs and checks
+ *   conf_lifetime           how late the kernel may remove an address
+ *   conf_unit               a check of a unit that follows the VIP
+ *   conf_words              the words of programs, checks and units
+ *   conf_address            addresses and routes: compared, and as text
+ *   conf_fail               the text of an error
+ *   conf_character          invisible and misleading characters
+ *   endpoint                a socket address
+ */
 #include "conf/conf.h"
 
 #include "conf_internal.h"
-#include "log/log.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>
@@ -14,17 +58,23 @@ static int self_set(struct conf_draft *draft, const struct conf_place *place, co
 static int read_with(int (*read)(struct conf_draft *draft), struct conf_draft *draft,
                      const char *self_name, struct conf *ret);
 
+static int read_file(struct conf_draft *draft)
+{
+    const struct conf_place place = {draft->file, 0, NULL, draft->error};
+    struct conf_text text;
+    if (conf_text_read(&place, &text) < 0)
+        return -1;
+    const int result = conf_file_parse(draft, text.begin, text.length);
+    free(text.bytes);
+    return result;
+}
+
 int conf_read_file(const char *path, const char *self_name, struct conf *ret,
                    struct conf_error *error)
 {
     struct conf_draft draft;
     conf_draft_init(&draft, path, error);
-    return read_with(conf_file_read, &draft, self_name, ret);
-}
-
-bool conf_environment_is_used(void)
-{
-    return getenv("VIPGOSSIP_PEERS") != NULL || getenv("VIPGOSSIP_CONFIG") != NULL;
+    return read_with(read_file, &draft, self_name, ret);
 }
 
 int conf_read_environment(const char *self_name, struct conf *ret, struct conf_error *error)
@@ -34,24 +84,6 @@ int conf_read_environment(const char *self_name, struct conf *ret, struct conf_e
     int result = read_with(conf_environment_read, &draft, self_name, ret);
     explicit_bzero(&draft, sizeof(draft)); /* VIPGOSSIP_KEY is in it */
     return result;
-}
-
-void conf_draft_init(struct conf_draft *draft, const char *file, struct conf_error *error)
-{
-    memset(draft, 0, sizeof(*draft));
-    draft->file = file;
-    draft->error = error;
-    struct conf *conf = &draft->conf;
-    (void)snprintf(conf->key_file, sizeof(conf->key_file), "/etc/vipgossip/cluster.key");
-    (void)snprintf(conf->control_socket, sizeof(conf->control_socket),
-                   "/run/vipgossip/control.sock");
-    (void)snprintf(conf->state_dir, sizeof(conf->state_dir), CONF_STATE_DIR);
-    conf->port = 7112;
-    conf->interval_ns = UINT64_C(200000000);
-    conf->fail_open = true;
-    conf->forget_after_ns = 24 * 60 * NS_PER_M;
-    conf->hook_timeout_ns = UINT64_C(10000000000);
-    conf->log_level = LOG_LEVEL_INFO;
 }
 
 int conf_self_find(struct conf_draft *draft, const char *name)
@@ -87,14 +119,6 @@ static int self_set(struct conf_draft *draft, const struct conf_place *place, co
     }
     return conf->is_open ? conf_value_name(place, name, conf->self_name)
                          : conf_fail_node(place, conf, name);
-}
-
-int conf_fail_node(const struct conf_place *place, const struct conf *conf, const char *name)
-{
-    char names[256] = "";
-    for (int i = 0; i < conf->node_count; i++)
-        conf_append(names, sizeof(names), "%s%s", i == 0 ? "" : ", ", conf->nodes[i].name);
-    return conf_fail(place, "\"%.64s\" is no node, the nodes are: %s", name, names);
 }
 
 static int read_with(int (*read)(struct conf_draft *draft), struct conf_draft *draft,

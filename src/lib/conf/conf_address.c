@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* A file of its own, so that a program that only prints addresses does not link the parser. */
+/* Addresses and routes: compared, and as text. */
 #include "conf/conf.h"
 
 #include <arpa/inet.h>

@@ -14,7 +14,6 @@
 #include <unistd.h>
 
 #define PREFIX         "VIPGOSSIP_"
-#define SEPARATORS     ", \t\r\n\"'[]" /* quotes too, which docker --env-file keeps, and JSON */
 #define NAME_MAX_SHOWN 63
 
 /* Kubernetes sets these in every pod for a service whose name begins with "vipgossip". */
@@ -160,40 +159,6 @@ static int variable_take(size_t index, struct conf_target *target, const struct 
     return result;
 }
 
-char *conf_environment_value(const char *name)
-{
-    static const char blanks[] = " \t\r\n";
-    const char *text = getenv(name);
-    text += strspn(text, blanks);
-    size_t length = strlen(text);
-    while (length > 0 && strchr(blanks, text[length - 1]) != NULL)
-        length--;
-    if (length >= 2 && (text[0] == '"' || text[0] == '\'') && text[length - 1] == text[0]) {
-        text++;
-        length -= 2;
-    }
-    return strndup(text, length);
-}
-
-int conf_key_set(const struct conf_keyword *keys, const char *name, struct conf_target *target,
-                 const struct conf_place *place, const char *text)
-{
-    while (strcmp(keys->name, name) != 0)
-        keys++;
-    return keys->set(target, place, text);
-}
-
-int conf_key_set_vips(const char *name, struct conf_target *target, const struct conf_place *place,
-                      const char *text)
-{
-    for (int i = 0; i < target->draft->conf.vip_count; i++) {
-        target->vip = i;
-        if (conf_key_set(conf_keywords_vip, name, target, place, text) < 0)
-            return -1;
-    }
-    return 0;
-}
-
 /* The other variables apply on top of the text, but for those on which its sections depend. */
 static int take_config(struct conf_target *target, const struct conf_place *place, const char *text)
 {
@@ -288,13 +253,6 @@ static int take_virtual_ip(struct conf_target *target, const struct conf_place *
     return conf_key_set(conf_keywords_vip, "address", target, place, text);
 }
 
-/* Kept until conf_set_self(): which node this is may still be unknown. */
-int conf_environment_priority(struct conf_target *target, const struct conf_place *place,
-                              const char *text)
-{
-    return conf_value_priority(place, text, &target->draft->conf.self_priority);
-}
-
 static int take_key(struct conf_target *target, const struct conf_place *place, const char *text)
 {
     struct conf *conf = &target->draft->conf;
@@ -329,17 +287,6 @@ static int list_each(conf_setter *set, struct conf_target *target, const struct 
             return -1;
     }
     return count > 0 ? 0 : conf_fail(place, "names no address");
-}
-
-size_t conf_list_next(const char **text, char ret[static CONF_ITEM_MAX + 1])
-{
-    const char *begin = *text + strspn(*text, SEPARATORS);
-    const size_t length = strcspn(begin, SEPARATORS);
-    const size_t kept = length < CONF_ITEM_MAX ? length : CONF_ITEM_MAX;
-    memcpy(ret, begin, kept);
-    ret[kept] = '\0';
-    *text = begin + length;
-    return length;
 }
 
 /* A misspelt variable must not be ignored. */

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The text of an error. A file of its own, so that a program that only reads keys does not link the
- * parser. */
+/* The text of an error. */
 #include "conf_internal.h"
 
 #include <errno.h>

@@ -49,17 +49,6 @@ static bool is_known(const struct parser *parser, const struct conf_token *token
 static int advance(struct parser *parser);
 static struct conf_place place_of(const struct parser *parser, int line, const char *key);
 
-int conf_file_read(struct conf_draft *draft)
-{
-    const struct conf_place place = {draft->file, 0, NULL, draft->error};
-    struct conf_text text;
-    if (conf_text_read(&place, &text) < 0)
-        return -1;
-    const int result = conf_file_parse(draft, text.begin, text.length);
-    free(text.bytes);
-    return result;
-}
-
 int conf_file_parse(struct conf_draft *draft, const char *text, size_t length)
 {
     const struct conf_place place = {draft->file, 0, NULL, draft->error};

@@ -55,9 +55,14 @@ void conf_append(char *text, size_t size, const char *format, ...)
 
 /* conf.c */
 
-void conf_draft_init(struct conf_draft *draft, const char *file, struct conf_error *error);
 /* Sets self_name from -n (may be NULL) or VIPGOSSIP_NODE and checks that it is a node. */
 int conf_self_find(struct conf_draft *draft, const char *name);
+
+/* conf_draft.c */
+
+void conf_draft_init(struct conf_draft *draft, const char *file, struct conf_error *error);
+/* Appends a node with its defaults. Returns its index, or -1 after conf_fail(). */
+int conf_node_add(struct conf_draft *draft, const struct conf_place *place, const char *name);
 /* There is no node of that name: says which there are. Always -1. */
 int conf_fail_node(const struct conf_place *place, const struct conf *conf, const char *name);
 
@@ -130,13 +135,15 @@ int conf_token_text(const struct conf_place *place, const struct conf_token *tok
 
 /* conf_file.c */
 
-int conf_file_read(struct conf_draft *draft);
-/* The same for the text of a file, which ends with a NUL behind `length` bytes. */
+/* Reads the text of a file, which ends with a NUL behind `length` bytes. */
 int conf_file_parse(struct conf_draft *draft, const char *text, size_t length);
 
 /* conf_environment.c */
 
 int conf_environment_read(struct conf_draft *draft);
+
+/* conf_variable.c */
+
 /*
  * A variable that is set, without what a file of variables leaves around its value: quotes, which
  * docker --env-file keeps, blanks, the return of a Windows line. To be freed; NULL: no memory.
@@ -176,8 +183,7 @@ extern const struct conf_keyword conf_keywords_vip[];
 extern const struct conf_keyword conf_keywords_vip_node[];
 extern const struct conf_keyword conf_keywords_check[]; /* conf_health.c */
 
-/* Appends a node or VIP with its defaults. Returns its index, or -1 after conf_fail(). */
-int conf_node_add(struct conf_draft *draft, const struct conf_place *place, const char *name);
+/* Appends a VIP with its defaults. Returns its index, or -1 after conf_fail(). */
 int conf_vip_add(struct conf_draft *draft, const struct conf_place *place, const char *name);
 
 /* conf_health.c */

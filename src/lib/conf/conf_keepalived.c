@@ -306,18 +306,6 @@ int conf_keepalived_finish(struct conf_target *target)
     return 0;
 }
 
-bool conf_keepalived_next(const char **text, char ret[static CONF_ITEM_MAX + 1])
-{
-    static const char mark[] = "2BASH:";
-    const char *marked = **text == '#' ? strstr(*text, mark) : NULL;
-    *text = marked != NULL ? marked + strlen(mark) : *text;
-    while (conf_list_next(text, ret) > 0) {
-        if (strcmp(ret, "u") != 0 && strcmp(ret, "-") != 0)
-            return true;
-    }
-    return false;
-}
-
 /* Some lists name this node and others do not, and one may stand there twice. */
 static int take_peers(struct conf_target *target, const struct conf_place *place, const char *text)
 {

@@ -42,10 +42,6 @@ void conf_keepalived_notes(conf_noter *note, void *arg);
 
 #define CONF_ITEM_MAX 127 /* bytes of one item of a list: an address and what follows it */
 
-/* The next item of a list, without the mark in front of it, the u of a string in Python 2 and a
- * dash. False: there is no other. */
-bool conf_keepalived_next(const char **text, char ret[static CONF_ITEM_MAX + 1]);
-
 /* conf_virtual.c */
 
 struct conf_virtual {
@@ -72,11 +68,14 @@ conf_setter conf_environment_docker, conf_environment_follow, conf_environment_t
 /* Adds the checks of KEEPALIVED_CHECK_*. 0, or -1 after conf_fail(). */
 int conf_keepalived_checks(struct conf_target *target);
 
-/* conf_environment.c */
+/* conf_variable.c */
 
 /* The next item of a list separated by commas or blanks, cut to CONF_ITEM_MAX; `*text` is moved
  * past it. Its length, 0: there is no other. */
 size_t conf_list_next(const char **text, char ret[static CONF_ITEM_MAX + 1]);
+/* The next item of a list, without the mark in front of it, the u of a string in Python 2 and a
+ * dash. False: there is no other. */
+bool conf_keepalived_next(const char **text, char ret[static CONF_ITEM_MAX + 1]);
 /* Takes a value for the key `name` of that table. */
 int conf_key_set(const struct conf_keyword *keys, const char *name, struct conf_target *target,
                  const struct conf_place *place, const char *text);

@@ -253,3 +253,10 @@ const char *conf_key_next(const char *text, size_t *ret_length, int *line)
     *ret_length = strcspn(text, around);
     return text;
 }
+
+/* Every other byte of Latin text is 0 in UTF-16. */
+bool conf_is_utf16(const char *text, size_t length)
+{
+    return length >= 2 && (memcmp(text, "\xff\xfe", 2) == 0 || memcmp(text, "\xfe\xff", 2) == 0 ||
+                           !text[0] != !text[1]);
+}

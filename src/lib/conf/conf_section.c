@@ -162,19 +162,6 @@ const struct conf_section *conf_section_find(const struct conf_section *section,
     return NULL;
 }
 
-int conf_node_add(struct conf_draft *draft, const struct conf_place *place, const char *name)
-{
-    struct conf *conf = &draft->conf;
-    if (conf->node_count == CONF_NODES_MAX)
-        return conf_fail(place, "this is one node too many, allowed are %d", CONF_NODES_MAX);
-    struct conf_node *node = &conf->nodes[conf->node_count];
-    if (conf_value_name(place, name, node->name) < 0)
-        return -1;
-    node->priority = 100;
-    draft->node_line[conf->node_count] = place->line;
-    return conf->node_count++;
-}
-
 int conf_vip_add(struct conf_draft *draft, const struct conf_place *place, const char *name)
 {
     struct conf *conf = &draft->conf;

@@ -94,13 +94,6 @@ static int text_load(const struct conf_place *place, int fd, struct conf_text *r
     return result;
 }
 
-/* Every other byte of Latin text is 0 in UTF-16. */
-bool conf_is_utf16(const char *text, size_t length)
-{
-    return length >= 2 && (memcmp(text, "\xff\xfe", 2) == 0 || memcmp(text, "\xfe\xff", 2) == 0 ||
-                           !text[0] != !text[1]);
-}
-
 static int text_clean(const struct conf_place *place, struct conf_text *text)
 {
     static const char mark[] = "\xef\xbb\xbf"; /* U+FEFF, the byte order mark */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* A file of its own, for programs that read a configuration without the parser. */
+/* The words of programs, checks and units. */
 #include "conf/conf.h"
 
 #include <arpa/inet.h>

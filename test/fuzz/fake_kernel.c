@@ -6,7 +6,6 @@
 #include <linux/if.h>
 #include <linux/if_addr.h>
 #include <linux/if_arp.h>
-#include <linux/netconf.h>
 #include <linux/rtnetlink.h>
 #include <string.h>
 #include <sys/eventfd.h>
@@ -15,8 +14,8 @@
 
 #include "host/kernel.h"
 #include "host/packet.h"
+#include "host/rtnetlink.h"
 #include "monitor.h"
-#include "netlink.h"
 
 struct fake_kernel *fake_kernel;
 
@@ -243,17 +242,6 @@ int monitor_read(struct monitor *monitor, netlink_visit *visit, void *arg)
     return lost ? -ENOBUFS : 0;
 }
 
-int netlink_open(struct netlink *netlink)
-{
-    (void)netlink;
-    return 0;
-}
-
-void netlink_close(struct netlink *netlink)
-{
-    (void)netlink;
-}
-
 static bool is_configured(const struct conf_address *address)
 {
     for (unsigned i = 0; i < fake_kernel->conf->address_count; i++)
@@ -270,7 +258,7 @@ static bool link_exists(unsigned ifindex)
     return false;
 }
 
-static int carry_out(const struct netlink_item *item)
+static int carry_out(const struct rtnetlink_item *item)
 {
     const struct fake_address address = {*item->address, item->ifindex, true, true};
     const struct fake_address *have = find(fake_kernel, item->address, item->ifindex);
@@ -278,31 +266,32 @@ static int carry_out(const struct netlink_item *item)
     MUST(is_configured(item->address));
     if (fake_kernel->refusals > 0) {
         fake_kernel->refusals--;
-        fake_kernel->removal_refused |= item->verb == NETLINK_REMOVE;
+        fake_kernel->removal_refused |= item->verb == RTNETLINK_REMOVE;
         /* A renewal replaces: it is never told that something exists. */
-        return fake_kernel->refusal == EEXIST && item->verb != NETLINK_ADD ? -EPERM
-                                                                           : -fake_kernel->refusal;
+        return fake_kernel->refusal == EEXIST && item->verb != RTNETLINK_ADD
+                   ? -EPERM
+                   : -fake_kernel->refusal;
     }
-    if (item->verb == NETLINK_REMOVE) {
+    if (item->verb == RTNETLINK_REMOVE) {
         fake_kernel_delete(fake_kernel, item->address, item->ifindex);
         return 0;
     }
     MUST(item->valid_s > 0);
     if (!link_exists(item->ifindex))
         return -ENODEV;
-    if (item->verb == NETLINK_ADD && have != NULL)
+    if (item->verb == RTNETLINK_ADD && have != NULL)
         return -EEXIST;
     fake_kernel_add(fake_kernel, &address);
     return 0;
 }
 
-int netlink_batch(struct netlink *netlink, struct netlink_item *items, size_t count,
-                  uint64_t before_ns)
+int rtnetlink_change_addresses(struct netlink *netlink, struct rtnetlink_item *items, size_t count,
+                               uint64_t before_ns)
 {
     int first = 0;
     (void)netlink;
     (void)before_ns;
-    MUST(count <= NETLINK_BATCH_IPV4);
+    MUST(count <= RTNETLINK_BATCH_IPV4);
     for (size_t i = 0; i < count; i++) {
         items[i].error = carry_out(&items[i]);
         first = first == 0 ? items[i].error : first;
@@ -318,31 +307,28 @@ static bool dump_fails(void)
     return true;
 }
 
-int netlink_dump_addresses(struct netlink *netlink, netlink_visit *visit, void *arg)
+int rtnetlink_dump_addresses(struct netlink *netlink, uint8_t family,
+                             struct netlink_visitor visitor)
 {
     struct message message;
+    (void)family;
     (void)netlink;
     for (unsigned i = 0; i < fake_kernel->address_count; i++)
-        visit(arg, address_message(&message, &fake_kernel->addresses[i], false));
+        visitor.visit(visitor.arg, address_message(&message, &fake_kernel->addresses[i], false));
     return dump_fails() ? -EINTR : 0;
 }
 
-int netlink_dump_ipv4_addresses(struct netlink *netlink, netlink_visit *visit, void *arg)
-{
-    return netlink_dump_addresses(netlink, visit, arg);
-}
-
-int netlink_dump_links(struct netlink *netlink, netlink_visit *visit, void *arg)
+int rtnetlink_dump_links(struct netlink *netlink, struct netlink_visitor visitor)
 {
     struct message message;
     (void)netlink;
     for (unsigned i = 0; i < FAKE_LINKS; i++)
         if (fake_kernel->links[i].ifindex != 0)
-            visit(arg, link_message(&message, &fake_kernel->links[i], false));
+            visitor.visit(visitor.arg, link_message(&message, &fake_kernel->links[i], false));
     return dump_fails() ? -EINTR : 0;
 }
 
-int netlink_get_link(struct netlink *netlink, unsigned ifindex, struct kernel_link *ret)
+int rtnetlink_get_link(struct netlink *netlink, unsigned ifindex, struct kernel_link *ret)
 {
     struct message message;
     (void)netlink;
@@ -356,8 +342,8 @@ int netlink_get_link(struct netlink *netlink, unsigned ifindex, struct kernel_li
 
 static const uint8_t gateway_mac[KERNEL_MAC_BYTES] = {2, 0, 0, 0, 1, 1};
 
-int netlink_dump_routes(struct netlink *netlink, uint8_t family, unsigned ifindex,
-                        netlink_visit *visit, void *arg)
+int rtnetlink_dump_routes(struct netlink *netlink, uint8_t family, unsigned ifindex,
+                          struct netlink_visitor visitor)
 {
     const uint8_t gateway[16] = {10, 9, 0, 254};
     const struct rtmsg header = {.rtm_family = family,
@@ -369,12 +355,12 @@ int netlink_dump_routes(struct netlink *netlink, uint8_t family, unsigned ifinde
     struct nlmsghdr *begin = message_begin(&message, RTM_NEWROUTE, &header, sizeof(header));
     message_put(begin, RTA_GATEWAY, gateway, family == AF_INET ? 4 : 16);
     message_put(begin, RTA_OIF, &ifindex, sizeof(ifindex));
-    visit(arg, begin);
+    visitor.visit(visitor.arg, begin);
     return 0;
 }
 
-int netlink_add_network(struct netlink *netlink, const struct conf_address *address,
-                        unsigned ifindex)
+int rtnetlink_add_network(struct netlink *netlink, const struct conf_address *address,
+                          unsigned ifindex)
 {
     (void)netlink;
     (void)address;
@@ -382,22 +368,22 @@ int netlink_add_network(struct netlink *netlink, const struct conf_address *addr
     return 0;
 }
 
-int netlink_add_route(struct netlink *netlink, const struct netlink_route *route)
+int rtnetlink_add_route(struct netlink *netlink, const struct rtnetlink_route *route)
 {
     (void)netlink;
     (void)route;
     return 0;
 }
 
-int netlink_remove_route(struct netlink *netlink, const struct conf_route *route)
+int rtnetlink_remove_route(struct netlink *netlink, const struct conf_route *route)
 {
     (void)netlink;
     (void)route;
     return -ESRCH;
 }
 
-int netlink_get_neighbour(struct netlink *netlink, const struct conf_address *address,
-                          unsigned ifindex, netlink_visit *visit, void *arg)
+int rtnetlink_get_neighbour(struct netlink *netlink, const struct conf_address *address,
+                            unsigned ifindex, struct kernel_neighbour *ret)
 {
     const struct ndmsg header = {
         .ndm_family = address->family, .ndm_ifindex = (int)ifindex, .ndm_state = NUD_REACHABLE};
@@ -406,28 +392,28 @@ int netlink_get_neighbour(struct netlink *netlink, const struct conf_address *ad
     struct nlmsghdr *begin = message_begin(&message, RTM_NEWNEIGH, &header, sizeof(header));
     message_put(begin, NDA_DST, address->bytes, address->family == AF_INET ? 4 : 16);
     message_put(begin, NDA_LLADDR, gateway_mac, sizeof(gateway_mac));
-    visit(arg, begin);
+    MUST(kernel_neighbour_parse(begin, ret));
     return 0;
 }
 
-int netlink_get_ipv6_settings(struct netlink *netlink, unsigned ifindex, netlink_visit *visit,
-                              void *arg)
+bool rtnetlink_forwards_ipv6(struct netlink *netlink, unsigned ifindex)
 {
-    const struct netconfmsg header = {.ncm_family = AF_INET6};
-    const int32_t index = (int32_t)ifindex;
-    const int32_t forwarding = ifindex == 2;
-    struct message message;
     (void)netlink;
-    struct nlmsghdr *begin = message_begin(&message, RTM_NEWNETCONF, &header, sizeof(header));
-    message_put(begin, NETCONFA_IFINDEX, &index, sizeof(index));
-    message_put(begin, NETCONFA_FORWARDING, &forwarding, sizeof(forwarding));
-    visit(arg, begin);
-    return 0;
+    return ifindex == 2;
 }
 
 int packet_open(void)
 {
     return -2;
+}
+
+int packet_accept_mac(int fd, unsigned ifindex, const uint8_t *mac, bool accepts)
+{
+    (void)fd;
+    (void)ifindex;
+    (void)mac;
+    (void)accepts;
+    return 0;
 }
 
 static bool is_zero(const struct conf_address *address)

@@ -194,7 +194,7 @@ static void test_a_foreign_removal_is_told_once_and_never_undone_by_a_renewal(vo
     struct keeper *keeper = fixture->keeper;
 
     assert_int_equal(holding_add(keeper, 0, later()), 0);
-    assert_int_equal(meddle(fixture, NETLINK_REMOVE, 2), 0);
+    assert_int_equal(meddle(fixture, RTNETLINK_REMOVE, 2), 0);
     sweep_start(&keeper->vips[0].renew);
     while (keeper->vips[0].renew.active)
         holding_renew(keeper, 0);
@@ -214,7 +214,7 @@ static void test_lost_news_are_made_up_for_by_a_dump(void **state)
 
     assert_int_equal(holding_add(keeper, 0, later()), 0);
     updates_read(keeper);
-    assert_int_equal(meddle(fixture, NETLINK_REMOVE, 0), 0);
+    assert_int_equal(meddle(fixture, RTNETLINK_REMOVE, 0), 0);
     monitor_close(&keeper->monitor); /* the message is lost */
     assert_int_equal(monitor_open(&keeper->monitor), 0);
     updates_read(keeper);
@@ -260,9 +260,9 @@ static void test_leftovers_of_an_earlier_run_go_before_anything_starts(void **st
 {
     struct fixture *fixture = fixture_of(state);
 
-    assert_int_equal(meddle(fixture, NETLINK_ADD, 0), 0);
-    assert_int_equal(meddle(fixture, NETLINK_ADD, 2), 0);
-    assert_int_equal(meddle(fixture, NETLINK_ADD, 3), 0);
+    assert_int_equal(meddle(fixture, RTNETLINK_ADD, 0), 0);
+    assert_int_equal(meddle(fixture, RTNETLINK_ADD, 2), 0);
+    assert_int_equal(meddle(fixture, RTNETLINK_ADD, 3), 0);
     assert_int_equal(holding_remove_leftovers(fixture->keeper), 0);
     assert_int_equal(in_kernel(fixture, NULL), 0);
 }
@@ -308,16 +308,17 @@ static void test_an_address_that_has_ended_is_not_brought_back_by_a_late_renewal
 {
     struct fixture *fixture = fixture_of(state);
     struct keeper *keeper = fixture->keeper;
-    struct netlink_item item = {.verb = NETLINK_RENEW,
-                                .address = &keeper->conf.addresses[0],
-                                .prefix = 32,
-                                .ifindex = keeper->interfaces[0].ifindex,
-                                .valid_s = 2};
+    struct rtnetlink_item item = {.verb = RTNETLINK_RENEW,
+                                  .address = &keeper->conf.addresses[0],
+                                  .prefix = 32,
+                                  .ifindex = keeper->interfaces[0].ifindex,
+                                  .valid_s = 2};
 
-    assert_int_equal(netlink_batch(&keeper->netlink, &item, 1, clock_now_ns()), -ETIME);
+    assert_int_equal(rtnetlink_change_addresses(&keeper->netlink, &item, 1, clock_now_ns()),
+                     -ETIME);
     assert_int_equal(item.error, -ETIME);
     assert_int_equal(in_kernel(fixture, NULL), 0);
-    assert_int_equal(netlink_batch(&keeper->netlink, &item, 1, later()), 0);
+    assert_int_equal(rtnetlink_change_addresses(&keeper->netlink, &item, 1, later()), 0);
     assert_int_equal(in_kernel(fixture, NULL), 1);
 }
 
@@ -361,11 +362,6 @@ static void test_an_interface_that_is_not_there_is_no_place_for_a_vip(void **sta
     assert_int_equal(holding_remove(keeper, 0), 0);
 }
 
-static void visit_settings(void *arg, struct nlmsghdr *message)
-{
-    *(int *)arg = kernel_forwarding_parse(message);
-}
-
 static void set_forwarding(const char *value)
 {
     const int fd = open("/proc/sys/net/ipv6/conf/lo/forwarding", O_WRONLY | O_CLOEXEC);
@@ -379,14 +375,10 @@ static void set_forwarding(const char *value)
 static void test_the_kernel_says_whether_an_interface_forwards(void **state)
 {
     struct fixture *fixture = *state;
-    int forwarding = -1;
 
     for (int value = 1; value >= 0; value--) {
         set_forwarding(value == 1 ? "1" : "0");
-        assert_int_equal(netlink_get_ipv6_settings(&fixture->other, if_nametoindex("lo"),
-                                                   visit_settings, &forwarding),
-                         0);
-        assert_int_equal(forwarding, value);
+        assert_int_equal(rtnetlink_forwards_ipv6(&fixture->other, if_nametoindex("lo")), value);
     }
 }
 

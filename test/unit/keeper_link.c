@@ -91,20 +91,20 @@ static void test_a_renamed_interface_is_not_said_to_be_free_while_the_kernel_kee
 {
     struct fixture *fixture = on_cable(state);
     struct keeper *keeper = fixture->keeper;
-    struct nl_sock *batch = keeper->netlink.batch;
+    struct nl_sock *batch = keeper->netlink.requests;
 
     choose_by_name(keeper);
     assert_int_equal(system("ip link set va down && ip link set va name vx && ip link set vx up"),
                      0);
-    keeper->netlink.batch = nl_socket_alloc(); /* no order gets through */
+    keeper->netlink.requests = nl_socket_alloc(); /* no order gets through */
     look(keeper);
     assert_int_equal(in_kernel(fixture, NULL),
                      2); /* the kernel takes IPv6 away when a link goes down */
     assert_int_equal(keeper->vips[0].phase, VIP_LEAVING);
     assert_true(holding_remove(keeper, 0) < 0);
     assert_true(updates_are_pending(keeper));
-    nl_socket_free(keeper->netlink.batch);
-    keeper->netlink.batch = batch;
+    nl_socket_free(keeper->netlink.requests);
+    keeper->netlink.requests = batch;
     assert_int_equal(holding_remove(keeper, 0), 0);
     assert_int_equal(in_kernel(fixture, NULL), 0);
     assert_false(updates_are_pending(keeper));
@@ -240,7 +240,7 @@ static void test_an_address_goes_on_the_interface_of_its_own_network_once_the_ke
 {
     struct fixture *fixture = on_cable(state);
     struct keeper *keeper = fixture->keeper;
-    struct nl_sock *batch = keeper->netlink.batch;
+    struct nl_sock *batch = keeper->netlink.requests;
 
     assert_int_equal(holding_remove(keeper, 0), 0);
     keeper->conf.addresses[1].bytes[1] = 8; /* 10.8.0.2 */
@@ -249,13 +249,13 @@ static void test_an_address_goes_on_the_interface_of_its_own_network_once_the_ke
     assert_ptr_equal(keeper_place(keeper, 0, 1), keeper_interface(keeper, 0));
     assert_int_equal(holding_add(keeper, 0, later()), 0);
     assert_int_equal(system("ip addr add 10.8.0.200/24 dev vb"), 0);
-    keeper->netlink.batch = nl_socket_alloc(); /* no order gets through */
+    keeper->netlink.requests = nl_socket_alloc(); /* no order gets through */
     spread_now(keeper);
     assert_ptr_equal(keeper_place(keeper, 0, 1), keeper_interface(keeper, 0));
     assert_int_equal(keeper->vips[0].phase, VIP_LEAVING);
     assert_int_not_equal(spread_next_ns(keeper), UINT64_MAX);
-    nl_socket_free(keeper->netlink.batch);
-    keeper->netlink.batch = batch;
+    nl_socket_free(keeper->netlink.requests);
+    keeper->netlink.requests = batch;
     assert_int_equal(holding_remove(keeper, 0), 0);
     spread_now(keeper);
     assert_string_equal(keeper_place(keeper, 0, 1)->name, "vb");
@@ -349,18 +349,18 @@ static void test_what_the_kernel_keeps_of_a_renamed_interface_is_named_by_a_relo
 {
     struct fixture *fixture = on_cable(state);
     struct keeper *keeper = fixture->keeper;
-    struct nl_sock *batch = keeper->netlink.batch;
+    struct nl_sock *batch = keeper->netlink.requests;
     char text[256] = "";
 
     choose_by_name(keeper);
     assert_int_equal(system("ip link set va down && ip link set va name vx && ip link set vx up"),
                      0);
-    keeper->netlink.batch = nl_socket_alloc(); /* no order gets through */
+    keeper->netlink.requests = nl_socket_alloc(); /* no order gets through */
     log_keep_errors(text, sizeof(text));
     reload_without_second_address(keeper, "va");
     log_keep_errors(NULL, 0);
-    nl_socket_free(keeper->netlink.batch);
-    keeper->netlink.batch = batch;
+    nl_socket_free(keeper->netlink.requests);
+    keeper->netlink.requests = batch;
     assert_non_null(strstr(text, "10.9.0.2/32"));
     assert_non_null(strstr(text, "remove it by hand"));
     assert_true(updates_are_pending(keeper)); /* what is still configured goes later */

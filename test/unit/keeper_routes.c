@@ -122,7 +122,7 @@ static void test_the_engine_hears_which_route_is_missing_and_when_that_is_over(v
     forget_told(fixture);
     assert_int_equal(holding_add(fixture->keeper, 0, later()), 0);
     assert_int_equal(expect_error(fixture, 1), -EEXIST);
-    routes_tell_anew(fixture->keeper);
+    routes_after_reload(fixture->keeper);
     assert_int_equal(expect_error(fixture, 1), -EEXIST);
     assert_int_equal(system("ip -6 route del 2001:db8:9::/48 proto static"), 0);
     fixture->keeper->routes_ns = 0;

@@ -78,8 +78,8 @@ int setup(void **state)
     *state = NULL;
     if (fixture == NULL || keeper == NULL)
         return -1;
-    if (!enter_namespace() || netlink_open(&keeper->netlink) < 0 ||
-        netlink_open(&fixture->other) < 0 || monitor_open(&keeper->monitor) < 0) {
+    if (!enter_namespace() || netlink_open(&keeper->netlink, NETLINK_ROUTE) < 0 ||
+        netlink_open(&fixture->other, NETLINK_ROUTE) < 0 || monitor_open(&keeper->monitor) < 0) {
         free(fixture);
         free(keeper);
         return 0;
@@ -127,15 +127,15 @@ struct fixture *fixture_of(void **state)
 }
 
 /* What another program does to one of the addresses on lo. */
-int meddle(struct fixture *fixture, enum netlink_verb verb, unsigned address)
+int meddle(struct fixture *fixture, enum rtnetlink_verb verb, unsigned address)
 {
-    struct netlink_item item = {.verb = verb,
-                                .address = &fixture->keeper->conf.addresses[address],
-                                .prefix = fixture->keeper->conf.addresses[address].prefix,
-                                .ifindex = fixture->keeper->interfaces[0].ifindex,
-                                .valid_s = 100};
+    struct rtnetlink_item item = {.verb = verb,
+                                  .address = &fixture->keeper->conf.addresses[address],
+                                  .prefix = fixture->keeper->conf.addresses[address].prefix,
+                                  .ifindex = fixture->keeper->interfaces[0].ifindex,
+                                  .valid_s = 100};
 
-    return netlink_batch(&fixture->other, &item, 1, CLOCK_NEVER_NS);
+    return rtnetlink_change_addresses(&fixture->other, &item, 1, CLOCK_NEVER_NS);
 }
 
 struct count {
@@ -164,7 +164,9 @@ unsigned in_kernel(struct fixture *fixture, struct kernel_address *ret_last)
 {
     struct count count = {.conf = &fixture->keeper->conf};
 
-    assert_int_equal(netlink_dump_addresses(&fixture->other, count_address, &count), 0);
+    assert_int_equal(rtnetlink_dump_addresses(&fixture->other, AF_UNSPEC,
+                                              NETLINK_VISITOR(count_address, &count)),
+                     0);
     if (ret_last != NULL)
         *ret_last = count.last;
     return count.found;

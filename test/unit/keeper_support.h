@@ -33,7 +33,7 @@ struct fixture *fixture_of(void **state);
 void forget_told(const struct fixture *fixture);
 
 /* What another program does to one of the addresses on lo. */
-int meddle(struct fixture *fixture, enum netlink_verb verb, unsigned address);
+int meddle(struct fixture *fixture, enum rtnetlink_verb verb, unsigned address);
 
 /* How many of the configured addresses the kernel has, on any interface, and the last one. */
 unsigned in_kernel(struct fixture *fixture, struct kernel_address *ret_last);

@@ -81,6 +81,7 @@ static const struct {
     {"duplicate", doctor_duplicate, NEEDS_LINK, "who answers when asked for a VIP"},
     {"vrrp", doctor_vrrp, NEEDS_CONF | NEEDS_HOST,
      "VRRP and CARP on the link, for an address of ours"},
+    {"mac", doctor_mac, NEEDS_LINK, "a virtual MAC address can work here"},
     {"cloud", doctor_cloud, NEEDS_CONF, "one that drops a VIP, and what must be allowed there"},
     {"clock", doctor_clock, 0, "not needed"},
 };

@@ -3,6 +3,8 @@
 
 #include "common/name.h"
 
+#include "common/fnv.h"
+
 #include <errno.h>
 #include <string.h>
 
@@ -307,7 +309,7 @@ static void probe_owners(struct keep *keep)
     holder->probe_ns = keep->process->now_ns + PROBE_EVERY_NS;
     /* A bond changes its MAC address when it fails over. */
     if (confirms &&
-        place_find_link(&keep->process->kernel.route, keep->order.interface, &link) == 0 &&
+        rtnetlink_get_link_named(&keep->process->kernel.route, keep->order.interface, &link) == 0 &&
         memcmp(link.mac, keep->place.host.mac, sizeof(link.mac)) != 0 && keep_look(keep) == 0)
         (void)check(keep, keep_write_table(keep));
     for (uint64_t left = holder->active; left != 0; left &= left - 1) {
@@ -394,12 +396,7 @@ void holder_step(struct keep *keep)
 
 static uint32_t hash_of(const struct flows *flows, uint32_t seed)
 {
-    const uint8_t *bytes = (const uint8_t *)flows->items;
-    uint32_t hash = 2166136261U ^ seed; /* FNV-1a */
-
-    for (size_t i = 0; i < flows->count * sizeof(*flows->items); i++)
-        hash = (hash ^ bytes[i]) * 16777619U;
-    return hash;
+    return fnv_add(FNV_START ^ seed, flows->items, flows->count * sizeof(*flows->items));
 }
 
 static void add_for_reset(struct flows *to, const struct flows *from)

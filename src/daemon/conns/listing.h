@@ -29,11 +29,11 @@ static inline void listing_add(struct listing *listing, const struct flow *flow)
 }
 
 /* Returns 0 or -errno. */
-int sockets_list(struct channel *diag, struct listing *listing);
+int sockets_list(struct netlink *diag, struct listing *listing);
 /* Aborts the socket of a connection, where the kernel can (CONFIG_INET_DIAG_DESTROY). */
-void sockets_abort(struct channel *diag, const struct flow *flow);
+void sockets_abort(struct netlink *diag, const struct flow *flow);
 
 /* Finds nothing where the kernel tracks no connections. */
-void tracked_list(struct channel *netfilter, struct listing *listing);
+void tracked_list(struct netlink *netfilter, struct listing *listing);
 
 #endif

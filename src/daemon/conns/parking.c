@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MIT
 #include "parking.h"
 
+#include "common/fnv.h"
+
 #include <errno.h>
 #include <linux/fib_rules.h>
 #include <linux/if.h>
-#include <linux/if_addr.h>
 #include <linux/if_link.h>
 #include <linux/rtnetlink.h>
 #include <netinet/in.h>
@@ -24,11 +25,8 @@
 uint32_t parking_tag(struct vip_ref vip)
 {
     const struct conf_address *first = vip_ref_address(vip, 0);
-    uint32_t hash = 2166136261U; /* FNV-1a */
 
-    for (size_t i = 0; i < flow_bytes(first->family); i++)
-        hash = (hash ^ first->bytes[i]) * 16777619U;
-    return hash & TAG_MASK;
+    return fnv_add(FNV_START, first->bytes, flow_bytes(first->family)) & TAG_MASK;
 }
 
 static const char *device_name(uint32_t tag, char ret[static IFNAMSIZ])
@@ -39,58 +37,52 @@ static const char *device_name(uint32_t tag, char ret[static IFNAMSIZ])
 
 /* Creates the device, or sets it down. It is a bridge because other modules create devices of their
  * own when they are loaded, and network managers configure Ethernet devices. */
-static int make_device(struct channel *route, uint32_t tag, uint32_t *ret_ifindex)
+static int make_device(struct netlink *route, uint32_t tag, uint32_t *ret_ifindex)
 {
     const struct ifinfomsg header = {.ifi_change = IFF_UP};
-    _Alignas(struct nlmsghdr) char buffer[256];
-    struct nlmsghdr *request =
-        channel_request(buffer, RTM_NEWLINK, NLM_F_CREATE, &header, sizeof(header));
     struct kernel_link link;
     char name[IFNAMSIZ];
-    int result = place_find_link(route, device_name(tag, name), &link);
+    int result = rtnetlink_get_link_named(route, device_name(tag, name), &link);
 
     if (result < 0 || link.set_up) {
-        struct nlattr *info;
+        struct nl_msg *request =
+            netlink_request(RTM_NEWLINK, NLM_F_CREATE, &header, sizeof(header));
 
-        mnl_attr_put_strz(request, IFLA_IFNAME, name);
-        info = mnl_attr_nest_start(request, IFLA_LINKINFO);
-        mnl_attr_put_strz(request, IFLA_INFO_KIND, "bridge");
-        mnl_attr_nest_end(request, info);
-        result = channel_order(route, request);
+        netlink_put_string(request, IFLA_IFNAME, name);
+        netlink_put_nested_string(request, IFLA_LINKINFO, IFLA_INFO_KIND, "bridge");
+        result = netlink_command(route, request);
         if (result == 0)
-            result = place_find_link(route, name, &link);
+            result = rtnetlink_get_link_named(route, name, &link);
     }
     *ret_ifindex = link.ifindex;
     return result;
 }
 
-static struct nlmsghdr *rule_request(char buffer[static 256], int type, uint8_t family,
-                                     uint32_t tag)
+static struct nl_msg *rule_request(int type, uint8_t family, uint32_t tag)
 {
     const struct fib_rule_hdr header = {.family = family, .action = FR_ACT_TO_TBL};
-    struct nlmsghdr *request = channel_request(
-        buffer, type, type == RTM_NEWRULE ? NLM_F_CREATE | NLM_F_EXCL : 0, &header, sizeof(header));
+    struct nl_msg *request = netlink_request(
+        type, type == RTM_NEWRULE ? NLM_F_CREATE | NLM_F_EXCL : 0, &header, sizeof(header));
 
-    mnl_attr_put_u32(request, FRA_PRIORITY, RULE_PRIORITY);
-    mnl_attr_put_u32(request, FRA_TABLE, TABLE_BASE | tag);
+    netlink_put_u32(request, FRA_PRIORITY, RULE_PRIORITY);
+    netlink_put_u32(request, FRA_TABLE, TABLE_BASE | tag);
     return request;
 }
 
-static int add_rules(struct channel *route, uint32_t tag, uint8_t family, const char *interface)
+static int add_rules(struct netlink *route, uint32_t tag, uint8_t family, const char *interface)
 {
     const uint8_t protocols[] = {IPPROTO_TCP, IPPROTO_UDP,
                                  family == AF_INET ? IPPROTO_ICMP : IPPROTO_ICMPV6};
 
     for (size_t i = 0; i < sizeof(protocols) && interface[0] != '\0'; i++) {
-        _Alignas(struct nlmsghdr) char buffer[256];
-        struct nlmsghdr *request = rule_request(buffer, RTM_NEWRULE, family, tag);
+        struct nl_msg *request = rule_request(RTM_NEWRULE, family, tag);
         int result;
 
-        mnl_attr_put_strz(request, FRA_IIFNAME, interface);
-        mnl_attr_put_u8(request, FRA_IP_PROTO, protocols[i]);
+        netlink_put_string(request, FRA_IIFNAME, interface);
+        netlink_put_u8(request, FRA_IP_PROTO, protocols[i]);
         /* systemd-networkd removes all rules that it does not know, but for these. */
-        mnl_attr_put_u8(request, FRA_PROTOCOL, RTPROT_KERNEL);
-        result = channel_order(route, request);
+        netlink_put_u8(request, FRA_PROTOCOL, RTPROT_KERNEL);
+        result = netlink_command(route, request);
         if (result < 0 && result != -EEXIST)
             return result;
     }
@@ -98,14 +90,14 @@ static int add_rules(struct channel *route, uint32_t tag, uint8_t family, const 
 }
 
 struct lot {
-    struct batch *batch;
+    struct netlink_batch *batch;
     uint32_t table;
     uint32_t ifindex;
     uint32_t life_s;
 };
 
-static struct nlmsghdr *put_route(const struct lot *lot, int type,
-                                  const struct conf_address *address, uint32_t table)
+static struct nl_msg *route_request(const struct lot *lot, int type,
+                                    const struct conf_address *address, uint32_t table)
 {
     const size_t bytes = flow_bytes(address->family);
     const struct rtmsg header = {.rtm_family = address->family,
@@ -113,13 +105,12 @@ static struct nlmsghdr *put_route(const struct lot *lot, int type,
                                  .rtm_protocol = RTPROT_KERNEL,
                                  .rtm_scope = RT_SCOPE_HOST,
                                  .rtm_type = RTN_LOCAL};
-    struct nlmsghdr *message =
-        batch_add(lot->batch, type, type == RTM_NEWROUTE ? NLM_F_CREATE | NLM_F_REPLACE : 0,
-                  &header, sizeof(header));
+    struct nl_msg *message = netlink_request(
+        type, type == RTM_NEWROUTE ? NLM_F_CREATE | NLM_F_REPLACE : 0, &header, sizeof(header));
 
-    mnl_attr_put(message, RTA_DST, bytes, address->bytes);
-    mnl_attr_put_u32(message, RTA_OIF, lot->ifindex);
-    mnl_attr_put_u32(message, RTA_TABLE, table);
+    netlink_put(message, RTA_DST, address->bytes, bytes);
+    netlink_put_u32(message, RTA_OIF, lot->ifindex);
+    netlink_put_u32(message, RTA_TABLE, table);
     return message;
 }
 
@@ -127,20 +118,24 @@ static struct nlmsghdr *put_route(const struct lot *lot, int type,
  * in the same system call, so that no kill can leave it behind. */
 static void put_ipv4(const struct lot *lot, const struct conf_address *address)
 {
-    const struct ifaddrmsg header = {.ifa_family = AF_INET,
-                                     .ifa_prefixlen = 32,
-                                     .ifa_scope = RT_SCOPE_HOST,
-                                     .ifa_index = lot->ifindex};
-    const struct ifa_cacheinfo info = {.ifa_valid = lot->life_s};
-    struct nlmsghdr *message =
-        batch_add(lot->batch, RTM_NEWADDR, NLM_F_CREATE | NLM_F_REPLACE, &header, sizeof(header));
+    const struct rtnetlink_item item = {.verb = RTNETLINK_RENEW,
+                                        .address = address,
+                                        .prefix = 32,
+                                        .scope = RT_SCOPE_HOST,
+                                        .ifindex = lot->ifindex,
+                                        .valid_s = lot->life_s};
 
-    mnl_attr_put(message, IFA_LOCAL, 4, address->bytes);
-    mnl_attr_put_u32(message, IFA_FLAGS, IFA_F_NOPREFIXROUTE);
-    mnl_attr_put(message, IFA_CACHEINFO, sizeof(info), &info);
-    mnl_attr_put_u8(message, KERNEL_IFA_PROTO, KERNEL_MARK);
-    (void)put_route(lot, RTM_NEWROUTE, address, lot->table);
-    (void)put_route(lot, RTM_DELROUTE, address, RT_TABLE_LOCAL);
+    netlink_batch_add(lot->batch, rtnetlink_address_request(&item));
+    netlink_batch_add(lot->batch, route_request(lot, RTM_NEWROUTE, address, lot->table));
+    netlink_batch_add(lot->batch, route_request(lot, RTM_DELROUTE, address, RT_TABLE_LOCAL));
+}
+
+static void put_ipv6(const struct lot *lot, const struct conf_address *address)
+{
+    struct nl_msg *request = route_request(lot, RTM_NEWROUTE, address, lot->table);
+
+    netlink_put_u32(request, RTA_EXPIRES, lot->life_s);
+    netlink_batch_add(lot->batch, request);
 }
 
 static bool is_parked(struct vip_ref vip, const struct parking *parking, unsigned i, uint8_t family)
@@ -162,7 +157,7 @@ static int put_addresses(const struct job *job, const struct lot *lot, uint8_t f
     for (unsigned first = 0; first < count; first += BATCH_ADDRESSES) {
         int result;
 
-        batch_begin(lot->batch, &job->kernel->route);
+        netlink_batch_begin(lot->batch);
         for (unsigned i = first; i < count && i < first + BATCH_ADDRESSES; i++) {
             const struct conf_address *address = vip_ref_address(job->vip, i);
 
@@ -171,10 +166,9 @@ static int put_addresses(const struct job *job, const struct lot *lot, uint8_t f
             if (family == AF_INET)
                 put_ipv4(lot, address);
             else
-                mnl_attr_put_u32(put_route(lot, RTM_NEWROUTE, address, lot->table), RTA_EXPIRES,
-                                 lot->life_s);
+                put_ipv6(lot, address);
         }
-        result = batch_run(lot->batch, &job->kernel->route);
+        result = netlink_batch_run(&job->kernel->route, lot->batch, NULL);
         if (result < 0 && result != -ESRCH) /* a renewal finds no route in table local */
             return result;
     }
@@ -235,53 +229,47 @@ static void note_parked(struct survey *survey, const struct conf_address *addres
     survey->left_s = left_s > survey->left_s ? left_s : survey->left_s;
 }
 
-static void note_address(void *arg, const struct kernel_address *found)
+static void note_address(void *arg, struct nlmsghdr *answer)
 {
     struct survey *survey = arg;
+    struct kernel_address found;
 
-    if (found->is_parked && found->ifindex == survey->ifindex)
-        note_parked(survey, &found->address, found->valid_s);
+    if (kernel_address_parse(answer, &found) && found.is_parked && found.ifindex == survey->ifindex)
+        note_parked(survey, &found.address, found.valid_s);
 }
 
-static int note_route(const struct nlmsghdr *answer, void *arg)
+static void note_route(void *arg, struct nlmsghdr *answer)
 {
     struct survey *survey = arg;
-    const struct channel_nest all = channel_attributes(answer, sizeof(struct rtmsg));
-    const struct nlattr *to = all.items[RTA_DST];
-    const struct nlattr *times = all.items[RTA_CACHEINFO];
+    const struct netlink_attributes all = netlink_parse(answer, sizeof(struct rtmsg));
     struct conf_address address = {.family = AF_INET6};
     struct rta_cacheinfo info;
 
-    if (to == NULL || mnl_attr_get_payload_len(to) != sizeof(address.bytes) || times == NULL ||
-        mnl_attr_get_payload_len(times) < sizeof(info) || all.items[RTA_TABLE] == NULL ||
-        mnl_attr_get_u32(all.items[RTA_TABLE]) != (TABLE_BASE | survey->tag))
-        return MNL_CB_OK;
-    memcpy(address.bytes, mnl_attr_get_payload(to), sizeof(address.bytes));
-    memcpy(&info, mnl_attr_get_payload(times), sizeof(info));
+    if (!netlink_get(all.of[RTA_DST], address.bytes, sizeof(address.bytes)) ||
+        !netlink_get(all.of[RTA_CACHEINFO], &info, sizeof(info)) ||
+        netlink_get_u32(all.of[RTA_TABLE]) != (TABLE_BASE | survey->tag))
+        return;
     note_parked(survey, &address,
                 info.rta_expires > 0 ? (uint32_t)info.rta_expires / TICKS_PER_S : 0);
-    return MNL_CB_OK;
 }
 
-static int visit_routes(struct channel *route, uint32_t tag, mnl_cb_t visit, void *arg)
+static int visit_routes(struct netlink *route, uint32_t tag, netlink_visit *visit, void *arg)
 {
     const struct rtmsg header = {.rtm_family = AF_INET6};
-    _Alignas(struct nlmsghdr) char buffer[256];
-    struct nlmsghdr *request =
-        channel_request(buffer, RTM_GETROUTE, NLM_F_DUMP, &header, sizeof(header));
+    struct nl_msg *request = netlink_request(RTM_GETROUTE, NLM_F_DUMP, &header, sizeof(header));
 
-    mnl_attr_put_u32(request, RTA_TABLE, TABLE_BASE | tag);
-    return channel_ask(route, request, visit, arg);
+    netlink_put_u32(request, RTA_TABLE, TABLE_BASE | tag);
+    return netlink_query(route, request, NETLINK_VISITOR(visit, arg));
 }
 
-static uint32_t run_survey(struct channel *route, struct survey *survey)
+static uint32_t run_survey(struct netlink *route, struct survey *survey)
 {
     struct kernel_link link;
     char name[IFNAMSIZ];
 
-    if (place_find_link(route, device_name(survey->tag, name), &link) == 0) {
+    if (rtnetlink_get_link_named(route, device_name(survey->tag, name), &link) == 0) {
         survey->ifindex = link.ifindex;
-        (void)place_visit_addresses(route, note_address, survey);
+        (void)rtnetlink_dump_addresses(route, AF_INET, NETLINK_VISITOR(note_address, survey));
     }
     (void)visit_routes(route, survey->tag, note_route, survey);
     return survey->left_s;
@@ -296,25 +284,23 @@ uint32_t parking_find(struct channels *kernel, struct vip_ref vip, struct parkin
 }
 
 struct removal {
-    struct batch *batch;
+    struct netlink_batch *batch;
     uint32_t table;
 };
 
-static int put_removal(const struct nlmsghdr *answer, void *arg)
+static void put_removal(void *arg, struct nlmsghdr *answer)
 {
     const struct removal *removal = arg;
     const struct rtmsg header = {.rtm_family = AF_INET6, .rtm_dst_len = 128};
-    const struct channel_nest all = channel_attributes(answer, sizeof(header));
-    struct nlmsghdr *message;
+    const struct netlink_attributes all = netlink_parse(answer, sizeof(header));
+    struct nl_msg *message;
 
-    if (all.items[RTA_DST] == NULL || all.items[RTA_TABLE] == NULL ||
-        mnl_attr_get_u32(all.items[RTA_TABLE]) != removal->table)
-        return MNL_CB_OK;
-    message = batch_add(removal->batch, RTM_DELROUTE, 0, &header, sizeof(header));
-    mnl_attr_put(message, RTA_DST, mnl_attr_get_payload_len(all.items[RTA_DST]),
-                 mnl_attr_get_payload(all.items[RTA_DST]));
-    mnl_attr_put_u32(message, RTA_TABLE, removal->table);
-    return MNL_CB_OK;
+    if (all.of[RTA_DST] == NULL || netlink_get_u32(all.of[RTA_TABLE]) != removal->table)
+        return;
+    message = netlink_request(RTM_DELROUTE, 0, &header, sizeof(header));
+    netlink_put(message, RTA_DST, nla_data(all.of[RTA_DST]), (size_t)nla_len(all.of[RTA_DST]));
+    netlink_put_u32(message, RTA_TABLE, removal->table);
+    netlink_batch_add(removal->batch, message);
 }
 
 void parking_remove(struct channels *kernel, uint32_t tag)
@@ -322,20 +308,18 @@ void parking_remove(struct channels *kernel, uint32_t tag)
     const uint8_t families[] = {AF_INET, AF_INET6};
     const struct ifinfomsg header = {.ifi_family = AF_UNSPEC};
     struct removal removal = {&kernel->batch, TABLE_BASE | tag};
-    _Alignas(struct nlmsghdr) char buffer[256];
-    struct nlmsghdr *request;
+    struct nl_msg *request;
     char name[IFNAMSIZ];
 
-    batch_begin(&kernel->batch, &kernel->route);
+    netlink_batch_begin(&kernel->batch);
     (void)visit_routes(&kernel->route, tag, put_removal, &removal);
-    (void)batch_run(&kernel->batch, &kernel->route);
+    (void)netlink_batch_run(&kernel->route, &kernel->batch, NULL);
     for (size_t i = 0; i < sizeof(families); i++)
-        while (channel_order(&kernel->route, rule_request(buffer, RTM_DELRULE, families[i], tag)) ==
-               0)
+        while (netlink_command(&kernel->route, rule_request(RTM_DELRULE, families[i], tag)) == 0)
             ;
-    request = channel_request(buffer, RTM_DELLINK, 0, &header, sizeof(header));
-    mnl_attr_put_strz(request, IFLA_IFNAME, device_name(tag, name));
-    (void)channel_order(&kernel->route, request);
+    request = netlink_request(RTM_DELLINK, 0, &header, sizeof(header));
+    netlink_put_string(request, IFLA_IFNAME, device_name(tag, name));
+    (void)netlink_command(&kernel->route, request);
 }
 
 struct tags {
@@ -352,43 +336,35 @@ static void add_tag(struct tags *tags, uint32_t tag)
         tags->items[tags->count++] = tag;
 }
 
-static int note_rule(const struct nlmsghdr *answer, void *arg)
+static void note_rule(void *arg, struct nlmsghdr *answer)
 {
-    const struct channel_nest all = channel_attributes(answer, sizeof(struct fib_rule_hdr));
+    const struct netlink_attributes all = netlink_parse(answer, sizeof(struct fib_rule_hdr));
 
-    if (all.items[FRA_PRIORITY] != NULL && all.items[FRA_TABLE] != NULL &&
-        mnl_attr_get_u32(all.items[FRA_PRIORITY]) == RULE_PRIORITY &&
-        (mnl_attr_get_u32(all.items[FRA_TABLE]) & ~TAG_MASK) == TABLE_BASE)
-        add_tag(arg, mnl_attr_get_u32(all.items[FRA_TABLE]) & TAG_MASK);
-    return MNL_CB_OK;
+    if (netlink_get_u32(all.of[FRA_PRIORITY]) == RULE_PRIORITY &&
+        (netlink_get_u32(all.of[FRA_TABLE]) & ~TAG_MASK) == TABLE_BASE)
+        add_tag(arg, netlink_get_u32(all.of[FRA_TABLE]) & TAG_MASK);
 }
 
-static int note_device(const struct nlmsghdr *answer, void *arg)
+static void note_device(void *arg, struct nlmsghdr *answer)
 {
     struct kernel_link link;
 
-    if (kernel_link_parse((struct nlmsghdr *)(uintptr_t)answer, &link) &&
-        kernel_name_is_parking(link.name))
+    if (kernel_link_parse(answer, &link) && kernel_name_is_parking(link.name))
         add_tag(arg, (uint32_t)strtoul(link.name + strlen(KERNEL_PARKING_PREFIX), NULL, 16));
-    return MNL_CB_OK;
 }
 
 int parking_sweep(struct channels *kernel, bool all)
 {
     const struct fib_rule_hdr rules = {.family = AF_UNSPEC};
-    const struct ifinfomsg links = {.ifi_family = AF_UNSPEC};
-    _Alignas(struct nlmsghdr) char buffer[256];
     struct tags tags = {0};
     int left = 0;
-    const int result = channel_ask(
-        &kernel->route, channel_request(buffer, RTM_GETLINK, NLM_F_DUMP, &links, sizeof(links)),
-        note_device, &tags);
+    const int result = rtnetlink_dump_links(&kernel->route, NETLINK_VISITOR(note_device, &tags));
 
     if (result < 0)
         return result;
-    (void)channel_ask(&kernel->route,
-                      channel_request(buffer, RTM_GETRULE, NLM_F_DUMP, &rules, sizeof(rules)),
-                      note_rule, &tags);
+    (void)netlink_query(&kernel->route,
+                        netlink_request(RTM_GETRULE, NLM_F_DUMP, &rules, sizeof(rules)),
+                        NETLINK_VISITOR(note_rule, &tags));
     for (unsigned i = 0; i < tags.count; i++) {
         struct survey survey = {.tag = tags.items[i]};
 

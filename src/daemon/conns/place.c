@@ -1,57 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "place.h"
 
-#include <errno.h>
 #include <linux/if_addr.h>
-#include <linux/if_link.h>
 #include <linux/rtnetlink.h>
 #include <string.h>
-
-static int note_link(const struct nlmsghdr *answer, void *arg)
-{
-    (void)kernel_link_parse((struct nlmsghdr *)(uintptr_t)answer, arg);
-    return MNL_CB_OK;
-}
-
-int place_find_link(struct channel *route, const char *name, struct kernel_link *ret)
-{
-    const struct ifinfomsg header = {.ifi_family = AF_UNSPEC};
-    _Alignas(struct nlmsghdr) char buffer[256];
-    struct nlmsghdr *request = channel_request(buffer, RTM_GETLINK, 0, &header, sizeof(header));
-    int result;
-
-    *ret = (struct kernel_link){0};
-    mnl_attr_put_strz(request, IFLA_IFNAME, name);
-    result = channel_ask(route, request, note_link, ret);
-    return result == 0 && ret->ifindex == 0 ? -ENODEV : result;
-}
-
-struct visitor {
-    void (*visit)(void *, const struct kernel_address *);
-    void *arg;
-};
-
-static int parse_address(const struct nlmsghdr *answer, void *arg)
-{
-    const struct visitor *visitor = arg;
-    struct kernel_address found;
-
-    if (kernel_address_parse((struct nlmsghdr *)(uintptr_t)answer, &found))
-        visitor->visit(visitor->arg, &found);
-    return MNL_CB_OK;
-}
-
-int place_visit_addresses(struct channel *route,
-                          void (*visit)(void *, const struct kernel_address *), void *arg)
-{
-    const struct ifaddrmsg header = {.ifa_family = AF_UNSPEC};
-    _Alignas(struct nlmsghdr) char buffer[256];
-    struct visitor visitor = {visit, arg};
-
-    return channel_ask(route,
-                       channel_request(buffer, RTM_GETADDR, NLM_F_DUMP, &header, sizeof(header)),
-                       parse_address, &visitor);
-}
 
 struct search {
     struct vip_ref vip;
@@ -66,10 +18,9 @@ static bool is_any_vip(const struct conf *conf, const struct conf_address *addre
     return false;
 }
 
-static void note_address(void *arg, const struct kernel_address *found)
+static void note_address(const struct search *search, const struct kernel_address *found)
 {
     static const uint8_t none[4];
-    const struct search *search = arg;
     const struct conf_address *address = &found->address;
     struct place *place = search->place;
     const bool is_here = found->ifindex == place->link.ifindex;
@@ -91,17 +42,31 @@ static void note_address(void *arg, const struct kernel_address *found)
         place->source = *address;
 }
 
-int place_find(struct channel *route, struct vip_ref vip, const char *name, struct place *ret)
+static void visit_address(void *arg, struct nlmsghdr *answer)
+{
+    struct kernel_address found;
+
+    if (kernel_address_parse(answer, &found))
+        note_address(arg, &found);
+}
+
+static void forget_addresses(void *arg)
+{
+    ((struct search *)arg)->place->own_count = 0;
+}
+
+int place_find(struct netlink *route, struct vip_ref vip, const char *name, struct place *ret)
 {
     struct search search = {vip, ret};
     int result;
 
     memset(ret, 0, sizeof(*ret));
-    result = place_find_link(route, name, &ret->link);
+    result = rtnetlink_get_link_named(route, name, &ret->link);
     if (result < 0)
         return result;
     memcpy(ret->host.mac, ret->link.mac, sizeof(ret->host.mac));
-    return place_visit_addresses(route, note_address, &search);
+    return rtnetlink_dump_addresses(
+        route, AF_UNSPEC, (struct netlink_visitor){visit_address, &search, forget_addresses});
 }
 
 static bool contains(const struct conf_address *network, const struct flow *flow, unsigned prefix)
@@ -139,30 +104,29 @@ static bool depends_on_vip(struct vip_ref vip, const struct flow *flow)
 }
 
 /* Notes the interface of a route without a gateway. */
-static int note_route(const struct nlmsghdr *answer, void *arg)
+static void note_route(void *arg, struct nlmsghdr *answer)
 {
-    const struct rtmsg *route = mnl_nlmsg_get_payload(answer);
-    const struct channel_nest all = channel_attributes(answer, sizeof(*route));
+    const struct rtmsg *route = nlmsg_data(answer);
+    const struct netlink_attributes all = netlink_parse(answer, sizeof(*route));
     uint32_t *ifindex = arg;
 
-    if (route->rtm_type == RTN_UNICAST && all.items[RTA_OIF] != NULL &&
-        all.items[RTA_GATEWAY] == NULL && all.items[RTA_VIA] == NULL)
-        *ifindex = mnl_attr_get_u32(all.items[RTA_OIF]);
-    return MNL_CB_OK;
+    if (route->rtm_type == RTN_UNICAST && all.of[RTA_OIF] != NULL && all.of[RTA_GATEWAY] == NULL &&
+        all.of[RTA_VIA] == NULL)
+        *ifindex = netlink_get_u32(all.of[RTA_OIF]);
 }
 
-bool place_reaches(struct channel *route, const struct place *place, struct vip_ref vip,
+bool place_reaches(struct netlink *route, const struct place *place, struct vip_ref vip,
                    const struct flow *flow)
 {
     const size_t bytes = flow_bytes(flow->family);
     const struct rtmsg header = {.rtm_family = flow->family, .rtm_dst_len = (uint8_t)(8 * bytes)};
-    _Alignas(struct nlmsghdr) char buffer[256];
-    struct nlmsghdr *request;
+    struct nl_msg *request;
     uint32_t ifindex = 0;
 
     if (!depends_on_vip(vip, flow))
         return true;
-    request = channel_request(buffer, RTM_GETROUTE, 0, &header, sizeof(header));
-    mnl_attr_put(request, RTA_DST, bytes, flow->client);
-    return channel_ask(route, request, note_route, &ifindex) == 0 && ifindex == place->link.ifindex;
+    request = netlink_request(RTM_GETROUTE, 0, &header, sizeof(header));
+    netlink_put(request, RTA_DST, flow->client, bytes);
+    return netlink_query(route, request, NETLINK_VISITOR(note_route, &ifindex)) == 0 &&
+           ifindex == place->link.ifindex;
 }

@@ -39,17 +39,14 @@ static inline const struct conf_address *vip_ref_address(struct vip_ref vip, uns
     return &vip.conf->addresses[vip.conf->vips[vip.index].address_first + i];
 }
 
-/* These three return 0 or -errno. */
-int place_find_link(struct channel *route, const char *name, struct kernel_link *ret);
-int place_find(struct channel *route, struct vip_ref vip, const char *name, struct place *ret);
-int place_visit_addresses(struct channel *route,
-                          void (*visit)(void *, const struct kernel_address *), void *arg);
+/* Returns 0 or -errno. */
+int place_find(struct netlink *route, struct vip_ref vip, const char *name, struct place *ret);
 
 /* True if the client is this host itself. */
 bool place_is_local(const struct place *place, struct vip_ref vip, const struct flow *flow);
 
 /* False if the way to the client was a route or network that left with the VIP. */
-bool place_reaches(struct channel *route, const struct place *place, struct vip_ref vip,
+bool place_reaches(struct netlink *route, const struct place *place, struct vip_ref vip,
                    const struct flow *flow);
 
 #endif

@@ -22,7 +22,7 @@
 
 #include "list.h"
 
-#include <libnftnl/rule.h>
+#include "nftables/transaction.h"
 
 #define RULES_CHAIN_INGRESS "ingress"
 #define RULES_CHAIN_FORWARD "forward"
@@ -53,9 +53,7 @@ struct rules {
     const uint8_t *window; /* gets all that is not this host's; NULL: the window is closed */
     unsigned owner_count;
     const uint8_t *owners[CONF_NODES_MAX];
-    /* Appends an empty rule to a chain. It is complete at the next call. */
-    struct nftnl_rule *(*append)(void *arg, const char *chain);
-    void *arg;
+    struct transaction *work;
 };
 
 /* Writes the rules of the chains that both families share, and those of one family. */

@@ -57,9 +57,9 @@ static bool is_mapped(const uint32_t *address)
     return address[0] == 0 && address[1] == 0 && address[2] == htonl(0xffff);
 }
 
-static int visit(const struct nlmsghdr *answer, void *arg)
+static void visit(void *arg, struct nlmsghdr *answer)
 {
-    const struct inet_diag_msg *socket = mnl_nlmsg_get_payload(answer);
+    const struct inet_diag_msg *socket = nlmsg_data(answer);
     /* A program that listens for both families has its IPv4 connections in sockets of IPv6. */
     const bool mapped = socket->idiag_family == AF_INET6 && is_mapped(socket->id.idiag_src);
     struct flow flow = {.family = mapped ? AF_INET : socket->idiag_family,
@@ -69,7 +69,6 @@ static int visit(const struct nlmsghdr *answer, void *arg)
     memcpy(flow.client, socket->id.idiag_dst + (mapped ? 3 : 0), flow_bytes(flow.family));
     memcpy(flow.vip, socket->id.idiag_src + (mapped ? 3 : 0), flow_bytes(flow.family));
     listing_add(arg, &flow);
-    return MNL_CB_OK;
 }
 
 /* Returns how many conditions there are: one for each address of the VIPs. */
@@ -90,21 +89,20 @@ static size_t write_filter(const struct listing *listing, struct condition *ret)
     return count;
 }
 
-static int list_family(struct channel *diag, struct listing *listing, uint8_t family)
+static int list_family(struct netlink *diag, struct listing *listing, uint8_t family)
 {
     const struct inet_diag_req_v2 header = {
         .sdiag_family = family, .sdiag_protocol = IPPROTO_TCP, .idiag_states = STATES_ALL};
     struct condition conditions[CONF_ADDRESSES_MAX];
-    _Alignas(struct nlmsghdr) char buffer[256 + sizeof(conditions)];
-    struct nlmsghdr *request =
-        channel_request(buffer, SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, &header, sizeof(header));
+    struct nl_msg *request =
+        netlink_request(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, &header, sizeof(header));
     const size_t count = write_filter(listing, conditions);
 
-    mnl_attr_put(request, INET_DIAG_REQ_BYTECODE, count * sizeof(*conditions), conditions);
-    return channel_ask(diag, request, visit, listing);
+    netlink_put(request, INET_DIAG_REQ_BYTECODE, conditions, count * sizeof(*conditions));
+    return netlink_query(diag, request, NETLINK_VISITOR(visit, listing));
 }
 
-int sockets_list(struct channel *diag, struct listing *listing)
+int sockets_list(struct netlink *diag, struct listing *listing)
 {
     int result = list_family(diag, listing, AF_INET);
 
@@ -114,17 +112,16 @@ int sockets_list(struct channel *diag, struct listing *listing)
     return result == -ENOENT ? 0 : result; /* a kernel without IPv6 */
 }
 
-static int note_cookie(const struct nlmsghdr *answer, void *arg)
+static void note_cookie(void *arg, struct nlmsghdr *answer)
 {
-    const struct inet_diag_msg *socket = mnl_nlmsg_get_payload(answer);
+    const struct inet_diag_msg *socket = nlmsg_data(answer);
     struct inet_diag_req_v2 *request = arg;
 
     if (socket->idiag_state != TCP_LISTEN)
         memcpy(request->id.idiag_cookie, socket->id.idiag_cookie, sizeof(socket->id.idiag_cookie));
-    return MNL_CB_OK;
 }
 
-void sockets_abort(struct channel *diag, const struct flow *flow)
+void sockets_abort(struct netlink *diag, const struct flow *flow)
 {
     struct inet_diag_req_v2 header = {
         .sdiag_family = flow->family,
@@ -132,15 +129,13 @@ void sockets_abort(struct channel *diag, const struct flow *flow)
         .id = {.idiag_sport = flow->vip_port,
                .idiag_dport = flow->client_port,
                .idiag_cookie = {INET_DIAG_NOCOOKIE, INET_DIAG_NOCOOKIE}}};
-    _Alignas(struct nlmsghdr) char buffer[256];
 
     memcpy(header.id.idiag_src, flow->vip, sizeof(flow->vip));
     memcpy(header.id.idiag_dst, flow->client, sizeof(flow->client));
     /* The kernel would fall back to the listener if the connection had gone. It never matches the
      * cookie of a connection, so the cookie is asked for first. */
-    if (channel_ask(diag, channel_request(buffer, SOCK_DIAG_BY_FAMILY, 0, &header, sizeof(header)),
-                    note_cookie, &header) == 0 &&
+    if (netlink_query(diag, netlink_request(SOCK_DIAG_BY_FAMILY, 0, &header, sizeof(header)),
+                      NETLINK_VISITOR(note_cookie, &header)) == 0 &&
         header.id.idiag_cookie[0] != INET_DIAG_NOCOOKIE)
-        (void)channel_order(diag,
-                            channel_request(buffer, SOCK_DESTROY, 0, &header, sizeof(header)));
+        (void)netlink_command(diag, netlink_request(SOCK_DESTROY, 0, &header, sizeof(header)));
 }

@@ -23,7 +23,7 @@ bool table_name_is_ours(const char *name);
 /* Makes the table on that interface, with empty chains. */
 int table_create(struct channels *kernel, struct vip_ref vip, const char *interface,
                  struct table *ret);
-/* Replaces all rules at once. `append` and `arg` of the rules need not be set. */
+/* Replaces all rules at once. `work` of the rules need not be set. */
 int table_write(struct channels *kernel, const struct table *table, const struct rules *rules);
 /* Adds connections: to this host's own if `hosts` is NULL, else to those of their owners. */
 int table_insert(struct channels *kernel, const struct table *table, const struct flows *flows,

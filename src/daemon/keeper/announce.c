@@ -22,37 +22,25 @@ _Static_assert(2 * PIECE_ADDRESSES <= PACKET_FRAMES_MAX, "a piece is sent at onc
 #define QUEUE_WAIT_NS NS_PER_MS
 
 struct batch {
+    const uint8_t *virtual_mac;
     unsigned count;
     struct frame frames[PACKET_FRAMES_MAX];
 };
 
-static void visit_settings(void *arg, struct nlmsghdr *message)
-{
-    bool *forwarding = arg;
-
-    *forwarding = kernel_forwarding_parse(message);
-}
-
-/* The router flag, set if the interface forwards: without it neighbours drop a router from their
- * lists [RFC 4861 7.2.5]. */
-static bool is_router(struct keeper *keeper, const struct interface *interface)
-{
-    bool forwarding = false;
-
-    (void)netlink_get_ipv6_settings(&keeper->netlink, interface->ifindex, visit_settings,
-                                    &forwarding);
-    return forwarding;
-}
-
+/* With a virtual MAC address, the last frame still comes from the interface's own, so that the
+ * other nodes know who has sent it. */
 static void batch_add(struct batch *batch, const struct interface *interface,
                       const struct conf_address *address, bool router)
 {
+    const uint8_t *mac = batch->virtual_mac != NULL ? batch->virtual_mac : interface->mac;
+
     if (address->family == AF_INET) {
-        frame_arp_request(interface->mac, address->bytes, &batch->frames[batch->count++]);
-        frame_arp_reply(interface->mac, address->bytes, &batch->frames[batch->count++]);
+        frame_arp_request(mac, address->bytes, &batch->frames[batch->count++]);
+        frame_arp_reply(mac, address->bytes, &batch->frames[batch->count++]);
     } else {
-        frame_advertisement(interface->mac, address->bytes, router, &batch->frames[batch->count++]);
+        frame_advertisement(mac, address->bytes, router, &batch->frames[batch->count++]);
     }
+    frame_set_source(&batch->frames[batch->count - 1], interface->mac);
 }
 
 /* The gateway of a family, if it is known to the kernel. */
@@ -88,6 +76,7 @@ static void fill(struct keeper *keeper, unsigned vip, unsigned end, struct batch
     bool asked = false;
     bool router = false;
 
+    batch->virtual_mac = virtual_mac_in_use(keeper, vip);
     batch->count = 0;
     for (unsigned next = sweep->next; next < end; next++) {
         const struct conf_address *address = &keeper->conf.addresses[section->address_first + next];
@@ -99,8 +88,9 @@ static void fill(struct keeper *keeper, unsigned vip, unsigned end, struct batch
             if (gateway == NULL)
                 continue;
         }
+        /* Without the flag, neighbours drop a router from their lists [RFC 4861 7.2.5]. */
         if (address->family == AF_INET6 && !asked) {
-            router = is_router(keeper, interface);
+            router = rtnetlink_forwards_ipv6(&keeper->netlink, interface->ifindex);
             asked = true;
         }
         batch_add(batch, interface, address, router);

@@ -35,12 +35,12 @@ static bool judge(struct keeper *keeper, const struct copy *copy)
     const long all = read_sysctl(&keeper->copies);
     struct kernel_link there;
     struct kernel_link here = {0};
-    int result = netlink_get_link(&keeper->netlink, copy->ifindex, &there);
+    int result = rtnetlink_get_link(&keeper->netlink, copy->ifindex, &there);
 
     if (result == -ENODEV)
         return true; /* the address has gone with its interface */
     if (result == 0 && place->ifindex != 0)
-        result = netlink_get_link(&keeper->netlink, place->ifindex, &here);
+        result = rtnetlink_get_link(&keeper->netlink, place->ifindex, &here);
     if (result < 0)
         return copy->is_silent;
     return silent_is(

@@ -8,7 +8,7 @@
 #define KEEPER_GATEWAY_H
 
 #include "host/frame.h"
-#include "netlink.h"
+#include "host/rtnetlink.h"
 
 struct gateway {
     bool exists;

@@ -24,8 +24,8 @@ struct piece {
     uint32_t valid_s;   /* the kernel's lifetime; VIP_FOR_EVER is what netlink means by that, too */
     uint64_t before_ns; /* from then on it would end too late */
     size_t count;
-    struct netlink_item items[NETLINK_BATCH_IPV4];
-    uint16_t index[NETLINK_BATCH_IPV4]; /* of conf.addresses */
+    struct rtnetlink_item items[RTNETLINK_BATCH_IPV4];
+    uint16_t index[RTNETLINK_BATCH_IPV4]; /* of conf.addresses */
 };
 
 enum job {
@@ -40,29 +40,29 @@ enum job {
  * removes or promotes when the host's address goes. Scope host is for a renewal that happens to add
  * the address again; add_once() sets the right one.
  */
-static struct netlink_item item_of(struct keeper *keeper, unsigned vip, unsigned index)
+static struct rtnetlink_item item_of(struct keeper *keeper, unsigned vip, unsigned index)
 {
     const struct conf_address *address = &keeper->conf.addresses[index];
 
-    return (struct netlink_item){.address = address,
-                                 .prefix = address->family == AF_INET ? 32 : 128,
-                                 .scope = RT_SCOPE_HOST,
-                                 .ifindex = keeper_place(keeper, vip, index)->ifindex,
-                                 .source = keeper->conf.vips[vip].source};
+    return (struct rtnetlink_item){.address = address,
+                                   .prefix = address->family == AF_INET ? 32 : 128,
+                                   .scope = RT_SCOPE_HOST,
+                                   .ifindex = keeper_place(keeper, vip, index)->ifindex,
+                                   .source = keeper->conf.vips[vip].source};
 }
 
 static bool choose_verb(const struct address *address, unsigned ifindex, enum job job,
-                        enum netlink_verb *ret)
+                        enum rtnetlink_verb *ret)
 {
     switch (job) {
     case JOB_ADD:
-        *ret = address->ours ? NETLINK_RENEW : NETLINK_ADD;
+        *ret = address->ours ? RTNETLINK_RENEW : RTNETLINK_ADD;
         return true;
     case JOB_RENEW:
-        *ret = NETLINK_RENEW;
+        *ret = RTNETLINK_RENEW;
         return address->ours;
     case JOB_REMOVE:
-        *ret = NETLINK_REMOVE;
+        *ret = RTNETLINK_REMOVE;
         return ifindex != 0 && address->foreign_ifindex != ifindex;
     }
     return false;
@@ -75,12 +75,12 @@ static unsigned piece_fill(struct keeper *keeper, unsigned vip, unsigned next, e
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
     const uint8_t family = keeper->conf.addresses[section->address_first + next].family;
-    const size_t limit = family == AF_INET ? NETLINK_BATCH_IPV4 : NETLINK_BATCH_IPV6;
+    const size_t limit = family == AF_INET ? RTNETLINK_BATCH_IPV4 : RTNETLINK_BATCH_IPV6;
 
     piece->count = 0;
     for (; next < section->address_count && piece->count < limit; next++) {
         const unsigned index = section->address_first + next;
-        struct netlink_item item = item_of(keeper, vip, index);
+        struct rtnetlink_item item = item_of(keeper, vip, index);
 
         if (item.address->family != family)
             break;
@@ -97,14 +97,14 @@ static unsigned piece_fill(struct keeper *keeper, unsigned vip, unsigned next, e
 static int piece_run(struct keeper *keeper, struct piece *piece)
 {
     const int result =
-        netlink_batch(&keeper->netlink, piece->items, piece->count, piece->before_ns);
+        rtnetlink_change_addresses(&keeper->netlink, piece->items, piece->count, piece->before_ns);
 
     for (size_t i = 0; i < piece->count; i++) {
-        const struct netlink_item *item = &piece->items[i];
+        const struct rtnetlink_item *item = &piece->items[i];
         struct address *address = &keeper->addresses[piece->index[i]];
 
         if (item->error == 0)
-            address->ours = item->verb != NETLINK_REMOVE;
+            address->ours = item->verb != RTNETLINK_REMOVE;
         else if (item->error == -EEXIST)
             address->foreign_ifindex = item->ifindex; /* as long as no dump says that it is ours */
     }
@@ -226,8 +226,7 @@ int holding_add(struct keeper *keeper, unsigned vip, uint64_t deadline_ns)
     }
     vip_held(state, start_ns, deadline_ns);
     keeper->losses[vip].reason = 0;
-    network_bring(keeper, vip);
-    routes_bring(keeper, vip);
+    followers_add(keeper, vip);
     return 0;
 }
 
@@ -241,7 +240,7 @@ int holding_remove(struct keeper *keeper, unsigned vip)
     int result = 0;
 
     vip_gone(state);
-    routes_take(keeper, vip);
+    followers_remove(keeper, vip);
     if (keeper->strays)
         result = holding_remove_strays(keeper);
     for (unsigned next = 0; next < section->address_count;) {
@@ -269,7 +268,7 @@ void holding_remove_one(struct keeper *keeper, unsigned vip, unsigned index)
     int error;
 
     piece.items[0] = item_of(keeper, vip, index);
-    piece.items[0].verb = NETLINK_REMOVE;
+    piece.items[0].verb = RTNETLINK_REMOVE;
     error = piece.items[0].ifindex == 0 ? 0 : piece_run(keeper, &piece);
     if (error < 0)
         log_error("vip %s: the kernel does not remove %s, which is not configured any more: %s; "
@@ -329,7 +328,7 @@ struct leftovers {
     struct keeper *keeper;
     bool strays_only; /* not those on the interface of their VIP */
     size_t count;
-    struct kernel_address found[NETLINK_BATCH_IPV4];
+    struct kernel_address found[RTNETLINK_BATCH_IPV4];
 };
 
 static void collect_leftover(void *arg, struct nlmsghdr *message)
@@ -340,7 +339,7 @@ static void collect_leftover(void *arg, struct nlmsghdr *message)
     struct kernel_address address;
     bool ours;
 
-    if (leftovers->count == NETLINK_BATCH_IPV4 || !kernel_address_parse(message, &address))
+    if (leftovers->count == RTNETLINK_BATCH_IPV4 || !kernel_address_parse(message, &address))
         return;
     entry = lookup_find(&keeper->lookup, &address.address);
     if (entry == NULL)
@@ -357,17 +356,9 @@ static void collect_leftover(void *arg, struct nlmsghdr *message)
     leftovers->found[leftovers->count++] = address;
 }
 
-static int find_leftovers(struct keeper *keeper, bool strays_only, struct leftovers *ret)
+static void forget_leftovers(void *arg)
 {
-    /* Strays are looked for while deadlines wait. */
-    unsigned tries = strays_only ? NETLINK_TRIES_MAX - LEFTOVER_ROUNDS_MAX : 0;
-    int result;
-
-    do {
-        *ret = (struct leftovers){.keeper = keeper, .strays_only = strays_only};
-        result = netlink_dump_addresses(&keeper->netlink, collect_leftover, ret);
-    } while (netlink_is_interrupted(result, &tries));
-    return result;
+    ((struct leftovers *)arg)->count = 0;
 }
 
 /* How many were removed, or -errno. */
@@ -376,20 +367,22 @@ static int remove_all(struct keeper *keeper, bool strays_only)
     size_t removed = 0;
 
     for (int round = 0; round < LEFTOVER_ROUNDS_MAX; round++) {
-        struct netlink_item items[NETLINK_BATCH_IPV4];
-        struct leftovers leftovers;
-        int result = find_leftovers(keeper, strays_only, &leftovers);
+        struct rtnetlink_item items[RTNETLINK_BATCH_IPV4];
+        struct leftovers leftovers = {.keeper = keeper, .strays_only = strays_only};
+        const struct netlink_visitor visitor = {collect_leftover, &leftovers, forget_leftovers};
+        int result = rtnetlink_dump_addresses(&keeper->netlink, AF_UNSPEC, visitor);
 
         if (result < 0)
             return result;
         if (leftovers.count == 0)
             return (int)removed;
         for (size_t i = 0; i < leftovers.count; i++)
-            items[i] = (struct netlink_item){.verb = NETLINK_REMOVE,
-                                             .address = &leftovers.found[i].address,
-                                             .prefix = leftovers.found[i].address.prefix,
-                                             .ifindex = leftovers.found[i].ifindex};
-        result = netlink_batch(&keeper->netlink, items, leftovers.count, CLOCK_NEVER_NS);
+            items[i] = (struct rtnetlink_item){.verb = RTNETLINK_REMOVE,
+                                               .address = &leftovers.found[i].address,
+                                               .prefix = leftovers.found[i].address.prefix,
+                                               .ifindex = leftovers.found[i].ifindex};
+        result =
+            rtnetlink_change_addresses(&keeper->netlink, items, leftovers.count, CLOCK_NEVER_NS);
         if (result < 0)
             return result;
         removed += leftovers.count;
@@ -401,7 +394,7 @@ int holding_remove_leftovers(struct keeper *keeper)
 {
     int removed;
 
-    routes_remove_leftovers(keeper);
+    followers_remove_leftovers(keeper);
     removed = remove_all(keeper, false);
 
     if (removed > 0)

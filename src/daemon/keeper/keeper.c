@@ -32,6 +32,9 @@
 /* Netlink messages that could not be settled in one turn are looked at again after this. */
 #define PENDING_WAIT_MS 10
 
+/* Deadlines wait for a dump, so one that is interrupted more often is left to a later turn. */
+#define DUMP_TRIES 4
+
 enum source {
     SOURCE_ENGINE,
     SOURCE_ENGINE_END,
@@ -193,7 +196,7 @@ static uint64_t next_ns(const struct keeper *keeper)
 
     next = min_ns(next, min_ns(keeper->silent_end_ns, keeper->alive_ns));
     next = min_ns(next, min_ns(link_next_ns(keeper), spread_next_ns(keeper)));
-    next = min_ns(next, min_ns(routes_next_ns(keeper), here_next_ns(keeper)));
+    next = min_ns(next, min_ns(followers_next_ns(keeper), here_next_ns(keeper)));
     next = min_ns(next, min_ns(copies_next_ns(&keeper->copies), handover_next_ns(keeper)));
     next = min_ns(next, min_ns(sibling_next_ns(&keeper->sibling_socket), pinger_next_ns(keeper)));
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
@@ -258,7 +261,7 @@ static void run_timers(struct keeper *keeper)
     give_sign_of_life(keeper, now_ns); /* with whatever woke this process */
     link_due(keeper);
     spread_due(keeper);
-    routes_due(keeper);
+    followers_due(keeper);
     here_due(keeper);
     handover_due(keeper);
     copies_due(keeper);
@@ -401,6 +404,7 @@ int keeper_run(struct keeper *keeper)
 {
     bool removed;
 
+    keeper->netlink.dump_tries = DUMP_TRIES;
     while (!keeper->ended)
         turn(keeper);
     removed = holding_remove_all(keeper) == 0;

@@ -13,6 +13,7 @@
 #define KEEPER_KEEPER_H
 
 #include "copies.h"
+#include "followers.h"
 #include "gateway.h"
 #include "goodbye.h"
 #include "handover.h"
@@ -25,6 +26,7 @@
 #include "parent_link.h"
 #include "pinger.h"
 #include "sibling.h"
+#include "virtual_mac.h"
 
 #include "conf/conf.h"
 
@@ -86,7 +88,8 @@ struct sibling {
     uint8_t mac[FRAME_MAC_BYTES];  /* all zero: not known, or it has none */
     uint8_t told[FRAME_MAC_BYTES]; /* to the engine */
 };
-#define SIBLINGS_MAX (CONF_VIPS_MAX + 8) /* the interfaces of the VIPs are among them */
+#define SIBLINGS_VIRTUAL_MAX 2
+#define SIBLINGS_MAX         (CONF_VIPS_MAX + 8) /* the interfaces of the VIPs are among them */
 
 struct address {
     bool ours;                /* in the kernel, with our mark, on the VIP's interface */
@@ -160,6 +163,9 @@ struct keeper {
     struct sibling siblings[SIBLINGS_MAX];
     struct sibling_socket sibling_socket;
     struct copies copies;
+    struct virtual_macs virtual_macs;
+    uint8_t virtual_macs_told[SIBLINGS_VIRTUAL_MAX][FRAME_MAC_BYTES];
+    uint64_t verify_end_ns[CONF_VIPS_MAX]; /* a verification waits for its reply until then */
     int timer_fd;
     int due_fd;        /* that of IPC_FD_DUE */
     int alive_fd;      /* that of IPC_FD_ALIVE */
@@ -298,7 +304,7 @@ struct interface *link_weakest(struct keeper *keeper, unsigned vip);
 /* network.c */
 
 /* Adds routes to the networks of a VIP that is held, where the host has none. */
-void network_bring(struct keeper *keeper, unsigned vip);
+void network_add(struct keeper *keeper, unsigned vip);
 
 /* here.c */
 
@@ -312,16 +318,16 @@ void here_due(struct keeper *keeper);
 /* routes.c */
 
 /* Adds the routes of a VIP that is held, and what has gone of them. */
-void routes_bring(struct keeper *keeper, unsigned vip);
+void routes_add(struct keeper *keeper, unsigned vip);
 /* Removes them. */
-void routes_take(struct keeper *keeper, unsigned vip);
+void routes_remove(struct keeper *keeper, unsigned vip);
 /* Before the engine starts: removes what an earlier run left. */
 void routes_remove_leftovers(struct keeper *keeper);
 /* Before a reload: removes those that `after` does not have, and keeps in mind those that stay. Bit
  * per VIP: another one has its slot. */
-void routes_change(struct keeper *keeper, const struct conf *after, uint32_t other_vips);
+void routes_before_reload(struct keeper *keeper, const struct conf *after, uint32_t replaced);
 /* Tells the engine which are missing, after a reload. */
-void routes_tell_anew(struct keeper *keeper);
+void routes_after_reload(struct keeper *keeper);
 uint64_t routes_next_ns(const struct keeper *keeper);
 void routes_due(struct keeper *keeper);
 
@@ -368,6 +374,10 @@ void probe_start(struct keeper *keeper, unsigned vip);
 void probe_step(struct keeper *keeper, unsigned vip);
 /* One question, for the VIP's `index`-th address; nothing if it has fewer. */
 void probe_start_of(struct keeper *keeper, unsigned vip, uint16_t index);
+
+/* Repeats a verification that was answered with the virtual MAC address, to that address alone: a
+ * network may pass the reply and drop frames to it. False: no verification was waiting. */
+bool probe_virtual_mac(struct keeper *keeper, const struct lookup_entry *entry);
 
 /* Sends a link probe for the VIP [SPEC R74]. */
 void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank);

@@ -470,7 +470,8 @@ static void seek(struct keeper *keeper, uint8_t family)
     char name[IF_NAMESIZE];
 
     if (!is_any_lost(keeper, family) ||
-        netlink_dump_routes(&keeper->netlink, family, 0, visit_route, &search) < 0)
+        rtnetlink_dump_routes(&keeper->netlink, family, 0, NETLINK_VISITOR(visit_route, &search)) <
+            0)
         return;
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         const unsigned ifindex = search.best[vip].ifindex;

@@ -163,25 +163,45 @@ static bool is_due(struct heard slots[static LISTEN_SLOTS], const uint8_t *mac, 
     return true;
 }
 
+/*
+ * Returns the MAC address of the host that uses the VIP, or NULL if the frame is to be ignored. A
+ * virtual MAC address names no host, so the Ethernet source counts. Nodes send announcements and
+ * replies to probes from their own; if those come from the virtual one, keepalived has sent them.
+ */
+static const uint8_t *find_host(struct keeper *keeper, const struct lookup_entry *entry,
+                                const struct frame_binding *binding)
+{
+    const struct conf_vip *section = &keeper->conf.vips[entry->vip];
+
+    if (!section->has_mac || memcmp(binding->mac, section->mac, FRAME_MAC_BYTES) != 0)
+        return binding->mac;
+    if (memcmp(binding->source, section->mac, FRAME_MAC_BYTES) == 0)
+        return binding->may_answer_probe ? binding->source : NULL;
+    return probe_virtual_mac(keeper, entry) ? NULL : binding->source;
+}
+
 static void handle_binding(struct keeper *keeper, struct interface *interface,
                            const struct frame_binding *binding)
 {
     const struct lookup_entry *entry = lookup_find(&keeper->lookup, &binding->address);
     struct ipc_message message = {.type = IPC_FRAME};
+    const uint8_t *mac;
 
     if (entry == NULL || keeper->addresses[entry->index].place != 0 ||
-        keeper_interface(keeper, entry->vip) != interface || is_nobody_else(keeper, binding->mac) ||
-        !is_due(keeper->heard[entry->vip], binding->mac, entry->index))
+        keeper_interface(keeper, entry->vip) != interface)
+        return;
+    mac = find_host(keeper, entry, binding);
+    if (mac == NULL || is_nobody_else(keeper, mac) ||
+        !is_due(keeper->heard[entry->vip], mac, entry->index))
         return;
     message.vip = entry->vip;
     message.address = entry->index;
     if (entry->index == keeper->conf.vips[entry->vip].address_first &&
         keeper->asked_for[entry->vip] != 0)
         message.address = keeper->asked_for[entry->vip];
-    message.reason = is_gateway(keeper, interface, binding->address.family, binding->mac)
-                         ? IPC_FRAME_GATEWAY
-                         : IPC_FRAME_HOST;
-    memcpy(message.mac, binding->mac, sizeof(message.mac));
+    message.reason = is_gateway(keeper, interface, binding->address.family, mac) ? IPC_FRAME_GATEWAY
+                                                                                 : IPC_FRAME_HOST;
+    memcpy(message.mac, mac, sizeof(message.mac));
     /* When the engine is slow, some can be missed. */
     if (keeper->outbox.count < OUTBOX_MESSAGES_MAX / 2)
         keeper_tell(keeper, &message);

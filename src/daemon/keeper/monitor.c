@@ -53,7 +53,6 @@ static int ignore_own_renewals(int fd)
 
 int monitor_open(struct monitor *monitor)
 {
-    const int bytes = BUFFER_BYTES;
     struct nl_sock *sock = nl_socket_alloc();
 
     *monitor = (struct monitor){.socket = sock};
@@ -66,8 +65,7 @@ int monitor_open(struct monitor *monitor)
         return -EIO;
     }
     (void)ignore_own_renewals(monitor_fd(monitor)); /* else each is read and changes nothing */
-    if (setsockopt(monitor_fd(monitor), SOL_SOCKET, SO_RCVBUFFORCE, &bytes, sizeof(bytes)) < 0)
-        (void)setsockopt(monitor_fd(monitor), SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes));
+    netlink_set_buffer(sock, BUFFER_BYTES);
     return 0;
 }
 

@@ -5,7 +5,7 @@
 #ifndef KEEPER_MONITOR_H
 #define KEEPER_MONITOR_H
 
-#include "netlink.h"
+#include "host/rtnetlink.h"
 
 struct monitor {
     struct nl_sock *socket;

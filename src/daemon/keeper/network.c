@@ -44,7 +44,7 @@ static void visit_route(void *arg, struct nlmsghdr *message)
 static void add_route(struct keeper *keeper, unsigned vip, const struct conf_address *address)
 {
     const struct interface *interface = keeper_interface(keeper, vip);
-    const int result = netlink_add_network(&keeper->netlink, address, interface->ifindex);
+    const int result = rtnetlink_add_network(&keeper->netlink, address, interface->ifindex);
     char text[CONF_ADDRESS_TEXT];
 
     if (result < 0 && result != -EEXIST)
@@ -53,7 +53,7 @@ static void add_route(struct keeper *keeper, unsigned vip, const struct conf_add
                     interface->name, strerror(-result));
 }
 
-void network_bring(struct keeper *keeper, unsigned vip)
+void network_add(struct keeper *keeper, unsigned vip)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
     const struct conf_address *addresses = &keeper->conf.addresses[section->address_first];
@@ -65,8 +65,8 @@ void network_bring(struct keeper *keeper, unsigned vip)
     if (!any)
         return;
     /* A route too many, where this fails, does no harm: any other one there is better. */
-    (void)netlink_dump_routes(&keeper->netlink, AF_INET, keeper_interface(keeper, vip)->ifindex,
-                              visit_route, &search);
+    (void)rtnetlink_dump_routes(&keeper->netlink, AF_INET, keeper_interface(keeper, vip)->ifindex,
+                                NETLINK_VISITOR(visit_route, &search));
     for (unsigned i = 0; i < section->address_count; i++)
         if (may_need(&addresses[i]) && !search.is_there[i])
             add_route(keeper, vip, &addresses[i]);

@@ -74,15 +74,23 @@ static void judge(const struct survey *survey, const struct lookup_entry *entry,
         (survey->found[index] != ret->scopes[index] || survey->before[index] != widest);
 }
 
+static void begin_survey(void *arg)
+{
+    struct survey *survey = arg;
+
+    memset(survey->widest, RT_SCOPE_NOWHERE, sizeof(survey->widest));
+    memset(survey->found, RT_SCOPE_NOWHERE, sizeof(survey->found));
+}
+
 /* Fills `ret` in any case. 0, or -errno: the list was incomplete. */
 static int take_survey(struct keeper *keeper, struct order *ret)
 {
     struct survey survey = {.keeper = keeper};
     int result;
 
-    memset(survey.widest, RT_SCOPE_NOWHERE, sizeof(survey.widest));
-    memset(survey.found, RT_SCOPE_NOWHERE, sizeof(survey.found));
-    result = netlink_dump_ipv4_addresses(&keeper->netlink, visit, &survey);
+    begin_survey(&survey);
+    result = rtnetlink_dump_addresses(&keeper->netlink, AF_INET,
+                                      (struct netlink_visitor){visit, &survey, begin_survey});
     for (unsigned i = 0; i < keeper->lookup.count; i++)
         judge(&survey, &keeper->lookup.entries[i], ret);
     return result;
@@ -122,24 +130,24 @@ void order_note_address(struct keeper *keeper, const struct kernel_address *addr
  *
  * 0, -ETIME if it was too late to begin, or another -errno.
  */
-static int move(struct keeper *keeper, const struct netlink_item *wanted, uint64_t before_ns)
+static int move(struct keeper *keeper, const struct rtnetlink_item *wanted, uint64_t before_ns)
 {
     static const struct {
-        enum netlink_verb verb;
+        enum rtnetlink_verb verb;
         uint8_t prefix;
-    } steps[MOVE_STEPS] = {{NETLINK_ADD, 31},
-                           {NETLINK_REMOVE, 32},
-                           {NETLINK_ADD, 32},
-                           {NETLINK_REMOVE, 31},
-                           {NETLINK_RENEW, 32}};
-    struct netlink_item items[MOVE_STEPS];
+    } steps[MOVE_STEPS] = {{RTNETLINK_ADD, 31},
+                           {RTNETLINK_REMOVE, 32},
+                           {RTNETLINK_ADD, 32},
+                           {RTNETLINK_REMOVE, 31},
+                           {RTNETLINK_RENEW, 32}};
+    struct rtnetlink_item items[MOVE_STEPS];
 
     for (unsigned i = 0; i < MOVE_STEPS; i++) {
         items[i] = *wanted;
         items[i].verb = steps[i].verb;
         items[i].prefix = steps[i].prefix;
     }
-    (void)netlink_batch(&keeper->netlink, items, MOVE_STEPS, before_ns);
+    (void)rtnetlink_change_addresses(&keeper->netlink, items, MOVE_STEPS, before_ns);
     return items[MOVE_STEPS - 1].error;
 }
 
@@ -147,7 +155,7 @@ static int move(struct keeper *keeper, const struct netlink_item *wanted, uint64
 static int move_held(struct keeper *keeper, const struct lookup_entry *entry, uint8_t scope)
 {
     struct vip *state = &keeper->vips[entry->vip];
-    const struct netlink_item item = {
+    const struct rtnetlink_item item = {
         .address = &entry->address,
         .ifindex = keeper_place(keeper, entry->vip, entry->index)->ifindex,
         .scope = scope,

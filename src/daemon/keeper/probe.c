@@ -21,6 +21,9 @@
 #define BUDGET_FRAMES 64U
 #define BUDGET_NS     (50 * NS_PER_MS)
 
+/* A frame that comes later is not the reply to a verification. */
+#define REPLY_NS (500 * NS_PER_MS)
+
 static bool can_ask(struct keeper *keeper, unsigned vip)
 {
     const struct interface *interface = keeper_interface(keeper, vip);
@@ -44,6 +47,7 @@ static void fill(const struct interface *interface, const struct conf_address *a
 
 void probe_start(struct keeper *keeper, unsigned vip)
 {
+    keeper->verify_end_ns[vip] = 0;
     if (can_ask(keeper, vip))
         sweep_start(&keeper->vips[vip].probe);
 }
@@ -72,6 +76,7 @@ void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank)
     const struct conf_address *address = &keeper->conf.addresses[section->address_first];
     struct frame_link link = {.kind = FRAME_LINK_PROBE, .rank = rank};
 
+    keeper->verify_end_ns[vip] = 0;
     if (section->address_count == 0 || !can_ask(keeper, vip))
         return;
     if (address->family == AF_INET) {
@@ -173,7 +178,21 @@ void probe_start_of(struct keeper *keeper, unsigned vip, uint16_t index)
     if (section->mode == CONF_AVAILABLE && !neighbours_exist(keeper, keeper_interface(keeper, vip)))
         send_link(keeper, vip, (struct frame_link){.kind = FRAME_LINK_NEIGHBOUR_REQUEST}, NULL);
     keeper->asked_for[vip] = keeper->addresses[wanted].place != 0 ? (uint16_t)wanted : 0;
+    keeper->verify_end_ns[vip] = clock_now_ns() + REPLY_NS;
     sweep_start_of(&keeper->vips[vip].probe, keeper->asked_for[vip] != 0 ? 0 : index);
+}
+
+bool probe_virtual_mac(struct keeper *keeper, const struct lookup_entry *entry)
+{
+    const struct interface *interface = keeper_interface(keeper, entry->vip);
+    struct frame frame;
+
+    if (clock_now_ns() >= keeper->verify_end_ns[entry->vip])
+        return false;
+    keeper->verify_end_ns[entry->vip] = 0;
+    fill(interface, &entry->address, &frame);
+    frame_set_destination(&frame, keeper->conf.vips[entry->vip].mac);
+    return packet_send(keeper->packet_fd, interface->ifindex, &frame, 1) == 0;
 }
 
 void probe_step(struct keeper *keeper, unsigned vip)

@@ -212,7 +212,7 @@ static void settle(struct keeper *keeper, const struct renamed *renamed)
         if (state->phase == VIP_HELD && renamed->extended[vip])
             extend(keeper, vip);
         else if (state->phase == VIP_HELD)
-            routes_bring(keeper, vip);
+            followers_add(keeper, vip);
     }
 }
 
@@ -230,7 +230,7 @@ static void switch_over(struct keeper *keeper, struct renamed *renamed)
     for (unsigned vip = 0; vip < offer->setup.conf.vip_count; vip++)
         rename_vip(keeper, renamed, vip);
     rename_places(keeper, renamed);
-    routes_change(keeper, &offer->setup.conf, offer->change.vips);
+    followers_before_reload(keeper, &offer->setup.conf, offer->change.vips);
     remove_gone(keeper, renamed);
     listen_close(keeper); /* before what is copied names the same sockets twice */
     rename_all(keeper, renamed);
@@ -240,7 +240,7 @@ static void switch_over(struct keeper *keeper, struct renamed *renamed)
     look_around(keeper, renamed);
     link_tell_anew(keeper);
     listen_tell_macs(keeper);
-    routes_tell_anew(keeper);
+    followers_after_reload(keeper);
     settle(keeper, renamed);
 }
 

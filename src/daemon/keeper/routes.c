@@ -48,7 +48,7 @@ static unsigned interface_of(struct keeper *keeper, unsigned vip, const struct c
 static int add(struct keeper *keeper, unsigned vip, unsigned index, bool renew)
 {
     const struct conf_route *route = &keeper->conf.routes[index];
-    const struct netlink_route wanted = {
+    const struct rtnetlink_route wanted = {
         .route = route,
         .ifindex = interface_of(keeper, vip, route),
         .valid_s = route->network.family == AF_INET6 ? keeper->conf.vips[vip].kernel_lease_s : 0,
@@ -56,7 +56,7 @@ static int add(struct keeper *keeper, unsigned vip, unsigned index, bool renew)
 
     if (route->interface[0] != '\0' && wanted.ifindex == 0)
         return -ENODEV;
-    return netlink_add_route(&keeper->netlink, &wanted);
+    return rtnetlink_add_route(&keeper->netlink, &wanted);
 }
 
 /* The engine has it in its status. */
@@ -106,7 +106,7 @@ static void look(struct keeper *keeper, unsigned vip, unsigned index)
         (void)add(keeper, vip, index, true);
 }
 
-void routes_bring(struct keeper *keeper, unsigned vip)
+void routes_add(struct keeper *keeper, unsigned vip)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
 
@@ -118,7 +118,7 @@ void routes_bring(struct keeper *keeper, unsigned vip)
 static int remove_route(struct keeper *keeper, const struct conf_route *route)
 {
     for (int count = 0; count < SAME_MAX; count++) {
-        const int result = netlink_remove_route(&keeper->netlink, route);
+        const int result = rtnetlink_remove_route(&keeper->netlink, route);
 
         if (result == -ESRCH || result == -ENODEV)
             return count;
@@ -143,7 +143,7 @@ static void take(struct keeper *keeper, unsigned vip, unsigned index)
         tell(keeper, vip, index);
 }
 
-void routes_take(struct keeper *keeper, unsigned vip)
+void routes_remove(struct keeper *keeper, unsigned vip)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
 
@@ -185,7 +185,7 @@ static int find_after(const struct conf *after, unsigned vip, const struct conf_
     return -1;
 }
 
-void routes_change(struct keeper *keeper, const struct conf *after, uint32_t other_vips)
+void routes_before_reload(struct keeper *keeper, const struct conf *after, uint32_t replaced)
 {
     struct route routes[CONF_ROUTES_MAX] = {{0}};
 
@@ -194,7 +194,7 @@ void routes_change(struct keeper *keeper, const struct conf *after, uint32_t oth
 
         for (unsigned i = 0; i < section->route_count; i++) {
             const unsigned index = section->route_first + i;
-            const int now = (other_vips >> vip & 1) != 0
+            const int now = (replaced >> vip & 1) != 0
                                 ? -1
                                 : find_after(after, vip, &keeper->conf.routes[index]);
 
@@ -207,7 +207,7 @@ void routes_change(struct keeper *keeper, const struct conf *after, uint32_t oth
     memcpy(keeper->routes, routes, sizeof(routes));
 }
 
-void routes_tell_anew(struct keeper *keeper)
+void routes_after_reload(struct keeper *keeper)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         for (unsigned i = 0; i < keeper->conf.vips[vip].route_count; i++)
@@ -245,6 +245,6 @@ void routes_due(struct keeper *keeper)
         return;
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (is_held(keeper, vip))
-            routes_bring(keeper, vip);
+            routes_add(keeper, vip);
     keeper->routes_ns = clock_now_ns() + rest_ns(keeper);
 }

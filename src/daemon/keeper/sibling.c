@@ -46,7 +46,7 @@ static void add(struct keeper *keeper, unsigned ifindex)
     struct kernel_link link;
 
     if (free_one == NULL || find(keeper, ifindex) != NULL ||
-        netlink_get_link(&keeper->netlink, ifindex, &link) < 0)
+        rtnetlink_get_link(&keeper->netlink, ifindex, &link) < 0)
         return;
     *free_one = (struct sibling){.ifindex = ifindex};
     sibling_note_link(keeper, &link, false);
@@ -139,8 +139,31 @@ static bool is_of_vip(const struct keeper *keeper, const uint8_t *mac)
     return false;
 }
 
+/* With these, every node takes a virtual MAC address for the cluster's own, also a node of a
+ * release that does not know `mac`. Half of the record's room stays free for siblings. */
+static void tell_virtual_macs(struct keeper *keeper)
+{
+    unsigned count = 0;
+
+    for (unsigned vip = 0; vip < keeper->conf.vip_count && count < SIBLINGS_VIRTUAL_MAX; vip++) {
+        const struct conf_vip *section = &keeper->conf.vips[vip];
+        struct ipc_message message = {.type = IPC_OTHER_MAC};
+        uint8_t *told;
+
+        if (!section->has_mac)
+            continue;
+        told = keeper->virtual_macs_told[count++];
+        if (memcmp(told, section->mac, FRAME_MAC_BYTES) == 0)
+            continue;
+        memcpy(told, section->mac, FRAME_MAC_BYTES);
+        memcpy(message.mac, section->mac, FRAME_MAC_BYTES);
+        keeper_tell(keeper, &message);
+    }
+}
+
 void sibling_tell(struct keeper *keeper)
 {
+    tell_virtual_macs(keeper);
     for (unsigned i = 0; i < SIBLINGS_MAX; i++) {
         struct sibling *sibling = &keeper->siblings[i];
         struct ipc_message message = {.type = IPC_OTHER_MAC};

@@ -71,7 +71,8 @@ static int find_networks(struct keeper *keeper, struct search *ret)
 
     *ret = (struct search){.keeper = keeper};
     for (unsigned i = 0; i < 2 && result == 0; i++)
-        result = netlink_dump_routes(&keeper->netlink, families[i], 0, visit_route, ret);
+        result = rtnetlink_dump_routes(&keeper->netlink, families[i], 0,
+                                       NETLINK_VISITOR(visit_route, ret));
     return result;
 }
 

@@ -52,7 +52,7 @@ static int open_kernel(struct keeper *keeper)
     int result;
 
     keeper->timer_fd = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
-    result = keeper->timer_fd < 0 ? -errno : netlink_open(&keeper->netlink);
+    result = keeper->timer_fd < 0 ? -errno : netlink_open(&keeper->netlink, NETLINK_ROUTE);
     if (result == 0)
         result = monitor_open(&keeper->monitor);
     copies_open(&keeper->copies);
@@ -63,6 +63,7 @@ static int open_kernel(struct keeper *keeper)
         result = keeper->packet_fd < 0 ? keeper->packet_fd : 0;
         goodbye_open(&keeper->goodbye);
         sibling_open(keeper);
+        followers_open(keeper);
     }
     if (result == 0)
         result = will_open(&keeper->will, &keeper->conf, keeper->self);
@@ -75,15 +76,12 @@ static int open_kernel(struct keeper *keeper)
 static int look_around(struct keeper *keeper)
 {
     int result = holding_remove_leftovers(keeper);
-    unsigned tries = 0;
 
     if (result < 0) {
         log_error("cannot remove what an earlier run left: %s", strerror(-result));
         return result;
     }
-    do {
-        result = updates_compare(keeper);
-    } while (netlink_is_interrupted(result, &tries));
+    result = updates_compare(keeper);
     if (result < 0) {
         log_error("cannot list links and addresses: %s", strerror(-result));
         return result;
@@ -142,7 +140,7 @@ int keeper_clean_up(const struct conf *conf)
     if (keeper != NULL) {
         keeper_init(keeper, conf);
         keeper->checker_fd = -1;
-        result = netlink_open(&keeper->netlink);
+        result = netlink_open(&keeper->netlink, NETLINK_ROUTE);
         if (result == 0)
             result = holding_remove_leftovers(keeper);
         netlink_close(&keeper->netlink);

@@ -135,7 +135,7 @@ void updates_read(struct keeper *keeper)
 /* Links that the dump did not name are gone. */
 static int compare_links(struct keeper *keeper)
 {
-    const int result = netlink_dump_links(&keeper->netlink, note, keeper);
+    const int result = rtnetlink_dump_links(&keeper->netlink, NETLINK_VISITOR(note, keeper));
 
     for (unsigned i = 0; result == 0 && i < keeper->interface_count; i++) {
         struct interface *interface = &keeper->interfaces[i];
@@ -154,7 +154,7 @@ static int compare_addresses(struct keeper *keeper)
         keeper->addresses[i].seen = false;
         keeper->addresses[i].foreign_seen = false;
     }
-    result = netlink_dump_addresses(&keeper->netlink, note, keeper);
+    result = rtnetlink_dump_addresses(&keeper->netlink, AF_UNSPEC, NETLINK_VISITOR(note, keeper));
     for (unsigned i = 0; result == 0 && i < keeper->lookup.count; i++) {
         const struct lookup_entry *entry = &keeper->lookup.entries[i];
         struct address *address = &keeper->addresses[entry->index];

@@ -21,6 +21,7 @@
 #define ARP_FRAME_BYTES   (AT_PAYLOAD + 28)
 #define ARP_REQUEST       1
 #define ARP_REPLY         2
+#define RARP_REQUEST      3
 
 /* The 18 bytes that pad an ARP packet to the shortest Ethernet frame [SPEC R74]. */
 #define AT_LINK_MAGIC         ARP_FRAME_BYTES
@@ -118,6 +119,18 @@ void frame_link(const struct frame_link *link, struct frame *ret)
     ret->length = LINK_FRAME_BYTES;
 }
 
+void frame_rarp(const uint8_t mac[static FRAME_MAC_BYTES], uint32_t tag, struct frame *ret)
+{
+    static const uint8_t no_address[4];
+
+    arp_start(ret, mac, no_address, RARP_REQUEST);
+    put_u16(ret->bytes + AT_TYPE, ETH_P_RARP);
+    memcpy(ret->bytes + AT_ARP_TARGET_MAC, mac, FRAME_MAC_BYTES);
+    put_u16(ret->bytes + AT_PAYLOAD + FRAME_RARP_TAG_AT, tag >> 16);
+    put_u16(ret->bytes + AT_PAYLOAD + FRAME_RARP_TAG_AT + 2, tag & 0xffff);
+    ret->length = LINK_FRAME_BYTES;
+}
+
 bool frame_parse_link(const uint8_t *bytes, size_t length, struct frame_link *ret)
 {
     static const uint8_t no_address[4];
@@ -202,11 +215,19 @@ void frame_set_destination(struct frame *frame, const uint8_t mac[static FRAME_M
     memcpy(frame->bytes, mac, FRAME_MAC_BYTES);
 }
 
+void frame_set_source(struct frame *frame, const uint8_t mac[static FRAME_MAC_BYTES])
+{
+    memcpy(frame->bytes + AT_SOURCE, mac, FRAME_MAC_BYTES);
+}
+
 static bool parse_arp(const uint8_t *bytes, size_t length, struct frame_binding *ret)
 {
     if (length < ARP_FRAME_BYTES || memcmp(bytes + AT_PAYLOAD, arp_head, sizeof(arp_head)) != 0)
         return false;
     *ret = (struct frame_binding){.address = {.family = AF_INET, .prefix = 32}};
+    memcpy(ret->source, bytes + AT_SOURCE, FRAME_MAC_BYTES);
+    ret->may_answer_probe =
+        (get_u16(bytes + AT_ARP_TARGET) | get_u16(bytes + AT_ARP_TARGET + 2)) == 0;
     memcpy(ret->address.bytes, bytes + AT_ARP_SENDER, 4);
     memcpy(ret->mac, bytes + AT_ARP_SENDER_MAC, FRAME_MAC_BYTES);
     return true;
@@ -219,6 +240,8 @@ static bool parse_advertisement(const uint8_t *bytes, size_t length, struct fram
         bytes[AT_ICMP] != ND_NEIGHBOR_ADVERT || bytes[AT_ICMP + 1] != 0)
         return false;
     *ret = (struct frame_binding){.address = {.family = AF_INET6, .prefix = 128}};
+    memcpy(ret->source, bytes + AT_SOURCE, FRAME_MAC_BYTES);
+    ret->may_answer_probe = bytes[AT_IP_DESTINATION] == 0xff;
     memcpy(ret->address.bytes, bytes + AT_ICMP_TARGET, 16);
     memcpy(ret->mac, bytes + AT_SOURCE, FRAME_MAC_BYTES);
     /* A proxy names the owner in the option, and only that MAC is of use. */

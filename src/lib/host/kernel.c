@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: MIT
 #include "host/kernel.h"
 
+#include "host/netlink.h"
+
 #include <linux/if.h>
 #include <linux/if_addr.h>
 #include <linux/if_arp.h>
 #include <linux/if_link.h>
 #include <linux/ip.h>
+#include <linux/neighbour.h>
 #include <linux/netconf.h>
 #include <linux/rtnetlink.h>
-#include <netlink/attr.h>
-#include <netlink/msg.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -136,18 +137,81 @@ bool kernel_link_parse(struct nlmsghdr *message, struct kernel_link *ret)
     if (attributes[IFLA_OPERSTATE] != NULL && nla_len(attributes[IFLA_OPERSTATE]) >= 1)
         state = nla_get_u8(attributes[IFLA_OPERSTATE]);
     found.isolated = kernel_link_is_isolated(
-        header.ifi_flags, read_kind(attributes[IFLA_LINKINFO], IFLA_INFO_KIND, kind), state);
+        header.ifi_flags, read_kind(attributes[IFLA_LINKINFO], IFLA_INFO_KIND, found.kind), state);
     found.arp_ignore = read_arp_ignore(attributes[IFLA_AF_SPEC]);
-    if (kernel_is_switch(read_kind(attributes[IFLA_LINKINFO], IFLA_INFO_SLAVE_KIND, kind)) &&
-        attributes[IFLA_MASTER] != NULL && nla_len(attributes[IFLA_MASTER]) >= 4)
-        found.port_of = nla_get_u32(attributes[IFLA_MASTER]);
-    if (header.ifi_type == ARPHRD_ETHER && attributes[IFLA_ADDRESS] != NULL &&
-        nla_len(attributes[IFLA_ADDRESS]) == KERNEL_MAC_BYTES) {
-        found.ethernet = true;
-        memcpy(found.mac, nla_data(attributes[IFLA_ADDRESS]), KERNEL_MAC_BYTES);
-    }
+    found.mtu = netlink_get_u32(attributes[IFLA_MTU]);
+    found.master = netlink_get_u32(attributes[IFLA_MASTER]);
+    if (kernel_is_switch(read_kind(attributes[IFLA_LINKINFO], IFLA_INFO_SLAVE_KIND, kind)))
+        found.port_of = found.master;
+    found.ethernet = header.ifi_type == ARPHRD_ETHER &&
+                     netlink_get(attributes[IFLA_ADDRESS], found.mac, KERNEL_MAC_BYTES);
     *ret = found;
     return true;
+}
+
+/* Leaves `ret` as it is if the attribute is no address of that family. */
+static bool read_address(const struct nlattr *attribute, uint8_t family, struct conf_address *ret)
+{
+    if ((family != AF_INET && family != AF_INET6) ||
+        !netlink_get(attribute, ret->bytes, family == AF_INET ? 4 : 16))
+        return false;
+    ret->family = family;
+    return true;
+}
+
+static void read_first_hop(const struct nlattr *hops, struct kernel_route *route)
+{
+    struct rtnexthop hop;
+
+    if (nla_len(hops) < (int)sizeof(hop))
+        return;
+    memcpy(&hop, nla_data(hops), sizeof(hop));
+    route->ifindex = (unsigned)hop.rtnh_ifindex;
+    if (hop.rtnh_len > sizeof(hop) && hop.rtnh_len <= nla_len(hops))
+        (void)read_address(nla_find((struct nlattr *)((struct rtnexthop *)nla_data(hops) + 1),
+                                    hop.rtnh_len - (int)sizeof(hop), RTA_GATEWAY),
+                           route->network.family, &route->gateway);
+}
+
+bool kernel_route_parse(struct nlmsghdr *message, struct kernel_route *ret)
+{
+    struct netlink_attributes all;
+    struct rtmsg header;
+
+    if (message->nlmsg_type != RTM_NEWROUTE || !nlmsg_valid_hdr(message, sizeof(header)))
+        return false;
+    memcpy(&header, nlmsg_data(message), sizeof(header));
+    if (header.rtm_type != RTN_UNICAST || header.rtm_table != RT_TABLE_MAIN ||
+        (header.rtm_family != AF_INET && header.rtm_family != AF_INET6))
+        return false;
+    all = netlink_parse(message, sizeof(header));
+    *ret = (struct kernel_route){
+        .network = {.family = header.rtm_family, .prefix = header.rtm_dst_len},
+        .ifindex = netlink_get_u32(all.of[RTA_OIF]),
+        .metric = netlink_get_u32(all.of[RTA_PRIORITY]),
+        .protocol = header.rtm_protocol,
+        .is_direct = all.of[RTA_GATEWAY] == NULL && all.of[RTA_VIA] == NULL &&
+                     all.of[RTA_MULTIPATH] == NULL};
+    (void)read_address(all.of[RTA_DST], header.rtm_family, &ret->network);
+    (void)read_address(all.of[RTA_GATEWAY], header.rtm_family, &ret->gateway);
+    if (all.of[RTA_MULTIPATH] != NULL)
+        read_first_hop(all.of[RTA_MULTIPATH], ret);
+    return true;
+}
+
+bool kernel_neighbour_parse(struct nlmsghdr *message, struct kernel_neighbour *ret)
+{
+    struct netlink_attributes all;
+    struct ndmsg header;
+
+    if (message->nlmsg_type != RTM_NEWNEIGH || !nlmsg_valid_hdr(message, sizeof(header)))
+        return false;
+    memcpy(&header, nlmsg_data(message), sizeof(header));
+    all = netlink_parse(message, sizeof(header));
+    *ret = (struct kernel_neighbour){.is_silent =
+                                         (header.ndm_state & (NUD_INCOMPLETE | NUD_FAILED)) != 0};
+    ret->has_mac = !ret->is_silent && netlink_get(all.of[NDA_LLADDR], ret->mac, KERNEL_MAC_BYTES);
+    return read_address(all.of[NDA_DST], header.ndm_family, &ret->address);
 }
 
 bool kernel_address_looks_ours(const struct kernel_address *address)
@@ -164,14 +228,10 @@ bool kernel_address_looks_ours(const struct kernel_address *address)
 
 bool kernel_forwarding_parse(struct nlmsghdr *message)
 {
-    struct nlattr *attributes[NETCONFA_FORWARDING + 1] = {NULL};
+    const struct netlink_attributes all = netlink_parse(message, sizeof(struct netconfmsg));
 
-    if (message->nlmsg_type != RTM_NEWNETCONF ||
-        nlmsg_parse(message, sizeof(struct netconfmsg), attributes, NETCONFA_FORWARDING, NULL) < 0)
-        return false;
-    return attributes[NETCONFA_FORWARDING] != NULL &&
-           nla_len(attributes[NETCONFA_FORWARDING]) >= 4 &&
-           nla_get_s32(attributes[NETCONFA_FORWARDING]) != 0;
+    return message->nlmsg_type == RTM_NEWNETCONF &&
+           netlink_get_u32(all.of[NETCONFA_FORWARDING]) != 0;
 }
 
 bool kernel_address_is_ours(const struct kernel_address *address, bool kernel_has_mark)
@@ -190,12 +250,16 @@ bool kernel_address_is_served(const struct kernel_address *address)
            address->valid_s != UINT32_MAX && address->mark != KERNEL_MARK;
 }
 
-bool kernel_release_has_mark(const char *release)
+bool kernel_release_is_from(const char *release, unsigned major, unsigned minor)
 {
     char *end;
-    const unsigned long major = strtoul(release, &end, 10);
-    const unsigned long minor = *end == '.' ? strtoul(end + 1, NULL, 10) : 0;
+    const unsigned long its_major = strtoul(release, &end, 10);
+    const unsigned long its_minor = *end == '.' ? strtoul(end + 1, NULL, 10) : 0;
 
-    /* A release without a number counts as a new one. */
-    return end == release || major > 5 || (major == 5 && minor >= 18);
+    return end == release || its_major > major || (its_major == major && its_minor >= minor);
+}
+
+bool kernel_release_has_mark(const char *release)
+{
+    return kernel_release_is_from(release, 5, 18);
 }

@@ -54,6 +54,16 @@ int packet_send(int fd, unsigned ifindex, struct frame *frames, unsigned count)
     return 0;
 }
 
+int packet_accept_mac(int fd, unsigned ifindex, const uint8_t *mac, bool accepts)
+{
+    const int option = accepts ? PACKET_ADD_MEMBERSHIP : PACKET_DROP_MEMBERSHIP;
+    struct packet_mreq entry = {
+        .mr_ifindex = (int)ifindex, .mr_type = PACKET_MR_UNICAST, .mr_alen = ETH_ALEN};
+
+    memcpy(entry.mr_address, mac, ETH_ALEN);
+    return setsockopt(fd, SOL_PACKET, option, &entry, sizeof(entry)) < 0 ? -errno : 0;
+}
+
 /* The conditions for a frame, before its address is compared: ARP for IPv4 over Ethernet; or ICMPv6
  * right behind the IPv6 header, and of the type neighbour advertisement. Each comparison that fails
  * jumps to the one that refuses. */

@@ -47,6 +47,12 @@ void frame_solicitation(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_t
 
 /* Sends the frame to one host. For multicast IPv6 inside a unicast frame see RFC 6085. */
 void frame_set_destination(struct frame *frame, const uint8_t mac[static FRAME_MAC_BYTES]);
+void frame_set_source(struct frame *frame, const uint8_t mac[static FRAME_MAC_BYTES]);
+
+/* A broadcast RARP request, which hosts ignore and from which switches learn where `mac` is, as
+ * hypervisors send it. `tag` is in its padding, so many bytes behind the Ethernet header. */
+#define FRAME_RARP_TAG_AT 28
+void frame_rarp(const uint8_t mac[static FRAME_MAC_BYTES], uint32_t tag, struct frame *ret);
 
 /* What daemons say to each other on the link of a VIP [SPEC R74]. The numbers are part of the
  * protocol. */
@@ -77,6 +83,8 @@ bool frame_parse_link(const uint8_t *bytes, size_t length, struct frame_link *re
 struct frame_binding {
     struct conf_address address;
     uint8_t mac[FRAME_MAC_BYTES];
+    uint8_t source[FRAME_MAC_BYTES]; /* of the Ethernet frame */
+    bool may_answer_probe;           /* it is addressed as the reply to a probe is */
 };
 
 /*

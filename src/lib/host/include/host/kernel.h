@@ -40,7 +40,10 @@ struct kernel_address {
 struct kernel_link {
     unsigned ifindex;
     char name[16];
-    bool set_up; /* administratively */
+    char kind[16]; /* "bridge", "veth"...; empty for hardware */
+    uint32_t mtu;
+    unsigned master; /* ifindex, also of a VRF; 0: none */
+    bool set_up;     /* administratively */
     bool carrier;
     unsigned port_of; /* ifindex of the bridge, bond or team that it is a port of; 0: of none */
     bool ethernet;    /* `mac` is a MAC address */
@@ -48,6 +51,29 @@ struct kernel_link {
     bool isolated;      /* see kernel_link_is_isolated() */
     int32_t arp_ignore; /* its own value of that sysctl */
 };
+
+/* A unicast route of the main table. Of several next hops, the first is named. */
+struct kernel_route {
+    struct conf_address network; /* prefix 0: a default route */
+    struct conf_address gateway; /* family 0: there is none of the route's family */
+    unsigned ifindex;
+    uint32_t metric;
+    uint8_t protocol; /* RTPROT_... */
+    bool is_direct;   /* one next hop, without a gateway */
+};
+
+struct kernel_neighbour {
+    struct conf_address address;
+    bool is_silent; /* the kernel has asked for its MAC address, and has no reply */
+    bool has_mac;
+    uint8_t mac[KERNEL_MAC_BYTES];
+};
+
+/* Reads RTM_NEWROUTE. False: another table, type or family. */
+bool kernel_route_parse(struct nlmsghdr *message, struct kernel_route *ret);
+
+/* Reads RTM_NEWNEIGH. False: another family, or nothing that makes sense. */
+bool kernel_neighbour_parse(struct nlmsghdr *message, struct kernel_neighbour *ret);
 
 /* Reads RTM_NEWADDR or RTM_DELADDR. False: another family, or nothing that makes sense. */
 bool kernel_address_parse(struct nlmsghdr *message, struct kernel_address *ret);
@@ -84,7 +110,10 @@ bool kernel_name_is_parking(const char *name);
  * that an earlier release left on lo, where nobody else has a deprecated one with a lifetime. */
 bool kernel_address_is_served(const struct kernel_address *address);
 
-/* Does a kernel of this release ("5.10.0-28-amd64") keep IFA_PROTO? */
+/* Is the release ("5.10.0-28-amd64") that version or a later one? One without a number is. */
+bool kernel_release_is_from(const char *release, unsigned major, unsigned minor);
+
+/* Does a kernel of this release keep IFA_PROTO? */
 bool kernel_release_has_mark(const char *release);
 
 #endif

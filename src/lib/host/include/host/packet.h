@@ -16,6 +16,10 @@ int packet_open(void);
  * or another -errno. */
 int packet_send(int fd, unsigned ifindex, struct frame *frames, unsigned count);
 
+/* Adds a unicast MAC address to the filter of an interface, or removes it. The entry lasts no
+ * longer than the socket. 0 or -errno. */
+int packet_accept_mac(int fd, unsigned ifindex, const uint8_t *mac, bool accepts);
+
 /* The last four bytes of an address: what a filter compares. */
 uint32_t packet_word(const struct conf_address *address);
 

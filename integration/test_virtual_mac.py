@@ -1,0 +1,156 @@
+# SPDX-License-Identifier: MIT
+"""A MAC address that moves with its VIP, as a client sees it behind a router that pins it."""
+import os
+import signal
+
+import pytest
+
+from lab import earlier, network
+from lab import moves as lab
+
+MAC = "02:00:5e:10:00:01"
+OTHER_MAC = "02:00:5e:10:00:02"
+TABLE = "vipgossip-mac-10.77.0.100"
+
+
+def known_as(ns, address):
+    return [one.get("lladdr") for one in ns.json("neigh", "show", address)]
+
+
+def has_table(ns):
+    return TABLE in ns.run("nft", "list", "tables")
+
+
+def accepts(ns, mac=MAC):
+    """Is the MAC address in the filter of the interface?"""
+    return mac in ns.run("bridge", "fdb", "show", "dev", "eth0")
+
+
+def served_by(moves, ns):
+    return {moves.talk(vip, ns=ns, timeout=10).at for vip in lab.VIPS}
+
+
+def pin(moves):
+    """Returns a client behind a router that keeps the first MAC address it learns for the VIP."""
+    far, router = moves.add_far_client()
+    assert served_by(moves, far) == {"n1"}
+    for vip in lab.VIPS:
+        assert known_as(router, vip) == [MAC]
+        router.ip(f"neigh replace {vip} lladdr {MAC} dev eth0 nud permanent")
+    return far
+
+
+def wait_verified(cluster, name, by):
+    cluster.wait_until(lambda: set(cluster[name].vip()["verified_by"]) == by,
+                       f"{name} says that {by} have verified the VIP")
+
+
+def assert_no_conflict(cluster, *names):
+    for name in names:
+        assert cluster[name].vip()["conflict"] is None
+        assert "outside the cluster" not in cluster[name].log_text()
+
+
+def test_a_router_that_pins_the_mac_address_follows_moves_and_a_failover(make_cluster):
+    moves = lab.Moves(make_cluster, mac=MAC)
+    cluster = moves.cluster
+    far = pin(moves)
+    wait_verified(cluster, "n1", {"n2", "n3"})
+    assert cluster["n1"].status()["status"] == "ok"
+    talks = [moves.talk(vip, ns=far) for vip in lab.VIPS]
+    assert cluster["n1"].tool("drain").returncode == 0
+    moves.wait_holder("n2")
+    assert served_by(moves, far) == {"n2"}
+    assert [talk.ask() for talk in talks] == ["n1", "n1"]
+    cluster.wait_until(lambda: not accepts(moves.ns("n1")), "n1 has let go of the MAC address")
+    assert accepts(moves.ns("n2"))
+    cluster.net.isolate("n2")
+    cluster["n2"].kill()
+    cluster.wait_until(lambda: moves.on_link("n3") == set(lab.VIPS), "n3 has taken over")
+    assert served_by(moves, far) == {"n3"}
+    assert not has_table(moves.ns("n2")) and not accepts(moves.ns("n2"))
+    assert_no_conflict(cluster, "n1", "n3")
+
+
+def test_the_holders_own_requests_name_the_virtual_mac_address(make_cluster):
+    """A reply to a new client begins with an ARP request or a solicitation from the VIP."""
+    moves = lab.Moves(make_cluster, nodes=2, mac=MAC)
+    for vip in lab.VIPS:
+        moves.net.flush_neighbours()
+        moves.net.flush_neighbours("n1")
+        client = moves.net.hosts[network.CLIENT]
+        moves.ns("n1").run("ping", "-c1", "-W5", "-I", vip, client.v6 if ":" in vip else client.v4)
+        assert known_as(client.ns, vip) == [MAC]
+    moves.ns().run("ping", "-c1", "-W5", moves.net.hosts["n1"].v4)
+    assert known_as(moves.ns(), moves.net.hosts["n1"].v4) == [moves.net.hosts["n1"].mac]
+
+
+def test_a_frozen_holder_stops_accepting_the_mac_address(make_cluster):
+    """A former holder that forwards packets would duplicate all that the switch floods."""
+    moves = lab.Moves(make_cluster, nodes=2, mac=MAC)
+    far = pin(moves)
+    moves.cluster["n1"].kill(signal.SIGSTOP)
+    moves.wait_holder("n2")
+    moves.cluster.wait_until(
+        lambda: "elements" not in moves.ns("n1").run("nft", "list", "set", "netdev", TABLE, "held"),
+        "the MAC address has expired on n1")
+    moves.net.switch.ip("link set br0 type bridge ageing_time 0")
+    assert served_by(moves, far) == {"n2"}
+    assert "DUP" not in far.run("ping", "-c3", "-i0.02", lab.VIPS[0])
+
+
+def test_a_reload_adds_changes_and_removes_the_mac_address(make_cluster):
+    moves = lab.Moves(make_cluster, nodes=2)
+    cluster = moves.cluster
+    assert served_by(moves, moves.ns()) == {"n1"}
+    for mac in (MAC, OTHER_MAC, "none"):
+        cluster.config["vip"]["web"]["mac"] = mac
+        for node in cluster.nodes.values():
+            node.write_config(cluster.config)
+            assert node.tool("reload").returncode == 0
+        wanted = moves.net.hosts["n1"].mac if mac == "none" else mac
+        cluster.wait_until(lambda: all(known_as(moves.ns(), vip) == [wanted] for vip in lab.VIPS),
+                           f"the client has learnt {wanted}")
+        assert served_by(moves, moves.ns()) == {"n1"}
+    assert not any(has_table(moves.ns(name)) or accepts(moves.ns(name), OTHER_MAC)
+                   for name in moves.names)
+
+
+@pytest.mark.parametrize("address", lab.VIPS)
+def test_a_network_that_drops_frames_to_the_mac_address_is_noticed(make_cluster, address):
+    cluster = make_cluster(2, vip={"web": {"address": [address], "mac": MAC}})
+    cluster.net.rules.append(f"ether daddr {MAC} drop")
+    cluster.net.apply()
+    cluster.start()
+    cluster.wait_until(lambda: (cluster["n1"].vip() or {}).get("unverified_by") == ["n2"],
+                       "n2 does not reach the VIP", 40)
+    assert cluster["n1"].tool("status").returncode == 2
+
+
+def test_the_mac_address_works_on_a_bridge_that_appears_later(make_cluster):
+    cluster = make_cluster(1, vip={"web": {"interface": "lan", "mac": MAC}})
+    host = cluster.net.hosts["n1"]
+    client = cluster.net.hosts[network.CLIENT].ns
+    cluster.start()
+    cluster.wait_until(lambda: "waiting for it" in cluster["n1"].log_text(), "n1 waits")
+    host.ns.ip("link add lan type bridge", "link set eth0 master lan", "link set lan up",
+               f"addr add {host.v4}/16 dev lan", f"addr del {host.v4}/16 dev eth0")
+    cluster.wait_agreed("n1")
+    client.run("ping", "-c1", "-w10", lab.VIPS[0])
+    assert known_as(client, lab.VIPS[0]) == [MAC]
+
+
+def test_a_node_of_the_earlier_release_takes_the_mac_address_for_the_clusters_own(make_cluster):
+    if earlier.missing():
+        pytest.skip(earlier.missing())
+    cluster = make_cluster(2)
+    cluster["n2"].programs = earlier.programs()
+    cluster["n1"].write_config({**cluster.config,
+                                "vip": {"web": {**cluster.config["vip"]["web"], "mac": MAC}}})
+    cluster.start()
+    cluster.settle("n1")
+    wait_verified(cluster, "n2", {"n2"})
+    assert_no_conflict(cluster, "n1", "n2")
+    os.kill(cluster["n1"].engine_pid(), signal.SIGKILL)
+    cluster.wait_holder("n2")
+    assert_no_conflict(cluster, "n2")

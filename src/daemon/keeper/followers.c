@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: MIT
+#include "followers.h"
+
+#include "host/clock.h"
+#include "keeper.h"
+
+/* As the functions of followers.h. All but `add` may be NULL. */
+struct follower {
+    void (*open)(struct keeper *keeper);
+    void (*remove_leftovers)(struct keeper *keeper);
+    void (*add)(struct keeper *keeper, unsigned vip);
+    void (*remove)(struct keeper *keeper, unsigned vip);
+    void (*before_reload)(struct keeper *keeper, const struct conf *after, uint32_t replaced);
+    void (*after_reload)(struct keeper *keeper);
+    uint64_t (*next_ns)(const struct keeper *keeper);
+    void (*due)(struct keeper *keeper);
+};
+
+/* Added in this order, and removed in the opposite one. */
+static const struct follower followers[] = {
+    {.open = virtual_mac_open,
+     .add = virtual_mac_add,
+     .remove = virtual_mac_remove,
+     .after_reload = virtual_mac_due,
+     .next_ns = virtual_mac_next_ns,
+     .due = virtual_mac_due},
+    {.add = network_add},
+    {.remove_leftovers = routes_remove_leftovers,
+     .add = routes_add,
+     .remove = routes_remove,
+     .before_reload = routes_before_reload,
+     .after_reload = routes_after_reload,
+     .next_ns = routes_next_ns,
+     .due = routes_due},
+};
+
+#define COUNT (sizeof(followers) / sizeof(followers[0]))
+
+void followers_open(struct keeper *keeper)
+{
+    for (size_t i = 0; i < COUNT; i++)
+        if (followers[i].open != NULL)
+            followers[i].open(keeper);
+}
+
+void followers_remove_leftovers(struct keeper *keeper)
+{
+    for (size_t i = COUNT; i-- > 0;)
+        if (followers[i].remove_leftovers != NULL)
+            followers[i].remove_leftovers(keeper);
+}
+
+void followers_add(struct keeper *keeper, unsigned vip)
+{
+    for (size_t i = 0; i < COUNT; i++)
+        followers[i].add(keeper, vip);
+}
+
+void followers_remove(struct keeper *keeper, unsigned vip)
+{
+    for (size_t i = COUNT; i-- > 0;)
+        if (followers[i].remove != NULL)
+            followers[i].remove(keeper, vip);
+}
+
+void followers_before_reload(struct keeper *keeper, const struct conf *after, uint32_t replaced)
+{
+    for (size_t i = COUNT; i-- > 0;)
+        if (followers[i].before_reload != NULL)
+            followers[i].before_reload(keeper, after, replaced);
+}
+
+void followers_after_reload(struct keeper *keeper)
+{
+    for (size_t i = 0; i < COUNT; i++)
+        if (followers[i].after_reload != NULL)
+            followers[i].after_reload(keeper);
+}
+
+uint64_t followers_next_ns(const struct keeper *keeper)
+{
+    uint64_t first_ns = CLOCK_NEVER_NS;
+
+    for (size_t i = 0; i < COUNT; i++) {
+        const uint64_t next_ns =
+            followers[i].next_ns != NULL ? followers[i].next_ns(keeper) : CLOCK_NEVER_NS;
+
+        first_ns = next_ns < first_ns ? next_ns : first_ns;
+    }
+    return first_ns;
+}
+
+void followers_due(struct keeper *keeper)
+{
+    for (size_t i = 0; i < COUNT; i++)
+        if (followers[i].due != NULL)
+            followers[i].due(keeper);
+}

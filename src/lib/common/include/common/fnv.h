@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: MIT
+/* fnv: the 32-bit hash FNV-1a, to name things and to notice changes. Not for hostile input. */
+#ifndef COMMON_FNV_H
+#define COMMON_FNV_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+#define FNV_START 2166136261U
+
+/* Continues `hash`, which begins as FNV_START, with more bytes. */
+static inline uint32_t fnv_add(uint32_t hash, const void *bytes, size_t length)
+{
+    for (size_t i = 0; i < length; i++)
+        hash = (hash ^ ((const uint8_t *)bytes)[i]) * 16777619U;
+    return hash;
+}
+
+#endif

@@ -1,0 +1,324 @@
+// SPDX-License-Identifier: MIT
+/*
+ * libnl provides sockets, messages and attributes. Replies are read into the stack rather than by
+ * nl_recvmsgs(), which allocates for each message and merges error numbers that callers tell apart.
+ */
+#include "host/netlink.h"
+
+#include <errno.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <netlink/netlink.h>
+#include <netlink/socket.h>
+#include <string.h>
+#include <sys/socket.h>
+
+/* Room for most requests; netlink_put() makes more. */
+#define REQUEST_BYTES 256
+
+/* The kernel makes the parts of a dump as large as the reader allows, up to this. */
+#define REPLY_BYTES 32768
+
+/* The errors of a whole batch have to fit; each costs the kernel about a kilobyte. */
+#define ERRORS_BYTES (1024 * 1024)
+
+#define DUMP_TRIES 100
+
+void netlink_set_buffer(struct nl_sock *socket, int bytes)
+{
+    const int fd = nl_socket_get_fd(socket);
+
+    if (setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &bytes, sizeof(bytes)) < 0)
+        (void)setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes));
+}
+
+static int open_socket(int protocol, struct nl_sock **ret)
+{
+    const int on = 1;
+    const int send_bytes = (int)NETLINK_SEND_BYTES;
+    int fd;
+
+    *ret = nl_socket_alloc();
+    if (*ret == NULL)
+        return -ENOMEM;
+    errno = 0;
+    if (nl_connect(*ret, protocol) < 0)
+        return errno != 0 ? -errno : -EIO;
+    fd = nl_socket_get_fd(*ret);
+    (void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &send_bytes, sizeof(send_bytes));
+    /* Without these an older kernel repeats the request in its replies, and filters no dump. */
+    (void)setsockopt(fd, SOL_NETLINK, NETLINK_CAP_ACK, &on, sizeof(on));
+    (void)setsockopt(fd, SOL_NETLINK, NETLINK_GET_STRICT_CHK, &on, sizeof(on));
+    netlink_set_buffer(*ret, ERRORS_BYTES);
+    return 0;
+}
+
+int netlink_open(struct netlink *netlink, int protocol)
+{
+    int result;
+
+    *netlink = (struct netlink){.protocol = protocol, .dump_tries = DUMP_TRIES};
+    result = open_socket(protocol, &netlink->requests);
+    if (result == 0)
+        result = open_socket(protocol, &netlink->dumps);
+    if (result < 0)
+        netlink_close(netlink);
+    else
+        netlink->port = nl_socket_get_local_port(netlink->requests);
+    return result;
+}
+
+void netlink_close(struct netlink *netlink)
+{
+    nl_socket_free(netlink->requests);
+    nl_socket_free(netlink->dumps);
+    *netlink = (struct netlink){0};
+}
+
+/* --- requests --- */
+
+static void mark_broken(struct nl_msg *request)
+{
+    nlmsg_hdr(request)->nlmsg_type = NLMSG_NOOP;
+}
+
+static bool is_broken(struct nl_msg *request)
+{
+    return request == NULL || nlmsg_hdr(request)->nlmsg_type == NLMSG_NOOP;
+}
+
+struct nl_msg *netlink_request(int type, int flags, const void *header, size_t length)
+{
+    struct nl_msg *request = nlmsg_alloc_size(REQUEST_BYTES);
+
+    if (request == NULL)
+        return NULL;
+    if (nlmsg_put(request, 0, 0, type, (int)length, NLM_F_REQUEST | flags) == NULL)
+        mark_broken(request);
+    else
+        memcpy(nlmsg_data(nlmsg_hdr(request)), header, length);
+    return request;
+}
+
+void netlink_put(struct nl_msg *request, int type, const void *value, size_t length)
+{
+    if (is_broken(request) || nla_put(request, type, (int)length, value) == 0)
+        return;
+    if (nlmsg_expand(request, nlmsg_get_max_size(request) + length + REQUEST_BYTES) < 0 ||
+        nla_put(request, type, (int)length, value) < 0)
+        mark_broken(request);
+}
+
+void netlink_put_u8(struct nl_msg *request, int type, uint8_t value)
+{
+    netlink_put(request, type, &value, sizeof(value));
+}
+
+void netlink_put_u32(struct nl_msg *request, int type, uint32_t value)
+{
+    netlink_put(request, type, &value, sizeof(value));
+}
+
+void netlink_put_string(struct nl_msg *request, int type, const char *value)
+{
+    netlink_put(request, type, value, strlen(value) + 1);
+}
+
+void netlink_put_nested_string(struct nl_msg *request, int outer, int type, const char *value)
+{
+    struct nlattr *nest;
+
+    if (is_broken(request))
+        return;
+    nest = nla_nest_start(request, outer);
+    if (nest == NULL || nla_put_string(request, type, value) < 0 || nla_nest_end(request, nest) < 0)
+        mark_broken(request);
+}
+
+/* --- replies --- */
+
+/* The replies to the requests with `count` sequence numbers from `first` on. */
+struct replies {
+    uint32_t first;
+    uint32_t count;
+    uint32_t last; /* the index of the request whose reply ends them */
+    struct netlink_visitor visitor;
+    int *errors;
+    int first_error;
+    bool interrupted;
+};
+
+/* Returns true if the message was the last reply. */
+static bool take_reply(struct replies *replies, struct nlmsghdr *message)
+{
+    const uint32_t index = message->nlmsg_seq - replies->first;
+    int32_t error = 0;
+
+    if (index >= replies->count)
+        return false; /* to an earlier request */
+    replies->interrupted |= (message->nlmsg_flags & NLM_F_DUMP_INTR) != 0;
+    if (message->nlmsg_type != NLMSG_ERROR && message->nlmsg_type != NLMSG_DONE) {
+        if (replies->visitor.visit != NULL)
+            replies->visitor.visit(replies->visitor.arg, message);
+        return false;
+    }
+    if (nlmsg_datalen(message) >= (int)sizeof(error))
+        memcpy(&error, nlmsg_data(message), sizeof(error));
+    if (error < 0 && replies->errors != NULL)
+        replies->errors[index] = error;
+    if (error < 0 && replies->first_error == 0)
+        replies->first_error = error;
+    return index == replies->last;
+}
+
+/* Sends requests and reads the replies. 0, or -errno: the outcome of the requests is unknown. */
+static int exchange(struct nl_sock *socket, void *bytes, size_t length, struct replies *replies)
+{
+    _Alignas(struct nlmsghdr) char buffer[REPLY_BYTES];
+    bool complete = false;
+
+    errno = 0;
+    if (nl_sendto(socket, bytes, length) < 0)
+        return errno != 0 ? -errno : -EBADF;
+    while (!complete) {
+        int left = (int)recv(nl_socket_get_fd(socket), buffer, sizeof(buffer), MSG_DONTWAIT);
+        struct nlmsghdr *message = (struct nlmsghdr *)(void *)buffer;
+
+        if (left < 0 && errno != EAGAIN)
+            return -errno;
+        if (left <= 0) /* nfnetlink refuses a batch as a whole with one reply */
+            return replies->first_error < 0 ? replies->first_error : -EIO;
+        for (; !complete && nlmsg_ok(message, left); message = nlmsg_next(message, &left))
+            complete = take_reply(replies, message);
+    }
+    return 0;
+}
+
+static int query_once(struct netlink *netlink, struct nlmsghdr *request,
+                      struct netlink_visitor visitor)
+{
+    const bool is_dump = (request->nlmsg_flags & NLM_F_DUMP) == NLM_F_DUMP;
+    struct replies replies = {.first = ++netlink->sequence, .count = 1, .visitor = visitor};
+    int result;
+
+    request->nlmsg_seq = replies.first;
+    if (!is_dump)
+        request->nlmsg_flags |= NLM_F_ACK;
+    result = exchange(is_dump ? netlink->dumps : netlink->requests, request, request->nlmsg_len,
+                      &replies);
+    if (result == 0)
+        result = replies.first_error;
+    return result == 0 && replies.interrupted ? -EINTR : result;
+}
+
+int netlink_query(struct netlink *netlink, struct nl_msg *request, struct netlink_visitor visitor)
+{
+    int result = is_broken(request) ? -ENOMEM : query_once(netlink, nlmsg_hdr(request), visitor);
+
+    for (unsigned tries = 1; result == -EINTR && tries < netlink->dump_tries; tries++) {
+        if (visitor.restart != NULL)
+            visitor.restart(visitor.arg);
+        result = query_once(netlink, nlmsg_hdr(request), visitor);
+    }
+    nlmsg_free(request);
+    return result;
+}
+
+int netlink_command(struct netlink *netlink, struct nl_msg *request)
+{
+    return netlink_query(netlink, request, (struct netlink_visitor){0});
+}
+
+/* --- batches --- */
+
+void netlink_batch_begin(struct netlink_batch *batch)
+{
+    batch->length = 0;
+    batch->error = 0;
+}
+
+void netlink_batch_add(struct netlink_batch *batch, struct nl_msg *request)
+{
+    const size_t length = is_broken(request) ? 0 : NLMSG_ALIGN(nlmsg_hdr(request)->nlmsg_len);
+
+    if (length == 0 || length > batch->size - batch->length) {
+        batch->error = length == 0 ? -ENOMEM : -EMSGSIZE;
+    } else {
+        memcpy(batch->bytes + batch->length, nlmsg_hdr(request), length);
+        batch->length += length;
+    }
+    nlmsg_free(request);
+}
+
+/* Only failures and the last request get a reply. The end mark of nfnetlink never gets one. */
+static void number_requests(struct netlink *netlink, struct netlink_batch *batch,
+                            struct replies *replies)
+{
+    const bool has_marks = netlink->protocol == NETLINK_NETFILTER;
+    struct nlmsghdr *request = (struct nlmsghdr *)(void *)batch->bytes;
+    struct nlmsghdr *last = request;
+
+    replies->first = netlink->sequence + 1;
+    for (int left = (int)batch->length; nlmsg_ok(request, left);
+         request = nlmsg_next(request, &left)) {
+        request->nlmsg_seq = ++netlink->sequence;
+        if (!has_marks || request->nlmsg_type != NFNL_MSG_BATCH_END) {
+            last = request;
+            replies->last = replies->count;
+        }
+        if (replies->errors != NULL)
+            replies->errors[replies->count] = 0;
+        replies->count++;
+    }
+    last->nlmsg_flags |= NLM_F_ACK;
+}
+
+int netlink_batch_run(struct netlink *netlink, struct netlink_batch *batch, int *ret_errors)
+{
+    struct replies replies = {0};
+    int result = batch->error;
+
+    if (batch->length == 0)
+        return result;
+    replies.errors = ret_errors;
+    number_requests(netlink, batch, &replies);
+    if (result == 0)
+        result = exchange(netlink->requests, batch->bytes, batch->length, &replies);
+    for (uint32_t i = 0; result < 0 && ret_errors != NULL && i < replies.count; i++)
+        ret_errors[i] = result;
+    return result < 0 ? result : replies.first_error;
+}
+
+/* --- attributes --- */
+
+struct netlink_attributes netlink_parse(struct nlmsghdr *message, size_t length)
+{
+    struct netlink_attributes all = {{NULL}};
+
+    (void)nlmsg_parse(message, (int)length, all.of, NETLINK_ATTRIBUTES - 1, NULL);
+    return all;
+}
+
+struct netlink_attributes netlink_parse_nested(struct nlattr *outer)
+{
+    struct netlink_attributes all = {{NULL}};
+
+    if (outer != NULL)
+        (void)nla_parse_nested(all.of, NETLINK_ATTRIBUTES - 1, outer, NULL);
+    return all;
+}
+
+bool netlink_get(const struct nlattr *attribute, void *ret, size_t length)
+{
+    if (attribute == NULL || nla_len(attribute) != (int)length)
+        return false;
+    memcpy(ret, nla_data(attribute), length);
+    return true;
+}
+
+uint32_t netlink_get_u32(const struct nlattr *attribute)
+{
+    uint32_t value = 0;
+
+    (void)netlink_get(attribute, &value, sizeof(value));
+    return value;
+}

@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: MIT
+#include "host/rtnetlink.h"
+
+#include "host/clock.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <linux/if_addr.h>
+#include <linux/neighbour.h>
+#include <linux/netconf.h>
+#include <linux/rtnetlink.h>
+#include <string.h>
+
+/* Room for one item: header, ifaddrmsg and five attributes take 100 bytes with IPv6. */
+#define ITEM_BYTES 128
+
+static void put_address(struct nl_msg *request, int type, const struct conf_address *address)
+{
+    if (address->family != 0)
+        netlink_put(request, type, address->bytes, address->family == AF_INET ? 4 : 16);
+}
+
+/* For the attributes in which 0 means that there is none. */
+static void put_number(struct nl_msg *request, int type, uint32_t value)
+{
+    if (value != 0)
+        netlink_put_u32(request, type, value);
+}
+
+/* --- addresses --- */
+
+struct nl_msg *rtnetlink_address_request(const struct rtnetlink_item *item)
+{
+    static const int flags[] = {[RTNETLINK_ADD] = NLM_F_CREATE | NLM_F_EXCL,
+                                [RTNETLINK_RENEW] = NLM_F_CREATE | NLM_F_REPLACE,
+                                [RTNETLINK_REMOVE] = 0};
+    const bool ipv4 = item->address->family == AF_INET;
+    const struct ifaddrmsg header = {.ifa_family = item->address->family,
+                                     .ifa_prefixlen = item->prefix,
+                                     .ifa_scope = ipv4 ? item->scope : RT_SCOPE_UNIVERSE,
+                                     .ifa_index = item->ifindex};
+    /* A preferred lifetime of 0 keeps IPv6, and some programs, from picking it as a source. */
+    const struct ifa_cacheinfo info = {.ifa_prefered = item->source ? item->valid_s : 0,
+                                       .ifa_valid = item->valid_s};
+    struct nl_msg *request =
+        netlink_request(item->verb == RTNETLINK_REMOVE ? RTM_DELADDR : RTM_NEWADDR,
+                        flags[item->verb], &header, sizeof(header));
+
+    put_address(request, IFA_LOCAL, item->address);
+    put_address(request, IFA_ADDRESS, item->address);
+    if (item->verb == RTNETLINK_REMOVE)
+        return request;
+    netlink_put_u32(request, IFA_FLAGS, IFA_F_NOPREFIXROUTE | (ipv4 ? 0U : IFA_F_NODAD));
+    netlink_put(request, IFA_CACHEINFO, &info, sizeof(info));
+    netlink_put_u8(request, KERNEL_IFA_PROTO, KERNEL_MARK);
+    return request;
+}
+
+static bool is_gone(int error)
+{
+    return error == -EADDRNOTAVAIL || error == -ENODEV || error == -ENXIO;
+}
+
+int rtnetlink_change_addresses(struct netlink *netlink, struct rtnetlink_item *items, size_t count,
+                               uint64_t before_ns)
+{
+    _Alignas(struct nlmsghdr) char bytes[RTNETLINK_BATCH_IPV4 * ITEM_BYTES];
+    struct netlink_batch batch = {.bytes = bytes, .size = sizeof(bytes)};
+    int errors[RTNETLINK_BATCH_IPV4] = {0};
+    int refusal = count > RTNETLINK_BATCH_IPV4 ? -EMSGSIZE : 0;
+    int first = 0;
+
+    for (size_t i = 0; i < count && refusal == 0; i++) {
+        netlink_batch_add(&batch, rtnetlink_address_request(&items[i]));
+        refusal = batch.error;
+    }
+    if (refusal == 0 && clock_now_ns() >= before_ns)
+        refusal = -ETIME;
+    if (refusal == 0)
+        (void)netlink_batch_run(netlink, &batch, errors);
+    for (size_t i = 0; i < count; i++) {
+        const int error = refusal < 0 ? refusal : errors[i];
+
+        items[i].error = items[i].verb == RTNETLINK_REMOVE && is_gone(error) ? 0 : error;
+        first = first < 0 ? first : items[i].error;
+    }
+    return first;
+}
+
+int rtnetlink_dump_addresses(struct netlink *netlink, uint8_t family,
+                             struct netlink_visitor visitor)
+{
+    const struct ifaddrmsg header = {.ifa_family = family};
+
+    return netlink_query(netlink, netlink_request(RTM_GETADDR, NLM_F_DUMP, &header, sizeof(header)),
+                         visitor);
+}
+
+/* --- links and neighbours --- */
+
+int rtnetlink_dump_links(struct netlink *netlink, struct netlink_visitor visitor)
+{
+    const struct ifinfomsg header = {.ifi_family = AF_UNSPEC};
+
+    return netlink_query(netlink, netlink_request(RTM_GETLINK, NLM_F_DUMP, &header, sizeof(header)),
+                         visitor);
+}
+
+static void visit_link(void *arg, struct nlmsghdr *message)
+{
+    (void)kernel_link_parse(message, arg);
+}
+
+static int get_link(struct netlink *netlink, unsigned ifindex, const char *name,
+                    struct kernel_link *ret)
+{
+    const struct ifinfomsg header = {.ifi_index = (int)ifindex};
+    struct nl_msg *request = netlink_request(RTM_GETLINK, 0, &header, sizeof(header));
+    int result;
+
+    *ret = (struct kernel_link){0};
+    if (name != NULL)
+        netlink_put_string(request, IFLA_IFNAME, name);
+    result = netlink_query(netlink, request, NETLINK_VISITOR(visit_link, ret));
+    return result == 0 && ret->ifindex == 0 ? -EIO : result;
+}
+
+int rtnetlink_get_link(struct netlink *netlink, unsigned ifindex, struct kernel_link *ret)
+{
+    return get_link(netlink, ifindex, NULL, ret);
+}
+
+int rtnetlink_get_link_named(struct netlink *netlink, const char *name, struct kernel_link *ret)
+{
+    return get_link(netlink, 0, name, ret);
+}
+
+struct neighbour_search {
+    const struct conf_address *address;
+    struct kernel_neighbour *found;
+};
+
+static void visit_neighbour(void *arg, struct nlmsghdr *message)
+{
+    const struct neighbour_search *search = arg;
+    struct kernel_neighbour next;
+
+    if (!search->found->has_mac && kernel_neighbour_parse(message, &next) &&
+        conf_address_equal(&next.address, search->address))
+        *search->found = next;
+}
+
+int rtnetlink_get_neighbour(struct netlink *netlink, const struct conf_address *address,
+                            unsigned ifindex, struct kernel_neighbour *ret)
+{
+    const struct ndmsg header = {.ndm_family = address->family, .ndm_ifindex = (int)ifindex};
+    struct nl_msg *request =
+        netlink_request(RTM_GETNEIGH, ifindex == 0 ? NLM_F_DUMP : 0, &header, sizeof(header));
+    struct neighbour_search search = {address, ret};
+    int result;
+
+    *ret = (struct kernel_neighbour){0};
+    if (ifindex != 0)
+        put_address(request, NDA_DST, address);
+    result = netlink_query(netlink, request, NETLINK_VISITOR(visit_neighbour, &search));
+    return result == 0 && ret->address.family == 0 ? -ENOENT : result;
+}
+
+static void visit_settings(void *arg, struct nlmsghdr *message)
+{
+    bool *forwarding = arg;
+
+    *forwarding = kernel_forwarding_parse(message);
+}
+
+bool rtnetlink_forwards_ipv6(struct netlink *netlink, unsigned ifindex)
+{
+    const struct netconfmsg header = {.ncm_family = AF_INET6};
+    struct nl_msg *request = netlink_request(RTM_GETNETCONF, 0, &header, sizeof(header));
+    bool forwarding = false;
+
+    netlink_put_u32(request, NETCONFA_IFINDEX, ifindex);
+    (void)netlink_query(netlink, request, NETLINK_VISITOR(visit_settings, &forwarding));
+    return forwarding;
+}
+
+/* --- routes --- */
+
+int rtnetlink_dump_routes(struct netlink *netlink, uint8_t family, unsigned ifindex,
+                          struct netlink_visitor visitor)
+{
+    const struct rtmsg header = {
+        .rtm_family = family, .rtm_table = RT_TABLE_MAIN, .rtm_type = RTN_UNICAST};
+    struct nl_msg *request = netlink_request(RTM_GETROUTE, NLM_F_DUMP, &header, sizeof(header));
+    int result;
+
+    put_number(request, RTA_OIF, ifindex);
+    result = netlink_query(netlink, request, visitor);
+    return result == -ENOENT ? 0 : result; /* the table comes with its first route */
+}
+
+/* Builds a request with what the kernel knows a route by. */
+static struct nl_msg *route_request(int type, int flags, const struct conf_route *route)
+{
+    const bool is_on_link = route->network.family == AF_INET && route->gateway.family == 0;
+    const uint8_t scope = is_on_link ? RT_SCOPE_LINK : RT_SCOPE_UNIVERSE;
+    const struct rtmsg header = {.rtm_family = route->network.family,
+                                 .rtm_dst_len = route->network.prefix,
+                                 .rtm_table = RT_TABLE_MAIN,
+                                 .rtm_protocol = KERNEL_MARK,
+                                 .rtm_scope = type == RTM_NEWROUTE ? scope : RT_SCOPE_NOWHERE,
+                                 .rtm_type = type == RTM_NEWROUTE ? RTN_UNICAST : RTN_UNSPEC,
+                                 .rtm_flags = route->onlink ? RTNH_F_ONLINK : 0};
+    struct nl_msg *request = netlink_request(type, flags, &header, sizeof(header));
+
+    put_address(request, RTA_DST, &route->network);
+    put_number(request, RTA_PRIORITY, route->metric);
+    return request;
+}
+
+static int add_route(struct netlink *netlink, const struct rtnetlink_route *route, int flags)
+{
+    struct nl_msg *request = route_request(RTM_NEWROUTE, NLM_F_CREATE | flags, route->route);
+
+    put_address(request, RTA_GATEWAY, &route->route->gateway);
+    put_address(request, RTA_PREFSRC, &route->route->source);
+    put_number(request, RTA_OIF, route->ifindex);
+    put_number(request, RTA_EXPIRES, route->valid_s);
+    return netlink_command(netlink, request);
+}
+
+int rtnetlink_add_network(struct netlink *netlink, const struct conf_address *address,
+                          unsigned ifindex)
+{
+    struct conf_route route = {.network = *address, .source = *address, .metric = UINT32_MAX};
+    uint32_t network;
+
+    memcpy(&network, address->bytes, sizeof(network));
+    network &= htonl(UINT32_MAX << (32 - address->prefix));
+    memcpy(route.network.bytes, &network, sizeof(network));
+    return add_route(netlink, &(struct rtnetlink_route){.route = &route, .ifindex = ifindex},
+                     NLM_F_APPEND);
+}
+
+int rtnetlink_add_route(struct netlink *netlink, const struct rtnetlink_route *route)
+{
+    return add_route(netlink, route, route->renew ? 0 : NLM_F_EXCL);
+}
+
+int rtnetlink_remove_route(struct netlink *netlink, const struct conf_route *route)
+{
+    return netlink_command(netlink, route_request(RTM_DELROUTE, 0, route));
+}

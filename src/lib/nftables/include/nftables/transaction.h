@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: MIT
+/*
+ * transaction: changes to one nftables table of the family netdev, which the kernel makes all at
+ * once or not at all. libnftnl encodes them, and host/netlink.h sends them.
+ */
+#ifndef NFTABLES_TRANSACTION_H
+#define NFTABLES_TRANSACTION_H
+
+#include "conf/conf.h"
+#include "host/netlink.h"
+
+#include <libnftnl/rule.h>
+#include <libnftnl/set.h>
+
+/* The types of keys as nft shows them; several in one key take six bits each. */
+#define TRANSACTION_TYPE_IPV4    7U
+#define TRANSACTION_TYPE_IPV6    8U
+#define TRANSACTION_TYPE_MAC     9U
+#define TRANSACTION_TYPE_SERVICE 13U
+#define TRANSACTION_TYPE_IFINDEX 20U
+
+struct transaction {
+    const char *table;
+    struct netlink_batch batch;
+    struct nlmsghdr *message; /* being written, at the end of the batch */
+    struct nftnl_rule *rule;  /* being written */
+    uint32_t sets;            /* created so far */
+};
+
+/* Writes the name of a table: the prefix, and the address in a form that nft accepts. */
+void transaction_name_table(const char *prefix, const struct conf_address *address, char *ret,
+                            size_t size);
+
+/* Begins a transaction in a buffer of NETLINK_SEND_BYTES. `table` has to outlive it. */
+struct transaction transaction_begin(char *buffer, const char *table);
+
+/* Creates the table. It belongs to the netlink socket: `nft flush ruleset` leaves it alone, and it
+ * goes when the process ends. Needs Linux 5.12. */
+void transaction_add_table(struct transaction *work);
+/* Deletes the table, which is of `family` (NFPROTO_...). */
+void transaction_delete_table(struct transaction *work, uint8_t family);
+void transaction_delete_rules(struct transaction *work);
+
+struct transaction_hook {
+    uint32_t number; /* NF_NETDEV_... */
+    int32_t priority;
+    const char *interface;
+};
+/* `hook` NULL: packets come here from another chain only. */
+void transaction_add_chain(struct transaction *work, const char *name,
+                           const struct transaction_hook *hook);
+
+/* Appends an empty rule to a chain, to be filled before the next call with this transaction. */
+struct nftnl_rule *transaction_add_rule(struct transaction *work, const char *chain);
+
+/* Returns a description of a set of the table, which one of the next three functions frees. */
+struct nftnl_set *transaction_set(const struct transaction *work, const char *name);
+void transaction_add_set(struct transaction *work, struct nftnl_set *set);
+/* At most 60 kB of elements. */
+void transaction_add_elements(struct transaction *work, struct nftnl_set *set);
+void transaction_empty_set(struct transaction *work, struct nftnl_set *set);
+/* Adds an element to the description. */
+struct nftnl_set_elem *transaction_element(struct nftnl_set *set, const void *key, size_t length);
+
+/* Creates the sets TRANSACTION_SET_... with the addresses of a VIP. */
+#define TRANSACTION_SET_IPV4 "vip4"
+#define TRANSACTION_SET_IPV6 "vip6"
+void transaction_add_addresses(struct transaction *work, const struct conf *conf, unsigned vip);
+
+/* Ends the transaction. 0, or the first error that the kernel found, as -errno. */
+int transaction_commit(struct transaction *work, struct netlink *netfilter);
+/* Has the kernel check the transaction and keep nothing of it. */
+int transaction_try(struct transaction *work, struct netlink *netfilter);
+
+#endif

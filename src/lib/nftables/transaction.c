@@ -1,0 +1,205 @@
+// SPDX-License-Identifier: MIT
+#include "nftables/transaction.h"
+
+#include <errno.h>
+#include <libnftnl/chain.h>
+#include <libnftnl/common.h>
+#include <libnftnl/table.h>
+#include <linux/netfilter.h>
+#include <linux/netfilter/nf_tables.h>
+#include <string.h>
+
+#define TABLE_F_OWNER 2U /* of Linux 5.12 */
+
+/* libnftnl does not check for room, and a list of attributes has a length of 16 bits. */
+#define MESSAGE_BYTES_MAX ((size_t)64 * 1024)
+
+static void finish_message(struct transaction *work)
+{
+    if (work->rule != NULL) {
+        nftnl_rule_nlmsg_build_payload(work->message, work->rule);
+        nftnl_rule_free(work->rule);
+    }
+    if (work->message != NULL)
+        work->batch.length += NLMSG_ALIGN(work->message->nlmsg_len);
+    work->rule = NULL;
+    work->message = NULL;
+}
+
+/* Returns room for the next message. A batch that is full starts over, and is never sent. */
+static char *make_room(struct transaction *work)
+{
+    finish_message(work);
+    if (work->batch.length + MESSAGE_BYTES_MAX > work->batch.size) {
+        work->batch.length = 0;
+        work->batch.error = -EMSGSIZE;
+    }
+    return work->batch.bytes + work->batch.length;
+}
+
+static struct nlmsghdr *add_message(struct transaction *work, uint16_t type, uint16_t flags)
+{
+    work->message = nftnl_nlmsg_build_hdr(make_room(work), type, NFPROTO_NETDEV, flags, 0);
+    return work->message;
+}
+
+void transaction_name_table(const char *prefix, const struct conf_address *address, char *ret,
+                            size_t size)
+{
+    char text[CONF_ADDRESS_TEXT];
+
+    (void)snprintf(ret, size, "%s%s", prefix, conf_address_text(address, false, text));
+    for (char *at = strchr(ret, ':'); at != NULL; at = strchr(at, ':'))
+        *at = '_';
+}
+
+struct transaction transaction_begin(char *buffer, const char *table)
+{
+    struct transaction work = {.table = table, .batch.size = NETLINK_SEND_BYTES};
+
+    work.batch.bytes = buffer;
+    work.message = nftnl_batch_begin(buffer, 0);
+    return work;
+}
+
+static void put_table(struct transaction *work, bool is_owned)
+{
+    struct nftnl_table *table = nftnl_table_alloc();
+
+    nftnl_table_set_str(table, NFTNL_TABLE_NAME, work->table);
+    if (is_owned)
+        nftnl_table_set_u32(table, NFTNL_TABLE_FLAGS, TABLE_F_OWNER);
+    nftnl_table_nlmsg_build_payload(work->message, table);
+    nftnl_table_free(table);
+}
+
+void transaction_add_table(struct transaction *work)
+{
+    (void)add_message(work, NFT_MSG_NEWTABLE, NLM_F_CREATE | NLM_F_EXCL);
+    put_table(work, true);
+}
+
+void transaction_delete_table(struct transaction *work, uint8_t family)
+{
+    work->message = nftnl_nlmsg_build_hdr(make_room(work), NFT_MSG_DELTABLE, family, 0, 0);
+    put_table(work, false);
+}
+
+static struct nftnl_rule *put_rule(struct transaction *work, uint16_t type, uint16_t flags)
+{
+    (void)add_message(work, type, flags);
+    work->rule = nftnl_rule_alloc();
+    nftnl_rule_set_str(work->rule, NFTNL_RULE_TABLE, work->table);
+    return work->rule;
+}
+
+void transaction_delete_rules(struct transaction *work)
+{
+    (void)put_rule(work, NFT_MSG_DELRULE, 0);
+}
+
+struct nftnl_rule *transaction_add_rule(struct transaction *work, const char *chain)
+{
+    struct nftnl_rule *rule = put_rule(work, NFT_MSG_NEWRULE, NLM_F_CREATE | NLM_F_APPEND);
+
+    nftnl_rule_set_str(rule, NFTNL_RULE_CHAIN, chain);
+    return rule;
+}
+
+void transaction_add_chain(struct transaction *work, const char *name,
+                           const struct transaction_hook *hook)
+{
+    struct nftnl_chain *chain = nftnl_chain_alloc();
+
+    nftnl_chain_set_str(chain, NFTNL_CHAIN_TABLE, work->table);
+    nftnl_chain_set_str(chain, NFTNL_CHAIN_NAME, name);
+    if (hook != NULL) {
+        nftnl_chain_set_str(chain, NFTNL_CHAIN_TYPE, "filter");
+        nftnl_chain_set_u32(chain, NFTNL_CHAIN_HOOKNUM, hook->number);
+        nftnl_chain_set_s32(chain, NFTNL_CHAIN_PRIO, hook->priority);
+        nftnl_chain_set_str(chain, NFTNL_CHAIN_DEV, hook->interface);
+    }
+    nftnl_chain_nlmsg_build_payload(add_message(work, NFT_MSG_NEWCHAIN, NLM_F_CREATE), chain);
+    nftnl_chain_free(chain);
+}
+
+struct nftnl_set *transaction_set(const struct transaction *work, const char *name)
+{
+    struct nftnl_set *set = nftnl_set_alloc();
+
+    nftnl_set_set_str(set, NFTNL_SET_TABLE, work->table);
+    nftnl_set_set_str(set, NFTNL_SET_NAME, name);
+    return set;
+}
+
+void transaction_add_set(struct transaction *work, struct nftnl_set *set)
+{
+    nftnl_set_set_u32(set, NFTNL_SET_ID, ++work->sets);
+    nftnl_set_nlmsg_build_payload(add_message(work, NFT_MSG_NEWSET, NLM_F_CREATE), set);
+    nftnl_set_free(set);
+}
+
+void transaction_add_elements(struct transaction *work, struct nftnl_set *set)
+{
+    nftnl_set_elems_nlmsg_build_payload(add_message(work, NFT_MSG_NEWSETELEM, NLM_F_CREATE), set);
+    nftnl_set_free(set);
+}
+
+void transaction_empty_set(struct transaction *work, struct nftnl_set *set)
+{
+    nftnl_set_elems_nlmsg_build_payload(add_message(work, NFT_MSG_DELSETELEM, 0), set);
+    nftnl_set_free(set);
+}
+
+struct nftnl_set_elem *transaction_element(struct nftnl_set *set, const void *key, size_t length)
+{
+    struct nftnl_set_elem *element = nftnl_set_elem_alloc();
+
+    nftnl_set_elem_set(element, NFTNL_SET_ELEM_KEY, key, (uint32_t)length);
+    nftnl_set_elem_add(set, element);
+    return element;
+}
+
+static void add_family(struct transaction *work, const struct conf *conf, unsigned vip,
+                       uint8_t family)
+{
+    const struct conf_vip *section = &conf->vips[vip];
+    const bool ipv4 = family == AF_INET;
+    const char *name = ipv4 ? TRANSACTION_SET_IPV4 : TRANSACTION_SET_IPV6;
+    const uint32_t length = ipv4 ? 4 : 16;
+    struct nftnl_set *set = transaction_set(work, name);
+
+    nftnl_set_set_u32(set, NFTNL_SET_KEY_TYPE,
+                      ipv4 ? TRANSACTION_TYPE_IPV4 : TRANSACTION_TYPE_IPV6);
+    nftnl_set_set_u32(set, NFTNL_SET_KEY_LEN, length);
+    transaction_add_set(work, set);
+    if (!conf_vip_has_family(conf, section, family))
+        return;
+    set = transaction_set(work, name);
+    for (unsigned i = 0; i < section->address_count; i++) {
+        const struct conf_address *address = &conf->addresses[section->address_first + i];
+
+        if (address->family == family)
+            (void)transaction_element(set, address->bytes, length);
+    }
+    transaction_add_elements(work, set);
+}
+
+void transaction_add_addresses(struct transaction *work, const struct conf *conf, unsigned vip)
+{
+    add_family(work, conf, vip, AF_INET);
+    add_family(work, conf, vip, AF_INET6);
+}
+
+/* The kernel takes back a batch that has no end mark. */
+int transaction_try(struct transaction *work, struct netlink *netfilter)
+{
+    finish_message(work);
+    return netlink_batch_run(netfilter, &work->batch, NULL);
+}
+
+int transaction_commit(struct transaction *work, struct netlink *netfilter)
+{
+    work->message = nftnl_batch_end(make_room(work), 0);
+    return transaction_try(work, netfilter);
+}

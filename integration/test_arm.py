@@ -18,7 +18,7 @@ HISTORY = ["--seed", "7", "--runs", "2", "--hours", "0.01", "--cheap-signatures"
 LABELS = "lint|model|fuzz"
 LEFT_OUT = ("sandbox|confine|keeper|host|engine_run|engine_control|checker|fetch|connections|sim_|"
             "systemd|package|tool_|doctor|man_|monitoring|story_loss|"
-            "core_(purity|rooms|chaos|bridge|clones|voters|orders)")
+            "core_(purity|layers|chaos|bridge|clones|voters|orders)")
 
 
 class Cross:

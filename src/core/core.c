@@ -3,7 +3,7 @@
  * core: the order of a step. Facts first (what came, what the kernel said), then the judgement of
  * silence, then the arbiters, then what is sent.
  *
- * The rooms of the core. Each calls only rooms below it, which test/rooms.sh checks:
+ * The modules of the core. Each calls only the layers below it, which test/layers.sh checks:
  *
  *   core         order of a step, deadlines
  *   beat         the end of a step: heartbeats, and which record goes with them

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * state: what the core remembers from one step to the next. Each room of core.c works on its part.
+ * state: what the core remembers from one step to the next. Each module of core.c works on its
+ * part.
  */
 #ifndef CORE_STATE_H
 #define CORE_STATE_H

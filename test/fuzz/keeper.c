@@ -24,6 +24,8 @@
 #include "ipc/checker.h"
 #include "keeper.h"
 #include "log/log.h"
+#include "state.h"
+#include "withdraw.h"
 
 #define VIPS      3U
 #define TURNS_MAX 200U
@@ -332,14 +334,14 @@ static void fill(struct lab *lab, struct pollfd *sources, nfds_t count)
     for (nfds_t i = 0; i < count; i++) {
         const int fd = sources[i].fd;
         sources[i].revents = 0;
-        if (fd == lab->keeper.engine_fd)
+        if (fd == lab->keeper.engine.fd)
             sources[i].revents = (short)((lab->sent ? POLLIN : 0) | (sources[i].events & POLLOUT) |
                                          (lab->engine_ended ? POLLHUP : 0));
         else if (fd == lab->own[0] || fd == lab->own[1])
             sources[i].revents = POLLIN;
         else if (fd == -2)
             sources[i].revents = lab->kernel.news_count > 0 || lab->kernel.news_lost ? POLLIN : 0;
-        else if (fd >= 0 && fd != lab->keeper.timer_fd && fd != lab->keeper.engine_pidfd)
+        else if (fd >= 0 && fd != lab->keeper.timer_fd && fd != lab->keeper.engine.pidfd)
             sources[i].revents = lab->kernel.frame_length > 0 ? POLLIN : 0;
     }
     lab->sent = false;
@@ -357,7 +359,7 @@ int __wrap_poll(struct pollfd *sources, nfds_t count, int timeout_ms)
     struct lab *lab = running;
     if (lab == NULL)
         return __real_poll(sources, count, timeout_ms);
-    if (count == 1 && sources[0].fd == lab->keeper.engine_pidfd)
+    if (count == 1 && sources[0].fd == lab->keeper.engine.pidfd)
         return lab->turns % 3 != 2; /* has the engine ended? */
     check(lab, false);
     read_answers(lab);
@@ -396,22 +398,22 @@ static void open_keeper(struct lab *lab)
     keeper->self = SELF;
     keeper->packet_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     keeper->stop_end_ns = CLOCK_NEVER_NS;
-    keeper->silent_end_ns = CLOCK_NEVER_NS;
+    keeper->engine.silent_end_ns = CLOCK_NEVER_NS;
     MUST(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, parent) == 0);
     MUST(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, checker) == 0);
     keeper->parent.fd = lab->own[0] = parent[0];
-    keeper->checker_fd = lab->own[1] = checker[0];
+    keeper->services.checker_fd = lab->own[1] = checker[0];
     lab->parent = parent[1];
     lab->checker = checker[1];
     keeper->kernel_has_mark = !input_bool(&lab->input); /* Linux 5.18 and newer have */
-    keeper->engine_fd = ends[0];
-    keeper->engine_pidfd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    keeper->engine.fd = ends[0];
+    keeper->engine.pidfd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     keeper->timer_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     lab->engine = ends[1];
     lookup_build(&keeper->conf, &keeper->lookup);
     keeper->interface_count = FAKE_LINKS;
     for (unsigned i = 0; i < FAKE_LINKS; i++) {
-        keeper_interface_init(&keeper->interfaces[i], lab->kernel.links[i].name);
+        interfaces_init(&keeper->interfaces[i], lab->kernel.links[i].name);
     }
     keeper->interface_of[1] = 1;
     for (unsigned vip = 0; vip < VIPS; vip++)
@@ -423,8 +425,8 @@ static void open_keeper(struct lab *lab)
 static void close_keeper(struct lab *lab)
 {
     will_close(&lab->keeper.will);
-    (void)close(lab->keeper.engine_fd);
-    (void)close(lab->keeper.engine_pidfd);
+    (void)close(lab->keeper.engine.fd);
+    (void)close(lab->keeper.engine.pidfd);
     (void)close(lab->keeper.timer_fd);
     (void)close(lab->keeper.packet_fd);
     listen_close(&lab->keeper);
@@ -442,7 +444,7 @@ static bool start(struct lab *lab)
     const uint8_t count = input_below(&lab->input, 4);
     for (uint8_t i = 0; i < count; i++)
         meddle(lab);
-    if (holding_remove_leftovers(&lab->keeper) < 0 || updates_compare(&lab->keeper) < 0)
+    if (withdraw_leftovers(&lab->keeper) < 0 || updates_compare(&lab->keeper) < 0)
         return false;
     for (unsigned i = 0; i < lab->kernel.address_count; i++)
         MUST(!lab->kernel.addresses[i].ours);

@@ -110,13 +110,15 @@ if(NOT VG_ASAN AND NOT VG_COVERAGE)
   add_test(NAME core_purity
     COMMAND ${CMAKE_SOURCE_DIR}/test/purity.sh $<TARGET_FILE:vg_core>)
   foreach(part core engine)
-    add_test(NAME ${part}_rooms
-      COMMAND ${CMAKE_SOURCE_DIR}/test/rooms.sh $<TARGET_FILE:vg_${part}>
+    add_test(NAME ${part}_layers
+      COMMAND ${CMAKE_SOURCE_DIR}/test/layers.sh $<TARGET_FILE:vg_${part}>
         $<TARGET_PROPERTY:vg_${part},SOURCE_DIR>/${part}.c)
   endforeach()
-  add_test(NAME parent_rooms
-    COMMAND ${CMAKE_SOURCE_DIR}/test/rooms.sh $<TARGET_FILE:vg_parent>
-      ${CMAKE_SOURCE_DIR}/src/daemon/parent/start.c)
+  foreach(part parent keeper)
+    add_test(NAME ${part}_layers
+      COMMAND ${CMAKE_SOURCE_DIR}/test/layers.sh $<TARGET_FILE:vg_${part}>
+        $<TARGET_PROPERTY:vg_${part},SOURCE_DIR>/start.c)
+  endforeach()
 endif()
 vg_test(connections_format SOURCES connections_format.c LINK vg_conns)
 target_include_directories(test_connections_format PRIVATE ${CMAKE_SOURCE_DIR}/src/daemon/conns)
@@ -142,7 +144,7 @@ foreach(part holding link routes sibling)
   vg_test(keeper_${part} SOURCES keeper_${part}.c keeper_support.c LINK vg_keeper)
   target_include_directories(test_keeper_${part} PRIVATE ${CMAKE_SOURCE_DIR}/src/daemon/keeper)
 endforeach()
-foreach(part goodbye)
+foreach(part vrrp_watch)
   vg_test(keeper_${part} SOURCES keeper_${part}.c LINK vg_keeper)
   target_include_directories(test_keeper_${part} PRIVATE ${CMAKE_SOURCE_DIR}/src/daemon/keeper)
 endforeach()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Addresses in a real kernel. */
 #include "keeper_support.h"
+#include "request.h"
 
 #include "host/clock.h"
 
@@ -37,7 +38,7 @@ static void test_all_addresses_come_with_our_mark_and_go_again(void **state)
     assert_true(kernel_address_looks_ours(&last));
     assert_in_range(last.valid_s, 1, 2);
     assert_int_equal(keeper->vips[0].phase, VIP_HELD);
-    assert_int_equal(holding_remove(keeper, 0), 0);
+    assert_int_equal(withdraw_vip(keeper, 0), 0);
     assert_int_equal(in_kernel(fixture, NULL), 0);
     assert_int_equal(keeper->vips[0].phase, VIP_ABSENT);
 }
@@ -67,7 +68,7 @@ static void test_the_kernel_is_told_no_more_than_the_deadline_leaves(void **stat
     holding_renew(keeper, 0);
     assert_false(keeper->vips[0].renew.active);
     assert_true(keeper->vips[0].too_long);
-    assert_int_equal(holding_remove(keeper, 0), 0);
+    assert_int_equal(withdraw_vip(keeper, 0), 0);
 }
 
 static void test_own_doings_are_no_news_even_when_they_are_read_late(void **state)
@@ -76,12 +77,12 @@ static void test_own_doings_are_no_news_even_when_they_are_read_late(void **stat
     struct keeper *keeper = fixture->keeper;
 
     assert_int_equal(holding_add(keeper, 0, later()), 0);
-    assert_int_equal(holding_remove(keeper, 0), 0);
+    assert_int_equal(withdraw_vip(keeper, 0), 0);
     assert_int_equal(holding_add(keeper, 0, later()), 0);
     keeper->vips[0].renew.active = true;
     holding_renew(keeper, 0);
     updates_read(keeper);
-    assert_false(updates_are_pending(keeper));
+    assert_false(settle_is_pending(keeper));
     expect_silence(fixture);
 }
 
@@ -95,9 +96,9 @@ static void test_a_kernel_without_marks_takes_nothing_of_ours_for_foreign(void *
     assert_int_equal(holding_add(keeper, 0, later()), 0);
     updates_read(keeper);
     assert_int_equal(updates_compare(keeper), 0);
-    updates_settle(keeper);
+    settle_all(keeper);
     expect_silence(fixture);
-    assert_int_equal(holding_remove(keeper, 0), 0);
+    assert_int_equal(withdraw_vip(keeper, 0), 0);
     assert_int_equal(in_kernel(fixture, NULL), 0);
 }
 
@@ -115,15 +116,15 @@ static void test_an_address_that_follows_a_new_scope_is_not_lost_even_without_ma
     assert_int_equal(system("ip address add 192.0.2.1/32 dev lo"), 0);
     for (int turn = 0; turn < 2; turn++) {
         updates_read(keeper);
-        updates_settle(keeper);
+        settle_all(keeper);
     }
     assert_int_equal(updates_compare(keeper), 0);
-    updates_settle(keeper);
+    settle_all(keeper);
     expect_silence(fixture);
     assert_int_equal(in_kernel(fixture, &last), 1);
     assert_int_equal(last.scope, RT_SCOPE_UNIVERSE);
     assert_int_equal(last.address.prefix, 32);
-    assert_int_equal(holding_remove(keeper, 1), 0);
+    assert_int_equal(withdraw_vip(keeper, 1), 0);
     assert_int_equal(in_kernel(fixture, NULL), 0);
 }
 
@@ -163,13 +164,13 @@ static void test_an_address_of_another_program_is_neither_adopted_nor_removed(vo
     assert_int_equal(system("ip address add 10.9.0.2/32 dev lo"), 0);
     assert_int_equal(holding_add(keeper, 0, later()), -EEXIST);
     assert_int_equal(in_kernel(fixture, NULL), 1);
-    assert_int_equal(holding_remove(keeper, 0), 0);
+    assert_int_equal(withdraw_vip(keeper, 0), 0);
     assert_int_equal(in_kernel(fixture, NULL), 1);
-    assert_int_equal(holding_remove_leftovers(keeper), 0);
+    assert_int_equal(withdraw_leftovers(keeper), 0);
     assert_int_equal(in_kernel(fixture, NULL), 1);
     assert_int_equal(system("ip address del 10.9.0.2/32 dev lo"), 0);
     updates_read(keeper);
-    updates_settle(keeper);
+    settle_all(keeper);
     assert_int_equal(holding_add(keeper, 0, later()), 0);
     assert_int_equal(in_kernel(fixture, NULL), 3);
 }
@@ -182,9 +183,9 @@ static void test_another_program_that_takes_a_held_address_over_is_a_conflict(vo
     assert_int_equal(holding_add(keeper, 0, later()), 0);
     assert_int_equal(system("ip address replace 10.9.0.2/32 dev lo"), 0);
     updates_read(keeper);
-    updates_settle(keeper);
+    settle_all(keeper);
     assert_int_equal(expect_told(fixture, IPC_LOST, 1), IPC_LOST_CONFLICT);
-    assert_int_equal(holding_remove(keeper, 0), 0);
+    assert_int_equal(withdraw_vip(keeper, 0), 0);
     assert_int_equal(in_kernel(fixture, NULL), 1);
 }
 
@@ -199,7 +200,7 @@ static void test_a_foreign_removal_is_told_once_and_never_undone_by_a_renewal(vo
     while (keeper->vips[0].renew.active)
         holding_renew(keeper, 0);
     assert_int_equal(in_kernel(fixture, NULL), 2);
-    updates_settle(keeper);
+    settle_all(keeper);
     assert_int_equal(expect_told(fixture, IPC_LOST, 2), IPC_LOST_FOREIGN);
     expect_silence(fixture);
     /* The engine puts it back. */
@@ -215,14 +216,14 @@ static void test_lost_news_are_made_up_for_by_a_dump(void **state)
     assert_int_equal(holding_add(keeper, 0, later()), 0);
     updates_read(keeper);
     assert_int_equal(meddle(fixture, RTNETLINK_REMOVE, 0), 0);
-    monitor_close(&keeper->monitor); /* the message is lost */
-    assert_int_equal(monitor_open(&keeper->monitor), 0);
+    monitor_close(&keeper->updates.monitor); /* the message is lost */
+    assert_int_equal(monitor_open(&keeper->updates.monitor), 0);
     updates_read(keeper);
-    assert_false(updates_are_pending(keeper));
-    keeper->resync = true;
-    updates_settle(keeper);
+    assert_false(settle_is_pending(keeper));
+    keeper->updates.resync = true;
+    settle_all(keeper);
     assert_int_equal(expect_told(fixture, IPC_LOST, 0), IPC_LOST_FOREIGN);
-    assert_false(keeper->resync);
+    assert_false(keeper->updates.resync);
 }
 
 static void set_loopback(short flags)
@@ -242,7 +243,7 @@ static void test_a_link_that_goes_down_takes_the_whole_vip_with_it(void **state)
     assert_int_equal(holding_add(keeper, 0, later()), 0);
     set_loopback(0);
     updates_read(keeper);
-    updates_settle(keeper);
+    settle_all(keeper);
     assert_int_equal(expect_told(fixture, IPC_LINK, 0), IPC_LINK_DOWN);
     assert_int_equal(expect_told(fixture, IPC_LOST, 0), IPC_LOST_LINK);
     assert_int_equal(expect_told(fixture, IPC_LINK, 0), IPC_LINK_DOWN);
@@ -251,7 +252,7 @@ static void test_a_link_that_goes_down_takes_the_whole_vip_with_it(void **state)
     assert_int_equal(holding_add(keeper, 0, later()), -ENETDOWN);
     set_loopback(IFF_UP);
     updates_read(keeper);
-    updates_settle(keeper);
+    settle_all(keeper);
     assert_int_equal(expect_told(fixture, IPC_LINK, 0), IPC_LINK_UP);
     assert_int_equal(holding_add(keeper, 0, later()), 0);
 }
@@ -263,7 +264,7 @@ static void test_leftovers_of_an_earlier_run_go_before_anything_starts(void **st
     assert_int_equal(meddle(fixture, RTNETLINK_ADD, 0), 0);
     assert_int_equal(meddle(fixture, RTNETLINK_ADD, 2), 0);
     assert_int_equal(meddle(fixture, RTNETLINK_ADD, 3), 0);
-    assert_int_equal(holding_remove_leftovers(fixture->keeper), 0);
+    assert_int_equal(withdraw_leftovers(fixture->keeper), 0);
     assert_int_equal(in_kernel(fixture, NULL), 0);
 }
 
@@ -275,12 +276,12 @@ static void test_the_deadline_of_one_vip_leaves_the_other_alone(void **state)
     assert_int_equal(holding_add(keeper, 0, later()), 0);
     assert_int_equal(holding_add(keeper, 1, later()), 0);
     vip_set_deadline(&keeper->vips[0], 1);
-    keeper_due(keeper);
+    deadline_enforce(keeper);
     assert_int_equal(expect_told(fixture, IPC_LOST, 0), IPC_LOST_DEADLINE);
     assert_int_equal(in_kernel(fixture, NULL), 1);
-    keeper_due(keeper);
+    deadline_enforce(keeper);
     expect_silence(fixture);
-    holding_remove_all(keeper);
+    withdraw_all(keeper);
     assert_int_equal(in_kernel(fixture, NULL), 0);
 }
 
@@ -296,11 +297,11 @@ static void test_a_deadline_that_was_moved_meanwhile_costs_no_address(void **sta
     vip_set_deadline(&keeper->vips[0], 1);
     vip_set_deadline(&keeper->vips[1], 1);
     assert_int_equal(ipc_send(fixture->engine, &moved), 0);
-    keeper_due_after_wait(keeper);
+    request_meet_deadlines(keeper);
     assert_int_equal(expect_told(fixture, IPC_LOST, 3), IPC_LOST_DEADLINE);
     expect_silence(fixture);
     assert_int_equal(in_kernel(fixture, NULL), 3);
-    holding_remove_all(keeper);
+    withdraw_all(keeper);
 }
 
 /* The kernel would make it again, for as long as it is told. */
@@ -331,21 +332,21 @@ static void test_no_address_is_said_to_be_lost_while_the_kernel_keeps_it(void **
     assert_int_equal(holding_add(keeper, 0, later()), 0);
     keeper->conf.addresses[2].family = AF_APPLETALK; /* no kernel removes that */
     vip_set_deadline(&keeper->vips[0], 1);
-    keeper->silent_end_ns = CLOCK_NEVER_NS;
+    keeper->engine.silent_end_ns = CLOCK_NEVER_NS;
     for (unsigned i = 0; i < 3; i++) {
-        keeper_due(keeper);
+        deadline_enforce(keeper);
         /* Whether or not the kernel is slow, the engine was late. */
-        assert_int_not_equal(keeper->silent_end_ns, CLOCK_NEVER_NS);
+        assert_int_not_equal(keeper->engine.silent_end_ns, CLOCK_NEVER_NS);
         assert_int_equal(keeper->vips[0].phase, VIP_LEAVING);
         expect_silence(fixture);
         keeper->vips[0].deadline_ns = 1; /* when it is tried again */
     }
     keeper->conf.addresses[2].family = AF_INET6;
     assert_int_equal(in_kernel(fixture, NULL), 1);
-    keeper_due(keeper);
+    deadline_enforce(keeper);
     assert_int_equal(in_kernel(fixture, NULL), 0);
     assert_int_equal(expect_told(fixture, IPC_LOST, 0), IPC_LOST_DEADLINE);
-    keeper_due(keeper);
+    deadline_enforce(keeper);
     expect_silence(fixture);
 }
 
@@ -359,7 +360,7 @@ static void test_an_interface_that_is_not_there_is_no_place_for_a_vip(void **sta
     assert_int_equal(updates_compare(keeper), 0);
     assert_int_equal(keeper->interfaces[0].ifindex, 0);
     assert_int_equal(holding_add(keeper, 0, later()), -ENODEV);
-    assert_int_equal(holding_remove(keeper, 0), 0);
+    assert_int_equal(withdraw_vip(keeper, 0), 0);
 }
 
 static void set_forwarding(const char *value)

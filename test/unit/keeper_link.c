@@ -23,9 +23,9 @@ static struct fixture *on_cable(void **state)
     if (system("ip link add va type veth peer name vb && ip link set va up && ip link set vb up &&"
                "ip addr add 10.9.0.200/24 dev va") != 0)
         skip();
-    keeper_interface_init(&keeper->interfaces[0], "va");
+    interfaces_init(&keeper->interfaces[0], "va");
     assert_int_equal(updates_compare(keeper), 0);
-    updates_settle(keeper);
+    settle_all(keeper);
     assert_int_equal(holding_add(keeper, 0, later()), 0);
     forget_told(fixture);
     return fixture;
@@ -40,7 +40,7 @@ static void choose_by_name(struct keeper *keeper)
 static void look(struct keeper *keeper)
 {
     updates_read(keeper);
-    updates_settle(keeper);
+    settle_all(keeper);
 }
 
 /* The kernel tells of a cable's other end when it comes to that. */
@@ -101,13 +101,13 @@ static void test_a_renamed_interface_is_not_said_to_be_free_while_the_kernel_kee
     assert_int_equal(in_kernel(fixture, NULL),
                      2); /* the kernel takes IPv6 away when a link goes down */
     assert_int_equal(keeper->vips[0].phase, VIP_LEAVING);
-    assert_true(holding_remove(keeper, 0) < 0);
-    assert_true(updates_are_pending(keeper));
+    assert_true(withdraw_vip(keeper, 0) < 0);
+    assert_true(settle_is_pending(keeper));
     nl_socket_free(keeper->netlink.requests);
     keeper->netlink.requests = batch;
-    assert_int_equal(holding_remove(keeper, 0), 0);
+    assert_int_equal(withdraw_vip(keeper, 0), 0);
     assert_int_equal(in_kernel(fixture, NULL), 0);
-    assert_false(updates_are_pending(keeper));
+    assert_false(settle_is_pending(keeper));
 }
 
 static void test_an_interface_that_the_route_chose_may_be_renamed_while_it_is_up(void **state)
@@ -137,18 +137,18 @@ static void test_a_port_of_a_bridge_carries_nothing_and_the_vip_follows_its_rout
     assert_int_equal(in_kernel(fixture, NULL), 0);
     expect_link(fixture, IPC_LINK_PORT, "va");
     forget_told(fixture);
-    link_due(keeper); /* the network is where it was */
+    seek_due(keeper); /* the network is where it was */
     look(keeper);
     expect_silence(fixture);
     assert_int_equal(
         system("ip addr del 10.9.0.200/24 dev va && ip addr add 10.9.0.200/24 dev br0"), 0);
-    keeper->seek_ns = 0;
-    link_due(keeper);
+    keeper->seek.due_ns = 0;
+    seek_due(keeper);
     look(keeper);
-    assert_string_equal(keeper_interface(keeper, 0)->name, "br0");
-    assert_string_equal(keeper_interface(keeper, 1)->name, "br0");
+    assert_string_equal(interfaces_of_vip(keeper, 0)->name, "br0");
+    assert_string_equal(interfaces_of_vip(keeper, 1)->name, "br0");
     assert_int_equal(holding_add(keeper, 0, later()), 0);
-    assert_int_equal(link_next_ns(keeper), UINT64_MAX);
+    assert_int_equal(seek_next_ns(keeper), UINT64_MAX);
 }
 
 static void test_a_vip_whose_interface_is_named_does_not_follow_the_route(void **state)
@@ -160,7 +160,7 @@ static void test_a_vip_whose_interface_is_named_does_not_follow_the_route(void *
     assert_int_equal(system("ip link del va"), 0);
     look(keeper);
     expect_link(fixture, IPC_LINK_GONE, "va");
-    assert_int_equal(link_next_ns(keeper), UINT64_MAX);
+    assert_int_equal(seek_next_ns(keeper), UINT64_MAX);
 }
 
 static void test_a_reason_that_changes_is_told_and_the_same_one_is_not_told_twice(void **state)
@@ -188,7 +188,7 @@ static struct fixture *on_two(void **state, const char *name)
 
     (void)snprintf(keeper->conf.vips[1].interface, sizeof(keeper->conf.vips[1].interface), "%s",
                    name);
-    keeper_interface_init(&keeper->interfaces[keeper->interface_count++], name);
+    interfaces_init(&keeper->interfaces[keeper->interface_count++], name);
     keeper->interface_of[1] = 1;
     return fixture;
 }
@@ -211,7 +211,7 @@ static void test_an_interface_that_takes_the_name_of_another_one_is_one_entry(vo
         skip(); /* a kernel that wants it down */
     look(keeper);
     assert_int_equal(entries_of(keeper, "vx"), 1);
-    assert_ptr_equal(keeper_interface(keeper, 0), keeper_interface(keeper, 1));
+    assert_ptr_equal(interfaces_of_vip(keeper, 0), interfaces_of_vip(keeper, 1));
     assert_int_equal(keeper->vips[0].phase, VIP_HELD);
     assert_int_equal(in_kernel(fixture, NULL), 3);
     expect_link(fixture, IPC_LINK_UP, "vx");
@@ -229,7 +229,7 @@ static void test_an_interface_that_was_down_for_its_new_name_keeps_no_address(vo
                      0);
     look(keeper);
     assert_int_equal(entries_of(keeper, "vx"), 1);
-    assert_ptr_equal(keeper_interface(keeper, 0), keeper_interface(keeper, 1));
+    assert_ptr_equal(interfaces_of_vip(keeper, 0), interfaces_of_vip(keeper, 1));
     assert_int_equal(keeper->vips[0].phase, VIP_ABSENT);
     assert_int_equal(in_kernel(fixture, NULL), 0);
     assert_int_equal(holding_add(keeper, 0, later()), 0);
@@ -242,24 +242,24 @@ static void test_an_address_goes_on_the_interface_of_its_own_network_once_the_ke
     struct keeper *keeper = fixture->keeper;
     struct nl_sock *batch = keeper->netlink.requests;
 
-    assert_int_equal(holding_remove(keeper, 0), 0);
+    assert_int_equal(withdraw_vip(keeper, 0), 0);
     keeper->conf.addresses[1].bytes[1] = 8; /* 10.8.0.2 */
     lookup_build(&keeper->conf, &keeper->lookup);
-    spread_now(keeper);
-    assert_ptr_equal(keeper_place(keeper, 0, 1), keeper_interface(keeper, 0));
+    placement_update(keeper);
+    assert_ptr_equal(interfaces_of_address(keeper, 0, 1), interfaces_of_vip(keeper, 0));
     assert_int_equal(holding_add(keeper, 0, later()), 0);
     assert_int_equal(system("ip addr add 10.8.0.200/24 dev vb"), 0);
     keeper->netlink.requests = nl_socket_alloc(); /* no order gets through */
-    spread_now(keeper);
-    assert_ptr_equal(keeper_place(keeper, 0, 1), keeper_interface(keeper, 0));
+    placement_update(keeper);
+    assert_ptr_equal(interfaces_of_address(keeper, 0, 1), interfaces_of_vip(keeper, 0));
     assert_int_equal(keeper->vips[0].phase, VIP_LEAVING);
-    assert_int_not_equal(spread_next_ns(keeper), UINT64_MAX);
+    assert_int_not_equal(placement_next_ns(keeper), UINT64_MAX);
     nl_socket_free(keeper->netlink.requests);
     keeper->netlink.requests = batch;
-    assert_int_equal(holding_remove(keeper, 0), 0);
-    spread_now(keeper);
-    assert_string_equal(keeper_place(keeper, 0, 1)->name, "vb");
-    assert_string_equal(keeper_place(keeper, 0, 2)->name, "va");
+    assert_int_equal(withdraw_vip(keeper, 0), 0);
+    placement_update(keeper);
+    assert_string_equal(interfaces_of_address(keeper, 0, 1)->name, "vb");
+    assert_string_equal(interfaces_of_address(keeper, 0, 2)->name, "va");
     assert_int_equal(holding_add(keeper, 0, later()), 0);
     assert_int_equal(system("ip addr show dev vb | grep -q 10.8.0.2/32"), 0);
 }
@@ -276,8 +276,8 @@ static void test_deadlines_are_looked_at_after_a_search_for_a_network(void **sta
     look(keeper);
     forget_told(fixture);
     vip_set_deadline(&keeper->vips[1], clock_now_ns());
-    keeper->silent_end_ns = CLOCK_NEVER_NS;
-    link_due(keeper);
+    keeper->engine.silent_end_ns = CLOCK_NEVER_NS;
+    seek_due(keeper);
     assert_int_equal(in_kernel(fixture, NULL), 0);
     assert_int_equal(expect_told(fixture, IPC_LOST, 3), IPC_LOST_DEADLINE);
 }
@@ -294,9 +294,9 @@ static void test_networks_of_both_families_are_followed(void **state)
                "ip addr add 10.9.0.200/24 dev br0 && ip addr add fd09::200/64 dev br0") != 0)
         skip();
     look(keeper);
-    link_due(keeper);
-    assert_string_equal(keeper_interface(keeper, 0)->name, "br0");
-    assert_string_equal(keeper_interface(keeper, 1)->name, "br0");
+    seek_due(keeper);
+    assert_string_equal(interfaces_of_vip(keeper, 0)->name, "br0");
+    assert_string_equal(interfaces_of_vip(keeper, 1)->name, "br0");
     assert_int_equal(entries_of(keeper, "br0"), 1);
 }
 
@@ -363,7 +363,7 @@ static void test_what_the_kernel_keeps_of_a_renamed_interface_is_named_by_a_relo
     keeper->netlink.requests = batch;
     assert_non_null(strstr(text, "10.9.0.2/32"));
     assert_non_null(strstr(text, "remove it by hand"));
-    assert_true(updates_are_pending(keeper)); /* what is still configured goes later */
+    assert_true(settle_is_pending(keeper)); /* what is still configured goes later */
     look(keeper);
     assert_int_equal(in_kernel(fixture, NULL), 0);
 }

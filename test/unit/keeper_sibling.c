@@ -20,7 +20,7 @@ static void run_ip(const char *commands)
 static void look(struct keeper *keeper)
 {
     updates_read(keeper);
-    updates_settle(keeper);
+    settle_all(keeper);
 }
 
 /* VIPs "one" and "two" are on va, whose other end is vb. */
@@ -31,9 +31,9 @@ static struct fixture *on_cable(void **state)
     run_ip(
         "link add va address 02:00:00:00:00:01 type veth peer name vb address 02:00:00:00:00:02\n"
         "link set va up\nlink set vb up\naddr add 10.9.0.200/24 dev va");
-    keeper_interface_init(&fixture->keeper->interfaces[0], "va");
+    interfaces_init(&fixture->keeper->interfaces[0], "va");
     look(fixture->keeper);
-    assert_memory_equal(fixture->keeper->macs_told[0], cable, sizeof(cable));
+    assert_memory_equal(fixture->keeper->listen.macs_told[0], cable, sizeof(cable));
     return fixture;
 }
 
@@ -65,7 +65,7 @@ static void test_an_interface_with_an_address_in_the_network_of_a_vip_is_told(vo
     look(keeper);
     assert_int_equal(told_of(fixture), 2);
     assert_true(sibling_has_mac(keeper, (const uint8_t[]){2, 0, 0, 0, 0, 2}));
-    keeper->resync = true;
+    keeper->updates.resync = true;
     look(keeper);
     assert_int_equal(told_of(fixture), 0); /* once is enough */
 }

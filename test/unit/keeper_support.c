@@ -79,13 +79,14 @@ int setup(void **state)
     if (fixture == NULL || keeper == NULL)
         return -1;
     if (!enter_namespace() || netlink_open(&keeper->netlink, NETLINK_ROUTE) < 0 ||
-        netlink_open(&fixture->other, NETLINK_ROUTE) < 0 || monitor_open(&keeper->monitor) < 0) {
+        netlink_open(&fixture->other, NETLINK_ROUTE) < 0 ||
+        monitor_open(&keeper->updates.monitor) < 0) {
         free(fixture);
         free(keeper);
         return 0;
     }
     assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends), 0);
-    keeper->engine_fd = ends[0];
+    keeper->engine.fd = ends[0];
     fixture->engine = ends[1];
     fixture->keeper = keeper;
     add_vip(&keeper->conf, "one", one);
@@ -97,7 +98,7 @@ int setup(void **state)
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         vip_init(&keeper->vips[vip], 2, 0);
     assert_int_equal(updates_compare(keeper), 0);
-    updates_settle(keeper);
+    settle_all(keeper);
     forget_told(fixture);
     *state = fixture;
     return 0;
@@ -111,8 +112,8 @@ int teardown(void **state)
         return 0;
     netlink_close(&fixture->keeper->netlink);
     netlink_close(&fixture->other);
-    monitor_close(&fixture->keeper->monitor);
-    (void)close(fixture->keeper->engine_fd);
+    monitor_close(&fixture->keeper->updates.monitor);
+    (void)close(fixture->keeper->engine.fd);
     (void)close(fixture->engine);
     free(fixture->keeper);
     free(fixture);

@@ -6,7 +6,9 @@
 #ifndef KEEPER_SUPPORT_H
 #define KEEPER_SUPPORT_H
 
-#include "keeper.h"
+#include "holding.h"
+#include "state.h"
+#include "withdraw.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

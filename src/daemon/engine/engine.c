@@ -3,7 +3,7 @@
  * engine: the life of the process. It opens everything, gives up what it does not need, and runs
  * the loop of libuv.
  *
- * The rooms of the engine. Each calls only rooms below it, which test/rooms.sh checks:
+ * The modules of the engine. Each calls only the layers below it, which test/layers.sh checks:
  *
  *   engine        start and end, what comes each second, what `vipgossip status` is told
  *   driver        turns what happens into events for the core

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: MIT
 vg_library(keeper
-  SOURCES announce.c confine.c copies.c due.c followers.c gateway.c goodbye.c handover.c here.c holding.c
-          keeper.c link.c listen.c lookup.c monitor.c neighbours.c network.c order.c outbox.c parent_link.c pinger.c
-          probe.c reload.c request.c routes.c sibling.c
-          spread.c start.c updates.c vip.c virtual_mac.c will.c
+  SOURCES addresses.c announce.c confine.c copies.c deadline.c engine_link.c followers.c gateway.c
+          handover.c holding.c interfaces.c keeper.c link.c link_state.c listen.c lookup.c
+          monitor.c neighbours.c network.c order.c outbox.c parent_link.c pinger.c placement.c
+          probe.c reload.c reorder.c request.c routes.c seek.c services.c settle.c sibling.c
+          start.c updates.c vip.c virtual_mac.c vrrp_watch.c will.c withdraw.c
   LINK vg_conf vg_host vg_ipc vg_launch vg_log vg_nftables vg_sandbox)

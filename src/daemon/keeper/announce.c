@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: MIT
-/*
- * announce: gratuitous ARP and neighbour advertisements for every address of a VIP or for one. They
- * go to everybody, then to the default gateway alone. They are sent in pieces, each only while this
- * node may hold the VIP: a late one would undo the announcement of the next holder.
- */
+#include "announce.h"
+
+#include "state.h"
+
 #include "host/clock.h"
 #include "host/packet.h"
-#include "keeper.h"
-
 #include "log/log.h"
 
 #include <errno.h>
@@ -62,7 +59,7 @@ static unsigned piece_end(struct keeper *keeper, unsigned vip, const struct inte
     unsigned next = sweep->next;
 
     while (next < last && next < sweep->next + PIECE_ADDRESSES &&
-           keeper_place(keeper, vip, section->address_first + next) == interface)
+           interfaces_of_address(keeper, vip, section->address_first + next) == interface)
         next++;
     return next;
 }
@@ -72,7 +69,8 @@ static void fill(struct keeper *keeper, unsigned vip, unsigned end, struct batch
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
     const struct sweep *sweep = &keeper->vips[vip].announce;
-    struct interface *interface = keeper_place(keeper, vip, section->address_first + sweep->next);
+    struct interface *interface =
+        interfaces_of_address(keeper, vip, section->address_first + sweep->next);
     bool asked = false;
     bool router = false;
 
@@ -125,7 +123,7 @@ void announce_step(struct keeper *keeper, unsigned vip)
     const struct conf_vip *section = &keeper->conf.vips[vip];
     struct sweep *sweep = &keeper->vips[vip].announce;
     const struct interface *interface =
-        keeper_place(keeper, vip, section->address_first + sweep->next);
+        interfaces_of_address(keeper, vip, section->address_first + sweep->next);
     const unsigned end = piece_end(keeper, vip, interface);
 
     if (send_piece(keeper, vip, interface, end) == -EAGAIN) {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MIT
 #include "copies.h"
 
+#include "state.h"
+
 #include "host/clock.h"
 #include "host/silent.h"
-#include "keeper.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -82,7 +83,7 @@ void copies_note_change(struct keeper *keeper, unsigned ifindex)
 {
     for (unsigned i = 0; i < keeper->copies.count; i++)
         if (keeper->copies.all[i].ifindex == ifindex)
-            keeper->resync = true;
+            keeper->updates.resync = true;
 }
 
 void copies_forget(struct copies *copies)
@@ -103,6 +104,6 @@ void copies_due(struct keeper *keeper)
         return;
     for (unsigned i = 0; i < copies->count; i++)
         if (judge(keeper, &copies->all[i]) != copies->all[i].is_silent)
-            keeper->resync = true;
+            keeper->updates.resync = true;
     copies->due_ns = clock_now_ns() + CHECK_EVERY_NS;
 }

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: MIT
 #include "followers.h"
 
+#include "network.h"
+#include "state.h"
+
 #include "host/clock.h"
-#include "keeper.h"
 
 /* As the functions of followers.h. All but `add` may be NULL. */
 struct follower {

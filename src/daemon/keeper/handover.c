@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "handover.h"
 
-#include "host/clock.h"
-#include "keeper.h"
+#include "state.h"
 
+#include "host/clock.h"
 #include "ipc/checker.h"
 #include "log/log.h"
 
@@ -26,7 +26,7 @@ static bool is_pointless(const struct keeper *keeper, unsigned vip)
 {
     const struct reload *reload = &keeper->reload;
 
-    return keeper->checker_fd < 0 ||
+    return keeper->services.checker_fd < 0 ||
            (reload->offer != NULL && (reload->offer->change.vips >> vip & 1) != 0);
 }
 
@@ -47,16 +47,17 @@ bool handover_defer(struct keeper *keeper, const struct ipc_message *request)
 
 void handover_read(struct keeper *keeper)
 {
-    for (int i = 0; i < READS_MAX && keeper->checker_fd >= 0; i++) {
+    for (int i = 0; i < READS_MAX && keeper->services.checker_fd >= 0; i++) {
         struct ipc_stops report;
-        const long length = ipc_packet_receive(keeper->checker_fd, &report, sizeof(report));
+        const long length =
+            ipc_packet_receive(keeper->services.checker_fd, &report, sizeof(report));
 
         if (length == -EAGAIN || length == -EINTR)
             return;
         if (length <= 0)
-            keeper->checker_fd = -1; /* it has ended after the parent */
+            keeper->services.checker_fd = -1; /* it has ended after the parent */
         else if (length == sizeof(report) && report.serial == 0)
-            keeper->here_unsent = true; /* a new checker */
+            keeper->services.is_unsent = true; /* a new checker */
         else if (length == sizeof(report))
             keeper->handover.report = report;
     }
@@ -101,7 +102,7 @@ static void finish(struct keeper *keeper, unsigned vip)
         .type = IPC_REMOVED, .vip = (uint16_t)vip, .sequence = handover->vips[vip].sequence};
 
     if (handover->vips[vip].is_owed)
-        keeper_tell(keeper, &removed);
+        engine_link_send(keeper, &removed);
     handover->vips[vip].until_ns = 0;
     handover->vips[vip].is_owed = false;
 }

@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: MIT
-/*
- * listen: finds other hosts that use an address of a VIP. There is a socket per interface and
- * family, whose filter in the kernel passes only ARP packets and neighbour advertisements about
- * addresses of VIPs there. The engine is told which host it was, not what the frame contained, and
- * not too often. The ARP socket also passes link probes, whatever the family of the VIP (probe.c).
- */
+#include "listen.h"
+
+#include "state.h"
+
 #include "host/clock.h"
 #include "host/packet.h"
-#include "keeper.h"
-
 #include "log/log.h"
 
 #include <errno.h>
@@ -92,9 +88,9 @@ void listen_open(struct keeper *keeper)
         struct interface *interface = &keeper->interfaces[i];
         const bool can = interface->ethernet && interface->ifindex != 0 && interface->up;
 
-        if (can && interface->goodbye_ifindex != interface->ifindex) {
-            goodbye_join(&keeper->goodbye, interface->ifindex);
-            interface->goodbye_ifindex = interface->ifindex;
+        if (can && interface->vrrp_ifindex != interface->ifindex) {
+            vrrp_watch_join(&keeper->vrrp_watch, interface->ifindex);
+            interface->vrrp_ifindex = interface->ifindex;
         }
         for (unsigned family = 0; family < KEEPER_FAMILIES; family++) {
             if (interface->listen_ifindex != interface->ifindex)
@@ -188,23 +184,21 @@ static void handle_binding(struct keeper *keeper, struct interface *interface,
     const uint8_t *mac;
 
     if (entry == NULL || keeper->addresses[entry->index].place != 0 ||
-        keeper_interface(keeper, entry->vip) != interface)
+        interfaces_of_vip(keeper, entry->vip) != interface)
         return;
     mac = find_host(keeper, entry, binding);
     if (mac == NULL || is_nobody_else(keeper, mac) ||
-        !is_due(keeper->heard[entry->vip], mac, entry->index))
+        !is_due(keeper->listen.heard[entry->vip], mac, entry->index))
         return;
     message.vip = entry->vip;
     message.address = entry->index;
     if (entry->index == keeper->conf.vips[entry->vip].address_first &&
-        keeper->asked_for[entry->vip] != 0)
-        message.address = keeper->asked_for[entry->vip];
+        keeper->probes.asked_for[entry->vip] != 0)
+        message.address = keeper->probes.asked_for[entry->vip];
     message.reason = is_gateway(keeper, interface, binding->address.family, mac) ? IPC_FRAME_GATEWAY
                                                                                  : IPC_FRAME_HOST;
     memcpy(message.mac, mac, sizeof(message.mac));
-    /* When the engine is slow, some can be missed. */
-    if (keeper->outbox.count < OUTBOX_MESSAGES_MAX / 2)
-        keeper_tell(keeper, &message);
+    engine_link_offer(keeper, &message);
 }
 
 static void read_one(struct keeper *keeper, struct interface *interface, unsigned family)
@@ -274,7 +268,7 @@ void listen_read(struct keeper *keeper, const struct pollfd *sources, unsigned c
 /* The MAC that other nodes shall take for this node's; all zero: the interface has none. */
 static void own_mac(struct keeper *keeper, unsigned vip, uint8_t ret[static FRAME_MAC_BYTES])
 {
-    const struct interface *interface = keeper_interface(keeper, vip);
+    const struct interface *interface = interfaces_of_vip(keeper, vip);
 
     memset(ret, 0, FRAME_MAC_BYTES);
     if (interface->ifindex != 0 && interface->ethernet && (interface->mac[0] & 1) == 0)
@@ -288,16 +282,17 @@ void listen_tell_macs(struct keeper *keeper)
 
         own_mac(keeper, vip, message.mac);
         if (keeper->conf.vips[vip].address_count == 0 ||
-            memcmp(message.mac, keeper->macs_told[vip], sizeof(message.mac)) == 0)
+            memcmp(message.mac, keeper->listen.macs_told[vip], sizeof(message.mac)) == 0)
             continue;
-        memcpy(keeper->macs_told[vip], message.mac, sizeof(message.mac));
-        keeper_tell(keeper, &message);
+        memcpy(keeper->listen.macs_told[vip], message.mac, sizeof(message.mac));
+        engine_link_send(keeper, &message);
     }
 }
 
 void listen_reconfigure(struct keeper *keeper)
 {
     listen_close(keeper); /* other addresses, another filter */
-    memset(keeper->heard, 0, sizeof(keeper->heard));
-    memset(keeper->macs_told, 0xff, sizeof(keeper->macs_told)); /* each is told again */
+    memset(keeper->listen.heard, 0, sizeof(keeper->listen.heard));
+    memset(keeper->listen.macs_told, 0xff,
+           sizeof(keeper->listen.macs_told)); /* each is told again */
 }

@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: MIT
-/*
- * neighbours: evidence that this host can receive on the link of a VIP [SPEC R75]. The keeper
- * probes the gateway and a few other hosts, and any ARP packet or neighbour advertisement that
- * arrives counts. The kernel collects these frames in small sockets that are read only on demand,
- * so the traffic of a busy link never wakes the keeper.
- */
+#include "neighbours.h"
+
+#include "state.h"
+
 #include "host/clock.h"
 #include "host/packet.h"
-#include "keeper.h"
 
 #include <errno.h>
 #include <string.h>
@@ -152,20 +149,21 @@ bool neighbours_exist(struct keeper *keeper, struct interface *interface)
 
 void neighbours_ask(struct keeper *keeper, unsigned vip)
 {
-    struct interface *interface = keeper_interface(keeper, vip);
+    struct interface *interface = interfaces_of_vip(keeper, vip);
     struct neighbours *neighbours = &interface->neighbours;
     struct frame frames[KEEPER_FAMILIES + NEIGHBOURS_MAX];
     unsigned count;
 
     neighbours_read(keeper, interface);
     if (neighbours->received_ns != 0)
-        keeper_tell(keeper, &(struct ipc_message){.type = IPC_RECEIVED,
-                                                  .vip = (uint16_t)vip,
-                                                  .deadline_ns = neighbours->received_ns});
+        engine_link_send(keeper, &(struct ipc_message){.type = IPC_RECEIVED,
+                                                       .vip = (uint16_t)vip,
+                                                       .deadline_ns = neighbours->received_ns});
     count = fill(keeper, interface, frames);
     if (count == 0)
         return;
-    keeper_tell(keeper, &(struct ipc_message){.type = IPC_NEIGHBOURS_ASKED, .vip = (uint16_t)vip});
+    engine_link_send(keeper,
+                     &(struct ipc_message){.type = IPC_NEIGHBOURS_ASKED, .vip = (uint16_t)vip});
     if (neighbours->read_ns - neighbours->asked_ns < ASK_EVERY_NS)
         return;
     neighbours->asked_ns = neighbours->read_ns;

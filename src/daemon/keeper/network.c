@@ -1,16 +1,9 @@
 // SPDX-License-Identifier: MIT
-/*
- * network: a VIP in a network of its own, as where a provider gives few addresses and the nodes
- * have none of them. The prefix says who its neighbours are. Without a route to them, answers would
- * take another way. The kernel removes the route with the address.
- *
- * Only where the interface is named (else a route to the network has chosen it), and for IPv4,
- * where the kernel ties a route to its source address.
- */
-#include "keeper.h"
+#include "network.h"
+
+#include "state.h"
 
 #include "host/host.h"
-
 #include "log/log.h"
 
 #include <errno.h>
@@ -43,7 +36,7 @@ static void visit_route(void *arg, struct nlmsghdr *message)
 
 static void add_route(struct keeper *keeper, unsigned vip, const struct conf_address *address)
 {
-    const struct interface *interface = keeper_interface(keeper, vip);
+    const struct interface *interface = interfaces_of_vip(keeper, vip);
     const int result = rtnetlink_add_network(&keeper->netlink, address, interface->ifindex);
     char text[CONF_ADDRESS_TEXT];
 
@@ -65,7 +58,7 @@ void network_add(struct keeper *keeper, unsigned vip)
     if (!any)
         return;
     /* A route too many, where this fails, does no harm: any other one there is better. */
-    (void)rtnetlink_dump_routes(&keeper->netlink, AF_INET, keeper_interface(keeper, vip)->ifindex,
+    (void)rtnetlink_dump_routes(&keeper->netlink, AF_INET, interfaces_of_vip(keeper, vip)->ifindex,
                                 NETLINK_VISITOR(visit_route, &search));
     for (unsigned i = 0; i < section->address_count; i++)
         if (may_need(&addresses[i]) && !search.is_there[i])

@@ -18,23 +18,26 @@
 
 struct keeper;
 
-/* Both by the index of conf.addresses. */
 struct order {
-    uint8_t scopes[CONF_ADDRESSES_MAX]; /* RT_SCOPE_...: the one that the address should have */
-    bool misplaced[CONF_ADDRESSES_MAX]; /* it has another scope, or precedes the host's address */
+    /* By the index of conf.addresses: it has another scope, or precedes the host's address. */
+    bool misplaced[CONF_ADDRESSES_MAX];
 };
 
-/* Fills `ret` before a VIP is added. If the kernel's list is incomplete, the scopes are safe ones
- * and order_settle() corrects them. */
-void order_plan(struct keeper *keeper, unsigned vip, struct order *ret);
+/* Lists the IPv4 addresses, and notes the scopes with each interface. 0, or -errno: the list was
+ * incomplete, and the scopes are safe ones. */
+int order_survey(struct keeper *keeper, struct order *ret);
+/* True if the noted scopes may be out of date. The loop renews them, so a failover need not. */
+bool order_is_stale(const struct keeper *keeper);
+
+/* Makes order_scope() valid before a VIP is added. */
+void order_prepare(struct keeper *keeper, unsigned vip);
+/* Returns the scope (RT_SCOPE_...) that an address, an index of conf.addresses, should have. */
+uint8_t order_scope(struct keeper *keeper, unsigned vip, unsigned index);
 
 /* Notes that an address which belongs to no VIP was added, changed or removed. */
 void order_note_address(struct keeper *keeper, const struct kernel_address *address);
 
 /* Notes that any address may have changed. */
 void order_note_all(struct keeper *keeper);
-
-/* Moves the misplaced addresses of held VIPs, if a change was noted. */
-void order_settle(struct keeper *keeper);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "parent_link.h"
 
-#include "keeper.h"
+#include "state.h"
 
 #include "ipc/checker.h"
 #include "log/log.h"
@@ -79,7 +79,7 @@ void parent_link_report(struct keeper *keeper)
 
     link->is_blocked = false;
     /* The engine has to hear of a switch before the parent can offer it the next one. */
-    if (link->fd < 0 || keeper->outbox.count > 0)
+    if (link->fd < 0 || keeper->engine.outbox.count > 0)
         return;
     fill_places(keeper, &places);
     if (memcmp(&places, &link->told, sizeof(places)) == 0)

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MIT
 #include "pinger.h"
 
+#include "state.h"
+
 #include "common/name.h"
 #include "conf/routed.h"
 #include "host/clock.h"
 #include "host/ping.h"
-#include "keeper.h"
 #include "log/log.h"
 
 #include <errno.h>
@@ -129,9 +130,8 @@ static void take(struct keeper *keeper, const struct ping *ping, uint8_t family)
     if (holder == keeper->self && ping->kind == PING_TO_VIP && !ping->is_reply &&
         keeper->vips[vip].phase == VIP_HELD)
         confirm(keeper, &keeper->conf.nodes[standby], family, *ping);
-    else if (standby == keeper->self && message.reason != 0 &&
-             keeper->outbox.count < OUTBOX_MESSAGES_MAX / 2)
-        keeper_tell(keeper, &message);
+    else if (standby == keeper->self && message.reason != 0)
+        engine_link_offer(keeper, &message);
 }
 
 void pinger_sources(const struct pinger *pinger, struct pollfd *ret)

@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: MIT
-/*
- * probe: asks which host has each address of the VIP, or one of them; the answers are read like any
- * other frame (listen.c). A link probe also asks the holder's daemon, which only replies while its
- * engine runs [SPEC R74].
- */
-#include "host/clock.h"
-#include "host/packet.h"
-#include "keeper.h"
+#include "probe.h"
+
+#include "state.h"
 
 #include "common/name.h"
+#include "host/clock.h"
+#include "host/packet.h"
 #include "log/log.h"
 
 #include <errno.h>
@@ -26,7 +23,7 @@
 
 static bool can_ask(struct keeper *keeper, unsigned vip)
 {
-    const struct interface *interface = keeper_interface(keeper, vip);
+    const struct interface *interface = interfaces_of_vip(keeper, vip);
 
     if (interface->ethernet && interface->ifindex != 0)
         return true;
@@ -47,7 +44,7 @@ static void fill(const struct interface *interface, const struct conf_address *a
 
 void probe_start(struct keeper *keeper, unsigned vip)
 {
-    keeper->verify_end_ns[vip] = 0;
+    keeper->probes.verify_end_ns[vip] = 0;
     if (can_ask(keeper, vip))
         sweep_start(&keeper->vips[vip].probe);
 }
@@ -57,7 +54,7 @@ void probe_start(struct keeper *keeper, unsigned vip)
 static void send_link(struct keeper *keeper, unsigned vip, struct frame_link link,
                       const uint8_t *to)
 {
-    const struct interface *interface = keeper_interface(keeper, vip);
+    const struct interface *interface = interfaces_of_vip(keeper, vip);
     struct frame frame;
 
     link.vip = name_id(keeper->conf.vips[vip].name);
@@ -76,13 +73,13 @@ void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank)
     const struct conf_address *address = &keeper->conf.addresses[section->address_first];
     struct frame_link link = {.kind = FRAME_LINK_PROBE, .rank = rank};
 
-    keeper->verify_end_ns[vip] = 0;
+    keeper->probes.verify_end_ns[vip] = 0;
     if (section->address_count == 0 || !can_ask(keeper, vip))
         return;
     if (address->family == AF_INET) {
         memcpy(link.target, address->bytes, sizeof(link.target));
     } else {
-        const struct interface *interface = keeper_interface(keeper, vip);
+        const struct interface *interface = interfaces_of_vip(keeper, vip);
         struct frame frame;
 
         fill(interface, address, &frame);
@@ -114,14 +111,13 @@ static void tell_link(struct keeper *keeper, unsigned vip, const struct frame_li
                                   .address = is_probe ? link->rank : 0};
 
     memcpy(message.mac, link->mac, sizeof(message.mac));
-    if (keeper->outbox.count < OUTBOX_MESSAGES_MAX / 2)
-        keeper_tell(keeper, &message);
+    engine_link_offer(keeper, &message);
 }
 
 /* The holder knows the clients of the VIP; a standby that started later may know no host at all. */
 static void share_neighbour(struct keeper *keeper, unsigned vip, const uint8_t *to)
 {
-    struct interface *interface = keeper_interface(keeper, vip);
+    struct interface *interface = interfaces_of_vip(keeper, vip);
     const struct frame_binding *host = &interface->neighbours.hosts[0];
     struct frame_link link = {.kind = FRAME_LINK_NEIGHBOUR_REPLY};
 
@@ -151,12 +147,12 @@ void probe_take(struct keeper *keeper, struct interface *interface, const struct
     while (vip < keeper->conf.vip_count && (keeper->conf.vips[vip].address_count == 0 ||
                                             name_id(keeper->conf.vips[vip].name) != link->vip))
         vip++;
-    if (vip == keeper->conf.vip_count || keeper_interface(keeper, vip) != interface)
+    if (vip == keeper->conf.vip_count || interfaces_of_vip(keeper, vip) != interface)
         return;
     is_here = vip_may_claim(&keeper->vips[vip], clock_now_ns());
     if (!is_here && (link->kind == FRAME_LINK_PROBE || link->kind == FRAME_LINK_NEIGHBOUR_REQUEST))
         return;
-    if (!has_budget(&keeper->link_budgets[vip]))
+    if (!has_budget(&keeper->probes.budgets[vip]))
         return;
     if (link->kind == FRAME_LINK_NEIGHBOUR_REQUEST)
         share_neighbour(keeper, vip, link->mac);
@@ -175,21 +171,22 @@ void probe_start_of(struct keeper *keeper, unsigned vip, uint16_t index)
 
     if (index >= section->address_count || !can_ask(keeper, vip))
         return;
-    if (section->mode == CONF_AVAILABLE && !neighbours_exist(keeper, keeper_interface(keeper, vip)))
+    if (section->mode == CONF_AVAILABLE &&
+        !neighbours_exist(keeper, interfaces_of_vip(keeper, vip)))
         send_link(keeper, vip, (struct frame_link){.kind = FRAME_LINK_NEIGHBOUR_REQUEST}, NULL);
-    keeper->asked_for[vip] = keeper->addresses[wanted].place != 0 ? (uint16_t)wanted : 0;
-    keeper->verify_end_ns[vip] = clock_now_ns() + REPLY_NS;
-    sweep_start_of(&keeper->vips[vip].probe, keeper->asked_for[vip] != 0 ? 0 : index);
+    keeper->probes.asked_for[vip] = keeper->addresses[wanted].place != 0 ? (uint16_t)wanted : 0;
+    keeper->probes.verify_end_ns[vip] = clock_now_ns() + REPLY_NS;
+    sweep_start_of(&keeper->vips[vip].probe, keeper->probes.asked_for[vip] != 0 ? 0 : index);
 }
 
 bool probe_virtual_mac(struct keeper *keeper, const struct lookup_entry *entry)
 {
-    const struct interface *interface = keeper_interface(keeper, entry->vip);
+    const struct interface *interface = interfaces_of_vip(keeper, entry->vip);
     struct frame frame;
 
-    if (clock_now_ns() >= keeper->verify_end_ns[entry->vip])
+    if (clock_now_ns() >= keeper->probes.verify_end_ns[entry->vip])
         return false;
-    keeper->verify_end_ns[entry->vip] = 0;
+    keeper->probes.verify_end_ns[entry->vip] = 0;
     fill(interface, &entry->address, &frame);
     frame_set_destination(&frame, keeper->conf.vips[entry->vip].mac);
     return packet_send(keeper->packet_fd, interface->ifindex, &frame, 1) == 0;
@@ -198,7 +195,7 @@ bool probe_virtual_mac(struct keeper *keeper, const struct lookup_entry *entry)
 void probe_step(struct keeper *keeper, unsigned vip)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
-    const struct interface *interface = keeper_interface(keeper, vip);
+    const struct interface *interface = interfaces_of_vip(keeper, vip);
     struct sweep *sweep = &keeper->vips[vip].probe;
     struct frame frames[PIECE_ADDRESSES];
     const unsigned end = sweep_end(sweep, section->address_count);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
-/*
- * reload: a new configuration while addresses are held. The parent offers it to keeper and engine.
- * The engine releases what goes, and says when it uses the new one. Then this process takes it too,
- * and only those addresses are touched that came or went.
- */
-#include "keeper.h"
+#include "reload.h"
+
+#include "followers.h"
+#include "holding.h"
+#include "state.h"
+#include "withdraw.h"
 
 #include "log/log.h"
 
@@ -55,12 +55,12 @@ static uint8_t rename_interface(const struct keeper *keeper, struct renamed *ren
         return (uint8_t)i;
     }
     renamed->is_new_link[i] = true;
-    keeper_interface_init(&renamed->interfaces[i], name);
+    interfaces_init(&renamed->interfaces[i], name);
     return (uint8_t)i;
 }
 
-/* Of addresses in another network than the first one of their VIP, see spread.c; once every VIP has
- * its interface. */
+/* Of addresses in another network than the first one of their VIP, see placement.c; once every VIP
+ * has its interface. */
 static void rename_places(const struct keeper *keeper, struct renamed *renamed)
 {
     for (unsigned i = 0; i < CONF_ADDRESSES_MAX; i++) {
@@ -90,7 +90,7 @@ static void rename_vip(const struct keeper *keeper, struct renamed *renamed, uns
     renamed->interface_of[vip] = rename_interface(keeper, renamed, offer->setup.interfaces[vip]);
     if (is_other(keeper, vip))
         return;
-    renamed->losses[vip] = keeper->losses[vip];
+    renamed->losses[vip] = keeper->updates.losses[vip];
     for (unsigned i = 0; i < section->address_count; i++) {
         const unsigned index = section->address_first + i;
         const int former = former_address(keeper, &after->addresses[index], vip);
@@ -103,7 +103,7 @@ static void rename_vip(const struct keeper *keeper, struct renamed *renamed, uns
         }
         renamed->addresses[index] = keeper->addresses[former];
         renamed->stays[former] = true;
-        if (keeper->losses[vip].address == former)
+        if (keeper->updates.losses[vip].address == former)
             renamed->losses[vip].address = (uint16_t)index;
     }
 }
@@ -134,7 +134,7 @@ static void remove_gone(struct keeper *keeper, const struct renamed *renamed)
             if (renamed->stays[index])
                 continue;
             if (keeper->addresses[index].ours)
-                holding_remove_one(keeper, vip, index);
+                withdraw_address(keeper, vip, index);
             else if (keeper->strays)
                 warn_of_stray(keeper, vip, index);
         }
@@ -149,9 +149,9 @@ static void begin_vips(struct keeper *keeper)
         if (!is_other(keeper, vip))
             continue;
         vip_init(&keeper->vips[vip], section->kernel_lease_s, conf_vip_lateness_ns(section));
-        keeper->owner_named[vip] = false;
-        keeper->spared_ns[vip] = 0;
-        keeper->taken_told[vip] = false;
+        keeper->settle.owner_named[vip] = false;
+        keeper->services.spared_ns[vip] = 0;
+        keeper->settle.taken_told[vip] = false;
     }
 }
 
@@ -160,7 +160,7 @@ static void rename_all(struct keeper *keeper, const struct renamed *renamed)
     will_forget(&keeper->will, keeper->reload.offer->change.nodes);
     memcpy(keeper->interfaces, renamed->interfaces, sizeof(keeper->interfaces));
     memcpy(keeper->interface_of, renamed->interface_of, sizeof(keeper->interface_of));
-    memcpy(keeper->losses, renamed->losses, sizeof(keeper->losses));
+    memcpy(keeper->updates.losses, renamed->losses, sizeof(keeper->updates.losses));
     memcpy(keeper->addresses, renamed->addresses, sizeof(keeper->addresses));
     keeper->interface_count = renamed->interface_count;
     keeper->conf = keeper->reload.offer->setup.conf;
@@ -173,12 +173,12 @@ static void rename_all(struct keeper *keeper, const struct renamed *renamed)
 static void look_around(struct keeper *keeper, const struct renamed *renamed)
 {
     if (updates_compare(keeper) < 0)
-        keeper->resync = true;
-    spread_now(keeper);
+        keeper->updates.resync = true;
+    placement_update(keeper);
     for (unsigned i = 0; i < keeper->interface_count; i++)
         if (renamed->is_new_link[i])
             link_begin(&keeper->interfaces[i]);
-    link_name_nowhere(keeper);
+    link_log_waiting(keeper);
 }
 
 /* Addresses that came to a VIP that is held; all or none, as ever. */
@@ -199,7 +199,7 @@ static void extend(struct keeper *keeper, unsigned vip)
               keeper->conf.vips[vip].name, strerror(-result));
     keeper->vips[vip].loss_untold = keeper->vips[vip].phase == VIP_LEAVING;
     if (!keeper->vips[vip].loss_untold)
-        keeper_tell(keeper, &lost);
+        engine_link_send(keeper, &lost);
 }
 
 static void settle(struct keeper *keeper, const struct renamed *renamed)
@@ -223,10 +223,10 @@ static void switch_over(struct keeper *keeper, struct renamed *renamed)
 
     updates_read(keeper);
     if (keeper->strays) /* as long as it is known which addresses are ours */
-        (void)holding_remove_strays(keeper);
+        (void)withdraw_strays(keeper);
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (keeper->vips[vip].phase != VIP_ABSENT && is_other(keeper, vip))
-            (void)holding_remove(keeper, vip); /* the engine should have */
+            (void)withdraw_vip(keeper, vip); /* the engine should have */
     for (unsigned vip = 0; vip < offer->setup.conf.vip_count; vip++)
         rename_vip(keeper, renamed, vip);
     rename_places(keeper, renamed);
@@ -236,7 +236,7 @@ static void switch_over(struct keeper *keeper, struct renamed *renamed)
     rename_all(keeper, renamed);
     listen_reconfigure(keeper);
     sibling_open(keeper);
-    keeper_tell(keeper, &switched);
+    engine_link_send(keeper, &switched);
     look_around(keeper, renamed);
     link_tell_anew(keeper);
     listen_tell_macs(keeper);
@@ -251,13 +251,13 @@ static void take_offer(struct keeper *keeper)
 
     if (renamed == NULL) {
         log_error("out of memory");
-        keeper_fail(keeper);
+        engine_link_fail(keeper);
         return;
     }
     switch_over(keeper, renamed);
     free(renamed);
     keeper->reload.renamed = true;
-    here_tell(keeper);
+    services_tell(keeper);
     log_set_level(verbose ? LOG_LEVEL_DEBUG : (enum log_level)keeper->conf.log_level);
 }
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
-/*
- * request: the engine's messages, one after the other. Each is checked before use. An invalid one
- * ends the daemon, because the engine is faulty or taken over.
- */
-#include "host/clock.h"
-#include "keeper.h"
+#include "request.h"
 
+#include "holding.h"
+#include "state.h"
+#include "withdraw.h"
+
+#include "host/clock.h"
 #include "log/log.h"
 
 #include <errno.h>
@@ -20,7 +20,7 @@ static void answer(struct keeper *keeper, const struct ipc_message *request, enu
     const struct ipc_message message = {
         .type = (uint16_t)type, .vip = request->vip, .error = error, .sequence = request->sequence};
 
-    keeper_tell(keeper, &message);
+    engine_link_send(keeper, &message);
 }
 
 static void handle(struct keeper *keeper, const struct ipc_message *message)
@@ -36,7 +36,7 @@ static void handle(struct keeper *keeper, const struct ipc_message *message)
         answer(keeper, message, IPC_ADDED, result);
         break;
     case IPC_REMOVE:
-        result = holding_remove(keeper, message->vip);
+        result = withdraw_vip(keeper, message->vip);
         log_debug("vip %s: remove: %s", name, strerror(-result));
         if (result < 0 || !handover_defer(keeper, message))
             answer(keeper, message, IPC_REMOVED, result);
@@ -75,7 +75,7 @@ static void handle(struct keeper *keeper, const struct ipc_message *message)
         log_notice("the engine runs again");
         break;
     default: /* IPC_STOPPED: ipc_valid_from_engine() lets nothing else through */
-        keeper->stopped = true;
+        keeper->engine.has_stopped = true;
         break;
     }
 }
@@ -92,22 +92,22 @@ void request_read(struct keeper *keeper)
 {
     for (int i = 0; i < MESSAGES_MAX && !keeper->ended; i++) {
         union ipc_request request = {0};
-        const long length = ipc_receive_request(keeper->engine_fd, &request);
+        const long length = ipc_receive_request(keeper->engine.fd, &request);
 
         if (length == -EAGAIN || length == -EINTR)
             return;
         if (length <= 0) {
-            keeper_engine_gone(keeper);
+            engine_link_lose(keeper);
             return;
         }
         if (!is_valid(keeper, &request, (size_t)length)) {
             log_error("the engine sent a message that is not valid (%ld bytes, type %u); it is "
                       "not to be trusted any more",
                       length, (unsigned)request.type);
-            keeper_fail(keeper);
+            engine_link_fail(keeper);
             return;
         }
-        keeper->silent_end_ns = CLOCK_NEVER_NS;
+        keeper->engine.silent_end_ns = CLOCK_NEVER_NS;
         if (request.type == IPC_WILL)
             will_deposit(&keeper->will, &request.will);
         else
@@ -117,15 +117,23 @@ void request_read(struct keeper *keeper)
 
 bool request_was_stopped(struct keeper *keeper)
 {
-    for (int i = 0; i < MESSAGES_MAX && !keeper->stopped; i++) {
+    for (int i = 0; i < MESSAGES_MAX && !keeper->engine.has_stopped; i++) {
         union ipc_request request = {0};
-        const long length = ipc_receive_request(keeper->engine_fd, &request);
+        const long length = ipc_receive_request(keeper->engine.fd, &request);
 
         if (length <= 0 || !is_valid(keeper, &request, (size_t)length))
             break;
         if (request.type == IPC_WILL)
             will_deposit(&keeper->will, &request.will);
-        keeper->stopped = request.type == IPC_STOPPED;
+        keeper->engine.has_stopped = request.type == IPC_STOPPED;
     }
-    return keeper->stopped;
+    return keeper->engine.has_stopped;
+}
+
+void request_meet_deadlines(struct keeper *keeper)
+{
+    if (deadline_has_passed(keeper))
+        request_read(keeper);
+    if (!keeper->ended)
+        deadline_enforce(keeper);
 }

@@ -1,21 +1,9 @@
 // SPDX-License-Identifier: MIT
-/*
- * routes: those of the configuration, which are there while their VIP is held. They come after its
- * addresses and go before them.
- *
- * They carry vipgossip's mark, and the kernel removes none but one with it: a route of another
- * program to the same network stays, and the log says that it is in the way. A VIP is held without
- * its routes rather than not at all.
- *
- * Twice in a lifetime of the addresses each is asked for again. So one that another program has
- * removed comes back, one that was impossible (its interface was down) comes when it can, and one
- * of IPv6 gets a new lifetime. If no process of vipgossip is left, the kernel removes an IPv6 route
- * when that is over, and an IPv4 route from the VIP along with the address. Another IPv4 route
- * stays until the next start.
- */
-#include "host/clock.h"
-#include "keeper.h"
+#include "routes.h"
 
+#include "state.h"
+
+#include "host/clock.h"
 #include "log/log.h"
 
 #include <errno.h>
@@ -42,7 +30,7 @@ static unsigned interface_of(struct keeper *keeper, unsigned vip, const struct c
         return if_nametoindex(route->interface);
     if (route->gateway.family != 0 && !route->onlink && !is_link_local(&route->gateway))
         return 0;
-    return keeper_interface(keeper, vip)->ifindex;
+    return interfaces_of_vip(keeper, vip)->ifindex;
 }
 
 static int add(struct keeper *keeper, unsigned vip, unsigned index, bool renew)
@@ -66,15 +54,15 @@ static void tell(struct keeper *keeper, unsigned vip, unsigned index)
                                         .vip = (uint16_t)vip,
                                         .address =
                                             (uint16_t)(index - keeper->conf.vips[vip].route_first),
-                                        .error = keeper->routes[index].error};
+                                        .error = keeper->routes.all[index].error};
 
-    keeper_tell(keeper, &message);
+    engine_link_send(keeper, &message);
 }
 
 /* Says each change once. */
 static void note(struct keeper *keeper, unsigned vip, unsigned index, int result)
 {
-    struct route *state = &keeper->routes[index];
+    struct route *state = &keeper->routes.all[index];
     const bool is_news = result != state->error;
     const char *name = keeper->conf.vips[vip].name;
     char text[CONF_ROUTE_TEXT];
@@ -95,7 +83,7 @@ static void note(struct keeper *keeper, unsigned vip, unsigned index, int result
 
 static void look(struct keeper *keeper, unsigned vip, unsigned index)
 {
-    const struct route *state = &keeper->routes[index];
+    const struct route *state = &keeper->routes.all[index];
     const int result = add(keeper, vip, index, false);
 
     if (result != -EEXIST || !state->ours) {
@@ -132,13 +120,13 @@ static void take(struct keeper *keeper, unsigned vip, unsigned index)
 {
     char text[CONF_ROUTE_TEXT];
     const int result = remove_route(keeper, &keeper->conf.routes[index]);
-    const bool was_missing = keeper->routes[index].error != 0;
+    const bool was_missing = keeper->routes.all[index].error != 0;
 
     if (result < 0)
         log_error("vip %s: the kernel does not remove the route %s: %s; remove it by hand",
                   keeper->conf.vips[vip].name, conf_route_text(&keeper->conf.routes[index], text),
                   strerror(-result));
-    keeper->routes[index] = (struct route){0};
+    keeper->routes.all[index] = (struct route){0};
     if (was_missing)
         tell(keeper, vip, index);
 }
@@ -201,17 +189,17 @@ void routes_before_reload(struct keeper *keeper, const struct conf *after, uint3
             if (now < 0)
                 take(keeper, vip, index);
             else
-                routes[now] = keeper->routes[index];
+                routes[now] = keeper->routes.all[index];
         }
     }
-    memcpy(keeper->routes, routes, sizeof(routes));
+    memcpy(keeper->routes.all, routes, sizeof(routes));
 }
 
 void routes_after_reload(struct keeper *keeper)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         for (unsigned i = 0; i < keeper->conf.vips[vip].route_count; i++)
-            if (keeper->routes[keeper->conf.vips[vip].route_first + i].error != 0)
+            if (keeper->routes.all[keeper->conf.vips[vip].route_first + i].error != 0)
                 tell(keeper, vip, keeper->conf.vips[vip].route_first + i);
 }
 
@@ -224,7 +212,7 @@ uint64_t routes_next_ns(const struct keeper *keeper)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (is_held(keeper, vip))
-            return keeper->routes_ns;
+            return keeper->routes.due_ns;
     return CLOCK_NEVER_NS;
 }
 
@@ -246,5 +234,5 @@ void routes_due(struct keeper *keeper)
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (is_held(keeper, vip))
             routes_add(keeper, vip);
-    keeper->routes_ns = clock_now_ns() + rest_ns(keeper);
+    keeper->routes.due_ns = clock_now_ns() + rest_ns(keeper);
 }

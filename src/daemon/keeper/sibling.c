@@ -1,12 +1,7 @@
 // SPDX-License-Identifier: MIT
-/*
- * sibling: other interfaces of this host in the network of a VIP, a wireless one beside a cable
- * say. Linux answers for every address of the host on each of them (arp_ignore 0), so the engine
- * tells the other nodes their MAC addresses too. A host of containers has hundreds of interfaces,
- * so only two kinds count: those with an address in such a network, and those that receive an ARP
- * broadcast about a VIP, whatever addresses they have.
- */
-#include "keeper.h"
+#include "sibling.h"
+
+#include "state.h"
 
 #include "host/clock.h"
 #include "host/local.h"
@@ -25,8 +20,8 @@
 static struct sibling *find(struct keeper *keeper, unsigned ifindex)
 {
     for (unsigned i = 0; i < SIBLINGS_MAX; i++)
-        if (keeper->siblings[i].ifindex == ifindex)
-            return &keeper->siblings[i];
+        if (keeper->siblings.all[i].ifindex == ifindex)
+            return &keeper->siblings.all[i];
     return NULL;
 }
 
@@ -60,7 +55,7 @@ void sibling_note_address(struct keeper *keeper, const struct kernel_address *ad
 
 void sibling_open(struct keeper *keeper)
 {
-    struct sibling_socket *socket = &keeper->sibling_socket;
+    struct sibling_socket *socket = &keeper->siblings.socket;
     struct packet_wanted wanted = {0};
 
     if (socket->is_open)
@@ -93,14 +88,14 @@ uint64_t sibling_next_ns(const struct sibling_socket *socket)
 void sibling_read(struct keeper *keeper)
 {
     for (int reads = 0; reads < READS_MAX; reads++) {
-        const int ifindex = packet_receive_request(keeper->sibling_socket.fd);
+        const int ifindex = packet_receive_request(keeper->siblings.socket.fd);
 
         if (ifindex == -EAGAIN)
             return;
         if (ifindex > 0)
             add(keeper, (unsigned)ifindex);
     }
-    keeper->sibling_socket.quiet_ns = clock_now_ns() + QUIET_NS;
+    keeper->siblings.socket.quiet_ns = clock_now_ns() + QUIET_NS;
 }
 
 /* Every VRRP router of a group has this MAC address (keepalived: use_vmac): it names no host. */
@@ -125,7 +120,7 @@ void sibling_note_link(struct keeper *keeper, const struct kernel_link *link, bo
 bool sibling_has_mac(const struct keeper *keeper, const uint8_t *mac)
 {
     for (unsigned i = 0; i < SIBLINGS_MAX; i++)
-        if (memcmp(keeper->siblings[i].mac, mac, FRAME_MAC_BYTES) == 0)
+        if (memcmp(keeper->siblings.all[i].mac, mac, FRAME_MAC_BYTES) == 0)
             return true;
     return false;
 }
@@ -134,7 +129,7 @@ bool sibling_has_mac(const struct keeper *keeper, const uint8_t *mac)
 static bool is_of_vip(const struct keeper *keeper, const uint8_t *mac)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
-        if (memcmp(keeper->macs_told[vip], mac, FRAME_MAC_BYTES) == 0)
+        if (memcmp(keeper->listen.macs_told[vip], mac, FRAME_MAC_BYTES) == 0)
             return true;
     return false;
 }
@@ -152,12 +147,12 @@ static void tell_virtual_macs(struct keeper *keeper)
 
         if (!section->has_mac)
             continue;
-        told = keeper->virtual_macs_told[count++];
+        told = keeper->siblings.virtual_told[count++];
         if (memcmp(told, section->mac, FRAME_MAC_BYTES) == 0)
             continue;
         memcpy(told, section->mac, FRAME_MAC_BYTES);
         memcpy(message.mac, section->mac, FRAME_MAC_BYTES);
-        keeper_tell(keeper, &message);
+        engine_link_send(keeper, &message);
     }
 }
 
@@ -165,7 +160,7 @@ void sibling_tell(struct keeper *keeper)
 {
     tell_virtual_macs(keeper);
     for (unsigned i = 0; i < SIBLINGS_MAX; i++) {
-        struct sibling *sibling = &keeper->siblings[i];
+        struct sibling *sibling = &keeper->siblings.all[i];
         struct ipc_message message = {.type = IPC_OTHER_MAC};
 
         if (memcmp(sibling->mac, sibling->told, FRAME_MAC_BYTES) == 0 ||
@@ -173,6 +168,6 @@ void sibling_tell(struct keeper *keeper)
             continue;
         memcpy(sibling->told, sibling->mac, FRAME_MAC_BYTES);
         memcpy(message.mac, sibling->mac, FRAME_MAC_BYTES);
-        keeper_tell(keeper, &message);
+        engine_link_send(keeper, &message);
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "virtual_mac.h"
 
-#include "keeper.h"
+#include "state.h"
 
 #include "common/fnv.h"
 #include "common/name.h"
@@ -215,7 +215,8 @@ static uint32_t interfaces_of(struct keeper *keeper, unsigned vip)
         (section->candidates >> keeper->self & 1) == 0)
         return 0;
     for (unsigned i = 0; i < section->address_count; i++) {
-        const struct interface *interface = keeper_place(keeper, vip, section->address_first + i);
+        const struct interface *interface =
+            interfaces_of_address(keeper, vip, section->address_first + i);
 
         if (interface->ifindex != 0 && interface->ethernet)
             interfaces |= UINT32_C(1) << (interface - keeper->interfaces);
@@ -367,9 +368,9 @@ void virtual_mac_add(struct keeper *keeper, unsigned vip)
 {
     if (!keeper->conf.vips[vip].has_mac)
         return;
-    if (!keeper_interface(keeper, vip)->ethernet)
+    if (!interfaces_of_vip(keeper, vip)->ethernet)
         log_warning("vip %s: mac has no effect, because %s is not an Ethernet interface",
-                    keeper->conf.vips[vip].name, keeper_interface(keeper, vip)->name);
+                    keeper->conf.vips[vip].name, interfaces_of_vip(keeper, vip)->name);
     update_tables(keeper);
     hold(keeper, vip);
 }

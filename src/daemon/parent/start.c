@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The rooms of the parent. Each calls only rooms below it, which test/rooms.sh checks:
+ * The modules of the parent. Each calls only the layers below it, which test/layers.sh checks:
  *
  *   start           from a configuration to running children
  *   wait            for an address of a node, or for the end of a duplicate node

@@ -1,18 +1,11 @@
 // SPDX-License-Identifier: MIT
-/*
- * spread: a VIP whose addresses lie in several networks, an inside and an outside one say. Where
- * the route decides, each address belongs on the interface of its own network; one that no
- * connected network has goes along with the first. They move together all the same: where one of
- * the interfaces carries nothing, the VIP cannot be held.
- *
- * Other hosts are told the MAC address of one interface for each VIP, so only what speaks for the
- * addresses there is listened for.
- */
+#include "placement.h"
+
+#include "link_state.h"
+#include "state.h"
+
 #include "host/clock.h"
-#include "keeper.h"
-
 #include "host/host.h"
-
 #include "log/log.h"
 
 #include <net/if.h>
@@ -79,14 +72,14 @@ static int find_networks(struct keeper *keeper, struct search *ret)
 /* Where the address is to be, as struct address has it. */
 static uint8_t choose_place(struct keeper *keeper, unsigned vip, const struct local_route *route)
 {
-    const struct interface *first = keeper_interface(keeper, vip);
+    const struct interface *first = interfaces_of_vip(keeper, vip);
     const struct interface *place;
     char name[IF_NAMESIZE];
 
     if (route->ifindex == 0 || if_indextoname(route->ifindex, name) == NULL ||
         strcmp(name, first->name) == 0)
         return 0;
-    place = link_place(keeper, name);
+    place = link_state_entry(keeper, name);
     if (place == NULL)
         log_warning("vip %s: its addresses stay on %s: too many interfaces",
                     keeper->conf.vips[vip].name, first->name);
@@ -101,18 +94,19 @@ static void put(struct keeper *keeper, unsigned vip, unsigned index, uint8_t pla
     if (address->ours)
         link_release(keeper, vip); /* it is claimed again on the right interface */
     if (address->ours) {
-        spread_later(keeper); /* the kernel does not let go of it, and must not be left with it */
+        placement_update_later(
+            keeper); /* the kernel does not let go of it, and must not be left with it */
         return;
     }
     listen_close(keeper); /* what is to be heard changes */
     address->place = place;
-    keeper->resync = true;
+    keeper->updates.resync = true;
     log_notice("vip %s: %s goes on %s", keeper->conf.vips[vip].name,
                conf_address_text(&keeper->conf.addresses[index], false, text),
-               keeper_place(keeper, vip, index)->name);
+               interfaces_of_address(keeper, vip, index)->name);
 }
 
-static void spread_vip(struct keeper *keeper, unsigned vip, const struct search *search)
+static void place_vip(struct keeper *keeper, unsigned vip, const struct search *search)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
 
@@ -125,42 +119,42 @@ static void spread_vip(struct keeper *keeper, unsigned vip, const struct search 
     }
 }
 
-void spread_now(struct keeper *keeper)
+void placement_update(struct keeper *keeper)
 {
     struct search search;
     bool any = false;
 
-    keeper->spread_ns = 0;
+    keeper->placement.due_ns = 0;
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         any = any || may_spread(keeper, vip);
     if (!any)
         return;
     if (find_networks(keeper, &search) < 0) {
-        spread_later(keeper);
+        placement_update_later(keeper);
         return;
     }
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (may_spread(keeper, vip))
-            spread_vip(keeper, vip, &search);
-    if (keeper->resync)
+            place_vip(keeper, vip, &search);
+    if (keeper->updates.resync)
         (void)updates_compare(keeper); /* of an interface that is new here nothing is known yet */
 }
 
-void spread_later(struct keeper *keeper)
+void placement_update_later(struct keeper *keeper)
 {
-    if (keeper->spread_ns == 0)
-        keeper->spread_ns = clock_now_ns() + REST_NS;
+    if (keeper->placement.due_ns == 0)
+        keeper->placement.due_ns = clock_now_ns() + REST_NS;
 }
 
-uint64_t spread_next_ns(const struct keeper *keeper)
+uint64_t placement_next_ns(const struct keeper *keeper)
 {
-    return keeper->spread_ns == 0 ? CLOCK_NEVER_NS : keeper->spread_ns;
+    return keeper->placement.due_ns == 0 ? CLOCK_NEVER_NS : keeper->placement.due_ns;
 }
 
-void spread_due(struct keeper *keeper)
+bool placement_due(struct keeper *keeper)
 {
-    if (clock_now_ns() < spread_next_ns(keeper))
-        return;
-    spread_now(keeper);
-    keeper_due_after_wait(keeper);
+    if (clock_now_ns() < placement_next_ns(keeper))
+        return false;
+    placement_update(keeper);
+    return true;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
-#include "goodbye.h"
+#include "vrrp_watch.h"
 
-#include "keeper.h"
+#include "state.h"
 
 #include "log/log.h"
 
@@ -52,42 +52,43 @@ static int open_one(uint8_t family)
     return -1;
 }
 
-void goodbye_open(struct goodbye *goodbye)
+void vrrp_watch_open(struct vrrp_watch *watch)
 {
-    goodbye->fds[0] = open_one(AF_INET);
-    goodbye->fds[1] = open_one(AF_INET6);
+    watch->fds[0] = open_one(AF_INET);
+    watch->fds[1] = open_one(AF_INET6);
 }
 
-void goodbye_close(struct goodbye *goodbye)
+void vrrp_watch_close(struct vrrp_watch *watch)
 {
-    for (unsigned i = 0; i < GOODBYE_FAMILIES; i++) {
-        if (goodbye->fds[i] >= 0)
-            (void)close(goodbye->fds[i]);
-        goodbye->fds[i] = -1;
+    for (unsigned i = 0; i < VRRP_WATCH_FAMILIES; i++) {
+        if (watch->fds[i] >= 0)
+            (void)close(watch->fds[i]);
+        watch->fds[i] = -1;
     }
 }
 
 /* That it has joined already is no error. */
-void goodbye_join(const struct goodbye *goodbye, unsigned ifindex)
+void vrrp_watch_join(const struct vrrp_watch *watch, unsigned ifindex)
 {
     const struct ip_mreqn ipv4 = {.imr_multiaddr.s_addr = htonl(0xe0000012), /* 224.0.0.18 */
                                   .imr_ifindex = (int)ifindex};
     const struct ipv6_mreq ipv6 = {.ipv6mr_multiaddr.s6_addr = {0xff, 2, [15] = 0x12},
                                    .ipv6mr_interface = ifindex};
 
-    if (goodbye->fds[0] >= 0)
-        (void)setsockopt(goodbye->fds[0], IPPROTO_IP, IP_ADD_MEMBERSHIP, &ipv4, sizeof(ipv4));
-    if (goodbye->fds[1] >= 0)
-        (void)setsockopt(goodbye->fds[1], IPPROTO_IPV6, IPV6_ADD_MEMBERSHIP, &ipv6, sizeof(ipv6));
+    if (watch->fds[0] >= 0)
+        (void)setsockopt(watch->fds[0], IPPROTO_IP, IP_ADD_MEMBERSHIP, &ipv4, sizeof(ipv4));
+    if (watch->fds[1] >= 0)
+        (void)setsockopt(watch->fds[1], IPPROTO_IPV6, IPV6_ADD_MEMBERSHIP, &ipv6, sizeof(ipv6));
 }
 
-void goodbye_sources(const struct goodbye *goodbye, struct pollfd ret[static GOODBYE_FAMILIES])
+void vrrp_watch_sources(const struct vrrp_watch *watch,
+                        struct pollfd ret[static VRRP_WATCH_FAMILIES])
 {
-    for (unsigned i = 0; i < GOODBYE_FAMILIES; i++)
-        ret[i] = (struct pollfd){.fd = goodbye->fds[i], .events = POLLIN};
+    for (unsigned i = 0; i < VRRP_WATCH_FAMILIES; i++)
+        ret[i] = (struct pollfd){.fd = watch->fds[i], .events = POLLIN};
 }
 
-size_t goodbye_parse(const uint8_t *bytes, size_t length, uint8_t family, const uint8_t **ret)
+size_t vrrp_watch_parse(const uint8_t *bytes, size_t length, uint8_t family, const uint8_t **ret)
 {
     const size_t size = family == AF_INET ? 4 : 16;
     const size_t header = family == AF_INET && length > 0 ? (size_t)(bytes[0] & 0x0f) * 4 : 0;
@@ -134,22 +135,21 @@ static void read_one(struct keeper *keeper, int fd, uint8_t family)
 
         if (length < 0)
             return;
-        count = goodbye_parse(bytes, (size_t)length, family, &addresses);
+        count = vrrp_watch_parse(bytes, (size_t)length, family, &addresses);
         vips = find_vips(keeper, addresses, count, family);
         for (; vips != 0; vips &= vips - 1) {
             const struct ipc_message message = {.type = IPC_FREED,
                                                 .vip = (uint16_t)__builtin_ctz(vips)};
 
-            if (keeper->outbox.count < OUTBOX_MESSAGES_MAX / 2)
-                keeper_tell(keeper, &message);
+            engine_link_offer(keeper, &message);
         }
     }
 }
 
-void goodbye_read(struct keeper *keeper)
+void vrrp_watch_read(struct keeper *keeper)
 {
-    if (keeper->goodbye.fds[0] >= 0)
-        read_one(keeper, keeper->goodbye.fds[0], AF_INET);
-    if (keeper->goodbye.fds[1] >= 0)
-        read_one(keeper, keeper->goodbye.fds[1], AF_INET6);
+    if (keeper->vrrp_watch.fds[0] >= 0)
+        read_one(keeper, keeper->vrrp_watch.fds[0], AF_INET);
+    if (keeper->vrrp_watch.fds[1] >= 0)
+        read_one(keeper, keeper->vrrp_watch.fds[1], AF_INET6);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The last advertisement of a router of VRRP, taken apart. */
-#include "goodbye.h"
+#include "vrrp_watch.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -22,7 +22,7 @@ static void test_its_addresses_are_found(void **state)
 {
     (void)state;
     const uint8_t *addresses = NULL;
-    assert_int_equal(goodbye_parse(said, sizeof(said), AF_INET, &addresses), 2);
+    assert_int_equal(vrrp_watch_parse(said, sizeof(said), AF_INET, &addresses), 2);
     assert_ptr_equal(addresses, said + ADDRESSES);
 }
 
@@ -31,7 +31,7 @@ static void test_without_an_ip_header_it_is_ipv6(void **state)
     (void)state;
     uint8_t bytes[8 + 16] = {0x31, 51, 0, 1, 0, 100};
     const uint8_t *addresses = NULL;
-    assert_int_equal(goodbye_parse(bytes, sizeof(bytes), AF_INET6, &addresses), 1);
+    assert_int_equal(vrrp_watch_parse(bytes, sizeof(bytes), AF_INET6, &addresses), 1);
     assert_ptr_equal(addresses, bytes + 8);
 }
 
@@ -42,7 +42,7 @@ static void test_a_router_that_goes_on_says_nothing(void **state)
     const uint8_t *addresses = NULL;
     memcpy(bytes, said, sizeof(said));
     bytes[PRIORITY] = 100;
-    assert_int_equal(goodbye_parse(bytes, sizeof(bytes), AF_INET, &addresses), 0);
+    assert_int_equal(vrrp_watch_parse(bytes, sizeof(bytes), AF_INET, &addresses), 0);
 }
 
 /* In memory of that size exactly, for the sanitizers. */
@@ -55,7 +55,7 @@ static void test_what_is_cut_off_or_lies_about_its_size_is_not_read_past_its_end
         memcpy(bytes, said, length);
         if (length > COUNT)
             bytes[COUNT] = 255;
-        const size_t count = goodbye_parse(bytes, length, AF_INET, &addresses);
+        const size_t count = vrrp_watch_parse(bytes, length, AF_INET, &addresses);
         assert_int_equal(count, length < ADDRESSES ? 0 : (length - ADDRESSES) / 4);
         test_free(bytes);
     }

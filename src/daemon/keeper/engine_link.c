@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: MIT
+#include "engine_link.h"
+
+#include "state.h"
+
+#include "host/clock.h"
+#include "ipc/alive.h"
+#include "log/log.h"
+
+#include <errno.h>
+
+void engine_link_fail(struct keeper *keeper)
+{
+    keeper->ended = true;
+}
+
+void engine_link_lose(struct keeper *keeper)
+{
+    keeper->engine.is_gone = true;
+    keeper->ended = true;
+}
+
+void engine_link_send(struct keeper *keeper, const struct ipc_message *message)
+{
+    const int result = outbox_send(&keeper->engine.outbox, keeper->engine.fd, message);
+
+    if (result == -ENOBUFS) {
+        log_error("the engine has not read a message for a long time");
+        engine_link_fail(keeper);
+    } else if (result < 0) {
+        engine_link_lose(keeper);
+    }
+}
+
+void engine_link_offer(struct keeper *keeper, const struct ipc_message *message)
+{
+    if (keeper->engine.outbox.count < OUTBOX_MESSAGES_MAX / 2)
+        engine_link_send(keeper, message);
+}
+
+void engine_link_show_alive(struct keeper *keeper, uint64_t now_ns)
+{
+    unsigned next_s = IPC_ALIVE_IDLE_S;
+
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
+        if (keeper->vips[vip].phase != VIP_ABSENT)
+            next_s = IPC_ALIVE_S;
+    keeper->engine.alive_ns = now_ns + next_s * NS_PER_S;
+    ipc_alive_give(keeper->engine.alive_fd, next_s);
+}

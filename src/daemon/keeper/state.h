@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: MIT
+/* state: what the keeper remembers. Each module of start.c's map has its own part. */
+#ifndef KEEPER_STATE_H
+#define KEEPER_STATE_H
+
+#include "addresses.h"
+#include "copies.h"
+#include "deadline.h"
+#include "engine_link.h"
+#include "handover.h"
+#include "interfaces.h"
+#include "link.h"
+#include "listen.h"
+#include "parent_link.h"
+#include "pinger.h"
+#include "placement.h"
+#include "probe.h"
+#include "reload.h"
+#include "routes.h"
+#include "seek.h"
+#include "services.h"
+#include "settle.h"
+#include "sibling.h"
+#include "updates.h"
+#include "virtual_mac.h"
+#include "vrrp_watch.h"
+
+#include "keeper/lookup.h"
+#include "keeper/vip.h"
+#include "keeper/will.h"
+
+struct keeper {
+    /* What all modules use. */
+    struct conf conf;
+    uint8_t self;
+    struct lookup lookup;
+    struct netlink netlink;
+    int packet_fd; /* sends frames; -1: a witness, which sends none */
+    bool kernel_has_mark;
+    struct vip vips[CONF_VIPS_MAX];
+    struct address addresses[CONF_ADDRESSES_MAX];
+    struct interface interfaces[CONF_VIPS_MAX];
+    unsigned interface_count;
+    uint8_t interface_of[CONF_VIPS_MAX];
+    bool strays; /* an interface lost its name: addresses of ours may be where they do not belong */
+
+    struct reload reload;
+    struct parent_link parent;
+    struct settle settle;
+    struct seek seek;
+    struct placement placement;
+    struct link_reports links;
+    struct deadline deadline;
+    struct routes routes;
+    struct services services;
+    struct handover handover;
+    struct updates updates;
+    struct copies copies;
+    struct listen listen;
+    struct probes probes;
+    struct pinger pinger;
+    struct siblings siblings;
+    struct vrrp_watch vrrp_watch;
+    struct virtual_macs virtual_macs;
+    struct engine_link engine;
+    struct will will;
+
+    /* The loop. */
+    int timer_fd;
+    bool stop_wanted; /* the parent has said so, or has ended */
+    bool stopping;
+    uint64_t stop_end_ns; /* patience ends; CLOCK_NEVER_NS: not stopping */
+    bool ended;
+};
+
+#endif

@@ -6,6 +6,8 @@
 
 #include "log/log.h"
 
+#include "host/packet.h"
+
 #include <errno.h>
 #include <netlink/socket.h>
 #include <poll.h>
@@ -387,9 +389,49 @@ static void test_a_new_interface_that_is_not_there_is_named_by_a_reload(void **s
     assert_non_null(strstr(text, "interface nowhere is not there; waiting for it"));
 }
 
+static void test_a_neighbour_that_no_longer_replies_is_forgotten(void **state)
+{
+    struct keeper *keeper = on_cable(state)->keeper;
+    struct interface *interface = &keeper->interfaces[0];
+    struct frame_binding host = {.address = {AF_INET, 32, {10, 9, 0, 77}}, .mac = {2, [5] = 77}};
+    struct neighbour *known = &interface->neighbours.hosts[0];
+
+    neighbours_read(keeper, interface);
+    neighbours_add(keeper, interface, &host);
+    neighbours_check(keeper, interface);
+    assert_int_equal(known->misses, 0); /* it was heard a moment ago */
+    for (int round = 0; round < 7; round++) {
+        assert_int_equal(interface->neighbours.count, 1);
+        if (round == 3)
+            neighbours_add(keeper, interface, &host); /* a reply to the third probe */
+        known->check_ns = 0;
+        neighbours_check(keeper, interface);
+    }
+    assert_int_equal(interface->neighbours.count, 0);
+}
+
+static void test_a_reload_closes_only_sockets_whose_filter_has_changed(void **state)
+{
+    struct keeper *keeper = on_cable(state)->keeper;
+    const struct interface *interface = &keeper->interfaces[0];
+
+    keeper->packet_fd = packet_open();
+    keeper->vrrp_watch = (struct vrrp_watch){{-1, -1}};
+    listen_open(keeper);
+    listen_reconfigure(keeper);
+    assert_true(interface->listen_fds[0] >= 0 && interface->listen_fds[1] >= 0);
+    keeper->conf.addresses[1].bytes[3] = 99;
+    lookup_build(&keeper->conf, &keeper->lookup);
+    listen_reconfigure(keeper);
+    assert_true(interface->listen_fds[0] < 0 && interface->listen_fds[1] < 0);
+    (void)close(keeper->packet_fd);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        IN_NAMESPACE(test_a_neighbour_that_no_longer_replies_is_forgotten),
+        IN_NAMESPACE(test_a_reload_closes_only_sockets_whose_filter_has_changed),
         IN_NAMESPACE(
             test_an_address_goes_on_the_interface_of_its_own_network_once_the_kernel_lets_go_of_it),
         IN_NAMESPACE(test_a_renamed_interface_that_was_chosen_by_name_keeps_no_address),

@@ -28,6 +28,7 @@ struct interface {
     int listen_fds[KEEPER_FAMILIES]; /* -1: not listening */
     unsigned listen_ifindex;         /* on which they listen */
     unsigned vrrp_ifindex;           /* on which VRRP advertisements are heard */
+    uint32_t listen_fingerprint;     /* of their filters */
     uint64_t listen_retry_ns;
     uint64_t quiet_ns[KEEPER_FAMILIES]; /* too much came: nothing is read before */
 };

@@ -3,6 +3,7 @@
 
 #include "state.h"
 
+#include "common/fnv.h"
 #include "host/clock.h"
 #include "host/packet.h"
 #include "log/log.h"
@@ -54,6 +55,20 @@ static void collect(const struct keeper *keeper, const struct interface *interfa
         ret->words[ret->count++] = 0; /* the sender address of a probe */
 }
 
+/* Covers the filters of both families. */
+static uint32_t fingerprint_of(const struct keeper *keeper, const struct interface *interface)
+{
+    uint32_t hash = FNV_START;
+
+    for (unsigned family = 0; family < KEEPER_FAMILIES; family++) {
+        struct packet_wanted wanted;
+
+        collect(keeper, interface, family_of(family), &wanted);
+        hash = packet_fingerprint(hash, &wanted);
+    }
+    return hash;
+}
+
 static void close_one(struct interface *interface, unsigned family)
 {
     if (interface->listen_fds[family] >= 0)
@@ -73,6 +88,7 @@ static void open_one(struct keeper *keeper, struct interface *interface, unsigne
     fd = packet_listen(interface->ifindex, family_of(family), &wanted);
     interface->listen_fds[family] = fd < 0 ? -1 : fd;
     interface->listen_ifindex = interface->ifindex;
+    interface->listen_fingerprint = fingerprint_of(keeper, interface);
     if (fd < 0) {
         interface->listen_retry_ns = clock_now_ns() + RETRY_NS;
         log_warning("cannot listen on %s for other owners of a VIP: %s", interface->name,
@@ -103,11 +119,16 @@ void listen_open(struct keeper *keeper)
     }
 }
 
+void listen_close_interface(struct interface *interface)
+{
+    for (unsigned family = 0; family < KEEPER_FAMILIES; family++)
+        close_one(interface, family);
+}
+
 void listen_close(struct keeper *keeper)
 {
     for (unsigned i = 0; i < keeper->interface_count; i++)
-        for (unsigned family = 0; family < KEEPER_FAMILIES; family++)
-            close_one(&keeper->interfaces[i], family);
+        listen_close_interface(&keeper->interfaces[i]);
 }
 
 /* One of this host's own MAC addresses, or a group's, which has no host. */
@@ -291,7 +312,12 @@ void listen_tell_macs(struct keeper *keeper)
 
 void listen_reconfigure(struct keeper *keeper)
 {
-    listen_close(keeper); /* other addresses, another filter */
+    for (unsigned i = 0; i < keeper->interface_count; i++) {
+        struct interface *interface = &keeper->interfaces[i];
+
+        if (interface->listen_fingerprint != fingerprint_of(keeper, interface))
+            listen_close_interface(interface);
+    }
     memset(keeper->listen.heard, 0, sizeof(keeper->listen.heard));
     memset(keeper->listen.macs_told, 0xff,
            sizeof(keeper->listen.macs_told)); /* each is told again */

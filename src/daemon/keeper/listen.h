@@ -12,6 +12,7 @@
 
 #include <poll.h>
 
+struct interface;
 struct keeper;
 
 /* A MAC address of which the engine was told, and when, and of which address. */
@@ -31,9 +32,11 @@ struct listen {
 
 /* Opens the sockets that are missing and can be opened. */
 void listen_open(struct keeper *keeper);
+/* Closing a packet socket blocks for 10 ms or more. */
 void listen_close(struct keeper *keeper);
-/* After a reload: closes the sockets and forgets what the engine was told, for both belong to the
- * former configuration. */
+void listen_close_interface(struct interface *interface);
+/* After a reload: closes the sockets whose filter is out of date, and forgets what the engine was
+ * told. */
 void listen_reconfigure(struct keeper *keeper);
 /* For poll(); KEEPER_FAMILIES per interface. Returns how many. */
 unsigned listen_sources(const struct keeper *keeper, struct pollfd *ret);

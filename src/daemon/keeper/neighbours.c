@@ -18,6 +18,10 @@
 /* The VIPs of one interface ask at the same moment, and share the probes. */
 #define ASK_EVERY_NS (2 * NS_PER_MS)
 
+#define SILENT_NS  (30 * NS_PER_S)
+#define RECHECK_NS (3 * NS_PER_S)
+#define MISSES_MAX 3
+
 void neighbours_open(struct interface *interface)
 {
     struct neighbours *neighbours = &interface->neighbours;
@@ -74,14 +78,15 @@ void neighbours_add(const struct keeper *keeper, struct interface *interface,
         (host->mac[0] & 1) != 0 || is_of_cluster(keeper, &host->address))
         return;
     while (place < neighbours->count &&
-           memcmp(neighbours->hosts[place].mac, host->mac, FRAME_MAC_BYTES) != 0)
+           memcmp(neighbours->hosts[place].binding.mac, host->mac, FRAME_MAC_BYTES) != 0)
         place++;
     if (place == NEIGHBOURS_MAX)
         place--;
     else if (place == neighbours->count)
         neighbours->count++;
-    memmove(&neighbours->hosts[1], &neighbours->hosts[0], place * sizeof(*host));
-    neighbours->hosts[0] = *host;
+    memmove(&neighbours->hosts[1], &neighbours->hosts[0], place * sizeof(neighbours->hosts[0]));
+    neighbours->hosts[0] =
+        (struct neighbour){.binding = *host, .check_ns = neighbours->read_ns + SILENT_NS};
 }
 
 static void read_one(struct keeper *keeper, struct interface *interface, int fd)
@@ -111,6 +116,36 @@ void neighbours_read(struct keeper *keeper, struct interface *interface)
     neighbours->read_ns = now_ns;
 }
 
+static void fill_probe(const struct interface *interface, const struct neighbour *host,
+                       struct frame *ret)
+{
+    frame_arp_probe(interface->mac, host->binding.address.bytes, ret);
+    frame_set_destination(ret, host->binding.mac);
+}
+
+void neighbours_check(struct keeper *keeper, struct interface *interface)
+{
+    struct neighbours *neighbours = &interface->neighbours;
+    struct frame frames[NEIGHBOURS_MAX];
+    unsigned probes = 0;
+    unsigned count = 0;
+
+    neighbours_read(keeper, interface);
+    for (unsigned i = 0; i < neighbours->count; i++) {
+        struct neighbour host = neighbours->hosts[i];
+
+        if (neighbours->read_ns >= host.check_ns) {
+            if (host.misses++ == MISSES_MAX)
+                continue;
+            host.check_ns = neighbours->read_ns + RECHECK_NS;
+            fill_probe(interface, &host, &frames[probes++]);
+        }
+        neighbours->hosts[count++] = host;
+    }
+    neighbours->count = count;
+    (void)packet_send(keeper->packet_fd, interface->ifindex, frames, probes);
+}
+
 /* Fills in a probe for each gateway and each known host. Returns how many. */
 static unsigned fill(struct keeper *keeper, struct interface *interface,
                      struct frame frames[static KEEPER_FAMILIES + NEIGHBOURS_MAX])
@@ -132,10 +167,8 @@ static unsigned fill(struct keeper *keeper, struct interface *interface,
         else
             frame_solicitation(interface->mac, gateway->address.bytes, &frames[count++]);
     }
-    for (unsigned i = 0; neighbours->is_open && i < neighbours->count; i++) {
-        frame_arp_probe(interface->mac, neighbours->hosts[i].address.bytes, &frames[count]);
-        frame_set_destination(&frames[count++], neighbours->hosts[i].mac);
-    }
+    for (unsigned i = 0; neighbours->is_open && i < neighbours->count; i++)
+        fill_probe(interface, &neighbours->hosts[i], &frames[count++]);
     return count;
 }
 

@@ -17,6 +17,12 @@ struct keeper;
 
 #define NEIGHBOURS_MAX 4
 
+struct neighbour {
+    struct frame_binding binding; /* IPv4 */
+    uint64_t check_ns;            /* it is probed then, unless it is heard before */
+    unsigned misses;              /* of those probes, in a row */
+};
+
 struct neighbours {
     bool is_open;
     int fds[KEEPER_FAMILIES]; /* collect all ARP and neighbour advertisements; never polled */
@@ -24,7 +30,7 @@ struct neighbours {
     uint64_t received_ns;     /* the newest frame arrived then or later; 0: there was none */
     uint64_t asked_ns;
     unsigned count;
-    struct frame_binding hosts[NEIGHBOURS_MAX]; /* IPv4; the newest first */
+    struct neighbour hosts[NEIGHBOURS_MAX]; /* the newest first */
 };
 
 /* Opens the sockets that collect the neighbours' frames, beside those of listen.c. */
@@ -35,6 +41,9 @@ void neighbours_read(struct keeper *keeper, struct interface *interface);
 /* Remembers a host, unless it is a node or has the address of a VIP. */
 void neighbours_add(const struct keeper *keeper, struct interface *interface,
                     const struct frame_binding *host);
+/* Probes the hosts that have been silent, and forgets those that do not reply: a failover would
+ * wait for them. To be called only while this host is known to receive. */
+void neighbours_check(struct keeper *keeper, struct interface *interface);
 /* True if there is a gateway or another host to probe. */
 bool neighbours_exist(struct keeper *keeper, struct interface *interface);
 /* Tells the engine whether anything was received, and probes the neighbours [SPEC R75]. */

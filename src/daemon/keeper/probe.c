@@ -118,15 +118,16 @@ static void tell_link(struct keeper *keeper, unsigned vip, const struct frame_li
 static void share_neighbour(struct keeper *keeper, unsigned vip, const uint8_t *to)
 {
     struct interface *interface = interfaces_of_vip(keeper, vip);
-    const struct frame_binding *host = &interface->neighbours.hosts[0];
+    const struct neighbour *host = &interface->neighbours.hosts[0];
     struct frame_link link = {.kind = FRAME_LINK_NEIGHBOUR_REPLY};
 
     neighbours_read(keeper, interface);
-    if (interface->neighbours.count == 0)
-        return;
-    memcpy(link.neighbour, host->address.bytes, sizeof(link.neighbour));
-    memcpy(link.neighbour_mac, host->mac, FRAME_MAC_BYTES);
-    send_link(keeper, vip, link, to);
+    if (interface->neighbours.count > 0 && host->misses == 0) {
+        memcpy(link.neighbour, host->binding.address.bytes, sizeof(link.neighbour));
+        memcpy(link.neighbour_mac, host->binding.mac, FRAME_MAC_BYTES);
+        send_link(keeper, vip, link, to);
+    }
+    neighbours_check(keeper, interface);
 }
 
 static void learn_neighbour(const struct keeper *keeper, struct interface *interface,
@@ -171,6 +172,8 @@ void probe_start_of(struct keeper *keeper, unsigned vip, uint16_t index)
 
     if (index >= section->address_count || !can_ask(keeper, vip))
         return;
+    if (section->mode == CONF_AVAILABLE)
+        neighbours_check(keeper, interfaces_of_vip(keeper, vip));
     if (section->mode == CONF_AVAILABLE &&
         !neighbours_exist(keeper, interfaces_of_vip(keeper, vip)))
         send_link(keeper, vip, (struct frame_link){.kind = FRAME_LINK_NEIGHBOUR_REQUEST}, NULL);

@@ -31,9 +31,10 @@ struct renamed {
     uint8_t interface_of[CONF_VIPS_MAX];
     struct loss losses[CONF_VIPS_MAX];
     struct address addresses[CONF_ADDRESSES_MAX];
-    bool stays[CONF_ADDRESSES_MAX];  /* by the former index */
-    bool extended[CONF_VIPS_MAX];    /* has addresses that it did not have */
-    bool is_new_link[CONF_VIPS_MAX]; /* by interface */
+    bool stays[CONF_ADDRESSES_MAX];      /* by the former index */
+    bool interface_stays[CONF_VIPS_MAX]; /* likewise */
+    bool extended[CONF_VIPS_MAX];        /* has addresses that it did not have */
+    bool is_new_link[CONF_VIPS_MAX];     /* by interface */
 };
 
 /* The new entry for the interface of that name; CONF_VIPS_MAX: there is no room for it. */
@@ -52,6 +53,7 @@ static uint8_t rename_interface(const struct keeper *keeper, struct renamed *ren
         was++;
     if (was < keeper->interface_count) {
         renamed->interfaces[i] = keeper->interfaces[was];
+        renamed->interface_stays[was] = true;
         return (uint8_t)i;
     }
     renamed->is_new_link[i] = true;
@@ -139,6 +141,14 @@ static void remove_gone(struct keeper *keeper, const struct renamed *renamed)
                 warn_of_stray(keeper, vip, index);
         }
     }
+}
+
+/* The interfaces that stay take their sockets along. */
+static void close_gone(struct keeper *keeper, const struct renamed *renamed)
+{
+    for (unsigned i = 0; i < keeper->interface_count; i++)
+        if (!renamed->interface_stays[i])
+            listen_close_interface(&keeper->interfaces[i]);
 }
 
 static void begin_vips(struct keeper *keeper)
@@ -232,7 +242,7 @@ static void switch_over(struct keeper *keeper, struct renamed *renamed)
     rename_places(keeper, renamed);
     followers_before_reload(keeper, &offer->setup.conf, offer->change.vips);
     remove_gone(keeper, renamed);
-    listen_close(keeper); /* before what is copied names the same sockets twice */
+    close_gone(keeper, renamed);
     rename_all(keeper, renamed);
     listen_reconfigure(keeper);
     sibling_open(keeper);

@@ -3,6 +3,7 @@
 
 #include "state.h"
 
+#include "common/fnv.h"
 #include "host/clock.h"
 #include "host/local.h"
 #include "host/packet.h"
@@ -58,12 +59,14 @@ void sibling_open(struct keeper *keeper)
     struct sibling_socket *socket = &keeper->siblings.socket;
     struct packet_wanted wanted = {0};
 
-    if (socket->is_open)
-        (void)close(socket->fd);
-    socket->is_open = false;
     for (unsigned i = 0; i < keeper->lookup.count; i++)
         if (keeper->lookup.entries[i].address.family == AF_INET)
             wanted.words[wanted.count++] = packet_word(&keeper->lookup.entries[i].address);
+    if (socket->is_open && socket->fingerprint == packet_fingerprint(FNV_START, &wanted))
+        return;
+    if (socket->is_open)
+        (void)close(socket->fd);
+    *socket = (struct sibling_socket){.fingerprint = packet_fingerprint(FNV_START, &wanted)};
     if (wanted.count == 0 || keeper->packet_fd < 0)
         return;
     socket->fd = packet_listen_for_requests(&wanted);

@@ -29,7 +29,8 @@ struct sibling {
 struct sibling_socket {
     bool is_open;
     int fd;
-    uint64_t quiet_ns; /* too many frames came: none is read before */
+    uint32_t fingerprint; /* of its filter */
+    uint64_t quiet_ns;    /* too many frames came: none is read before */
 };
 
 struct siblings {

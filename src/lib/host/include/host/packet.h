@@ -5,6 +5,7 @@
 #ifndef HOST_PACKET_H
 #define HOST_PACKET_H
 
+#include "common/fnv.h"
 #include "host/frame.h"
 
 #define PACKET_FRAMES_MAX 32
@@ -28,6 +29,13 @@ struct packet_wanted {
     unsigned count;
     uint32_t words[CONF_ADDRESSES_MAX];
 };
+
+/* Continues a hash (common/fnv.h) with the filter. */
+static inline uint32_t packet_fingerprint(uint32_t hash, const struct packet_wanted *wanted)
+{
+    hash = fnv_add(hash, &wanted->count, sizeof(wanted->count));
+    return fnv_add(hash, wanted->words, wanted->count * sizeof(wanted->words[0]));
+}
 
 /* A socket that receives ARP (AF_INET) or neighbour advertisements (AF_INET6) on one interface (0:
  * on all), and nothing else; with `wanted` only those about these addresses (others that end

@@ -277,15 +277,15 @@ static void test_what_is_served_is_on_the_loopback_interface_for_a_while(void **
     struct kernel_address other = served;
 
     (void)state;
-    assert_true(kernel_address_is_served(&served));
+    assert_true(kernel_address_is_parked(&served));
     other.ifindex = 2;
-    assert_false(kernel_address_is_served(&other));
+    assert_false(kernel_address_is_parked(&other));
     other = served;
     other.valid_s = UINT32_MAX; /* somebody has put it there for good */
-    assert_false(kernel_address_is_served(&other));
+    assert_false(kernel_address_is_parked(&other));
     other = served;
     other.flags = 0;
-    assert_false(kernel_address_is_served(&other));
+    assert_false(kernel_address_is_parked(&other));
 }
 
 static void test_kernels_from_5_18_on_keep_our_mark(void **state)

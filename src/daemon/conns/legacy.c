@@ -47,7 +47,7 @@ static void note_address(void *arg, struct nlmsghdr *answer)
     struct kernel_address address;
 
     if (!kernel_address_parse(answer, &address) || address.is_parked ||
-        !kernel_address_is_served(&address) || found->count == CONF_ADDRESSES_MAX)
+        !kernel_address_is_parked(&address) || found->count == CONF_ADDRESSES_MAX)
         return;
     for (unsigned i = 0; found->conf != NULL && i < found->conf->address_count; i++)
         found->is_named[found->count] |=

@@ -76,7 +76,7 @@ static void note_address(struct keeper *keeper, const struct kernel_address *fou
             return;
         }
     }
-    if (kernel_address_is_served(found))
+    if (kernel_address_is_parked(found))
         return; /* for connections that are kept, see conns/parking.h */
     if (found->ifindex != interface->ifindex && copies_is_silent(keeper, found, interface))
         return;

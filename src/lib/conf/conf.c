@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The rooms of conf. Each calls only rooms below it, which test/rooms.sh checks. First the parser:
+ * The modules of conf. Each calls only the layers below it, which test/layers.sh checks.
+ * First the parser:
  *
  *   conf                    the entry points, and which node this is
  *   conf_offer              a new key for a container that has none

@@ -239,10 +239,10 @@ bool kernel_address_is_ours(const struct kernel_address *address, bool kernel_ha
     if (kernel_has_mark)
         return address->mark == KERNEL_MARK && !address->is_parked;
     return address->valid_s != UINT32_MAX && kernel_address_looks_ours(address) &&
-           !kernel_address_is_served(address);
+           !kernel_address_is_parked(address);
 }
 
-bool kernel_address_is_served(const struct kernel_address *address)
+bool kernel_address_is_parked(const struct kernel_address *address)
 {
     if (address->is_parked)
         return true;

@@ -108,7 +108,7 @@ bool kernel_name_is_parking(const char *name);
 
 /* True for an address of a VIP that this host keeps only to serve connections: a parked one, or one
  * that an earlier release left on lo, where nobody else has a deprecated one with a lifetime. */
-bool kernel_address_is_served(const struct kernel_address *address);
+bool kernel_address_is_parked(const struct kernel_address *address);
 
 /* Is the release ("5.10.0-28-amd64") that version or a later one? One without a number is. */
 bool kernel_release_is_from(const char *release, unsigned major, unsigned minor);

@@ -3,6 +3,7 @@
 import http.server
 import json
 import os
+import shutil
 import signal
 import threading
 import time
@@ -10,6 +11,7 @@ import time
 import pytest
 
 from lab import answering, paths
+from test_privileges import PASSWD
 
 RECORDER = """#!/bin/sh
 {recipe}
@@ -250,16 +252,44 @@ def test_a_gateway_check_that_a_reload_adds_works_and_no_event_is_lost(make_clus
     assert "killed" not in node.log_text()
 
 
-def test_a_daemon_that_stops_while_its_checker_is_replaced_tells_the_hook_everything(make_cluster):
+def with_retiring_checker(make_cluster):
+    """A reload brings a check of a Unix socket while a call of the hook runs. The daemon has a user
+    for its checker, and only a new process can get the socket's group."""
     cluster, hooks = with_hooks(make_cluster, nodes=1, hook_timeout="60s",
                                 check={"up": dict(CHANGING)})
     node = cluster["n1"]
     go = gated(hooks["n1"])
+    programs = cluster.directory / "programs"
+    shutil.copytree(paths.BUILD / "libexec", programs / "libexec")
+    shutil.copy(paths.DAEMON, programs)
+    cluster.directory.chmod(0o755)
+    node.directory.chmod(0o777)
+    command = ["unshare", "--mount", "sh", "-c", PASSWD, "sh", str(cluster.directory),
+               str(programs / "vipgossipd"), *node.command()[1:]]
+    node.command = lambda: command
     cluster.start()
     cluster.wait_holder("n1")
-    cluster.config["check"]["router"] = {"gateway": "10.77.0.254", "interval": "60m"}
+    cluster.config["check"]["engine"] = {"docker": str(node.directory / "docker.sock"),
+                                         "interval": "60m"}
     node.write_config({**cluster.config, "hook": [str(hooks["n1"].program), "argument"]})
     reload(cluster, "n1")
+    cluster.wait_until(lambda: "reload: applied" in node.log_text(), "the parent has switched")
+    return cluster, hooks, go
+
+
+def test_a_checker_that_needs_other_groups_is_replaced_and_no_event_is_lost(make_cluster):
+    cluster, hooks, go = with_retiring_checker(make_cluster)
+    node = cluster["n1"]
+    former = node.pid_of("checker")
+    go.touch()
+    cluster.wait_until(lambda: hooks["n1"].events()[:2] == ["health", "holding"], "two calls")
+    assert node.pid_of("checker") not in (None, former)
+    assert "killed" not in node.log_text()
+
+
+def test_a_daemon_that_stops_while_its_checker_is_replaced_tells_the_hook_everything(make_cluster):
+    cluster, hooks, go = with_retiring_checker(make_cluster)
+    node = cluster["n1"]
     node.process.send_signal(signal.SIGTERM)
     cluster.wait_holder(None)
     go.touch()

@@ -1,29 +1,12 @@
 // SPDX-License-Identifier: MIT
 #include "unpack.h"
+#include "launch/launch.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <spawn.h>
 #include <stdint.h>
 #include <sys/wait.h>
 #include <unistd.h>
-
-static int spawn(const char *program, int in, int out, pid_t *ret_pid)
-{
-    char *arguments[] = {(char *)(uintptr_t)program, NULL};
-    posix_spawn_file_actions_t actions;
-    int result = posix_spawn_file_actions_init(&actions);
-
-    if (result != 0)
-        return -result;
-    result = posix_spawn_file_actions_adddup2(&actions, in, STDIN_FILENO);
-    if (result == 0)
-        result = posix_spawn_file_actions_adddup2(&actions, out, STDOUT_FILENO);
-    if (result == 0)
-        result = posix_spawnp(ret_pid, program, &actions, NULL, arguments, environ);
-    (void)posix_spawn_file_actions_destroy(&actions);
-    return -result;
-}
 
 int unpack_start(struct unpack *unpack, const char *program, FILE *packed)
 {
@@ -32,7 +15,9 @@ int unpack_start(struct unpack *unpack, const char *program, FILE *packed)
 
     if (lseek(fileno(packed), 0, SEEK_SET) < 0 || pipe2(ends, O_CLOEXEC) < 0)
         return -errno;
-    result = spawn(program, fileno(packed), ends[1], &unpack->pid);
+    unpack->pid =
+        launch_spawn((const char *[]){program, NULL}, (int[]){fileno(packed), ends[1], -1});
+    result = unpack->pid < 0 ? unpack->pid : 0;
     (void)close(ends[1]);
     unpack->file = result == 0 ? fdopen(ends[0], "r") : NULL;
     if (result == 0 && unpack->file == NULL)

@@ -6,11 +6,11 @@
  */
 #include "doctor.h"
 
+#include "launch/launch.h"
 #include "shared/facts.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -44,27 +44,21 @@ struct walk {
 /* What `nft` prints, or NULL. */
 static json_t *read_rules(void)
 {
-    static char name[] = "nft";
-    static char json_option[] = "--json";
-    static char verb[] = "list";
-    static char what[] = "ruleset";
-    char *const arguments[] = {name, json_option, verb, what, NULL};
-    posix_spawn_file_actions_t actions;
+    static const char *const arguments[] = {"nft", "--json", "list", "ruleset", NULL};
     json_t *rules = NULL;
     FILE *output;
     int ends[2];
     pid_t pid;
-    int error;
+    int null;
 
     if (pipe2(ends, O_CLOEXEC) < 0)
         return NULL;
-    (void)posix_spawn_file_actions_init(&actions);
-    (void)posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
-    (void)posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
-    error = posix_spawnp(&pid, name, &actions, NULL, arguments, environ);
-    (void)posix_spawn_file_actions_destroy(&actions);
+    null = open("/dev/null", O_WRONLY | O_CLOEXEC);
+    pid = launch_spawn(arguments, (int[]){-1, ends[1], null});
+    if (null >= 0)
+        (void)close(null);
     (void)close(ends[1]);
-    output = error == 0 ? fdopen(ends[0], "r") : NULL;
+    output = pid > 0 ? fdopen(ends[0], "r") : NULL;
     if (output == NULL) {
         (void)close(ends[0]);
         return NULL;

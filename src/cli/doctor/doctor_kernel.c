@@ -21,7 +21,7 @@
 
 /* Locked memory that the engine's keys need at most: a pair key for each other node and some. */
 #define LOCKED_BYTES (128UL * 1024UL)
-#define RTPRIO_MIN   3 /* keeper/realtime.c */
+#define RTPRIO_MIN   3 /* parent/realtime.c */
 
 /* A set of capabilities of a process ("CapEff", "CapBnd"); 0 if it cannot be read. */
 static uint64_t read_set(const struct doctor *doctor, const char *process, const char *set)

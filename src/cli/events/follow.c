@@ -6,6 +6,7 @@
  */
 #include "events/command.h"
 #include "ipc/control.h"
+#include "launch/launch.h"
 #include "shared/client.h"
 #include "shared/facts.h"
 
@@ -14,9 +15,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/pidfd.h>
 #include <sys/signalfd.h>
-#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -100,37 +99,36 @@ static _Noreturn void become(const struct follower *follower, const struct told 
 }
 
 /* Waits for its end; a program that hangs must not keep the next one from running. */
-static void await(const struct follower *follower, const struct told *told, pid_t pid)
+static void await(const struct follower *follower, const struct told *told,
+                  struct launch_process *program)
 {
     FILE *err = follower->invocation->streams.err;
-    const int fd = pidfd_open(pid, 0);
-    struct pollfd end = {.fd = fd, .events = POLLIN};
-    int status = 0;
+    struct launch_end end = {0};
 
-    if (fd >= 0 && poll(&end, 1, PATIENCE_S * 1000) == 0) {
+    if (!launch_collect(program, PATIENCE_S * 1000, &end)) {
         (void)fprintf(err, "vipgossip: %s %s: not done within %d s, killed\n", told->state,
                       told->vip, PATIENCE_S);
-        (void)kill(-pid, SIGKILL);
+        (void)kill(-program->pid, SIGKILL);
+        (void)launch_collect(program, -1, &end);
     }
-    if (fd >= 0)
-        (void)close(fd);
-    if (waitpid(pid, &status, 0) == pid && status != 0)
+    if (end.code != 0)
         (void)fprintf(err, "vipgossip: %s %s: the program %s %d\n", told->state, told->vip,
-                      WIFSIGNALED(status) ? "was killed by signal" : "ended with exit code",
-                      WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
+                      end.code < 0 ? "was killed by signal" : "ended with exit code",
+                      end.code < 0 ? end.signal : end.code);
 }
 
 static void tell(const struct follower *follower, const struct told *told, const json_t *vip,
                  bool is_lost)
 {
-    pid_t pid;
+    struct launch_process program;
+    int result;
 
     (void)fflush(NULL);
-    pid = fork();
-    if (pid == 0)
+    result = launch_fork(&program);
+    if (result == 0)
         become(follower, told, vip, is_lost);
-    if (pid > 0)
-        await(follower, told, pid);
+    if (result > 0)
+        await(follower, told, &program);
 }
 
 /* Its entry, a new one, or NULL: there are too many. */

@@ -13,6 +13,7 @@
 
 #include "conf/key.h"
 #include "ipc/control.h"
+#include "launch/launch.h"
 #include "script/script.h"
 #include "shared/client.h"
 #include "shared/facts.h"
@@ -22,10 +23,8 @@
 #include <limits.h>
 #include <poll.h>
 #include <sodium.h>
-#include <spawn.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #define WATCHER      "vipgossip-migrate.service"
@@ -49,15 +48,11 @@ struct migration {
 
 static bool run(const struct migration *self, const char *const *words)
 {
-    int status = -1;
-    pid_t pid;
-
     (void)fflush(NULL);
-    const int error =
-        posix_spawnp(&pid, words[0], NULL, NULL, (char *const *)(uintptr_t)words, environ);
-    if (error != 0)
-        (void)fprintf(self->err, "vipgossip: cannot run %s: %s\n", words[0], strerror(error));
-    return error == 0 && waitpid(pid, &status, 0) == pid && status == 0;
+    const int result = launch_run(words);
+    if (result < 0)
+        (void)fprintf(self->err, "vipgossip: cannot run %s: %s\n", words[0], strerror(-result));
+    return result == 0;
 }
 
 static json_t *ask(const struct migration *self, const char *request)

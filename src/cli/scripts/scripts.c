@@ -6,6 +6,7 @@
  */
 #include "scripts/command.h"
 
+#include "launch/launch.h"
 #include "script/script.h"
 
 #include <errno.h>
@@ -16,7 +17,6 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/pidfd.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -83,21 +83,22 @@ static _Noreturn void become_program(const struct script_request *request, FILE 
 /* Runs the program until it ends or the client hangs up. Returns its exit code. */
 static uint8_t run(const struct script_request *request, int client, FILE *log)
 {
-    const pid_t pid = fork();
-    int status = 0;
+    struct launch_process program;
+    struct launch_end end;
+    const int result = launch_fork(&program);
 
-    if (pid == 0)
+    if (result == 0)
         become_program(request, log);
-    if (pid < 0)
+    if (result < 0)
         return SCRIPT_NOT_RUN;
-    struct pollfd ends[] = {{.fd = pidfd_open(pid, 0), .events = POLLIN}, {.fd = client}};
-    if (ends[0].fd < 0 || poll(ends, 2, -1) < 0 || ends[0].revents == 0) {
-        (void)kill(pid, SIGKILL); /* it may not have its own process group yet */
-        (void)kill(-pid, SIGKILL);
+    struct pollfd ends[] = {{.fd = program.pidfd, .events = POLLIN}, {.fd = client}};
+    if (poll(ends, 2, -1) < 0 || ends[0].revents == 0) {
+        launch_kill(&program); /* it may not have its own process group yet */
+        (void)kill(-program.pid, SIGKILL);
     }
-    if (waitpid(pid, &status, 0) != pid)
+    if (!launch_collect(&program, -1, &end))
         return SCRIPT_NOT_RUN;
-    return (uint8_t)(WIFEXITED(status) ? WEXITSTATUS(status) : EXIT_SIGNALED + WTERMSIG(status));
+    return (uint8_t)(end.code >= 0 ? end.code : EXIT_SIGNALED + end.signal);
 }
 
 /* Runs in a child. The daemon may have either version of an edited file, so both are allowed. */
@@ -134,13 +135,17 @@ static int accept_all(struct server *server)
             running--;
         if (client < 0)
             continue;
-        const pid_t pid = fork();
-        if (pid == 0) {
+        struct launch_process child;
+        const int result = launch_fork(&child);
+        if (result == 0) {
             (void)dup2(client, STDIN_FILENO); /* closes the listening socket */
             serve(server, client);
             _exit(0);
         }
-        running += pid > 0 ? 1 : 0;
+        if (result > 0) {
+            running++;
+            (void)close(child.pidfd);
+        }
         (void)close(client);
     }
     (void)fprintf(server->log, "vipgossip: cannot accept a request: %s\n", strerror(errno));

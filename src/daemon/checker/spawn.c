@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "spawn.h"
 
+#include "launch/launch.h"
 #include "subreaper.h"
 
 #include <errno.h>
@@ -10,7 +11,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <sys/pidfd.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -170,21 +170,24 @@ static int start(struct spawn *spawn, const struct spawn_plan *plan, int input)
                                   .work_arg = plan->work_arg,
                                   .input = input,
                                   .keep_others = plan->keep_others};
+    struct launch_process process;
     int ends[2];
+    int result;
 
     if (pipe2(ends, O_CLOEXEC) < 0)
         return -errno;
     (void)fcntl(ends[0], F_SETFL, O_NONBLOCK); /* the program's end must block */
     subreaper.output = ends[1];
-    spawn->pid = fork();
-    if (spawn->pid == 0)
+    result = launch_fork(&process);
+    if (result == 0)
         subreaper_run(&subreaper, self);
     (void)close(ends[1]);
     spawn->output_fd = ends[0];
-    if (spawn->pid < 0)
-        return -errno;
-    spawn->end_fd = pidfd_open(spawn->pid, 0);
-    return spawn->end_fd < 0 ? -errno : 0;
+    if (result < 0)
+        return result;
+    spawn->pid = process.pid;
+    spawn->end_fd = process.pidfd;
+    return 0;
 }
 
 int spawn_start(uv_loop_t *loop, const struct spawn_plan *plan, struct spawn **ret)

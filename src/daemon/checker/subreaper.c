@@ -2,6 +2,7 @@
 /* This is a fork of the checker, which has threads (libuv, libcurl): it must only call
  * async-signal-safe functions. */
 #include "subreaper.h"
+#include "launch/launch.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -140,6 +141,7 @@ _Noreturn void subreaper_run(const struct subreaper *subreaper, pid_t parent)
 {
     const pid_t self = getpid();
     struct ward ward = {.how = EXIT_NOT_STARTED << 8};
+    struct launch_process program = {.pid = -1};
     sigset_t all;
 
     (void)sigfillset(&all);
@@ -148,9 +150,9 @@ _Noreturn void subreaper_run(const struct subreaper *subreaper, pid_t parent)
     (void)prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);
     if (prctl(PR_SET_PDEATHSIG, SUBREAPER_SIGNAL, 0, 0, 0) < 0 || getppid() != parent)
         _exit(EXIT_NOT_STARTED);
-    ward.program = fork();
-    if (ward.program == 0)
+    if (launch_fork(&program) == 0)
         become_program(subreaper, self);
+    ward.program = program.pid;
     (void)close_range(STDERR_FILENO + 1, ~0U, 0);
     ward.children = open("/proc/thread-self/children", O_RDONLY | O_CLOEXEC);
     if (ward.program > 0) {

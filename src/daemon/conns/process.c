@@ -67,21 +67,24 @@ static int confine(const struct privilege_user *user)
     return result == -ENOSYS ? 0 : result;
 }
 
-/* Without its parent the process goes on: the engine is about to hand the VIPs over. */
-static void read_parent(struct process *process)
+/* Without its parent the process goes on: the engine is about to hand the VIPs over. False: a
+ * configuration was lost, so the indexes may name other nodes and VIPs. */
+static bool read_parent(struct process *process)
 {
     struct ipc_setup *setup = malloc(sizeof(*setup));
     const long length =
         setup == NULL ? -ENOMEM : ipc_packet_receive(process->parent_fd, setup, sizeof(*setup));
+    const bool is_valid = length == (long)sizeof(*setup) && ipc_setup_is_sound(setup);
 
-    if (length == (long)sizeof(*setup) && ipc_setup_is_sound(setup)) {
+    if (is_valid) {
         keep_reconfigure(process, &setup->conf);
         process->conf = setup->conf;
         process->self = setup->self;
-    } else if (length != -EAGAIN) {
+    } else if (length == 0) {
         process->parent_fd = -1;
     }
     free(setup);
+    return is_valid || length == 0 || length == -EAGAIN;
 }
 
 /* Without its engine the process cleans up. */
@@ -127,8 +130,9 @@ static int step(struct process *process)
     return process->wake_ns > now_ns ? (int)((process->wake_ns - now_ns) / NS_PER_MS) + 1 : 0;
 }
 
-/* The parent comes first, because an order may be about its new configuration. */
-static void run(struct process *process, int alive_fd)
+/* The parent comes first, because an order may be about its new configuration. False: it
+ * could not be taken. */
+static bool run(struct process *process, int alive_fd)
 {
     while (process->parent_fd >= 0 || process->engine_fd >= 0) {
         const int timeout_ms = step(process);
@@ -150,11 +154,12 @@ static void run(struct process *process, int alive_fd)
         for (nfds_t i = SOURCE_PROBES; i < count; i++)
             if (sources[i].revents != 0)
                 keep_read_probes(probed[i]);
-        if (sources[SOURCE_PARENT].revents != 0)
-            read_parent(process);
+        if (sources[SOURCE_PARENT].revents != 0 && !read_parent(process))
+            return false;
         if (sources[SOURCE_ENGINE].revents != 0)
             read_engine(process);
     }
+    return true;
 }
 
 /* No order will come for what an earlier run parked of a VIP that keeps nothing now. */
@@ -189,7 +194,7 @@ int connections_main(const struct connections_setup *setup)
     }
     if (result == 0) {
         (void)ipc_packet_send(setup->parent_fd, "", 1);
-        run(process, setup->alive_fd);
+        result = run(process, setup->alive_fd) ? 0 : -EBADMSG;
     } else {
         log_warning("connections will break when a VIP moves: the process that keeps them does not "
                     "start: %s",

@@ -3,16 +3,15 @@
 
 #include "launch/privilege.h"
 
+#include "launch/launch.h"
 #include "log/log.h"
 
 #include <fcntl.h>
 #include <grp.h>
 #include <pwd.h>
-#include <spawn.h>
 #include <stdbool.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #define GROUPS_MAX 256
@@ -33,17 +32,14 @@ static bool is_member(const struct passwd *user, gid_t group)
 static int join(const char *user, const char *group)
 {
     const char *const arguments[] = {"usermod", "-a", "-G", group, user, NULL};
-    int status = 0;
-    pid_t pid;
-    const int error =
-        posix_spawnp(&pid, arguments[0], NULL, NULL, (char *const *)(uintptr_t)arguments, environ);
+    const int result = launch_run(arguments);
 
-    if (error != 0) {
+    if (result < 0) {
         log_error("usermod cannot be started (%s): put the user %s into the group %s",
-                  strerrordesc_np(error), user, group);
+                  strerrordesc_np(-result), user, group);
         return -1;
     }
-    if (waitpid(pid, &status, 0) != pid || status != 0) {
+    if (result > 0) {
         log_error("usermod does not put the user %s into the group %s: is this root?", user, group);
         return -1;
     }

@@ -7,6 +7,8 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
+#include <spawn.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -157,6 +159,34 @@ int launch_exec(const struct launch_program *program)
     else
         (void)execve(program->path, arguments, environment);
     return -errno;
+}
+
+pid_t launch_spawn(const char *const *arguments, const int stdio[static 3])
+{
+    posix_spawn_file_actions_t actions;
+    int error = posix_spawn_file_actions_init(&actions);
+    pid_t pid = 0;
+
+    if (error != 0)
+        return -error;
+    for (int fd = 0; fd < 3 && error == 0; fd++)
+        if (stdio[fd] >= 0)
+            error = posix_spawn_file_actions_adddup2(&actions, stdio[fd], fd);
+    if (error == 0)
+        error = posix_spawnp(&pid, arguments[0], &actions, NULL,
+                             (char *const *)(uintptr_t)arguments, environ);
+    (void)posix_spawn_file_actions_destroy(&actions);
+    return error == 0 ? pid : -error;
+}
+
+int launch_run(const char *const *arguments)
+{
+    const pid_t pid = launch_spawn(arguments, (const int[]){-1, -1, -1});
+    int status = 0;
+
+    if (pid < 0)
+        return pid;
+    return waitpid(pid, &status, 0) == pid && status == 0 ? 0 : 1;
 }
 
 struct launch_title launch_find_title(int argc, char *argv[])

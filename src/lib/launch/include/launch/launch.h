@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * launch: starts, kills and collects processes. Every process of the daemon begins here. A child
- * inherits only the descriptors that its caller names, and is known by a pidfd.
+ * launch: starts, kills and collects processes. No other module calls fork() or
+ * posix_spawn().
  */
 #ifndef LAUNCH_LAUNCH_H
 #define LAUNCH_LAUNCH_H
@@ -45,6 +45,15 @@ struct launch_program {
 
 /* Executes the program, with almost no environment. Returns only with an error: -errno. */
 int launch_exec(const struct launch_program *program);
+
+/* Starts a helper program, found by PATH, with this process's environment. `stdio` has its standard
+ * input, output and error, -1 for this process's own. The caller waits for it. Its pid, or -errno.
+ */
+pid_t launch_spawn(const char *const *arguments, const int stdio[static 3]);
+
+/* Runs such a program to its end. 0: it has succeeded; 1: it has failed; -errno: it did not start.
+ */
+int launch_run(const char *const *arguments);
 
 /* The memory of the command line and the environment, which ps(1) shows. */
 struct launch_title {

@@ -20,6 +20,7 @@ struct rtnetlink_item addresses_item(struct keeper *keeper, unsigned vip, unsign
                                    .prefix = address->family == AF_INET ? 32 : 128,
                                    .scope = RT_SCOPE_HOST,
                                    .ifindex = interfaces_of_address(keeper, vip, index)->ifindex,
+                                   .metric = keeper->metrics.of[vip],
                                    .source = keeper->conf.vips[vip].source};
 }
 

@@ -34,6 +34,12 @@ static const struct follower followers[] = {
      .after_reload = routes_after_reload,
      .next_ns = routes_next_ns,
      .due = routes_due},
+    {.remove_leftovers = metric_remove_leftovers,
+     .add = metric_add,
+     .remove = metric_remove,
+     .before_reload = metric_before_reload,
+     .next_ns = metric_next_ns,
+     .due = metric_due},
 };
 
 #define COUNT (sizeof(followers) / sizeof(followers[0]))

@@ -50,6 +50,7 @@ static int move_held(struct keeper *keeper, const struct lookup_entry *entry, ui
         .address = &entry->address,
         .ifindex = interfaces_of_address(keeper, entry->vip, entry->index)->ifindex,
         .scope = scope,
+        .metric = keeper->metrics.of[entry->vip],
         .source = keeper->conf.vips[entry->vip].source,
         .valid_s = vip_lifetime_s(state, state->deadline_ns, clock_now_ns())};
     uint64_t before_ns;

@@ -31,6 +31,7 @@ static void handle(struct keeper *keeper, const struct ipc_message *message)
 
     switch (message->type) {
     case IPC_ADD:
+        metric_set(keeper, message->vip, message->epoch);
         result = holding_add(keeper, message->vip, message->deadline_ns);
         log_debug("vip %s: add: %s", name, strerror(-result));
         answer(keeper, message, IPC_ADDED, result);

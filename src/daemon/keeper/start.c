@@ -16,6 +16,7 @@
  *   deadline     removes what is overdue
  *   withdraw     removes addresses
  *   followers    the table of what follows a VIP in the kernel
+ *   metric       a follower: tells a routing daemon how new the holder of a routed VIP is
  *   routes       a follower: the configured routes
  *   network      a follower: the route to a VIP's own network
  *   announce     gratuitous ARP and neighbour advertisements

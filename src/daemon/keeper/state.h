@@ -11,6 +11,7 @@
 #include "interfaces.h"
 #include "link.h"
 #include "listen.h"
+#include "metric.h"
 #include "parent_link.h"
 #include "pinger.h"
 #include "placement.h"
@@ -58,6 +59,7 @@ struct keeper {
     struct copies copies;
     struct listen listen;
     struct probes probes;
+    struct metrics metrics;
     struct pinger pinger;
     struct siblings siblings;
     struct vrrp_watch vrrp_watch;

@@ -51,6 +51,8 @@ struct nl_msg *rtnetlink_address_request(const struct rtnetlink_item *item)
     if (item->verb == RTNETLINK_REMOVE)
         return request;
     netlink_put_u32(request, IFA_FLAGS, IFA_F_NOPREFIXROUTE | (ipv4 ? 0U : IFA_F_NODAD));
+    if (item->metric != 0)
+        netlink_put_u32(request, IFA_RT_PRIORITY, item->metric);
     netlink_put(request, IFA_CACHEINFO, &info, sizeof(info));
     netlink_put_u8(request, KERNEL_IFA_PROTO, KERNEL_MARK);
     return request;

@@ -27,6 +27,7 @@ struct rtnetlink_item {
     uint8_t scope; /* RT_SCOPE_... of a new IPv4 address */
     unsigned ifindex;
     bool source;      /* what the host sends may come from it */
+    uint32_t metric;  /* 0: none */
     uint32_t valid_s; /* UINT32_MAX: for ever */
     int error;        /* the kernel's reply: 0 or -errno */
 };

@@ -135,7 +135,8 @@ MUTANTS = {
         "    arbiter->ready_at = mono_add(core->now, core->config.vips[vip].preempt_delay_ns);",
         "    arbiter->ready_at = core->now;")]},
     "the lower of two holders stays": {"core/split_brain.c": [(
-        "            election_prefers(core, vip, node, self) && !split_brain_is_deaf(core, node)) {",
+        "            election_prefers(core, vip, node, self) "
+        "&& !split_brain_is_deaf(core, node)) {",
         "            election_prefers(core, vip, node, self) && node == self) {")]},
     "no announcement after a rival": {"core/split_brain.c": [(
         "    if (is_new && !may_yield) {\n        vip_announce_again",
@@ -361,7 +362,8 @@ UNITS = {
             "            !members_is_unheard(core, node, then) && core->",
             "            core->")]},
         "a holder needs more than votes": {"core/own.c": [(
-            "electorate_is_majority(core, seen) || holds_any(core)", "electorate_is_majority(core, seen)")]},
+            "electorate_is_majority(core, seen) || holds_any(core)",
+            "electorate_is_majority(core, seen)")]},
     },
     "core_slots": {
         "rivals that went are rivals": {"core/reload.c": [(

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""vipgossip.conf(5) against the tables of src/lib/conf: the same keys in the same sections, the same
-environment variables.
+"""vipgossip.conf(5) against the tables of src/lib/conf: the same keys in the same sections,
+the same environment variables.
 
 Usage: keys.py ROOT. One line per difference; exit 1 if there is one.
 """

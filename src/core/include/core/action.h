@@ -97,7 +97,7 @@ enum action_type {
     X(SWARM_LEFT, "in no swarm any more")                                                         \
     X(UNVERIFIED, "asked on the wire who has the address, the holder does not answer")            \
     X(VERIFIED, "the holder answers on the wire")                                                 \
-    X(PROXIED, "who may answer for others answers, which says nothing of the holder")             \
+    X(PROXIED, "probes prove nothing: a proxy replies, or ping is filtered")                      \
     X(HELD_ON_LINK, "the holder's heartbeats are missing, but it replies on the VIP's link")      \
     X(NO_RECEPTION, "the holder is silent, but so is everything else; failover is delayed")       \
     X(GROUP, "another VIP of its group is on another node")                                       \

@@ -88,7 +88,7 @@ class Files(unittest.TestCase):
         self.directory = pathlib.Path(directory.name)
         self.wanted = self.read(PLAIN.encode())
 
-    def read(self, data, code=1):
+    def read(self, data, code=0):
         (self.directory / "f.conf").write_bytes(data)
         done = run("f.conf", cwd=self.directory)
         self.assertEqual(done.returncode, code, done.stderr.decode())
@@ -104,19 +104,46 @@ class Files(unittest.TestCase):
             self.assertEqual(self.read(data), self.wanted, data)
 
     def test_what_is_no_text_is_refused_with_the_reason(self):
-        self.assertIn("f.conf: is empty", self.read(b"", 2))
-        self.assertIn("f.conf: is empty", self.read(b" \n\n", 2))
+        self.assertIn("f.conf: the file is empty", self.read(b"", 2))
+        self.assertIn("f.conf: the file is empty", self.read(b" \n\n", 2))
         self.assertIn("save it as UTF-8", self.read(PLAIN.encode("utf-16"), 2))
-        self.assertIn("is no text", self.read(b"vrrp_instance\0", 2))
-        self.assertIn("more than 1 MiB", self.read(b"#" * 2**21, 2))
+        self.assertIn("not a text file", self.read(b"vrrp_instance\0", 2))
+        self.assertIn("larger than 1 MiB", self.read(b"#" * 2**21, 2))
         self.assertIn("no vrrp_instance", self.read(b"hello\n", 2))
 
     def test_a_directory_and_a_missing_file_are_refused(self):
-        for name, reason in ((".", "is a directory"), ("none", "cannot be opened")):
+        for name, reason in ((".", "is a directory"), ("none", "cannot open")):
             done = run(name, cwd=self.directory)
             self.assertEqual((done.returncode, done.stdout), (2, b""))
             self.assertIn(reason, done.stderr.decode())
-        self.assertEqual(run().returncode, 2)
+
+    @unittest.skipIf(os.path.exists("/etc/keepalived/keepalived.conf"), "this host has one")
+    def test_without_arguments_the_file_of_this_host_is_read(self):
+        done = run()
+        self.assertEqual(done.returncode, 2)
+        self.assertIn(b"/etc/keepalived/keepalived.conf: cannot open", done.stderr)
+
+    def test_no_address_is_invented_and_nothing_is_printed_that_the_daemon_refuses(self):
+        self.assertIn("has not been filled in",
+                      self.read(PLAIN.replace("10.1.0.9/24", "{{ vip }}").encode(), 2))
+        self.assertIn("vipgossipd would refuse the result",
+                      self.read(PLAIN.replace("state", "use_vmac 01:00:5e:00:00:01\nstate").encode(), 2))
+
+    def test_hosts_that_convert_their_own_files_agree_on_names(self):
+        other = PLAIN.replace("web", "VI_2").replace("150", "90\nnopreempt").replace("MASTER", "BACKUP")
+        shared = [re.findall(rb"^(?:cluster|vip| +address| +preempt\b).*", result, re.M)
+                  for result in (self.wanted, self.read(other.encode()))]
+        self.assertEqual(shared[0], shared[1])
+
+    def test_one_included_file_for_two_nodes_is_a_difference(self):
+        (self.directory / "own").write_text("priority 100\n")
+        text = PLAIN.replace("priority 150", "include /etc/keepalived/own")
+        (self.directory / "a.conf").write_text(text)
+        (self.directory / "b.conf").write_text(
+            text.replace("0.2", "0.X").replace("0.1\n", "0.2\n").replace("0.X", "0.1"))
+        done = run("a.conf", "b.conf", cwd=self.directory)
+        self.assertEqual(done.returncode, 1)
+        self.assertIn(b"read for two nodes, a and b", done.stderr)
 
     def test_a_pipe_is_read_to_its_end(self):
         os.mkfifo(self.directory / "pipe")
@@ -132,8 +159,8 @@ class Files(unittest.TestCase):
         named = run("f.conf", "web.conf", cwd=self.directory)
         self.assertEqual(named.stdout, self.wanted.replace(b"from f.conf", b"from f.conf web.conf"))
         missing = run("f.conf", cwd=self.directory).stderr.decode()
-        self.assertIn("f.conf:1: include /etc/keepalived/vips/*.conf: there is no such file here; "
-                      "name it too: vipgossip import f.conf FILE\n", missing)
+        self.assertIn("f.conf:1: include /etc/keepalived/vips/*.conf: no such file. "
+                      "Pass it too: vipgossip import f.conf FILE\n", missing)
         (self.directory / "vips").mkdir()
         (self.directory / "web.conf").rename(self.directory / "vips" / "web.conf")
         self.assertEqual(run("f.conf", cwd=self.directory).stdout, self.wanted)
@@ -141,18 +168,18 @@ class Files(unittest.TestCase):
     def test_a_part_of_a_section_is_read_at_its_place_even_if_it_is_named_too(self):
         (self.directory / "f.conf").write_text(PLAIN.replace("10.1.0.9/24", "include vips"))
         missing = run("f.conf", cwd=self.directory).stderr.decode()
-        self.assertIn("f.conf:7: include vips: there is no such file here: put it beside f.conf\n",
+        self.assertIn("f.conf:7: include vips: no such file. Put a copy next to f.conf.\n",
                       missing)
         (self.directory / "vips").write_text("10.1.0.9/24\n")
         self.assertEqual(run("f.conf", cwd=self.directory).stdout, self.wanted)
-        self.assertIn(b'address = {"10.1.0.9"}', run("f.conf", "vips", cwd=self.directory).stdout)
+        self.assertIn(b'address = {"10.1.0.9/24"}', run("f.conf", "vips", cwd=self.directory).stdout)
 
     def test_a_label_is_left_out_and_said_to_be(self):
         labelled = PLAIN.replace("10.1.0.9/24", "10.1.0.9/24 dev eth0 label eth0:web")
         result, note, _ = self.read(labelled.encode()).partition(b"# f.conf:7: label eth0:web: ")
         self.assertEqual((result, bool(note)), (self.wanted, True))
         said = run("f.conf", cwd=self.directory).stderr.decode()
-        self.assertIn("left out, and nothing to do:\n  f.conf:7: label eth0:web: ", said)
+        self.assertIn("for information:\n  f.conf:7: label eth0:web: ", said)
 
 
 class Pair(unittest.TestCase):
@@ -176,40 +203,38 @@ class Pair(unittest.TestCase):
         return self.convert(code, f"track_script {{ c }}\n{inside}",
                             f'vrrp_script c {{\nscript "{script}"\n{keys}\n}}')
 
-    def test_a_script_that_may_need_its_user_is_named(self):
-        for script in ("/etc/keepalived/check.sh", "pkill -f -0 java", "true && /opt/check",
-                       "echo show info | nc -U /run/haproxy/admin.sock", "test -f /root/up",
-                       "test $(/opt/count) = 1", "pidof a || systemctl start a"):
-            self.assertIn("c: ran as root", self.check(1, script))
-        self.assertIn("c: ran as postgres", self.check(1, "/opt/check", "user postgres"))
+    def test_a_script_that_may_need_its_user_keeps_it_and_names_the_command(self):
+        for script in ("/etc/keepalived/check.sh", "pkill -f -0 java", "test -f /root/up",
+                       "nc -U /run/haproxy/admin.sock"):
+            said = self.check(1, script)
+            self.assertIn('user = "root"', said)
+            self.assertIn("systemctl enable --now vipgossip-scripts.socket", said)
+        self.assertIn('user = "postgres"', self.check(1, "/opt/check", "user postgres"))
 
-    def test_a_script_that_needs_no_rights_is_not_named(self):
-        for script in ("/usr/bin/systemctl is-active a", "curl -s localhost 2>&1 | grep -q ok",
-                       "pgrep php-fpm", "pkill -0 a", "killall -q -0 a", "</dev/tcp/127.0.0.1/80"):
-            self.check(0, script)
-        self.check(0, "/opt/check", "user nobody")
+    def test_a_script_that_needs_no_privileges_gets_none(self):
+        for script in ("/usr/bin/systemctl is-active a", "curl -sL localhost", "pgrep php-fpm",
+                       "killall -q -0 a", "</dev/tcp/127.0.0.1/80"):
+            self.assertNotIn("user =", self.check(0, script))
+        self.assertNotIn("user =", self.check(0, "/opt/check", "user nobody"))
 
-    def test_a_process_is_sent_no_signal_by_a_shell_either(self):
-        self.assertIn("'n1') pidof a1;; 'n2') pidof a2;;", self.check(0, "killall -0 a@N"))
+    def test_no_text_of_the_input_reaches_a_shell(self):
+        said = self.check(0, "/opt/check@N a&b 'x$(id) ${A:-b}'", "user nobody")
+        self.assertIn("""exec \\"$@\\";; esac", "sh", "/opt/check1", "a&b", 'x$(id) ${A:-b}'}""", said)
+        self.assertIn("passes '||' as an argument", self.check(1, "pidof a || pidof b"))
+        self.assertNotIn('check "c"', self.check(1, "[[ -e /run/a ]]"))
 
-    def test_a_check_of_the_unit_that_follows_the_vip_is_named(self):
-        notify = 'notify_master "systemctl start nginx"\nnotify_backup "systemctl stop nginx"'
-        self.assertIn("c: seems to ask for nginx.service", self.check(1, "pidof nginx", "", notify))
-        self.assertNotIn("seems to ask", self.check(1, "pidof sshd", "", notify))
+    def test_a_word_behind_a_notify_script_is_its_user(self):
+        self.assertIn('user = "redis"', self.convert(1, "notify_master /opt/up redis"))
+        self.assertNotIn('notify "master"', self.convert(1, "notify_master /opt/up master"))
 
-    def test_a_unit_that_runs_on_a_backup_is_no_service(self):
-        notify = 'notify_master "systemctl restart a"\nnotify_fault "systemctl stop a"\n'
-        for backup in ("", 'notify_backup "systemctl restart a"'):
-            self.assertNotIn("service =", self.convert(1, notify + backup))
+    def test_what_one_file_cannot_say_for_both_nodes_is_a_difference(self):
+        self.assertIn("notify_master differs", self.convert(1, 'notify_master "logger @N"'))
+        self.assertIn("preempt_delay differs",
+                      self.check(1, "pidof a", "weight -5", "preempt_delay @N"))
 
-    def test_a_program_for_the_end_is_named_unless_the_hook_calls_it(self):
-        stop = 'notify_stop "logger down"\n'
-        self.assertIn("notify_stop: is not called", self.convert(1, stop))
-        self.assertIn("notify_stop: is not called",
-                      self.convert(1, before=f"vrrp_sync_group g {{\ngroup {{ web }}\n{stop}}}"))
-        self.assertIn("shutdown_script: ",
-                      self.convert(1, before="global_defs { shutdown_script /opt/down }"))
-        self.convert(0, stop + 'notify_backup "logger down"')
+    def test_the_shortest_interval_counts_even_if_it_is_the_default(self):
+        self.assertNotIn("interval", self.convert(0, "advert_int @N"))
+        self.assertIn("interval = 10s", self.convert(0, "advert_int 2@N"))
 
     def test_an_interface_that_no_route_may_lead_to_is_named(self):
         for address in ("203.0.113.5/29 dev ens@N", "203.0.113.5", "fe80::9/64"):
@@ -222,12 +247,13 @@ class Pair(unittest.TestCase):
                                    f"virtual_routes {{ 10.9.0.0/16 dev {name} }}",
                                 address=f"10.1.0.9/24 dev {name}")
             self.assertIn('interface = "eth0"', said)
+            self.assertIn('mac = "00:00:5e:00:01:33"', said)
             self.assertNotIn(name, said)
 
     def test_routes_that_differ_are_named(self):
         said = self.convert(1, "virtual_routes { 10.9.0.0/16 via 10.1.0.25@N }")
-        self.assertIn("10.9.0.0/16 via 10.1.0.251: n1 has it and n2 has not", said)
-        self.assertIn("10.9.0.0/16 via 10.1.0.252: n2 has it and n1 has not", said)
+        self.assertIn("10.9.0.0/16 via 10.1.0.251: n1 has this route and n2 does not", said)
+        self.assertIn("10.9.0.0/16 via 10.1.0.252: n2 has this route and n1 does not", said)
         self.convert(0, "interface e@N\nvirtual_routes { 10.9.0.0/16 via 10.1.0.254 dev e@N }")
 
     def test_the_weight_of_a_file_is_one_and_keeps_its_sign(self):
@@ -242,31 +268,11 @@ class Pair(unittest.TestCase):
         self.assertEqual(re.findall(r"(?:priority|weight) = (\S+)", said), ["51", "52", "-50"])
 
 
-class Hook(unittest.TestCase):
-    def test_calls_the_former_programs_as_keepalived_did(self):
-        with tempfile.TemporaryDirectory() as directory:
-            program = pathlib.Path(directory, "told")
-            program.write_text(f'#!/bin/sh\necho "$*" >>{directory}/log\n', encoding="ascii")
-            program.chmod(0o755)
-            text = PLAIN.rstrip("}\n") + (f'}}\nnotify_master "{program} up \'to date\'"\n'
-                                          f"notify_backup {program}\nnotify {program}\n}}\n")
-            result = run("-", data=text.encode()).stdout.decode()
-            self.assertIsNone(refusal(result.encode()))
-            line = re.search(r'^hook = \{"/bin/sh", "-c", "(.*)"\}$', result, re.M).group(1)
-            for event in ("holding", "conflict", "standby", "fault"):
-                subprocess.run(["/bin/sh", "-c", line.replace('\\"', '"')], check=True, timeout=20,
-                               env={"VIPGOSSIP_EVENT": event, "VIPGOSSIP_VIP": "web",
-                                    "PATH": os.environ["PATH"]})
-            log = pathlib.Path(directory, "log").read_text(encoding="ascii").splitlines()
-        self.assertEqual(log, ["up to date", "INSTANCE web MASTER", "", "INSTANCE web BACKUP",
-                               "INSTANCE web FAULT"])
-
-
 class Manual(unittest.TestCase):
     def test_has_every_keyword_that_import_knows(self):
         source = (ROOT / "src/cli/import/keyword.c").read_text(encoding="utf-8")
         manual = (ROOT / "docs/KEEPALIVED.md").read_text(encoding="utf-8")
-        known = re.findall(r'^    \{"(\w+)", (?:TAKEN|LEFT_OUT|LOOK),', source, re.M)
+        known = re.findall(r'^    \{"(\w+)", (?:TAKEN|INFO|REVIEW),', source, re.M)
         self.assertGreaterEqual(len(known), 100)
         self.assertEqual([name for name in known if f"`{name}`" not in manual], [])
 

@@ -4,7 +4,7 @@
  * whole files.
  */
 #include "expand.h"
-#include "program.h"
+#include "native.h"
 #include "value.h"
 
 #include <setjmp.h>
@@ -158,7 +158,7 @@ static void test_what_is_no_sequence_is_noted_and_passed_over(void **state)
     for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
         show(&shown, "", wrong[i]);
         assert_string_equal(shown.text, "");
-        assert_true(note_is_there(&shown.notes, NOTE_LOOK));
+        assert_true(note_is_there(&shown.notes, NOTE_REVIEW));
         shown_free(&shown);
     }
 }
@@ -173,48 +173,58 @@ static void test_a_sequence_without_end_is_cut(void **state)
     shown_free(&shown);
 }
 
-static void test_a_script_becomes_the_check_that_asks_the_same(void **state)
+static void test_words_are_split_as_keepalived_splits_them(void **state)
 {
-    static const struct {
-        const char *line;
-        const char *key;
-        const char *first;
-        const char *last;
-    } cases[] = {
-        {"killall -0 haproxy", "process", "haproxy", "haproxy"},
-        {"/usr/bin/killall -0 haproxy > /dev/null 2>&1", "process", "haproxy", "haproxy"},
-        {"killall haproxy", "exec", "/usr/bin/env", "haproxy"},
-        {"killall -q -0 haproxy", "process", "haproxy", "haproxy"},
-        {"/usr/bin/pkill -0 -x haproxy", "process", "haproxy", "haproxy"},
-        {"/usr/bin/pkill -0 php-fpm", "exec", "/usr/bin/pgrep", "php-fpm"},
-        {"pkill -x haproxy", "exec", "/usr/bin/env", "haproxy"},
-        {"pgrep php-fpm", "exec", "/usr/bin/env", "php-fpm"},
-        {"pidof nginx", "process", "nginx", "nginx"},
-        {"pgrep -x nginx", "process", "nginx", "nginx"},
-        {"pgrep -f 'java -jar'", "exec", "/usr/bin/env", "java -jar"},
-        {"pidof dockerd", "docker", "/var/run/docker.sock", "/var/run/docker.sock"},
-        {"</dev/tcp/127.0.0.1/80", "tcp", "127.0.0.1:80", "127.0.0.1:80"},
-        {"/bin/nc -z db 5432", "tcp", "db:5432", "db:5432"},
-        {"/opt/check 'a b' c", "exec", "/opt/check", "c"},
-        {"pidof a || pidof b", "exec", "/bin/sh", "pidof a || pidof b"},
-        {"[[ -e /run/x ]]", "exec", "/bin/bash", "[[ -e /run/x ]]"},
-        {"/bin/sh -c 'if a; then\rb\rfi'", "exec", "/bin/sh", "if a; then\rb\rfi"},
+    static const char *const refused[] = {"a 'b", "a \\", "a \\n", "a '\t'", "a \\x0"};
+    struct pool pool = {0};
+    struct words words;
+
+    (void)state;
+    assert_true(words_split(&pool, " a 'b \"c'd \\x41\\101\\  x&$(y);*", &words));
+    assert_int_equal(words.count, 4);
+    assert_string_equal(words.all[1], "b \"cd");
+    assert_string_equal(words.all[2], "AA ");
+    assert_string_equal(words.all[3], "x&$(y);*");
+    for (size_t i = 0; i < sizeof(refused) / sizeof(refused[0]); i++)
+        assert_false(words_split(&pool, refused[i], &words));
+    pool_clear(&pool);
+}
+
+static void test_a_script_becomes_a_native_check_only_if_that_means_the_same(void **state)
+{
+    static const char *const cases[][2] = {
+        {"/usr/bin/killall -q -0 haproxy", "process haproxy"},
+        {"pkill -0 -x haproxy", "process haproxy"},
+        {"pidof dockerd", "process dockerd"},
+        {"pgrep -x nginx", "process nginx"},
+        {"</dev/tcp/127.0.0.1/80", "tcp 127.0.0.1:80"},
+        {"/bin/nc -z -w 1 db 5432", "tcp db:5432"},
+        {"curl -fsS -o /dev/null http://a/?b&c", "http http://a/?b&c"},
+        {"curl --fail -m 2 localhost:8080", "http http://localhost:8080"},
+        {"curl -s http://a/", "http http://a/ any"},
+        {"killall haproxy", ""},
+        {"pkill -x haproxy", ""},
+        {"pgrep php-fpm", ""},
+        {"pidof a || pidof b", ""},
+        {"nc -z db 99999", ""},
+        {"nc -zu db 53", ""},
+        {"curl -fL http://a/", ""},
+        {"curl -f http://a/ http://b/", ""},
+        {"curl ftp://a/", ""},
     };
     struct pool pool = {0};
-    struct program program;
+    struct native native;
+    struct words words;
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        size_t last = 0;
-        assert_true(program_of_check(&pool, cases[i].line, &program));
-        while (program.values[last + 1] != NULL)
-            last++;
-        assert_string_equal(program.key, cases[i].key);
-        assert_string_equal(program.values[0], cases[i].first);
-        assert_string_equal(program.values[last], cases[i].last);
+        assert_true(words_split(&pool, cases[i][0], &words));
+        assert_string_equal(native_find(&pool, &words, &native)
+                                ? pool_format(&pool, "%s %s%s", native.key, native.value,
+                                              native.takes_any_status ? " any" : "")
+                                : "",
+                            cases[i][1]);
     }
-    assert_false(program_of_check(&pool, "  ", &program));
-    assert_string_equal(program_for_shell(&pool, "if a; then\rb\rc\rfi"), "if a; then b; c; fi");
     pool_clear(&pool);
 }
 
@@ -252,7 +262,8 @@ int main(void)
         cmocka_unit_test(test_sequences_repeat_the_rest_of_their_line),
         cmocka_unit_test(test_what_is_no_sequence_is_noted_and_passed_over),
         cmocka_unit_test(test_a_sequence_without_end_is_cut),
-        cmocka_unit_test(test_a_script_becomes_the_check_that_asks_the_same),
+        cmocka_unit_test(test_words_are_split_as_keepalived_splits_them),
+        cmocka_unit_test(test_a_script_becomes_a_native_check_only_if_that_means_the_same),
         cmocka_unit_test(test_values_are_numbers_seconds_and_addresses),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -10,10 +10,8 @@ int import_command(const struct invocation *invocation)
     struct import_file files[OPERANDS_MAX];
 
     if (invocation->operand_count == 0) {
-        (void)fprintf(invocation->streams.err,
-                      "vipgossip: import needs the keepalived.conf of each node: vipgossip import "
-                      "FILE...; - is standard input\n");
-        return CLI_USAGE;
+        files[0] = (struct import_file){.name = "/etc/keepalived/keepalived.conf"};
+        return (int)import_files(files, 1, invocation->streams.out, invocation->streams.err);
     }
     for (size_t i = 0; i < invocation->operand_count; i++) {
         const char *name = invocation->operands[i];

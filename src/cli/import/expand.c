@@ -158,9 +158,8 @@ static void read_sequence(struct expand *expand, const struct place *place, cons
 
     if (!sequence_begin(&sequence, &expand->definitions, pool, line)) {
         note_add(
-            expand->notes, &(struct note){.weight = NOTE_LOOK, .place = *place},
-            "%.80s: this is no ~SEQ(NAME, FIRST, STEP, LAST) or ~LST(NAME, VALUE, ...); it was "
-            "passed over",
+            expand->notes, &(struct note){.weight = NOTE_REVIEW, .place = *place},
+            "%.80s: skipped. Expected ~SEQ(NAME, FIRST, STEP, LAST) or ~LST(NAME, VALUE, ...).",
             line);
         return;
     }
@@ -172,11 +171,16 @@ static void read_file(struct expand *expand, const char *path)
 {
     const char *error;
     const char *text = source_read(expand->notes->pool, path, &error);
+    struct included *entry = pool_take(expand->notes->pool, sizeof(*entry));
 
+    if (entry != NULL) {
+        *entry = (struct included){path, expand->included};
+        expand->included = entry;
+    }
     if (text != NULL)
         expand_read(expand, path, text);
     else
-        note_add(expand->notes, &(struct note){.weight = NOTE_LOOK, .place = {path, 0}}, "%s",
+        note_add(expand->notes, &(struct note){.weight = NOTE_REVIEW, .place = {path, 0}}, "%s",
                  error);
 }
 
@@ -191,17 +195,16 @@ static void read_include(struct expand *expand, const struct place *place, const
         if (is_part || !include_is_same(files.paths[i], expand->given, expand->given_count))
             read_file(expand, files.paths[i]);
     }
-    if (files.count > 0)
+    /* On its own host a pattern without a match is an empty directory, as for keepalived. */
+    if (files.count > 0 || (expand->is_local && strchr(pattern, '*') != NULL))
         return;
     if (is_part)
-        note_add(expand->notes, &(struct note){.weight = NOTE_LOOK, .place = *place},
-                 "include %.200s: there is no such file here: put it beside %s", pattern,
-                 place->file);
+        note_add(expand->notes, &(struct note){.weight = NOTE_REVIEW, .place = *place},
+                 "include %.200s: no such file. Put a copy next to %s.", pattern, place->file);
     else if (!include_is_given(pattern, place->file, expand->given, expand->given_count))
-        note_add(
-            expand->notes, &(struct note){.weight = NOTE_LOOK, .place = *place},
-            "include %.200s: there is no such file here; name it too: vipgossip import %s FILE",
-            pattern, place->file);
+        note_add(expand->notes, &(struct note){.weight = NOTE_REVIEW, .place = *place},
+                 "include %.200s: no such file. Pass it too: vipgossip import %s FILE", pattern,
+                 place->file);
 }
 
 /* Lines that a definition has put in the place of one. */

@@ -21,9 +21,11 @@ struct expand {
     const char *const *given; /* files that are read anyway, and need not be found here */
     size_t given_count;
     const char *directory; /* of the file that is read; NULL: it includes nothing */
+    const struct included *included;
     struct definitions definitions;
     unsigned line_count; /* made by definitions and sequences */
     unsigned depth;
+    bool is_local;            /* the file belongs to the host that import runs on */
     bool is_too_long;         /* with everything expanded */
     bool has_no_lines;        /* the text was made out of another one: its lines say nothing */
     const char *ids[IDS_MAX]; /* all that lines are for, or not for */

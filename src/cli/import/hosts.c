@@ -3,6 +3,7 @@
 
 #include "container.h"
 #include "expand.h"
+#include "local.h"
 #include "source.h"
 
 #include <string.h>
@@ -17,11 +18,11 @@ struct reading {
 static void note_braces(struct plan *plan, const struct tree *tree)
 {
     if (tree->extra_brace.line != 0)
-        note_add(plan->notes, &(struct note){.weight = NOTE_LOOK, .place = tree->extra_brace},
-                 "there is one } too many");
+        note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .place = tree->extra_brace},
+                 "Unexpected }.");
     if (tree->no_brace.line != 0)
-        note_add(plan->notes, &(struct note){.weight = NOTE_LOOK, .place = tree->no_brace},
-                 "a } is missing before this line");
+        note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .place = tree->no_brace},
+                 "A } is missing before this line.");
 }
 
 /* Reads a text as the host `id` does. */
@@ -35,25 +36,30 @@ static void host_add(const struct reading *reading, const char *file, const char
     expand_init(&expand, plan->notes, id);
     expand.given = reading->names;
     expand.given_count = reading->count;
+    expand.is_local = local_is_own(file);
     expand.has_no_lines = is_container;
     expand_read(&expand, file, text);
     if (expand.is_too_long)
-        note_add(plan->notes, &(struct note){.weight = NOTE_LOOK, .place = {file, 0}},
-                 "is too long with everything expanded; the rest of it was left out");
+        note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .place = {file, 0}},
+                 "The file is too long once it is expanded. The rest was skipped.");
     note_braces(plan, &expand.tree);
     if (root == NULL || plan->host_count == HOSTS_MAX)
         return;
     *root = expand.tree.root;
-    plan->hosts[plan->host_count++] =
-        (struct host){file, id, root, .node = -1, .is_container = is_container};
+    plan->hosts[plan->host_count++] = (struct host){
+        file, id, root, .node = -1, .included = expand.included, .is_local = expand.is_local};
 }
 
-/* Once, or for each host that has lines of its own, @ID. */
+/* Reads this host's file as keepalived does here, and any other for each host that @ID names. */
 static void read_configuration(const struct reading *reading, const char *file, const char *text)
 {
     struct notes unused = {.pool = reading->plan->pool};
     struct expand expand;
 
+    if (local_is_own(file)) {
+        host_add(reading, file, text, local_name(unused.pool), false);
+        return;
+    }
     expand_init(&expand, &unused, "");
     expand.given = reading->names;
     expand.given_count = reading->count;
@@ -74,10 +80,9 @@ static void read_containers(const struct reading *reading, const char *file, con
 
     while ((configuration = container_next(plan->pool, &at)) != NULL)
         host_add(reading, file, configuration, "", true);
-    note_add(
-        plan->notes, &(struct note){.weight = NOTE_LOOK, .place = {file, 0}},
-        "is for a container with variables: the image of vipgossip takes the same ones, without "
-        "this file (docs/KEEPALIVED.md)");
+    note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .place = {file, 0}},
+             "The vipgossip image reads these variables itself, so you may not need this "
+             "file. Defaults of the keepalived image are not converted.");
 }
 
 static const char *read_text(struct pool *pool, const struct import_file *file,
@@ -88,7 +93,7 @@ static const char *read_text(struct pool *pool, const struct import_file *file,
 
     if (text == NULL || text[strspn(text, " \t\n")] != '\0')
         return text;
-    *ret_error = "is empty";
+    *ret_error = "the file is empty";
     return NULL;
 }
 
@@ -108,11 +113,11 @@ static bool is_something_else(struct plan *plan, const char *file, const char *t
     const bool is_program = strncmp(text, "#!", 2) == 0 && strstr(text, "vrrp_instance") == NULL;
 
     if (is_program)
-        note_add(plan->notes, &(struct note){.weight = NOTE_LEFT_OUT, .place = {file, 0}},
-                 "is a program, and no configuration");
+        note_add(plan->notes, &(struct note){.weight = NOTE_INFO, .place = {file, 0}},
+                 "Skipped, because it is a script.");
     else if (container_mounts(text))
-        note_add(plan->notes, &(struct note){.weight = NOTE_LEFT_OUT, .place = {file, 0}},
-                 "starts a container with a keepalived.conf: that is the file to name");
+        note_add(plan->notes, &(struct note){.weight = NOTE_INFO, .place = {file, 0}},
+                 "Skipped. Pass the keepalived.conf that this container mounts.");
     return is_program || container_mounts(text);
 }
 
@@ -137,4 +142,31 @@ bool hosts_read(struct plan *plan, const struct import_file *files, size_t count
             read_configuration(&reading, files[i].name, text);
     }
     return true;
+}
+
+static void note_shared(struct plan *plan, const struct host *a, const struct host *b)
+{
+    for (const struct included *one = a->included; one != NULL; one = one->next) {
+        const struct included *other = b->included;
+
+        while (other != NULL && !include_is_same(one->path, &other->path, 1))
+            other = other->next;
+        if (other == NULL)
+            continue;
+        note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .place = {one->path, 0}},
+                 "This one file was read for two nodes, %s and %s. If each host has its own "
+                 "version, run 'vipgossip import' on each host.",
+                 plan->nodes[a->node].name, plan->nodes[b->node].name);
+        return;
+    }
+}
+
+void hosts_note_shared_files(struct plan *plan)
+{
+    for (const struct host *b = plan->hosts; b < plan->hosts + plan->host_count; b++) {
+        for (const struct host *a = plan->hosts; a < b; a++) {
+            if (a->node >= 0 && b->node >= 0 && a->node != b->node && strcmp(a->file, b->file) != 0)
+                note_shared(plan, a, b);
+        }
+    }
 }

@@ -10,4 +10,7 @@
 /* Fills plan->hosts. False: one of the files cannot be read, and `err` says why. */
 bool hosts_read(struct plan *plan, const struct import_file *files, size_t count, FILE *err);
 
+/* Notes each included file that stood in for the files of two hosts. Call it after plan_nodes(). */
+void hosts_note_shared_files(struct plan *plan);
+
 #endif

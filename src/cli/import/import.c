@@ -2,11 +2,11 @@
 #include "import/import.h"
 
 #include "hosts.h"
-#include "import/command.h"
 #include "keyword.h"
 #include "plan.h"
 #include "write.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,12 +18,13 @@ static void make_plan(struct plan *plan)
     for (unsigned i = 0; i < plan->host_count; i++)
         keyword_note_sections(plan->notes, plan->hosts[i].root);
     plan_nodes(plan);
+    hosts_note_shared_files(plan);
     plan_vips(plan);
     plan_groups(plan);
     plan_routes(plan);
     plan_checks(plan);
     plan_priorities(plan);
-    plan_hook(plan);
+    plan_notifies(plan);
 }
 
 /* A note that stands at several places of the result is one line here. */
@@ -52,13 +53,13 @@ static void print_notes(const struct notes *notes, enum note_weight weight, FILE
 
 static void print_all_notes(const struct notes *notes, FILE *err)
 {
-    if (note_is_there(notes, NOTE_LOOK)) {
-        (void)fprintf(err, "vipgossip: to look at:\n");
-        print_notes(notes, NOTE_LOOK, err);
+    if (note_is_there(notes, NOTE_REVIEW)) {
+        (void)fprintf(err, "vipgossip: differences to review:\n");
+        print_notes(notes, NOTE_REVIEW, err);
     }
-    if (note_is_there(notes, NOTE_LEFT_OUT)) {
-        (void)fprintf(err, "vipgossip: left out, and nothing to do:\n");
-        print_notes(notes, NOTE_LEFT_OUT, err);
+    if (note_is_there(notes, NOTE_INFO)) {
+        (void)fprintf(err, "vipgossip: for information:\n");
+        print_notes(notes, NOTE_INFO, err);
     }
 }
 
@@ -70,44 +71,56 @@ static const char *after_path(const char *text, const char *path)
     return strncmp(text, path, length) == 0 && text[length] == ':' ? text + length + 1 : text;
 }
 
-/* What the daemon would say of the result. */
-static void check_result(struct plan *plan, const char *text, size_t length)
+/* Loads the result as the daemon would. Returns NULL, or why it is refused. */
+static const char *refusal_of(struct pool *pool, const char *text, size_t length)
 {
     struct conf *conf = malloc(sizeof(*conf));
     struct conf_error error;
     const int fd = memfd_create("vipgossip.conf", MFD_CLOEXEC);
-    const char *path = pool_format(plan->pool, "/proc/self/fd/%d", fd);
+    const char *path = pool_format(pool, "/proc/self/fd/%d", fd);
+    const char *ret = NULL;
 
-    if (conf != NULL && fd >= 0 && write(fd, text, length) == (ssize_t)length &&
-        conf_read_file(path, plan->nodes[0].name, conf, &error) < 0)
-        note_add(plan->notes, &(struct note){.weight = NOTE_LOOK},
-                 "vipgossipd refuses the result, line %s", after_path(error.text, path));
+    if (conf == NULL || fd < 0 || write(fd, text, length) != (ssize_t)length)
+        ret = pool_format(pool, "the result cannot be verified: %s", strerror(errno));
+    else if (conf_read_file(path, NULL, conf, &error) < 0)
+        ret = pool_format(pool, "vipgossipd would refuse the result, at line %s",
+                          after_path(error.text, path));
     if (fd >= 0)
         (void)close(fd);
     free(conf);
+    return ret;
+}
+
+/* Prints the result only if the daemon accepts it. Returns NULL, or why there is none. */
+static const char *print_result(struct plan *plan, FILE *out)
+{
+    char *text = NULL;
+    size_t length = 0;
+
+    if (plan->vip_count == 0)
+        return "no vrrp_instance with an address was found";
+    FILE *stream = open_memstream(&text, &length);
+    if (stream == NULL)
+        return "out of memory";
+    write_plan(plan, stream);
+    const char *ret = fclose(stream) != 0 ? "out of memory" : refusal_of(plan->pool, text, length);
+    if (plan->pool->is_full)
+        ret = "the input is too large";
+    if (ret == NULL)
+        (void)fwrite(text, 1, length, out);
+    free(text);
+    return ret;
 }
 
 static enum import_result finish(struct plan *plan, FILE *out, FILE *err)
 {
-    char *text = NULL;
-    size_t length = 0;
-    FILE *stream = plan->vip_count > 0 ? open_memstream(&text, &length) : NULL;
+    const char *failure = print_result(plan, out);
 
-    if (stream != NULL) {
-        write_plan(plan, stream);
-        (void)fclose(stream);
-        check_result(plan, text, length);
-        (void)fwrite(text, 1, length, out);
-        free(text);
-    }
     print_all_notes(plan->notes, err);
-    if (plan->vip_count == 0) {
-        (void)fprintf(err,
-                      "vipgossip: there is no vrrp_instance here, so there is nothing to make a "
-                      "VIP of\n");
-        return IMPORT_FAILED;
-    }
-    return note_is_there(plan->notes, NOTE_LOOK) ? IMPORT_LOOK : IMPORT_DONE;
+    if (failure == NULL)
+        return note_is_there(plan->notes, NOTE_REVIEW) ? IMPORT_REVIEW : IMPORT_DONE;
+    (void)fprintf(err, "vipgossip: nothing was converted: %s\n", failure);
+    return IMPORT_FAILED;
 }
 
 enum import_result import_files(const struct import_file *files, size_t count, FILE *out, FILE *err)

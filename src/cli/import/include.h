@@ -12,6 +12,12 @@ struct include_files {
     unsigned count;
 };
 
+/* A list of the files that a configuration has included. */
+struct included {
+    const char *path;
+    const struct included *next;
+};
+
 /* What follows the word include, or one of its variants; NULL: `line` is something else. */
 const char *include_pattern(const char *line);
 

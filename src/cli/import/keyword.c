@@ -6,9 +6,9 @@
 #include <string.h>
 
 enum fate {
-    TAKEN,    /* another file of this folder takes it over, or it says nothing that is needed */
-    LEFT_OUT, /* as NOTE_LEFT_OUT */
-    LOOK,     /* as NOTE_LOOK */
+    TAKEN,  /* another module converts it, or it has no effect on behaviour */
+    INFO,   /* NOTE_INFO */
+    REVIEW, /* NOTE_REVIEW */
 };
 
 #define UNKNOWN_SHOWN_MAX 3 /* lines of a file that is something else */
@@ -19,21 +19,24 @@ struct keyword {
     const char *reason;
 };
 
-#define ANNOUNCED                                                                              \
-    "a new holder announces its VIPs at once and after 50 ms, 200 ms, 1 s and 5 s, and after " \
-    "every conflict"
-#define MAC                                                                            \
-    "a VIP has the MAC address of its node, and a new holder tells the neighbours by " \
-    "gratuitous ARP"
-#define VRRP    "is about the datagrams of VRRP, which vipgossip does not send"
-#define WATCHED "every interface with a VIP is watched by netlink"
-#define NO_MAIL                                                                              \
-    "vipgossip sends no mail: ask 'vipgossip status' from your monitoring, or let the hook " \
-    "scripts/hooks/webhook tell of each change"
-#define SERVERS                                                                                  \
-    "vipgossip balances no load: HAProxy, ipvsadm or the routing mesh of a Docker Swarm do, or " \
-    "keepalived itself with a file that has only such sections"
-#define HOST "belongs into the network configuration of the host, which does not change with a VIP"
+#define ANNOUNCED \
+    "not needed. A new holder announces its VIPs at once and after 50 ms, 200 ms, 1 s and 5 s."
+#define REFRESHED "not needed. announce_refresh covers every interface of a VIP."
+#define VRRP      "not needed. vipgossip sends no VRRP packets."
+#define WATCHED   "not needed. vipgossip watches every interface of a VIP by netlink."
+#define DETECTED  "not needed. vipgossip probes a silent node before it fails over."
+#define NO_MAIL   "not converted. Monitor 'vipgossip status', or send alerts from the hook."
+#define NO_SNMP   "not converted. Use 'vipgossip metrics' or the hook instead of SNMP."
+#define FIFO      "not converted. Read 'vipgossip events --follow --json' instead."
+#define BFD       "not converted. To monitor a router, add a check with gateway = ADDRESS."
+#define IPVS_SYNC "not converted. Run 'ipvsadm --start-daemon' on every node."
+#define BY_EXEC   "not converted. The check passes if any process has the name; use exec for more."
+#define SERVERS                                                                                 \
+    "not converted, because vipgossip does no load balancing. Use HAProxy or ipvsadm, or keep " \
+    "keepalived for these sections only."
+#define FOR_SERVERS "not needed without virtual_server."
+#define HOST        "not converted. Move it to the network configuration of the host."
+#define DELAY       "not converted. A starting node listens for its peers before it takes a VIP."
 
 static const struct keyword sections[] = {
     {"global_defs", TAKEN, NULL},
@@ -43,61 +46,67 @@ static const struct keyword sections[] = {
     {"vrrp_track_process", TAKEN, NULL},
     {"vrrp_track_file", TAKEN, NULL},
     {"track_file", TAKEN, NULL},
-    {"virtual_server", LOOK, SERVERS},
-    {"virtual_server_group", LOOK, SERVERS},
-    {"SSL", LEFT_OUT, "is for virtual_server"},
-    {"local_address_group", LOOK, SERVERS},
-    {"static_ipaddress", LOOK, HOST},
-    {"static_routes", LOOK, HOST},
-    {"static_rules", LOOK, HOST},
-    {"track_group", LEFT_OUT, "is for static_ipaddress, static_routes and static_rules"},
-    {"garp_group", LEFT_OUT, ANNOUNCED},
-    {"linkbeat_interfaces", LEFT_OUT, WATCHED},
-    {"linkbeat_use_polling", LEFT_OUT, WATCHED},
-    {"interface_up_down_delays", LOOK,
-     "write a check with interface = NAME, and rise and fall for the delays"},
-    {"bfd_instance", LOOK,
-     "the nodes notice each other's death by themselves; for a router write a check with gateway = "
-     "ADDRESS"},
-    {"net_namespace", LOOK,
-     "write NetworkNamespacePath=/run/netns/NAME into a drop-in of vipgossipd.service"},
-    {"net_namespace_ipvs", LEFT_OUT, "is for virtual_server"},
-    {"namespace_with_ipsets", LEFT_OUT, "vipgossip needs no ipset"},
-    {"instance", LOOK, "several daemons on one host differ in port, control_socket and state_dir"},
-    {"use_pid_dir", LEFT_OUT, "vipgossipd has no pid file"},
-    {"child_wait_time", LEFT_OUT, "vipgossipd ends at once"},
+    {"virtual_server", REVIEW, SERVERS},
+    {"virtual_server_group", REVIEW, SERVERS},
+    {"local_address_group", REVIEW, SERVERS},
+    {"SSL", INFO, FOR_SERVERS},
+    {"net_namespace_ipvs", INFO, FOR_SERVERS},
+    {"static_ipaddress", REVIEW, HOST},
+    {"static_routes", REVIEW, HOST},
+    {"static_rules", REVIEW, HOST},
+    {"track_group", INFO, "not needed without static addresses, routes and rules."},
+    {"garp_group", INFO, ANNOUNCED},
+    {"linkbeat_interfaces", INFO, WATCHED},
+    {"linkbeat_use_polling", INFO, WATCHED},
+    {"interface_up_down_delays", REVIEW,
+     "not converted. Add a check with interface, rise and fall."},
+    {"bfd_instance", REVIEW, BFD},
+    {"net_namespace", REVIEW,
+     "not converted. Set NetworkNamespacePath= in a drop-in for vipgossipd.service."},
+    {"namespace_with_ipsets", INFO, "not needed. vipgossip uses no ipset."},
+    {"instance", REVIEW,
+     "not converted. Give each daemon its own port, control_socket and state_dir."},
+    {"use_pid_dir", INFO, "not needed. vipgossipd has no PID file."},
+    {"child_wait_time", INFO, "not needed."},
     {NULL, TAKEN, NULL},
 };
 
-/* Those of global_defs that are not here are about mail, logs, servers, or the process itself. */
+/* The other keywords of global_defs are about mail, logs, servers, or the process itself. */
 static const struct keyword globals[] = {
-    {"startup_script", LOOK, "write ExecStartPre= into a drop-in of vipgossipd.service"},
-    {"shutdown_script", LOOK, "write ExecStopPost= into a drop-in of vipgossipd.service"},
-    {"lvs_sync_daemon", LOOK, "start it on every node: ipvsadm --start-daemon"},
-    {"notify_fifo", LOOK, "read 'vipgossip events --follow --json'"},
-    {"vrrp_notify_fifo", LOOK, "read 'vipgossip events --follow --json'"},
-    {"enable_snmp_vrrp", LOOK, "there is no SNMP; see 'vipgossip metrics'"},
-    {"enable_snmp_keepalived", LOOK, "there is no SNMP; see 'vipgossip metrics'"},
-    {"enable_snmp_rfc", LOOK, "there is no SNMP; see 'vipgossip metrics'"},
-    {"enable_traps", LOOK, "there is no SNMP; the hook tells of each change"},
-    {"enable_dbus", LOOK, "there is no D-Bus; see 'vipgossip status --json'"},
-    {"vrrp_garp_master_delay", LEFT_OUT, ANNOUNCED},
-    {"vrrp_garp_master_repeat", LEFT_OUT, ANNOUNCED},
-    {"vrrp_garp_master_refresh_repeat", LEFT_OUT, ANNOUNCED},
-    {"vrrp_garp_lower_prio_delay", LEFT_OUT, ANNOUNCED},
-    {"vrrp_garp_lower_prio_repeat", LEFT_OUT, ANNOUNCED},
-    {"vrrp_garp_interval", LEFT_OUT, ANNOUNCED},
-    {"vrrp_gna_interval", LEFT_OUT, ANNOUNCED},
-    {"vrrp_min_garp", LEFT_OUT, ANNOUNCED},
-    {"vrrp_garp_extra_if", LEFT_OUT, "announce_refresh is for every interface of a VIP"},
-    {"vrrp_startup_delay", LEFT_OUT, "a node that starts asks the others before it takes a VIP"},
-    {"vrrp_delay_after_boot", LEFT_OUT,
-     "a node that starts asks the others before it takes a VIP, and waits for its interfaces"},
-    {"vrrp_mcast_group4", LEFT_OUT, VRRP},
-    {"vrrp_mcast_group6", LEFT_OUT, VRRP},
-    {"vrrp_down_timer_adverts", LEFT_OUT,
-     "a node is dead within two intervals, and when its neighbours do not hear it either"},
-    {"vrrp_rt_priority", LEFT_OUT, "realtime = true is there for a host that is always busy"},
+    {"script_user", TAKEN, NULL},
+    {"default_interface", TAKEN, NULL},
+    {"vrrp_garp_master_refresh", TAKEN, NULL},
+    {"startup_script", REVIEW,
+     "not converted. Set ExecStartPre= in a drop-in for vipgossipd.service."},
+    {"shutdown_script", REVIEW,
+     "not converted. Set ExecStopPost= in a drop-in for vipgossipd.service."},
+    {"lvs_sync_daemon", REVIEW, IPVS_SYNC},
+    {"notify_fifo", REVIEW, FIFO},
+    {"vrrp_notify_fifo", REVIEW, FIFO},
+    {"enable_snmp_vrrp", REVIEW, NO_SNMP},
+    {"enable_snmp_keepalived", REVIEW, NO_SNMP},
+    {"enable_snmp_rfc", REVIEW, NO_SNMP},
+    {"enable_traps", REVIEW, NO_SNMP},
+    {"smtp_alert", REVIEW, NO_MAIL},
+    {"smtp_alert_vrrp", REVIEW, NO_MAIL},
+    {"enable_dbus", REVIEW, "not converted. Use 'vipgossip status --json' instead of D-Bus."},
+    {"vrrp_strict", REVIEW,
+     "not converted. keepalived dropped packets addressed to the VIP; the result accepts them."},
+    {"vrrp_garp_master_delay", INFO, ANNOUNCED},
+    {"vrrp_garp_master_repeat", INFO, ANNOUNCED},
+    {"vrrp_garp_master_refresh_repeat", INFO, ANNOUNCED},
+    {"vrrp_garp_lower_prio_delay", INFO, ANNOUNCED},
+    {"vrrp_garp_lower_prio_repeat", INFO, ANNOUNCED},
+    {"vrrp_garp_interval", INFO, ANNOUNCED},
+    {"vrrp_gna_interval", INFO, ANNOUNCED},
+    {"vrrp_min_garp", INFO, ANNOUNCED},
+    {"vrrp_garp_extra_if", INFO, REFRESHED},
+    {"vrrp_startup_delay", REVIEW, DELAY},
+    {"vrrp_delay_after_boot", REVIEW, DELAY},
+    {"vrrp_mcast_group4", INFO, VRRP},
+    {"vrrp_mcast_group6", INFO, VRRP},
+    {"vrrp_down_timer_adverts", INFO, DETECTED},
+    {"vrrp_rt_priority", INFO, "set realtime = true if the host is always busy."},
     {NULL, TAKEN, NULL},
 };
 
@@ -123,65 +132,60 @@ static const struct keyword instance[] = {
     {"track_script", TAKEN, NULL},
     {"track_process", TAKEN, NULL},
     {"track_file", TAKEN, NULL},
-    {"track_bfd", LOOK,
-     "the nodes notice each other's death by themselves; for a router write a check with gateway = "
-     "ADDRESS"},
     {"notify", TAKEN, NULL},
     {"notify_master", TAKEN, NULL},
     {"notify_backup", TAKEN, NULL},
     {"notify_fault", TAKEN, NULL},
-    {"notify_master_rx_lower_pri", TAKEN, NULL},
-    {"notify_stop", LOOK,
-     "is not called: a holder that stops does what notify_backup did; for more write ExecStopPost= "
-     "into a drop-in of vipgossipd.service"},
-    {"notify_deleted", LOOK,
-     "is not called: the holder of a VIP that is removed does what notify_backup did"},
-    {"notify_priority_changes", LEFT_OUT, "'vipgossip events' has them"},
+    {"notify_stop", TAKEN, NULL},
     {"garp_master_refresh", TAKEN, NULL},
-    {"garp_master_delay", LEFT_OUT, ANNOUNCED},
-    {"garp_master_repeat", LEFT_OUT, ANNOUNCED},
-    {"garp_master_refresh_repeat", LEFT_OUT, ANNOUNCED},
-    {"garp_lower_prio_delay", LEFT_OUT, ANNOUNCED},
-    {"garp_lower_prio_repeat", LEFT_OUT, ANNOUNCED},
-    {"garp_extra_if", LEFT_OUT, "announce_refresh is for every interface of a VIP"},
-    {"vmac_garp_intvl", LEFT_OUT, "announce_refresh is for every interface of a VIP"},
-    {"use_vmac", LEFT_OUT, MAC},
-    {"use_vmac_addr", LEFT_OUT, MAC},
-    {"vmac_xmit_base", LEFT_OUT, MAC},
-    {"use_ipvlan", LEFT_OUT, MAC},
-    {"smtp_alert", LOOK, NO_MAIL},
+    {"use_vmac", TAKEN, NULL},
+    {"use_vmac_addr", TAKEN, NULL},
     {"virtual_routes", TAKEN, NULL},
-    {"virtual_rules", LOOK,
-     "set the rules on every node for good: they do no harm where the VIP is not"},
-    {"dont_track_primary", LOOK, "a node whose interface has no carrier does not hold the VIP"},
-    {"linkbeat_use_polling", LEFT_OUT, WATCHED},
-    {"track_src_ip", LEFT_OUT, "a node without its own address is not heard, and holds nothing"},
-    {"vrf", LOOK, "a VIP belongs to an interface; write that one"},
     {"accept", TAKEN, NULL},
-    {"no_accept", LOOK, "a holder answers for its VIP; refuse that in the firewall"},
-    {"no_virtual_ipaddress", LOOK,
-     "a VIP has an address; where a cloud moves it, the hook scripts/hooks/move-address does"},
-    {"promote_secondaries", LEFT_OUT, "a VIP that goes takes no other address away"},
-    {"lvs_sync_daemon_interface", LOOK, "start it on every node: ipvsadm --start-daemon"},
     {"version", TAKEN, NULL},
-    {"native_ipv6", LEFT_OUT, VRRP},
-    {"unicast_ttl", LEFT_OUT, VRRP},
-    {"unicast_fault_no_peer", LEFT_OUT, VRRP},
-    {"check_unicast_src", LEFT_OUT, VRRP},
-    {"old_unicast_checksum", LEFT_OUT, VRRP},
-    {"v3_checksum_as_v2", LEFT_OUT, VRRP},
-    {"mcast_dst_ip", LEFT_OUT, VRRP},
-    {"skip_check_adv_addr", LEFT_OUT, VRRP},
-    {"strict_mode", LEFT_OUT, VRRP},
-    {"lower_prio_no_advert", LEFT_OUT, VRRP},
-    {"higher_prio_send_advert", LEFT_OUT, VRRP},
-    {"owner_ignore_adverts", LEFT_OUT, VRRP},
-    {"kernel_rx_buf_size", LEFT_OUT, VRRP},
-    {"down_timer_adverts", LEFT_OUT,
-     "a node is dead within two intervals, and when its neighbours do not hear it either"},
-    {"timer_expired_backup", LEFT_OUT, "a holder that was late asks the others before it goes on"},
-    {"thread_timer_expired", LEFT_OUT, "a holder that was late asks the others before it goes on"},
-    {"debug", LEFT_OUT, "log_level = \"debug\" is for the whole daemon"},
+    {"track_bfd", REVIEW, BFD},
+    {"notify_master_rx_lower_pri", REVIEW,
+     "not converted. The hook is called with the event reassert instead."},
+    {"notify_deleted", REVIEW, "not converted. The holder of a removed VIP calls notify_backup."},
+    {"notify_priority_changes", REVIEW, "not converted. 'vipgossip events' lists failed checks."},
+    {"garp_master_delay", INFO, ANNOUNCED},
+    {"garp_master_repeat", INFO, ANNOUNCED},
+    {"garp_master_refresh_repeat", INFO, ANNOUNCED},
+    {"garp_lower_prio_delay", INFO, ANNOUNCED},
+    {"garp_lower_prio_repeat", INFO, ANNOUNCED},
+    {"garp_extra_if", INFO, REFRESHED},
+    {"vmac_garp_intvl", INFO, REFRESHED},
+    {"use_ipvlan", INFO,
+     "not needed. The VIP has the MAC address of its node, as it had with ipvlan."},
+    {"smtp_alert", REVIEW, NO_MAIL},
+    {"virtual_rules", REVIEW, "not converted. Configure the rules permanently on every node."},
+    {"dont_track_primary", REVIEW,
+     "not converted. A node whose interface has no carrier never holds the VIP."},
+    {"linkbeat_use_polling", INFO, WATCHED},
+    {"track_src_ip", INFO, "not needed. A node that has lost its own address holds nothing."},
+    {"vrf", REVIEW, "not converted. Set interface to a member of the VRF."},
+    {"no_accept", REVIEW, "not converted. The holder accepts packets addressed to the VIP."},
+    {"strict_mode", REVIEW, "not converted. The holder accepts packets addressed to the VIP."},
+    {"no_virtual_ipaddress", REVIEW, "not converted. A VIP needs an address."},
+    {"promote_secondaries", INFO, "not needed. Removing a VIP removes no other address."},
+    {"lvs_sync_daemon_interface", REVIEW, IPVS_SYNC},
+    {"vmac_xmit_base", INFO, VRRP},
+    {"native_ipv6", INFO, VRRP},
+    {"unicast_ttl", INFO, VRRP},
+    {"unicast_fault_no_peer", INFO, VRRP},
+    {"check_unicast_src", INFO, VRRP},
+    {"old_unicast_checksum", INFO, VRRP},
+    {"v3_checksum_as_v2", INFO, VRRP},
+    {"mcast_dst_ip", INFO, VRRP},
+    {"skip_check_adv_addr", INFO, VRRP},
+    {"lower_prio_no_advert", INFO, VRRP},
+    {"higher_prio_send_advert", INFO, VRRP},
+    {"owner_ignore_adverts", INFO, VRRP},
+    {"kernel_rx_buf_size", INFO, VRRP},
+    {"down_timer_adverts", INFO, DETECTED},
+    {"timer_expired_backup", INFO, DETECTED},
+    {"thread_timer_expired", INFO, DETECTED},
+    {"debug", INFO, "set log_level = debug for a detailed log."},
     {NULL, TAKEN, NULL},
 };
 
@@ -195,21 +199,16 @@ static const struct keyword group[] = {
     {"notify_master", TAKEN, NULL},
     {"notify_backup", TAKEN, NULL},
     {"notify_fault", TAKEN, NULL},
-    {"global_tracking", LEFT_OUT, "a check is for every VIP of a group"},
-    {"sync_group_tracking_weight", LEFT_OUT, "weights count in groups, too"},
+    {"notify_stop", TAKEN, NULL},
+    {"sync_group_tracking_weight", TAKEN, NULL},
+    {"global_tracking", INFO, "not needed. A failed check moves the whole group."},
     {NULL, TAKEN, NULL},
 };
 
 static const struct keyword script[] = {
-    {"script", TAKEN, NULL},
-    {"interval", TAKEN, NULL},
-    {"timeout", TAKEN, NULL},
-    {"weight", TAKEN, NULL},
-    {"rise", TAKEN, NULL},
-    {"fall", TAKEN, NULL},
-    {"user", TAKEN, NULL},
-    {"init_fail", LEFT_OUT, "a node takes no VIP before its checks have a result"},
-    {NULL, TAKEN, NULL},
+    {"script", TAKEN, NULL}, {"interval", TAKEN, NULL},  {"timeout", TAKEN, NULL},
+    {"weight", TAKEN, NULL}, {"rise", TAKEN, NULL},      {"fall", TAKEN, NULL},
+    {"user", TAKEN, NULL},   {"init_fail", TAKEN, NULL}, {NULL, TAKEN, NULL},
 };
 
 static const struct keyword process[] = {
@@ -218,17 +217,18 @@ static const struct keyword process[] = {
     {"delay", TAKEN, NULL},
     {"terminate_delay", TAKEN, NULL},
     {"fork_delay", TAKEN, NULL},
-    {"quorum", LOOK, "process = NAME asks for one process; for more write a check with exec"},
-    {"quorum_max", LOOK, "process = NAME asks for one process; for fewer write a check with exec"},
-    {"param_match", LOOK, "process = NAME does not look at arguments; a check with exec can"},
-    {"full_command", LOOK, "process = NAME does not look at arguments; a check with exec can"},
+    {"quorum", REVIEW, BY_EXEC},
+    {"quorum_max", REVIEW, BY_EXEC},
+    {"param_match", REVIEW, BY_EXEC},
+    {"full_command", REVIEW, BY_EXEC},
     {NULL, TAKEN, NULL},
 };
 
 static const struct keyword file[] = {
     {"file", TAKEN, NULL},
     {"weight", TAKEN, NULL},
-    {"init_file", LEFT_OUT, "a file that is missing counts as 0"},
+    {"init_file", REVIEW,
+     "not converted. The file is not created, and a missing file counts as 0."},
     {NULL, TAKEN, NULL},
 };
 
@@ -262,13 +262,13 @@ static void say(struct notes *notes, const struct statement *statement,
                 const struct keyword *keyword, const void *subject)
 {
     const struct note what = {
-        .weight = keyword != NULL && keyword->fate == LEFT_OUT ? NOTE_LEFT_OUT : NOTE_LOOK,
+        .weight = keyword != NULL && keyword->fate == INFO ? NOTE_INFO : NOTE_REVIEW,
         .place = statement->place,
         .subject = subject,
     };
 
     if (keyword == NULL)
-        note_add(notes, &what, "%.80s: keepalived has no such keyword here; it was passed over",
+        note_add(notes, &what, "%.80s: skipped, because it is not a known keyword in this section.",
                  statement->text);
     else if (keyword->fate != TAKEN)
         note_add(notes, &what, "%.80s: %s", keyword->name, keyword->reason);
@@ -277,23 +277,9 @@ static void say(struct notes *notes, const struct statement *statement,
 /* "smtp_alert false" and the like say that something is not wanted. */
 static bool is_off(const struct statement *statement)
 {
-    static const char *const words[] = {"false", "off", "no"};
-
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
-        if (strcmp(tree_word(statement, 1), words[i]) == 0)
-            return true;
-    }
-    return false;
-}
-
-/* A holder that ends becomes a standby first, so this program is called then. */
-static bool repeats_backup(const struct statement *section, const struct statement *statement)
-{
-    const struct statement *backup = value_find(section, "notify_backup");
-
-    return backup != NULL && strncmp(statement->words[0], "notify_", strlen("notify_")) == 0 &&
-           strcmp(tree_word(statement, 1), tree_word(backup, 1)) == 0 &&
-           strcmp(tree_word(statement, 2), tree_word(backup, 2)) == 0;
+    return value_is_in("false off no ", tree_word(statement, 1)) ||
+           (strcmp(statement->words[0], "quorum") == 0 &&
+            strcmp(tree_word(statement, 1), "1") == 0);
 }
 
 void keyword_note_sections(struct notes *notes, const struct statement *root)
@@ -312,9 +298,8 @@ void keyword_note_sections(struct notes *notes, const struct statement *root)
             keyword_note(notes, one, NULL);
     }
     if (last != NULL)
-        note_add(notes, &(struct note){.weight = NOTE_LOOK, .place = last->place},
-                 "%u more lines up to this one belong to no keepalived.conf; they were passed over",
-                 unknown - UNKNOWN_SHOWN_MAX);
+        note_add(notes, &(struct note){.weight = NOTE_REVIEW, .place = last->place},
+                 "%u more unknown lines up to this one were skipped.", unknown - UNKNOWN_SHOWN_MAX);
 }
 
 void keyword_note(struct notes *notes, const struct statement *section, const void *subject)
@@ -327,7 +312,7 @@ void keyword_note(struct notes *notes, const struct statement *section, const vo
         /* A sync group has the settings of an instance, too, in files that people write. */
         if (known == NULL && table == group)
             known = find(instance, one->words[0]);
-        if (!is_off(one) && !repeats_backup(section, one) && (known != NULL || table != globals))
+        if (!is_off(one) && (known != NULL || table != globals))
             say(notes, one, known, subject);
     }
 }

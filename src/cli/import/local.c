@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: MIT
 #include "local.h"
 
-#include "value.h"
-
-#include <arpa/inet.h>
-#include <ifaddrs.h>
+#include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
-#include <stddef.h>
+#include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 bool local_is_own(const char *path)
@@ -30,38 +29,43 @@ const char *local_name(struct pool *pool)
     return pool_text(pool, name, strcspn(name, "."));
 }
 
-static const char *address_of(struct pool *pool, const struct ifaddrs *one, int family)
+bool local_has_user(const char *name)
 {
-    char text[INET6_ADDRSTRLEN] = "";
-    struct value_address address;
-    const char *bytes = (const char *)one->ifa_addr +
-                        (family == AF_INET ? offsetof(struct sockaddr_in, sin_addr)
-                                           : offsetof(struct sockaddr_in6, sin6_addr));
-
-    (void)inet_ntop(family, bytes, text, sizeof(text));
-    return value_address(pool, text, &address) && !value_is_link_local(&address)
-               ? pool_text(pool, text, strlen(text))
-               : NULL;
+    return getpwnam(name) != NULL;
 }
 
-const char *local_address(struct pool *pool, const char *interface, unsigned index)
+/* The caller need not be root, so a directory that it cannot search proves nothing. */
+static bool is_missing(const char *path)
 {
-    static const int families[] = {AF_INET, AF_INET6};
-    struct ifaddrs *all = NULL;
-    const char *ret = NULL;
+    struct stat status;
 
-    if (getifaddrs(&all) < 0)
-        return NULL;
-    for (size_t i = 0; i < 2 && ret == NULL; i++) {
-        for (const struct ifaddrs *one = all; one != NULL && ret == NULL; one = one->ifa_next) {
-            if (one->ifa_addr == NULL || one->ifa_addr->sa_family != families[i] ||
-                strcmp(one->ifa_name, interface) != 0)
-                continue;
-            const char *address = address_of(pool, one, families[i]);
-            if (address != NULL && index-- == 0)
-                ret = address;
-        }
+    if (stat(path, &status) < 0)
+        return errno != EACCES;
+    return !S_ISREG(status.st_mode) || (status.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)) == 0;
+}
+
+bool local_lacks_program(struct pool *pool, const char *path)
+{
+    static const char *const directories[] = {"/usr/local/sbin", "/usr/local/bin", "/usr/sbin",
+                                              "/usr/bin",        "/sbin",          "/bin"};
+
+    if (strchr(path, '/') != NULL)
+        return path[0] != '/' || is_missing(path);
+    for (size_t i = 0; i < sizeof(directories) / sizeof(directories[0]); i++) {
+        if (!is_missing(pool_format(pool, "%s/%s", directories[i], path)))
+            return false;
     }
-    freeifaddrs(all);
-    return ret;
+    return true;
+}
+
+bool local_lacks_interpreter(const char *path)
+{
+    const int fd = is_missing(path) ? -1 : open(path, O_RDONLY | O_CLOEXEC);
+    char magic[2] = "";
+
+    if (fd < 0)
+        return false;
+    const bool is_read = read(fd, magic, sizeof(magic)) == sizeof(magic);
+    (void)close(fd);
+    return is_read && memcmp(magic, "#!", 2) != 0 && memcmp(magic, "\177E", 2) != 0;
 }

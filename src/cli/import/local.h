@@ -1,23 +1,22 @@
 // SPDX-License-Identifier: MIT
-/*
- * local: what this host knows of a file that is its own. A file that sends by multicast does not
- * say the address of its host, but the host does.
- */
+/* local: what this host can tell about its own keepalived.conf. */
 #ifndef IMPORT_LOCAL_H
 #define IMPORT_LOCAL_H
 
 #include "pool.h"
 
-/* Is `path` the configuration that keepalived has on this host? */
+/* Returns true if `path` is below this host's /etc/keepalived. */
 bool local_is_own(const char *path);
 
-/* What this host is called, up to the first dot. */
+/* Returns the host name up to the first dot, which is keepalived's ID for @ID lines. */
 const char *local_name(struct pool *pool);
 
-/*
- * Address number `index` of an interface, IPv4 ones first, without those that are link-local. NULL:
- * there are not so many.
- */
-const char *local_address(struct pool *pool, const char *interface, unsigned index);
+bool local_has_user(const char *name);
+
+/* Returns true if no executable has that path, or that name in the daemon's PATH. */
+bool local_lacks_program(struct pool *pool, const char *path);
+
+/* Returns true for a script without #!. */
+bool local_lacks_interpreter(const char *path);
 
 #endif

@@ -80,7 +80,7 @@ const char *naming_next(struct plan *plan, const struct host *host, unsigned ind
     case 1:
         return router_id_of(plan, host);
     case 2:
-        return local_is_own(host->file) ? plan_name(plan->pool, local_name(plan->pool)) : "";
+        return host->is_local ? plan_name(plan->pool, local_name(plan->pool)) : "";
     case 3:
         return plan->node_count > 1 && is_alone_in_file(plan, host) ? name_of_file(plan, host->file)
                                                                     : "";

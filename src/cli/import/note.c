@@ -46,7 +46,9 @@ void note_add(struct notes *notes, const struct note *what, const char *format, 
     (void)vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
     clean(text);
-    if (notes->count == NOTES_MAX || is_known(notes, what, text))
+    if ((notes->count >= NOTES_MAX &&
+         (what->weight == NOTE_INFO || note_is_there(notes, NOTE_REVIEW))) ||
+        is_known(notes, what, text))
         return;
     struct note *one = pool_take(notes->pool, sizeof(*one));
     if (one == NULL)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * note: what an import has to say of its files: what it left out and why, and what a person has to
- * look at. Each note stands in the result at its place, and in a list on standard error.
+ * note: what import reports about its input. Each note is a comment in the result and a line on
+ * standard error.
  */
 #ifndef IMPORT_NOTE_H
 #define IMPORT_NOTE_H
@@ -9,8 +9,8 @@
 #include "tree.h"
 
 enum note_weight {
-    NOTE_LEFT_OUT, /* vipgossip does without it, or does it by itself */
-    NOTE_LOOK,     /* something is to be done, or to be known */
+    NOTE_INFO,   /* the holder and the calls of scripts stay the same */
+    NOTE_REVIEW, /* the result differs from keepalived, or needs an action: exit code 1 */
 };
 
 struct note {

@@ -4,6 +4,56 @@
 #include <ctype.h>
 #include <string.h>
 
+#define PRIORITY_DEFAULT 100
+
+bool plan_is_per_host(const struct plan *plan)
+{
+    return plan->node_count == 1;
+}
+
+static bool is_of_node(const struct host *host, unsigned node)
+{
+    return host->node == (int)node || host->node < 0;
+}
+
+bool plan_is_local(const struct plan *plan, unsigned node)
+{
+    for (unsigned i = 0; i < plan->host_count; i++) {
+        if (plan->hosts[i].node == (int)node && plan->hosts[i].is_local)
+            return true;
+    }
+    return false;
+}
+
+static size_t count_of(const char *const *list)
+{
+    size_t count = 0;
+
+    while (list != NULL && list[count] != NULL)
+        count++;
+    return count;
+}
+
+const char **plan_list(struct plan *plan, const char *const *first, const char *const *second)
+{
+    const size_t head = count_of(first);
+    const size_t count = head + count_of(second);
+    const char **ret = pool_take(plan->pool, (count + 1) * sizeof(*ret));
+
+    for (size_t i = 0; ret != NULL && i < count; i++)
+        ret[i] = i < head ? first[i] : second[i - head];
+    return ret;
+}
+
+bool plan_lists_equal(const char *const *a, const char *const *b)
+{
+    while (*a != NULL && *b != NULL && strcmp(*a, *b) == 0) {
+        a++;
+        b++;
+    }
+    return *a == NULL && *b == NULL;
+}
+
 const char *plan_name(struct pool *pool, const char *text)
 {
     char name[CONF_NAME_MAX + 1];
@@ -44,23 +94,47 @@ static const struct statement *find_in(const struct host *host, const char *keyw
     return NULL;
 }
 
-const struct statement *plan_find_section(const struct plan *plan, int node, const char *keyword,
-                                          const char *name)
+const struct statement *plan_find_section(const struct plan *plan, unsigned node,
+                                          const char *keyword, const char *name)
 {
     const struct statement *ret = NULL;
 
     for (unsigned i = 0; i < plan->host_count && ret == NULL; i++) {
-        if (plan->hosts[i].node == node)
+        if (is_of_node(&plan->hosts[i], node))
             ret = find_in(&plan->hosts[i], keyword, name);
     }
-    for (unsigned i = 0; i < plan->host_count && ret == NULL; i++)
-        ret = find_in(&plan->hosts[i], keyword, name);
     return ret;
 }
 
-const struct statement *plan_instance(const struct plan_vip *vip, unsigned node, unsigned number)
+const struct statement *plan_global(const struct plan *plan, unsigned node, const char *keyword)
 {
-    return number == 0 ? vip->instances[node] : number == 1 ? vip->partners[node] : NULL;
+    const struct statement *ret = NULL;
+
+    for (unsigned i = 0; i < plan->host_count; i++) {
+        const struct statement *globals = NULL;
+
+        while (is_of_node(&plan->hosts[i], node) &&
+               (globals = plan_next_section(&plan->hosts[i], "global_defs", globals)) != NULL)
+            ret = value_find(globals, keyword) != NULL ? value_find(globals, keyword) : ret;
+    }
+    return ret;
+}
+
+bool plan_move_together(const struct plan_vip *a, const struct plan_vip *b)
+{
+    return a == b || (a->group != NULL && b->group != NULL && strcmp(a->group, b->group) == 0 &&
+                      a->candidates == b->candidates);
+}
+
+int plan_base_priority(const struct plan *plan, const struct statement *instance)
+{
+    const char *text = value_text(instance, "priority");
+    const char *state = value_text(instance, "state");
+    const int priority = value_number(plan->pool, text, 0);
+
+    if (text == NULL && state != NULL && strcmp(state, "MASTER") == 0)
+        return PRIORITY_OWNER;
+    return priority >= 1 && priority <= PRIORITY_OWNER ? priority : PRIORITY_DEFAULT;
 }
 
 static bool has_member(const struct statement *group, const char *name)
@@ -77,13 +151,13 @@ static bool has_member(const struct statement *group, const char *name)
     return false;
 }
 
-const struct statement *plan_group_of(const struct plan *plan, int node,
+const struct statement *plan_group_of(const struct plan *plan, unsigned node,
                                       const struct statement *instance)
 {
     for (unsigned i = 0; i < plan->host_count; i++) {
         const struct host *host = &plan->hosts[i];
         const struct statement *group = NULL;
-        while ((host->node == node || host->node < 0) &&
+        while (is_of_node(host, node) &&
                (group = plan_next_section(host, "vrrp_sync_group", group)) != NULL) {
             if (has_member(group, tree_word(instance, 1)))
                 return group;
@@ -92,16 +166,13 @@ const struct statement *plan_group_of(const struct plan *plan, int node,
     return NULL;
 }
 
-const char *plan_interface(const struct plan *plan, int node, const struct statement *instance)
+const char *plan_interface(const struct plan *plan, unsigned node, const struct statement *instance)
 {
-    const char *ret = value_text(instance, "interface");
+    const struct statement *found = value_find(instance, "interface");
 
-    for (unsigned i = 0; i < plan->host_count && ret == NULL; i++) {
-        const struct statement *globals = plan_next_section(&plan->hosts[i], "global_defs", NULL);
-        if (plan->hosts[i].node == node && globals != NULL)
-            ret = value_text(globals, "default_interface");
-    }
-    return ret != NULL ? ret : "";
+    if (found == NULL)
+        found = plan_global(plan, node, "default_interface");
+    return found != NULL ? tree_word(found, 1) : "";
 }
 
 /* Does keepalived make an interface of that name for the instance? */
@@ -116,11 +187,11 @@ static bool makes_device(struct pool *pool, const struct statement *instance, co
                             strcmp(name, pool_format(pool, "vrrp.%d", id)) == 0);
 }
 
-const char *plan_device(const struct plan *plan, int node, const char *name)
+const char *plan_device(const struct plan *plan, unsigned node, const char *name)
 {
     for (unsigned i = 0; i < plan->host_count; i++) {
         const struct statement *instance = NULL;
-        while (plan->hosts[i].node == node &&
+        while (is_of_node(&plan->hosts[i], node) &&
                (instance = plan_next_section(&plan->hosts[i], "vrrp_instance", instance)) != NULL) {
             if (makes_device(plan->pool, instance, name))
                 return plan_interface(plan, node, instance);

@@ -1,37 +1,43 @@
 // SPDX-License-Identifier: MIT
 /*
- * plan: what the result will say, made in this order of the files of all hosts: nodes
- * (plan_node.c), VIPs (plan_vip.c, then plan_group.c and plan_route.c), checks (plan_check.c),
- * priorities (plan_priority.c) and the hook (plan_hook.c). write.c puts it into words.
+ * plan: what the result will say. It is built from the files of all hosts, in this order: nodes
+ * (plan_node.c), VIPs (plan_vip.c, plan_group.c, plan_route.c), checks (plan_check.c), priorities
+ * and preemption (plan_priority.c), notify scripts (plan_notify.c). write.c prints it.
+ *
+ * Each step produces what behaves as keepalived did, or adds a NOTE_REVIEW that says how it
+ * differs.
  */
 #ifndef IMPORT_PLAN_H
 #define IMPORT_PLAN_H
 
+#include "include.h"
 #include "note.h"
-#include "unit.h"
 #include "value.h"
+#include "words.h"
 
 #include "conf/conf.h"
 
-#define HOSTS_MAX   64
-#define UNKNOWN_MAX 99
+#define HOSTS_MAX         64
+#define PRIORITY_OWNER    255 /* in VRRP, of the router that owns the address */
+#define ADVERT_DEFAULT_MS 1000
+#define DELAY_NEVER       (-1)
 
 /* A file as one host reads it. */
 struct host {
     const char *file;
-    const char *id; /* of its lines @ID; "" if it has none, or is not named by any */
+    const char *id; /* of its @ID lines; "" if it has none, or is not named by any */
     struct statement *root;
-    int node;          /* index of plan->nodes, -1: it has no instance; its scripts are for all */
-    bool is_container; /* its list of peers names all hosts, itself included */
+    int node; /* index of plan->nodes; -1: it has no instance, and its scripts are for all */
+    const struct included *included; /* the files that it includes */
+    bool is_local;                   /* it is the configuration of the host that import runs on */
 };
 
+/* A host whose file was given. */
 struct plan_node {
-    const char *name; /* NULL: until its address is known */
+    const char *name;
     const char *addresses[CONF_PATHS_MAX];
     unsigned address_count;
-    bool has_file;   /* one of the files is this node's */
-    bool is_unknown; /* its address is in no file */
-    int priority;    /* on every VIP; 0: it has another one on each */
+    int priority; /* on every VIP; 0: it differs between VIPs */
 };
 
 struct plan_address {
@@ -41,43 +47,48 @@ struct plan_address {
 
 struct plan_vip {
     const char *name;
-    struct plan_address *addresses; /* CONF_ADDRESSES_MAX of all VIPs together */
+    struct plan_address *addresses; /* room for CONF_ADDRESSES_MAX */
     unsigned address_count;
-    /* Per node: the instance that has it, NULL if none of the files says; and its interface. */
-    const struct statement *instances[CONF_NODES_MAX];
-    const struct statement *partners[CONF_NODES_MAX]; /* the instance of the other family */
+    const struct statement *instances[CONF_NODES_MAX]; /* per node; NULL: its file has none */
     const char *devices[CONF_NODES_MAX];
     uint64_t candidates; /* bit per node that may hold it */
     int priorities[CONF_NODES_MAX];
-    int bonus[CONF_NODES_MAX]; /* what positive weights add while all is well */
-    const char *group;         /* VIPs that move together; NULL: it is in none */
+    int bonus[CONF_NODES_MAX]; /* what keepalived's weights add while every check passes */
+    const char *group;         /* NULL: none */
     const char *interface;     /* NULL: by the route */
-    struct units services;     /* that run where the VIP is */
+    const char *mac;           /* NULL: none */
     const char *routes[CONF_ROUTES_MAX];
     unsigned route_count;
     bool source;   /* the host may send from it */
-    bool is_mixed; /* of several instances, on several interfaces */
+    bool is_mixed; /* made of several instances, on several interfaces */
     bool preempt;
-    int64_t preempt_delay_ms;
-    int64_t refresh_s; /* 0: default */
+    int64_t preempt_delay_ms; /* or DELAY_NEVER */
+    int64_t refresh_s;        /* 0: default */
 };
 
 struct plan_check {
     const char *name;
-    const char *tracked;               /* what keepalived calls it */
-    const char *key;                   /* what kind it is: "exec", "process" ... */
-    const char **values;               /* of the key, ended by NULL */
-    const char *lines[CONF_NODES_MAX]; /* per node: for a shell, NULL: its file does not have it */
-    const char *advice;                /* what to know of it, NULL: nothing */
+    const char *key;      /* its kind: "exec", "process"... */
+    const char **values;  /* of the key; ends with NULL */
+    const char **exec;    /* a command that tests the same, for a check that needs wrapping */
+    const char *user;     /* NULL: it needs no privileges */
+    const char *interval; /* a variable that has it in seconds; NULL: none */
     int64_t interval_ms;
-    const char *interval; /* a variable that says it in seconds; NULL: none */
-    int64_t timeout_ms;   /* 0: default */
+    int64_t timeout_ms; /* 0: default */
     int rise;
     int fall;
-    int weight;                    /* 0: none */
-    bool is_reverse;               /* it is well while that fails */
-    uint32_t vips;                 /* bit per VIP; none: it is left out */
-    uint64_t nodes[CONF_VIPS_MAX]; /* per VIP a bit per node whose file has it */
+    int weight; /* 0: none */
+    bool rises_at_start;
+    bool takes_any_status;
+    uint32_t vips;  /* bit per VIP */
+    uint64_t nodes; /* bit per node whose file has it for these VIPs */
+};
+
+struct plan_notify {
+    unsigned vip;
+    const char *when; /* the name of the section */
+    const char **exec;
+    const char *user; /* NULL: it needs no privileges */
 };
 
 struct plan {
@@ -87,53 +98,72 @@ struct plan {
     unsigned host_count;
     struct plan_node nodes[CONF_NODES_MAX];
     unsigned node_count;
+    const char *join[CONF_NODES_MAX]; /* empty in a closed cluster */
+    unsigned join_count;
     struct plan_vip vips[CONF_VIPS_MAX];
     unsigned vip_count;
-    unsigned address_count;           /* of all VIPs */
-    const char *unknown[UNKNOWN_MAX]; /* words that stand for an address of a VIP */
-    unsigned unknown_count;
+    unsigned address_count; /* of all VIPs */
     unsigned route_count;
     struct plan_check checks[CONF_CHECKS_MAX];
     unsigned check_count;
-    size_t words_length; /* text of the checks and the hook */
-    const char *hook;    /* for the shell; NULL: none */
-    int64_t interval_ms; /* 0: default */
+    struct plan_notify notifies[CONF_NOTIFIES_MAX];
+    unsigned notify_count;
+    int64_t interval_ms; /* the shortest advert_int */
 };
 
-/* Each adds its part, and notes on what it cannot know. */
+/* Each adds its part and its notes. */
 void plan_nodes(struct plan *plan);
 void plan_vips(struct plan *plan);
 void plan_groups(struct plan *plan);
 void plan_routes(struct plan *plan);
 void plan_checks(struct plan *plan);
 void plan_priorities(struct plan *plan);
-void plan_hook(struct plan *plan);
+void plan_notifies(struct plan *plan);
 
-/* plan.c: what several of them need */
+/* plan.c: what several steps need */
 
-/* A name that vipgossip.conf takes, from any text; "" if nothing is left of it. */
+/*
+ * Returns true if the result is for one host. It must then agree with what the other hosts make of
+ * their own files, so nothing that they compare may depend on a name in this file.
+ */
+bool plan_is_per_host(const struct plan *plan);
+
+/* Returns true if the node is the host that import runs on. */
+bool plan_is_local(const struct plan *plan, unsigned node);
+
+/* Returns a name that vipgossip.conf accepts, from any text; "" if nothing is left of it. */
 const char *plan_name(struct pool *pool, const char *text);
 
-/* The next section of that keyword of a host, after `before` or the first one. */
+/* Concatenates two lists that end with NULL; `second` may be NULL. Returns NULL without memory. */
+const char **plan_list(struct plan *plan, const char *const *first, const char *const *second);
+bool plan_lists_equal(const char *const *a, const char *const *b);
+
+/* Returns the host's next section with that keyword, after `before` or from the start. */
 const struct statement *plan_next_section(const struct host *host, const char *keyword,
                                           const struct statement *before);
 
-/* The section `keyword NAME`, in the file of this node or else in any. */
-const struct statement *plan_find_section(const struct plan *plan, int node, const char *keyword,
-                                          const char *name);
+/* Returns the section `keyword NAME` in the files of that node, or NULL. */
+const struct statement *plan_find_section(const struct plan *plan, unsigned node,
+                                          const char *keyword, const char *name);
 
-/* The instances that a VIP has on a node: number 0 and 1, NULL if there are not so many. */
-const struct statement *plan_instance(const struct plan_vip *vip, unsigned node, unsigned number);
+/* Returns that line of the node's global_defs, or NULL. */
+const struct statement *plan_global(const struct plan *plan, unsigned node, const char *keyword);
 
-/* The sync group of an instance, NULL if it is in none. */
-const struct statement *plan_group_of(const struct plan *plan, int node,
+/* Returns the sync group of an instance, or NULL. */
+const struct statement *plan_group_of(const struct plan *plan, unsigned node,
                                       const struct statement *instance);
 
-/* The interface that an address without dev is on; "" if the files do not say. */
-const char *plan_interface(const struct plan *plan, int node, const struct statement *instance);
+/* Returns true if both are the same VIP, or in the same group. */
+bool plan_move_together(const struct plan_vip *a, const struct plan_vip *b);
 
-/* The interface `name`, or the one below it if it is keepalived's own and goes with it (use_vmac).
- */
-const char *plan_device(const struct plan *plan, int node, const char *name);
+/* Returns the priority that keepalived gives an instance before any weight. */
+int plan_base_priority(const struct plan *plan, const struct statement *instance);
+
+/* Returns the interface of an address without dev; "" if the files do not say. */
+const char *plan_interface(const struct plan *plan, unsigned node,
+                           const struct statement *instance);
+
+/* Returns the interface `name`, or its parent if keepalived creates it (use_vmac). */
+const char *plan_device(const struct plan *plan, unsigned node, const char *name);
 
 #endif

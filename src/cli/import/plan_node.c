@@ -1,19 +1,15 @@
 // SPDX-License-Identifier: MIT
 /*
- * The nodes: which file is whose, and whom the files name as peers. A file that sends by multicast
- * names no address at all: then a line of the result is to be completed.
+ * The nodes: which file is whose. The result is a closed cluster if the files describe one fully:
+ * unicast, with a file for every peer. Otherwise it is open, and `join` has the addresses they
+ * name.
  */
 #include "plan.h"
 
-#include "local.h"
 #include "member.h"
 #include "naming.h"
 
 #include <string.h>
-
-/* RFC 5737: no host has them, so a file that was not completed does nothing. */
-#define UNKNOWN_ADDRESS "192.0.2.%u"
-#define UNKNOWN_FIRST   201U
 
 static bool node_has(const struct plan_node *node, const char *address)
 {
@@ -211,7 +207,6 @@ static void place_hosts(struct plan *plan)
             if (source[0] != '\0')
                 node_add_address(plan, host->node, source);
         }
-        plan->nodes[host->node].has_file = true;
     }
 }
 
@@ -261,197 +256,105 @@ static void find_source(struct plan *plan, int node)
         node_add_address(plan, node, found);
 }
 
-/* Containers have one list for all hosts; a single address in it is the other one. */
-static bool is_list_of_all(struct plan *plan, const struct host *host)
+static void join_add(struct plan *plan, const char *address)
 {
-    const struct statement *instance = plan_next_section(host, "vrrp_instance", NULL);
-    struct member_cursor cursor = {0};
-    struct member member;
-    unsigned count = 0;
-
-    while (member_next(&cursor, instance, "unicast_peer", &member))
-        count++;
-    return host->is_container && count > 1 && plan->node_count == 1;
-}
-
-/* Of a file that is this host's own: the address of the interface that VRRP uses. */
-static void ask_host(struct plan *plan, int node)
-{
-    for (unsigned i = 0; i < plan->host_count; i++) {
-        const struct host *host = &plan->hosts[i];
-        const struct statement *instance = plan_next_section(host, "vrrp_instance", NULL);
-        const char *interface = instance != NULL ? value_text(instance, "interface") : NULL;
-        const char *address = NULL;
-        if (host->node != node || host->id[0] != '\0' || interface == NULL ||
-            !local_is_own(host->file))
-            continue;
-        for (unsigned n = 0; (address = local_address(plan->pool, interface, n)) != NULL; n++) {
-            if (host_has_vip(plan, host, address) || node_of(plan, address) >= 0)
-                continue;
-            node_add_address(plan, node, address);
+    for (unsigned i = 0; i < plan->join_count; i++) {
+        if (strcmp(plan->join[i], address) == 0)
             return;
-        }
     }
+    if (plan->join_count < CONF_NODES_MAX)
+        plan->join[plan->join_count++] = pool_text(plan->pool, address, strlen(address));
 }
 
-/* Does a peer of that node stand in the list of every other host, too? */
-static bool is_in_every_list(struct plan *plan, int node, const char *address)
+/* Adds the peers of an instance to `join`. Returns true if it has some, and each has a file. */
+static bool take_peers(struct plan *plan, const struct statement *instance)
 {
-    unsigned others = 0;
-
-    for (unsigned i = 0; i < plan->node_count; i++) {
-        if ((int)i == node || !plan->nodes[i].has_file)
-            continue;
-        if (!is_peer_of(plan, (int)i, address))
-            return false;
-        others++;
-    }
-    return others > 0;
-}
-
-/* Some have one list for all hosts, themselves included: then each host has one address of it. */
-static void guess_source(struct plan *plan, int node)
-{
-    struct value_address peer;
-    struct member member;
-
-    for (unsigned i = 0; i < plan->host_count; i++) {
-        struct member_cursor cursor = {0};
-        const struct statement *instance =
-            plan->hosts[i].node == node ? plan_next_section(&plan->hosts[i], "vrrp_instance", NULL)
-                                        : NULL;
-        while (instance != NULL && member_next(&cursor, instance, "unicast_peer", &member)) {
-            if (!value_address(plan->pool, member.text, &peer) || node_of(plan, peer.text) >= 0 ||
-                !(is_in_every_list(plan, node, peer.text) || is_list_of_all(plan, &plan->hosts[i])))
-                continue;
-            node_add_address(plan, node, peer.text);
-            note_add(plan->notes,
-                     &(struct note){.weight = NOTE_LOOK,
-                                    .place = member.statement->place,
-                                    .subject = &plan->nodes[node]},
-                     "unicast_peer %s: the files do not say which host has which address; this one "
-                     "may be another's",
-                     peer.text);
-            return;
-        }
-    }
-}
-
-/*
- * The peers of an instance that are no node yet. Those of a second instance in another network are
- * the same hosts in the same order, if they are equally many.
- */
-static void add_peers(struct plan *plan, const struct statement *instance, int peers[static 1],
-                      unsigned *ret_count)
-{
-    const bool is_first = *ret_count == 0;
     struct member_cursor cursor = {0};
     struct value_address peer;
     struct member member;
+    unsigned known = 0, count = 0;
 
-    for (unsigned i = 0; member_next(&cursor, instance, "unicast_peer", &member); i++) {
-        if (!value_address(plan->pool, member.text, &peer) || value_is_link_local(&peer)) {
-            note_add(plan->notes,
-                     &(struct note){.weight = NOTE_LOOK, .place = member.statement->place},
-                     "unicast_peer %.80s: is no address; write a section node for that host",
+    for (; member_next(&cursor, instance, "unicast_peer", &member); count++) {
+        const struct note what = {.weight = NOTE_REVIEW, .place = member.statement->place};
+
+        if (!value_address(plan->pool, member.text, &peer))
+            note_add(plan->notes, &what,
+                     "unicast_peer %.80s is not an address. If that host is on another link, add "
+                     "it to join.",
                      member.text);
-            continue;
-        }
-        int node = node_of(plan, peer.text);
-        if (node < 0 && !is_first && i < *ret_count)
-            node = peers[i];
-        if (node < 0)
-            node = node_add(plan);
-        if (node < 0)
-            return;
-        node_add_address(plan, node, peer.text);
-        if (is_first && i < CONF_NODES_MAX)
-            peers[(*ret_count)++] = node;
+        else if (!value_is_link_local(&peer))
+            join_add(plan, peer.text);
+        known += node_of(plan, peer.text) >= 0 ? 1 : 0;
     }
+    return count > 0 && known == count;
 }
 
-static void add_all_peers(struct plan *plan)
-{
-    for (unsigned i = 0; i < plan->host_count; i++) {
-        const struct statement *instance = NULL;
-        int peers[CONF_NODES_MAX];
-        unsigned count = 0;
-        while ((instance = plan_next_section(&plan->hosts[i], "vrrp_instance", instance)) != NULL)
-            add_peers(plan, instance, peers, &count);
-    }
-}
-
-/* A name for a node that has none yet. */
 static void complete_name(struct plan *plan, unsigned index)
 {
     struct plan_node *node = &plan->nodes[index];
+    struct value_address address;
 
-    if (node->name == NULL && node->address_count > 0)
-        node->name = plan_name(plan->pool, node->addresses[0]);
+    if (node->name == NULL && node->address_count > 0 && is_free(plan, node->addresses[0]))
+        node->name = node->addresses[0];
     for (unsigned i = index + 1; node->name == NULL; i++) {
         const char *name = pool_format(plan->pool, "node-%u", i);
         node->name = is_free(plan, name) || plan->pool->is_full ? name : NULL;
     }
+    /* A file may be named after its host's address: 10.5.0.1.conf. */
+    if (node->address_count == 0 && !plan_is_per_host(plan) &&
+        value_address(plan->pool, node->name, &address) && !value_is_link_local(&address))
+        node_add_address(plan, (int)index, address.text);
 }
 
-/* An address that stands in none of the files either. */
-static const char *unknown_address(struct plan *plan)
+/* Without an address a node is known by its host name, which only @ID lines tell for certain. */
+static void note_unknown_hosts(struct plan *plan)
 {
-    for (unsigned number = UNKNOWN_FIRST;; number++) {
-        const char *ret = pool_format(plan->pool, UNKNOWN_ADDRESS, number);
-        bool is_used = node_of(plan, ret) >= 0;
-        for (unsigned i = 0; i < plan->host_count; i++)
-            is_used |= host_has_vip(plan, &plan->hosts[i], ret);
-        if (!is_used || number == 254)
-            return ret;
+    unsigned known = 0;
+
+    for (unsigned i = 0; i < plan->host_count; i++) {
+        const struct host *host = &plan->hosts[i];
+
+        if (host->node >= 0 && plan->nodes[host->node].address_count == 0 && host->id[0] == '\0')
+            note_add(
+                plan->notes,
+                &(struct note){.weight = NOTE_REVIEW, .subject = &plan->nodes[host->node]},
+                "node %s: its settings apply only if that is its host name. Rename the node, or "
+                "run 'vipgossip import' on each host.",
+                plan->nodes[host->node].name);
     }
-}
-
-/* A placeholder for an address that is in no file, and a note on what is to be completed. */
-static void complete(struct plan *plan, unsigned index)
-{
-    struct plan_node *node = &plan->nodes[index];
-    const struct note what = {.weight = NOTE_LOOK, .subject = node};
-    const bool has_address = node->address_count > 0;
-
-    complete_name(plan, index);
-    node->is_unknown = !has_address;
-    if (!has_address)
-        node_add_address(plan, (int)index, unknown_address(plan));
-    if (!node->has_file && has_address)
-        note_add(plan->notes, &what,
-                 "node %s: its priority is in its own keepalived.conf: name that file, too, or "
-                 "write the number here",
-                 node->name);
-    else if (!node->has_file)
-        note_add(plan->notes, &what,
-                 "node %s: stands for the other host: name its keepalived.conf, too, and write its "
-                 "address in the place of %s; for more hosts add more lines",
-                 node->name, node->addresses[0]);
-    else if (!has_address)
-        note_add(plan->notes, &what,
-                 "node %s: the file does not say the address of its host: write it in the place of "
-                 "%s ('ip -br address' shows it there)",
-                 node->name, node->addresses[0]);
+    for (unsigned i = 0; i < plan->node_count; i++)
+        known += plan->nodes[i].address_count > 0 ? 1 : 0;
+    for (unsigned i = 0; i < plan->join_count && known == plan->node_count; i++) {
+        if (node_of(plan, plan->join[i]) < 0)
+            note_add(
+                plan->notes, &(struct note){.weight = NOTE_REVIEW},
+                "unicast_peer %s: its file is missing, so it gets priority 100. Pass that file "
+                "too, or run 'vipgossip import' on each host.",
+                plan->join[i]);
+    }
 }
 
 void plan_nodes(struct plan *plan)
 {
     place_hosts(plan);
     name_nodes(plan);
+    bool is_closed = plan->node_count > 1;
     for (unsigned i = 0; i < plan->node_count; i++) {
-        if (plan->nodes[i].address_count == 0)
-            ask_host(plan, (int)i);
         if (plan->nodes[i].address_count == 0)
             find_source(plan, (int)i);
+        complete_name(plan, i);
+        is_closed &= plan->nodes[i].address_count > 0;
+        for (unsigned j = 0; j < plan->nodes[i].address_count; j++)
+            join_add(plan, plan->nodes[i].addresses[j]);
     }
-    for (unsigned i = 0; i < plan->node_count; i++) {
-        if (plan->nodes[i].address_count == 0)
-            guess_source(plan, (int)i);
+    for (unsigned i = 0; i < plan->host_count; i++) {
+        const struct statement *instance = NULL;
+
+        while ((instance = plan_next_section(&plan->hosts[i], "vrrp_instance", instance)) != NULL)
+            is_closed &= take_peers(plan, instance);
     }
-    add_all_peers(plan);
-    if (plan->node_count == 1)
-        (void)node_add(plan);
-    for (unsigned i = 0; i < plan->node_count; i++)
-        complete(plan, i);
+    if (is_closed)
+        plan->join_count = 0;
+    else if (!plan_is_per_host(plan))
+        note_unknown_hosts(plan);
 }

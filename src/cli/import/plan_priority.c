@@ -1,210 +1,198 @@
 // SPDX-License-Identifier: MIT
-/*
- * Who may hold a VIP, and who is preferred. A priority is in the file of its own node only: what no
- * file says is guessed from `state`.
- */
+/* Which node is preferred for a VIP, and whether it takes the VIP from a live holder. */
 #include "plan.h"
-
-#include "member.h"
 
 #include <string.h>
 
-#define PRIORITY_DEFAULT 100
-#define PRIORITY_MAX     255
-#define PRIORITY_STEP    10
+#define DELAY_MAX_MS 3600000
 
-static int within(int priority)
+/* The priorities that a node can have, as its checks pass and fail. */
+struct range {
+    int low;
+    int high;
+};
+
+static bool applies(const struct plan *plan, const struct plan_check *check,
+                    const struct plan_vip *vip, unsigned node)
 {
-    return priority < 1 ? 1 : priority > PRIORITY_MAX ? PRIORITY_MAX : priority;
+    return (check->vips >> (vip - plan->vips) & 1) != 0 && (check->nodes >> node & 1) != 0;
 }
 
-static int read_priority(struct plan *plan, const struct plan_vip *vip, unsigned node)
+static struct range range_of(const struct plan *plan, const struct plan_vip *vip, unsigned node)
 {
-    const struct statement *found = value_find(vip->instances[node], "priority");
+    const int passing = plan_base_priority(plan, vip->instances[node]) + vip->bonus[node];
+    struct range ret = {passing, passing};
 
-    if (found == NULL)
-        return PRIORITY_DEFAULT;
-    const char *text = tree_word(found, 1);
-    const int ret = value_number(plan->pool, text, 0);
-    if (ret > PRIORITY_MAX) {
-        note_add(plan->notes,
-                 &(struct note){
-                     .weight = NOTE_LOOK, .place = found->place, .subject = &plan->nodes[node]},
-                 "priority %.64s: is more than 255, and keepalived takes 100 for it", text);
-        return PRIORITY_DEFAULT;
-    }
-    if (ret <= 0 || value_is_template(text))
-        note_add(
-            plan->notes,
-            &(struct note){
-                .weight = NOTE_LOOK, .place = found->place, .subject = &plan->nodes[node]},
-            "priority %.64s: is the one of each node for itself; write those of all nodes here",
-            text);
-    return within(ret > 0 ? ret : PRIORITY_DEFAULT);
-}
-
-static bool is_peer(struct plan *plan, const struct statement *instance,
-                    const struct plan_node *node)
-{
-    struct member_cursor cursor = {0};
-    struct value_address peer;
-    struct member member;
-    bool names_peers = false;
-
-    while (member_next(&cursor, instance, "unicast_peer", &member)) {
-        const bool is_address = value_address(plan->pool, member.text, &peer);
-        names_peers |= is_address;
-        for (unsigned i = 0; is_address && i < node->address_count; i++) {
-            if (strcmp(peer.text, node->addresses[i]) == 0)
-                return true;
-        }
-    }
-    return !names_peers;
-}
-
-/* Nodes whose file has the instance, and those without a file whom it names as a peer. */
-static void find_candidates(struct plan *plan, struct plan_vip *vip)
-{
-    for (unsigned i = 0; i < plan->node_count; i++) {
-        bool may_hold = vip->instances[i] != NULL;
-        for (unsigned n = 0; n < plan->node_count && !plan->nodes[i].has_file; n++)
-            may_hold |=
-                vip->instances[n] != NULL && is_peer(plan, vip->instances[n], &plan->nodes[i]);
-        vip->candidates |= may_hold ? UINT64_C(1) << i : 0;
-    }
-    if ((vip->candidates & (vip->candidates - 1)) == 0)
-        note_add(plan->notes, &(struct note){.weight = NOTE_LOOK, .subject = vip},
-                 "vip %s: is in the file of one node only; nobody takes it over", vip->name);
-}
-
-static bool is_in_group(const struct plan_vip *vip, const char *group)
-{
-    return vip->group != NULL && strcmp(vip->group, group) == 0;
-}
-
-/* All VIPs of a group have the same candidates: the nodes that may hold each of them. */
-static void agree_on_candidates(struct plan *plan, const char *group)
-{
-    uint64_t common = UINT64_MAX;
-
-    for (unsigned i = 0; i < plan->vip_count; i++)
-        common &= is_in_group(&plan->vips[i], group) ? plan->vips[i].candidates : UINT64_MAX;
-    for (unsigned i = 0; i < plan->vip_count; i++) {
-        struct plan_vip *vip = &plan->vips[i];
-        if (!is_in_group(vip, group))
-            continue;
-        if (common != 0) {
-            vip->candidates = common;
-            continue;
-        }
-        note_add(plan->notes, &(struct note){.weight = NOTE_LOOK, .subject = vip},
-                 "group %s: no node has all of its VIPs, and so they do not move together", group);
-        vip->group = NULL;
-    }
-}
-
-/* Positive weights of the checks, less what all nodes have of them; at most 255 for the highest.
- * Returns what all have. */
-static int add_weights(struct plan *plan, struct plan_vip *vip)
-{
-    int least = 0, highest = 0;
-    bool is_first = true;
-
-    for (unsigned i = 0; i < plan->node_count; i++) {
-        if (vip->instances[i] == NULL)
-            continue;
-        least = is_first || vip->bonus[i] < least ? vip->bonus[i] : least;
-        is_first = false;
-    }
-    for (unsigned i = 0; i < plan->node_count; i++) {
-        if (vip->instances[i] == NULL)
-            continue;
-        vip->priorities[i] += vip->bonus[i] - least;
-        highest = vip->priorities[i] > highest ? vip->priorities[i] : highest;
-    }
-    for (unsigned i = 0; i < plan->node_count; i++) {
-        if (vip->instances[i] != NULL)
-            vip->priorities[i] =
-                within(vip->priorities[i] - (highest > PRIORITY_MAX ? highest - PRIORITY_MAX : 0));
-    }
-    return least;
-}
-
-/* No priority falls below 1, where all nodes are equal. If failed checks would take one there, all
- * get back the positive weights that they have in common, as far as there is room. */
-static void lift(const struct plan *plan, struct plan_vip *vip, int common)
-{
-    int lowest = PRIORITY_MAX, highest = 1;
-
-    for (unsigned i = 0; i < plan->node_count; i++) {
-        if ((vip->candidates >> i & 1) == 0)
-            continue;
-        lowest = vip->priorities[i] < lowest ? vip->priorities[i] : lowest;
-        highest = vip->priorities[i] > highest ? vip->priorities[i] : highest;
-    }
     for (unsigned i = 0; i < plan->check_count; i++) {
         const struct plan_check *check = &plan->checks[i];
-        if ((check->vips >> (vip - plan->vips) & 1) != 0 && check->weight < 0)
-            lowest += check->weight;
+
+        if (applies(plan, check, vip, node))
+            *(check->weight < 0 ? &ret.low : &ret.high) += check->weight;
     }
-    for (unsigned i = 0; i < plan->node_count && lowest < 1 && common > 0; i++)
-        vip->priorities[i] += within(highest + common) - highest;
+    return ret;
 }
 
-/* Below a master, above a backup. */
-static int guess(struct plan *plan, const struct plan_vip *vip)
+static void take_priority(struct plan *plan, struct plan_vip *vip, unsigned node)
 {
-    int known = 0;
-    bool is_master = false;
+    const struct statement *instance = vip->instances[node];
+    const char *text = value_text(instance, "priority");
+    const struct note what = {.weight = NOTE_REVIEW, .place = instance->place, .subject = vip};
+    const int base = plan_base_priority(plan, instance);
+    const int passing = base + vip->bonus[node];
+    const int limit = base == PRIORITY_OWNER ? PRIORITY_OWNER : PRIORITY_OWNER - 1;
 
-    for (unsigned i = 0; i < plan->node_count; i++) {
-        const char *state =
-            vip->instances[i] != NULL ? value_text(vip->instances[i], "state") : NULL;
-        is_master |= state != NULL && strncmp(state, "MASTER", 6) == 0;
-        known = vip->priorities[i] > known ? vip->priorities[i] : known;
-    }
+    vip->priorities[node] = (int)value_within(passing, 1, limit);
+    if (text != NULL && (value_is_template(text) || value_number(plan->pool, text, 0) != base))
+        note_add(plan->notes, &what,
+                 "priority %.64s is not a fixed number from 1 to 255. The result uses %d.", text,
+                 base);
+    if (passing < 1 || range_of(plan, vip, node).high > limit)
+        note_add(plan->notes, &what,
+                 "%s: the weights take priority %d beyond the range of 1 to 254, where the result "
+                 "rounds differently. Use smaller priorities or weights on every host.",
+                 vip->name, base);
+}
+
+/* Returns the preempt_delay that keepalived applies to an instance, or DELAY_NEVER. */
+static int64_t delay_of_instance(struct plan *plan, const struct statement *instance)
+{
+    const char *state = value_text(instance, "state");
+    const struct statement *nopreempt = value_find(instance, "nopreempt");
+    const int64_t delay_ms = value_ms(plan->pool, value_text(instance, "preempt_delay"), 0);
+    const bool is_owner = plan_base_priority(plan, instance) == PRIORITY_OWNER;
+    const bool is_master =
+        state != NULL ? strcmp(value_plain(plan->pool, state), "MASTER") == 0 : is_owner;
+
+    if ((is_master && delay_ms > 0) || ((is_master || is_owner) && nopreempt != NULL))
+        note_add(plan->notes, &(struct note){.weight = NOTE_INFO, .place = instance->place},
+                 "keepalived ignores %s with %s, and so does the result.",
+                 nopreempt != NULL ? "nopreempt" : "preempt_delay",
+                 is_master ? "state MASTER" : "priority 255");
     if (is_master)
-        return known > PRIORITY_DEFAULT ? PRIORITY_DEFAULT : within(known - PRIORITY_STEP);
-    return known < PRIORITY_DEFAULT ? PRIORITY_DEFAULT : within(known + PRIORITY_STEP);
+        return 0;
+    return nopreempt != NULL && !is_owner ? DELAY_NEVER : value_within(delay_ms, 0, DELAY_MAX_MS);
 }
 
-static void find_priorities(struct plan *plan, struct plan_vip *vip)
+/* A sync group preempts when all of its instances do. */
+static int64_t delay_of(struct plan *plan, const struct plan_vip *vip, unsigned node)
 {
-    for (unsigned i = 0; i < plan->node_count; i++)
-        vip->priorities[i] = vip->instances[i] != NULL ? read_priority(plan, vip, i) : 0;
-    const int common = add_weights(plan, vip);
-    const int others = guess(plan, vip);
-    for (unsigned i = 0; i < plan->node_count; i++) {
-        if (vip->priorities[i] == 0)
-            vip->priorities[i] = others;
+    int64_t ret = 0;
+
+    for (unsigned i = 0; i < plan->vip_count && ret != DELAY_NEVER; i++) {
+        if (!plan_move_together(vip, &plan->vips[i]))
+            continue;
+        const int64_t delay_ms = delay_of_instance(plan, plan->vips[i].instances[node]);
+        ret = delay_ms == DELAY_NEVER || delay_ms > ret ? delay_ms : ret;
     }
-    lift(plan, vip, common);
+    return ret;
 }
 
-/* One number for a node if it has the same on all VIPs that it may hold. */
+/* The setting of a node that never outranks another has no effect. */
+static bool can_outrank(const struct plan *plan, const struct plan_vip *vip, unsigned node)
+{
+    for (unsigned i = 0; i < plan->node_count; i++) {
+        if (i != node && vip->instances[i] != NULL &&
+            range_of(plan, vip, node).high > range_of(plan, vip, i).low)
+            return true;
+    }
+    return false;
+}
+
+/* One file for all nodes has one setting. If the nodes differ, the most eager one counts. */
+static void agree_on_delay(struct plan *plan, struct plan_vip *vip)
+{
+    int64_t agreed = DELAY_NEVER;
+    bool is_first = true;
+
+    for (unsigned node = 0; node < plan->node_count; node++) {
+        if (vip->instances[node] == NULL || !can_outrank(plan, vip, node))
+            continue;
+        const int64_t own = delay_of(plan, vip, node);
+        if (!is_first && own != agreed)
+            note_add(
+                plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
+                "%s: nopreempt or preempt_delay differs between the nodes. In the result every "
+                "node preempts, after the shortest delay. To keep the difference, run "
+                "'vipgossip import' on each host.",
+                vip->name);
+        if (agreed == DELAY_NEVER || (own != DELAY_NEVER && own < agreed))
+            agreed = own;
+        is_first = false;
+    }
+    vip->preempt = agreed != DELAY_NEVER;
+    vip->preempt_delay_ms = vip->preempt ? agreed : 0;
+}
+
+static void take_preemption(struct plan *plan, struct plan_vip *vip)
+{
+    bool has_checks = false;
+
+    if (plan_is_per_host(plan)) {
+        vip->preempt = true; /* nodes compare this key, and the other hosts may lack nopreempt */
+        vip->preempt_delay_ms = delay_of(plan, vip, 0);
+    } else {
+        agree_on_delay(plan, vip);
+    }
+    for (unsigned i = 0; i < plan->check_count; i++)
+        has_checks |= (plan->checks[i].vips >> (vip - plan->vips) & 1) != 0;
+    if (has_checks && vip->preempt_delay_ms > 0)
+        note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
+                 "%s: preempt_delay applies when a node or its link returns, but not when a check "
+                 "changes. Raise rise to delay the return after a failed check.",
+                 vip->name);
+}
+
+static bool are_ranked_alike(const struct plan *plan, const struct plan_vip *a,
+                             const struct plan_vip *b, unsigned node)
+{
+    for (unsigned i = 0; i < plan->check_count; i++) {
+        const struct plan_check *check = &plan->checks[i];
+
+        if (check->weight != 0 && applies(plan, check, a, node) != applies(plan, check, b, node))
+            return false;
+    }
+    return a->priorities[node] == b->priorities[node];
+}
+
+static void note_group(struct plan *plan, const struct plan_vip *vip)
+{
+    for (const struct plan_vip *other = plan->vips; other < vip; other++) {
+        for (unsigned node = 0; node < plan->node_count && plan_move_together(vip, other); node++) {
+            if (vip->instances[node] != NULL && !are_ranked_alike(plan, vip, other, node))
+                note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
+                         "%s and %s are in one sync group, with different priorities or weights. "
+                         "In the result the lowest priority counts for the group.",
+                         other->name, vip->name);
+        }
+    }
+}
+
+/* Returns the node's priority if it is the same on all of its VIPs, or 0. */
 static int common_priority(const struct plan *plan, unsigned node)
 {
-    int ret = -1;
+    int ret = 0;
 
     for (unsigned i = 0; i < plan->vip_count; i++) {
         const struct plan_vip *vip = &plan->vips[i];
-        if ((vip->candidates >> node & 1) == 0)
+
+        if (vip->instances[node] == NULL)
             continue;
         if (ret > 0 && ret != vip->priorities[node])
             return 0;
         ret = vip->priorities[node];
     }
-    return ret > 0 ? ret : PRIORITY_DEFAULT;
+    return ret;
 }
 
 void plan_priorities(struct plan *plan)
 {
-    for (unsigned i = 0; i < plan->vip_count; i++)
-        find_candidates(plan, &plan->vips[i]);
-    for (unsigned i = 0; i < plan->vip_count; i++) {
-        if (plan->vips[i].group != NULL)
-            agree_on_candidates(plan, plan->vips[i].group);
-        find_priorities(plan, &plan->vips[i]);
+    for (struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++) {
+        for (unsigned node = 0; node < plan->node_count; node++) {
+            if (vip->instances[node] != NULL)
+                take_priority(plan, vip, node);
+        }
+        take_preemption(plan, vip);
+        note_group(plan, vip);
     }
     for (unsigned i = 0; i < plan->node_count; i++)
         plan->nodes[i].priority = common_priority(plan, i);

@@ -81,7 +81,7 @@ static bool read_route(struct plan *plan, unsigned node, const struct statement 
             return false;
     }
     if (ret->device != NULL)
-        ret->device = plan_device(plan, (int)node, ret->device);
+        ret->device = plan_device(plan, node, ret->device);
     ret->network = ret->network != NULL ? network_of(plan, ret->network) : "";
     return ret->network[0] != '\0' && (!ret->is_onlink || ret->gateway != NULL);
 }
@@ -103,7 +103,7 @@ static struct plan_vip *vip_for(struct plan *plan, unsigned node, const struct s
 
     for (unsigned i = 0; i < plan->vip_count; i++) {
         struct plan_vip *vip = &plan->vips[i];
-        if (vip->instances[node] != instance && vip->partners[node] != instance)
+        if (vip->instances[node] != instance)
             continue;
         if (route->source != NULL && vip_has(vip, route->source))
             return vip;
@@ -141,6 +141,20 @@ static bool is_known(const struct plan_vip *vip, const char *text)
     return false;
 }
 
+static bool has_node_in(struct plan *plan, const struct value_address *network)
+{
+    struct value_address own;
+
+    for (unsigned i = 0; i < plan->node_count; i++) {
+        for (unsigned j = 0; j < plan->nodes[i].address_count; j++) {
+            if (value_address(plan->pool, plan->nodes[i].addresses[j], &own) &&
+                value_is_in_network(&own, network, network->prefix))
+                return true;
+        }
+    }
+    return false;
+}
+
 /* The daemon refuses two families in one route. */
 static bool is_allowed(struct plan *plan, const struct route *route)
 {
@@ -158,24 +172,16 @@ static bool is_allowed(struct plan *plan, const struct route *route)
     return route->metric == NULL || strspn(route->metric, "0123456789") == strlen(route->metric);
 }
 
-/*
- * A gateway in the network of the VIP, while no file says an address of a node: then the VIP may be
- * the only way into that network, and its prefix stays.
- */
-static void keep_network(struct plan *plan, struct plan_vip *vip, const struct route *route)
+/* In a network where the node has no address, the VIP is the only one to send from. */
+static bool is_only_way_in(struct plan *plan, const struct plan_vip *vip, const struct route *route)
 {
-    struct plan_address *address = &vip->addresses[0];
+    const struct plan_address *address = &vip->addresses[0];
     struct value_address gateway;
 
-    for (unsigned i = 0; i < plan->node_count; i++) {
-        if (!plan->nodes[i].is_unknown)
-            return;
-    }
-    if (route->gateway != NULL && value_address(plan->pool, route->gateway, &gateway) &&
-        address->value.prefix > 0 && strpbrk(address->text, "/$") == NULL &&
-        value_is_in_network(&gateway, &address->value, address->value.prefix))
-        address->text =
-            pool_format(plan->pool, "%s/%u", address->value.text, address->value.prefix);
+    return strchr(address->text, '/') != NULL && !has_node_in(plan, &address->value) &&
+           (route->gateway == NULL ||
+            (value_address(plan->pool, route->gateway, &gateway) &&
+             value_is_in_network(&gateway, &address->value, address->value.prefix)));
 }
 
 static void route_add(struct plan *plan, struct plan_vip *vip, const struct statement *line,
@@ -183,8 +189,8 @@ static void route_add(struct plan *plan, struct plan_vip *vip, const struct stat
 {
     if (route->source != NULL && !vip_has(vip, route->source)) {
         note_add(plan->notes,
-                 &(struct note){.weight = NOTE_LOOK, .place = line->place, .subject = vip},
-                 "virtual_routes %.120s: src is no address of the VIP, and the kernel chooses one",
+                 &(struct note){.weight = NOTE_REVIEW, .place = line->place, .subject = vip},
+                 "virtual_routes %.120s: src is dropped, because it is not an address of the VIP.",
                  line->text);
         route->source = NULL;
     }
@@ -193,9 +199,7 @@ static void route_add(struct plan *plan, struct plan_vip *vip, const struct stat
         return;
     vip->routes[vip->route_count++] = text;
     plan->route_count++;
-    keep_network(plan, vip, route);
-    /* In a network that the VIP brings, it is the only address to send from. */
-    vip->source |= route->source == NULL && strchr(vip->addresses[0].text, '/') != NULL;
+    vip->source |= route->source == NULL && is_only_way_in(plan, vip, route);
 }
 
 static const struct statement *first_route(const struct statement *instance)
@@ -215,9 +219,9 @@ static void take_routes(struct plan *plan, unsigned node, const struct statement
         if (!is_read || vip == NULL || !is_allowed(plan, &route) ||
             plan->route_count == CONF_ROUTES_MAX) {
             note_add(plan->notes,
-                     &(struct note){.weight = NOTE_LOOK, .place = line->place, .subject = vip},
-                     "virtual_routes %.120s: is no route that follows a VIP; set it on every node "
-                     "for good, with its table and rules",
+                     &(struct note){.weight = NOTE_REVIEW, .place = line->place, .subject = vip},
+                     "virtual_routes %.120s: not converted. Configure the route permanently on "
+                     "every node, with its table and rules.",
                      line->text);
             continue;
         }
@@ -238,14 +242,11 @@ static void find_wishes(struct plan *plan, const struct plan_vip *vip, unsigned 
     struct route route;
 
     *ret = (struct wishes){.node = node};
-    for (unsigned i = 0; plan_instance(vip, node, i) != NULL; i++) {
-        const struct statement *instance = plan_instance(vip, node, i);
-        const struct statement *line = first_route(instance);
-        for (; line != NULL && ret->count < CONF_ROUTES_MAX; line = line->next) {
-            const bool is_read = read_route(plan, node, line, &route);
-            if (vip_for(plan, node, instance, &route) == vip)
-                ret->texts[ret->count++] = is_read ? text_of(plan, vip, &route) : line->text;
-        }
+    for (const struct statement *line = first_route(vip->instances[node]);
+         line != NULL && ret->count < CONF_ROUTES_MAX; line = line->next) {
+        const bool is_read = read_route(plan, node, line, &route);
+        if (vip_for(plan, node, vip->instances[node], &route) == vip)
+            ret->texts[ret->count++] = is_read ? text_of(plan, vip, &route) : line->text;
     }
 }
 
@@ -257,9 +258,9 @@ static void note_missing(struct plan *plan, const struct plan_vip *vip, const st
         for (unsigned j = 0; j < other->count; j++)
             is_there |= strcmp(own->texts[i], other->texts[j]) == 0;
         if (!is_there)
-            note_add(plan->notes, &(struct note){.weight = NOTE_LOOK, .subject = vip},
-                     "virtual_routes %.120s: %s has it and %s has not; if that is meant, write its "
-                     "own routes into the file of each node",
+            note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
+                     "virtual_routes %.120s: %s has this route and %s does not. To keep the "
+                     "difference, run 'vipgossip import' on each host.",
                      own->texts[i], plan->nodes[own->node].name, plan->nodes[other->node].name);
     }
 }
@@ -278,17 +279,33 @@ static void note_differences(struct plan *plan, const struct plan_vip *vip, unsi
     }
 }
 
+/*
+ * An IPv4 prefix brings its route by itself; one of IPv6 needs `route`. Its default metric is
+ * higher than that of a connected route, so it is harmless where the host has the network.
+ */
+static void add_ipv6_networks(struct plan *plan, struct plan_vip *vip)
+{
+    for (unsigned i = 0; i < vip->address_count && plan->route_count < CONF_ROUTES_MAX; i++) {
+        const struct plan_address *address = &vip->addresses[i];
+        const struct route route = {.network = network_of(plan, address->text),
+                                    .device = vip->interface};
+
+        if (address->value.family != AF_INET6 || strchr(address->text, '/') == NULL ||
+            route.network[0] == '\0' || value_is_link_local(&address->value) ||
+            has_node_in(plan, &address->value) || is_known(vip, text_of(plan, vip, &route)))
+            continue;
+        vip->routes[vip->route_count++] = text_of(plan, vip, &route);
+        plan->route_count++;
+    }
+}
+
 void plan_routes(struct plan *plan)
 {
-    for (unsigned vip = 0; vip < plan->vip_count; vip++) {
-        unsigned node = 0;
-        /* The first node speaks for all: there is one file. */
-        while (node < plan->node_count && plan->vips[vip].instances[node] == NULL)
-            node++;
-        if (node == plan->node_count)
-            continue;
-        for (unsigned i = 0; plan_instance(&plan->vips[vip], node, i) != NULL; i++)
-            take_routes(plan, node, plan_instance(&plan->vips[vip], node, i));
-        note_differences(plan, &plan->vips[vip], node);
+    for (struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++) {
+        const unsigned first = (unsigned)__builtin_ctzll(vip->candidates);
+
+        take_routes(plan, first, vip->instances[first]);
+        note_differences(plan, vip, first);
+        add_ipv6_networks(plan, vip);
     }
 }

@@ -10,19 +10,14 @@
 
 #include <string.h>
 
-/* RFC 5737: no host has them. */
-#define UNKNOWN_ADDRESS "192.0.2.%u"
-#define UNKNOWN_FIRST   101U
-#define NAME_BYTES      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_"
-
-#define INTERVAL_DEFAULT_MS 1000 /* of keepalived */
-#define INTERVAL_MIN_MS     10
-#define INTERVAL_MAX_MS     10000
+#define REFRESH_MAX_S   3600
+#define INTERVAL_MIN_MS 10
+#define INTERVAL_MAX_MS 10000
 
 /* An instance in the file of one node. */
 struct source {
     const struct statement *instance;
-    int node;
+    unsigned node;
     const char *interface;
 };
 
@@ -87,10 +82,9 @@ static int vip_alike(struct plan *plan, const struct source *source)
         vip->is_mixed = true;
         note_add(
             plan->notes,
-            &(struct note){.weight = NOTE_LOOK, .place = source->instance->place, .subject = vip},
-            "there are more instances than the %d VIPs that a cluster has; from here on they "
-            "move together with %s",
-            CONF_VIPS_MAX, vip->name);
+            &(struct note){.weight = NOTE_REVIEW, .place = source->instance->place, .subject = vip},
+            "A cluster has at most %d VIPs. The remaining instances move together with %s.",
+            CONF_VIPS_MAX, tree_word(other, 1));
         return (int)i;
     }
     return -1;
@@ -142,6 +136,7 @@ static void take_instance(struct plan *plan, int vip, const struct source *sourc
         keyword_note(plan->notes, source->instance, one);
     one->instances[source->node] = source->instance;
     one->devices[source->node] = device;
+    one->candidates |= UINT64_C(1) << source->node;
 }
 
 /* As the file has it if a variable is in it: vipgossip.conf knows them, too. */
@@ -157,10 +152,10 @@ static void note_difference(struct plan *plan, const struct source *source,
                             const struct value_address *value)
 {
     for (unsigned i = 0; i < plan->node_count; i++) {
-        if ((int)i != source->node && vip->instances[i] != NULL) {
+        if (i != source->node && vip->instances[i] != NULL) {
             note_add(plan->notes, what,
-                     "virtual_ipaddress %s: is not in the file of %s; here the VIP has it on every "
-                     "node",
+                     "virtual_ipaddress %s is missing from the file of %s. In the result every "
+                     "node has it.",
                      value->text, plan->nodes[i].name);
             return;
         }
@@ -172,23 +167,25 @@ static void address_add(struct plan *plan, const struct source *source, const st
 {
     const char *device = member->device != NULL ? plan_device(plan, source->node, member->device)
                                                 : source->interface;
-    const struct note what = {.weight = NOTE_LOOK, .place = member->statement->place};
+    const struct note what = {.weight = NOTE_REVIEW, .place = member->statement->place};
     int vip = vip_of_address(plan, value);
 
     if (vip >= 0 && plan->vips[vip].instances[source->node] != NULL) {
         if (plan->vips[vip].instances[source->node] != source->instance &&
             !plan->vips[vip].is_mixed)
-            note_add(plan->notes, &what, "%s: is in two instances; a VIP has it once", value->text);
+            note_add(plan->notes, &what,
+                     "%s is in two instances. The result has it in the first one only.",
+                     value->text);
         return;
     }
     const bool is_new = vip < 0;
-    vip = is_new ? vip_for(plan, source, device) : vip;
-    if (vip < 0 || plan->address_count == CONF_ADDRESSES_MAX) {
-        note_add(
-            plan->notes, &what,
-            "%s: a cluster has at most %d VIPs with %d addresses; make a second cluster of the "
-            "rest, with another port",
-            value->text, CONF_VIPS_MAX, CONF_ADDRESSES_MAX);
+    if (is_new && plan->address_count < CONF_ADDRESSES_MAX)
+        vip = vip_for(plan, source, device);
+    if (vip < 0) {
+        note_add(plan->notes, &what,
+                 "%s: not converted, because a cluster has at most %d VIPs with %d addresses. Put "
+                 "the rest into a second cluster, with another port.",
+                 value->text, CONF_VIPS_MAX, CONF_ADDRESSES_MAX);
         return;
     }
     take_instance(plan, vip, source, device);
@@ -201,103 +198,41 @@ static void address_add(struct plan *plan, const struct source *source, const st
     plan->address_count++;
 }
 
-static int node_of(const struct plan *plan, const struct value_address *address)
+static bool is_of_a_host(const struct plan *plan, const struct value_address *address)
 {
+    bool ret = false;
+
+    for (unsigned i = 0; i < plan->join_count; i++)
+        ret |= strcmp(plan->join[i], address->text) == 0;
     for (unsigned i = 0; i < plan->node_count; i++) {
-        for (unsigned j = 0; j < plan->nodes[i].address_count; j++) {
-            if (strcmp(plan->nodes[i].addresses[j], address->text) == 0)
-                return (int)i;
-        }
+        for (unsigned j = 0; j < plan->nodes[i].address_count; j++)
+            ret |= strcmp(plan->nodes[i].addresses[j], address->text) == 0;
     }
-    return -1;
-}
-
-/* An address that nobody has, the same one for the same word in each file. */
-static const char *placeholder_of(struct plan *plan, const char *word)
-{
-    unsigned number = 0;
-
-    while (number < plan->unknown_count && strcmp(plan->unknown[number], word) != 0)
-        number++;
-    if (number == plan->unknown_count && number + 1 < UNKNOWN_MAX)
-        plan->unknown[plan->unknown_count++] = word;
-    return pool_format(plan->pool, UNKNOWN_ADDRESS, UNKNOWN_FIRST + number);
-}
-
-/* ${NAME} may stay, with a default that is not taken for an address. */
-static const char *with_default(struct plan *plan, const char *word, const char *placeholder)
-{
-    const size_t name = strncmp(word, "${", 2) == 0 ? strspn(word + 2, NAME_BYTES) : 0;
-
-    return name > 0 && name <= CONF_VARIABLE_MAX && word[2 + name] == '}'
-               ? pool_format(plan->pool, "${%.*s:-%s}", (int)name, word + 2, placeholder)
-               : placeholder;
-}
-
-/* An address that cannot be taken over, or is missing: there is one to be completed in its place.
- */
-static void take_unknown(struct plan *plan, const struct source *source,
-                         const struct member *member, const char *why)
-{
-    const char *placeholder = placeholder_of(plan, member->text);
-    struct member completed = *member;
-    struct value_address value;
-
-    completed.text = with_default(plan, member->text, placeholder);
-    if (!value_address(plan->pool, completed.text, &value))
-        return;
-    address_add(plan, source, &completed, &value);
-    const int vip = vip_of_address(plan, &value);
-    note_add(plan->notes,
-             &(struct note){.weight = NOTE_LOOK,
-                            .place = member->statement->place,
-                            .subject = vip >= 0 ? &plan->vips[vip] : NULL},
-             "virtual_ipaddress %.80s: %s; write one in the place of %s", member->text, why,
-             placeholder);
-}
-
-static bool has_address(struct plan *plan, const struct statement *instance)
-{
-    struct member_cursor cursor = {0};
-    struct value_address value;
-    struct member member;
-
-    while (member_next(&cursor, instance, "virtual_ipaddress", &member)) {
-        if (value_address(plan->pool, member.text, &value))
-            return true;
-    }
-    return false;
+    return ret;
 }
 
 static void take_address(struct plan *plan, const struct source *source,
                          const struct member *member)
 {
+    const struct note what = {.weight = NOTE_REVIEW, .place = member->statement->place};
     struct value_address value;
 
-    if (!value_address(plan->pool, member->text, &value)) {
-        if (value_is_template(member->text) || !has_address(plan, source->instance))
-            take_unknown(plan, source, member, "is no address");
-        else
-            note_add(plan->notes,
-                     &(struct note){.weight = NOTE_LOOK, .place = member->statement->place},
-                     "virtual_ipaddress %.80s: is no address that a VIP can have", member->text);
-        return;
-    }
-    const int node = node_of(plan, &value);
-    if (node >= 0)
-        take_unknown(plan, source, member,
-                     pool_format(plan->pool,
-                                 "is the own address of node %s, and a VIP is one that no host has "
-                                 "for itself",
-                                 plan->nodes[node].name));
+    if (!value_address(plan->pool, member->text, &value))
+        note_add(plan->notes, &what, "virtual_ipaddress %.80s: not converted, because it is %s.",
+                 member->text,
+                 value_is_template(member->text) ? "a template that has not been filled in"
+                                                 : "not a unicast address");
+    else if (is_of_a_host(plan, &value))
+        note_add(plan->notes, &what,
+                 "virtual_ipaddress %.80s: not converted, because it is a host's own address.",
+                 member->text);
     else
         address_add(plan, source, member, &value);
     if (member->label != NULL)
-        note_add(plan->notes,
-                 &(struct note){.weight = NOTE_LEFT_OUT, .place = member->statement->place},
-                 "label %.32s: the address has no label; 'vipgossip status' and 'ip address' show "
-                 "it",
-                 member->label);
+        note_add(
+            plan->notes, &(struct note){.weight = NOTE_INFO, .place = what.place},
+            "label %.32s: the address gets no label. 'ip address' lists it; ifconfig does not.",
+            member->label);
 }
 
 static void take_addresses(struct plan *plan, const struct source *source)
@@ -314,8 +249,10 @@ static void take_addresses(struct plan *plan, const struct source *source)
         }
     }
     if (count == 0)
-        take_unknown(plan, source, &(struct member){.statement = source->instance, .text = ""},
-                     "is missing, as where a cloud moves the address");
+        note_add(plan->notes,
+                 &(struct note){.weight = NOTE_REVIEW, .place = source->instance->place},
+                 "vrrp_instance %.64s: not converted, because it has no virtual_ipaddress.",
+                 tree_word(source->instance, 1));
 }
 
 /* Is a node in the network of that address? `ret_is_known`: the files say an address of a node. */
@@ -325,8 +262,7 @@ static bool has_node(struct plan *plan, const struct value_address *address, boo
 
     for (unsigned i = 0; i < plan->node_count; i++) {
         for (unsigned j = 0; j < plan->nodes[i].address_count; j++) {
-            if (plan->nodes[i].is_unknown ||
-                !value_address(plan->pool, plan->nodes[i].addresses[j], &own) ||
+            if (!value_address(plan->pool, plan->nodes[i].addresses[j], &own) ||
                 own.family != address->family)
                 continue;
             *ret_is_known = true;
@@ -342,27 +278,23 @@ static bool is_elsewhere(const struct plan *plan, const struct plan_vip *vip)
 {
     for (unsigned i = 0; i < plan->node_count; i++) {
         if (vip->instances[i] != NULL && vip->devices[i] != NULL &&
-            strcmp(vip->devices[i], plan_interface(plan, (int)i, vip->instances[i])) != 0)
+            strcmp(vip->devices[i], plan_interface(plan, i, vip->instances[i])) != 0)
             return true;
     }
     return false;
 }
 
 /*
- * Does the VIP bring a network that the nodes are not in? Then its prefix stays. Where the files do
- * not say the nodes' addresses, they are taken to be in the network of the interface that VRRP
- * uses, unless the VIP is what a router has.
+ * Does the address need its prefix? Only the files of all nodes can show that it does not, and
+ * hosts that convert their own files must agree.
  */
-static bool brings_network(struct plan *plan, const struct plan_vip *vip,
-                           const struct value_address *address)
+static bool keeps_prefix(struct plan *plan, const struct value_address *address)
 {
     const unsigned whole = address->family == AF_INET ? 32 : 128;
     bool is_known = false;
 
-    if (address->prefix == 0 || address->prefix == whole || value_is_edge(address) ||
-        has_node(plan, address, &is_known))
-        return false;
-    return is_known || is_elsewhere(plan, vip) || value_is_router(address);
+    return address->prefix != 0 && address->prefix != whole && !value_is_edge(address) &&
+           (plan_is_per_host(plan) || !has_node(plan, address, &is_known));
 }
 
 /* Do the files suggest that the nodes have an address in its network? */
@@ -392,79 +324,120 @@ static void find_interface(struct plan *plan, struct plan_vip *vip)
             continue;
         if (found != NULL && strcmp(found, vip->devices[i]) != 0) {
             const bool is_found = !has_link_local && is_routed(plan, vip);
-            note_add(
-                plan->notes,
-                &(struct note){.weight = is_found ? NOTE_LEFT_OUT : NOTE_LOOK, .subject = vip},
-                "interface: has another name on each node (%s, %s); %s", found, vip->devices[i],
-                is_found ? "each finds its own by the route to the address"
-                         : "where no network of the host leads to it, the node cannot hold the "
-                           "VIP: write its own interface into the file of each node");
+            note_add(plan->notes,
+                     &(struct note){.weight = is_found ? NOTE_INFO : NOTE_REVIEW, .subject = vip},
+                     "%s: the interface differs between the nodes (%s, %s). %s", vip->name, found,
+                     vip->devices[i],
+                     is_found ? "Each node finds its own by the route to the address."
+                              : "A node without a route to the address cannot hold the VIP. Run "
+                                "'vipgossip import' on each host.");
             if (!has_link_local)
                 return;
         }
         found = found == NULL ? vip->devices[i] : found;
     }
-    vip->interface = found != NULL ? found : has_link_local ? "eth0" : NULL;
+    vip->interface = found;
+    if (found == NULL && has_link_local) {
+        vip->interface = "eth0";
+        note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
+                 "%s: a link-local address needs an interface. The result guesses eth0.",
+                 vip->name);
+    }
 }
 
-static void take_preemption(struct plan *plan, struct plan_vip *vip,
-                            const struct statement *instance)
+/* Returns the MAC address that keepalived answers with on that node [RFC 5798 7.3], or "". */
+static const char *mac_of(struct plan *plan, const struct plan_vip *vip, unsigned node)
 {
-    const int64_t delay_ms = value_ms(plan->pool, value_text(instance, "preempt_delay"), 0);
-    const int64_t refresh_ms = value_ms(plan->pool, value_text(instance, "garp_master_refresh"), 0);
-    const struct statement *nopreempt = value_find(instance, "nopreempt");
-    const char *state = value_text(instance, "state");
+    const struct statement *instance = vip->instances[node];
+    const struct statement *vmac = value_find(instance, "use_vmac");
+    const int id = value_number(plan->pool, value_text(instance, "virtual_router_id"), 0);
+    const bool is_primary = strcmp(vip->devices[node], plan_interface(plan, node, instance)) == 0;
 
-    vip->preempt &= nopreempt == NULL;
-    if (delay_ms > vip->preempt_delay_ms)
-        vip->preempt_delay_ms = delay_ms < 3600000 ? delay_ms : 3600000;
-    if (refresh_ms / 1000 > vip->refresh_s)
-        vip->refresh_s = refresh_ms / 1000 < 3600 ? refresh_ms / 1000 : 3600;
-    if (nopreempt != NULL && state != NULL && strcmp(state, "MASTER") == 0)
-        note_add(plan->notes,
-                 &(struct note){.weight = NOTE_LOOK, .place = nopreempt->place, .subject = vip},
-                 "nopreempt: keepalived ignores it beside state MASTER; here it counts: leave out "
-                 "preempt = false if the preferred node is to take the VIP back");
+    if (is_primary ? vmac == NULL : value_find(instance, "use_vmac_addr") == NULL)
+        return "";
+    for (unsigned i = 1; vmac != NULL && i < vmac->word_count; i++) {
+        const char *own = vmac->words[i];
+
+        if (strlen(own) == strlen("00:00:5e:00:01:01") && own[2] == ':')
+            return own;
+        if (strlen(own) == strlen("00:00:5e:00:01:") && own[2] == ':')
+            return pool_format(plan->pool, "%s%02x", own, (unsigned)id & 0xffU);
+    }
+    return pool_format(plan->pool, "00:00:5e:00:%s:%02x",
+                       vip->addresses[0].value.family == AF_INET ? "01" : "02",
+                       (unsigned)id & 0xffU);
+}
+
+static void take_settings(struct plan *plan, struct plan_vip *vip, unsigned node)
+{
+    const struct statement *instance = vip->instances[node];
+    const struct statement *refresh = value_find(instance, "garp_master_refresh");
+    const char *mac = mac_of(plan, vip, node);
+
+    if (refresh == NULL)
+        refresh = plan_global(plan, node, "vrrp_garp_master_refresh");
+    if (refresh != NULL)
+        vip->refresh_s =
+            value_within(value_number(plan->pool, tree_word(refresh, 1), 0), 0, REFRESH_MAX_S);
+    if (vip->mac != NULL && strcmp(vip->mac, mac) != 0)
+        note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
+                 "%s: use_vmac differs between the nodes. The result follows the first file.",
+                 vip->name);
+    else
+        vip->mac = mac;
+}
+
+/* Hosts may call an instance differently, but they agree on its addresses. */
+static void name_by_address(struct plan_vip *vip)
+{
+    vip->name = vip->addresses[0].value.text;
+    for (unsigned i = 1; i < vip->address_count; i++) {
+        if (strcmp(vip->addresses[i].value.text, vip->name) < 0)
+            vip->name = vip->addresses[i].value.text;
+    }
 }
 
 static void finish(struct plan *plan, struct plan_vip *vip)
 {
+    if (plan_is_per_host(plan))
+        name_by_address(vip);
+    else if ((vip->candidates & (vip->candidates - 1)) == 0)
+        note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
+                 "%s is in the file of one node only, so it cannot fail over.", vip->name);
     find_interface(plan, vip);
-    vip->preempt = true;
     for (unsigned i = 0; i < plan->node_count; i++) {
         if (vip->instances[i] != NULL)
-            take_preemption(plan, vip, vip->instances[i]);
+            take_settings(plan, vip, i);
     }
+    if (vip->mac != NULL && vip->mac[0] == '\0')
+        vip->mac = NULL;
     for (unsigned i = 0; i < vip->address_count; i++) {
         struct plan_address *address = &vip->addresses[i];
-        if (strstr(address->text, "${") == NULL && brings_network(plan, vip, &address->value))
+        if (strstr(address->text, "${") == NULL && keeps_prefix(plan, &address->value))
             address->text =
                 pool_format(plan->pool, "%s/%u", address->value.text, address->value.prefix);
     }
 }
 
-/*
- * The shortest advert_int. The one second that keepalived has without one, and that nearly every
- * file repeats, is no wish: vipgossip's own default notices a death sooner.
- */
+/* A cluster has one interval. The shortest makes no instance fail over later than it did. */
 static void find_interval(struct plan *plan, const struct statement *instance)
 {
-    const char *text = value_text(instance, "advert_int");
-    const int64_t ms = value_ms(plan->pool, text, INTERVAL_DEFAULT_MS);
-    const int64_t allowed = ms < INTERVAL_MIN_MS   ? INTERVAL_MIN_MS
-                            : ms > INTERVAL_MAX_MS ? INTERVAL_MAX_MS
-                                                   : ms;
+    const int64_t ms =
+        value_within(value_ms(plan->pool, value_text(instance, "advert_int"), ADVERT_DEFAULT_MS),
+                     INTERVAL_MIN_MS, INTERVAL_MAX_MS);
 
-    if (ms != INTERVAL_DEFAULT_MS && (plan->interval_ms == 0 || allowed < plan->interval_ms))
-        plan->interval_ms = allowed;
+    if (plan->interval_ms == 0 || ms < plan->interval_ms)
+        plan->interval_ms = ms;
 }
 
 void plan_vips(struct plan *plan)
 {
     for (unsigned i = 0; i < plan->host_count; i++) {
-        struct source source = {.node = plan->hosts[i].node};
-        while (source.node >= 0 && (source.instance = plan_next_section(
-                                        &plan->hosts[i], "vrrp_instance", source.instance))) {
+        const struct host *host = &plan->hosts[i];
+        struct source source = {.node = (unsigned)host->node};
+
+        while (host->node >= 0 && (source.instance = plan_next_section(host, "vrrp_instance",
+                                                                       source.instance)) != NULL) {
             source.interface = plan_interface(plan, source.node, source.instance);
             take_addresses(plan, &source);
             find_interval(plan, source.instance);

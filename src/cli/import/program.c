@@ -1,341 +1,155 @@
 // SPDX-License-Identifier: MIT
 #include "program.h"
 
-#include <ctype.h>
+#include "local.h"
+
+#include "script/script.h"
+
 #include <string.h>
 
-/* A command line in words, as keepalived splits it; later versions do so without a shell. */
-struct words {
-    const char *all[PROGRAM_WORDS_MAX + 1];
-    unsigned count;
-    bool needs_shell;
-};
-
-static const char *base_of(const char *path)
+const char *program_name(const struct words *words)
 {
-    const char *slash = strrchr(path, '/');
+    const char *slash = strrchr(words_at(words, 0), '/');
 
-    return slash != NULL ? slash + 1 : path;
+    return slash != NULL ? slash + 1 : words_at(words, 0);
 }
 
-/* One word without its quotes; a backslash is for the next character. */
-static const char *take_word(struct pool *pool, const char **at)
+static bool is_shell_syntax(const char *word)
 {
-    char *text = pool_take(pool, strlen(*at) + 1);
-    size_t length = 0;
-    char quote = '\0';
-
-    for (; **at != '\0' && (quote != '\0' || strchr(" \t\r", **at) == NULL); (*at)++) {
-        if (text == NULL)
-            continue;
-        if (**at == '\\' && quote != '\'' && (*at)[1] != '\0')
-            text[length++] = *++*at;
-        else if (**at == quote)
-            quote = '\0';
-        else if (quote == '\0' && (**at == '"' || **at == '\''))
-            quote = **at;
-        else
-            text[length++] = **at;
-    }
-    return text != NULL ? text : "";
+    return value_is_in("| || && ; & ", word) || word[strspn(word, "12&")] == '>' ||
+           strncmp(word, "$(", 2) == 0 || word[0] == '`';
 }
 
-/* Characters that mean something to a shell, outside of quotes, and words that only a shell has. */
-static bool needs_shell(const char *line)
+/* A file or a socket may be readable by root only. */
+static bool names_a_file(const struct words *words)
 {
-    static const char *const words[] = {"[", "[[", "!", "if", "for", "while", "exit", "cd", "."};
-    const size_t first = strcspn(line, " \t\r");
-    char quote = '\0';
+    for (unsigned i = 1; i < words->count; i++) {
+        const char *equals = strchr(words->all[i], '=');
+        const char *path = equals != NULL && words->all[i][0] == '-' ? equals + 1 : words->all[i];
 
-    for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
-        if (strlen(words[i]) == first && memcmp(words[i], line, first) == 0)
-            return true;
-    }
-    for (; *line != '\0'; line++) {
-        if (*line == '\\' && line[1] != '\0')
-            line++;
-        else if (*line == quote)
-            quote = '\0';
-        else if (quote == '\0' && strchr("\"'", *line) != NULL)
-            quote = *line;
-        else if ((quote != '\'' && strchr("$`", *line) != NULL) ||
-                 (quote == '\0' && strchr("|&;<>()*?\r", *line) != NULL))
+        if (path[0] == '/' && strcmp(path, "/dev/null") != 0)
             return true;
     }
     return false;
 }
 
-/* Without "> /dev/null 2>&1" and the like at the end: nobody reads the output of a check. */
-static const char *without_redirection(struct pool *pool, const char *line)
+/* Returns true for the programs that are known to do the same for every user. */
+static bool needs_no_privileges(const struct words *words)
 {
-    static const char *const endings[] = {"2>&1",         "&>/dev/null",  "&> /dev/null",
-                                          "2>/dev/null",  "2> /dev/null", "1>/dev/null",
-                                          "1> /dev/null", ">/dev/null",   "> /dev/null"};
-    size_t length = strlen(line);
-    bool is_shorter = true;
+    const char *name = program_name(words);
+    const char *verb = words_at(words, words_at(words, 1)[0] == '-' ? 2 : 1);
 
-    while (is_shorter) {
-        is_shorter = false;
-        while (length > 0 && strchr(" \t\r", line[length - 1]) != NULL)
-            length--;
-        for (size_t i = 0; i < sizeof(endings) / sizeof(endings[0]); i++) {
-            const size_t size = strlen(endings[i]);
-            if (length > size && memcmp(line + length - size, endings[i], size) == 0) {
-                length -= size;
-                is_shorter = true;
-            }
-        }
-    }
-    return pool_text(pool, line, length);
+    if (strcmp(name, "systemctl") == 0)
+        return strncmp(verb, "is-", 3) == 0 || strcmp(verb, "status") == 0;
+    return value_is_in("curl dig echo false host logger nc ncat nslookup pgrep pidof true ",
+                       name) &&
+           !names_a_file(words);
 }
 
-/* Only root may send a signal, 0 too, to the process of another user; pgrep finds the same. */
-static const char *without_signal(struct pool *pool, const char *line)
+static const char *user_of(struct plan *plan, const struct program_site *site, const char *own)
 {
-    static const char asking[] = "pkill -0 ";
-    const char *at = strstr(line, asking);
+    const struct statement *global = plan_global(plan, site->node, "script_user");
 
-    if (at == NULL)
-        return line;
-    return pool_format(pool, "%.*spgrep %s", (int)(at - line), line, at + strlen(asking));
+    if (own[0] != '\0')
+        return own;
+    if (global != NULL && global->word_count > 1)
+        return global->words[1];
+    return plan_is_local(plan, site->node) && local_has_user("keepalived_script")
+               ? "keepalived_script"
+               : "root";
 }
 
-static void split(struct pool *pool, const char *line, struct words *ret)
+/* Explains why keepalived 2 does not run the command, or returns NULL. */
+static const char *objection(const struct words *words, const char *user)
 {
-    *ret = (struct words){.needs_shell = needs_shell(line)};
-    for (line += strspn(line, " \t\r"); *line != '\0'; line += strspn(line, " \t\r")) {
-        const char *word = take_word(pool, &line);
-        if (ret->count < PROGRAM_WORDS_MAX)
-            ret->all[ret->count++] = word;
-        else
-            ret->needs_shell = true;
-    }
+    if (value_is_in("[[ ! if for while exit cd . source ", words->all[0]))
+        return "keepalived 2 disables it, because it runs scripts without a shell";
+    if (value_is_in("master backup fault stop up down MASTER BACKUP FAULT STOP ", user))
+        return "keepalived ignores it, because it reads a second word outside quotes as a user";
+    return NULL;
 }
 
-static bool is_name(const char *text)
+static const char **exec_of(struct plan *plan, const struct program_site *site,
+                            const struct words *words)
 {
-    return text[0] != '\0' &&
-           strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-                        "0123456789._-:@") == strlen(text) &&
-           text[0] != '-';
+    const char *path = words->all[0];
+
+    /* "</PATH" passes if the file can be opened. */
+    if (path[0] == '<')
+        return plan_list(
+            plan, (const char *const[]){"/usr/bin/test", "-r", NULL},
+            (const char *const[]){path[1] != '\0' ? path + 1 : words_at(words, 1), NULL});
+    /* env searches PATH, and runs a script without #! in a shell; keepalived does both. */
+    if (path[0] != '/' || (plan_is_local(plan, site->node) && local_lacks_interpreter(path)))
+        return plan_list(plan, (const char *const[]){"/usr/bin/env", NULL}, words->all);
+    return plan_list(plan, words->all, NULL);
 }
 
-/* Programs that ask whether a process runs. */
-static const struct asker {
-    const char *program;
-    const char *options; /* with which it still asks that alone */
-    const char *needed;  /* one of them, without which it does something else; NULL: none */
-} askers[] = {
-    {"killall", "-0 -q -e", "-0"},
-    {"pidof", "-s -x -q", NULL},
-    {"pgrep", "-x -o -n", "-x"}, /* "pgrep php-fpm" finds php-fpm8.2, too */
-};
-
-static const char *name_asked(const struct asker *asker, const struct words *words)
+static void note_doubts(struct plan *plan, const struct program_site *site,
+                        const struct words *words)
 {
-    bool has_needed = asker->needed == NULL;
-    const char *ret = NULL;
+    const struct note what = {.weight = NOTE_REVIEW, .place = site->statement->place};
+    const char *path = words->all[0];
 
     for (unsigned i = 1; i < words->count; i++) {
-        const char *word = words->all[i];
-        if (word[0] == '-' && strlen(word) == 2 && strstr(asker->options, word) != NULL)
-            has_needed = has_needed || strcmp(word, asker->needed) == 0;
-        else if (ret == NULL && is_name(word))
-            ret = word;
-        else
-            return NULL;
-    }
-    return has_needed ? ret : NULL;
-}
-
-/* The process that the command asks for. NULL: it does something else. */
-static const char *process_of(const struct words *words)
-{
-    if (words->count == 0 || words->needs_shell)
-        return NULL;
-    for (size_t i = 0; i < sizeof(askers) / sizeof(askers[0]); i++) {
-        if (strcmp(base_of(words->all[0]), askers[i].program) == 0)
-            return name_asked(&askers[i], words);
-    }
-    return NULL;
-}
-
-static bool is_port(const char *text)
-{
-    const size_t length = strlen(text);
-
-    return length > 0 && length <= 4 + (text[0] <= '5' ? 1U : 0U) && text[0] != '0' &&
-           strspn(text, "0123456789") == length;
-}
-
-/* "</dev/tcp/HOST/PORT" and "nc -z HOST PORT" open a connection; NULL: it is none of them. */
-static const char *endpoint_of(struct pool *pool, const char *line, const struct words *words)
-{
-    static const char device[] = "/dev/tcp/";
-    const char *host = strstr(line, device);
-    const char *slash = host != NULL ? strchr(host + strlen(device), '/') : NULL;
-
-    if (line[0] == '<' && slash != NULL && is_port(slash + 1)) {
-        host += strlen(device);
-        const char *name = pool_text(pool, host, (size_t)(slash - host));
-        return is_name(name) ? pool_format(pool, "%s:%s", name, slash + 1) : NULL;
-    }
-    if (words->count == 4 && !words->needs_shell && strcmp(base_of(words->all[0]), "nc") == 0 &&
-        strcmp(words->all[1], "-z") == 0 && is_name(words->all[2]) && is_port(words->all[3]) &&
-        strchr(words->all[2], ':') == NULL)
-        return pool_format(pool, "%s:%s", words->all[2], words->all[3]);
-    return NULL;
-}
-
-static bool take_process(struct pool *pool, const char *name, struct program *ret)
-{
-    static const char *const engines[] = {"dockerd", "docker"};
-
-    ret->key = "process";
-    ret->values[0] = name;
-    for (size_t i = 0; i < sizeof(engines) / sizeof(engines[0]); i++) {
-        if (strcmp(name, engines[i]) != 0)
+        if (!is_shell_syntax(words->all[i]))
             continue;
-        ret->key = "docker";
-        ret->values[0] = "/var/run/docker.sock";
-        ret->advice = pool_format(pool,
-                                  "the engine has to answer and to be in a swarm; without a swarm "
-                                  "write process = \"%s\"",
-                                  name);
+        note_add(
+            plan->notes, &what,
+            "%.80s: keepalived 2 passes '%.20s' as an argument, and so does the result. To use "
+            "a shell, write exec = {\"/bin/sh\", \"-c\", \"COMMAND\"}.",
+            path, words->all[i]);
+        break;
     }
-    return true;
+    if (plan_is_local(plan, site->node) && path[0] != '<' && local_lacks_program(plan->pool, path))
+        note_add(
+            plan->notes, &what,
+            "%.80s is not an executable on this host. keepalived ignores such a script, but in "
+            "the result it fails. Install it, or remove its section.",
+            path);
 }
 
-/* A newline within a string, which the result has in one line. */
-static const char *in_one_line(struct pool *pool, const char *line)
+bool program_read(struct plan *plan, const struct program_site *site, struct program *ret)
 {
-    char *text = pool_take(pool, 2 * strlen(line) + 1);
-    size_t length = 0;
+    const struct note what = {.weight = NOTE_REVIEW, .place = site->statement->place};
+    struct words line;
 
-    for (; text != NULL && *line != '\0'; line++) {
-        const bool is_end =
-            *line == '\r' && length > 1 && strchr(";{(|&", text[length - 1]) == NULL;
-        const bool is_open = (length > 3 && memcmp(text + length - 4, "then", 4) == 0) ||
-                             (length > 3 && memcmp(text + length - 4, "else", 4) == 0) ||
-                             (length > 1 && memcmp(text + length - 2, "do", 2) == 0);
-        if (is_end && !is_open)
-            text[length++] = ';';
-        text[length++] = *line == '\r' ? ' ' : *line;
-    }
-    return text != NULL ? text : "";
-}
-
-bool program_needs_bash(const char *line)
-{
-    static const char *const signs[] = {"[[", "/dev/tcp/", "&>", "<("};
-
-    for (size_t i = 0; i < sizeof(signs) / sizeof(signs[0]); i++) {
-        if (strstr(line, signs[i]) != NULL)
-            return true;
-    }
-    return false;
-}
-
-static void take_shell(struct pool *pool, const char *line, struct program *ret)
-{
-    ret->values[0] = program_needs_bash(line) ? "/bin/bash" : "/bin/sh";
-    ret->values[1] = "-c";
-    ret->values[2] = in_one_line(pool, line);
-}
-
-static const char *advice_of(const char *line)
-{
-    static const char *const rooted[] = {"iptables", "ipvsadm", "nft ",      "systemctl restart",
-                                         "docker ",  "crm_mon", "conntrack", "service "};
-
-    for (size_t i = 0; i < sizeof(rooted) / sizeof(rooted[0]); i++) {
-        if (strstr(line, rooted[i]) != NULL)
-            return "a check runs without privileges, and this one may need them: try it as user "
-                   "vipgossip";
-    }
-    return NULL;
-}
-
-bool program_of_check(struct pool *pool, const char *line, struct program *ret)
-{
-    struct words words;
-    unsigned count = 0;
-
-    line = without_redirection(pool, line + strspn(line, " \t\r"));
-    line = without_signal(pool, line);
-    split(pool, line, &words);
-    *ret = (struct program){.key = "exec"};
-    if (words.count == 0)
+    *ret = (struct program){0};
+    if (!words_split(plan->pool, site->statement->text, &line) ||
+        !words_split(plan->pool, words_at(&line, 1), &ret->words) || ret->words.count == 0) {
+        note_add(
+            plan->notes, &what,
+            "%.80s: not converted. The command is empty or too long, or has an open quote or a "
+            "control character. Put it into a script.",
+            site->statement->text);
         return false;
-    const char *process = process_of(&words);
-    const char *endpoint = endpoint_of(pool, line, &words);
-    if (process != NULL)
-        return take_process(pool, process, ret);
-    if (endpoint != NULL) {
-        ret->key = "tcp";
-        ret->values[0] = endpoint;
-        return true;
     }
-    ret->advice = advice_of(line);
-    if (words.needs_shell) {
-        take_shell(pool, line, ret);
-        return true;
+    const char *own = !site->is_check      ? words_at(&line, 2)
+                      : site->user != NULL ? tree_word(site->user, 1)
+                                           : "";
+    const char *user = user_of(plan, site, own);
+    if (objection(&ret->words, user) != NULL) {
+        note_add(plan->notes, &what, "%.80s: not converted; %s.", site->statement->text,
+                 objection(&ret->words, user));
+        return false;
     }
-    if (words.all[0][0] != '/')
-        ret->values[count++] = "/usr/bin/env"; /* which looks for it in PATH */
-    for (unsigned i = 0; i < words.count && count < PROGRAM_WORDS_MAX; i++)
-        ret->values[count++] = words.all[i];
-    return true;
+    if (site->is_check && line.count > 2)
+        note_add(plan->notes, &what,
+                 "%.80s: keepalived ignores arguments outside quotes, and so does the result.",
+                 site->statement->text);
+    note_doubts(plan, site, &ret->words);
+    ret->exec = exec_of(plan, site, &ret->words);
+    if (strcmp(user, "nobody") != 0 && !needs_no_privileges(&ret->words))
+        ret->user = plan_name(plan->pool, user)[0] != '\0' ? plan_name(plan->pool, user) : "root";
+    return ret->exec != NULL;
 }
 
-const char *program_for_shell(struct pool *pool, const char *line)
+void program_note_user(struct plan *plan, const struct program *program, const struct place *place)
 {
-    return in_one_line(pool, line + strspn(line, " \t\r"));
-}
-
-const char *program_for_check(struct pool *pool, const char *line)
-{
-    struct words words;
-
-    line = without_signal(pool, line);
-    split(pool, without_redirection(pool, line), &words);
-    const char *process = process_of(&words); /* killall would send a signal, too */
-    return process != NULL ? pool_format(pool, "pidof %s", process) : program_for_shell(pool, line);
-}
-
-/* A file or a socket may be root's alone. */
-static bool names_a_file(const char *arguments)
-{
-    for (const char *at = arguments; *at != '\0'; at++) {
-        if (strchr(" \t'\"<>=", *at) != NULL && at[1] == '/' && strncmp(at + 1, "/dev/", 5) != 0)
-            return true;
-    }
-    return false;
-}
-
-/* One command of a line. What is left of a redirection names no program. */
-static bool is_plain(struct pool *pool, const char *command)
-{
-    static const char programs[] =
-        " [ [[ awk curl cut df dig echo exit false grep head host nc ncat "
-        "nslookup pgrep pidof ps tail test tr true wc wget ";
-
-    command += strspn(command, " \t!");
-    if (*command == '\0' || *command == '<' || *command == '>' || isdigit((unsigned char)*command))
-        return true;
-    const char *program = base_of(take_word(pool, &command));
-    if (strcmp(program, "systemctl") == 0)
-        return strstr(command, " is-") != NULL || strstr(command, " status ") != NULL;
-    return strstr(programs, pool_format(pool, " %s ", program)) != NULL && !names_a_file(command);
-}
-
-bool program_is_plain(struct pool *pool, const char *line)
-{
-    while (*line != '\0') {
-        const size_t length = strcspn(line, "|&;(`\r");
-        if (!is_plain(pool, pool_text(pool, line, length)))
-            return false;
-        line += length + (line[length] != '\0');
-    }
-    return true;
+    if (program->user == NULL)
+        return;
+    note_add(
+        plan->notes, &(struct note){.weight = NOTE_REVIEW, .place = *place},
+        "%.80s ran as %s, and now runs without privileges. To keep its user, run: " SCRIPT_ENABLE,
+        program->words.all[0], program->user);
 }

@@ -1,34 +1,31 @@
 // SPDX-License-Identifier: MIT
-/*
- * program: a command line of keepalived as a program with arguments, and what a check of
- * vipgossip.conf asks in its place.
- */
+/* program: a script of keepalived, as the arguments and the user that keepalived ran it with. */
 #ifndef IMPORT_PROGRAM_H
 #define IMPORT_PROGRAM_H
 
-#include "pool.h"
+#include "plan.h"
 
-#define PROGRAM_WORDS_MAX 60 /* vipgossip.conf has 64 */
-
-struct program {
-    const char *key;                           /* "exec", "process", "tcp", "docker" */
-    const char *values[PROGRAM_WORDS_MAX + 1]; /* ended by NULL */
-    const char *advice;                        /* what to know of it, NULL: nothing */
+/* Where a script is named. */
+struct program_site {
+    const struct statement *statement; /* KEYWORD "COMMAND" [USER [GROUP]] */
+    const struct statement *user;      /* of a vrrp_script: its line `user`, or NULL */
+    unsigned node;
+    bool is_check;
 };
 
-/* The command line as a check. False: it is empty. */
-bool program_of_check(struct pool *pool, const char *line, struct program *ret);
+struct program {
+    struct words words; /* as keepalived splits the command */
+    const char **exec;  /* the same for vipgossip.conf, which needs an absolute path */
+    const char *user;   /* NULL: the program needs no privileges */
+};
 
-/* Has it something that /bin/sh may not know? */
-bool program_needs_bash(const char *line);
+/* Returns false, after a note, if keepalived does not run the script or the result cannot. */
+bool program_read(struct plan *plan, const struct program_site *site, struct program *ret);
 
-/* The command line as a shell takes it, quoted where it has to be. */
-const char *program_for_shell(struct pool *pool, const char *line);
+/* Notes that the program needs vipgossip-scripts, if it has a user. */
+void program_note_user(struct plan *plan, const struct program *program, const struct place *place);
 
-/* The same for a check, which asks for a process in a way that needs no privileges. */
-const char *program_for_check(struct pool *pool, const char *line);
-
-/* Does it call only programs that work for any user? What a script does cannot be seen. */
-bool program_is_plain(struct pool *pool, const char *line);
+/* Returns the name of the program without its directory. */
+const char *program_name(const struct words *words);
 
 #endif

@@ -87,18 +87,18 @@ const char *source_read_stream(struct pool *pool, FILE *stream, const char **ret
     char *bytes = calloc(1, SOURCE_BYTES_MAX + 2);
     const char *ret = NULL;
 
-    *ret_error = "needs more memory than there is";
+    *ret_error = "out of memory";
     if (bytes == NULL)
         return NULL;
     const size_t length = fread(bytes, 1, SOURCE_BYTES_MAX + 1, stream);
     if (ferror(stream) != 0)
-        *ret_error = pool_format(pool, "cannot be read: %s", strerror(errno));
+        *ret_error = pool_format(pool, "cannot read the file: %s", strerror(errno));
     else if (length > SOURCE_BYTES_MAX)
-        *ret_error = "has more than 1 MiB: it is no keepalived.conf";
+        *ret_error = "the file is larger than 1 MiB";
     else if (conf_is_utf16(bytes, length))
-        *ret_error = "is text in UTF-16: save it as UTF-8";
+        *ret_error = "the file is in UTF-16; save it as UTF-8";
     else if (memchr(bytes, '\0', length) != NULL)
-        *ret_error = "is no text";
+        *ret_error = "not a text file";
     else
         ret = clean(pool, bytes, length);
     free(bytes);
@@ -121,22 +121,22 @@ static int open_source(struct pool *pool, const char *path, const char **ret_err
     const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
 
     if (fd < 0) {
-        *ret_error = pool_format(pool, "cannot be opened: %s%s", strerror(errno),
+        *ret_error = pool_format(pool, "cannot open the file: %s%s", strerror(errno),
                                  errno == EACCES ? "; try it as root" : "");
         return -1;
     }
     *ret_error = NULL;
     if (fstat(fd, &status) < 0)
-        *ret_error = pool_format(pool, "cannot be looked at: %s", strerror(errno));
+        *ret_error = pool_format(pool, "cannot stat the file: %s", strerror(errno));
     else if (S_ISDIR(status.st_mode))
         *ret_error = pool_format(pool,
-                                 "is a directory: name the file in it, such as "
+                                 "is a directory; pass a file, such as "
                                  "%s/keepalived.conf",
                                  path);
     else if (!S_ISREG(status.st_mode) && !S_ISFIFO(status.st_mode))
-        *ret_error = "is neither a file nor a pipe";
+        *ret_error = "not a regular file or a pipe";
     else if (S_ISFIFO(status.st_mode) && fcntl(fd, F_SETFL, O_RDONLY) < 0)
-        *ret_error = pool_format(pool, "cannot be waited for: %s", strerror(errno));
+        *ret_error = pool_format(pool, "cannot read the pipe: %s", strerror(errno));
     if (*ret_error == NULL && S_ISFIFO(status.st_mode))
         await_writer(fd);
     if (*ret_error == NULL)

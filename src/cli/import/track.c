@@ -2,19 +2,32 @@
 #include "track.h"
 
 #include "keyword.h"
+#include "native.h"
 #include "program.h"
 
 #include <string.h>
 
-#define WEIGHT_MAX  254
-#define INTERVAL_MS 1000
-/* A file that is missing, or has nothing but a 0, is well. */
-#define FILE_IS_ZERO "! grep -qsv '^[[:blank:]]*0*[[:blank:]]*$'"
+#define WEIGHT_MAX      254
+#define INTERVAL_MS     1000
+#define INTERVAL_MIN_MS 100
+#define INTERVAL_MAX_MS 3600000
+#define TIMEOUT_MIN_MS  10
+#define TIMEOUT_MAX_MS  60000
+#define COUNT_MAX       100
+/* A file that is missing, or contains only a 0, passes. */
+#define FILE_IS_ZERO "! grep -qsv '^[[:blank:]]*0*[[:blank:]]*$' \"$1\""
+#define HAS_CARRIER  "ip -o link show dev \"$1\" | grep -q LOWER_UP"
+
+#define LIST(...)         \
+    (const char *const[]) \
+    {                     \
+        __VA_ARGS__, NULL \
+    }
 
 /* The blocks, and where what they name is defined. */
 static const struct {
     const char *keyword;
-    const char *sections[2]; /* the first one is the name of today */
+    const char *sections[2]; /* the current name, and the former one */
 } blocks[] = {
     {"track_script", {"vrrp_script", NULL}},
     {"track_process", {"vrrp_track_process", NULL}},
@@ -58,187 +71,167 @@ bool track_find(struct plan *plan, struct track *track)
              j++) {
             section = blocks[i].sections[0];
             if (blocks[i].sections[j] != NULL)
-                track->definition = plan_find_section(plan, (int)track->node, blocks[i].sections[j],
-                                                      track->member.text);
+                track->definition =
+                    plan_find_section(plan, track->node, blocks[i].sections[j], track->member.text);
         }
     }
     find_weight(plan, track);
     if (section == NULL || track->definition != NULL)
         return true;
     note_add(plan->notes,
-             &(struct note){.weight = NOTE_LOOK, .place = track->member.statement->place},
-             "%s %.64s: there is no %s of that name; if it is in another file, name that, too",
+             &(struct note){.weight = NOTE_REVIEW, .place = track->member.statement->place},
+             "%s %.64s: not converted, because no %s has that name. If another file defines it, "
+             "pass that file too.",
              track->keyword, track->member.text, section);
     return false;
 }
 
-/* The command line behind the keyword script: one string in quotes, or all words of the line. */
-static const char *script_of(const struct track *track)
+static const char **exec_for(struct plan *plan, const char *key, const char *value)
 {
-    const struct statement *found = value_find(track->definition, "script");
-
-    if (found == NULL)
-        return "";
-    const char *rest = found->text + strcspn(found->text, " \t");
-    rest += strspn(rest, " \t");
-    return *rest == '"' || *rest == '\'' ? tree_word(found, 1) : rest;
+    if (strcmp(key, "process") == 0)
+        return plan_list(plan, LIST("/usr/bin/env", "pidof", "-x", value), NULL);
+    return plan_list(plan, LIST("/bin/sh", "-c", HAS_CARRIER, "sh", value), NULL);
 }
 
-/* The name of a process is the last part of what was started. */
-static const char *process_of(const struct track *track)
+static void read_timing(struct plan *plan, const struct statement *script, struct plan_check *ret)
 {
-    const char *process = value_text(track->definition, "process");
-    const char *slash = process != NULL ? strrchr(process, '/') : NULL;
+    const char *seconds = value_text(script, "interval");
+    struct value_variable variable;
 
-    return slash != NULL ? slash + 1 : process != NULL ? process : "";
-}
-
-static const char *file_of(const struct track *track)
-{
-    const char *path = value_text(track->definition, "file");
-
-    return path != NULL ? path : "";
-}
-
-static const char *line_of(struct plan *plan, const struct track *track)
-{
-    if (is_kind(track, "track_script"))
-        return program_for_check(plan->pool, script_of(track));
-    if (is_kind(track, "track_process"))
-        return pool_format(plan->pool, "pidof '%s'", process_of(track));
-    if (is_kind(track, "track_file"))
-        return pool_format(plan->pool, FILE_IS_ZERO " '%s'", file_of(track));
-    return pool_format(plan->pool, "grep -qx 1 '/sys/class/net/%s/carrier'", track->member.text);
-}
-
-const char *track_line(struct plan *plan, const struct track *track)
-{
-    const char *line = line_of(plan, track);
-
-    return track->weight == 0 && track->is_reverse ? pool_format(plan->pool, "! { %s; }", line)
-                                                   : line;
-}
-
-static const char **values_of(struct plan *plan, const char *const *values, size_t size)
-{
-    const char **ret = pool_take(plan->pool, size);
-
-    if (ret != NULL)
-        memcpy(ret, values, size);
-    return ret;
-}
-
-static bool ask_script(struct plan *plan, const struct track *track, struct plan_check *ret)
-{
-    const char *seconds = value_text(track->definition, "interval");
-    struct program program;
-
-    if (!program_of_check(plan->pool, script_of(track), &program))
-        return false;
-    ret->key = program.key;
-    ret->values = values_of(plan, program.values, sizeof(program.values));
-    ret->advice = program.advice;
     ret->interval_ms = value_ms(plan->pool, seconds, INTERVAL_MS);
-    ret->timeout_ms =
-        value_ms(plan->pool, value_text(track->definition, "timeout"), ret->interval_ms);
-    ret->rise = value_number(plan->pool, value_text(track->definition, "rise"), 1);
-    ret->fall = value_number(plan->pool, value_text(track->definition, "fall"), 1);
+    ret->timeout_ms = value_ms(plan->pool, value_text(script, "timeout"), 0);
+    if (ret->timeout_ms == 0)
+        ret->timeout_ms = ret->interval_ms;
+    ret->rise = value_number(plan->pool, value_text(script, "rise"), 1);
+    ret->fall = value_number(plan->pool, value_text(script, "fall"), 1);
+    ret->rises_at_start = value_find(script, "init_fail") != NULL;
     /* ${NAME:-3} may stay a variable. */
-    const char *number =
-        seconds != NULL && strncmp(seconds, "${", 2) == 0 ? strstr(seconds, ":-") : NULL;
-    const size_t digits = number != NULL ? strspn(number + 2, "0123456789") : 0;
-    ret->interval = digits > 0 && strcmp(number + 2 + digits, "}") == 0 ? seconds : NULL;
+    if (seconds != NULL && value_variable(seconds, &variable) && seconds[variable.length] == '\0' &&
+        variable.word_length > 0 && strspn(variable.word, "0123456789") == variable.word_length)
+        ret->interval = seconds;
+}
+
+static void take_native(struct plan *plan, const struct native *native, struct plan_check *ret)
+{
+    ret->key = native->key;
+    ret->values = plan_list(plan, LIST(native->value), NULL);
+    ret->takes_any_status = native->takes_any_status;
+    if (native->timeout_ms > 0 && native->timeout_ms < ret->timeout_ms)
+        ret->timeout_ms = native->timeout_ms;
+    if (strcmp(native->key, "process") == 0)
+        ret->exec = exec_for(plan, native->key, native->value); /* a signal needs root */
+    if (strcmp(native->key, "tcp") == 0)
+        ret->exec = plan_list(
+            plan,
+            LIST("/bin/bash", "-c", "</dev/tcp/\"$(echo \"$1\" | tr : /)\"", "bash", native->value),
+            NULL);
+}
+
+static bool convert_script(struct plan *plan, const struct track *track, struct plan_check *ret)
+{
+    const struct program_site site = {.statement = value_find(track->definition, "script"),
+                                      .user = value_find(track->definition, "user"),
+                                      .node = track->node,
+                                      .is_check = true};
+    struct program program;
+    struct native native;
+
+    if (site.statement == NULL) {
+        note_add(plan->notes,
+                 &(struct note){.weight = NOTE_REVIEW, .place = track->definition->place},
+                 "vrrp_script %.64s: not converted, because it has no script.", track->member.text);
+        return false;
+    }
+    if (!program_read(plan, &site, &program))
+        return false;
+    read_timing(plan, track->definition, ret);
+    ret->values = ret->exec = program.exec;
+    if (native_find(plan->pool, &program.words, &native)) {
+        take_native(plan, &native, ret);
+        return true;
+    }
+    ret->user = program.user;
+    program_note_user(plan, &program, &site.statement->place);
     return true;
 }
 
-static bool ask_process(struct plan *plan, const struct track *track, struct plan_check *ret)
+static void convert_process(struct plan *plan, const struct track *track, struct plan_check *ret)
 {
-    const char *const values[] = {process_of(track), NULL};
+    const char *path = value_text(track->definition, "process");
+    const char *slash = path != NULL ? strrchr(path, '/') : NULL;
+    const char *name = slash != NULL ? slash + 1 : path != NULL ? path : "";
     const int64_t delay_ms = value_ms(plan->pool, value_text(track->definition, "delay"), 0);
     const char *up = value_text(track->definition, "fork_delay");
     const char *down = value_text(track->definition, "terminate_delay");
 
     ret->key = "process";
-    ret->values = values_of(plan, values, sizeof(values));
+    ret->values = name[0] != '\0' ? plan_list(plan, LIST(name), NULL) : NULL;
+    ret->exec = exec_for(plan, ret->key, name);
     ret->rise = 1 + (int)(value_ms(plan->pool, up, delay_ms) / INTERVAL_MS);
     ret->fall = 1 + (int)(value_ms(plan->pool, down, delay_ms) / INTERVAL_MS);
-    return values[0][0] != '\0';
 }
 
-static bool ask_interface(struct plan *plan, const struct track *track, struct plan_check *ret)
+static void convert_interface(struct plan *plan, const struct track *track, struct plan_check *ret)
 {
-    const char *const values[] = {track->member.text, NULL};
+    const char *name = value_plain(plan->pool, track->member.text);
 
     ret->key = "interface";
-    ret->values = values_of(plan, values, sizeof(values));
-    return value_is_interface(plan->pool, track->member.text);
+    ret->values = value_is_interface(plan->pool, name) ? plan_list(plan, LIST(name), NULL) : NULL;
+    ret->exec = exec_for(plan, ret->key, name);
 }
 
-static bool ask_file(struct plan *plan, const struct track *track, struct plan_check *ret)
+static void convert_file(struct plan *plan, const struct track *track, struct plan_check *ret)
 {
-    const char *const values[] = {"/bin/sh", "-c", line_of(plan, track), NULL};
+    const char *path = value_text(track->definition, "file");
 
-    ret->key = "exec";
-    ret->values = values_of(plan, values, sizeof(values));
+    if (path != NULL)
+        ret->values = ret->exec =
+            plan_list(plan, LIST("/bin/sh", "-c", FILE_IS_ZERO, "sh", path), NULL);
     if (track->weight != 0)
-        ret->advice = "keepalived multiplies the weight by the number in the file; here it counts "
-                      "once while that is not 0. For maintenance there is 'vipgossip drain'";
-    return file_of(track)[0] != '\0';
+        note_add(
+            plan->notes, &(struct note){.weight = NOTE_REVIEW, .place = track->definition->place},
+            "track_file %.64s: keepalived multiplies the weight by the number in the file. The "
+            "result applies it once while that number is not 0.",
+            track->member.text);
 }
 
-bool track_ask(struct plan *plan, const struct track *track, struct plan_check *ret)
+static void limit_timing(struct plan *plan, const struct track *track, struct plan_check *check)
 {
-    bool is_known;
+    const struct plan_check wanted = *check;
 
-    ret->interval_ms = INTERVAL_MS;
-    ret->rise = 1;
-    ret->fall = 1;
-    if (is_kind(track, "track_script"))
-        is_known = ask_script(plan, track, ret);
-    else if (is_kind(track, "track_process"))
-        is_known = ask_process(plan, track, ret);
+    check->interval_ms = value_within(check->interval_ms, INTERVAL_MIN_MS, INTERVAL_MAX_MS);
+    if (check->timeout_ms > 0)
+        check->timeout_ms = value_within(check->timeout_ms, TIMEOUT_MIN_MS, TIMEOUT_MAX_MS);
+    check->rise = (int)value_within(check->rise, 1, COUNT_MAX);
+    check->fall = (int)value_within(check->fall, 1, COUNT_MAX);
+    if (check->interval_ms != wanted.interval_ms || check->timeout_ms < wanted.timeout_ms ||
+        check->rise < wanted.rise || check->fall < wanted.fall)
+        note_add(plan->notes,
+                 &(struct note){.weight = NOTE_REVIEW, .place = track->member.statement->place},
+                 "%s %.64s: the timing was adjusted. The limits are an interval of 100ms to 60m, a "
+                 "timeout of 1m, and %d for rise and fall.",
+                 track->keyword, track->member.text, COUNT_MAX);
+}
+
+bool track_convert(struct plan *plan, const struct track *track, struct plan_check *ret)
+{
+    *ret = (struct plan_check){.key = "exec", .interval_ms = INTERVAL_MS, .rise = 1, .fall = 1};
+    if (is_kind(track, "track_process"))
+        convert_process(plan, track, ret);
     else if (is_kind(track, "track_file"))
-        is_known = ask_file(plan, track, ret);
-    else
-        is_known = ask_interface(plan, track, ret);
-    return is_known && ret->values != NULL;
-}
-
-/* Whom keepalived ran the script as. */
-static const char *user_of(struct plan *plan, const struct track *track)
-{
-    const char *user = value_text(track->definition, "user");
-
-    for (unsigned i = 0; i < plan->host_count && user == NULL; i++) {
-        const struct host *host = &plan->hosts[i];
-        const struct statement *globals = plan_next_section(host, "global_defs", NULL);
-        if (globals != NULL && (host->node < 0 || host->node == (int)track->node))
-            user = value_text(globals, "script_user");
-    }
-    return user != NULL ? user : "root";
-}
-
-static bool may_need_rights(struct plan *plan, const struct track *track)
-{
-    const char *user = user_of(plan, track);
-
-    return is_kind(track, "track_script") && strcmp(user, "nobody") != 0 &&
-           strcmp(user, "keepalived_script") != 0 &&
-           !program_is_plain(plan->pool, line_of(plan, track));
-}
-
-void track_note(struct plan *plan, const struct track *track, const struct plan_check *check)
-{
-    if (track->definition == NULL)
-        return;
-    const struct note what = {
-        .weight = NOTE_LOOK, .place = track->definition->place, .subject = check};
-    if (check->advice != NULL)
-        note_add(plan->notes, &what, "%s: %s", check->name, check->advice);
-    else if (may_need_rights(plan, track))
-        note_add(plan->notes, &what,
-                 "%s: ran as %.32s; a check runs as user vipgossip, without privileges: try that "
-                 "it can",
-                 check->name, user_of(plan, track));
-    keyword_note(plan->notes, track->definition, check);
+        convert_file(plan, track, ret);
+    else if (is_kind(track, "track_interface"))
+        convert_interface(plan, track, ret);
+    else if (!convert_script(plan, track, ret))
+        return false;
+    if (track->definition != NULL)
+        keyword_note(plan->notes, track->definition, NULL);
+    limit_timing(plan, track, ret);
+    if (ret->values != NULL && ret->exec != NULL)
+        return true;
+    note_add(plan->notes,
+             &(struct note){.weight = NOTE_REVIEW, .place = track->member.statement->place},
+             "%s %.64s: not converted, because it names nothing that can be checked.",
+             track->keyword, track->member.text);
+    return false;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* track: one thing that an instance or a sync group tracks, as a check for one host. */
+/* track: one thing that an instance or a sync group tracks, as a check. */
 #ifndef IMPORT_TRACK_H
 #define IMPORT_TRACK_H
 
@@ -7,26 +7,20 @@
 #include "plan.h"
 
 struct track {
-    const char
-        *keyword; /* of the block: track_script, track_process, track_interface, track_file */
+    const char *keyword; /* track_script, track_process, track_interface or track_file */
     struct member member;
-    const struct statement *definition; /* NULL: an interface has none */
+    const struct statement *definition; /* NULL for an interface */
     unsigned vip;
     unsigned node;
-    int weight; /* as keepalived has it: 0 makes the node unhealthy */
+    int weight; /* as keepalived has it; 0: a failure is a fault */
     bool is_reverse;
 };
 
-/* Finds where it is defined, and its weight. False: the files do not define it, which is noted. */
+/* Finds its definition and its weight. Returns false, after a note, if there is no definition. */
 bool track_find(struct plan *plan, struct track *track);
 
-/* The command of it for a shell; "" if there is none. */
-const char *track_line(struct plan *plan, const struct track *track);
-
-/* Fills what the check asks for, and when. False: it is nothing that a check could ask for. */
-bool track_ask(struct plan *plan, const struct track *track, struct plan_check *ret);
-
-/* What is to be known of such a check. */
-void track_note(struct plan *plan, const struct track *track, const struct plan_check *check);
+/* Fills in what the check tests, and when. Returns false, after a note, if there is no such check.
+ */
+bool track_convert(struct plan *plan, const struct track *track, struct plan_check *ret);
 
 #endif

@@ -28,6 +28,22 @@ const char *value_text(const struct statement *section, const char *keyword)
     return found != NULL && found->word_count > 1 ? found->words[1] : NULL;
 }
 
+bool value_is_in(const char *list, const char *word)
+{
+    const size_t length = strlen(word);
+
+    for (; *list != '\0'; list += strcspn(list, " ") + 1) {
+        if (strcspn(list, " ") == length && memcmp(list, word, length) == 0)
+            return true;
+    }
+    return false;
+}
+
+int64_t value_within(int64_t value, int64_t min, int64_t max)
+{
+    return value < min ? min : value > max ? max : value;
+}
+
 bool value_is_template(const char *text)
 {
     const char *percent = strchr(text, '%');
@@ -188,11 +204,6 @@ static uint32_t host_bits(const struct value_address *address, bool from_end)
 static bool has_edges(const struct value_address *address)
 {
     return address->family == AF_INET && address->prefix > 0 && address->prefix <= 30;
-}
-
-bool value_is_router(const struct value_address *address)
-{
-    return has_edges(address) && (host_bits(address, false) == 1 || host_bits(address, true) == 1);
 }
 
 bool value_is_edge(const struct value_address *address)

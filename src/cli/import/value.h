@@ -14,6 +14,11 @@ const struct statement *value_find(const struct statement *section, const char *
 /* Its first word behind the keyword, NULL if there is none. */
 const char *value_text(const struct statement *section, const char *keyword);
 
+/* Returns true if `word` is in `list`, in which a blank follows each word. */
+bool value_is_in(const char *list, const char *word);
+
+int64_t value_within(int64_t value, int64_t min, int64_t max);
+
 /* A word of a template: ${NAME}, {{ name }}, %NAME%. */
 bool value_is_template(const char *text);
 
@@ -49,8 +54,6 @@ bool value_is_link_local(const struct value_address *address);
 /* Are both in one network with a prefix of that length? */
 bool value_is_in_network(const struct value_address *a, const struct value_address *b,
                          unsigned prefix);
-/* Is it the first or the last address of its network, as that of a router is? */
-bool value_is_router(const struct value_address *address);
 /* Is it the network itself, or its broadcast address? */
 bool value_is_edge(const struct value_address *address);
 

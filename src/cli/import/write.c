@@ -4,7 +4,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define COLUMNS_MAX 96
+#define COLUMNS_MAX     96
+#define VALUES_PER_LINE 4
 
 /* Does vipgossip.conf take each ${ in it as a variable with a default? */
 static bool has_variables_only(const char *text)
@@ -19,11 +20,8 @@ static bool has_variables_only(const char *text)
     return true;
 }
 
-/* In double quotes variables count, in single ones they do not. */
-static void write_string(FILE *out, const char *text)
+static void write_quoted(FILE *out, const char *text, char quote)
 {
-    const char quote = has_variables_only(text) ? '"' : '\'';
-
     (void)fputc(quote, out);
     for (; *text != '\0'; text++) {
         if (*text == quote || *text == '\\')
@@ -31,6 +29,39 @@ static void write_string(FILE *out, const char *text)
         (void)fputc((unsigned char)*text < ' ' ? ' ' : *text, out);
     }
     (void)fputc(quote, out);
+}
+
+/* Only double quotes expand variables. Those of a template stay variables. */
+static void write_string(FILE *out, const char *text)
+{
+    write_quoted(out, text, has_variables_only(text) ? '"' : '\'');
+}
+
+/* Writes `key = VALUE` or a list, all literal. A path with a blank needs a list with a comma. */
+static void write_values(FILE *out, const char *key, const char *const *values)
+{
+    const bool is_list = values[1] != NULL || strpbrk(values[0], " \t") != NULL;
+
+    (void)fprintf(out, "%s = %s", key, is_list ? "{" : "");
+    for (unsigned i = 0; values[i] != NULL; i++) {
+        (void)fprintf(out, "%s", i > 0 ? ", " : "");
+        write_quoted(out, values[i], strstr(values[i], "${") != NULL ? '\'' : '"');
+    }
+    (void)fprintf(out, "%s", !is_list ? "" : values[1] == NULL ? ",}" : "}");
+}
+
+static void write_list(FILE *out, const char *key, const char *const *texts, unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        if (i == 0)
+            (void)fprintf(out, "%s = {", key);
+        else if (i % VALUES_PER_LINE == 0)
+            (void)fprintf(out, ",\n%*s", (int)(strlen(key) + strlen(" = {")), "");
+        else
+            (void)fprintf(out, ", ");
+        write_string(out, texts[i]);
+    }
+    (void)fprintf(out, "%s", count > 0 ? "}\n" : "");
 }
 
 /* A comment of as many lines as it needs. */
@@ -65,7 +96,7 @@ static void write_notes(const struct plan *plan, FILE *out, const void *subject)
                 out, "",
                 pool_format(plan->pool, "%s:%d: %s", one->place.file, one->place.line, one->text));
         else
-            write_comment(out, subject != NULL && subject != &plan->hook ? "    " : "", one->text);
+            write_comment(out, subject != NULL ? "    " : "", one->text);
     }
 }
 
@@ -80,101 +111,107 @@ static void write_duration(FILE *out, const char *indent, const char *key, int64
 
 static void write_node(const struct plan *plan, FILE *out, const struct plan_node *node)
 {
-    (void)fprintf(out, "node \"%s\" {\n    address = ", node->name);
-    if (node->address_count > 1)
-        (void)fputc('{', out);
-    for (unsigned i = 0; i < node->address_count; i++)
-        (void)fprintf(out, "%s\"%s\"", i > 0 ? ", " : "", node->addresses[i]);
-    (void)fprintf(out, "%s\n", node->address_count > 1 ? "}" : "");
+    (void)fprintf(out, "\nnode \"%s\" {\n", node->name);
+    write_list(out, "    address", node->addresses, node->address_count);
     if (node->priority > 0)
         (void)fprintf(out, "    priority = %d\n", node->priority);
     write_notes(plan, out, node);
     (void)fprintf(out, "}\n");
 }
 
-static void write_addresses(FILE *out, const struct plan_vip *vip)
+static void write_priorities(const struct plan *plan, FILE *out, const struct plan_vip *vip)
 {
-    (void)fprintf(out, "    address = {");
-    for (unsigned i = 0; i < vip->address_count; i++) {
-        (void)fprintf(out, "%s", i == 0 ? "" : i % 4 == 0 ? ",\n               " : ", ");
-        write_string(out, vip->addresses[i].text);
-    }
-    (void)fprintf(out, "}\n");
-}
+    const char *names[CONF_NODES_MAX];
+    unsigned count = 0;
 
-static void write_candidates(const struct plan *plan, FILE *out, const struct plan_vip *vip)
-{
-    const uint64_t all =
-        plan->node_count == 64 ? UINT64_MAX : (UINT64_C(1) << plan->node_count) - 1;
-    const char *separator = "";
-
-    if (vip->candidates != all) {
-        (void)fprintf(out, "    nodes = {");
-        for (unsigned i = 0; i < plan->node_count; i++) {
-            if ((vip->candidates >> i & 1) == 0)
-                continue;
-            (void)fprintf(out, "%s\"%s\"", separator, plan->nodes[i].name);
-            separator = ", ";
-        }
-        (void)fprintf(out, "}\n");
-    }
     for (unsigned i = 0; i < plan->node_count; i++) {
-        if ((vip->candidates >> i & 1) != 0 && plan->nodes[i].priority == 0)
+        if (vip->instances[i] != NULL)
+            names[count++] = plan->nodes[i].name;
+    }
+    write_list(out, "    nodes", names, count < plan->node_count ? count : 0);
+    for (unsigned i = 0; i < plan->node_count; i++) {
+        if (vip->instances[i] == NULL || plan->nodes[i].priority != 0)
+            continue;
+        if (plan_is_per_host(plan))
+            (void)fprintf(out, "    priority = %d\n", vip->priorities[i]);
+        else
             (void)fprintf(out, "    node \"%s\" { priority = %d }\n", plan->nodes[i].name,
                           vip->priorities[i]);
     }
 }
 
+static void write_preemption(FILE *out, const struct plan_vip *vip)
+{
+    (void)fprintf(out, "    %s = false\n", vip->preempt ? "preempt_equal" : "preempt");
+    if (vip->preempt_delay_ms == DELAY_NEVER)
+        (void)fprintf(out, "    preempt_delay = never  # nopreempt, for this node\n");
+    else if (vip->preempt_delay_ms > 0)
+        write_duration(out, "    ", "preempt_delay", vip->preempt_delay_ms);
+}
+
+static void write_notify(FILE *out, const struct plan_notify *notify)
+{
+    (void)fprintf(out, "    notify \"%s\" { ", notify->when);
+    write_values(out, "exec", notify->exec);
+    if (notify->user != NULL)
+        (void)fprintf(out, "  user = \"%s\"", notify->user);
+    (void)fprintf(out, " }\n");
+}
+
+static void write_setting(FILE *out, const char *key, const char *text)
+{
+    if (text == NULL)
+        return;
+    (void)fprintf(out, "    %s = ", key);
+    write_string(out, text);
+    (void)fputc('\n', out);
+}
+
 static void write_vip(const struct plan *plan, FILE *out, const struct plan_vip *vip)
 {
-    (void)fprintf(out, "\nvip \"%s\" {\n", vip->name);
-    write_addresses(out, vip);
-    if (vip->interface != NULL) {
-        (void)fprintf(out, "    interface = ");
-        write_string(out, vip->interface);
-        (void)fputc('\n', out);
-    }
-    if (vip->group != NULL)
-        (void)fprintf(out, "    group = \"%s\"\n", vip->group);
-    for (unsigned i = 0; i < vip->services.count; i++)
-        (void)fprintf(out, "%s\"%s\"%s", i == 0 ? "    service = {" : ", ", vip->services.names[i],
-                      i + 1 == vip->services.count ? "}\n" : "");
-    if (vip->source)
-        (void)fprintf(out, "    source = true\n");
-    for (unsigned i = 0; i < vip->route_count; i++)
-        (void)fprintf(out, "%s\"%s\"%s", i == 0 ? "    route = {" : ",\n             ",
-                      vip->routes[i], i + 1 == vip->route_count ? "}\n" : "");
-    if (!vip->preempt)
-        (void)fprintf(out, "    preempt = false\n");
-    if (vip->preempt && vip->preempt_delay_ms > 0)
-        write_duration(out, "    ", "preempt_delay", vip->preempt_delay_ms);
+    const char *addresses[CONF_ADDRESSES_MAX];
+
+    for (unsigned i = 0; i < vip->address_count; i++)
+        addresses[i] = vip->addresses[i].text;
+    (void)fputc('\n', out);
+    if (plan_is_per_host(plan))
+        write_comment(out, "",
+                      pool_format(plan->pool, "vrrp_instance %s",
+                                  plan_name(plan->pool, tree_word(vip->instances[0], 1))));
+    (void)fprintf(out, "vip \"%s\" {\n", vip->name);
+    write_list(out, "    address", addresses, vip->address_count);
+    write_setting(out, "interface", vip->interface);
+    write_setting(out, "mac", vip->mac);
+    write_setting(out, "group", vip->group);
+    write_setting(out, "source", vip->source ? "true" : NULL);
+    write_list(out, "    route", vip->routes, vip->route_count);
+    write_priorities(plan, out, vip);
+    write_preemption(out, vip);
     if (vip->refresh_s > 0)
         write_duration(out, "    ", "announce_refresh", vip->refresh_s * 1000);
-    write_candidates(plan, out, vip);
+    write_comment(out, "    ",
+                  "As with keepalived, connections end when the VIP moves. Remove the next line to "
+                  "keep them over a switchover, if two nodes may serve at once: web servers may, a "
+                  "database with one writer may not.");
+    write_setting(out, "keep_connections", "0s");
+    for (unsigned i = 0; i < plan->notify_count; i++) {
+        if (&plan->vips[plan->notifies[i].vip] == vip)
+            write_notify(out, &plan->notifies[i]);
+    }
     write_notes(plan, out, vip);
     (void)fprintf(out, "}\n");
 }
 
-/* A list, or the plain value. A path with a blank has to be in a list, with a comma behind it. */
-static void write_values(FILE *out, const struct plan_check *check)
-{
-    const bool is_list = check->values[1] != NULL || strpbrk(check->values[0], " \t") != NULL;
-
-    (void)fprintf(out, "    %s = %s", check->key, is_list ? "{" : "");
-    for (unsigned i = 0; check->values[i] != NULL; i++) {
-        (void)fprintf(out, "%s", i > 0 ? ", " : "");
-        write_string(out, check->values[i]);
-    }
-    (void)fprintf(out, "%s\n", !is_list ? "" : check->values[1] == NULL ? ",}" : "}");
-}
-
 static void write_check(const struct plan *plan, FILE *out, const struct plan_check *check)
 {
-    const uint32_t all = (uint32_t)((UINT64_C(1) << plan->vip_count) - 1);
-    const char *separator = "";
+    const char *names[CONF_VIPS_MAX];
+    unsigned count = 0;
 
-    (void)fprintf(out, "\ncheck \"%s\" {\n", check->name);
-    write_values(out, check);
+    (void)fprintf(out, "\ncheck \"%s\" {\n    ", check->name);
+    write_values(out, check->key, check->values);
+    (void)fputc('\n', out);
+    write_setting(out, "status", check->takes_any_status ? "100-599" : NULL);
+    write_setting(out, "user", check->user);
     if (check->interval != NULL)
         (void)fprintf(out, "    interval = \"%ss\"\n", check->interval);
     else
@@ -182,57 +219,56 @@ static void write_check(const struct plan *plan, FILE *out, const struct plan_ch
     if (check->timeout_ms > 0)
         write_duration(out, "    ", "timeout", check->timeout_ms);
     (void)fprintf(out, "    rise = %d\n    fall = %d\n", check->rise, check->fall);
+    if (check->rise > 1 && !check->rises_at_start)
+        (void)fprintf(out, "    rise_at_start = false\n");
     if (check->weight != 0)
         (void)fprintf(out, "    weight = %d\n", check->weight);
-    if (check->vips != all) {
-        (void)fprintf(out, "    vip = {");
-        for (unsigned i = 0; i < plan->vip_count; i++) {
-            if ((check->vips >> i & 1) == 0)
-                continue;
-            (void)fprintf(out, "%s\"%s\"", separator, plan->vips[i].name);
-            separator = ", ";
-        }
-        (void)fprintf(out, "}\n");
+    for (unsigned i = 0; i < plan->vip_count; i++) {
+        if ((check->vips >> i & 1) != 0)
+            names[count++] = plan->vips[i].name;
     }
-    write_notes(plan, out, check);
+    write_list(out, "    vip", names, count < plan->vip_count ? count : 0);
     (void)fprintf(out, "}\n");
 }
 
 static void write_top(const struct plan *plan, FILE *out)
 {
-    const char *files = "Made by 'vipgossip import' from";
+    const bool is_per_host = plan_is_per_host(plan);
+    const char *files = "Converted by 'vipgossip import' from";
 
     for (unsigned i = 0; i < plan->host_count; i++) {
         if (i == 0 || strcmp(plan->hosts[i].file, plan->hosts[i - 1].file) != 0)
             files = pool_format(plan->pool, "%s %s", files, plan->hosts[i].file);
     }
-    (void)fprintf(out, "# vipgossip.conf: the same file on every node. See vipgossip.conf(5).\n");
+    (void)fprintf(out, "# vipgossip.conf for %s. See vipgossip.conf(5).\n",
+                  is_per_host ? "this host; convert the file of each other host too"
+                              : "every node");
     write_comment(out, "", files);
-    (void)fprintf(out, "\ncluster = \"%s\"\n", plan->vips[0].name);
-    (void)fprintf(out, "key_file = \"/etc/vipgossip/cluster.key\"  # 'vipgossip keygen FILE' makes "
-                       "it, once for all nodes\n");
-    if (plan->interval_ms > 0)
+    (void)fprintf(out, "\ncluster = \"%s\"\n", is_per_host ? "keepalived" : plan->vips[0].name);
+    (void)fprintf(out, "key_file = \"/etc/vipgossip/cluster.key\"  # the same key on every node\n");
+    write_list(out, "join", plan->join, plan->join_count);
+    if (is_per_host && plan->nodes[0].priority > 0)
+        (void)fprintf(out, "priority = %d\n", plan->nodes[0].priority);
+    /* Nearly every file repeats keepalived's default, and ours detects a failure sooner. */
+    if (plan->interval_ms != ADVERT_DEFAULT_MS)
         write_duration(out, "", "interval", plan->interval_ms);
-    if (plan->hook != NULL) {
-        (void)fprintf(out, "hook = {\"/bin/sh\", \"-c\", ");
-        write_string(out, plan->hook);
-        (void)fprintf(out, "}\n");
-    }
-    write_notes(plan, out, &plan->hook);
+    (void)fprintf(
+        out, "fail_open = false  # as with keepalived, a node whose check fails never holds\n");
+    if (plan->notify_count > 0)
+        (void)fprintf(
+            out,
+            "hook_timeout = 10m  # notify scripts run one at a time, each at most this long\n");
 }
 
 void write_plan(const struct plan *plan, FILE *out)
 {
     write_top(plan, out);
-    (void)fputc('\n', out);
-    for (unsigned i = 0; i < plan->node_count; i++)
+    for (unsigned i = 0; i < plan->node_count && !plan_is_per_host(plan); i++)
         write_node(plan, out, &plan->nodes[i]);
     for (unsigned i = 0; i < plan->vip_count; i++)
         write_vip(plan, out, &plan->vips[i]);
-    for (unsigned i = 0; i < plan->check_count; i++) {
-        if (plan->checks[i].vips != 0)
-            write_check(plan, out, &plan->checks[i]);
-    }
+    for (unsigned i = 0; i < plan->check_count; i++)
+        write_check(plan, out, &plan->checks[i]);
     (void)fputc('\n', out);
     write_notes(plan, out, NULL);
 }

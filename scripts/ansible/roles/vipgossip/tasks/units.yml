@@ -7,6 +7,11 @@
   register: __vipgossip_polkitd
   when: __vipgossip_units | length > 0
 
+- name: Find out the release
+  ansible.builtin.setup:
+    gather_subset: ["!all", "!min", distribution]
+  when: __vipgossip_units | length > 0 and not __vipgossip_polkitd.stat.exists
+
 - name: Refuse service where polkit is 0.105
   ansible.builtin.fail:
     msg: >-

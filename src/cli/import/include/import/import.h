@@ -3,7 +3,7 @@
  * import: a vipgossip.conf out of the files of keepalived.
  *
  * The way of a file: source (bytes as text) -> expand (include, @ID, definitions, sequences) ->
- * tree (statements) -> plan (nodes, VIPs, checks, hook of all files together) -> write.
+ * tree (statements) -> plan (nodes, VIPs, checks, scripts of all files together) -> write.
  */
 #ifndef IMPORT_IMPORT_H
 #define IMPORT_IMPORT_H
@@ -13,7 +13,7 @@
 
 enum import_result {
     IMPORT_DONE = 0,
-    IMPORT_LOOK = 1,   /* there is something that a person has to look at */
+    IMPORT_REVIEW = 1,   /* the result differs from keepalived, and the notes say how */
     IMPORT_FAILED = 2, /* nothing was written */
 };
 

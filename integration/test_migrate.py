@@ -1,0 +1,189 @@
+# SPDX-License-Identifier: MIT
+"""The commands of docs/KEEPALIVED.md, on hosts with systemd and Debian's keepalived."""
+import socket
+import time
+
+import pytest
+
+from lab import cluster as lab_cluster
+from lab import systemd
+
+VIP = lab_cluster.VIP
+SECOND = "10.77.0.101"
+OUTAGE_MS = 100
+# A keepalived that starts is master after 3.6 s.
+BACK_MS = 5000
+IMPORT = "vipgossip import >/etc/vipgossip/vipgossip.conf"
+ENABLE = "systemctl enable --now vipgossip-scripts.socket"
+SCRIPT = """vrrp_script alive {
+    script /etc/keepalived/alive
+    interval 2
+    rise 10
+}
+"""
+PROGRAMS = {
+    "alive": "test -r /etc/keepalived/secret && test ! -e /etc/keepalived/fails",
+    "tell": 'sleep "$2"; echo "$1 $(id -un)" >>/etc/keepalived/told',
+}
+SCRIPTED = """track_script {
+    alive
+}
+notify_master "/etc/keepalived/tell master 0"
+notify_stop "/etc/keepalived/tell stop 0.5"
+"""
+
+
+def instance(address, priority, more=""):
+    number = address.rpartition(".")[2]
+    return (f"vrrp_instance v{number} {{\ninterface eth0\nvirtual_router_id {number}\n"
+            f"priority {priority}\nvirtual_ipaddress {{\n{address}/16\n}}\n{more}\n}}\n")
+
+
+class Host(systemd.Machine):
+    """Boots with keepalived enabled and vipgossip installed."""
+
+    def __init__(self, host, text):
+        super().__init__(host)
+        self.keepalived = self.root / "etc/keepalived"
+        self.keepalived.mkdir(exist_ok=True)
+        (self.keepalived / "keepalived.conf").write_text(text)
+        (self.keepalived / "secret").touch(mode=0o600)
+        (self.root / "etc/hostname").write_text(f"{host.name}\n")
+        (self.root / "etc/systemd/system/vg.target").write_text(systemd.TARGET.format("basic.target"))
+        for name, line in PROGRAMS.items():
+            (self.keepalived / name).write_text(f"#!/bin/sh\n{line}\n")
+            (self.keepalived / name).chmod(0o755)
+
+    def is_started(self):
+        return self.run("is-active", "vg.target").strip() == "active"
+
+    def shell(self, line, codes=(0,)):
+        done = self.call("env", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin", "sh", "-c",
+                         line, seconds=120)
+        assert done.returncode in codes, f"{line}: {done.stdout}{self.journal()}"
+        return done.stdout
+
+    def told(self):
+        path = self.keepalived / "told"
+        return path.read_text().splitlines() if path.exists() else []
+
+    def runs(self, unit):
+        return self.run("is-active", unit).strip() == "active"
+
+
+@pytest.fixture
+def make_hosts(make_cluster):
+    if systemd.missing():
+        pytest.skip(systemd.missing())
+
+    def make(*texts):
+        cluster = make_cluster(len(texts), services=True)
+        hosts = []
+        for name, text in zip(cluster.nodes, texts):
+            hosts.append(Host(cluster[name].host, text))
+            cluster.closers.append(hosts[-1].close)
+            (hosts[-1].root / "root/cluster.key").write_text(cluster.key)
+            hosts[-1].boot()
+            hosts[-1].shell("systemctl enable --now keepalived")
+            cluster.wait_until(lambda: cluster.holders(VIP), "keepalived serves")
+        return cluster, hosts
+
+    return make
+
+
+def prepare(hosts):
+    for host in hosts:
+        if ENABLE in host.shell(IMPORT, (0, 1)):
+            host.shell(ENABLE)
+        host.shell("vipgossip migrate prepare </root/cluster.key")
+
+
+def finish(cluster, hosts, holders):
+    """No client notices, no VIP leaves its host, and no keepalived is left."""
+    clients = {address: cluster.client(address) for address in holders}
+    since_ns = time.monotonic_ns()
+    time.sleep(0.3)
+    for host in hosts:
+        host.shell("vipgossip migrate finish")
+    cluster.wait_until(lambda: all(host.facts()["status"] == "ok" for host in hosts), "all is well")
+    assert not any(host.runs("keepalived") or host.runs("vipgossip-migrate") for host in hosts)
+    for address, client in clients.items():
+        report = client.stop()
+        print(address, "outage", report.outage_ms, "ms, stalls up to", report.stall_ms_max, "ms")
+        assert cluster.dual_ms(address, since_ns) == 0
+        assert set(report.answered_by()) == {holders[address]}
+        assert report.outage_ms < OUTAGE_MS + report.stall_ms_max
+
+
+def go_back(hosts):
+    for host in hosts:
+        host.shell("vipgossip migrate back")
+    for host in hosts:
+        host.shell("systemctl enable --now keepalived")
+
+
+@pytest.mark.long
+def test_scripts_keep_their_user_and_their_order(make_hosts):
+    cluster, hosts = make_hosts(*(SCRIPT + instance(VIP, priority, SCRIPTED)
+                                  for priority in (150, 100)))
+    assert ENABLE in hosts[0].shell(IMPORT, (1,))
+    assert ENABLE in hosts[0].shell("vipgossip migrate prepare </root/cluster.key", (1,))
+    prepare(hosts[:1])
+    assert "no other node has joined" in hosts[0].shell("vipgossip migrate finish", (1,))
+    prepare(hosts[1:])
+    finish(cluster, hosts, {VIP: "n1"})
+    cluster.wait_until(lambda: hosts[0].told() == ["master root", "stop root", "master root"],
+                       "our notify_master follows keepalived's notify_stop")
+    (hosts[0].keepalived / "fails").touch()
+    cluster.wait_holder("n2")
+    go_back(hosts)
+    cluster.wait_until(lambda: hosts[1].told()[-3:] == ["master root", "stop root", "master root"],
+                       "keepalived's notify_master follows our notify_stop")
+    cluster.wait_holder("n2")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("order", (1, -1))
+def test_two_masters_stop_together(make_hosts, order):
+    cluster, hosts = make_hosts(instance(VIP, 150) + instance(SECOND, 100),
+                                instance(VIP, 100) + instance(SECOND, 150))
+    cluster.wait_holder("n2", SECOND)
+    prepare(hosts[::order])
+    finish(cluster, hosts[::order], {VIP: "n1", SECOND: "n2"})
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("more", ("nopreempt", "nopreempt\nuse_vmac"))
+def test_a_vip_stays_with_a_master_of_lower_priority(make_hosts, more):
+    cluster, hosts = make_hosts(instance(VIP, 100, more), instance(VIP, 150, more))
+    prepare(hosts[::-1])
+    finish(cluster, hosts[::-1], {VIP: "n1"})
+    neighbours = cluster.net.hosts["client"].ns.json("neigh", "show", VIP)
+    assert (neighbours[0]["lladdr"] == "00:00:5e:00:01:64") == ("use_vmac" in more)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("order", (1, -1))
+def test_the_way_back_works_with_a_connection_open(make_hosts, order):
+    cluster, hosts = make_hosts(instance(VIP, 150), instance(VIP, 100))
+    prepare(hosts)
+    finish(cluster, hosts, {VIP: "n1"})
+    for host in hosts:
+        host.shell("sed -i /^....keep_connections/d /etc/vipgossip/vipgossip.conf; vipgossip reload")
+    with cluster["n1"].host.ns.inside():
+        server = socket.create_server(("", 8000))
+    with cluster.net.hosts["client"].ns.inside():
+        connection = socket.create_connection((VIP, 8000), timeout=5)
+    with server, connection, server.accept()[0]:
+        client = cluster.client()
+        go_back(hosts[::order])
+        time.sleep(BACK_MS / 1000)
+        cluster.wait_holder("n1")
+        report = client.stop()
+        print("back: outage", report.outage_ms, "ms")
+        assert report.outage_ms < BACK_MS + report.stall_ms_max
+        cluster.net.flush_neighbours()
+        client = cluster.client()
+        time.sleep(1)
+        assert client.stop().answered_by() == ["n1"]
+    assert not any(host.runs("vipgossipd") for host in hosts)

@@ -1,0 +1,21 @@
+# SPDX-License-Identifier: MIT
+"""An imported configuration behaves as keepalived did: same holders, same notify calls."""
+import os
+
+import pytest
+
+from lab import parity
+
+FIRST = int(os.environ.get("VG_PARITY_FIRST", "0"))
+COUNT = int(os.environ.get("VG_PARITY_COUNT", "200"))
+
+
+@pytest.mark.parametrize("seed", (1, 2))
+def test_a_few_setups_behave_as_under_keepalived(seed):
+    parity.compare(seed, 2)
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seed", range(FIRST, FIRST + COUNT))
+def test_many_setups_behave_as_under_keepalived(seed):
+    parity.compare(seed, 6)

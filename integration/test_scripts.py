@@ -1,0 +1,88 @@
+# SPDX-License-Identifier: MIT
+"""The service that runs checks and notify programs as another user."""
+import socket
+import subprocess
+import time
+
+import pytest
+
+from lab import network, paths
+
+REFUSED = 126
+LISTED = """cluster = "c"
+vip "v" {{
+    address = "10.0.0.9"
+    notify "any" {{ exec = {{"/bin/sh", "-c", 'echo "$*" >{0}/told', "sh"}}  user = "root" }}
+}}
+check "uid" {{ exec = {{"/bin/sh", "-c", "exit $(($(id -u) % 100))"}}  user = "nobody" }}
+check "slow" {{ exec = {{"/bin/sh", "-c", "echo $$ >{0}/pid; sleep 60"}}  user = "root" }}
+check "plain" {{ exec = "/bin/true" }}
+"""
+
+
+class Service:
+    """`vipgossip scripts` on a socket of the test's own."""
+
+    def __init__(self, directory):
+        self.directory = directory
+        self.file = directory / "vipgossip.conf"
+        self.file.write_text(LISTED.format(directory))
+        self.file.chmod(0o644)
+        with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as listener:
+            listener.bind(str(directory / "socket"))
+            listener.listen()
+            self.process = subprocess.Popen([paths.TOOL, "scripts", "-c", self.file], stdin=listener)
+
+    def send(self, *words):
+        client = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+        client.settimeout(20)
+        client.connect(str(self.directory / "socket"))
+        client.send("".join(f"{word}\0" for word in words).encode())
+        return client
+
+    def run(self, *words):
+        with self.send(*words) as client:
+            return client.recv(1)[0]
+
+
+@pytest.fixture
+def service(tmp_path):
+    one = Service(tmp_path)
+    yield one
+    one.process.terminate()
+    one.process.wait(5)
+
+
+def test_only_listed_commands_run_and_only_as_their_user(service):
+    uid = ("/bin/sh", "-c", "exit $(($(id -u) % 100))")
+    assert service.run("nobody", "n1", *uid) == 65534 % 100
+    for words in (("root", "n1", *uid), ("nobody", "n1", *uid, "more"), ("nobody", "n1", *uid[:2]),
+                  ("nobody", "n 1", *uid), ("root", "n1", "/bin/true"), ("", "n1", "/bin/true"),
+                  ("root",)):
+        assert service.run(*words) == REFUSED, words
+
+
+def test_notify_any_takes_a_state_and_a_priority_and_nothing_else(service):
+    command = ("root", "n1", "/bin/sh", "-c", f'echo "$*" >{service.directory}/told', "sh")
+    for more in ((), ("MASTER",), ("master", "1"), ("MASTER", "1x"), ("MASTER", "1", "2")):
+        assert service.run(*command, *more) == REFUSED, more
+    assert service.run(*command, "MASTER", "150") == 0
+    assert (service.directory / "told").read_text() == "MASTER 150\n"
+
+
+def test_a_new_command_counts_only_if_nobody_else_can_write_the_file(service):
+    assert service.run("root", "n1", "/bin/false") == REFUSED
+    with service.file.open("a") as file:
+        file.write('check "new" { exec = "/bin/false"  user = "root" }\n')
+    assert service.run("root", "n1", "/bin/false") == 1
+    service.file.chmod(0o664)
+    assert service.run("root", "n1", "/bin/false") == REFUSED
+
+
+def test_a_program_is_killed_when_the_checker_hangs_up(service):
+    pid = service.directory / "pid"
+    with service.send("root", "n1", "/bin/sh", "-c", f"echo $$ >{pid}; sleep 60"):
+        deadline = time.monotonic() + 20
+        while not (pid.exists() and pid.read_text()) and time.monotonic() < deadline:
+            time.sleep(0.01)
+    assert network.wait_gone([int(pid.read_text())])

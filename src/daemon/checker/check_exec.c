@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* exec: a program that ends with exit code 0. The first line that it prints is the detail. */
-#include "spawn.h"
+#include "delegate.h"
 #include "task.h"
 
 #include <stdio.h>
@@ -26,7 +26,9 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
         if (number == 0)
             task_done(task, IPC_OUTCOME_OK, "%s", line[0] != '\0' ? line : "exit code 0");
         else
-            task_done(task, IPC_OUTCOME_FAILED, "exit code %d%s%s", number, colon(line), line);
+            task_done(task, IPC_OUTCOME_FAILED, "exit code %d%s%s%s", number,
+                      task->check->user.count > 0 && !delegate_is_enabled() ? DELEGATE_HINT : "",
+                      colon(line), line);
         break;
     case SPAWN_SIGNALED:
         task_done(task, IPC_OUTCOME_FAILED, "killed by signal %d (%s)%s%s", number,
@@ -42,15 +44,13 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
 static void start(struct task *task)
 {
     const struct conf_words *words = &task->check->target;
-    const char *arguments[CONF_ARGUMENTS_MAX + 1] = {NULL};
+    struct script_request request = {.user = conf_word(task->conf, &task->check->user, 0),
+                                     .node = task->node};
     char node[NAME_TEXT];
     char check[NAME_TEXT];
     const char *const environment[] = {search_path, node, check, NULL};
-    const struct spawn_plan plan = {.arguments = arguments,
-                                    .environment = environment,
-                                    .lingering = &task->lingering,
-                                    .ended = on_ended,
-                                    .arg = task};
+    struct spawn_plan plan = {
+        .environment = environment, .lingering = &task->lingering, .ended = on_ended, .arg = task};
     struct spawn *spawn = NULL;
     int error;
 
@@ -62,7 +62,8 @@ static void start(struct task *task)
         return;
     }
     for (unsigned i = 0; i < words->count && i < CONF_ARGUMENTS_MAX; i++)
-        arguments[i] = conf_word(task->conf, words, i);
+        request.arguments[i] = conf_word(task->conf, words, i);
+    delegate_plan(&request, &plan);
     (void)snprintf(node, sizeof(node), "VIPGOSSIP_NODE=%s", task->node);
     (void)snprintf(check, sizeof(check), "VIPGOSSIP_CHECK=%s", task->check->name);
     error = spawn_start(task->loop, &plan, &spawn);

@@ -49,7 +49,8 @@ class Host(systemd.Machine):
         (self.keepalived / "keepalived.conf").write_text(text)
         (self.keepalived / "secret").touch(mode=0o600)
         (self.root / "etc/hostname").write_text(f"{host.name}\n")
-        (self.root / "etc/systemd/system/vg.target").write_text(systemd.TARGET.format("basic.target"))
+        (self.root / "etc/systemd/system/vg.target").write_text(
+            systemd.TARGET.format("basic.target"))
         for name, line in PROGRAMS.items():
             (self.keepalived / name).write_text(f"#!/bin/sh\n{line}\n")
             (self.keepalived / name).chmod(0o755)
@@ -58,8 +59,8 @@ class Host(systemd.Machine):
         return self.run("is-active", "vg.target").strip() == "active"
 
     def shell(self, line, codes=(0,)):
-        done = self.call("env", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin", "sh", "-c",
-                         line, seconds=120)
+        done = self.call("env", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin", "sh",
+                         "-c", line, seconds=120)
         assert done.returncode in codes, f"{line}: {done.stdout}{self.journal()}"
         return done.stdout
 
@@ -169,7 +170,8 @@ def test_the_way_back_works_with_a_connection_open(make_hosts, order):
     prepare(hosts)
     finish(cluster, hosts, {VIP: "n1"})
     for host in hosts:
-        host.shell("sed -i /^....keep_connections/d /etc/vipgossip/vipgossip.conf; vipgossip reload")
+        host.shell("sed -i /^....keep_connections/d /etc/vipgossip/vipgossip.conf")
+        host.shell("vipgossip reload")
     with cluster["n1"].host.ns.inside():
         server = socket.create_server(("", 8000))
     with cluster.net.hosts["client"].ns.inside():

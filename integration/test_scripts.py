@@ -31,7 +31,8 @@ class Service:
         with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as listener:
             listener.bind(str(directory / "socket"))
             listener.listen()
-            self.process = subprocess.Popen([paths.TOOL, "scripts", "-c", self.file], stdin=listener)
+            self.process = subprocess.Popen([paths.TOOL, "scripts", "-c", self.file],
+                                            stdin=listener)
 
     def send(self, *words):
         client = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)

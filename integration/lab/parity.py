@@ -93,7 +93,8 @@ class Side:
         self.seen = {host: len(self.lines(host)) for host in self.setup.hosts}
 
     def logs(self) -> str:
-        return "".join(f"--- {host}\n{one.log_text()[-2500:]}" for host, one in self.daemons.items())
+        return "".join(f"--- {host}\n{one.log_text()[-2500:]}"
+                       for host, one in self.daemons.items())
 
 
 def install_keepalived(side: Side) -> None:

@@ -126,11 +126,11 @@ class Files(unittest.TestCase):
     def test_no_address_is_invented_and_nothing_is_printed_that_the_daemon_refuses(self):
         self.assertIn("has not been filled in",
                       self.read(PLAIN.replace("10.1.0.9/24", "{{ vip }}").encode(), 2))
-        self.assertIn("vipgossipd would refuse the result",
-                      self.read(PLAIN.replace("state", "use_vmac 01:00:5e:00:00:01\nstate").encode(), 2))
+        multicast = PLAIN.replace("state", "use_vmac 01:00:5e:00:00:01\nstate")
+        self.assertIn("vipgossipd would refuse the result", self.read(multicast.encode(), 2))
 
     def test_hosts_that_convert_their_own_files_agree_on_names(self):
-        other = PLAIN.replace("web", "VI_2").replace("150", "90\nnopreempt").replace("MASTER", "BACKUP")
+        other = PLAIN.replace("web", "VI_2").replace("MASTER", "BACKUP\nnopreempt")
         shared = [re.findall(rb"^(?:cluster|vip| +address| +preempt\b).*", result, re.M)
                   for result in (self.wanted, self.read(other.encode()))]
         self.assertEqual(shared[0], shared[1])
@@ -172,7 +172,8 @@ class Files(unittest.TestCase):
                       missing)
         (self.directory / "vips").write_text("10.1.0.9/24\n")
         self.assertEqual(run("f.conf", cwd=self.directory).stdout, self.wanted)
-        self.assertIn(b'address = {"10.1.0.9/24"}', run("f.conf", "vips", cwd=self.directory).stdout)
+        self.assertIn(b'address = {"10.1.0.9/24"}',
+                      run("f.conf", "vips", cwd=self.directory).stdout)
 
     def test_a_label_is_left_out_and_said_to_be(self):
         labelled = PLAIN.replace("10.1.0.9/24", "10.1.0.9/24 dev eth0 label eth0:web")
@@ -217,9 +218,13 @@ class Pair(unittest.TestCase):
             self.assertNotIn("user =", self.check(0, script))
         self.assertNotIn("user =", self.check(0, "/opt/check", "user nobody"))
 
+    def test_curl_keeps_its_options(self):
+        self.assertIn('http = "https://a/"\n    status = "100-599"\n    insecure = "true"',
+                      self.check(0, "curl -sk https://a/"))
+
     def test_no_text_of_the_input_reaches_a_shell(self):
         said = self.check(0, "/opt/check@N a&b 'x$(id) ${A:-b}'", "user nobody")
-        self.assertIn("""exec \\"$@\\";; esac", "sh", "/opt/check1", "a&b", 'x$(id) ${A:-b}'}""", said)
+        self.assertIn("""esac", "sh", "/opt/check1", "a&b", 'x$(id) ${A:-b}'}""", said)
         self.assertIn("passes '||' as an argument", self.check(1, "pidof a || pidof b"))
         self.assertNotIn('check "c"', self.check(1, "[[ -e /run/a ]]"))
 

@@ -125,6 +125,20 @@ static void test_a_check_that_fails_while_it_rises_begins_again(void **state)
     assert_int_equal(core.health[0].state, CHECK_OK);
 }
 
+static void test_without_rise_at_start_only_a_recovery_takes_rise_results(void **state)
+{
+    static const struct core_check checks[] = {{2, 1, 0, true, 0}};
+
+    (void)state;
+    begin(checks, 1);
+    core.config.rise_at_once = 1;
+    result(0, true);
+    assert_int_equal(core.health[0].state, CHECK_OK);
+    result(0, false);
+    result(0, true);
+    assert_int_equal(core.health[0].state, CHECK_FAILED);
+}
+
 /* The node must not wait for ever for the rest. */
 static void test_a_check_that_rises_and_falls_silent_has_failed_after_a_while(void **state)
 {
@@ -333,6 +347,7 @@ int main(void)
         cmocka_unit_test(test_only_a_check_without_a_result_has_failed_when_patience_ends),
         cmocka_unit_test(test_nothing_is_claimed_before_every_check_has_a_result),
         cmocka_unit_test(test_nothing_is_claimed_before_every_check_has_risen),
+        cmocka_unit_test(test_without_rise_at_start_only_a_recovery_takes_rise_results),
         cmocka_unit_test(test_a_check_that_fails_while_it_rises_begins_again),
         cmocka_unit_test(test_a_check_that_rises_and_falls_silent_has_failed_after_a_while),
         cmocka_unit_test(test_results_count_after_rise_or_fall_and_the_first_bad_one_at_once),

@@ -27,7 +27,7 @@ static const struct usage_case usage_cases[] = {
     {{"help"}, CLI_DONE, "Usage: vipgossip", ""},
     {{"help", "status"}, CLI_DONE, "Usage: vipgossip status [--json] [--watch]", ""},
     {{"help", "nothing"}, CLI_USAGE, "", "unknown command 'nothing'"},
-    {{"import"}, CLI_USAGE, "", "import needs the keepalived.conf of each node"},
+    {{"migrate"}, CLI_USAGE, "", "usage: vipgossip migrate prepare|finish|back"},
     {{"status", "--help"}, CLI_DONE, "Usage: vipgossip status", ""},
     {{"--version"}, CLI_DONE, "vipgossip ", ""},
     {{"-V"}, CLI_DONE, "vipgossip ", ""},

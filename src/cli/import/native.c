@@ -115,9 +115,10 @@ static bool find_curl(struct pool *pool, const struct words *words, struct nativ
         const char *word = words->all[i];
         const char *next = words_at(words, i + 1);
 
-        if ((word[0] == '-' && word[1] != '\0' && word[1 + strspn(word + 1, "fsS")] == '\0') ||
-            value_is_in("--fail --silent --show-error ", word)) {
+        if ((word[0] == '-' && word[1] != '\0' && word[1 + strspn(word + 1, "fksS")] == '\0') ||
+            value_is_in("--fail --insecure --silent --show-error ", word)) {
             ret->takes_any_status &= strchr(word, 'f') == NULL;
+            ret->is_insecure |= strchr(word, 'k') != NULL || strcmp(word, "--insecure") == 0;
         } else if (value_is_in("-o --output ", word) && strcmp(next, "/dev/null") == 0) {
             i++;
         } else if (value_is_in("-m --max-time ", word) && value_ms(pool, next, 0) > 0) {
@@ -127,6 +128,7 @@ static bool find_curl(struct pool *pool, const struct words *words, struct nativ
             return false;
         }
     }
+    ret->is_insecure &= ret->value != NULL && strncmp(ret->value, "https:", 6) == 0;
     return ret->value != NULL;
 }
 

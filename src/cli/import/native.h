@@ -11,6 +11,7 @@ struct native {
     const char *key; /* "process", "tcp" or "http" */
     const char *value;
     bool takes_any_status; /* http: curl without --fail */
+    bool is_insecure;      /* http: curl --insecure */
     int64_t timeout_ms;    /* the command's own limit; 0: none */
 };
 

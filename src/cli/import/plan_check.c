@@ -30,13 +30,15 @@ static bool is_same(const struct plan_check *a, const struct plan_check *b)
            plan_lists_equal(a->values, b->values) && texts_equal(a->user, b->user) &&
            a->interval_ms == b->interval_ms && a->timeout_ms == b->timeout_ms &&
            a->rise == b->rise && a->fall == b->fall && a->weight == b->weight &&
-           a->rises_at_start == b->rises_at_start && a->takes_any_status == b->takes_any_status;
+           a->rises_at_start == b->rises_at_start && a->takes_any_status == b->takes_any_status &&
+           a->is_insecure == b->is_insecure;
 }
 
 static bool wrap(struct plan *plan, struct plan_check *check, const char *line)
 {
     check->key = "exec";
     check->takes_any_status = false;
+    check->is_insecure = false;
     check->values = check->exec =
         plan_list(plan, (const char *const[]){"/bin/sh", "-c", line, "sh", NULL}, check->exec);
     return check->values != NULL;

@@ -116,6 +116,7 @@ static void take_native(struct plan *plan, const struct native *native, struct p
     ret->key = native->key;
     ret->values = plan_list(plan, LIST(native->value), NULL);
     ret->takes_any_status = native->takes_any_status;
+    ret->is_insecure = native->is_insecure;
     if (native->timeout_ms > 0 && native->timeout_ms < ret->timeout_ms)
         ret->timeout_ms = native->timeout_ms;
     if (strcmp(native->key, "process") == 0)

@@ -211,6 +211,7 @@ static void write_check(const struct plan *plan, FILE *out, const struct plan_ch
     write_values(out, check->key, check->values);
     (void)fputc('\n', out);
     write_setting(out, "status", check->takes_any_status ? "100-599" : NULL);
+    write_setting(out, "insecure", check->is_insecure ? "true" : NULL);
     write_setting(out, "user", check->user);
     if (check->interval != NULL)
         (void)fprintf(out, "    interval = \"%ss\"\n", check->interval);

@@ -13,7 +13,7 @@
 
 enum import_result {
     IMPORT_DONE = 0,
-    IMPORT_REVIEW = 1,   /* the result differs from keepalived, and the notes say how */
+    IMPORT_REVIEW = 1, /* the result differs from keepalived, and the notes say how */
     IMPORT_FAILED = 2, /* nothing was written */
 };
 

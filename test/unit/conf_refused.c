@@ -487,6 +487,8 @@ static void test_vips_share_a_mac_address_only_in_a_group_or_on_different_interf
               "vip x { address = 192.168.4.5 mac = 02:00:00:00:00:01 }",
          "f.conf:6: mac: \"w\" and \"x\" have the same MAC address; give each its own, put them "
          "in one group, or name their different interfaces"},
+        {GOOD "vip w { address = 192.168.4.4 interface = lo mac = 02:00:00:00:00:01 }",
+         "f.conf:5: mac: \"w\" is on lo, where no MAC address is used; leave it out"},
     };
     ASSERT_REFUSED(files);
     read_good("vip w { address = 192.168.4.4 mac = 02:00:00:00:0a:B1 group = g }\n"

@@ -2,6 +2,8 @@
 /* The key `mac` of a VIP: a MAC address that moves with the VIP. */
 #include "conf_internal.h"
 
+#include "conf/routed.h"
+
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
@@ -57,6 +59,9 @@ int conf_mac_check(const struct conf_draft *draft)
     for (int i = 0; i < draft->conf.vip_count; i++) {
         const struct conf_place place = {draft->file, draft->vip_mac_line[i], "mac", draft->error};
 
+        if (vips[i].has_mac && conf_is_routed(vips[i].interface))
+            return conf_fail(&place, "\"%s\" is on lo, where no MAC address is used; leave it out",
+                             vips[i].name);
         for (int j = 0; j < i; j++)
             if (collide(&vips[j], &vips[i]))
                 return conf_fail(&place,

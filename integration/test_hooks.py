@@ -55,7 +55,7 @@ def with_hooks(make_cluster, nodes=2, recipe="", **changes):
 
 def test_the_hook_is_told_of_holding_and_of_standby(make_cluster):
     cluster, hooks = with_hooks(make_cluster, vip={"web": {"address": ["10.77.0.100",
-                                                                      "10.77.0.102"]}})
+                                                                       "10.77.0.102"]}})
     cluster.start()
     cluster.settle("n1")
     cluster.wait_until(lambda: hooks["n1"].events() == ["holding"], "n1 was told")

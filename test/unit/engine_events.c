@@ -207,7 +207,7 @@ static void add(struct events *events, int64_t wall_ms)
     pack_free(&pack);
 }
 
-/* As the recorder sends them. */
+/* As the state process sends them. */
 static void recall(struct events *events, int64_t wall_ms)
 {
     const struct events_entry entry = {.wall_ms = wall_ms, .change = member};
@@ -283,7 +283,7 @@ static void test_events_of_earlier_runs_stand_before_those_of_this_one(void **st
     assert_int_equal(times[4], 501);
 }
 
-static void test_the_recorder_is_told_each_event_of_this_run_once(void **state)
+static void test_the_state_process_is_told_each_event_of_this_run_once(void **state)
 {
     static struct events events;
     size_t length;
@@ -400,7 +400,7 @@ int main(void)
         cmocka_unit_test(test_an_event_has_every_key_that_is_documented),
         cmocka_unit_test(test_the_oldest_events_are_forgotten_first),
         cmocka_unit_test(test_events_of_earlier_runs_stand_before_those_of_this_one),
-        cmocka_unit_test(test_the_recorder_is_told_each_event_of_this_run_once),
+        cmocka_unit_test(test_the_state_process_is_told_each_event_of_this_run_once),
         cmocka_unit_test(test_the_longest_event_can_be_kept),
         cmocka_unit_test(test_no_event_is_no_answer),
         cmocka_unit_test(test_the_daemon_has_events_of_its_own),

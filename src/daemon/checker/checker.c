@@ -216,7 +216,7 @@ static void on_keeper(uv_poll_t *poll, int status, int events)
 static void on_parent(uv_poll_t *poll, int status, int events)
 {
     struct checker *checker = poll->data;
-    int setup;
+    int setup = -1;
     const long length = ipc_packet_receive_with(checker->descriptors.parent, &(char){0}, 1, &setup);
 
     (void)status;

@@ -80,7 +80,7 @@ static bool read_note(int fd, struct duplicate_note *ret)
 
 uint64_t duplicate_begin(struct duplicate *duplicate, const char *control_socket)
 {
-    struct duplicate_path place;
+    struct duplicate_path place = {""};
     const char *path = path_of(control_socket, &place);
     struct duplicate_note note;
     bool there;
@@ -117,7 +117,7 @@ void duplicate_record(struct duplicate *duplicate)
 
 void duplicate_close(struct duplicate *duplicate, const char *control_socket)
 {
-    struct duplicate_path path;
+    struct duplicate_path path = {""};
 
     if (duplicate->fd < 0)
         return;

@@ -228,8 +228,8 @@ bool launch_collect(struct launch_process *process, int wait_ms, struct launch_e
         return false;
     (void)close(process->pidfd);
     process->pid = 0;
-    *ret = info.si_code == CLD_EXITED ? (struct launch_end){.code = info.si_status}
-                                      : (struct launch_end){.code = -1, .signal = info.si_status};
+    ret->code = info.si_code == CLD_EXITED ? info.si_status : -1;
+    ret->signal = info.si_code == CLD_EXITED ? 0 : info.si_status;
     return true;
 }
 

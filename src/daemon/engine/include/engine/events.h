@@ -38,7 +38,7 @@ struct events_words events_words(const struct change *change, const struct conf 
 struct events {
     size_t length;  /* of all */
     size_t earlier; /* of those of earlier runs */
-    size_t told;    /* of those that the recorder has: it has told them, or was told */
+    size_t told;    /* of those that the state process has sent, or was sent */
     char bytes[EVENTS_BYTES_MAX];
 };
 
@@ -58,7 +58,7 @@ void events_add(struct events *events, const struct pack *event);
 /* Remembers an event of an earlier run; they come in their order. */
 void events_recall(struct events *events, const char *event, size_t length);
 
-/* The first event that the recorder does not have yet, or NULL; events_tell() counts it as told. */
+/* The first event that the state process lacks, or NULL; events_tell() counts it as told. */
 const char *events_untold(const struct events *events, size_t *ret_length);
 void events_tell(struct events *events);
 

@@ -5,6 +5,7 @@ vg_library(core
           linkprobe.c members.c names.c outbox.c own.c pace.c random.c receive.c rejoin.c reload.c
           renewal.c split_brain.c start.c stop.c suspicion.c swarm.c tally.c timing.c verify.c
           view.c vip.c voter.c
+          admission.c contact.c discovery.c roster.c
   LINK vg_common)
 
 # The core sees no header of the system: only the compiler's own (stdint, stdbool, stddef).

@@ -5,6 +5,10 @@
  *
  * The modules of the core. Each calls only the layers below it, which test/layers.sh checks:
  *
+ *   discovery    beside the core: when this node looks for other nodes
+ *   admission    one beacon: who may join
+ *   roster       the nodes that an open cluster should have
+ *   contact      names and addresses of nodes
  *   core         order of a step, deadlines
  *   beat         the end of a step: heartbeats, and which record goes with them
  *   arbiter      what to do about one VIP now: claim, hold, release, try again
@@ -242,6 +246,10 @@ static void take(struct core *core, const struct event *event)
         break;
     case EVENT_SWARM:
         swarm_take(core, event->swarm.check, event->swarm.report);
+        break;
+    case EVENT_DISCOVERY:
+        core->searching = event->discovery.waits;
+        core->barred = event->discovery.barred;
         break;
     case EVENT_RETIRE:
         reload_retire(core, event->retire.vips);

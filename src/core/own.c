@@ -41,9 +41,10 @@ static enum vip_ready ready(const struct core *core, uint8_t vip, const struct g
     const struct arbiter *arbiter = &core->arbiters[vip];
     const struct core_config *config = &core->config;
     bool is_candidate = (config->vips[vip].candidates & BIT(config->self)) != 0;
-    if (!is_candidate || core->phase > PHASE_SERVING || arbiter->state == VIP_FAULT ||
-        arbiter->link_down || members_miss_this(core) || group->is_pending ||
-        !mono_reached(core->now, core->leases[vip].out_until) || (core->retired & BIT(vip)) != 0) {
+    if (!is_candidate || core->barred || core->phase > PHASE_SERVING ||
+        arbiter->state == VIP_FAULT || arbiter->link_down || members_miss_this(core) ||
+        group->is_pending || !mono_reached(core->now, core->leases[vip].out_until) ||
+        (core->retired & BIT(vip)) != 0) {
         return VIP_READY_NO;
     }
     if (arbiter->linkprobe.waits != REASON_NONE) {

@@ -84,7 +84,7 @@ void start_unmuted(struct core *core)
 
 bool start_is_asking(const struct core *core, uint8_t vip)
 {
-    return core->phase == PHASE_HELLO || core->arbiters[vip].asking.runs;
+    return core->phase == PHASE_HELLO || core->searching || core->arbiters[vip].asking.runs;
 }
 
 /* Has the node proved that it runs, or answered a question, since the hello began? Older datagrams

@@ -372,6 +372,8 @@ struct core {
     uint64_t retired;      /* bit per VIP that goes with the next reload */
     uint32_t epoch;        /* the highest that this node has seen or used [SPEC E1] */
     bool peer_heard;       /* some peer was confirmed since this node started */
+    bool searching;        /* for other nodes: it claims nothing meanwhile [SPEC J10] */
+    bool barred;           /* the cluster refuses this node: it holds nothing [SPEC J9] */
     bool mute;             /* not one datagram of the last heartbeat could be sent */
     bool deaf;             /* nothing at all was received since `deaf_since` [SPEC R78] */
     struct mono deaf_since;

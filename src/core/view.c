@@ -129,7 +129,7 @@ const struct core_counters *core_counters(const struct core *core)
 
 bool core_is_starting(const struct core *core)
 {
-    return core->phase == PHASE_HELLO;
+    return core->phase == PHASE_HELLO || core->searching;
 }
 
 uint64_t core_abstains_ns(const struct core *core)

@@ -48,6 +48,7 @@ endfunction()
 add_custom_target(fuzzers)
 
 vg_fuzzer(ingress LENGTH 1401 SOURCES ingress.c LINK wire_fixture)
+vg_fuzzer(beacon LENGTH 4096 SOURCES beacon.c LINK vg_engine vg_wire PRIVATE lib/wire)
 vg_fuzzer(sealed LENGTH 2048 SOURCES sealed.c core_guard.c core_guard_votes.c
           MUTATOR sealed_mutator.c
           LINK vg_core vg_wire PkgConfig::SODIUM PRIVATE lib/wire

@@ -2,7 +2,7 @@
 add_executable(vipgossip-sim main.c swarm.c scenes.c scenes_clients.c files.c parts.c clones.c
   judge.c judge_files.c judge_clones.c judge_clients.c
   judge_network.c judge_spans.c judge_quorum.c judge_duties.c judge_received.c oracle.c excuses.c
-  journal.c rehearse.c)
+  journal.c rehearse.c open.c open_host.c open_network.c)
 target_link_libraries(vipgossip-sim PRIVATE vg_cluster vg_engine vg_conf)
 target_compile_definitions(vipgossip-sim PRIVATE _GNU_SOURCE)
 set_target_properties(vipgossip-sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
@@ -16,9 +16,10 @@ add_test(NAME sim_campaign
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/campaign.py $<TARGET_FILE:vipgossip-sim> available)
 add_test(NAME sim_campaign_quorum
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/campaign.py $<TARGET_FILE:vipgossip-sim> quorum)
+add_test(NAME sim_open COMMAND vipgossip-sim --open --runs 6 --hours 0.05 --cheap-signatures)
 add_test(NAME sim_usage
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/usage.py $<TARGET_FILE:vipgossip-sim>)
-set_tests_properties(sim_campaign sim_campaign_quorum sim_usage PROPERTIES TIMEOUT 300)
+set_tests_properties(sim_campaign sim_campaign_quorum sim_open sim_usage PROPERTIES TIMEOUT 300)
 
 # What mutants.py needs to link a broken file with the rest.
 set(LIBRARIES "")

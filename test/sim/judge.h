@@ -47,6 +47,9 @@
     X(GROUP, "R54", "after the faults the VIPs of a group are on two nodes")              \
     X(CLIENT, "S7", "a client does not reach the node that serves the VIP")               \
     X(HELD, "R76", "a VIP moved although its holder replies on the link")                 \
+    X(JOIN, "J13", "a running node is not known, or not at its address")                  \
+    X(FORGET, "J11", "a node that should be forgotten is listed")                         \
+    X(REFUSED, "J9", "a clone or a 65th node is not told why it cannot join")             \
     X(ASSERTED, "R69", "the core stopped at an assertion of its own")
 
 enum rule {

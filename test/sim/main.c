@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "excuses.h"
+#include "open.h"
 #include "rehearse.h"
 #include "swarm.h"
 
@@ -24,6 +25,7 @@ struct options {
     enum vip_mode mode;
     bool trace;
     bool cheap;
+    bool open;
     bool drawn; /* an option that says how a cluster is drawn was given */
     const char *config;
     const char *scenario;
@@ -41,7 +43,7 @@ struct progress {
 
 static const char usage_text[] =
     "usage: vipgossip-sim [--seed N] [--runs N] [--nodes N] [--mode MODE] [--hours H]\n"
-    "                     [--cheap-signatures] [--trace]\n"
+    "                     [--open] [--cheap-signatures] [--trace]\n"
     "       vipgossip-sim --config FILE --scenario TEXT [--seed N] [--trace]\n"
     "Runs clusters of the real core on a simulated network until a rule of the protocol breaks.\n"
     "  --seed N             of the first run [1]; each further run has the next one\n"
@@ -49,6 +51,7 @@ static const char usage_text[] =
     "  --nodes N            2 to 64 [drawn for each run]\n"
     "  --mode MODE          available or quorum [available]\n"
     "  --hours H            simulated hours of each run [0.1]\n"
+    "  --open               open clusters: nodes join, leave, move, and groups merge\n"
     "  --cheap-signatures   a hash in place of Ed25519, for long campaigns\n"
     "  --trace              prints what happens\n"
     "  --config FILE        the cluster of this file instead of a drawn one\n"
@@ -118,6 +121,9 @@ static int take_option(struct options *options, int option)
     case 't':
         options->trace = true;
         return 0;
+    case 'o':
+        options->open = true;
+        return 0;
     case 'q':
         options->cheap = true;
         return 0;
@@ -130,16 +136,22 @@ static int take_option(struct options *options, int option)
 static int parse_options(int argc, char **argv, struct options *ret)
 {
     static const struct option known[] = {
-        {"seed", required_argument, NULL, 's'},       {"runs", required_argument, NULL, 'r'},
-        {"nodes", required_argument, NULL, 'n'},      {"mode", required_argument, NULL, 'm'},
-        {"hours", required_argument, NULL, 'h'},      {"config", required_argument, NULL, 'c'},
-        {"scenario", required_argument, NULL, 'x'},   {"trace", no_argument, NULL, 't'},
-        {"cheap-signatures", no_argument, NULL, 'q'}, {NULL, 0, NULL, 0},
+        {"seed", required_argument, NULL, 's'},
+        {"runs", required_argument, NULL, 'r'},
+        {"nodes", required_argument, NULL, 'n'},
+        {"mode", required_argument, NULL, 'm'},
+        {"hours", required_argument, NULL, 'h'},
+        {"config", required_argument, NULL, 'c'},
+        {"scenario", required_argument, NULL, 'x'},
+        {"trace", no_argument, NULL, 't'},
+        {"cheap-signatures", no_argument, NULL, 'q'},
+        {"open", no_argument, NULL, 'o'},
+        {NULL, 0, NULL, 0},
     };
     *ret = (struct options){.seed = 1, .runs = 10, .hours = 0.1};
     int option;
     while ((option = getopt_long(argc, argv, "", known, NULL)) != -1) {
-        ret->drawn |= strchr("rnhq", option) != NULL;
+        ret->drawn |= strchr("rnhqo", option) != NULL;
         int code = take_option(ret, option);
         if (code != 0) {
             return code;
@@ -151,10 +163,14 @@ static int parse_options(int argc, char **argv, struct options *ret)
     if ((ret->config == NULL) != (ret->scenario == NULL)) {
         return refuse("--config and --scenario go together", "");
     }
+    if (ret->open && ret->mode == VIP_QUORUM) {
+        return refuse("mode quorum needs a closed cluster", "");
+    }
     if (ret->config != NULL && ret->drawn) {
-        return refuse("--runs, --nodes, --hours and --cheap-signatures are for clusters that are "
-                      "drawn, not for that of --config",
-                      "");
+        return refuse(
+            "--runs, --nodes, --hours, --open and --cheap-signatures are for clusters that are "
+            "drawn, not for that of --config",
+            "");
     }
     return 0;
 }
@@ -169,7 +185,7 @@ static void run_all(const struct options *options, struct progress *progress)
                                       .real_signatures = !options->cheap};
         progress->seed = config.seed;
         journal_begin(&progress->journal, options->trace ? stdout : NULL);
-        swarm_run(&config, &progress->journal, &progress->last);
+        (options->open ? open_run : swarm_run)(&config, &progress->journal, &progress->last);
         progress->runs++;
         progress->span_ns += progress->last.span_ns;
         progress->hash = (progress->hash ^ progress->last.hash) * UINT64_C(0x9E3779B97F4A7C15);
@@ -192,6 +208,9 @@ static void print_violation(const struct options *options, const struct progress
            options->cheap ? " --cheap-signatures" : "");
     if (options->mode == VIP_QUORUM) {
         printf(" --mode quorum");
+    }
+    if (options->open) {
+        printf(" --open");
     }
     if (options->nodes != 0) {
         printf(" --nodes %u", options->nodes);
@@ -239,7 +258,7 @@ static int campaign(const struct options *options)
     bool broken = progress->last.broken != RULE_NONE;
     if (broken) {
         print_violation(options, progress);
-    } else {
+    } else if (!options->open) {
         excuses_print(&progress->journal, stdout);
     }
     printf(

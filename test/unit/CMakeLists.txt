@@ -53,6 +53,7 @@ foreach(part doctor doctor_connections doctor_daemon doctor_frame doctor_mac doc
 endforeach()
 # conf: a directory of its own for each, see conf_support.h.
 vg_test(conf_file SOURCES conf_file.c conf_support.c LINK vg_conf)
+vg_test(discovery SOURCES discovery.c LINK vg_engine vg_wire)
 vg_test(conf_open SOURCES conf_open.c conf_support.c LINK vg_conf)
 vg_test(conf_route SOURCES conf_route.c conf_support.c LINK vg_conf)
 vg_test(conf_refused SOURCES conf_refused.c conf_support.c LINK vg_conf)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 vg_library(engine
-  SOURCES assignment.c checker_link.c clock.c confine.c connections_link.c control.c drain.c
+  SOURCES assignment.c checker_link.c clock.c confine.c connections_link.c contacts.c control.c
+          drain.c
           driver.c engine.c events.c evidence.c facts.c keeper_link.c mapping.c news.c orphan.c
           pack.c parcels.c parent_link.c paths.c reload.c report.c request.c signs.c state_link.c
           step.c text.c udp.c will.c

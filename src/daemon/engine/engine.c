@@ -29,6 +29,7 @@
  *   evidence      what explains silence and unrest
  *   news          which changes the hook is told of
  *   assignment    whether the hook has moved a VIP in its cloud, and when to call it again
+ *   contacts      the nodes in the terms of discovery, and back
  *   mapping       the configuration in the terms of the core
  *   text          changes in words
  *   pack          msgpack for the control socket

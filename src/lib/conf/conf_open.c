@@ -164,3 +164,29 @@ void conf_open_finish(struct conf *conf)
             (void)conf_members_add(conf, &node);
     }
 }
+
+static bool is_valid_address(const struct conf_place *place, const struct conf_address *address)
+{
+    struct conf_address read;
+    char text[CONF_ADDRESS_TEXT];
+    return (address->family == AF_INET || address->family == AF_INET6) &&
+           conf_value_node_address(place, conf_address_text(address, false, text), &read) == 0 &&
+           memcmp(&read, address, sizeof(read)) == 0;
+}
+
+bool conf_members_are_valid(const struct conf_members *members)
+{
+    struct conf_error unused;
+    const struct conf_place place = {.error = &unused};
+    bool is_valid = members->count < CONF_NODES_MAX;
+    for (unsigned i = 0; is_valid && i < members->count; i++) {
+        const struct conf_member *member = &members->items[i];
+        char name[sizeof(member->name)];
+        is_valid = memchr(member->name, '\0', sizeof(member->name)) != NULL &&
+                   conf_value_name(&place, member->name, name) == 0 && member->priority != 0 &&
+                   member->address_count >= 1 && member->address_count <= CONF_PATHS_MAX;
+        for (unsigned path = 0; is_valid && path < member->address_count; path++)
+            is_valid = is_valid_address(&place, &member->addresses[path]);
+    }
+    return is_valid;
+}

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "conf/slots.h"
 
+#include "conf/members.h"
+
 #include <string.h>
 
 /* --- where everything goes --- */
@@ -121,6 +123,8 @@ void conf_slots_preserve(const struct conf_reload *reload, struct conf *conf,
     move_nodes(&read, &nodes, conf);
     move_vips(&read, &nodes, &vips, conf);
     move_checks(&read, &vips, &checks, conf);
+    if (conf->is_open)
+        conf_members_sort(conf);
     memcpy(names, interfaces, sizeof(names));
     memset(interfaces, 0, sizeof(names));
     for (unsigned i = 0; i < read.vip_count; i++)

@@ -4,6 +4,8 @@
  */
 #include "conf_internal.h"
 
+#include "common/name.h"
+
 #include <arpa/inet.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -25,10 +27,8 @@ static bool address_is_edge_of_prefix(const struct conf_address *address);
 int conf_value_name(const struct conf_place *place, const char *text,
                     char ret[static CONF_NAME_MAX + 1])
 {
-    static const char allowed[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
-                                  "0123456789._:-";
     size_t length = strlen(text);
-    if (length == 0 || length > CONF_NAME_MAX || strspn(text, allowed) != length)
+    if (length == 0 || length > CONF_NAME_MAX || strspn(text, NAME_CHARACTERS) != length)
         return conf_fail(place,
                          "\"%.64s\" is no name, allowed are 1 to %d letters, digits and . _ : -",
                          text, CONF_NAME_MAX);

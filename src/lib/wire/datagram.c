@@ -16,6 +16,7 @@ enum offset {
 
 static const uint8_t magic[2] = {'v', 'g'};
 static const uint8_t parcel_magic[2] = {'v', 'c'};
+static const uint8_t beacon_magic[2] = {'v', 'd'};
 
 uint64_t datagram_get(const uint8_t *bytes, unsigned width)
 {
@@ -37,14 +38,21 @@ bool datagram_is_parcel(const uint8_t *bytes, size_t length)
            memcmp(bytes + OFFSET_MAGIC, parcel_magic, sizeof(parcel_magic)) == 0;
 }
 
-static enum drop read_header(const uint8_t *bytes, size_t length, bool is_parcel,
+bool datagram_is_beacon(const uint8_t *bytes, size_t length)
+{
+    return length >= sizeof(beacon_magic) &&
+           memcmp(bytes + OFFSET_MAGIC, beacon_magic, sizeof(beacon_magic)) == 0;
+}
+
+static enum drop read_header(const uint8_t *bytes, size_t length, const uint8_t *expected,
                              struct header *ret)
 {
+    const bool is_parcel = expected == parcel_magic;
     if (length < (is_parcel ? DATAGRAM_PARCEL_HEADER : DATAGRAM_HEADER))
         return DROP_TOO_SHORT;
     if (length > DATAGRAM_MAX)
         return DROP_TOO_LONG;
-    if (memcmp(bytes + OFFSET_MAGIC, is_parcel ? parcel_magic : magic, sizeof(magic)) != 0)
+    if (memcmp(bytes + OFFSET_MAGIC, expected, sizeof(magic)) != 0)
         return DROP_MAGIC;
     if (bytes[OFFSET_VERSION] != DATAGRAM_VERSION)
         return DROP_VERSION;
@@ -61,29 +69,49 @@ static enum drop read_header(const uint8_t *bytes, size_t length, bool is_parcel
 
 enum drop datagram_read_header(const uint8_t *bytes, size_t length, struct header *ret)
 {
-    return read_header(bytes, length, false, ret);
+    return read_header(bytes, length, magic, ret);
 }
 
 enum drop datagram_read_parcel_header(const uint8_t *bytes, size_t length, struct header *ret)
 {
-    return read_header(bytes, length, true, ret);
+    return read_header(bytes, length, parcel_magic, ret);
+}
+
+enum drop datagram_read_beacon_header(const uint8_t *bytes, size_t length, struct header *ret)
+{
+    return read_header(bytes, length, beacon_magic, ret);
+}
+
+static void write_header(uint8_t *bytes, const uint8_t *its_magic, uint8_t key_id,
+                         const struct header *header)
+{
+    memcpy(bytes + OFFSET_MAGIC, its_magic, sizeof(magic));
+    bytes[OFFSET_VERSION] = DATAGRAM_VERSION;
+    bytes[OFFSET_KEY_ID] = key_id;
+    datagram_put(bytes + OFFSET_CLUSTER, 4, header->cluster);
+    datagram_put(bytes + OFFSET_SENDER, 4, header->sender);
+    datagram_put(bytes + OFFSET_RECEIVER, 4, header->receiver);
+    datagram_put(bytes + OFFSET_INCARNATION, 8, header->incarnation);
+    datagram_put(bytes + OFFSET_COUNTER, 8, header->counter);
+}
+
+void datagram_seal_beacon(struct datagram *datagram, const struct keyring *keyring,
+                          const struct header *header)
+{
+    struct keyring_span parts[2];
+    write_header(datagram->bytes, beacon_magic, keyring->key_id[0], header);
+    datagram_mac_parts(datagram->bytes, datagram->length, parts);
+    keyring_beacon_mac(keyring, parts, datagram->bytes + DATAGRAM_MAC_OFFSET);
 }
 
 void datagram_seal(struct datagram *datagram, const struct keyring *keyring, uint8_t peer,
                    const struct header *header)
 {
     uint8_t *bytes = datagram->bytes;
-    memcpy(bytes + OFFSET_MAGIC, header->is_parcel ? parcel_magic : magic, sizeof(magic));
-    bytes[OFFSET_VERSION] = DATAGRAM_VERSION;
-    bytes[OFFSET_KEY_ID] = keyring_mac_key_id(keyring, peer);
-    datagram_put(bytes + OFFSET_CLUSTER, 4, header->cluster);
-    datagram_put(bytes + OFFSET_SENDER, 4, header->sender);
-    datagram_put(bytes + OFFSET_RECEIVER, 4, header->receiver);
-    datagram_put(bytes + OFFSET_INCARNATION, 8, header->incarnation);
-    datagram_put(bytes + OFFSET_COUNTER, 8, header->counter);
-
     struct keyring_span parts[2];
     struct keyring_mac mac;
+    write_header(bytes, header->is_parcel ? parcel_magic : magic, keyring_mac_key_id(keyring, peer),
+                 header);
     datagram_mac_parts(bytes, datagram->length, parts);
     keyring_mac(keyring, peer, parts, &mac);
     memcpy(bytes + DATAGRAM_MAC_OFFSET, mac.bytes, MAC_BYTES);

@@ -2,7 +2,7 @@
 /*
  * datagram: the header [SPEC D1], byte by byte, big endian.
  *
- *    0  magic             2   "vg"; "vc" for a parcel [SPEC C1]
+ *    0  magic             2   "vg"; "vc" for a parcel [SPEC C1], "vd" for a beacon [SPEC J1]
  *    2  version           1   DATAGRAM_VERSION
  *    3  key id            1   of the MAC's key
  *    4  cluster           4   id of the cluster's name
@@ -40,6 +40,12 @@ enum drop datagram_read_header(const uint8_t *bytes, size_t length, struct heade
 /* The same for a parcel. */
 bool datagram_is_parcel(const uint8_t *bytes, size_t length);
 enum drop datagram_read_parcel_header(const uint8_t *bytes, size_t length, struct header *ret);
+
+/* And for a beacon. */
+bool datagram_is_beacon(const uint8_t *bytes, size_t length);
+enum drop datagram_read_beacon_header(const uint8_t *bytes, size_t length, struct header *ret);
+void datagram_seal_beacon(struct datagram *datagram, const struct keyring *keyring,
+                          const struct header *header);
 
 /* Writes the header of a datagram for node `peer` (index) whose items stand behind it already. */
 void datagram_seal(struct datagram *datagram, const struct keyring *keyring, uint8_t peer,

@@ -17,6 +17,7 @@
 static const char domain_key_id[] = "vipgossip-1 key id";
 static const char domain_seed[] = "vipgossip-1 node seed";
 static const char domain_pair[] = "vipgossip-1 pair";
+static const char domain_discovery[] = "vipgossip-1 discovery";
 
 static const char *const domain_signature[] = {
     [KEYRING_RECORD] = "vipgossip-1 record",
@@ -32,6 +33,8 @@ static int derive_public(struct keyring *keyring, const struct keyring_config *c
                          uint8_t generation);
 static void derive_seed(const struct keyring_config *config, uint8_t generation, uint8_t node,
                         uint8_t ret_seed[static KEY_BYTES]);
+static void derive_discovery(const struct keyring_config *config, uint8_t generation,
+                             uint8_t ret[static KEY_BYTES]);
 static int derive_pairs(struct keyring *keyring, uint8_t generation);
 static void derive_pair(const uint8_t shared[static KEY_BYTES], const uint8_t a[static KEY_BYTES],
                         const uint8_t b[static KEY_BYTES], uint8_t ret_pair[static KEY_BYTES]);
@@ -61,6 +64,7 @@ int keyring_init(struct keyring *keyring, const struct keyring_config *config)
     }
     for (uint8_t g = 0; g < keyring->generations; g++) {
         keyring->key_id[g] = key_id_of(config->keys[g]);
+        derive_discovery(config, g, keyring->discovery[g]);
         if (derive_public(keyring, config, g) != 0 || !public_keys_differ(keyring, g) ||
             derive_pairs(keyring, g) != 0) {
             keyring_wipe(keyring);
@@ -145,6 +149,27 @@ bool keyring_mac_is_good(const struct keyring *keyring, uint8_t peer,
     return false;
 }
 
+void keyring_beacon_mac(const struct keyring *keyring, const struct keyring_span parts[static 2],
+                        uint8_t ret[static MAC_BYTES])
+{
+    mac_of(keyring->discovery[0], parts, ret);
+}
+
+bool keyring_beacon_mac_is_good(const struct keyring *keyring,
+                                const struct keyring_span parts[static 2],
+                                const struct keyring_mac *mac)
+{
+    for (uint8_t g = 0; g < keyring->generations; g++) {
+        uint8_t expected[MAC_BYTES];
+        if (mac->key_id != keyring->key_id[g])
+            continue;
+        mac_of(keyring->discovery[g], parts, expected);
+        if (sodium_memcmp(expected, mac->bytes, MAC_BYTES) == 0)
+            return true;
+    }
+    return false;
+}
+
 void keyring_public_of_seed(const uint8_t seed[static KEY_BYTES],
                             uint8_t ret_public[static KEY_BYTES])
 {
@@ -222,6 +247,19 @@ static void derive_seed(const struct keyring_config *config, uint8_t generation,
     hash_name(&state, config->cluster);
     hash_name(&state, config->nodes[node].name);
     (void)crypto_generichash_final(&state, ret_seed, KEY_BYTES);
+    sodium_memzero(&state, sizeof(state));
+}
+
+/* [SPEC K9] No other key follows from it. */
+static void derive_discovery(const struct keyring_config *config, uint8_t generation,
+                             uint8_t ret[static KEY_BYTES])
+{
+    crypto_generichash_state state;
+    (void)crypto_generichash_init(&state, config->keys[generation], KEY_BYTES, KEY_BYTES);
+    (void)crypto_generichash_update(&state, (const uint8_t *)domain_discovery,
+                                    strlen(domain_discovery));
+    hash_name(&state, config->cluster);
+    (void)crypto_generichash_final(&state, ret, KEY_BYTES);
     sodium_memzero(&state, sizeof(state));
 }
 

@@ -24,12 +24,13 @@ enum event_type {
                           kernel answers for the VIP there too */
     EVENT_UNREACHABLE, /* ICMP says that a peer's port is closed: a hint to ask, no proof */
     EVENT_LINK,        /* the interface of a VIP went down or came up */
-    EVENT_MUTE,   /* not one datagram of a heartbeat could be sent to anybody, or one could again */
-    EVENT_DRAIN,  /* this node is to hold other VIPs last than before */
-    EVENT_CHECK,  /* a check of this node has a result */
-    EVENT_SWARM,  /* what this node's Docker engine says of its swarm */
-    EVENT_RETIRE, /* VIPs that a reload is about to remove are given up [SPEC R47] */
-    EVENT_STOP,   /* shut down cleanly */
+    EVENT_MUTE,  /* not one datagram of a heartbeat could be sent to anybody, or one could again */
+    EVENT_DRAIN, /* this node is to hold other VIPs last than before */
+    EVENT_CHECK, /* a check of this node has a result */
+    EVENT_SWARM, /* what this node's Docker engine says of its swarm */
+    EVENT_DISCOVERY, /* from core/discovery.h */
+    EVENT_RETIRE,    /* VIPs that a reload is about to remove are given up [SPEC R47] */
+    EVENT_STOP,      /* shut down cleanly */
 };
 
 /* Who uses the address [EVENT_FRAME]. */
@@ -141,6 +142,10 @@ struct event {
             uint8_t check; /* index of core_config.checks: the one that has asked */
             const struct swarm_report *report; /* belongs to the caller */
         } swarm;
+        struct {
+            bool waits;  /* replies of other nodes may still come: claim nothing */
+            bool barred; /* the cluster refuses this node: hold nothing */
+        } discovery;
         struct {
             uint64_t vips; /* bit per VIP; those that are not named stay, or stay after all */
         } retire;

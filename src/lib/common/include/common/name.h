@@ -5,6 +5,8 @@
 
 #include <stdint.h>
 
+#define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._:-"
+
 /*
  * The id by which datagrams name clusters, nodes and VIPs: the first four bytes, big endian, of the
  * BLAKE2b-256 of the name; 1 in place of 0 [SPEC K1]. No two nodes and no two VIPs of a valid

@@ -196,6 +196,7 @@ struct conf {
     bool is_open;          /* any host that has the key may join; see conf/members.h */
     struct conf_words join;
     uint64_t forget_after_ns;
+    uint32_t own_links[CONF_PATHS_MAX]; /* ifindex of each address of this node; 0: not known */
     uint8_t settings_count;
     struct conf_settings settings[CONF_NODES_MAX];
     uint64_t interval_ns;

@@ -17,4 +17,37 @@ int conf_settings_index(const struct conf *conf, const char *name);
  */
 int conf_members_add(struct conf *conf, const struct conf_node *node);
 
+/* A node that joined, as it describes itself. Unused bytes are zero. */
+struct conf_member {
+    uint64_t swarm_key;
+    char name[CONF_NAME_MAX + 1];
+    struct conf_address addresses[CONF_PATHS_MAX];
+    uint8_t address_count;
+    uint8_t priority;
+};
+
+/* All but this node. */
+struct conf_members {
+    uint32_t count;
+    struct conf_member items[CONF_NODES_MAX - 1];
+};
+
+/* Lists the nodes among `slots` (bit each, at most CONF_NODES_MAX - 1). */
+void conf_members_get(const struct conf *conf, uint64_t slots, struct conf_members *ret);
+
+/* Bit per node that joined, without `self`. */
+uint64_t conf_members_joined(const struct conf *conf, unsigned self);
+
+/*
+ * Makes `members` the joined nodes of an open cluster. A node that stays keeps its slot. Members
+ * are left out that have no room, or the id of this node or of a listed one.
+ */
+void conf_members_set(struct conf *conf, unsigned self, const struct conf_members *members);
+
+/* Ranks the nodes by name, so that all nodes of an open cluster show them in one order. */
+void conf_members_sort(struct conf *conf);
+
+/* Would a configuration file allow these names, addresses and priorities? */
+bool conf_members_are_valid(const struct conf_members *members);
+
 #endif

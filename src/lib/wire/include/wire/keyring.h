@@ -47,6 +47,7 @@ struct keyring {
     uint8_t secret[KEYRING_GENERATIONS][64]; /* Ed25519 secret key of this node */
     uint8_t public[KEYRING_GENERATIONS][NODES_MAX][KEY_BYTES];
     uint8_t pair[KEYRING_GENERATIONS][NODES_MAX][KEY_BYTES];
+    uint8_t discovery[KEYRING_GENERATIONS][KEY_BYTES]; /* for beacons; the same on all nodes */
 };
 
 struct keyring_span {
@@ -103,6 +104,13 @@ void keyring_mac(const struct keyring *keyring, uint8_t peer,
 /* Did `peer` make it, by any key that is accepted now? Constant time. */
 bool keyring_mac_is_good(const struct keyring *keyring, uint8_t peer,
                          const struct keyring_span parts[static 2], const struct keyring_mac *mac);
+
+/* The same two with the discovery key [SPEC K9]. */
+void keyring_beacon_mac(const struct keyring *keyring, const struct keyring_span parts[static 2],
+                        uint8_t ret[static MAC_BYTES]);
+bool keyring_beacon_mac_is_good(const struct keyring *keyring,
+                                const struct keyring_span parts[static 2],
+                                const struct keyring_mac *mac);
 
 /* Public key of the seed, for `vipgossip pubkey` and the tests. */
 void keyring_public_of_seed(const uint8_t seed[static KEY_BYTES],

@@ -1,0 +1,272 @@
+// SPDX-License-Identifier: MIT
+/*
+ * admission: one beacon. A beacon changes the roster only if it repeats a recent nonce of this
+ * node, which a replay cannot; any other at most gets a reply that asks for such a beacon.
+ */
+#include "admission.h"
+
+#include "contact.h"
+#include "own.h"
+#include "random.h"
+#include "roster.h"
+
+/* A nonce is sent for that long, and accepted for as long again. */
+#define NONCE_NS NS_PER_S
+/* Replies to beacons that prove nothing: 500 a second, 250 at once [SPEC J6]. */
+#define REPLY_COST_NS  (2 * NS_PER_MS)
+#define REPLY_BURST_NS (500 * NS_PER_MS)
+/* A refused node calls every 2 s. */
+#define REFUSAL_LIFE_NS (7 * NS_PER_S)
+
+static uint64_t nonce_of(const struct discovery *discovery, uint64_t period)
+{
+    return random_siphash(discovery->key, period) | 1;
+}
+
+uint64_t admission_nonce(const struct discovery *discovery)
+{
+    return nonce_of(discovery, discovery->now.ns / NONCE_NS);
+}
+
+static bool is_fresh(const struct discovery *discovery, const struct beacon *beacon)
+{
+    uint64_t period = discovery->now.ns / NONCE_NS;
+    return beacon->echo == nonce_of(discovery, period) ||
+           beacon->echo == nonce_of(discovery, period - 1);
+}
+
+/* Remembers the counter, in place of the one that rose longest ago if need be [SPEC J4]. */
+static bool is_new(struct discovery *discovery, const struct beacon *beacon)
+{
+    struct discovery_counter *slot = &discovery->counters[0];
+    for (unsigned i = 0; i < DISCOVERY_COUNTERS_MAX; i++) {
+        struct discovery_counter *counter = &discovery->counters[i];
+        if (counter->incarnation == beacon->incarnation) {
+            slot = counter;
+            break;
+        }
+        slot = mono_before(counter->used, slot->used) ? counter : slot;
+    }
+    if (slot->incarnation == beacon->incarnation && beacon->counter <= slot->counter) {
+        return false;
+    }
+    *slot = (struct discovery_counter){beacon->incarnation, beacon->counter, discovery->now};
+    return true;
+}
+
+static bool pay_for_reply(struct discovery *discovery)
+{
+    if (mono_elapsed(discovery->replies_paid, discovery->now) >= REPLY_BURST_NS) {
+        return false;
+    }
+    discovery->replies_paid =
+        mono_add(mono_max(discovery->replies_paid, discovery->now), REPLY_COST_NS);
+    return true;
+}
+
+/* --- who may join [SPEC J7] --- */
+
+/* Does a third node know another host by this node's name? */
+static bool is_disowned(const struct discovery *discovery)
+{
+    return discovery->refusal.why == REFUSAL_NAME &&
+           discovery->refusal.other.id != discovery->self.id;
+}
+
+bool admission_is_established(const struct discovery *discovery)
+{
+    return !is_disowned(discovery) &&
+           (own_holdings(discovery->core) != 0 || !roster_is_alone(discovery));
+}
+
+/* Of two hosts with one name the established one keeps it, else the greater incarnation. */
+static bool keeps_own_name(const struct discovery *discovery, const struct beacon *beacon)
+{
+    bool is_established = admission_is_established(discovery);
+    if (is_established != ((beacon->flags & BEACON_ESTABLISHED) != 0)) {
+        return is_established;
+    }
+    return discovery->core->config.incarnation > beacon->incarnation;
+}
+
+/* Does another host run under the sender's name? A restart at the same address is none. */
+static bool is_name_in_use(const struct discovery *discovery, const struct discovery_peer *peer,
+                           const struct beacon *beacon)
+{
+    const struct contact *sender = &beacon->sender;
+    if (!contact_has_same_name(&peer->contact, sender)) {
+        return true; /* two names with one id */
+    }
+    if (contact_shares_address(&peer->contact, sender) ||
+        roster_runs(discovery, sender->id, beacon->incarnation)) {
+        return false;
+    }
+    return peer->is_listed || roster_is_live(discovery, sender->id) ||
+           (roster_is_joining(discovery, peer) && peer->incarnation != 0 &&
+            peer->incarnation != beacon->incarnation);
+}
+
+static struct discovery_refusal judge(const struct discovery *discovery,
+                                      const struct beacon *beacon)
+{
+    struct discovery_refusal ret = {.other = beacon->sender, .incarnation = beacon->incarnation};
+    int at = roster_find(discovery, beacon->sender.id);
+    if (beacon->sender.id == discovery->self.id) {
+        if (!discovery->is_open || keeps_own_name(discovery, beacon)) {
+            ret.why = REFUSAL_NAME;
+            ret.name_user = discovery->self.addresses[0];
+        }
+    } else if (at < 0) {
+        ret.why = !discovery->is_open         ? REFUSAL_UNLISTED
+                  : roster_is_full(discovery) ? REFUSAL_FULL
+                                              : REFUSAL_NONE;
+    } else if (is_name_in_use(discovery, &discovery->peers[at], beacon)) {
+        ret.why = REFUSAL_NAME;
+        ret.name_user = discovery->peers[at].contact.addresses[0];
+    }
+    return ret;
+}
+
+/* --- refusals, for people --- */
+
+static void note(struct discovery *discovery, struct discovery_refusal *slot,
+                 const struct discovery_refusal *refusal, enum discovery_news_kind kind)
+{
+    bool is_news = slot->why != refusal->why;
+    struct mono since = is_news ? discovery->now : slot->since;
+    *slot = *refusal;
+    slot->since = since;
+    slot->last = discovery->now;
+    if (is_news) {
+        roster_tell(discovery, kind, &refusal->other);
+    }
+}
+
+static void note_refused(struct discovery *discovery, const struct discovery_refusal *refusal)
+{
+    struct discovery_refusal *slot = NULL;
+    for (unsigned i = 0; i < DISCOVERY_REFUSED_MAX; i++) {
+        struct discovery_refusal *one = &discovery->refused[i];
+        if (one->why != REFUSAL_NONE && contact_shares_address(&one->other, &refusal->other)) {
+            slot = one;
+            break;
+        }
+        slot = slot == NULL && one->why == REFUSAL_NONE ? one : slot;
+    }
+    if (slot != NULL && refusal->why == REFUSAL_NONE) {
+        slot->why = REFUSAL_NONE;
+    } else if (slot != NULL) {
+        note(discovery, slot, refusal, NEWS_REFUSED_OTHER);
+    }
+}
+
+static void note_refusal(struct discovery *discovery, const struct beacon *beacon)
+{
+    const struct discovery_refusal refusal = {.why = beacon->refusal,
+                                              .other = beacon->sender,
+                                              .incarnation = beacon->incarnation,
+                                              .name_user = beacon->name_user};
+    if (beacon->sender.id == discovery->self.id && is_disowned(discovery)) {
+        return; /* the word of a third node weighs more */
+    }
+    if (refusal.why != REFUSAL_NONE) {
+        note(discovery, &discovery->refusal, &refusal, NEWS_REFUSED_SELF);
+    } else if (discovery->refusal.incarnation == beacon->incarnation) {
+        discovery->refusal.why = REFUSAL_NONE;
+    }
+}
+
+/* Has the refusal been settled by a reload, with no beacon to say so? */
+static bool is_settled(const struct discovery *discovery, const struct discovery_refusal *refusal)
+{
+    return refusal->why != REFUSAL_NAME && roster_is_live(discovery, refusal->other.id);
+}
+
+static void age(const struct discovery *discovery, struct discovery_refusal *refusal)
+{
+    if (refusal->why != REFUSAL_NONE &&
+        (mono_elapsed(discovery->now, refusal->last) > REFUSAL_LIFE_NS ||
+         is_settled(discovery, refusal))) {
+        refusal->why = REFUSAL_NONE;
+    }
+}
+
+void admission_age(struct discovery *discovery)
+{
+    age(discovery, &discovery->refusal);
+    for (unsigned i = 0; i < DISCOVERY_REFUSED_MAX; i++) {
+        age(discovery, &discovery->refused[i]);
+    }
+}
+
+/* --- one beacon --- */
+
+static void take_fresh(struct discovery *discovery, const struct beacon *beacon,
+                       const struct discovery_refusal *verdict)
+{
+    note_refusal(discovery, beacon);
+    note_refused(discovery, verdict);
+    if (!discovery->is_open || beacon->refusal != REFUSAL_NONE || verdict->why != REFUSAL_NONE ||
+        beacon->sender.id == discovery->self.id) {
+        return;
+    }
+    roster_admit(discovery, &beacon->sender, beacon->incarnation);
+    for (unsigned i = 0; i < beacon->tombstone_count; i++) {
+        roster_take_tombstone(discovery, &beacon->tombstones[i]);
+    }
+    for (unsigned i = 0; i < beacon->contact_count; i++) {
+        if (!roster_take_contact(discovery, &beacon->contacts[i])) {
+            (void)admission_send(discovery, &beacon->contacts[i]);
+        }
+    }
+}
+
+/* Is the sender a live peer that has nothing new to say? */
+static bool is_known(struct discovery *discovery, const struct beacon *beacon)
+{
+    int at = roster_find(discovery, beacon->sender.id);
+    if (at < 0 || !roster_runs(discovery, beacon->sender.id, beacon->incarnation)) {
+        return false;
+    }
+    struct discovery_peer *peer = &discovery->peers[at];
+    peer->has_digest = true;
+    peer->digest = beacon->digest;
+    return beacon->digest == roster_digest(discovery) &&
+           (peer->is_listed || contact_hash(&peer->contact) == contact_hash(&beacon->sender));
+}
+
+struct discovery_send *admission_send(struct discovery *discovery, const struct contact *to)
+{
+    struct discovery_actions *actions = discovery->actions;
+    ASSERT(actions->send_count < DISCOVERY_SENDS_MAX);
+    struct discovery_send *send = &actions->sends[actions->send_count++];
+    *send = (struct discovery_send){.address_count = 0};
+    if (to != NULL) {
+        send->address_count = to->address_count;
+        __builtin_memcpy(send->addresses, to->addresses, sizeof send->addresses);
+    }
+    return send;
+}
+
+void admission_take(struct discovery *discovery, const struct beacon *beacon)
+{
+    if (beacon->incarnation == discovery->core->config.incarnation || !is_new(discovery, beacon)) {
+        return;
+    }
+    const struct discovery_refusal verdict = judge(discovery, beacon);
+    bool fresh = is_fresh(discovery, beacon);
+    if (fresh) {
+        take_fresh(discovery, beacon, &verdict);
+    }
+    bool asks = !is_known(discovery, beacon) && !fresh;
+    if ((!asks && (beacon->flags & BEACON_ASKS) == 0) || (!fresh && !pay_for_reply(discovery))) {
+        return;
+    }
+    /* To the addresses that the key vouches for, never to where the datagram came from. */
+    struct discovery_send *reply = admission_send(discovery, &beacon->sender);
+    reply->echo = beacon->nonce;
+    reply->asks = asks;
+    reply->lists = verdict.why == REFUSAL_NONE && beacon->digest != roster_digest(discovery);
+    reply->refusal = (uint8_t)verdict.why;
+    reply->name_user = verdict.name_user;
+}

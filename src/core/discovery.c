@@ -1,0 +1,370 @@
+// SPDX-License-Identifier: MIT
+/* discovery: when this node calls whom, and whether it may claim a VIP meanwhile. */
+#include "core/discovery.h"
+
+#include "admission.h"
+#include "contact.h"
+#include "own.h"
+#include "roster.h"
+
+/* The time between two rounds doubles from the first to the last [SPEC J5]. */
+#define ROUND_FIRST_NS  (25 * NS_PER_MS)
+#define ROUND_CHANGE_NS (250 * NS_PER_MS)
+#define ROUND_LAST_NS   (2 * NS_PER_S)
+/* A round that is not due before the next timer of each second waits for that one. */
+#define ROUND_EARLY_NS (100 * NS_PER_MS)
+#define SLOW_OPEN_NS   (30 * NS_PER_S)
+#define SLOW_CLOSED_NS (10 * NS_PER_S)
+/* Before the first claim: for replies, and then for seeds and the reload [SPEC J10]. */
+#define WAIT_NS      (500 * NS_PER_MS)
+#define WAIT_MORE_NS (3 * NS_PER_S)
+/* Until the members are asked for again. */
+#define RETRY_NS (200 * NS_PER_MS)
+
+/* --- rounds --- */
+
+static void hurry(struct discovery *discovery, uint64_t delay_ns, uint64_t span_ns)
+{
+    if (discovery->is_open) {
+        discovery->round_next = mono_min(discovery->round_next, mono_add(discovery->now, delay_ns));
+        discovery->span_ns = span_ns < discovery->span_ns ? span_ns : discovery->span_ns;
+    }
+}
+
+/* Other nodes may be within reach now. A node that knows none waits for their replies. */
+static void search(struct discovery *discovery)
+{
+    hurry(discovery, 0, ROUND_FIRST_NS);
+    if (discovery->is_open && roster_is_alone(discovery)) {
+        discovery->waits_until = mono_add(discovery->now, WAIT_NS);
+    }
+}
+
+static bool is_live_address(const struct discovery *discovery, const struct ip_address *address)
+{
+    for (int i = 0; i < discovery->peer_count; i++) {
+        const struct contact *contact = &discovery->peers[i].contact;
+        if (contact_has_address(contact, address) && roster_is_live(discovery, contact->id)) {
+            return true;
+        }
+    }
+    return contact_has_address(&discovery->self, address);
+}
+
+static void call_seeds(struct discovery *discovery)
+{
+    for (unsigned i = 0; i < discovery->seed_count; i++) {
+        if (!is_live_address(discovery, &discovery->seeds[i])) {
+            const struct contact seed = {.address_count = 1, .addresses = {discovery->seeds[i]}};
+            (void)admission_send(discovery, &seed);
+        }
+    }
+}
+
+static bool needs_call(const struct discovery *discovery, const struct discovery_peer *peer)
+{
+    if (!roster_is_live(discovery, peer->contact.id)) {
+        return roster_state(discovery, peer->contact.id) != MEMBER_LEFT;
+    }
+    return discovery->is_open && (!peer->has_digest || peer->digest != discovery->digest);
+}
+
+static void send_round(struct discovery *discovery)
+{
+    const struct discovery_refusal *refusal = &discovery->refusal;
+    bool calls_all = discovery->span_ns < ROUND_LAST_NS ||
+                     mono_reached(discovery->now, discovery->slow_next) ||
+                     (discovery->is_open && roster_is_alone(discovery));
+    if (discovery->is_open) {
+        /* Two groups that should merge each have a holder, so standbys can be quiet. */
+        if (calls_all || own_holdings(discovery->core) != 0) {
+            (void)admission_send(discovery, NULL);
+        }
+        call_seeds(discovery);
+    }
+    for (int i = 0; calls_all && i < discovery->peer_count; i++) {
+        if (needs_call(discovery, &discovery->peers[i])) {
+            admission_send(discovery, &discovery->peers[i].contact)->asks = true;
+        }
+    }
+    if (refusal->why != REFUSAL_NONE) {
+        admission_send(discovery, &refusal->other)->asks = true;
+    }
+    if (calls_all) {
+        discovery->slow_next =
+            mono_add(discovery->now, discovery->is_open ? SLOW_OPEN_NS : SLOW_CLOSED_NS);
+    }
+    discovery->round_next = mono_add(discovery->now, discovery->span_ns);
+    discovery->span_ns =
+        discovery->span_ns < ROUND_LAST_NS / 2 ? 2 * discovery->span_ns : ROUND_LAST_NS;
+}
+
+static bool is_round_due(const struct discovery *discovery)
+{
+    uint64_t early_ns = discovery->span_ns == ROUND_LAST_NS ? ROUND_EARLY_NS : 0;
+    return mono_reached(mono_add(discovery->now, early_ns), discovery->round_next);
+}
+
+/* --- events --- */
+
+static void change_self(struct discovery *discovery, const struct contact *self)
+{
+    if (contact_hash(self) == contact_hash(&discovery->self)) {
+        return;
+    }
+    discovery->self = *self;
+    for (int i = 0; i < discovery->peer_count; i++) {
+        discovery->peers[i].has_digest = false;
+    }
+    hurry(discovery, 0, ROUND_FIRST_NS);
+}
+
+static void configure(struct discovery *discovery, const struct discovery_config *config)
+{
+    bool opens = config->is_open && !discovery->is_open;
+    struct contact self = config->self;
+    self.swarm_key = discovery->self.swarm_key;
+    discovery->is_open = config->is_open;
+    discovery->forget_after_ns = config->forget_after_ns;
+    discovery->wants_next = discovery->now;
+    roster_configure(discovery, config, false);
+    change_self(discovery, &self);
+    if (opens) {
+        search(discovery);
+    } else if (!config->is_open) {
+        discovery->slow_next = mono_add(discovery->now, NS_PER_S); /* a node may be new */
+    }
+}
+
+static void take_seeds(struct discovery *discovery, const struct ip_address *seeds, uint8_t count)
+{
+    bool is_news = false;
+    ASSERT(count <= DISCOVERY_SEEDS_MAX);
+    for (unsigned i = 0; i < count; i++) {
+        bool is_known = is_live_address(discovery, &seeds[i]);
+        for (unsigned k = 0; k < discovery->seed_count; k++) {
+            is_known |= contact_address_is_same(&seeds[i], &discovery->seeds[k]);
+        }
+        is_news |= !is_known;
+    }
+    for (unsigned i = 0; i < count; i++) {
+        discovery->seeds[i] = seeds[i];
+    }
+    discovery->seed_count = count;
+    discovery->awaits_seeds &= count == 0;
+    if (is_news) {
+        search(discovery);
+    }
+}
+
+static void take_swarm(struct discovery *discovery, const struct discovery_event *event)
+{
+    struct contact self = discovery->self;
+    self.swarm_key = event->swarm.own;
+    change_self(discovery, &self);
+    roster_take_swarm(discovery, event->swarm.keys, event->swarm.count);
+}
+
+static void take(struct discovery *discovery, const struct discovery_event *event)
+{
+    switch (event->type) {
+    case DISCOVERY_TIMER:
+        roster_age(discovery);
+        admission_age(discovery);
+        break;
+    case DISCOVERY_BEACON:
+        admission_take(discovery, event->beacon);
+        break;
+    case DISCOVERY_CONFIGURE:
+        configure(discovery, event->config);
+        break;
+    case DISCOVERY_LINK:
+        search(discovery);
+        break;
+    case DISCOVERY_SEEDS:
+        take_seeds(discovery, event->seeds.addresses, event->seeds.count);
+        break;
+    case DISCOVERY_SWARM:
+        take_swarm(discovery, event);
+        break;
+    case DISCOVERY_FORGET:
+        ASSERT(discovery_may_forget(discovery, event->forget) == FORGET_ALLOWED);
+        roster_forget(discovery, roster_find(discovery, event->forget), NEWS_FORGOT_ORDER);
+        hurry(discovery, 0, ROUND_CHANGE_NS);
+        break;
+    }
+}
+
+/* --- what follows from them --- */
+
+/* A refused node would hold a VIP beside a holder that does not hear it [SPEC J9]. */
+static bool is_barred(const struct discovery *discovery)
+{
+    enum refusal why = discovery->refusal.why;
+    return discovery->is_open &&
+           (why == REFUSAL_NAME || (why != REFUSAL_NONE && roster_is_alone(discovery)));
+}
+
+static void tell_core(struct discovery *discovery, bool is_configured)
+{
+    bool barred = is_barred(discovery);
+    if (discovery->barred && !barred) {
+        search(discovery); /* other nodes may refuse it too */
+    }
+    bool waits = mono_before(discovery->now, discovery->waits_until) ||
+                 (discovery->waits && (!is_configured || discovery->awaits_seeds) &&
+                  mono_elapsed(discovery->now, discovery->waits_until) < WAIT_MORE_NS);
+    discovery->awaits_seeds &= waits;
+    discovery->actions->has_event = waits != discovery->waits || barred != discovery->barred;
+    discovery->actions->event =
+        (struct event){.type = EVENT_DISCOVERY, .discovery = {.waits = waits, .barred = barred}};
+    discovery->waits = waits;
+    discovery->barred = barred;
+}
+
+void discovery_step(struct discovery *discovery, const struct discovery_event *event,
+                    struct discovery_actions *ret)
+{
+    ASSERT(!mono_before(event->now, discovery->now));
+    ret->send_count = ret->news_count = 0;
+    discovery->actions = ret;
+    discovery->now = event->now;
+    take(discovery, event);
+
+    uint32_t digest = roster_digest(discovery);
+    bool is_configured = roster_is_configured(discovery);
+    if (digest != discovery->digest || !is_configured) {
+        hurry(discovery, ROUND_CHANGE_NS, ROUND_CHANGE_NS);
+    }
+    discovery->digest = digest;
+    tell_core(discovery, is_configured);
+    if (event->type == DISCOVERY_TIMER && is_round_due(discovery)) {
+        send_round(discovery);
+    }
+    ret->wants_members = !is_configured && mono_reached(discovery->now, discovery->wants_next);
+    if (ret->wants_members) {
+        discovery->wants_next = mono_add(discovery->now, RETRY_NS);
+    } else if (is_configured) {
+        discovery->wants_next = (struct mono){0};
+    }
+    discovery->actions = NULL;
+}
+
+void discovery_init(struct discovery *discovery, const struct core *core,
+                    const struct discovery_config *config, struct mono now)
+{
+    __builtin_memset(discovery, 0, sizeof *discovery);
+    discovery->core = core;
+    discovery->now = now;
+    /* The halves change places, so that no nonce is one of the core's challenges. */
+    discovery->key[0] = core->random_key[1];
+    discovery->key[1] = core->random_key[0];
+    discovery->is_open = config->is_open;
+    discovery->awaits_seeds = config->awaits_seeds;
+    discovery->forget_after_ns = config->forget_after_ns;
+    discovery->self = config->self;
+    /* A closed cluster calls only those that have not answered the core. */
+    discovery->round_next = mono_add(now, NS_PER_S);
+    discovery->span_ns = ROUND_LAST_NS / 2;
+    roster_configure(discovery, config, true);
+    search(discovery);
+}
+
+struct mono discovery_deadline(const struct discovery *discovery)
+{
+    struct mono deadline = MONO_NEVER;
+    if (discovery->span_ns < ROUND_LAST_NS) {
+        deadline = discovery->round_next;
+    }
+    if (discovery->wants_next.ns != 0) {
+        deadline = mono_min(deadline, discovery->wants_next);
+    }
+    if (discovery->waits && mono_before(discovery->now, discovery->waits_until)) {
+        deadline = mono_min(deadline, discovery->waits_until);
+    }
+    return deadline;
+}
+
+/* --- for the caller --- */
+
+static void add_tombstones(const struct discovery *discovery, struct beacon *beacon)
+{
+    for (unsigned i = 0; i < TOMBSTONES_MAX; i++) {
+        const struct discovery_grave *grave = &discovery->graves[i];
+        uint64_t left_s = mono_elapsed(grave->expires, discovery->now) / NS_PER_S;
+        if (grave->id != ID_NONE) {
+            beacon->tombstones[beacon->tombstone_count++] =
+                (struct tombstone){grave->id, (uint32_t)(TOMBSTONE_LIFE_S - left_s)};
+        }
+    }
+}
+
+/* Adds the live peers from `at` on that fit, and returns the first that does not. */
+static unsigned add_contacts(const struct discovery *discovery, unsigned at, struct beacon *beacon)
+{
+    unsigned bytes = 0;
+    for (; at < discovery->peer_count; at++) {
+        const struct contact *contact = &discovery->peers[at].contact;
+        if (roster_state(discovery, contact->id) != MEMBER_ALIVE) {
+            continue;
+        }
+        bytes += beacon_contact_bytes(contact);
+        if (bytes > BEACON_CONTACTS_BYTES || beacon->contact_count == BEACON_CONTACTS_MAX) {
+            return at;
+        }
+        beacon->contacts[beacon->contact_count++] = *contact;
+    }
+    return NODES_MAX;
+}
+
+bool discovery_beacon(struct discovery *discovery, const struct discovery_send *send,
+                      unsigned *position, struct beacon *ret)
+{
+    bool is_first = *position == 0;
+    if (*position == NODES_MAX) {
+        return false;
+    }
+    ret->sender = discovery->self;
+    ret->incarnation = discovery->core->config.incarnation;
+    ret->counter = ++discovery->counter;
+    ret->nonce = admission_nonce(discovery);
+    ret->echo = send->echo;
+    ret->digest = discovery->digest;
+    ret->flags = (uint8_t)((is_first && send->asks ? BEACON_ASKS : 0) |
+                           (admission_is_established(discovery) ? BEACON_ESTABLISHED : 0));
+    ret->refusal = send->refusal;
+    ret->name_user = send->name_user;
+    ret->contact_count = ret->tombstone_count = 0;
+    if (send->lists && is_first) {
+        add_tombstones(discovery, ret);
+    }
+    *position = send->lists ? add_contacts(discovery, *position, ret) : NODES_MAX;
+    return true;
+}
+
+unsigned discovery_members(const struct discovery *discovery,
+                           struct contact ret[static NODES_MAX - 1])
+{
+    unsigned count = 0;
+    for (int i = 0; i < discovery->peer_count; i++) {
+        if (!discovery->peers[i].is_listed) {
+            ret[count++] = discovery->peers[i].contact;
+        }
+    }
+    return count;
+}
+
+enum forget_answer discovery_may_forget(const struct discovery *discovery, uint32_t id)
+{
+    int at = roster_find(discovery, id);
+    if (!discovery->is_open) {
+        return FORGET_CLOSED;
+    }
+    if (id == discovery->self.id || roster_is_live(discovery, id)) {
+        return FORGET_ALIVE;
+    }
+    if (at < 0) {
+        return FORGET_UNKNOWN;
+    }
+    return discovery->peers[at].is_listed ? FORGET_LISTED : FORGET_ALLOWED;
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: MIT
+/*
+ * beacon: the datagram by which nodes find each other [SPEC J1]. Every host that has the cluster
+ * key can check it, whether or not it knows the sender.
+ */
+#ifndef CORE_BEACON_H
+#define CORE_BEACON_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define CONTACT_NAME_MAX      63
+#define CONTACT_ADDRESSES_MAX 4
+#define BEACON_CONTACTS_MAX   32
+#define BEACON_CONTACTS_BYTES 900 /* room in one datagram, see beacon_contact_bytes() */
+#define TOMBSTONES_MAX        16
+
+/* In network order; the bytes behind `length` are zero. */
+struct ip_address {
+    uint8_t length; /* 4 or 16; 0: none */
+    uint8_t bytes[16];
+};
+
+/* Who a node is, and where. Unused bytes are zero. */
+struct contact {
+    uint64_t swarm_key; /* in its Docker Swarm [SPEC F7]; 0: none */
+    uint32_t id;        /* of the name; ID_NONE: nobody */
+    char name[CONTACT_NAME_MAX + 1];
+    uint8_t priority;
+    uint8_t address_count;
+    struct ip_address addresses[CONTACT_ADDRESSES_MAX];
+};
+
+/* Says that a node was forgotten. */
+struct tombstone {
+    uint32_t id;
+    uint32_t age_s;
+};
+
+/* Why a node does not admit another. The numbers are part of the protocol. */
+enum refusal {
+    REFUSAL_NONE,
+    REFUSAL_UNLISTED, /* its cluster is closed, and does not list the other */
+    REFUSAL_FULL,     /* it has NODES_MAX nodes */
+    REFUSAL_NAME,     /* a running node has that name */
+    REFUSAL_COUNT,
+};
+
+/* "none", "unlisted", "full", "name". */
+const char *refusal_name(enum refusal refusal);
+
+enum beacon_flag {
+    BEACON_ASKS = 1U << 0,        /* the sender wants a reply */
+    BEACON_ESTABLISHED = 1U << 1, /* the sender holds a VIP or has a live peer */
+};
+
+struct beacon {
+    struct contact sender;
+    uint64_t incarnation;
+    uint64_t counter; /* one more for each beacon of this incarnation */
+    uint64_t nonce;   /* for the reply to repeat */
+    uint64_t echo;    /* the nonce of the beacon that this one replies to; 0: none */
+    uint32_t digest;  /* of the sender's live nodes, their addresses, and its tombstones */
+    uint8_t flags;    /* enum beacon_flag */
+    uint8_t refusal;  /* enum refusal, of the receiver of a reply */
+    struct ip_address name_user; /* REFUSAL_NAME: where that name runs */
+    uint8_t contact_count;
+    uint8_t tombstone_count;
+    struct contact contacts[BEACON_CONTACTS_MAX]; /* live nodes */
+    struct tombstone tombstones[TOMBSTONES_MAX];
+};
+
+/* The most that `contact` takes in a datagram. */
+unsigned beacon_contact_bytes(const struct contact *contact);
+
+#endif

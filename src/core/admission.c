@@ -138,7 +138,7 @@ static void note(struct discovery *discovery, struct discovery_refusal *slot,
     slot->since = since;
     slot->last = discovery->now;
     if (is_news) {
-        roster_tell(discovery, kind, &refusal->other);
+        roster_tell(discovery, kind, &refusal->other)->refusal = refusal->why;
     }
 }
 

@@ -9,12 +9,13 @@
 #define JOINING_NS       (2 * NS_PER_S)
 #define TOMBSTONE_FIRM_S 10U
 
-void roster_tell(struct discovery *discovery, enum discovery_news_kind kind,
-                 const struct contact *contact)
+struct discovery_news *roster_tell(struct discovery *discovery, enum discovery_news_kind kind,
+                                   const struct contact *contact)
 {
     struct discovery_actions *actions = discovery->actions;
     ASSERT(actions->news_count < DISCOVERY_NEWS_MAX);
-    actions->news[actions->news_count++] = (struct discovery_news){kind, *contact};
+    actions->news[actions->news_count] = (struct discovery_news){kind, REFUSAL_NONE, *contact};
+    return &actions->news[actions->news_count++];
 }
 
 int roster_find(const struct discovery *discovery, uint32_t id)

@@ -7,8 +7,8 @@
 
 #define TOMBSTONE_LIFE_S 86400U
 
-void roster_tell(struct discovery *discovery, enum discovery_news_kind kind,
-                 const struct contact *contact);
+struct discovery_news *roster_tell(struct discovery *discovery, enum discovery_news_kind kind,
+                                   const struct contact *contact);
 
 /* The index of the peer with that id, or -1. */
 int roster_find(const struct discovery *discovery, uint32_t id);

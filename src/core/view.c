@@ -127,6 +127,11 @@ const struct core_counters *core_counters(const struct core *core)
     return &core->counters;
 }
 
+bool core_is_stopping(const struct core *core)
+{
+    return core->phase > PHASE_SERVING;
+}
+
 bool core_is_starting(const struct core *core)
 {
     return core->phase == PHASE_HELLO || core->searching;

@@ -222,7 +222,6 @@ static void reload(struct world *world, struct world_host *host)
     make_wire(world, &daemon->conf, 1, &next);
     wire_reconfigure(&daemon->wire, &next.keyring, change.nodes);
     mapping_core(&daemon->conf, 0, &config);
-    config.vips[0].holder_wins_tie = config.vips[1].holder_wins_tie = true;
     mapping_reload(&change, &slots);
     core_reconfigure(daemon->core, &config, &slots);
     conf_members_get(&daemon->conf, conf_members_joined(&daemon->conf, 0), &host->stored);
@@ -296,7 +295,6 @@ void world_start(struct world *world, struct world_host *host)
     daemon->reload_ns = NEVER_NS;
     daemon->second_ns = now.ns + NS_PER_S;
     mapping_core(&daemon->conf, 0, &config);
-    config.vips[0].holder_wins_tie = config.vips[1].holder_wins_tie = true;
     config.incarnation = 1 + world_draw(world, UINT64_MAX);
     config.seed = world_draw(world, UINT64_MAX);
     make_wire(world, &daemon->conf, config.incarnation, &daemon->wire);

@@ -68,7 +68,8 @@ static struct run start(const struct place *place)
     int ends[2];
 
     assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends), 0);
-    const struct state_setup setup = {place->root, place->directory, ends[1], -1, -1, true, {0}};
+    const struct state_setup setup = {place->root, "t", place->directory, ends[1], -1, -1,
+                                      true,        {0}};
     const int result = launch_fork(&run.process);
     if (result == 0) {
         launch_close_others((const int[]){place->directory, ends[1]}, 2);

@@ -116,12 +116,8 @@ static int64_t find_user(const struct control_client *client)
     return user.uid;
 }
 
-static void answer_drain(const struct control_client *client, bool drained, const char *name,
-                         struct pack *pack)
+static void answer_order(const char *refusal, struct pack *pack)
 {
-    const struct control_source *source = &client->control->source;
-    const char *refusal = source->drain(source->arg, drained, name, find_user(client));
-
     if (refusal != NULL) {
         pack_error(pack, refusal);
     } else {
@@ -204,7 +200,11 @@ static void answer(struct control_client *client, enum request request, const ch
         break;
     case REQUEST_DRAIN:
     case REQUEST_UNDRAIN:
-        answer_drain(client, request == REQUEST_DRAIN, name, &pack);
+        answer_order(source->drain(source->arg, request == REQUEST_DRAIN, name, find_user(client)),
+                     &pack);
+        break;
+    case REQUEST_FORGET:
+        answer_order(source->forget(source->arg, name), &pack);
         break;
     case REQUEST_RELOAD:
         pack_map(&pack);
@@ -215,7 +215,7 @@ static void answer(struct control_client *client, enum request request, const ch
     case REQUEST_PARTIAL:
         pack_error(&pack, "no such request: " CONTROL_STATUS ", " CONTROL_EVENTS
                           ", " CONTROL_EVENTS_FOLLOW ", " CONTROL_DRAIN ", " CONTROL_UNDRAIN
-                          " and " CONTROL_RELOAD " and a newline are known");
+                          ", " CONTROL_FORGET " and " CONTROL_RELOAD " and a newline are known");
         break;
     }
     if (pack.length == 0 && client->state == CLIENT_ANSWERED && !pack.failed) {

@@ -5,6 +5,7 @@
 
 #include "common/name.h"
 #include "drain.h"
+#include "members.h"
 #include "notifier.h"
 #include "orphan.h"
 #include "parcels.h"
@@ -28,6 +29,7 @@ void driver_start(struct engine *engine)
     engine->now = clock_now();
     core_init(engine->core, &engine->core_config, engine->now);
     engine->running = true;
+    members_start(engine);
     for (uint8_t vip = 0; vip < engine->core_config.vip_count; vip++) {
         struct event event = {.type = EVENT_LINK, .link = {.vip = vip, .up = false}};
         struct ipc_message *link = &engine->links[vip];
@@ -109,7 +111,8 @@ void driver_on_datagram(void *arg, const uint8_t *bytes, size_t length)
     struct event event = {.type = EVENT_MESSAGE, .message = &engine->message};
 
     beat_in_time(engine);
-    if (!parcels_receive(engine, bytes, length) && engine->running && !engine->ending &&
+    if (!members_receive(engine, bytes, length) && !parcels_receive(engine, bytes, length) &&
+        engine->running && !engine->ending &&
         wire_ingress(&engine->wire, engine->core, bytes, length, &engine->message) == DROP_NONE) {
         step_feed(engine, &event);
     }
@@ -186,6 +189,7 @@ void driver_on_swarm(void *arg, const struct ipc_swarm *swarm)
                                           .count = (uint16_t)swarm->count};
     memcpy(engine->swarm.exceptions, swarm->exceptions, sizeof engine->swarm.exceptions);
     feed_swarm(engine);
+    members_on_swarm(engine, swarm);
 }
 
 /* No event of the core: nothing follows from it but what people are told. */
@@ -278,6 +282,9 @@ void driver_on_keeper(void *arg, const struct ipc_message *message)
         connections_link_relocate(&engine->connections, event.link.vip, message->interface);
         if (was_up == event.link.up) {
             return; /* another name, or another reason why it is down */
+        }
+        if (event.link.up) {
+            members_on_link(engine);
         }
     }
     if (event.type == EVENT_FRAME && event.frame.here != FRAME_ELSEWHERE) {

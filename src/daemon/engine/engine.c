@@ -8,6 +8,7 @@
  *   engine        start and end, what comes each second, what `vipgossip status` is told
  *   driver        turns what happens into events for the core
  *   reload        another configuration
+ *   members       connects discovery to sockets, parent and log
  *   orphan        the keeper has ended alone
  *   parcels       connects the connections process to the core, the keeper and its peers
  *   drain         which VIPs this node is to hold last
@@ -22,8 +23,10 @@
  *   connections_link  messages of the connections process
  *   checker_link  messages of the checker
  *   udp           sockets of the own addresses
+ *   listener      the socket for broadcasts
  *   paths         from which own address to which address of a peer
  *   facts         the answer to `vipgossip status`
+ *   refusals      the part of it that says who cannot join
  *   signs         the part of it that explains silence and unrest
  *   events        the last changes, for `vipgossip events`
  *   evidence      what explains silence and unrest
@@ -50,6 +53,7 @@
 #include "engine/mapping.h"
 #include "ipc/alive.h"
 #include "log/log.h"
+#include "members.h"
 #include "orphan.h"
 #include "parcels.h"
 #include "reload.h"
@@ -173,7 +177,9 @@ static void on_prepare(uv_prepare_t *prepare)
     }
     parcels_step(engine);
     reload_step(engine);
-    next = mono_min(driver_deadline(engine), connections_link_deadline(&engine->connections));
+    next = members_step(engine);
+    next = mono_min(next, driver_deadline(engine));
+    next = mono_min(next, connections_link_deadline(&engine->connections));
     clock_timer_set(&engine->timer, mono_min(next, mono_add(engine->second_due, SECOND_SLACK_NS)));
     if (engine->ending && (engine->keeper.gone || keeper_link_is_flushed(&engine->keeper)) &&
         !connections_link_is_busy(&engine->connections, clock_now())) {
@@ -217,6 +223,8 @@ static void on_status(void *arg, struct pack *pack)
         .assignments = engine->assignments,
         .routes = engine->routes,
         .evidence = &engine->evidence,
+        .discovery = engine->running ? &engine->members.discovery : NULL,
+        .beacons_dropped = engine->members.dropped,
         .checker_lost = engine->checker.gone,
         .mute = engine->mute,
         .nameless = engine->nameless,
@@ -309,6 +317,7 @@ static void on_second(struct engine *engine)
     orphan_watch(engine);
     report_repeat_hook(engine);
     bind_addresses(engine);
+    members_second(engine);
     evidence_look(&engine->evidence, &engine->wire, engine->core, clock_now());
     if (engine->running && mono_elapsed(clock_now(), engine->started) >= HINT_AFTER_NS) {
         hint_at_keys(engine);
@@ -319,7 +328,8 @@ static int open_sources(struct engine *engine, const struct engine_descriptors *
 {
     const struct keeper_link_handlers keeper = {
         .message = driver_on_keeper, .gone = on_keeper_gone, .will = will_compose, .arg = engine};
-    const struct parent_link_handlers parent = {reload_on_configuration, reload_on_failure, engine};
+    const struct parent_link_handlers parent = {reload_on_configuration, reload_on_failure,
+                                                members_on_seeds, engine};
     const struct checker_link_handlers checker = {driver_on_result,  driver_on_swarm,
                                                   driver_on_service, report_on_hook,
                                                   on_checker_gone,   engine};
@@ -327,6 +337,7 @@ static int open_sources(struct engine *engine, const struct engine_descriptors *
                                            .events = on_events,
                                            .drain = drain_set,
                                            .reload = reload_request,
+                                           .forget = members_forget,
                                            .arg = engine};
     int error;
 

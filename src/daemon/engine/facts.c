@@ -9,6 +9,7 @@
 #include "conf/slots.h"
 #include "core/view.h"
 #include "engine/text.h"
+#include "refusals.h"
 #include "signs.h"
 
 static void pack_vips(const struct facts *facts, struct pack *pack);
@@ -58,7 +59,9 @@ static void pack_waits_for(const struct facts *facts, struct pack *pack)
     } else if (facts->retry.ns != 0) {
         pack_key_text(pack, "waits_for", "the end of another host that runs as this node");
     } else if (facts->nameless) {
-        pack_key_text(pack, "waits_for", "an address of one of the nodes");
+        pack_key_text(pack, "waits_for",
+                      facts->conf->is_open ? "an address on the link of a VIP"
+                                           : "an address of one of the nodes");
     } else {
         (void)snprintf(text, sizeof text, "%s%s, with UDP port %u free",
                        conf_address_text(&self->addresses[0], false, address),
@@ -84,6 +87,7 @@ void facts_pack(const struct facts *facts, struct pack *pack)
     pack_map(pack);
     pack_key_text(pack, "version", VG_VERSION);
     pack_key_text(pack, "cluster", conf->cluster);
+    pack_key_bool(pack, "open", conf->is_open);
     pack_key_text(pack, "node",
                   facts->nameless && facts->retry.ns == 0
                       ? NULL
@@ -98,6 +102,7 @@ void facts_pack(const struct facts *facts, struct pack *pack)
     signs_pack_host(facts, pack);
     pack_vips(facts, pack);
     pack_nodes(facts, pack);
+    refusals_pack(facts->discovery, pack);
     pack_checks(facts, pack);
     pack_key_bool(pack, "checker_lost", facts->checker_lost);
     pack_swarm(facts, pack);
@@ -523,6 +528,7 @@ static void pack_node(const struct facts *facts, uint8_t index, struct pack *pac
     pack_key_text(pack, "name", node->name);
     pack_addresses(node->addresses, node->address_count, false, pack);
     pack_key_bool(pack, "witness", node->witness);
+    pack_key_bool(pack, "joined", node->joined);
     pack_key_bool(pack, "self", index == facts->core_config->self && !facts->nameless);
     pack_key_text(pack, "state", member_state_name(facts->nameless ? MEMBER_UNKNOWN : view.state));
     pack_key_bool(pack, "crashed", view.crashed);
@@ -625,6 +631,7 @@ static void pack_counters(const struct facts *facts, struct pack *pack)
     pack_key_map(pack, "counters");
     pack_key_uint(pack, "received", udp->received);
     pack_key_uint(pack, "receive_errors", udp->receive_errors);
+    pack_key_uint(pack, "beacons_dropped", facts->beacons_dropped);
     pack_key_uint(pack, "sent", udp->sent);
     pack_key_uint(pack, "send_errors", udp->send_errors);
     pack_key_uint(pack, "takeovers", core->takeovers);

@@ -49,6 +49,8 @@ static void on_poll(uv_poll_t *poll, int status, int events)
         link->handlers.reload(link->handlers.arg, &message->reload);
     } else if (length > 0 && ipc_valid_failure(&message->failure, (size_t)length)) {
         link->handlers.failure(link->handlers.arg, &message->failure);
+    } else if (length > 0 && ipc_valid_seeds(&message->seeds, (size_t)length)) {
+        link->handlers.seeds(link->handlers.arg, &message->seeds);
     } else if (length != -EAGAIN) {
         if (length != 0) {
             log_error("the parent is not understood: no reload is possible until a restart");
@@ -89,6 +91,18 @@ void parent_link_read(struct parent_link *link, uint64_t sequence)
 void parent_link_lose_checker(const struct parent_link *link)
 {
     const struct ipc_order order = {.type = IPC_PARENT_CHECKER_LOST};
+
+    (void)ipc_packet_send(link->fd, &order, sizeof order);
+}
+
+void parent_link_send_members(const struct parent_link *link, const struct ipc_members *members)
+{
+    (void)ipc_packet_send(link->fd, members, sizeof *members);
+}
+
+void parent_link_look_around(const struct parent_link *link)
+{
+    const struct ipc_order order = {.type = IPC_PARENT_LOOK_AROUND};
 
     (void)ipc_packet_send(link->fd, &order, sizeof order);
 }

@@ -12,6 +12,7 @@
 
 #include "engine/mapping.h"
 #include "log/log.h"
+#include "members.h"
 #include "step.h"
 #include "will.h"
 
@@ -194,13 +195,14 @@ static void switch_over(struct engine *engine)
     keyring_wipe(&engine->parent.keyring);
     engine->drain.vips &= ~next->change.vips;
     change_links(engine);
-    engine->mac_hinted = 0;
+    engine->mac_hinted &= next->of_members != 0 ? ~next->change.nodes : 0;
     change_checks(engine);
     engine->conf = setup->conf;
     switch_core(engine);
     udp_reconfigure(&engine->udp, setup->self);
     log_set_level(setup->verbose != 0 ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
     will_deposit(engine);
+    members_reconfigure(engine);
     if (had_drain) {
         state_link_store_drained(&engine->state, &engine->conf, engine->drain.node,
                                  engine->drain.vips);
@@ -226,7 +228,9 @@ void reload_step(struct engine *engine)
 
 void reload_on_switched(struct engine *engine)
 {
-    if (engine->reload.phase == RELOAD_SWITCHING) {
+    if (engine->reload.phase == RELOAD_SWITCHING && engine->reload.next.of_members != 0) {
+        engine->reload.phase = RELOAD_IDLE;
+    } else if (engine->reload.phase == RELOAD_SWITCHING) {
         conclude(engine, engine->reload.next.sequence, false, engine->reload.next.text);
     }
 }

@@ -17,6 +17,7 @@ static const struct {
     {CONTROL_DRAIN, REQUEST_DRAIN, true},
     {CONTROL_UNDRAIN, REQUEST_UNDRAIN, true},
     {CONTROL_RELOAD, REQUEST_RELOAD, false},
+    {CONTROL_FORGET, REQUEST_FORGET, true},
 };
 
 /* Does the line begin with that word, alone or, if it `has_name`, with a name behind it? */

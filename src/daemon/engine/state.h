@@ -5,6 +5,7 @@
 #ifndef ENGINE_STATE_H
 #define ENGINE_STATE_H
 
+#include "core/discovery.h"
 #include "engine/assignment.h"
 #include "engine/checker_link.h"
 #include "engine/clock.h"
@@ -36,6 +37,18 @@ struct reload {
     uint64_t retired;  /* bit per VIP that goes */
     struct mono until; /* patience with the kernel ends */
     struct ipc_reload next;
+};
+
+/* See members.c. */
+struct members {
+    struct discovery discovery;
+    struct discovery_actions actions;
+    struct ipc_seeds seeds;
+    uint32_t manager_count;
+    struct conf_address managers[IPC_MANAGERS_MAX];
+    bool is_unstored; /* the state process did not take the last list */
+    bool was_mute;
+    uint64_t dropped; /* beacons */
 };
 
 struct engine {
@@ -73,6 +86,7 @@ struct engine {
         int64_t by;    /* the user that gave it, -1: an earlier run was told */
     } drain;
     struct reload reload;
+    struct members members;
     struct mono started;
     struct mono now;          /* of the last event: the core's time never runs backwards */
     bool nameless;            /* this host has no address of a node, or another one has its name:

@@ -2,7 +2,9 @@
 #include "engine/state_link.h"
 
 #include <errno.h>
+#include <linux/sockios.h>
 #include <string.h>
+#include <sys/ioctl.h>
 
 #include "ipc/archive.h"
 #include "ipc/checker.h"
@@ -145,6 +147,16 @@ void state_link_store_drained(struct state_link *link, const struct conf *conf, 
     if (link->sent == 0) {
         send_order(link);
     }
+}
+
+/* Never more than one list in the socket, which must keep room for an order to drain. */
+bool state_link_store_members(const struct state_link *link, const struct conf_members *members)
+{
+    int waiting = 0;
+
+    return link->drained_fd < 0 ||
+           (ioctl(link->drained_fd, SIOCOUTQ, &waiting) == 0 && waiting == 0 &&
+            ipc_packet_send(link->drained_fd, members, sizeof *members) == 0);
 }
 
 static int watch(struct state_link *link, uv_poll_t *poll, int fd, uv_poll_cb on_readable)

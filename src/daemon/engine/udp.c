@@ -10,7 +10,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "listener.h"
 #include "log/log.h"
+#include "wire/beacon.h"
 
 /* Room for what 64 nodes send within two seconds; the kernel gives less where net.core.rmem_max
  * says so. */
@@ -31,17 +33,77 @@ void udp_init(struct udp *udp, uv_loop_t *loop, const struct conf *conf, uint8_t
     udp->conf = conf;
     udp->self = self;
     udp->handlers = *handlers;
-    udp->socket_count = conf->nodes[self].address_count;
-    for (unsigned i = 0; i < udp->socket_count; i++) {
-        udp->sockets[i].udp = udp;
-        udp->sockets[i].fd = -1;
+    for (unsigned i = 0; i < CONF_PATHS_MAX; i++) {
+        udp->sockets[i] = (struct udp_socket){.udp = udp, .fd = -1};
     }
+    udp->listeners[0] = udp->listeners[1] = udp->sockets[0];
     udp_reconfigure(udp, self);
+}
+
+static void watch(struct udp_socket *self)
+{
+    if (self->fd < 0 || self->is_closing) {
+        return;
+    }
+    if (uv_poll_init(self->udp->loop, &self->poll, self->fd) != 0) {
+        (void)close(self->fd);
+        self->fd = -1;
+        return;
+    }
+    self->poll.data = self;
+    (void)uv_poll_start(&self->poll, UV_READABLE, on_socket);
+}
+
+/* Another descriptor may have taken the place of the closed one meanwhile. */
+static void on_closed(uv_handle_t *handle)
+{
+    struct udp_socket *self = handle->data;
+
+    self->is_closing = false;
+    watch(self);
+}
+
+static void close_socket(struct udp_socket *self)
+{
+    if (self->fd >= 0 && !self->is_closing) {
+        self->is_closing = true;
+        uv_close((uv_handle_t *)&self->poll, on_closed);
+    }
+    if (self->fd >= 0) {
+        (void)close(self->fd);
+    }
+    while (self->sender_count > 0) {
+        (void)close(self->senders[--self->sender_count]);
+    }
+    self->fd = -1;
+    self->warned = false;
+}
+
+/* Closes the sockets that do not fit the configuration any more. Returns whether there were any. */
+static bool close_outdated(struct udp *udp, const struct conf_node *own)
+{
+    bool any = udp->is_open != udp->conf->is_open && udp->socket_count > 0;
+
+    for (unsigned i = 0; i < CONF_PATHS_MAX; i++) {
+        if (!conf_address_equal(&udp->sockets[i].address, &own->addresses[i])) {
+            any |= udp->socket_count > 0;
+            close_socket(&udp->sockets[i]);
+            udp->sockets[i].address = own->addresses[i];
+        }
+    }
+    if (any) {
+        close_socket(&udp->listeners[0]);
+        close_socket(&udp->listeners[1]);
+    }
+    udp->socket_count = own->address_count;
+    udp->is_open = udp->conf->is_open;
+    return any;
 }
 
 void udp_reconfigure(struct udp *udp, uint8_t self)
 {
     const struct conf *conf = udp->conf;
+    const bool rebinds = close_outdated(udp, &conf->nodes[self]);
 
     udp->self = self;
     paths_init(&udp->paths, conf, self);
@@ -54,6 +116,9 @@ void udp_reconfigure(struct udp *udp, uint8_t self)
     }
     for (unsigned i = 0; i < udp->socket_count; i++) {
         open_senders(udp, i);
+    }
+    if (rebinds) {
+        (void)udp_bind(udp);
     }
 }
 
@@ -77,7 +142,22 @@ static int set_family_options(int fd, int family)
 static int bind_reader(int fd, const struct sockaddr *local, socklen_t length)
 {
     (void)set_option(fd, SO_RCVBUF, RECEIVE_BUFFER_BYTES);
+    (void)set_option(fd, SO_BROADCAST, 1);
     return bind(fd, local, length);
+}
+
+/* The listener of an open cluster has the port on every address already. */
+static int bind_reader_late(int fd, const struct sockaddr *local, socklen_t length)
+{
+    if (set_option(fd, SO_REUSEADDR, 1) != 0 || bind_reader(fd, local, length) != 0) {
+        return -1;
+    }
+    return set_option(fd, SO_REUSEADDR, 0);
+}
+
+static struct udp_socket *listener_of(struct udp *udp, uint8_t family)
+{
+    return &udp->listeners[family == AF_INET ? 0 : 1];
 }
 
 /*
@@ -162,7 +242,8 @@ static void bind_socket(struct udp *udp, unsigned index)
 {
     struct udp_socket *self = &udp->sockets[index];
     const struct conf_address *address = &udp->conf->nodes[udp->self].addresses[index];
-    int fd = open_socket(address, udp->conf->port, bind_reader);
+    const bool is_late = udp->is_open && listener_of(udp, address->family)->fd >= 0;
+    int fd = open_socket(address, udp->conf->port, is_late ? bind_reader_late : bind_reader);
     char text[CONF_ADDRESS_TEXT];
 
     (void)conf_address_text(address, false, text);
@@ -174,18 +255,44 @@ static void bind_socket(struct udp *udp, unsigned index)
         }
         return;
     }
-    if (uv_poll_init(udp->loop, &self->poll, fd) != 0) {
-        (void)close(fd);
-        return;
-    }
     self->fd = fd;
-    self->poll.data = self;
-    (void)uv_poll_start(&self->poll, UV_READABLE, on_socket);
+    watch(self);
     if (self->warned) {
         log_notice("%s port %u is in use now", text, udp->conf->port);
     } else {
         log_info("listening on %s port %u", text, udp->conf->port);
     }
+}
+
+static void share_port(const struct udp *udp, int shares)
+{
+    for (unsigned i = 0; i < udp->socket_count && udp->is_open; i++) {
+        if (udp->sockets[i].fd >= 0) {
+            (void)set_option(udp->sockets[i].fd, SO_REUSEADDR, shares);
+        }
+    }
+}
+
+/* A closed cluster works without it, and tries only once. */
+static void bind_listener(struct udp *udp, unsigned index)
+{
+    const uint8_t family = udp->sockets[index].address.family;
+    struct udp_socket *self = listener_of(udp, family);
+    int fd;
+
+    if (udp->sockets[index].fd < 0 || self->fd >= 0 || (self->warned && !udp->is_open)) {
+        return;
+    }
+    share_port(udp, 1);
+    fd = listener_open(udp->conf, family, udp->conf->own_links[index]);
+    share_port(udp, 0);
+    if (fd < 0 && udp->is_open && !self->warned) {
+        log_warning("cannot listen for other nodes on port %u: %s; trying again", udp->conf->port,
+                    remedy(fd));
+    }
+    self->warned = fd < 0;
+    self->fd = fd < 0 ? -1 : fd;
+    watch(self);
 }
 
 unsigned udp_bind(struct udp *udp)
@@ -197,6 +304,7 @@ unsigned udp_bind(struct udp *udp)
             bind_socket(udp, i);
         }
         open_senders(udp, i);
+        bind_listener(udp, i);
         open += udp->sockets[i].fd >= 0 ? 1 : 0;
     }
     return open;
@@ -307,8 +415,8 @@ static unsigned empty_socket(struct udp_socket *self, unsigned max)
 
     do {
         count = receive_batch(self, messages);
-        udp->counters.received += count;
         for (unsigned i = 0; i < count; i++) {
+            udp->counters.received += wire_is_beacon(udp->buffers[i], messages[i].msg_len) ? 0 : 1;
             udp->handlers.datagram(udp->handlers.arg, udp->buffers[i], messages[i].msg_len);
         }
         total += count;
@@ -380,15 +488,51 @@ enum udp_sent udp_send(struct udp *udp, uint8_t peer, const struct datagram *dat
     return best;
 }
 
+static void send_once(int fd, const union endpoint *to, socklen_t length,
+                      const struct datagram *datagram)
+{
+    if (fd >= 0) {
+        (void)sendto(fd, datagram->bytes, datagram->length, MSG_DONTWAIT | MSG_NOSIGNAL, &to->any,
+                     length);
+    }
+}
+
+/* From the listener, for which the kernel chooses the source address that suits the route. */
+void udp_send_beacon(struct udp *udp, const struct conf_address *to,
+                     const struct datagram *datagram)
+{
+    union endpoint target;
+    const socklen_t length = endpoint_fill(to, udp->conf->port, &target);
+
+    send_once(listener_of(udp, to->family)->fd, &target, length, datagram);
+}
+
+void udp_broadcast(struct udp *udp, const struct datagram *datagram)
+{
+    for (unsigned i = 0; i < udp->socket_count; i++) {
+        union endpoint target;
+        const socklen_t length = listener_everybody(udp->conf, udp->sockets[i].address.family,
+                                                    udp->conf->own_links[i], &target);
+
+        send_once(udp->sockets[i].fd, &target, length, datagram);
+    }
+}
+
+bool udp_has_lost_address(const struct udp *udp)
+{
+    for (unsigned i = 0; i < udp->socket_count; i++) {
+        if (listener_has_lost(&udp->sockets[i].address)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void udp_close(struct udp *udp)
 {
     for (unsigned i = 0; i < udp->socket_count; i++) {
-        if (udp->sockets[i].fd >= 0) {
-            uv_close((uv_handle_t *)&udp->sockets[i].poll, NULL);
-            (void)close(udp->sockets[i].fd);
-        }
-        for (unsigned n = 0; n < udp->sockets[i].sender_count; n++) {
-            (void)close(udp->sockets[i].senders[n]);
-        }
+        close_socket(&udp->sockets[i]);
     }
+    close_socket(&udp->listeners[0]);
+    close_socket(&udp->listeners[1]);
 }

@@ -114,6 +114,7 @@ static int start_state(struct parent *parent)
 {
     struct child *child = &parent->children[CHILD_STATE];
     const struct state_setup setup = {.path = parent->setup->conf.state_dir,
+                                      .cluster = parent->setup->conf.cluster,
                                       .directory = parent->state_directory,
                                       .events_fd = parent->channels[CHANNEL_ENGINE_EVENTS][1],
                                       .drained_fd = parent->channels[CHANNEL_ENGINE_DRAINED][1],

@@ -54,6 +54,32 @@ struct reload {
     uint32_t offered;             /* how many were sent */
 };
 
+/* What the engine has asked for, see members.c. */
+struct members {
+    bool is_wanted;
+    bool looks_around;
+    struct conf_members wanted;
+};
+
+#define SEEDS_PER_NAME 8
+
+struct seeds_answer {
+    int error; /* of getaddrinfo() */
+    uint32_t count;
+    struct conf_address addresses[SEEDS_PER_NAME];
+};
+
+/* See seeds.c. */
+struct seeds {
+    struct reader reader;
+    bool is_asking;
+    unsigned at;       /* the entry of `join` that is looked up */
+    uint64_t names;    /* bit per entry that is a DNS name */
+    uint64_t round_ns; /* when all were last looked up; 0: never */
+    struct seeds_answer answer;
+    struct seeds_answer known[CONF_JOIN_MAX];
+};
+
 struct parent {
     const char *file; /* NULL: the configuration is the environment */
     struct launch_title title;
@@ -63,6 +89,8 @@ struct parent {
     struct ipc_places places; /* the keeper's newest report */
     struct keys *keys;
     struct reload reload;
+    struct members members;
+    struct seeds seeds;
     struct duplicate duplicate;
 
     struct child children[CHILD_COUNT];

@@ -3,9 +3,11 @@
 
 #include "children.h"
 #include "notify.h"
+#include "seeds.h"
 
 #include "conf/slots.h"
 #include "host/clock.h"
+#include "host/identity.h"
 #include "host/place.h"
 #include "ipc/checker.h"
 #include "log/log.h"
@@ -68,6 +70,16 @@ static void fail(struct parent *parent, const char *text)
     finish(parent);
 }
 
+/* An open cluster keeps all nodes that it has, also those that were listed until now. */
+static void carry_members(const struct ipc_setup *running, struct conf *conf, unsigned self)
+{
+    struct conf_members members;
+
+    conf_members_get(&running->conf, conf_nodes(&running->conf) & ~(UINT64_C(1) << running->self),
+                     &members);
+    conf_members_set(conf, self, &members);
+}
+
 /* Completes a setup that has only its configuration: which node this is, and where the VIPs belong.
  * 0, or -1 and the reason in `error`. */
 static int complete(const struct parent *parent, struct ipc_setup *setup, struct conf_error *error)
@@ -76,6 +88,8 @@ static int complete(const struct parent *parent, struct ipc_setup *setup, struct
     int self;
     int result;
 
+    if (identity_find(&setup->conf, &parent->setup->conf.nodes[parent->setup->self], error) < 0)
+        return -1;
     log_keep_errors(error->text, sizeof(error->text));
     self = place_find_self(&setup->conf);
     result = self < 0 ? -1 : place_find_interfaces(&setup->conf, self, &interfaces);
@@ -83,6 +97,8 @@ static int complete(const struct parent *parent, struct ipc_setup *setup, struct
     if (result < 0)
         return -1;
     conf_set_self(&setup->conf, self);
+    if (setup->conf.is_open)
+        carry_members(parent->setup, &setup->conf, (unsigned)self);
     setup->magic = IPC_SETUP_MAGIC;
     setup->build = ipc_build();
     setup->verbose = parent->setup->verbose;
@@ -167,7 +183,7 @@ static void retain_places(const struct parent *parent, struct ipc_setup *setup)
 
 /* The keeper first, so that it has the offer when the engine tells it to switch. Neither gets the
  * arguments of checks and hook. A child that does not take a message is beyond repair. */
-static void send_offer(struct parent *parent)
+static void send_offer(struct parent *parent, const struct conf_reload *change)
 {
     struct child *keeper = &parent->children[CHILD_KEEPER];
     struct child *engine = &parent->children[CHILD_ENGINE];
@@ -175,6 +191,11 @@ static void send_offer(struct parent *parent)
     struct keyring *keyring = &parent->keys->keyring;
     char words[sizeof(offer->setup.conf.words)];
 
+    offer->type = IPC_PARENT_RELOAD;
+    offer->generation = parent->generation + 1;
+    offer->sequence = parent->reload.covers;
+    conf_change_find(change, &offer->change);
+    conf_change_text(change, &offer->change, offer->text, sizeof(offer->text));
     memcpy(words, offer->setup.conf.words, sizeof(words));
     memset(offer->setup.conf.words, 0, sizeof(words));
     parent->reload.offered++;
@@ -213,34 +234,29 @@ static int make_offer(struct parent *parent, struct conf_error *error)
         (void)snprintf(error->text, sizeof(error->text), KEYS_MISMATCH);
         return -1;
     }
-    offer->type = IPC_PARENT_RELOAD;
-    offer->generation = parent->generation + 1;
-    offer->sequence = parent->reload.covers;
-    conf_change_find(&change, &offer->change);
-    conf_change_text(&change, &offer->change, offer->text, sizeof(offer->text));
-    send_offer(parent);
+    send_offer(parent, &change);
     return 0;
 }
 
-int reload_apply(struct parent *parent, const struct conf *conf)
+void reload_members(struct parent *parent, const struct conf *conf)
 {
-    struct conf_error error = {"out of memory"};
-    struct ipc_reload *offer;
+    struct ipc_reload *offer = sandbox_map_private(sizeof(*offer));
+    const char(*const interfaces)[16] = (const char(*)[16])parent->places.interfaces;
+    const struct conf_reload change = {&parent->setup->conf, conf, parent->setup->self, interfaces,
+                                       interfaces};
 
-    if (reload_is_under_way(parent))
-        return -EBUSY;
-    offer = sandbox_map_private(sizeof(*offer));
     parent->reload.offer = offer;
-    if (offer != NULL) {
-        offer->setup.conf = *conf;
-        memcpy(offer->setup.conf.self_name, parent->setup->conf.self_name, sizeof(conf->self_name));
-        parent->keys->next = parent->keys->current;
-        if (complete(parent, &offer->setup, &error) == 0 && make_offer(parent, &error) == 0)
-            return 0;
+    parent->keys->next = parent->keys->current;
+    if (offer == NULL ||
+        keys_derive(parent->keys, &parent->keys->next, conf, parent->setup->self) < 0) {
+        finish(parent);
+        return;
     }
-    log_refusal(error.text);
-    finish(parent);
-    return -EINVAL;
+    offer->of_members = 1;
+    offer->setup = *parent->setup;
+    offer->setup.conf = *conf;
+    memcpy(offer->setup.interfaces, interfaces, sizeof(offer->setup.interfaces));
+    send_offer(parent, &change);
 }
 
 static void take_report(struct parent *parent)
@@ -276,6 +292,9 @@ static void commit(struct parent *parent)
     parent->keys->current = parent->keys->next;
     children_reconfigure(parent, checker_fits);
     log_set_level(offer->setup.verbose ? LOG_LEVEL_DEBUG : (enum log_level)conf->log_level);
+    if (offer->of_members != 0)
+        return; /* the engine has logged who came and went */
+    seeds_begin(parent);
     log_notice("reload: applied: %s", offer->text);
 }
 

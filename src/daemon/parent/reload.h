@@ -13,12 +13,9 @@
 /* Reads configuration and keys again; if a reload is under way, after that one. */
 void reload_begin(struct parent *parent);
 
-/*
- * Applies `conf`, which is as the parser would leave it, with the keys that are in memory. Reads no
- * file. Returns 0 once it is offered: `parent->generation` rises if it is taken. -EBUSY: a reload
- * is under way; -EINVAL: it is refused, with the reason in the log.
- */
-int reload_apply(struct parent *parent, const struct conf *conf);
+/* Applies `conf`, which is the running one with other members or other own addresses, with the keys
+ * that are in memory. No reload may be under way. */
+void reload_members(struct parent *parent, const struct conf *conf);
 
 bool reload_is_under_way(const struct parent *parent);
 

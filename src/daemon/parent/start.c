@@ -5,7 +5,9 @@
  *   start           from a configuration to running children
  *   wait            for an address of a node, or for the end of a duplicate node
  *   supervise       the loop: signals, children that end or freeze, the shutdown
+ *   members         the nodes that join an open cluster
  *   reload          another configuration
+ *   seeds           the addresses of `join`
  *   children        starts each child, with its descriptors and its rights
  *   child           one supervised process
  *   keys            the cluster key, and the engine's keyring
@@ -22,11 +24,13 @@
 #include "abstain.h"
 #include "children.h"
 #include "control_socket.h"
+#include "members.h"
 #include "notify.h"
 #include "supervise.h"
 #include "wait.h"
 
 #include "host/clock.h"
+#include "host/identity.h"
 #include "host/place.h"
 #include "keeper/process.h"
 #include "log/log.h"
@@ -76,13 +80,26 @@ static int after_wait(enum wait_end end)
     return end == WAIT_STOPPED ? START_EXIT_OK : START_EXIT_FAILED;
 }
 
+static int identify(struct conf *conf)
+{
+    struct conf_error error;
+    const int result = identity_find(conf, NULL, &error);
+
+    if (result < 0)
+        log_error("%s", error.text);
+    return result;
+}
+
 /* Finds which node this is, waiting for its address if necessary. Before any wait the addresses of
  * an earlier run are removed, because another node may hold them. */
 static int find_self(struct parent *parent)
 {
-    const struct conf *conf = &parent->setup->conf;
-    int self = place_find_self(conf);
+    struct conf *conf = &parent->setup->conf;
+    int self;
 
+    if (conf->is_open && identify(conf) < 0)
+        return START_EXIT_CONF;
+    self = place_find_self(conf);
     if (self == LOCAL_SELF_NONE) {
         int result;
 
@@ -165,6 +182,9 @@ static int complete_setup(struct parent *parent)
     if (place_find_interfaces(&setup->conf, setup->self, &interfaces) < 0)
         return -1;
     conf_set_self(&setup->conf, setup->self);
+    if (!setup->conf.is_open && identify(&setup->conf) < 0) /* for own_links */
+        return -1;
+    members_recall(setup);
     memcpy(setup->interfaces, interfaces.names, sizeof(setup->interfaces));
     if (check_capabilities(setup) < 0 || drained_open(&drained, &setup->conf) < 0)
         return -1;

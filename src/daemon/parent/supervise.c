@@ -3,8 +3,10 @@
 
 #include "children.h"
 #include "control_socket.h"
+#include "members.h"
 #include "notify.h"
 #include "reload.h"
+#include "seeds.h"
 
 #include "host/clock.h"
 #include "ipc/checker.h"
@@ -44,6 +46,7 @@
 enum source {
     SOURCE_SIGNAL = CHILD_COUNT * CHILD_SOURCES, /* after those of the children */
     SOURCE_READER,
+    SOURCE_SEEDS,
     SOURCE_COUNT,
 };
 
@@ -118,18 +121,36 @@ static void read_signals(struct parent *parent)
     }
 }
 
+union child_message {
+    struct ipc_order order;
+    struct ipc_members members;
+    struct ipc_places places;
+};
+
 /* False: it is not valid. */
-static bool take_from_engine(struct parent *parent, const struct ipc_order *order, size_t length)
+static bool take_from_engine(struct parent *parent, const union child_message *message,
+                             size_t length)
 {
+    const struct ipc_order *order = &message->order;
+
+    if (length > sizeof(*order) && order->type == IPC_PARENT_MEMBERS)
+        return members_take(parent, &message->members, length);
     if (length != sizeof(*order))
         return false;
-    if (order->type == IPC_PARENT_READ) {
+    switch (order->type) {
+    case IPC_PARENT_READ:
         parent->reload.asked = order->sequence;
         reload_begin(parent);
-    } else if (order->type == IPC_PARENT_CHECKER_LOST) {
+        return true;
+    case IPC_PARENT_CHECKER_LOST:
         stop_for_restart(parent);
+        return true;
+    case IPC_PARENT_LOOK_AROUND:
+        parent->members.looks_around = true;
+        return true;
+    default:
+        return false;
     }
-    return order->type == IPC_PARENT_READ || order->type == IPC_PARENT_CHECKER_LOST;
 }
 
 static void read_child(struct parent *parent, enum child_id id)
@@ -137,10 +158,7 @@ static void read_child(struct parent *parent, enum child_id id)
     struct child *child = &parent->children[id];
 
     for (unsigned n = 0; n < READS_MAX && child->fd >= 0; n++) {
-        union {
-            struct ipc_order order;
-            struct ipc_places places;
-        } message;
+        union child_message message;
         const long length = ipc_packet_receive(child->fd, &message, sizeof(message));
 
         if (length == -EAGAIN)
@@ -149,8 +167,7 @@ static void read_child(struct parent *parent, enum child_id id)
             child_close_socket(child); /* its end, or its silence, follows */
         } else if (id == CHILD_KEEPER && ipc_valid_places(&message.places, (size_t)length)) {
             parent->places = message.places;
-        } else if (id != CHILD_ENGINE ||
-                   !take_from_engine(parent, &message.order, (size_t)length)) {
+        } else if (id != CHILD_ENGINE || !take_from_engine(parent, &message, (size_t)length)) {
             log_error("%s sent a message that is not valid; it is killed", child->name);
             child_close_socket(child);
             child_kill(child);
@@ -246,7 +263,7 @@ static int wait_ms(const struct parent *parent)
 {
     const uint64_t now_ns = clock_now_ns();
     const int reader_ms = reader_wait_ms(&parent->reload.reader);
-    uint64_t next_ns = parent->watchdog_ns;
+    uint64_t next_ns = min_ns(parent->watchdog_ns, seeds_next_ns(parent));
 
     if (reader_ms >= 0)
         next_ns = min_ns(next_ns, now_ns + (uint64_t)reader_ms * NS_PER_MS);
@@ -270,6 +287,7 @@ static void turn(struct parent *parent)
         child_sources(&parent->children[id], &sources[id * CHILD_SOURCES]);
     sources[SOURCE_SIGNAL] = (struct pollfd){.fd = parent->signal_fd, .events = POLLIN};
     sources[SOURCE_READER] = reader_source(&parent->reload.reader);
+    sources[SOURCE_SEEDS] = seeds_source(parent);
     if (poll(sources, SOURCE_COUNT, wait_ms(parent)) < 0)
         return;
     if (sources[SOURCE_SIGNAL].revents != 0)
@@ -284,6 +302,9 @@ static void turn(struct parent *parent)
         kill_if_frozen(parent, id);
     }
     reload_step(parent);
+    if (is_whole(parent) && !is_stopping(parent))
+        members_apply(parent);
+    seeds_step(parent);
     note_stop_wait(parent);
     for (unsigned id = 0; id < CHILD_COUNT; id++)
         if (clock_now_ns() >= restart_ns(parent, id) && children_replace(parent, id) < 0)
@@ -304,6 +325,7 @@ bool supervise_run(struct parent *parent)
     parent->watchdog_every_ns = notify_watchdog_ns();
     parent->watchdog_ns = parent->watchdog_every_ns == 0 ? CLOCK_NEVER_NS : clock_now_ns();
     note_stop_wait(parent);
+    seeds_begin(parent);
     while (child_runs(&parent->children[CHILD_KEEPER]) ||
            child_runs(&parent->children[CHILD_ENGINE]))
         turn(parent);
@@ -329,6 +351,7 @@ void supervise_finish(struct parent *parent)
 {
     struct child *state = &parent->children[CHILD_STATE];
 
+    seeds_end(parent);
     /* These two still run only after a start that has failed. */
     child_stop(&parent->children[CHILD_ENGINE], 0);
     child_close_socket(&parent->children[CHILD_KEEPER]);

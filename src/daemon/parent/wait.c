@@ -6,6 +6,7 @@
 
 #include "host/adapt.h"
 #include "host/clock.h"
+#include "host/identity.h"
 #include "host/place.h"
 #include "ipc/alive.h"
 #include "ipc/ipc.h"
@@ -83,6 +84,8 @@ enum wait_end wait_for_self(struct parent *parent, int *ret_self)
         end = wait_on(parent);
         if (parent->file == NULL)
             adapt_to_host(conf);
+        if (conf->is_open)
+            (void)identity_find(conf, NULL, &(struct conf_error){""});
         *ret_self = end == WAIT_OVER ? place_find_self(conf) : LOCAL_SELF_NONE;
     } while (end == WAIT_OVER && *ret_self == LOCAL_SELF_NONE);
     return stop_engine(parent, end);

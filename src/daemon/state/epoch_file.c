@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "state/epoch_file.h"
 
-#include "replace.h"
+#include "file.h"
 
 #include "log/log.h"
 
@@ -42,7 +42,7 @@ void epoch_file_write(int directory, const char *path, uint32_t epoch)
 {
     char text[TEXT_MAX];
     const int length = snprintf(text, sizeof(text), "%" PRIu32 "\n", epoch);
-    const int error = replace_file(directory, FILE_NAME, text, (size_t)length);
+    const int error = file_replace(directory, FILE_NAME, text, (size_t)length);
 
     if (error < 0)
         log_warning("%s/" FILE_NAME ": the metric of routed VIPs is not kept over a restart: %s",

@@ -3,6 +3,7 @@
 
 #include "state/drained.h"
 #include "state/epoch_file.h"
+#include "state/remembered.h"
 
 #include "ipc/alive.h"
 #include "ipc/archive.h"
@@ -45,8 +46,9 @@ struct batch {
 
 struct state {
     const struct state_setup *setup;
-    int file;       /* of the events; or -errno, and they are dropped */
-    int drained_fd; /* -1: the engine has closed it */
+    int file;          /* of the events; or -errno, and they are dropped */
+    int drained_fd;    /* -1: the engine has closed it */
+    int members_error; /* of the last attempt */
 };
 
 /* Returns the file of the events, or -errno. */
@@ -92,6 +94,17 @@ static int confine(struct state *state)
     return result == -ENOSYS ? 0 : result;
 }
 
+static void store_members(struct state *state, const struct conf_members *members)
+{
+    const struct state_setup *setup = state->setup;
+    const int error = remembered_write(setup->directory, setup->cluster, members);
+
+    if (error < 0 && error != state->members_error)
+        log_warning("%s: the members are not remembered for a restart: %s", setup->path,
+                    strerror(-error));
+    state->members_error = error;
+}
+
 /* Carries out one order to store something. The order stays in the socket until it is answered, so
  * that the next process finds it if this one is killed. */
 static void carry_out_order(struct state *state)
@@ -99,6 +112,7 @@ static void carry_out_order(struct state *state)
     union {
         struct ipc_drained drained;
         struct ipc_epoch epoch;
+        struct conf_members members;
     } order;
     struct ipc_stored answer = {.error = -EINVAL};
     const ssize_t length =
@@ -116,7 +130,10 @@ static void carry_out_order(struct state *state)
         epoch_file_write(state->setup->directory, state->setup->path, order.epoch.epoch);
         answer = (struct ipc_stored){.sequence = IPC_EPOCH_SEQUENCE};
     }
-    (void)ipc_packet_send(state->drained_fd, &answer, sizeof(answer));
+    if (length == (ssize_t)sizeof(order.members))
+        store_members(state, &order.members);
+    else
+        (void)ipc_packet_send(state->drained_fd, &answer, sizeof(answer));
     (void)ipc_packet_receive(state->drained_fd, &order, sizeof(order));
 }
 

@@ -48,6 +48,23 @@ bool conf_address_equal(const struct conf_address *a, const struct conf_address 
     return a->family == b->family && memcmp(a->bytes, b->bytes, sizeof(a->bytes)) == 0;
 }
 
+bool conf_address_parse(const char *text, struct conf_address *ret)
+{
+    *ret = (struct conf_address){.family = AF_INET, .prefix = 32};
+    if (inet_pton(AF_INET, text, ret->bytes) == 1)
+        return true;
+    *ret = (struct conf_address){.family = AF_INET6, .prefix = 128};
+    return inet_pton(AF_INET6, text, ret->bytes) == 1;
+}
+
+bool conf_has_vip_address(const struct conf *conf, const struct conf_address *address)
+{
+    for (unsigned i = 0; i < conf->address_count; i++)
+        if (conf_address_equal(&conf->addresses[i], address))
+            return true;
+    return false;
+}
+
 bool conf_vip_has_family(const struct conf *conf, const struct conf_vip *vip, uint8_t family)
 {
     for (unsigned i = 0; i < vip->address_count; i++)

@@ -84,8 +84,6 @@ static bool paths_are_equal(const struct conf_node *a, const struct conf_node *b
 static int self_is_allowed(const struct conf_node *before, const struct conf_node *after,
                            struct conf_error *error)
 {
-    if (!paths_are_equal(before, after))
-        return refuse(error, "the addresses of this node have changed");
     if (before->witness != after->witness)
         return refuse(error, "\"witness\" of this node has changed");
     if (before->has_public_key != after->has_public_key ||
@@ -247,6 +245,9 @@ int conf_change_is_allowed(const struct conf_reload *reload, struct conf_error *
         return refuse(error, "\"state_dir\" has changed");
     if (before->realtime != after->realtime)
         return refuse(error, "\"realtime\" has changed");
+    if (!before->is_open && !after->is_open &&
+        !paths_are_equal(&before->nodes[reload->self], &after->nodes[self]))
+        return refuse(error, "the addresses of this node have changed");
     if (self_is_allowed(&before->nodes[reload->self], &after->nodes[self], error) < 0)
         return -1;
     if (modes_are_allowed(before, after, error) < 0 || voters_are_allowed(reload, error) < 0)

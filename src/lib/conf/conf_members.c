@@ -47,7 +47,8 @@ int conf_members_add(struct conf *conf, const struct conf_node *node)
 
 int conf_add_self(struct conf *conf, const struct conf_address *address)
 {
-    struct conf_node self = {.addresses = {*address}, .address_count = 1, .priority = 100};
+    struct conf_node self = {
+        .addresses = {*address}, .address_count = 1, .priority = CONF_PRIORITY_DEFAULT};
     char name[CONF_ADDRESS_TEXT];
 
     (void)snprintf(self.name, sizeof(self.name), "%s", conf_address_text(address, false, name));

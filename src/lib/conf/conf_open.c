@@ -2,8 +2,8 @@
 /* Reading the keys of an open cluster, and what such a cluster cannot have. */
 #include "conf_internal.h"
 
-#include <arpa/inet.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #define DAY_NS (24 * 60 * NS_PER_M)
 
@@ -36,8 +36,7 @@ int conf_set_join(struct conf_target *target, const struct conf_place *place, co
     struct conf_address address;
     if (conf->join.count == CONF_JOIN_MAX)
         return conf_fail(place, "\"%.64s\" is one too many, allowed are %d", text, CONF_JOIN_MAX);
-    if (inet_pton(AF_INET, text, address.bytes) == 1 ||
-        inet_pton(AF_INET6, text, address.bytes) == 1) {
+    if (conf_address_parse(text, &address)) {
         if (conf_value_node_address(place, text, &address) < 0)
             return -1;
     } else if (!is_dns_name(text)) {

@@ -16,3 +16,19 @@ socklen_t endpoint_fill(const struct conf_address *address, uint16_t port, union
     memcpy(&ret->v6.sin6_addr, address->bytes, sizeof(ret->v6.sin6_addr));
     return sizeof(ret->v6);
 }
+
+bool endpoint_read(const struct sockaddr *name, struct conf_address *ret)
+{
+    union endpoint copy;
+
+    if (name->sa_family == AF_INET) {
+        memcpy(&copy.v4, name, sizeof(copy.v4));
+        *ret = (struct conf_address){.family = AF_INET, .prefix = 32};
+        memcpy(ret->bytes, &copy.v4.sin_addr, sizeof(copy.v4.sin_addr));
+    } else if (name->sa_family == AF_INET6) {
+        memcpy(&copy.v6, name, sizeof(copy.v6));
+        *ret = (struct conf_address){.family = AF_INET6, .prefix = 128};
+        memcpy(ret->bytes, &copy.v6.sin6_addr, sizeof(copy.v6.sin6_addr));
+    }
+    return name->sa_family == AF_INET || name->sa_family == AF_INET6;
+}

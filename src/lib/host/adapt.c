@@ -3,63 +3,11 @@
 
 #include "conf/environment.h"
 #include "host/host.h"
+#include "host/source.h"
 
 #include "log/log.h"
 
-#include <netinet/in.h>
 #include <string.h>
-#include <sys/socket.h>
-#include <unistd.h>
-
-/* The port is of no importance: nothing is sent. */
-#define ANY_PORT 7112
-
-static socklen_t fill_sockaddr(const struct conf_address *address, struct sockaddr_storage *ret)
-{
-    struct sockaddr_in *ipv4 = (struct sockaddr_in *)ret;
-    struct sockaddr_in6 *ipv6 = (struct sockaddr_in6 *)ret;
-
-    *ret = (struct sockaddr_storage){.ss_family = address->family};
-    if (address->family == AF_INET) {
-        ipv4->sin_port = htons(ANY_PORT);
-        memcpy(&ipv4->sin_addr, address->bytes, sizeof(ipv4->sin_addr));
-        return sizeof(*ipv4);
-    }
-    ipv6->sin6_port = htons(ANY_PORT);
-    memcpy(&ipv6->sin6_addr, address->bytes, sizeof(ipv6->sin6_addr));
-    return sizeof(*ipv6);
-}
-
-/* The address that the kernel would send from. False: it has no way there. */
-static bool find_source(const struct conf_address *peer, struct conf_address *ret)
-{
-    struct sockaddr_storage name;
-    socklen_t length = fill_sockaddr(peer, &name);
-    const int fd = socket(peer->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-    bool found = fd >= 0 && connect(fd, (const struct sockaddr *)&name, length) == 0 &&
-                 getsockname(fd, (struct sockaddr *)&name, &length) == 0;
-
-    if (fd >= 0)
-        (void)close(fd);
-    *ret = (struct conf_address){.family = peer->family};
-    if (found && peer->family == AF_INET) {
-        ret->prefix = 32;
-        memcpy(ret->bytes, &((const struct sockaddr_in *)&name)->sin_addr, 4);
-    } else if (found) {
-        ret->prefix = 128;
-        memcpy(ret->bytes, &((const struct sockaddr_in6 *)&name)->sin6_addr, 16);
-    }
-    return found;
-}
-
-/* keepalived may still hold it here. */
-static bool is_vip(const struct conf *conf, const struct conf_address *address)
-{
-    for (unsigned i = 0; i < conf->address_count; i++)
-        if (conf_address_equal(&conf->addresses[i], address))
-            return true;
-    return false;
-}
 
 static bool is_here(const struct conf *conf, const struct host *host)
 {
@@ -76,7 +24,9 @@ static void add_self(struct conf *conf)
     char text[CONF_ADDRESS_TEXT];
 
     for (unsigned node = 0; node < conf->node_count; node++) {
-        if (!find_source(&conf->nodes[node].addresses[0], &source) || is_vip(conf, &source))
+        /* keepalived may still hold a VIP here. */
+        if (!source_find(&conf->nodes[node].addresses[0], &source) ||
+            conf_has_vip_address(conf, &source))
             continue;
         if (conf_add_self(conf, &source) >= 0)
             log_info("this host is %s, which the list of the peers leaves out",
@@ -122,7 +72,7 @@ void adapt_to_host(struct conf *conf)
         return;
     if (host_read(&host) < 0)
         return;
-    if (conf_environment_may_lack_self() && !is_here(conf, &host))
+    if (conf_environment_may_lack_self() && !conf->is_open && !is_here(conf, &host))
         add_self(conf);
     for (unsigned vip = 0; vip < conf->vip_count; vip++)
         if (conf_environment_guesses_interface())

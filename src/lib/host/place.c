@@ -72,7 +72,10 @@ void place_log_none(const struct conf *conf)
     struct addresses local = {0};
     struct lists lists;
 
-    if (list_addresses(&local) == 0) {
+    if (conf->is_open) {
+        log_warning("this host has no address on the link of a VIP yet; waiting for one; if none "
+                    "is to come, correct the VIP's address, or set its interface, or set join");
+    } else if (list_addresses(&local) == 0) {
         fill_lists(conf, &local, &lists);
         log_warning("no address of a node is on this host yet; waiting for one: the nodes' "
                     "addresses are %s; this host's are %s; if none of those is to come, correct "
@@ -109,6 +112,8 @@ static int named_self(const struct conf *conf, const struct addresses *local)
         log_error("\"%s\" is none of the configured nodes", conf->self_name);
         return PLACE_FAILED;
     }
+    if (conf->nodes[self].address_count == 0)
+        return LOCAL_SELF_NONE;
     if (!local_has_node(&conf->nodes[self], local->items, local->count))
         log_warning("none of the addresses of node %s is on this host yet; waiting for it",
                     conf->self_name);

@@ -77,7 +77,8 @@ bool ipc_swarm_is_valid(const void *bytes, size_t length)
         return false;
     memcpy(&swarm, bytes, sizeof(swarm));
     if (!name_is_valid(swarm.check) || swarm.knows > 1 || (swarm.own & ~KEY_MASK) != 0 ||
-        swarm.count > IPC_EXCEPTIONS_MAX)
+        swarm.count > IPC_EXCEPTIONS_MAX || swarm.key_count > IPC_EXCEPTIONS_MAX ||
+        swarm.manager_count > IPC_MANAGERS_MAX)
         return false;
     if (swarm.knows == 0 && (swarm.count != 0 || swarm.index != 0))
         return false;

@@ -38,8 +38,9 @@ static bool is_ended(const char *text, size_t size)
 
 bool ipc_valid_reload(const struct ipc_reload *reload, size_t length)
 {
-    return length == sizeof(*reload) && reload->type == IPC_PARENT_RELOAD && reload->unused == 0 &&
-           is_ended(reload->text, sizeof(reload->text)) && ipc_setup_is_sound(&reload->setup) &&
+    return length == sizeof(*reload) && reload->type == IPC_PARENT_RELOAD &&
+           reload->of_members <= 1 && is_ended(reload->text, sizeof(reload->text)) &&
+           ipc_setup_is_sound(&reload->setup) &&
            (reload->change.nodes >> reload->setup.self & 1) == 0;
 }
 
@@ -47,6 +48,12 @@ bool ipc_valid_failure(const struct ipc_failure *failure, size_t length)
 {
     return length == sizeof(*failure) && failure->type == IPC_PARENT_FAILURE &&
            is_ended(failure->text, sizeof(failure->text));
+}
+
+bool ipc_valid_seeds(const struct ipc_seeds *seeds, size_t length)
+{
+    return length == sizeof(*seeds) && seeds->type == IPC_PARENT_SEEDS &&
+           seeds->count <= IPC_SEEDS_MAX;
 }
 
 bool ipc_valid_places(const struct ipc_places *places, size_t length)

@@ -142,6 +142,16 @@ enum reader_state reader_step(struct reader *reader, struct conf_error *error)
     return READER_DONE;
 }
 
+void reader_cancel(struct reader *reader)
+{
+    struct launch_end end;
+
+    if (reader->child.pid == 0)
+        return;
+    (void)launch_stop(&reader->child, 0, &end);
+    let_go(reader);
+}
+
 int reader_begin(struct reader *reader, const struct reader_job *job, struct conf_error *error)
 {
     struct launch_end end;

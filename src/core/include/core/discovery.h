@@ -52,6 +52,7 @@ enum discovery_news_kind {
 
 struct discovery_news {
     enum discovery_news_kind kind;
+    enum refusal refusal; /* of the last two kinds */
     struct contact contact;
 };
 
@@ -152,7 +153,7 @@ struct discovery_event {
         struct {
             uint64_t own;
             const uint64_t *keys; /* of all nodes of the swarm */
-            uint16_t count;       /* 0: not known */
+            uint32_t count;       /* 0: not known */
         } swarm;
         uint32_t forget;
     };

@@ -91,6 +91,8 @@ const struct core_counters *core_counters(const struct core *core);
 bool core_swarm_is_split(const struct core *core, struct mono now, uint8_t ret[static 2]);
 /* Live nodes on whose host another program has the VIP: bit each. */
 uint64_t core_view_taken(const struct core *core, uint8_t vip);
+/* Has the clean shutdown begun? */
+bool core_is_stopping(const struct core *core);
 /* Still saying hello, no claim yet? */
 bool core_is_starting(const struct core *core);
 /* How long this node, as a voter, still abstains after a restart [SPEC R99]; 0: it votes, or no VIP

@@ -25,6 +25,8 @@ struct control_source {
     const char *(*drain)(void *arg, bool drained, const char *name, int64_t uid);
     /* Starts a reload. The number that its result will have, or a later one. */
     uint64_t (*reload)(void *arg);
+    /* Removes that node from an open cluster. NULL, or why not. */
+    const char *(*forget)(void *arg, const char *name);
     void *arg;
 };
 

@@ -8,6 +8,7 @@
 
 #include "conf/conf.h"
 #include "core/core.h"
+#include "core/discovery.h"
 #include "engine/assignment.h"
 #include "engine/checker_link.h"
 #include "engine/evidence.h"
@@ -28,6 +29,8 @@ struct facts {
     const struct assignment *assignments; /* of each VIP */
     const int32_t *routes;                /* of each route: -errno: why it is missing */
     const struct evidence *evidence;
+    const struct discovery *discovery; /* NULL: it does not run */
+    uint64_t beacons_dropped;
     bool checker_lost;
     bool mute;             /* the last heartbeat could not be sent to any node */
     bool nameless;         /* this host has no address of a node, or another one has its name */

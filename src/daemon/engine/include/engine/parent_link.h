@@ -15,6 +15,7 @@ struct parent_link_handlers {
     /* A new configuration; its keys are in the link's `keyring`. */
     void (*reload)(void *arg, const struct ipc_reload *reload);
     void (*failure)(void *arg, const struct ipc_failure *failure);
+    void (*seeds)(void *arg, const struct ipc_seeds *seeds);
     void *arg;
 };
 
@@ -40,5 +41,10 @@ void parent_link_read(struct parent_link *link, uint64_t sequence);
 
 /* Asks it to end the daemon, which cannot work without the checker. */
 void parent_link_lose_checker(const struct parent_link *link);
+
+/* Ask it for other members, and to choose this node's addresses again. A request that its socket
+ * does not take is dropped: the caller repeats it. */
+void parent_link_send_members(const struct parent_link *link, const struct ipc_members *members);
+void parent_link_look_around(const struct parent_link *link);
 
 #endif

@@ -16,11 +16,12 @@ enum request {
     REQUEST_DRAIN,
     REQUEST_UNDRAIN,
     REQUEST_RELOAD,
+    REQUEST_FORGET,
 };
 
 /*
  * What the first line of `bytes` asks for. What follows the line is ignored. `ret_name`, of
- * CONTROL_REQUEST_MAX bytes, becomes the name that a request to drain has, or empty.
+ * CONTROL_REQUEST_MAX bytes, becomes the name that the request has, or empty.
  */
 enum request request_parse(const char *bytes, size_t length, char *ret_name);
 

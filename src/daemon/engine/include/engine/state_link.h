@@ -9,6 +9,7 @@
 
 #include <uv.h>
 
+#include "conf/members.h"
 #include "engine/events.h"
 #include "ipc/state.h"
 
@@ -44,5 +45,8 @@ void state_link_store_drained(struct state_link *link, const struct conf *conf, 
 
 /* Has the epoch stored, if it has changed [SPEC E1]. */
 void state_link_store_epoch(struct state_link *link, uint32_t epoch);
+
+/* Has the members stored. False: the process has orders left; try again later. */
+bool state_link_store_members(const struct state_link *link, const struct conf_members *members);
 
 #endif

@@ -47,6 +47,8 @@ struct udp_socket {
     struct udp *udp;
     int fd; /* -1: not bound yet */
     bool warned;
+    bool is_closing; /* `poll` is not free yet */
+    struct conf_address address;
     bool warned_senders;
     uint8_t sender_count; /* as many as paths ever led from here */
     int senders[PATHS_FROM_MAX];
@@ -68,6 +70,8 @@ struct udp {
     struct paths paths;
     uint8_t socket_count;
     struct udp_socket sockets[CONF_PATHS_MAX];
+    struct udp_socket listeners[2];               /* for IPv4 and IPv6, see listener.h */
+    bool is_open;                                 /* the cluster, when they were opened */
     uint8_t buffers[UDP_BATCH][DATAGRAM_MAX + 1]; /* one more, to see that one is too long */
 };
 
@@ -76,7 +80,7 @@ struct udp {
 void udp_init(struct udp *udp, uv_loop_t *loop, const struct conf *conf, uint8_t self,
               const struct udp_handlers *handlers);
 
-/* For a reload that changes the peers, but neither the own addresses nor the port. */
+/* After a reload, which does not change the port. */
 void udp_reconfigure(struct udp *udp, uint8_t self);
 
 /* Opens the sockets that are not open yet. An address that is not there (yet) costs one warning;
@@ -89,6 +93,15 @@ void udp_read_all(struct udp *udp, unsigned max);
 
 /* Sends to the peer on every path. */
 enum udp_sent udp_send(struct udp *udp, uint8_t peer, const struct datagram *datagram);
+
+/* Send a beacon to one host, and to all hosts on the links of the own addresses. Errors are
+ * ignored: beacons are repeated. */
+void udp_send_beacon(struct udp *udp, const struct conf_address *to,
+                     const struct datagram *datagram);
+void udp_broadcast(struct udp *udp, const struct datagram *datagram);
+
+/* Has the host lost one of this node's addresses? */
+bool udp_has_lost_address(const struct udp *udp);
 
 void udp_close(struct udp *udp);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * vipgossip-state: the only process that writes to state_dir. It sends the engine the events of
- * earlier runs, and then stores each new event and each order to drain. It may wait for a disk: the
+ * earlier runs, and then stores events, orders to drain and members. It may wait for a disk: the
  * engine never waits for it, and sends again later what a socket did not take.
  *
  * It ends when the engine has ended and everything is written. It outlives a parent that is killed,
@@ -13,12 +13,13 @@
 #include "launch/privilege.h"
 
 struct state_setup {
-    const char *path; /* of state_dir */
-    int directory;    /* the same, open; or -errno */
-    int events_fd;    /* a socketpair with the engine, see ipc/archive.h */
-    int drained_fd;   /* another one, see ipc/state.h */
-    int alive_fd;     /* see ipc/alive.h */
-    bool recalls;     /* false: it replaces a process that has sent the earlier events */
+    const char *path;    /* of state_dir */
+    const char *cluster; /* its name */
+    int directory;       /* the same, open; or -errno */
+    int events_fd;       /* a socketpair with the engine, see ipc/archive.h */
+    int drained_fd;      /* another one, see ipc/state.h */
+    int alive_fd;        /* see ipc/alive.h */
+    bool recalls;        /* false: it replaces a process that has sent the earlier events */
     struct privilege_user user;
 };
 

@@ -32,7 +32,8 @@
 #define CONF_ARGUMENTS_MAX 64   /* of a check or the hook, the program included */
 #define CONF_WORDS_BYTES   8192 /* text of all checks and the hook */
 /* preempt_delay = never: a hundred years. */
-#define CONF_DELAY_NEVER_NS UINT64_C(3155760000000000000)
+#define CONF_DELAY_NEVER_NS   UINT64_C(3155760000000000000)
+#define CONF_PRIORITY_DEFAULT 100
 /* The longest lease that there is, in mode quorum. */
 #define CONF_LEASE_MAX_NS UINT64_C(10000000000)
 
@@ -278,6 +279,12 @@ bool conf_route_is_same(const struct conf_route *a, const struct conf_route *b);
 
 /* True if both are the same host address; prefixes are not compared. */
 bool conf_address_equal(const struct conf_address *a, const struct conf_address *b);
+
+/* Reads an IPv4 or IPv6 address without a prefix. False: the text is none. */
+bool conf_address_parse(const char *text, struct conf_address *ret);
+
+/* Is it an address of any VIP? */
+bool conf_has_vip_address(const struct conf *conf, const struct conf_address *address);
 
 /* Has the VIP an address of this family? */
 bool conf_vip_has_family(const struct conf *conf, const struct conf_vip *vip, uint8_t family);

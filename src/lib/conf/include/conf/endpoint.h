@@ -16,4 +16,7 @@ union endpoint {
 /* Returns how long it is. */
 socklen_t endpoint_fill(const struct conf_address *address, uint16_t port, union endpoint *ret);
 
+/* The other way. False: it is neither IPv4 nor IPv6. */
+bool endpoint_read(const struct sockaddr *name, struct conf_address *ret);
+
 #endif

@@ -107,6 +107,8 @@ bool ipc_hook_result_is_valid(const void *bytes, size_t length);
 
 #define IPC_EXCEPTIONS_MAX 256
 
+#define IPC_MANAGERS_MAX 16
+
 /* Checker to engine: what the Docker engine of a check says of its swarm. A key is the hash of a
  * NodeID, the last two bits of it 0. */
 struct ipc_swarm {
@@ -118,8 +120,13 @@ struct ipc_swarm {
     uint32_t count;      /* of the nodes that are not active: */
     uint64_t exceptions[IPC_EXCEPTIONS_MAX]; /* key, and 2 paused or 3 drained; ascending; the rest
                                                 is 0 */
+    uint32_t key_count;                      /* 0: not known, or too many */
+    uint32_t manager_count;
+    uint64_t keys[IPC_EXCEPTIONS_MAX];              /* of all nodes */
+    struct conf_address managers[IPC_MANAGERS_MAX]; /* workers know them too */
 };
-_Static_assert(sizeof(struct ipc_swarm) == CONF_NAME_MAX + 1 + 24 + 8 * IPC_EXCEPTIONS_MAX,
+_Static_assert(sizeof(struct ipc_swarm) == CONF_NAME_MAX + 1 + 32 + 16 * IPC_EXCEPTIONS_MAX +
+                                               IPC_MANAGERS_MAX * sizeof(struct conf_address),
                "no padding");
 
 /* Is this what a checker may send? */

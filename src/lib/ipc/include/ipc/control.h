@@ -15,6 +15,8 @@
  *   "reload\n"         reads the configuration again: one map {"number": N}. "reload" of the
  *                      facts has the result, once its "number" is N or more
  *
+ *   "forget NAME\n"    removes that node from an open cluster: one empty map
+ *
  * The engine states facts; the sentences ("problems"), the status (ok, warning, critical) and the
  * JSON are the tool's.
  */
@@ -28,6 +30,7 @@
 #define CONTROL_DRAIN   "drain"
 #define CONTROL_UNDRAIN "undrain"
 #define CONTROL_RELOAD  "reload"
+#define CONTROL_FORGET  "forget"
 
 #define CONTROL_REQUEST_MAX    128 /* bytes of a request line, newline included */
 #define CONTROL_PLACES_MAX     16  /* connections at a time for requests, and as many that follow */

@@ -5,8 +5,9 @@
  * this way. The checker has its own messages, see ipc/checker.h.
  *
  *   to the engine      its keyring, first of all; struct ipc_reload followed by the new keyring, in
- *                      one datagram; struct ipc_failure
- *   from the engine    struct ipc_order: IPC_PARENT_READ, IPC_PARENT_CHECKER_LOST
+ *                      one datagram; struct ipc_failure; struct ipc_seeds
+ *   from the engine    struct ipc_order: IPC_PARENT_READ, IPC_PARENT_CHECKER_LOST,
+ *                      IPC_PARENT_LOOK_AROUND; struct ipc_members
  *   to the keeper      the engine's pidfd, first of all; struct ipc_reload; struct ipc_order:
  *                      IPC_PARENT_STOP, IPC_PARENT_ABORT
  *   from the keeper    struct ipc_places
@@ -19,9 +20,11 @@
 #define IPC_PARENT_H
 
 #include "conf/change.h"
+#include "conf/members.h"
 #include "ipc/setup.h"
 
 #define IPC_SENTENCE_MAX 512
+#define IPC_SEEDS_MAX    112
 
 enum ipc_parent_type {
     IPC_PARENT_RELOAD = 1,   /* struct ipc_reload */
@@ -30,6 +33,9 @@ enum ipc_parent_type {
     IPC_PARENT_CHECKER_LOST, /* the engine does not listen to the checker any more */
     IPC_PARENT_STOP,         /* shut down cleanly */
     IPC_PARENT_ABORT,        /* remove the addresses and end, without waiting for the engine */
+    IPC_PARENT_SEEDS,        /* struct ipc_seeds */
+    IPC_PARENT_MEMBERS,      /* struct ipc_members. Answer: a reload */
+    IPC_PARENT_LOOK_AROUND,  /* this host may have other addresses. Answer: a reload, if so */
 };
 
 struct ipc_order {
@@ -40,11 +46,11 @@ struct ipc_order {
 
 /* A new configuration. The engine releases the VIPs that are gone, and sends IPC_SWITCH. */
 struct ipc_reload {
-    uint16_t type;                   /* IPC_PARENT_RELOAD */
-    uint16_t unused;                 /* zero */
-    uint32_t generation;             /* of the configuration: one more each time */
-    uint64_t sequence;               /* of the newest IPC_PARENT_READ before it was read */
-    struct conf_change change;       /* which slots have another owner */
+    uint16_t type;             /* IPC_PARENT_RELOAD */
+    uint16_t of_members;       /* 1: only members or own addresses change; nobody asked for it */
+    uint32_t generation;       /* of the configuration: one more each time */
+    uint64_t sequence;         /* of the newest IPC_PARENT_READ before it was read */
+    struct conf_change change; /* which slots have another owner */
     char text[IPC_SENTENCE_MAX / 2]; /* what changes, for people */
     struct ipc_setup setup;
 };
@@ -57,11 +63,26 @@ struct ipc_failure {
     char text[IPC_SENTENCE_MAX]; /* why, a sentence that begins with the place in the file */
 };
 
+/* The addresses of `join`. */
+struct ipc_seeds {
+    uint16_t type; /* IPC_PARENT_SEEDS */
+    uint16_t count;
+    struct conf_address addresses[IPC_SEEDS_MAX];
+};
+
+/* The nodes that an open cluster is to have beside the listed ones. */
+struct ipc_members {
+    uint16_t type;      /* IPC_PARENT_MEMBERS */
+    uint16_t unused[3]; /* zero */
+    struct conf_members members;
+};
+
 /* Room for any of them. */
 union ipc_parent_message {
     uint16_t type;
     struct ipc_order order;
     struct ipc_failure failure;
+    struct ipc_seeds seeds;
     struct ipc_reload reload;
 };
 
@@ -82,6 +103,7 @@ long ipc_parent_receive(int fd, union ipc_parent_message *ret, void *ret_keys, s
 /* Are length and type right, the configuration sound, and all texts ended? */
 bool ipc_valid_reload(const struct ipc_reload *reload, size_t length);
 bool ipc_valid_failure(const struct ipc_failure *failure, size_t length);
+bool ipc_valid_seeds(const struct ipc_seeds *seeds, size_t length);
 bool ipc_valid_places(const struct ipc_places *places, size_t length);
 
 #endif

@@ -2,7 +2,8 @@
 /*
  * state: how the engine has the files "drained" and "epoch" written by the state process, over a
  * SOCK_SEQPACKET socketpair. Events take another socketpair, so that an order never queues behind
- * them; see ipc/archive.h.
+ * them; see ipc/archive.h. A struct conf_members is an order too, for the file "members", and gets
+ * no answer.
  */
 #ifndef IPC_STATE_H
 #define IPC_STATE_H

@@ -53,6 +53,8 @@ int reader_run(const struct reader_job *job, struct conf_error *error);
 
 /* Begins a job. 0, or -1 and why not in `error`: also while a child of before has not ended. */
 int reader_begin(struct reader *reader, const struct reader_job *job, struct conf_error *error);
+/* Kills the child of a job, if there is one. */
+void reader_cancel(struct reader *reader);
 /* What to wait for, and for how long at most; -1: for ever. */
 struct pollfd reader_source(const struct reader *reader);
 int reader_wait_ms(const struct reader *reader);

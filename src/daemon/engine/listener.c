@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: MIT
+#include "listener.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#define ANY_PORT 9
+
+socklen_t listener_everybody(const struct conf *conf, uint8_t family, uint32_t ifindex,
+                             union endpoint *ret)
+{
+    static const struct conf_address ipv4 = {AF_INET, 32, {255, 255, 255, 255}};
+    static const struct conf_address ipv6 = {AF_INET6, 128, {0xff, 0x02, [15] = 1}};
+    const socklen_t length = endpoint_fill(family == AF_INET ? &ipv4 : &ipv6, conf->port, ret);
+
+    /* For IPv4 the kernel takes the interface that has the sender's address. */
+    if (family == AF_INET6) {
+        ret->v6.sin6_scope_id = ifindex;
+    }
+    return length;
+}
+
+int listener_open(const struct conf *conf, uint8_t family, uint32_t ifindex)
+{
+    const int fd = socket(family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    const int one = 1;
+    union endpoint local;
+    socklen_t length = endpoint_fill(&(struct conf_address){.family = family}, conf->port, &local);
+    int error;
+
+    if (fd < 0) {
+        return -errno;
+    }
+    (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof one);
+    if (family == AF_INET6) {
+        (void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &one, sizeof one);
+    }
+    if (conf->is_open && bind(fd, &local.any, length) == 0) {
+        return fd;
+    }
+    length = listener_everybody(conf, family, ifindex, &local);
+    if (bind(fd, &local.any, length) == 0) {
+        return fd;
+    }
+    error = -errno;
+    (void)close(fd);
+    return error;
+}
+
+/* With ip_nonlocal_bind the bind succeeds, but IPv4 then finds no route from that address. */
+bool listener_has_lost(const struct conf_address *address)
+{
+    const int fd = socket(address->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    union endpoint local;
+    union endpoint remote;
+    const socklen_t length = endpoint_fill(address, 0, &local);
+    bool is_lost;
+
+    if (fd < 0) {
+        return false;
+    }
+    (void)endpoint_fill(address, ANY_PORT, &remote);
+    is_lost = bind(fd, &local.any, length) != 0 || connect(fd, &remote.any, length) != 0;
+    (void)close(fd);
+    return is_lost;
+}

@@ -1,0 +1,290 @@
+// SPDX-License-Identifier: MIT
+#include "members.h"
+
+#include <string.h>
+
+#include "common/name.h"
+#include "engine/contacts.h"
+#include "log/log.h"
+#include "step.h"
+#include "wire/beacon.h"
+
+_Static_assert(IPC_SEEDS_MAX + IPC_MANAGERS_MAX <= DISCOVERY_SEEDS_MAX, "all seeds have room");
+
+static const char *address_text(const struct ip_address *ip, char text[static CONF_ADDRESS_TEXT])
+{
+    const struct conf_address address = contacts_address(ip);
+
+    return conf_address_text(&address, false, text);
+}
+
+/* --- the log --- */
+
+static void log_refused_other(const struct discovery_news *news)
+{
+    const char *name = news->contact.name;
+    char at[CONF_ADDRESS_TEXT];
+
+    (void)address_text(&news->contact.addresses[0], at);
+    if (news->refusal == REFUSAL_UNLISTED) {
+        log_warning(
+            "%s at %s has the cluster key, but is not listed here; to admit it, add this on "
+            "every node and reload: node \"%s\" { address = \"%s\" }",
+            name, at, name, at);
+    } else if (news->refusal == REFUSAL_FULL) {
+        log_warning("%s at %s cannot join: a cluster has at most %d nodes", name, at, NODES_MAX);
+    } else {
+        log_warning("the host at %s cannot join as %s: another host has that name; give it its own "
+                    "host name, or set VIPGOSSIP_NODE there",
+                    at, name);
+    }
+}
+
+static void log_refused_self(const struct engine *engine, const struct discovery_news *news)
+{
+    const struct discovery *discovery = &engine->members.discovery;
+    const char *self = discovery->self.name;
+    char at[CONF_ADDRESS_TEXT];
+
+    if (news->refusal == REFUSAL_UNLISTED) {
+        log_warning("%s does not list this node; add this on every node and reload: node \"%s\" { "
+                    "address = \"%s\" }",
+                    news->contact.name, self, address_text(&discovery->self.addresses[0], at));
+    } else if (news->refusal == REFUSAL_FULL) {
+        log_warning("cannot join: the cluster of %s is full, with %d nodes; make room there with "
+                    "'vipgossip forget NODE'",
+                    news->contact.name, NODES_MAX);
+    } else {
+        log_warning("cannot join as %s: the host at %s has that name; give this one its own host "
+                    "name, or set VIPGOSSIP_NODE, and restart vipgossipd",
+                    self, address_text(&discovery->refusal.name_user, at));
+    }
+}
+
+static void log_news(const struct engine *engine, const struct discovery_news *news)
+{
+    static const char *const reasons[] = {
+        [NEWS_FORGOT_GONE] = "it has been gone for forget_after",
+        [NEWS_FORGOT_ORDER] = "by 'vipgossip forget'",
+        [NEWS_FORGOT_TOLD] = "another node has forgotten it",
+        [NEWS_FORGOT_SWARM] = "it was removed from the swarm",
+        [NEWS_FORGOT_REPLACED] = "another node has its address",
+    };
+    const char *name = news->contact.name;
+    char at[CONF_ADDRESS_TEXT];
+
+    (void)address_text(&news->contact.addresses[0], at);
+    if (news->kind == NEWS_JOINED) {
+        log_notice("node %s joins, at %s", name, at);
+    } else if (news->kind == NEWS_MOVED) {
+        log_notice("node %s is now at %s", name, at);
+    } else if (news->kind == NEWS_REFUSED_OTHER) {
+        log_refused_other(news);
+    } else if (news->kind == NEWS_REFUSED_SELF) {
+        log_refused_self(engine, news);
+    } else {
+        log_notice("node %s is forgotten: %s", name, reasons[news->kind]);
+    }
+}
+
+/* --- one step --- */
+
+static void send_beacons(struct engine *engine, const struct discovery_send *send)
+{
+    struct datagram datagram;
+    struct beacon beacon;
+
+    for (unsigned at = 0; discovery_beacon(&engine->members.discovery, send, &at, &beacon);) {
+        wire_seal_beacon(&engine->wire.keyring, &beacon, &datagram);
+        if (send->address_count == 0) {
+            udp_broadcast(&engine->udp, &datagram);
+        }
+        for (unsigned i = 0; i < send->address_count; i++) {
+            const struct conf_address address = contacts_address(&send->addresses[i]);
+
+            udp_send_beacon(&engine->udp, &address, &datagram);
+        }
+    }
+}
+
+static void feed(struct engine *engine, struct discovery_event event)
+{
+    struct members *members = &engine->members;
+    struct discovery_actions *actions = &members->actions;
+
+    if (!engine->running || engine->ending || core_is_stopping(engine->core)) {
+        return;
+    }
+    event.now = mono_max(members->discovery.now, clock_now());
+    discovery_step(&members->discovery, &event, actions);
+    for (unsigned i = 0; i < actions->send_count; i++) {
+        send_beacons(engine, &actions->sends[i]);
+    }
+    if (actions->wants_members) {
+        struct ipc_members message = {.type = IPC_PARENT_MEMBERS};
+
+        contacts_members(&members->discovery, &message.members);
+        parent_link_send_members(&engine->parent, &message);
+    }
+    if (actions->has_event) {
+        step_feed(engine, &actions->event);
+    }
+    for (unsigned i = 0; i < actions->news_count; i++) {
+        log_news(engine, &actions->news[i]);
+    }
+}
+
+/* --- what happens --- */
+
+static void feed_seeds(struct engine *engine)
+{
+    const struct members *members = &engine->members;
+    struct ip_address seeds[DISCOVERY_SEEDS_MAX];
+    uint8_t count = 0;
+
+    for (unsigned i = 0; i < members->seeds.count; i++) {
+        seeds[count++] = contacts_ip(&members->seeds.addresses[i]);
+    }
+    for (unsigned i = 0; i < members->manager_count; i++) {
+        seeds[count++] = contacts_ip(&members->managers[i]);
+    }
+    feed(engine, (struct discovery_event){.type = DISCOVERY_SEEDS, .seeds = {seeds, count}});
+}
+
+void members_start(struct engine *engine)
+{
+    struct discovery_config config;
+
+    contacts_configure(&engine->conf, engine->core_config.self, &config);
+    discovery_init(&engine->members.discovery, engine->core, &config, engine->now);
+    feed_seeds(engine);
+}
+
+/* A closed cluster writes no file, unless it was open. */
+static void store(struct engine *engine)
+{
+    const struct conf *conf = &engine->conf;
+    struct conf_members members;
+
+    conf_members_get(conf, conf_members_joined(conf, engine->core_config.self), &members);
+    engine->members.is_unstored = !state_link_store_members(&engine->state, &members);
+}
+
+void members_reconfigure(struct engine *engine)
+{
+    const bool was_open = engine->members.discovery.is_open;
+    struct discovery_config config;
+
+    contacts_configure(&engine->conf, engine->core_config.self, &config);
+    feed(engine, (struct discovery_event){.type = DISCOVERY_CONFIGURE, .config = &config});
+    if (was_open || config.is_open) {
+        store(engine);
+    }
+}
+
+bool members_receive(struct engine *engine, const uint8_t *bytes, size_t length)
+{
+    struct members *members = &engine->members;
+    struct beacon beacon;
+
+    if (!wire_is_beacon(bytes, length)) {
+        return false;
+    }
+    /* Not among the drops of the wire, which status explains: other clusters share the link. */
+    if (wire_open_beacon(&engine->wire.keyring, (struct keyring_span){bytes, length}, &beacon) ==
+        DROP_NONE) {
+        feed(engine, (struct discovery_event){.type = DISCOVERY_BEACON, .beacon = &beacon});
+    } else {
+        members->dropped++;
+    }
+    return true;
+}
+
+static bool finds_own_addresses(const struct engine *engine)
+{
+    return engine->conf.nodes[engine->core_config.self].joined && !engine->nameless;
+}
+
+struct mono members_step(struct engine *engine)
+{
+    struct members *members = &engine->members;
+
+    if (!engine->running || engine->ending || core_is_stopping(engine->core)) {
+        return MONO_NEVER;
+    }
+    if (engine->mute && !members->was_mute && finds_own_addresses(engine)) {
+        parent_link_look_around(&engine->parent);
+    }
+    members->was_mute = engine->mute;
+    if (mono_reached(clock_now(), discovery_deadline(&members->discovery))) {
+        feed(engine, (struct discovery_event){.type = DISCOVERY_TIMER});
+    }
+    return discovery_deadline(&members->discovery);
+}
+
+void members_second(struct engine *engine)
+{
+    if (finds_own_addresses(engine) && udp_has_lost_address(&engine->udp)) {
+        parent_link_look_around(&engine->parent);
+    }
+    if (engine->members.is_unstored) {
+        store(engine);
+    }
+    feed(engine, (struct discovery_event){.type = DISCOVERY_TIMER});
+}
+
+void members_on_link(struct engine *engine)
+{
+    if (finds_own_addresses(engine)) {
+        parent_link_look_around(&engine->parent);
+    }
+    feed(engine, (struct discovery_event){.type = DISCOVERY_LINK});
+}
+
+void members_on_seeds(void *arg, const struct ipc_seeds *seeds)
+{
+    struct engine *engine = arg;
+
+    engine->members.seeds = *seeds;
+    feed_seeds(engine);
+}
+
+void members_on_swarm(struct engine *engine, const struct ipc_swarm *swarm)
+{
+    struct members *members = &engine->members;
+
+    if (!engine->conf.is_open) {
+        return;
+    }
+    if (swarm->manager_count != members->manager_count ||
+        memcmp(swarm->managers, members->managers, sizeof members->managers) != 0) {
+        members->manager_count = swarm->manager_count;
+        memcpy(members->managers, swarm->managers, sizeof members->managers);
+        feed_seeds(engine);
+    }
+    feed(engine, (struct discovery_event){.type = DISCOVERY_SWARM,
+                                          .swarm = {swarm->own, swarm->keys, swarm->key_count}});
+}
+
+const char *members_forget(void *arg, const char *name)
+{
+    static const char *const refusals[] = {
+        [FORGET_CLOSED] =
+            "this cluster is closed: remove the node's section on every node, and reload",
+        [FORGET_UNKNOWN] = "there is no such node; 'vipgossip status' lists them",
+        [FORGET_LISTED] =
+            "the configuration lists that node: remove its address on every node, and reload",
+        [FORGET_ALIVE] = "that node is alive, and would join again: stop vipgossipd there first",
+    };
+    struct engine *engine = arg;
+    enum forget_answer answer;
+
+    if (!engine->running || engine->ending || core_is_stopping(engine->core)) {
+        return "this node takes no part in the cluster now: run the command on another one";
+    }
+    answer = discovery_may_forget(&engine->members.discovery, name_id(name));
+    if (answer == FORGET_ALLOWED) {
+        feed(engine, (struct discovery_event){.type = DISCOVERY_FORGET, .forget = name_id(name)});
+    }
+    return refusals[answer];
+}

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: MIT
+#include "seeds.h"
+
+#include "conf/endpoint.h"
+#include "host/clock.h"
+#include "ipc/checker.h"
+#include "log/log.h"
+
+#include <netdb.h>
+#include <string.h>
+
+/* Between two rounds of lookups. A node that knows no other depends on them. */
+#define ALONE_NS  (2 * NS_PER_S)
+#define JOINED_NS NS_PER_M
+
+#define LOOKUP_PATIENCE_MS 20000
+
+static void look_up(void *arg, void *ret)
+{
+    const struct parent *parent = arg;
+    const struct conf *conf = &parent->setup->conf;
+    const struct addrinfo hints = {.ai_socktype = SOCK_DGRAM};
+    struct seeds_answer *answer = ret;
+    struct addrinfo *list = NULL;
+
+    *answer = (struct seeds_answer){.error = EAI_SYSTEM};
+    if (privilege_drop_engine(&parent->user) < 0)
+        return;
+    answer->error =
+        getaddrinfo(conf_word(conf, &conf->join, parent->seeds.at), NULL, &hints, &list);
+    if (answer->error != 0)
+        return;
+    for (const struct addrinfo *one = list; one != NULL; one = one->ai_next)
+        if (answer->count < SEEDS_PER_NAME &&
+            endpoint_read(one->ai_addr, &answer->addresses[answer->count]))
+            answer->count++;
+    freeaddrinfo(list);
+}
+
+static void send_seeds(const struct parent *parent)
+{
+    struct ipc_seeds message = {.type = IPC_PARENT_SEEDS};
+
+    for (unsigned i = 0; i < parent->setup->conf.join.count; i++) {
+        const struct seeds_answer *answer = &parent->seeds.known[i];
+
+        for (unsigned k = 0; k < answer->count && message.count < IPC_SEEDS_MAX; k++)
+            message.addresses[message.count++] = answer->addresses[k];
+    }
+    (void)ipc_packet_send(parent->children[CHILD_ENGINE].fd, &message, sizeof(message));
+}
+
+void seeds_end(struct parent *parent)
+{
+    reader_cancel(&parent->seeds.reader);
+    parent->seeds.is_asking = false;
+}
+
+void seeds_begin(struct parent *parent)
+{
+    const struct conf *conf = &parent->setup->conf;
+    struct seeds *seeds = &parent->seeds;
+
+    seeds_end(parent);
+    seeds->names = 0;
+    seeds->at = 0;
+    seeds->round_ns = 0;
+    for (unsigned i = 0; i < conf->join.count; i++) {
+        struct seeds_answer *answer = &seeds->known[i];
+
+        *answer = (struct seeds_answer){.error = 0};
+        answer->count =
+            conf_address_parse(conf_word(conf, &conf->join, i), answer->addresses) ? 1 : 0;
+        seeds->names |= (uint64_t)(answer->count == 0) << i;
+    }
+    if (conf->is_open)
+        send_seeds(parent);
+}
+
+/* A name that does not resolve keeps the addresses that it had. The answer is a stranger's. */
+static void take_answer(struct parent *parent, int error)
+{
+    const struct conf *conf = &parent->setup->conf;
+    struct seeds *seeds = &parent->seeds;
+    struct seeds_answer *known = &seeds->known[seeds->at];
+
+    if (error != 0 && known->error == 0)
+        log_warning("join: cannot resolve %s: %s; trying again",
+                    conf_word(conf, &conf->join, seeds->at), gai_strerror(error));
+    known->error = error;
+    if (error == 0 && seeds->answer.count <= SEEDS_PER_NAME &&
+        memcmp(known, &seeds->answer, sizeof(*known)) != 0) {
+        *known = seeds->answer;
+        send_seeds(parent);
+    }
+    seeds->is_asking = false;
+    seeds->at++;
+}
+
+struct pollfd seeds_source(const struct parent *parent)
+{
+    return reader_source(&parent->seeds.reader);
+}
+
+uint64_t seeds_next_ns(const struct parent *parent)
+{
+    const struct seeds *seeds = &parent->seeds;
+
+    if (seeds->is_asking)
+        return clock_now_ns() + (uint64_t)reader_wait_ms(&seeds->reader) * NS_PER_MS;
+    if (seeds->names == 0)
+        return CLOCK_NEVER_NS;
+    if (seeds->round_ns == 0)
+        return 0;
+    return seeds->round_ns + (parent->setup->conf.node_count == 1 ? ALONE_NS : JOINED_NS);
+}
+
+void seeds_step(struct parent *parent)
+{
+    struct seeds *seeds = &parent->seeds;
+    const struct reader_job job = {.work = look_up,
+                                   .arg = parent,
+                                   .report = &seeds->answer,
+                                   .size = sizeof(seeds->answer),
+                                   .what = "join",
+                                   .patience_ms = LOOKUP_PATIENCE_MS,
+                                   .closes_others = true};
+    struct conf_error error;
+    const enum reader_state state = reader_step(&seeds->reader, &error);
+
+    if (state != READER_WAITS)
+        take_answer(parent, state == READER_DONE ? seeds->answer.error : EAI_AGAIN);
+    if (seeds->is_asking || clock_now_ns() < seeds_next_ns(parent))
+        return;
+    while (seeds->at < CONF_JOIN_MAX && (seeds->names >> seeds->at & 1) == 0)
+        seeds->at++;
+    if (seeds->at == CONF_JOIN_MAX) {
+        seeds->at = 0;
+        seeds->round_ns = clock_now_ns();
+    } else if (reader_begin(&seeds->reader, &job, &error) == 0) {
+        seeds->is_asking = true;
+    } else {
+        take_answer(parent, EAI_AGAIN);
+    }
+}

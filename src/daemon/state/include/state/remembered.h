@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: MIT
+/*
+ * remembered: the file "members" in state_dir. Its first line is the name of the cluster; each
+ * other one has the name of a node that joined, its priority, its key in a swarm, and its
+ * addresses.
+ */
+#ifndef STATE_REMEMBERED_H
+#define STATE_REMEMBERED_H
+
+#include "conf/members.h"
+
+/* Reads the members of that cluster. A file that cannot be used costs a warning and counts as
+ * empty, because discovery finds the nodes again. */
+void remembered_read(const struct conf *conf, struct conf_members *ret);
+
+/* Replaces the file in `directory` (open, or -errno). Returns 0 or -errno. */
+int remembered_write(int directory, const char *cluster, const struct conf_members *members);
+
+#endif

@@ -74,6 +74,8 @@ static const struct {
     {"connections", doctor_connections, NEEDS_LINK, "can be kept across a planned move"},
     {"conntrack", doctor_conntrack, 0, "its table is not full"},
     {"firewall", doctor_firewall, NEEDS_CONF, "this host's own one lets heartbeats in and out"},
+    {"members", doctor_members, NEEDS_CONF | NEEDS_DAEMON,
+     "other nodes are found, and none that has the key is refused"},
     {"peers", doctor_peers, NEEDS_CONF | NEEDS_DAEMON,
      "each is heard and hears this node; else which direction fails"},
     {"reachable", doctor_reachable, NEEDS_CONF | NEEDS_HOST,
@@ -234,6 +236,8 @@ static void gather(struct doctor *doctor, const struct invocation *invocation)
         doctor->socket = doctor->conf.control_socket;
     ask_daemon(doctor);
     doctor->self = -1;
+    if (doctor->has_conf && doctor->conf.is_open)
+        doctor_add_members(doctor);
     if (!doctor->has_conf)
         return;
     doctor->self = find_self(doctor);

@@ -246,4 +246,9 @@ doctor_check doctor_arp_ignore, doctor_arp_announce, doctor_rp_filter, doctor_no
 doctor_check doctor_firewall, doctor_peers, doctor_reachable, doctor_duplicate, doctor_vrrp;
 doctor_check doctor_udp_source, doctor_mac, doctor_cloud, doctor_clock;
 
+/* doctor_members.c */
+/* Completes an open cluster's configuration with the daemon's nodes, or else with this host. */
+void doctor_add_members(struct doctor *doctor);
+doctor_check doctor_members;
+
 #endif

@@ -229,6 +229,11 @@ void doctor_node(const struct doctor *doctor, struct doctor_line *line)
         return;
     }
     node = &doctor->conf.nodes[doctor->self];
+    if (node->address_count == 0) {
+        doctor_say(line, DOCTOR_FAIL, "this host has no address on the link of a VIP");
+        doctor_remedy(line, "Give it one, or correct the VIP's address, or set join");
+        return;
+    }
     local_list_addresses(node->addresses, node->address_count, list, sizeof(list));
     for (size_t i = 0; i < doctor->host.address_count; i++)
         is_here = is_here || local_has_node(node, &doctor->host.addresses[i].address, 1);

@@ -128,6 +128,14 @@ static const struct command commands[] = {
         .usage_exit = CLI_USAGE,
     },
     {
+        .name = "forget",
+        .run = forget_command,
+        .usage = "forget NODE",
+        .help = "removes a dead node from an open cluster, on all nodes",
+        .operand = "NODE",
+        .usage_exit = CLI_USAGE,
+    },
+    {
         .name = "keygen",
         .run = keygen_command,
         .usage = "keygen [FILE]",

@@ -5,6 +5,7 @@
 #include "problems_view.h"
 #include "shared/duration.h"
 #include "shared/facts.h"
+#include "status/refusal.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -69,6 +70,12 @@ void problems_find(const json_t *facts, struct problems *ret)
     {
         problems_find_node(&view, item);
     }
+    json_array_foreach(json_object_get(facts, "refuses"), i, item)
+    {
+        const struct refusal_text text = refusal_of_other(facts, item);
+
+        problems_add(&view, STATUS_WARNING, "%s; %s", text.problem, text.remedy);
+    }
     problems_find_files(&view);
     json_array_foreach(json_object_get(facts, "checks"), i, item)
     {
@@ -114,6 +121,11 @@ static bool judge_waiting(const struct view *view)
         return false;
     if (facts_number(view->facts, "retry_ms") >= 0)
         judge_twin(view);
+    else if (facts_text(view->facts, "node") == NULL && facts_is_true(view->facts, "open"))
+        problems_add(view, STATUS_WARNING,
+                     "this host waits for %s: give it one, or correct the VIP's address, or set "
+                     "join, and restart vipgossipd",
+                     waits_for);
     else if (facts_text(view->facts, "node") == NULL)
         problems_add(
             view, STATUS_WARNING,

@@ -3,6 +3,7 @@
 
 #include "shared/facts.h"
 #include "status/peer.h"
+#include "status/refusal.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -107,6 +108,12 @@ void problems_find_cause(struct view *view)
     struct silence silence;
 
     view->cut_off[0] = '\0';
+    if (json_is_object(json_object_get(view->facts, "refused_by"))) {
+        const struct refusal_text text = refusal_of_self(view->facts);
+
+        (void)snprintf(view->cut_off, sizeof(view->cut_off), "%s; %s", text.problem, text.remedy);
+        return;
+    }
     if (view->starting || view->mute)
         return;
     look(view, &silence);

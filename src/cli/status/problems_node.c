@@ -61,7 +61,12 @@ static void judge_dead(const struct view *view, const json_t *node)
         heard_ms < 0 ? "has not been heard since vipgossipd started on " : "is dead";
     const char *here = heard_ms < 0 ? view->self : "";
 
-    if (facts_is(node, "refusal", "no host"))
+    if (facts_is_true(node, "joined") && !facts_is(node, "refusal", "firewall"))
+        problems_add(view, STATUS_WARNING,
+                     "node %s %s%s: start its host and vipgossipd, and run 'vipgossip doctor' "
+                     "there; if it is gone for good, run 'vipgossip forget %s'",
+                     name, state, here, name);
+    else if (facts_is(node, "refusal", "no host"))
         problems_add(view, STATUS_WARNING,
                      "node %s %s%s, and nobody answers at its address %s: start that host, or look "
                      "at its cable and its address ('ip address' on %s)",

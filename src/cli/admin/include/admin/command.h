@@ -11,6 +11,7 @@
 int drain_command(const struct invocation *invocation);
 int undrain_command(const struct invocation *invocation);
 int reload_command(const struct invocation *invocation);
+int forget_command(const struct invocation *invocation);
 int keygen_command(const struct invocation *invocation);
 int pubkey_command(const struct invocation *invocation);
 

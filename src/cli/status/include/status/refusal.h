@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: MIT
+/* refusal: why a host that has the key cannot join, in the words of `status` and `doctor`. */
+#ifndef STATUS_REFUSAL_H
+#define STATUS_REFUSAL_H
+
+#include <jansson.h>
+
+struct refusal_text {
+    char problem[256];
+    char remedy[512];
+};
+
+/* For `refused_by` of the facts, which must be an object. */
+struct refusal_text refusal_of_self(const json_t *facts);
+
+/* For an element of `refuses`. */
+struct refusal_text refusal_of_other(const json_t *facts, const json_t *refusal);
+
+#endif

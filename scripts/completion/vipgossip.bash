@@ -24,7 +24,7 @@ _vipgossipd() {
 
 _vipgossip_sim() {
     local word=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD - 1]}
-    local options="--seed --runs --nodes --mode --hours --cheap-signatures --trace --config"
+    local options="--seed --runs --nodes --mode --hours --open --cheap-signatures --trace --config"
 
     case $before in
     --mode) mapfile -t COMPREPLY < <(compgen -W "available quorum" -- "$word") ;;

@@ -13,6 +13,8 @@
  *   parcels       connects the connections process to the core, the keeper and its peers
  *   drain         which VIPs this node is to hold last
  *   step          one event through the core, and what it wants done
+ *   notifier      runs the scripts of a section notify
+ *   vrrp_state    the state that keepalived would tell them
  *   report        tells people of a change: log, hook, events
  *   will          the last will for each other node
  *   control       clients of the control socket

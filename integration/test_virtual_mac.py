@@ -99,6 +99,15 @@ def test_a_frozen_holder_stops_accepting_the_mac_address(make_cluster):
     assert "DUP" not in far.run("ping", "-c3", "-i0.02", lab.VIPS[0])
 
 
+def test_a_killed_keeper_leaves_nothing_of_the_mac_address(make_cluster):
+    moves = lab.Moves(make_cluster, nodes=2, mac=MAC)
+    far = pin(moves)
+    os.kill(moves.cluster["n1"].keeper_pid(), signal.SIGKILL)
+    moves.wait_holder("n2")
+    assert served_by(moves, far) == {"n2"}
+    assert not has_table(moves.ns("n1")) and not accepts(moves.ns("n1"))
+
+
 def test_a_reload_adds_changes_and_removes_the_mac_address(make_cluster):
     moves = lab.Moves(make_cluster, nodes=2)
     cluster = moves.cluster

@@ -49,11 +49,25 @@ static void test_a_macvlan_cannot_receive_another_mac_address(void **state)
     expect(patient, doctor_mac, DOCTOR_FAIL, "is a macvlan", "parent interface");
 }
 
+static void test_a_holder_that_replies_with_its_own_mac_address_is_a_warning(void **state)
+{
+    struct patient *patient = with_mac(state);
+
+    patient->doctor.wire.listened = true;
+    patient->doctor.wire.answer_count = 1;
+    patient->doctor.wire.answers[0].mac[0] = 2;
+    expect(patient, doctor_mac, DOCTOR_OK, "hypervisor", "");
+    expect(patient, doctor_duplicate, DOCTOR_OK, "with its virtual MAC address", "");
+    patient->doctor.wire.answers[0].mac[5] = 7;
+    expect(patient, doctor_mac, DOCTOR_WARN, "with 02:00:00:00:00:07", "cannot use mac");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         CHECKED(test_a_hypervisor_is_a_warning_until_a_standby_has_reached_the_vip),
         CHECKED(test_a_kernel_without_the_egress_hook_is_a_warning),
+        CHECKED(test_a_holder_that_replies_with_its_own_mac_address_is_a_warning),
         CHECKED(test_a_macvlan_cannot_receive_another_mac_address),
     };
 

@@ -58,6 +58,26 @@ static void check_interface(const struct doctor *doctor, const struct conf_vip *
     }
 }
 
+/* A holder whose kernel refuses the rules replies with the MAC address of its interface. */
+static void check_replies(const struct doctor *doctor, const struct conf_vip *vip,
+                          struct doctor_line *line)
+{
+    char mac[CONF_MAC_TEXT];
+
+    for (unsigned i = 0; i < doctor->wire.answer_count; i++) {
+        const struct doctor_answer *reply = &doctor->wire.answers[i];
+
+        if (doctor_find_vip(doctor, &doctor->conf.addresses[reply->address]) != vip ||
+            memcmp(reply->mac, vip->mac, sizeof(vip->mac)) == 0)
+            continue;
+        doctor_say(line, DOCTOR_WARN, "VIP %s is answered for with %s, not with its mac", vip->name,
+                   conf_mac_text(reply->mac, mac));
+        doctor_remedy(line, "Look for 'cannot use mac' in the holder's log, and check that its "
+                            "configuration has mac");
+        return;
+    }
+}
+
 static void check_hypervisor(const struct doctor *doctor, const struct conf_vip *vip,
                              struct doctor_line *line)
 {
@@ -89,6 +109,7 @@ void doctor_mac(const struct doctor *doctor, struct doctor_line *line)
             continue;
         any = true;
         check_interface(doctor, vip, line);
+        check_replies(doctor, vip, line);
         if (!is_verified(doctor, vip))
             unverified = vip;
     }

@@ -324,6 +324,14 @@ static void say_duplicate(const char *address, const char *one, const char *othe
                   address);
 }
 
+static bool is_mac_of_vip(const struct doctor *doctor, const struct conf_address *address,
+                          const uint8_t *mac)
+{
+    const struct conf_vip *vip = doctor_find_vip(doctor, address);
+
+    return vip != NULL && vip->has_mac && memcmp(vip->mac, mac, sizeof(vip->mac)) == 0;
+}
+
 static void judge_answers(const struct doctor *doctor, uint16_t address, struct doctor_line *line)
 {
     const struct conf_address *asked = &doctor->conf.addresses[address];
@@ -343,6 +351,8 @@ static void judge_answers(const struct doctor *doctor, uint16_t address, struct 
         doctor_say(line, DOCTOR_OK, "only nodes answer for %s", text);
     } else if (answers[1] != NULL || is_here(doctor, asked)) {
         say_duplicate(text, one, other, line);
+    } else if (is_mac_of_vip(doctor, asked, answers[0]->mac)) {
+        doctor_say(line, DOCTOR_OK, "%s is answered for with its virtual MAC address", text);
     } else if (node_of_mac(doctor, answers[0]->mac) == NULL) {
         doctor_say(line, DOCTOR_WARN, "%s is answered for by %s", text, one);
         doctor_remedy(line,

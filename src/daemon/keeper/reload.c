@@ -165,6 +165,22 @@ static void begin_vips(struct keeper *keeper)
     }
 }
 
+/* In an open cluster this node's own addresses may change. The will has a socket for each. */
+static void take_conf(struct keeper *keeper, const struct conf *after)
+{
+    const struct conf_node *own = &keeper->conf.nodes[keeper->self];
+    const bool has_moved =
+        memcmp(own->addresses, after->nodes[keeper->self].addresses, sizeof(own->addresses)) != 0;
+
+    keeper->conf = *after;
+    if (!has_moved)
+        return;
+    will_close(&keeper->will);
+    if (will_open(&keeper->will, &keeper->conf, keeper->self) < 0)
+        log_warning("cannot open the sockets for the last will: after a crash of the engine, a "
+                    "failover may take longer");
+}
+
 static void rename_all(struct keeper *keeper, const struct renamed *renamed)
 {
     will_forget(&keeper->will, keeper->reload.offer->change.nodes);
@@ -173,7 +189,7 @@ static void rename_all(struct keeper *keeper, const struct renamed *renamed)
     memcpy(keeper->updates.losses, renamed->losses, sizeof(keeper->updates.losses));
     memcpy(keeper->addresses, renamed->addresses, sizeof(keeper->addresses));
     keeper->interface_count = renamed->interface_count;
-    keeper->conf = keeper->reload.offer->setup.conf;
+    take_conf(keeper, &keeper->reload.offer->setup.conf);
     keeper->reload.generation = keeper->reload.offer->generation;
     begin_vips(keeper);
     lookup_build(&keeper->conf, &keeper->lookup);

@@ -68,7 +68,10 @@ class Side:
             self.net.hosts[event.host].ns.ip(f"link set cable {state}")
         else:
             flag = self.directory / f"{event.thing}.fails.{self.tags[event.host]}"
-            (flag.touch if fails else flag.unlink)()
+            if fails:
+                flag.touch()
+            else:
+                flag.unlink()
 
     def lines(self, host: str) -> list[str]:
         log = self.directory / f"calls.{self.tags[host]}"

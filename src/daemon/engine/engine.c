@@ -16,6 +16,8 @@
  *   notifier      runs the scripts of a section notify
  *   vrrp_state    the state that keepalived would tell them
  *   report        tells people of a change: log, hook, events
+ *   notifier      has the programs of the notify sections called
+ *   vrrp_state    the state that keepalived would report for a VIP
  *   will          the last will for each other node
  *   control       clients of the control socket
  *   request       what such a client asks

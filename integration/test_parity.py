@@ -10,7 +10,7 @@ FIRST = int(os.environ.get("VG_PARITY_FIRST", "0"))
 COUNT = int(os.environ.get("VG_PARITY_COUNT", "200"))
 
 
-@pytest.mark.parametrize("seed", (1, 14))
+@pytest.mark.parametrize("seed", (1, 2))
 def test_a_few_setups_behave_as_under_keepalived(seed):
     parity.compare(seed, 2)
 

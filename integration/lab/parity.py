@@ -12,6 +12,7 @@ from typing import Iterator
 from lab import cluster, daemon, network, paths, setups, watch
 
 # All hosts share the file system, so a script tells its host by a sysctl of the namespace.
+# The shell reads only its first digit.
 WHO = "read -r tag </proc/sys/net/ipv4/conf/lo/tag\n"
 CHECK = ('read -r wanted <"${0%/*}/$1.argument"\n'
          '[ $# = 2 ] && [ "$2" = "$wanted" ] && [ ! -e "${0%/*}/$1.fails.$tag" ]\n')
@@ -49,6 +50,18 @@ class Side:
         self.watch = watch.Watch(self.net)
         stack.callback(self.watch.close)
         stack.callback(lambda: [one.close() for one in self.daemons.values()])
+
+    def verify_scripts(self) -> None:
+        """Two sides whose scripts never fail and never log would agree too."""
+        argument = self.setup.arguments["script0"]
+        for name, host in self.net.hosts.items():
+            for fails in (True, False):
+                self.apply(setups.Event(name, "script0"), fails)
+                command = host.ns.command(f"{self.directory}/check", "script0", argument)
+                assert subprocess.run(command, check=False).returncode == int(fails)
+            host.ns.run(f"{self.directory}/notify", "a", "b c")
+            assert self.lines(name) == ["a\tb c"]
+            (self.directory / f"calls.{self.tags[name]}").unlink()
 
     def start(self, host: str) -> None:
         one = self.daemons[host]
@@ -152,7 +165,9 @@ def compare(seed: int, event_count: int) -> None:
         setup = setups.generate(seed, directory, event_count)
         for name, argument in setup.arguments.items():
             (directory / f"{name}.argument").write_text(f"{argument}\n")
-        old, new = Side(stack, setup, directory, 10), Side(stack, setup, directory, 20)
+        old, new = Side(stack, setup, directory, 1), Side(stack, setup, directory, 5)
+        old.verify_scripts()
+        new.verify_scripts()
         install_keepalived(old)
         install_vipgossip(new)
         events = [setups.Event(host, "daemon") for host in setup.hosts]

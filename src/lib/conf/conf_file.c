@@ -166,11 +166,11 @@ static int section_parse(struct parser *parser, const struct conf_section *secti
     return advance(parser);
 }
 
-/* Takes the name of a section; for the sections node of a vip, also which vip it is. */
+/* Takes the name of a section; for the sections within a vip, also which vip it is. */
 static int section_enter(struct parser *parser, const struct conf_token *title)
 {
     const struct conf_place place = place_of(parser, title->line, parser->section->name);
-    if (parser->section == &conf_section_vip && parser->taken == &conf_section_vip_node)
+    if (parser->section == &conf_section_vip && parser->taken != &conf_section_vip)
         parser->target =
             (struct conf_target){.draft = parser->target.draft, .vip = parser->vip_count++};
     if (parser->section != parser->taken)

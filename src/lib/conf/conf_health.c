@@ -442,6 +442,7 @@ static int set_weight(struct conf_target *target, const struct conf_place *place
 
 static int set_user(struct conf_target *target, const struct conf_place *place, const char *text)
 {
+    target->key_of_kind[CONF_CHECK_EXEC] = "user";
     return conf_set_user(target, place, &check_of(target)->user, text);
 }
 

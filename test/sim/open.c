@@ -137,6 +137,9 @@ static void start(struct run *run, struct world_host *host)
     if (world_draw(run->world, 3) == 0 && host->address != run->world->seed_address) {
         host->address = ++run->addresses;
     }
+    if (count_running(run) == 0) {
+        run->forgotten = 0; /* tombstones are not stored, so none outlives all nodes [SPEC J11] */
+    }
     run->forgotten &= ~(UINT64_C(1) << (host - run->world->hosts));
     world_start(run->world, host);
 }
@@ -150,7 +153,6 @@ static bool start_together(struct run *run)
     for (unsigned i = 0; i < run->nodes; i++) {
         world_crash(run->world, &run->world->hosts[i]);
     }
-    run->forgotten = 0; /* no tombstone outlives all nodes */
     for (unsigned i = 0; i < run->nodes; i++) {
         if (i == 0 || run->nodes == NODES_MAX || world_draw(run->world, 4) != 0) {
             start(run, &run->world->hosts[i]);

@@ -24,6 +24,7 @@ proto_test(wire_differential ${CMAKE_CURRENT_SOURCE_DIR}/differential.py
 if(NOT VG_ASAN)
   proto_test(reference_unit ${REFERENCE}/test_reference.py)
   proto_test(reference_vectors ${REFERENCE}/check_vectors.py ${VECTORS})
+  proto_test(beacons ${CMAKE_CURRENT_SOURCE_DIR}/beacons.py $<TARGET_FILE:vipgossip>)
   proto_test(reference_vectors_current ${REFERENCE}/make_vectors.py --check)
   proto_test(wire_dissector ${CMAKE_CURRENT_SOURCE_DIR}/dissector.py)
 endif()

@@ -8,8 +8,10 @@
 #include "conf/environment.h"
 #include "conf/key.h"
 #include "decode/command.h"
+#include "decode_beacon.h"
 #include "decode_text.h"
 #include "unpack.h"
+#include "wire/beacon.h"
 
 #include <errno.h>
 #include <sodium.h>
@@ -180,6 +182,13 @@ static void decode_one(struct decoder *decoder, const struct captured *captured)
 {
     struct inspect_header header;
 
+    if (wire_is_beacon(captured->bytes, captured->length) && !captured->cut) {
+        decoder->any_bad |= !decode_beacon(
+            &decoder->text, &decoder->conf, decoder->has_keys ? &decoder->keys : NULL,
+            (struct keyring_span){captured->bytes, captured->length});
+        decoder->self = NO_SELF; /* there may be more nodes now */
+        return;
+    }
     if (!show_header(decoder, captured, &header) || !is_proved(decoder, captured, &header))
         return;
     decode_text_line(&decoder->text, "MAC", "good");
@@ -220,7 +229,7 @@ static const char *drop_text(enum drop drop)
         return "longer than any datagram (1400 bytes)";
     if (drop == DROP_VERSION)
         return "of another version of the protocol";
-    return "not one of vipgossip: it does not begin with 76 67 or 76 63";
+    return "not one of vipgossip: it does not begin with 76 67, 76 63 or 76 64";
 }
 
 /* Did its sender write it for its receiver? If not, or if no key here can prove it, says why. */
@@ -239,8 +248,8 @@ static bool is_proved(struct decoder *decoder, const struct captured *captured,
     const int receiver = decode_text_node(conf, header->receiver);
     if (header->cluster != name_id(conf->cluster) || sender < 0 || receiver < 0 ||
         sender == receiver) {
-        decode_text_line(text, "no more", "it is between others than nodes of cluster %s",
-                         conf->cluster);
+        decode_text_line(text, "no more", "it is between others than nodes of cluster %s%s",
+                         conf->cluster, conf->is_open ? " that a beacon has named so far" : "");
         return false;
     }
     const int self = choose_self(decoder, sender, receiver);

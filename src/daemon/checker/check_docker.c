@@ -64,6 +64,8 @@ static void tell(const struct task *task, struct ipc_swarm *swarm)
 {
     ipc_text_set(swarm->check, sizeof(swarm->check), task->check->name);
     swarm->own = task->docker.own;
+    swarm->manager_count = task->docker.own != 0 ? task->docker.manager_count : 0;
+    memcpy(swarm->managers, task->docker.managers, sizeof(swarm->managers));
     if (task->tell != NULL && task->docker.is_known)
         task->tell(task->arg, swarm);
 }
@@ -243,6 +245,23 @@ static bool parse_info(const struct fetch_answer *answer, struct swarm_info *ret
                        &ret->node_id, "ControlAvailable", &ret->is_manager) == 0;
 }
 
+/* An open cluster looks for its nodes there. Workers know the managers too. */
+static void take_managers(struct task_docker *docker, const json_t *document)
+{
+    const json_t *list = json_object_get(json_object_get(document, "Swarm"), "RemoteManagers");
+
+    docker->manager_count = 0;
+    for (size_t i = 0; i < json_array_size(list) && docker->manager_count < IPC_MANAGERS_MAX; i++) {
+        const char *text = json_string_value(json_object_get(json_array_get(list, i), "Addr"));
+        char host[CONF_HOST_MAX + 1];
+        uint16_t port;
+
+        if (text != NULL && conf_split_host_port(text, host, &port) &&
+            conf_address_parse(host, &docker->managers[docker->manager_count]))
+            docker->manager_count++;
+    }
+}
+
 static void judge_info(struct task *task, const struct swarm_info *info)
 {
     struct task_docker *docker = &task->docker;
@@ -254,6 +273,7 @@ static void judge_info(struct task *task, const struct swarm_info *info)
         return;
     }
     look_at_address(task, info->address);
+    take_managers(docker, info->document);
     docker->is_manager = info->is_manager != 0;
     docker->is_known = info->node_id[0] != '\0';
     docker->own = docker->is_known ? nodes_key(info->node_id) : 0;

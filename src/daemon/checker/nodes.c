@@ -47,6 +47,8 @@ static const char *take_node(json_t *node, struct ipc_swarm *ret)
         index = UINT32_MAX;
     if ((uint32_t)index > ret->index)
         ret->index = (uint32_t)index;
+    if (ret->key_count < IPC_EXCEPTIONS_MAX)
+        ret->keys[ret->key_count++] = nodes_key(id);
     availability = availability_of(word);
     if (availability == 0)
         return NULL;
@@ -92,6 +94,8 @@ const char *nodes_parse(const char *body, size_t length, struct ipc_swarm *ret)
                 break;
         }
     }
+    if (error != NULL || json_array_size(nodes) > IPC_EXCEPTIONS_MAX)
+        ret->key_count = 0; /* a part of the list would make the others look removed */
     json_decref(nodes);
     if (error != NULL)
         return error;

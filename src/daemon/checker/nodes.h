@@ -13,7 +13,7 @@
 /* The key of a NodeID: its hash without the last two bits, never 0 [SPEC F7]. */
 uint64_t nodes_key(const char *node_id);
 
-/* Fills in index, count and exceptions of `ret`, which has neither, and sets knows. NULL, or why
+/* Fills in index, exceptions and keys of `ret`, which has none, and sets knows. NULL, or why
  * not, for people. */
 const char *nodes_parse(const char *body, size_t length, struct ipc_swarm *ret);
 

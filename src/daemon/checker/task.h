@@ -43,6 +43,8 @@ struct task_docker {
     bool was_info;          /* asked in the running start */
     char unsure[64];        /* why the list of nodes is not known; empty: it is */
     struct ipc_swarm swarm; /* that list */
+    uint32_t manager_count; /* as /info said last */
+    struct conf_address managers[IPC_MANAGERS_MAX];
 };
 
 struct task {

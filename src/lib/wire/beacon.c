@@ -191,11 +191,3 @@ enum drop wire_open_beacon(const struct keyring *keyring, struct keyring_span da
         return DROP_MAC;
     return read_beacon(datagram, &header, ret);
 }
-
-enum drop wire_inspect_beacon(struct keyring_span datagram, struct beacon *ret)
-{
-    struct header header;
-    const enum drop drop = datagram_read_beacon_header(datagram.bytes, datagram.length, &header);
-
-    return drop != DROP_NONE ? drop : read_beacon(datagram, &header, ret);
-}

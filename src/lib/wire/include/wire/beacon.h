@@ -19,7 +19,4 @@ void wire_seal_beacon(const struct keyring *keyring, const struct beacon *beacon
 enum drop wire_open_beacon(const struct keyring *keyring, struct keyring_span datagram,
                            struct beacon *ret);
 
-/* Decodes it without a key, for people. */
-enum drop wire_inspect_beacon(struct keyring_span datagram, struct beacon *ret);
-
 #endif

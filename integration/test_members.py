@@ -1,0 +1,258 @@
+# SPDX-License-Identifier: MIT
+"""Open clusters: a key and a VIP are the whole configuration."""
+import json
+import shutil
+
+import pytest
+
+from lab import answering, cluster as lab_cluster, config, earlier, paths, wire
+
+VIP = lab_cluster.VIP
+FAST = {"interval": "100ms", "timeout": "400ms", "rise": 1, "fall": 1}
+NO_BROADCASTS = "ip daddr 255.255.255.255 drop"
+
+
+def name_host(node, name, hosts_file="/etc/hosts"):
+    """Gives the daemon a host name, and an /etc/hosts, of its own."""
+    node.command = lambda: [
+        "unshare", "--uts", "--mount", "sh", "-c",
+        f'hostname {name} && mount --bind {hosts_file} /etc/hosts && exec "$@"', "sh",
+        *type(node).command(node)]
+
+
+@pytest.fixture
+def make_open(make_cluster):
+    """Hosts n1..nN with those host names, and a file without addresses that prefers n1."""
+    def make(count, broadcasts=True, **changes):
+        cluster = make_cluster(count)
+        cluster.config = config.merge({**cluster.config, "node": {"n1": {"priority": 200}}},
+                                      changes)
+        for name, node in cluster.nodes.items():
+            node.write_config(cluster.config)
+            name_host(node, name)
+        if not broadcasts:
+            cluster.net.rules.append(NO_BROADCASTS)
+            cluster.net.apply()
+        return cluster
+    return make
+
+
+def listed(node):
+    return {one["name"]: one for one in (node.status() or {}).get("nodes", [])}
+
+
+def wait_listed(cluster, *names):
+    cluster.wait_until(lambda: all(sorted(listed(cluster[one])) == list(names)
+                                   for one in cluster.running()), f"all list {names}")
+
+
+def wait_problem(cluster, name, text):
+    cluster.wait_until(lambda: text in " ".join((cluster[name].status() or {}).get("problems", [])),
+                       f"status on {name} says: {text}")
+
+
+def test_hosts_that_start_together_have_one_holder_and_fail_over(make_open):
+    cluster = make_open(3).start()
+    cluster.settle("n1")
+    assert cluster.dual_ms() == 0
+    assert listed(cluster["n3"])["n1"]["priority"] == 200
+    doctor = json.loads(cluster.net.hosts["n2"].ns.run(
+        paths.TOOL, "doctor", "--json", "-c", cluster["n2"].file, check=False))
+    assert {one["name"]: one["result"] for one in doctor["checks"]
+            if one["name"] in ("node", "port", "members", "agreement", "peers")} == {
+                "node": "ok", "port": "ok", "members": "ok", "agreement": "ok", "peers": "ok"}
+    cluster["n1"].kill()
+    cluster.wait_until(lambda: cluster.holders() - {"n1"}, "another node holds")
+
+
+def test_a_host_that_joins_moves_nothing_unless_it_is_preferred(make_open):
+    cluster = make_open(4).start("n2")
+    cluster.settle("n2")
+    cluster.undisturbed(lambda: cluster.start("n3", "n4").settle("n2"))
+    cluster.start("n1").settle("n1")
+    assert cluster.dual_ms() < 5
+
+
+def test_ipv6_alone_is_enough(make_open):
+    vip = "fd77::100"
+    cluster = make_open(2, vip={"web": {"address": [vip]}})
+    for host in cluster.net.hosts.values():
+        host.ns.ip(f"addr del {host.v4}/16 dev eth0")
+    cluster.start().settle("n1", vip)
+
+
+def test_one_seed_is_enough_and_a_restart_needs_none(make_open):
+    cluster = make_open(3, broadcasts=False, join=["10.77.0.3"]).start()
+    cluster.settle("n1")
+    cluster.wait_until(lambda: all(len((node.state / "members").read_text().splitlines()) == 3
+                                   for node in cluster.nodes.values()), "the members are stored")
+    for node in cluster.nodes.values():
+        assert node.stop() == 0
+    cluster.start("n1", "n2").settle("n1")
+    assert cluster.dual_ms() < 5
+
+
+def test_a_seed_may_be_a_name_that_resolves_late_to_any_address_of_a_node(make_open):
+    cluster = make_open(2, broadcasts=False, join=["seed.test"])
+    hosts = cluster.directory / "hosts"
+    hosts.write_text("")
+    name_host(cluster["n2"], "n2", hosts)
+    cluster.net.hosts["n1"].add_address("10.77.9.9/16")
+    cluster.start("n1").wait_holder("n1")
+    cluster.start("n2")
+    cluster.wait_until(lambda: "cannot resolve seed.test" in cluster["n2"].log_text(), "a warning")
+    hosts.write_text("10.77.9.9 seed.test\n")
+    cluster.settle("n1")
+    assert cluster.dual_ms() == 0
+
+
+def test_groups_that_formed_apart_merge(make_open):
+    cluster = make_open(2)
+    cluster.net.isolate("n2")
+    cluster.start()
+    cluster.wait_until(lambda: cluster.holders() == {"n1", "n2"}, "each holds alone")
+    cluster.net.heal()
+    cluster.settle("n1")
+
+
+def test_a_running_node_whose_address_changes_stays_the_same_node(make_open):
+    cluster = make_open(2).start()
+    cluster.settle("n1")
+    host = cluster.net.hosts["n2"]
+    host.ns.ip(f"addr del {host.v4}/16 dev eth0", "addr add 10.77.0.52/16 dev eth0")
+    cluster.wait_until(lambda: listed(cluster["n1"])["n2"]["addresses"] == ["10.77.0.52"],
+                       "n1 has the new address")
+    cluster.settle("n1")
+    assert cluster["n1"].stop() == 0
+    cluster.settle("n2")
+
+
+def test_a_clone_holds_nothing_and_is_told_what_to_do(make_open):
+    cluster = make_open(3).start("n1", "n2")
+    cluster.settle("n1")
+    shutil.copytree(cluster["n1"].state, cluster["n3"].state)
+    name_host(cluster["n3"], "n1")
+    cluster.start("n3")
+    wait_problem(cluster, "n3", "the host at 10.77.0.1 has the same name; give one of the two a "
+                                "host name of its own, or set VIPGOSSIP_NODE")
+    wait_problem(cluster, "n2", "the host at 10.77.0.3 cannot join as n1")
+    cluster.quiet(1, lambda: cluster.holders() == {"n1"})
+    assert cluster["n3"].stop() == 0
+    name_host(cluster["n3"], "n3")
+    cluster.start("n3").settle("n1")
+    assert cluster.dual_ms() == 0
+
+
+def test_a_forgotten_node_is_revived_by_no_replay_and_may_join_again(make_open):
+    cluster = make_open(3).start("n1", "n2")
+    cluster.settle("n1")
+    cluster.start("n3")
+    recorded = [payload for source, _, payload in wire.capture(cluster.net, "n3", 40)
+                if source == "10.77.0.3"]
+    assert any(payload.startswith(b"vd") for payload in recorded)
+    cluster.settle("n1")
+    refused = cluster["n2"].tool("forget", "n3")
+    assert refused.returncode == 1 and "alive" in refused.stderr
+    assert cluster["n3"].stop() == 0
+    cluster.wait_alive("n2", "n3", "left")
+    assert cluster["n2"].tool("forget", "n3").returncode == 0
+    wait_listed(cluster, "n1", "n2")
+    wire.send(cluster.net.hosts["n3"], "10.77.0.1", recorded * 3)
+    cluster.quiet(0.5, lambda: "n3" not in listed(cluster["n1"]))
+    cluster.start("n3").settle("n1")
+
+
+def test_a_node_is_forgotten_after_forget_after(make_open):
+    cluster = make_open(2, forget_after="1s").start()
+    cluster.settle("n1")
+    cluster["n2"].kill()
+    wait_listed(cluster, "n1")
+    assert cluster.holders() == {"n1"}
+
+
+def test_managers_are_seeds_and_a_node_that_leaves_the_swarm_is_forgotten(make_open, request):
+    cluster = make_open(2, broadcasts=False)
+    engines = {}
+    for name, role in (("n1", "manager"), ("n2", "worker")):
+        path = cluster[name].directory / "docker.sock"
+        answers = answering.docker(role=role, name=name)
+        info = json.loads(answers["/info"][2])
+        info["Swarm"]["RemoteManagers"] = [{"NodeID": "n1", "Addr": "10.77.0.1:2377"}]
+        answers["/info"] = (200, {}, json.dumps(info).encode())
+        engines[name] = answering.Answering(path, answers)
+        request.addfinalizer(engines[name].close)
+        cluster[name].write_config(
+            {**cluster.config, "check": {"docker": {**FAST, "docker": str(path)}}})
+    engines["n1"].answers["/nodes"] = answering.swarm_nodes(5, n1="active", n2="active")
+    cluster.start().settle("n1")
+    cluster.wait_until(lambda: "n2 100 0 " not in (cluster["n1"].state / "members").read_text(),
+                       "n1 knows which node of the swarm n2 is")
+    assert cluster["n2"].stop() == 0
+    cluster.quiet(0.5, lambda: "n2" in listed(cluster["n1"]))
+    engines["n1"].answers["/nodes"] = answering.swarm_nodes(6, n1="active")
+    wait_listed(cluster, "n1")
+    assert cluster.dual_ms() < 5
+
+
+def test_clusters_with_different_keys_share_a_link_in_silence(make_open):
+    cluster = make_open(2)
+    cluster["n2"].write_key(lab_cluster.keygen())
+    cluster["n2"].write_config({**cluster.config, "vip": {"web": {"address": ["10.77.0.101"]}}})
+    cluster.start()
+    cluster.wait_holder("n1")
+    cluster.wait_holder("n2", "10.77.0.101")
+    for name, node in cluster.nodes.items():
+        cluster.wait_until(lambda: node.status()["counters"]["beacons_dropped"], "beacons came")
+        assert node.status()["problems"] == [] and list(listed(node)) == [name]
+        assert not any(node.drops().values())
+
+
+def test_an_unlisted_node_is_named_on_both_sides_with_the_lines_to_add(make_cluster):
+    cluster = make_cluster(3)
+    for name in ("n1", "n2"):
+        cluster[name].write_config(config.merge(cluster.config, {"node": {"n3": None}}))
+    cluster.start("n1", "n2").settle("n1")
+    cluster.start("n3")
+    for name in cluster.nodes:
+        wait_problem(cluster, name, 'node "n3" { address = "10.77.0.3" priority = 100 }')
+    assert "firewall" not in cluster["n3"].tool("status").stdout
+    for name in ("n1", "n2"):
+        cluster[name].write_config(cluster.config)
+        assert cluster[name].tool("reload").returncode == 0
+    cluster.settle("n1")
+    cluster.wait_until(lambda: all(node.status()["problems"] == []
+                                   for node in cluster.nodes.values()), "no problem is left")
+
+
+def test_a_cluster_goes_from_closed_to_open_and_back_without_a_gap(make_cluster):
+    cluster = make_cluster(3, services=True).start()
+    cluster.settle("n1")
+    opened = {**cluster.config, "node": {"n1": {"priority": 200}}}
+
+    def there_and_back():
+        client = cluster.client()
+        for data in (opened, cluster.config):
+            for node in cluster.nodes.values():
+                node.write_config(data)
+                assert node.tool("reload").returncode == 0
+                assert node.status()["open"] == (data is opened)
+                cluster.settle("n1")
+        report = client.stop()
+        assert report.lost == 0 and report.answered_by() == ["n1"]
+    cluster.undisturbed(there_and_back)
+
+
+@pytest.mark.skipif(earlier.missing() is not None, reason="the earlier version is not here")
+@pytest.mark.skipif(not earlier.directory().is_dir(), reason="the earlier version is not built")
+def test_an_open_node_runs_beside_closed_ones_of_the_earlier_version(make_cluster):
+    cluster = make_cluster(2)
+    cluster["n2"].programs = earlier.programs()
+    cluster.start().settle("n1")
+    cluster["n1"].write_config({**cluster.config, "node": {"n1": {"priority": 200}}})
+    assert cluster["n1"].tool("reload").returncode == 0
+    cluster.wait_until((cluster["n1"].state / "members").exists, "the members are stored")
+    assert cluster["n1"].stop() == 0
+    cluster.wait_holder("n2")
+    cluster["n1"].start("-n", "n1")
+    cluster.settle("n1")
+    assert cluster.dual_ms() < 5

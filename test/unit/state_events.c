@@ -105,7 +105,7 @@ static int hear(const struct run *run)
 {
     char event[ARCHIVE_EVENT_MAX + 1] = "";
 
-    return recv(run->fd, event, ARCHIVE_EVENT_MAX, 0) <= 0 ? -1 : atoi(event + 4);
+    return recv(run->fd, event, ARCHIVE_EVENT_MAX, 0) <= 0 ? -1 : (int)strtol(event + 4, NULL, 10);
 }
 
 static void write_run(const struct place *place, unsigned first, unsigned last)

@@ -12,6 +12,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <malloc.h>
 #include <seccomp.h>
 #include <signal.h>
 #include <stdbool.h>
@@ -202,6 +203,7 @@ static int load(scmp_filter_ctx filter, int result)
     if (result == 0)
         result = seccomp_load(filter); /* sets no_new_privs too */
     seccomp_release(filter);
+    (void)malloc_trim(0); /* building the filter took some 40 KB that are never needed again */
     /* libseccomp says ECANCELED for whatever the kernel said. */
     return result == -ECANCELED || result == -EINVAL ? -ENOSYS : result;
 }

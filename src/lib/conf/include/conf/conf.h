@@ -230,7 +230,7 @@ struct conf_error {
 /*
  * Reads the file at `path`. `self_name` (may be NULL) is -n; without it VIPGOSSIP_NODE counts.
  * Returns 0 and fills `ret`, or -1 and fills `error`; `ret` is untouched on failure. It may wait
- * for ever, for a disk or for the writer of a pipe; host/reader.h does not.
+ * for ever, for a disk or for the writer of a pipe; launch/reader.h does not.
  */
 int conf_read_file(const char *path, const char *self_name, struct conf *ret,
                    struct conf_error *error);

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """scripts/demo, behind its packages and its build: the story of one address, told as it happens."""
+import functools
 import os
 import pathlib
 import signal
@@ -22,6 +23,15 @@ def step(text):
 
 def say(text):
     print("   " + text.replace("\n", "\n   "), flush=True)
+
+
+def open_cluster(cluster):
+    """Takes the addresses out of the file. The hosts share one host name, so each gets -n."""
+    cluster.config["node"] = {name: {"priority": node["priority"]}
+                              for name, node in cluster.config["node"].items()}
+    for name, node in cluster.nodes.items():
+        node.write_config(cluster.config)
+        node.command = functools.partial(list, [*node.command(), "-n", name])
 
 
 def show_file(cluster):
@@ -137,8 +147,9 @@ def stay(cluster):
 
 
 def story(cluster, stays):
+    open_cluster(cluster)
     show_file(cluster)
-    step("Three daemons start")
+    step("Three daemons start, and find each other")
     since_ns = time.monotonic_ns()
     cluster.start()
     cluster.settle("n1")

@@ -113,11 +113,12 @@ check "spare" {
 """
 
 
-def test_template_takes_every_key_and_text_as_it_stands(tmp_path):
+def render(tmp_path, inventory):
+    """The file of host a, which the daemon has accepted."""
     if ansible.missing():
         pytest.skip(ansible.missing())
     out = tmp_path / "vipgossip.conf"
-    (tmp_path / "hosts.yml").write_text(json.dumps(EVERYTHING))
+    (tmp_path / "hosts.yml").write_text(json.dumps(inventory))
     (tmp_path / "play.yml").write_text(json.dumps([{
         "hosts": "a", "gather_facts": False, "vars_files": [str(ROLE / "vars" / "main.yml")],
         "vars": {"vipgossip_group": "vipgossip"},
@@ -127,7 +128,21 @@ def test_template_takes_every_key_and_text_as_it_stands(tmp_path):
     done = subprocess.run(["ansible-playbook", "-i", "hosts.yml", "play.yml"], cwd=tmp_path,
                           capture_output=True, text=True, timeout=300, check=False)
     assert done.returncode == 0, done.stdout
-    assert out.read_text().partition("\n\n")[2] == RENDERED
+    return out.read_text().partition("\n\n")[2]
+
+
+def test_template_takes_every_key_and_text_as_it_stands(tmp_path):
+    assert render(tmp_path, EVERYTHING) == RENDERED
+
+
+def test_file_of_an_open_cluster_names_no_other_node(tmp_path):
+    text = render(tmp_path, {"vipgossip": {
+        "hosts": {"a": {"ansible_host": "10.0.0.1"}, "b": {"ansible_host": "10.0.0.2"}},
+        "vars": {"ansible_connection": "local", "ansible_python_interpreter": "/usr/bin/python3",
+                 "vipgossip_cluster": "web", "vipgossip_open": True, "vipgossip_options": {},
+                 "vipgossip_checks": [], "vipgossip_vips": [
+                     {"name": "web", "address": "10.0.0.9", "priorities": {"a": 7, "b": 9}}]}}})
+    assert "\njoin = " in text and text.count('node "a"') == text.count('node "') == 2
 
 
 @pytest.fixture(params=ansible.VERSIONS)

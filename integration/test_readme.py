@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
-"""The quick start of README.md: its commands are taken from there and pasted into the shell of the
-first of two hosts that have a systemd, an sshd and a firewall, and nothing of vipgossip. Run by
+"""The quick start of README.md: its commands are taken from there and pasted into the shells of
+two hosts that have a systemd, an sshd and a firewall, and nothing of vipgossip. Run by
 `scripts/test --long deb` for Debian 12, and by `scripts/test --long distributions` for 13."""
 import contextlib
 import re
@@ -38,12 +38,12 @@ table inet filter {
 
 def quick_start():
     """The blocks of commands in their order, each with the messages that the text before it
-    promises; and what is to be seen after the status."""
+    promises and whether it is for every host; and what is to be seen after the status."""
     text = (paths.ROOT / "README.md").read_text()
     section = re.search(r"^## Quick start\n(.*?)^## ", text, re.M | re.S).group(1)
     blocks = re.findall(r"(.*?)^```(\w*)\n(.*?)^```$", section, re.M | re.S)
-    return ([(block, re.findall(r"says `(.*?)`", before)) for before, kind, block in blocks
-             if kind == "sh"],
+    return ([(block, re.findall(r"says `(.*?)`", before), "on every host" in before)
+             for before, kind, block in blocks if kind == "sh"],
             next(block for _, _, block in blocks if block.startswith("OK: ")))
 
 
@@ -123,6 +123,7 @@ def hosts(built, tmp_path):
             nodes.append(Node(host, root, key))
             closers.callback(nodes[-1].close)
         shutil.copytree(source, nodes[0].root / "root/vipgossip")
+        (nodes[1].root / "root/vipgossip").mkdir()
         for node in nodes:
             node.boot()
         yield *nodes, seen
@@ -139,21 +140,25 @@ def paste_until(node, commands, wanted):
 
 
 def test_quick_start_works_as_written_in_less_than_five_minutes(hosts):
-    first, _, seen = hosts
-    ((addresses, _), *blocks), wanted = quick_start()
-    blocks.remove((BUILD, []))
+    first, second, seen = hosts
+    ((addresses, *_), *blocks), wanted = quick_start()
+    blocks.remove((BUILD, [], False))
     began = time.monotonic()
-    for block, promised in blocks:
+    for block, promised, is_for_all in blocks:
         if block == STATUS:
             done = paste_until(first, addresses + block, wanted)
             assert shape(done.stdout) == shape(wanted), done.stdout
         else:
             done = first.paste(addresses + block)
+        if is_for_all:
+            while "systemctl start" in block and not seen.holders(VIP):
+                seen.wait(0.5)  # as a person would, before going to the next host
+            assert second.paste(addresses + block).returncode == 0
         print(f"{time.monotonic() - began:.0f} s: {block}{done.stdout}")
         assert done.returncode == 0
         for message in promised:
             assert message in done.stdout
-    while seen.holders(VIP) != {"n1"} and time.monotonic() - began < QUICK_SECONDS:
+    while seen.holders(VIP) != {"n2"} and time.monotonic() - began < QUICK_SECONDS:
         seen.wait(0.5)
-    assert seen.holders(VIP) == {"n1"}
+    assert seen.holders(VIP) == {"n2"}
     assert time.monotonic() - began < QUICK_SECONDS

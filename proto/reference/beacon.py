@@ -96,7 +96,8 @@ def judge(cluster_key: bytes, cluster: str, data: bytes) -> str:
         name = read_body(data[HEADER_BYTES:])["sender"]["name"]
     except packing.Malformed:
         return "malformed"
-    return "none" if sender == keys.name_id(name) and receiver == 0 and all(numbers) else "malformed"
+    is_good = sender == keys.name_id(name) and receiver == 0 and all(numbers)
+    return "none" if is_good else "malformed"
 
 
 def cases(key: bytes) -> Iterator[Tuple[str, bytes]]:

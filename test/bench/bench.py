@@ -27,14 +27,15 @@ DOCUMENT_COLUMNS = 120
 # Scenario, how often of the rounds asked for (1: once), and whether it runs unasked.
 TABLE = [
     ("node_dies", None, True), ("takeover_parts", None, True), ("growth", 5, True),
-    ("node_dies_quorum", None, True), ("ordered_stop", None, True),
+    ("node_dies_open", None, True), ("node_dies_quorum", None, True),
+    ("ordered_stop", None, True),
     ("false_takeover", None, True),
     ("preferred_returns", None, True), ("worker_killed", None, True), ("all_killed", 1, True),
     ("worker_killed_busy", None, False), ("worker_frozen", None, True), ("all_frozen", 1, True),
     ("cut_from_second", 1, True),
     ("connections", 3, True), ("planned_moves", 1, True),
     ("many_addresses", 3, True), ("idle_3", None, True), ("idle_5", 1, True),
-    ("idle_tickle", 3, True),
+    ("idle_3_open", None, True), ("idle_tickle", 3, True),
     ("idle_20", 3, True), ("same_outage", 3, True), ("same_outage_20", 3, True),
     ("busy", 1, True), ("loss_20", 1, False), ("loss_30", 1, True), ("loss_40", 1, False),
 ]

@@ -128,6 +128,13 @@ def node_dies_quorum(subject_class, phase):
     return node_dies(subject_class, phase)
 
 
+def node_dies_open(subject_class, phase):
+    """The holder's host dies, with vipgossip as an open cluster."""
+    if subject_class is subject.Vipgossip:
+        subject_class = subject.VipgossipOpen
+    return node_dies(subject_class, phase)
+
+
 def ordered_stop(subject_class, phase):
     """SIGTERM to the holder's daemon."""
     with running(subject_class) as subject:
@@ -373,6 +380,13 @@ def idle(subject_class, nodes):
 
 def idle_3(subject_class, _phase):
     """Three nodes, nothing happens."""
+    return idle(subject_class, 3)
+
+
+def idle_3_open(subject_class, _phase):
+    """Three nodes, nothing happens: vipgossip as an open cluster."""
+    if subject_class is subject.Vipgossip:
+        subject_class = subject.VipgossipOpen
     return idle(subject_class, 3)
 
 

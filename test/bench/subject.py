@@ -184,4 +184,22 @@ class VipgossipQuorum(Vipgossip):
         return node
 
 
+class VipgossipOpen(Vipgossip):
+    """The same without a list of nodes."""
+
+    def make_node(self, name, index, count):
+        node = super().make_node(name, index, count)
+        node.write_config({"cluster": "lab", "interval": f"{self.interval_ms}ms",
+                           "priority": PRIORITIES[index],
+                           "vip": {"web": {"address": self.addresses}}})
+        command = [*node.command(), "-n", name]
+        node.command = lambda: command
+        return node
+
+    def settle(self, name="n1"):
+        """Also until the calls of a start have slowed down [SPEC J5]."""
+        super().settle(name)
+        time.sleep(3)
+
+
 BOTH = (Keepalived, Vipgossip)

@@ -15,6 +15,11 @@ vipgossip_group: vipgossip
 #     priorities: {node-2: 250}        # of single nodes on this VIP
 #     mode: quorum                     # and every other key of vipgossip.conf(5)
 
+# An open cluster: the nodes find each other, and a new host changes no other host's file. Where
+# broadcasts do not pass, vipgossip_join has addresses or DNS names of some nodes.
+vipgossip_open: false
+vipgossip_join: []
+
 # Other keys of the top level of vipgossip.conf(5): {interval: 100ms, fail_open: false}.
 vipgossip_options: {}
 

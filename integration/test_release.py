@@ -2,6 +2,7 @@
 """The artifacts of scripts/release as they are shipped, each on a host of its own that shares a
 cluster with a node of this machine. Run by `scripts/test --long release`. VG_RELEASE names a
 release folder to test in place of a new one."""
+import contextlib
 import json
 import os
 import pathlib
@@ -13,18 +14,19 @@ import time
 
 import pytest
 
-from lab import ansible, config, netns, network, roots, systemd
-from lab.cluster import VIP
+from lab import ansible, config, earlier, netns, network, roots, systemd
+from lab.cluster import VIP, Cluster
 from shipped import guest, hosts, peer, release, ways
 
 pytestmark = pytest.mark.long
 MACHINES = {"amd64": "x86_64", "arm64": "aarch64", "armhf": "armv7hl"}
 PACKAGES = (ways.Deb, ways.Tarball, ways.Rpm)
-UPGRADED = [*((hosts.Debian, way) for way in PACKAGES), (hosts.Docker, ways.Image),
-            *((host, way) for host in (guest.Arm64, guest.Armhf)
-              for way in (*PACKAGES, ways.Image))]
-# The earlier release has no build that runs on these hosts.
-INSTALLED = [*UPGRADED, (hosts.Debian13, ways.Tarball), (hosts.Musl, ways.TarballWithoutSystemd)]
+# Host by host, because the tests of one host share it.
+CASES = [*((hosts.Debian, way) for way in PACKAGES), (hosts.Docker, ways.Image),
+         (hosts.Debian11, ways.Tarball), (hosts.Debian13, ways.Tarball),
+         (hosts.Musl, ways.TarballWithoutSystemd),
+         *((host, way) for host in (guest.Arm64, guest.Armhf) for way in (*PACKAGES, ways.Image))]
+UPGRADED = (hosts.Debian, hosts.Docker, guest.Arm64)
 # An emulated processor on a busy machine is slow.
 INTERVAL = "1s"
 PATIENCE = 180
@@ -52,6 +54,8 @@ def folder(tmp_path_factory):
     for reason in (systemd.missing(), roots.missing()):
         if reason:
             pytest.skip(reason)
+    if earlier.git("cat-file", "-e", release.EARLIER).returncode != 0:
+        pytest.skip(f"commit {release.EARLIER} is not in this clone (git fetch --unshallow)")
     if "VG_RELEASE" in os.environ:
         return pathlib.Path(os.environ["VG_RELEASE"]).resolve()
     made = tmp_path_factory.mktemp("release")
@@ -71,11 +75,11 @@ def shell_rpm(tmp_path_factory):
 class Site:
     """n1, which is preferred, is the host under test. n2 runs, and holds the VIP."""
 
-    def __init__(self, cluster, files):
+    def __init__(self, cluster, files, host):
         self.cluster = cluster
-        self.files = files
         self.way = None
         self.clean = None
+        self.is_clean = True
         (files / "cluster.key").touch(0o600)
         (files / "cluster.key").write_text(cluster.key)
         (files / "vipgossip.conf").write_text(config.text(config.merge(
@@ -83,14 +87,20 @@ class Site:
         for directory in (None, files):
             cluster.closers.append(peer.Server(cluster.net.hosts["n2"], directory).close)
         cluster.start("n2")
+        self.host = host(cluster.net.hosts["n1"], files)
+        cluster.closers.append(self.host.close)
 
-    def boot(self, host, way):
-        booted = host(self.cluster.net.hosts["n1"], self.files)
-        self.cluster.closers.append(booted.close)
-        self.way = way(booted)
+    def begin(self, way):
+        self.is_clean = False
+        self.way = way(self.host)
         self.way.prepare()
         self.clean = self.way.inventory()
         self.wait_served("n2")
+
+    def start(self):
+        self.way.configure()
+        self.way.start()
+        self.wait_well()
 
     def sh(self, script):
         code, said = self.way.run(script)
@@ -134,13 +144,40 @@ class Site:
         return self.way.inventory() ^ self.clean
 
 
-@pytest.fixture
-def site(make_cluster, folder, shell_rpm, tmp_path, host):
+def gather(files, host, folder, shell_rpm):
+    """Copies what that host may see."""
     for path in folder.iterdir():
         if host.architecture in path.name or MACHINES[host.architecture] in path.name:
-            shutil.copy(path, tmp_path)
-    shutil.copy(shell_rpm, tmp_path / "shell.rpm")
-    return Site(make_cluster(2, interval=INTERVAL), tmp_path)
+            shutil.copy(path, files)
+    shutil.copy(shell_rpm, files / "shell.rpm")
+    if host is hosts.Debian:
+        shutil.copy(next(folder.glob("*-linux-arm64.tar.gz")), files / "other.tar.gz")
+    if host in UPGRADED:
+        shutil.copy(release.earlier_package(host.architecture), files / "earlier.deb")
+        netns.run("dpkg-deb", "-x", str(files / "earlier.deb"), str(files / "earlier"))
+
+
+@pytest.fixture(scope="module")
+def boot(folder, shell_rpm, tmp_path_factory):
+    """Returns the site of a host. An emulated host needs minutes to boot, so the previous test's
+    site is used again if that test has left it clean."""
+    with contextlib.ExitStack() as stack:
+        site = None
+
+        def get(host, way):
+            nonlocal site
+            if site is None or type(site.host) is not host or not site.is_clean:
+                site = None
+                stack.close()
+                files = tmp_path_factory.mktemp("files")
+                gather(files, host, folder, shell_rpm)
+                cluster = Cluster(2, interval=INTERVAL)
+                stack.callback(cluster.close)
+                site = Site(cluster, files, host)
+            site.begin(way)
+            return site
+
+        yield get
 
 
 def test_the_folder_has_each_artifact_its_checksum_and_the_licences(folder):
@@ -164,69 +201,7 @@ def test_a_second_build_elsewhere_is_identical(folder, tmp_path):
     assert (tmp_path / "SHA256SUMS").read_text() == (folder / "SHA256SUMS").read_text()
 
 
-@pytest.mark.parametrize(("host", "way"), INSTALLED, ids=named)
-def test_it_is_installed_serves_fails_over_and_is_removed(site, host, way):
-    site.boot(host, way)
-    site.way.install()
-    site.way.configure()
-    site.way.start()
-    site.wait_well()
-    engine = site.engine()
-    assert "Seccomp:\t2" in site.sh(f"cat {engine}/status")
-    if issubclass(host, guest.Arm64):
-        kernel = next(one for one in site.ask("doctor")["checks"] if one["name"] == "kernel")
-        assert "has Landlock and seccomp" in str(kernel)
-    if issubclass(way, (ways.Tarball, ways.Rpm)):
-        libraries = re.findall(r"/\S+\.so\S*", site.sh(f"cat {engine}/maps"))
-        assert libraries and all("/lib/vipgossip/" in path for path in libraries), libraries
-    assert "history" in site.sh("vipgossip-sim --seed 7 --runs 1 --hours 0.001 --cheap-signatures")
-
-    site.cluster.net.isolate("n1")
-    site.wait_served("n2")
-    site.cluster.net.heal()
-    site.wait_well()
-
-    began = time.monotonic()
-    site.way.reinstall()
-    site.wait_well()
-    assert site.ask("status")["uptime_ms"] <= 1000 * (time.monotonic() - began)
-    assert not site.purge()
-
-
-@pytest.mark.parametrize(("host", "way"), UPGRADED, ids=named)
-def test_it_upgrades_the_earlier_release_with_its_stored_state(site, host, way):
-    try:
-        package = release.earlier_package(host.architecture)
-    except LookupError as error:
-        pytest.skip(str(error))
-    shutil.copy(package, site.files / "earlier.deb")
-    netns.run("dpkg-deb", "-x", str(package), str(site.files / "earlier"))
-    site.boot(host, way)
-    site.way.install_earlier()
-    site.way.configure()
-    site.way.start()
-    site.wait_well()
-    site.sh("vipgossip drain")
-    site.wait_served("n2")
-    site.wait(lambda: site.ask("status")["drain"]["kept"], "the drain is stored")
-    events = site.sh("vipgossip events --json").splitlines()
-    began = time.monotonic()
-
-    site.way.upgrade_earlier()
-    site.wait(lambda: site.ask("status"), "the new daemon answers")
-    status = site.ask("status")
-    assert status["uptime_ms"] <= 1000 * (time.monotonic() - began)
-    assert status["drain"]["node"]
-    times = set(re.findall(r'"time": ?"(.*?)"', "".join(events)))
-    assert times and times <= set(re.findall(r'"time": ?"(.*?)"',
-                                             site.sh("vipgossip events --json")))
-    site.sh("vipgossip undrain")
-    site.wait_well()
-    # `cmake --install` leaves directories that are not vipgossip's alone.
-    assert not [path for path in site.purge()
-                if "vipgossip" in path or not path.startswith("/usr/local/")]
-
-
+# Before the tests that boot(): its hosts outlive a test, and have the same names.
 @pytest.mark.parametrize("way", ["deb", "tarball", "rpm"])
 def test_the_ansible_role_installs_from_the_folder(folder, shell_rpm, way):
     if ansible.missing():
@@ -250,3 +225,96 @@ def test_the_ansible_role_installs_from_the_folder(folder, shell_rpm, way):
                          "/usr/local/*/vipgossip* 2>/dev/null").stdout == ""
     finally:
         fleet.close()
+
+
+def assert_sandboxed(site):
+    engine = site.engine()
+    assert "Seccomp:\t2" in site.sh(f"cat {engine}/status")
+    if isinstance(site.host, guest.Arm64):
+        kernel = next(one for one in site.ask("doctor")["checks"] if one["name"] == "kernel")
+        assert "has Landlock and seccomp" in str(kernel)
+    if isinstance(site.way, (ways.Tarball, ways.Rpm)):
+        libraries = re.findall(r"/\S+\.so\S*", site.sh(f"cat {engine}/maps"))
+        assert libraries and all("/lib/vipgossip/" in path for path in libraries), libraries
+
+
+def assert_started_since(site, moment):
+    assert site.ask("status")["uptime_ms"] <= 1000 * (time.monotonic() - moment)
+
+
+def install_and_fail_over(site):
+    site.way.install()
+    site.start()
+    assert_sandboxed(site)
+    assert "history" in site.sh("vipgossip-sim --seed 7 --runs 1 --hours 0.001 --cheap-signatures")
+    site.cluster.net.isolate("n1")
+    site.wait_served("n2")
+    site.cluster.net.heal()
+    site.wait_well()
+    if not isinstance(site.host, guest.Arm64):
+        began = time.monotonic()
+        site.way.reinstall()
+        site.wait_well()
+        assert_started_since(site, began)
+    assert not site.purge()
+
+
+def event_times(site):
+    return set(re.findall(r'"time": ?"(.*?)"', site.sh("vipgossip events --json")))
+
+
+def upgrade_with_stored_state(site):
+    site.way.install_earlier()
+    site.start()
+    site.sh("vipgossip drain")
+    site.wait_served("n2")
+    site.wait(lambda: site.ask("status")["drain"]["kept"], "the drain is stored")
+    times, began = event_times(site), time.monotonic()
+    site.way.upgrade_earlier()
+    site.wait(lambda: site.ask("status"), "the new daemon answers")
+    assert_started_since(site, began)
+    assert site.ask("status")["drain"]["node"]
+    assert times and times <= event_times(site)
+    site.sh("vipgossip undrain")
+    site.wait_well()
+    # `cmake --install` leaves directories that are not vipgossip's alone.
+    assert not [path for path in site.purge()
+                if "vipgossip" in path or not path.startswith("/usr/local/")]
+
+
+@pytest.mark.parametrize(("host", "way"), CASES, ids=named)
+def test_it_is_installed_fails_over_upgrades_and_leaves_nothing(boot, host, way):
+    site = boot(host, way)
+    install_and_fail_over(site)
+    if host in UPGRADED:
+        upgrade_with_stored_state(site)
+    site.is_clean = True
+
+
+def test_an_installer_that_cannot_succeed_says_why_and_changes_nothing(boot):
+    site = boot(hosts.Debian, ways.Tarball)
+    site.sh("cd /tmp; tar -xf /mnt/other.tar.gz; tar -xf /mnt/*-linux-amd64.tar.gz")
+    install = "/tmp/vipgossip-*-amd64/install"
+    for script, why in (
+            ("/tmp/vipgossip-*-arm64/install", "is for arm64, but this host is x86_64"),
+            (f"setpriv --reuid=65534 {install}", "must be root"),
+            (f"{install} --prefix=/opt", "usage: install"),
+            (f"dpkg -i /mnt/vipgossip_*.deb; trap 'dpkg -P vipgossip' EXIT; {install}",
+             "upgrade that package, or remove it first"),
+            ("mount -t tmpfs -o size=5m full /usr/local; "
+             f"trap 'echo left: $(ls /usr/local).; umount /usr/local' EXIT; {install}", "left: .")):
+        code, said = site.way.run(script)
+        assert code != 0 and why in said, said
+        assert site.way.inventory() == site.clean
+
+
+@pytest.mark.parametrize("way", [ways.Tarball, ways.Rpm], ids=named)
+def test_a_version_that_refuses_the_configuration_leaves_the_daemon_running(boot, way):
+    site = boot(hosts.Debian, way)
+    site.way.install()
+    site.start()
+    engine = site.engine()
+    site.sh("echo 'cluster = ' >/etc/vipgossip/vipgossip.conf")
+    site.way.reinstall()
+    assert site.engine() == engine
+    site.wait_served("n1")

@@ -13,7 +13,8 @@ import time
 from lab import netns, network, roots
 from shipped import hosts, unpacked
 
-PACKAGES = ["?essential", "mawk", "kmod", "passwd", "busybox-static", "docker.io", *hosts.SYSTEM]
+PACKAGES = ["?essential", "mawk", "kmod", "passwd", "busybox-static", "docker.io", "apparmor",
+            *hosts.SYSTEM]
 MODULES = ["virtio_mmio", "virtio_blk", "virtio_net", "crc32c_generic", "ext4", "9pnet_virtio",
            "9p"]
 # Does what the packages' own scripts would have done, then starts systemd.
@@ -28,6 +29,8 @@ cp usr/share/base-passwd/passwd.master etc/passwd
 cp usr/share/base-passwd/group.master etc/group
 ln -s mawk usr/bin/awk
 touch etc/machine-id etc/shadow etc/gshadow
+chroot . /bin/systemd-sysusers
+rm -r lib/systemd/system-generators # not needed here, and slow at each daemon-reload
 cp /shell.service etc/systemd/system
 exec switch_root /root /lib/systemd/systemd
 """
@@ -39,8 +42,11 @@ ExecStart=/bin/sh -c 'stty raw -echo; echo READY; exec sh +i 2>/dev/null'
 StandardInput=tty
 TTYPath=/dev/ttyAMA0
 """
-COMMAND_LINE = ("console=ttyAMA0 loglevel=1 panic=-1 mitigations=off systemd.show_status=0 "
-                "systemd.unit=shell.service systemd.default_timeout_start_sec=600")
+# With norandmaps, qemu translates a library once and not for each process.
+COMMAND_LINE = ("console=ttyAMA0 loglevel=1 panic=-1 mitigations=off norandmaps init_on_alloc=0 "
+                "audit=0 systemd.show_status=0 "
+                "systemd.unit=shell.service systemd.default_timeout_start_sec=600 "
+                "systemd.condition-needs-update=0 systemd.condition-first-boot=0")
 
 
 def disk(root: pathlib.Path) -> pathlib.Path:

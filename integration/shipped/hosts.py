@@ -5,6 +5,7 @@ import os
 import pathlib
 import shutil
 import subprocess
+import time
 
 from lab import chroot, engine, netns, network, roots, systemd
 from shipped import unpacked
@@ -28,7 +29,9 @@ class Host:
         return done.returncode, done.stdout
 
     def sh(self, script: str) -> str:
+        began = time.monotonic()
         code, output = self.run(script)
+        print(f"{time.monotonic() - began:5.1f} s  {script.splitlines()[0]}", flush=True)
         assert code == 0, f"{script}\nexit {code}:\n{output}"
         return output
 
@@ -62,10 +65,24 @@ class Debian(Host):
 
 
 class Debian13(Debian):
-    """A newer glibc and systemd, without the libraries."""
+    """A newer glibc and systemd, without the libraries. Each lookup of a user or a host asks a
+    module of this system first, which the bundled glibc then tries to load."""
+
+    suite = "trixie"
+
+    def __init__(self, place: network.Host, files: pathlib.Path) -> None:
+        super().__init__(place, files)
+        (self.machine.root / "etc/nsswitch.conf").write_text(
+            "passwd: systemd files\ngroup: systemd files\nhosts: myhostname files dns\n")
 
     def root(self) -> pathlib.Path:
-        return roots.debian(SYSTEM, "trixie")
+        return roots.debian([*SYSTEM, "libnss-systemd", "libnss-myhostname"], self.suite)
+
+
+class Debian11(Debian13):
+    """The same with an older glibc and systemd."""
+
+    suite = "bullseye"
 
 
 class Musl(Host):

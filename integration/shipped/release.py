@@ -36,8 +36,7 @@ def earlier_package(architecture: str) -> pathlib.Path:
     if package.exists():
         return package
     archive = earlier.git("archive", "--prefix=src/", EARLIER)
-    if archive.returncode != 0:
-        raise LookupError(f"commit {EARLIER} is not in this clone (git fetch --unshallow)")
+    archive.check_returncode()
     root = builder()
     try:
         subprocess.run(["tar", "-C", root.root, "-x"], input=archive.stdout, check=True)

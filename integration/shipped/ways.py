@@ -33,7 +33,7 @@ class Way:
 
     def install_earlier(self) -> None:
         """Puts programs and units where `cmake --install` does."""
-        self.host.sh(f"""dpkg-deb -x {self.shared}/earlier.deb /tmp/earlier
+        self.host.sh(f"""rm -rf /tmp/earlier; cp -R {self.shared}/earlier /tmp
             cd /tmp/earlier
             mv lib/systemd usr/lib
             sed -i -E 's,/usr/(s?bin/vipgossip),/usr/local/\\1,' usr/lib/systemd/system/*
@@ -69,7 +69,8 @@ class Way:
 
     def inventory(self) -> set[str]:
         """Lists all that an installation could leave behind."""
-        return set(self.host.sh(f"""find / -xdev | grep -Ev '{NOT_OURS}'
+        return set(self.host.sh(f"""find / -xdev -path /usr/lib/modules -prune -o -print |
+                grep -Ev '{NOT_OURS}'
             find /run -maxdepth 1 -name 'vipgossip*'
             cut -d: -f1 /etc/passwd /etc/group
             {NETWORK}; ! command -v nft >/dev/null || nft list tables""").splitlines())

@@ -15,11 +15,12 @@
       vipgossip_release ~ '/' ~ __vipgossip_patterns[vipgossip_install]) }}"
   vars:
     __vipgossip_machine: "{{ __vipgossip_processor.stdout | regex_replace('^armv[78].*', 'arm') }}"
+    __vipgossip_names: {x86_64: amd64, aarch64: arm64, arm: armhf}
     __vipgossip_patterns:
       deb: "vipgossip_*_{{ __vipgossip_processor.stdout }}.deb"
       rpm: "vipgossip-*.{{ __vipgossip_machine | regex_replace('^arm$', 'armv7hl') }}.rpm"
-      tarball: "vipgossip-*-linux-{{ {'x86_64': 'amd64', 'aarch64': 'arm64', 'arm': 'armhf'}
-        .get(__vipgossip_machine, __vipgossip_machine) }}.tar.gz"
+      tarball: "vipgossip-*-linux-{{ __vipgossip_names[__vipgossip_machine]
+        | default(__vipgossip_machine) }}.tar.gz"
 
 - name: The release folder has to have one file for this host
   ansible.builtin.assert:

@@ -22,7 +22,7 @@
 
 - name: Keep whether it is installed now
   ansible.builtin.set_fact:
-    __vipgossip_installed: "{{ __vipgossip_would is changed
+    __vipgossip_installed: "{{ __vipgossip_would.changed | default(false)
       or not __vipgossip_program.stat.exists }}"
 
 - name: Replace the programs

@@ -67,7 +67,16 @@ def release(suite, *groups):
     return root
 
 
+def reach_mirror(root):
+    """Lets the apt of the root reach the mirror as that of this machine does."""
+    shutil.copy("/etc/hosts", root / "etc/hosts")
+    with open(root / "etc/apt/apt.conf.d/99mirror", "wb") as settings:
+        subprocess.run(["apt-config", "dump", "Acquire::Check-Valid-Until", "Acquire::http::Proxy"],
+                       stdout=settings, timeout=60, check=True)
+
+
 def install(root, groups):
+    reach_mirror(root)
     shutil.copy(SCRIPT, root / "root")
     subprocess.run(["mount", "-t", "proc", "none", root / "proc"], check=True)
     try:

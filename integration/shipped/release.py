@@ -13,7 +13,7 @@ BUILD_SECONDS = 3600
 
 def builder() -> chroot.Chroot:
     return chroot.Chroot(roots.release(roots.SUITE, "--arch", "arm64", "--arch", "armhf",
-                                       "package"))
+                                       "release"))
 
 
 def build(folder: pathlib.Path, source: str, umask: str) -> None:

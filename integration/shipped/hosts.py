@@ -8,7 +8,7 @@ import subprocess
 import time
 
 from lab import chroot, engine, netns, network, roots, systemd
-from shipped import unpacked
+from shipped import release, unpacked
 
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 SYSTEM = ["systemd", "systemd-sysv", "dbus", "iproute2", "nftables", "rpm"]
@@ -55,7 +55,7 @@ class Debian(Host):
             raise
 
     def root(self) -> pathlib.Path:
-        return roots.debian([*SYSTEM, *roots.group("run")])
+        return roots.debian([*SYSTEM, *release.libraries()])
 
     def enter(self) -> list[str]:
         return ["nsenter", "-t", str(self.machine.init), "-m", "-p", "-u", "-i", "-n"]

@@ -8,7 +8,15 @@ from lab import chroot, earlier, roots
 
 # The release from which users upgrade.
 EARLIER = "04a0ba4"
+# Its libraries that this tree may not need any more, with their packages.
+EARLIER_LIBRARIES = {"libmsgpackc.so.2": "libmsgpackc2", "libnl-3.so.200": "libnl-3-200",
+                     "libnl-route-3.so.200": "libnl-route-3-200"}
 BUILD_SECONDS = 3600
+
+
+def libraries() -> list[str]:
+    """Lists the packages that the .deb of this tree or of EARLIER depends on."""
+    return sorted({*roots.group("run"), *EARLIER_LIBRARIES.values()})
 
 
 def builder() -> chroot.Chroot:
@@ -40,8 +48,8 @@ def earlier_package(architecture: str) -> pathlib.Path:
     root = builder()
     try:
         subprocess.run(["tar", "-C", root.root, "-x"], input=archive.stdout, check=True)
-        # The script of EARLIER takes a library of another processor for this machine's.
-        shutil.copy(roots.SCRIPT, root.root / "src/scripts")
+        # The script of EARLIER would take a library of another processor for this machine's.
+        root.call("/root/install-deps", "package")
         made = root.call("/src/scripts/package", "--arch", architecture, "/out").split()[-1]
         pathlib.Path(shutil.copy(root.root / made.lstrip("/"),
                                  package.with_suffix(".draft"))).rename(package)

@@ -2,7 +2,7 @@
 """How each artifact is installed, run and removed: the commands of docs/INSTALL.md."""
 import shlex
 
-from shipped import hosts
+from shipped import hosts, release
 
 PAGE = "0.0.0.0:9712"
 PEER = "10.77.0.2 peer.test"
@@ -163,11 +163,13 @@ class Image(Way):
         self.mounts = ""
 
     def install_earlier(self) -> None:
-        """The earlier image had the same libraries, so only the programs are replaced."""
+        """Mounts the programs and libraries of the earlier image into this one."""
         self.install()
         self.mounts = " ".join(f"-v {self.shared}/earlier/{path}:/{path}:ro" for path in (
             "usr/sbin/vipgossipd", "usr/bin/vipgossip", "usr/libexec/vipgossip/vipgossip-engine",
             "usr/libexec/vipgossip/vipgossip-checker", "usr/libexec/vipgossip/vipgossip-serve"))
+        for name in release.EARLIER_LIBRARIES:
+            self.mounts += f" -v $(realpath /usr/lib/$(uname -m)-linux-gnu/{name}):/lib/{name}:ro"
 
     def upgrade_earlier(self) -> None:
         self.reinstall()

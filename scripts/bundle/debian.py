@@ -89,7 +89,9 @@ class System:
 
     def __init__(self, architecture: str, downloads: pathlib.Path) -> None:
         self.architecture = architecture
-        self.processor = PROCESSORS[architecture]
+        # The Dockerfile also builds on processors for which there is no release.
+        self.triplet = (output("gcc", "-print-multiarch").strip() if architecture == native()
+                        else PROCESSORS[architecture].triplet)
         self.downloads = downloads
         self.unpacked: dict[pathlib.Path, Package] = {}
 
@@ -115,7 +117,7 @@ class System:
         raise Error(f"there is no {name} for {self.architecture}: run scripts/install-deps")
 
     def library(self, name: str) -> pathlib.Path:
-        return self.find(f"lib/{self.processor.triplet}/{name}")
+        return self.find(f"lib/{self.triplet}/{name}")
 
     def libraries(self, users: Iterable[pathlib.Path]) -> dict[str, pathlib.Path]:
         """Returns, by name, the libraries that these ELF files need directly or indirectly."""

@@ -49,7 +49,7 @@ def add_programs(tree: pathlib.Path, system: debian.System,
     loader = debian.loader(programs[0])
     for name, path in system.libraries([*programs, *taken.values()]).items():
         if name != loader.name:
-            taken[f"lib/{system.processor.triplet}/{name}"] = path
+            taken[f"lib/{system.triplet}/{name}"] = path
     taken[str(loader.relative_to("/"))] = system.library(loader.name)
     for name, path in taken.items():
         files.copy(path, root / "usr" / name)
@@ -138,7 +138,8 @@ def write(tree: pathlib.Path, system: debian.System, version: str,
         config = settings()
         config["Labels"]["org.opencontainers.image.version"] = version
         description = json.dumps({
-            **system.processor.platform, "os": "linux", "created": created, "config": config,
+            **debian.PROCESSORS[system.architecture].platform,
+            "os": "linux", "created": created, "config": config,
             "history": [{"created": created, "created_by": "scripts/release"}],
             "rootfs": {"type": "layers",
                        "diff_ids": [f"sha256:{hashlib.sha256(layer).hexdigest()}"]}}).encode()

@@ -80,7 +80,7 @@ def write_tarball(tree: pathlib.Path, system: debian.System, version: str,
         target = top / "files"
         bundled = stage(tree, system, target, "/usr/local")
         fill_in("install", top / "install", architecture=system.architecture,
-                machines=system.processor.machines)
+                machines=debian.PROCESSORS[system.architecture].machines)
         fill_in("uninstall", target / "libexec/vipgossip/uninstall")
         files.write(target / MANIFEST, b"")
         files.write(target / MANIFEST, "".join(
@@ -102,7 +102,8 @@ def write_rpm(tree: pathlib.Path, system: debian.System, version: str,
             if not is_directory or OWNED_DIRECTORY.search(path)))
         macros = {**RPM_MACROS, "_topdir": name, "_dbpath": f"{name}/db", "_rpmdir": str(folder),
                   "vg_version": version, "vg_files": f"{name}/files"}
-        debian.output("rpmbuild", "--quiet", "-bb", "--target", f"{system.processor.rpm}-linux",
+        machine = debian.PROCESSORS[system.architecture].rpm
+        debian.output("rpmbuild", "--quiet", "-bb", "--target", f"{machine}-linux",
                       "--buildroot", root, *(f"--define={key} {macros[key]}" for key in macros),
                       TEMPLATES / "vipgossip.spec")
     return bundled

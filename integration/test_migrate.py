@@ -68,6 +68,9 @@ class Host(systemd.Machine):
         path = self.keepalived / "told"
         return path.read_text().splitlines() if path.exists() else []
 
+    def print_journal(self):
+        print(self.told(), self.run("-n", "70", "-o", "short-precise", program="journalctl"))
+
     def runs(self, unit):
         return self.run("is-active", unit).strip() == "active"
 
@@ -83,6 +86,7 @@ def make_hosts(make_cluster):
         for name, text in zip(cluster.nodes, texts):
             hosts.append(Host(cluster[name].host, text))
             cluster.closers.append(hosts[-1].close)
+            cluster.closers.append(hosts[-1].print_journal)
             (hosts[-1].root / "root/cluster.key").write_text(cluster.key)
             hosts[-1].boot()
             hosts[-1].shell("systemctl enable --now keepalived")
@@ -96,7 +100,7 @@ def prepare(hosts):
     for host in hosts:
         if ENABLE in host.shell(IMPORT, (0, 1)):
             host.shell(ENABLE)
-        host.shell("vipgossip migrate prepare </root/cluster.key")
+        print(host.shell("vipgossip migrate prepare </root/cluster.key"))
 
 
 def finish(cluster, hosts, holders):

@@ -90,20 +90,25 @@ class Side:
         log = self.directory / f"calls.{self.tags[host]}"
         return log.read_text().splitlines() if log.exists() else []
 
-    def calls(self, has_priorities: bool) -> Calls:
-        """Returns the calls of this step, in their order, by host and section."""
+    def calls(self, starting: str) -> Calls:
+        """Returns the calls of this step, in their order, by host and section. They omit two
+        documented differences of the host that is `starting`: its priority, which keepalived
+        reports before its scripts have run, and BACKUP at priority 255, which it may skip."""
         calls: Calls = {}
         for host in self.setup.hosts:
             for line in self.lines(host)[self.seen[host]:]:
                 label, *words = line.split("\t")
-                if label.endswith("-any") and not has_priorities:
+                if host == starting and label.endswith("-any"):
                     words.pop()
+                if (host == starting and "priority 255" in self.setup.files[host]
+                        and {"backup", "BACKUP"} & set(words)):
+                    continue
                 calls.setdefault(f"{host} {label}", []).append(tuple(words))
         return calls
 
-    def observe(self, has_priorities: bool) -> tuple[dict[str, set[str]], Calls]:
+    def observe(self, starting: str) -> tuple[dict[str, set[str]], Calls]:
         return ({address: self.watch.holders(address) for address in self.setup.addresses},
-                self.calls(has_priorities))
+                self.calls(starting))
 
     def end_step(self) -> None:
         self.seen = {host: len(self.lines(host)) for host in self.setup.hosts}
@@ -146,10 +151,10 @@ def scripts() -> Iterator[pathlib.Path]:
         shutil.rmtree(directory, ignore_errors=True)
 
 
-def compare_step(old: Side, new: Side, has_priorities: bool, story: str) -> None:
+def compare_step(old: Side, new: Side, starting: str, story: str) -> None:
     time.sleep(SETTLE_SECONDS)
     deadline = time.monotonic() + PATIENCE_SECONDS
-    while (expected := old.observe(has_priorities)) != (actual := new.observe(has_priorities)):
+    while (expected := old.observe(starting)) != (actual := new.observe(starting)):
         assert time.monotonic() < deadline, (
             f"{story}\nkeepalived: {expected}\nvipgossip:  {actual}\n"
             + "".join(old.setup.files.values()) + old.logs() + new.logs())
@@ -182,5 +187,4 @@ def compare(seed: int, event_count: int) -> None:
                 else:
                     side.apply(event, event in failed)
             story += f" {event.host} {event.thing} {'down' if event in failed else 'up'},"
-            # A starting keepalived reports a priority before its scripts have run.
-            compare_step(old, new, not starts, story)
+            compare_step(old, new, event.host if starts else "", story)

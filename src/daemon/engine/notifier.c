@@ -82,14 +82,11 @@ static struct vrrp_facts facts_of(const struct engine *engine, uint8_t vip)
 {
     const struct conf_vip *section = &engine->conf.vips[vip];
     struct vip_view view;
-    struct node_view self;
 
     core_view_vip(engine->core, vip, engine->now, &view);
-    core_view_node(engine->core, engine->core_config.self, engine->now, &self);
     struct vrrp_facts ret = {
         .holds = view.state == VIP_HOLDING || view.state == VIP_RELEASING,
-        .is_undecided = core_is_starting(engine->core) ||
-                        (self.record != NULL && (self.record->flags & RECORD_LEAVING) != 0),
+        .is_undecided = core_is_starting(engine->core) || core_is_stopping(engine->core),
         .is_faulty = view.state == VIP_FAULT,
         .is_foreign = core_view_taken(engine->core, vip) != 0 ||
                       (view.state == VIP_FAULT && view.in_conflict),

@@ -17,6 +17,7 @@
 #include "script/script.h"
 #include "shared/client.h"
 #include "shared/facts.h"
+#include "shared/query.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -78,7 +79,9 @@ static bool look(struct migration *self)
 
 static bool await(struct migration *self, bool (*is_so)(const json_t *facts), int limit_ms)
 {
-    for (int waited_ms = 0; waited_ms < limit_ms; waited_ms += LOOK_MS) {
+    const int64_t end_ms = query_now_ms() + limit_ms;
+
+    while (query_now_ms() < end_ms) {
         if (look(self) && is_so(self->facts))
             return true;
         (void)poll(NULL, 0, LOOK_MS);
@@ -198,7 +201,9 @@ static bool watch(struct migration *self)
         if (look(self) && standing_is_ready(self->facts)) {
             if (standing_has_released(before, self->facts))
                 (void)RUN(self, "systemctl", "stop", "--no-block", "keepalived");
-            if (!standing_is_taken(self->facts))
+            /* A node in fault retries now and then, and sees nothing foreign for that moment. */
+            if (!standing_is_taken(self->facts) &&
+                !(await(self, is_placed, TAKEOVER_MS) && standing_is_taken(self->facts)))
                 break;
             json_decref(before);
             before = json_incref(self->facts);

@@ -51,12 +51,14 @@ bool standing_is_taken_here(const json_t *facts, const json_t *vip)
     return false;
 }
 
-/* A host on which vipgossipd does not run yet answers for the VIP. */
+/* A host on which vipgossipd does not run yet answers for the VIP. With the VIP's own MAC
+ * address that is no conflict, but a fault that the kernel did not cause. */
 static bool is_outside(const json_t *vip)
 {
     return is_empty(vip, "taken_on") && facts_text(vip, "holder") == NULL &&
            (json_is_object(json_object_get(vip, "conflict")) ||
-            facts_text(vip, "answered_by") != NULL);
+            facts_text(vip, "answered_by") != NULL ||
+            (facts_is(vip, "state", "fault") && facts_text(vip, "error") == NULL));
 }
 
 bool standing_is_taken(const json_t *facts)

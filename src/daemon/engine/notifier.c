@@ -89,7 +89,7 @@ static struct vrrp_facts facts_of(const struct engine *engine, uint8_t vip)
         .is_undecided = core_is_starting(engine->core) || core_is_stopping(engine->core),
         .is_faulty = view.state == VIP_FAULT,
         .is_foreign = core_view_taken(engine->core, vip) != 0 ||
-                      (view.state == VIP_FAULT && view.in_conflict),
+                      (view.state == VIP_FAULT && (view.in_conflict || view.error == 0)),
     };
     add_fitness(engine, vip, &ret);
     for (uint8_t i = 0; i < section->notify_count; i++)

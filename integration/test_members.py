@@ -73,6 +73,32 @@ def test_a_host_that_joins_moves_nothing_unless_it_is_preferred(make_open):
     assert cluster.dual_ms() < 5
 
 
+def test_a_host_without_a_file_joins_when_its_address_comes(make_open):
+    cluster = make_open(2)
+    cluster["n1"].write_config({**cluster.config, "cluster": "vipgossip",
+                                "vip": {"vip": {"address": [VIP]}}})
+    cluster.start("n1").wait_holder("n1")
+    host = cluster.net.hosts["n2"]
+    host.ns.ip(f"addr del {host.v4}/16 dev eth0")
+    cluster["n2"].start_without_file(VIRTUAL_IPS=VIP, NODE="n2", PRIORITIES="n2=250",
+                                     INTERVAL="100ms")
+    wait_problem(cluster, "n2", "an address on the link of a VIP")
+    host.add_address(f"{host.v4}/16")
+    cluster.wait_holder("n2")
+    assert cluster.dual_ms() < 5
+
+
+def test_a_host_joins_while_the_key_is_replaced(make_open):
+    cluster = make_open(3).start("n1", "n2")
+    cluster.settle("n1")
+    new = lab_cluster.keygen()
+    for name in ("n1", "n2"):
+        cluster[name].write_key(cluster.key + new)
+        assert cluster[name].tool("reload").returncode == 0
+    cluster["n3"].write_key(new + cluster.key)
+    cluster.undisturbed(lambda: cluster.start("n3").settle("n1"))
+
+
 def test_ipv6_alone_is_enough(make_open):
     vip = "fd77::100"
     cluster = make_open(2, vip={"web": {"address": [vip]}})
@@ -160,6 +186,20 @@ def test_a_forgotten_node_is_revived_by_no_replay_and_may_join_again(make_open):
     wire.send(cluster.net.hosts["n3"], "10.77.0.1", recorded * 3)
     cluster.quiet(0.5, lambda: "n3" not in listed(cluster["n1"]))
     cluster.start("n3").settle("n1")
+
+
+def test_the_65th_node_is_refused_until_there_is_room(make_open):
+    cluster = make_open(2)
+    cluster["n1"].state.mkdir()
+    (cluster["n1"].state / "members").write_text(
+        "lab\n" + "".join(f"gone-{number} 100 0 10.77.1.{number}\n" for number in range(1, 64)))
+    cluster.start("n1").wait_holder("n1")
+    cluster.start("n2")
+    for name in cluster.nodes:
+        wait_problem(cluster, name, "64 nodes")
+    assert cluster["n1"].tool("forget", "gone-7").returncode == 0
+    cluster.settle("n1")
+    assert cluster.dual_ms() == 0
 
 
 def test_a_node_is_forgotten_after_forget_after(make_open):

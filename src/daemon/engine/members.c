@@ -9,6 +9,8 @@
 #include "step.h"
 #include "wire/beacon.h"
 
+#define ADDRESSES_EVERY_S 3
+
 _Static_assert(IPC_SEEDS_MAX + IPC_MANAGERS_MAX <= DISCOVERY_SEEDS_MAX, "all seeds have room");
 
 static const char *address_text(const struct ip_address *ip, char text[static CONF_ADDRESS_TEXT])
@@ -224,7 +226,12 @@ struct mono members_step(struct engine *engine)
 
 void members_second(struct engine *engine)
 {
-    if (finds_own_addresses(engine) && udp_has_lost_address(&engine->udp)) {
+    /* A lost IPv4 address makes the node mute. An IPv6 one does not, and is found a little later.
+     */
+    const uint64_t uptime_s = mono_elapsed(clock_now(), engine->started) / NS_PER_S;
+    const bool looks = engine->mute || uptime_s % ADDRESSES_EVERY_S == 0;
+
+    if (looks && finds_own_addresses(engine) && udp_has_lost_address(&engine->udp)) {
         parent_link_look_around(&engine->parent);
     }
     if (engine->members.is_unstored) {

@@ -93,7 +93,8 @@ class Side:
     def calls(self, starting: str) -> Calls:
         """Returns the calls of this step, in their order, by host and section. They omit two
         documented differences of the host that is `starting`: its priority, which keepalived
-        reports before its scripts have run, and BACKUP at priority 255, which it may skip."""
+        reports before its scripts have run, and at priority 255 BACKUP and the calls of a sync
+        group, which it may skip."""
         calls: Calls = {}
         for host in self.setup.hosts:
             for line in self.lines(host)[self.seen[host]:]:
@@ -101,7 +102,7 @@ class Side:
                 if host == starting and label.endswith("-any"):
                     words.pop()
                 if (host == starting and "priority 255" in self.setup.files[host]
-                        and {"backup", "BACKUP"} & set(words)):
+                        and {"backup", "BACKUP", "group", "group-any"} & {label, *words}):
                     continue
                 calls.setdefault(f"{host} {label}", []).append(tuple(words))
         return calls

@@ -73,6 +73,8 @@ class Generator:
     def tracks(self) -> list[str]:
         scripts = [name for name in self.arguments if self.chance(75)]
         links = [f"eth1 weight {self.random.choice((0, 0, -STEP))}"] if self.chance(35) else []
+        if links and self.is_synced:
+            links = ["eth1 weight 0"]  # import reports a weight here as a difference
         return block("track_script", scripts) + block("track_interface", links)
 
     def priorities(self) -> list[int]:

@@ -107,11 +107,19 @@ static bool is_heeded(struct plan *plan, struct track *track, const struct state
 
     if (track->weight == 0 || (!is_owner && !is_synced))
         return true;
-    note_add(plan->notes,
-             &(struct note){.weight = NOTE_INFO, .place = track->member.statement->place},
-             "%s %.64s: keepalived ignores %s %s, and so does the result.", track->keyword,
-             track->member.text, stays ? "the weight" : "an entry with a weight",
-             is_synced ? "in a sync group" : "at priority 255");
+    if (is_synced && strcmp(track->keyword, "track_interface") == 0)
+        note_add(
+            plan->notes,
+            &(struct note){.weight = NOTE_REVIEW, .place = track->member.statement->place},
+            "track_interface %.64s: keepalived 2.2 applies this weight, although it logs that it "
+            "does not. In the result the group leaves a node on which the interface is down.",
+            track->member.text);
+    else
+        note_add(plan->notes,
+                 &(struct note){.weight = NOTE_INFO, .place = track->member.statement->place},
+                 "%s %.64s: keepalived ignores %s %s, and so does the result.", track->keyword,
+                 track->member.text, stays ? "the weight" : "an entry with a weight",
+                 is_synced ? "in a sync group" : "at priority 255");
     track->weight = 0;
     track->is_reverse &= !is_plain_file;
     return stays;

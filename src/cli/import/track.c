@@ -13,6 +13,7 @@
 #define INTERVAL_MAX_MS 3600000
 #define TIMEOUT_MIN_MS  10
 #define TIMEOUT_MAX_MS  60000
+#define PATIENT_MS      10000 /* a timeout for what had none in keepalived */
 #define COUNT_MAX       100
 /* A file that is missing, or contains only a 0, passes. */
 #define FILE_IS_ZERO "! grep -qsv '^[[:blank:]]*0*[[:blank:]]*$' \"$1\""
@@ -216,7 +217,8 @@ static void limit_timing(struct plan *plan, const struct track *track, struct pl
 
 bool track_convert(struct plan *plan, const struct track *track, struct plan_check *ret)
 {
-    *ret = (struct plan_check){.key = "exec", .interval_ms = INTERVAL_MS, .rise = 1, .fall = 1};
+    *ret = (struct plan_check){
+        .key = "exec", .interval_ms = INTERVAL_MS, .timeout_ms = PATIENT_MS, .rise = 1, .fall = 1};
     if (is_kind(track, "track_process"))
         convert_process(plan, track, ret);
     else if (is_kind(track, "track_file"))

@@ -128,3 +128,27 @@ def test_vip_service_drain_and_last_will_do_not_wait_for_a_frozen_parent(make_cl
     assert cluster["n1"].wait_exit() == 1
     assert cluster["n2"].stop() == 0
     assert cluster.dual_ms() == 0
+
+
+def test_stop_without_a_keeper_waits_for_a_long_kernel_lease(make_cluster):
+    cluster = make_cluster(2, vip={"web": {"kernel_lease": "18s"}})
+    cluster.start()
+    cluster.settle("n1")
+    network.kill([cluster["n1"].keeper_pid()])
+    cluster["n1"].process.terminate()
+    cluster.wait_holder("n2", seconds=FROZEN_SECONDS)
+    assert cluster["n1"].wait_exit() == 1
+    assert cluster.dual_ms() == 0
+
+
+def test_second_signal_ends_the_wait_for_the_kernel_lease(make_cluster):
+    cluster = make_cluster(2, vip={"web": {"kernel_lease": "60s"}})
+    cluster.start()
+    cluster.settle("n1")
+    network.kill([cluster["n1"].keeper_pid()])
+
+    def has_ended():
+        cluster["n1"].process.terminate()
+        return cluster["n1"].process.poll() is not None
+
+    cluster.wait_until(has_ended, "the daemon ends", seconds=8)

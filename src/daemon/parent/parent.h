@@ -105,7 +105,7 @@ struct parent {
     uint64_t watchdog_every_ns;
     uint64_t watchdog_ns;  /* when systemd is told next; CLOCK_NEVER_NS: it does not watch */
     uint64_t stop_wait_ns; /* the longest service_stop_timeout that was configured in this run */
-    uint64_t stop_end_ns;  /* keeper and engine are killed then; CLOCK_NEVER_NS: no stop */
+    uint64_t stop_end_ns;  /* the keeper is killed then; CLOCK_NEVER_NS: no stop */
     uint64_t signalled_ns; /* of the first signal to stop; 0: there was none */
     bool has_failed;
 };

@@ -117,6 +117,8 @@ static void read_signals(struct parent *parent)
         } else if (clock_now_ns() >= parent->signalled_ns + REPEAT_NS) {
             log_warning("asked to stop a second time: not waiting any longer");
             order_keeper(parent, IPC_PARENT_ABORT);
+            if (!child_runs(&parent->children[CHILD_KEEPER]))
+                child_kill(&parent->children[CHILD_ENGINE]);
         }
     }
 }
@@ -212,14 +214,15 @@ static void on_end(struct parent *parent, enum child_id id)
 }
 
 /* A frozen keeper is left to the engine, which knows when the kernel has dropped the addresses, and
- * to systemd's watchdog. */
+ * to systemd's watchdog. An engine that runs is never killed for being late: without its keeper it
+ * must claim the addresses until the kernel has dropped them, or two nodes would hold them. */
 static void kill_if_frozen(struct parent *parent, enum child_id id)
 {
     struct child *child = &parent->children[id];
 
     if (!child_runs(child) || child->is_killed)
         return;
-    if (id <= CHILD_ENGINE && clock_now_ns() >= parent->stop_end_ns) {
+    if (id == CHILD_KEEPER && clock_now_ns() >= parent->stop_end_ns) {
         log_error("%s has not stopped in time; it is killed", child->name);
         child_kill(child);
     } else if (child->overdue >= FROZEN_LOOKS &&
@@ -271,7 +274,7 @@ static int wait_ms(const struct parent *parent)
         const struct child *child = &parent->children[id];
 
         next_ns = min_ns(next_ns, min_ns(child_next_ns(child), restart_ns(parent, id)));
-        if (id <= CHILD_ENGINE && child_runs(child) && !child->is_killed)
+        if (id == CHILD_KEEPER && child_runs(child) && !child->is_killed)
             next_ns = min_ns(next_ns, parent->stop_end_ns);
     }
     if (next_ns == CLOCK_NEVER_NS)

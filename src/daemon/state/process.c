@@ -87,6 +87,7 @@ static int confine(struct state *state)
     result = privilege_drop_engine(&user);
     if (result < 0)
         return result;
+    sandbox_hide();             /* a change of user may have undone it */
     if (state->file == -EACCES) /* root without CAP_DAC_OVERRIDE may not, but the owner may */
         state->file = open_events(setup->directory);
     sandbox_shut_files(setup->directory >= 0 ? setup->path : NULL, "state process");

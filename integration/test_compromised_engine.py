@@ -83,6 +83,13 @@ def test_a_message_that_is_not_valid_ends_it_and_removes_the_address(host, deed)
     host.start(deed).assert_ended("sent a message that is not valid")
 
 
+def test_a_message_to_conns_that_is_not_valid_stops_the_daemon(host):
+    host.start("say_nonsense_to_conns")
+    host.cluster.wait_until(lambda: "stopping" in host.node.log_text(), "the daemon stops")
+    network.kill([host.node.engine_pid()])  # as the keeper would after 10 s
+    host.assert_ended("vipgossip-conns exited with code 1; the daemon ends")
+
+
 def test_a_flood_of_messages_neither_grows_the_keeper_nor_stops_it(host):
     host.start("flood")
     host.cluster.wait_holder("n1")

@@ -1,15 +1,20 @@
 # SPDX-License-Identifier: MIT
 """The process tree: a child that dies or freezes is replaced, or the daemon ends with a failure;
 and the children do without a parent that is frozen or killed."""
+import errno
 import os
 import pathlib
 import signal
+import sys
 
 import pytest
 
 from lab import memory, network
 
 FROZEN_SECONDS = 25  # a sign of life every 8 s, and 8 s of patience
+
+REFUSE_NETLINK = pathlib.Path(__file__).parent / "lab" / "refuse_netlink.py"
+NETLINK_SOCK_DIAG = 4
 
 # Stands in for systemctl, in a mount namespace of the daemon's own.
 SYSTEMCTL = """#!/bin/sh
@@ -152,3 +157,28 @@ def test_second_signal_ends_the_wait_for_the_kernel_lease(make_cluster):
         return cluster["n1"].process.poll() is not None
 
     cluster.wait_until(has_ended, "the daemon ends", seconds=8)
+
+
+def without_socket_diagnostics(make_cluster, error):
+    """Only conns opens such a socket."""
+    cluster = make_cluster(2)
+    refusal = [sys.executable, str(REFUSE_NETLINK), str(NETLINK_SOCK_DIAG), str(error)]
+    cluster["n1"].command = lambda plain=cluster["n1"].command(): refusal + plain
+    return cluster
+
+
+def test_kernel_that_cannot_keep_connections_moves_vips_without_them(make_cluster):
+    cluster = without_socket_diagnostics(make_cluster, errno.EPROTONOSUPPORT)
+    cluster.start()
+    cluster.settle("n1")
+    assert "connections will break when a VIP moves" in cluster["n1"].log_text()
+    assert cluster["n1"].tool("drain").returncode == 0
+    cluster.wait_holder("n2")
+    assert cluster["n1"].stop() == 0
+
+
+def test_conns_that_fails_at_start_ends_the_daemon(make_cluster):
+    node = without_socket_diagnostics(make_cluster, errno.ENOBUFS)["n1"]
+    node.start()
+    assert node.wait_exit() == 1
+    assert "vipgossip-conns exited with code 1" in node.log_text()

@@ -13,6 +13,7 @@ import sys
 import time
 
 KEEPER_FD = 3
+CONNS_FD = 9
 ADD, REMOVE, DEADLINE, ANNOUNCE, PROBE, VERIFY, STOPPED, WILL = range(1, 9)
 FOREVER = 2 ** 63
 
@@ -61,6 +62,11 @@ def say_too_much(keeper):
 def will_to_nobody(keeper):
     """A last will for a node that is not configured."""
     keeper.socket.send(struct.pack("=HHH250s", WILL, 60, 4, b"evil"))
+    time.sleep(600)
+
+
+def say_nonsense_to_conns(_keeper):
+    os.write(CONNS_FD, bytes(40))
     time.sleep(600)
 
 

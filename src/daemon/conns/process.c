@@ -87,23 +87,23 @@ static bool read_parent(struct process *process)
     return is_valid || length == 0 || length == -EAGAIN;
 }
 
-/* Without its engine the process cleans up. */
-static void read_engine(struct process *process)
+/* Without its engine the process cleans up. False: the engine sent an invalid message. */
+static bool read_engine(struct process *process)
 {
     for (unsigned i = 0; i < MESSAGES_MAX; i++) {
         union ipc_keep_message message;
         const long length = ipc_packet_receive(process->engine_fd, &message, sizeof(message));
 
         if (length == -EAGAIN)
-            return;
+            return true;
         if (length <= 0 || !ipc_keep_is_valid(&message, (size_t)length) ||
             message.type == IPC_KEEP_REPORT) {
             if (length > 0)
-                log_error("the engine sent an invalid message; connections are not kept any more");
+                log_error("the engine sent an invalid message");
             keep_end_all(process);
             (void)close(process->engine_fd);
             process->engine_fd = -1;
-            return;
+            return length <= 0;
         }
         process->now_ns = clock_now_ns();
         if (message.type == IPC_KEEP_ORDER)
@@ -111,6 +111,7 @@ static void read_engine(struct process *process)
         else
             keep_parcel(process, &message.parcel);
     }
+    return true;
 }
 
 /* Returns the timeout for poll(). */
@@ -130,8 +131,8 @@ static int step(struct process *process)
     return process->wake_ns > now_ns ? (int)((process->wake_ns - now_ns) / NS_PER_MS) + 1 : 0;
 }
 
-/* The parent comes first, because an order may be about its new configuration. False: it
- * could not be taken. */
+/* The parent comes first, because an order may be about its new configuration. False: one of
+ * the two was not understood. */
 static bool run(struct process *process, int alive_fd)
 {
     while (process->parent_fd >= 0 || process->engine_fd >= 0) {
@@ -156,8 +157,8 @@ static bool run(struct process *process, int alive_fd)
                 keep_read_probes(probed[i]);
         if (sources[SOURCE_PARENT].revents != 0 && !read_parent(process))
             return false;
-        if (sources[SOURCE_ENGINE].revents != 0)
-            read_engine(process);
+        if (sources[SOURCE_ENGINE].revents != 0 && !read_engine(process))
+            return false;
     }
     return true;
 }
@@ -174,6 +175,14 @@ static void remove_leftovers(struct process *process)
     }
 }
 
+/* Does the kernel lack a kind of netlink socket, or does a policy of the host forbid it? Then a
+ * restart would not help. */
+static bool is_unsupported(int error)
+{
+    return error == -EPROTONOSUPPORT || error == -EAFNOSUPPORT || error == -EPERM ||
+           error == -EACCES;
+}
+
 int connections_main(const struct connections_setup *setup)
 {
     struct process *process = calloc(1, sizeof(*process));
@@ -188,6 +197,14 @@ int connections_main(const struct connections_setup *setup)
         process->serial = (uint32_t)(clock_now_ns() / 1000); /* not those of an earlier run */
         result = channels_open(&process->kernel);
     }
+    if (is_unsupported(result)) {
+        log_warning("connections will break when a VIP moves: the kernel gives no netlink socket "
+                    "for nftables or for listing sockets: %s",
+                    strerror(-result));
+        channels_close(&process->kernel);
+        free(process);
+        return 0;
+    }
     if (result == 0) {
         remove_leftovers(process);
         result = confine(&setup->user);
@@ -196,9 +213,7 @@ int connections_main(const struct connections_setup *setup)
         (void)ipc_packet_send(setup->parent_fd, "", 1);
         result = run(process, setup->alive_fd) ? 0 : -EBADMSG;
     } else {
-        log_warning("connections will break when a VIP moves: the process that keeps them does not "
-                    "start: %s",
-                    strerror(-result));
+        log_error("cannot start: %s", strerror(-result));
     }
     free(process);
     return result == 0 ? 0 : 1;

@@ -96,18 +96,23 @@ static int start_keeper(struct parent *parent)
     return ipc_valid_places(&parent->places, (size_t)length) ? 0 : -1;
 }
 
-/* Where it cannot work at all, it says so in the log and VIPs move without their connections. */
-static void start_conns(struct parent *parent)
+/* On a kernel that cannot keep connections it says so and exits with 0; VIPs move without them. */
+static int start_conns(struct parent *parent)
 {
     struct child *child = &parent->children[CHILD_CONNS];
     const int engine_fd = parent->channels[CHANNEL_ENGINE_CONNS][1];
     const int result = fork_named(parent, child, &(struct child_fds){{engine_fd}, 1});
+    char text[128];
 
     if (result == 0)
         _exit(connections_main(&(struct connections_setup){parent->setup, child->fd, engine_fd,
                                                            child->alive_fd, parent->user}));
-    if (result > 0)
-        (void)child_await(child, &(char){0}, 1);
+    if (result < 0)
+        return -1;
+    if (child_await(child, &(char){0}, 1) > 0 || (!child_runs(child) && child->end.code == 0))
+        return 0;
+    log_error("%s %s", child->name, child_describe_end(child, text, sizeof(text)));
+    return -1;
 }
 
 static int start_state(struct parent *parent)
@@ -294,7 +299,7 @@ int children_start(struct parent *parent)
 
     parent->checker_file = launch_open(names[CHILD_CHECKER], path, sizeof(path));
     if (result == 0 && !setup->conf.nodes[setup->self].witness)
-        start_conns(parent);
+        result = start_conns(parent);
     for (unsigned id = CHILD_STATE; id < CHILD_COUNT && result == 0; id++)
         if (children_is_wanted(parent, (enum child_id)id))
             result = children_replace(parent, (enum child_id)id);

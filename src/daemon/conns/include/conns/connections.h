@@ -2,8 +2,8 @@
 /*
  * connections: the process that keeps the TCP connections of a VIP alive over a planned move, and
  * resets the clients of those that cannot be kept. The parent starts it and gives it the
- * configuration; its orders come from the engine (ipc/connections.h). If it fails, VIPs move all
- * the same.
+ * configuration; its orders come from the engine (ipc/connections.h). If it fails, the VIPs are
+ * handed over without their connections and the daemon ends.
  */
 #ifndef CONNECTIONS_CONNECTIONS_H
 #define CONNECTIONS_CONNECTIONS_H
@@ -20,7 +20,8 @@ struct connections_setup {
 };
 
 /* Runs the process, in a fork that has CAP_NET_ADMIN, until both parent and engine have closed
- * their sockets. It first sends the parent a byte if it can work at all. Returns its exit code. */
+ * their sockets. It first sends the parent a byte. Returns its exit code; 0 without that byte: this
+ * kernel cannot keep connections. */
 int connections_main(const struct connections_setup *setup);
 
 /* Removes all that a stopped daemon has left on this host for kept connections. 0 or -errno. */

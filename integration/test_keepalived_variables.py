@@ -87,6 +87,7 @@ def test_two_containers_on_a_host_differ_in_their_router_id_only(run):
     for name, order in (("n1", (first, second)), ("n2", (second, first))):
         for (arguments, changes), priority in zip(order, ("200", "100")):
             nodes.append(run(name, *arguments, KEEPALIVED_PRIORITY=priority,
+                             KEEPALIVED_UNICAST_PEERS=None, VIPGOSSIP_NODE=name,
                              VIPGOSSIP_PREEMPT_DELAY="0s", **changes))
     run.cluster.wait_holder("n1")
     run.cluster.wait_holder("n2", other)

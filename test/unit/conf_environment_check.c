@@ -13,6 +13,7 @@
 #define KEY    "VIPGOSSIP_KEY=AQIDBAUGBwgJCgsMDQ4PEBESExQVFhcYGRobHB0eHyA="
 #define OURS   KEY, "VIPGOSSIP_VIRTUAL_IPS=10.0.0.9"
 #define THEIRS KEY, "KEEPALIVED_UNICAST_PEERS=10.0.0.1", "KEEPALIVED_VIRTUAL_IPS=10.0.0.9"
+#define OPEN   KEY, "KEEPALIVED_VIRTUAL_IPS=10.0.0.9"
 #define TEXT   "VIPGOSSIP_CONFIG=cluster = web\nvip a { address = 10.0.0.9 }\n"
 
 #define READ(...) read_all((const char *const[]){__VA_ARGS__, NULL})
@@ -106,11 +107,20 @@ static void test_with_their_variables_a_node_without_a_check_waits_before_it_pre
 static void test_the_router_id_selects_the_port(void **state)
 {
     (void)state;
-    assert_string_equal(READ(THEIRS, "KEEPALIVED_ROUTER_ID=51"), "");
+    assert_string_equal(READ(OPEN, "KEEPALIVED_ROUTER_ID=51"), "");
     assert_int_equal(conf.port, 7112);
-    assert_string_equal(READ(THEIRS, "KEEPALIVED_ROUTER_ID=host-1", "KEEPALIVED_VRID=52"), "");
+    assert_string_equal(READ(OPEN, "KEEPALIVED_ROUTER_ID=host-1", "KEEPALIVED_VRID=52"), "");
     assert_int_equal(conf.port, 7252);
-    assert_string_equal(READ(THEIRS, "KEEPALIVED_ROUTER_ID=52", "VIPGOSSIP_PORT=7112"), "");
+    assert_string_equal(READ(OPEN, "KEEPALIVED_ROUTER_ID=52", "VIPGOSSIP_PORT=7112"), "");
+    assert_int_equal(conf.port, 7112);
+}
+
+static void test_listed_peers_stay_on_the_port_of_earlier_releases(void **state)
+{
+    (void)state;
+    assert_string_equal(READ(THEIRS, "KEEPALIVED_ROUTER_ID=52"), "");
+    assert_int_equal(conf.port, 7112);
+    assert_string_equal(READ(OPEN, "KEEPALIVED_ROUTER_ID=52", "VIPGOSSIP_PEERS=10.0.0.1"), "");
     assert_int_equal(conf.port, 7112);
 }
 
@@ -139,6 +149,7 @@ int main(void)
         cmocka_unit_test(test_the_checks_of_keepalived_images_are_taken),
         cmocka_unit_test(test_with_their_variables_a_node_without_a_check_waits_before_it_preempts),
         cmocka_unit_test(test_the_router_id_selects_the_port),
+        cmocka_unit_test(test_listed_peers_stay_on_the_port_of_earlier_releases),
         cmocka_unit_test(test_the_key_that_is_offered_is_kept_for_the_next_start),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

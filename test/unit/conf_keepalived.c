@@ -252,7 +252,7 @@ static void test_every_variable_is_taken_or_named(void **state)
 {
     (void)state;
     static const char *const variables[] = {COMPOSE, "KEEPALIVED_GARP_DELAY=443", NULL};
-    static const char *const named[] = {"router id 83 selects UDP port 7283",
+    static const char *const named[] = {"needs its own VIPGOSSIP_PORT",
                                         "KEEPALIVED_STATE is not needed",
                                         "KEEPALIVED_COMMAND_LINE_ARGUMENTS is not needed",
                                         "KEEPALIVED_NOTIFY is not called",

@@ -204,7 +204,7 @@ static const char *remedy(int error)
     case -EADDRNOTAVAIL:
         return "this host does not have the address (yet)";
     case -EADDRINUSE:
-        return "another program uses it, another vipgossipd perhaps";
+        return "another program uses it; a second vipgossipd needs its own port (VIPGOSSIP_PORT)";
     default:
         return strerrordesc_np(-error);
     }

@@ -211,10 +211,16 @@ static unsigned router_id(void)
     return (unsigned)id;
 }
 
-/* Two containers on a host need two ports. Returns 0 where the default stays. */
+static bool lists_peers(void)
+{
+    return has(CONF_ROLE_PEERS) || getenv("VIPGOSSIP_PEERS") != NULL;
+}
+
+/* Two containers on a host need two ports. Returns 0 where the default stays. It stays with a list
+ * of peers: earlier releases run such clusters on it, and an upgraded node must still hear them. */
 static uint16_t router_port(void)
 {
-    const unsigned id = router_id();
+    const unsigned id = lists_peers() ? 0 : router_id();
     return id == 0 || id == ROUTER_ID_DEFAULT ? 0 : (uint16_t)(ROUTER_PORT_BASE + id);
 }
 
@@ -449,6 +455,19 @@ static void note_variable(const char *entry, const char *name, conf_noter *note,
     note(arg, text);
 }
 
+static void note_router_id(conf_noter *note, void *arg)
+{
+    char text[64];
+    if (lists_peers()) {
+        note(arg, "with a list of peers the router id selects no port; a second container on this "
+                  "host needs its own VIPGOSSIP_PORT, the same on all its nodes");
+    } else if (router_port() != 0) {
+        (void)snprintf(text, sizeof(text), "router id %u selects UDP port %u", router_id(),
+                       router_port());
+        note(arg, text);
+    }
+}
+
 void conf_keepalived_notes(conf_noter *note, void *arg)
 {
     char name[NAME_BYTES];
@@ -456,13 +475,8 @@ void conf_keepalived_notes(conf_noter *note, void *arg)
     const char *file = conf_keepalived_file();
     for (char *const *entry = environ; next_set(&entry, name); entry++)
         note_variable(*entry, name, note, arg);
-    if (router_port() != 0 && getenv("VIPGOSSIP_PORT") == NULL) {
-        (void)snprintf(text, sizeof(text),
-                       "router id %u selects UDP port %u; to join nodes of a release that ignored "
-                       "the router id, set VIPGOSSIP_PORT=7112",
-                       router_id(), router_port());
-        note(arg, text);
-    }
+    if (router_id() != 0 && getenv("VIPGOSSIP_PORT") == NULL)
+        note_router_id(note, arg);
     if (conf_keepalived_has_password())
         note(arg, "the key is made of the password of keepalived, which went through the "
                   "network in clear text; for one that nobody has seen, type 'vipgossip "

@@ -64,9 +64,14 @@ static void hold(struct core *core, uint8_t vip)
         return;
     }
     const struct record_vip *entry = members_entry(core, elected, vip);
-    if (entry->state == VIP_CLAIMING && !is_better_kept(core, vip, elected)) {
-        vip_release(core, vip, elected,
-                    group_fitness(core, vip).lacks_role ? REASON_ROLE_LOST : REASON_BETTER_CLAIMS);
+    if (entry->state != VIP_CLAIMING) {
+        return;
+    }
+    /* No holder is better than one without the role, whatever speaks against the claimant. */
+    if (group_fitness(core, vip).lacks_role) {
+        vip_release(core, vip, elected, REASON_ROLE_LOST);
+    } else if (!is_better_kept(core, vip, elected)) {
+        vip_release(core, vip, elected, REASON_BETTER_CLAIMS);
     }
 }
 

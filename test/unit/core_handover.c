@@ -4,6 +4,8 @@
  * reason [SPEC R53, R65].
  */
 #include "core_support.h"
+
+#include "split_brain.h"
 #include "timing.h"
 
 #define DETECTION_NS timing_detection(T_NS)
@@ -445,6 +447,35 @@ static void test_a_heartbeat_goes_with_the_addition(void **unused)
     free(core);
 }
 
+static void test_a_holder_without_the_role_releases_even_to_a_deaf_claimant(void **unused)
+{
+    struct core_config config = default_config();
+    struct record third = record_of(2, 1, VIP_STANDBY);
+    struct record deaf = record_of(1, 1, VIP_CLAIMING);
+
+    (void)unused;
+    config.check_count = 1;
+    config.checks[0] = (struct core_check){.rise = 1, .fall = 1, .is_general = true};
+    config.check_patience_ns = NS_PER_S;
+    config.roles = 1;
+    struct core *core = serve_core(&config);
+    core->health[0].state = CHECK_OK;
+    hold(core);
+    third.vips[0].ready = VIP_READY_NO;
+    hear(core, 2, &third);
+    deaf.unheard_count = 2;
+    deaf.unheard[0].node = 1000;
+    deaf.unheard[1].node = 1002;
+    hear(core, 1, &deaf);
+    core->members[1].hears_me = false;
+    assert_true(split_brain_is_deaf(core, 1));
+    assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
+    step(core, 1000, (struct event){.type = EVENT_CHECK, .check = {.passed = false}});
+    assert_int_equal(core->arbiters[0].elected, 1);
+    assert_int_equal(count(ACTION_ADDRESS_REMOVE), 1);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -468,6 +499,7 @@ int main(void)
         cmocka_unit_test(test_a_release_that_lay_in_the_socket_may_have_been_taken_back),
         cmocka_unit_test(test_a_claim_goes_on_as_soon_as_the_sockets_are_empty),
         cmocka_unit_test(test_a_heartbeat_goes_with_the_addition),
+        cmocka_unit_test(test_a_holder_without_the_role_releases_even_to_a_deaf_claimant),
     };
     return cmocka_run_group_tests_name("core_handover", tests, NULL, NULL);
 }

@@ -80,6 +80,30 @@ def test_a_new_command_counts_only_if_nobody_else_can_write_the_file(service):
     assert service.run("root", "n1", "/bin/false") == REFUSED
 
 
+def test_a_file_in_a_directory_that_others_can_write_does_not_count(service):
+    assert service.run("root", "n1", "/bin/false") == REFUSED  # it has read the first version
+    with service.file.open("a") as file:
+        file.write('check "new" { exec = "/bin/false"  user = "root" }\n')
+    assert service.run("root", "n1", "/bin/false") == 1
+    service.directory.chmod(0o777)
+    assert service.run("root", "n1", "/bin/false") == REFUSED
+
+
+def test_a_program_that_the_daemon_could_replace_is_refused(service):
+    program, link = service.directory / "bin" / "check", service.directory / "link"
+    program.parent.mkdir(0o755)
+    program.write_text("#!/bin/sh\nexit 7\n")
+    program.chmod(0o755)
+    link.symlink_to(program)
+    with service.file.open("a") as file:
+        file.write(f'check "link" {{ exec = "{link}"  user = "root" }}\n')
+    for path in (program, program.parent):
+        assert service.run("root", "n1", link) == 7
+        path.chmod(0o757)
+        assert service.run("root", "n1", link) == REFUSED, path
+        path.chmod(0o755)
+
+
 def test_a_program_is_killed_when_the_checker_hangs_up(service):
     pid = service.directory / "pid"
     with service.send("root", "n1", "/bin/sh", "-c", f"echo $$ >{pid}; sleep 60"):

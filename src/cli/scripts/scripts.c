@@ -6,6 +6,8 @@
  */
 #include "scripts/command.h"
 
+#include "ownership.h"
+
 #include "launch/launch.h"
 #include "script/script.h"
 
@@ -18,7 +20,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -36,19 +37,36 @@ struct server {
 static bool load(struct server *server)
 {
     struct conf_error error;
-    struct stat status;
+    char part[PATH_MAX];
 
-    if (stat(server->path, &status) == 0 &&
-        (status.st_uid != geteuid() || (status.st_mode & (S_IWGRP | S_IWOTH)) != 0)) {
+    if (!ownership_protects(server->path, NULL, part)) {
         (void)fprintf(server->log,
-                      "vipgossip: %s must be writable by root only; run 'chown root %s; chmod go-w "
-                      "%s'\n",
-                      server->path, server->path, server->path);
+                      "vipgossip: %s must exist and be writable by root only; run 'chown root %s; "
+                      "chmod go-w %s'\n",
+                      part, part, part);
         return false;
     }
     if (conf_read_file(server->path, NULL, &server->conf, &error) == 0)
         return true;
     (void)fprintf(server->log, "vipgossip: %s\n", error.text);
+    return false;
+}
+
+/* A listed program that the client can replace would be any program. */
+static bool is_protected(const char *program, int client, FILE *log)
+{
+    struct ucred peer;
+    socklen_t size = sizeof(peer);
+    char part[PATH_MAX];
+
+    if (getsockopt(client, SOL_SOCKET, SO_PEERCRED, &peer, &size) < 0)
+        return false;
+    if (ownership_protects(program, &peer, part))
+        return true;
+    (void)fprintf(log,
+                  "vipgossip: refused %s: %s is missing, or vipgossipd could replace it; run "
+                  "'chown root %s; chmod go-w %s'\n",
+                  program, part, part, part);
     return false;
 }
 
@@ -85,8 +103,10 @@ static uint8_t run(const struct script_request *request, int client, FILE *log)
 {
     struct launch_process program;
     struct launch_end end;
-    const int result = launch_fork(&program);
 
+    if (!is_protected(request->arguments[0], client, log))
+        return SCRIPT_NOT_RUN;
+    const int result = launch_fork(&program);
     if (result == 0)
         become_program(request, log);
     if (result < 0)

@@ -167,6 +167,8 @@ struct judge {
     bool spreads;        /* a node's priorities differ from VIP to VIP */
     uint8_t grouped;     /* so many VIPs, from the first, are in one group */
     bool has_check;
+    bool check_is_role;
+    bool first_vip_differs;               /* its fail_open is not that of the others */
     int16_t weight_of_check;              /* 0: it makes the node unhealthy for the first VIP */
     uint64_t keeper_late_ns;              /* that the timers of keepers run late, at most */
     uint64_t kernel_ns;                   /* that a kernel takes longer for all VIPs, at most */
@@ -259,5 +261,7 @@ uint64_t judge_convergence_ns(const struct judge *judge);
 /* --- oracle.c: what has to come out in the end --- */
 /* Everybody is joined, and the bound of S3 has passed: is everything in order? */
 void oracle_check(struct judge *judge);
+bool oracle_fails_open(const struct judge *judge, uint8_t vip);
+bool oracle_lacks_role(const struct judge *judge, uint8_t node, uint8_t vip);
 
 #endif

@@ -112,14 +112,14 @@ static bool has_candidate(const struct judge *judge, uint8_t vip, uint64_t stead
         const struct record *record = core_record(cluster_core(judge->cluster, node));
         const struct record_vip *entry = cluster_told(judge->cluster, node, vip);
         bool is_named = cluster_is_candidate(judge->cluster, node, vip);
-        if (entry == NULL) {
+        if (entry == NULL || oracle_lacks_role(judge, node, vip)) {
             continue;
         }
         /* Who was refused by the voters stands back, and has to come again [SPEC R98]. */
         bool ready = judge_is_voted(judge, vip) ? is_named : entry->ready != VIP_READY_NO;
         bool healthy = (record->flags & (RECORD_HEALTHY | RECORD_DRAINED)) == RECORD_HEALTHY &&
                        entry->unhealthy == 0;
-        if (ready && entry->state != VIP_FAULT && (healthy || judge->fail_open) &&
+        if (ready && entry->state != VIP_FAULT && (healthy || oracle_fails_open(judge, vip)) &&
             (!judge_is_voted(judge, vip) || judge_hears_majority(judge, node))) {
             return true;
         }

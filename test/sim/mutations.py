@@ -29,6 +29,7 @@ MUTANTS = {
     "the wire is asked once for a holder": {"core/verify.c": [(
         "        verify->next = mono_add(core->now, ANSWER_NS);",
         "        verify->next = MONO_NEVER;")]},
+    "a node without the role holds": {"core/own.c": [("group->lacks_role || ", "")]},
     "VIPs of a group are elected one by one": {"core/own.c": [(
         "        if (group_is_elsewhere(core, vip)) {", "        if (vip == VIP_NONE) {")]},
     "rivals are not introduced": {"core/receive.c": [(

@@ -22,6 +22,17 @@ static bool is_together(const struct judge *judge, uint8_t node, uint8_t vip, ui
                             cluster_names_vip(judge->cluster, node, other));
 }
 
+bool oracle_fails_open(const struct judge *judge, uint8_t vip)
+{
+    return judge->fail_open != (vip == 0 && judge->first_vip_differs);
+}
+
+bool oracle_lacks_role(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    return judge->check_is_role && judge->nodes[node].check_fails &&
+           is_together(judge, node, vip, 0);
+}
+
 /* A check without a weight is for the first VIP alone, and for its group. */
 static unsigned tier(const struct judge *judge, uint8_t node, uint8_t vip)
 {
@@ -29,8 +40,8 @@ static unsigned tier(const struct judge *judge, uint8_t node, uint8_t vip)
     if (state->drained) {
         return 2;
     }
-    bool fails =
-        state->check_fails && judge->weight_of_check == 0 && is_together(judge, node, vip, 0);
+    bool fails = state->check_fails && judge->weight_of_check == 0 && !judge->check_is_role &&
+                 is_together(judge, node, vip, 0);
     return state->healthy && !fails ? 0 : 1;
 }
 
@@ -65,7 +76,8 @@ static bool is_candidate(const struct judge *judge, uint8_t node, uint8_t vip)
         return false;
     }
     bool is_named = cluster_is_candidate(judge->cluster, node, vip);
-    return is_named && (tier(judge, node, vip) == 0 || judge->fail_open);
+    return is_named && !oracle_lacks_role(judge, node, vip) &&
+           (tier(judge, node, vip) == 0 || oracle_fails_open(judge, vip));
 }
 
 static bool is_better(const struct judge *judge, uint8_t vip, uint8_t a, uint8_t b)

@@ -24,7 +24,8 @@ enum scene {
     SCENE_COUNT,
 };
 
-/* Per VIP another order of the nodes, the same on each of them; a group; a check with a weight. */
+/* Per VIP another order of the nodes, the same on each of them; a group; a check with a weight or a
+ * role. */
 void swarm_configure(void *arg, uint8_t self, struct core_config *ret)
 {
     const struct judge *judge = arg;
@@ -35,7 +36,11 @@ void swarm_configure(void *arg, uint8_t self, struct core_config *ret)
     for (uint8_t vip = 0; vip < judge->grouped && vip < ret->vip_count; vip++) {
         ret->vips[vip].group = 1;
     }
+    if (judge->first_vip_differs) {
+        ret->vips[0].fail_open = judge->fail_open ? FAIL_OPEN_NO : FAIL_OPEN_YES;
+    }
     if (judge->has_check) {
+        ret->roles = judge->check_is_role ? 1 : 0;
         ret->check_count = 1;
         ret->check_patience_ns = NS_PER_S;
         ret->checks[0] = (struct core_check){.rise = 1,

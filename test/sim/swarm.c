@@ -559,7 +559,10 @@ static void begin(struct swarm *swarm, const struct cluster_config *config)
     /* All VIPs of a group are in one mode. */
     swarm->judge.grouped = swarm->files.mixed ? 0 : swarm->grouped;
     swarm->judge.has_check = swarm->has_check;
-    swarm->judge.weight_of_check = swarm->weight_of_check;
+    /* The weight decides these too, so that a seed keeps its other draws. */
+    swarm->judge.check_is_role = swarm->has_check && swarm->weight_of_check % 4 == 0;
+    swarm->judge.first_vip_differs = swarm->judge.grouped == 0 && swarm->weight_of_check % 3 == 1;
+    swarm->judge.weight_of_check = swarm->judge.check_is_role ? 0 : swarm->weight_of_check;
     cluster_slow_kernel(swarm->cluster, swarm->kernel_ns);
     cluster_late_keepers(swarm->cluster, swarm->keeper_late_ns);
     swarm->judge.keeper_late_ns = swarm->keeper_late_ns;

@@ -145,8 +145,9 @@ static void read_configuration(struct doctor *doctor, const char *given)
 
     if (environment && given != NULL) {
         (void)snprintf(doctor->conf_error.text, sizeof(doctor->conf_error.text),
-                       "-c and VIPGOSSIP_PEERS cannot be used together: the configuration is "
-                       "either the file or the environment");
+                       "-c and %s cannot be used together: the configuration is "
+                       "either the file or the environment",
+                       conf_environment_cause());
         doctor->source = given;
         return;
     }

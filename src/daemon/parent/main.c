@@ -35,8 +35,10 @@ static int choose_source(const struct options *options, const char **ret)
         return 0;
     }
     if (options->file != NULL) {
-        (void)fprintf(stderr, "vipgossipd: -c and VIPGOSSIP_PEERS cannot be used together: the "
-                              "configuration is either the file or the environment\n");
+        (void)fprintf(stderr,
+                      "vipgossipd: -c and %s cannot be used together: the "
+                      "configuration is either the file or the environment\n",
+                      conf_environment_cause());
         return -1;
     }
     *ret = NULL;

@@ -7,9 +7,14 @@
 
 #define SEPARATORS ", \t\r\n\"'[]" /* quotes too, which docker --env-file keeps, and JSON */
 
+const char *conf_environment_cause(void)
+{
+    return getenv("VIPGOSSIP_CONFIG") != NULL ? "VIPGOSSIP_CONFIG" : "VIPGOSSIP_PEERS";
+}
+
 bool conf_environment_is_used(void)
 {
-    return getenv("VIPGOSSIP_PEERS") != NULL || getenv("VIPGOSSIP_CONFIG") != NULL;
+    return getenv(conf_environment_cause()) != NULL;
 }
 
 char *conf_environment_value(const char *name)

@@ -237,6 +237,8 @@ int conf_read_file(const char *path, const char *self_name, struct conf *ret,
 
 /* Is VIPGOSSIP_PEERS or VIPGOSSIP_CONFIG set, so that the environment is the configuration? */
 bool conf_environment_is_used(void);
+/* Returns the name of the one that is set. */
+const char *conf_environment_cause(void);
 
 /*
  * Writes a sentence about the variables that are set and do not count into `text`: with a file all

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
-"""The image of scripts/container in real Docker engines: built, and run as README.md, compose.yml
-and stack.yml say. Run by `scripts/test --long container`."""
+"""The image of scripts/container in real Docker engines: built, and run as README.md and
+compose.yml say. Run by `scripts/test --long container`."""
 import json
 import os
 import re
@@ -48,6 +48,14 @@ class Lab:
                  "-e", f"VIPGOSSIP_KEY={self.cluster.key.strip()}", *changes, IMAGE]
         self.engines[name].docker(*words)
 
+    def serve(self, name, service):
+        """A container of that name, for the VIP to follow."""
+        self.docker(name, "run", "-d", "--name", service, "--no-healthcheck", IMAGE, "sleep", "999")
+
+    def own_socket(self, name, text):
+        """`text` with the socket of that host's engine mounted in place of this machine's."""
+        return text.replace("/var/run/docker.sock:", f"{self.engines[name].socket}:")
+
     def docker(self, name, *words, **options):
         return self.engines[name].docker(*words, **options)
 
@@ -92,7 +100,7 @@ class Lab:
 
     def clear(self):
         for one in self.engines.values():
-            one.docker("rm", "-f", "vipgossip", check=False)
+            one.docker("rm", "-f", "vipgossip", "proxy_traefik", "traefik", check=False)
             one.docker("volume", "rm", "vipgossip", check=False)
         self.wait_holder(None)
         self.since_ns = time.monotonic_ns()
@@ -146,7 +154,7 @@ def readme_line(start):
 
 
 def run_readme_line(lab, name, start):
-    line = readme_line(start)
+    line = lab.own_socket(name, readme_line(start))
     assert KEYS in line
     return subprocess.run(
         ["bash", "-c", line.replace(KEYS, str(lab.directory / "etc"))], capture_output=True,
@@ -158,6 +166,7 @@ def test_the_lines_of_the_readme_work_as_written(empty):
     """Both nodes find the key where the first one has made it."""
     made = run_readme_line(empty, "n1", "docker run --rm")
     assert made.returncode == 0, made.stderr
+    empty.serve("n1", "proxy_traefik")
     for name in ("n1", "n2"):
         done = run_readme_line(empty, name, "docker run -d --name vipgossip")
         assert done.returncode == 0, done.stderr
@@ -282,56 +291,24 @@ def test_compose_file_works_as_written(empty):
     if shutil.which("docker-compose") is None:
         pytest.skip("docker-compose is not installed")
     file = empty.directory / "compose.yml"
-    shutil.copy(SCRIPTS / "compose.yml", file)
     shutil.copy(empty.key, empty.directory / "vipgossip.key")
 
     def compose(name, *words):
+        file.write_text(empty.own_socket(name, (SCRIPTS / "compose.yml").read_text()))
         subprocess.run(["docker-compose", "-f", file, *words], check=True, timeout=120, env={
             **os.environ, "DOCKER_HOST": f"unix://{empty.engines[name].socket}"},
             capture_output=True)
 
     try:
+        empty.serve("n1", "traefik")
         for name in ("n1", "n2"):
             compose(name, "up", "-d", "--no-build")
         empty.wait_holder("n1")
-        assert empty.page("n1")["vips"][0]["holder"] == "192.168.4.1"
+        assert empty.page("n1")["vips"][0]["holder"] == "n1"
+        empty.serve("n2", "traefik")
         compose("n1", "down")
         empty.wait_holder("n2")
         assert empty.dual_ms() < IN_ORDER_MS
     finally:
         for name in ("n1", "n2"):
             compose(name, "down", "-v")
-
-
-def test_stack_file_works_as_written(empty):
-    engines = {name: empty.engines[name] for name in ("n1", "n2")}
-    lab_engine.Swarm(engines, ["n2"])
-    manager = engines["n2"]
-    try:
-        manager.docker("secret", "create", "vipgossip.key", "-", stdin=empty.cluster.key)
-        manager.docker("stack", "deploy", "--resolve-image", "never", "-c", SCRIPTS / "stack.yml",
-                       "vipgossip")
-        empty.wait_holder("n1")
-        assert empty.page("n1")["vips"][0]["holder"] == "192.168.4.1"
-        task = engines["n1"].docker("ps", "-q", "-f", "name=vipgossip_vipgossip").stdout.split()[0]
-        # The task of the other node may start later than this one holds.
-        empty.cluster.wait_until(
-            lambda: engines["n1"].docker("exec", task, "vipgossip", "status",
-                                         check=False).returncode == 0, "all is well", PATIENCE)
-        engines["n1"].docker("kill", task)
-        empty.wait_holder("n2")
-        empty.wait_holder("n1")
-        assert empty.dual_ms() < DUAL_MS
-        empty.since_ns = time.monotonic_ns()
-        manager.docker("service", "update", "--force", "--detach=false", "vipgossip_vipgossip",
-                       seconds=180)
-        empty.wait_holder("n1")
-        assert empty.dual_ms() < IN_ORDER_MS
-        manager.docker("node", "update", "--availability", "drain", "n1")
-        empty.wait_holder("n2")
-        assert empty.dual_ms() < IN_ORDER_MS
-    finally:
-        manager.docker("stack", "rm", "vipgossip", check=False)
-        empty.wait_holder(None)
-        for one in engines.values():
-            one.docker("swarm", "leave", "--force", check=False)

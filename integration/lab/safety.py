@@ -46,6 +46,8 @@ OBSERVED = Observed()
 @functools.cache
 def assertions(filename: str) -> list[ast.stmt]:
     """Returns the statements of a file that can fail a test: assertions and plain calls."""
+    if filename.startswith("<"):  # such as <frozen os>
+        return []
     tree = ast.parse(pathlib.Path(filename).read_text(encoding="utf-8"))
     return [node for node in ast.walk(tree) if isinstance(node, (ast.Assert, ast.Expr))]
 

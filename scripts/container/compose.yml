@@ -21,13 +21,13 @@ services:
       - run:/run/vipgossip
       # That this node is drained outlives the container.
       - vipgossip:/var/lib/vipgossip
-      # For VIPGOSSIP_DOCKER; who has this socket is as good as root.
-      # - /var/run/docker.sock:/var/run/docker.sock
+      # For VIPGOSSIP_FOLLOW. Access to this socket is as good as root.
+      - /var/run/docker.sock:/var/run/docker.sock
     environment:
-      VIPGOSSIP_PEERS: 192.168.4.1=200,192.168.4.2=100
       VIPGOSSIP_VIRTUAL_IPS: 192.168.4.3
+      # The VIP is where this Compose service or container runs.
+      VIPGOSSIP_FOLLOW: traefik
       VIPGOSSIP_KEY_FILE: /run/secrets/vipgossip.key
-      # VIPGOSSIP_DOCKER: /var/run/docker.sock
     secrets: [vipgossip.key]
   # http://127.0.0.1:9712/ on each node: the page, /status, /metrics and /events.
   serve:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# On a manager, once the image is on every node:
+# Set the VIP and the service below. Then, on a manager, once the image is on every node:
 #   docker run --rm vipgossip vipgossip keygen | docker secret create vipgossip.key -
 #   docker stack deploy -c scripts/container/stack.yml vipgossip
 version: "3.8"
@@ -13,9 +13,12 @@ services:
     volumes:
       - run:/run/vipgossip
       - vipgossip:/var/lib/vipgossip
+      - /var/run/docker.sock:/var/run/docker.sock
     environment:
-      VIPGOSSIP_PEERS: 192.168.4.1=200,192.168.4.2=100
       VIPGOSSIP_VIRTUAL_IPS: 192.168.4.3
+      # The VIP is where a task of this service runs; `docker service ls` shows the name.
+      VIPGOSSIP_FOLLOW: proxy_traefik
+      VIPGOSSIP_DOCKER: /var/run/docker.sock
       VIPGOSSIP_KEY_FILE: /run/secrets/vipgossip.key
     secrets: [vipgossip.key]
     deploy:
@@ -23,7 +26,7 @@ services:
       restart_policy:
         condition: any
         delay: 1s
-      # Two daemons on one host would be rivals for its port.
+      # Two daemons on one host would compete for the port.
       update_config:
         order: stop-first
         parallelism: 1
@@ -44,7 +47,7 @@ services:
       restart_policy:
         condition: any
         delay: 1s
-      # Two on one host would be rivals for the port.
+      # Two on one host would compete for the port.
       update_config:
         order: stop-first
 networks:

@@ -1,0 +1,168 @@
+# SPDX-License-Identifier: MIT
+"""Debian hosts with a systemd and a Docker engine of their own, booted by systemd-nspawn in the
+namespaces of a laboratory network. node-N has the address 192.168.4.N of the documents, but for
+.3, which is their VIP."""
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+from typing import Callable, Optional, TypeVar
+
+from lab import network, paths, roots
+
+sys.path.insert(0, str(paths.ROOT / "scripts"))
+from bundle import debian, image  # noqa: E402
+
+VIP = "192.168.4.3"
+CLIENT_ADDRESS = "192.168.4.200"
+ADDRESSES = ("192.168.4.1", "192.168.4.2", "192.168.4.5", "192.168.4.6")
+PACKAGES = ["systemd", "systemd-sysv", "dbus", "iproute2", "iptables", "nftables", "procps",
+            "docker.io", "busybox-static"]
+PATIENCE_SECONDS = 180
+# cgroup2 has to be the only hierarchy, as on Debian, also where this machine has others.
+BOOT = """
+at=$1 lower=$2 group=$3 net=$4 name=$5
+echo $$ >"$group/cgroup.procs"
+mount -t cgroup2 none /sys/fs/cgroup
+mount -t overlay overlay -o "lowerdir=$lower,upperdir=$at/upper,workdir=$at/work" "$at/root"
+echo "$name" >"$at/root/etc/hostname"
+echo "127.0.0.1 localhost $name" >"$at/root/etc/hosts"
+: >"$at/root/etc/resolv.conf"
+: >"$at/root/etc/machine-id"
+rm -f "$at/root/var/lib/dbus/machine-id" "$at/root/etc/docker/key.json"
+echo DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1 >>"$at/root/etc/default/docker"
+exec systemd-nspawn -q -b -D "$at/root" -M "$net" --hostname="$name" --register=no --keep-unit \
+    --network-namespace-path="/run/netns/$net" --capability=all --resolv-conf=off --console=pipe \
+    --bind="$at/docker:/var/lib/docker" --system-call-filter="@keyring bpf \
+landlock_create_ruleset landlock_add_rule landlock_restrict_self"
+"""
+Result = TypeVar("Result")
+
+
+def cgroups() -> Optional[pathlib.Path]:
+    found = subprocess.getoutput("findmnt -n -o TARGET -t cgroup2").split()
+    return pathlib.Path(found[0]) if found else None
+
+
+def missing() -> Optional[str]:
+    """Why there can be no such hosts, or None."""
+    if shutil.which("systemd-nspawn") is None:
+        return "systemd-nspawn is not installed"
+    return "no cgroup2" if cgroups() is None else roots.missing()
+
+
+def until(predicate: Callable[[], Result], what: str) -> Result:
+    deadline = time.monotonic() + PATIENCE_SECONDS
+    while not (result := predicate()):
+        assert time.monotonic() < deadline, f"after {PATIENCE_SECONDS} s still not: {what}"
+        time.sleep(0.5)
+    return result
+
+
+class Host:
+    def __init__(self, host: network.Host, name: str, address: str, at: pathlib.Path) -> None:
+        self.host, self.name, self.address, self.at = host, name, address, at
+        self.group = (cgroups() or at) / host.ns.name
+        self.process: Optional[subprocess.Popen[bytes]] = None
+        host.ns.ip("address flush dev eth0 scope global", f"address add {address}/24 dev eth0")
+        for part in ("upper", "work", "root", "docker"):
+            (at / part).mkdir(parents=True)
+
+    def boot(self) -> None:
+        root = roots.debian(PACKAGES)
+        self.group.mkdir()
+        with (self.at / "log").open("ab") as log:
+            self.process = subprocess.Popen(
+                ["unshare", "--mount", "sh", "-ec", BOOT, "sh", self.at, root, self.group,
+                 self.host.ns.name, self.name], stdin=subprocess.DEVNULL, stdout=log, stderr=log,
+                start_new_session=True,
+                env={**os.environ, "SYSTEMD_NSPAWN_API_VFS_WRITABLE": "network"})
+        until(lambda: self.sh("systemctl is-active docker", check=False) == "active",
+              f"Docker runs on {self.name}")
+
+    def init(self) -> int:
+        assert self.process is not None and self.process.poll() is None, \
+            (self.at / "log").read_text(errors="replace")
+        return next(network.children(self.process.pid), 0)
+
+    def sh(self, line: str, stdin: bytes = b"", check: bool = True) -> str:
+        """Runs a line of shell as root, in its home; returns what it printed."""
+        done = subprocess.run(
+            ["nsenter", "-t", str(self.init()), "-a", "-r", "-w", "env", "-i", "HOME=/root",
+             "PATH=/usr/local/bin:/usr/sbin:/usr/bin", "bash", "-ec", f"cd; {line}"],
+            input=stdin, capture_output=True, timeout=600, check=False)
+        assert not check or done.returncode == 0, f"{self.name}: {line}: {done.stderr!r}"
+        return done.stdout.decode(errors="replace").strip()
+
+    def holds(self) -> bool:
+        return self.process is not None and bool(self.host.ns.json("address", "show", "to", VIP))
+
+    def dockerd_seconds(self) -> float:
+        """The processor time that dockerd has used."""
+        fields = self.sh("cat /proc/$(systemctl show -P MainPID docker)/stat").split()
+        return (int(fields[13]) + int(fields[14])) / os.sysconf("SC_CLK_TCK")
+
+    def power_off(self) -> None:
+        """Ends every process at once, without a word on the network."""
+        if self.process is None:
+            return
+        self.host.ns.ip("link set eth0 down")
+        (self.group / "cgroup.kill").write_text("1")
+        self.process.wait(30)
+        self.process = None
+        until(lambda: "populated 0" in (self.group / "cgroup.events").read_text(), "all have ended")
+        for path, _, _ in os.walk(self.group, topdown=False):
+            os.rmdir(path)
+
+
+class Hosts:
+    """Some hosts that have the image `vipgossip` of this build, and a client."""
+
+    def __init__(self, count: int) -> None:
+        self.directory = pathlib.Path(tempfile.mkdtemp(prefix="vg-hosts-", dir="/var/tmp"))
+        self.net = network.Network(count)
+        self.client = self.net.hosts[network.CLIENT]
+        self.client.add_address(f"{CLIENT_ADDRESS}/24")
+        self.all = [Host(self.net.hosts[f"n{number}"], f"node-{number}", address,
+                         self.directory / str(number))
+                    for number, address in enumerate(ADDRESSES[:count], 1)]
+
+    def boot(self) -> None:
+        tree = self.directory / "tree"
+        subprocess.run(["cmake", "--install", paths.BUILD, "--strip", "--prefix", "/usr"],
+                       check=True, capture_output=True, env={**os.environ, "DESTDIR": str(tree)})
+        os.environ.setdefault("SOURCE_DATE_EPOCH", str(int(time.time())))
+        image.write(tree, debian.System(debian.native(), self.directory / "downloads"), "test",
+                    self.directory)
+        archive = next(self.directory.glob("*.tar.gz")).read_bytes()
+        for host in self.all:
+            host.boot()
+            host.sh("docker load", archive)
+
+    def join(self, host: Host, role: str = "manager") -> None:
+        """The first host makes the swarm."""
+        first = self.all[0]
+        if host is first:
+            first.sh(f"docker swarm init --advertise-addr {first.address}")
+            return
+        token = first.sh(f"docker swarm join-token -q {role}")
+        host.sh(f"docker swarm join --advertise-addr {host.address} --token {token} "
+                f"{first.address}")
+
+    def holder(self) -> Host:
+        """Waits until exactly one host has the VIP."""
+        def one() -> Optional[Host]:
+            holders = [host for host in self.all if host.holds()]
+            return holders[0] if len(holders) == 1 else None
+        found = until(one, "one host holds the VIP")
+        assert found is not None
+        return found
+
+    def close(self) -> None:
+        for host in self.all:
+            host.power_off()
+        self.net.close()
+        shutil.rmtree(self.directory, ignore_errors=True)

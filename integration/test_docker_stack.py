@@ -1,0 +1,238 @@
+# SPDX-License-Identifier: MIT
+"""What a client sees of scripts/container/stack.yml and of the README's `docker run` lines, on
+hosts with real Docker engines. Run by `scripts/test --long docker`, which prints the figures."""
+import datetime
+import json
+import signal
+import time
+
+import pytest
+
+from lab import docker_hosts, http_client, mock_docker, pages, paths
+from lab.docker_hosts import VIP, until
+
+pytestmark = pytest.mark.docker
+STACK = (paths.ROOT / "scripts" / "container" / "stack.yml").read_bytes()
+SERVICE = "proxy_traefik"  # which the documents follow
+TASK = "$(docker ps -q -f name=vipgossip_vipgossip)"
+# The proxy needs a moment to listen, and ends at once: the worst case for a VIP.
+PROXY_IMAGE = """mkdir -p proxy/bin proxy/www; cp /bin/busybox proxy/bin; echo >proxy/www/index.html
+printf '%s\\n' '#!/bin/busybox sh' 'trap exit TERM' 'sleep 0.3; httpd -f -h /www & wait' >proxy/go
+chmod +x proxy/go; tar -C proxy -c . | docker import -c 'CMD ["/go"]' - proxy"""
+PROXY = f"""docker service create -q --no-resolve-image --name {SERVICE} --mode global \
+    --publish mode=host,published=80,target=80 proxy"""
+
+
+@pytest.fixture(scope="module")
+def swarm():
+    """Three managers with the proxy, and a fourth host that is in no swarm."""
+    if reason := docker_hosts.missing():
+        pytest.skip(reason)
+    hosts = docker_hosts.Hosts(4)
+    try:
+        hosts.boot()
+        for host in hosts.all:
+            host.sh(PROXY_IMAGE)
+        for host in hosts.all[:3]:
+            hosts.join(host)
+        hosts.all[0].sh(PROXY)
+        yield hosts
+    finally:
+        hosts.close()
+
+
+def status(host, container=TASK):
+    return json.loads(host.sh(f"docker exec {container} vipgossip status --json", check=False)
+                      or "null")
+
+
+def settle(hosts, container=TASK):
+    """Waits until each of these hosts runs the proxy, and says that all is well."""
+    def is_well(host):
+        view = status(host, container)
+        return view and view["status"] == "ok" and all(one["ok"] for one in view["checks"]) and \
+            {node["name"] for node in view["nodes"] if node["state"] == "alive"} in (
+                {one.name for one in hosts}, {one.address for one in hosts}) and \
+            host.sh(f"docker ps -q -f name={SERVICE}")
+    for host in hosts:
+        until(lambda: is_well(host), f"all is well on {host.name}")
+
+
+@pytest.fixture
+def measure(swarm, request, capsys):
+    def run(action):
+        seconds = http_client.longest_outage(swarm.client, VIP, action)
+        with capsys.disabled():
+            print(f"\n{request.node.name}: longest outage {seconds * 1000:.0f} ms")
+        return seconds
+    return run
+
+
+@pytest.mark.parametrize("line", pages.daemon_lines("README.md"),
+                         ids=lambda line: "keepalived" if "KEEPALIVED_" in line else "own")
+def test_a_docker_run_line_outlasts_a_restart_of_docker(swarm, measure, line):
+    pair = swarm.all[:2]
+    key = pair[0].sh("docker run --rm vipgossip vipgossip keygen")
+    name = line.split("--name ")[1].split()[0]
+    try:
+        for host, priority in zip(pair, (200, 100)):
+            host.sh(f"key={key}; mkdir -p /etc/vipgossip; "
+                    "(umask 77; echo $key >/etc/vipgossip/cluster.key); "
+                    + line.replace("PRIORITY=200", f"PRIORITY={priority}"))
+        settle(pair, name)
+        if "PRIORITY" in line:
+            until(pair[0].holds, "the highest priority holds")
+        holder = swarm.holder()
+
+        def restart():
+            holder.sh("systemctl restart docker")
+            settle(pair, name)
+            until(lambda: holder.holds() or "PRIORITY" not in line, "the highest priority is back")
+
+        assert measure(restart) <= 0.5
+    finally:
+        for host in pair:
+            host.sh(f"docker rm -f {name}; docker volume rm -f vipgossip")
+
+
+def test_a_line_without_a_key_offers_the_same_one_at_each_restart(swarm):
+    host = swarm.all[3]
+    [line] = [one for one in pages.daemon_lines("README.md") if "KEEPALIVED_" in one]
+    container = host.sh(line.replace('-e VIPGOSSIP_KEY="$key"', ""))
+
+    def offers():
+        found = host.sh(f"docker logs {container} 2>&1 | grep -o 'VIPGOSSIP_KEY=.*=' || :").split()
+        return found if len(found) >= 3 else None
+
+    try:
+        assert len(set(until(offers, "three starts"))) == 1
+    finally:
+        host.sh(f"docker rm -f {container}")
+
+
+def test_the_mock_engine_says_what_a_real_one_says(swarm, tmp_path):
+    host, mock = swarm.all[3], mock_docker.Engine(tmp_path / "socket")
+    events = []
+    mock.emit = events.append
+    copy = mock.run("one", {"a": "b"}, "starting", StopSignal="SIGUSR1")
+    copy.turn("healthy")
+    listed = copy.listed()
+    copy.kill(signal.SIGUSR1)
+    copy.end()
+    mock.close()
+    curl = "docker run --rm -v /run/docker.sock:/s vipgossip curl -s --unix-socket /s http://d"
+    since = time.time()
+    host.sh("docker run -d --name one -l a=b --stop-signal SIGUSR1 --health-cmd true "
+            "--health-interval 1s vipgossip sh -c 'trap exit USR1; sleep 999 & wait'")
+    real = until(lambda: [one for one in json.loads(host.sh(f"{curl}/containers/json"))
+                          if one["Status"].endswith(" (healthy)")], "it is healthy")[0]
+    assert [real[key] for key in ("Names", "State")] == [listed[key] for key in ("Names", "State")]
+    assert real["Labels"].items() >= listed["Labels"].items()
+    assert json.loads(host.sh(f"{curl}/containers/{real['Id']}/json"))["Config"].items() >= \
+        copy.config.items()
+    host.sh("docker stop one; docker rm one")
+    told = [json.loads(line) for line in host.sh(
+        f"{curl}/events'?since={since}&until={time.time()}'").splitlines()]
+    told = [one for one in told if one["Actor"]["ID"] == real["Id"]
+            and one["Action"] in {event["Action"] for event in events if event}]
+    for one, other in zip(told, events[:-1], strict=True):
+        assert (one["Type"], one["Action"]) == (other["Type"], other["Action"])
+        assert one["Actor"]["Attributes"].keys() >= other["Actor"]["Attributes"].keys()
+
+
+@pytest.fixture(scope="module")
+def stack(swarm):
+    """The three managers, with stack.yml as it is. The tests below run in their order."""
+    first = swarm.all[0]
+    first.sh("docker run --rm vipgossip vipgossip keygen | docker secret create vipgossip.key -")
+    first.sh("docker stack deploy --resolve-image never -c - vipgossip", STACK)
+    settle(swarm.all[:3])
+    return swarm.all[:3]
+
+
+def test_status_and_the_page_show_host_names(swarm, stack):
+    holder = swarm.holder()
+    page = until(lambda: holder.sh("busybox wget -qO- http://127.0.0.1:9712/status", check=False),
+                 "the page is served")
+    assert json.loads(page)["vips"][0]["holder"] == holder.name
+
+
+def test_the_checks_cost_dockerd_less_than_a_percent_of_a_core(swarm, stack, capsys):
+    def share():
+        before = stack[1].dockerd_seconds()
+        time.sleep(60)
+        return (stack[1].dockerd_seconds() - before) / 60
+
+    running = share()
+    checker = stack[1].sh("pgrep -f '[v]ipgossip-checker'")
+    # Its supervisor replaces a checker that is stopped, so the socket is taken away instead.
+    stack[1].sh(f"nsenter -t {checker} -m umount -l /run/docker.sock")
+    try:
+        without = share()
+    finally:
+        stack[1].sh(f"docker stop {TASK}")
+    with capsys.disabled():
+        print(f"\ndockerd: {running:.2%} of a core with the checks, {without:.2%} without")
+    assert running - without < 0.01
+    settle(stack)
+
+
+def test_the_vip_leaves_within_100_ms_of_the_stop_signal(swarm, stack, capsys):
+    holder = swarm.holder()
+    since = time.time()
+    container = holder.sh(f"docker stop $(docker ps -q -f name={SERVICE})")
+    told = holder.sh(f"docker events --since {since} --until {time.time()} -f event=kill "
+                     f"-f container={container} --format '{{{{.TimeNano}}}}'").split()[0]
+    events = map(json.loads, holder.sh(f"docker exec {TASK} vipgossip events --json").splitlines())
+    left = [one["time"] for one in events if (one["kind"], one["to"]) == ("state", "standby")][-1]
+    took_ms = datetime.datetime.fromisoformat(left).timestamp() * 1000 - int(told) // 10**6
+    with capsys.disabled():
+        print(f"\nthe VIP left {took_ms:.0f} ms after the stop signal")
+    assert -1 < took_ms <= 100
+    settle(stack)
+
+
+def test_a_restart_of_docker_on_the_holder(swarm, stack, measure):
+    holder = swarm.holder()
+    assert measure(lambda: (holder.sh("systemctl restart docker"), settle(stack))) <= 0.5
+
+
+def test_a_drain_of_the_holder_and_its_return(swarm, stack, measure):
+    holder = swarm.holder()
+
+    def drain_and_activate():
+        holder.sh(f"docker node update --availability drain {holder.name}")
+        until(lambda: not holder.sh("docker ps -q"), "its tasks have ended")
+        holder.sh(f"docker node update --availability active {holder.name}")
+        settle(stack)
+
+    assert measure(drain_and_activate) <= 0.3
+
+
+def test_a_rolling_update_of_the_proxy(stack, measure):
+    update = f"docker service update -q --no-resolve-image --force {SERVICE}"
+    assert measure(lambda: (stack[0].sh(update), settle(stack))) <= 0.3
+
+
+def test_an_update_of_vipgossip_itself(stack, measure):
+    update = "docker service update -q --no-resolve-image --force vipgossip_vipgossip"
+    assert measure(lambda: (stack[0].sh(update), settle(stack))) <= 0.3
+
+
+def test_a_node_joins_and_a_standby_leaves(swarm, stack, measure):
+    fourth = swarm.all[3]
+    assert measure(lambda: (swarm.join(fourth, "worker"), settle(swarm.all))) == 0
+    if fourth.holds():
+        fourth.sh(f"docker exec {TASK} vipgossip drain --wait 30s")
+
+    def leave():
+        fourth.sh("docker swarm leave")
+        stack[0].sh(f"docker node rm --force {fourth.name}")
+        settle(stack)
+
+    assert measure(leave) == 0
+
+
+def test_the_holders_host_dies(swarm, stack, measure):
+    holder = swarm.holder()
+    assert measure(lambda: (holder.power_off(), swarm.holder())) <= 0.5

@@ -1,0 +1,241 @@
+# SPDX-License-Identifier: MIT
+"""The pages in docs/howto, with the real programs. Run by `scripts/test --long howto`, as is
+test_howto_traefik.py."""
+import glob
+import json
+import os
+import shutil
+import signal
+import subprocess
+
+import psycopg2
+import pytest
+
+from lab import daemon, netns, network, pages
+
+pytestmark = pytest.mark.long
+VIP, REPLICA, CLIENT = "192.168.4.3", "192.168.4.4", "192.168.4.200"
+ADDRESSES = {"n1": "192.168.4.1", "n2": "192.168.4.2", network.CLIENT: CLIENT}
+NODES = ("n1", "n2")
+PATIENCE = 120
+
+
+class Program(daemon.Daemon):
+    def __init__(self, host, directory, words):
+        super().__init__(host, directory)
+        self.words = [str(word) for word in words]
+
+    def command(self):
+        return self.words
+
+
+class Site:
+    """Two hosts and a client in the network of the pages."""
+
+    def __init__(self, cluster, page):
+        self.cluster, self.page = cluster, f"docs/howto/{page}.md"
+        self.hosts = cluster.net.hosts
+        self.client = self.hosts[network.CLIENT]
+        self.programs = 0
+        for name, address in ADDRESSES.items():
+            self.hosts[name].ns.ip("address flush dev eth0 scope global",
+                                   f"address add {address}/24 dev eth0")
+
+    def block(self, start):
+        return pages.block(self.page, start)
+
+    def spawn(self, name, *words):
+        self.programs += 1
+        program = Program(self.hosts[name], self.cluster.directory / f"{self.programs}", words)
+        self.cluster.closers.append(lambda: (print(program.log_text()[-1500:]), program.close()))
+        return program.start()
+
+    def start(self):
+        """vipgossipd with the page's file, in which only the paths are the test's."""
+        for name, node in self.cluster.nodes.items():
+            node.write_config({})
+            with node.file.open("a") as file:
+                file.write(self.block("# /etc/vipgossip/vipgossip.conf")
+                           .replace('"/etc/vipgossip/', f'"{node.directory}/'))
+            node.start("-n", name)
+
+    def wait(self, predicate, what):
+        return self.cluster.wait_until(predicate, what, PATIENCE)
+
+    def wait_status(self, code):
+        def all_say_so():
+            views = [node.status() for node in self.cluster.nodes.values()]
+            return all(view and len(view["nodes"]) == 2 and view["status"] == code
+                       and all(vip["holder"] or code == "critical" for vip in view["vips"])
+                       for view in views)
+        self.wait(all_say_so, f"status is {code} on both")
+
+    def roles(self):
+        """The holder and the other host, once all is well."""
+        self.wait_status("ok")
+        self.wait(lambda: len(self.cluster.holders(VIP)) == 1, "one holder")
+        return sorted(NODES, key=lambda name: name not in self.cluster.holders(VIP))
+
+    def ask(self, *command):
+        return self.client.ns.run(*map(str, command), check=False).strip()
+
+    def etcd(self):
+        url = f"http://{CLIENT}:2379"
+        self.spawn(network.CLIENT, "etcd", "--data-dir", self.cluster.directory / "etcd",
+                   "--listen-client-urls", url, "--advertise-client-urls", url)
+        return url
+
+
+@pytest.fixture
+def site(make_cluster):
+    def make(page, *programs):
+        for program in programs:
+            if shutil.which(program) is None:
+                pytest.skip(f"{program} is not installed")
+        return Site(make_cluster(2), page)
+    return make
+
+
+def test_an_haproxy_pair(site):
+    pair = site("haproxy", "haproxy", "curl")
+    for address in ("192.168.4.11", "192.168.4.12"):
+        pair.client.add_address(f"{address}/24")
+    backend = subprocess.Popen(pair.client.ns.command(
+        "python3", "-m", "http.server", "-d", str(pair.cluster.directory), "8080"),
+        stderr=subprocess.DEVNULL)
+    pair.cluster.closers.append(lambda: (backend.kill(), backend.wait()))
+    (pair.cluster.directory / "index.html").write_text("served")
+    file = pair.cluster.directory / "haproxy.cfg"
+    file.write_text(pair.block("# /etc/haproxy/haproxy.cfg"))
+    proxies = {name: pair.spawn(name, "haproxy", "-db", "-f", file) for name in NODES}
+    pair.start()
+
+    def is_served():
+        return pair.ask("curl", "-s", "-m", "1", "--noproxy", "*", f"http://{VIP}/") == "served"
+
+    holder, other = pair.roles()
+    assert is_served()
+    pair.hosts[holder].ns.ip("route add unreachable 192.168.4.11", "route add unreachable "
+                             "192.168.4.12")
+    pair.cluster.wait_holder(other, VIP, PATIENCE)
+    assert is_served()
+    pair.hosts[holder].ns.ip("route flush type unreachable")
+    holder, other = pair.roles()
+    proxies[holder].kill(signal.SIGSTOP)
+    pair.cluster.wait_holder(other, VIP)
+    assert is_served()
+
+
+def test_a_dns_pair(site):
+    pair = site("dns", "dnsmasq", "busybox")
+    servers = {name: pair.spawn(name, "dnsmasq", "-k", "-C", "/dev/null", "--no-resolv",
+                                "--pid-file=", f"--address=/pi.hole/{ADDRESSES[name]}")
+               for name in NODES}
+    pair.start()
+    holder, other = pair.roles()
+    assert pair.ask("busybox", "nslookup", "-type=a", "pi.hole", VIP).endswith(ADDRESSES[holder])
+    servers[holder].kill(signal.SIGSTOP)
+    pair.cluster.wait_holder(other, VIP)
+    assert pair.ask("busybox", "nslookup", "-type=a", "pi.hole", VIP).endswith(ADDRESSES[other])
+
+
+def start_patroni(pair, name):
+    home = pair.cluster.directory / f"{name}-patroni"
+    home.mkdir()
+    shutil.chown(home, "postgres")
+    settings = pytest.importorskip("yaml").safe_load(pair.block("# in patroni.yml"))
+    settings["restapi"]["connect_address"] = f"{ADDRESSES[name]}:8008"
+    settings["postgresql"].update(
+        connect_address=f"{ADDRESSES[name]}:5432", data_dir=f"{home}/data", pgpass=f"{home}/pass",
+        bin_dir=max(glob.glob("/usr/lib/postgresql/*/bin")),
+        parameters={"unix_socket_directories": str(home), "fsync": "off"},
+        pg_hba=["host all all all trust", "host replication all all trust"],
+        authentication={kind: {"username": "postgres"} for kind in ("superuser", "replication")})
+    (home / "patroni.yml").write_text(json.dumps({
+        **settings, "scope": "howto", "name": name, "etcd3": {"host": f"{CLIENT}:2379"},
+        "bootstrap": {"dcs": {"loop_wait": 1}, "initdb": ["no-sync"]}}))
+    # As process 1, Patroni reaps PostgreSQL. It would wait for ever for a zombie to end.
+    pair.spawn(name, "unshare", "--pid", "--mount-proc", "--kill-child", "setpriv",
+               "--reuid=postgres", "--regid=postgres", "--clear-groups", "env", "-C", home,
+               "PATH=/usr/bin", "patroni", "patroni.yml")
+    return home / "patroni.yml"
+
+
+def test_postgresql_with_patroni(site):
+    pair = site("patroni", "patroni", "etcd")
+    pair.cluster.directory.chmod(0o755)
+    pair.cluster.closers.append(lambda: netns.empty(*(pair.hosts[name].ns.name for name in NODES)))
+    pair.etcd()
+    files = [start_patroni(pair, name) for name in NODES]
+    pair.start()
+
+    def connect(address):
+        with pair.client.ns.inside():
+            connection = psycopg2.connect(host=address, user="postgres", connect_timeout=20)
+        connection.autocommit = True
+        return connection.cursor()
+
+    def is_replica(address):
+        cursor = connect(address)
+        cursor.execute("select pg_is_in_recovery()")
+        return cursor.fetchone()[0]
+
+    primary, replica = pair.roles()
+    assert (is_replica(VIP), is_replica(REPLICA)) == (False, True)
+    pooled = connect(VIP)
+    pooled.execute("create table orders (id int)")
+    pair.wait(lambda: "Successfully" in pair.ask("patronictl", "-c", files[0], "switchover",
+                                                 "--candidate", replica, "--force"), "a switchover")
+    pair.cluster.wait_holder(replica, VIP, PATIENCE)
+    pair.cluster.wait_holder(primary, REPLICA, PATIENCE)
+    pair.wait_status("ok")
+    with pytest.raises(psycopg2.OperationalError):
+        pooled.execute("insert into orders values (1)")
+    connect(VIP).execute("insert into orders values (1)")
+    assert is_replica(REPLICA)
+
+
+def make_k3s_authorities(tls):
+    """The files that k3s makes at its first start."""
+    tls.mkdir()
+    for name in ("client-ca", "server-ca"):
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj",
+                        f"/CN={name}", "-addext", f"subjectAltName=IP:127.0.0.1,IP:{VIP}", "-out",
+                        tls / f"{name}.crt", "-keyout", tls / f"{name}.key"],
+                       check=True, capture_output=True)
+
+
+def test_the_api_address_of_k3s(site):
+    pair = site("k3s", "kube-apiserver", "etcd", "curl")
+    tls = pair.cluster.directory / "tls"
+    make_k3s_authorities(tls)
+    etcd, servers = pair.etcd(), {}
+    for name, node in pair.cluster.nodes.items():
+        commands = pair.block("# as root").replace("/var/lib/rancher/k3s/server/tls", str(tls))
+        if not subprocess.getoutput("getent group vipgossip"):
+            commands = commands.replace("chgrp vipgossip", f"chgrp {os.getgid()}")
+        subprocess.run(["sh", "-ec", commands.replace("/etc/vipgossip", str(node.directory))],
+                       check=True, capture_output=True)
+        key = tls / "server-ca.key"
+        servers[name] = pair.spawn(
+            name, "kube-apiserver", "--anonymous-auth=false", "--authorization-mode=Node,RBAC",
+            f"--etcd-servers={etcd}", f"--advertise-address={ADDRESSES[name]}",
+            f"--client-ca-file={tls}/client-ca.crt", f"--tls-cert-file={tls}/server-ca.crt",
+            f"--tls-private-key-file={key}", f"--service-account-key-file={key}",
+            f"--service-account-signing-key-file={key}", "--service-account-issuer=https://howto",
+            "--service-cluster-ip-range=10.43.0.0/16")
+    pair.start()
+    own = pair.cluster["n1"].directory
+
+    def status_of(path):
+        return pair.ask("curl", "-s", "-m", "10", "--noproxy", "*", "-o", "/dev/null", "-w",
+                        "%{http_code}", "--cacert", own / "k3s-ca.crt", "--cert", own / "k3s.crt",
+                        "--key", own / "k3s.key", f"https://{VIP}:6443{path}")
+
+    pair.wait(lambda: all(node.status() and node.status()["checks"][0]["ok"]
+                          for node in pair.cluster.nodes.values()), "both are ready")
+    holder, other = pair.roles()
+    assert (status_of("/readyz"), status_of("/api/v1/secrets")) == ("200", "403")
+    servers[holder].kill()
+    pair.cluster.wait_holder(other, VIP)
+    assert status_of("/readyz") == "200"

@@ -137,6 +137,7 @@ def test_the_routes_of_a_killed_daemon_are_withdrawn(make_cluster, speaker):
 @pytest.mark.parametrize("fault", ["blackhole", "another host"])
 def test_a_vip_that_the_router_sends_elsewhere_is_critical(make_cluster, fault):
     cluster, net = start(make_cluster)
+    wait_verified(cluster, ["n2"])
     for address in (VIP, VIP6):
         net.router.ip(f"route add blackhole {address} metric 1" if fault == "blackhole"
                       else f"addr add {address} dev n1")
@@ -151,12 +152,14 @@ def test_a_vip_that_the_router_sends_elsewhere_is_critical(make_cluster, fault):
 
 
 @pytest.mark.long
-def test_a_network_that_drops_every_ping_raises_no_alarm(make_cluster):
+@pytest.mark.parametrize("to4, to6", [("", ""), (f"ip daddr {VIP}", f"ip6 daddr {VIP6}")],
+                         ids=["all", "to the VIP"])
+def test_a_network_that_drops_pings_raises_no_alarm(make_cluster, to4, to6):
     cluster = make_cluster(2)
     net = routed.Routed(cluster, "bird")
     net.router.run("nft", "-f", "-", stdin=(
         "table inet no_ping { chain f { type filter hook forward priority 0;\n"
-        "icmp type echo-request drop; icmpv6 type echo-request drop; }\n}\n"))
+        f"{to4} icmp type echo-request drop; {to6} icmpv6 type echo-request drop; }}\n}}\n"))
     cluster.start()
     cluster.wait_agreed("n1")
     cluster.quiet(8, lambda: cluster["n1"].vip()["unverified_by"] == [])

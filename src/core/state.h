@@ -234,6 +234,7 @@ struct verify {
     uint8_t misses;  /* questions in a row without one */
     uint16_t turn;   /* which of the addresses */
     struct mono next;
+    uint64_t pingable;    /* a routed VIP: bit per `turn` (modulo 64) whose ping has ever arrived */
     uint32_t lost_holder; /* the holder that a standby verified until then; ID_NONE: none */
     struct mono lost;
 };

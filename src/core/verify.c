@@ -123,14 +123,19 @@ static void rest(struct core *core, uint8_t vip, enum verified result)
     set_result(core, vip, result);
 }
 
+/* Silence proves nothing where a firewall may drop pings: all of them, or those to this address. */
+static bool may_be_filtered(const struct verify *verify)
+{
+    return (verify->pings & BIT(PING_NODE_REPLIED)) == 0 ||
+           (verify->pingable & BIT(verify->turn % 64U)) == 0;
+}
+
 /* The holder did not answer the last question: asks the same again, soon or after a while, unless
- * another host answered that may do so for the holder, or ICMP does not pass at all. */
+ * another host answered that may do so for the holder, or ICMP may be filtered. */
 static void miss(struct core *core, uint8_t vip)
 {
     struct verify *verify = &core->verifies[vip];
-    bool is_filtered =
-        core->config.vips[vip].routed && (verify->pings & BIT(PING_NODE_REPLIED)) == 0;
-    if (verify->is_proxied || is_filtered) {
+    if (verify->is_proxied || (core->config.vips[vip].routed && may_be_filtered(verify))) {
         rest(core, vip, VERIFIED_UNKNOWN);
         return;
     }
@@ -206,6 +211,9 @@ void verify_ping(struct core *core, const struct event *event)
     bool confirms = member->record.epoch != 0 && member->macs[vip] == MAC_NONE;
     uint64_t needed = BIT(PING_VIP_REPLIED) | (confirms ? BIT(PING_CONFIRMED) : 0);
     verify->pings |= (uint8_t)BIT(event->ping.news);
+    if (event->ping.news != PING_NODE_REPLIED) {
+        verify->pingable |= BIT(verify->turn % 64U);
+    }
     if ((verify->pings & needed) == needed) {
         rest(core, vip, VERIFIED_YES);
     }

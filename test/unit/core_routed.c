@@ -51,12 +51,11 @@ static void test_a_vip_on_a_link_has_no_epoch(void **unused)
     free(core);
 }
 
-/* Node 1 holds for 6 s, and each probe brings these news (bit each). */
-static struct vip_view after_pings(uint32_t holder_epoch, uint64_t news)
+/* Node 1 holds for 30 s, and each probe brings these news (bit each). */
+static struct vip_view after_pings(struct core *core, uint32_t holder_epoch, uint64_t news)
 {
-    struct core *core = routed_core(0);
     struct vip_view view;
-    for (uint64_t ns = 0; ns < 6 * NS_PER_S; ns += T_NS / 2) {
+    for (uint64_t ns = 0; ns < 30 * NS_PER_S; ns += T_NS / 2) {
         node_says(core, VIP_HOLDING, holder_epoch);
         tick(core, T_NS / 2);
         for (enum ping_news one = PING_VIP_REPLIED; one <= PING_NODE_REPLIED; one++) {
@@ -66,7 +65,6 @@ static struct vip_view after_pings(uint32_t holder_epoch, uint64_t news)
         }
     }
     core_view_vip(core, 0, core->now, &view);
-    free(core);
     return view;
 }
 
@@ -80,15 +78,26 @@ static void test_a_routed_vip_is_verified_by_what_its_pings_bring(void **unused)
         {0, BIT(PING_VIP_REPLIED), 1, 0},                          /* an earlier release */
         {1, BIT(PING_VIP_REPLIED) | BIT(PING_NODE_REPLIED), 0, 1}, /* routed to another host */
         {1, BIT(PING_CONFIRMED) | BIT(PING_NODE_REPLIED), 0, 1},   /* no way back */
-        {1, BIT(PING_NODE_REPLIED), 0, 1},                         /* no route */
-        {1, 0, 0, 0},                                              /* ICMP is filtered */
+        {1, BIT(PING_NODE_REPLIED), 0, 0}, /* pings to the VIP are filtered */
+        {1, 0, 0, 0},                      /* ICMP is filtered */
     };
     (void)unused;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        struct vip_view view = after_pings(cases[i].holder_epoch, cases[i].news);
+        struct core *core = routed_core(0);
+        struct vip_view view = after_pings(core, cases[i].holder_epoch, cases[i].news);
         assert_int_equal(view.verified, cases[i].verified);
         assert_int_equal(view.unverified, cases[i].unverified);
+        free(core);
     }
+}
+
+static void test_a_routed_vip_that_stops_replying_is_missed(void **unused)
+{
+    struct core *core = routed_core(0);
+    (void)unused;
+    assert_int_equal(after_pings(core, 1, BIT(PING_VIP_REPLIED) | BIT(PING_CONFIRMED)).verified, 1);
+    assert_int_equal(after_pings(core, 1, BIT(PING_NODE_REPLIED)).unverified, 1);
+    free(core);
 }
 
 int main(void)
@@ -97,6 +106,7 @@ int main(void)
         cmocka_unit_test(test_a_new_holder_has_a_higher_epoch_than_any_that_it_knows),
         cmocka_unit_test(test_a_vip_on_a_link_has_no_epoch),
         cmocka_unit_test(test_a_routed_vip_is_verified_by_what_its_pings_bring),
+        cmocka_unit_test(test_a_routed_vip_that_stops_replying_is_missed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

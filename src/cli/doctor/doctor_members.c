@@ -38,7 +38,7 @@ void doctor_add_members(struct doctor *doctor)
             (void)conf_members_add(conf, &node);
     }
     if (facts_text(doctor->facts, "node") == NULL)
-        doctor->has_conf = identity_find(conf, NULL, &doctor->conf_error) == 0;
+        doctor->has_conf = identity_find(conf, NULL, &doctor->conf_error) >= 0;
 }
 
 static void say_refusal(struct refusal_text text, enum doctor_result result,

@@ -14,7 +14,7 @@ void members_recall(struct ipc_setup *setup);
 /* Takes the engine's list. False: it is not valid. */
 bool members_take(struct parent *parent, const struct ipc_members *message, size_t length);
 
-/* Applies what waits, as soon as no other reload is under way. */
+/* Applies what waits, as soon as no other reload is under way. Due at `members.look_ns` too. */
 void members_apply(struct parent *parent);
 
 #endif

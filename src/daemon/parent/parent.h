@@ -58,6 +58,8 @@ struct reload {
 struct members {
     bool is_wanted;
     bool looks_around;
+    uint64_t look_ns; /* when the parent looks around unasked; first at its start */
+    uint64_t eager_until_ns;
     struct conf_members wanted;
 };
 

@@ -268,6 +268,8 @@ static int wait_ms(const struct parent *parent)
     const int reader_ms = reader_wait_ms(&parent->reload.reader);
     uint64_t next_ns = min_ns(parent->watchdog_ns, seeds_next_ns(parent));
 
+    if (is_whole(parent) && !is_stopping(parent))
+        next_ns = min_ns(next_ns, parent->members.look_ns);
     if (reader_ms >= 0)
         next_ns = min_ns(next_ns, now_ns + (uint64_t)reader_ms * NS_PER_MS);
     for (unsigned id = 0; id < CHILD_COUNT; id++) {

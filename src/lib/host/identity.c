@@ -50,15 +50,23 @@ static unsigned grade(const struct conf *conf, const struct kernel_address *cand
            (local_find_route(vip, &(struct local_route){.network = *address}, 1) != NULL ? 1U : 0);
 }
 
-/* Adds the best address of that interface, unless the node has one there. */
+/* Has the node an address on that interface, of that family or, with AF_UNSPEC, of any? */
+static bool is_on(const struct host *host, const struct conf_node *node, unsigned ifindex,
+                  uint8_t family)
+{
+    for (unsigned i = 0; i < node->address_count; i++)
+        if (link_of(host, &node->addresses[i]) == ifindex &&
+            (family == AF_UNSPEC || node->addresses[i].family == family))
+            return true;
+    return false;
+}
+
+/* Adds the best address of that interface, if there is room. */
 static void add_best(const struct conf *conf, const struct host *host, unsigned ifindex,
                      const struct conf_address *vip, struct conf_node *node)
 {
     unsigned best = 0;
 
-    for (unsigned i = 0; i < node->address_count; i++)
-        if (link_of(host, &node->addresses[i]) == ifindex)
-            return;
     if (node->address_count == CONF_PATHS_MAX)
         return;
     for (size_t i = 0; i < host->address_count; i++) {
@@ -111,31 +119,72 @@ static int compare_addresses(const void *a, const void *b)
     return memcmp(a, b, sizeof(struct conf_address));
 }
 
-static void choose_addresses(const struct conf *conf, const struct host *host,
-                             struct conf_node *self)
+/* Adds an address on each link of the VIPs of that family, unless the node has one there. Returns
+ * whether each that it looked for was there, and of that family. */
+static bool add_on_links(const struct conf *conf, const struct host *host, uint8_t family,
+                         struct conf_node *node)
 {
-    struct conf_node found = {.address_count = 0};
-    /* Otherwise the link is still to come, and another network would hide the cluster. */
-    bool may_be_elsewhere = conf->join.count > 0 || self->witness;
+    bool is_complete = true;
 
     for (unsigned i = 0; i < conf->vip_count; i++) {
         const struct conf_vip *vip = &conf->vips[i];
+        const struct conf_address *address = &conf->addresses[vip->address_first];
 
-        if (vip->address_count == 0)
+        if (vip->address_count == 0 || address->family != family)
             continue;
         const unsigned ifindex = link_of_vip(conf, host, vip);
-        may_be_elsewhere |= vip->interface[0] != '\0' && ifindex != 0;
-        if (ifindex != KERNEL_LOOPBACK)
-            add_best(conf, host, ifindex, &conf->addresses[vip->address_first], &found);
+        if (ifindex == 0 || ifindex == KERNEL_LOOPBACK || is_on(host, node, ifindex, AF_UNSPEC) ||
+            node->address_count == CONF_PATHS_MAX)
+            continue;
+        add_best(conf, host, ifindex, address, node);
+        is_complete &= is_on(host, node, ifindex, family);
     }
-    if (found.address_count == 0 && may_be_elsewhere)
+    return is_complete;
+}
+
+/* Otherwise the link is still to come, and another network would hide the cluster. */
+static bool may_be_elsewhere(const struct conf *conf, const struct host *host,
+                             const struct conf_node *self)
+{
+    for (unsigned i = 0; i < conf->vip_count; i++)
+        if (conf->vips[i].interface[0] != '\0' && link_of_vip(conf, host, &conf->vips[i]) != 0)
+            return true;
+    return conf->join.count > 0 || self->witness;
+}
+
+/* An address that stood in for a late one stays: it may be the only path to nodes that still wait
+ * for theirs. */
+static void add_former(const struct host *host, const struct conf_node *self,
+                       struct conf_node *node)
+{
+    for (unsigned i = 0; i < self->address_count && node->address_count < CONF_PATHS_MAX; i++) {
+        const struct conf_address *address = &self->addresses[i];
+        const unsigned ifindex = link_of(host, address);
+
+        if (ifindex != 0 && !is_on(host, node, ifindex, address->family))
+            node->addresses[node->address_count++] = *address;
+    }
+}
+
+/* Returns whether no better address is to be expected. */
+static bool choose_addresses(const struct conf *conf, const struct host *host,
+                             struct conf_node *self)
+{
+    struct conf_node found = {.address_count = 0};
+    /* By family, so that nodes agree on one whatever the order of the VIPs in their files. */
+    bool is_complete = add_on_links(conf, host, AF_INET, &found);
+
+    is_complete &= add_on_links(conf, host, AF_INET6, &found);
+    if (found.address_count == 0 && may_be_elsewhere(conf, host, self))
         add_elsewhere(conf, host, &found);
     if (found.address_count == 0)
-        return;
+        return false;
+    add_former(host, self, &found);
     /* Paths lead from the first address to the first, so all nodes need one order of networks. */
     qsort(found.addresses, found.address_count, sizeof(found.addresses[0]), compare_addresses);
     memcpy(self->addresses, found.addresses, sizeof(self->addresses));
     self->address_count = found.address_count;
+    return is_complete;
 }
 
 static int find_name(struct conf *conf, const struct host *host, struct conf_error *error)
@@ -185,9 +234,9 @@ static int find_node(struct conf *conf, const struct host *host, const struct co
         memcpy(self->addresses, former->addresses, sizeof(self->addresses));
         self->address_count = former->address_count;
     }
-    if (former == NULL || count_here(host, former) < former->address_count)
-        choose_addresses(conf, host, self);
-    return 0;
+    if (former != NULL && count_here(host, former) == former->address_count)
+        return 0;
+    return choose_addresses(conf, host, self) ? 0 : IDENTITY_INCOMPLETE;
 }
 
 int identity_find(struct conf *conf, const struct conf_node *former, struct conf_error *error)

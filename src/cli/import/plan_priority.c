@@ -79,7 +79,7 @@ static int64_t delay_of(struct plan *plan, const struct plan_vip *vip, unsigned 
     int64_t ret = 0;
 
     for (unsigned i = 0; i < plan->vip_count && ret != DELAY_NEVER; i++) {
-        if (!plan_move_together(vip, &plan->vips[i]))
+        if (!plan_move_together(vip, &plan->vips[i]) || plan->vips[i].instances[node] == NULL)
             continue;
         const int64_t delay_ms = delay_of_instance(plan, plan->vips[i].instances[node]);
         ret = delay_ms == DELAY_NEVER || delay_ms > ret ? delay_ms : ret;

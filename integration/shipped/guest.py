@@ -28,6 +28,7 @@ cd /root
 cp usr/share/base-passwd/passwd.master etc/passwd
 cp usr/share/base-passwd/group.master etc/group
 ln -s mawk usr/bin/awk
+mkdir -p usr/local
 touch etc/machine-id etc/shadow etc/gshadow
 chroot . /bin/systemd-sysusers
 rm -r lib/systemd/system-generators # not needed here, and slow at each daemon-reload

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: MIT
-"""Open clusters on hosts where something is late: an address, or a process."""
+"""Open clusters in which something is late: an address, a process or a host."""
 import os
 import signal
+
+import pytest
 
 from test_members import VIP, listed, make_open, wait_listed  # noqa: F401 (a fixture)
 
@@ -34,3 +36,10 @@ def test_joins_wait_for_a_busy_connections_process(make_open):  # noqa: F811
         os.kill(conns, signal.SIGCONT)
     wait_listed(cluster, *cluster.nodes)
     cluster.settle("n1")
+
+
+@pytest.mark.parametrize("first, late", [("n1", "n2"), ("n2", "n1")])
+def test_a_late_host_of_equal_priority_moves_nothing(make_open, first, late):  # noqa: F811
+    cluster = make_open(2, node={"n1": {"priority": 100}}).start(first)
+    cluster.settle(first)
+    cluster.undisturbed(lambda: cluster.start(late).settle(first))

@@ -44,6 +44,17 @@ static void a_cluster_is_open_with_join_or_without_addresses(void **state)
     assert_string_equal(conf_word(&conf, &conf.join, 1), "lb.example.org");
 }
 
+static void only_an_open_cluster_leaves_a_tie_to_the_holder(void **state)
+{
+    (void)state;
+    read_good(CLUSTER VIP, &conf);
+    assert_false(conf.vips[0].preempt_equal);
+    read_good(CLUSTER VIP "node a { address = 192.168.4.1 }", &conf);
+    assert_true(conf.vips[0].preempt_equal);
+    read_good(CLUSTER VIP "node a { address = 192.168.4.1 }\njoin = 192.168.4.2", &conf);
+    assert_false(conf.vips[0].preempt_equal);
+}
+
 static void a_node_that_joins_gets_the_settings_of_its_name(void **state)
 {
     (void)state;
@@ -144,6 +155,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_cluster_is_open_with_join_or_without_addresses),
+        cmocka_unit_test(only_an_open_cluster_leaves_a_tie_to_the_holder),
         cmocka_unit_test(a_node_that_joins_gets_the_settings_of_its_name),
         cmocka_unit_test(the_most_specific_priority_counts),
         cmocka_unit_test(neither_members_nor_priorities_change_the_hash),

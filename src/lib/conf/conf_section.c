@@ -174,7 +174,7 @@ int conf_vip_add(struct conf_draft *draft, const struct conf_place *place, const
     vip->route_first = conf->route_count;
     vip->mode = CONF_AVAILABLE;
     vip->preempt = true;
-    vip->preempt_equal = true;
+    vip->preempt_equal = !conf_draft_is_open(draft); /* a node that joins moves nothing */
     vip->fail_open = conf->fail_open;
     vip->lease_ns = 4 * conf->interval_ns;
     vip->kernel_lease_s = 2;

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The image of scripts/container in real Docker engines: built, and run as README.md and
+"""The image of scripts/container in real Docker engines: built, and run as CONTAINERS.md and
 compose.yml say. Run by `scripts/test --long container`."""
 import json
 import os
@@ -40,7 +40,7 @@ class Lab:
         self.since_ns = 0
 
     def run(self, name, *changes):
-        """The line of the README, for three nodes."""
+        """The line of CONTAINERS.md, for three nodes."""
         words = ["run", "-d", "--name", "vipgossip", "--restart=always", "--net=host",
                  "--cap-drop=ALL", "--cap-add=NET_ADMIN", "--cap-add=NET_RAW", "--read-only",
                  "--tmpfs", "/run/vipgossip", "-v", "vipgossip:/var/lib/vipgossip",
@@ -147,14 +147,14 @@ def three(empty):
     return empty
 
 
-def readme_line(start):
-    """The command of the README that starts so, to its end."""
-    text = (paths.ROOT / "README.md").read_text()
+def manual_line(start):
+    """The command of CONTAINERS.md that starts so, to its end."""
+    text = (paths.ROOT / "docs/CONTAINERS.md").read_text()
     return re.search(rf"^{start} (.*\\\n)*.*$", text, re.M).group(0)
 
 
-def run_readme_line(lab, name, start):
-    line = lab.own_socket(name, readme_line(start))
+def run_manual_line(lab, name, start):
+    line = lab.own_socket(name, manual_line(start))
     assert KEYS in line
     return subprocess.run(
         ["bash", "-c", line.replace(KEYS, str(lab.directory / "etc"))], capture_output=True,
@@ -162,13 +162,13 @@ def run_readme_line(lab, name, start):
             "DOCKER_HOST": f"unix://{lab.engines[name].socket}", "PATH": "/usr/bin:/bin"})
 
 
-def test_the_lines_of_the_readme_work_as_written(empty):
+def test_the_lines_of_the_manual_work_as_written(empty):
     """Both nodes find the key where the first one has made it."""
-    made = run_readme_line(empty, "n1", "docker run --rm")
+    made = run_manual_line(empty, "n1", "docker run --rm")
     assert made.returncode == 0, made.stderr
     empty.serve("n1", "proxy_traefik")
     for name in ("n1", "n2"):
-        done = run_readme_line(empty, name, "docker run -d --name vipgossip")
+        done = run_manual_line(empty, name, "docker run -d --name vipgossip")
         assert done.returncode == 0, done.stderr
     empty.wait_holder("n1")
     for name in ("n1", "n2"):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""What a client sees of scripts/container/stack.yml and of the README's `docker run` lines, on
+"""What a client sees of scripts/container/stack.yml and of the manual's `docker run` lines, on
 hosts with real Docker engines. Run by `scripts/test --long docker`, which prints the figures."""
 import datetime
 import json
@@ -68,7 +68,7 @@ def measure(swarm, request, capsys):
     return run
 
 
-@pytest.mark.parametrize("line", pages.daemon_lines("README.md"),
+@pytest.mark.parametrize("line", pages.daemon_lines("docs/CONTAINERS.md"),
                          ids=lambda line: "keepalived" if "KEEPALIVED_" in line else "own")
 def test_a_docker_run_line_outlasts_a_restart_of_docker(swarm, measure, line):
     pair = swarm.all[:2]
@@ -97,7 +97,7 @@ def test_a_docker_run_line_outlasts_a_restart_of_docker(swarm, measure, line):
 
 def test_a_line_without_a_key_offers_the_same_one_at_each_restart(swarm):
     host = swarm.all[3]
-    [line] = [one for one in pages.daemon_lines("README.md") if "KEEPALIVED_" in one]
+    [line] = [one for one in pages.daemon_lines("docs/CONTAINERS.md") if "KEEPALIVED_" in one]
     container = host.sh(line.replace('-e VIPGOSSIP_KEY="$key"', ""))
 
     def offers():

@@ -25,6 +25,11 @@ checked_python() {
     } | sort -u | grep -vxFf test/python-exempt.txt
 }
 
+# Lists the C files of src, and those of test that test/c-exempt.txt does not.
+checked_c() {
+    find src test -name '*.c' | sort | grep -vxFf test/c-exempt.txt
+}
+
 case $check in
 format)
     need clang-format-14
@@ -36,13 +41,14 @@ cppcheck)
     for include in src/core/include src/*/*/include; do
         set -- "$@" -I "$include"
     done
-    cppcheck --quiet --std=c11 --error-exitcode=1 --inline-suppr --max-configs=4 -j "$(nproc)" \
-        --enable=warning,performance,portability --suppress=missingIncludeSystem "$@" src
+    checked_c | xargs cppcheck --quiet --std=c11 --error-exitcode=1 --inline-suppr \
+        --max-configs=4 -j "$(nproc)" --enable=warning,performance,portability \
+        --suppress=missingIncludeSystem "$@"
     ;;
 clang-tidy)
     need clang-tidy-14
     # The largest first: else one processor waits for another at the end.
-    find src -name '*.c' -printf '%s %p\n' | sort -nr | cut -d ' ' -f 2 |
+    checked_c | xargs ls -S |
         xargs -n 1 -P "$(nproc)" clang-tidy-14 -p "$build" --quiet --warnings-as-errors='*'
     ;;
 shellcheck)

@@ -15,7 +15,7 @@
 static struct discovery discovery;
 static struct discovery_actions actions;
 static struct mono now;
-static uint64_t counter;
+static uint64_t last_counter;
 
 static struct contact contact_of(const char *name, uint8_t host)
 {
@@ -65,7 +65,7 @@ static struct beacon call_of(const char *name, uint8_t host)
 {
     return (struct beacon){.sender = contact_of(name, host),
                            .incarnation = 100U + host,
-                           .counter = ++counter,
+                           .counter = ++last_counter,
                            .nonce = 7};
 }
 

@@ -7,6 +7,9 @@
 #include <unistd.h>
 
 #define ANY_PORT 9
+/* Beacons to absent hosts wait in it for the kernel's ARP to fail, and must leave room for replies.
+ * The kernel gives less where net.core.wmem_max says so. */
+#define SEND_BUFFER_BYTES (1024 * 1024)
 
 socklen_t listener_everybody(const struct conf *conf, uint8_t family, uint32_t ifindex,
                              union endpoint *ret)
@@ -26,6 +29,7 @@ int listener_open(const struct conf *conf, uint8_t family, uint32_t ifindex)
 {
     const int fd = socket(family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     const int one = 1;
+    const int bytes = SEND_BUFFER_BYTES;
     union endpoint local;
     socklen_t length = endpoint_fill(&(struct conf_address){.family = family}, conf->port, &local);
     int error;
@@ -34,6 +38,7 @@ int listener_open(const struct conf *conf, uint8_t family, uint32_t ifindex)
         return -errno;
     }
     (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof one);
+    (void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &bytes, sizeof bytes);
     if (family == AF_INET6) {
         (void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &one, sizeof one);
     }

@@ -115,7 +115,8 @@ void claim_freed(struct core *core, uint8_t vip)
 void claim_probe_again(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    if (arbiter->answered) {
+    /* Once the holder is known, its announcements are no reason to stay in fault. */
+    if (arbiter->answered && has_to_ask(core, vip)) {
         arbiter->answered = false;
         arbiter->probe_rounds = 0;
         arbiter->retry_at = mono_add(core->now, PROBE_AGAIN_NS);

@@ -54,6 +54,18 @@ static void test_without_a_goodbye_it_asks_every_second(void **unused)
     free(core);
 }
 
+/* The host was a node that this one had not found yet, and announces itself when it meets it. */
+static void test_frames_of_a_known_holder_prolong_no_fault(void **unused)
+{
+    (void)unused;
+    struct core *core = refrain();
+    core->arbiters[0].ever_held = true;
+    step(core, 0, frame);
+    run(core, 1100 * NS_PER_MS);
+    assert_int_not_equal(core->arbiters[0].state, VIP_FAULT);
+    free(core);
+}
+
 /* The goodbye comes before the addresses are removed. */
 static void test_it_waits_until_the_address_is_really_gone(void **unused)
 {
@@ -147,6 +159,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_it_claims_at_once_what_keepalived_gives_up),
         cmocka_unit_test(test_without_a_goodbye_it_asks_every_second),
+        cmocka_unit_test(test_frames_of_a_known_holder_prolong_no_fault),
         cmocka_unit_test(test_it_waits_until_the_address_is_really_gone),
         cmocka_unit_test(test_a_host_that_stays_is_left_alone),
         cmocka_unit_test(test_a_holder_does_not_care),

@@ -81,7 +81,7 @@ def units(fleet):
 
 
 def filter_vip(fleet):
-    """As port security does: the holder is reached by nobody."""
+    """As port security does: the holder is but unreachable."""
     fleet.net.rules += [f"arp saddr ip {VIP} drop", f"ip daddr {VIP} drop"]
     fleet.net.apply()
 
@@ -99,7 +99,7 @@ def test_a_cluster_that_is_not_well_goes_back_to_keepalived(fleet):
     fault.start()
     result = fleet.play("from-keepalived")
     assert result.code != 0
-    assert "keepalived serves again" in result.text and "reached by nobody" in result.text
+    assert "keepalived serves again" in result.text and "but unreachable" in result.text
     assert units(fleet) == {name: (("keepalived",), ("keepalived",)) for name in fleet.hosts}
     fleet.net.heal()
     wait_served(fleet)

@@ -60,7 +60,7 @@ def test_a_failed_check_moves_the_vip_and_a_good_one_brings_it_back(make_cluster
     assert cluster.dual_ms() < 50
     done = cluster["n1"].tool("status")
     assert done.returncode == 1
-    assert "check fit fails on n1 (exit code 1)" in done.stdout
+    assert "check fit failed on n1: exit code 1" in done.stdout
     assert "failed" in done.stdout
     assert "node n1 is unhealthy" in cluster["n2"].tool("status").stdout
     fit(cluster, "n1")
@@ -80,7 +80,7 @@ def test_every_change_of_a_check_is_an_event_with_what_it_said(make_cluster):
     assert found == [("unknown", "ok", "exit code 0"), ("ok", "failed", "exit code 1")]
     reasons = [json.loads(line)["reason"]
                for line in cluster["n2"].tool("events", "--json").stdout.splitlines()]
-    assert "the holder is not healthy" in reasons
+    assert any(reason.endswith(" failed on n1") for reason in reasons), reasons
 
 
 def test_nothing_is_claimed_before_the_first_result(make_cluster):

@@ -13,7 +13,7 @@ import pytest
 from lab import network
 
 VIP = "10.77.0.100"
-ENDED = "without being stopped"
+ENDED = "crashed"
 
 
 def events(node):
@@ -47,7 +47,7 @@ def test_killed_engine_is_followed_by_its_will_and_no_suspicion(make_cluster, no
     assert ENDED in reason
     assert cluster.dual_ms() == 0
     problems = cluster["n2"].status()["problems"]
-    assert any("n1 ended" in problem for problem in problems)
+    assert any("crashed on node n1" in problem for problem in problems)
 
 
 @pytest.mark.parametrize("number", [signal.SIGSEGV, signal.SIGABRT, signal.SIGKILL])
@@ -120,7 +120,7 @@ def test_will_reaches_through_a_relay_who_does_not_hear_the_node(three):
 def test_ordered_stop_sends_no_will(two):
     assert two["n1"].stop() == 0
     two.wait_holder("n2")
-    assert "in order" in node_events(two["n2"], "n1")[-1][1]
+    assert "clean shutdown" in node_events(two["n2"], "n1")[-1][1]
     assert "told" not in two["n1"].log_text()
 
 

@@ -61,7 +61,7 @@ def test_a_drained_worker_gives_the_vip_away_and_takes_it_back(lab):
     swarm.update("n1", "drain")
     cluster.wait_holder("n2", seconds=PATIENCE)
     for name in ("n1", "n2", "n3"):
-        says(cluster, name, "n1 is drained in the swarm, says n")
+        says(cluster, name, "n1 is drained in the swarm, according to n")
     swarm.update("n1", "active", by="n3")
     cluster.wait_holder("n1", seconds=PATIENCE)
 
@@ -70,10 +70,10 @@ def test_a_drained_manager_gives_the_vip_away_as_well(lab):
     cluster, swarm = lab
     swarm.update("n1", "pause")
     cluster.wait_holder("n2", seconds=PATIENCE)
-    says(cluster, "n1", "n1 is paused in the swarm, says n")
+    says(cluster, "n1", "n1 is paused in the swarm, according to n")
     swarm.update("n2", "drain")
     cluster.wait_holder("n3", seconds=PATIENCE)
-    says(cluster, "n2", "n2 is drained in the swarm, says n")
+    says(cluster, "n2", "n2 is drained in the swarm, according to n")
     swarm.update("n2", "active")
     swarm.update("n1", "active")
     cluster.wait_holder("n1", seconds=PATIENCE)

@@ -108,13 +108,16 @@ def test_before_the_first_start_only_the_daemon_is_missing(make_cluster):
     assert {"peers", "agreement"} <= named(found, "skip")
 
 
-def test_text_has_a_line_for_each_check_and_a_summary(make_cluster):
+def test_text_has_what_is_wrong_and_a_count_and_with_verbose_every_check(make_cluster):
     cluster = make_cluster(2)
     done = run_doctor(cluster["n1"], "-c", cluster["n1"].file)
     lines = done.stdout.splitlines()
     assert done.returncode == 1
-    assert all(line.split()[0] in ("ok", "warn", "fail", "skip") for line in lines[:-2])
+    assert [line.split()[0] for line in lines[:2]] == ["warn", "Fix:"] and len(lines) == 4, lines
     assert lines[-1].startswith("warn: 0 fail, 1 warn, ")
+    lines = run_doctor(cluster["n1"], "--verbose", "-c", cluster["n1"].file).stdout.splitlines()
+    listed = [line.split()[1] for line in lines[:-2] if not line.startswith(" ")]
+    assert listed == list(doctor(cluster["n1"]))[:-2]  # without the overall result and node
 
 
 def test_file_of_the_running_daemon_needs_not_be_named(three):

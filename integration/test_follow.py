@@ -147,8 +147,7 @@ def test_a_route_of_another_program_stays_and_is_named(make_cluster):
             "there is another route")
 
     def is_missing():
-        return [problem for problem in cluster["n1"].status()["problems"]
-                if problem.startswith(told)]
+        return told in cluster["n1"].tool("status").stdout.replace("\n  Fix:", ":")
 
     cluster.wait_until(is_missing, "status says so")
     assert "which is not vipgossip's" in cluster["n1"].log_text()

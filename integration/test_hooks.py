@@ -63,15 +63,16 @@ def test_the_hook_is_told_of_holding_and_of_standby(make_cluster):
     assert variables == {
         "VIPGOSSIP_EVENT": "holding", "VIPGOSSIP_VIP": "web", "VIPGOSSIP_STATE": "holding",
         "VIPGOSSIP_ADDRESSES": "10.77.0.100 10.77.0.102", "VIPGOSSIP_HOLDER": "n1",
-        "VIPGOSSIP_REASON": "nobody held it", "VIPGOSSIP_NODE": "n1", "VIPGOSSIP_CLUSTER": "lab",
+        "VIPGOSSIP_REASON": "the VIP had no holder",
+        "VIPGOSSIP_NODE": "n1", "VIPGOSSIP_CLUSTER": "lab",
         "VIPGOSSIP_CHECK": ""}
     assert data == {
         "event": "holding", "vip": "web", "addresses": ["10.77.0.100/32", "10.77.0.102/32"],
-        "state": "holding", "holder": "n1", "reason": "nobody held it", "node": "n1",
+        "state": "holding", "holder": "n1", "reason": "the VIP had no holder", "node": "n1",
         "cluster": "lab", "check": None}
     assert cluster["n1"].stop() == 0
     assert hooks["n1"].events() == ["holding", "standby"]  # before the daemon had ended
-    assert hooks["n1"].calls()[1][1]["reason"] == "this node stops in order"
+    assert hooks["n1"].calls()[1][1]["reason"] == "this node is shutting down"
     cluster.wait_until(lambda: hooks["n2"].events() == ["holding"], "n2 was told")
 
 
@@ -90,7 +91,7 @@ def test_the_hook_is_told_of_faults_and_of_checks(make_cluster):
     cluster.wait_until(lambda: len(hook.calls()) == 3, "a third one")
     variables, data = hook.calls()[2]
     assert (data["event"], data["state"], data["check"]) == ("health", "failed", "fit")
-    assert data["reason"] == "the check fails: exit code 1"
+    assert data["reason"] == "the check failed: exit code 1"
     assert data["vip"] is None and variables["VIPGOSSIP_VIP"] == ""
     assert node.stop() == 0
     cluster.net.hosts["n1"].ns.ip("addr add 10.77.0.100/32 dev eth0")

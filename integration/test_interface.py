@@ -73,7 +73,7 @@ def test_an_interface_chosen_by_name_takes_no_address_along_when_it_is_renamed(m
     ns.ip("link set eth0 name lan0")
     cluster.wait_holder("n2")
     assert cluster.dual_ms() < 5
-    problem(cluster, "there is no interface eth0: bring it back")
+    problem(cluster, "there is no interface eth0")
     assert event(cluster, "the interface went down (n2) (eth0 is missing)")
     ns.ip("link set lan0 name eth0")
     cluster.wait_holder("n1")
@@ -101,7 +101,7 @@ def test_two_interfaces_that_swap_their_names_leave_the_vip_on_neither_of_them_t
 def test_a_standby_whose_interface_is_down_says_so_and_is_ready_again_when_it_is_up(make):
     cluster = make()
     cluster.net.link("n2", up=False)
-    problem(cluster, "interface eth0 is down: type 'ip link set eth0 up'", "n2")
+    problem(cluster, "interface eth0 is down\n  Fix: run 'ip link set eth0 up'", "n2")
     cluster.net.link("n2", up=True)
     cluster.wait_alive("n2", "n1")
     wait_no_problem(cluster, "n2")
@@ -113,12 +113,12 @@ def test_an_interface_that_is_downed_hands_over_and_takes_back(make, mode):
     cluster = make(3, vip={"web": {"mode": mode}})
     cluster.net.link("n1", up=False)
     cluster.wait_holder("n2")
-    problem(cluster, "interface eth0 is down: type 'ip link set eth0 up'")
+    problem(cluster, "interface eth0 is down\n  Fix: run 'ip link set eth0 up'")
     assert event(cluster, "(eth0 is down)")
     cluster.net.link("n1", up=True)
     cluster.wait_holder("n1")
     wait_no_problem(cluster)
-    assert not event(cluster, "did not take it")
+    assert not event(cluster, "did not take the VIP")
     reaches(cluster, "n1")
     # In mode available n1 cannot tell anybody before it is gone.
     assert cluster.dual_ms() < 5
@@ -129,7 +129,7 @@ def test_a_node_whose_own_address_goes_says_that_it_can_send_to_nobody(make):
     host = cluster.net.hosts["n1"]
     host.ns.ip(f"addr del {host.v4}/16 dev eth0")
     cluster.wait_holder("n2")
-    problem(cluster, "n1 can send no heartbeat to any node: see to it that its address")
+    problem(cluster, "n1 cannot send heartbeats to any node")
     host.add_address(f"{host.v4}/16")
     cluster.wait_holder("n1")
     wait_no_problem(cluster)
@@ -142,8 +142,8 @@ def test_a_node_that_gets_another_address_leaves_the_vip_to_the_other(make):
     host.ns.ip(f"addr del {host.v4}/16 dev eth0")
     host.add_address("10.77.0.77/16")
     cluster.wait_holder("n2")
-    problem(cluster, "n1 can send no heartbeat to any node: see to it that its address")
-    problem(cluster, "does not claim it: see why its heartbeats cannot be sent")
+    problem(cluster, "n1 cannot send heartbeats to any node")
+    problem(cluster, "to find why it cannot send heartbeats")
     cluster.quiet(4, lambda: cluster.holders() == {"n2"})
     host.add_address(f"{host.v4}/16")
     cluster.wait_holder("n1")
@@ -165,7 +165,7 @@ def test_carrier_that_is_lost_moves_ipv4_and_ipv6_and_its_return_brings_both_bac
     cluster.net.switch.ip("link set n1 down")
     for address in (VIP, VIP6):
         cluster.wait_holder("n2", address)
-    problem(cluster, "interface eth0 has no carrier: look at its cable")
+    problem(cluster, "interface eth0 has no carrier")
     assert event(cluster, "(eth0 has no carrier)")
     assert cluster["n1"].vip()["foreign_removals"] == 0
     cluster.net.switch.ip("link set n1 up")
@@ -195,7 +195,7 @@ def test_an_interface_that_is_deleted_and_made_anew_is_the_same_to_the_vip(make,
     cluster = make(**interface)
     again = recreate(cluster, "n1")
     cluster.wait_holder("n2")
-    problem(cluster, "there is no interface eth0: bring it back")
+    problem(cluster, "there is no interface eth0")
     again()
     cluster.wait_holder("n1")
     reaches(cluster, "n1")
@@ -239,7 +239,7 @@ def test_a_holder_that_was_moved_away_from_the_majority_lets_go_first(make):
     cluster = make(3, vip={"web": {"mode": "quorum"}})
     other_bridge(cluster, "n1")
     cluster.wait_holder("n2")
-    problem(cluster, "do not hear each other, so it can neither hold it nor take it")
+    problem(cluster, "has no quorum")
     back(cluster, "n1")
     cluster.wait_holder("n1")
     assert cluster.dual_ms() == 0
@@ -264,8 +264,7 @@ def test_the_vip_follows_its_network_into_a_bridge_of_the_host(make):
     host = cluster.net.hosts["n1"]
     into_a_bridge(cluster)
     cluster.wait_holder("n2")
-    problem(cluster, "interface eth0 is a port of br0, where nobody reaches an address: give br0 "
-                     "the host's address")
+    problem(cluster, "interface eth0 is a port of br0")
     host.ns.ip(f"addr del {host.v4}/16 dev eth0", f"addr add {host.v4}/16 dev br0")
     cluster.wait_holder("n1")
     assert vip_places(host.ns) == ["br0"]
@@ -294,7 +293,7 @@ def test_a_vip_whose_interface_is_named_waits_while_that_is_a_port_of_a_bridge(m
     host.ns.ip(f"addr del {host.v4}/16 dev eth0", f"addr add {host.v4}/16 dev br0")
     cluster.wait_holder("n2")
     cluster.wait_alive("n1", "n2")
-    problem(cluster, 'or set interface = "br0" in the vip section')
+    problem(cluster, "both the host's address and the VIP belong on br0")
     cluster.quiet(2, lambda: cluster.holders() == {"n2"})
     host.ns.ip("link set eth0 nomaster", f"addr del {host.v4}/16 dev br0",
                f"addr add {host.v4}/16 dev eth0")

@@ -254,5 +254,5 @@ def test_events_and_metrics_tell_of_kept_connections_on_both_nodes(served):
     wait_event(served, "n2", "passing", "2 on n1")
     for one in talks:
         one.close()
-    wait_event(served, "n1", "none", "the last of them has ended")
-    wait_event(served, "n2", "none", "no former holder within reach has any left")
+    wait_event(served, "n1", "none", "the last connection has closed")
+    wait_event(served, "n2", "none", "no reachable former holder has connections left")

@@ -47,7 +47,7 @@ def wait_listed(cluster, *names):
 
 
 def wait_problem(cluster, name, text):
-    cluster.wait_until(lambda: text in " ".join((cluster[name].status() or {}).get("problems", [])),
+    cluster.wait_until(lambda: text in cluster[name].tool("status").stdout.replace("\n  Fix:", ";"),
                        f"status on {name} says: {text}")
 
 

@@ -56,7 +56,7 @@ def test_holder_in_the_smaller_part_gives_up_before_the_larger_one_takes_over(fi
     five.quiet(2, lambda: one_at_most(five, ("n3", "n4", "n5")))
     status = five["n1"].status()
     assert status["status"] == "critical"
-    assert any("do not hear each other" in problem for problem in status["problems"])
+    assert "no_quorum" in status["problem_codes"]
     five.net.heal()
     five.settle("n1", seconds=30)  # without a person
     assert five.dual_ms() == 0
@@ -239,7 +239,7 @@ def test_voter_that_does_not_remember_abstains(make_cluster):
     cluster.start()
     cluster.wait_until(cluster["n2"].status, "n2 answers")
     assert 0 < cluster["n2"].status()["abstains_ms"] <= 10000
-    assert "gives no vote for another" in cluster["n2"].tool("status").stdout
+    assert "does not vote for another" in cluster["n2"].tool("status").stdout
     cluster.quiet(5, lambda: not cluster.holders())
     cluster.wait_holder("n1", seconds=30)
     assert cluster["n2"].status()["abstains_ms"] == 0

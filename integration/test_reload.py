@@ -43,7 +43,7 @@ def test_a_file_that_did_not_change_changes_nothing(three):
     before = removals(three)
     pids = three["n1"].pids()
     for _ in range(5):
-        assert "no node, VIP or check came or went" in reload(three)
+        assert "applied: same nodes, VIPs and checks" in reload(three)
     assert removals(three) == before and three.holders() == {"n1"}
     assert three["n1"].pids() == pids
     assert three.watch.changes(VIP) == 1

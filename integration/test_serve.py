@@ -71,7 +71,7 @@ def test_without_a_daemon_it_says_so_and_finds_the_next_one(two, serve):
 def test_a_frozen_daemon_is_to_be_restarted(two, serve):
     server = serve(two["n2"])
     two["n2"].kill(signal.SIGSTOP)
-    two.wait_until(lambda: "frozen: type 'systemctl restart vipgossipd'" in str(
+    two.wait_until(lambda: "it hangs" in str(
         json.loads(server.ask("/status")[2])["problems"]), "it says what to type")
 
 

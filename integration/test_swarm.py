@@ -46,8 +46,8 @@ def test_a_worker_that_is_drained_serves_last_until_it_is_active_again(swarm):
         done = cluster[name].tool("status")
         assert done.returncode == 0, done.stdout
         assert "n1 drained in the swarm" in done.stdout
-        assert ("Note: n1 is drained in the swarm, says n2: docker node update --availability "
-                "active n1") in done.stdout
+        assert ("Note: n1 is drained in the swarm, according to n2.\n  Fix: to undo it, run "
+                "'docker node update --availability active n1'") in done.stdout
     events = [json.loads(line) for line in
               cluster["n1"].tool("events", "--json").stdout.splitlines()]
     assert [(one["from"], one["to"], one["node"]) for one in events if one["kind"] == "swarm"] == [
@@ -69,7 +69,7 @@ def test_a_paused_node_comes_after_the_active_ones(swarm):
     cluster.wait_holder("n2")
     cluster.wait_until(lambda: cluster["n3"].sees("n1")["effective_priority"] == {"web": 1},
                        "n3 knows")
-    cluster.wait_until(lambda: "n1 is paused in the swarm, says n3"
+    cluster.wait_until(lambda: "n1 is paused in the swarm, according to n3"
                        in cluster["n2"].tool("status").stdout, "n2 says so")
     cluster["n2"].kill()
     cluster["n3"].kill()
@@ -86,7 +86,7 @@ def test_a_manager_that_knows_nothing_changes_nothing(swarm):
     engines["n2"].answers["/nodes"] = (500, {}, b"")
     cluster.quiet(1, lambda: cluster.holders() == {"n2"})
     assert is_drained(cluster, "n1", seen_by="n3")
-    assert "as a manager said last" in cluster["n3"].tool("status").stdout
+    assert "the last manager heard" in cluster["n3"].tool("status").stdout
     assert cluster["n2"].status()["checks"][0]["ok"] is True
 
 

@@ -84,12 +84,12 @@ def switched_off(cluster, person):
     def switch_on():
         cluster.net.heal()
         cluster["n3"].start()
-    person.hands["start that host"] = switch_on
+    person.hands["power on the host"] = switch_on
 
 
 def unplugged(cluster, person):
     cluster.net.switch.ip("link set n2 down")
-    person.hands["look at its cable"] = lambda: cluster.net.switch.ip("link set n2 up")
+    person.hands["check its cable"] = lambda: cluster.net.switch.ip("link set n2 up")
 
 
 def cut(cluster, person):
@@ -100,7 +100,7 @@ def cut(cluster, person):
 def port_security(cluster, person):
     cluster.net.rules += [f"arp saddr ip {VIP} drop", f"ip daddr {VIP} drop"]
     cluster.net.apply()
-    person.hands["Allow the address on the port"] = cluster.net.heal
+    person.hands["allow the address on every"] = cluster.net.heal
 
 
 def unreachable_by_sysctl(cluster, _person):
@@ -129,7 +129,7 @@ def failing_check(cluster, person):
     cluster["n2"].write_config(config.merge(cluster.config, {"check": {"flag": {
         "exec": ["/usr/bin/test", "-e", str(flag)], "interval": "200ms"}}}))
     assert cluster["n2"].tool("reload").returncode == 0
-    person.hands["mend what it looks at"] = flag.touch
+    person.hands["fix the checked service"] = flag.touch
 
 
 def refused_file(cluster, person):
@@ -245,13 +245,14 @@ FAULTS = {
         missing_node, {"n1": "configuration of n1 differs from that of n2 (it lacks a node",
                        "n3": "configuration of n1 differs from that of n2 and n3"}, "n3"),
     "another key": Fault(
-        another_key, {"n1": "n3 has another cluster key than n1",
-                      "n3": "n3 has another cluster key than n1 and n2"}, "n3", quick=True),
+        another_key, {"n1": "n3 has a different cluster key than n1",
+                      "n3": "n3 has a different cluster key than n1 and n2"}, "n3", quick=True),
     "another key, mended from afar": Fault(
-        another_key, {"n2": "n3 has another cluster key than n2"}, "n2"),
+        another_key, {"n2": "n3 has a different cluster key than n2"}, "n2"),
     "another cluster": Fault(
-        rewrite("n3", cluster="other"), {"n1": "n3 has another cluster name than n1",
-                                         "n3": "n3 has another cluster name than n1 and n2"}, "n1"),
+        rewrite("n3", cluster="other"),
+        {"n1": "n3 has a different cluster name than n1",
+         "n3": "n3 has a different cluster name than n1 and n2"}, "n1"),
     "another port": Fault(
         rewrite("n3", port=7113), {"n3": "no other node listens on UDP port 7113"}, "n3"),
     "a rule against heartbeats that come in": Fault(
@@ -263,28 +264,29 @@ FAULTS = {
         {"n1": "node n2 hears none of the other nodes"}, "n1"),
     "a rule against heartbeats that go out": Fault(
         firewall("n2", "output", "meta l4proto udp udp dport { 53, 7100-7200 } drop"),
-        {"n2": "n2 can send no heartbeat to any node"}, "n2"),
+        {"n2": "n2 cannot send heartbeats to any node"}, "n2"),
     "a frozen daemon": Fault(frozen, {"n1": "node n3 is dead"}, "n1"),
     "a daemon that was killed": Fault(
-        killed_engine_and_keeper, {"n2": "node n3 is dead, and nobody listens on its UDP port"},
+        killed_engine_and_keeper, {"n2": "node n3 is dead: its host is up"},
         "n2"),
     "a host that is switched off": Fault(
-        switched_off, {"n1": "node n3 is dead, and nobody answers at its address 10.77.0.3"},
+        switched_off,
+        {"n1": "node n3 is dead: its host 10.77.0.3 does not answer ARP"},
         "n1", seconds=100),  # so long the kernel remembers its MAC address
     "a cable that is out": Fault(unplugged, {"n2": "interface eth0 has no carrier"}, "n2"),
     "a network that is cut between two nodes": Fault(
         cut, {"n1": "node n2 is heard by n1 only through n3"}, "n1"),
     "a network that drops the VIP": Fault(
-        port_security, {name: "VIP web is held by n1 and reached by nobody"
+        port_security, {name: "VIP web is held by n1 but unreachable"
                         for name in ("n1", "n2", "n3")}, "n2", seconds=60),
     "a kernel that does not answer for the VIP": Fault(
-        unreachable_by_sysctl, {"n3": "VIP web is held by n1 and reached by nobody"}, "n3",
+        unreachable_by_sysctl, {"n3": "VIP web is held by n1 but unreachable"}, "n3",
         seconds=60),
     "a host outside the cluster that has the VIP": Fault(
-        stranger, {"n1": "VIP web is used by a host outside the cluster too",
-                   "n3": "VIP web is used by a host outside the cluster too"}, "n2", seconds=100),
+        stranger, {"n1": "VIP web is also used by a host outside the cluster",
+                   "n3": "VIP web is also used by a host outside the cluster"}, "n2", seconds=100),
     "a key that others can read": Fault(open_key, {"n3": "no daemon answers"}, "n3"),
-    "a failing check": Fault(failing_check, {"n2": "check flag fails on n2"}, "n2"),
+    "a failing check": Fault(failing_check, {"n2": "check flag failed on n2"}, "n2"),
     "a file that was refused": Fault(
         refused_file, {"n2": "the last reload of n2 failed"}, "n2"),
     "an interface that is down": Fault(interface_down, {"n2": "interface eth0 is down"}, "n2"),
@@ -301,21 +303,26 @@ FAULTS = {
     "a cloned machine, mended from the one that has it": Fault(
         cloned, {"n1": "two hosts run as node n2"}, "n2", seconds=200),
     "a node that has lost its own address": Fault(
-        lost_address, {"n2": "n2 can send no heartbeat to any node"}, "n2"),
+        lost_address, {"n2": "n2 cannot send heartbeats to any node"}, "n2"),
     "a way that is too long for the interval": Fault(
         far_away, {"n3": "a round trip from n3 to node n1 takes"}, "n3", seconds=100),
     "a stalling holder": Fault(
-        stalling, {"n2": "because n1 falls silent again and again"}, "n2", seconds=70),
+        stalling, {"n2": "because n1 keeps falling silent"}, "n2", seconds=70),
     "a full disk": Fault(full_disk, {"n3": "/state is full"}, "n3", check="state_dir"),
     "a limit that is too low": Fault(
         low_limit, {"n3": "vipgossipd may open 60 files"}, "n3", check="limits"),
 }
 
 
+def paragraphs(text):
+    """Each line, joined with the remedy that follows it."""
+    return text.replace("\n  Fix:", " Fix:").splitlines()
+
+
 def first_problem(node):
     """The exit code, and what stands first."""
     done = node.tool("status")
-    return done.returncode, done.stdout.partition("\n")[0]
+    return done.returncode, next(iter(paragraphs(done.stdout)), "")
 
 
 def complaint(node, fault):
@@ -363,14 +370,13 @@ def test_forgotten_drain_is_told_on_every_node_with_what_ends_it(three):
         three.wait_until(
             lambda name=name: "Note: n1 is drained" in three[name].tool("status").stdout,
             f"{name} tells of the drain")
-    note = next(line for line in three["n3"].tool("status").stdout.splitlines()
-                if line.startswith("Note: n1 is drained"))
-    remedy.Person(three).follow(note.replace(": 'vipgossip", ": type 'vipgossip"), "n3")
+    note = next(line for line in notes(three["n3"]) if line.startswith("Note: n1 is drained"))
+    remedy.Person(three).follow(note, "n3")
     three.wait_holder("n1")
 
 
 def notes(node):
-    return [line for line in node.tool("status").stdout.splitlines() if line.startswith("Note: ")]
+    return [line for line in paragraphs(node.tool("status").stdout) if line.startswith("Note: ")]
 
 
 def test_drain_of_one_vip_says_since_when_and_by_whom_also_after_a_restart(make_cluster):
@@ -379,11 +385,11 @@ def test_drain_of_one_vip_says_since_when_and_by_whom_also_after_a_restart(make_
     cluster.settle("n1")
     node = cluster["n1"]
     assert node.tool("drain", "--vip", "mail").returncode == 0
-    assert any(re.match(r"Note: n1 is drained for VIP mail, for [\d.]+ m?s, by root: "
+    assert any(re.match(r"Note: n1 is drained for VIP mail, for [\d.]+ m?s, by root\. Fix: .*"
                         r"'vipgossip undrain --vip mail' on n1", line) for line in notes(node))
     cluster.wait_until(lambda: any("n1 is drained for VIP mail, for at least" in line
                                    for line in notes(cluster["n2"])), "n2 tells of it")
-    assert "drained  root has ordered it" in node.tool("events").stdout
+    assert "drained  requested by root" in node.tool("events").stdout
     before = node.sees("n1")["drained_ms"]
     restart(node)
     cluster.wait_until(lambda: any("n1 is drained for VIP mail, for at least" in line
@@ -428,7 +434,7 @@ def test_host_with_proxy_arp_is_told_from_one_that_has_the_vip(three):
     client.ns.sysctl(net__ipv4__ip_forward=1, net__ipv4__conf__eth0__proxy_arp=1)
     three.wait_until(lambda: "used by a host outside the cluster" in first_problem(three["n2"])[1],
                      "n2 says so", 30)
-    assert "'vipgossip doctor' on n2 says why" in first_problem(three["n2"])[1]
+    assert "'vipgossip doctor' on n2" in first_problem(three["n2"])[1]
     line = next(line for line in remedy.doctor(three["n2"]) if line["name"] == "duplicate")
     assert f"{client.mac} answers for VIP web" in line["detail"] and "proxy ARP" in line["detail"]
     person = remedy.Person(three)
@@ -442,8 +448,8 @@ def test_holder_that_stood_still_for_a_moment_is_named_as_the_reason_of_the_move
     three.wait_holder("n2")
     three["n1"].kill(signal.SIGCONT)
     three.wait_holder("n1")
-    for name, words in (("n1", "n1 stood still for a moment"), ("n2", "n1 was silent for a moment"),
-                        ("n3", "n1 was silent for a moment")):
+    for name, words in (("n1", "n1 stalled briefly"), ("n2", "n1 was briefly silent"),
+                        ("n3", "n1 was briefly silent")):
         three.wait_until(lambda name=name, words=words: any(
             line.startswith("Note: VIP web left n1") and words in line
             for line in notes(three[name])), f"{name} says: {words}")

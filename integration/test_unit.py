@@ -192,7 +192,7 @@ def test_events_are_told_while_the_daemon_does_not_run(machine):
     done = machine.call("vipgossip", "events", "--since", "1h")
     assert done.returncode == 3
     *events, source, reason = done.stdout.splitlines()
-    assert events[-1].endswith("stopped  it shut down in order")
+    assert events[-1].endswith("stopped  clean shutdown")
     assert source == "vipgossip: these events are from /var/lib/vipgossip/events"
     assert "no daemon answers" in reason
 

@@ -62,8 +62,8 @@ def test_an_address_that_the_network_swallows_is_critical_on_every_node(make_clu
         status = cluster[name].tool("status")
         assert status.returncode == 2
         problem, = cluster[name].status()["problems"]
-        assert problem.startswith("VIP web is held by n1 and reached by nobody: n2 and n3 asked")
-        assert "allowed-address-pairs" in problem and "source/destination" in problem
+        assert problem.startswith("VIP web is held by n1 but unreachable: probes from n2 and n3")
+        assert "allowed-address-pairs" in status.stdout and "source/destination" in status.stdout
     assert [one["to"] for one in events(cluster, "n2")] == ["unverified"]
     assert cluster.holders(address) == {"n1"}  # nothing is decided by it
     cluster.net.heal()
@@ -91,7 +91,7 @@ def test_a_standby_that_alone_does_not_reach_the_holder_is_a_note(make_cluster):
     wait_verified(cluster, "n1", {"n2"}, {"n3"})
     status = cluster["n1"].tool("status")
     assert status.returncode == 0
-    assert "n3 asked on the wire who has VIP web and gets no answer from n1" in status.stdout
+    assert "n3 gets no reply from n1 when it probes VIP web" in status.stdout
     assert "by 1, not by 1" in status.stdout
 
 

@@ -148,7 +148,7 @@ def test_next_change_waits_until_the_former_one_is_everywhere_or_is_taken_back(m
     keep(cluster, 4)
     apply(cluster, "n1")
     keep(cluster, 5)
-    refused(cluster, "n1", "majorities of the former and of the new ones have to have that change")
+    refused(cluster, "n1", "the last one is not complete")
     keep(cluster, 3)
     apply(cluster, "n1")  # back
     add(cluster, 4, ("n1", "n2"))

@@ -26,7 +26,7 @@ def test_a_vip_waits_for_its_network_and_the_others_do_not(make_cluster, mode):
     cluster = make_cluster(3, vip=late_vip(mode=mode))
     cluster.start()
     cluster.settle("n1")
-    problem(cluster, f"no connected network there contains {LATE}")
+    problem(cluster, f"no connected network contains {LATE}")
     assert cluster["n1"].vip("late")["link"] == "no network"
     assert cluster["n1"].vip("late")["interface"] is None
     assert "vip late: standby -> claiming" not in cluster["n1"].log_text()

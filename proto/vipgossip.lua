@@ -42,6 +42,7 @@ local LIST_BYTES_MAX = 3 + 18 * 64 + 38 * 262144
 local RANGES = {
     ["record.interval"] = {10, 10000}, ["record.next"] = {0, 100000}, ["record.flags"] = {0, 31},
     ["record.understands"] = {0, 255}, ["record.epoch"] = {0, 0xFFFFFFFF},
+    ["record.failed_check"] = {0, 0xFFFFFFFF},
     ["pace.next"] = {1, 100000}, ["vip.priority"] = {1, 255}, ["vip.lease"] = {0, 60000},
     ["vip.kept"] = {0, 65535}, ["item.key_id"] = {0, 255},
     ["vote.verdict"] = {0, 4}, ["vote.rest"] = {0, 60000},
@@ -96,6 +97,7 @@ field(ProtoField.uint8, "record.understands",
       base.HEX)
 field(ProtoField.bytes, "record.anchor", "Anchor of the chain that renews it")
 field(ProtoField.uint32, "record.epoch", "Epoch of routed VIPs")
+field(ProtoField.uint32, "record.failed_check", "Id of the check that failed last", base.HEX)
 id_field("unheard.node", "Node")
 id_field("unheard.relay", "Relay that it chose")
 
@@ -471,9 +473,8 @@ local function dissect_record(outer, tree)
         if elements > 12 then
             subtree:add(fields["record.anchor"], cursor:bytes(TOKEN_BYTES, TOKEN_BYTES))
         end
-        if elements > 13 then
-            add_integer(cursor, subtree, "record.epoch")
-        end
+        if elements > 13 then add_integer(cursor, subtree, "record.epoch") end
+        if elements > 14 then add_integer(cursor, subtree, "record.failed_check") end
         if numbers.node == UInt64(outer.tvb(8, 4):uint())
                 and numbers.incarnation ~= outer.tvb(16, 8):uint64() then
             mark(subtree, "another incarnation than the header's")
@@ -485,7 +486,7 @@ local function dissect_record(outer, tree)
             end
         end
         seq = numbers.seq
-        return said, math.min(elements, 14) - 9
+        return said, math.min(elements, 15) - 9
     end)
     if cursor.at ~= cursor.stop then
         complain("something follows the record")

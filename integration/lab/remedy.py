@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Carries out what `vipgossip status` and `vipgossip doctor` say, to the letter.
 
-A remedy is a command in quotes behind the word "type", on the node that the sentence names or else
+A remedy is a command in quotes after "run" or "type", on the node that the sentence names or else
 on the one that says it. There is no systemd here and no ssh, so `systemctl`, `journalctl`, `cp`
 and `scp` mean the daemons and the files of the laboratory.
 """

@@ -118,7 +118,7 @@ def growth():
     yield _pass("1200 arrays, one in the other, in what is stepped over", ["D7"],
                 b"\x92\x32" + b"\x91" * 1200 + b"\x90")
     yield _pass("elements appended to a record", ["F6"],
-                _changed(lambda all_: all_ + [NO_SWARM, NO_LINK, 0, bytes(12), 0] + tail))
+                _changed(lambda all_: all_ + [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0] + tail))
     yield _pass("a record of 64 elements", ["F6"],
                 _changed(lambda all_: all_ + [NO_SWARM, NO_LINK, 0, bytes(12)] + [0] * 51))
     yield _pass("elements appended to what is said of a swarm", ["F6", "F7"],
@@ -131,7 +131,7 @@ def growth():
     yield _pass("elements appended to a node not heard", ["F6"],
                 _changed(lambda all_: all_[7].append([ID["swarm-3"], 0, 0, *tail])))
     big = pack(records.elements(own_record("swarm-1"))
-               + [NO_SWARM, NO_LINK, 0, bytes(12), 0, bytes(1214 - len(record) - 9 - 15 - 3)])
+               + [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, bytes(1214 - len(record) - 9 - 18 - 3)])
     yield _pass("a record of 1214 bytes", ["I2", "F6"], peer.signed(big))
 
 
@@ -197,7 +197,8 @@ def bad_items():
             ("an empty record", "I2", [*item[:4], b""]),
             ("a record of 1215 bytes", "I2", [*item[:4], pack(
                 records.elements(own_record("swarm-1"))
-                + [NO_SWARM, NO_LINK, 0, bytes(12), 0, bytes(1215 - len(record) - 9 - 15 - 3)])]),
+                + [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0,
+                   bytes(1215 - len(record) - 9 - 18 - 3)])]),
             ("question 0", "I3", [1, 0, []]), ("a question about id 0", "I3", [1, 5, [0]]),
             ("a question about 2^32", "I3", [1, 5, [2**32]]),
             ("a question about nine nodes", "I3", [1, 5, [1] * 9]),
@@ -375,6 +376,9 @@ def understanding():
     for value in (2**32, None, b"1"):
         yield _fail(f"an epoch: {_text(value)}", ["F3"], _changed(
             lambda all_, value=value: all_ + [NO_SWARM, NO_LINK, 0, bytes(12), value]))
+        yield _fail(f"a failed check: {_text(value)}", ["F3"], _changed(
+            lambda all_, value=value: all_ + [NO_SWARM, NO_LINK, 0, bytes(12), 0, value]))
+    yield _pass("a record with a failed check", ["F3"], _record(failed_check=2**32 - 1))
 
 
 def foreign_records():

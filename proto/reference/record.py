@@ -124,7 +124,10 @@ def decode(data):
     if count > listed + 4:
         epoch = reader.integer(0, ID_MAX)
         record.update({"epoch": epoch} if epoch else {})
-        reader.skip(count - listed - 5)
+    if count > listed + 5:
+        check = reader.integer(0, ID_MAX)
+        record.update({"failed_check": check} if check else {})
+        reader.skip(count - listed - 6)
     if not reader.at_end():
         raise Malformed("something follows the record")
     if len({vip["vip"] for vip in record["vips"]}) != len(record["vips"]):
@@ -148,9 +151,9 @@ def elements(record):
 def _appended(record):
     """Up to the last element that says something [SPEC F6]."""
     swarm, link = record.get("swarm"), record.get("link")
-    anchor, epoch = record.get("anchor"), record.get("epoch")
+    anchor, epoch = record.get("anchor"), record.get("epoch", 0)
     appended = [[0, 0, []], [0, 0, 0], record.get("understands", 0), anchor or bytes(TOKEN_BYTES),
-                epoch]
+                epoch, record.get("failed_check")]
     if swarm:
         appended[0] = [swarm["availability"] + 4 * swarm["word"], swarm["index"],
                        list(swarm["exceptions"])]
@@ -160,7 +163,7 @@ def _appended(record):
             said.pop()
         appended[1] = [link["vip"], link["own"], link["seen"], *said]
     last = 5 if epoch else 4 if anchor else 3 if appended[2] else 2 if link else 1 if swarm else 0
-    return appended[:last]
+    return appended if appended[5] else appended[:last]
 
 
 def encode(record):

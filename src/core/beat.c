@@ -7,6 +7,7 @@
 
 #include "candidate.h"
 #include "conflict.h"
+#include "health.h"
 #include "lease.h"
 #include "members.h"
 #include "outbox.h"
@@ -63,11 +64,13 @@ void beat_compose(struct core *core)
 {
     core->draft.understands = 0;
     core->draft.epoch = 0;
+    core->draft.failed_check = ID_NONE;
     compose_unheard(core);
     swarm_fit_kept(&core->draft);
     conflict_compose(core, &core->draft);
     swarm_fit_understands(&core->draft);
     swarm_fit_epoch(&core->draft, core->epoch);
+    swarm_fit_failed_check(&core->draft, health_failed_check(core));
     if (core->deaf && core->draft.understands != 0) {
         core->draft.understands |= RECORD_DEAF;
     }

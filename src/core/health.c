@@ -111,3 +111,17 @@ struct mono health_deadline(const struct core *core)
     }
     return deadline;
 }
+
+uint32_t health_failed_check(const struct core *core)
+{
+    uint32_t id = ID_NONE;
+    struct mono newest = {0};
+    for (uint8_t check = 0; check < core->config.check_count; check++) {
+        const struct health *health = &core->health[check];
+        if (health->state == CHECK_FAILED && mono_reached(health->since, newest)) {
+            id = core->config.checks[check].id;
+            newest = health->since;
+        }
+    }
+    return id;
+}

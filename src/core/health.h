@@ -11,4 +11,7 @@ void health_result(struct core *core, uint8_t check, bool passed, bool is_final)
 void health_timer(struct core *core);
 struct mono health_deadline(const struct core *core);
 
+/* Returns the id of the failing check that failed last, or ID_NONE. */
+uint32_t health_failed_check(const struct core *core);
+
 #endif

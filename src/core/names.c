@@ -47,7 +47,13 @@ _Static_assert(sizeof availabilities / sizeof availabilities[0] == AVAILABILITY_
                "a name each");
 
 static const char *const reasons[] = {
-#define X(name, text) text,
+#define X(name, code, text) text,
+    REASONS(X)
+#undef X
+};
+
+static const char *const reason_codes[] = {
+#define X(name, code, text) code,
     REASONS(X)
 #undef X
 };
@@ -99,4 +105,10 @@ const char *reason_text(enum reason reason)
 {
     ASSERT(reason < REASON_COUNT);
     return reasons[reason];
+}
+
+const char *reason_code(enum reason reason)
+{
+    ASSERT(reason < REASON_COUNT);
+    return reason_codes[reason];
 }

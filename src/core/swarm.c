@@ -24,6 +24,7 @@
 #define BYTES_NO_LINK   4U  /* what stands in its place before something that comes later */
 #define BYTES_BITS      (1U + 2U + TOKEN_BYTES) /* what the author understands, and the anchor */
 #define BYTES_EPOCH     5U
+#define BYTES_CHECK     6U  /* with an epoch of 0 before it */
 #define SHORT_LIST      15U /* elements whose count takes one byte */
 
 /* A swarm has one log. Two managers that differ for this long, beyond two looks, while both stand
@@ -237,7 +238,8 @@ static uint32_t taken_by(const struct record *draft)
            BYTES_UNHEARD * draft->unheard_count + BYTES_SWARM +
            (draft->link.vip != ID_NONE ? BYTES_LINK : 0) +
            (draft->understands != 0 ? taken_by_understands(draft) : 0) +
-           (draft->epoch != 0 ? BYTES_EPOCH : 0);
+           (draft->epoch != 0 ? BYTES_EPOCH : 0) +
+           (draft->failed_check != ID_NONE ? BYTES_CHECK : 0);
 }
 
 void swarm_fit_kept(struct record *draft)
@@ -263,6 +265,12 @@ void swarm_fit_epoch(struct record *draft, uint32_t epoch)
 {
     bool fits = taken_by(draft) + 1 + BYTES_EXCEPTION + BYTES_EPOCH <= BYTES_RECORD;
     draft->epoch = fits && draft->understands != 0 ? epoch : 0;
+}
+
+void swarm_fit_failed_check(struct record *draft, uint32_t id)
+{
+    bool fits = taken_by(draft) + 1 + BYTES_EXCEPTION + BYTES_CHECK <= BYTES_RECORD;
+    draft->failed_check = fits && draft->understands != 0 ? id : ID_NONE;
 }
 
 /* How many exceptions have room in a record with so many VIPs and nodes not heard. */

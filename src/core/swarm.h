@@ -16,6 +16,8 @@ bool swarm_leaves_room(const struct record *draft);
 void swarm_fit_understands(struct record *draft);
 /* Likewise the epoch, which comes after that. */
 void swarm_fit_epoch(struct record *draft, uint32_t epoch);
+/* Likewise the failed check, which comes last. */
+void swarm_fit_failed_check(struct record *draft, uint32_t id);
 /* Fills its part of the own record, which already has its VIPs and the nodes not heard. */
 void swarm_compose(struct core *core, struct record *draft);
 /* A heartbeat has gone: the next one names the next part. */

@@ -53,7 +53,7 @@ static void test_a_host_is_named_by_an_address_or_by_its_own_names(void **state)
 
 static void test_this_host_knows_its_own_name(void **state)
 {
-    struct request_names own;
+    struct request_names own = {.count = 0};
     char host[256] = "";
     (void)state;
 
@@ -61,6 +61,13 @@ static void test_this_host_knows_its_own_name(void **state)
     assert_int_equal(gethostname(host, sizeof(host) - 1), 0);
     assert_true(own.count > 0);
     assert_true(request_names_us(host, &own));
+    assert_false(request_names_us("vip.example.org", &own));
+    own.count = 0;
+    assert_true(request_names_allow(&own, ",vip.example.org,,other"));
+    assert_true(request_names_us("VIP.example.org:9712", &own));
+    assert_true(request_names_us("other", &own));
+    assert_false(request_names_allow(&own, "*.example.org"));
+    assert_false(request_names_allow(&own, "vip:9712"));
 }
 
 static void test_only_pages_from_here_may_ask(void **state)

@@ -99,8 +99,8 @@ def check_rehearsal(program):
         file.flush()
         done = run(program, "--config", file.name, "--scenario", SCENARIO)
         expect(done.returncode == 0, "the rehearsal fails", done)
-        for words in ("* kill swarm-1", "swarm-2 holds ingress: its holder died",
-                      "swarm-1 holds ingress: this node is preferred",
+        for words in ("* kill swarm-1", "swarm-2 holds ingress: the holder stopped responding",
+                      "swarm-1 holds ingress: this node outranks",
                       "in the end swarm-1 holds ingress"):
             expect(words in done.stdout, f"the rehearsal does not say: {words}", done)
         last_line(done)

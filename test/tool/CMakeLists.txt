@@ -15,3 +15,6 @@ add_test(NAME tool_import
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/import.py ${CMAKE_BINARY_DIR})
 vg_limit(300 tool_import)
 set_tests_properties(tool_import PROPERTIES ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
+add_test(NAME tool_codes
+  COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/codes.py ${PROJECT_SOURCE_DIR})
+vg_limit(60 tool_codes)

@@ -61,7 +61,8 @@ static bool is_healthy(void)
 
 static void test_only_a_check_without_a_result_has_failed_when_patience_ends(void **state)
 {
-    static const struct core_check checks[] = {{1, 1, 0, true, 0}, {1, 1, -10, false, 1}};
+    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE},
+                                               {1, 1, -10, false, 1, ID_NONE}};
 
     (void)state;
     begin(checks, 2);
@@ -77,7 +78,8 @@ static void test_only_a_check_without_a_result_has_failed_when_patience_ends(voi
 
 static void test_nothing_is_claimed_before_every_check_has_a_result(void **state)
 {
-    static const struct core_check checks[] = {{1, 1, 0, true, 0}, {3, 3, 0, false, 1}};
+    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE},
+                                               {3, 3, 0, false, 1, ID_NONE}};
 
     (void)state;
     begin(checks, 2);
@@ -93,7 +95,8 @@ static void test_nothing_is_claimed_before_every_check_has_a_result(void **state
 
 static void test_nothing_is_claimed_before_every_check_has_risen(void **state)
 {
-    static const struct core_check checks[] = {{3, 3, 0, true, 0}, {1, 1, -5, true, 0}};
+    static const struct core_check checks[] = {{3, 3, 0, true, 0, ID_NONE},
+                                               {1, 1, -5, true, 0, ID_NONE}};
 
     (void)state;
     begin(checks, 2);
@@ -110,7 +113,7 @@ static void test_nothing_is_claimed_before_every_check_has_risen(void **state)
 
 static void test_a_check_that_fails_while_it_rises_begins_again(void **state)
 {
-    static const struct core_check checks[] = {{3, 3, 0, true, 0}};
+    static const struct core_check checks[] = {{3, 3, 0, true, 0, ID_NONE}};
 
     (void)state;
     begin(checks, 1);
@@ -127,7 +130,7 @@ static void test_a_check_that_fails_while_it_rises_begins_again(void **state)
 
 static void test_without_rise_at_start_only_a_recovery_takes_rise_results(void **state)
 {
-    static const struct core_check checks[] = {{2, 1, 0, true, 0}};
+    static const struct core_check checks[] = {{2, 1, 0, true, 0, ID_NONE}};
 
     (void)state;
     begin(checks, 1);
@@ -142,7 +145,7 @@ static void test_without_rise_at_start_only_a_recovery_takes_rise_results(void *
 /* The node must not wait for ever for the rest. */
 static void test_a_check_that_rises_and_falls_silent_has_failed_after_a_while(void **state)
 {
-    static const struct core_check checks[] = {{3, 3, 0, true, 0}};
+    static const struct core_check checks[] = {{3, 3, 0, true, 0, ID_NONE}};
 
     (void)state;
     begin(checks, 1);
@@ -159,7 +162,7 @@ static void test_a_check_that_rises_and_falls_silent_has_failed_after_a_while(vo
 
 static void test_results_count_after_rise_or_fall_and_the_first_bad_one_at_once(void **state)
 {
-    static const struct core_check checks[] = {{2, 3, 0, true, 0}};
+    static const struct core_check checks[] = {{2, 3, 0, true, 0, ID_NONE}};
 
     (void)state;
     begin(checks, 1);
@@ -187,7 +190,7 @@ static void test_results_count_after_rise_or_fall_and_the_first_bad_one_at_once(
 
 static void test_a_check_for_one_vip_concerns_no_other(void **state)
 {
-    static const struct core_check checks[] = {{1, 1, 0, false, 2}};
+    static const struct core_check checks[] = {{1, 1, 0, false, 2, ID_NONE}};
 
     (void)state;
     begin(checks, 1);
@@ -205,7 +208,7 @@ static void test_a_check_for_one_vip_concerns_no_other(void **state)
 
 static void test_a_vip_has_its_own_fail_open(void **state)
 {
-    static const struct core_check checks[] = {{1, 1, 0, true, 0}};
+    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE}};
 
     (void)state;
     begin(checks, 1);
@@ -222,7 +225,8 @@ static void test_a_vip_has_its_own_fail_open(void **state)
 
 static void test_a_node_without_the_role_is_healthy_and_not_ready(void **state)
 {
-    static const struct core_check checks[] = {{1, 1, 0, true, 0}, {1, 1, 0, false, 2}};
+    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE},
+                                               {1, 1, 0, false, 2, ID_NONE}};
 
     (void)state;
     begin(checks, 2);
@@ -239,7 +243,7 @@ static void test_a_node_without_the_role_is_healthy_and_not_ready(void **state)
 
 static void test_a_role_check_that_a_reload_adds_has_to_pass_before_a_claim(void **state)
 {
-    static const struct core_check checks[] = {{1, 1, 0, true, 0}};
+    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE}};
 
     (void)state;
     begin(checks, 1);
@@ -253,7 +257,7 @@ static void test_a_role_check_that_a_reload_adds_has_to_pass_before_a_claim(void
 
 static void test_a_final_failure_counts_at_once(void **state)
 {
-    static const struct core_check checks[] = {{1, 3, 0, true, 0}};
+    static const struct core_check checks[] = {{1, 3, 0, true, 0, ID_NONE}};
 
     (void)state;
     begin(checks, 1);
@@ -264,8 +268,9 @@ static void test_a_final_failure_counts_at_once(void **state)
 
 static void test_weights_add_up_and_the_priority_stays_within_1_and_255(void **state)
 {
-    static const struct core_check checks[] = {
-        {1, 1, -30, true, 0}, {1, 1, -90, false, 1}, {1, 1, 250, false, 2}};
+    static const struct core_check checks[] = {{1, 1, -30, true, 0, ID_NONE},
+                                               {1, 1, -90, false, 1, ID_NONE},
+                                               {1, 1, 250, false, 2, ID_NONE}};
 
     (void)state;
     begin(checks, 3);
@@ -287,7 +292,7 @@ static void test_weights_add_up_and_the_priority_stays_within_1_and_255(void **s
 
 static void test_checks_without_a_result_have_failed_after_a_while(void **state)
 {
-    static const struct core_check checks[] = {{2, 3, 0, true, 0}};
+    static const struct core_check checks[] = {{2, 3, 0, true, 0, ID_NONE}};
     struct check_view view;
 
     (void)state;
@@ -308,7 +313,8 @@ static void test_checks_without_a_result_have_failed_after_a_while(void **state)
 /* One has been configured a second after the other: its patience ends a second later. */
 static void test_each_check_has_a_patience_of_its_own(void **state)
 {
-    static const struct core_check checks[] = {{1, 1, 0, true, 0}, {1, 1, -10, false, 1}};
+    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE},
+                                               {1, 1, -10, false, 1, ID_NONE}};
 
     (void)state;
     begin(checks, 2);
@@ -324,7 +330,7 @@ static void test_each_check_has_a_patience_of_its_own(void **state)
 
 static void test_each_change_is_told_once_with_a_reason(void **state)
 {
-    static const struct core_check checks[] = {{1, 1, 0, true, 0}};
+    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE}};
     const struct change *change = &actions.items[0].change;
 
     (void)state;

@@ -233,7 +233,7 @@ static void test_probe_says_no_more_than_it_can(void **state)
     } cases[] = {
         {REACH_UNKNOWN, DOCTOR_SKIP, "no datagram", ""},
         {REACH_SILENT, DOCTOR_SKIP, "says nothing, as it should", ""},
-        {REACH_REFUSED, DOCTOR_OK, "refuses port 7112", "Start vipgossipd on two"},
+        {REACH_REFUSED, DOCTOR_OK, "refuses port 7112", "start vipgossipd' on two"},
         {REACH_FILTERED, DOCTOR_FAIL, "a firewall on the way", "Let UDP port 7112 in on two"},
         {REACH_FORBIDDEN, DOCTOR_FAIL, "this host's own firewall", "out here"},
         {REACH_NO_ROUTE, DOCTOR_FAIL, "no way to 10.0.0.2", "ip route get 10.0.0.2"},
@@ -246,7 +246,7 @@ static void test_probe_says_no_more_than_it_can(void **state)
     }
     answer(patient, TWO("\"state\": \"dead\""));
     patient->doctor.wire.reach[1][0] = REACH_REFUSED;
-    expect(patient, doctor_reachable, DOCTOR_WARN, "refuses", "Start vipgossipd on two");
+    expect(patient, doctor_reachable, DOCTOR_WARN, "refuses", "start vipgossipd' on two");
     patient->doctor.wire.reach[1][0] = REACH_SILENT;
     expect(patient, doctor_reachable, DOCTOR_WARN, "is not heard", "vipgossip doctor");
     answer(patient, TWO("\"state\": \"left\""));

@@ -76,25 +76,26 @@ static void test_the_log_line_says_who_and_why(void **state)
         const struct change *change;
         const char *line;
     } cases[] = {
-        {&held, "vip ingress: standby -> holding: the holder handed it over (swarm-2)"},
-        {&holder, "vip ingress: holder swarm-1 -> swarm-2: its holder died"},
-        {&first_holder, "vip ingress: holder nobody -> swarm-3: nobody held it"},
+        {&held, "vip ingress: standby -> holding: the holder handed the VIP over (swarm-2)"},
+        {&holder, "vip ingress: holder swarm-1 -> swarm-2: the holder stopped responding"},
+        {&first_holder, "vip ingress: holder nobody -> swarm-3: the VIP had no holder"},
         {&member, "node swarm-3: alive -> suspect: missed its heartbeat"},
         {&refused, "vip ingress: claiming -> fault: the kernel refused the address: "
                    "Operation not permitted"},
-        {&check, "check docker: ok -> failed: the check fails"},
-        {&answered,
-         "vip ingress: claiming -> standby: somebody answers for the address and this node hears "
-         "none of its peers: 02:00:5e:10:00:ff"},
+        {&check, "check docker: ok -> failed: the check failed"},
+        {&answered, "vip ingress: claiming -> standby: no peer is heard, and a host answers for "
+                    "the VIP: 02:00:5e:10:00:ff"},
         {&foreign, "vip ingress: a host outside the cluster uses the address: 02:00:5e:10:00:fe"},
-        {&unheard, "vip ingress: a node of the cluster that is not heard uses the address: "
+        {&unheard, "vip ingress: an unreachable node uses the address: "
                    "02:00:5e:10:00:fd (swarm-2)"},
     };
     char text[TEXT_MAX];
 
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        assert_string_equal(text_change(&conf, cases[i].change, text), cases[i].line);
+        assert_string_equal(
+            text_change(&conf, cases[i].change, reason_text(cases[i].change->reason), text),
+            cases[i].line);
     }
 }
 
@@ -105,7 +106,7 @@ static void test_a_change_without_reason_ends_after_the_states(void **state)
 
     (void)state;
     change.reason = REASON_NONE;
-    assert_string_equal(text_change(&conf, &change, text), "node swarm-3: alive -> suspect");
+    assert_string_equal(text_change(&conf, &change, "", text), "node swarm-3: alive -> suspect");
 }
 
 /* The value of `key` in a map, as text; "null" for nil, "missing" if it is not there. */
@@ -151,7 +152,8 @@ static void check_event(const struct change *change, const char *const expected[
                      MSGPACK_UNPACK_SUCCESS);
     assert_int_equal(offset, pack.length);
     assert_int_equal(unpacked.data.type, MSGPACK_OBJECT_MAP);
-    assert_int_equal(unpacked.data.via.map.size, 11);
+    assert_int_equal(unpacked.data.via.map.size, 12);
+    assert_string_equal(value_of(&unpacked.data, "reason_code", text), reason_code(change->reason));
     for (int i = 0; i < 11; i++) {
         assert_string_equal(value_of(&unpacked.data, keys[i], text), expected[i]);
     }
@@ -167,14 +169,14 @@ static void test_an_event_has_every_key_that_is_documented(void **state)
         const char *expected[11];
     } cases[] = {
         {&held,
-         {time, "state", "ingress", "swarm-2", "standby", "holding", "the holder handed it over",
-          "null", "null", "null", "null"}},
+         {time, "state", "ingress", "swarm-2", "standby", "holding",
+          "the holder handed the VIP over", "null", "null", "null", "null"}},
         {&holder,
-         {time, "holder", "ingress", "null", "swarm-1", "swarm-2", "its holder died", "null",
-          "null", "null", "null"}},
+         {time, "holder", "ingress", "null", "swarm-1", "swarm-2", "the holder stopped responding",
+          "null", "null", "null", "null"}},
         {&first_holder,
-         {time, "holder", "ingress", "null", "null", "swarm-3", "nobody held it", "null", "null",
-          "null", "null"}},
+         {time, "holder", "ingress", "null", "null", "swarm-3", "the VIP had no holder", "null",
+          "null", "null", "null"}},
         {&member,
          {time, "node", "null", "swarm-3", "alive", "suspect", "missed its heartbeat", "null",
           "null", "null", "null"}},
@@ -183,10 +185,10 @@ static void test_an_event_has_every_key_that_is_documented(void **state)
           "Operation not permitted", "null", "null", "null"}},
         {&answered,
          {time, "state", "ingress", "null", "claiming", "standby",
-          "somebody answers for the address and this node hears none of its peers", "null",
-          "02:00:5e:10:00:ff", "null", "null"}},
+          "no peer is heard, and a host answers for the VIP", "null", "02:00:5e:10:00:ff", "null",
+          "null"}},
         {&check,
-         {time, "check", "null", "null", "ok", "failed", "the check fails", "null", "null",
+         {time, "check", "null", "null", "ok", "failed", "the check failed", "null", "null",
           "docker", "connection refused"}},
     };
 
@@ -345,7 +347,10 @@ static void test_the_daemon_has_events_of_its_own(void **state)
 
     (void)state;
     pack_init(&pack);
-    events_pack_daemon("swarm-1", "started", "it runs", 7, &pack);
+    events_pack_words(
+        &(struct events_words){
+            .kind = "daemon", .node = "swarm-1", .to = "started", .reason = "it runs"},
+        7, &pack);
     msgpack_unpacked_init(&unpacked);
     assert_int_equal(msgpack_unpack_next(&unpacked, pack.bytes, pack.length, &offset),
                      MSGPACK_UNPACK_SUCCESS);

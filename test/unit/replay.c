@@ -139,16 +139,21 @@ static void test_loss_is_forgotten_when_it_is_over(void **state)
     assert_true(replay_loss_permille(&window) < 10);
 }
 
-static void test_a_long_silence_counts_as_loss_no_longer_than_the_measure_lasts(void **state)
+static void test_an_outage_that_is_over_is_not_loss(void **state)
 {
     (void)state;
-    struct replay_window window = replay_empty(1);
-    assert_true(take(&window, 1));
-    assert_true(take(&window, UINT64_C(1) << 40));
-    assert_in_range(replay_loss_permille(&window), 990, 1000);
-    for (uint64_t i = 1; i <= 8000; i++)
-        assert_true(take(&window, (UINT64_C(1) << 40) + i));
-    assert_true(replay_loss_permille(&window) < 10);
+    static const uint64_t outages[] = {12, 40, UINT64_C(1) << 40};
+    for (size_t i = 0; i < sizeof(outages) / sizeof(outages[0]); i++) {
+        struct replay_window window = replay_empty(1);
+        for (uint64_t counter = 1; counter <= 30; counter++)
+            assert_true(take(&window, counter));
+        assert_true(take(&window, 31 + outages[i]));
+        assert_int_equal(replay_loss_permille(&window), -1);
+        assert_false(take(&window, 30));
+        for (uint64_t counter = 32; counter <= 50; counter++)
+            assert_true(take(&window, counter + outages[i]));
+        assert_int_equal(replay_loss_permille(&window), 0);
+    }
 }
 
 static void test_wire_tells_the_loss_of_a_peer(void **state)
@@ -177,7 +182,7 @@ int main(void)
         cmocka_unit_test(test_the_first_counter_that_comes_is_where_counting_begins),
         cmocka_unit_test(test_datagrams_out_of_order_are_not_lost),
         cmocka_unit_test(test_loss_is_forgotten_when_it_is_over),
-        cmocka_unit_test(test_a_long_silence_counts_as_loss_no_longer_than_the_measure_lasts),
+        cmocka_unit_test(test_an_outage_that_is_over_is_not_loss),
         cmocka_unit_test(test_wire_tells_the_loss_of_a_peer),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -50,10 +50,12 @@ static json_t *facts_of(const struct advice *advice)
 
 static bool says(const json_t *facts, const char *words)
 {
-    const json_t *sentences = json_object_get(facts, "problems");
+    const json_t *problems = json_object_get(facts, "problems");
+    const json_t *remedies = json_object_get(facts, "problem_remedies");
 
-    for (size_t i = 0; i < json_array_size(sentences); i++)
-        if (strstr(json_string_value(json_array_get(sentences, i)), words) != NULL)
+    for (size_t i = 0; i < json_array_size(problems); i++)
+        if (strstr(json_string_value(json_array_get(problems, i)), words) != NULL ||
+            strstr(json_string_value(json_array_get(remedies, i)), words) != NULL)
             return true;
     return false;
 }
@@ -77,13 +79,13 @@ static void assert_advice(const struct advice *cases, size_t count)
 static void test_without_a_majority_nobody_is_told_to_copy_a_key(void **state)
 {
     static const struct advice cases[] = {
-        {HELD, {OTHER_KEY}, "the cluster keys of a and b differ", "scp"},
-        {HELD, {DEAD, OTHER_KEY}, "the cluster keys of a and c differ", "scp"},
+        {HELD, {OTHER_KEY}, "node b has a different cluster key than a", "scp"},
+        {HELD, {DEAD, OTHER_KEY}, "node c has a different cluster key than a", "scp"},
         {HELD, {DEAD, OTHER_KEY}, "node b is dead", "its own network"},
-        {HELD, {LEFT, OTHER_KEY}, "the cluster keys of a and c differ", "scp"},
-        {HELD, {DEAD, OTHER_NAME}, "the cluster names of a and c differ", "scp"},
-        {HELD, {OTHER_KEY, OTHER_NAME}, "the cluster keys of a and b differ", "scp"},
-        {HELD, {ALIVE, OTHER_KEY, OTHER_KEY}, "the cluster keys of a and d differ", "scp"},
+        {HELD, {LEFT, OTHER_KEY}, "node c has a different cluster key than a", "scp"},
+        {HELD, {DEAD, OTHER_NAME}, "node c has a different cluster name than a", "scp"},
+        {HELD, {OTHER_KEY, OTHER_NAME}, "node b has a different cluster key than a", "scp"},
+        {HELD, {ALIVE, OTHER_KEY, OTHER_KEY}, "node d has a different cluster key than a", "scp"},
     };
 
     (void)state;
@@ -98,7 +100,7 @@ static void test_files_go_from_the_many_to_the_few_and_leave_a_copy(void **state
         {HELD, {ALIVE, OTHER_KEY, OTHER_KEY, OTHER_KEY}, "scp c:/k", "scp a:"},
         {HELD, {OTHER_NAME, OTHER_NAME}, "vipgossip.conf.old && scp b:", "scp a:"},
         {HELD, {SECOND_FILE, THIRD_FILE, THIRD_FILE}, "scp c:", "scp b:"},
-        {HELD, {SECOND_FILE, THIRD_FILE}, "only a person knows", "scp"},
+        {HELD, {SECOND_FILE, THIRD_FILE}, "'vipgossipd -t -v' on both", "scp"},
         {HELD, {ALIVE, SECOND_FILE}, "priorities, checks or a hook of its own", "' on a"},
     };
 
@@ -139,7 +141,7 @@ static void test_a_stranger_is_to_give_up_every_address(void **state)
 static void test_a_keepalived_that_serves_is_stopped_last(void **state)
 {
     static const struct advice cases[] = {
-        {"'taken_on':['a']", {ALIVE}, "keepalived on this host", "away"},
+        {"'taken_on':['a']", {ALIVE}, "on a last", "remove"},
         {"'taken_on':['b']", {ALIVE}, "on all other hosts first and on b last", "this host"},
     };
 
@@ -156,14 +158,84 @@ static void test_a_mute_node_names_that_before_the_second_holder(void **state)
     assert_int_equal(json_object_set_new(facts, "mute", json_true()), 0);
     problems_find(facts, &problems);
     assert_non_null(
-        strstr(json_string_value(json_array_get(problems.critical, 0)), "a can send no heartbeat"));
+        strstr(json_string_value(json_object_get(json_array_get(problems.critical, 0), "code")),
+               "cannot_send"));
     problems_deinit(&problems);
     json_decref(facts);
+}
+
+static void test_a_node_with_another_key_is_not_called_a_foreign_host(void **state)
+{
+    static const struct advice cases[] = {
+        {HELD ",'conflict':{'mac':'m'}",
+         {ALIVE, OTHER_KEY},
+         "another cluster key or name (c)",
+         "flush"},
+        {"'conflict':{'mac':'m'}", {OTHER_NAME}, "may be serving it", "outside the cluster"},
+        {HELD ",'conflict':{'node':'b'}",
+         {OTHER_KEY, OTHER_KEY},
+         "held by both a and b",
+         "firewall"},
+    };
+
+    (void)state;
+    assert_advice(cases, sizeof(cases) / sizeof(cases[0]));
+}
+
+#define PROBED  HELD ",'addresses':['::1'],'verified_by':['b'],"
+#define CLAIMED HELD ",'reason_code':'vacant','since_ms':900,"
+
+static void test_a_host_that_has_stopped_answering_is_no_conflict(void **state)
+{
+    static const struct advice cases[] = {
+        {PROBED "'conflict':{'last_ms':14000}", {ALIVE, DEAD}, "outside the cluster", "both"},
+        {PROBED "'conflict':{'last_ms':16000}", {ALIVE, DEAD}, "c is dead", "outside the cluster"},
+        {HELD ",'conflict':{'last_ms':50000}", {ALIVE, DEAD}, "outside the cluster", "both"},
+        {CLAIMED "'conflict':{'last_ms':100}", {ALIVE, DEAD}, "outside the cluster", "both"},
+        {CLAIMED "'conflict':{'last_ms':2000}", {ALIVE, DEAD}, "c is dead", "outside the cluster"},
+    };
+
+    (void)state;
+    assert_advice(cases, sizeof(cases) / sizeof(cases[0]));
+}
+
+static void test_a_container_is_not_told_of_systemd_or_a_file(void **state)
+{
+    static const struct advice cases[] = {
+        {.vip = HELD, .peers = {DEAD ",'refusal':'port closed'"}},
+        {.vip = HELD, .peers = {LEFT ",'crashed':true"}},
+        {.vip = HELD, .peers = {OTHER_KEY}},
+        {.vip = HELD, .peers = {OTHER_NAME, OTHER_NAME}},
+        {.vip = HELD, .peers = {SECOND_FILE}},
+        {.vip = HELD, .peers = {ALIVE ",'doubled':true"}},
+        {.vip = "'interface':'x','link':'missing'"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        json_t *facts = facts_of(&cases[i]);
+        struct problems problems;
+
+        assert_int_equal(json_object_update_new(
+                             facts, json_pack("{s:b, s:b, s:{s:s}}", "environment", true,
+                                              "container", true, "reload", "error", "refused")),
+                         0);
+        problems_find(facts, &problems);
+        problems_write(&problems, facts);
+        if (!says(facts, "container") || says(facts, "systemctl") || says(facts, "journalctl") ||
+            says(facts, ".conf") || says(facts, "reload"))
+            fail_msg("case %zu: %s", i, json_dumps(facts, 0));
+        problems_deinit(&problems);
+        json_decref(facts);
+    }
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_node_with_another_key_is_not_called_a_foreign_host),
+        cmocka_unit_test(test_a_host_that_has_stopped_answering_is_no_conflict),
+        cmocka_unit_test(test_a_container_is_not_told_of_systemd_or_a_file),
         cmocka_unit_test(test_without_a_majority_nobody_is_told_to_copy_a_key),
         cmocka_unit_test(test_files_go_from_the_many_to_the_few_and_leave_a_copy),
         cmocka_unit_test(test_the_last_survivor_names_what_fails_on_it),

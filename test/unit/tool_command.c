@@ -228,6 +228,8 @@ static void test_json_has_the_keys_in_the_order_of_the_schema_and_new_ones_last(
                                  "  \"interval_ms\": 200,\n"
                                  "  \"status\": \"ok\",\n"
                                  "  \"problems\": [],\n"
+                                 "  \"problem_codes\": [],\n"
+                                 "  \"problem_remedies\": [],\n"
                                  "  \"vips\": [\n"
                                  "    {\n"
                                  "      \"name\": \"ingress\",\n"
@@ -321,7 +323,7 @@ static void test_events_json_is_one_object_per_line_as_the_daemon_said_it(void *
     static const char first[] =
         "{\"time\":\"2026-11-22T14:03:11.123Z\",\"kind\":\"holder\",\"vip\":\"ingress\","
         "\"node\":null,\"from\":\"swarm-1\",\"to\":null,\"reason\":\"its holder died\","
-        "\"error\":null}\n";
+        "\"error\":null,\"reason_code\":\"holder_dead\"}\n";
     struct packed events;
     size_t lines = 0;
     (void)state;
@@ -360,7 +362,7 @@ static void test_answers_that_are_none_end_with_unknown(void **state)
         size_t length;
         const char *said;
     } answers[] = {
-        {"", 0, "closed the connection without an answer"},
+        {"", 0, "closed the connection without a reply"},
         {"\x82\xa1", 2, "is cut short"},
         {"\xc1", 1, "is not understood"},
         {"\x93\x01\x02\x03", 4, "is not understood"},

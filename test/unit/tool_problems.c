@@ -13,8 +13,8 @@
 
 #define PROBLEMS_MAX 4
 
-/* Facts as this node, "a", tells them: JSON with ' for ". A problem is a beginning of a sentence
- * and its end; every other problem fails the case. */
+/* Facts as this node, "a", tells them: JSON with ' for ". Problems are given by their codes; any
+ * other problem fails the case. */
 struct problems_case {
     const char *name;
     const char *vips;
@@ -30,11 +30,6 @@ struct problems_case {
     "'config':'same','mac_failures':0}"
 #define NODES SELF_NODE "," ALIVE
 
-#define FIND_IT                                                                                \
-    "find that host by its MAC address (the switch knows its port); if keepalived serves it, " \
-    "stop keepalived on all other hosts first and there last, else type 'ip address flush to " \
-    "10.0.0.9' there; if that does not end it, 'vipgossip doctor' on a says why"
-
 static const struct problems_case cases[] = {
     {"all is well", HELD, NODES, STATUS_OK, {NULL}},
     {"nothing is known", "{}", "{}", STATUS_OK, {NULL}},
@@ -49,12 +44,7 @@ static const struct problems_case cases[] = {
      "'unverified_by':['a','c']}",
      NODES,
      STATUS_CRITICAL,
-     {"VIP v is held by b and reached by nobody: a and c asked on the wire who has it and got no "
-      "answer from there. Allow the address on the port of every node (OpenStack: "
-      "allowed-address-pairs; AWS, Google Cloud, Azure: a hook that has the API move it, or, if it "
-      "is "
-      "not theirs, no source/destination check; a switch or hypervisor: port security, MAC and ARP "
-      "filters), and run 'vipgossip doctor' on b"}},
+     {"vip_unreachable"}},
     {"the only standby that reaches it restarts",
      "{'name':'v','holder':'b','holders':['b'],'since_ms':99999,'tier':0,'verified_by':[],"
      "'unverified_by':['a'],'verified_ms':14999}",
@@ -76,31 +66,24 @@ static const struct problems_case cases[] = {
      "{'name':'v','holder':null,'holders':[],'since_ms':2001,'next':null}",
      NODES,
      STATUS_CRITICAL,
-     {"VIP v has had no holder for 2.0 s and no node can take it: type 'systemctl restart "
-      "vipgossipd' on one of its candidates"}},
+     {"no_candidate"}},
     {"a vacancy that lasts, with a node that should take it",
      "{'name':'v','holder':null,'holders':[],'since_ms':125000,'next':'b'}",
      NODES,
      STATUS_CRITICAL,
-     {"VIP v has had no holder for 2 m 5 s, though b should take it: type 'vipgossip status' on b, "
-      "which says why not"}},
+     {"no_holder"}},
     {"no majority in mode quorum",
      "{'name':'v','holder':null,'holders':[],'since_ms':125000,'next':null,'sees_majority':false,"
      "'votes':{'needed':3}}",
      NODES,
      STATUS_CRITICAL,
-     {"VIP v: a and 3 voters, itself included, do not hear each other, so it can neither hold it "
-      "nor "
-      "take it: mend the network between them, or start vipgossipd on those that are dead"}},
+     {"no_quorum"}},
     {"no majority of the voters before a change",
      "{'name':'v','holder':null,'holders':[],'since_ms':125000,'next':null,'sees_majority':false,"
      "'votes':{'needed':2,'former':['a','b'],'former_needed':2}}",
      NODES,
      STATUS_CRITICAL,
-     {"VIP v: its voters change, and until that is done a has to hear 2 of the former ones too, "
-      "itself included; those in its file are a and b: start vipgossipd on those that are dead. If "
-      "too few of them ever come back, stop vipgossipd on all nodes, then start it with the same "
-      "file on each"}},
+     {"no_former_quorum"}},
     {"a majority in mode quorum",
      "{'name':'v','holder':'b','holders':['b'],'since_ms':99999,'tier':0,'sees_majority':true}",
      NODES,
@@ -110,86 +93,70 @@ static const struct problems_case cases[] = {
      "{'name':'v','holder':'a','holders':['a','b'],'since_ms':9}",
      NODES,
      STATUS_CRITICAL,
-     {"VIP v is held by a and b at once: they do not hear each other, type 'vipgossip doctor' on "
-      "both, which says where the network or a firewall drops UDP between them"}},
+     {"split_brain"}},
     {"five holders",
      "{'name':'v','holder':'a','holders':['a','b','c','d','e'],'since_ms':9}",
      NODES,
      STATUS_CRITICAL,
-     {"VIP v is held by a, b, c and 2 more at once: they do not hear each other, type 'vipgossip "
-      "doctor' on both, which says where the network or a firewall drops UDP between them"}},
+     {"split_brain"}},
     {"somebody answers and no peer is heard: the vacancy behind it is not named too",
      "{'name':'v','holder':null,'since_ms':99999,'answered_by':'02:00:00:00:00:01'}",
      NODES,
      STATUS_CRITICAL,
-     {"VIP v is answered for by 02:00:00:00:00:01 while a hears none of its peers, so a does not "
-      "claim it: type 'vipgossip doctor' there, which finds another key or a firewall"}},
+     {"address_answered"}},
     {"a host outside the cluster uses it too",
      "{'name':'v','addresses':['10.0.0.9/24'],'holder':'b','holders':['b'],'since_ms':99999,"
      "'conflict':{'mac':'02:00:00:00:00:01','count':3,'last_ms':12000}}",
      NODES,
      STATUS_CRITICAL,
-     {"VIP v is used by a host outside the cluster too, 02:00:00:00:00:01, last seen 12 s ago; the "
-      "holder defends it: " FIND_IT}},
+     {"address_conflict"}},
     {"a node that is not heard uses it too",
      "{'name':'v','holder':'a','holders':['a'],'since_ms':99999,"
      "'conflict':{'mac':'02:00:00:00:00:01','node':'b','count':3,'last_ms':12000}}",
      NODES,
      STATUS_CRITICAL,
-     {"VIP v is used by node b too, which is not heard by a, 02:00:00:00:00:01, last seen 12 s "
-      "ago: type 'vipgossip doctor' on b, which says whether a firewall drops UDP between the "
-      "nodes, or whether its daemon ended and left the address behind"}},
+     {"split_brain"}},
     {"a host outside the cluster keeps it from being claimed",
      "{'name':'v','state':'fault','holder':null,'faults':['a'],'since_ms':5,"
-     "'reason':'another host answers for the address',"
+     "'reason_code':'address_in_use',"
      "'conflict':{'mac':'02:00:00:00:00:01','count':1,'last_ms':0},'addresses':['10.0.0.9']}",
      NODES,
      STATUS_CRITICAL,
-     {"VIP v is used by a host outside the cluster too, 02:00:00:00:00:01, last seen 0 ms ago; "
-      "nobody claims it before that host is gone: " FIND_IT}},
+     {"address_conflict"}},
     {"a host outside the cluster uses what nobody holds for another reason",
      "{'name':'v','state':'standby','holder':null,'since_ms':5,'reason':'its holder died',"
      "'conflict':{'mac':'02:00:00:00:00:01','count':1,'last_ms':0},'addresses':['10.0.0.9']}",
      NODES,
      STATUS_CRITICAL,
-     {"VIP v is used by a host outside the cluster too, 02:00:00:00:00:01, last seen 0 ms ago; "
-      "nobody else holds it: " FIND_IT}},
+     {"address_conflict"}},
     {"no carrier, and another one holds it",
      "{'name':'v','holder':'b','holders':['b'],'since_ms':99999,'tier':0,'interface':'eth0',"
      "'link':'no carrier'}",
      NODES,
      STATUS_WARNING,
-     {"VIP v cannot be held on a, held by b, because interface eth0 has no carrier: look at its "
-      "cable and at the port of the switch"}},
+     {"interface_no_carrier"}},
     {"the interface is down, and nobody holds it: the vacancy behind it is not named too",
      "{'name':'v','holder':null,'since_ms':99999,'interface':'eth0','link':'down'}",
      NODES,
      STATUS_CRITICAL,
-     {"VIP v cannot be held on a, held by nobody, because interface eth0 is down: type 'ip link "
-      "set eth0 up' on a"}},
+     {"interface_down"}},
     {"the interface is missing",
      "{'name':'v','holder':'b','since_ms':9,'tier':0,'interface':'eth0','link':'missing'}",
      NODES,
      STATUS_WARNING,
-     {"VIP v cannot be held on a, held by b, because there is no interface eth0: bring it back, or "
-      "correct interface in the vip section and call 'vipgossip reload'"}},
+     {"interface_missing"}},
     {"the interface is a port of a bridge",
      "{'name':'v','holder':'b','since_ms':9,'tier':0,'interface':'eth0','link':'port',"
      "'port_of':'br0'}",
      NODES,
      STATUS_WARNING,
-     {"VIP v cannot be held on a, held by b, because interface eth0 is a port of br0, where nobody "
-      "reaches an address: give br0 the host's address of that network, which the VIP follows "
-      "(type 'vipgossip doctor' on a, which prints the commands), or set interface = \"br0\" in "
-      "the vip section and call 'vipgossip reload'"}},
+     {"interface_is_port"}},
     {"the network of a VIP is not there",
      "{'name':'v','addresses':['10.0.0.9/32'],'holder':'b','since_ms':9,'tier':0,"
      "'interface':null,'link':'no network'}",
      NODES,
      STATUS_WARNING,
-     {"VIP v waits on a, held by b, because no connected network there contains 10.0.0.9/32: give "
-      "a an address of that network, or name `interface`, or the others alone in `nodes`, in the "
-      "vip section and call 'vipgossip reload'"}},
+     {"no_connected_network"}},
     {"the interface is up, and a witness has none",
      "{'name':'v','holder':'b','since_ms':9,'tier':0,'interface':'eth0','link':'up'},"
      "{'name':'w','holder':'b','since_ms':9,'tier':0,'interface':null,'link':'missing'}",
@@ -201,48 +168,43 @@ static const struct problems_case cases[] = {
      "'error':'Operation not permitted','reason':'x'}",
      NODES,
      STATUS_CRITICAL,
-     {"VIP v is in fault on a (Operation not permitted), held by nobody: mend that, and vipgossipd "
-      "tries again by itself; 'vipgossip doctor' on a helps to find it"}},
+     {"vip_fault"}},
     {"in fault here and held by another",
      "{'name':'v','state':'fault','holder':'b','faults':['a'],'since_ms':99999,'error':null,"
      "'reason':'the address is there, but another program added it'}",
      NODES,
      STATUS_WARNING,
-     {"VIP v is in fault on a (the address is there, but another program added it), held by b: "
-      "mend that, and vipgossipd tries again by itself; 'vipgossip doctor' on a helps to find it"}},
+     {"vip_fault"}},
     {"in fault on another node and held by nobody",
      "{'name':'v','holder':null,'faults':['b'],'since_ms':5}",
      NODES,
      STATUS_CRITICAL,
-     {"VIP v is in fault on b, held by nobody: type 'vipgossip status' on b, which says why"}},
+     {"vip_fault"}},
     {"in fault on another node and held",
      "{'name':'v','state':'holding','holder':'a','faults':['b'],'since_ms':5}",
      NODES,
      STATUS_WARNING,
-     {"VIP v is in fault on b, held by a: type 'vipgossip status' on b, which says why"}},
+     {"vip_fault"}},
     {"held from the tier of the unhealthy",
      "{'name':'v','holder':'b','tier':1}",
      NODES,
      STATUS_WARNING,
-     {"VIP v is held by b although it is unhealthy, because no healthy candidate lives: mend b or "
-      "start another candidate"}},
+     {"holder_unhealthy"}},
     {"held from the tier of the drained",
      "{'name':'v','holder':'b','tier':2}",
      NODES,
      STATUS_WARNING,
-     {"VIP v is held by b although it is drained, because no other candidate lives: start another "
-      "candidate, or type 'vipgossip undrain' on b"}},
+     {"holder_drained"}},
     {"a drained holder waits for its service to stop",
      "{'name':'v','mode':'quorum','service':{},'holder':'b','holders':[],'tier':2}",
      NODES,
      STATUS_WARNING,
-     {"VIP v is not served until its service has stopped on b, or service_stop_timeout is over: "
-      "type 'systemctl list-jobs' on b"}},
+     {"service_stopping"}},
     {"a drained holder releases",
      "{'name':'v','holder':'b','holders':[],'tier':2}",
      NODES,
      STATUS_WARNING,
-     {"VIP v is being released by b: if that lasts, type 'vipgossip doctor' on b"}},
+     {"vip_releasing"}},
     {"this node claims from a drained holder",
      "{'name':'v','state':'claiming','holder':'b','holders':['b'],'tier':2}",
      NODES,
@@ -252,27 +214,22 @@ static const struct problems_case cases[] = {
      HELD,
      SELF_NODE ",{'name':'c','state':'dead','last_heard_ms':190000,'config':'differs'}",
      STATUS_WARNING,
-     {"node c is dead, last heard 3 m 10 s ago: type 'systemctl restart vipgossipd' on c; if that "
-      "does not help, 'vipgossip doctor' there"}},
+     {"node_dead"}},
     {"a node that ended without being stopped",
      HELD,
      SELF_NODE ",{'name':'c','state':'left','crashed':true,'last_heard_ms':4000}",
      STATUS_WARNING,
-     {"node c ended 4.0 s ago without being stopped: type 'systemctl restart vipgossipd' on c; "
-      "'journalctl -u vipgossipd' there says why it ended"}},
+     {"node_crashed"}},
     {"a node never heard, with a wrong key",
      HELD,
      SELF_NODE ",{'name':'c','state':'unknown','last_heard_ms':null,'wrong_key_ms':900}",
      STATUS_WARNING,
-     {"the cluster keys of a and c differ: type 'sha256sum /etc/vipgossip/cluster.key' on both, "
-      "copy the right file to the other node, and type 'systemctl restart vipgossipd' there"}},
+     {"key_mismatch"}},
     {"a node never heard",
      HELD,
      SELF_NODE ",{'name':'c','state':'unknown','last_heard_ms':null,'mac_failures':0}",
      STATUS_WARNING,
-     {"node c has not been heard since vipgossipd started on a: type 'systemctl restart "
-      "vipgossipd' on c; if that does not help, 'vipgossip doctor' there names the firewall or the "
-      "address that is wrong"}},
+     {"node_dead"}},
     {"a wrong MAC in the name of a live node is noise",
      HELD,
      SELF_NODE ",{'name':'c','state':'alive','mac_failures':9}",
@@ -282,8 +239,7 @@ static const struct problems_case cases[] = {
      HELD,
      SELF_NODE ",{'name':'c','state':'suspect','last_heard_ms':290}",
      STATUS_WARNING,
-     {"node c is suspect, last heard 290 ms ago: if it stays so, look at its load ('uptime' on c) "
-      "and at the network to it"}},
+     {"node_suspect"}},
     {"a node that was shut down cleanly",
      HELD,
      SELF_NODE ",{'name':'c','state':'left','config':'differs','path':'none','mac_failures':3}",
@@ -294,28 +250,24 @@ static const struct problems_case cases[] = {
      HELD,
      SELF_NODE ",{'name':'c','state':'alive','config':'differs'}",
      STATUS_WARNING,
-     {"the configuration of c differs from that of a, and which one is right only a person knows: "
-      "type 'vipgossipd -t -v' on both, which lists what has to be the same; correct the wrong "
-      "file, and type 'vipgossip reload' there"}},
+     {"config_mismatch"}},
     {"heard through another only: that it does not hear this node either is not named too",
      HELD,
      SELF_NODE ",{'name':'c','state':'alive','path':'relayed via b','hears_me':false}",
      STATUS_WARNING,
-     {"node c is heard by a only through b: type 'vipgossip doctor' on a, which says where the "
-      "network or a firewall drops UDP between the two"}},
+     {"path_relayed"}},
     {"a cut in one direction",
      HELD,
      SELF_NODE ",{'name':'c','state':'alive','path':'direct','hears_me':false}",
      STATUS_WARNING,
-     {"node c does not hear a directly: type 'vipgossip doctor' on c, which says where the network "
-      "or a firewall drops UDP between the two"}},
+     {"path_one_way"}},
     {"a VIP without one of its routes",
      "{'name':'v','holder':'a','holders':['a'],'since_ms':99999,'tier':0,'routes':[{'route':"
      "'10.1.0.0/16','error':null},{'route':'10.2.0.0/16','error':'the interface is down: bring it "
      "up'}]}",
      NODES,
      STATUS_WARNING,
-     {"the route 10.2.0.0/16 of VIP v is missing on a: the interface is down: bring it up"}},
+     {"route_missing"}},
     {"this node itself is not judged as a peer",
      HELD,
      "{'name':'a','self':true,'state':'dead','config':'differs','hears_me':false}",
@@ -325,10 +277,7 @@ static const struct problems_case cases[] = {
      HELD ",{'name':'w','holder':null,'since_ms':9999,'next':null}",
      SELF_NODE ",{'name':'c','state':'suspect','last_heard_ms':290}",
      STATUS_CRITICAL,
-     {"VIP w has had no holder for 9.9 s and no node can take it: type 'systemctl restart "
-      "vipgossipd' on one of its candidates",
-      "node c is suspect, last heard 290 ms ago: if it stays so, look at its load ('uptime' on c) "
-      "and at the network to it"}},
+     {"no_candidate", "node_suspect"}},
 };
 
 /* The JSON in `text`, which has ' for ". */
@@ -380,7 +329,33 @@ static void assert_problems(const struct problems_case *item, const json_t *prob
         fail_msg("%s: %zu problems, not %zu", item->name, json_array_size(problems), expected);
 }
 
-static void test_each_fact_has_its_status_and_its_sentence(void **state)
+static void assert_short_lines_with_remedies(const json_t *facts)
+{
+    const json_t *problems = json_object_get(facts, "problems");
+    const json_t *remedies = json_object_get(facts, "problem_remedies");
+
+    assert_int_equal(json_array_size(problems),
+                     json_array_size(json_object_get(facts, "problem_codes")));
+    for (size_t i = 0; i < json_array_size(problems); i++) {
+        assert_in_range(json_string_length(json_array_get(problems, i)), 10, 100);
+        assert_true(json_string_length(json_array_get(remedies, i)) > 10);
+    }
+}
+
+/* The first problem of a list as "TEXT: REMEDY". */
+static const char *first(const json_t *list)
+{
+    static char text[2048];
+    const json_t *problem = json_array_get(list, 0);
+
+    assert_non_null(problem);
+    (void)snprintf(text, sizeof(text), "%s: %s",
+                   json_string_value(json_object_get(problem, "text")),
+                   json_string_value(json_object_get(problem, "remedy")));
+    return text;
+}
+
+static void test_each_fact_has_its_status_and_its_code(void **state)
 {
     (void)state;
 
@@ -389,26 +364,14 @@ static void test_each_fact_has_its_status_and_its_sentence(void **state)
         struct problems problems;
         problems_find(facts, &problems);
         problems_write(&problems, facts);
-        assert_problems(&cases[i], json_object_get(facts, "problems"));
+        assert_problems(&cases[i], json_object_get(facts, "problem_codes"));
+        assert_short_lines_with_remedies(facts);
         if (problems.status != cases[i].status)
             fail_msg("%s: %s", cases[i].name, problems_status_name(problems.status));
         assert_string_equal(json_string_value(json_object_get(facts, "status")),
                             problems_status_name(cases[i].status));
         problems_deinit(&problems);
         json_decref(facts);
-    }
-}
-
-static void test_every_sentence_says_what_to_do_after_a_colon(void **state)
-{
-    (void)state;
-
-    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        for (size_t p = 0; p < PROBLEMS_MAX && cases[i].problems[p] != NULL; p++) {
-            const char *colon = strstr(cases[i].problems[p], ": ");
-            assert_non_null(colon);
-            assert_true(strlen(colon) > 10);
-        }
     }
 }
 
@@ -443,10 +406,9 @@ static void test_a_node_that_can_send_to_nobody_does_not_complain_of_the_others(
     problems_find(facts, &problems);
     assert_int_equal(problems.status, STATUS_WARNING);
     assert_int_equal(json_array_size(problems.warnings), 1);
-    assert_string_equal(json_string_value(json_array_get(problems.warnings, 0)),
-                        "a can send no heartbeat to any node: see to it that its address is on "
-                        "this host, its interface up, and UDP not blocked by a firewall; type "
-                        "'vipgossip doctor' on a, which says what is wrong");
+    assert_string_equal(first(problems.warnings),
+                        "a cannot send heartbeats to any node: check its address, interface and "
+                        "firewall: run 'vipgossip doctor' on a");
     problems_deinit(&problems);
     json_decref(facts);
 }
@@ -455,7 +417,7 @@ static void test_a_node_that_can_send_to_nobody_does_not_complain_of_the_others(
 static void test_a_node_that_waits_for_its_address_complains_of_nothing_else(void **state)
 {
     static const char *const names[] = {"null", "'a'"};
-    static const char *const sentences[] = {"this host waits for x,", "a waits for x,"};
+    static const char *const sentences[] = {"this host is waiting for x:", "a is waiting for x:"};
     struct problems problems;
 
     (void)state;
@@ -472,8 +434,7 @@ static void test_a_node_that_waits_for_its_address_complains_of_nothing_else(voi
         assert_int_equal(problems.status, STATUS_WARNING);
         assert_int_equal(json_array_size(problems.critical), 0);
         assert_int_equal(json_array_size(problems.warnings), 1);
-        assert_memory_equal(json_string_value(json_array_get(problems.warnings, 0)), sentences[i],
-                            strlen(sentences[i]));
+        assert_memory_equal(first(problems.warnings), sentences[i], strlen(sentences[i]));
         problems_deinit(&problems);
         json_decref(facts);
     }
@@ -489,11 +450,10 @@ static void test_a_node_whose_name_another_host_has_says_how_to_end_that(void **
     assert_int_equal(problems.status, STATUS_WARNING);
     assert_int_equal(json_array_size(problems.warnings), 1);
     assert_string_equal(
-        json_string_value(json_array_get(problems.warnings, 0)),
-        "another host runs as node a too, a cloned machine perhaps, so this one holds nothing and "
-        "tries again in 42 s: type 'vipgossip doctor' on this host, which says how to find the "
-        "other one; the clone needs an address and a node section of its own, then type "
-        "'systemctl restart vipgossipd' here");
+        first(problems.warnings),
+        "another host runs as node a too; this one stays idle and retries in 42 s: run 'vipgossip "
+        "doctor' on this host to find the other one; give the clone its own address and name, then "
+        "run 'systemctl restart vipgossipd' on this host");
     problems_deinit(&problems);
     json_decref(facts);
 }
@@ -508,8 +468,9 @@ static void test_a_failing_check_is_a_warning(void **state)
     problems_find(facts, &problems);
     assert_int_equal(problems.status, STATUS_WARNING);
     assert_int_equal(json_array_size(problems.warnings), 1);
-    assert_string_equal(json_string_value(json_array_get(problems.warnings, 0)),
-                        "check docker fails on a (refused): mend what it looks at");
+    assert_string_equal(
+        first(problems.warnings),
+        "check docker failed on a: refused: fix the checked service; the check recovers by itself");
     problems_deinit(&problems);
     json_decref(facts);
 }
@@ -554,12 +515,11 @@ static void test_two_swarms_in_one_cluster_are_a_warning(void **state)
     (void)state;
     problems_find(facts, &problems);
     assert_int_equal(problems.status, STATUS_WARNING);
-    said = json_string_value(json_array_get(problems.warnings, 0));
+    said = first(problems.warnings);
     assert_non_null(said);
-    assert_string_equal(said,
-                        "a and c are managers of different Docker Swarms, and who is drained in "
-                        "one of them may be missed: compare 'docker node ls' on both, and give "
-                        "each swarm a cluster of its own");
+    assert_string_equal(
+        said, "a and c are managers of different Docker Swarms, so a drain may be missed: compare "
+              "'docker node ls' on both, and give each swarm its own vipgossip cluster");
     problems_deinit(&problems);
     json_decref(facts);
 }
@@ -577,8 +537,8 @@ static void assert_said(const char *facts_text, enum status status, const char *
     assert_int_equal(problems.status, status);
     list = status == STATUS_CRITICAL ? problems.critical : problems.warnings;
     assert_int_equal(json_array_size(problems.critical) + json_array_size(problems.warnings), 1);
-    if (strstr(json_string_value(json_array_get(list, 0)), words) == NULL)
-        fail_msg("%s", json_string_value(json_array_get(list, 0)));
+    if (strstr(first(list), words) == NULL)
+        fail_msg("%s", first(list));
     problems_deinit(&problems);
     json_decref(facts);
 }
@@ -591,8 +551,7 @@ static void test_the_odd_one_out_is_told_to_take_the_file_of_the_others(void **s
             "b", "'config':'same','config_hash':'1'") "," FILE_OF("c",
                                                                   "'config':'differs','config_hash'"
                                                                   ":'2','config_vips':['v']") "]}",
-        STATUS_WARNING,
-        "the configuration of c differs from that of a and b (VIP v): type 'cp -p ");
+        STATUS_WARNING, "the configuration of c differs from that of a and b (VIP v): run 'cp -p ");
     assert_said(
         "{'node':'a','nodes':[" FILE_OF("a", "'self':true,'config_hash':'2'") "," FILE_OF(
             "b", "'config':'differs','config_hash':'1'") "," FILE_OF("c", "'config':'differs','"
@@ -611,8 +570,8 @@ static void test_a_node_that_is_there_twice_is_one_problem(void **state)
                 "{'mac':'02:00:00:00:00:01','count':3,'last_ms':9}}],'nodes':["
                 "{'name':'b','state':'alive','doubled':true,'hears_me':false}]}",
                 STATUS_CRITICAL,
-                "two hosts run as node b, a cloned machine perhaps, and take the VIPs from each "
-                "other: type 'systemctl disable --now vipgossipd' on the host with MAC address "
+                "two hosts run as node b; one may be a clone: run 'systemctl disable --now "
+                "vipgossipd' on the host with MAC address "
                 "02:00:00:00:00:01");
 }
 
@@ -626,8 +585,7 @@ static void test_a_node_of_the_environment_is_to_get_the_same_variables(void **s
                 "{'name':'10.0.0.3','state':'alive','addresses':['10.0.0.3'],'config_hash':'2',"
                 "'config':'differs'}]}",
                 STATUS_WARNING,
-                "start the container of 10.0.0.3 again, with the same VIPGOSSIP_ variables as that "
-                "of 10.0.0.1");
+                "give 10.0.0.3 the same VIPGOSSIP_ variables as 10.0.0.1, then recreate");
 }
 
 /* One sentence, on the node that has to change, and nothing of what follows from it. */
@@ -640,7 +598,7 @@ static void test_a_node_with_another_key_than_all_others_says_so_of_itself(void 
         "{'name':'b','state':'unknown','addresses':['10.0.0.2'],'wrong_key_ms':90},"
         "{'name':'c','state':'unknown','addresses':['10.0.0.3'],'wrong_key_ms':10}]}",
         STATUS_CRITICAL,
-        "a has another cluster key than b and c, so it takes part in nothing: type 'cp -p "
+        "a has a different cluster key than b and c: run 'cp -p "
         "--backup=numbered /k /k.old && scp 10.0.0.2:/k /k && systemctl restart vipgossipd' on a");
 }
 
@@ -658,13 +616,24 @@ static void test_a_vip_that_moves_again_and_again_names_who_causes_it(void **sta
     assert_said("{'node':'a','vips':[{'name':'v','holder':'b','moves':44,'moves_ms':30000}],"
                 "'nodes':[{'name':'b','state':'alive','lapses':22}]}",
                 STATUS_WARNING,
-                "VIP v has changed its holder 44 times in 30 s, because b falls silent again and "
-                "again: type 'vipgossip drain' on b");
+                "VIP v has moved 44 times in 30 s, because b keeps falling silent: run 'vipgossip "
+                "drain' on b");
     /* Six moves are a restart of some nodes, unless it is known that they are none. */
     assert_said("{'node':'a','vips':[{'name':'v','holder':'b','moves':6,'moves_ms':30000,"
                 "'fell_silent':{'node':'b','count':3,'last_ms':9}}],'nodes':[]}",
-                STATUS_WARNING,
-                "VIP v has changed its holder 6 times in 30 s, because b falls silent again and");
+                STATUS_WARNING, "VIP v has moved 6 times in 30 s, because b keeps falling silent");
+}
+
+static void test_a_silent_host_is_told_from_a_daemon_that_is_down(void **state)
+{
+    (void)state;
+    assert_said("{'node':'a','nodes':[{'name':'b','state':'dead'}]}", STATUS_WARNING,
+                "check that the host is powered on");
+    assert_said("{'node':'a','nodes':[{'name':'b','state':'dead','refusal':'no host'}]}",
+                STATUS_WARNING, "does not answer ARP: power on the host");
+    assert_said(
+        "{'node':'a','port':7,'nodes':[{'name':'b','state':'dead','refusal':'port closed'}]}",
+        STATUS_WARNING, "nothing listens on UDP port 7: run 'systemctl restart vipgossipd' on b");
 }
 
 int main(void)
@@ -677,8 +646,8 @@ int main(void)
         cmocka_unit_test(test_a_node_of_the_environment_is_to_get_the_same_variables),
         cmocka_unit_test(test_a_vip_that_moves_again_and_again_names_who_causes_it),
         cmocka_unit_test(test_two_swarms_in_one_cluster_are_a_warning),
-        cmocka_unit_test(test_each_fact_has_its_status_and_its_sentence),
-        cmocka_unit_test(test_every_sentence_says_what_to_do_after_a_colon),
+        cmocka_unit_test(test_each_fact_has_its_status_and_its_code),
+        cmocka_unit_test(test_a_silent_host_is_told_from_a_daemon_that_is_down),
         cmocka_unit_test(test_a_starting_node_does_not_complain_of_peers_it_has_not_heard_yet),
         cmocka_unit_test(test_a_node_that_can_send_to_nobody_does_not_complain_of_the_others),
         cmocka_unit_test(test_a_node_that_waits_for_its_address_complains_of_nothing_else),

@@ -134,6 +134,7 @@ void vector_json_read_record(const json_t *json, struct record *ret)
         read_swarm(json_object_get(json, "swarm"), &ret->swarm);
     ret->understands = byte_of(json, "understands");
     ret->epoch = (uint32_t)json_integer_value(json_object_get(json, "epoch"));
+    ret->failed_check = (uint32_t)json_integer_value(json_object_get(json, "failed_check"));
     if (json_object_get(json, "anchor") != NULL)
         vector_json_bytes(json_object_get(json, "anchor"), ret->anchor, TOKEN_BYTES);
     const json_t *link = json_object_get(json, "link");
@@ -269,15 +270,16 @@ static json_t *write_record(const struct record *record)
     json_t *understands = record->understands == 0 ? NULL : json_integer(record->understands);
     static const uint8_t none[TOKEN_BYTES];
     bool has_anchor = memcmp(record->anchor, none, sizeof(none)) != 0;
-    return json_pack("{s:o, s:o, s:o, s:i, s:i, s:o, s:i, s:o, s:o, s:o*, s:o*, s:o*, s:o*, s:o*}",
-                     "node", id(record->node), "incarnation", number(record->incarnation), "seq",
-                     number(record->seq), "interval_ms", (int)record->interval_ms, "next_ms",
-                     (int)record->next_ms, "config", id(record->config), "flags", record->flags,
-                     "unheard", unheard, "vips", vips, "swarm",
-                     has_swarm ? write_swarm(swarm) : NULL, "link",
-                     link->vip == ID_NONE ? NULL : write_link(link), "understands", understands,
-                     "anchor", has_anchor ? vector_json_hex(record->anchor, TOKEN_BYTES) : NULL,
-                     "epoch", record->epoch == 0 ? NULL : json_integer(record->epoch));
+    return json_pack(
+        "{s:o, s:o, s:o, s:i, s:i, s:o, s:i, s:o, s:o, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*}", "node",
+        id(record->node), "incarnation", number(record->incarnation), "seq", number(record->seq),
+        "interval_ms", (int)record->interval_ms, "next_ms", (int)record->next_ms, "config",
+        id(record->config), "flags", record->flags, "unheard", unheard, "vips", vips, "swarm",
+        has_swarm ? write_swarm(swarm) : NULL, "link",
+        link->vip == ID_NONE ? NULL : write_link(link), "understands", understands, "anchor",
+        has_anchor ? vector_json_hex(record->anchor, TOKEN_BYTES) : NULL, "epoch",
+        record->epoch == 0 ? NULL : json_integer(record->epoch), "failed_check",
+        record->failed_check == ID_NONE ? NULL : json_integer(record->failed_check));
 }
 
 static json_t *write_question(const struct question *question)

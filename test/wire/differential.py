@@ -111,7 +111,9 @@ class Draw:
             record["anchor"] = self.chain(name, author, record["seq"])[0]
         if self.chance(20):
             record["epoch"] = self.number(1, records.ID_MAX)
-        for key in ("epoch", "anchor", "understands", "link", "swarm"):
+        if self.chance(20):
+            record["failed_check"] = self.number(1, records.ID_MAX)
+        for key in ("failed_check", "epoch", "anchor", "understands", "link", "swarm"):
             # Only many VIPs can fill it, and to encode takes time.
             if len(record["vips"]) > 16 and len(records.encode(record)) > items.RECORD_BYTES_MAX:
                 record.pop(key, None)  # there is no room for it [SPEC F6]
@@ -326,6 +328,7 @@ class Draw:
             if len(records.encode(self._own)) + 2 + keys.TOKEN_BYTES > items.RECORD_BYTES_MAX:
                 self._own.pop("understands", None)  # nor for an anchor
                 self._own.pop("epoch", None)
+                self._own.pop("failed_check", None)
         else:
             step = self.rng.choice([0, 1, 1, 1, 2, 300])
             self._own = dict(self._own, seq=self._own["seq"] + step)

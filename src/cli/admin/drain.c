@@ -35,7 +35,7 @@ static int send_order(const struct order *order)
 
     if (length >= (int)sizeof(request) - 1 || strchr(request, '\n') != NULL) {
         (void)fprintf(order->invocation->streams.err,
-                      "vipgossip: '%s' is no name of a VIP: 'vipgossip status' lists them\n", vip);
+                      "vipgossip: '%s' is not a VIP name: 'vipgossip status' lists them\n", vip);
         return CLI_REFUSED;
     }
     length = query_daemon(order->invocation, request, &answer);
@@ -129,11 +129,9 @@ static void print_vip(const json_t *facts, const json_t *vip, FILE *out)
     else if (holder == NULL)
         (void)fprintf(out, "%s: held by nobody at the moment; see 'vipgossip status'\n", name);
     else if (next != NULL)
-        (void)fprintf(out, "%s: still here, it goes to %s\n", name, next);
+        (void)fprintf(out, "%s: still here, moving to %s\n", name, next);
     else
-        (void)fprintf(out,
-                      "%s: stays here, no other candidate lives; it goes when one does. See "
-                      "'vipgossip status'\n",
+        (void)fprintf(out, "%s: stays here until another candidate is up; see 'vipgossip status'\n",
                       name);
 }
 
@@ -145,7 +143,7 @@ static void print_state(const struct order *order, const json_t *facts)
     size_t i;
 
     (void)fprintf(out, "%s is %s%s%s\n", facts_text_or(facts, "node", "this node"),
-                  order->drained ? "drained" : "not drained any more", vip != NULL ? " for " : "",
+                  order->drained ? "drained" : "no longer drained", vip != NULL ? " for " : "",
                   vip != NULL ? vip : "");
     if (!order->drained)
         return;
@@ -201,12 +199,10 @@ static int conclude(const struct order *order, const json_t *facts)
     else
         print_state(order, facts);
     if (!facts_is_true(drain, "kept")) {
-        (void)fprintf(
-            err,
-            "vipgossip: this holds until the daemon is started again, since it cannot be "
-            "kept (%s): state_dir has to be a directory that vipgossipd can write to, on a "
-            "disk that answers\n",
-            facts_text_or(drain, "error", "no answer from the disk"));
+        (void)fprintf(err,
+                      "vipgossip: the change cannot be saved (%s) and lasts only until the daemon "
+                      "restarts: make state_dir writable for vipgossipd\n",
+                      facts_text_or(drain, "error", "the disk does not respond"));
         code = CLI_REFUSED;
     }
     if (order->invocation->wait_ms >= 0 && !every_vip(order, facts, is_elsewhere)) {

@@ -64,7 +64,7 @@ int reload_command(const struct invocation *invocation)
         return code;
     if (reload == NULL) {
         (void)fprintf(invocation->streams.err,
-                      "vipgossip: the reload has not ended after %d s: see the daemon's log\n",
+                      "vipgossip: the reload has not finished after %d s: see the daemon's log\n",
                       PATIENCE_MS / 1000);
         return CLI_REFUSED;
     }

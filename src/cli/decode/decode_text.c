@@ -212,6 +212,8 @@ static void print_record(const struct decode_text *text, const struct message_re
     print_understands(text, record->understands);
     if (record->epoch != 0)
         decode_text_line(text, "", "epoch %" PRIu32, record->epoch);
+    if (record->failed_check != ID_NONE)
+        decode_text_line(text, "", "failed check %08" PRIx32, record->failed_check);
 }
 
 static void print_flags(const struct decode_text *text, const struct record *record)

@@ -312,25 +312,34 @@ static void print_json(const struct doctor *doctor, const struct doctor_line *li
     json_decref(whole);
 }
 
-static void print_text(const struct doctor_line *lines, enum doctor_result worst, FILE *out)
+/* A skipped check is shown if it has a remedy: the user can make it run. */
+static void print_text(const struct doctor_line *lines, enum doctor_result worst, bool verbose,
+                       FILE *out)
 {
     const bool coloured = colour_is_wanted(out);
     unsigned counts[DOCTOR_RESULT_COUNT] = {0};
+    bool any = false;
 
     for (size_t i = 0; i < CHECK_COUNT; i++) {
         const struct doctor_line *line = &lines[i];
         const char *word = results[line->result].word;
 
         counts[line->result]++;
+        if (!verbose && line->result <= DOCTOR_OK && line->remedy[0] == '\0')
+            continue;
+        any = true;
         colour_print(out, coloured, results[line->result].colour, word);
-        (void)fprintf(out, "%*s%-*s  %s.%s%s%s\n", 6 - (int)strlen(word), "", NAME_WIDTH,
-                      checks[i].name, line->detail, line->remedy[0] != '\0' ? " " : "",
-                      line->remedy, line->remedy[0] != '\0' ? "." : "");
+        (void)fprintf(out, "%*s%-*s  %s.\n", 6 - (int)strlen(word), "", NAME_WIDTH, checks[i].name,
+                      line->detail);
+        if (line->remedy[0] != '\0')
+            (void)fprintf(out, "      Fix: %s.\n", line->remedy);
     }
-    (void)fputc('\n', out);
+    if (any)
+        (void)fputc('\n', out);
     colour_print(out, coloured, results[worst].colour, results[worst].word);
-    (void)fprintf(out, ": %u fail, %u warn, %u ok, %u skipped\n", counts[DOCTOR_FAIL],
-                  counts[DOCTOR_WARN], counts[DOCTOR_OK], counts[DOCTOR_SKIP]);
+    (void)fprintf(out, ": %u fail, %u warn, %u ok, %u skipped%s\n", counts[DOCTOR_FAIL],
+                  counts[DOCTOR_WARN], counts[DOCTOR_OK], counts[DOCTOR_SKIP],
+                  verbose ? "" : " (--verbose lists all)");
 }
 
 int doctor_command(const struct invocation *invocation)
@@ -353,7 +362,7 @@ int doctor_command(const struct invocation *invocation)
     if ((invocation->flags & FLAG_JSON) != 0)
         print_json(doctor, lines, worst, invocation->streams.out);
     else
-        print_text(lines, worst, invocation->streams.out);
+        print_text(lines, worst, (invocation->flags & FLAG_VERBOSE) != 0, invocation->streams.out);
     json_decref(doctor->facts);
     host_deinit(&doctor->host);
     sodium_memzero(doctor, sizeof(*doctor)); /* VIPGOSSIP_KEY may be in it */

@@ -5,6 +5,7 @@
 #include "conf/key.h"
 #include "doctor.h"
 #include "shared/facts.h"
+#include "status/advice.h"
 
 #include <errno.h>
 #include <pwd.h>
@@ -242,10 +243,12 @@ void doctor_node(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_FAIL,
                    "another host, %s, has the address of this node (%s) too: a cloned machine?",
                    mac, list);
+        char host[64];
+
+        (void)snprintf(host, sizeof(host), "the host with MAC address %s", mac);
         doctor_remedy(line,
-                      "Type 'systemctl disable --now vipgossipd' on the host with MAC address %s, "
-                      "then give it an address and a node section of its own",
-                      mac);
+                      "To end that, %s, then give it an address and a node section of its own",
+                      advice_disable(doctor->facts, host).text);
         return;
     }
     if (is_here && facts_number(doctor->facts, "retry_ms") >= 0) {

@@ -5,6 +5,7 @@
 #include "doctor.h"
 #include "shared/duration.h"
 #include "shared/facts.h"
+#include "status/advice.h"
 #include "status/problems.h"
 
 #include <arpa/inet.h>
@@ -80,11 +81,11 @@ void doctor_daemon(const struct doctor *doctor, struct doctor_line *line)
                    facts_text_or(doctor->facts, "version", "?"),
                    duration_from_ms(facts_number(doctor->facts, "uptime_ms")).text);
     } else {
-        const char *sentence = json_string_value(json_array_get(sentences, 0));
+        const char *sentence = facts_text(json_array_get(sentences, 0), "text");
 
         doctor_say(line, results[problems.status], "%s", sentence != NULL ? sentence : "?");
-        doctor_remedy(line, "Type 'vipgossip status' for the whole, 'vipgossip events' for what "
-                            "led to it");
+        doctor_remedy(
+            line, "Run 'vipgossip status' for the remedy, and 'vipgossip events' for the history");
     }
     problems_deinit(&problems);
 }
@@ -142,8 +143,9 @@ void doctor_agreement(const struct doctor *doctor, struct doctor_line *line)
             continue;
         doctor_say(line, DOCTOR_WARN, "%s has another configuration",
                    facts_text_or(node, "name", "?"));
-        doctor_remedy(line, "'vipgossipd -t -v' on both lists what has to be the same: correct the "
-                            "wrong file and type 'vipgossip reload' there");
+        doctor_remedy(
+            line, "Compare 'vipgossipd -t -v' on both, correct %s where it is wrong, and %s",
+            advice_configuration(doctor->facts), advice_apply(doctor->facts, "that node").text);
     }
     if (!file_is_what_runs(doctor)) {
         doctor_say(line, DOCTOR_WARN, "%s is not what " DAEMON " runs with", doctor->source);
@@ -152,7 +154,8 @@ void doctor_agreement(const struct doctor *doctor, struct doctor_line *line)
     if (strcmp(version, VG_VERSION) != 0) {
         doctor_say(line, DOCTOR_WARN, DAEMON " is version %s, this command is " VG_VERSION,
                    version);
-        doctor_remedy(line, "Type 'systemctl restart vipgossipd'");
+        doctor_remedy(line, "To run the installed version, %s",
+                      advice_restart(doctor->facts, "this host").text);
     }
     doctor_say(line, DOCTOR_OK, "%s is what runs here, and %u other node%s the same",
                doctor->source, same, same == 1 ? " has" : "s have");

@@ -6,6 +6,7 @@
 #include "doctor.h"
 #include "shared/duration.h"
 #include "shared/facts.h"
+#include "status/advice.h"
 #include "status/peer.h"
 
 #include <stdio.h>
@@ -92,7 +93,7 @@ static void look_at_peer(const struct doctor *doctor, const json_t *node, struct
         doctor_remedy(line, "Make cluster the same here and there: 'vipgossip status' says how");
     } else if (state == PEER_CRASHED) {
         doctor_say(line, DOCTOR_WARN, "%s ended without being stopped", name);
-        doctor_remedy(line, "Run 'journalctl -u vipgossipd' on %s, which says why", name);
+        doctor_remedy(line, "To find the cause, %s", advice_log(doctor->facts, name).text);
     } else if (state == PEER_LEFT) {
         doctor_say(line, DOCTOR_OK, "%s was shut down cleanly", name);
     } else if (state != PEER_ALIVE) {
@@ -124,6 +125,7 @@ void doctor_peers(const struct doctor *doctor, struct doctor_line *line)
 }
 
 struct target {
+    const json_t *facts;
     const char *name;
     unsigned port;
     char address[CONF_ADDRESS_TEXT];
@@ -142,7 +144,7 @@ static void say_reach(const struct target *target, enum doctor_reach reach,
                    "%s: %s refuses port %u: no vipgossipd listens there, or a firewall there "
                    "rejects it",
                    name, address, target->port);
-        doctor_remedy(line, "Start vipgossipd on %s: 'systemctl start vipgossipd'", name);
+        doctor_remedy(line, "If it is stopped, %s", advice_start(target->facts, name).text);
         break;
     case REACH_FILTERED:
         doctor_say(line, DOCTOR_FAIL, "%s: a firewall on the way to %s rejects UDP port %u", name,
@@ -200,6 +202,7 @@ void doctor_reachable(const struct doctor *doctor, struct doctor_line *line)
     for (int i = 0; i < conf->node_count; i++) {
         const struct conf_node *node = &conf->nodes[i];
         struct target target = {
+            .facts = doctor->facts,
             .name = node->name,
             .port = conf->port,
             .is_expected = doctor->facts != NULL &&

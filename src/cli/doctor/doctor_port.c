@@ -4,6 +4,7 @@
  */
 #include "doctor.h"
 #include "shared/facts.h"
+#include "status/advice.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -89,13 +90,11 @@ static void judge_strays(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_FAIL, "%s sends heartbeats to port %u, and %s says %u", name,
                    theirs, doctor->source, port);
         if (is_here)
-            doctor_remedy(line, "Set port = %u in %s, then type 'systemctl restart vipgossipd'",
-                          theirs, doctor->source);
+            doctor_remedy(line, "Set port = %u in %s, then %s", theirs, doctor->source,
+                          advice_restart(doctor->facts, "this host").text);
         else
-            doctor_remedy(line,
-                          "Set port = %u in the configuration of %s, then type 'systemctl restart "
-                          "vipgossipd' on %s",
-                          port, name, name);
+            doctor_remedy(line, "Set port = %u in the configuration of %s, then %s", port, name,
+                          advice_restart(doctor->facts, name).text);
     }
 }
 

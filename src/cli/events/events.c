@@ -54,7 +54,7 @@ int events_command(const struct invocation *invocation)
     if (view.since_ms >= 0)
         return show_all(invocation, &view);
     (void)fprintf(invocation->streams.err,
-                  "vipgossip: --since '%.60s' is no time: write " SINCE_FORMS "\n",
+                  "vipgossip: --since '%.60s' is not a time: use " SINCE_FORMS "\n",
                   invocation->since);
     return CLI_USAGE;
 }
@@ -80,9 +80,8 @@ static int show_newest(const struct invocation *invocation, struct view *view)
 static int show_all(const struct invocation *invocation, struct view *view)
 {
     const bool follow = (invocation->flags & FLAG_FOLLOW) != 0;
-    struct client_error error = {
-        .text = "vipgossipd closed the connection: it stopped or restarts, or what it said "
-                "was not read for long"};
+    struct client_error error = {.text = "vipgossipd closed the connection: it stopped or "
+                                         "restarts, or this client read too slowly"};
     struct client client;
     json_t *event;
     int result = client_open(invocation->socket, follow ? CONTROL_EVENTS_FOLLOW : CONTROL_EVENTS,
@@ -181,7 +180,7 @@ static const char *label(const json_t *event)
     return facts_text_or(event, "kind", "-");
 }
 
-/* "2026-11-22 14:03:11.123  ingress  holder swarm-1 -> swarm-2  its holder died" */
+/* "2026-11-22 14:03:11.123  ingress  holder swarm-1 -> swarm-2  swarm-1 was drained" */
 static void print_event(const json_t *event, FILE *out)
 {
     const char *nothing = facts_is(event, "kind", "holder") ? "nobody" : "-";
@@ -205,7 +204,7 @@ static void print_event(const json_t *event, FILE *out)
         (void)fprintf(line, "%s -> ", facts_text_or(event, "from", nothing));
     (void)fprintf(line, "%s  %s", facts_text_or(event, "to", nothing),
                   facts_text_or(event, "reason", ""));
-    if (about != NULL)
+    if (about != NULL && strstr(facts_text_or(event, "reason", ""), about) == NULL)
         (void)fprintf(line, " (%s)", about);
     if (detail != NULL)
         (void)fprintf(line, " (%s)", detail);

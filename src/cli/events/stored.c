@@ -3,6 +3,7 @@
 
 #include "ipc/archive.h"
 #include "shared/convert.h"
+#include "shared/legacy.h"
 
 #include <fcntl.h>
 #include <stdbool.h>
@@ -18,6 +19,7 @@ static bool hand_over(const struct archive_slot *slot, const struct stored_reade
 
     if (convert_value(slot->event, slot->length, &taken, &event) != 1)
         return false;
+    legacy_add_reason_codes(event);
     reader->take(reader->arg, event);
     json_decref(event);
     return true;

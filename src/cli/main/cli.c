@@ -73,11 +73,11 @@ static const struct command commands[] = {
     {
         .name = "serve",
         .run = serve_command,
-        .usage = "serve [--listen ADDRESS:PORT]",
+        .usage = "serve [--listen ADDRESS:PORT] [--allow-host NAMES]",
         .help = "status, metrics and events over HTTP, and a page for people;\n"
                 "/, /status, /metrics and /events are its addresses. It changes nothing. There is\n"
                 "no password: who can reach ADDRESS:PORT can read it",
-        .flags = FLAG_LISTEN,
+        .flags = FLAG_LISTEN | FLAG_ALLOW_HOST,
         .usage_exit = CLI_USAGE,
     },
     {
@@ -101,11 +101,11 @@ static const struct command commands[] = {
     {
         .name = "doctor",
         .run = doctor_command,
-        .usage = "doctor [-c FILE] [--json]",
+        .usage = "doctor [-c FILE] [--json] [--verbose]",
         .help = "looks at everything that a VIP needs, before the daemon runs and while it runs;\n"
-                "each check is a line: ok, warn, fail or skip, and what to type. Changes nothing.\n"
+                "prints each problem and its remedy, and counts the rest. Changes nothing.\n"
                 "Exits with 0 ok, 1 warn, 2 fail",
-        .flags = FLAG_JSON | FLAG_CONFIG,
+        .flags = FLAG_JSON | FLAG_CONFIG | FLAG_VERBOSE,
         .usage_exit = CLI_USAGE,
         .more = doctor_list_checks,
     },
@@ -219,13 +219,15 @@ struct request {
     const char *config;
     const char *format;
     const char *listen;
-    char mistake[160]; /* empty: none so far */
+    char allowed_hosts[1024]; /* of every --allow-host */
+    char mistake[160];        /* empty: none so far */
 };
 
 static void read_arguments(int argc, char *argv[], struct request *ret);
 static void take_option(const struct option_row *row, const char *value, struct request *request);
 static void take_mistake(int option, const char *word, struct request *request);
 static void take_wait(const char *text, struct request *request);
+static void take_hosts(const char *names, struct request *request);
 static void take_word(const char *word, struct request *request);
 static const struct command *find_command(const char *name);
 static int run_request(const struct request *request, const struct cli_streams *streams);
@@ -311,6 +313,8 @@ static void take_option(const struct option_row *row, const char *value, struct 
         request->format = value;
     else if (row->flag == FLAG_LISTEN)
         request->listen = value;
+    else if (row->flag == FLAG_ALLOW_HOST)
+        take_hosts(value, request);
 }
 
 /* Remembers the first one. */
@@ -338,6 +342,15 @@ static void take_wait(const char *text, struct request *request)
         (void)snprintf(request->mistake, sizeof(request->mistake),
                        "--wait '%.40s' is no duration (a whole number and ms, s, m or h, no blank)",
                        text);
+}
+
+static void take_hosts(const char *names, struct request *request)
+{
+    const size_t used = strlen(request->allowed_hosts);
+    const size_t room = sizeof(request->allowed_hosts) - used;
+
+    if ((size_t)snprintf(request->allowed_hosts + used, room, ",%s", names) >= room)
+        (void)snprintf(request->mistake, sizeof(request->mistake), "--allow-host is too long");
 }
 
 static void take_word(const char *word, struct request *request)
@@ -397,6 +410,7 @@ static int run_request(const struct request *request, const struct cli_streams *
         .config = request->config,
         .format = request->format,
         .listen = request->listen,
+        .allowed_hosts = request->allowed_hosts,
         .streams = *streams,
     };
     return flush(command->run(&invocation), command, streams);

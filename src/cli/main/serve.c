@@ -15,10 +15,11 @@
 int serve_command(const struct invocation *invocation)
 {
     const char *listen = invocation->listen != NULL ? invocation->listen : SERVE_LISTEN;
+    const char *hosts = invocation->allowed_hosts != NULL ? invocation->allowed_hosts : "";
     char path[4096];
 
     launch_find(SERVE_PROGRAM, path, sizeof(path));
-    (void)execl(path, SERVE_PROGRAM, listen, invocation->socket, (char *)NULL);
+    (void)execl(path, SERVE_PROGRAM, listen, invocation->socket, hosts, (char *)NULL);
     (void)fprintf(invocation->streams.err,
                   "vipgossip: cannot start %s: %s; it is part of the installation of vipgossip\n",
                   path, strerror(errno));

@@ -111,7 +111,7 @@ static void print_all(const struct invocation *invocation, json_t *secrets, FILE
     print_title(out, "nodes: what each one says of itself, as far as this node has heard it");
     heard_print(invocation->socket, out);
     print_title(out, "doctor");
-    run(invocation, doctor_command, 0, out);
+    run(invocation, doctor_command, FLAG_VERBOSE, out);
     print_title(out, "events");
     run(&recent, events_command, 0, out);
     print_title(out, "configuration");

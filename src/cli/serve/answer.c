@@ -105,7 +105,9 @@ static enum MHD_Result answer_status(struct guest *guest)
     case BOARD_LOST:
         break;
     }
-    unknown = json_pack("{s:s,s:[s]}", "status", "unknown", "problems", board->error);
+    unknown = json_pack("{s:s,s:[s],s:[s],s:[s]}", "status", "unknown", "problems", board->error,
+                        "problem_codes", "no_daemon", "problem_remedies",
+                        "run 'vipgossip doctor' on this host");
     text = json_dumps(unknown, JSON_INDENT(2) | JSON_PRESERVE_ORDER);
     json_decref(unknown);
     return send_text(guest, MHD_HTTP_SERVICE_UNAVAILABLE, JSON_TYPE, text);
@@ -181,8 +183,8 @@ static unsigned find_fault(const struct guest *guest, const char *method, const 
 
     if (!request_names_us(host, &guest->server->names)) {
         *ret =
-            "this is not the host that the request names: ask by its IP address, by localhost or "
-            "by its own name. A proxy in front of it sends the header 'Host: localhost'";
+            "unknown host name: use this host's IP address, localhost or its own name, or start "
+            "'vipgossip serve' with --allow-host NAME. A reverse proxy can send 'Host: localhost'";
         return MHD_HTTP_FORBIDDEN;
     }
     if (!request_is_from_here(MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Origin"),

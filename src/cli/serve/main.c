@@ -7,6 +7,7 @@
 #include "log/log.h"
 #include "sandbox/sandbox.h"
 #include "serve/listen.h"
+#include "serve/request.h"
 #include "serve/server.h"
 #include "shared/invocation.h"
 
@@ -42,7 +43,7 @@ static int watch_signals(uv_loop_t *loop, uv_poll_t *poll)
     return uv_poll_start(poll, UV_READABLE, on_signal);
 }
 
-static int run(uv_loop_t *loop, int fd, const char *socket)
+static int run(uv_loop_t *loop, int fd, const char *socket, const struct request_names *names)
 {
     uv_poll_t signals;
     struct server *server;
@@ -50,7 +51,7 @@ static int run(uv_loop_t *loop, int fd, const char *socket)
 
     if (watch_signals(loop, &signals) != 0)
         return CLI_REFUSED;
-    server = server_open(loop, fd, socket);
+    server = server_open(loop, fd, socket, names);
     if (server == NULL)
         return CLI_REFUSED;
     error = confine_server();
@@ -66,7 +67,7 @@ static int run(uv_loop_t *loop, int fd, const char *socket)
     return CLI_DONE;
 }
 
-static int serve(int fd, const char *socket)
+static int serve(int fd, const char *socket, const struct request_names *names)
 {
     uv_loop_t loop;
     int error = sandbox_refuse_rings(); /* libuv makes one with the loop where it can */
@@ -78,20 +79,21 @@ static int serve(int fd, const char *socket)
         log_error("cannot start: %s", strerror(-error));
         return CLI_REFUSED;
     }
-    code = run(&loop, fd, socket);
+    code = run(&loop, fd, socket, names);
     (void)uv_loop_close(&loop);
     return code;
 }
 
 int main(int argc, char *argv[])
 {
+    struct request_names names = {.count = 0};
     union endpoint endpoint;
     char where[LISTEN_TEXT_MAX];
     int error;
     int fd;
 
     log_open("vipgossip serve", LOG_LEVEL_INFO);
-    if (argc != 3) {
+    if (argc != 4) {
         log_error("this program is started by 'vipgossip serve'; type that");
         return CLI_USAGE;
     }
@@ -105,6 +107,13 @@ int main(int argc, char *argv[])
         log_error("--socket '%.120s' is too long for the path of a socket", argv[2]);
         return CLI_USAGE;
     }
+    if (!request_names_allow(&names, argv[3])) {
+        log_error("--allow-host takes at most %d host names, separated by commas, without ports or "
+                  "wildcards",
+                  REQUEST_NAMES_MAX / 2);
+        return CLI_USAGE;
+    }
+    request_names_find(&names);
     fd = listen_open(&endpoint);
     if (fd < 0) {
         log_error("cannot listen at %s: %s", argv[1], strerror(-fd));
@@ -117,5 +126,5 @@ int main(int argc, char *argv[])
     }
     listen_describe(fd, where);
     log_info("%s shows the cluster; /metrics, /status and /events are for programs", where);
-    return serve(fd, argv[2]);
+    return serve(fd, argv[2], &names);
 }

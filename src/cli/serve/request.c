@@ -2,6 +2,7 @@
 #include "serve/request.h"
 
 #include <arpa/inet.h>
+#include <netdb.h>
 #include <netinet/in.h>
 #include <resolv.h>
 #include <stdio.h>
@@ -27,17 +28,60 @@ static void add_name(struct request_names *names, const char *host, const char *
         names->count++;
 }
 
+bool request_names_allow(struct request_names *names, const char *list)
+{
+    static const char letters[] =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_";
+
+    for (list += strspn(list, ","); *list != '\0'; list += strspn(list, ",")) {
+        const size_t length = strcspn(list, ",");
+
+        if (strspn(list, letters) < length || length >= sizeof(names->names[0]) ||
+            names->count >= REQUEST_NAMES_MAX / 2)
+            return false;
+        (void)snprintf(names->names[names->count++], sizeof(names->names[0]), "%.*s", (int)length,
+                       list);
+        list += length;
+    }
+    return true;
+}
+
+/* "swarm-1" and "swarm-1.example.net" both name the host "swarm-1". */
+static bool names_host(const char *name, const char *host)
+{
+    return strcspn(name, ".") == strlen(host) && strncasecmp(name, host, strlen(host)) == 0;
+}
+
+/* The fully qualified name usually stands only in /etc/hosts, where `hostname -f` finds it. */
+static void add_aliases(struct request_names *names, const char *host)
+{
+    const struct hostent *entry;
+
+    while ((entry = gethostent()) != NULL) {
+        bool is_ours = names_host(entry->h_name, host);
+
+        for (char **alias = entry->h_aliases; *alias != NULL; alias++)
+            is_ours = is_ours || names_host(*alias, host);
+        if (!is_ours)
+            continue;
+        add_name(names, entry->h_name, "");
+        for (char **alias = entry->h_aliases; *alias != NULL; alias++)
+            add_name(names, *alias, "");
+    }
+    endhostent();
+}
+
 void request_names_find(struct request_names *ret)
 {
     struct __res_state resolver = {0};
     char host[256] = "";
 
-    ret->count = 0;
     if (gethostname(host, sizeof(host) - 1) != 0 || host[0] == '\0')
         return;
     add_name(ret, host, "");
     host[strcspn(host, ".")] = '\0';
     add_name(ret, host, "");
+    add_aliases(ret, host);
     if (res_ninit(&resolver) != 0)
         return;
     for (size_t i = 0; i < MAXDNSRCH && resolver.dnsrch[i] != NULL; i++)

@@ -253,7 +253,8 @@ static int watch(struct server *server)
     return error != 0 ? error : uv_poll_start(&server->traffic, UV_READABLE, on_traffic);
 }
 
-struct server *server_open(uv_loop_t *loop, int fd, const char *socket)
+struct server *server_open(uv_loop_t *loop, int fd, const char *socket,
+                           const struct request_names *names)
 {
     struct server *server = calloc(1, sizeof(*server));
 
@@ -266,7 +267,7 @@ struct server *server_open(uv_loop_t *loop, int fd, const char *socket)
     board_init(&server->board, loop, socket);
     server->board.changed = on_news;
     server->board.arg = server;
-    request_names_find(&server->names);
+    server->names = *names;
     server->http = start_http(server);
     if (server->http == NULL || watch(server) != 0) {
         log_error("cannot start to speak HTTP: %s", strerror(errno));

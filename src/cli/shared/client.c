@@ -3,6 +3,7 @@
 
 #include "ipc/control.h"
 #include "shared/convert.h"
+#include "shared/legacy.h"
 
 #include <errno.h>
 #include <grp.h>
@@ -36,7 +37,7 @@ int client_open(const char *path, const char *request, bool follow, struct clien
     /* A daemon without a place for this client has answered so and closed: client_next() reads
      * that. */
     if (send_request(fd, request) != 0 && errno != EPIPE && errno != ECONNRESET) {
-        (void)fail(error, "vipgossipd at %s does not take the question (%s): see its log", path,
+        (void)fail(error, "vipgossipd at %s does not accept the request (%s): see its log", path,
                    strerror(errno));
         (void)close(fd);
         return -1;
@@ -110,7 +111,7 @@ static int connect_to(const char *path, bool follow, struct client_error *error)
     memcpy(address.sun_path, path, strlen(path) + 1);
     fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd < 0)
-        return fail(error, "no socket to be had (%s): see 'ulimit -n'", strerror(errno));
+        return fail(error, "cannot create a socket (%s): see 'ulimit -n'", strerror(errno));
     /* A frozen daemon does not accept: connect() waits as long as a send may take. */
     (void)setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &wait, sizeof(wait));
     if (!follow)
@@ -143,16 +144,15 @@ static int explain_connect(const char *path, int reason, struct client_error *er
         return explain_access(path, error);
     case EAGAIN:
         return fail(error,
-                    "vipgossipd does not answer at %s within %d s, it hangs, is frozen or has too "
-                    "many clients: type 'systemctl restart vipgossipd'",
+                    "vipgossipd does not answer at %s within %d s; it hangs or has too many "
+                    "clients: run 'vipgossip doctor'",
                     path, CLIENT_WAIT_S);
     case ENOTSOCK:
-        return fail(error, "%s is no socket: give the control_socket of the configuration", path);
+        return fail(error, "%s is not a socket: pass the configured control_socket", path);
     default:
         return fail(error,
-                    "no daemon answers at %s (%s): is vipgossipd running? Type 'vipgossip doctor', "
-                    "which says why not and how to start it; if its control_socket is another "
-                    "one, say --socket PATH",
+                    "no daemon answers at %s (%s): is vipgossipd running? Run 'vipgossip doctor', "
+                    "or pass --socket PATH if it uses another control_socket",
                     path, strerror(reason));
     }
 }
@@ -185,11 +185,9 @@ static int receive(struct client *client, struct client_error *error)
         got = recv(client->fd, client->buffer + rest, CLIENT_VALUE_BYTES_MAX - rest, 0);
     } while (got < 0 && errno == EINTR);
     if (got < 0 && errno == EAGAIN)
-        return fail(
-            error,
-            "vipgossipd does not answer within %d s, it hangs or is frozen: type 'systemctl "
-            "restart vipgossipd'",
-            CLIENT_WAIT_S);
+        return fail(error,
+                    "vipgossipd does not answer within %d s; it hangs: run 'vipgossip doctor'",
+                    CLIENT_WAIT_S);
     if (got < 0)
         return fail(error, "the connection to vipgossipd broke (%s): see its log", strerror(errno));
     if (got == 0 && rest != 0)
@@ -218,6 +216,7 @@ static int take_value(json_t *value, json_t **ret, struct client_error *error)
         json_decref(value);
         return -1;
     }
+    legacy_add_reason_codes(value);
     *ret = value;
     return 1;
 }

@@ -5,9 +5,28 @@
 #include <string.h>
 
 static const char *const top_keys[] = {
-    "version",      "cluster",     "node",   "waits_for", "interval_ms", "uptime_ms", "starting",
-    "abstains_ms",  "mute",        "status", "problems",  "vips",        "nodes",     "checks",
-    "checker_lost", "swarm_split", "drain",  "reload",    "counters",    NULL,
+    "version",
+    "cluster",
+    "node",
+    "waits_for",
+    "interval_ms",
+    "uptime_ms",
+    "starting",
+    "abstains_ms",
+    "mute",
+    "status",
+    "problems",
+    "problem_codes",
+    "problem_remedies",
+    "vips",
+    "nodes",
+    "checks",
+    "checker_lost",
+    "swarm_split",
+    "drain",
+    "reload",
+    "counters",
+    NULL,
 };
 
 static const char *const vip_keys[] = {
@@ -26,6 +45,7 @@ static const char *const vip_keys[] = {
     "next",
     "since_ms",
     "reason",
+    "reason_code",
     "error",
     "in_kernel",
     "votes",

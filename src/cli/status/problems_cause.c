@@ -77,41 +77,49 @@ static void blame_files(struct view *view, const struct silence *silence)
                               .to = view->self,
                               .is_key = is_key,
                               .then = "systemctl restart vipgossipd"};
+    struct cut_off *ret = &view->cut_off;
 
     if (!problems_is_majority(view, json_array_size(names)))
         return;
-    (void)snprintf(view->cut_off, sizeof(view->cut_off),
-                   "%s has another cluster %s than %s, so it takes part in nothing: %s", view->self,
-                   is_key ? "key" : "name", problems_join(names).text,
-                   problems_copy(view, &copy).text);
+    ret->kind = is_key ? WARNING("key_mismatch") : WARNING("cluster_name_mismatch");
+    (void)snprintf(ret->text, sizeof(ret->text), "%s has a different cluster %s than %s",
+                   view->self, is_key ? "key" : "name", problems_join(names).text);
+    (void)snprintf(ret->remedy, sizeof(ret->remedy), "%s", problems_copy(view, &copy).text);
 }
 
 /* All others are silent at once: that points at this host. */
 static void blame_host(struct view *view, const struct silence *silence)
 {
     const struct names all = problems_join(silence->names);
+    struct cut_off *ret = &view->cut_off;
 
-    if (json_array_size(silence->refuse) == silence->count)
-        (void)snprintf(view->cut_off, sizeof(view->cut_off),
-                       "no other node listens on UDP port %d, %s refuse it: type 'vipgossip "
-                       "doctor' on %s, which says whether they use another port or do not run",
-                       (int)facts_number(view->facts, "port"), all.text, view->self);
-    else
-        (void)snprintf(view->cut_off, sizeof(view->cut_off),
-                       "%s hears none of the other nodes (%s), which points at its own network or "
-                       "firewall: type 'vipgossip doctor' on %s",
-                       view->self, all.text, view->self);
+    if (json_array_size(silence->refuse) == silence->count) {
+        ret->kind = WARNING("no_peer_listens");
+        (void)snprintf(ret->text, sizeof(ret->text), "no other node listens on UDP port %d (%s)",
+                       (int)facts_number(view->facts, "port"), all.text);
+        (void)snprintf(
+            ret->remedy, sizeof(ret->remedy),
+            "run 'vipgossip doctor' on %s to see whether they use another port or are stopped",
+            view->self);
+        return;
+    }
+    ret->kind = WARNING("isolated");
+    (void)snprintf(ret->text, sizeof(ret->text), "%s hears none of the other nodes (%s)",
+                   view->self, all.text);
+    (void)snprintf(ret->remedy, sizeof(ret->remedy),
+                   "check its own network and firewall: run 'vipgossip doctor' on %s", view->self);
 }
 
 void problems_find_cause(struct view *view)
 {
     struct silence silence;
 
-    view->cut_off[0] = '\0';
     if (json_is_object(json_object_get(view->facts, "refused_by"))) {
         const struct refusal_text text = refusal_of_self(view->facts);
 
-        (void)snprintf(view->cut_off, sizeof(view->cut_off), "%s; %s", text.problem, text.remedy);
+        view->cut_off.kind = WARNING("join_refused");
+        (void)snprintf(view->cut_off.text, sizeof(view->cut_off.text), "%s", text.problem);
+        (void)snprintf(view->cut_off.remedy, sizeof(view->cut_off.remedy), "%s", text.remedy);
         return;
     }
     if (view->starting || view->mute)
@@ -157,7 +165,12 @@ static bool has_bad_link(const struct view *view)
 
 void problems_say_cause(const struct view *view)
 {
-    if (view->cut_off[0] != '\0' && !has_bad_link(view))
-        problems_add(view, has_victim(view) ? STATUS_CRITICAL : STATUS_WARNING, "%s",
-                     view->cut_off);
+    struct problem_kind kind = view->cut_off.kind;
+
+    if (kind.code == NULL || has_bad_link(view))
+        return;
+    if (has_victim(view))
+        kind.status = STATUS_CRITICAL;
+    problems_add(view, kind, "%s", view->cut_off.text);
+    problems_remedy(view, "%s", view->cut_off.remedy);
 }

@@ -92,18 +92,22 @@ static void say_odd(const struct view *view, const char *odd, const json_t *othe
                               .to = odd,
                               .then = "vipgossip reload"};
 
-    problems_add(view, STATUS_WARNING, "the configuration of %s differs from that of %s%s: %s", odd,
-                 problems_join(others).text, where, problems_copy(view, &copy).text);
+    problems_add(view, WARNING("config_mismatch"),
+                 "the configuration of %s differs from that of %s%s", odd,
+                 problems_join(others).text, where);
+    problems_remedy(view, "%s", problems_copy(view, &copy).text);
 }
 
 /* One file against another one: who is right is for a person to say. */
 static void say_tie(const struct view *view, const json_t *node)
 {
-    problems_add(view, STATUS_WARNING,
-                 "the configuration of %s differs from that of %s%s, and which one is right only a "
-                 "person knows: type 'vipgossipd -t -v' on both, which lists what has to be the "
-                 "same; correct the wrong file, and type 'vipgossip reload' there",
+    problems_add(view, WARNING("config_mismatch"),
+                 "the configuration of %s differs from that of %s%s",
                  facts_text_or(node, "name", "?"), view->self, difference(node).text);
+    problems_remedy(
+        view,
+        "compare the output of 'vipgossipd -t -v' on both, correct %s where it is wrong, and %s",
+        advice_configuration(view->facts), advice_apply(view->facts, "that node").text);
 }
 
 /* Heartbeats of a node that the file does not name: it is the file that lacks something. */

@@ -24,74 +24,69 @@ static size_t count_live(const struct view *view)
     return count;
 }
 
-/* A node with other files, which does not take part therefore. Only a majority hands out its own:
- * else this node may be the odd one. */
-static void judge_strange(const struct view *view, const json_t *node)
+/* A node with another key or cluster name. Only a majority hands out its own files: else this node
+ * may be the odd one. */
+static void judge_mismatch(const struct view *view, const json_t *node)
 {
     const char *name = facts_text_or(node, "name", "?");
     const bool is_key = peer_state(node) == PEER_OTHER_KEY;
     const struct copy copy = {
         .from = view->self, .to = name, .is_key = is_key, .then = "systemctl restart vipgossipd"};
+    const struct advice_text restart = advice_is_environment(view->facts)
+                                           ? advice_apply(view->facts, "that node")
+                                           : advice_restart(view->facts, "that node");
 
+    problems_add(view, is_key ? WARNING("key_mismatch") : WARNING("cluster_name_mismatch"),
+                 "node %s has a different cluster %s than %s", name, is_key ? "key" : "name",
+                 view->self);
     if (problems_is_majority(view, count_live(view)))
-        problems_add(view, STATUS_WARNING,
-                     "node %s has another cluster %s than %s, so it takes part in nothing: %s",
-                     name, is_key ? "key" : "name", view->self, problems_copy(view, &copy).text);
-    else if (is_key)
-        problems_add(view, STATUS_WARNING,
-                     "the cluster keys of %s and %s differ: type 'sha256sum %s' on both, copy the "
-                     "right file to the other node, and type 'systemctl restart vipgossipd' there",
-                     view->self, name, problems_key_file(view));
+        problems_remedy(view, "%s", problems_copy(view, &copy).text);
+    else if (is_key && !advice_is_environment(view->facts))
+        problems_remedy(view, "compare 'sha256sum %s' on both, replace the wrong key, and %s",
+                        problems_key_file(view), restart.text);
     else
-        problems_add(
-            view, STATUS_WARNING,
-            "the cluster names of %s and %s differ: compare `cluster` in vipgossip.conf on both, "
-            "correct the wrong one, and type 'systemctl restart vipgossipd' there",
-            view->self, name);
+        problems_remedy(view, "compare the cluster %s in %s on both, correct the wrong one, and %s",
+                        is_key ? "key" : "name", advice_configuration(view->facts), restart.text);
 }
 
-/* What came back in place of an answer says where to look. */
+/* What came back in place of a reply says where to look. A host without the daemon reports the
+ * closed port at once. A host that is off is reported only when its ARP entry has expired, so until
+ * then silence must not be blamed on the daemon. */
 static void judge_dead(const struct view *view, const json_t *node)
 {
     const char *name = facts_text_or(node, "name", "?");
-    const char *address = json_string_value(json_array_get(json_object_get(node, "addresses"), 0));
+    const char *first = json_string_value(json_array_get(json_object_get(node, "addresses"), 0));
+    const char *address = first != NULL ? first : "?";
     const int64_t heard_ms = facts_number(node, "last_heard_ms");
-    const struct duration_text heard = duration_from_ms(heard_ms);
-    const char *state =
-        heard_ms < 0 ? "has not been heard since vipgossipd started on " : "is dead";
-    const char *here = heard_ms < 0 ? view->self : "";
+    const char *state = heard_ms < 0 ? "has not been heard yet" : "is dead";
+    char forget[160] = "";
 
-    if (facts_is_true(node, "joined") && !facts_is(node, "refusal", "firewall"))
-        problems_add(view, STATUS_WARNING,
-                     "node %s %s%s: start its host and vipgossipd, and run 'vipgossip doctor' "
-                     "there; if it is gone for good, run 'vipgossip forget %s'",
-                     name, state, here, name);
-    else if (facts_is(node, "refusal", "no host"))
-        problems_add(view, STATUS_WARNING,
-                     "node %s %s%s, and nobody answers at its address %s: start that host, or look "
-                     "at its cable and its address ('ip address' on %s)",
-                     name, state, here, address != NULL ? address : "?", name);
-    else if (facts_is(node, "refusal", "firewall"))
-        problems_add(view, STATUS_WARNING,
-                     "node %s %s%s, and a firewall rejects what is sent to it: type 'vipgossip "
-                     "doctor' on %s",
-                     name, state, here, name);
-    else if (facts_is(node, "refusal", "port closed"))
-        problems_add(view, STATUS_WARNING,
-                     "node %s %s%s, and nobody listens on its UDP port %d: type 'systemctl restart "
-                     "vipgossipd' on %s; if that does not help, 'vipgossip doctor' there",
-                     name, state, here, (int)facts_number(view->facts, "port"), name);
-    else if (heard_ms < 0)
-        problems_add(view, STATUS_WARNING,
-                     "node %s %s%s: type 'systemctl restart vipgossipd' on %s; if that does not "
-                     "help, 'vipgossip doctor' there names the firewall or the address that is "
-                     "wrong",
-                     name, state, here, name);
-    else
-        problems_add(view, STATUS_WARNING,
-                     "node %s is dead, last heard %s ago: type 'systemctl restart vipgossipd' on "
-                     "%s; if that does not help, 'vipgossip doctor' there",
-                     name, heard.text, name);
+    if (facts_is_true(node, "joined"))
+        (void)snprintf(forget, sizeof(forget),
+                       "; if it is gone for good, run 'vipgossip forget %.64s'", name);
+    if (facts_is(node, "refusal", "no host")) {
+        problems_add(view, WARNING("host_down"), "node %s %s: its host %s does not answer %s", name,
+                     state, address, strchr(address, ':') != NULL ? "neighbour discovery" : "ARP");
+        problems_remedy(view, "power on the host, or check its cable and IP address%s", forget);
+    } else if (facts_is(node, "refusal", "firewall")) {
+        problems_add(view, WARNING("node_firewalled"),
+                     "node %s %s: a firewall rejects packets to it", name, state);
+        problems_remedy(view, "run 'vipgossip doctor' on %s", name);
+    } else if (facts_is(node, "refusal", "port closed")) {
+        problems_add(view, WARNING("daemon_down"),
+                     "node %s %s: its host is up, but nothing listens on UDP port %d", name, state,
+                     (int)facts_number(view->facts, "port"));
+        problems_remedy(view, "%s; if that does not help, run 'vipgossip doctor' on %s%s",
+                        advice_restart(view->facts, name).text, name, forget);
+    } else {
+        problems_add(view, WARNING("node_dead"), "node %s %s: no reply from %s%s%s", name, state,
+                     address, heard_ms < 0 ? "" : " for ",
+                     heard_ms < 0 ? "" : duration_from_ms(heard_ms).text);
+        problems_remedy(view,
+                        "check that the host is powered on and connected; if it is, run 'vipgossip "
+                        "doctor' on %s%s",
+                        name, forget);
+    }
 }
 
 static void judge_silence(const struct view *view, const json_t *node)
@@ -100,23 +95,21 @@ static void judge_silence(const struct view *view, const json_t *node)
     const struct duration_text heard = duration_from_ms(facts_number(node, "last_heard_ms"));
     const enum peer_state state = peer_state(node);
 
-    if (view->mute || view->cut_off[0] != '\0')
+    if (view->mute || view->cut_off.kind.code != NULL)
         return;
-    if (state == PEER_SUSPECT)
-        problems_add(
-            view, STATUS_WARNING,
-            "node %s is suspect, last heard %s ago: if it stays so, look at its load ('uptime' on "
-            "%s) and at the network to it",
-            name, heard.text, name);
-    else if (state == PEER_OTHER_KEY || state == PEER_OTHER_CLUSTER)
-        judge_strange(view, node);
-    else if (state == PEER_CRASHED)
-        problems_add(
-            view, STATUS_WARNING,
-            "node %s ended %s ago without being stopped: type 'systemctl restart vipgossipd' on "
-            "%s; 'journalctl -u vipgossipd' there says why it ended",
-            name, heard.text, name);
-    else if (state == PEER_DEAD || (state == PEER_NEVER_HEARD && !view->starting))
+    if (state == PEER_SUSPECT) {
+        problems_add(view, WARNING("node_suspect"), "node %s is suspect, last heard %s ago", name,
+                     heard.text);
+        problems_remedy(view, "if this persists, check its load ('uptime' on %s) and network",
+                        name);
+    } else if (state == PEER_OTHER_KEY || state == PEER_OTHER_CLUSTER)
+        judge_mismatch(view, node);
+    else if (state == PEER_CRASHED) {
+        problems_add(view, WARNING("node_crashed"), "vipgossipd crashed on node %s %s ago", name,
+                     heard.text);
+        problems_remedy(view, "%s, and %s for the cause", advice_restart(view->facts, name).text,
+                        advice_log(view->facts, name).text);
+    } else if (state == PEER_DEAD || (state == PEER_NEVER_HEARD && !view->starting))
         judge_dead(view, node);
 }
 
@@ -141,24 +134,22 @@ static bool is_grouped(const struct view *view, const json_t *names)
 static void judge_fitness(const struct view *view, const json_t *node)
 {
     const char *name = facts_text_or(node, "name", "?");
+    const char *check = facts_text(node, "failed_check");
     const json_t *vips = json_object_get(node, "unhealthy_vips");
+    const bool is_general = facts_is_false(node, "healthy");
+    char text[sizeof(struct names) + 16] = "";
 
-    if (facts_is_false(node, "healthy"))
-        problems_add(
-            view, STATUS_WARNING,
-            "node %s is unhealthy: type 'vipgossip status' on %s, which names the check that fails",
-            name, name);
-    else if (json_array_size(vips) > 0 && is_grouped(view, vips))
-        problems_add(
-            view, STATUS_WARNING,
-            "node %s is not fit for every VIP of a group (%s), which moves as one: run 'vipgossip "
-            "status' on %s and mend the interface or the check that it names",
-            name, problems_join(vips).text, name);
-    else if (json_array_size(vips) > 0)
-        problems_add(view, STATUS_WARNING,
-                     "node %s is unhealthy for VIP %s: type 'vipgossip status' on %s, which names "
-                     "the check that fails",
-                     name, problems_join(vips).text, name);
+    if (!is_general && json_array_size(vips) == 0)
+        return;
+    if (!is_general)
+        (void)snprintf(text, sizeof(text), " for VIP %s", problems_join(vips).text);
+    if (check != NULL)
+        problems_add(view, WARNING("node_unhealthy"), "node %s is unhealthy%s: check %s failed",
+                     name, text, check);
+    else
+        problems_add(view, WARNING("node_unhealthy"), "node %s is unhealthy%s", name, text);
+    problems_remedy(view, "run 'vipgossip status' on %s, and fix the check%s that it names", name,
+                    is_grouped(view, vips) ? " or interface" : "");
 }
 
 /* Does a node that lives hear none of the others, though they hear each other? Then the fault is on
@@ -187,21 +178,19 @@ static void judge_path(const struct view *view, const json_t *node)
     const char *name = facts_text_or(node, "name", "?");
     const char *path = facts_text_or(node, "path", "");
 
-    if (hears_nobody(view, node))
-        problems_add(view, STATUS_WARNING,
-                     "node %s hears none of the other nodes, which points at its own firewall: "
-                     "type 'vipgossip doctor' on %s",
-                     name, name);
-    else if (strncmp(path, relayed, sizeof(relayed) - 1) == 0)
-        problems_add(view, STATUS_WARNING,
-                     "node %s is heard by %s only through %s: type 'vipgossip doctor' on %s, which "
-                     "says where the network or a firewall drops UDP between the two",
-                     name, view->self, path + sizeof(relayed) - 1, view->self);
-    else if (peer_path(node) == PEER_PATH_INBOUND && !view->starting && !view->mute)
-        problems_add(view, STATUS_WARNING,
-                     "node %s does not hear %s directly: type 'vipgossip doctor' on %s, which says "
-                     "where the network or a firewall drops UDP between the two",
-                     name, view->self, name);
+    if (hears_nobody(view, node)) {
+        problems_add(view, WARNING("node_isolated"), "node %s hears none of the other nodes", name);
+        problems_remedy(view, "check its firewall: run 'vipgossip doctor' on %s", name);
+    } else if (strncmp(path, relayed, sizeof(relayed) - 1) == 0) {
+        problems_add(view, WARNING("path_relayed"), "node %s is heard by %s only through %s", name,
+                     view->self, path + sizeof(relayed) - 1);
+        problems_remedy(view, "run 'vipgossip doctor' on %s to find where UDP is dropped",
+                        view->self);
+    } else if (peer_path(node) == PEER_PATH_INBOUND && !view->starting && !view->mute) {
+        problems_add(view, WARNING("path_one_way"), "node %s does not hear %s directly", name,
+                     view->self);
+        problems_remedy(view, "run 'vipgossip doctor' on %s to find where UDP is dropped", name);
+    }
 }
 
 /* A cluster works over far paths if `interval` fits. */
@@ -210,13 +199,14 @@ static void judge_distance(const struct view *view, const json_t *node)
     const char *name = facts_text_or(node, "name", "?");
     const int64_t rtt_us = facts_number(node, "rtt_us");
 
-    if (view->interval_ms > 0 && rtt_us > view->interval_ms * 1000)
-        problems_add(view, STATUS_WARNING,
-                     "a round trip from %s to node %s takes %s, longer than `interval` (%d ms): "
-                     "set interval = \"%ds\" in vipgossip.conf on every node, and type 'vipgossip "
-                     "reload' on each",
-                     view->self, name, duration_from_us(rtt_us).text, (int)view->interval_ms,
-                     (int)(rtt_us / 500000 + 1));
+    if (view->interval_ms > 0 && rtt_us > view->interval_ms * 1000) {
+        problems_add(view, WARNING("interval_too_short"),
+                     "a round trip from %s to node %s takes %s, longer than `interval` (%d ms)",
+                     view->self, name, duration_from_us(rtt_us).text, (int)view->interval_ms);
+        problems_remedy(view, "set interval = \"%ds\" in %s on every node, and %s",
+                        (int)(rtt_us / 500000 + 1), advice_configuration(view->facts),
+                        advice_apply(view->facts, "each").text);
+    }
 }
 
 void problems_find_node(const struct view *view, const json_t *node)

@@ -57,11 +57,12 @@ bool problems_find_role(const struct view *view, const json_t *vip)
         if (!facts_is_true(check, "role") || !facts_is_false(check, "ok") ||
             !concerns(view, check, vip))
             continue;
-        problems_add(view, STATUS_CRITICAL,
-                     "VIP %s has no holder, because role check %s passes on no node that may hold "
-                     "it (on %s: %s): start or promote the service that it follows",
-                     facts_text_or(vip, "name", "?"), facts_text_or(check, "name", "?"), view->self,
-                     facts_text_or(check, "detail", "no result"));
+        problems_add(view, CRITICAL("role_nowhere"),
+                     "VIP %s has no holder: role check %s passes on no candidate",
+                     facts_text_or(vip, "name", "?"), facts_text_or(check, "name", "?"));
+        problems_remedy(view,
+                        "start or promote the service that the VIP follows (result on %s: %s)",
+                        view->self, facts_text_or(check, "detail", "none"));
         return true;
     }
     return false;

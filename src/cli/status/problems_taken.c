@@ -9,7 +9,6 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
 
 /* Fewer moves are a restart of the nodes one by one, each there and back. */
 #define MOVES_MANY 12
@@ -29,22 +28,24 @@ bool problems_find_taken(const struct view *view, const json_t *vip)
     json_array_foreach(nodes, i, node)
     {
         const char *where = json_string_value(node);
-        const bool is_here = where != NULL && strcmp(where, view->self) == 0;
 
-        if (holder != NULL)
+        if (holder != NULL) {
             problems_add(
-                view, STATUS_CRITICAL,
-                "VIP %s is on %s too, where another program or a person added it, "
-                "keepalived perhaps; so two hosts answer for it, the other one is %s: type "
-                "'vipgossip doctor' on %s, which says who it was and how to take it away",
-                name, where, holder, where);
-        else
-            problems_add(view, STATUS_CRITICAL,
-                         "VIP %s is on %s, added by keepalived on %s host or by somebody else, so "
-                         "no node claims it: to move from keepalived, type 'systemctl disable "
-                         "--now keepalived' on all other hosts first and on %s last; else type "
-                         "'vipgossip doctor' on %s, which says who added it",
-                         name, where, is_here ? "this" : "that", where, where);
+                view, CRITICAL("address_added_locally"),
+                "VIP %s is on %s too, added by another program or by hand; the holder is %s", name,
+                where, holder);
+            problems_remedy(
+                view, "run 'vipgossip doctor' on %s to see what added it and how to remove it",
+                where);
+        } else {
+            problems_add(view, CRITICAL("address_added_locally"),
+                         "VIP %s is on %s, added by keepalived or by hand, so no node claims it",
+                         name, where);
+            problems_remedy(view,
+                            "to migrate, stop keepalived on all other hosts first and on %s last; "
+                            "otherwise run 'vipgossip doctor' on %s to see what added it",
+                            where, where);
+        }
     }
     return json_array_size(nodes) > 0 && holder == NULL;
 }
@@ -83,15 +84,16 @@ void problems_say_doubled(const struct view *view)
     const json_t *node = problems_find_doubled(view);
     const char *name = facts_text_or(node, "name", "?");
     const char *mac = other_mac(view);
+    char host[64] = "one of them";
 
     if (node == NULL)
         return;
-    problems_add(
-        view, STATUS_CRITICAL,
-        "two hosts run as node %s, a cloned machine perhaps, and take the VIPs from each "
-        "other: type 'systemctl disable --now vipgossipd' on %s%s, then give it an address "
-        "and a node section of its own",
-        name, mac != NULL ? "the host with MAC address " : "one of them", mac != NULL ? mac : "");
+    if (mac != NULL)
+        (void)snprintf(host, sizeof(host), "the host with MAC address %s", mac);
+    problems_add(view, CRITICAL("duplicate_node"), "two hosts run as node %s; one may be a clone",
+                 name);
+    problems_remedy(view, "%s, then give it an address and a name of its own",
+                    advice_disable(view->facts, host).text);
 }
 
 /* The node that falls silent most often, of those that do so again and again. */
@@ -125,18 +127,19 @@ void problems_find_moves(const struct view *view, const json_t *vip)
 
     if (moves < MOVES_MANY && !is_known)
         return;
-    (void)snprintf(text, sizeof(text), "VIP %s has changed its holder %" PRId64 " times in %s",
+    (void)snprintf(text, sizeof(text), "VIP %s has moved %" PRId64 " times in %s",
                    facts_text_or(vip, "name", "?"), moves,
                    duration_from_ms(facts_number(vip, "moves_ms")).text);
-    if (node != NULL)
-        problems_add(view, STATUS_WARNING,
-                     "%s, because %s %s again and again: type 'vipgossip drain' on %s, then look "
-                     "at its load ('uptime')%s; `realtime = true` in vipgossip.conf keeps load "
-                     "from the heartbeats",
-                     text, node, is_here ? "stands still" : "falls silent", node,
-                     is_here ? "" : " and its network");
-    else
-        problems_add(view, STATUS_WARNING,
-                     "%s: type 'vipgossip events' on %s, which has the reason of each", text,
-                     view->self);
+    if (node != NULL) {
+        problems_add(view, WARNING("vip_flapping"), "%s, because %s keeps %s", text, node,
+                     is_here ? "stalling" : "falling silent");
+        problems_remedy(view,
+                        "run 'vipgossip drain' on %s, then check its load ('uptime')%s; `realtime "
+                        "= true` protects heartbeats from load",
+                        node, is_here ? "" : " and network");
+    } else {
+        problems_add(view, WARNING("vip_flapping"), "%s", text);
+        problems_remedy(view, "run 'vipgossip events' on %s to see the reason for each move",
+                        view->self);
+    }
 }

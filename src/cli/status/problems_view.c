@@ -27,16 +27,29 @@ struct names problems_join(const json_t *list)
     return ret;
 }
 
-void problems_add(const struct view *view, enum status status, const char *format, ...)
+void problems_add(const struct view *view, struct problem_kind kind, const char *format, ...)
 {
-    json_t *list = status == STATUS_CRITICAL ? view->problems->critical : view->problems->warnings;
+    struct problems *problems = view->problems;
+    json_t *list = kind.status == STATUS_CRITICAL ? problems->critical : problems->warnings;
+    va_list arguments;
+    json_t *problem;
+
+    va_start(arguments, format);
+    problem = json_pack("{s:s, s:o, s:s}", "code", kind.code, "text",
+                        json_vsprintf(format, arguments), "remedy", "");
+    va_end(arguments);
+    problems->newest = json_array_append_new(list, problem) == 0 ? problem : NULL;
+    if (kind.status > problems->status)
+        problems->status = kind.status;
+}
+
+void problems_remedy(const struct view *view, const char *format, ...)
+{
     va_list arguments;
 
     va_start(arguments, format);
-    (void)json_array_append_new(list, json_vsprintf(format, arguments));
+    (void)json_object_set_new(view->problems->newest, "remedy", json_vsprintf(format, arguments));
     va_end(arguments);
-    if (status > view->problems->status)
-        view->problems->status = status;
 }
 
 const json_t *problems_node(const struct view *view, const char *name)
@@ -62,14 +75,6 @@ const char *problems_key_file(const struct view *view)
     return facts_text_or(view->facts, "key_file", "/etc/vipgossip/cluster.key");
 }
 
-/* Nodes of the environment are named by their addresses. */
-static bool is_of_environment(const json_t *node, const char *name)
-{
-    const char *address = json_string_value(json_array_get(json_object_get(node, "addresses"), 0));
-
-    return address != NULL && name != NULL && strcmp(address, name) == 0;
-}
-
 struct copy_text problems_copy(const struct view *view, const struct copy *copy)
 {
     const json_t *node = problems_node(view, copy->from);
@@ -80,19 +85,22 @@ struct copy_text problems_copy(const struct view *view, const struct copy *copy)
     const char *path = copy->is_key ? problems_key_file(view) : PROBLEMS_CONFIG_FILE;
     /* These may differ on purpose, and no node knows whether they do. */
     const char *own = copy->is_key ? ""
-                                   : "; if it had priorities, checks or a hook of its own, take "
-                                     "them over from vipgossip.conf.old";
+                                   : "; if it had priorities, checks or a hook of its own, copy "
+                                     "them back from vipgossip.conf.old";
     struct copy_text ret;
 
-    if (is_of_environment(node, copy->from))
-        (void)snprintf(
-            ret.text, sizeof(ret.text),
-            "start the container of %s again, with the same VIPGOSSIP_ variables as that "
-            "of %s",
-            copy->to, from);
+    if (advice_is_container(view->facts) || advice_is_environment(view->facts))
+        (void)snprintf(ret.text, sizeof(ret.text), "give %s the same %s as %s, then %s", copy->to,
+                       copy->is_key                         ? "key"
+                       : advice_is_environment(view->facts) ? "VIPGOSSIP_ variables"
+                                                            : "vipgossip.conf",
+                       from,
+                       advice_is_environment(view->facts)
+                           ? advice_apply(view->facts, copy->to).text
+                           : advice_restart(view->facts, copy->to).text);
     else
         (void)snprintf(ret.text, sizeof(ret.text),
-                       "type 'cp -p --backup=numbered %s %s.old && scp %s%s%s:%s %s && %s' on %s%s",
+                       "run 'cp -p --backup=numbered %s %s.old && scp %s%s%s:%s %s && %s' on %s%s",
                        path, path, is_ipv6 ? "[" : "", host, is_ipv6 ? "]" : "", path, path,
                        copy->then, copy->to, own);
     return ret;

@@ -5,6 +5,7 @@
 #ifndef STATUS_PROBLEMS_VIEW_H
 #define STATUS_PROBLEMS_VIEW_H
 
+#include "status/advice.h"
 #include "status/problems.h"
 
 #include <stdbool.h>
@@ -12,6 +13,22 @@
 #include <stdint.h>
 
 #define PROBLEMS_CONFIG_FILE "/etc/vipgossip/vipgossip.conf"
+
+/* Severity and stable code of a problem. docs/STATUS.md lists every code. */
+struct problem_kind {
+    enum status status;
+    const char *code;
+};
+#define PROBLEM(status, code) ((struct problem_kind){status, code})
+#define WARNING(code)         PROBLEM(STATUS_WARNING, code)
+#define CRITICAL(code)        PROBLEM(STATUS_CRITICAL, code)
+
+/* Why this node hears nobody, or only a minority. */
+struct cut_off {
+    struct problem_kind kind; /* its code is NULL if this node is not cut off */
+    char text[768];
+    char remedy[1600];
+};
 
 /* What every rule needs beside the VIP, node or check that it looks at. */
 struct view {
@@ -21,7 +38,7 @@ struct view {
     bool starting;
     bool mute; /* no node hears this one, so the silence of the others means nothing */
     bool checker_lost;
-    char cut_off[2560]; /* why this node hears nobody, or a minority only; else empty */
+    struct cut_off cut_off;
     struct problems *problems;
 };
 
@@ -32,9 +49,12 @@ struct names {
 
 struct names problems_join(const json_t *list);
 
-/* The only place where the status gets worse. */
-void problems_add(const struct view *view, enum status status, const char *format, ...)
+/* Adds one short line: what is wrong, and where. The only place where the status gets worse. */
+void problems_add(const struct view *view, struct problem_kind kind, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* Sets the remedy of the problem that was added last. */
+void problems_remedy(const struct view *view, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
 
 /* A node by its name, or NULL. */
 const json_t *problems_node(const struct view *view, const char *name);
@@ -45,7 +65,7 @@ bool problems_is_majority(const struct view *view, size_t count);
 
 const char *problems_key_file(const struct view *view);
 
-/* What to type so that `to` has the file of `from`, and a copy of its former one. A node that has
+/* What to run so that `to` has the file of `from`, and a copy of its former one. A node that has
  * its configuration from the environment has no file. */
 struct copy {
     const char *from;
@@ -59,6 +79,10 @@ struct copy_text {
 struct copy_text problems_copy(const struct view *view, const struct copy *copy);
 
 void problems_find_vip(const struct view *view, const json_t *vip);
+/* Another host answers for the VIP. True if nobody holds it for that reason. */
+bool problems_find_conflict(const struct view *view, const json_t *vip);
+/* Returns whether some node runs with another key or cluster name. */
+bool problems_has_mismatch(const struct view *view);
 /* Another program has the VIP, on a node. True if nobody holds it for that reason. */
 bool problems_find_taken(const struct view *view, const json_t *vip);
 /* Is a VIP without a holder because its role check passes nowhere? True if that was said. */

@@ -15,43 +15,24 @@
  * two on average, five at worst, and a start one more. */
 #define VACANT_INTERVALS 10
 
-/* Commands for more addresses than these would bury the sentence. */
-#define FLUSHED_MAX 4
-
 enum tier {
     TIER_UNHEALTHY = 1,
     TIER_DRAINED = 2,
 };
 
-/* A silent node whose host still answers for the VIP: two may serve. True if it was that. */
-static bool judge_unheard(const struct view *view, const json_t *vip)
-{
-    const json_t *conflict = json_object_get(vip, "conflict");
-    const char *node = facts_text(conflict, "node");
-    const struct duration_text last = duration_from_ms(facts_number(conflict, "last_ms"));
-
-    if (node == NULL)
-        return false;
-    problems_add(
-        view, STATUS_CRITICAL,
-        "VIP %s is used by node %s too, which is not heard by %s, %s, last seen %s ago: type "
-        "'vipgossip doctor' on %s, which says whether a firewall drops UDP between the nodes, or "
-        "whether its daemon ended and left the address behind",
-        facts_text_or(vip, "name", "?"), node, view->self, facts_text_or(conflict, "mac", "?"),
-        last.text, node);
-    return true;
-}
-
 /* Only the path of the heartbeats is broken, and the holder goes on serving. True if so. */
 static bool judge_held_on_link(const struct view *view, const json_t *vip)
 {
-    if (!facts_is(vip, "reason",
-                  "the holder's heartbeats are missing, but it replies on the VIP's link"))
+    if (!facts_is(vip, "reason_code", "holder_replies_on_link"))
         return false;
-    problems_add(view, STATUS_WARNING,
-                 "VIP %s stays on a node whose heartbeats do not reach %s: type 'vipgossip "
-                 "doctor' on %s, which says where the network or a firewall drops UDP",
-                 facts_text_or(vip, "name", "?"), view->self, view->self);
+    problems_add(view, WARNING("holder_unheard"),
+                 "VIP %s stays on a node whose heartbeats do not reach %s",
+                 facts_text_or(vip, "name", "?"), view->self);
+    if (problems_has_mismatch(view))
+        problems_remedy(view, "give all nodes the same cluster key and name");
+    else
+        problems_remedy(view, "run 'vipgossip doctor' on %s to find where UDP is dropped",
+                        view->self);
     return true;
 }
 
@@ -63,102 +44,48 @@ static const char *first_address(const json_t *vip)
     return address != NULL ? address : "?";
 }
 
-/* What takes the VIP from another host. Which of the addresses that host has is not known. */
-static struct names flush_advice(const json_t *vip)
-{
-    const json_t *addresses = json_object_get(vip, "addresses");
-    const size_t count = json_array_size(addresses);
-    char commands[400] = "";
-    struct names ret;
-
-    for (size_t i = 0; i < count && i < FLUSHED_MAX; i++) {
-        const char *address = json_string_value(json_array_get(addresses, i));
-        const size_t used = strlen(commands);
-
-        /* With its prefix, all addresses of that network would go. */
-        if (address != NULL)
-            (void)snprintf(commands + used, sizeof(commands) - used, "%sip address flush to %.*s",
-                           used > 0 ? "; " : "", (int)strcspn(address, "/"), address);
-    }
-    (void)snprintf(ret.text, sizeof(ret.text), "type '%s' there%s", commands,
-                   count > FLUSHED_MAX ? ", and the same for the other addresses of the VIP" : "");
-    return ret;
-}
-
-/* A host outside the cluster that uses the VIP. If it answers before any node has claimed the VIP,
- * no node claims it. True if nobody holds it for that reason. */
-static bool judge_conflict(const struct view *view, const json_t *vip)
-{
-    const char *name = facts_text_or(vip, "name", "?");
-    const char *holder = facts_text(vip, "holder");
-    const json_t *conflict = json_object_get(vip, "conflict");
-    const struct duration_text last = duration_from_ms(facts_number(conflict, "last_ms"));
-    const bool refrains = facts_is(vip, "reason", "another host answers for the address");
-
-    if (!json_is_object(conflict) || judge_unheard(view, vip))
-        return false;
-    problems_add(
-        view, STATUS_CRITICAL,
-        "VIP %s is used by a host outside the cluster too, %s, last seen %s ago; %s: find that "
-        "host by its MAC address (the switch knows its port); if keepalived serves it, stop "
-        "keepalived on all other hosts first and there last, else %s; if that does not end it, "
-        "'vipgossip doctor' on %s says why",
-        name, facts_text_or(conflict, "mac", "?"), last.text,
-        holder != NULL ? "the holder defends it"
-        : refrains     ? "nobody claims it before that host is gone"
-                       : "nobody else holds it",
-        flush_advice(vip).text, view->self);
-    return refrains && holder == NULL;
-}
-
-/* The host's own address of that network comes later, or this node is not to hold the VIP. */
-static void say_no_network(const struct view *view, const json_t *vip, enum status status)
-{
-    const char *name = facts_text_or(vip, "name", "?");
-
-    problems_add(
-        view, status,
-        "VIP %s waits on %s, held by %s, because no connected network there contains %s: give %s "
-        "an address of that network, or name `interface`, or the others alone in `nodes`, in the "
-        "vip section and call 'vipgossip reload'",
-        name, view->self, facts_text_or(vip, "holder", "nobody"), first_address(vip), view->self);
-}
-
 /* What is wrong with the interface, and what to do. */
 static void say_link(const struct view *view, const json_t *vip, enum status status)
 {
     const char *interface = facts_text_or(vip, "interface", "?");
     const char *port_of = facts_text_or(vip, "port_of", "?");
-    char text[512];
+    const char *configuration = advice_configuration(view->facts);
+    const struct advice_text apply = advice_apply(view->facts, view->self);
+    char head[256];
 
+    (void)snprintf(head, sizeof(head), "%s cannot hold VIP %s%s", view->self,
+                   facts_text_or(vip, "name", "?"),
+                   status == STATUS_CRITICAL ? ", which has no holder" : "");
     if (facts_is(vip, "link", "no network")) {
-        say_no_network(view, vip, status);
-        return;
+        problems_add(view, PROBLEM(status, "no_connected_network"),
+                     "%s: no connected network contains %s", head, first_address(vip));
+        problems_remedy(view,
+                        "give %s an address in that network; or set the VIP's interface, or "
+                        "exclude this node with `nodes`, in %s and %s",
+                        view->self, configuration, apply.text);
+    } else if (facts_is(vip, "link", "no carrier")) {
+        problems_add(view, PROBLEM(status, "interface_no_carrier"),
+                     "%s: interface %s has no carrier", head, interface);
+        problems_remedy(view, "check its cable and the switch port");
+    } else if (facts_is(vip, "link", "missing")) {
+        problems_add(view, PROBLEM(status, "interface_missing"), "%s: there is no interface %s",
+                     head, interface);
+        problems_remedy(view, "create the interface, or correct its name in %s and %s",
+                        configuration, apply.text);
+    } else if (facts_is(vip, "link", "port")) {
+        /* Both the host's address and the VIP have to leave the port; doctor knows which has not.
+         */
+        problems_add(view, PROBLEM(status, "interface_is_port"), "%s: interface %s is a port of %s",
+                     head, interface, port_of);
+        problems_remedy(view,
+                        "both the host's address and the VIP belong on %s: run 'vipgossip doctor' "
+                        "on %s for the steps",
+                        port_of, view->self);
+    } else {
+        problems_add(view, PROBLEM(status, "interface_down"), "%s: interface %s is down", head,
+                     interface);
+        problems_remedy(view, "run 'ip link set %s up' on %s", interface, view->self);
     }
-    if (facts_is(vip, "link", "no carrier"))
-        (void)snprintf(text, sizeof(text),
-                       "interface %s has no carrier: look at its cable and at the port of the "
-                       "switch",
-                       interface);
-    else if (facts_is(vip, "link", "missing"))
-        (void)snprintf(text, sizeof(text),
-                       "there is no interface %s: bring it back, or correct interface in the vip "
-                       "section and call 'vipgossip reload'",
-                       interface);
-    else if (facts_is(vip, "link", "port"))
-        (void)snprintf(text, sizeof(text),
-                       "interface %s is a port of %s, where nobody reaches an address: give %s the "
-                       "host's address of that network, which the VIP follows (type 'vipgossip "
-                       "doctor' on %s, which prints the commands), or set interface = \"%s\" in "
-                       "the vip section "
-                       "and call 'vipgossip reload'",
-                       interface, port_of, port_of, view->self, port_of);
-    else
-        (void)snprintf(text, sizeof(text), "interface %s is down: type 'ip link set %s up' on %s",
-                       interface, interface, view->self);
-    problems_add(view, status, "VIP %s cannot be held on %s, held by %s, because %s",
-                 facts_text_or(vip, "name", "?"), view->self,
-                 facts_text_or(vip, "holder", "nobody"), text);
 }
 
 /* This node's interface cannot carry the VIP. True if nobody holds the VIP for that reason. */
@@ -191,11 +118,12 @@ static bool judge_faults(const struct view *view, const json_t *vip)
         found = true;
         if (detail == NULL)
             detail = facts_text_or(vip, "reason", "no reason known");
-        problems_add(
-            view, status,
-            "VIP %s is in fault on %s (%s), held by %s: mend that, and vipgossipd tries again by "
-            "itself; 'vipgossip doctor' on %s helps to find it",
-            name, view->self, detail, holder != NULL ? holder : "nobody", view->self);
+        problems_add(view, PROBLEM(status, "vip_fault"),
+                     "VIP %s is in fault on %s (%s), held by %s", name, view->self, detail,
+                     holder != NULL ? holder : "nobody");
+        problems_remedy(
+            view, "run 'vipgossip doctor' on %s to find the cause; vipgossipd retries by itself",
+            view->self);
     }
     json_array_foreach(json_object_get(vip, "faults"), i, fault)
     {
@@ -203,10 +131,9 @@ static bool judge_faults(const struct view *view, const json_t *vip)
         if (node == NULL || strcmp(node, view->self) == 0)
             continue;
         found = true;
-        problems_add(
-            view, status,
-            "VIP %s is in fault on %s, held by %s: type 'vipgossip status' on %s, which says why",
-            name, node, holder != NULL ? holder : "nobody", node);
+        problems_add(view, PROBLEM(status, "vip_fault"), "VIP %s is in fault on %s, held by %s",
+                     name, node, holder != NULL ? holder : "nobody");
+        problems_remedy(view, "run 'vipgossip status' on %s to see why", node);
     }
     return found && status == STATUS_CRITICAL;
 }
@@ -216,14 +143,14 @@ static void say_former_voters(const struct view *view, const json_t *vip, int64_
 {
     const json_t *former = json_object_get(json_object_get(vip, "votes"), "former");
 
-    problems_add(
-        view, STATUS_CRITICAL,
-        "VIP %s: its voters change, and until that is done %s has to hear %" PRId64
-        " of the former "
-        "ones too, itself included; those in its file are %s: start vipgossipd on those that are "
-        "dead. If too few of them ever come back, stop vipgossipd on all nodes, then start it with "
-        "the same file on each",
-        facts_text_or(vip, "name", "?"), view->self, needed, problems_join(former).text);
+    problems_add(view, CRITICAL("no_former_quorum"),
+                 "VIP %s is changing voters, and %s lacks a quorum (%" PRId64
+                 ") of the former ones",
+                 facts_text_or(vip, "name", "?"), view->self, needed);
+    problems_remedy(view,
+                    "start the dead nodes among %s; if too few can return, stop vipgossipd on all "
+                    "nodes, then start them all with the same configuration",
+                    problems_join(former).text);
 }
 
 /* Mode quorum, on the minority side of a partition. True if it was said. */
@@ -240,12 +167,10 @@ static bool judge_majority(const struct view *view, const json_t *vip)
         say_former_voters(view, vip, former);
         return true;
     }
-    problems_add(
-        view, STATUS_CRITICAL,
-        "VIP %s: %s and %" PRId64 " voters, itself included, do not hear each other, so it can "
-        "neither hold it nor take it: mend the network between them, or start vipgossipd on "
-        "those that are dead",
-        name, view->self, needed);
+    problems_add(view, CRITICAL("no_quorum"),
+                 "VIP %s has no quorum on %s: fewer than %" PRId64 " voters hear each other", name,
+                 view->self, needed);
+    problems_remedy(view, "fix the network between the voters, or start those that are dead");
     return true;
 }
 
@@ -260,17 +185,16 @@ static void judge_vacancy(const struct view *view, const json_t *vip)
         return;
     if (since_ms <= VACANT_INTERVALS * view->interval_ms)
         return;
-    if (next != NULL)
-        problems_add(view, STATUS_CRITICAL,
-                     "VIP %s has had no holder for %s, though %s should take it: type 'vipgossip "
-                     "status' on %s, which says why not",
-                     name, since.text, next, next);
-    else
-        problems_add(
-            view, STATUS_CRITICAL,
-            "VIP %s has had no holder for %s and no node can take it: type 'systemctl restart "
-            "vipgossipd' on one of its candidates",
-            name, since.text);
+    if (next != NULL) {
+        problems_add(view, CRITICAL("no_holder"),
+                     "VIP %s has had no holder for %s, although %s should take it", name,
+                     since.text, next);
+        problems_remedy(view, "run 'vipgossip status' on %s to see why it does not", next);
+    } else {
+        problems_add(view, CRITICAL("no_candidate"),
+                     "VIP %s has had no holder for %s, and no node can take it", name, since.text);
+        problems_remedy(view, "start a candidate, or fix the failed checks of one that is running");
+    }
 }
 
 static bool is_drained_in_swarm(const struct view *view, const char *name)
@@ -291,12 +215,13 @@ static void judge_service(const struct view *view, const json_t *vip)
 {
     const json_t *service = json_object_get(vip, "service");
 
-    if (facts_is(service, "state", "failed"))
-        problems_add(view, STATUS_WARNING,
-                     "the service of VIP %s is not started or stopped on %s (%s): 'vipgossip "
-                     "doctor' says what is missing",
+    if (facts_is(service, "state", "failed")) {
+        problems_add(view, WARNING("service_failed"),
+                     "the service of VIP %s failed to start or stop on %s: %s",
                      facts_text_or(vip, "name", "?"), view->self,
                      facts_text_or(service, "detail", "no reason given"));
+        problems_remedy(view, "run 'vipgossip doctor' on %s to see what is missing", view->self);
+    }
 }
 
 /* In a cloud the holder gets no traffic until the hook has succeeded. */
@@ -304,11 +229,12 @@ static void judge_move(const struct view *view, const json_t *vip)
 {
     const char *error = facts_text(vip, "move_error");
 
-    if (error != NULL)
-        problems_add(view, STATUS_CRITICAL,
-                     "VIP %s is held by %s, but the hook has not moved its addresses there (%s): "
-                     "fix that, and vipgossipd tries again by itself",
+    if (error != NULL) {
+        problems_add(view, CRITICAL("move_failed"),
+                     "VIP %s is held by %s, but the hook has not moved its addresses there (%s)",
                      facts_text_or(vip, "name", "?"), view->self, error);
+        problems_remedy(view, "fix the hook's error; vipgossipd retries by itself");
+    }
 }
 
 /* It is held without its routes rather than not at all. */
@@ -321,10 +247,12 @@ static void judge_routes(const struct view *view, const json_t *vip)
     {
         const char *error = facts_text(route, "error");
 
-        if (error != NULL)
-            problems_add(view, STATUS_WARNING, "the route %s of VIP %s is missing on %s: %s",
+        if (error != NULL) {
+            problems_add(view, WARNING("route_missing"), "the route %s of VIP %s is missing on %s",
                          facts_text_or(route, "route", "?"), facts_text_or(vip, "name", "?"),
-                         view->self, error);
+                         view->self);
+            problems_remedy(view, "%s", error);
+        }
     }
 }
 
@@ -337,15 +265,17 @@ static bool judge_switchover(const struct view *view, const json_t *vip, const c
 
     if (!json_is_array(holders) || json_array_size(holders) > 0)
         return facts_is(vip, "state", "claiming");
-    if (facts_is(vip, "mode", "quorum") && json_is_object(json_object_get(vip, "service")))
-        problems_add(view, STATUS_WARNING,
-                     "VIP %s is not served until its service has stopped on %s, or "
-                     "service_stop_timeout is over: type 'systemctl list-jobs' on %s",
-                     name, holder, holder);
-    else if (facts_number(vip, "tier") > 0)
-        problems_add(view, STATUS_WARNING,
-                     "VIP %s is being released by %s: if that lasts, type 'vipgossip doctor' on %s",
-                     name, holder, holder);
+    if (facts_is(vip, "mode", "quorum") && json_is_object(json_object_get(vip, "service"))) {
+        problems_add(view, WARNING("service_stopping"),
+                     "VIP %s is not served until its service has stopped on %s", name, holder);
+        problems_remedy(view,
+                        "run 'systemctl list-jobs' on %s; the wait ends after service_stop_timeout",
+                        holder);
+    } else if (facts_number(vip, "tier") > 0) {
+        problems_add(view, WARNING("vip_releasing"), "VIP %s is being released by %s", name,
+                     holder);
+        problems_remedy(view, "if this persists, run 'vipgossip doctor' on %s", holder);
+    }
     return true;
 }
 
@@ -358,24 +288,26 @@ static void judge_tier(const struct view *view, const json_t *vip)
 
     if (holder == NULL || judge_switchover(view, vip, holder))
         return;
-    if (tier == TIER_UNHEALTHY)
-        problems_add(view, STATUS_WARNING,
-                     "VIP %s is held by %s although it is unhealthy, because no healthy candidate "
-                     "lives: mend %s or start another candidate",
-                     name, holder, holder);
-    if (tier == TIER_DRAINED && is_drained_in_swarm(view, holder))
+    if (tier == TIER_UNHEALTHY) {
+        problems_add(view, WARNING("holder_unhealthy"),
+                     "VIP %s is held by %s although it is unhealthy: no healthy candidate is up",
+                     name, holder);
+        problems_remedy(view, "fix the failed checks on %s, or start another candidate", holder);
+    }
+    if (tier == TIER_DRAINED && is_drained_in_swarm(view, holder)) {
         problems_add(
-            view, STATUS_WARNING,
-            "VIP %s is held by %s although it is drained in the swarm, because no other "
-            "candidate lives: docker node update --availability active %s, or start another "
-            "candidate",
-            name, holder, holder);
-    else if (tier == TIER_DRAINED)
-        problems_add(
-            view, STATUS_WARNING,
-            "VIP %s is held by %s although it is drained, because no other candidate lives: start "
-            "another candidate, or type 'vipgossip undrain' on %s",
-            name, holder, holder);
+            view, WARNING("holder_drained"),
+            "VIP %s is held by %s although it is drained in the swarm: no other candidate is up",
+            name, holder);
+        problems_remedy(
+            view, "start another candidate, or run 'docker node update --availability active %s'",
+            holder);
+    } else if (tier == TIER_DRAINED) {
+        problems_add(view, WARNING("holder_drained"),
+                     "VIP %s is held by %s although it is drained: no other candidate is up", name,
+                     holder);
+        problems_remedy(view, "start another candidate, or run 'vipgossip undrain' on %s", holder);
+    }
 }
 
 /* A restarted standby has probed the VIP again after that time. */
@@ -397,30 +329,31 @@ static void judge_reach(const struct view *view, const json_t *vip)
     if (verified_ms >= 0 && verified_ms < RESTART_MS)
         return;
     if (conf_is_routed(facts_text_or(vip, "interface", ""))) {
-        problems_add(view, STATUS_CRITICAL,
-                     "VIP %s is held by %s, but pings from %s do not reach it there through the "
-                     "router: check the routing daemon or the cloud hook on %s, the router's route "
-                     "to the VIP, and that firewalls allow ping",
-                     name, holder, problems_join(unverified).text, holder);
+        problems_add(view, CRITICAL("vip_unreachable"),
+                     "VIP %s is held by %s, but pings from %s do not reach it through the router",
+                     name, holder, problems_join(unverified).text);
+        problems_remedy(view,
+                        "check the routing daemon or cloud hook on %s, the router's route to the "
+                        "VIP, and that firewalls allow ping",
+                        holder);
         return;
     }
-    problems_add(
-        view, STATUS_CRITICAL,
-        "VIP %s is held by %s and reached by nobody: %s asked on the wire who has it and got "
-        "no answer from there. Allow the address on the port of every node (OpenStack: "
-        "allowed-address-pairs; AWS, Google Cloud, Azure: a hook that has the API move it, or, if "
-        "it "
-        "is not theirs, no source/destination check; a switch or hypervisor: port security, MAC "
-        "and "
-        "ARP filters), and run 'vipgossip doctor' on %s",
-        name, holder, problems_join(unverified).text, holder);
+    problems_add(view, CRITICAL("vip_unreachable"),
+                 "VIP %s is held by %s but unreachable: probes from %s get no reply", name, holder,
+                 problems_join(unverified).text);
+    problems_remedy(
+        view,
+        "allow the address on every node's port (OpenStack: allowed-address-pairs; AWS, Google "
+        "Cloud, Azure: a cloud hook, or no source/destination check; switch or hypervisor: port "
+        "security, MAC and ARP filters), and run 'vipgossip doctor' on %s",
+        holder);
 }
 
 /* Does what is wrong with it follow from this node's hearing nobody, or from a node that is there
  * twice? */
 static bool is_consequence(const struct view *view, const json_t *vip)
 {
-    return (view->cut_off[0] != '\0' && !facts_is_false(vip, "sees_majority")) ||
+    return (view->cut_off.kind.code != NULL && !facts_is_false(vip, "sees_majority")) ||
            problems_find_doubled(view) != NULL;
 }
 
@@ -442,6 +375,9 @@ void problems_find_vip(const struct view *view, const json_t *vip)
     explained = judge_link(view, vip) || explained;
     explained = judge_held_on_link(view, vip) || explained;
     if (is_consequence(view, vip)) {
+        /* Two holders are worse than their cause. */
+        if (facts_text(vip, "holder") != NULL && problems_find_doubled(view) == NULL)
+            (void)problems_find_conflict(view, vip);
         /* What fails on this host does not follow from that, and it may be the last one alive. */
         if (!explained && facts_is(vip, "state", "fault") && !gives_way(vip))
             (void)judge_faults(view, vip);
@@ -450,22 +386,20 @@ void problems_find_vip(const struct view *view, const json_t *vip)
         return;
     }
     problems_find_moves(view, vip);
-    if (json_array_size(holders) > 1)
-        problems_add(
-            view, STATUS_CRITICAL,
-            "VIP %s is held by %s at once: they do not hear each other, type 'vipgossip doctor' on "
-            "both, which says where the network or a firewall drops UDP between them",
-            name, problems_join(holders).text);
-    if (answered_by != NULL)
-        problems_add(
-            view, STATUS_CRITICAL,
-            "VIP %s is answered for by %s while %s hears none of its peers, so %s does not "
-            "claim it: %s",
-            name, answered_by, view->self, view->self,
-            view->mute ? "see why its heartbeats cannot be sent"
-                       : "type 'vipgossip doctor' there, which finds another key or a firewall");
-    else if (!explained)
-        explained = judge_conflict(view, vip);
+    if (json_array_size(holders) > 1) {
+        problems_add(view, CRITICAL("split_brain"),
+                     "VIP %s is held by %s at once: they do not hear each other", name,
+                     problems_join(holders).text);
+        problems_remedy(view, "run 'vipgossip doctor' on both to find where UDP is dropped");
+    }
+    if (answered_by != NULL) {
+        problems_add(view, CRITICAL("address_answered"),
+                     "%s does not claim VIP %s: it hears no peer, and %s answers for the address",
+                     view->self, name, answered_by);
+        problems_remedy(view, "run 'vipgossip doctor' on %s to find %s", view->self,
+                        view->mute ? "why it cannot send heartbeats" : "a wrong key or a firewall");
+    } else if (!explained)
+        explained = problems_find_conflict(view, vip);
     explained = (!explained && judge_faults(view, vip)) || explained;
     explained = judge_majority(view, vip) || explained;
     if (!explained && answered_by == NULL && !problems_find_role(view, vip))

@@ -6,7 +6,7 @@
 #include <stdio.h>
 
 #define MAKE_ROOM "run 'vipgossip forget NODE' on %s for a node that is gone"
-#define RENAME    "give %s a host name of its own, or set VIPGOSSIP_NODE, and restart vipgossipd there"
+#define RENAME    "give %s a host name of its own, or set VIPGOSSIP_NODE, and restart it"
 
 static const char *address_at(const json_t *host, size_t index)
 {

@@ -70,7 +70,7 @@ int status_command(const struct invocation *invocation)
 
     if (json && style.perfdata) {
         (void)fprintf(invocation->streams.err,
-                      "vipgossip: --perfdata is for text, and --json has all of its numbers\n");
+                      "vipgossip: --perfdata cannot be combined with --json\n");
         return STATUS_UNKNOWN;
     }
     for (;;) {
@@ -128,7 +128,7 @@ static int fetch(const char *socket, json_t **ret, struct client_error *error)
     client_close(&client);
     if (result == 0)
         (void)snprintf(error->text, sizeof(error->text),
-                       "vipgossipd at %s closed the connection without an answer: see its log",
+                       "vipgossipd at %s closed the connection without a reply: see its log",
                        socket);
     return result == 1 ? 0 : -1;
 }
@@ -144,24 +144,28 @@ static void print_json(json_t *facts, const struct style *style)
     json_decref(ordered);
 }
 
+/* Prints each problem on one line, and its remedy on the next. */
+static void print_problems(const struct style *style, enum status status, const json_t *list)
+{
+    const json_t *problem;
+    size_t i;
+
+    json_array_foreach(list, i, problem)
+    {
+        print_headline(style, status, facts_text_or(problem, "text", "?"));
+        status_print_remedy(style->out, "%s", facts_text_or(problem, "remedy", "?"));
+    }
+}
+
 static void print_text(const json_t *facts, const struct problems *problems,
                        const struct style *style)
 {
-    const json_t *sentence;
-    size_t i;
-
-    json_array_foreach(problems->critical, i, sentence)
-    {
-        print_headline(style, STATUS_CRITICAL, json_string_value(sentence));
-    }
-    json_array_foreach(problems->warnings, i, sentence)
-    {
-        print_headline(style, STATUS_WARNING, json_string_value(sentence));
-    }
+    print_problems(style, STATUS_CRITICAL, problems->critical);
+    print_problems(style, STATUS_WARNING, problems->warnings);
     if (problems->status == STATUS_OK)
         print_ok(facts, style);
     status_print_notes(facts, style->out);
-    (void)fprintf(style->out, "Cluster %s as %s sees it, vipgossipd %s, up %s.\n",
+    (void)fprintf(style->out, "Cluster %s as seen by %s, vipgossipd %s, up %s.\n",
                   facts_text_or(facts, "cluster", "-"), facts_text_or(facts, "node", "this host"),
                   facts_text_or(facts, "version", "-"),
                   duration_from_ms(facts_number(facts, "uptime_ms")).text);
@@ -204,7 +208,7 @@ static void print_ok(const json_t *facts, const struct style *style)
         if (json_array_size(vips) > VIPS_NAMED_MAX)
             continue;
         (void)fprintf(line, "%s%s ", i == 0 ? "" : ", ", facts_text_or(item, "name", "?"));
-        (void)fprintf(line, holder != NULL ? "held by %s" : "changes hands, held by %s",
+        (void)fprintf(line, holder != NULL ? "held by %s" : "is moving, held by %s",
                       holder != NULL ? holder : "nobody");
         (void)fprintf(line, " for %s", duration_from_ms(facts_number(item, "since_ms")).text);
     }
@@ -299,7 +303,7 @@ static const char *drained_text(const json_t *node)
         return ", paused in the swarm";
     if (facts_is_true(node, "drained"))
         return ", drained";
-    return json_array_size(json_object_get(node, "drained_vips")) > 0 ? ", drained in part" : "";
+    return json_array_size(json_object_get(node, "drained_vips")) > 0 ? ", partly drained" : "";
 }
 
 /* "alive", "alive, witness", "this node, drained" */

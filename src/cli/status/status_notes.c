@@ -3,15 +3,51 @@
 
 #include "shared/duration.h"
 #include "shared/facts.h"
+#include "shared/table.h"
+#include "status/advice.h"
+#include "status/peer.h"
+#include "status/problems.h"
 
 #include <inttypes.h>
 #include <pwd.h>
+#include <stdarg.h>
 #include <stdbool.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define LOSS_PERCENT 10.0
 #define STALLS_MANY  3
 #define LEFT_MS      10000 /* a restart takes less */
+#define FALL_LAG_MS  5000  /* between a cause of silence and the end of the silence */
+
+void status_print_remedy(FILE *out, const char *format, ...)
+{
+    va_list arguments;
+    char *text = NULL;
+    int length;
+
+    va_start(arguments, format);
+    length = vasprintf(&text, format, arguments);
+    va_end(arguments);
+    if (length < 0)
+        return;
+    text_clean(text);
+    (void)fprintf(out, "  Fix: %s\n", text);
+    free(text);
+}
+
+static const json_t *find_node(const json_t *facts, const char *name)
+{
+    const json_t *node;
+    size_t i;
+
+    json_array_foreach(json_object_get(facts, "nodes"), i, node)
+    {
+        if (name != NULL && facts_is(node, "name", name))
+            return node;
+    }
+    return NULL;
+}
 
 /* A manager of its swarm has drained it, so it serves last. */
 static void print_availability(const json_t *node, FILE *out)
@@ -22,10 +58,9 @@ static void print_availability(const json_t *node, FILE *out)
 
     if (!is_drained && !facts_is(node, "availability", "pause"))
         return;
-    (void)fprintf(
-        out, "Note: %s is %s in the swarm, %s%s: docker node update --availability active %s\n",
-        name, is_drained ? "drained" : "paused", by != NULL ? "says " : "as a manager said last",
-        by != NULL ? by : "", name);
+    (void)fprintf(out, "Note: %s is %s in the swarm, according to %s.\n", name,
+                  is_drained ? "drained" : "paused", by != NULL ? by : "the last manager heard");
+    status_print_remedy(out, "to undo it, run 'docker node update --availability active %s'", name);
 }
 
 /* Some standbys reach the holder and some do not. */
@@ -40,10 +75,10 @@ static void print_reach(const json_t *vip, FILE *out)
         return;
     json_array_foreach(unverified, i, node)
     {
-        (void)fprintf(out,
-                      "Note: %s asked on the wire who has VIP %s and gets no answer from %s, "
-                      "though others do: look at the network between the two.\n",
-                      json_string_value(node), facts_text_or(vip, "name", "?"), holder);
+        (void)fprintf(
+            out, "Note: %s gets no reply from %s when it probes VIP %s, although other nodes do.\n",
+            json_string_value(node), holder, facts_text_or(vip, "name", "?"));
+        status_print_remedy(out, "check the network between the two");
     }
 }
 
@@ -60,7 +95,7 @@ static void print_order(const json_t *node, FILE *out)
     if (user != NULL)
         (void)fprintf(out, ", by %s", user->pw_name);
     else if (uid >= 0)
-        (void)fprintf(out, ", by the user with id %" PRId64, uid);
+        (void)fprintf(out, ", by uid %" PRId64, uid);
 }
 
 /* An order that somebody may have forgotten. */
@@ -74,47 +109,40 @@ static void print_drained(const json_t *node, FILE *out)
     if (facts_is_true(node, "drained") && !facts_is(node, "availability", "drain")) {
         (void)fprintf(out, "Note: %s is drained", name);
         print_order(node, out);
-        (void)fprintf(out,
-                      ", and takes no VIP while another candidate lives: 'vipgossip undrain' on %s "
-                      "takes that back.\n",
-                      name);
+        (void)fprintf(out, ".\n");
+        status_print_remedy(out, "to undo it, run 'vipgossip undrain' on %s", name);
         return;
     }
     json_array_foreach(vips, i, vip)
     {
         (void)fprintf(out, "Note: %s is drained for VIP %s", name, json_string_value(vip));
         print_order(node, out);
-        (void)fprintf(out, ": 'vipgossip undrain --vip %s' on %s takes that back.\n",
-                      json_string_value(vip), name);
+        (void)fprintf(out, ".\n");
+        status_print_remedy(out, "to undo it, run 'vipgossip undrain --vip %s' on %s",
+                            json_string_value(vip), name);
     }
 }
 
 /* A shutdown is no problem; one that was not meant looks the same from here, as does a node that
  * has come back with another port. */
-static void print_left(const json_t *node, FILE *out)
+static void print_left(const json_t *facts, const json_t *node, FILE *out)
 {
     const char *name = facts_text_or(node, "name", "?");
     const int64_t since_ms = facts_number(node, "last_heard_ms");
 
-    if (facts_is(node, "state", "left") && since_ms >= LEFT_MS)
-        (void)fprintf(out,
-                      "Note: %s was shut down %s ago, and has not come back on this node's port: "
-                      "type 'systemctl start vipgossipd' on %s; if it runs already, type "
-                      "'vipgossip doctor' on %s, which says which port to set.\n",
-                      name, duration_from_ms(since_ms).text, name, name);
+    if (peer_state(node) == PEER_LEFT && since_ms >= LEFT_MS) {
+        (void)fprintf(out, "Note: %s was shut down %s ago.\n", name,
+                      duration_from_ms(since_ms).text);
+        status_print_remedy(out, "%s; if it is running already, run 'vipgossip doctor' on %s",
+                            advice_start(facts, name).text, name);
+    }
 }
 
 static bool is_live_peer(const json_t *facts, const char *name)
 {
-    const json_t *node;
-    size_t i;
+    const json_t *node = find_node(facts, name);
 
-    json_array_foreach(json_object_get(facts, "nodes"), i, node)
-    {
-        if (name != NULL && facts_is(node, "name", name))
-            return facts_is(node, "state", "alive") && !facts_is_true(node, "self");
-    }
-    return false;
+    return facts_is(node, "state", "alive") && !facts_is_true(node, "self");
 }
 
 /* Other nodes that hear each other through this one, say. What concerns this node itself is a
@@ -129,11 +157,12 @@ static void print_cut(const json_t *facts, const json_t *node, FILE *out)
         return;
     json_array_foreach(json_object_get(node, "unheard"), i, other)
     {
-        if (is_live_peer(facts, json_string_value(other)))
-            (void)fprintf(out,
-                          "Note: %s does not hear %s directly: 'vipgossip doctor' on %s says where "
-                          "the network or a firewall drops UDP between the two.\n",
-                          name, json_string_value(other), name);
+        if (is_live_peer(facts, json_string_value(other))) {
+            (void)fprintf(out, "Note: %s does not hear %s directly.\n", name,
+                          json_string_value(other));
+            status_print_remedy(out, "run 'vipgossip doctor' on %s to find where UDP is dropped",
+                                name);
+        }
     }
 }
 
@@ -142,24 +171,33 @@ static void print_loss(const json_t *facts, const json_t *node, FILE *out)
 {
     const double loss = json_number_value(json_object_get(node, "loss_percent"));
 
-    if (loss >= LOSS_PERCENT && facts_is(node, "state", "alive"))
-        (void)fprintf(out,
-                      "Note: %.0f %% of what %s sends to %s is lost: look at the link between them "
-                      "('ip -s link' on both counts errors and drops).\n",
-                      loss, facts_text_or(node, "name", "?"), facts_text_or(facts, "node", "?"));
+    if (loss >= LOSS_PERCENT && facts_is(node, "state", "alive")) {
+        (void)fprintf(out, "Note: %.0f %% of the packets from %s to %s are lost.\n", loss,
+                      facts_text_or(node, "name", "?"), facts_text_or(facts, "node", "?"));
+        status_print_remedy(out, "check the link; 'ip -s link' on both shows errors and drops");
+    }
 }
 
 static void print_stalls(const json_t *facts, FILE *out)
 {
     const int64_t stalls = facts_number(facts, "stalls_lately");
 
-    if (stalls >= STALLS_MANY)
+    if (stalls >= STALLS_MANY) {
         (void)fprintf(out,
-                      "Note: the host of %s stood still %" PRId64
-                      " times lately, for more than half "
-                      "an interval each: look at its load ('uptime'); `realtime = true` keeps load "
-                      "from the heartbeats.\n",
+                      "Note: the host of %s stalled %" PRId64
+                      " times recently, for more than half an interval each.\n",
                       facts_text_or(facts, "node", "this node"), stalls);
+        status_print_remedy(
+            out, "check its load ('uptime'); `realtime = true` protects heartbeats from load");
+    }
+}
+
+/* Returns whether the node sent packets of that kind until its silence ended, or later. */
+static bool explains_fall(const json_t *node, const char *key, int64_t fall_ms)
+{
+    const int64_t age_ms = facts_number(node, key);
+
+    return age_ms >= 0 && age_ms <= fall_ms + FALL_LAG_MS;
 }
 
 /* Why the VIP moved, if the holder ran all the time. Again and again is a problem. */
@@ -167,19 +205,28 @@ static void print_fall(const json_t *facts, const json_t *vip, FILE *out)
 {
     const json_t *fallen = json_object_get(vip, "fell_silent");
     const char *node = facts_text(fallen, "node");
+    const int64_t fall_ms = facts_number(fallen, "last_ms");
 
-    if (node == NULL)
+    if (node == NULL || explains_fall(find_node(facts, node), "wrong_key_ms", fall_ms) ||
+        explains_fall(find_node(facts, node), "other_cluster_ms", fall_ms))
         return;
-    (void)fprintf(out, "Note: VIP %s left %s %s ago, because %s ", facts_text_or(vip, "name", "?"),
-                  node, duration_from_ms(facts_number(fallen, "last_ms")).text, node);
-    if (facts_is(facts, "node", node))
-        (void)fprintf(out, "stood still for a moment: look at its load");
-    else
-        (void)fprintf(out, "was silent for a moment, though it ran: look at its network and load");
-    (void)fprintf(out,
-                  " ('vmstat 1' on %s; the column st is time that a hypervisor took). `realtime = "
-                  "true` keeps load from the heartbeats, a longer `interval` rides out the rest.\n",
-                  node);
+    (void)fprintf(out, "Note: VIP %s left %s %s ago, because %s %s.\n",
+                  facts_text_or(vip, "name", "?"), node, duration_from_ms(fall_ms).text, node,
+                  facts_is(facts, "node", node) ? "stalled briefly" : "was briefly silent");
+    status_print_remedy(out,
+                        "if this repeats, check its network and load ('vmstat 1' on %s; column st "
+                        "is steal time), and consider `realtime = true` or a longer `interval`",
+                        node);
+}
+
+static void print_past_conflict(const json_t *facts, const json_t *vip, FILE *out)
+{
+    const json_t *conflict = json_object_get(vip, "conflict");
+
+    if (problems_conflict_is_over(facts, vip))
+        (void)fprintf(out, "Note: %s stopped answering for VIP %s about %s ago.\n",
+                      facts_text_or(conflict, "mac", "?"), facts_text_or(vip, "name", "?"),
+                      duration_from_ms(facts_number(conflict, "last_ms")).text);
 }
 
 static void print_served(const char *node, int64_t count, const json_t *vip, FILE *out)
@@ -240,11 +287,13 @@ static void print_kept(const json_t *facts, const json_t *vip, FILE *out)
         print_served(node, (int64_t)json_integer_value(count), vip, out);
         (void)fputs(".\n", out);
     }
-    if (error != NULL)
+    if (error != NULL) {
         (void)fprintf(out,
                       "Note: a planned move resets the connections of VIP %s, because this host "
-                      "cannot keep them (%s): 'vipgossip doctor' says what is missing.\n",
+                      "cannot keep them (%s).\n",
                       facts_text_or(vip, "name", "?"), error);
+        status_print_remedy(out, "run 'vipgossip doctor' to see what is missing");
+    }
     json_object_foreach(json_object_get(kept, "obstacles"), node, obstacle)
     {
         if (json_is_string(obstacle))
@@ -263,7 +312,7 @@ void status_print_notes(const json_t *facts, FILE *out)
                       facts_text_or(facts, "node", "this node"));
     if (facts_number(facts, "abstains_ms") > 0)
         (void)fprintf(out,
-                      "Note: %s has restarted and gives no vote for another %.1f s; wait that long "
+                      "Note: %s has restarted and does not vote for another %.1f s; wait that long "
                       "before you stop another node.\n",
                       facts_text_or(facts, "node", "this node"),
                       (double)facts_number(facts, "abstains_ms") / 1e3);
@@ -273,22 +322,26 @@ void status_print_notes(const json_t *facts, FILE *out)
         const int64_t removals = facts_number(vip, "foreign_removals");
         print_reach(vip, out);
         print_fall(facts, vip, out);
+        print_past_conflict(facts, vip, out);
         print_kept(facts, vip, out);
         if (removals <= 0)
             continue;
         (void)fprintf(out,
                       "Note: another program removed an address of VIP %s from this node (%" PRId64
-                      " so far), and it was put back: type 'journalctl -u vipgossipd -g removed' "
-                      "on %s, which names the process; if that manages the interface, 'vipgossip "
-                      "doctor' says how to keep it from the VIP.\n",
-                      facts_text_or(vip, "name", "?"), removals,
-                      facts_text_or(facts, "node", "this node"));
+                      " so far); it was put back.\n",
+                      facts_text_or(vip, "name", "?"), removals);
+        status_print_remedy(out,
+                            "%s to see which process; if that manages the interface, 'vipgossip "
+                            "doctor' shows how to exclude the VIP",
+                            advice_is_container(facts)
+                                ? "read the container's log"
+                                : "run 'journalctl -u vipgossipd -g removed'");
     }
     json_array_foreach(json_object_get(facts, "nodes"), i, node)
     {
         print_availability(node, out);
         print_drained(node, out);
-        print_left(node, out);
+        print_left(facts, node, out);
         print_cut(facts, node, out);
         print_loss(facts, node, out);
     }

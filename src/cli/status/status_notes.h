@@ -11,4 +11,7 @@
 /* One line each, "Note: ...", between the problems and the tables. */
 void status_print_notes(const json_t *facts, FILE *out);
 
+/* Prints the indented line that follows a problem or a note. */
+void status_print_remedy(FILE *out, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
 #endif

@@ -33,6 +33,7 @@
  *   refusals      the part of it that says who cannot join
  *   signs         the part of it that explains silence and unrest
  *   events        the last changes, for `vipgossip events`
+ *   cause         why a VIP moved, in the same words on every node
  *   evidence      what explains silence and unrest
  *   news          which changes the hook is told of
  *   assignment    whether the hook has moved a VIP in its cloud, and when to call it again
@@ -111,6 +112,7 @@ static int take_setup(struct engine *engine, const struct ipc_setup *setup, int 
     engine->core_config.epoch = setup->epoch;
     randombytes_buf(&engine->core_config.seed, sizeof engine->core_config.seed);
     lock_keys(engine);
+    engine->deployment = setup->deployment;
     engine->nameless = setup->waits != 0;
     engine->retry.ns = setup->retry_ns;
     if (engine->nameless) {
@@ -152,7 +154,7 @@ int engine_run(const struct ipc_setup *setup, const struct engine_descriptors *d
             log_error("cannot start: %s", uv_strerror(error));
         } else {
             if (!engine->nameless) {
-                report_daemon(engine, "started", "version " VG_VERSION);
+                report_daemon(engine, REASON_STARTED, "version " VG_VERSION);
             }
             on_second(engine);
             (void)uv_run(&engine->loop, UV_RUN_DEFAULT);
@@ -227,6 +229,8 @@ static void on_status(void *arg, struct pack *pack)
         .assignments = engine->assignments,
         .routes = engine->routes,
         .evidence = &engine->evidence,
+        .causes = engine->causes,
+        .deployment = engine->deployment,
         .discovery = engine->running ? &engine->members.discovery : NULL,
         .beacons_dropped = engine->members.dropped,
         .checker_lost = engine->checker.gone,

@@ -41,6 +41,7 @@ struct events_words events_words(const struct change *change, const struct conf 
         .from = text_change_from(conf, change),
         .to = text_change_to(conf, change),
         .reason = reason_text(change->reason),
+        .reason_code = reason_code(change->reason),
     };
 }
 
@@ -66,6 +67,7 @@ static void pack_event(int64_t wall_ms, const struct events_words *words, const 
     pack_key_text(pack, "from", words->from);
     pack_key_text(pack, "to", words->to);
     pack_key_text(pack, "reason", words->reason);
+    pack_key_text(pack, "reason_code", words->reason_code);
     pack_key_text(pack, "detail", rest->detail);
     pack_key_text(pack, "error", rest->error);
     pack_key_text(pack, "mac", rest->mac);
@@ -75,7 +77,7 @@ static void pack_event(int64_t wall_ms, const struct events_words *words, const 
 void events_pack_entry(const struct events_entry *entry, const struct conf *conf, struct pack *pack)
 {
     const struct change *change = &entry->change;
-    const struct events_words words = events_words(change, conf);
+    struct events_words words = events_words(change, conf);
     char mac[TEXT_MAC];
     const struct rest rest = {
         .detail = entry->detail[0] != '\0' ? entry->detail : NULL,
@@ -83,18 +85,14 @@ void events_pack_entry(const struct events_entry *entry, const struct conf *conf
         .mac = reason_has_mac(change->reason) ? text_mac(change->mac, mac) : NULL,
     };
 
+    if (entry->cause != NULL) {
+        words.reason = entry->cause->text;
+        words.reason_code = reason_code(entry->cause->reason);
+    }
     pack_event(entry->wall_ms, &words, &rest, pack);
 }
 
-void events_pack_daemon(const char *node, const char *to, const char *reason, int64_t wall_ms,
-                        struct pack *pack)
-{
-    const struct events_words words = {.kind = "daemon", .node = node, .to = to, .reason = reason};
-
-    pack_event(wall_ms, &words, &(struct rest){.detail = NULL}, pack);
-}
-
-void events_pack_order(const struct events_words *words, int64_t wall_ms, struct pack *pack)
+void events_pack_words(const struct events_words *words, int64_t wall_ms, struct pack *pack)
 {
     pack_event(wall_ms, words, &(struct rest){.detail = NULL}, pack);
 }

@@ -311,7 +311,7 @@ static void pack_vip(const struct facts *facts, uint8_t index, struct pack *pack
     pack_key_nodes(facts, pack, "faults", view.faults);
     pack_key_text(pack, "next", text_node(conf, view.next));
     pack_key_uint(pack, "since_ms", view.since_ns / NS_PER_MS);
-    pack_key_text(pack, "reason", reason_text(view.reason));
+    signs_pack_reason(facts, index, view.reason, pack);
     pack_key_text(pack, "error", view.error != 0 ? text_error(view.error) : NULL);
     pack_key_bool(pack, "in_kernel", view.in_kernel);
     pack_votes(facts, &view, pack);

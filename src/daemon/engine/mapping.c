@@ -54,6 +54,7 @@ static void map_check(const struct conf_check *check, struct core_check *ret)
     ret->weight = check->weight;
     ret->is_general = check->vips == 0;
     ret->vips = check->vips;
+    ret->id = name_id(check->name);
 }
 
 void mapping_core(const struct conf *conf, uint8_t self, struct core_config *ret)

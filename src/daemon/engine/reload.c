@@ -35,13 +35,11 @@ uint64_t reload_request(void *arg)
     struct engine *engine = arg;
 
     if (engine->nameless) {
-        conclude(
-            engine, ++engine->reload.asked, true,
-            engine->retry.ns != 0
-                ? "another host runs under the name of this node, and the file is read again "
-                  "at a start only: type 'systemctl restart vipgossipd', or what starts it here"
-                : "this host has no address of a node yet, and the file is read again at a "
-                  "start only: type 'systemctl restart vipgossipd', or what starts it here");
+        conclude(engine, ++engine->reload.asked, true,
+                 engine->retry.ns != 0 ? "cannot reload while another host runs under this node's "
+                                         "name: restart vipgossipd instead"
+                                       : "cannot reload while this host has no address of a node: "
+                                         "restart vipgossipd instead");
         return engine->reload.asked;
     }
     parent_link_read(&engine->parent, ++engine->reload.asked);
@@ -89,18 +87,15 @@ static const char *find_obstacle(const struct engine *engine, const struct ipc_s
     case VOTERS_ALLOWED:
         return NULL;
     case VOTERS_CHANGING:
-        return "the voters have changed already, which VIPs in mode quorum take one at a time: "
-               "majorities of the former and of the new ones have to have that change for as "
-               "long as a lease, before the next; take it to every node and try again then, or "
-               "take it back";
+        return "mode quorum allows one change of voters at a time, and the last one is not "
+               "complete: apply it on every node, wait one lease and retry, or revert it";
     case VOTERS_LAG:
-        return "the voters have changed already, and this holder needs the votes of nodes that "
-               "have not completed that change; each does about 10 s after its own reload: try "
-               "again then";
+        return "this holder needs the votes of nodes that have not completed the last change of "
+               "voters: retry about 10 s after their reload";
     case VOTERS_DIFFER:
-        return "the voters change, which VIPs in mode quorum take one at a time, and a node that "
-               "lives has neither the configuration of this one nor the new one: \"vipgossip "
-               "status\" says which; give it the same file first, and try again then";
+        return "mode quorum allows one change of voters at a time, and a live node has neither the "
+               "running configuration nor the new one: give it the same file first ('vipgossip "
+               "status' names it), then retry";
     }
     return NULL;
 }

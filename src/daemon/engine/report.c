@@ -11,7 +11,8 @@
 #include "log/log.h"
 
 /* The reason, with the text of a check or of the kernel, or the owner of a MAC. */
-static void tell_hook(struct engine *engine, const struct change *change, const char *detail)
+static void tell_hook(struct engine *engine, const struct change *change, const char *why,
+                      const char *detail)
 {
     struct ipc_news *news;
     struct vip_view view = {.holder = NODE_NONE};
@@ -35,7 +36,7 @@ static void tell_hook(struct engine *engine, const struct change *change, const 
                        text_mac(change->mac, mac));
         detail = who;
     }
-    text_reason(change, detail, reason);
+    text_reason(change, why, detail, reason);
     news = news_of_change(change, &engine->conf, view.holder, reason);
     if (news == NULL) {
         return;
@@ -102,14 +103,15 @@ static void keep_event(struct engine *engine, struct pack *pack)
     pack_free(pack);
 }
 
-static void write_log(const struct engine *engine, const struct change *change, const char *detail)
+static void write_log(const struct engine *engine, const struct change *change, const char *why,
+                      const char *detail)
 {
     const struct events_words words = events_words(change, &engine->conf);
     const struct log_field fields[] = {
-        {"VIPGOSSIP_KIND", words.kind},     {"VIPGOSSIP_VIP", words.vip},
-        {"VIPGOSSIP_NODE", words.node},     {"VIPGOSSIP_CHECK", words.check},
-        {"VIPGOSSIP_FROM", words.from},     {"VIPGOSSIP_TO", words.to},
-        {"VIPGOSSIP_REASON", words.reason}, {NULL, NULL},
+        {"VIPGOSSIP_KIND", words.kind}, {"VIPGOSSIP_VIP", words.vip},
+        {"VIPGOSSIP_NODE", words.node}, {"VIPGOSSIP_CHECK", words.check},
+        {"VIPGOSSIP_FROM", words.from}, {"VIPGOSSIP_TO", words.to},
+        {"VIPGOSSIP_REASON", why},      {NULL, NULL},
     };
     const bool is_bad =
         (change->type == CHANGE_VIP && change->to == VIP_FAULT) ||
@@ -118,7 +120,7 @@ static void write_log(const struct engine *engine, const struct change *change, 
          (!engine->conf.checks[change->check].role || engine->checks[change->check].is_error));
     char text[TEXT_MAX];
 
-    (void)text_change(&engine->conf, change, text);
+    (void)text_change(&engine->conf, change, why, text);
     log_fields(is_bad ? LOG_LEVEL_WARNING : LOG_LEVEL_NOTICE, fields, "%s%s%s", text,
                detail[0] != '\0' ? ": " : "", detail);
 }
@@ -169,9 +171,39 @@ static void describe_kept(const struct engine *engine, const struct change *chan
     }
 }
 
+static const struct record *record_of(const struct engine *engine, uint8_t node)
+{
+    struct node_view view = {.record = NULL};
+
+    if (node != NODE_NONE) {
+        core_view_node(engine->core, node, engine->now, &view);
+    }
+    return view.record;
+}
+
+/* Finds the cause, and remembers it for the status if it explains the VIP's current reason. */
+static struct cause find_cause(struct engine *engine, const struct change *change)
+{
+    struct cause_move move = cause_move_of(change, engine->core_config.self);
+    struct vip_view view;
+    struct cause cause;
+
+    move.from_record = record_of(engine, move.from);
+    move.to_record = record_of(engine, move.to);
+    cause = cause_find(&engine->conf, change, &move);
+    if (change->type == CHANGE_VIP || change->type == CHANGE_HOLDER) {
+        core_view_vip(engine->core, change->vip, engine->now, &view);
+        if (view.reason == change->reason) {
+            engine->causes[change->vip] = cause;
+        }
+    }
+    return cause;
+}
+
 void report_change(struct engine *engine, const struct change *change)
 {
-    struct events_entry entry = {.wall_ms = clock_wall_ms(), .change = *change};
+    const struct cause cause = find_cause(engine, change);
+    struct events_entry entry = {.wall_ms = clock_wall_ms(), .change = *change, .cause = &cause};
     char text[TEXT_MAX / 2] = "";
     const char *detail = change->type == CHANGE_CHECK ? engine->checks[change->check].detail : text;
     struct pack pack;
@@ -186,21 +218,25 @@ void report_change(struct engine *engine, const struct change *change)
     if (!is_ordered(engine, change)) {
         evidence_change(&engine->evidence, change, engine->now);
     }
-    tell_hook(engine, change, detail);
-    write_log(engine, change, detail);
+    tell_hook(engine, change, cause.text, detail);
+    write_log(engine, change, cause.text, detail);
     (void)snprintf(entry.detail, sizeof entry.detail, "%.*s", (int)sizeof entry.detail - 1, detail);
     pack_init(&pack);
     events_pack_entry(&entry, &engine->conf, &pack);
     keep_event(engine, &pack);
 }
 
-void report_daemon(struct engine *engine, const char *to, const char *reason)
+void report_daemon(struct engine *engine, enum reason reason, const char *text)
 {
+    const struct events_words words = {.kind = "daemon",
+                                       .node = engine->conf.nodes[engine->core_config.self].name,
+                                       .to = reason == REASON_STARTED ? "started" : "stopped",
+                                       .reason = text,
+                                       .reason_code = reason_code(reason)};
     struct pack pack;
 
     pack_init(&pack);
-    events_pack_daemon(engine->conf.nodes[engine->core_config.self].name, to, reason,
-                       clock_wall_ms(), &pack);
+    events_pack_words(&words, clock_wall_ms(), &pack);
     keep_event(engine, &pack);
 }
 
@@ -211,11 +247,12 @@ void report_drain(struct engine *engine, bool drained, const char *vip, const ch
                                        .vip = vip,
                                        .node = engine->conf.nodes[engine->core_config.self].name,
                                        .to = drained ? "drained" : "undrained",
-                                       .reason = reason};
+                                       .reason = reason,
+                                       .reason_code = "operator"};
     struct pack pack;
 
-    (void)snprintf(reason, sizeof reason, "%s has ordered it", user);
+    (void)snprintf(reason, sizeof reason, "requested by %s", user);
     pack_init(&pack);
-    events_pack_order(&words, clock_wall_ms(), &pack);
+    events_pack_words(&words, clock_wall_ms(), &pack);
     keep_event(engine, &pack);
 }

@@ -14,8 +14,8 @@ void report_on_hook(void *arg, const struct ipc_hook_result *result);
 /* Calls a hook that moves addresses again where that is due. Runs each second. */
 void report_repeat_hook(struct engine *engine);
 
-/* An event about this daemon, for those who ask for the events: `to` is "started" or "stopped". */
-void report_daemon(struct engine *engine, const char *to, const char *reason);
+/* The daemon has started (REASON_STARTED) or shuts down (REASON_LEFT). */
+void report_daemon(struct engine *engine, enum reason reason, const char *text);
 
 /* `user` has drained or undrained this node, or for that VIP, which may be NULL. */
 void report_drain(struct engine *engine, bool drained, const char *vip, const char *user);

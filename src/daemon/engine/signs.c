@@ -5,9 +5,12 @@
 
 #include "conf/slots.h"
 #include "engine/text.h"
+#include "ipc/parent.h"
 
 /* What an incarnation said before it ended may come late, but not for so many seconds. */
 #define DOUBLED_SECONDS 4
+/* A clone that runs is heard more often than this. */
+#define DOUBLED_NS (10 * NS_PER_S)
 
 /* An idle node sends a heartbeat every few seconds, and each may be refused. */
 #define REFUSED_NS (15 * NS_PER_S)
@@ -39,8 +42,20 @@ void signs_pack_host(const struct facts *facts, struct pack *pack)
 
     pack_key_uint(pack, "port", facts->conf->port);
     pack_key_text(pack, "key_file", facts->conf->key_file);
+    pack_key_bool(pack, "environment", (facts->deployment & IPC_FROM_ENVIRONMENT) != 0);
+    pack_key_bool(pack, "container", (facts->deployment & IPC_IN_CONTAINER) != 0);
     pack_age(facts, "stranger_ms", evidence->stranger, pack);
     pack_key_uint(pack, "stalls_lately", spell_count(&evidence->stalls, facts->now));
+}
+
+void signs_pack_reason(const struct facts *facts, uint8_t vip, enum reason reason,
+                       struct pack *pack)
+{
+    const struct cause *cause =
+        facts->causes != NULL && facts->causes[vip].reported == reason ? &facts->causes[vip] : NULL;
+
+    pack_key_text(pack, "reason", cause != NULL ? cause->text : reason_text(reason));
+    pack_key_text(pack, "reason_code", reason_code(cause != NULL ? cause->reason : reason));
 }
 
 /* The nodes on whose host another program has it. */
@@ -164,13 +179,17 @@ void signs_pack_node(const struct facts *facts, uint8_t node, const struct recor
                      struct pack *pack)
 {
     const struct evidence_node *evidence = &evidence_of(facts)->nodes[node];
+    const struct conf_check *failed = cause_failed_check(facts->conf, record);
     char hash[16];
 
+    pack_key_text(pack, "failed_check", failed != NULL ? failed->name : NULL);
     pack_key_text(pack, "refusal", refusal_text(facts, node));
     pack_age(facts, "wrong_key_ms", evidence->wrong_key, pack);
     pack_age(facts, "other_cluster_ms", evidence->other_cluster, pack);
     pack_drained(facts, node, pack);
-    pack_key_bool(pack, "doubled", spell_count(&evidence->doubled, facts->now) >= DOUBLED_SECONDS);
+    pack_key_bool(pack, "doubled",
+                  spell_count(&evidence->doubled, facts->now) >= DOUBLED_SECONDS &&
+                      mono_elapsed(facts->now, evidence->doubled.last) < DOUBLED_NS);
     pack_key_uint(pack, "lapses", spell_count(&evidence->lapses, facts->now));
     pack_unheard(facts, record, pack);
     if (record == NULL) {

@@ -12,5 +12,7 @@ void signs_pack_host(const struct facts *facts, struct pack *pack);
 void signs_pack_vip(const struct facts *facts, uint8_t vip, struct pack *pack);
 void signs_pack_node(const struct facts *facts, uint8_t node, const struct record *record,
                      struct pack *pack);
+void signs_pack_reason(const struct facts *facts, uint8_t vip, enum reason reason,
+                       struct pack *pack);
 
 #endif

@@ -7,6 +7,7 @@
 
 #include "core/discovery.h"
 #include "engine/assignment.h"
+#include "engine/cause.h"
 #include "engine/checker_link.h"
 #include "engine/clock.h"
 #include "engine/connections_link.h"
@@ -79,6 +80,8 @@ struct engine {
     struct events events;
     struct state_link state;
     struct evidence evidence;
+    struct cause causes[CONF_VIPS_MAX]; /* of the reason that the core gives for each VIP */
+    uint8_t deployment;                 /* enum ipc_deployment */
     struct {
         bool node;     /* for every VIP */
         uint32_t vips; /* bit per VIP, beside `node` */

@@ -175,7 +175,7 @@ static void carry_out_rest(struct engine *engine, const struct action *action, b
         break;
     case ACTION_STOPPED:
         notifier_stop(engine);
-        report_daemon(engine, "stopped", "it shut down in order");
+        report_daemon(engine, REASON_LEFT, reason_text(REASON_LEFT));
         keeper_link_stopped(&engine->keeper);
         step_end(engine, engine->orphaned ? 1 : 0);
         break;

@@ -97,7 +97,8 @@ const char *text_error(int32_t error)
     return text != NULL ? text : "unknown error";
 }
 
-void text_reason(const struct change *change, const char *detail, char text[static TEXT_MAX / 2])
+void text_reason(const struct change *change, const char *why, const char *detail,
+                 char text[static TEXT_MAX / 2])
 {
     char mac[TEXT_MAC] = "";
 
@@ -108,8 +109,7 @@ void text_reason(const struct change *change, const char *detail, char text[stat
     } else if (reason_has_mac(change->reason)) {
         detail = text_mac(change->mac, mac);
     }
-    (void)snprintf(text, TEXT_MAX / 2, "%s%s%s", reason_text(change->reason),
-                   detail[0] != '\0' ? ": " : "", detail);
+    (void)snprintf(text, TEXT_MAX / 2, "%s%s%s", why, detail[0] != '\0' ? ": " : "", detail);
 }
 
 static const char *or_nobody(const char *name)
@@ -167,7 +167,7 @@ static const char *what_of(enum change_type type)
                                   : "";
 }
 
-const char *text_change(const struct conf *conf, const struct change *change,
+const char *text_change(const struct conf *conf, const struct change *change, const char *why,
                         char text[static TEXT_MAX])
 {
     const char *kind = subject_kind(change->type);
@@ -178,7 +178,11 @@ const char *text_change(const struct conf *conf, const struct change *change,
     const char *other = has_other ? text_node(conf, change->node) : NULL;
     char reason[TEXT_MAX / 2];
 
-    text_reason(change, "", reason);
+    text_reason(change, why, "", reason);
+    if (other != NULL && strcmp(why, reason_text(change->reason)) != 0 &&
+        strstr(why, other) != NULL) {
+        other = NULL; /* the reason names it */
+    }
     if (change->type == CHANGE_CONFLICT) {
         other = text_node(conf, change->node);
         (void)snprintf(text, TEXT_MAX, "%s %s: %s%s%s%s", kind, subject, reason,

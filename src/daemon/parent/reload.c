@@ -17,10 +17,10 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
-#define ENVIRONMENT_TEXT                                                                      \
-    "the configuration is the environment, which a running process cannot be given: restart " \
-    "it"
+#define ENVIRONMENT_TEXT \
+    "environment variables cannot be reloaded: recreate the container or restart vipgossipd"
 
 /* What the reader sends. */
 struct reload_report {
@@ -102,8 +102,39 @@ static int complete(const struct parent *parent, struct ipc_setup *setup, struct
     setup->magic = IPC_SETUP_MAGIC;
     setup->build = ipc_build();
     setup->verbose = parent->setup->verbose;
+    setup->deployment = parent->setup->deployment;
     setup->self = (uint8_t)self;
     memcpy(setup->interfaces, interfaces.names, sizeof(setup->interfaces));
+    return 0;
+}
+
+static bool uses_socket(const struct conf *conf, const char *path)
+{
+    for (unsigned i = 0; i < conf->check_count; i++)
+        if (strcmp(conf_check_socket(conf, i), path) == 0)
+            return true;
+    return false;
+}
+
+/* A daemon that was not started as root cannot join the group of a new check's socket; its unit
+ * does that before each start. The check would fail, and the node lose its VIPs. 0, or -1 and
+ * `error`. */
+static int check_sockets(const struct parent *parent, const struct conf *conf,
+                         struct conf_error *error)
+{
+    for (unsigned i = 0; !parent->user.change && i < conf->check_count; i++) {
+        const char *path = conf_check_socket(conf, i);
+
+        if (path[0] == '\0' || uses_socket(&parent->setup->conf, path) || access(path, W_OK) == 0 ||
+            errno != EACCES)
+            continue;
+        (void)snprintf(
+            error->text, sizeof(error->text),
+            "check %s needs a restart: the running daemon has no access to %.120s; restart "
+            "vipgossipd in the socket's group, which its systemd unit joins at each start",
+            conf->checks[i].name, path);
+        return -1;
+    }
     return 0;
 }
 
@@ -115,7 +146,8 @@ static void read_in_child(void *arg, void *ret)
 
     report->result = -1;
     if (conf_read_file(parent->file, parent->setup->conf.self_name, conf, &report->error) == 0 &&
-        complete(parent, &report->setup, &report->error) == 0)
+        complete(parent, &report->setup, &report->error) == 0 &&
+        check_sockets(parent, conf, &report->error) == 0)
         report->result = conf_keys_read(conf, &report->keys, &report->error);
 }
 
@@ -181,6 +213,36 @@ static void retain_places(const struct parent *parent, struct ipc_setup *setup)
     }
 }
 
+/* Returns what a reload changes of the keys, or NULL. */
+static const char *key_change(const struct conf_keys *before, const struct conf_keys *after)
+{
+    const bool first_stays = memcmp(before->cluster[0], after->cluster[0], CONF_KEY_BYTES) == 0;
+
+    if (!first_stays)
+        return "cluster key changed";
+    if (after->cluster_count != before->cluster_count)
+        return after->cluster_count > before->cluster_count ? "second cluster key added"
+                                                            : "second cluster key removed";
+    if (after->cluster_count > 1 &&
+        memcmp(before->cluster[1], after->cluster[1], CONF_KEY_BYTES) != 0)
+        return "second cluster key changed";
+    if (before->has_node_key != after->has_node_key ||
+        (after->has_node_key && memcmp(before->node_key, after->node_key, CONF_KEY_BYTES) != 0))
+        return "node key changed";
+    return NULL;
+}
+
+static void describe(const struct parent *parent, const struct conf_reload *change,
+                     struct ipc_reload *offer)
+{
+    const char *keys = key_change(&parent->keys->current, &parent->keys->next);
+    size_t used = 0;
+
+    if (keys != NULL)
+        used = (size_t)snprintf(offer->text, sizeof(offer->text), "%s; ", keys);
+    conf_change_text(change, &offer->change, offer->text + used, sizeof(offer->text) - used);
+}
+
 /* The keeper first, so that it has the offer when the engine tells it to switch. Neither gets the
  * arguments of checks and hook. A child that does not take a message is beyond repair. */
 static void send_offer(struct parent *parent, const struct conf_reload *change)
@@ -195,7 +257,7 @@ static void send_offer(struct parent *parent, const struct conf_reload *change)
     offer->generation = parent->generation + 1;
     offer->sequence = parent->reload.covers;
     conf_change_find(change, &offer->change);
-    conf_change_text(change, &offer->change, offer->text, sizeof(offer->text));
+    describe(parent, change, offer);
     memcpy(words, offer->setup.conf.words, sizeof(words));
     memset(offer->setup.conf.words, 0, sizeof(words));
     parent->reload.offered++;
@@ -222,7 +284,7 @@ static int make_offer(struct parent *parent, struct conf_error *error)
                                        .interfaces_after = (const char(*)[16])setup->interfaces};
 
     (void)snprintf(error->text, sizeof(error->text),
-                   "the configuration is not sound: a fault of vipgossip");
+                   "internal error: the configuration is inconsistent");
     if (!ipc_setup_is_sound(setup))
         return -1;
     retain_places(parent, setup);

@@ -40,9 +40,11 @@
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/signalfd.h>
 #include <sys/timerfd.h>
+#include <unistd.h>
 
 /* What a step of the start returns when it does not return an exit code. */
 #define GO_ON (-1)
@@ -235,6 +237,16 @@ static int run(struct parent *parent)
     return complete_setup(parent) < 0 ? START_EXIT_FAILED : run_children(parent);
 }
 
+/* The image's entrypoint and Podman set `container`, and systemd sets INVOCATION_ID. /.dockerenv
+ * would not do: it is also there in a container that runs systemd. */
+static uint8_t find_deployment(const char *file)
+{
+    const bool is_container = getenv("INVOCATION_ID") == NULL &&
+                              (file == NULL || getpid() == 1 || getenv("container") != NULL);
+
+    return (file == NULL ? IPC_FROM_ENVIRONMENT : 0) | (is_container ? IPC_IN_CONTAINER : 0);
+}
+
 int start_daemon(struct ipc_setup *setup, const char *file, struct launch_title title)
 {
     struct parent parent = {.file = file,
@@ -253,6 +265,7 @@ int start_daemon(struct ipc_setup *setup, const char *file, struct launch_title 
     }
     setup->magic = IPC_SETUP_MAGIC;
     setup->build = ipc_build();
+    setup->deployment = find_deployment(parent.file);
     result = run(&parent);
     duplicate_close(&parent.duplicate, setup->conf.control_socket);
     if (parent.control_fd >= 0)

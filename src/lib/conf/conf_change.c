@@ -296,7 +296,7 @@ void conf_change_text(const struct conf_reload *reload, const struct conf_change
     add_things(&words, change->checks & conf_checks(after), change->checks & conf_checks(before),
                "check");
     if (words.length == 0)
-        (void)snprintf(text, size, "no node, VIP or check came or went");
+        (void)snprintf(text, size, "same nodes, VIPs and checks");
 }
 
 static bool is_ended(const char *text, size_t size)

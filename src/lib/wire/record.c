@@ -12,7 +12,7 @@
 #define SWARM_ELEMENTS   3
 #define LINK_ELEMENTS    3 /* at least; verifies, misses and the other MAC came later */
 #define LINK_APPENDED    3
-#define APPENDED         5 /* swarm, link, what the author understands, anchor, epoch */
+#define APPENDED         6 /* swarm, link, what the author understands, anchor, epoch, check */
 
 /* state, ready, mode, health and drain of a VIP share one byte, so that 32 VIPs fit [SPEC F4]. */
 #define READY_SHIFT  3U
@@ -64,8 +64,10 @@ static bool has_anchor(const struct record *record)
 /* What is appended to a record, as far as it says anything [SPEC F6]. */
 static unsigned appended(const struct record *record)
 {
-    if (record->epoch != 0)
+    if (record->failed_check != ID_NONE)
         return APPENDED;
+    if (record->epoch != 0)
+        return 5;
     if (has_anchor(record))
         return 4;
     if (record->understands != 0)
@@ -113,6 +115,8 @@ bool record_encode(const struct record *record, struct buffer *buffer)
                   msgpack_pack_bin_body(&packer, record->anchor, TOKEN_BYTES);
     if (appended(record) > 4)
         failed |= msgpack_pack_uint32(&packer, record->epoch);
+    if (appended(record) > 5)
+        failed |= msgpack_pack_uint32(&packer, record->failed_check);
     return failed == 0;
 }
 
@@ -157,6 +161,8 @@ bool record_decode(const uint8_t *bytes, size_t length, struct record *ret)
     if (elements > RECORD_ELEMENTS + 3)
         decode_anchor(&cursor, ret->anchor);
     ret->epoch = elements > RECORD_ELEMENTS + 4 ? (uint32_t)cursor_uint(&cursor, any_u32) : 0;
+    ret->failed_check =
+        elements > RECORD_ELEMENTS + 5 ? (uint32_t)cursor_uint(&cursor, any_u32) : ID_NONE;
     if (!cursor.failed && elements > RECORD_ELEMENTS + APPENDED)
         cursor_skip(&cursor, elements - RECORD_ELEMENTS - APPENDED);
     return cursor_is_done(&cursor) && vips_differ(ret);

@@ -8,6 +8,8 @@
  */
 #define LOSS_SPAN      200U
 #define LOSS_COUNT_MIN 20U /* fewer say nothing */
+/* So many lost in a row are an outage, which is over once a datagram arrives: counting restarts. */
+#define OUTAGE_COUNT 12U
 
 struct replay_window replay_empty(uint64_t incarnation)
 {
@@ -31,7 +33,9 @@ static unsigned window_span(const struct replay_window *window)
 
 static unsigned window_seen(const struct replay_window *window)
 {
-    return (unsigned)__builtin_popcountll(window->seen);
+    unsigned span = window_span(window);
+    uint64_t mask = span < REPLAY_WINDOW ? (UINT64_C(1) << span) - 1 : UINT64_MAX;
+    return (unsigned)__builtin_popcountll(window->seen & mask);
 }
 
 /* Moves the window up to `counter`, which is newer than the newest. */
@@ -42,11 +46,13 @@ static void advance(struct replay_window *window, uint64_t counter)
     unsigned seen_before = window_seen(window);
     window->newest = counter;
     window->seen = steps < REPLAY_WINDOW ? window->seen << steps | 1U : 1U;
-
-    /* Counters that a leap skipped beyond the window were never in it. A leap longer than the whole
-     * span counts as one of that span. */
-    uint64_t leap = steps < LOSS_SPAN ? steps : LOSS_SPAN;
-    uint64_t gone = span_before + leap - window_span(window);
+    if (steps > OUTAGE_COUNT) {
+        window->first = counter;
+        window->gone = 0;
+        window->gone_lost = 0;
+        return;
+    }
+    uint64_t gone = span_before + steps - window_span(window);
     unsigned gone_seen = seen_before + 1 - window_seen(window);
     window->gone += (uint32_t)gone;
     window->gone_lost += (uint32_t)(gone - gone_seen);

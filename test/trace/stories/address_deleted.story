@@ -8,10 +8,10 @@ run 100
 holders
 gap
 ----
-[    0.337] A vip0 standby -> claiming: nobody held it
-[  150.437] A vip0 claiming -> holding: nobody held it
-[  150.437] A vip0 holder - -> A: nobody held it
-[  150.589] B vip0 holder - -> A: heard from it
-[ 3000.000] A vip0 holding -> holding: another program removed the address; put back
+[    0.337] A vip0 standby -> claiming: the VIP had no holder
+[  150.437] A vip0 claiming -> holding: the VIP had no holder
+[  150.437] A vip0 holder - -> A: the VIP had no holder
+[  150.589] B vip0 holder - -> A: heartbeat received
+[ 3000.000] A vip0 holding -> holding: another program removed the address; restored
 = vip0: A
 = no holder for 0.100 ms at most

@@ -9,22 +9,22 @@ run 1000
 holders
 gap
 ----
-[    0.241] A node B unknown -> alive: heard from it
-[    0.257] C node B unknown -> alive: heard from it
-[    0.389] B node A unknown -> alive: heard from it
-[    0.399] C node A unknown -> alive: heard from it
-[    0.447] B node C unknown -> alive: heard from it
-[    0.478] A node C unknown -> alive: heard from it
-[    0.478] A vip0 standby -> claiming: nobody held it
-[  150.578] A vip0 claiming -> holding: nobody held it
-[  150.578] A vip0 holder - -> A: nobody held it
-[  150.890] C vip0 holder - -> A: heard from it
-[  150.927] B vip0 holder - -> A: heard from it
+[    0.241] A node B unknown -> alive: heartbeat received
+[    0.257] C node B unknown -> alive: heartbeat received
+[    0.389] B node A unknown -> alive: heartbeat received
+[    0.399] C node A unknown -> alive: heartbeat received
+[    0.447] B node C unknown -> alive: heartbeat received
+[    0.478] A node C unknown -> alive: heartbeat received
+[    0.478] A vip0 standby -> claiming: the VIP had no holder
+[  150.578] A vip0 claiming -> holding: the VIP had no holder
+[  150.578] A vip0 holder - -> A: the VIP had no holder
+[  150.890] C vip0 holder - -> A: heartbeat received
+[  150.927] B vip0 holder - -> A: heartbeat received
 [ 3075.650] C node A alive -> suspect: missed its heartbeat
-[ 3117.030] C node B alive -> dead: twelve rounds of questions stayed without an answer
-[ 3120.650] C node A suspect -> dead: twelve rounds of questions stayed without an answer
-[ 3120.650] C vip0 standby -> claiming (A): its holder died
-[ 3120.750] C vip0 claiming -> holding (A): its holder died
-[ 3120.750] C vip0 holder A -> C: its holder died
+[ 3117.030] C node B alive -> dead: no reply to 12 probes
+[ 3120.650] C node A suspect -> dead: no reply to 12 probes
+[ 3120.650] C vip0 standby -> claiming (A): the holder stopped responding
+[ 3120.750] C vip0 claiming -> holding (A): the holder stopped responding
+[ 3120.750] C vip0 holder A -> C: the holder stopped responding
 = vip0: C
 = no holder for 90.750 ms at most

@@ -8,24 +8,24 @@ run 3000
 holders
 dual
 ----
-[    0.478] A vip0 standby -> claiming: nobody held it
-[  150.578] A vip0 claiming -> holding: nobody held it
-[  150.578] A vip0 holder - -> A: nobody held it
-[  150.890] C vip0 holder - -> A: heard from it
-[  150.927] B vip0 holder - -> A: heard from it
-[ 3120.709] B vip0 standby -> claiming (A): its holder died
-[ 3120.809] B vip0 claiming -> holding (A): its holder died
-[ 3120.809] B vip0 holder A -> B: its holder died
-[ 3121.021] C vip0 holder A -> B: its holder died
-[ 4000.000] A vip0 holding -> releasing: this node missed its own deadline and the keeper removed the address
-[ 4000.060] A vip0 releasing -> standby: this node missed its own deadline and the keeper removed the address
-[ 4000.060] A vip0 holder A -> B: this node missed its own deadline and the keeper removed the address
-[ 4000.263] A vip0 standby -> claiming (B): this node is preferred to the holder
-[ 4000.527] B vip0 holding -> releasing (A): a preferred node claims it
-[ 4000.587] B vip0 releasing -> standby (A): a preferred node claims it
-[ 4000.971] A vip0 claiming -> holding (B): this node is preferred to the holder
-[ 4000.971] A vip0 holder B -> A: the holder handed it over
-[ 4001.214] B vip0 holder B -> A: a preferred node claims it
-[ 4001.218] C vip0 holder B -> A: the holder handed it over
+[    0.478] A vip0 standby -> claiming: the VIP had no holder
+[  150.578] A vip0 claiming -> holding: the VIP had no holder
+[  150.578] A vip0 holder - -> A: the VIP had no holder
+[  150.890] C vip0 holder - -> A: heartbeat received
+[  150.927] B vip0 holder - -> A: heartbeat received
+[ 3120.709] B vip0 standby -> claiming (A): the holder stopped responding
+[ 3120.809] B vip0 claiming -> holding (A): the holder stopped responding
+[ 3120.809] B vip0 holder A -> B: the holder stopped responding
+[ 3121.021] C vip0 holder A -> B: the holder stopped responding
+[ 4000.000] A vip0 holding -> releasing: this node stalled and missed its own deadline
+[ 4000.060] A vip0 releasing -> standby: this node stalled and missed its own deadline
+[ 4000.060] A vip0 holder A -> B: this node stalled and missed its own deadline
+[ 4000.263] A vip0 standby -> claiming (B): this node outranks the holder
+[ 4000.527] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[ 4000.587] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[ 4000.971] A vip0 claiming -> holding (B): this node outranks the holder
+[ 4000.971] A vip0 holder B -> A: the holder handed the VIP over
+[ 4001.214] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[ 4001.218] C vip0 holder B -> A: the holder handed the VIP over
 = vip0: A
 = two holders for 0.000 ms

@@ -9,18 +9,18 @@ crash B
 run 1000
 holders
 ----
-[    0.337] A vip0 standby -> claiming: nobody held it
-[  150.437] A vip0 claiming -> holding: nobody held it
-[  150.437] A vip0 holder - -> A: nobody held it
-[  150.589] B vip0 holder - -> A: heard from it
+[    0.337] A vip0 standby -> claiming: the VIP had no holder
+[  150.437] A vip0 claiming -> holding: the VIP had no holder
+[  150.437] A vip0 holder - -> A: the VIP had no holder
+[  150.589] B vip0 holder - -> A: heartbeat received
 [ 3000.253] B vip0 standby -> claiming (A): the holder is drained
-[ 3000.511] A vip0 holding -> releasing (B): a preferred node claims it
-[ 3000.571] A vip0 releasing -> standby (B): a preferred node claims it
+[ 3000.511] A vip0 holding -> releasing (B): a higher-ranked node claims the VIP
+[ 3000.571] A vip0 releasing -> standby (B): a higher-ranked node claims the VIP
 [ 3000.781] B vip0 claiming -> holding (A): the holder is drained
-[ 3000.781] B vip0 holder A -> B: the holder handed it over
-[ 3001.059] A vip0 holder A -> B: a preferred node claims it
+[ 3000.781] B vip0 holder A -> B: the holder handed the VIP over
+[ 3001.059] A vip0 holder A -> B: a higher-ranked node claims the VIP
 = vip0: B
-[ 3570.992] A vip0 standby -> claiming (B): its holder died
-[ 3571.092] A vip0 claiming -> holding (B): its holder died
-[ 3571.092] A vip0 holder B -> A: its holder died
+[ 3570.992] A vip0 standby -> claiming (B): the holder stopped responding
+[ 3571.092] A vip0 claiming -> holding (B): the holder stopped responding
+[ 3571.092] A vip0 holder B -> A: the holder stopped responding
 = vip0: A

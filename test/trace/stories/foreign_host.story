@@ -24,11 +24,11 @@ run 90000
 say it is gone
 holders
 ----
-[    0.478] A vip0 standby -> claiming: nobody held it
-[  150.578] A vip0 claiming -> holding: nobody held it
-[  150.578] A vip0 holder - -> A: nobody held it
-[  150.890] C vip0 holder - -> A: heard from it
-[  150.927] B vip0 holder - -> A: heard from it
+[    0.478] A vip0 standby -> claiming: the VIP had no holder
+[  150.578] A vip0 claiming -> holding: the VIP had no holder
+[  150.578] A vip0 holder - -> A: the VIP had no holder
+[  150.890] C vip0 holder - -> A: heartbeat received
+[  150.927] B vip0 holder - -> A: heartbeat received
 = A announced 5 times
 # it announces itself once, as a host that starts; two nodes see it
 [ 8200.000] A vip0 host ..:07: a host outside the cluster uses the address
@@ -39,8 +39,8 @@ holders
 = A announced 12 times
 = vip0: A
 # another one beside it has to wait
-[87200.519] A vip0 host ..:07: no host outside the cluster uses the address any more
-[95100.129] B vip0 host ..:07: no host outside the cluster uses the address any more
-[95100.272] C vip0 host ..:07: no host outside the cluster uses the address any more
+[87200.519] A vip0 host ..:07: the address conflict has ended
+[95100.129] B vip0 host ..:07: the address conflict has ended
+[95100.272] C vip0 host ..:07: the address conflict has ended
 # it is gone
 = vip0: A

@@ -15,28 +15,28 @@ run 100
 holders
 gap
 ----
-[    0.000] A check0 unknown -> ok: the check passes
-[    0.000] B check0 unknown -> ok: the check passes
-[    0.233] A vip0 standby -> claiming: nobody held it
-[  150.333] A vip0 claiming -> holding: nobody held it
-[  150.333] A vip0 holder - -> A: nobody held it
-[  150.485] B vip0 holder - -> A: heard from it
-[ 3000.000] A check0 ok -> failed: the check fails
-[ 3000.366] B vip0 standby -> claiming (A): the holder is not healthy
-[ 3000.619] A vip0 holding -> releasing (B): a preferred node claims it
-[ 3000.679] A vip0 releasing -> standby (B): a preferred node claims it
-[ 3000.863] B vip0 claiming -> holding (A): the holder is not healthy
-[ 3000.863] B vip0 holder A -> B: the holder handed it over
-[ 3001.049] A vip0 holder A -> B: a preferred node claims it
-[ 3100.000] B check0 ok -> failed: the check fails
+[    0.000] A check0 unknown -> ok: the check passed
+[    0.000] B check0 unknown -> ok: the check passed
+[    0.233] A vip0 standby -> claiming: the VIP had no holder
+[  150.333] A vip0 claiming -> holding: the VIP had no holder
+[  150.333] A vip0 holder - -> A: the VIP had no holder
+[  150.485] B vip0 holder - -> A: heartbeat received
+[ 3000.000] A check0 ok -> failed: the check failed
+[ 3000.366] B vip0 standby -> claiming (A): the holder is unhealthy
+[ 3000.619] A vip0 holding -> releasing (B): a higher-ranked node claims the VIP
+[ 3000.679] A vip0 releasing -> standby (B): a higher-ranked node claims the VIP
+[ 3000.863] B vip0 claiming -> holding (A): the holder is unhealthy
+[ 3000.863] B vip0 holder A -> B: the holder handed the VIP over
+[ 3001.049] A vip0 holder A -> B: a higher-ranked node claims the VIP
+[ 3100.000] B check0 ok -> failed: the check failed
 = vip0: B
 # A is healthy again
-[ 6100.000] A check0 failed -> ok: the check passes
-[ 6100.100] A vip0 standby -> claiming (B): the holder is not healthy
-[ 6100.383] B vip0 holding -> releasing (A): a preferred node claims it
-[ 6100.443] B vip0 releasing -> standby (A): a preferred node claims it
-[ 6100.640] A vip0 claiming -> holding (B): the holder is not healthy
-[ 6100.640] A vip0 holder B -> A: the holder handed it over
-[ 6100.829] B vip0 holder B -> A: a preferred node claims it
+[ 6100.000] A check0 failed -> ok: the check passed
+[ 6100.100] A vip0 standby -> claiming (B): the holder is unhealthy
+[ 6100.383] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[ 6100.443] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[ 6100.640] A vip0 claiming -> holding (B): the holder is unhealthy
+[ 6100.640] A vip0 holder B -> A: the holder handed the VIP over
+[ 6100.829] B vip0 holder B -> A: a higher-ranked node claims the VIP
 = vip0: A
 = no holder for 0.197 ms at most

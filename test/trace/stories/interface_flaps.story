@@ -76,24 +76,24 @@ run 1000
 holders
 dual
 ----
-[    0.337] A vip0 standby -> claiming: nobody held it
-[    0.337] A vip1 standby -> claiming: nobody held it
-[  150.437] A vip0 claiming -> holding: nobody held it
-[  150.437] A vip0 holder - -> A: nobody held it
-[  150.537] A vip1 claiming -> holding: nobody held it
-[  150.537] A vip1 holder - -> A: nobody held it
-[  150.589] B vip0 holder - -> A: heard from it
-[  150.625] B vip1 holder - -> A: heard from it
-[ 3120.790] B vip0 standby -> claiming (A): its holder died
-[ 3120.890] B vip0 claiming -> holding (A): its holder died
-[ 3120.890] B vip0 holder A -> B: its holder died
-[ 3220.790] B vip1 holder A -> -: its holder died
+[    0.337] A vip0 standby -> claiming: the VIP had no holder
+[    0.337] A vip1 standby -> claiming: the VIP had no holder
+[  150.437] A vip0 claiming -> holding: the VIP had no holder
+[  150.437] A vip0 holder - -> A: the VIP had no holder
+[  150.537] A vip1 claiming -> holding: the VIP had no holder
+[  150.537] A vip1 holder - -> A: the VIP had no holder
+[  150.589] B vip0 holder - -> A: heartbeat received
+[  150.625] B vip1 holder - -> A: heartbeat received
+[ 3120.790] B vip0 standby -> claiming (A): the holder stopped responding
+[ 3120.890] B vip0 claiming -> holding (A): the holder stopped responding
+[ 3120.890] B vip0 holder A -> B: the holder stopped responding
+[ 3220.790] B vip1 holder A -> -: the holder stopped responding
 = no holder for 120.890 ms at most
 = vip0: B
 = vip1:
-[ 5525.000] B vip1 standby -> claiming: nobody held it
-[ 5525.100] B vip1 claiming -> holding: nobody held it
-[ 5525.100] B vip1 holder - -> B: nobody held it
+[ 5525.000] B vip1 standby -> claiming: the VIP had no holder
+[ 5525.100] B vip1 claiming -> holding: the VIP had no holder
+[ 5525.100] B vip1 holder - -> B: the VIP had no holder
 = vip0: B
 = vip1: B
 = two holders for 0.000 ms

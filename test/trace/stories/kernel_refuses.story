@@ -8,20 +8,20 @@ refuse A 0
 run 10000
 holders
 ----
-[    0.478] A vip0 standby -> claiming: nobody held it
+[    0.478] A vip0 standby -> claiming: the VIP had no holder
 [  150.578] A vip0 claiming -> fault: the kernel refused the address
-[  150.878] B vip0 standby -> claiming: nobody held it
-[  300.978] B vip0 claiming -> holding: nobody held it
-[  300.978] B vip0 holder - -> B: nobody held it
-[  301.072] A vip0 holder - -> B: heard from it
-[  301.262] C vip0 holder - -> B: heard from it
+[  150.878] B vip0 standby -> claiming: the VIP had no holder
+[  300.978] B vip0 claiming -> holding: the VIP had no holder
+[  300.978] B vip0 holder - -> B: the VIP had no holder
+[  301.072] A vip0 holder - -> B: heartbeat received
+[  301.262] C vip0 holder - -> B: heartbeat received
 = vip0: B
-[10150.578] A vip0 fault -> standby: trying again after a fault
-[10150.578] A vip0 standby -> claiming (B): this node is preferred to the holder
-[10150.738] B vip0 holding -> releasing (A): a preferred node claims it
-[10150.798] B vip0 releasing -> standby (A): a preferred node claims it
-[10151.173] A vip0 claiming -> holding (B): this node is preferred to the holder
-[10151.173] A vip0 holder B -> A: the holder handed it over
-[10151.289] C vip0 holder B -> A: the holder handed it over
-[10151.434] B vip0 holder B -> A: a preferred node claims it
+[10150.578] A vip0 fault -> standby: retrying after a fault
+[10150.578] A vip0 standby -> claiming (B): this node outranks the holder
+[10150.738] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[10150.798] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[10151.173] A vip0 claiming -> holding (B): this node outranks the holder
+[10151.173] A vip0 holder B -> A: the holder handed the VIP over
+[10151.289] C vip0 holder B -> A: the holder handed the VIP over
+[10151.434] B vip0 holder B -> A: a higher-ranked node claims the VIP
 = vip0: A

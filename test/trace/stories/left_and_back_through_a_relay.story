@@ -12,27 +12,27 @@ mark
 run 20000
 dual
 ----
-[    0.478] A vip0 standby -> claiming: nobody held it
-[  150.578] A vip0 claiming -> holding: nobody held it
-[  150.578] A vip0 holder - -> A: nobody held it
-[  150.890] C vip0 holder - -> A: heard from it
-[  150.927] B vip0 holder - -> A: heard from it
-[ 3000.000] A vip0 holding -> releasing (B): this node stops in order
-[ 3000.060] A vip0 releasing -> standby (B): this node stops in order
-[ 3000.074] B vip0 standby -> claiming (A): the holder handed it over
-[ 3000.462] B vip0 claiming -> holding (A): the holder handed it over
-[ 3000.462] B vip0 holder A -> B: its holder stopped in order
-[ 3000.538] C vip0 holder A -> B: its holder stopped in order
-[ 3000.739] A vip0 holder A -> B: this node stops in order
+[    0.478] A vip0 standby -> claiming: the VIP had no holder
+[  150.578] A vip0 claiming -> holding: the VIP had no holder
+[  150.578] A vip0 holder - -> A: the VIP had no holder
+[  150.890] C vip0 holder - -> A: heartbeat received
+[  150.927] B vip0 holder - -> A: heartbeat received
+[ 3000.000] A vip0 holding -> releasing (B): this node is shutting down
+[ 3000.060] A vip0 releasing -> standby (B): this node is shutting down
+[ 3000.074] B vip0 standby -> claiming (A): the holder handed the VIP over
+[ 3000.462] B vip0 claiming -> holding (A): the holder handed the VIP over
+[ 3000.462] B vip0 holder A -> B: the holder shut down cleanly
+[ 3000.538] C vip0 holder A -> B: the holder shut down cleanly
+[ 3000.739] A vip0 holder A -> B: this node is shutting down
 [ 3015.060] A stopped
-[ 6017.835] A vip0 standby -> claiming: this node is preferred to the holder
-[ 6017.835] A vip0 holder - -> B: heard from it
-[ 6018.167] B vip0 holding -> releasing (A): a preferred node claims it
-[ 6018.227] B vip0 releasing -> standby (A): a preferred node claims it
-[ 6018.507] A vip0 claiming -> holding (B): this node is preferred to the holder
-[ 6018.507] A vip0 holder B -> A: the holder handed it over
-[ 6018.564] C vip0 holder B -> A: the holder handed it over
-[ 6018.700] B vip0 holder B -> A: a preferred node claims it
-[10882.987] B vip0 unknown -> unverified (A): asked on the wire who has the address, the holder does not answer
+[ 6017.835] A vip0 standby -> claiming: this node outranks the holder
+[ 6017.835] A vip0 holder - -> B: heartbeat received
+[ 6018.167] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[ 6018.227] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[ 6018.507] A vip0 claiming -> holding (B): this node outranks the holder
+[ 6018.507] A vip0 holder B -> A: the holder handed the VIP over
+[ 6018.564] C vip0 holder B -> A: the holder handed the VIP over
+[ 6018.700] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[10882.987] B vip0 unknown -> unverified (A): the holder does not reply to probes of the VIP
 = vip0: A
 = two holders for 0.000 ms

@@ -17,31 +17,31 @@ start A
 run 5000
 holders
 ----
-[   34.883] A vip0 standby -> claiming: nobody held it
-[  184.983] A vip0 claiming -> holding: nobody held it
-[  184.983] A vip0 holder - -> A: nobody held it
-[  185.103] B vip0 holder - -> A: heard from it
-[  185.219] C vip0 holder - -> A: heard from it
-[  185.422] D vip0 holder - -> A: heard from it
-[ 4312.548] D vip0 unknown -> unverified (A): asked on the wire who has the address, the holder does not answer
-[ 4550.108] C vip0 unknown -> unverified (A): asked on the wire who has the address, the holder does not answer
+[   34.883] A vip0 standby -> claiming: the VIP had no holder
+[  184.983] A vip0 claiming -> holding: the VIP had no holder
+[  184.983] A vip0 holder - -> A: the VIP had no holder
+[  185.103] B vip0 holder - -> A: heartbeat received
+[  185.219] C vip0 holder - -> A: heartbeat received
+[  185.422] D vip0 holder - -> A: heartbeat received
+[ 4312.548] D vip0 unknown -> unverified (A): the holder does not reply to probes of the VIP
+[ 4550.108] C vip0 unknown -> unverified (A): the holder does not reply to probes of the VIP
 = vip0: A
 = vip0: A
 = two holders for 0.000 ms
-[25155.134] B vip0 standby -> claiming (A): its holder died
-[25155.234] B vip0 claiming -> holding (A): its holder died
-[25155.234] B vip0 holder A -> B: its holder died
-[25155.313] C vip0 holder A -> B: its holder died
-[25155.579] D vip0 holder A -> B: its holder died
-[28000.553] A vip0 holder - -> B: heard from it
-[28018.219] A vip0 standby -> claiming (B): this node is preferred to the holder
-[28018.313] B vip0 holding -> releasing (A): a preferred node claims it
-[28018.373] B vip0 releasing -> standby (A): a preferred node claims it
-[28018.593] A vip0 claiming -> holding (B): this node is preferred to the holder
-[28018.593] A vip0 holder B -> A: the holder handed it over
-[28018.755] B vip0 holder B -> A: a preferred node claims it
-[28018.880] C vip0 holder B -> A: the holder handed it over
-[28019.062] D vip0 holder B -> A: the holder handed it over
-[32173.984] C vip0 unknown -> unverified (A): asked on the wire who has the address, the holder does not answer
-[32467.106] D vip0 unknown -> unverified (A): asked on the wire who has the address, the holder does not answer
+[25155.134] B vip0 standby -> claiming (A): the holder stopped responding
+[25155.234] B vip0 claiming -> holding (A): the holder stopped responding
+[25155.234] B vip0 holder A -> B: the holder stopped responding
+[25155.313] C vip0 holder A -> B: the holder stopped responding
+[25155.579] D vip0 holder A -> B: the holder stopped responding
+[28000.553] A vip0 holder - -> B: heartbeat received
+[28018.219] A vip0 standby -> claiming (B): this node outranks the holder
+[28018.313] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[28018.373] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[28018.593] A vip0 claiming -> holding (B): this node outranks the holder
+[28018.593] A vip0 holder B -> A: the holder handed the VIP over
+[28018.755] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[28018.880] C vip0 holder B -> A: the holder handed the VIP over
+[28019.062] D vip0 holder B -> A: the holder handed the VIP over
+[32173.984] C vip0 unknown -> unverified (A): the holder does not reply to probes of the VIP
+[32467.106] D vip0 unknown -> unverified (A): the holder does not reply to probes of the VIP
 = vip0: A

@@ -9,12 +9,12 @@ foreign silent
 run 2000
 holders
 ----
-[  200.000] B vip0 standby -> claiming: nobody held it
-[  200.100] B vip0 claiming -> fault: somebody answers for the address and this node hears none of its peers
+[  200.000] B vip0 standby -> claiming: the VIP had no holder
+[  200.100] B vip0 claiming -> fault: no peer is heard, and a host answers for the VIP
 [  400.100] B vip0 host ..:00: a host outside the cluster uses the address
 = vip0:
-[ 5550.100] B vip0 fault -> standby: trying again after a fault
-[ 5550.100] B vip0 standby -> claiming: nobody held it
-[ 5700.200] B vip0 claiming -> holding: nobody held it
-[ 5700.200] B vip0 holder - -> B: nobody held it
+[ 5550.100] B vip0 fault -> standby: retrying after a fault
+[ 5550.100] B vip0 standby -> claiming: the VIP had no holder
+[ 5700.200] B vip0 claiming -> holding: the VIP had no holder
+[ 5700.200] B vip0 holder - -> B: the VIP had no holder
 = vip0: B

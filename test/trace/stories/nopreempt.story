@@ -10,14 +10,14 @@ crash B
 run 1000
 holders
 ----
-[  200.000] B vip0 standby -> claiming: nobody held it
-[  350.100] B vip0 claiming -> holding: nobody held it
-[  350.100] B vip0 holder - -> B: nobody held it
-[  350.349] C vip0 holder - -> B: heard from it
-[ 3000.191] A vip0 holder - -> B: heard from it
+[  200.000] B vip0 standby -> claiming: the VIP had no holder
+[  350.100] B vip0 claiming -> holding: the VIP had no holder
+[  350.100] B vip0 holder - -> B: the VIP had no holder
+[  350.349] C vip0 holder - -> B: heartbeat received
+[ 3000.191] A vip0 holder - -> B: heartbeat received
 = vip0: B
-[ 6120.398] A vip0 standby -> claiming (B): its holder died
-[ 6120.498] A vip0 claiming -> holding (B): its holder died
-[ 6120.498] A vip0 holder B -> A: its holder died
-[ 6120.624] C vip0 holder B -> A: its holder died
+[ 6120.398] A vip0 standby -> claiming (B): the holder stopped responding
+[ 6120.498] A vip0 claiming -> holding (B): the holder stopped responding
+[ 6120.498] A vip0 holder B -> A: the holder stopped responding
+[ 6120.624] C vip0 holder B -> A: the holder stopped responding
 = vip0: A

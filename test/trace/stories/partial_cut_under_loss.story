@@ -8,10 +8,10 @@ cut A B
 run 60000
 holders
 ----
-[    0.478] A vip0 standby -> claiming: nobody held it
-[  150.578] A vip0 claiming -> holding: nobody held it
-[  150.578] A vip0 holder - -> A: nobody held it
-[  150.890] C vip0 holder - -> A: heard from it
-[  150.927] B vip0 holder - -> A: heard from it
-[10469.942] B vip0 verified -> unverified (A): asked on the wire who has the address, the holder does not answer
+[    0.478] A vip0 standby -> claiming: the VIP had no holder
+[  150.578] A vip0 claiming -> holding: the VIP had no holder
+[  150.578] A vip0 holder - -> A: the VIP had no holder
+[  150.890] C vip0 holder - -> A: heartbeat received
+[  150.927] B vip0 holder - -> A: heartbeat received
+[10469.942] B vip0 verified -> unverified (A): the holder does not reply to probes of the VIP
 = vip0: A

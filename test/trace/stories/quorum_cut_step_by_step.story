@@ -14,22 +14,22 @@ holders
 dual
 gap
 ----
-[    0.447] B vip0 standby -> claiming: nobody held it
-[    0.538] A vip0 standby -> claiming: nobody held it
+[    0.447] B vip0 standby -> claiming: the VIP had no holder
+[    0.538] A vip0 standby -> claiming: the VIP had no holder
 [    0.860] B vip0 claiming -> standby: another node is elected
-[10000.854] A vip0 claiming -> holding: nobody held it
-[10000.854] A vip0 holder - -> A: nobody held it
-[10000.964] C vip0 holder - -> A: heard from it
-[10001.130] B vip0 holder - -> A: heard from it
-[13100.003] B vip0 standby -> claiming (A): its holder died
-[13250.954] A vip0 holding -> releasing: the majority of the voters was lost
-[13251.014] A vip0 releasing -> standby: the majority of the voters was lost
-[13251.014] A vip0 standby -> claiming: nobody held it
-[13331.320] B vip0 claiming -> holding (A): its holder died
-[13331.320] B vip0 holder A -> B: its holder died
-[13331.376] C vip0 holder A -> B: its holder died
-[13401.014] A vip0 claiming -> standby: a majority of the voters did not grant it
-[13501.014] A vip0 holder A -> -: a majority of the voters did not grant it
+[10000.854] A vip0 claiming -> holding: the VIP had no holder
+[10000.854] A vip0 holder - -> A: the VIP had no holder
+[10000.964] C vip0 holder - -> A: heartbeat received
+[10001.130] B vip0 holder - -> A: heartbeat received
+[13100.003] B vip0 standby -> claiming (A): the holder stopped responding
+[13250.954] A vip0 holding -> releasing: the quorum was lost
+[13251.014] A vip0 releasing -> standby: the quorum was lost
+[13251.014] A vip0 standby -> claiming: the VIP had no holder
+[13331.320] B vip0 claiming -> holding (A): the holder stopped responding
+[13331.320] B vip0 holder A -> B: the holder stopped responding
+[13331.376] C vip0 holder A -> B: the holder stopped responding
+[13401.014] A vip0 claiming -> standby: no majority voted for this node
+[13501.014] A vip0 holder A -> -: no majority voted for this node
 = vip0: B
 = two holders for 0.000 ms
 = no holder for 80.306 ms at most

@@ -12,18 +12,18 @@ holders
 dual
 gap
 ----
-[    0.447] B vip0 standby -> claiming: nobody held it
-[    0.538] A vip0 standby -> claiming: nobody held it
+[    0.447] B vip0 standby -> claiming: the VIP had no holder
+[    0.538] A vip0 standby -> claiming: the VIP had no holder
 [    0.860] B vip0 claiming -> standby: another node is elected
-[10000.854] A vip0 claiming -> holding: nobody held it
-[10000.854] A vip0 holder - -> A: nobody held it
-[10000.964] C vip0 holder - -> A: heard from it
-[10001.130] B vip0 holder - -> A: heard from it
+[10000.854] A vip0 claiming -> holding: the VIP had no holder
+[10000.854] A vip0 holder - -> A: the VIP had no holder
+[10000.964] C vip0 holder - -> A: heartbeat received
+[10001.130] B vip0 holder - -> A: heartbeat received
 # the holder dies
-[14171.015] B vip0 standby -> claiming (A): its holder died
-[14402.037] B vip0 claiming -> holding (A): its holder died
-[14402.037] B vip0 holder A -> B: its holder died
-[14402.110] C vip0 holder A -> B: its holder died
+[14171.015] B vip0 standby -> claiming (A): the holder stopped responding
+[14402.037] B vip0 claiming -> holding (A): the holder stopped responding
+[14402.037] B vip0 holder A -> B: the holder stopped responding
+[14402.110] C vip0 holder A -> B: the holder stopped responding
 = vip0: B
 = two holders for 0.000 ms
 = no holder for 372.037 ms at most

@@ -10,17 +10,17 @@ gap
 holders
 dual
 ----
-[    0.447] B vip0 standby -> claiming: nobody held it
-[    0.538] A vip0 standby -> claiming: nobody held it
-[    0.598] C vip0 standby -> claiming: nobody held it
+[    0.447] B vip0 standby -> claiming: the VIP had no holder
+[    0.538] A vip0 standby -> claiming: the VIP had no holder
+[    0.598] C vip0 standby -> claiming: the VIP had no holder
 [    0.624] C vip0 claiming -> standby: another node is elected
 [    0.860] B vip0 claiming -> standby: another node is elected
 [10000.906] A vip0 claiming -> fault: the kernel refused the address
-[10000.966] B vip0 standby -> claiming: nobody held it
-[10151.066] B vip0 claiming -> holding: nobody held it
-[10151.066] B vip0 holder - -> B: nobody held it
-[10151.250] C vip0 holder - -> B: heard from it
-[10151.322] A vip0 holder - -> B: heard from it
+[10000.966] B vip0 standby -> claiming: the VIP had no holder
+[10151.066] B vip0 claiming -> holding: the VIP had no holder
+[10151.066] B vip0 holder - -> B: the VIP had no holder
+[10151.250] C vip0 holder - -> B: heartbeat received
+[10151.322] A vip0 holder - -> B: heartbeat received
 = no holder for 0.000 ms at most
 = vip0: B
 = two holders for 0.000 ms

@@ -10,15 +10,15 @@ holders
 dual
 gap
 ----
-[    0.447] B vip0 standby -> claiming: nobody held it
-[    0.538] A vip0 standby -> claiming: nobody held it
-[    0.598] C vip0 standby -> claiming: nobody held it
+[    0.447] B vip0 standby -> claiming: the VIP had no holder
+[    0.538] A vip0 standby -> claiming: the VIP had no holder
+[    0.598] C vip0 standby -> claiming: the VIP had no holder
 [    0.624] C vip0 claiming -> standby: another node is elected
 [    0.860] B vip0 claiming -> standby: another node is elected
-[10000.906] A vip0 claiming -> holding: nobody held it
-[10000.906] A vip0 holder - -> A: nobody held it
-[10000.966] B vip0 holder - -> A: heard from it
-[10001.214] C vip0 holder - -> A: heard from it
+[10000.906] A vip0 claiming -> holding: the VIP had no holder
+[10000.906] A vip0 holder - -> A: the VIP had no holder
+[10000.966] B vip0 holder - -> A: heartbeat received
+[10001.214] C vip0 holder - -> A: heartbeat received
 = vip0: A
 = two holders for 0.000 ms
 = no holder for 0.000 ms at most

@@ -17,29 +17,29 @@ run 3000
 holders
 dual
 ----
-[    0.447] B vip0 standby -> claiming: nobody held it
-[    0.538] A vip0 standby -> claiming: nobody held it
+[    0.447] B vip0 standby -> claiming: the VIP had no holder
+[    0.538] A vip0 standby -> claiming: the VIP had no holder
 [    0.860] B vip0 claiming -> standby: another node is elected
-[10000.854] A vip0 claiming -> holding: nobody held it
-[10000.854] A vip0 holder - -> A: nobody held it
-[10000.964] C vip0 holder - -> A: heard from it
-[10001.130] B vip0 holder - -> A: heard from it
-[12071.162] B vip0 standby -> claiming (A): its holder died
-[12222.053] A vip0 holding -> releasing: the majority of the voters was lost
-[12222.113] A vip0 releasing -> standby: the majority of the voters was lost
-[12302.052] B vip0 claiming -> holding (A): its holder died
-[12302.052] B vip0 holder A -> B: its holder died
-[12302.104] A vip0 holder A -> B: the majority of the voters was lost
-[12302.338] C vip0 holder A -> B: its holder died
+[10000.854] A vip0 claiming -> holding: the VIP had no holder
+[10000.854] A vip0 holder - -> A: the VIP had no holder
+[10000.964] C vip0 holder - -> A: heartbeat received
+[10001.130] B vip0 holder - -> A: heartbeat received
+[12071.162] B vip0 standby -> claiming (A): the holder stopped responding
+[12222.053] A vip0 holding -> releasing: the quorum was lost
+[12222.113] A vip0 releasing -> standby: the quorum was lost
+[12302.052] B vip0 claiming -> holding (A): the holder stopped responding
+[12302.052] B vip0 holder A -> B: the holder stopped responding
+[12302.104] A vip0 holder A -> B: the quorum was lost
+[12302.338] C vip0 holder A -> B: the holder stopped responding
 = vip0: B
 = two holders for 0.000 ms
 = no holder for 79.939 ms at most
-[15002.981] A vip0 standby -> claiming (B): this node is preferred to the holder
-[15003.240] B vip0 holding -> releasing (A): a preferred node claims it
-[15003.300] B vip0 releasing -> standby (A): a preferred node claims it
-[15003.550] A vip0 claiming -> holding (B): this node is preferred to the holder
-[15003.550] A vip0 holder B -> A: the holder handed it over
-[15003.611] B vip0 holder B -> A: a preferred node claims it
-[15003.644] C vip0 holder B -> A: the holder handed it over
+[15002.981] A vip0 standby -> claiming (B): this node outranks the holder
+[15003.240] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[15003.300] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[15003.550] A vip0 claiming -> holding (B): this node outranks the holder
+[15003.550] A vip0 holder B -> A: the holder handed the VIP over
+[15003.611] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[15003.644] C vip0 holder B -> A: the holder handed the VIP over
 = vip0: A
 = two holders for 0.000 ms

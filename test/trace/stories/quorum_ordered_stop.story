@@ -10,22 +10,22 @@ holders
 dual
 gap
 ----
-[    0.447] B vip0 standby -> claiming: nobody held it
-[    0.538] A vip0 standby -> claiming: nobody held it
-[    0.598] C vip0 standby -> claiming: nobody held it
+[    0.447] B vip0 standby -> claiming: the VIP had no holder
+[    0.538] A vip0 standby -> claiming: the VIP had no holder
+[    0.598] C vip0 standby -> claiming: the VIP had no holder
 [    0.624] C vip0 claiming -> standby: another node is elected
 [    0.860] B vip0 claiming -> standby: another node is elected
-[10000.906] A vip0 claiming -> holding: nobody held it
-[10000.906] A vip0 holder - -> A: nobody held it
-[10000.966] B vip0 holder - -> A: heard from it
-[10001.214] C vip0 holder - -> A: heard from it
-[12000.000] A vip0 holding -> releasing (B): this node stops in order
-[12000.060] A vip0 releasing -> standby (B): this node stops in order
-[12000.310] B vip0 standby -> claiming (A): the holder handed it over
-[12000.819] B vip0 claiming -> holding (A): the holder handed it over
-[12000.819] B vip0 holder A -> B: its holder stopped in order
-[12000.971] A vip0 holder A -> B: this node stops in order
-[12000.977] C vip0 holder A -> B: its holder stopped in order
+[10000.906] A vip0 claiming -> holding: the VIP had no holder
+[10000.906] A vip0 holder - -> A: the VIP had no holder
+[10000.966] B vip0 holder - -> A: heartbeat received
+[10001.214] C vip0 holder - -> A: heartbeat received
+[12000.000] A vip0 holding -> releasing (B): this node is shutting down
+[12000.060] A vip0 releasing -> standby (B): this node is shutting down
+[12000.310] B vip0 standby -> claiming (A): the holder handed the VIP over
+[12000.819] B vip0 claiming -> holding (A): the holder handed the VIP over
+[12000.819] B vip0 holder A -> B: the holder shut down cleanly
+[12000.971] A vip0 holder A -> B: this node is shutting down
+[12000.977] C vip0 holder A -> B: the holder shut down cleanly
 [12015.060] A stopped
 = vip0: B
 = two holders for 0.000 ms

@@ -12,22 +12,22 @@ holders
 dual
 gap
 ----
-[   60.000] B vip0 standby -> claiming: nobody held it
-[   60.000] C vip0 standby -> claiming: nobody held it
-[   60.000] A vip0 standby -> claiming: nobody held it
+[   60.000] B vip0 standby -> claiming: the VIP had no holder
+[   60.000] C vip0 standby -> claiming: the VIP had no holder
+[   60.000] A vip0 standby -> claiming: the VIP had no holder
 [   80.000] C vip0 claiming -> standby: another node is elected
 [   80.000] B vip0 claiming -> standby: another node is elected
-[10080.100] A vip0 claiming -> holding: nobody held it
-[10080.100] A vip0 holder - -> A: nobody held it
-[10100.100] B vip0 holder - -> A: heard from it
-[10100.100] C vip0 holder - -> A: heard from it
-[12000.000] A vip0 holding -> releasing (B): this node stops in order
-[12000.060] A vip0 releasing -> standby (B): this node stops in order
-[12020.000] B vip0 standby -> claiming (A): the holder handed it over
+[10080.100] A vip0 claiming -> holding: the VIP had no holder
+[10080.100] A vip0 holder - -> A: the VIP had no holder
+[10100.100] B vip0 holder - -> A: heartbeat received
+[10100.100] C vip0 holder - -> A: heartbeat received
+[12000.000] A vip0 holding -> releasing (B): this node is shutting down
+[12000.060] A vip0 releasing -> standby (B): this node is shutting down
+[12020.000] B vip0 standby -> claiming (A): the holder handed the VIP over
 [12060.060] A stopped
-[12060.100] B vip0 claiming -> holding (A): the holder handed it over
-[12060.100] B vip0 holder A -> B: its holder stopped in order
-[12080.100] C vip0 holder A -> B: its holder stopped in order
+[12060.100] B vip0 claiming -> holding (A): the holder handed the VIP over
+[12060.100] B vip0 holder A -> B: the holder shut down cleanly
+[12080.100] C vip0 holder A -> B: the holder shut down cleanly
 = vip0: B
 = two holders for 0.000 ms
 = no holder for 60.040 ms at most

@@ -24,35 +24,35 @@ run 8000
 holders
 dual
 ----
-[    0.447] B vip0 standby -> claiming: nobody held it
-[    0.538] A vip0 standby -> claiming: nobody held it
-[    0.598] C vip0 standby -> claiming: nobody held it
+[    0.447] B vip0 standby -> claiming: the VIP had no holder
+[    0.538] A vip0 standby -> claiming: the VIP had no holder
+[    0.598] C vip0 standby -> claiming: the VIP had no holder
 [    0.624] C vip0 claiming -> standby: another node is elected
 [    0.860] B vip0 claiming -> standby: another node is elected
-[10000.906] A vip0 claiming -> holding: nobody held it
-[10000.906] A vip0 holder - -> A: nobody held it
-[10000.966] B vip0 holder - -> A: heard from it
-[10001.214] C vip0 holder - -> A: heard from it
-[12500.374] B vip0 holder - -> A: heard from it
+[10000.906] A vip0 claiming -> holding: the VIP had no holder
+[10000.906] A vip0 holder - -> A: the VIP had no holder
+[10000.966] B vip0 holder - -> A: heartbeat received
+[10001.214] C vip0 holder - -> A: heartbeat received
+[12500.374] B vip0 holder - -> A: heartbeat received
 # the holder dies while B abstains no more
-[13071.010] B vip0 standby -> claiming (A): its holder died
-[13301.733] B vip0 claiming -> holding (A): its holder died
-[13301.733] B vip0 holder A -> B: its holder died
-[13301.799] C vip0 holder A -> B: its holder died
+[13071.010] B vip0 standby -> claiming (A): the holder stopped responding
+[13301.733] B vip0 claiming -> holding (A): the holder stopped responding
+[13301.733] B vip0 holder A -> B: the holder stopped responding
+[13301.799] C vip0 holder A -> B: the holder stopped responding
 = vip0: B
 = two holders for 0.000 ms
 # now the host of C is booted, and A with it
-[14500.172] A vip0 holder - -> B: heard from it
-[14500.390] C vip0 holder - -> B: heard from it
-[14500.823] A vip0 standby -> claiming (B): this node is preferred to the holder
-[14500.894] B vip0 holding -> releasing (A): a preferred node claims it
-[14500.954] B vip0 releasing -> standby (A): a preferred node claims it
-[15100.954] B vip0 standby -> claiming: the node that it was released to did not take it
+[14500.172] A vip0 holder - -> B: heartbeat received
+[14500.390] C vip0 holder - -> B: heartbeat received
+[14500.823] A vip0 standby -> claiming (B): this node outranks the holder
+[14500.894] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[14500.954] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[15100.954] B vip0 standby -> claiming: the successor did not take the VIP
 = vip0:
-[24500.857] A vip0 claiming -> holding (B): this node is preferred to the holder
-[24500.857] A vip0 holder B -> A: the holder handed it over
+[24500.857] A vip0 claiming -> holding (B): this node outranks the holder
+[24500.857] A vip0 holder B -> A: the holder handed the VIP over
 [24500.942] B vip0 claiming -> standby: another node is elected
 [24500.942] B vip0 holder B -> A: another node is elected
-[24501.064] C vip0 holder B -> A: the holder handed it over
+[24501.064] C vip0 holder B -> A: the holder handed the VIP over
 = vip0: A
 = two holders for 0.000 ms

@@ -22,28 +22,28 @@ holders
 dual
 gap
 ----
-[    0.478] A vip0 standby -> claiming: nobody held it
-[  150.578] A vip0 claiming -> holding: nobody held it
-[  150.578] A vip0 holder - -> A: nobody held it
-[  150.890] C vip0 holder - -> A: heard from it
-[  150.927] B vip0 holder - -> A: heard from it
+[    0.478] A vip0 standby -> claiming: the VIP had no holder
+[  150.578] A vip0 claiming -> holding: the VIP had no holder
+[  150.578] A vip0 holder - -> A: the VIP had no holder
+[  150.890] C vip0 holder - -> A: heartbeat received
+[  150.927] B vip0 holder - -> A: heartbeat received
 # the same again, everywhere
 # C is to be preferred
-[ 4000.000] C vip0 standby -> claiming (A): this node is preferred to the holder
-[ 4000.254] A vip0 holding -> releasing (C): a preferred node claims it
-[ 4000.314] A vip0 releasing -> standby (C): a preferred node claims it
-[ 4000.501] C vip0 claiming -> holding (A): this node is preferred to the holder
-[ 4000.501] C vip0 holder A -> C: the holder handed it over
-[ 4000.782] B vip0 holder A -> C: the holder handed it over
-[ 4000.820] A vip0 holder A -> C: a preferred node claims it
+[ 4000.000] C vip0 standby -> claiming (A): this node outranks the holder
+[ 4000.254] A vip0 holding -> releasing (C): a higher-ranked node claims the VIP
+[ 4000.314] A vip0 releasing -> standby (C): a higher-ranked node claims the VIP
+[ 4000.501] C vip0 claiming -> holding (A): this node outranks the holder
+[ 4000.501] C vip0 holder A -> C: the holder handed the VIP over
+[ 4000.782] B vip0 holder A -> C: the holder handed the VIP over
+[ 4000.820] A vip0 holder A -> C: a higher-ranked node claims the VIP
 # and then not to be the last of them
-[ 5000.188] A vip0 standby -> claiming (C): this node is preferred to the holder
-[ 5000.289] C vip0 holding -> releasing (A): a preferred node claims it
-[ 5000.349] C vip0 releasing -> standby (A): a preferred node claims it
-[ 5000.606] A vip0 claiming -> holding (C): this node is preferred to the holder
-[ 5000.606] A vip0 holder C -> A: the holder handed it over
-[ 5000.834] C vip0 holder C -> A: a preferred node claims it
-[ 5000.937] B vip0 holder C -> A: the holder handed it over
+[ 5000.188] A vip0 standby -> claiming (C): this node outranks the holder
+[ 5000.289] C vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[ 5000.349] C vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[ 5000.606] A vip0 claiming -> holding (C): this node outranks the holder
+[ 5000.606] A vip0 holder C -> A: the holder handed the VIP over
+[ 5000.834] C vip0 holder C -> A: a higher-ranked node claims the VIP
+[ 5000.937] B vip0 holder C -> A: the holder handed the VIP over
 = vip0: A
 = two holders for 0.000 ms
 = no holder for 0.258 ms at most

@@ -12,22 +12,22 @@ holders
 dual
 gap
 ----
-[    0.241] A node B unknown -> alive: heard from it
-[    0.257] C node B unknown -> alive: heard from it
-[    0.389] B node A unknown -> alive: heard from it
-[    0.399] C node A unknown -> alive: heard from it
-[    0.447] B node C unknown -> alive: heard from it
-[    0.478] A node C unknown -> alive: heard from it
-[    0.478] A vip0 standby -> claiming: nobody held it
-[  150.578] A vip0 claiming -> holding: nobody held it
-[  150.578] A vip0 holder - -> A: nobody held it
-[  150.890] C vip0 holder - -> A: heard from it
-[  150.927] B vip0 holder - -> A: heard from it
-[ 3020.384] A node C unknown -> alive: heard from it
-[ 3020.419] A node B unknown -> alive: heard from it
-[ 3020.419] A vip0 standby -> claiming: nobody held it
-[ 3170.519] A vip0 claiming -> holding: nobody held it
-[ 3170.519] A vip0 holder - -> A: nobody held it
+[    0.241] A node B unknown -> alive: heartbeat received
+[    0.257] C node B unknown -> alive: heartbeat received
+[    0.389] B node A unknown -> alive: heartbeat received
+[    0.399] C node A unknown -> alive: heartbeat received
+[    0.447] B node C unknown -> alive: heartbeat received
+[    0.478] A node C unknown -> alive: heartbeat received
+[    0.478] A vip0 standby -> claiming: the VIP had no holder
+[  150.578] A vip0 claiming -> holding: the VIP had no holder
+[  150.578] A vip0 holder - -> A: the VIP had no holder
+[  150.890] C vip0 holder - -> A: heartbeat received
+[  150.927] B vip0 holder - -> A: heartbeat received
+[ 3020.384] A node C unknown -> alive: heartbeat received
+[ 3020.419] A node B unknown -> alive: heartbeat received
+[ 3020.419] A vip0 standby -> claiming: the VIP had no holder
+[ 3170.519] A vip0 claiming -> holding: the VIP had no holder
+[ 3170.519] A vip0 holder - -> A: the VIP had no holder
 = vip0: A
 = two holders for 0.000 ms
 = no holder for 170.519 ms at most

@@ -3,6 +3,7 @@
 function showVerdict(age) {
   const { tone, headline, detail } = verdict(age);
   const problems = lost ? [lost] : facts.problems;
+  const remedies = lost ? [] : facts.problem_remedies;
   at('verdict').className = tone;
   at('sign').setAttribute('d', SIGNS[tone]);
   text(at('headline'), headline);
@@ -10,7 +11,7 @@ function showVerdict(age) {
   fill(
     at('problems'),
     problems.map((one, i) =>
-      make('li', { class: tone === 'bad' && i > 0 ? 'warn' : tone }, ...problem(one)),
+      make('li', { class: tone === 'bad' && i > 0 ? 'warn' : tone }, ...problem(one, remedies[i])),
     ),
   );
   document.title = `${{ good: '✓', warn: '!', bad: '✗', lost: '?' }[tone]} ${headline} · vipgossip`;

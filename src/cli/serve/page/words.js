@@ -15,7 +15,7 @@ function span(ms) {
 const clock = ms => new Date(ms - wall).toLocaleTimeString([], { hour12: false });
 /* These reasons say no more than the event does. */
 const because = event =>
-  /^(heard from it|the check (passes|fails))$/.test(event.reason) ? '' : event.reason;
+  event.kind === 'check' || event.reason_code === 'heard' ? '' : event.reason;
 const list = names =>
   names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 const count = (number, one, many) => `${number} ${number === 1 ? one : many}`;
@@ -31,7 +31,7 @@ const plain = address => address.replace(/\/(32|128)$/, '');
 /* 'commands' between quotes as something to copy: a click selects all of it. */
 function advice(sentence) {
   return sentence
-    .split(/'([^']+)'/)
+    .split(/\B'([^']+)'\B/)
     .map((part, i) => (i % 2 ? make('code', { class: 'type' }, part) : part));
 }
 
@@ -41,8 +41,13 @@ const capital = words =>
     word => word[0].toUpperCase() + word.slice(1),
   );
 
-/* A problem says what is wrong, a colon, and what to do. A colon within brackets is another one. */
-function problem(sentence) {
+/* Without a remedy of its own, a problem has it after the first colon outside brackets. */
+function problem(sentence, remedy) {
+  if (remedy)
+    return [
+      make('b', null, capital(sentence)),
+      ...advice(remedy[0].toUpperCase() + remedy.slice(1)),
+    ];
   let depth = 0;
   for (let i = 0; i < sentence.length; i++) {
     depth += sentence[i] === '(' ? 1 : sentence[i] === ')' ? -1 : 0;

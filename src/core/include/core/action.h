@@ -37,85 +37,85 @@ enum action_type {
     ACTION_CLONED,   /* another running daemon has proved to be this node: stop with a message */
 };
 
-/* Why something changed; each has a sentence. */
-#define REASONS(X)                                                                                \
-    X(NONE, "")                                                                                   \
-    X(STARTED, "started")                                                                         \
-    X(HEARD, "heard from it")                                                                     \
-    X(SILENT, "missed its heartbeat")                                                             \
-    X(NO_ANSWER, "twelve rounds of questions stayed without an answer")                           \
-    X(LEFT, "stopped in order")                                                                   \
-    X(ENDED, "ended without being stopped; its last will said so")                                \
-    X(RESTARTED, "restarted")                                                                     \
-    X(VACANT, "nobody held it")                                                                   \
-    X(HOLDER_DEAD, "its holder died")                                                             \
-    X(HOLDER_LEFT, "its holder stopped in order")                                                 \
-    X(HOLDER_ENDED, "its holder ended without being stopped; its last will said so")              \
-    X(PREFERRED, "this node is preferred to the holder")                                          \
-    X(HANDED_OVER, "the holder handed it over")                                                   \
-    X(BETTER_CLAIMS, "a preferred node claims it")                                                \
-    X(BETTER_HOLDS, "a preferred node holds it too")                                              \
-    X(NOT_HEARD, "another holder does not hear this node")                                        \
-    X(NOT_ELECTED, "another node is elected")                                                     \
-    X(ASKS_AGAIN, "this node may have missed something and asks everybody first")                 \
-    X(TAKEN_BACK, "the node that it was released to did not take it")                             \
-    X(ADDED, "the kernel has the address")                                                        \
-    X(REMOVED, "the kernel removed the address")                                                  \
-    X(STOPPING, "this node stops in order")                                                       \
-    X(STALLED, "this node missed its own deadline and the keeper removed the address")            \
-    X(MUTE, "this node can send no heartbeat to anybody")                                         \
-    X(FOREIGN_REMOVAL, "another program removed the address; put back")                           \
-    X(LINK, "the interface went down")                                                            \
-    X(FOREIGN_OWNER, "the address is there, but another program added it")                        \
-    X(ADDRESS_ANSWERED, "somebody answers for the address and this node hears none of its peers") \
-    X(ADDRESS_USED, "another host answers for the address")                                       \
-    X(FOREIGN_HOST, "a host outside the cluster uses the address")                                \
-    X(FOREIGN_GONE, "no host outside the cluster uses the address any more")                      \
-    X(UNHEARD_NODE, "a node of the cluster that is not heard uses the address")                   \
-    X(UNHEARD_GONE, "no node of the cluster that is not heard uses the address any more")         \
-    X(KERNEL_REFUSED, "the kernel refused the address")                                           \
-    X(KERNEL_SILENT, "the kernel did not confirm the address in time")                            \
-    X(NO_MAJORITY, "a majority of the voters did not grant it")                                   \
-    X(LEASE_REFUSED, "the voters refuse this node's lease or mode: the configurations differ")    \
-    X(MAJORITY_LOST, "the majority of the voters was lost")                                       \
-    X(RETRY, "trying again after a fault")                                                        \
-    X(UNHEALTHY, "this node is not fit to serve")                                                 \
-    X(ROLE_LOST, "a role check does not pass on this node")                                       \
-    X(HOLDER_NOT_READY, "the holder has lost its role, or cannot keep it")                        \
-    X(HOLDER_UNHEALTHY, "the holder is not healthy")                                              \
-    X(HOLDER_DRAINED, "the holder is drained")                                                    \
-    X(RIVAL, "another node holds it too")                                                         \
-    X(RIVAL_GONE, "no other node holds it any more")                                              \
-    X(RIVAL_YIELDED, "a node that was not heard has released it to this one")                     \
-    X(RETIRED, "it is no longer configured on this node")                                         \
-    X(CHECK_OK, "the check passes")                                                               \
-    X(CHECK_FAILED, "the check fails")                                                            \
-    X(CHECK_SILENT, "the check has had no result for too long")                                   \
-    X(SWARM_DRAINED, "drained in the swarm: docker node update --availability drain")             \
-    X(SWARM_PAUSED, "paused in the swarm: docker node update --availability pause")               \
-    X(SWARM_ACTIVE, "active in the swarm again")                                                  \
-    X(SWARM_LEFT, "in no swarm any more")                                                         \
-    X(UNVERIFIED, "asked on the wire who has the address, the holder does not answer")            \
-    X(VERIFIED, "the holder answers on the wire")                                                 \
-    X(PROXIED, "probes prove nothing: a proxy replies, or ping is filtered")                      \
-    X(HELD_ON_LINK, "the holder's heartbeats are missing, but it replies on the VIP's link")      \
-    X(NO_RECEPTION, "the holder is silent, but so is everything else; failover is delayed")       \
-    X(GROUP, "another VIP of its group is on another node")                                       \
-    X(SERVICE_FAILED, "its service is not started or stopped")                                    \
-    X(SERVICE_STARTED, "its service runs now")                                                    \
-    X(KEPT_HERE, "this node goes on serving the connections that it had")                         \
-    X(KEPT_ELSEWHERE, "a former holder still serves connections")                                 \
-    X(KEPT_ENDED, "the last of them has ended")                                                   \
-    X(KEPT_EXPIRED, "keep_connections is over")                                                   \
-    X(KEPT_UNHEALTHY, "a check failed on this node")                                              \
-    X(KEPT_UNREACHED, "the holder does not forward their packets")                                \
-    X(KEPT_OWN, "this node takes the VIP back")                                                   \
-    X(KEPT_REFUSED, "this host cannot keep them")                                                 \
-    X(KEPT_NOWHERE, "no former holder within reach has any left")                                 \
-    X(KEPT_RELEASED, "this node holds the VIP no more")
+/* Why something changed; each has a code, which never changes (docs/STATUS.md), and a sentence. */
+#define REASONS(X)                                                                                 \
+    X(NONE, "none", "")                                                                            \
+    X(STARTED, "started", "started")                                                               \
+    X(HEARD, "heard", "heartbeat received")                                                        \
+    X(SILENT, "heartbeat_missed", "missed its heartbeat")                                          \
+    X(NO_ANSWER, "no_reply", "no reply to 12 probes")                                              \
+    X(LEFT, "shutdown", "clean shutdown")                                                          \
+    X(ENDED, "crashed", "the daemon crashed")                                                      \
+    X(RESTARTED, "restarted", "restarted")                                                         \
+    X(VACANT, "vacant", "the VIP had no holder")                                                   \
+    X(HOLDER_DEAD, "holder_dead", "the holder stopped responding")                                 \
+    X(HOLDER_LEFT, "holder_shutdown", "the holder shut down cleanly")                              \
+    X(HOLDER_ENDED, "holder_crashed", "the holder's daemon crashed")                               \
+    X(PREFERRED, "preempted", "this node outranks the holder")                                     \
+    X(HANDED_OVER, "handed_over", "the holder handed the VIP over")                                \
+    X(BETTER_CLAIMS, "outranked", "a higher-ranked node claims the VIP")                           \
+    X(BETTER_HOLDS, "split_brain_lost", "a higher-ranked node holds the VIP too")                  \
+    X(NOT_HEARD, "unheard_by_holder", "another holder does not hear this node")                    \
+    X(NOT_ELECTED, "not_elected", "another node is elected")                                       \
+    X(ASKS_AGAIN, "resynchronising", "this node may be out of date and probes its peers")          \
+    X(TAKEN_BACK, "taken_back", "the successor did not take the VIP")                              \
+    X(ADDED, "address_added", "the kernel added the address")                                      \
+    X(REMOVED, "address_removed", "the kernel removed the address")                                \
+    X(STOPPING, "shutting_down", "this node is shutting down")                                     \
+    X(STALLED, "stalled", "this node stalled and missed its own deadline")                         \
+    X(MUTE, "cannot_send", "this node cannot send heartbeats")                                     \
+    X(FOREIGN_REMOVAL, "address_restored", "another program removed the address; restored")        \
+    X(LINK, "interface_down", "the interface went down")                                           \
+    X(FOREIGN_OWNER, "address_added_locally", "another program added the address to this host")    \
+    X(ADDRESS_ANSWERED, "address_answered", "no peer is heard, and a host answers for the VIP")    \
+    X(ADDRESS_USED, "address_in_use", "another host answers for the address")                      \
+    X(FOREIGN_HOST, "address_conflict", "a host outside the cluster uses the address")             \
+    X(FOREIGN_GONE, "address_conflict_ended", "the address conflict has ended")                    \
+    X(UNHEARD_NODE, "held_by_unheard_node", "an unreachable node uses the address")                \
+    X(UNHEARD_GONE, "unheard_node_gone", "the conflict with an unreachable node has ended")        \
+    X(KERNEL_REFUSED, "kernel_refused", "the kernel refused the address")                          \
+    X(KERNEL_SILENT, "kernel_timeout", "the kernel did not confirm the address in time")           \
+    X(NO_MAJORITY, "no_quorum", "no majority voted for this node")                                 \
+    X(LEASE_REFUSED, "lease_refused", "the voters have a different lease or mode")                 \
+    X(MAJORITY_LOST, "quorum_lost", "the quorum was lost")                                         \
+    X(RETRY, "retry", "retrying after a fault")                                                    \
+    X(UNHEALTHY, "unhealthy", "this node is unhealthy")                                            \
+    X(ROLE_LOST, "role_lost", "a role check does not pass on this node")                           \
+    X(HOLDER_NOT_READY, "holder_not_ready", "the holder can no longer hold the VIP")               \
+    X(HOLDER_UNHEALTHY, "holder_unhealthy", "the holder is unhealthy")                             \
+    X(HOLDER_DRAINED, "holder_drained", "the holder is drained")                                   \
+    X(RIVAL, "split_brain", "split brain: another node holds the VIP too")                         \
+    X(RIVAL_GONE, "split_brain_ended", "the split brain has ended")                                \
+    X(RIVAL_YIELDED, "split_brain_won", "a second holder released the VIP to this node")           \
+    X(RETIRED, "unconfigured", "the VIP is no longer configured on this node")                     \
+    X(CHECK_OK, "check_passed", "the check passed")                                                \
+    X(CHECK_FAILED, "check_failed", "the check failed")                                            \
+    X(CHECK_SILENT, "check_no_result", "the check has had no result for too long")                 \
+    X(SWARM_DRAINED, "swarm_drained", "drained in the swarm")                                      \
+    X(SWARM_PAUSED, "swarm_paused", "paused in the swarm")                                         \
+    X(SWARM_ACTIVE, "swarm_active", "active in the swarm again")                                   \
+    X(SWARM_LEFT, "swarm_left", "no longer in a swarm")                                            \
+    X(UNVERIFIED, "unverified", "the holder does not reply to probes of the VIP")                  \
+    X(VERIFIED, "verified", "the holder replies to probes of the VIP")                             \
+    X(PROXIED, "probe_inconclusive", "a proxy replies to probes, or ping is filtered")             \
+    X(HELD_ON_LINK, "holder_replies_on_link", "no heartbeats, but the holder replies on the link") \
+    X(NO_RECEPTION, "no_reception", "this node receives nothing; failover is delayed")             \
+    X(GROUP, "group_elsewhere", "another VIP of its group is on another node")                     \
+    X(SERVICE_FAILED, "service_failed", "the service failed to start or stop")                     \
+    X(SERVICE_STARTED, "service_started", "the service is running")                                \
+    X(KEPT_HERE, "kept_here", "this node keeps serving its open connections")                      \
+    X(KEPT_ELSEWHERE, "kept_elsewhere", "a former holder still serves connections")                \
+    X(KEPT_ENDED, "kept_closed", "the last connection has closed")                                 \
+    X(KEPT_EXPIRED, "kept_expired", "keep_connections has expired")                                \
+    X(KEPT_UNHEALTHY, "kept_unhealthy", "a check failed on this node")                             \
+    X(KEPT_UNREACHED, "kept_not_forwarded", "the holder does not forward their packets")           \
+    X(KEPT_OWN, "kept_taken_back", "this node takes the VIP back")                                 \
+    X(KEPT_REFUSED, "kept_unsupported", "this host cannot keep connections")                       \
+    X(KEPT_NOWHERE, "kept_none_left", "no reachable former holder has connections left")           \
+    X(KEPT_RELEASED, "kept_released", "this node no longer holds the VIP")
 
 enum reason {
-#define X(name, text) REASON_##name,
+#define X(name, code, text) REASON_##name,
     REASONS(X)
 #undef X
     REASON_COUNT,
@@ -123,6 +123,8 @@ enum reason {
 
 /* The sentence, for logs and JSON. */
 const char *reason_text(enum reason reason);
+/* The stable word for scripts. */
+const char *reason_code(enum reason reason);
 /* Does `mac` of a change with that reason say something? */
 bool reason_has_mac(enum reason reason);
 

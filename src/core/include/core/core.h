@@ -49,6 +49,7 @@ struct core_check {
     int16_t weight;  /* added to the priority while it fails; 0: it makes the node unhealthy */
     bool is_general; /* for every VIP, and for the node as such */
     uint32_t vips;   /* else: bit per VIP that it is for */
+    uint32_t id;     /* of its name, by which peers are told that it fails */
 };
 
 /*

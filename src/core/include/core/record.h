@@ -160,6 +160,8 @@ struct record {
     uint8_t understands;         /* enum record_understands, and what later releases add */
     uint8_t anchor[TOKEN_BYTES]; /* of the chain that renews it, opaque to the core; 0: none does */
     uint32_t epoch;              /* the highest that the author knows of [SPEC E1]; 0: none */
+    uint32_t failed_check;       /* id of the name of the check that failed last and still fails, or
+       ID_NONE; only for people */
 };
 
 #endif

@@ -11,7 +11,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#define REQUEST_NAMES_MAX 8
+#define REQUEST_NAMES_MAX 32
 
 /* The names that this host has on its network: "swarm-1", "swarm-1.example.net". */
 struct request_names {
@@ -19,7 +19,12 @@ struct request_names {
     char names[REQUEST_NAMES_MAX][256];
 };
 
-/* The host's name, alone and with each search domain of its resolver. Asks no name server. */
+/* Adds the names between the commas of `list`. False if one is no host name, or there are too many.
+ */
+bool request_names_allow(struct request_names *names, const char *list);
+
+/* Adds the host's name, its aliases in /etc/hosts, and the name with each search domain of the
+ * resolver. Asks no name server. */
 void request_names_find(struct request_names *ret);
 
 /*

@@ -10,13 +10,16 @@
 #include <stdbool.h>
 #include <uv.h>
 
+struct request_names;
 struct server;
 
 /*
  * Serves on the listening socket `fd`, which is then the server's, what the daemon at the path
- * `socket` says. NULL, and the reason is in the log. It serves while `loop` runs.
+ * `socket` says, to requests that name one of `names`. NULL, and the reason is in the log. It
+ * serves while `loop` runs.
  */
-struct server *server_open(uv_loop_t *loop, int fd, const char *socket);
+struct server *server_open(uv_loop_t *loop, int fd, const char *socket,
+                           const struct request_names *names);
 
 /* Ends all connections. When the loop has run once more, server_free() frees the server. */
 void server_close(struct server *server);

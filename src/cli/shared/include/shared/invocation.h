@@ -36,6 +36,8 @@ enum command_flag {
     FLAG_LISTEN = 1U << 7,
     FLAG_SINCE = 1U << 8,
     FLAG_PERFDATA = 1U << 9,
+    FLAG_VERBOSE = 1U << 10,
+    FLAG_ALLOW_HOST = 1U << 11,
 };
 
 #define OPERANDS_MAX 64
@@ -46,13 +48,14 @@ struct invocation {
     const char *operand; /* the first one; NULL: none was given */
     const char *const *operands;
     size_t operand_count;
-    unsigned flags;     /* of enum command_flag */
-    const char *vip;    /* NULL: all */
-    int64_t wait_ms;    /* -1: not at all */
-    const char *config; /* NULL: where the daemon looks */
-    const char *format; /* of metrics; NULL: openmetrics */
-    const char *listen; /* of serve; NULL: where it listens by itself */
-    const char *since;  /* NULL: all */
+    unsigned flags;            /* of enum command_flag */
+    const char *vip;           /* NULL: all */
+    int64_t wait_ms;           /* -1: not at all */
+    const char *config;        /* NULL: where the daemon looks */
+    const char *format;        /* of metrics; NULL: openmetrics */
+    const char *listen;        /* of serve; NULL: where it listens by itself */
+    const char *allowed_hosts; /* of serve: names between commas; NULL: none */
+    const char *since;         /* NULL: all */
     struct cli_streams streams;
 };
 

@@ -23,20 +23,25 @@ const char *problems_status_name(enum status status);
 
 struct problems {
     enum status status;
-    json_t *critical; /* arrays of sentences, owned */
+    json_t *critical; /* owned arrays of objects with "code", "text" and "remedy" */
     json_t *warnings;
+    json_t *newest; /* the one that was added last */
 };
 
 /* Looks for problems in `facts` (docs/STATUS.md). A fact that is missing or null is no problem.
  * `ret` is to be given to problems_deinit(). */
 void problems_find(const json_t *facts, struct problems *ret);
 
-/* Adds `status` and `problems` (the worst first) to `facts`. */
+/* Adds `status`, `problems` (the worst first), `problem_codes` and `problem_remedies` to `facts`.
+ */
 void problems_write(const struct problems *problems, json_t *facts);
 
 void problems_deinit(struct problems *problems);
 
 /* Does this entry of `checks` only say that the role is not on this node? That is no problem. */
 bool problems_is_idle_role(const json_t *check);
+
+/* Returns whether the host in `conflict` of this VIP has since stopped replying to probes. */
+bool problems_conflict_is_over(const json_t *facts, const json_t *vip);
 
 #endif

@@ -10,6 +10,7 @@
 
 #include "conf/conf.h"
 #include "core/action.h"
+#include "engine/cause.h"
 #include "engine/pack.h"
 
 #define EVENTS_BYTES_MAX (512 * 1024) /* some thousand events */
@@ -18,6 +19,7 @@
 struct events_entry {
     int64_t wall_ms; /* since 1970 */
     struct change change;
+    const struct cause *cause;  /* NULL: the reason of the change is all that is known */
     char detail[EVENTS_DETAIL]; /* what a check said, or what is wrong with an interface */
 };
 
@@ -30,6 +32,7 @@ struct events_words {
     const char *from;
     const char *to;
     const char *reason;
+    const char *reason_code;
 };
 
 struct events_words events_words(const struct change *change, const struct conf *conf);
@@ -46,12 +49,8 @@ struct events {
 void events_pack_entry(const struct events_entry *entry, const struct conf *conf,
                        struct pack *pack);
 
-/* The same for the daemon itself: `to` is "started" or "stopped". */
-void events_pack_daemon(const char *node, const char *to, const char *reason, int64_t wall_ms,
-                        struct pack *pack);
-
-/* The same for what an operator has ordered: `words.kind` is "drain". */
-void events_pack_order(const struct events_words *words, int64_t wall_ms, struct pack *pack);
+/* The same for what is no change of the core: `words.kind` is "drain" or "daemon". */
+void events_pack_words(const struct events_words *words, int64_t wall_ms, struct pack *pack);
 
 /* Remembers a packed event. */
 void events_add(struct events *events, const struct pack *event);

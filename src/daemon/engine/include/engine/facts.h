@@ -10,6 +10,7 @@
 #include "core/core.h"
 #include "core/discovery.h"
 #include "engine/assignment.h"
+#include "engine/cause.h"
 #include "engine/checker_link.h"
 #include "engine/evidence.h"
 #include "engine/pack.h"
@@ -29,6 +30,8 @@ struct facts {
     const struct assignment *assignments; /* of each VIP */
     const int32_t *routes;                /* of each route: -errno: why it is missing */
     const struct evidence *evidence;
+    const struct cause *causes;        /* of each VIP; may be NULL */
+    uint8_t deployment;                /* enum ipc_deployment */
     const struct discovery *discovery; /* NULL: it does not run */
     uint64_t beacons_dropped;
     bool checker_lost;

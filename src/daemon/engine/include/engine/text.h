@@ -38,12 +38,13 @@ void text_link(const struct ipc_message *link, char text[static TEXT_MAX / 2]);
 /* What the kernel said, in its words. */
 const char *text_error(int32_t error);
 
-/* Why, with `detail`; where that is empty, with the error or the MAC address that belongs to the
+/* `why` with `detail`; where that is empty, with the error or the MAC address that belongs to the
  * reason. */
-void text_reason(const struct change *change, const char *detail, char text[static TEXT_MAX / 2]);
+void text_reason(const struct change *change, const char *why, const char *detail,
+                 char text[static TEXT_MAX / 2]);
 
-/* The line for the log: "vip ingress: standby -> holding: its holder died (swarm-2)". */
-const char *text_change(const struct conf *conf, const struct change *change,
+/* The line for the log: "vip ingress: standby -> holding: swarm-2 stopped responding". */
+const char *text_change(const struct conf *conf, const struct change *change, const char *why,
                         char text[static TEXT_MAX]);
 
 #endif

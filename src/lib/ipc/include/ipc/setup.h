@@ -10,6 +10,12 @@
 
 #define IPC_SETUP_MAGIC 0x76695047U
 
+/* How the daemon is deployed, which decides what remedies can say. */
+enum ipc_deployment {
+    IPC_FROM_ENVIRONMENT = 1U << 0,
+    IPC_IN_CONTAINER = 1U << 1,
+};
+
 struct ipc_setup {
     uint32_t magic;
     uint32_t build; /* ipc_build() of the parent */
@@ -17,6 +23,7 @@ struct ipc_setup {
     uint8_t waits;  /* 1: the engine only says what it waits for: an address of a node, so that
                        `self` means nothing yet, or `retry_ns` */
     uint8_t verbose;
+    uint8_t deployment;       /* enum ipc_deployment */
     uint8_t drained;          /* 1: this node is drained, as an earlier run was told */
     uint32_t drained_vips;    /* bit per VIP that it is drained for */
     int64_t drained_since_ms; /* in ms since 1970; 0: it is not */

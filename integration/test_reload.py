@@ -331,8 +331,10 @@ def test_the_environment_cannot_be_read_again(make_cluster):
     node.start_without_file(PEERS="10.77.0.1,10.77.0.2", VIRTUAL_IPS=VIP)
     cluster.wait_holder("n1")
     node.process.send_signal(signal.SIGHUP)
-    cluster.wait_until(lambda: "the configuration is the environment" in node.log_text(),
+    cluster.wait_until(lambda: "variables cannot be reloaded" in node.log_text(),
                        "it is refused")
+    status = node.status()
+    assert status["container"] and "reload_failed" not in status["problem_codes"]
     assert cluster.holders() == {"n1"} and removals(cluster) == 0
 
 

@@ -25,11 +25,11 @@ def test_report_has_everything_but_secrets(make_cluster):
     node = cluster["n2"]
     cluster.start()
     cluster.settle("n1")
-    cluster.wait_until(lambda: "check web fails" in node.tool("status").stdout, "a check fails")
+    cluster.wait_until(lambda: "check web failed" in node.tool("status").stdout, "a check fails")
     done = report(node, env={"VIPGOSSIP_KEY": "letmein1"})
     assert done.returncode == 0, done.stderr
     for words in ("=== status", "=== doctor", "=== events", "=== configuration", str(node.file),
-                  "=== status --json", "check web fails", 'node "n3"', "reachable", "vipgossip  "):
+                  "=== status --json", "check web failed", 'node "n3"', "reachable", "vipgossip  "):
         assert words in done.stdout, words
     for secret in (*SECRETS, cluster.key.strip()):
         assert secret not in done.stdout, secret

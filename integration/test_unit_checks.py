@@ -22,7 +22,7 @@ def make_machine(make_cluster):
     if not paths.filtered():
         pytest.skip("a sanitizer needs what the unit forbids")
 
-    def make(group=ENGINE_GROUP):
+    def make(group=ENGINE_GROUP, docker=True):
         cluster = make_cluster(1)
         one = systemd.Machine(cluster["n1"].host, "worker.service")
         cluster.closers.append(one.close)
@@ -35,7 +35,7 @@ def make_machine(make_cluster):
         cluster.closers.append(engine.close)
         os.chown(socket, 0, group)
         socket.chmod(0o660)
-        checks = {**LOOKS, "docker": {"docker": "/srv/docker.sock"}}
+        checks = {**LOOKS, "docker": {"docker": "/srv/docker.sock"}} if docker else LOOKS
         one.write("cluster.key", cluster.key)
         one.write("vipgossip.conf", config.text(config.merge(cluster.config, {
             "key_file": "/etc/vipgossip/cluster.key",
@@ -71,3 +71,14 @@ def test_a_socket_that_the_daemon_may_not_use_is_named_with_what_to_type(make_ma
     assert line["result"] == "fail"
     assert "permission denied on /srv/docker.sock" in line["detail"]
     assert "chgrp" in line["remedy"]
+
+
+def test_a_reload_that_adds_a_docker_check_asks_for_the_restart_that_it_needs(make_machine):
+    machine = make_machine(docker=False)
+    with (machine.root / "etc/vipgossip/vipgossip.conf").open("a") as file:
+        file.write('check "docker" { docker = "/srv/docker.sock" }\n')
+    machine.call("systemctl", "reload", "vipgossipd")
+    assert "check docker needs a restart" in machine.facts()["reload"]["error"]
+    assert "docker" not in checks(machine)
+    machine.run("restart", "vipgossipd")
+    assert checks(machine)["docker"][0]

@@ -69,7 +69,8 @@ def test_a_holder_with_another_key_is_not_blamed_on_the_network(three):
     assert three["n1"].tool("reload").returncode == 0
     for name in NODES:
         wait_codes(three, name, [])
-        assert "Note:" not in three[name].tool("status").stdout
+        three.wait_until(lambda node=three[name]: "Note:" not in node.tool("status").stdout,
+                         f"{name} has no note", 5)
 
 
 @pytest.mark.long

@@ -76,7 +76,7 @@ def test_a_socket_that_the_daemon_may_not_use_is_named_with_what_to_type(make_ma
 def test_a_reload_that_adds_a_docker_check_asks_for_the_restart_that_it_needs(make_machine):
     machine = make_machine(docker=False)
     with (machine.root / "etc/vipgossip/vipgossip.conf").open("a") as file:
-        file.write('check "docker" { docker = "/srv/docker.sock" }\n')
+        file.write('check "docker" { docker = "/srv/docker.sock" rise = 1 }\n')
     machine.call("systemctl", "reload", "vipgossipd")
     assert "check docker needs a restart" in machine.facts()["reload"]["error"]
     assert "docker" not in checks(machine)

@@ -251,7 +251,7 @@ static void test_probe_says_no_more_than_it_can(void **state)
     expect(patient, doctor_reachable, DOCTOR_WARN, "is not heard", "vipgossip doctor");
     answer(patient, TWO("\"state\": \"left\""));
     patient->doctor.wire.reach[1][0] = REACH_REFUSED;
-    expect(patient, doctor_reachable, DOCTOR_OK, "refuses", "Start");
+    expect(patient, doctor_reachable, DOCTOR_OK, "refuses", "start vipgossipd");
 }
 
 static void test_who_answers_for_what_nobody_has_is_told_to_stop_that(void **state)

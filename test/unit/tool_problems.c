@@ -417,7 +417,7 @@ static void test_a_node_that_can_send_to_nobody_does_not_complain_of_the_others(
 static void test_a_node_that_waits_for_its_address_complains_of_nothing_else(void **state)
 {
     static const char *const names[] = {"null", "'a'"};
-    static const char *const sentences[] = {"this host is waiting for x:", "a is waiting for x:"};
+    static const char *const sentences[] = {"this host waits for x:", "a waits for x:"};
     struct problems problems;
 
     (void)state;

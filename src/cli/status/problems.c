@@ -124,7 +124,7 @@ static bool judge_waiting(const struct view *view)
     if (facts_number(view->facts, "retry_ms") >= 0) {
         judge_twin(view);
     } else {
-        problems_add(view, WARNING("waiting_for_address"), "%s is waiting for %s",
+        problems_add(view, WARNING("waiting_for_address"), "%s waits for %s",
                      node != NULL ? node : "this host", waits_for);
         if (node != NULL)
             problems_remedy(view, "give this host that address ('ip address'), or stop the process "

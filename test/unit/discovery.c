@@ -40,8 +40,10 @@ static void begin(struct core *core, bool is_open)
 {
     const struct discovery_config config = {
         .is_open = is_open, .forget_after_ns = NS_PER_M, .self = contact_of("a", 1)};
-    const struct core_config core_config = {
-        .node_count = 1, .nodes = {{config.self.id}}, .interval_ns = NS_PER_S, .incarnation = 1};
+    const struct core_config core_config = {.node_count = 1,
+                                            .nodes = {{.id = config.self.id}},
+                                            .interval_ns = NS_PER_S,
+                                            .incarnation = 1};
     now.ns = NS_PER_S;
     core_init(core, &core_config, now);
     discovery_init(&discovery, core, &config, now);
@@ -182,8 +184,11 @@ static void a_node_that_is_gone_from_the_swarm_is_forgotten(void **state)
 
 static void make_keyring(const uint8_t (*keys)[KEY_BYTES], uint8_t count, struct keyring *ret)
 {
-    const struct keyring_config config = {
-        .cluster = "web", .node_count = 1, .key_count = count, .keys = keys, .nodes = {{"a"}}};
+    const struct keyring_config config = {.cluster = "web",
+                                          .node_count = 1,
+                                          .key_count = count,
+                                          .keys = keys,
+                                          .nodes = {{.name = "a"}}};
     assert_int_equal(keyring_init(ret, &config), 0);
 }
 

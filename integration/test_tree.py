@@ -135,6 +135,18 @@ def test_vip_service_drain_and_last_will_do_not_wait_for_a_frozen_parent(make_cl
     assert cluster.dual_ms() == 0
 
 
+def test_reload_that_meets_a_dead_keeper_leaves_the_engine_its_claim(two):
+    """The parent is stopped, so that it sees the request and the keeper's end at once."""
+    parent, keeper = two["n1"].process.pid, two["n1"].keeper_pid()
+    network.kill([parent], signal.SIGSTOP)
+    network.kill([parent], signal.SIGHUP)
+    network.kill([keeper])
+    network.kill([parent], signal.SIGCONT)
+    two.wait_holder("n2")
+    assert two["n1"].wait_exit() == 1
+    assert two.dual_ms() == 0
+
+
 def test_stop_without_a_keeper_waits_for_a_long_kernel_lease(make_cluster):
     cluster = make_cluster(2, vip={"web": {"kernel_lease": "18s"}})
     cluster.start()

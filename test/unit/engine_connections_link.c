@@ -24,6 +24,7 @@ struct pair {
     int process;
     unsigned reports;
     unsigned parcels;
+    unsigned invalid;
     struct event last;
 };
 
@@ -43,10 +44,17 @@ static void on_parcel(void *arg, const struct ipc_keep_parcel *parcel)
     pair->parcels++;
 }
 
+static void on_invalid(void *arg)
+{
+    struct pair *pair = arg;
+
+    pair->invalid++;
+}
+
 static int set_up(void **state)
 {
     struct pair *pair = calloc(1, sizeof *pair);
-    const struct connections_link_handlers handlers = {on_report, on_parcel, pair};
+    const struct connections_link_handlers handlers = {on_report, on_parcel, on_invalid, pair};
     int fds[2];
 
     assert_non_null(pair);
@@ -190,6 +198,7 @@ static void test_a_process_that_sends_nonsense_is_lost(void **state)
 
     release(pair);
     report(pair, (struct ipc_keep_report){.serves = 2});
+    assert_int_equal(pair->invalid, 1);
     assert_int_equal(connections_link_due(&pair->link, NOW), 1U << VIP);
     assert_int_equal(pair->last.kept.error, ESRCH);
 }

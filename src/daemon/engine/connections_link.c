@@ -91,6 +91,9 @@ static void on_poll(uv_poll_t *poll, int status, int events)
         if (length <= 0 || !ipc_keep_is_valid(&message, (size_t)length) ||
             message.type == IPC_KEEP_ORDER) {
             lose(link);
+            if (length > 0) {
+                link->handlers.invalid(link->handlers.arg);
+            }
         } else if (message.type == IPC_KEEP_REPORT) {
             take_report(link, &message.report);
         } else {

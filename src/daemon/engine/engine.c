@@ -211,7 +211,7 @@ static void on_checker_gone(void *arg, const char *why)
 
     driver_lose_swarm(engine);
     log_error("the checker is lost: %s; the daemon ends, so that it is restarted", why);
-    parent_link_lose_checker(&engine->parent);
+    parent_link_ask_for_restart(&engine->parent);
 }
 
 static void on_status(void *arg, struct pack *pack)

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "log/log.h"
 #include "step.h"
 #include "wire/parcel.h"
 
@@ -31,9 +32,17 @@ static void on_parcel(void *arg, const struct ipc_keep_parcel *parcel)
     }
 }
 
+static void on_invalid(void *arg)
+{
+    const struct engine *engine = arg;
+
+    log_error("vipgossip-conns is not understood: the daemon ends, so that it is restarted");
+    parent_link_ask_for_restart(&engine->parent);
+}
+
 int parcels_open(struct engine *engine, int fd)
 {
-    const struct connections_link_handlers handlers = {on_report, on_parcel, engine};
+    const struct connections_link_handlers handlers = {on_report, on_parcel, on_invalid, engine};
 
     return connections_link_open(&engine->connections, &engine->loop, fd, &handlers);
 }

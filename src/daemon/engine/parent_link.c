@@ -53,7 +53,8 @@ static void on_poll(uv_poll_t *poll, int status, int events)
         link->handlers.seeds(link->handlers.arg, &message->seeds);
     } else if (length != -EAGAIN) {
         if (length != 0) {
-            log_error("the parent is not understood: no reload is possible until a restart");
+            log_error("the parent is not understood: the daemon ends, so that it is restarted");
+            parent_link_ask_for_restart(link);
         }
         (void)uv_poll_stop(poll);
         link->fd = -1;
@@ -88,9 +89,9 @@ void parent_link_read(struct parent_link *link, uint64_t sequence)
     flush(link);
 }
 
-void parent_link_lose_checker(const struct parent_link *link)
+void parent_link_ask_for_restart(const struct parent_link *link)
 {
-    const struct ipc_order order = {.type = IPC_PARENT_CHECKER_LOST};
+    const struct ipc_order order = {.type = IPC_PARENT_RESTART};
 
     (void)ipc_packet_send(link->fd, &order, sizeof order);
 }

@@ -18,6 +18,7 @@
 struct connections_link_handlers {
     void (*report)(void *arg, struct event *event);
     void (*parcel)(void *arg, const struct ipc_keep_parcel *parcel);
+    void (*invalid)(void *arg); /* a message was not understood, and the link is given up */
     void *arg;
 };
 

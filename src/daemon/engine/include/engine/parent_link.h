@@ -39,8 +39,8 @@ void parent_link_close(struct parent_link *link);
 /* Asks the parent to read the configuration again. */
 void parent_link_read(struct parent_link *link, uint64_t sequence);
 
-/* Asks it to end the daemon, which cannot work without the checker. */
-void parent_link_lose_checker(const struct parent_link *link);
+/* Asks it to end the daemon, because another process is not understood or the checker is lost. */
+void parent_link_ask_for_restart(const struct parent_link *link);
 
 /* Ask it for other members, and to choose this node's addresses again. A request that its socket
  * does not take is dropped: the caller repeats it. */

@@ -6,7 +6,7 @@
  *
  *   to the engine      its keyring, first of all; struct ipc_reload followed by the new keyring, in
  *                      one datagram; struct ipc_failure; struct ipc_seeds
- *   from the engine    struct ipc_order: IPC_PARENT_READ, IPC_PARENT_CHECKER_LOST,
+ *   from the engine    struct ipc_order: IPC_PARENT_READ, IPC_PARENT_RESTART,
  *                      IPC_PARENT_LOOK_AROUND; struct ipc_members
  *   to the keeper      the engine's pidfd, first of all; struct ipc_reload; struct ipc_order:
  *                      IPC_PARENT_STOP, IPC_PARENT_ABORT
@@ -27,15 +27,15 @@
 #define IPC_SEEDS_MAX    112
 
 enum ipc_parent_type {
-    IPC_PARENT_RELOAD = 1,   /* struct ipc_reload */
-    IPC_PARENT_FAILURE,      /* struct ipc_failure */
-    IPC_PARENT_READ,         /* read the configuration. Answer: one of the two above */
-    IPC_PARENT_CHECKER_LOST, /* the engine does not listen to the checker any more */
-    IPC_PARENT_STOP,         /* shut down cleanly */
-    IPC_PARENT_ABORT,        /* remove the addresses and end, without waiting for the engine */
-    IPC_PARENT_SEEDS,        /* struct ipc_seeds */
-    IPC_PARENT_MEMBERS,      /* struct ipc_members. Answer: a reload */
-    IPC_PARENT_LOOK_AROUND,  /* this host may have other addresses. Answer: a reload, if so */
+    IPC_PARENT_RELOAD = 1,  /* struct ipc_reload */
+    IPC_PARENT_FAILURE,     /* struct ipc_failure */
+    IPC_PARENT_READ,        /* read the configuration. Answer: one of the two above */
+    IPC_PARENT_RESTART,     /* the engine does not listen to another process any more */
+    IPC_PARENT_STOP,        /* shut down cleanly */
+    IPC_PARENT_ABORT,       /* remove the addresses and end, without waiting for the engine */
+    IPC_PARENT_SEEDS,       /* struct ipc_seeds */
+    IPC_PARENT_MEMBERS,     /* struct ipc_members. Answer: a reload */
+    IPC_PARENT_LOOK_AROUND, /* this host may have other addresses. Answer: a reload, if so */
 };
 
 struct ipc_order {

@@ -244,14 +244,17 @@ static void describe(const struct parent *parent, const struct conf_reload *chan
 }
 
 /* The keeper first, so that it has the offer when the engine tells it to switch. Neither gets the
- * arguments of checks and hook. A child that does not take a message is beyond repair. */
-static void send_offer(struct parent *parent, const struct conf_reload *change)
+ * arguments of checks and hook. Returns 0, or -errno if the keeper does not take it. The engine
+ * must live on then: if the keeper has died, it claims the addresses until the kernel has dropped
+ * them. */
+static int send_offer(struct parent *parent, const struct conf_reload *change)
 {
     struct child *keeper = &parent->children[CHILD_KEEPER];
     struct child *engine = &parent->children[CHILD_ENGINE];
     struct ipc_reload *offer = parent->reload.offer;
     struct keyring *keyring = &parent->keys->keyring;
     char words[sizeof(offer->setup.conf.words)];
+    int result;
 
     offer->type = IPC_PARENT_RELOAD;
     offer->generation = parent->generation + 1;
@@ -260,14 +263,15 @@ static void send_offer(struct parent *parent, const struct conf_reload *change)
     describe(parent, change, offer);
     memcpy(words, offer->setup.conf.words, sizeof(words));
     memset(offer->setup.conf.words, 0, sizeof(words));
-    parent->reload.offered++;
-    if (ipc_reload_send(keeper->fd, offer, NULL, 0) < 0 ||
-        ipc_reload_send(engine->fd, offer, keyring, sizeof(*keyring)) < 0) {
-        log_error("keeper and engine do not both take the new configuration");
+    result = ipc_reload_send(keeper->fd, offer, NULL, 0);
+    parent->reload.offered += result == 0 ? 1 : 0;
+    if (result == 0 && ipc_reload_send(engine->fd, offer, keyring, sizeof(*keyring)) < 0) {
+        log_error("the engine does not take the new configuration; it is killed");
         child_kill(engine);
     }
     memcpy(offer->setup.conf.words, words, sizeof(words));
     keys_wipe_keyring(parent->keys);
+    return result;
 }
 
 /* Checks `reload.offer`, which has its setup, and sends it with a keyring from the next keys. 0, or
@@ -282,6 +286,7 @@ static int make_offer(struct parent *parent, struct conf_error *error)
                                        .interfaces_before =
                                            (const char(*)[16])parent->places.interfaces,
                                        .interfaces_after = (const char(*)[16])setup->interfaces};
+    int result;
 
     (void)snprintf(error->text, sizeof(error->text),
                    "internal error: the configuration is inconsistent");
@@ -296,8 +301,11 @@ static int make_offer(struct parent *parent, struct conf_error *error)
         (void)snprintf(error->text, sizeof(error->text), KEYS_MISMATCH);
         return -1;
     }
-    send_offer(parent, &change);
-    return 0;
+    result = send_offer(parent, &change);
+    if (result < 0)
+        (void)snprintf(error->text, sizeof(error->text),
+                       "the keeper does not take the new configuration: %s", strerror(-result));
+    return result < 0 ? -1 : 0;
 }
 
 void reload_members(struct parent *parent, const struct conf *conf)
@@ -318,7 +326,8 @@ void reload_members(struct parent *parent, const struct conf *conf)
     offer->setup = *parent->setup;
     offer->setup.conf = *conf;
     memcpy(offer->setup.interfaces, interfaces, sizeof(offer->setup.interfaces));
-    send_offer(parent, &change);
+    if (send_offer(parent, &change) < 0)
+        finish(parent);
 }
 
 static void take_report(struct parent *parent)

@@ -284,18 +284,6 @@ static int wait_ms(const struct parent *parent)
     return next_ns <= now_ns ? 0 : (int)(min_ns(next_ns - now_ns, NS_PER_M) / NS_PER_MS) + 1;
 }
 
-/* Without a keeper no configuration is offered: an offer that fails would cost the engine its life,
- * and it has to claim the addresses until the kernel has dropped them. */
-static void step_reload(struct parent *parent)
-{
-    if (parent->children[CHILD_KEEPER].fd >= 0) {
-        reload_step(parent);
-        return;
-    }
-    reader_cancel(&parent->reload.reader);
-    reload_close(parent);
-}
-
 static void turn(struct parent *parent)
 {
     struct pollfd sources[SOURCE_COUNT];
@@ -318,8 +306,8 @@ static void turn(struct parent *parent)
             on_end(parent, id);
         kill_if_frozen(parent, id);
     }
-    step_reload(parent);
-    if (parent->children[CHILD_KEEPER].fd >= 0 && is_whole(parent) && !is_stopping(parent))
+    reload_step(parent);
+    if (is_whole(parent) && !is_stopping(parent))
         members_apply(parent);
     seeds_step(parent);
     note_stop_wait(parent);

@@ -358,9 +358,9 @@ static void test_what_the_kernel_keeps_of_a_renamed_interface_is_named_by_a_relo
     assert_int_equal(system("ip link set va down && ip link set va name vx && ip link set vx up"),
                      0);
     keeper->netlink.requests = nl_socket_alloc(); /* no order gets through */
-    log_keep_errors(text, sizeof(text));
+    log_capture_errors(text, sizeof(text));
     reload_without_second_address(keeper, "va");
-    log_keep_errors(NULL, 0);
+    log_capture_errors(NULL, 0);
     nl_socket_free(keeper->netlink.requests);
     keeper->netlink.requests = batch;
     assert_non_null(strstr(text, "10.9.0.2/32"));

@@ -90,10 +90,10 @@ static int complete(const struct parent *parent, struct ipc_setup *setup, struct
 
     if (identity_find(&setup->conf, &parent->setup->conf.nodes[parent->setup->self], error) < 0)
         return -1;
-    log_keep_errors(error->text, sizeof(error->text));
+    log_capture_errors(error->text, sizeof(error->text));
     self = place_find_self(&setup->conf);
     result = self < 0 ? -1 : place_find_interfaces(&setup->conf, self, &interfaces);
-    log_keep_errors(NULL, 0);
+    log_capture_errors(NULL, 0);
     if (result < 0)
         return -1;
     conf_set_self(&setup->conf, self);

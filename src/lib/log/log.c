@@ -33,8 +33,8 @@ static struct {
     bool journal;       /* lines go to the journal, which knows time and program itself */
     unsigned unwritten; /* lines since the last one that was */
     int journal_fd;     /* its socket, for lines with fields; -1: there is none */
-    char *kept;         /* errors go here; NULL: to standard error */
-    size_t kept_size;
+    char *captured;     /* errors go here; NULL: to standard error */
+    size_t captured_size;
 } log_state = {"vipgossip", LOG_LEVEL_INFO, false, 0, -1, NULL, 0};
 
 static void log_line(enum log_level level, const char *format, va_list arguments)
@@ -72,10 +72,10 @@ void log_set_level(enum log_level level)
     log_state.level = level;
 }
 
-void log_keep_errors(char *text, size_t size)
+void log_capture_errors(char *text, size_t size)
 {
-    log_state.kept = text;
-    log_state.kept_size = size;
+    log_state.captured = text;
+    log_state.captured_size = size;
 }
 
 int log_level_parse(const char *text)
@@ -131,8 +131,8 @@ static void log_line(enum log_level level, const char *format, va_list arguments
 {
     if (level > log_state.level)
         return;
-    if (level == LOG_LEVEL_ERROR && log_state.kept != NULL) {
-        (void)vsnprintf(log_state.kept, log_state.kept_size, format, arguments);
+    if (level == LOG_LEVEL_ERROR && log_state.captured != NULL) {
+        (void)vsnprintf(log_state.captured, log_state.captured_size, format, arguments);
         return;
     }
     int errno_before = errno;

@@ -51,7 +51,7 @@ void log_fields(enum log_level level, const struct log_field *fields, const char
 
 /* From here on log_error() writes to `text` (the last message stays) and not to standard error;
  * NULL: to standard error again. For a child whose parent reports the error. */
-void log_keep_errors(char *text, size_t size);
+void log_capture_errors(char *text, size_t size);
 
 /* An error, from the handler of a signal: one line without a time. Async-signal-safe. */
 void log_from_handler(const char *text);

@@ -85,7 +85,7 @@ static void assert_kept(const struct place *place, bool node, uint32_t vips)
     assert_int_equal(drain.node, node);
     assert_int_equal(drain.vips, vips);
     assert_in_range(drain.since_ms / 1000, time(NULL) - 60, time(NULL) + 1);
-    drained_close(&drain);
+    (void)close(drain.directory);
 }
 
 static void test_what_is_kept_is_read_at_the_next_start(void **state)
@@ -101,7 +101,7 @@ static void test_what_is_kept_is_read_at_the_next_start(void **state)
 
         assert_int_equal(drained_open(&drain, &place->conf), 0);
         assert_int_equal(keep(place, &drain, cases[i].node, cases[i].vips), 0);
-        drained_close(&drain);
+        (void)close(drain.directory);
         assert_kept(place, cases[i].node, cases[i].vips);
     }
 }
@@ -117,11 +117,11 @@ static void test_a_file_that_says_the_same_stays(void **state)
     assert_int_equal(keep(place, &drain, false, 2), 0);
     assert_int_equal(utimensat(AT_FDCWD, place->file, then, 0), 0);
     assert_int_equal(keep(place, &drain, false, 2), 0);
-    drained_close(&drain);
+    (void)close(drain.directory);
     assert_int_equal(drained_open(&drain, &place->conf), 0);
     assert_int_equal(drain.since_ms, 1000000);
     assert_int_equal(keep(place, &drain, false, 3), 0);
-    drained_close(&drain);
+    (void)close(drain.directory);
     assert_kept(place, false, 3);
 }
 
@@ -142,11 +142,11 @@ static void test_a_file_that_cannot_be_ours_keeps_the_daemon_from_starting(void 
     memset(large, 'a', sizeof large);
     write_file(place, large, sizeof large);
     assert_int_equal(drained_open(&drain, &place->conf), -1);
-    drained_close(&drain);
+    (void)close(drain.directory);
     assert_int_equal(unlink(place->file), 0);
     assert_int_equal(symlink("/etc/passwd", place->file), 0);
     assert_int_equal(drained_open(&drain, &place->conf), -1);
-    drained_close(&drain);
+    (void)close(drain.directory);
 }
 
 static void test_a_directory_that_cannot_be_is_an_error_only_when_something_is_to_be_kept(
@@ -158,7 +158,7 @@ static void test_a_directory_that_cannot_be_is_an_error_only_when_something_is_t
     (void)snprintf(place->conf.state_dir, sizeof place->conf.state_dir, "%s/no/state", place->root);
     assert_int_equal(drained_open(&drain, &place->conf), 0);
     assert_int_equal(keep(place, &drain, true, 0), -ENOENT);
-    drained_close(&drain);
+    (void)close(drain.directory);
 }
 
 /* The write of a new order that the loss of power, or a full disk, ends anywhere. */
@@ -185,7 +185,7 @@ static void test_a_write_that_is_cut_anywhere_leaves_what_was_kept_before(void *
     assert_int_equal(keep(place, &drain, true, 1), 0);
     assert_int_equal(access(fresh, F_OK), -1);
     assert_kept(place, true, 1);
-    drained_close(&drain);
+    (void)close(drain.directory);
 }
 
 static void test_the_longest_text_there_is_fits(void **state)

@@ -62,13 +62,6 @@ int drained_open(struct drained *drain, const struct conf *conf)
     return 0;
 }
 
-void drained_close(struct drained *drain)
-{
-    if (drain->directory > 0)
-        (void)close(drain->directory);
-    drain->directory = -EBADF;
-}
-
 int drained_write(int directory, const char *text, size_t length)
 {
     return file_replace(directory, FILE_NAME, text, length);

@@ -25,7 +25,6 @@ struct drained {
  * the node would start as if nothing were drained: -1, with the reason in the log.
  */
 int drained_open(struct drained *drain, const struct conf *conf);
-void drained_close(struct drained *drain);
 
 /*
  * Replaces the file as a whole, which takes as long as the disk takes; one that says the same

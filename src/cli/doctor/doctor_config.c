@@ -202,7 +202,8 @@ static unsigned common_prefix(const struct doctor *doctor)
 }
 
 /* The daemon has met it, and it does not answer for an address of this host. */
-static void say_twin(const struct conf_node *node, struct doctor_line *line)
+static void say_twin(const struct doctor *doctor, const struct conf_node *node,
+                     struct doctor_line *line)
 {
     char list[LIST_BYTES];
 
@@ -211,9 +212,8 @@ static void say_twin(const struct conf_node *node, struct doctor_line *line)
                "another host has run as node %s until a moment ago, under another one of its "
                "addresses (%s) or with VIPGOSSIP_NODE or '-n %s'",
                node->name, list, node->name);
-    doctor_remedy(line,
-                  "Type 'systemctl disable --now vipgossipd' there, then give it an address and a "
-                  "node section of its own");
+    doctor_remedy(line, "To end that, %s, then give it an address and a node section of its own",
+                  advice_disable(doctor->facts, "that host").text);
 }
 
 void doctor_node(const struct doctor *doctor, struct doctor_line *line)
@@ -252,7 +252,7 @@ void doctor_node(const struct doctor *doctor, struct doctor_line *line)
         return;
     }
     if (is_here && facts_number(doctor->facts, "retry_ms") >= 0) {
-        say_twin(node, line);
+        say_twin(doctor, node, line);
         return;
     }
     if (is_here) {

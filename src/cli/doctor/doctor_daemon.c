@@ -50,8 +50,9 @@ static void say_no_daemon(const struct doctor *doctor, struct doctor_line *line)
                    DAEMON " runs (pid %ld), but nobody answers at %s: it hangs, or its "
                           "control_socket is another one",
                    pid, doctor->socket);
-        doctor_remedy(line, "Type 'systemctl restart vipgossipd', or name its socket: 'vipgossip "
-                            "doctor --socket PATH'");
+        doctor_remedy(line, "%s, or name its socket: 'vipgossip doctor --socket PATH'",
+                      pid == 1 || doctor->file == NULL ? "Restart the container"
+                                                       : "Run 'systemctl restart vipgossipd'");
     } else {
         doctor_say(line, DOCTOR_WARN, DAEMON " does not run: nobody answers at %s", doctor->socket);
         doctor_remedy(line, "Once the rest is well, type '%s'", doctor_start_command(doctor));

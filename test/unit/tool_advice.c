@@ -108,6 +108,24 @@ static void test_files_go_from_the_many_to_the_few_and_leave_a_copy(void **state
     assert_advice(cases, sizeof(cases) / sizeof(cases[0]));
 }
 
+static void test_only_the_file_of_a_closed_cluster_lacks_a_node(void **state)
+{
+    (void)state;
+    for (int is_open = 0; is_open <= 1; is_open++) {
+        json_t *facts =
+            facts_of(&(struct advice){.vip = HELD, .peers = {SECOND_FILE, SECOND_FILE}});
+        struct problems problems;
+
+        assert_int_equal(json_object_set_new(facts, "open", json_boolean(is_open)), 0);
+        problems_find(facts, &problems);
+        problems_write(&problems, facts);
+        assert_true(says(facts, "scp b:"));
+        assert_int_equal(says(facts, "lacks a node"), !is_open);
+        problems_deinit(&problems);
+        json_decref(facts);
+    }
+}
+
 static void test_the_last_survivor_names_what_fails_on_it(void **state)
 {
     static const struct advice cases[] = {
@@ -238,6 +256,7 @@ int main(void)
         cmocka_unit_test(test_a_container_is_not_told_of_systemd_or_a_file),
         cmocka_unit_test(test_without_a_majority_nobody_is_told_to_copy_a_key),
         cmocka_unit_test(test_files_go_from_the_many_to_the_few_and_leave_a_copy),
+        cmocka_unit_test(test_only_the_file_of_a_closed_cluster_lacks_a_node),
         cmocka_unit_test(test_the_last_survivor_names_what_fails_on_it),
         cmocka_unit_test(test_a_stranger_is_to_give_up_every_address),
         cmocka_unit_test(test_a_keepalived_that_serves_is_stopped_last),

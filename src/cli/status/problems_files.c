@@ -110,12 +110,13 @@ static void say_tie(const struct view *view, const json_t *node)
         advice_configuration(view->facts), advice_apply(view->facts, "that node").text);
 }
 
-/* Heartbeats of a node that the file does not name: it is the file that lacks something. */
+/* Heartbeats of a node that the file does not name: it is the file that lacks something. In an
+ * open cluster they come from a node that was joining. */
 static bool misses_a_node(const struct view *view)
 {
     const int64_t age_ms = facts_number(view->facts, "stranger_ms");
 
-    return age_ms >= 0 && age_ms < PEER_RECENT_MS;
+    return !facts_is_true(view->facts, "open") && age_ms >= 0 && age_ms < PEER_RECENT_MS;
 }
 
 void problems_find_files(const struct view *view)

@@ -188,6 +188,35 @@ def test_a_forgotten_node_is_revived_by_no_replay_and_may_join_again(make_open):
     cluster.start("n3").settle("n1")
 
 
+def test_a_node_that_was_down_learns_who_is_forgotten_after_the_others_restarted(make_open):
+    cluster = make_open(3).start()
+    cluster.settle("n1")
+    files = {name: node.state / "members" for name, node in cluster.nodes.items()}
+    cluster.wait_until(lambda: files["n2"].exists() and "n3" in files["n2"].read_text(), "stored")
+    for name in ("n2", "n3"):
+        assert cluster[name].stop() == 0
+    cluster.wait_alive("n1", "n3", "left")
+    assert cluster["n1"].tool("forget", "n3").returncode == 0
+    cluster.wait_until(lambda: "!" in files["n1"].read_text(), "the tombstone is stored")
+    assert cluster["n1"].stop() == 0
+    cluster.start("n2")
+    wait_listed(cluster, "n1", "n2", "n3")
+    cluster.start("n1")
+    wait_listed(cluster, "n1", "n2")
+    cluster.start("n3").settle("n1")
+    cluster.wait_until(lambda: "!" not in files["n1"].read_text(), "the tombstone is dropped")
+
+
+@pytest.mark.parametrize("lines, names", [
+    ("!1 1\n" * 16, ["gone", "n1"]), ("!1 1\n" * 17, ["n1"]), ("!0 1\n", ["n1"]),
+    ("!1\n", ["n1"]), ("!1 4294967296\n", ["n1"])], ids=("16", "17", "id", "short", "time"))
+def test_stored_tombstones_are_checked(make_open, lines, names):
+    cluster = make_open(1)
+    cluster["n1"].state.mkdir()
+    (cluster["n1"].state / "members").write_text("lab\ngone 100 0 10.77.1.1\n" + lines)
+    wait_listed(cluster.start(), *names)
+
+
 def test_the_65th_node_is_refused_until_there_is_room(make_open):
     cluster = make_open(2)
     cluster["n1"].state.mkdir()

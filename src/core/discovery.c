@@ -192,6 +192,9 @@ static void take(struct discovery *discovery, const struct discovery_event *even
         roster_forget(discovery, roster_find(discovery, event->forget), NEWS_FORGOT_ORDER);
         hurry(discovery, 0, ROUND_CHANGE_NS);
         break;
+    case DISCOVERY_RECALL:
+        roster_take_tombstone(discovery, &event->recall);
+        break;
     }
 }
 
@@ -287,16 +290,18 @@ struct mono discovery_deadline(const struct discovery *discovery)
 
 /* --- for the caller --- */
 
-static void add_tombstones(const struct discovery *discovery, struct beacon *beacon)
+uint8_t discovery_tombstones(const struct discovery *discovery,
+                             struct tombstone ret[static TOMBSTONES_MAX])
 {
+    uint8_t count = 0;
     for (unsigned i = 0; i < TOMBSTONES_MAX; i++) {
         const struct discovery_grave *grave = &discovery->graves[i];
         uint64_t left_s = mono_elapsed(grave->expires, discovery->now) / NS_PER_S;
         if (grave->id != ID_NONE) {
-            beacon->tombstones[beacon->tombstone_count++] =
-                (struct tombstone){grave->id, (uint32_t)(TOMBSTONE_LIFE_S - left_s)};
+            ret[count++] = (struct tombstone){grave->id, (uint32_t)(TOMBSTONE_LIFE_S - left_s)};
         }
     }
+    return count;
 }
 
 /* Adds the live peers from `at` on that fit, and returns the first that does not. */
@@ -336,7 +341,7 @@ bool discovery_beacon(struct discovery *discovery, const struct discovery_send *
     ret->name_user = send->name_user;
     ret->contact_count = ret->tombstone_count = 0;
     if (send->lists && is_first) {
-        add_tombstones(discovery, ret);
+        ret->tombstone_count = discovery_tombstones(discovery, ret->tombstones);
     }
     *position = send->lists ? add_contacts(discovery, *position, ret) : NODES_MAX;
     return true;

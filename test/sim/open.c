@@ -17,9 +17,10 @@
 
 struct run {
     struct world *world;
-    unsigned nodes;     /* hosts but the intruder */
-    uint64_t forgotten; /* bit per host that no running node may list */
-    uint32_t addresses; /* given out so far */
+    unsigned nodes;            /* hosts but the intruder */
+    uint64_t forgotten;        /* bit per host that no running node may list */
+    uint64_t knows[NODES_MAX]; /* of each host: the forgotten ones that its disk has to name */
+    uint32_t addresses;        /* given out so far */
     bool replays;
     enum rule broken;
 };
@@ -131,16 +132,22 @@ static struct world_host *pick_running(struct run *run)
 
 static void start(struct run *run, struct world_host *host)
 {
+    const size_t index = (size_t)(host - run->world->hosts);
     if (world_draw(run->world, 3) == 0) {
         host->stored.count = 0;
+        host->tombstone_count = 0;
+        run->knows[index] = 0;
     }
     if (world_draw(run->world, 3) == 0 && host->address != run->world->seed_address) {
         host->address = ++run->addresses;
     }
     if (count_running(run) == 0) {
-        run->forgotten = 0; /* tombstones are not stored, so none outlives all nodes [SPEC J11] */
+        run->forgotten = 0; /* only the disks know now */
     }
-    run->forgotten &= ~(UINT64_C(1) << (host - run->world->hosts));
+    run->forgotten = (run->forgotten | run->knows[index]) & ~(UINT64_C(1) << index);
+    for (unsigned i = 0; i < run->nodes; i++) {
+        run->knows[i] &= ~(UINT64_C(1) << index);
+    }
     world_start(run->world, host);
 }
 
@@ -311,6 +318,9 @@ static void play(struct run *run, bool (*episode)(struct run *run))
     require(run, !link_worked || world->dual_ns <= DUAL_NS, RULE_DUAL, "on a working link");
     judge_members(run);
     judge_holders(run);
+    for (unsigned i = 0; i < run->nodes; i++) {
+        run->knows[i] |= world->hosts[i].daemon != NULL ? run->forgotten : 0;
+    }
 }
 
 static void draw_hosts(struct run *run)

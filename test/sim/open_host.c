@@ -301,6 +301,11 @@ void world_start(struct world *world, struct world_host *host)
     core_init(daemon->core, &config, now);
     contacts_configure(&daemon->conf, 0, &discovery);
     discovery_init(&daemon->discovery, daemon->core, &discovery, now);
+    for (unsigned i = 0; i < host->tombstone_count; i++) {
+        struct discovery_event event = {.type = DISCOVERY_RECALL, .recall = host->tombstones[i]};
+        event.recall.age_s += (uint32_t)((now.ns - host->down_ns) / NS_PER_S);
+        step_discovery(world, host, event);
+    }
     step_discovery(world, host, (struct discovery_event){.type = DISCOVERY_TIMER});
     if (world->seed_address != 0) {
         step_discovery(world, host,
@@ -325,6 +330,8 @@ void world_crash(struct world *world, struct world_host *host)
     for (uint8_t vip = 0; vip < WORLD_VIPS; vip++) {
         set_vip(world, host, vip, false);
     }
+    host->tombstone_count = discovery_tombstones(&host->daemon->discovery, host->tombstones);
+    host->down_ns = world->now_ns;
     free(host->daemon->core);
     free(host->daemon);
     host->daemon = NULL;

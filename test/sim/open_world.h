@@ -41,7 +41,10 @@ struct world_host {
     uint32_t address;
     uint8_t side; /* of a partition */
     bool has_vip[WORLD_VIPS];
-    struct conf_members stored;  /* state_dir */
+    struct conf_members stored; /* state_dir */
+    uint8_t tombstone_count;    /* likewise */
+    struct tombstone tombstones[TOMBSTONES_MAX];
+    uint64_t down_ns;            /* when they had these ages */
     struct world_daemon *daemon; /* NULL: it does not run */
     uint64_t next_ns;            /* of the daemon's earliest timer */
 };

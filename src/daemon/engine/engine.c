@@ -112,6 +112,7 @@ static int take_setup(struct engine *engine, const struct ipc_setup *setup, int 
     engine->core_config.epoch = setup->epoch;
     randombytes_buf(&engine->core_config.seed, sizeof engine->core_config.seed);
     lock_keys(engine);
+    engine->members.forgotten = setup->forgotten;
     engine->deployment = setup->deployment;
     engine->nameless = setup->waits != 0;
     engine->retry.ns = setup->retry_ns;

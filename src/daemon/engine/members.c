@@ -12,6 +12,7 @@
 #define ADDRESSES_EVERY_S 3
 
 _Static_assert(IPC_SEEDS_MAX + IPC_MANAGERS_MAX <= DISCOVERY_SEEDS_MAX, "all seeds have room");
+_Static_assert(IPC_FORGOTTEN_MAX == TOMBSTONES_MAX, "all tombstones are stored");
 
 static const char *address_text(const struct ip_address *ip, char text[static CONF_ADDRESS_TEXT])
 {
@@ -153,12 +154,49 @@ static void feed_seeds(struct engine *engine)
     feed(engine, (struct discovery_event){.type = DISCOVERY_SEEDS, .seeds = {seeds, count}});
 }
 
+/* Only the wall clock outlasts a reboot. If it is behind, a tombstone counts as new. */
+static void recall_forgotten(struct engine *engine)
+{
+    const struct ipc_forgotten forgotten = engine->members.forgotten;
+    const uint32_t now_s = (uint32_t)(clock_wall_ms() / 1000);
+
+    for (unsigned i = 0; i < forgotten.count && i < IPC_FORGOTTEN_MAX; i++) {
+        const uint32_t age_s = now_s > forgotten.since_s[i] ? now_s - forgotten.since_s[i] : 0;
+
+        feed(engine, (struct discovery_event){.type = DISCOVERY_RECALL,
+                                              .recall = {.id = forgotten.ids[i], .age_s = age_s}});
+    }
+}
+
+static struct ipc_forgotten list_forgotten(const struct engine *engine)
+{
+    const uint32_t now_s = (uint32_t)(clock_wall_ms() / 1000);
+    struct tombstone tombstones[TOMBSTONES_MAX];
+    struct ipc_forgotten ret = {.count =
+                                    discovery_tombstones(&engine->members.discovery, tombstones)};
+
+    for (unsigned i = 0; i < ret.count; i++) {
+        ret.ids[i] = tombstones[i].id;
+        ret.since_s[i] = now_s > tombstones[i].age_s ? now_s - tombstones[i].age_s : 0;
+    }
+    return ret;
+}
+
+/* The tombstone of a node that this one never had comes and goes without a reload. */
+static bool has_other_tombstones(const struct engine *engine)
+{
+    const struct ipc_forgotten present = list_forgotten(engine);
+
+    return memcmp(present.ids, engine->members.forgotten.ids, sizeof present.ids) != 0;
+}
+
 void members_start(struct engine *engine)
 {
     struct discovery_config config;
 
     contacts_configure(&engine->conf, engine->core_config.self, &config);
     discovery_init(&engine->members.discovery, engine->core, &config, engine->now);
+    recall_forgotten(engine);
     feed_seeds(engine);
 }
 
@@ -166,10 +204,11 @@ void members_start(struct engine *engine)
 static void store(struct engine *engine)
 {
     const struct conf *conf = &engine->conf;
-    struct conf_members members;
+    struct ipc_remembered order = {.forgotten = list_forgotten(engine)};
 
-    conf_members_get(conf, conf_members_joined(conf, engine->core_config.self), &members);
-    engine->members.is_unstored = !state_link_store_members(&engine->state, &members);
+    conf_members_get(conf, conf_members_joined(conf, engine->core_config.self), &order.members);
+    engine->members.forgotten = order.forgotten;
+    engine->members.is_unstored = !state_link_store_members(&engine->state, &order);
 }
 
 void members_reconfigure(struct engine *engine)
@@ -234,7 +273,8 @@ void members_second(struct engine *engine)
     if (looks && finds_own_addresses(engine) && udp_has_lost_address(&engine->udp)) {
         parent_link_look_around(&engine->parent);
     }
-    if (engine->members.is_unstored) {
+    if (engine->members.is_unstored ||
+        (engine->members.discovery.is_open && has_other_tombstones(engine))) {
         store(engine);
     }
     feed(engine, (struct discovery_event){.type = DISCOVERY_TIMER});

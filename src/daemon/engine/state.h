@@ -47,7 +47,8 @@ struct members {
     struct ipc_seeds seeds;
     uint32_t manager_count;
     struct conf_address managers[IPC_MANAGERS_MAX];
-    bool is_unstored; /* the state process did not take the last list */
+    struct ipc_forgotten forgotten; /* as last read or stored */
+    bool is_unstored;               /* the state process did not take the last list */
     bool was_mute;
     uint64_t dropped; /* beacons */
 };

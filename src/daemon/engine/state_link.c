@@ -150,7 +150,7 @@ void state_link_store_drained(struct state_link *link, const struct conf *conf, 
 }
 
 /* Never more than one list in the socket, which must keep room for an order to drain. */
-bool state_link_store_members(const struct state_link *link, const struct conf_members *members)
+bool state_link_store_members(const struct state_link *link, const struct ipc_remembered *members)
 {
     int waiting = 0;
 

@@ -20,12 +20,13 @@
 
 void members_recall(struct ipc_setup *setup)
 {
-    struct conf_members members;
+    struct ipc_remembered remembered;
 
     if (!setup->conf.is_open)
         return;
-    remembered_read(&setup->conf, &members);
-    conf_members_set(&setup->conf, setup->self, &members);
+    remembered_read(&setup->conf, &remembered);
+    conf_members_set(&setup->conf, setup->self, &remembered.members);
+    setup->forgotten = remembered.forgotten;
 }
 
 bool members_take(struct parent *parent, const struct ipc_members *message, size_t length)

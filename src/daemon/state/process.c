@@ -95,7 +95,7 @@ static int confine(struct state *state)
     return result == -ENOSYS ? 0 : result;
 }
 
-static void store_members(struct state *state, const struct conf_members *members)
+static void store_members(struct state *state, const struct ipc_remembered *members)
 {
     const struct state_setup *setup = state->setup;
     const int error = remembered_write(setup->directory, setup->cluster, members);
@@ -113,7 +113,7 @@ static void carry_out_order(struct state *state)
     union {
         struct ipc_drained drained;
         struct ipc_epoch epoch;
-        struct conf_members members;
+        struct ipc_remembered members;
     } order;
     struct ipc_stored answer = {.error = -EINVAL};
     const ssize_t length =

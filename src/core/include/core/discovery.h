@@ -137,6 +137,7 @@ enum discovery_event_type {
     DISCOVERY_SEEDS,     /* all addresses to call */
     DISCOVERY_SWARM,     /* what this node's Docker engine says */
     DISCOVERY_FORGET,    /* a node for which discovery_may_forget() allows it */
+    DISCOVERY_RECALL,    /* a tombstone of an earlier run, at the start */
 };
 
 /* What it points to belongs to the caller. */
@@ -156,6 +157,7 @@ struct discovery_event {
             uint32_t count;       /* 0: not known */
         } swarm;
         uint32_t forget;
+        struct tombstone recall;
     };
 };
 
@@ -183,6 +185,10 @@ bool discovery_beacon(struct discovery *discovery, const struct discovery_send *
 /* The peers that joined by themselves, as they are to be configured. Returns how many. */
 unsigned discovery_members(const struct discovery *discovery,
                            struct contact ret[static NODES_MAX - 1]);
+
+/* The nodes that were forgotten lately. Returns how many. */
+uint8_t discovery_tombstones(const struct discovery *discovery,
+                             struct tombstone ret[static TOMBSTONES_MAX]);
 
 enum forget_answer {
     FORGET_ALLOWED,

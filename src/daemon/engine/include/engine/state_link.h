@@ -9,7 +9,6 @@
 
 #include <uv.h>
 
-#include "conf/members.h"
 #include "engine/events.h"
 #include "ipc/state.h"
 
@@ -47,6 +46,6 @@ void state_link_store_drained(struct state_link *link, const struct conf *conf, 
 void state_link_store_epoch(struct state_link *link, uint32_t epoch);
 
 /* Has the members stored. False: the process has orders left; try again later. */
-bool state_link_store_members(const struct state_link *link, const struct conf_members *members);
+bool state_link_store_members(const struct state_link *link, const struct ipc_remembered *members);
 
 #endif

@@ -7,6 +7,7 @@
 #define IPC_SETUP_H
 
 #include "conf/conf.h"
+#include "ipc/state.h"
 
 #define IPC_SETUP_MAGIC 0x76695047U
 
@@ -31,6 +32,7 @@ struct ipc_setup {
                                  CLOCK_BOOTTIME; 0: it does not */
     uint64_t abstain_ns;      /* an earlier run may have promised its vote for that long */
     uint32_t epoch;           /* the highest that an earlier run knew of [SPEC E1] */
+    struct ipc_forgotten forgotten; /* by earlier runs */
     struct conf conf;
     char interfaces[CONF_VIPS_MAX]
                    [16]; /* of each VIP, as the parent found it; empty: not found yet */

@@ -2,13 +2,13 @@
 /*
  * state: how the engine has the files "drained" and "epoch" written by the state process, over a
  * SOCK_SEQPACKET socketpair. Events take another socketpair, so that an order never queues behind
- * them; see ipc/archive.h. A struct conf_members is an order too, for the file "members", and gets
- * no answer.
+ * them; see ipc/archive.h. A struct ipc_remembered is an order too, for the file "members", and
+ * gets no answer.
  */
 #ifndef IPC_STATE_H
 #define IPC_STATE_H
 
-#include "conf/conf.h"
+#include "conf/members.h"
 
 /* The file has one line each: the name of a VIP, or this for the whole node. */
 #define IPC_DRAINED_NODE     "*"
@@ -25,6 +25,20 @@ struct ipc_epoch {
     uint32_t epoch;
 };
 #define IPC_EPOCH_SEQUENCE UINT64_MAX
+
+#define IPC_FORGOTTEN_MAX 16
+
+/* The nodes that an open cluster has forgotten lately [SPEC J11]. */
+struct ipc_forgotten {
+    uint32_t count;
+    uint32_t ids[IPC_FORGOTTEN_MAX];
+    uint32_t since_s[IPC_FORGOTTEN_MAX]; /* in seconds since 1970 */
+};
+
+struct ipc_remembered {
+    struct conf_members members;
+    struct ipc_forgotten forgotten;
+};
 
 struct ipc_stored {
     uint64_t sequence; /* of the order */

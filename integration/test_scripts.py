@@ -1,7 +1,10 @@
 # SPDX-License-Identifier: MIT
 """The service that runs checks and notify programs as another user."""
+import os
+import pathlib
 import socket
 import subprocess
+import tempfile
 import time
 
 import pytest
@@ -102,6 +105,35 @@ def test_a_program_that_the_daemon_could_replace_is_refused(service):
         path.chmod(0o757)
         assert service.run("root", "n1", link) == REFUSED, path
         path.chmod(0o755)
+
+
+@pytest.mark.parametrize("before", ((), ("/usr/bin/env",)))
+def test_a_program_that_another_user_could_replace_is_refused(service, before):
+    program = service.directory / "bin" / "check"
+    program.parent.mkdir(0o755)
+    program.write_text("#!/bin/sh\nexit 7\n")
+    command = (*before, str(program))
+    words = ", ".join(f'"{word}"' for word in command)
+    with service.file.open("a") as file:
+        file.write(f'check "new" {{ exec = {{{words}}}  user = "root" }}\n')
+    for path in (program, program.parent):
+        for owner, group, mode, code in ((1234, 0, 0o755, REFUSED), (0, 1234, 0o775, REFUSED),
+                                         (0, 1234, 0o755, 7), (0, 0, 0o775, 7)):
+            os.chown(path, owner, group)
+            path.chmod(mode)
+            assert service.run("root", "n1", *command) == code, (path, owner, group, mode)
+
+
+def test_a_program_may_belong_to_its_own_user(service):
+    with tempfile.TemporaryDirectory() as directory:  # tmp_path lets only root in
+        program = pathlib.Path(directory, "check")
+        program.write_text("#!/bin/sh\nexit 7\n")
+        program.chmod(0o755)
+        with service.file.open("a") as file:
+            file.write(f'check "new" {{ exec = "{program}"  user = "nobody" }}\n')
+        for path in (program, directory):
+            os.chown(path, 65534, 65534)
+        assert service.run("nobody", "n1", program) == 7
 
 
 def test_a_program_is_killed_when_the_checker_hangs_up(service):

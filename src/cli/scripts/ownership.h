@@ -4,13 +4,14 @@
 #define SCRIPTS_OWNERSHIP_H
 
 #include <limits.h>
+#include <pwd.h>
 #include <stdbool.h>
-#include <sys/socket.h>
 
 /*
- * Returns true if `who` cannot replace `path`, or, if `who` is NULL, nobody but root can.
+ * Returns true if nobody can replace `path` but root, and, unless `user` is NULL, root's group and
+ * that user.
  * Otherwise `ret` is the part of the path that is writable or missing.
  */
-bool ownership_protects(const char *path, const struct ucred *who, char ret[static PATH_MAX]);
+bool ownership_protects(const char *path, const struct passwd *user, char ret[static PATH_MAX]);
 
 #endif

@@ -52,22 +52,28 @@ static bool load(struct server *server)
     return false;
 }
 
-/* A listed program that the client can replace would be any program. */
-static bool is_protected(const char *program, int client, FILE *log)
+/* Whoever can replace a listed program can run anything as its user. */
+static bool is_protected(const char *program, const char *user, FILE *log)
 {
-    struct ucred peer;
-    socklen_t size = sizeof(peer);
     char part[PATH_MAX];
 
-    if (getsockopt(client, SOL_SOCKET, SO_PEERCRED, &peer, &size) < 0)
-        return false;
-    if (ownership_protects(program, &peer, part))
+    if (ownership_protects(program, getpwnam(user), part))
         return true;
     (void)fprintf(log,
-                  "vipgossip: refused %s: %s is missing, or vipgossipd could replace it; run "
-                  "'chown root %s; chmod go-w %s'\n",
-                  program, part, part, part);
+                  "vipgossip: refused %s: %s is missing, or a user other than %s could replace it; "
+                  "run 'chown root %s; chmod go-w %s'\n",
+                  program, part, user, part, part);
     return false;
+}
+
+/* Import puts env before a script without #!. */
+static const char *program_of(const struct script_request *request)
+{
+    const char *const *words = request->arguments;
+
+    return strcmp(words[0], "/usr/bin/env") == 0 && words[1] != NULL && words[1][0] == '/'
+               ? words[1]
+               : words[0];
 }
 
 static bool become_user(const char *name)
@@ -104,7 +110,7 @@ static uint8_t run(const struct script_request *request, int client, FILE *log)
     struct launch_process program;
     struct launch_end end;
 
-    if (!is_protected(request->arguments[0], client, log))
+    if (!is_protected(program_of(request), request->user, log))
         return SCRIPT_NOT_RUN;
     const int result = launch_fork(&program);
     if (result == 0)

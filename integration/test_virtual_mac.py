@@ -136,6 +136,24 @@ def test_a_network_that_drops_frames_to_the_mac_address_is_noticed(make_cluster,
     assert cluster["n1"].tool("status").returncode == 2
 
 
+def test_status_warns_while_the_kernel_refuses_the_rules(make_cluster):
+    cluster = make_cluster(1, vip={"web": {"mac": MAC}})
+    node, ns = cluster["n1"], cluster.net.hosts["n1"].ns
+    ns.run("nft", "add", "table", "netdev", TABLE)
+    cluster.start().wait_holder("n1")
+    for mac, is_refused in ((MAC, True), (OTHER_MAC, False)):
+        cluster.config["vip"]["web"].update(mac=mac, announce_refresh="7s")
+        node.write_config(cluster.config)
+        assert "mac_refused" in node.status()["problem_codes"]
+        assert node.tool("status").returncode == 1
+        if not is_refused:
+            ns.run("nft", "delete", "table", "netdev", TABLE)
+        assert node.tool("reload").returncode == 0
+        cluster.wait_until(lambda: node.vip()["mac_error"] == (
+            "File exists" if is_refused else None), "status follows the reload")
+    assert has_table(ns) and "mac_refused" not in node.status()["problem_codes"]
+
+
 def test_the_mac_address_works_on_a_bridge_that_appears_later(make_cluster):
     cluster = make_cluster(1, vip={"web": {"interface": "lan", "mac": MAC}})
     host = cluster.net.hosts["n1"]

@@ -137,6 +137,7 @@ static const struct validity_case cases[] = {
     {"freed", {.type = IPC_FREED, .vip = 2}, false, true},
     {"route", {.type = IPC_ROUTE, .vip = 2, .address = 63}, false, true},
     {"missing route", {.type = IPC_ROUTE, .vip = 2, .error = -EEXIST}, false, true},
+    {"refused mac", {.type = IPC_VIRTUAL_MAC, .vip = 2, .error = -ENOENT}, false, true},
     {"route of a third vip", {.type = IPC_ROUTE, .vip = 3}, false, false},
     {"route with a wild error", {.type = IPC_ROUTE, .error = 1}, false, false},
     {"freed by an address", {.type = IPC_FREED, .address = 1}, false, false},

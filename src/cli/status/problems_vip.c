@@ -237,6 +237,21 @@ static void judge_move(const struct view *view, const json_t *vip)
     }
 }
 
+/* A standby says so too: a router that pins the MAC address would not follow the VIP here. */
+static void judge_mac(const struct view *view, const json_t *vip)
+{
+    const char *error = facts_text(vip, "mac_error");
+
+    if (error != NULL) {
+        problems_add(view, WARNING("mac_refused"),
+                     "the kernel of %s refuses the rules for `mac` of VIP %s (%s), so that node "
+                     "uses its own MAC address",
+                     view->self, facts_text_or(vip, "name", "?"), error);
+        problems_remedy(view, "give it Linux 5.16 or later with nftables, and %s",
+                        advice_restart(view->facts, view->self).text);
+    }
+}
+
 /* It is held without its routes rather than not at all. */
 static void judge_routes(const struct view *view, const json_t *vip)
 {
@@ -383,6 +398,7 @@ void problems_find_vip(const struct view *view, const json_t *vip)
             (void)judge_faults(view, vip);
         judge_service(view, vip);
         judge_routes(view, vip);
+        judge_mac(view, vip);
         return;
     }
     problems_find_moves(view, vip);
@@ -407,5 +423,6 @@ void problems_find_vip(const struct view *view, const json_t *vip)
     judge_tier(view, vip);
     judge_service(view, vip);
     judge_routes(view, vip);
+    judge_mac(view, vip);
     judge_reach(view, vip);
 }

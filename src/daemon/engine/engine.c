@@ -229,6 +229,7 @@ static void on_status(void *arg, struct pack *pack)
         .services = engine->services,
         .assignments = engine->assignments,
         .routes = engine->routes,
+        .mac_errors = engine->mac_errors,
         .evidence = &engine->evidence,
         .causes = engine->causes,
         .deployment = engine->deployment,

@@ -299,7 +299,8 @@ static bool take_former(const struct keeper_link *link, struct ipc_message *mess
     if (!*ret_valid || !ipc_names_vip(message->type)) {
         return *ret_valid;
     }
-    if (message->type == IPC_ROUTE || message->type == IPC_PINGED) {
+    if (message->type == IPC_ROUTE || message->type == IPC_VIRTUAL_MAC ||
+        message->type == IPC_PINGED) {
         return false; /* what is missing is told anew; a ping is repeated */
     }
     message->address = 0;

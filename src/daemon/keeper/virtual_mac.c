@@ -327,7 +327,7 @@ static void rebuild(struct keeper *keeper, unsigned vip, char *buffer)
     if (state->fingerprint != 0 && result == 0)
         result = create_table(keeper, vip, buffer);
     if (state->fingerprint != 0 && result < 0) {
-        *state = (struct virtual_mac){.fingerprint = state->fingerprint};
+        *state = (struct virtual_mac){.fingerprint = state->fingerprint, .error = result};
         log_error("vip %s: cannot use mac %s, so this node answers with the interface's own MAC "
                   "address: %s; it needs Linux 5.16 with nftables",
                   keeper->conf.vips[vip].name, conf_mac_text(keeper->conf.vips[vip].mac, text),
@@ -399,9 +399,30 @@ uint64_t virtual_mac_next_ns(const struct keeper *keeper)
     return next_ns;
 }
 
+static void tell_errors(struct keeper *keeper)
+{
+    struct virtual_macs *macs = &keeper->virtual_macs;
+
+    for (uint16_t vip = 0; vip < keeper->conf.vip_count; vip++) {
+        const int error = macs->vips[vip].error;
+
+        if (error != macs->told[vip])
+            engine_link_send(
+                keeper, &(struct ipc_message){.type = IPC_VIRTUAL_MAC, .vip = vip, .error = error});
+        macs->told[vip] = error;
+    }
+}
+
+void virtual_mac_after_reload(struct keeper *keeper)
+{
+    memset(keeper->virtual_macs.told, 0, sizeof(keeper->virtual_macs.told));
+    virtual_mac_due(keeper);
+}
+
 void virtual_mac_due(struct keeper *keeper)
 {
     update_tables(keeper);
+    tell_errors(keeper);
     for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++) {
         struct virtual_mac *state = &keeper->virtual_macs.vips[vip];
 

@@ -35,6 +35,7 @@ struct virtual_mac {
     uint32_t fingerprint; /* of what the table was made from, or failed to be; 0: none is wanted */
     char table[sizeof(VIRTUAL_MAC_PREFIX) + CONF_ADDRESS_TEXT]; /* empty: there is none */
     uint32_t id;                                                /* of the VIP's name */
+    int error;                                                  /* -errno: why there is no table */
     uint8_t mac[CONF_MAC_BYTES];
     unsigned interface_count;
     unsigned ifindexes[CONF_VIPS_MAX];
@@ -46,12 +47,14 @@ struct virtual_macs {
     struct netlink netfilter;
     int error; /* -errno: `netfilter` could not be opened */
     struct virtual_mac vips[CONF_VIPS_MAX];
+    int told[CONF_VIPS_MAX]; /* the error of each VIP, as the engine knows it */
 };
 
 /* A follower, see followers.h. */
 void virtual_mac_open(struct keeper *keeper);
 void virtual_mac_add(struct keeper *keeper, unsigned vip);
 void virtual_mac_remove(struct keeper *keeper, unsigned vip);
+void virtual_mac_after_reload(struct keeper *keeper);
 uint64_t virtual_mac_next_ns(const struct keeper *keeper);
 void virtual_mac_due(struct keeper *keeper);
 

@@ -65,6 +65,7 @@ static const struct shape from_keeper[] = {
     {IPC_RECEIVED, FIELD_VIP | FIELD_DEADLINE},
     {IPC_NEIGHBOURS_ASKED, FIELD_VIP},
     {IPC_PINGED, FIELD_VIP | FIELD_ADDRESS_OF_VIP | FIELD_NUMBER | FIELD_PINGED},
+    {IPC_VIRTUAL_MAC, FIELD_VIP | FIELD_ERROR},
 };
 
 struct limits {

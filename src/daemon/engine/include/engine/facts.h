@@ -29,6 +29,7 @@ struct facts {
     const struct service_note *services;  /* of each VIP */
     const struct assignment *assignments; /* of each VIP */
     const int32_t *routes;                /* of each route: -errno: why it is missing */
+    const int32_t *mac_errors;            /* of each VIP: -errno: why `mac` fails; may be NULL */
     const struct evidence *evidence;
     const struct cause *causes;        /* of each VIP; may be NULL */
     uint8_t deployment;                /* enum ipc_deployment */

@@ -98,7 +98,9 @@ enum ipc_type {
     IPC_LINK_REPLIED,     /* `mac` has replied to a link probe. Likewise */
     IPC_RECEIVED,         /* a frame arrived on the VIP's link at `deadline_ns` or later */
     IPC_NEIGHBOURS_ASKED, /* there was a neighbour to probe */
-    IPC_PINGED, /* what came of IPC_PING with the same fields: `reason` is enum ipc_pinged */
+    IPC_PINGED,      /* what came of IPC_PING with the same fields: `reason` is enum ipc_pinged */
+    IPC_VIRTUAL_MAC, /* `error` -errno: the kernel refuses the rules for the `mac` of `vip`; 0: no
+                        longer. Told as IPC_ROUTE is */
 };
 
 #define IPC_ALL_ADDRESSES UINT16_MAX

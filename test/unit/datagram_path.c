@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * The way of a datagram, as README draws it, with nothing left out but the sockets and the kernel:
+ * The way of a datagram, with nothing left out but the sockets and the kernel:
  * core_step, egress, bytes, ingress, core_step, action, the kernel's word, core_step, and the beat
  * that says holding. Three real cores with three real wires on a bus without delay.
  */

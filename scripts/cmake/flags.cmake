@@ -31,6 +31,10 @@ if(VG_ASAN)
   add_compile_options(-fsanitize=address,undefined -fno-sanitize-recover=all
                       -fno-omit-frame-pointer)
   add_link_options(-fsanitize=address,undefined)
+  # Optimising takes longer than most tests run. Only the code of simulations gains by it.
+  if(NOT VG_FUZZ)
+    add_compile_options($<$<NOT:$<BOOL:$<TARGET_PROPERTY:VG_SIMULATES>>>:-O0>)
+  endif()
 elseif(VG_COVERAGE)
   # Not optimised: every branch of the text is one of the program.
   add_compile_options(--coverage -O0 -U_FORTIFY_SOURCE)

@@ -238,6 +238,21 @@ static bool share_a_unit(const struct conf *conf, const struct conf_vip *one,
     return false;
 }
 
+/* The VIPs of a group leave together, but the keeper reports them one by one. */
+static bool waits_for_group(const struct services *services, const struct conf_vip *section)
+{
+    const struct conf *conf = &services->setup->conf;
+
+    for (unsigned vip = 0; vip < conf->vip_count && section->group[0] != '\0'; vip++) {
+        const struct conf_vip *other = &conf->vips[vip];
+
+        if (strcmp(other->group, section->group) == 0 && is_here(services, other->name) &&
+            share_a_unit(conf, other, section))
+            return true;
+    }
+    return false;
+}
+
 /* A unit of two VIPs is stopped on behalf of the one that goes last. A checker that has just
  * replaced another one may not have ordered the stop yet. */
 static bool is_pending(const struct services *services, const struct conf_vip *section)
@@ -268,7 +283,7 @@ uint32_t services_pending(const struct services *services)
         const struct conf_vip *section = &setup->conf.vips[vip];
 
         if (conf_vip_stop_wait_ns(section) != 0 && is_away(services, section->name) &&
-            is_pending(services, section))
+            (is_pending(services, section) || waits_for_group(services, section)))
             pending |= UINT32_C(1) << vip;
     }
     return pending;

@@ -165,6 +165,9 @@ def children(pid):
 
 
 def kill(pids, number=signal.SIGKILL):
+    pids = list(pids)
+    if number == signal.SIGKILL:
+        kill(pids, signal.SIGSTOP)  # or one process could react to the death of another
     for pid in pids:
         with contextlib.suppress(ProcessLookupError):
             os.kill(pid, number)

@@ -14,7 +14,7 @@ class Compare(ctypes.Structure):
                 ("value", ctypes.c_uint64), ("unused", ctypes.c_uint64)]
 
 
-def refuse(protocol, error):
+def refuse(protocol: int, error: int) -> None:
     library = ctypes.CDLL("libseccomp.so.2")
     library.seccomp_init.restype = ctypes.c_void_p
     rules = ctypes.c_void_p(library.seccomp_init(ALLOW))

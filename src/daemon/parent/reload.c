@@ -325,7 +325,7 @@ void reload_members(struct parent *parent, const struct conf *conf)
     offer->of_members = 1;
     offer->setup = *parent->setup;
     offer->setup.conf = *conf;
-    memcpy(offer->setup.interfaces, interfaces, sizeof(offer->setup.interfaces));
+    memcpy(offer->setup.interfaces, parent->places.interfaces, sizeof(offer->setup.interfaces));
     if (send_offer(parent, &change) < 0)
         finish(parent);
 }

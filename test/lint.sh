@@ -7,6 +7,8 @@ set -eu
 
 check=$1
 build=$2
+# How far the analyzer follows the paths through a function. scripts/long/analyzer goes further.
+nodes=${VG_ANALYZER_NODES:-30000}
 cd "$(dirname "$0")/.."
 
 need() {
@@ -49,7 +51,9 @@ clang-tidy)
     need clang-tidy-14
     # The largest first: else one processor waits for another at the end.
     checked_c | xargs ls -S |
-        xargs -n 1 -P "$(nproc)" clang-tidy-14 -p "$build" --quiet --warnings-as-errors='*'
+        xargs -n 1 -P "$(nproc)" clang-tidy-14 -p "$build" --quiet --warnings-as-errors='*' \
+            --extra-arg=-Xclang --extra-arg=-analyzer-config \
+            --extra-arg=-Xclang "--extra-arg=max-nodes=$nodes"
     ;;
 shellcheck)
     need shellcheck

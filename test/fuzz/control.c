@@ -53,6 +53,7 @@ struct lab {
 static void on_status(void *arg, struct pack *pack)
 {
     struct lab *lab = arg;
+    static const struct assignment assignments[CONF_VIPS_MAX];
     const struct mono now = {2 * NS_PER_S};
     const struct facts facts = {.conf = &lab->conf,
                                 .links = lab->links,
@@ -61,6 +62,7 @@ static void on_status(void *arg, struct pack *pack)
                                 .wire = &lab->wire,
                                 .udp = &lab->udp,
                                 .checks = lab->notes,
+                                .assignments = assignments,
                                 .started = {NS_PER_S},
                                 .now = now};
     facts_pack(&facts, pack);

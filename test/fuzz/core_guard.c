@@ -61,7 +61,10 @@ static void check_vip_change(struct core_guard *guard, const struct change *chan
     MUST(change->to < VIP_STATE_COUNT && change->from == vip->state);
     MUST(change->node == NODE_NONE || change->node < guard->config->node_count);
     MUST(change->node != guard->config->self);
-    MUST(change->from != change->to || change->reason == REASON_FOREIGN_REMOVAL);
+    /* A standby also reports why it delays a failover [SPEC R75, R76]. */
+    const bool is_delay = change->to == VIP_STANDBY && (change->reason == REASON_NO_RECEPTION ||
+                                                        change->reason == REASON_HELD_ON_LINK);
+    MUST(change->from != change->to || change->reason == REASON_FOREIGN_REMOVAL || is_delay);
     vip->state = change->to;
     if (change->to == VIP_STANDBY || change->to == VIP_FAULT)
         vip->requested = false; /* a claim that failed: the next one is no put-back */

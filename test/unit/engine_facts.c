@@ -181,6 +181,7 @@ static void pack_of(struct cluster *cluster, int node, struct pack *pack)
     static const struct checker_note notes[CONF_CHECKS_MAX] = {
         {.heard = true, .heard_at = {NS_PER_S}, .detail = "exit code 0"}};
     static const int32_t routes[CONF_ROUTES_MAX] = {0, -ENETDOWN};
+    static const struct assignment assignments[CONF_VIPS_MAX];
     const struct facts facts = {
         .conf = &cluster->conf,
         .links = links,
@@ -189,6 +190,7 @@ static void pack_of(struct cluster *cluster, int node, struct pack *pack)
         .wire = &cluster->peers[node].wire,
         .udp = &udp,
         .checks = notes,
+        .assignments = assignments,
         .routes = routes,
         .started = {NS_PER_S},
         .now = cluster->now,

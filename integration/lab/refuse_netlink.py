@@ -18,7 +18,7 @@ def refuse(protocol: int, error: int) -> None:
     library = ctypes.CDLL("libseccomp.so.2")
     library.seccomp_init.restype = ctypes.c_void_p
     rules = ctypes.c_void_p(library.seccomp_init(ALLOW))
-    compares = (Compare * 2)((0, EQUAL, socket.AF_NETLINK), (2, EQUAL, protocol))
+    compares = (Compare * 2)(Compare(0, EQUAL, socket.AF_NETLINK), Compare(2, EQUAL, protocol))
     call = library.seccomp_syscall_resolve_name(b"socket")
     assert library.seccomp_rule_add_array(rules, ERRNO | error, call, 2, compares) == 0
     assert library.seccomp_load(rules) == 0

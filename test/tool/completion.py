@@ -19,8 +19,9 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 SCRIPTS = ROOT / "scripts/completion"
 BUILD = None
 EVERYWHERE = {"--socket", "--help", "--version", "-h", "-V"}
-# {"vips": [{"name": "web"}, {"name": "mail"}]}
-TWO_VIPS = b"\x81\xa4vips\x92\x81\xa4name\xa3web\x81\xa4name\xa4mail"
+# {"vips": [{"name": "web"}, {"name": "mail"}], "nodes": [{"name": "n1"}]}
+STATUS = (b"\x82\xa4vips\x92\x81\xa4name\xa3web\x81\xa4name\xa4mail"
+          b"\xa5nodes\x91\x81\xa4name\xa2n1")
 
 
 def output(*command):
@@ -78,7 +79,7 @@ def answer_once(listener):
     connection, _ = listener.accept()
     with connection:
         connection.recv(100)
-        connection.sendall(TWO_VIPS)
+        connection.sendall(STATUS)
 
 
 class Completion(unittest.TestCase):
@@ -132,6 +133,20 @@ class Completion(unittest.TestCase):
                 threading.Thread(target=answer_once, args=[listener], daemon=True).start()
                 self.assertEqual(complete(f"vipgossip drain --socket {path} --vip ", shell),
                                  {"web", "mail"})
+
+    def test_forget_offers_the_nodes_of_the_daemon(self):
+        with tempfile.TemporaryDirectory() as directory, socket.socket(socket.AF_UNIX) as listener:
+            path = f"{directory}/s"
+            listener.bind(path)
+            listener.listen()
+            threading.Thread(target=answer_once, args=[listener], daemon=True).start()
+            self.assertEqual(complete(f"vipgossip --socket {path} forget "), {"n1"})
+
+    def test_migrate_offers_its_steps(self):
+        for shell in SHELLS:
+            with self.subTest(shell):
+                self.assertEqual(complete("vipgossip migrate ", shell),
+                                 {"prepare", "finish", "back"})
 
     def test_without_a_daemon_there_are_no_names(self):
         self.assertEqual(complete("vipgossip drain --socket /nothing --vip "), set())

@@ -34,8 +34,8 @@ static const struct command commands[] = {
         .name = "status",
         .run = status_command,
         .usage = "status [--json] [--watch] [--perfdata]",
-        .help = "who holds which VIP since when and why, each node, and what is wrong;\n"
-                "exits with 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN (no daemon answers)",
+        .help = "show the holder of each VIP, the state of each node, and any problems;\n"
+                "exits with 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN (the daemon does not respond)",
         .flags = FLAG_JSON | FLAG_WATCH | FLAG_PERFDATA,
         .usage_exit = STATUS_UNKNOWN,
     },
@@ -43,7 +43,7 @@ static const struct command commands[] = {
         .name = "events",
         .run = events_command,
         .usage = "events [--follow] [--json] [--since TIME]",
-        .help = "every change with its reason, also of before a restart",
+        .help = "list state changes and their reasons, including those before a restart",
         .flags = FLAG_JSON | FLAG_FOLLOW | FLAG_SINCE,
         .usage_exit = CLI_USAGE,
     },
@@ -51,9 +51,9 @@ static const struct command commands[] = {
         .name = "follow",
         .run = follow_command,
         .usage = "follow [--vip NAME] PROGRAM [ARGUMENT...]",
-        .help = "runs PROGRAM, with your rights, whenever a VIP comes to this node or leaves it;\n"
-                "first with what is so now. It finds VIPGOSSIP_EVENT, VIPGOSSIP_VIP and the other\n"
-                "variables of the hook in its environment, and the next run waits for its end",
+        .help = "run PROGRAM whenever this node acquires or releases a VIP;\n"
+                "it runs as the calling user, starting with the current state, one run at a time.\n"
+                "Its environment has VIPGOSSIP_EVENT, VIPGOSSIP_VIP and the other hook variables",
         .operand = "PROGRAM",
         .takes_several = true,
         .flags = FLAG_VIP,
@@ -63,10 +63,9 @@ static const struct command commands[] = {
         .name = "metrics",
         .run = metrics_command,
         .usage = "metrics [--format FORMAT]",
-        .help =
-            "what status knows as text for a collector of numbers;\n"
-            "FORMAT is openmetrics, which is the default, or prometheus, the older text format\n"
-            "that node_exporter's textfile collector reads",
+        .help = "print metrics for Prometheus and similar collectors;\n"
+                "FORMAT is openmetrics (the default) or prometheus, the older text format\n"
+                "that node_exporter's textfile collector reads",
         .flags = FLAG_FORMAT,
         .usage_exit = CLI_USAGE,
     },
@@ -74,9 +73,9 @@ static const struct command commands[] = {
         .name = "serve",
         .run = serve_command,
         .usage = "serve [--listen ADDRESS:PORT] [--allow-host NAMES]",
-        .help = "status, metrics and events over HTTP, and a page for people;\n"
-                "/, /status, /metrics and /events are its addresses. It changes nothing. There is\n"
-                "no password: who can reach ADDRESS:PORT can read it",
+        .help = "serve a status page, status, metrics and events over HTTP;\n"
+                "the paths are /, /status, /metrics and /events, all read-only. There is no\n"
+                "authentication: anyone who can reach ADDRESS:PORT can read them",
         .flags = FLAG_LISTEN | FLAG_ALLOW_HOST,
         .usage_exit = CLI_USAGE,
     },
@@ -84,9 +83,10 @@ static const struct command commands[] = {
         .name = "drain",
         .run = drain_command,
         .usage = "drain [--vip NAME] [--wait DURATION] [--json]",
-        .help = "gives the VIPs of this node away and takes none while another candidate lives,\n"
-                "also after a restart; waits until they are served elsewhere and the connections\n"
-                "of this node have ended. DURATION is a whole number and ms, s, m or h",
+        .help = "move this node's VIPs to other nodes, for maintenance;\n"
+                "the node takes no VIP while another candidate is up, even after a restart.\n"
+                "Waits until the VIPs are held elsewhere and this node's connections have closed.\n"
+                "DURATION is a whole number followed by ms, s, m or h",
         .flags = FLAG_VIP | FLAG_WAIT | FLAG_JSON,
         .usage_exit = CLI_USAGE,
     },
@@ -94,7 +94,7 @@ static const struct command commands[] = {
         .name = "undrain",
         .run = undrain_command,
         .usage = "undrain [--vip NAME]",
-        .help = "takes that back",
+        .help = "let a drained node hold VIPs again",
         .flags = FLAG_VIP,
         .usage_exit = CLI_USAGE,
     },
@@ -102,9 +102,9 @@ static const struct command commands[] = {
         .name = "doctor",
         .run = doctor_command,
         .usage = "doctor [-c FILE] [--json] [--verbose]",
-        .help = "looks at everything that a VIP needs, before the daemon runs and while it runs;\n"
-                "prints each problem and its remedy, and counts the rest. Changes nothing.\n"
-                "Exits with 0 ok, 1 warn, 2 fail",
+        .help = "check the host, network and configuration for problems;\n"
+                "works with or without a running daemon, and changes nothing. Prints each problem\n"
+                "with its remedy, and counts the other checks. Exits with 0 ok, 1 warn, 2 fail",
         .flags = FLAG_JSON | FLAG_CONFIG | FLAG_VERBOSE,
         .usage_exit = CLI_USAGE,
         .more = doctor_list_checks,
@@ -113,9 +113,9 @@ static const struct command commands[] = {
         .name = "report",
         .run = report_command,
         .usage = "report [-c FILE] [FILE]",
-        .help = "one text for a colleague or a bug report, on standard output or in a new FILE:\n"
-                "status, doctor, events, versions and the configuration, without keys, passwords\n"
-                "and arguments of programs",
+        .help = "collect diagnostics for a bug report;\n"
+                "writes status, doctor, events, versions and the configuration to standard output\n"
+                "or a new FILE. Keys, passwords and program arguments are left out",
         .operand = "FILE",
         .flags = FLAG_CONFIG,
         .usage_exit = CLI_USAGE,
@@ -124,14 +124,14 @@ static const struct command commands[] = {
         .name = "reload",
         .run = reload_command,
         .usage = "reload",
-        .help = "lets the daemon read its configuration and keys again, and prints the result",
+        .help = "reload the daemon's configuration and keys, and print the result",
         .usage_exit = CLI_USAGE,
     },
     {
         .name = "forget",
         .run = forget_command,
         .usage = "forget NODE",
-        .help = "removes a dead node from an open cluster, on all nodes",
+        .help = "remove a dead node from an open cluster, on all nodes",
         .operand = "NODE",
         .usage_exit = CLI_USAGE,
     },
@@ -139,7 +139,8 @@ static const struct command commands[] = {
         .name = "keygen",
         .run = keygen_command,
         .usage = "keygen [FILE]",
-        .help = "a new key, on standard output or in a new FILE that only its owner can read",
+        .help = "generate a key;\n"
+                "writes it to standard output, or to a new FILE that only its owner can read",
         .operand = "FILE",
         .usage_exit = CLI_USAGE,
     },
@@ -147,16 +148,16 @@ static const struct command commands[] = {
         .name = "pubkey",
         .run = pubkey_command,
         .usage = "pubkey",
-        .help = "the public key of the key on standard input",
+        .help = "print the public key for the private key on standard input",
         .usage_exit = CLI_USAGE,
     },
     {
         .name = "decode",
         .run = decode_command,
         .usage = "decode [--config FILE] [FILE]",
-        .help =
-            "captured datagrams as text; of a capture (pcap, pcapng) or hexadecimal digits, in\n"
-            "FILE or on standard input. Without the key of the configuration only headers",
+        .help = "print captured packets as text;\n"
+                "reads pcap, pcapng or hex from FILE or standard input. Without the cluster key\n"
+                "from the configuration, only the headers are shown",
         .operand = "FILE",
         .flags = FLAG_CONFIG,
         .usage_exit = CLI_USAGE,
@@ -165,10 +166,10 @@ static const struct command commands[] = {
         .name = "import",
         .run = import_command,
         .usage = "import [FILE...]",
-        .help =
-            "converts this host's keepalived.conf, or the FILE of each node, to a vipgossip.conf;\n"
-            "lists every difference in behaviour on standard error.\n"
-            "Exits with 0 same behaviour, 1 differences to review, 2 no result",
+        .help = "convert keepalived.conf to vipgossip.conf;\n"
+                "reads this host's keepalived.conf, or one FILE per node, and lists every\n"
+                "difference in behaviour on standard error.\n"
+                "Exits with 0 same behaviour, 1 differences to review, 2 no result",
         .operand = "FILE",
         .takes_several = true,
         .usage_exit = CLI_USAGE,
@@ -177,7 +178,7 @@ static const struct command commands[] = {
         .name = "migrate",
         .run = migrate_command,
         .usage = "migrate prepare|finish|back",
-        .help = "moves this host from keepalived to vipgossip, or back;\n"
+        .help = "switch this host from keepalived to vipgossip, or back;\n"
                 "run prepare on every host, then finish on every host. If the host has no\n"
                 "cluster key yet, prepare reads it from standard input",
         .operand = "STEP",
@@ -187,7 +188,7 @@ static const struct command commands[] = {
         .name = "scripts",
         .run = scripts_command,
         .usage = "scripts [-c FILE]",
-        .help = "runs the checks and notify programs that have a user;\n"
+        .help = "run the checks and notify programs that set a user;\n"
                 "started by vipgossip-scripts.socket",
         .flags = FLAG_CONFIG,
         .usage_exit = CLI_USAGE,
@@ -196,7 +197,7 @@ static const struct command commands[] = {
         .name = "help",
         .run = help_command,
         .usage = "help [COMMAND]",
-        .help = "this text, or that of one command",
+        .help = "show this help, or the help for one command",
         .operand = "COMMAND",
         .usage_exit = CLI_USAGE,
     },
@@ -204,7 +205,7 @@ static const struct command commands[] = {
 #define COMMAND_COUNT (sizeof(commands) / sizeof(commands[0]))
 
 static const char about[] =
-    "vipgossip shows who holds the virtual IP addresses of a cluster of vipgossipd daemons.\n";
+    "vipgossip monitors and controls vipgossipd, the virtual IP (VIP) failover daemon.\n";
 
 /* What the arguments said. */
 struct request {
@@ -339,9 +340,9 @@ static void take_wait(const char *text, struct request *request)
 {
     request->wait_ms = duration_parse_ms(text);
     if (request->wait_ms < 0 && request->mistake[0] == '\0')
-        (void)snprintf(request->mistake, sizeof(request->mistake),
-                       "--wait '%.40s' is no duration (a whole number and ms, s, m or h, no blank)",
-                       text);
+        (void)snprintf(
+            request->mistake, sizeof(request->mistake),
+            "--wait '%.40s' is not a duration: use a whole number followed by ms, s, m or h", text);
 }
 
 static void take_hosts(const char *names, struct request *request)
@@ -418,7 +419,7 @@ static int run_request(const struct request *request, const struct cli_streams *
 
 static int refuse_unknown(const char *name, FILE *err)
 {
-    (void)fprintf(err, "vipgossip: unknown command '%s'; there are", name);
+    (void)fprintf(err, "vipgossip: unknown command '%s'; the commands are", name);
     for (size_t i = 0; i < COMMAND_COUNT; i++) {
         const char *before = i == 0 ? " " : i + 1 < COMMAND_COUNT ? ", " : " and ";
         (void)fprintf(err, "%s%s", before, commands[i].name);
@@ -439,12 +440,12 @@ static bool fits(const struct command *command, const struct request *request, F
     for (size_t i = 0; (row = options_at(i)) != NULL; i++) {
         if ((unknown & row->flag) == 0)
             continue;
-        (void)fprintf(err, "vipgossip: %s does not know --%s; usage: vipgossip %s\n", command->name,
+        (void)fprintf(err, "vipgossip: %s has no option --%s; usage: vipgossip %s\n", command->name,
                       row->name, command->usage);
         return false;
     }
     if (request->operand_count > operands_max) {
-        (void)fprintf(err, "vipgossip: '%s' is too much; usage: vipgossip %s\n",
+        (void)fprintf(err, "vipgossip: unexpected argument '%s'; usage: vipgossip %s\n",
                       request->operands[operands_max], command->usage);
         return false;
     }
@@ -486,7 +487,8 @@ static void print_overview(FILE *out)
     }
     (void)fprintf(out, "\n");
     options_print(FLAGS_OF_EVERY, out);
-    (void)fprintf(out, "\nMore in vipgossip(8).\n");
+    (void)fprintf(out, "\n"
+                       "See vipgossip(8) for details.\n");
 }
 
 /* Of one command, or of all if `command` is NULL. */

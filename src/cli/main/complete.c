@@ -50,35 +50,36 @@ static void offer_options(const struct line *line, FILE *out)
     }
 }
 
-/* Those that the running daemon knows; none if there is none. */
-static void offer_vips(const struct line *line, FILE *out)
+/* Offers the names in `list` of the daemon's status, each described by its `detail`. */
+static void offer_names(const struct line *line, const char *list, const char *detail, FILE *out)
 {
     struct client client;
     struct client_error error;
     json_t *facts = NULL;
-    const json_t *vip;
+    const json_t *item;
     size_t i;
 
     if (client_open(line->socket, CONTROL_STATUS, false, &client, &error) < 0)
         return;
     if (client_next(&client, &facts, &error) == 1) {
-        json_array_foreach(json_object_get(facts, "vips"), i, vip)
+        json_array_foreach(json_object_get(facts, list), i, item)
         {
             char name[TABLE_CELL_BYTES];
 
-            (void)snprintf(name, sizeof(name), "%s", facts_text_or(vip, "name", ""));
+            (void)snprintf(name, sizeof(name), "%s", facts_text_or(item, "name", ""));
             text_clean(name);
-            offer(line, name, facts_text_or(vip, "holder", "nobody holds it"), out);
+            offer(line, name, facts_text_or(item, detail, ""), out);
         }
         json_decref(facts);
     }
     client_close(&client);
 }
 
-static void offer_choices(const struct line *line, FILE *out)
+/* Offers the words of `choices`, which are separated by spaces or bars. */
+static void offer_choices(const struct line *line, const char *choices, FILE *out)
 {
-    for (const char *next = line->row->choices; *next != '\0'; next += strspn(next, " ")) {
-        const size_t length = strcspn(next, " ");
+    for (const char *next = choices; *next != '\0'; next += strspn(next, " |")) {
+        const size_t length = strcspn(next, " |");
         char word[40];
 
         (void)snprintf(word, sizeof(word), "%.*s", (int)length, next);
@@ -92,10 +93,25 @@ static void offer_values(const struct line *line, FILE *out)
     const char *value = line->row->value;
 
     if (line->row->choices != NULL)
-        offer_choices(line, out);
+        offer_choices(line, line->row->choices, out);
     else if (strcmp(value, "NAME") == 0)
-        offer_vips(line, out);
+        offer_names(line, "vips", "holder", out);
     else if (strcmp(value, "FILE") == 0 || strcmp(value, "PATH") == 0)
+        (void)fprintf(out, COMPLETE_FILES "\n");
+}
+
+static void offer_operands(const struct line *line, const struct commands *commands, FILE *out)
+{
+    const struct command *command = line->command;
+    char steps[80];
+
+    if (strcmp(command->operand, "COMMAND") == 0)
+        offer_commands(line, commands, out);
+    else if (strcmp(command->operand, "NODE") == 0)
+        offer_names(line, "nodes", "state", out);
+    else if (sscanf(command->usage, "%*s %79[a-z|-]", steps) == 1) /* "migrate prepare|finish" */
+        offer_choices(line, steps, out);
+    else
         (void)fprintf(out, COMPLETE_FILES "\n");
 }
 
@@ -151,10 +167,9 @@ int complete_print(const struct commands *commands, char *const words[], FILE *o
         offer_values(&line, out);
     else if (line.word[0] == '-')
         offer_options(&line, out);
-    else if (!line.has_command || (line.command != NULL && line.command->operand != NULL &&
-                                   strcmp(line.command->operand, "COMMAND") == 0))
+    else if (!line.has_command)
         offer_commands(&line, commands, out);
     else if (line.command != NULL && line.command->operand != NULL)
-        (void)fprintf(out, COMPLETE_FILES "\n");
+        offer_operands(&line, commands, out);
     return CLI_DONE;
 }

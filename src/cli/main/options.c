@@ -8,24 +8,24 @@
 #include <string.h>
 
 static const struct option_row rows[] = {
-    {FLAG_JSON, "json", 0, NULL, NULL, "JSON, for programs"},
-    {FLAG_WATCH, "watch", 0, NULL, NULL, "again each second, until Ctrl-C"},
-    {FLAG_PERFDATA, "perfdata", 0, NULL, NULL, "a last line with numbers for Icinga and Nagios"},
-    {FLAG_FOLLOW, "follow", 0, NULL, NULL, "goes on with each new one, until Ctrl-C"},
-    {FLAG_SINCE, "since", 0, "TIME", "10m 1h 1d 03:00", "only from then on: " SINCE_FORMS},
-    {FLAG_VIP, "vip", 0, "NAME", NULL, "only this VIP"},
-    {FLAG_WAIT, "wait", 0, "DURATION", "10s 30s 1m 5m", "how long it waits at most"},
-    {FLAG_CONFIG, "config", 'c', "FILE", NULL, "the configuration [" CONF_FILE_DEFAULT "]"},
-    {FLAG_FORMAT, "format", 0, "FORMAT", "openmetrics prometheus", "of the text"},
+    {FLAG_JSON, "json", 0, NULL, NULL, "print JSON"},
+    {FLAG_WATCH, "watch", 0, NULL, NULL, "refresh every second, until Ctrl-C"},
+    {FLAG_PERFDATA, "perfdata", 0, NULL, NULL, "append performance data for Icinga and Nagios"},
+    {FLAG_FOLLOW, "follow", 0, NULL, NULL, "keep printing new events, until Ctrl-C"},
+    {FLAG_SINCE, "since", 0, "TIME", "10m 1h 1d 03:00", "start at TIME: " SINCE_FORMS},
+    {FLAG_VIP, "vip", 0, "NAME", NULL, "apply to this VIP only"},
+    {FLAG_WAIT, "wait", 0, "DURATION", "10s 30s 1m 5m", "maximum time to wait"},
+    {FLAG_CONFIG, "config", 'c', "FILE", NULL, "configuration file [" CONF_FILE_DEFAULT "]"},
+    {FLAG_FORMAT, "format", 0, "FORMAT", "openmetrics prometheus", "output format [openmetrics]"},
     {FLAG_LISTEN, "listen", 0, "ADDRESS:PORT", "127.0.0.1:9712 0.0.0.0:9712",
-     "where it is to be asked [127.0.0.1:9712]"},
+     "address to listen on [127.0.0.1:9712]"},
     {FLAG_ALLOW_HOST, "allow-host", 0, "NAMES", NULL,
-     "further host names to accept, separated by commas"},
+     "additional host names to accept, separated by commas"},
     {FLAG_VERBOSE, "verbose", 0, NULL, NULL, "also list the checks that passed or were skipped"},
     {FLAG_SOCKET, "socket", 0, "PATH", NULL,
      "the daemon's control socket [" CONTROL_SOCKET_DEFAULT "]"},
-    {FLAG_HELP, "help", 'h', NULL, NULL, "this text; after a command, that of the command"},
-    {FLAG_VERSION, "version", 'V', NULL, NULL, "the version"},
+    {FLAG_HELP, "help", 'h', NULL, NULL, "show this help, or the help for a command"},
+    {FLAG_VERSION, "version", 'V', NULL, NULL, "print the version"},
 };
 #define ROW_COUNT (sizeof(rows) / sizeof(rows[0]))
 

@@ -21,7 +21,7 @@ int serve_command(const struct invocation *invocation)
     launch_find(SERVE_PROGRAM, path, sizeof(path));
     (void)execl(path, SERVE_PROGRAM, listen, invocation->socket, hosts, (char *)NULL);
     (void)fprintf(invocation->streams.err,
-                  "vipgossip: cannot start %s: %s; it is part of the installation of vipgossip\n",
-                  path, strerror(errno));
+                  "vipgossip: cannot start %s: %s; check that vipgossip is fully installed\n", path,
+                  strerror(errno));
     return CLI_REFUSED;
 }

@@ -23,13 +23,15 @@
 #include "timing.h"
 #include "vip.h"
 
-/* Would clients gain nothing from a switchover to this claimant? [SPEC R68, R79, R93] */
+/* Would clients gain nothing from a switchover to this claimant? [SPEC R68, R79, R93, R105] */
 static bool is_better_kept(const struct core *core, uint8_t vip, uint8_t claimant)
 {
-    bool is_recovering = members_entry(core, core->config.self, vip)->ready != VIP_READY_NO &&
-                         election_tier(core, vip, core->config.self) != TIER_DRAINED &&
-                         group_is_recovering(core, vip);
-    return is_recovering || split_brain_is_deaf(core, claimant) ||
+    uint8_t tier = election_tier(core, vip, core->config.self);
+    bool is_ready = members_entry(core, core->config.self, vip)->ready != VIP_READY_NO;
+    bool is_recovering = is_ready && tier != TIER_DRAINED && group_is_recovering(core, vip);
+    bool may_lose = is_ready && tier <= election_tier(core, vip, claimant) &&
+                    lease_is_needed(core, vip) && electorate_is_divided(core, claimant);
+    return is_recovering || may_lose || split_brain_is_deaf(core, claimant) ||
            electorate_would_refuse(core, vip, claimant);
 }
 

@@ -262,8 +262,11 @@ void candidate_take(struct core *core, const struct message_in *message)
     const struct grant *grant = &message->grant;
     const struct ballot ballot = {
         .voter = message->peer, .voters = grant->voters, .sent = own_sent_at(core, grant->seq)};
-    if (grant->incarnation != core->config.incarnation || ballot.sent.ns == 0 ||
-        !electorate_is_known(core, grant->voters)) {
+    if (grant->incarnation != core->config.incarnation || ballot.sent.ns == 0) {
+        return;
+    }
+    core->members[ballot.voter].votes_in = grant->voters;
+    if (!electorate_is_known(core, grant->voters)) {
         return;
     }
     for (uint8_t i = 0; i < grant->vote_count; i++) {

@@ -330,3 +330,29 @@ bool electorate_would_refuse(const struct core *core, uint8_t vip, uint8_t node)
     }
     return willing != live && !electorate_is_majority(core, willing);
 }
+
+/* Until a node has voted, its configuration tells whether it has this node's voters. */
+static uint32_t votes_in(const struct core *core, uint8_t node)
+{
+    const struct member *member = &core->members[node];
+    if (member->votes_in != 0) {
+        return member->votes_in;
+    }
+    return member->record.config == core->config.config ? core->voters.hash : 0;
+}
+
+bool electorate_is_divided(const struct core *core, uint8_t claimant)
+{
+    uint32_t set = votes_in(core, claimant);
+    uint64_t live = 0;
+    uint64_t agreeing = 0;
+    for (uint8_t voter = 0; voter < core->config.node_count; voter++) {
+        if (members_is_live(core, voter)) {
+            bool is_self = voter == core->config.self;
+            uint32_t own = is_self ? electorate_told(core, claimant) : votes_in(core, voter);
+            live |= BIT(voter);
+            agreeing |= own == set ? BIT(voter) : 0;
+        }
+    }
+    return agreeing != live && !electorate_is_majority(core, agreeing);
+}

@@ -27,5 +27,8 @@ bool electorate_is_majority(const struct core *core, uint64_t nodes);
 /* Would a majority refuse the lease that `node` claims for the VIP? Judged by the leases in the
  * records of the live voters [SPEC R93]. */
 bool electorate_would_refuse(const struct core *core, uint8_t vip, uint8_t node);
+/* Might `claimant` be unable to count a majority, because the others vote in another set of voters
+ * than its own? Judged by the votes for this node, which holds a VIP [SPEC R105]. */
+bool electorate_is_divided(const struct core *core, uint8_t claimant);
 
 #endif

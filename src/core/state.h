@@ -72,6 +72,7 @@ struct member {
                             missed */
     struct mono shown;   /* when its newest record was last sent to a second daemon of its name */
     struct mono answered; /* newest question that it has answered, by this node's clock */
+    uint32_t votes_in;    /* hash of the set of voters that its last vote named; 0: none yet */
     uint64_t far_ns;      /* smoothed round trip, however long, for people alone */
     uint64_t srtt_ns;
     uint64_t rttvar_ns;

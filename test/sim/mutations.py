@@ -588,6 +588,8 @@ UNITS = {
     "core_needless": {
         "a reload lowers what a voter grants": {"core/voter.c": [(
             "lease_ns > core->promisable_ns ? lease_ns : core->promisable_ns", "lease_ns")]},
+        "a holder releases to other voters": {"core/electorate.c": [(
+            "    return agreeing != live && ", "    return false && agreeing != live && ")]},
         "a refused claimant goes on": {"core/candidate.c": [(
             "    return rejected != 0 && !electorate", "    return false && !electorate")]},
     },

@@ -218,6 +218,43 @@ static void test_a_longer_lease_takes_effect_once_a_majority_has_it(void **unuse
     expect(cluster, A, 2, LEASE_NS + MS(5));
 }
 
+/* --- voters --- */
+
+/* A is restarted with a configuration from which C was removed; the others still list C. */
+static struct cluster *start_with_other_voters(void)
+{
+    struct cluster *cluster =
+        start((struct cluster_config){.mode = VIP_QUORUM, .lease_ns = LEASE_NS});
+    cluster_know(cluster, A, 2);
+    restart(cluster, A, LEASE_NS);
+    cluster_run(cluster, MS(60000));
+    return cluster;
+}
+
+static void test_a_node_that_cannot_count_the_votes_does_not_preempt(void **unused)
+{
+    (void)unused;
+    expect(start_with_other_voters(), B, 1, MS(2));
+}
+
+static void test_a_node_preempts_once_the_others_have_its_voters(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start_with_other_voters();
+    assert_true(cluster_change_voters(cluster, B, 2));
+    cluster_run(cluster, MS(60000));
+    expect(cluster, A, 2, MS(4));
+}
+
+static void test_a_node_that_cannot_count_the_votes_does_not_block_a_drain(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start_with_other_voters();
+    cluster_condition(cluster, B, true, true);
+    cluster_run(cluster, MS(60000));
+    expect(cluster, C, 2, LEASE_NS);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -231,6 +268,9 @@ int main(void)
         cmocka_unit_test(test_a_node_with_a_longer_lease_does_not_preempt),
         cmocka_unit_test(test_a_node_with_a_longer_lease_does_not_block_a_vacant_vip),
         cmocka_unit_test(test_a_longer_lease_takes_effect_once_a_majority_has_it),
+        cmocka_unit_test(test_a_node_that_cannot_count_the_votes_does_not_preempt),
+        cmocka_unit_test(test_a_node_preempts_once_the_others_have_its_voters),
+        cmocka_unit_test(test_a_node_that_cannot_count_the_votes_does_not_block_a_drain),
     };
     return cmocka_run_group_tests_name("core_needless", tests, NULL, NULL);
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""vipgossip beside keepalived: the same network, the same interval, the same run, round by round
-in turn. Started by scripts/bench, which installs and builds first."""
+"""Measures vipgossip and keepalived on the same network, at the same interval, in the same run.
+A full run takes about a quarter of an hour and needs an otherwise idle machine."""
 import argparse
 import json
 import os
@@ -11,80 +11,70 @@ import signal
 import statistics
 import subprocess
 import sys
-import textwrap
 import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "integration"), str(pathlib.Path(__file__).parent)]
 
-import scenarios  # noqa: E402
-import subject  # noqa: E402
+import page  # noqa: E402
+import schedule  # noqa: E402
 from lab import netns, paths  # noqa: E402
-
-STALL_MS = 20  # a round in which the machine slept so long says little
-DOCUMENT_COLUMNS = 120
-
-# Scenario, how often of the rounds asked for (1: once), and whether it runs unasked.
-TABLE = [
-    ("node_dies", None, True), ("takeover_parts", None, True), ("growth", 5, True),
-    ("node_dies_open", None, True), ("node_dies_quorum", None, True),
-    ("ordered_stop", None, True),
-    ("false_takeover", None, True),
-    ("preferred_returns", None, True), ("worker_killed", None, True), ("all_killed", 1, True),
-    ("worker_killed_busy", None, False), ("worker_frozen", None, True), ("all_frozen", 1, True),
-    ("cut_from_second", 1, True),
-    ("connections", 3, True), ("planned_moves", 1, True),
-    ("many_addresses", 3, True), ("idle_3", None, True), ("idle_5", 1, True),
-    ("idle_3_open", None, True), ("idle_tickle", 3, True),
-    ("idle_20", 3, True), ("same_outage", 3, True), ("same_outage_20", 3, True),
-    ("busy", 1, True), ("loss_20", 1, False), ("loss_30", 1, True), ("loss_40", 1, False),
-]
 
 
 def arguments():
-    names = [name for name, _, _ in TABLE]
+    names = [entry.name for entry in schedule.TABLE]
     parser = argparse.ArgumentParser(prog="bench", description=__doc__)
-    parser.add_argument("--rounds", type=int, default=7, help="of each scenario [7]")
+    parser.add_argument("--rounds", type=int, default=5,
+                        help="rounds per scenario; the slow ones run fewer [5]")
     parser.add_argument("--only", help="scenarios, separated by commas: " + ", ".join(names))
-    parser.add_argument("--minutes", type=float, default=60, help="begin no round after [60]")
+    parser.add_argument("--minutes", type=float, default=60,
+                        help="start no scenario after this time [60]")
     parser.add_argument("--json", type=pathlib.Path, default=paths.BUILD / "bench.json",
-                        help="where the figures go [build/bench.json]")
+                        help="where results are saved after each scenario [build/bench.json]")
+    source = parser.add_mutually_exclusive_group()
+    source.add_argument("--resume", action="store_true",
+                        help="continue the saved run: measure what is missing or named by --only")
+    source.add_argument("--saved", action="store_true",
+                        help="use the saved results and measure nothing")
     parser.add_argument("--write", action="store_true", help="write docs/BENCH.md")
     options = parser.parse_args()
-    only = options.only.split(",") if options.only else [n for n, _, default in TABLE if default]
-    unknown = set(only) - set(names)
-    if unknown or options.rounds < 1:
-        parser.error(f"unknown: {', '.join(sorted(unknown))}" if unknown else "at least one round")
-    options.only = only
+    options.only = options.only.split(",") if options.only else []
+    if unknown := set(options.only) - set(names):
+        parser.error(f"unknown scenario: {', '.join(sorted(unknown))}")
+    if options.rounds < 1:
+        parser.error("--rounds must be at least 1")
+    if (options.resume or options.saved) and not options.json.is_file():
+        parser.error(f"no saved results in {options.json}")
     return options
 
 
-def progress(text):
-    """One line that overwrites itself, on a terminal only."""
-    if sys.stderr.isatty():
-        print(f"\r\033[K{text}", end="", file=sys.stderr, flush=True)
+def save(path, saved):
+    draft = path.with_name(path.name + ".new")
+    draft.write_text(json.dumps(saved, indent=1) + "\n", encoding="utf-8")
+    draft.replace(path)
 
 
-def measure(options):
-    """Scenario to program to figure to values, one per round."""
-    results = {}
-    end = time.monotonic() + options.minutes * 60
-    for name, rounds_max, _ in TABLE:
-        if name not in options.only:
-            continue
-        rounds = min(options.rounds, rounds_max or options.rounds)
-        for number in range(1, rounds + 1):
-            for program in subject.BOTH:
-                if time.monotonic() > end:
-                    print(f"bench: {options.minutes:g} minutes are over; the rest is left out",
-                          file=sys.stderr)
-                    return results
-                progress(f"{name} {number}/{rounds} {program.label}")
-                figures = getattr(scenarios, name)(program, (number - 0.5) / rounds)
-                store = results.setdefault(name, {}).setdefault(program.label, {})
-                for figure, value in figures.items():
-                    store.setdefault(figure, []).append(value)
-    return results
+def measure(options, saved):
+    """Adds to the saved results: scenario -> program -> figure -> one value per round. A scenario
+    is saved only when complete, because its first rounds cover only part of the interval.
+    Returns the names of those that failed."""
+    names = options.only or [entry.name for entry in schedule.TABLE
+                             if entry.default and entry.name not in saved["results"]]
+    begin, failed = time.monotonic(), []
+    for batch in schedule.batches(names):
+        if time.monotonic() - begin > options.minutes * 60:
+            print(f"bench: stopped after {options.minutes:g} minutes; continue with --resume",
+                  file=sys.stderr)
+            break
+        for name, programs in schedule.measure(batch, saved["rounds"]):
+            if programs is None:
+                failed.append(name)
+            else:
+                saved["results"][name] = programs
+                save(options.json, saved)
+            print(f"bench: {name} {'failed' if programs is None else 'done'} at "
+                  f"{time.monotonic() - begin:.0f} s", file=sys.stderr)
+    return failed
 
 
 def number(value):
@@ -104,7 +94,7 @@ def rows(results):
     for name, programs in results.items():
         ours, theirs = programs.get("vipgossip", {}), programs.get("keepalived", {})
         stalls = ours.get("_stall_ms_max", []) + theirs.get("_stall_ms_max", [])
-        disturbed = sum(1 for value in stalls if value > STALL_MS)
+        disturbed = sum(1 for value in stalls if value > page.STALL_MS)
         for figure in dict.fromkeys([*theirs, *ours]):
             if figure.startswith("_"):
                 continue
@@ -125,37 +115,32 @@ def print_table(results):
         print("  ".join(text.ljust(width) for text, width in zip(row, widths)).rstrip())
 
 
+def processor():
+    text = pathlib.Path("/proc/cpuinfo").read_text(encoding="utf-8").partition("\n\n")[0]
+    facts = {key.strip(): value.strip()
+             for key, _, value in (line.partition(":") for line in text.splitlines())}
+    name = facts.get("model name", platform.machine())
+    if "cpu family" in facts:  # a hypervisor often reports only the brand as the name
+        name += f" (family {facts['cpu family']}, model {facts['model']})"
+    return name + (", virtual machine" if "hypervisor" in facts.get("flags", "").split() else "")
+
+
 def machine():
     keepalived = subprocess.run(["keepalived", "--version"], capture_output=True, text=True,
                                 check=False).stderr.splitlines()[0]
-    return {"kernel": platform.release(), "processors": os.cpu_count(), "keepalived": keepalived,
+    return {"kernel": platform.release(), "processor": processor(), "processors": os.cpu_count(),
+            "keepalived": keepalived.partition(" (")[0],
             "vipgossip": subprocess.run([paths.DAEMON, "-V"], capture_output=True, text=True,
                                         check=False).stdout.strip()}
 
 
-def wrapped(text, **options):
-    return textwrap.wrap(text, DOCUMENT_COLUMNS, break_on_hyphens=False, **options)
-
-
-def write_markdown(path, results, about, options):
-    """The first part of the page; what follows its first heading of the second level stays."""
-    text = (f"Written by `scripts/bench --rounds {options.rounds} --write`: "
-            f"{about['keepalived']}, {about['vipgossip']}, Linux {about['kernel']}, "
-            f"{about['processors']} processors. "
-            "Hosts are network namespaces on one bridge, the "
-            f"interval is {subject.INTERVAL_MS} ms in both, VRRPv3 over unicast. Figures are "
-            "median and maximum over the rounds, in which the fault falls on evenly spread "
-            "moments of the interval; the ratio is that of the medians. *disturbed* "
-            f"counts the runs in which the machine itself slept longer than {STALL_MS} ms.")
-    lines = ["# vipgossip beside keepalived", "", *wrapped(text), "",
-             "| " + " | ".join(HEAD) + " |", "|" + "---|" * len(HEAD)]
-    lines += ["| " + " | ".join(row) + " |" for row in rows(results)]
-    lines += ["", "What was done in each scenario:", ""]
-    for name in results:
-        said = " ".join(getattr(scenarios, name).__doc__.split())
-        lines += wrapped(f"- `{name}`: {said}", subsequent_indent="  ")
-    rest = path.read_text(encoding="utf-8").partition("\n## ")
-    path.write_text("\n".join(lines) + "\n" + "".join(rest[1:]), encoding="utf-8")
+def load(options):
+    if not options.resume and not options.saved:
+        return {"machine": machine(), "rounds": options.rounds, "results": {}}
+    saved = json.loads(options.json.read_text(encoding="utf-8"))
+    if options.resume and saved["machine"] != machine():
+        sys.exit(f"bench: {options.json} is from another machine or version")
+    return saved
 
 
 def stop(_number, _frame):
@@ -164,21 +149,21 @@ def stop(_number, _frame):
 
 def main():
     options = arguments()
-    signal.signal(signal.SIGTERM, stop)
-    netns.sweep()
-    about = machine()
-    try:
-        results = measure(options)
-    except KeyboardInterrupt:
-        print("\nbench: interrupted", file=sys.stderr)
-        return 130
-    progress("")
-    print_table(results)
-    options.json.write_text(json.dumps({"machine": about, "results": results}, indent=1) + "\n",
-                            encoding="utf-8")
+    saved, failed = load(options), []
+    if not options.saved:
+        signal.signal(signal.SIGTERM, stop)
+        netns.sweep()
+        try:
+            failed = measure(options, saved)
+        except KeyboardInterrupt:
+            print("\nbench: interrupted; continue with --resume", file=sys.stderr)
+            return 130
+    print_table(saved["results"])
     if options.write:
-        write_markdown(ROOT / "docs" / "BENCH.md", results, about, options)
-    return 0
+        if missing := page.missing(saved["results"]):
+            sys.exit(f"bench: docs/BENCH.md needs results for {', '.join(missing)}")
+        page.write(ROOT / "docs" / "BENCH.md", saved)
+    return 1 if failed else 0
 
 
 if __name__ == "__main__":

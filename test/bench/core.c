@@ -2,7 +2,7 @@
 /*
  * bench_core: what the rules cost and give, on simulated clusters of the real core: takeover after
  * a death, false takeovers under loss and stalls, handover, datagrams. The figures in docs/BENCH.md
- * under "The rules" are its output.
+ * under "Simulated clusters" are its output.
  */
 #include <stdlib.h>
 

@@ -11,6 +11,7 @@ import socket
 import statistics
 import subprocess
 import sys
+import threading
 import time
 
 import subject
@@ -35,6 +36,15 @@ SLOW_SECONDS_MAX = 5  # between two of them [SPEC R2]
 MANY = [f"10.77.{i // 200 + 1}.{i % 200 + 1}" for i in range(500)]
 LOSS_SECONDS = 60
 BUSY_SECONDS = 60
+MEET_SECONDS = 120
+
+# Synchronises the programs that are measured at the same time; schedule.py replaces it for a pair.
+barrier = threading.Barrier(1)
+
+
+def meet():
+    """Waits for the other program of a pair, if there is one. Returns True to exactly one."""
+    return barrier.wait(MEET_SECONDS) == 0
 
 
 def machine(report):
@@ -363,14 +373,17 @@ def cost(subject):
     names = list(subject.nodes)
     slow_seconds = min(2 * len(names) * subject.interval_ms / 1000, SLOW_SECONDS_MAX)
     time.sleep(max(ANNOUNCED_SECONDS, QUIET_BEATS * slow_seconds))
+    meet()
     before = {name: (subject.cpu_ms(name), subject.sent_bytes(name)) for name in names}
     time.sleep(IDLE_SECONDS)
     after = {name: (subject.cpu_ms(name), subject.sent_bytes(name)) for name in names}
+    memory = {"pss_holder_kb": subject.pss_kb("n1"), "pss_second_kb": subject.pss_kb("n2")}
+    meet()
     cpu = {n: (after[n][0] - before[n][0]) / IDLE_SECONDS for n in names}
     sent = {n: (after[n][1] - before[n][1]) / IDLE_SECONDS for n in names}
     return {"cpu_holder_ms_per_s": cpu["n1"], "cpu_second_ms_per_s": cpu["n2"],
             "cpu_all_ms_per_s": sum(cpu.values()), "bytes_all_per_s": sum(sent.values()),
-            "pss_holder_kb": subject.pss_kb("n1"), "pss_second_kb": subject.pss_kb("n2")}
+            **memory}
 
 
 def idle(subject_class, nodes):
@@ -418,8 +431,9 @@ def same_outage(subject_class, phase, nodes=3):
     100 ms, vipgossip with 240 ms."""
     if subject_class is subject.Vipgossip:
         subject_class = subject.VipgossipSlower
-    return {"cpu_all_ms_per_s": idle(subject_class, nodes)["cpu_all_ms_per_s"],
-            **node_dies(subject_class, phase, nodes)}
+    with running(subject_class, nodes=nodes) as cluster:
+        return {"cpu_all_ms_per_s": cost(cluster)["cpu_all_ms_per_s"],
+                **lose_holder(cluster, phase)}
 
 
 def same_outage_20(subject_class, phase):
@@ -431,8 +445,9 @@ def busy(subject_class, _phase):
     """15 busy programs per processor for 60 s: how often does the address move?"""
     with running(subject_class) as subject:
         before = subject.watch.changes(subject.addresses[0])
-        with busy_programs(15):
+        with busy_programs(15 if meet() else 0):
             time.sleep(BUSY_SECONDS)
+        meet()
         return {"takeovers": subject.watch.changes(subject.addresses[0]) - before}
 
 

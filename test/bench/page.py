@@ -1,0 +1,233 @@
+# SPDX-License-Identifier: MIT
+"""Writes the measured part of docs/BENCH.md from saved results. No measured figure is typed here,
+and a row whose scenario was not run is left out."""
+import re
+import statistics
+import textwrap
+
+import scenarios
+import schedule
+import subject
+
+COLUMNS = 120
+STALL_MS = 20  # a round in which the machine itself stalled this long says little
+HANDWRITTEN = "## Flood\n"  # the page is kept from this heading on
+PROGRAMS = ("vipgossip", "keepalived")
+# Unit -> what the saved figure is divided by.
+SCALES = {"kB/s": 1000, "MiB": 1024}
+
+# A row is (label, scenario, figure, unit).
+HEADLINE = [
+    ("Outage when the holder's host dies", "node_dies", "outage_ms", "ms"),
+    ("The same, with vipgossip in mode quorum", "node_dies_quorum", "outage_ms", "ms"),
+    ("Outage at a clean shutdown", "ordered_stop", "outage_ms", "ms"),
+    ("Outage when the protocol process is killed", "worker_killed", "outage_ms", "ms"),
+    (f"Needless failovers in {scenarios.LOSS_SECONDS} s of 30 % packet loss", "loss_30",
+     "takeovers", ""),
+    ("CPU time of the idle cluster", "idle_3", "cpu_all_ms_per_s", "ms/s"),
+    ("Traffic of the idle cluster", "idle_3", "bytes_all_per_s", "kB/s"),
+    ("Memory of the holder", "idle_3", "pss_holder_kb", "MiB"),
+]
+
+
+def idle_rows(label, scenario):
+    return [(f"{label}: CPU time", scenario, "cpu_all_ms_per_s", "ms/s"),
+            (f"{label}: traffic", scenario, "bytes_all_per_s", "kB/s")]
+
+
+# A section is (heading, introduction, rows).
+SECTIONS = [
+    ("Failover",
+     "To simulate a dead host, the benchmark disables its bridge port and then kills its "
+     "processes. The protocol process is vipgossip's engine or keepalived's VRRP child.",
+     [("Outage when the holder's host dies", "node_dies", "outage_ms", "ms"),
+      ("The same, in an open cluster (no node list)", "node_dies_open", "outage_ms", "ms"),
+      ("The same, in mode quorum", "node_dies_quorum", "outage_ms", "ms"),
+      ("Outage when the protocol process is killed", "worker_killed", "outage_ms", "ms"),
+      ("Time to add 500 IPv4 addresses", "many_addresses", "span_ms", "ms")]),
+    ("Phases of a failover",
+     "The clock starts when the holder's heartbeat is due. "
+     "[ARCHITECTURE.md](ARCHITECTURE.md) explains each phase.",
+     [("Grace period", "takeover_parts", "grace_ms", "ms"),
+      ("Probing the holder", "takeover_parts", "questions_ms", "ms"),
+      ("Adding the address", "takeover_parts", "adding_ms", "ms"),
+      ("Announcing it, until the client gets a reply", "takeover_parts", "announcing_ms", "ms")]),
+    ("Planned moves",
+     f"For the last two rows, the preferred node is stopped and started for {scenarios.MOVES} "
+     "moves while the client sends 10 packets per millisecond.",
+     [("Outage at a clean shutdown", "ordered_stop", "outage_ms", "ms"),
+      ("Packets lost when the preferred node returns", "preferred_returns", "lost", ""),
+      ("Two holders when the preferred node returns", "preferred_returns", "dual_ms", "ms"),
+      ("Packets lost in the median move", "planned_moves", "lost_median", ""),
+      ("Packets lost in the worst move", "planned_moves", "lost_most", "")]),
+    ("Split brain",
+     "How long two hosts have the VIP after a fault on the holder. The benchmark watches for "
+     f"{scenarios.FOR_EVER_SECONDS} s, so a figure close to that means that it did not end.",
+     [("The protocol process is frozen (SIGSTOP)", "worker_frozen", "dual_ms", "ms"),
+      ("All processes are frozen", "all_frozen", "dual_ms", "ms"),
+      ("All processes are killed; the host stays up", "all_killed", "dual_ms", "ms"),
+      ("Only the path to the next node is cut", "cut_from_second", "dual_ms", "ms")]),
+    ("Unreliable networks and busy hosts",
+     "The holder stays alive in these scenarios.",
+     [*((f"Failovers in {scenarios.LOSS_SECONDS} s of {percent} % packet loss",
+         f"loss_{percent}", "takeovers", "") for percent in (20, 30, 40)),
+      (f"Failovers in {scenarios.BUSY_SECONDS} s with 15 busy processes per CPU", "busy",
+       "takeovers", ""),
+      (f"Chance of a failover when the link drops for {scenarios.CUT_SECONDS * 1000:.0f} ms",
+       "false_takeover", "takeovers_percent", "%"),
+      ("Outage that remains once that link is back", "false_takeover", "served_after_ms", "ms")]),
+    ("Idle cost",
+     f"Each round measures {scenarios.IDLE_SECONDS} s, and figures are for the whole cluster "
+     "unless a node is named. 10 ms/s is 1 % of one CPU. Most of that time goes into waking up, "
+     "and it varies between runs, so compare it only within a row. vipgossip sends more than "
+     "keepalived because its packets are larger and its standbys also send heartbeats. Memory "
+     "is the proportional set size (PSS) of all of a node's processes, so it shrinks when "
+     "more nodes share the machine.",
+     [*idle_rows("3 nodes", "idle_3"),
+      ("3 nodes: CPU time of the holder", "idle_3", "cpu_holder_ms_per_s", "ms/s"),
+      ("3 nodes: CPU time of the next node", "idle_3", "cpu_second_ms_per_s", "ms/s"),
+      ("3 nodes: memory of the holder", "idle_3", "pss_holder_kb", "MiB"),
+      *idle_rows("3 nodes, open cluster", "idle_3_open"),
+      *idle_rows("3 nodes, 1000 connections, `tickle`", "idle_tickle"),
+      *idle_rows("5 nodes", "idle_5"), *idle_rows("20 nodes", "idle_20"),
+      ("20 nodes: memory of the holder", "idle_20", "pss_holder_kb", "MiB")]),
+    ("Idle cost at a similar failover time",
+     f"Here vipgossip runs at an interval of {subject.VipgossipSlower.interval_ms} ms and "
+     f"keepalived at {subject.INTERVAL_MS} ms.",
+     [(f"{nodes} nodes: {label}", scenario, figure, unit)
+      for nodes, scenario in ((3, "same_outage"), (20, "same_outage_20"))
+      for label, figure, unit in (("outage when the holder's host dies", "outage_ms", "ms"),
+                                  ("CPU time of the cluster", "cpu_all_ms_per_s", "ms/s"))]),
+    ("Cluster size",
+     f"These runs use the default interval of {subject.VipgossipDefault.interval_ms} ms. All "
+     "nodes share one machine, so the figures for 64 nodes include its load.",
+     [(f"{nodes} nodes: {label}", "growth", f"{figure}_with_{nodes}", unit)
+      for label, figure, unit in (("outage when the holder's host dies", "outage_ms", "ms"),
+                                  ("CPU time of the holder", "cpu_holder_ms_per_s", "ms/s"))
+      for nodes in (3, 64)]),
+    ("Forwarded connections",
+     "After a planned move, the new holder [forwards existing TCP connections](CONNECTIONS.md) "
+     "to the old one.",
+     [("Round trip, direct", "connections", "answer_us_direct", "µs"),
+      ("Round trip, forwarded", "connections", "answer_us_passed_on", "µs"),
+      ("Throughput, direct", "connections", "sent_mb_per_s_direct", "MiB/s"),
+      ("Throughput, forwarded", "connections", "sent_mb_per_s_passed_on", "MiB/s"),
+      ("New connections per second, normally", "connections", "opened_per_s_without_rules", ""),
+      ("New connections per second, while forwarding", "connections", "opened_per_s_with_rules",
+       "")]),
+]
+
+
+def values(results, row, program):
+    _, scenario, figure, unit = row
+    saved = results.get(scenario, {}).get(program, {}).get(figure, [])
+    return [value / SCALES.get(unit, 1) for value in saved]
+
+
+def amount(value, unit):
+    digits = 0 if abs(value) >= 10 or unit in ("", "%") else 1
+    return f"{round(value, digits) + 0:.{digits}f} {unit}".strip()
+
+
+def typical(measured, unit):
+    """The median; the mean for percentages, where each round is either 0 or 100."""
+    return (statistics.mean if unit == "%" else statistics.median)(measured)
+
+
+def paragraph(text):
+    """Wraps the text, never between a number and its unit."""
+    lines = textwrap.wrap(re.sub(r"(?<=\d) ", "\0", text), COLUMNS, break_on_hyphens=False)
+    return [*(line.replace("\0", " ") for line in lines), ""]
+
+
+def table(head, rows):
+    return ["| " + " | ".join(head) + " |", "|" + "---|" * len(head),
+            *("| " + " | ".join(row) + " |" for row in rows), ""]
+
+
+def summary(results):
+    """The opening sentences and the table of headline figures."""
+    texts, rows = [], []
+    for row in HEADLINE:
+        medians = [typical(values(results, row, program), row[3]) for program in PROGRAMS]
+        cells = [amount(median, row[3]) for median in medians]
+        texts.append(cells)
+        rows.append([row[0], *(f"**{cell}**" if median == min(medians) and len(set(cells)) > 1
+                               else cell for cell, median in zip(cells, medians))])
+    dies, quorum, stop, _, loss, cpu, traffic, _ = texts
+    text = (
+        "This page compares vipgossip with keepalived on three nodes, both at an interval of "
+        f"{subject.INTERVAL_MS} ms (vipgossip's default is "
+        f"{subject.VipgossipDefault.interval_ms} ms). "
+        f"When the holder's host dies, clients see an outage of {dies[0]} with vipgossip and "
+        f"{dies[1]} with keepalived. "
+        f"In mode quorum, which prevents split brain, vipgossip needs {quorum[0]}. "
+        f"A clean shutdown interrupts service for {stop[0]}, against {stop[1]} with keepalived. "
+        f"With 30 % packet loss for {scenarios.LOSS_SECONDS} s, the count of needless failovers "
+        f"is {loss[0]} for vipgossip and {loss[1]} for keepalived. "
+        f"An idle vipgossip cluster uses {cpu[0]} of CPU time and sends {traffic[0]}; "
+        f"keepalived uses {cpu[1]} and sends {traffic[1]}.")
+    return [*paragraph(text), *table(["Median; the better figure is bold", *PROGRAMS], rows)]
+
+
+def method(saved):
+    about, results = saved["machine"], saved["results"]
+    stalls = [value for programs in results.values() for figures in programs.values()
+              for value in figures.get("_stall_ms_max", [])]
+
+    def names(company):
+        return ", ".join(f"`{entry.name}`" for entry in schedule.TABLE
+                         if entry.company == company and entry.name in results) or "none"
+
+    return ["## Method", "", *table(["Setup", ""], [
+        ["Command", f"`scripts/bench --rounds {saved['rounds']} --write`, as root; "
+                    "`--only SCENARIO` runs one scenario"],
+        ["Hardware", f"{about['processor']}, {about['processors']} CPUs, Linux {about['kernel']}"],
+        ["Software", f"{about['vipgossip']}; {about['keepalived']} with VRRPv3 over unicast"]]),
+        *paragraph(
+            "Hosts are network namespaces on one bridge, so there is no physical network delay. "
+            "A client sends one UDP request per millisecond to the VIP, and an outage is the "
+            "longest time without a reply. Each round starts a new cluster, and the rounds "
+            "spread the fault evenly over the heartbeat interval. The tables below give the "
+            "median and, in parentheses, the maximum."),
+        *paragraph(
+            "The two products take turns on an otherwise idle machine, with two exceptions. "
+            f"They run at the same time in {names(schedule.PAIR)}. Up to "
+            f"{schedule.SHARED_CLUSTERS} clusters share the machine in {names(schedule.SHARED)}. "
+            f"The machine itself stalled for more than {STALL_MS} ms in "
+            f"{sum(value > STALL_MS for value in stalls)} of the {len(stalls)} runs with a "
+            "client.")]
+
+
+def detail(measured, unit):
+    middle = amount(typical(measured, unit), unit)
+    if len(measured) == 1 or unit == "%":
+        return middle
+    return f"{middle} ({amount(max(measured), unit).split()[0]})"
+
+
+def section(results, heading, introduction, rows):
+    rows = [row for row in rows if values(results, row, "vipgossip")]
+    if not rows:
+        return []
+    programs = [one for one in PROGRAMS if any(values(results, row, one) for row in rows)]
+    lines = []
+    for row in rows:
+        measured = [values(results, row, program) for program in programs]
+        lines.append([row[0], *(detail(one, row[3]) if one else "-" for one in measured),
+                      str(len(measured[0])), f"`{row[1]}`"])
+    return [f"## {heading}", "", *paragraph(introduction),
+            *table(["", *programs, "rounds", "scenario"], lines)]
+
+
+def missing(results):
+    """The scenarios that the page cannot be written without."""
+    return sorted({row[1] for row in HEADLINE} - set(results))
+
+
+def write(path, saved):
+    old = path.read_text(encoding="utf-8")
+    lines = ["# Benchmarks", "", *summary(saved["results"]), *method(saved)]
+    for one in SECTIONS:
+        lines += section(saved["results"], *one)
+    path.write_text("\n".join(lines) + "\n" + old[old.index(HANDWRITTEN):], encoding="utf-8")

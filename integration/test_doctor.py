@@ -102,7 +102,7 @@ def test_before_the_first_start_only_the_daemon_is_missing(make_cluster):
     assert not named(found, "fail"), [found[name] for name in named(found, "fail")]
     assert found["result"] == "warn"
     assert named(found, "warn") == {"daemon"}
-    assert_line(found["daemon"], "warn", "does not run", "type 'vipgossipd'")
+    assert_line(found["daemon"], "warn", "is not running", "run 'vipgossipd'")
     assert_line(found["reachable"], "ok", "n2", "refuses port 7112")
     assert_line(found["node"], "ok", "n1")
     assert {"peers", "agreement"} <= named(found, "skip")
@@ -118,6 +118,18 @@ def test_text_has_what_is_wrong_and_a_count_and_with_verbose_every_check(make_cl
     lines = run_doctor(cluster["n1"], "--verbose", "-c", cluster["n1"].file).stdout.splitlines()
     listed = [line.split()[1] for line in lines[:-2] if not line.startswith(" ")]
     assert listed == list(doctor(cluster["n1"]))[:-2]  # without the overall result and node
+
+
+def test_each_finding_has_a_line_of_its_own_and_its_remedy_follows(make_cluster):
+    cluster = make_cluster(3)
+    filter_on(cluster, "n2", "input", "reject with icmpx admin-prohibited")
+    filter_on(cluster, "n3", "input", "reject with icmpx admin-prohibited")
+    lines = run_doctor(cluster["n1"], "-c", cluster["n1"].file).stdout.splitlines()
+    first = next(i for i, line in enumerate(lines) if line.startswith("fail  reachable"))
+    for name, finding, remedy in (("n2", *lines[first:first + 2]),
+                                  ("n3", *lines[first + 2:first + 4])):
+        assert f"  {name}: a firewall" in finding and ";" not in finding, lines
+        assert remedy.startswith(f"      Fix: Allow UDP port 7112 inbound on {name};"), lines
 
 
 def test_file_of_the_running_daemon_needs_not_be_named(three):
@@ -152,6 +164,8 @@ def test_environment_alone_is_a_configuration(make_cluster):
     assert_line(found["configuration"], "ok", "the environment")
     assert_line(found["key"], "ok", "VIPGOSSIP_KEY")
     assert found["self"] == "10.77.0.1"
+    if not os.path.exists("/run/systemd/system"):
+        assert_line(found["daemon"], "warn", "start the vipgossip container")
     del env["VIPGOSSIP_VIRTUAL_IPS"]
     env["VIPGOSSIP_VIP"] = VIP
     assert_line(doctor(cluster["n1"], env=env)["configuration"], "fail", "VIPGOSSIP_VIP")
@@ -192,7 +206,7 @@ def test_directory_or_nothing_in_place_of_the_file_is_a_failure_that_says_so(mak
     node = make_cluster(1)["n1"]
     assert_line(doctor(node, "-c", str(node.directory))["configuration"], "fail",
                 str(node.directory))
-    assert_line(doctor(node, "-c", "/nonexistent")["configuration"], "fail", "Write it")
+    assert_line(doctor(node, "-c", "/nonexistent")["configuration"], "fail", "Create the file")
 
 
 def test_key_that_others_can_read_fails_also_while_the_daemon_runs(make_cluster):
@@ -278,7 +292,7 @@ def test_keepalived_is_named_on_its_host_and_on_the_others(make_cluster):
         assert_line(doctor(cluster["n1"])["address"], "fail", VIP, "keepalived (pid",
                     "systemctl disable --now keepalived")
         found = doctor(cluster["n2"])
-        assert_line(found["vrrp"], "fail", "10.77.0.1 announces", VIP, "VIP web",
+        assert_line(found["vrrp"], "fail", "10.77.0.1 advertises", VIP, "VIP web",
                     "on all other hosts first", "systemctl disable --now keepalived' on 10.77.0.1")
         assert_line(found["rivals"], "ok", "no keepalived")  # on n2
     finally:
@@ -293,7 +307,7 @@ def test_vrrp_on_the_link_fails_only_for_an_address_of_ours(make_cluster, versio
     with Speaker(stranger, vrrp(version, "10.77.0.55", VIP)):
         assert_line(doctor(cluster["n1"])["vrrp"], "fail", stranger.v4, VIP, "router id 51")
     with Speaker(stranger, vrrp(version, "10.77.0.55")):
-        assert_line(doctor(cluster["n1"])["vrrp"], "ok", stranger.v4, "no VIP of ours")
+        assert_line(doctor(cluster["n1"])["vrrp"], "ok", stranger.v4, "no VIP of this cluster")
 
 
 @pytest.mark.parametrize("value, scope", [(0, "global"), (1, "global"), (2, "global"),
@@ -322,7 +336,7 @@ def test_settings_of_the_kernel_that_hurt_are_named(make_cluster):
               net__ipv4__conf__eth0__promote_secondaries=0,
               net__ipv4__conf__all__promote_secondaries=0)
     found = doctor(cluster["n1"])
-    assert_line(found["rp_filter"], "warn", "leaves by other", "rp_filter=2")
+    assert_line(found["rp_filter"], "warn", "route uses other", "rp_filter=2")
     assert_line(found["arp_ignore"], "warn", "drop_gratuitous_arp=0")
     assert_line(found["promote_secondaries"], "ok", "does not matter")
     assert_line(found["ipv6"], "ok", "eth0")
@@ -377,18 +391,18 @@ def test_firewall_is_told_from_a_missing_daemon_and_from_a_missing_host(make_clu
     filter_on(cluster, "n3", "input", "drop")
     cluster.net.link("n4", up=False)
     line = doctor(cluster["n1"])["reachable"]
-    assert_line(line, "fail", "n2: a firewall on the way to 10.77.0.2", "Let UDP port 7112 in")
+    assert_line(line, "fail", "n2: a firewall on the way to 10.77.0.2", "Allow UDP port 7112 inbound")
     cluster.net.hosts["n2"].ns.run("nft", "delete", "table", "inet", "doctor")
     line = doctor(cluster["n1"])["reachable"]
-    assert_line(line, "warn", "n4: nobody answers at 10.77.0.4", "ping 10.77.0.4")
+    assert_line(line, "warn", "n4: 10.77.0.4 is unreachable", "ping 10.77.0.4")
     cluster.net.link("n4", up=True)
     cluster.wait_until(lambda: doctor(cluster["n1"])["reachable"]["result"] == "ok",
                        "the kernel finds n4 again", 30)
     line = doctor(cluster["n1"])["reachable"]
-    assert_line(line, "ok", "n2: 10.77.0.2 refuses", "n3: 10.77.0.3 says nothing")
+    assert_line(line, "ok", "n2: 10.77.0.2 refuses", "n3: no reply from 10.77.0.3")
     filter_on(cluster, "n1", "output", "drop")
     line = doctor(cluster["n1"])["reachable"]
-    assert_line(line, "fail", "this host's own firewall", "out here")
+    assert_line(line, "fail", "this host's firewall", "outbound here")
 
 
 def test_one_direction_that_is_cut_is_named_from_both_ends(three):
@@ -397,7 +411,7 @@ def test_one_direction_that_is_cut_is_named_from_both_ends(three):
                      three["n2"].sees("n1")["hears_me"] is False, "the cut is seen")
     found = doctor(three["n1"])
     assert_line(found["peers"], "fail", "n2 hears this node, but is not heard directly",
-                "blocked from 10.77.0.2 to here", "in on this host")
+                "blocked from 10.77.0.2 to here", "inbound here")
     found = doctor(three["n2"])
     assert_line(found["peers"], "fail", "n1 does not hear this node directly",
                 "blocked from here to 10.77.0.1")
@@ -410,7 +424,7 @@ def test_dead_peer_and_wrong_key_are_told_apart(make_cluster):
     cluster.wait_alive("n1", "n2")
     cluster.wait_until(lambda: cluster["n1"].sees("n3")["mac_failures"] > 0, "n3 is refused")
     found = doctor(cluster["n1"])
-    assert_line(found["peers"], "fail", "n3", "another key", "key_file")
+    assert_line(found["peers"], "fail", "n3", "different cluster key", "the same key")
     cluster.net.isolate("n2")
     cluster["n3"].kill()
     cluster.wait_alive("n1", "n2", state="dead")
@@ -441,5 +455,5 @@ def test_configuration_that_differs_or_changed_since_is_a_warning(two):
     two.wait_until(lambda: two["n1"].sees("n2")["config"] == "differs", "n2 differs")
     assert_line(doctor(two["n1"])["agreement"], "warn", "n2", "vipgossip reload")
     two["n1"].write_config(config.merge(two.config, {"vip": {"web": {"address": ["10.77.0.102"]}}}))
-    assert_line(doctor(two["n1"])["agreement"], "warn", "not what vipgossipd runs with",
+    assert_line(doctor(two["n1"])["agreement"], "warn", "differs from the configuration that",
                 "vipgossip reload")

@@ -221,7 +221,7 @@ def full_disk(cluster, person):
     def make_room():
         if str(large) in person.seen:
             large.unlink()
-    person.hands["Make room"] = make_room
+    person.hands["Free some space"] = make_room
 
 
 def low_limit(cluster, person):

@@ -88,7 +88,7 @@ class Events(unittest.TestCase):
         self.assertEqual(len(lines), 51)
         self.assertIn(" n150 ", lines[0])
         self.assertIn(" n199 ", lines[-2])
-        self.assertIn("150 earlier events are not shown: '--since 1d'", lines[-1])
+        self.assertIn("150 earlier events are not shown: use '--since 1d'", lines[-1])
 
     def test_clock_that_was_set_back_hides_no_new_event(self):
         lines = on_terminal(self.command(200, back=180))

@@ -21,14 +21,17 @@ static void test_worst_finding_is_the_line_and_equals_stand_beside_each_other(vo
     doctor_say(&line, DOCTOR_OK, "b");
     assert_string_equal(line.detail, "a; b");
     doctor_say(&line, DOCTOR_WARN, "c\n");
-    doctor_remedy(&line, "Type 'c'");
+    doctor_remedy(&line, "Run 'c'");
     doctor_say(&line, DOCTOR_OK, "d");
-    doctor_remedy(&line, "Type 'd'");
+    doctor_remedy(&line, "Run 'd'");
     doctor_say(&line, DOCTOR_WARN, "e");
-    doctor_remedy(&line, "Type 'e'");
+    doctor_remedy(&line, "Run 'e'");
     assert_int_equal(line.result, DOCTOR_WARN);
     assert_string_equal(line.detail, "c?; e");
-    assert_string_equal(line.remedy, "Type 'c'; type 'e'");
+    assert_string_equal(line.remedy, "Run 'c'; run 'e'");
+    assert_int_equal(line.finding_count, 2);
+    assert_string_equal(line.detail + line.findings[1].detail.start, "e");
+    assert_int_equal(line.findings[0].remedy.end, strlen("Run 'c'"));
     doctor_say_error(&line, DOCTOR_FAIL, "f; run: g", "fallback");
     assert_string_equal(line.detail, "f");
     assert_string_equal(line.remedy, "Run: g");
@@ -74,6 +77,11 @@ static void test_interface_that_cannot_carry_a_vip_is_named(void **state)
     patient->links[2] = (struct host_link){.ifindex = 3, .name = "br0", .kind = "bridge"};
     patient->doctor.host.link_count = 3;
     expect(patient, doctor_interface, DOCTOR_FAIL, "eth0 is a port of br0", "dev br0");
+    (void)strcpy(patient->doctor.conf.vips[0].interface, "eth0");
+    expect(patient, doctor_interface, DOCTOR_FAIL, "eth0 is a port of br0",
+           "dev br0', and make that permanent in the network configuration; also set interface = "
+           "\"br0\"");
+    patient->doctor.conf.vips[0].interface[0] = '\0';
     (void)strcpy(patient->links[2].kind, "vrf");
     expect(patient, doctor_interface, DOCTOR_OK, "eth0 is up", "");
     patient->links[1].carrier = false;
@@ -86,17 +94,18 @@ static void test_interface_that_cannot_carry_a_vip_is_named(void **state)
     expect(patient, doctor_route, DOCTOR_OK, "a routed VIP", "");
     (void)strcpy(patient->links[0].name, "tun0");
     (void)strcpy(patient->doctor.conf.vips[0].interface, "tun0");
-    expect(patient, doctor_interface, DOCTOR_WARN, "tun0 is no Ethernet", "vip section");
+    expect(patient, doctor_interface, DOCTOR_WARN, "tun0 is not Ethernet", "another interface");
     (void)strcpy(patient->doctor.conf.vips[0].interface, "eth7");
     expect(patient, doctor_interface, DOCTOR_FAIL, "no interface eth7", "ip link");
     expect(patient, doctor_route, DOCTOR_WARN, "its network is on eth0", "ip route get 10.0.0.100");
     patient->doctor.conf.addresses[0] = ipv4("10.0.0.255");
-    expect(patient, doctor_route, DOCTOR_FAIL, "broadcast address of 10.0.0.0/24", "between");
+    expect(patient, doctor_route, DOCTOR_FAIL, "broadcast address of 10.0.0.0/24",
+           "a host address");
     patient->doctor.conf.addresses[0] = ipv4("10.0.0.100");
     patient->doctor.conf.vips[0].interface[0] = '\0';
     patient->doctor.host.route_count = 0;
     expect(patient, doctor_interface, DOCTOR_FAIL, "contains 10.0.0.100", "interface = ");
-    expect(patient, doctor_route, DOCTOR_SKIP, "of no VIP is known", "");
+    expect(patient, doctor_route, DOCTOR_SKIP, "no VIP's interface is known", "");
     patient->doctor.conf.vips[0].candidates = 2;
     expect(patient, doctor_interface, DOCTOR_SKIP, "", "");
 }
@@ -107,24 +116,25 @@ static void test_address_is_ours_by_its_mark_and_else_somebody_is_named(void **s
     struct kernel_address *vip = &patient->addresses[1];
 
     lay(patient, "/proc/sys/kernel/osrelease", "6.1.0-13-amd64\n");
-    expect(patient, doctor_address, DOCTOR_OK, "no address", "");
+    expect(patient, doctor_address, DOCTOR_OK, "no VIP is on", "");
     *vip = (struct kernel_address){
         .address = ipv4("10.0.0.100"), .ifindex = 2, .mark = KERNEL_MARK, .valid_s = 2};
     patient->doctor.host.address_count = 2;
-    expect(patient, doctor_address, DOCTOR_OK, "for 2 more seconds", "");
+    expect(patient, doctor_address, DOCTOR_OK, "expires in 2 s", "");
     vip->valid_s = UINT32_MAX;
     expect(patient, doctor_address, DOCTOR_WARN, "left on eth0", "ip addr del 10.0.0.100/32");
     answer(patient, "{}");
     expect(patient, doctor_address, DOCTOR_OK, "held by vipgossipd", "");
     vip->mark = 0;
-    expect(patient, doctor_address, DOCTOR_FAIL, "not known", "ip addr del 10.0.0.100/32 dev eth0");
+    expect(patient, doctor_address, DOCTOR_FAIL, "unknown program",
+           "ip addr del 10.0.0.100/32 dev eth0");
     lay(patient, "/etc/network/interfaces", "iface eth0:1\n  address 10.0.0.100/24\n");
     expect(patient, doctor_address, DOCTOR_FAIL, "/etc/network/interfaces", "Remove it from");
     lay(patient, "/proc/812/comm", "keepalived\n");
     lay(patient, "/proc/813/comm", "keepalived\n");
     expect(patient, doctor_address, DOCTOR_FAIL, "keepalived (pid 812)",
-           "on all other hosts first, or one of them takes the address; then type 'systemctl "
-           "disable --now keepalived'");
+           "on all other hosts first, or one of them takes over; then run 'systemctl disable --now "
+           "keepalived'");
 }
 
 static void test_keepalived_is_a_rival_by_its_configuration(void **state)
@@ -133,11 +143,12 @@ static void test_keepalived_is_a_rival_by_its_configuration(void **state)
 
     expect(patient, doctor_rivals, DOCTOR_OK, "no keepalived", "");
     lay(patient, "/etc/keepalived/keepalived.conf", "virtual_ipaddress {\n 10.0.0.100/32\n}\n");
-    expect(patient, doctor_rivals, DOCTOR_WARN, "does not run now", "systemctl disable keepalived");
+    expect(patient, doctor_rivals, DOCTOR_WARN, "is not running",
+           "systemctl disable --now keepalived");
     lay(patient, "/proc/812/comm", "keepalived\n");
     expect(patient, doctor_rivals, DOCTOR_FAIL, "(pid 812)", "disable --now keepalived");
     lay(patient, "/etc/keepalived/keepalived.conf", "virtual_ipaddress {\n 10.0.0.55\n}\n");
-    expect(patient, doctor_rivals, DOCTOR_OK, "nothing shows", "");
+    expect(patient, doctor_rivals, DOCTOR_OK, "does not appear", "");
 }
 
 /* In the moment of its end the kernel has its name, and no network of it any more: it may have been
@@ -161,10 +172,10 @@ static void test_who_manages_the_interface_is_read_from_its_state(void **state)
     static const char *const yes[] = {"yes", "true", "on", "1", "Y", " TRUE "};
     struct patient *patient = *state;
 
-    expect(patient, doctor_manager, DOCTOR_OK, "nobody else", "");
+    expect(patient, doctor_manager, DOCTOR_OK, "no network manager", "");
     lay(patient, "/run/systemd/netif/links/2",
-        "ADMIN_STATE=configured\nNETWORK_FILE=/etc/systemd/network/10-lan.network\n"
-        "NETWORK_FILE_DROPINS=\"/etc/systemd/network/10-lan.network.d/a.conf\"\n");
+        "ADMIN_STATE=configured\nNETWORK_FILE=/etc/systemd/network/"
+        "10-lan.network\nNETWORK_FILE_DROPINS=\"/etc/systemd/network/10-lan.network.d/a.conf\"\n");
     expect(patient, doctor_manager, DOCTOR_WARN, "systemd-networkd manages eth0",
            "/etc/systemd/network/10-lan.network.d/vipgossip.conf");
     for (size_t i = 0; i < sizeof(yes) / sizeof(yes[0]); i++) {
@@ -172,16 +183,16 @@ static void test_who_manages_the_interface_is_read_from_its_state(void **state)
 
         (void)snprintf(text, sizeof(text), "[Network]\nKeepConfiguration=%s\n", yes[i]);
         lay(patient, "/etc/systemd/network/10-lan.network.d/a.conf", text);
-        expect(patient, doctor_manager, DOCTOR_OK, "keeps what others add", "");
+        expect(patient, doctor_manager, DOCTOR_OK, "keeps foreign addresses", "");
     }
     lay(patient, "/etc/systemd/network/10-lan.network", "[Network]\nKeepConfiguration=yes\n");
     lay(patient, "/etc/systemd/network/10-lan.network.d/a.conf",
         "[Network]\nKeepConfiguration=static\n"); /* which counts */
-    expect(patient, doctor_manager, DOCTOR_WARN, "removes a VIP", "KeepConfiguration=yes");
+    expect(patient, doctor_manager, DOCTOR_WARN, "removes the VIPs", "KeepConfiguration=yes");
     lay(patient, "/run/systemd/netif/links/2", "ADMIN_STATE=unmanaged\n");
     lay(patient, "/run/network/ifstate", "lo=lo\neth0=eth0\n");
     lay(patient, "/proc/9/comm", "dhcpcd\n");
-    expect(patient, doctor_manager, DOCTOR_OK, "ifupdown configures eth0", "");
+    expect(patient, doctor_manager, DOCTOR_OK, "ifupdown manages eth0", "");
     expect(patient, doctor_manager, DOCTOR_OK, "dhcpcd", "");
     lay(patient, "/run/NetworkManager/devices/2", "[device]\nconnection-uuid=1-2\n");
     expect(patient, doctor_manager, DOCTOR_WARN, "NetworkManager manages eth0", "vipgossip drain");
@@ -202,7 +213,7 @@ static void test_arp_settings_are_judged_by_prefix_and_scope_of_a_vip(void **sta
 {
     struct patient *patient = *state;
 
-    expect(patient, doctor_arp_ignore, DOCTOR_SKIP, "cannot be read", "");
+    expect(patient, doctor_arp_ignore, DOCTOR_SKIP, "cannot read", "");
     lay_ipv4(patient, "arp_ignore", "0\n", "0\n");
     expect(patient, doctor_arp_ignore, DOCTOR_OK, "0 on eth0", "");
     lay_ipv4(patient, "arp_ignore", "2\n", "1\n"); /* the larger counts */
@@ -235,8 +246,7 @@ static void test_a_second_interface_in_the_network_of_a_vip_is_said_to_answer_fo
     patient->routes[1].metric = 100;
     host->route_count = 2;
     lay(patient, "/proc/sys/net/ipv4/conf/eth1.7/arp_ignore", "0\n");
-    expect(patient, doctor_arp_ignore, DOCTOR_OK, "eth1.7 is in the network of VIP web as well",
-           "");
+    expect(patient, doctor_arp_ignore, DOCTOR_OK, "eth1.7 also answers for VIP web", "");
     expect(patient, doctor_arp_ignore, DOCTOR_OK,
            "net.ipv4.conf.eth1/7.arp_ignore=1 net.ipv4.conf.eth1/7.arp_announce=2", "");
     lay(patient, "/proc/sys/net/ipv4/conf/eth1.7/arp_ignore", "1\n");
@@ -265,7 +275,7 @@ static void test_strict_filter_hurts_where_answers_leave_elsewhere(void **state)
     patient->doctor.host.default_ifindex_ipv4 = 2;
     expect(patient, doctor_rp_filter, DOCTOR_OK, "1 on eth0", "");
     patient->doctor.host.default_ifindex_ipv4 = 1;
-    expect(patient, doctor_rp_filter, DOCTOR_WARN, "leaves by lo", "eth0.rp_filter=2");
+    expect(patient, doctor_rp_filter, DOCTOR_WARN, "route uses lo", "eth0.rp_filter=2");
     lay_ipv4(patient, "rp_filter", "2\n", "1\n");
     expect(patient, doctor_rp_filter, DOCTOR_OK, "2 on eth0", "");
 }
@@ -275,9 +285,9 @@ static void test_other_settings_matter_only_where_they_do(void **state)
     struct patient *patient = *state;
     struct conf *conf = &patient->doctor.conf;
 
-    expect(patient, doctor_nonlocal_bind, DOCTOR_SKIP, "cannot be read", "");
+    expect(patient, doctor_nonlocal_bind, DOCTOR_SKIP, "cannot read", "");
     lay(patient, "/proc/sys/net/ipv4/ip_nonlocal_bind", "0\n");
-    expect(patient, doctor_nonlocal_bind, DOCTOR_OK, "published ports of Docker", "");
+    expect(patient, doctor_nonlocal_bind, DOCTOR_OK, "services on 0.0.0.0", "");
     lay(patient, "/proc/sys/net/ipv4/ip_nonlocal_bind", "1\n");
     expect(patient, doctor_nonlocal_bind, DOCTOR_OK, "1: ", "");
     lay_ipv4(patient, "promote_secondaries", "0\n", "0\n");
@@ -288,22 +298,20 @@ static void test_other_settings_matter_only_where_they_do(void **state)
     (void)strcpy(conf->vips[0].interface, "eth0.10");
     expect(patient, doctor_arp_ignore, DOCTOR_OK, "no VIP is an IPv4 address", "");
     lay(patient, "/proc/sys/net/ipv6/conf/eth0.10/disable_ipv6", "1\n");
-    expect(patient, doctor_ipv6, DOCTOR_FAIL, "IPv6 is off", "conf.eth0/10.disable_ipv6=0");
+    expect(patient, doctor_ipv6, DOCTOR_FAIL, "IPv6 is disabled", "conf.eth0/10.disable_ipv6=0");
 }
 
 static void test_ip_vs_is_explained_and_a_service_on_a_vip_is_named(void **state)
 {
     struct patient *patient = *state;
 
-    expect(patient, doctor_ip_vs, DOCTOR_OK, "not loaded, and vipgossip does not need it", "");
+    expect(patient, doctor_ip_vs, DOCTOR_OK, "not loaded; vipgossip does not need it", "");
     lay(patient, "/proc/net/ip_vs",
-        "IP Virtual Server version 1.2.1 (size=4096)\n"
-        "Prot LocalAddress:Port Scheduler Flags\n"
-        "  -> RemoteAddress:Port Forward Weight ActiveConn InActConn\n"
-        "TCP  0A000037:0050 rr \n");
+        "IP Virtual Server version 1.2.1 (size=4096)\nProt LocalAddress:Port Scheduler Flags\n  -> "
+        "RemoteAddress:Port Forward Weight ActiveConn InActConn\nTCP  0A000037:0050 rr \n");
     expect(patient, doctor_ip_vs, DOCTOR_OK, "loaded", "");
     lay(patient, "/proc/net/ip_vs", "IP\nProt\n  ->\nTCP  0A000064:0050 rr \n");
-    expect(patient, doctor_ip_vs, DOCTOR_WARN, "stands on VIP web", "ipvsadm -D");
+    expect(patient, doctor_ip_vs, DOCTOR_WARN, "VIP web has an IPVS service", "ipvsadm -D");
 }
 
 int main(void)

@@ -35,7 +35,7 @@ static void test_a_kernel_that_refuses_the_rules_is_told_from_a_user_who_may_not
     struct patient *patient = *state;
 
     patient->doctor.passing.rules_error = ENOENT;
-    expect(patient, doctor_connections, DOCTOR_WARN, "refuses the rules", "NFT_FWD_NETDEV");
+    expect(patient, doctor_connections, DOCTOR_WARN, "rejects the rules", "NFT_FWD_NETDEV");
     patient->doctor.passing.rules_error = EPERM;
     expect(patient, doctor_connections, DOCTOR_SKIP, "only root", "");
 }
@@ -45,7 +45,7 @@ static void test_a_vip_on_lo_keeps_none(void **state)
     struct patient *patient = *state;
 
     (void)strcpy(patient->doctor.conf.vips[0].interface, "lo");
-    expect(patient, doctor_connections, DOCTOR_OK, "a VIP on lo keeps none", "");
+    expect(patient, doctor_connections, DOCTOR_OK, "the VIP is on lo", "");
 }
 
 static void test_ipvs_on_a_vip_is_a_warning(void **state)
@@ -89,9 +89,10 @@ static void test_what_the_daemon_could_not_do_is_said(void **state)
 
     answer(patient, "{\"vips\": [{\"name\": \"web\", \"kept_connections\": {\"error\": null}}]}");
     expect(patient, doctor_connections, DOCTOR_OK, "can keep", "");
-    answer(patient, "{\"vips\": [{\"name\": \"web\", \"kept_connections\": "
-                    "{\"error\": \"Broken pipe\"}}]}");
-    expect(patient, doctor_connections, DOCTOR_WARN, "of VIP web: Broken pipe", "restart it");
+    answer(patient,
+           "{\"vips\": [{\"name\": \"web\", \"kept_connections\": {\"error\": \"Broken pipe\"}}]}");
+    expect(patient, doctor_connections, DOCTOR_WARN, "of VIP web: Broken pipe",
+           "restart vipgossipd");
 }
 
 #define KEEPING(name) cmocka_unit_test_setup_teardown(name, set_up, patient_tear_down)

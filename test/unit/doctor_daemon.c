@@ -18,17 +18,17 @@ static void test_capabilities_are_those_that_can_be_had(void **state)
 {
     struct patient *patient = *state;
 
-    expect(patient, doctor_capabilities, DOCTOR_SKIP, "cannot be read", "");
+    expect(patient, doctor_capabilities, DOCTOR_SKIP, "cannot read", "");
     lay(patient, "/proc/self/status", "CapEff:\t0000000000003000\nCapBnd:\t0000000000003000\n");
-    expect(patient, doctor_capabilities, DOCTOR_OK, "are there", "");
+    expect(patient, doctor_capabilities, DOCTOR_OK, "are available", "");
     lay(patient, "/proc/self/status", "CapEff:\t0000000000002000\nCapBnd:\t0000000000002000\n");
-    expect(patient, doctor_capabilities, DOCTOR_FAIL, "CAP_NET_ADMIN cannot",
+    expect(patient, doctor_capabilities, DOCTOR_FAIL, "lacks CAP_NET_ADMIN",
            "--cap-add NET_ADMIN --cap-add NET_RAW");
     lay(patient, "/proc/self/status", "CapEff:\t0000000000000000\nCapBnd:\t000001ffffffffff\n");
-    expect(patient, doctor_capabilities, DOCTOR_WARN, "this user has not", "as root");
+    expect(patient, doctor_capabilities, DOCTOR_WARN, "this user lacks", "as root");
     lay(patient, "/lib/systemd/system/vipgossipd.service",
         "AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW\n");
-    expect(patient, doctor_capabilities, DOCTOR_OK, "vipgossipd.service gives", "");
+    expect(patient, doctor_capabilities, DOCTOR_OK, "vipgossipd.service grants", "");
     patient->doctor.self = 0;
     patient->doctor.conf.nodes[0].witness = true;
     expect(patient, doctor_capabilities, DOCTOR_OK, "witness", "");
@@ -38,12 +38,12 @@ static void test_kernels_that_lack_something_are_told_what_that_costs(void **sta
 {
     struct patient *patient = *state;
 
-    expect(patient, doctor_kernel, DOCTOR_SKIP, "cannot be read", "");
+    expect(patient, doctor_kernel, DOCTOR_SKIP, "cannot read", "");
     lay(patient, "/proc/sys/kernel/osrelease", "5.10.0-28-amd64\n");
-    expect(patient, doctor_kernel, DOCTOR_WARN, "keeps no mark", "kernel_lease");
+    expect(patient, doctor_kernel, DOCTOR_WARN, "cannot mark", "kernel_lease");
     lay(patient, "/proc/sys/kernel/osrelease", "6.1.0-13-amd64\n");
-    expect(patient, doctor_kernel, DOCTOR_WARN, "no seccomp", "CONFIG_SECCOMP_FILTER");
-    expect(patient, doctor_conntrack, DOCTOR_OK, "not tracked", "");
+    expect(patient, doctor_kernel, DOCTOR_WARN, "seccomp is unavailable", "CONFIG_SECCOMP_FILTER");
+    expect(patient, doctor_conntrack, DOCTOR_OK, "not in use", "");
     lay(patient, "/proc/sys/net/netfilter/nf_conntrack_count", "99\n");
     lay(patient, "/proc/sys/net/netfilter/nf_conntrack_max", "100\n");
     expect(patient, doctor_conntrack, DOCTOR_FAIL, "99 of 100", "nf_conntrack_max=200");
@@ -53,11 +53,11 @@ static void test_unit_that_is_not_enabled_is_a_warning(void **state)
 {
     struct patient *patient = *state;
 
-    expect(patient, doctor_service, DOCTOR_SKIP, "no systemd", "");
+    expect(patient, doctor_service, DOCTOR_SKIP, "systemd is not running", "");
     lay(patient, "/run/systemd/system/x", "");
-    expect(patient, doctor_service, DOCTOR_SKIP, "no vipgossipd.service", "");
+    expect(patient, doctor_service, DOCTOR_SKIP, "is not installed", "");
     lay(patient, "/usr/lib/systemd/system/vipgossipd.service", "[Service]\n");
-    expect(patient, doctor_service, DOCTOR_WARN, "at boot", "systemctl enable vipgossipd");
+    expect(patient, doctor_service, DOCTOR_WARN, "not enabled", "systemctl enable vipgossipd");
     lay(patient, "/etc/systemd/system/multi-user.target.wants/vipgossipd.service", "");
     expect(patient, doctor_service, DOCTOR_OK, "starts at boot", "");
 }
@@ -76,13 +76,13 @@ static void test_key_that_the_unit_cannot_read_fails_though_root_can(void **stat
     expect(patient, doctor_key, DOCTOR_OK, "has one key", "");
     lay(patient, "/lib/systemd/system/vipgossipd.service", "[Service]\nUser=vipgossip\n");
     lay(patient, "/etc/passwd", "root:x:0:0::/:/bin/sh\nvipgossip:x:4711:4711::/:/bin/false\n");
-    expect(patient, doctor_key, DOCTOR_FAIL, "cannot be read by the user", "chgrp vipgossip");
+    expect(patient, doctor_key, DOCTOR_FAIL, "is not readable by the user", "chgrp vipgossip");
     patient->doctor.file = conf->key_file;
-    expect(patient, doctor_configuration, DOCTOR_FAIL, "cannot be read by the user", "chgrp");
+    expect(patient, doctor_configuration, DOCTOR_FAIL, "is not readable by the user", "chgrp");
     (void)snprintf(conf->state_dir, sizeof(conf->state_dir), "%s/etc", patient->root);
-    expect(patient, doctor_state_dir, DOCTOR_WARN, "cannot be written by the user", "chown");
+    expect(patient, doctor_state_dir, DOCTOR_WARN, "is not writable by the user", "chown");
     (void)snprintf(conf->state_dir, sizeof(conf->state_dir), "%s/key", patient->root);
-    expect(patient, doctor_state_dir, DOCTOR_FAIL, "is no directory", "mv ");
+    expect(patient, doctor_state_dir, DOCTOR_FAIL, "is not a directory", "mv ");
 }
 
 static void test_this_host_is_one_node_or_is_told_why_not(void **state)
@@ -92,16 +92,15 @@ static void test_this_host_is_one_node_or_is_told_why_not(void **state)
 
     expect(patient, doctor_node, DOCTOR_OK, "this host is node one", "");
     doctor->self = 1;
-    expect(patient, doctor_node, DOCTOR_FAIL, "10.0.0.2 is not on this host", "node \"two\"");
+    expect(patient, doctor_node, DOCTOR_FAIL, "10.0.0.2 is missing from this host", "node \"two\"");
     doctor->self = -1;
     patient->addresses[0].address = ipv4("10.0.0.9");
     expect(patient, doctor_node, DOCTOR_FAIL,
-           "is none of the configured nodes: the nodes' "
-           "addresses are 10.0.0.1, 10.0.0.2; this host's "
-           "10.0.0.9",
+           "this host (10.0.0.9) matches none of the nodes' addresses (10.0.0.1, 10.0.0.2)",
            "VIPGOSSIP_NODE");
     (void)strcpy(doctor->conf.self_name, "three");
-    expect(patient, doctor_node, DOCTOR_FAIL, "\"three\" is none", "VIPGOSSIP_NODE");
+    expect(patient, doctor_node, DOCTOR_FAIL, "\"three\" is not a configured node",
+           "VIPGOSSIP_NODE");
 }
 
 static void test_port_is_free_or_has_an_owner(void **state)
@@ -112,11 +111,9 @@ static void test_port_is_free_or_has_an_owner(void **state)
     expect(patient, doctor_port, DOCTOR_OK, "is free", "");
     lay(patient, "/proc/net/udp",
         "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  "
-        "timeout inode ref pointer drops\n"
-        "  300: 0100007F:0035 00000000:0000 07 00000000:00000000 00:00000000 00000000     0        "
-        "0 4 2 0 0\n"
-        "  382: 0100000A:1BC8 00000000:0000 07 00000000:00000000 00:00000000 00000000     0        "
-        "0 777 2 0000000000000000 0\n");
+        "timeout inode ref pointer drops\n  300: 0100007F:0035 00000000:0000 07 00000000:00000000 "
+        "00:00000000 00000000     0        0 4 2 0 0\n  382: 0100000A:1BC8 00000000:0000 07 "
+        "00000000:00000000 00:00000000 00000000     0        0 777 2 0000000000000000 0\n");
     expect(patient, doctor_port, DOCTOR_FAIL, "another process", "another port");
     lay(patient, "/proc/55/comm", "nc\n");
     lay(patient, "/proc/55/fd/x", "");
@@ -131,22 +128,22 @@ static void test_daemon_that_does_not_answer_is_told_from_one_that_does_not_run(
 {
     struct patient *patient = *state;
 
-    expect(patient, doctor_daemon, DOCTOR_WARN, "does not run", "type 'vipgossipd'");
+    expect(patient, doctor_daemon, DOCTOR_WARN, "is not running", "run 'vipgossipd'");
     lay(patient, "/lib/systemd/system/vipgossipd.service", "[Service]\n");
-    expect(patient, doctor_daemon, DOCTOR_WARN, "does not run", "systemctl start vipgossipd");
+    expect(patient, doctor_daemon, DOCTOR_WARN, "is not running", "systemctl start vipgossipd");
     lay(patient, "/proc/66/comm", "vipgossipd\n");
     lay(patient, "/proc/66/status", "Name:\tvipgossipd\nState:\tZ (zombie)\n");
-    expect(patient, doctor_daemon, DOCTOR_WARN, "does not run", "systemctl start vipgossipd");
+    expect(patient, doctor_daemon, DOCTOR_WARN, "is not running", "systemctl start vipgossipd");
     lay(patient, "/proc/66/status", "Name:\tvipgossipd\nState:\tS (sleeping)\n");
-    expect(patient, doctor_daemon, DOCTOR_FAIL, "runs (pid 66), but nobody answers", "--socket");
+    expect(patient, doctor_daemon, DOCTOR_FAIL, "(pid 66), but does not answer", "--socket");
     answer(patient, "{\"version\": \"0.1.0\", \"uptime_ms\": 5000}");
-    expect(patient, doctor_daemon, DOCTOR_OK, "runs for 5.0 s, status OK", "");
+    expect(patient, doctor_daemon, DOCTOR_OK, "running for 5.0 s, status OK", "");
     answer(patient, "{\"nodes\": [{\"name\": \"two\", \"config\": \"differs\"}], \"vips\": []}");
-    expect(patient, doctor_agreement, DOCTOR_WARN, "two has another configuration",
+    expect(patient, doctor_agreement, DOCTOR_WARN, "two has a different configuration",
            "vipgossip reload");
-    answer(patient, "{\"nodes\": [{\"name\": \"one\", \"self\": true}, {\"name\": \"two\", "
-                    "\"config\": \"same\"}], \"vips\": [{\"name\": \"web\", \"addresses\": "
-                    "[\"10.0.0.100/32\"]}]}");
+    answer(patient,
+           "{\"nodes\": [{\"name\": \"one\", \"self\": true}, {\"name\": \"two\", \"config\": "
+           "\"same\"}], \"vips\": [{\"name\": \"web\", \"addresses\": [\"10.0.0.100/32\"]}]}");
     expect(patient, doctor_agreement, DOCTOR_OK, "1 other node has the same", "");
 }
 
@@ -193,33 +190,33 @@ static void test_peers_are_told_which_direction_fails(void **state)
     struct patient *patient = *state;
 
     answer(patient, TWO("\"state\": \"alive\", \"path\": \"direct\", \"hears_me\": true"));
-    expect(patient, doctor_peers, DOCTOR_OK, "two is heard, and hears this node", "");
+    expect(patient, doctor_peers, DOCTOR_OK, "both ways with two", "");
     expect(patient, doctor_reachable, DOCTOR_OK, "hears 1 peer directly", "");
     answer(patient, TWO("\"state\": \"alive\", \"path\": \"direct\", \"hears_me\": false"));
-    expect(patient, doctor_peers, DOCTOR_FAIL, "blocked from here to 10.0.0.2", "in on two");
+    expect(patient, doctor_peers, DOCTOR_FAIL, "blocked from here to 10.0.0.2", "inbound on two");
     answer(patient, TWO("\"state\": \"alive\", \"path\": \"none\", \"hears_me\": true"));
-    expect(patient, doctor_peers, DOCTOR_FAIL, "blocked from 10.0.0.2 to here", "in on this host");
+    expect(patient, doctor_peers, DOCTOR_FAIL, "blocked from 10.0.0.2 to here", "inbound here");
     answer(patient, TWO("\"state\": \"alive\", \"path\": \"none\", \"hears_me\": false"));
     expect(patient, doctor_peers, DOCTOR_FAIL, "in both directions", "on both hosts");
     answer(patient, TWO("\"state\": \"dead\", \"last_heard_ms\": 5000"));
     expect(patient, doctor_peers, DOCTOR_WARN, "last heard 5.0 s ago", "vipgossip doctor");
     answer(patient, TWO("\"state\": \"unknown\""));
-    expect(patient, doctor_peers, DOCTOR_WARN, "never heard", "UDP port 7112");
+    expect(patient, doctor_peers, DOCTOR_WARN, "not been heard yet", "UDP port 7112");
     answer(patient, TWO("\"state\": \"unknown\", \"mac_failures\": 3"));
-    expect(patient, doctor_peers, DOCTOR_FAIL, "another key", "key_file");
+    expect(patient, doctor_peers, DOCTOR_FAIL, "different cluster key", "the same key");
     answer(patient, TWO("\"state\": \"dead\", \"last_heard_ms\": 5000, \"mac_failures\": 3, "
                         "\"wrong_key_ms\": 9000"));
     expect(patient, doctor_peers, DOCTOR_WARN, "last heard 5.0 s ago", "vipgossip doctor");
     answer(patient, TWO("\"state\": \"left\", \"last_heard_ms\": 5000, \"wrong_key_ms\": 90"));
-    expect(patient, doctor_peers, DOCTOR_FAIL, "another key", "key_file");
+    expect(patient, doctor_peers, DOCTOR_FAIL, "different cluster key", "the same key");
     answer(patient, TWO("\"state\": \"unknown\", \"other_cluster_ms\": 90"));
-    expect(patient, doctor_peers, DOCTOR_FAIL, "another cluster name", "vipgossip status");
+    expect(patient, doctor_peers, DOCTOR_FAIL, "different cluster name", "vipgossip status");
     answer(patient, TWO("\"state\": \"left\""));
     expect(patient, doctor_peers, DOCTOR_OK, "shut down cleanly", "");
     answer(patient, TWO("\"state\": \"left\", \"crashed\": true"));
-    expect(patient, doctor_peers, DOCTOR_WARN, "ended without being stopped", "journalctl");
+    expect(patient, doctor_peers, DOCTOR_WARN, "crashed on two", "journalctl");
     answer(patient, TWO("\"state\": \"alive\", \"path\": \"direct\", \"loss_percent\": 20.0"));
-    expect(patient, doctor_peers, DOCTOR_WARN, "20 % are lost", "ip -s link");
+    expect(patient, doctor_peers, DOCTOR_WARN, "20 % of the packets from two", "ip -s link");
 }
 
 static void test_probe_says_no_more_than_it_can(void **state)
@@ -231,13 +228,14 @@ static void test_probe_says_no_more_than_it_can(void **state)
         const char *detail;
         const char *remedy;
     } cases[] = {
-        {REACH_UNKNOWN, DOCTOR_SKIP, "no datagram", ""},
-        {REACH_SILENT, DOCTOR_SKIP, "says nothing, as it should", ""},
+        {REACH_UNKNOWN, DOCTOR_SKIP, "cannot send", ""},
+        {REACH_SILENT, DOCTOR_SKIP, "inconclusive", ""},
         {REACH_REFUSED, DOCTOR_OK, "refuses port 7112", "start vipgossipd' on two"},
-        {REACH_FILTERED, DOCTOR_FAIL, "a firewall on the way", "Let UDP port 7112 in on two"},
-        {REACH_FORBIDDEN, DOCTOR_FAIL, "this host's own firewall", "out here"},
-        {REACH_NO_ROUTE, DOCTOR_FAIL, "no way to 10.0.0.2", "ip route get 10.0.0.2"},
-        {REACH_NO_HOST, DOCTOR_WARN, "nobody answers at 10.0.0.2", "ping 10.0.0.2"},
+        {REACH_FILTERED, DOCTOR_FAIL, "a firewall on the way",
+         "Allow UDP port 7112 inbound on two"},
+        {REACH_FORBIDDEN, DOCTOR_FAIL, "this host's firewall", "outbound here"},
+        {REACH_NO_ROUTE, DOCTOR_FAIL, "no route to 10.0.0.2", "ip route get 10.0.0.2"},
+        {REACH_NO_HOST, DOCTOR_WARN, "10.0.0.2 is unreachable", "ping 10.0.0.2"},
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -248,7 +246,7 @@ static void test_probe_says_no_more_than_it_can(void **state)
     patient->doctor.wire.reach[1][0] = REACH_REFUSED;
     expect(patient, doctor_reachable, DOCTOR_WARN, "refuses", "start vipgossipd' on two");
     patient->doctor.wire.reach[1][0] = REACH_SILENT;
-    expect(patient, doctor_reachable, DOCTOR_WARN, "is not heard", "vipgossip doctor");
+    expect(patient, doctor_reachable, DOCTOR_WARN, "its daemon is down", "vipgossip doctor");
     answer(patient, TWO("\"state\": \"left\""));
     patient->doctor.wire.reach[1][0] = REACH_REFUSED;
     expect(patient, doctor_reachable, DOCTOR_OK, "refuses", "start vipgossipd");
@@ -272,9 +270,9 @@ static void test_who_answers_for_what_nobody_has_is_told_to_stop_that(void **sta
     for (unsigned i = 0; i < wire->spare_count; i++)
         assert_in_range(wire->spares[i].address.bytes[3], 1, 126);
     doctor_proxy_note(wire, &wire->spares[0].address, mac); /* it may have that one */
-    expect(patient, doctor_duplicate, DOCTOR_OK, "nobody else answers", "");
+    expect(patient, doctor_duplicate, DOCTOR_OK, "no other host answers", "");
     doctor_proxy_note(wire, &wire->spares[1].address, mac);
-    expect(patient, doctor_duplicate, DOCTOR_FAIL, "has proxy ARP on",
+    expect(patient, doctor_duplicate, DOCTOR_FAIL, "has proxy ARP enabled",
            "net.ipv4.conf.all.proxy_arp=0 net.ipv4.conf.eth0.proxy_arp=0' on the host with MAC "
            "address 02:00:00:00:00:09");
 }
@@ -286,15 +284,15 @@ static void test_who_answers_for_a_vip_is_judged_by_who_should(void **state)
 
     expect(patient, doctor_duplicate, DOCTOR_SKIP, "CAP_NET_RAW", "sudo vipgossip doctor");
     wire->listened = true;
-    expect(patient, doctor_duplicate, DOCTOR_SKIP, "no VIP is an IPv4", "");
+    expect(patient, doctor_duplicate, DOCTOR_SKIP, "no IPv4 VIP", "");
     wire->asked_count = 1;
-    expect(patient, doctor_duplicate, DOCTOR_OK, "nobody else answers", "");
+    expect(patient, doctor_duplicate, DOCTOR_OK, "no other host answers", "");
     wire->answers[wire->answer_count++] =
         (struct doctor_answer){.mac = {0x00, 0x00, 0x5e, 0x00, 0x01, 0x33}};
-    expect(patient, doctor_duplicate, DOCTOR_WARN, "VRRP or CARP with id 51", "ip link");
+    expect(patient, doctor_duplicate, DOCTOR_WARN, "VRRP or CARP router 51", "ip link");
     patient->addresses[1] = (struct kernel_address){.address = ipv4("10.0.0.100"), .ifindex = 2};
     patient->doctor.host.address_count = 2;
-    expect(patient, doctor_duplicate, DOCTOR_FAIL, "by this host and by 00:00:5e", "ip addr del");
+    expect(patient, doctor_duplicate, DOCTOR_FAIL, "both this host and 00:00:5e", "ip addr del");
     patient->doctor.host.address_count = 1;
     wire->answers[wire->answer_count++] = (struct doctor_answer){.mac = {2, 0, 0, 0, 0, 1}};
     expect(patient, doctor_duplicate, DOCTOR_FAIL, "02:00:00:00:00:01", "ip addr del 10.0.0.100");
@@ -304,42 +302,43 @@ static void test_who_answers_for_a_vip_is_judged_by_who_should(void **state)
     expect(patient, doctor_duplicate, DOCTOR_OK, "only nodes answer for 10.0.0.100", "");
     wire->speakers[wire->speaker_count++] =
         (struct frame_speaker){.from = ipv4("10.0.0.7"), .is_carp = true, .id = 51};
-    expect(patient, doctor_vrrp, DOCTOR_FAIL, "its virtual MAC answers for 10.0.0.100", "10.0.0.7");
+    expect(patient, doctor_vrrp, DOCTOR_FAIL, "its virtual MAC address answers for 10.0.0.100",
+           "10.0.0.7");
 }
 
 static void test_cloud_is_known_by_dmi_and_a_hook_is_the_answer_to_its_api(void **state)
 {
     struct patient *patient = *state;
 
-    expect(patient, doctor_cloud, DOCTOR_SKIP, "cannot be told", "");
+    expect(patient, doctor_cloud, DOCTOR_SKIP, "cannot identify", "");
     lay(patient, "/sys/class/dmi/id/sys_vendor", "Dell Inc.\n");
     expect(patient, doctor_cloud, DOCTOR_OK, "no cloud", "");
     lay(patient, "/sys/class/dmi/id/product_name", "OpenStack Nova\n");
-    expect(patient, doctor_cloud, DOCTOR_WARN, "this is OpenStack",
+    expect(patient, doctor_cloud, DOCTOR_WARN, "runs on OpenStack",
            "--allowed-address ip-address=10.0.0.100");
     answer(patient, "{\"vips\": [{\"verified_by\": [\"two\"]}]}");
-    expect(patient, doctor_cloud, DOCTOR_OK, "lets a VIP pass", "");
+    expect(patient, doctor_cloud, DOCTOR_OK, "has reached a VIP", "");
     lay(patient, "/sys/class/dmi/id/product_name", "Google Compute Engine\n");
     expect(patient, doctor_cloud, DOCTOR_WARN, "Google Cloud",
            "update OLD --zone ZONE --aliases \"\"; gcloud compute instances network-interfaces "
            "update NEW --zone ZONE --aliases 10.0.0.100/32'");
     lay(patient, "/sys/class/dmi/id/product_name", "Virtual Machine\n");
     lay(patient, "/sys/class/dmi/id/sys_vendor", "Amazon EC2\n");
-    expect(patient, doctor_cloud, DOCTOR_WARN, "this is AWS", "assign-private-ip-addresses");
+    expect(patient, doctor_cloud, DOCTOR_WARN, "runs on AWS", "/vipgossip-cloud\", \"aws\"}");
     patient->doctor.conf.hook.count = 1;
-    expect(patient, doctor_cloud, DOCTOR_OK, "a hook is set", "");
+    expect(patient, doctor_cloud, DOCTOR_OK, "a hook is configured", "");
     patient->doctor.conf.hook.count = 0;
     lay(patient, "/sys/class/dmi/id/sys_vendor", "Microsoft Corporation\n");
     expect(patient, doctor_cloud, DOCTOR_OK, "no cloud", ""); /* Hyper-V at home */
     lay(patient, "/sys/class/dmi/id/chassis_asset_tag", "7783-7084-3265-9085-8269-3286-77\n");
     expect(patient, doctor_cloud, DOCTOR_WARN, "Azure",
            "ip-config delete --resource-group GROUP --nic-name OLD --name vip; az network nic "
-           "ip-config create --resource-group GROUP --nic-name NEW --name vip "
-           "--private-ip-address 10.0.0.100'");
+           "ip-config create --resource-group GROUP --nic-name NEW --name vip --private-ip-address "
+           "10.0.0.100'");
     lay(patient, "/sys/class/dmi/id/chassis_asset_tag", "\n");
     lay(patient, "/sys/class/dmi/id/sys_vendor", "Hetzner\n");
-    expect(patient, doctor_cloud, DOCTOR_WARN, "Hetzner", "--clear OLD; hcloud server");
-    expect(patient, doctor_clock, DOCTOR_OK, "not needed", "");
+    expect(patient, doctor_cloud, DOCTOR_WARN, "Hetzner", "\"hetzner\", \"--token-file\"");
+    expect(patient, doctor_clock, DOCTOR_OK, "need not be", "");
 }
 
 static void test_programs_and_sockets_of_checks_have_to_be_there(void **state)
@@ -356,7 +355,7 @@ static void test_programs_and_sockets_of_checks_have_to_be_there(void **state)
     expect(patient, doctor_programs, DOCTOR_FAIL, "check disk: /nonexistent/check", "chmod 755");
     conf->checks[0].kind = CONF_CHECK_DOCKER;
     conf->checks[0].target.first = sizeof("/nonexistent/check");
-    expect(patient, doctor_programs, DOCTOR_WARN, "/nonexistent/docker.sock", "start docker");
+    expect(patient, doctor_programs, DOCTOR_WARN, "/nonexistent/docker.sock", "Start the service");
 }
 
 static void set_check(struct patient *patient, enum conf_check_kind kind, const char *name)
@@ -396,9 +395,10 @@ static void test_programs_and_sockets_are_looked_at_with_the_eyes_of_the_daemon(
     lay(patient, "/program", "#!/bin/sh\n");
     set_check(patient, CONF_CHECK_EXEC, "program");
     assert_int_equal(chmod(patient->doctor.conf.words, 0700), 0);
-    expect(patient, doctor_programs, DOCTOR_FAIL, "is closed to user vipgossip", "install -m 755");
+    expect(patient, doctor_programs, DOCTOR_FAIL, "not accessible to user vipgossip",
+           "install -m 755");
     assert_int_equal(chmod(patient->root, 0755), 0);
-    expect(patient, doctor_programs, DOCTOR_FAIL, "it is closed to user", "install -m 755");
+    expect(patient, doctor_programs, DOCTOR_FAIL, "permission denied for user", "install -m 755");
     assert_int_equal(chmod(patient->doctor.conf.words, 0755), 0);
     expect(patient, doctor_programs, DOCTOR_OK, "1 check", "");
     lay(patient, unit, UNIT_OF_USER "PrivateTmp=yes\n");
@@ -412,8 +412,8 @@ static void test_programs_and_sockets_are_looked_at_with_the_eyes_of_the_daemon(
     expect(patient, doctor_programs, DOCTOR_FAIL, "permission denied on ", "chgrp vipgossip");
     open_socket(patient, 4712);
     expect(patient, doctor_programs, DOCTOR_OK, "1 check", "");
-    answer(patient, "{\"checks\": [{\"name\": \"it\", \"ok\": false, \"detail\": "
-                    "\"permission denied on /run/docker.sock: type 'vipgossip doctor'\"}]}");
+    answer(patient, "{\"checks\": [{\"name\": \"it\", \"ok\": false, \"detail\": \"permission "
+                    "denied on /run/docker.sock: run 'vipgossip doctor'\"}]}");
     expect(patient, doctor_checks, DOCTOR_FAIL, "permission denied on ",
            "systemctl restart vipgossipd");
 }
@@ -422,17 +422,18 @@ static void test_failed_checks_are_those_that_the_daemon_names(void **state)
 {
     struct patient *patient = *state;
 
-    answer(patient, "{\"checks\": [{\"name\": \"a\", \"ok\": true, \"detail\": \"fine\"},"
-                    "{\"name\": \"b\", \"ok\": null, \"detail\": null}]}");
-    expect(patient, doctor_checks, DOCTOR_OK, "1 of 2 ok", "");
+    answer(patient, "{\"checks\": [{\"name\": \"a\", \"ok\": true, \"detail\": "
+                    "\"fine\"},{\"name\": \"b\", \"ok\": null, \"detail\": null}]}");
+    expect(patient, doctor_checks, DOCTOR_OK, "1 of 2 passing", "");
     answer(patient, "{\"checks\": [{\"name\": \"a\", \"ok\": false, \"detail\": \"status 500\"}]}");
-    expect(patient, doctor_checks, DOCTOR_WARN, "check a fails: status 500", "Mend");
+    expect(patient, doctor_checks, DOCTOR_WARN, "check a failed: status 500", "Fix the checked");
     set_check(patient, CONF_CHECK_PROCESS, "");
     (void)strcpy(patient->doctor.conf.words, "worker");
     lay(patient, "/proc/77/comm", "worker\n");
-    answer(patient, "{\"checks\": [{\"name\": \"it\", \"ok\": false, \"detail\": "
-                    "\"no process is called worker\"}]}");
-    expect(patient, doctor_checks, DOCTOR_FAIL, "for vipgossipd, but it runs", "ProtectProc=");
+    answer(patient, "{\"checks\": [{\"name\": \"it\", \"ok\": false, \"detail\": \"no process is "
+                    "called worker\"}]}");
+    expect(patient, doctor_checks, DOCTOR_FAIL, "for vipgossipd, although the process is running",
+           "ProtectProc=");
 }
 
 /* What people check by keepalived, which runs it as root. */
@@ -446,11 +447,11 @@ static void test_a_check_that_signals_is_told_what_to_write_instead(void **state
     memcpy(conf->words, words, sizeof(words));
     conf->checks[0].target.count = 3;
     expect(patient, doctor_programs, DOCTOR_OK, "1 check", "");
-    answer(patient, "{\"checks\": [{\"name\": \"it\", \"ok\": false, \"detail\": "
-                    "\"exit code 1: haproxy(44): Operation not permitted\"}]}");
-    expect(patient, doctor_checks, DOCTOR_FAIL, "may not signal", "process = \"haproxy\"");
+    answer(patient, "{\"checks\": [{\"name\": \"it\", \"ok\": false, \"detail\": \"exit code 1: "
+                    "haproxy(44): Operation not permitted\"}]}");
+    expect(patient, doctor_checks, DOCTOR_FAIL, "cannot signal", "process = \"haproxy\"");
     conf->checks[0].target.count = 2;
-    expect(patient, doctor_checks, DOCTOR_FAIL, "may not signal", "process = \"NAME\"");
+    expect(patient, doctor_checks, DOCTOR_FAIL, "cannot signal", "process = \"NAME\"");
 }
 
 static void test_a_node_with_two_addresses_is_told_to_add_one(void **state)
@@ -460,7 +461,7 @@ static void test_a_node_with_two_addresses_is_told_to_add_one(void **state)
 
     node->addresses[node->address_count++] = ipv4("10.1.0.1");
     patient->addresses[0].address = ipv4("10.0.0.100"); /* only the VIP is left */
-    expect(patient, doctor_node, DOCTOR_FAIL, "is not on this host",
+    expect(patient, doctor_node, DOCTOR_FAIL, "is missing from this host",
            "'ip address add 10.0.0.1/24 dev eth0'");
 }
 

@@ -35,7 +35,7 @@ static void test_a_kernel_without_the_egress_hook_is_a_warning(void **state)
     struct patient *patient = with_mac(state);
 
     lay(patient, "/proc/sys/kernel/osrelease", "5.15.0-91-generic\n");
-    expect(patient, doctor_mac, DOCTOR_WARN, "needs Linux 5.16", "newer kernel");
+    expect(patient, doctor_mac, DOCTOR_WARN, "needs Linux 5.16", "Upgrade the kernel");
     lay(patient, "/proc/sys/kernel/osrelease", "5.16.0\n");
     expect(patient, doctor_mac, DOCTOR_OK, "hypervisor", "");
 }
@@ -57,9 +57,9 @@ static void test_a_holder_that_replies_with_its_own_mac_address_is_a_warning(voi
     patient->doctor.wire.answer_count = 1;
     patient->doctor.wire.answers[0].mac[0] = 2;
     expect(patient, doctor_mac, DOCTOR_OK, "hypervisor", "");
-    expect(patient, doctor_duplicate, DOCTOR_OK, "with its virtual MAC address", "");
+    expect(patient, doctor_duplicate, DOCTOR_OK, "from its virtual MAC address", "");
     patient->doctor.wire.answers[0].mac[5] = 7;
-    expect(patient, doctor_mac, DOCTOR_WARN, "with 02:00:00:00:00:07", "cannot use mac");
+    expect(patient, doctor_mac, DOCTOR_WARN, "from 02:00:00:00:00:07", "cannot use mac");
 }
 
 int main(void)

@@ -107,6 +107,30 @@ void answer(struct patient *patient, const char *json)
     assert_non_null(patient->doctor.facts);
 }
 
+/* Repeats the check as in a container that is configured by variables: it has neither systemd nor a
+ * file. So every finding that a test provokes is checked for advice that cannot be followed there.
+ */
+static void expect_advice_for_a_container(const struct patient *patient, doctor_check *check)
+{
+    static const char *const absent[] = {"systemctl",        "journalctl", "systemd unit",
+                                         "vipgossip reload", " section",   " in vipgossip.conf"};
+    static struct doctor doctor;
+    struct doctor_line line = {0};
+
+    if (doctor_exists(&patient->doctor, "/run/systemd/system"))
+        return;
+    doctor = patient->doctor;
+    doctor.guessed_deployment = json_pack("{s:b, s:b}", "container", true, "environment", true);
+    doctor.facts = json_deep_copy(patient->doctor.facts);
+    (void)json_object_update(doctor.facts, doctor.guessed_deployment);
+    check(&doctor, &line);
+    json_decref(doctor.facts);
+    json_decref(doctor.guessed_deployment);
+    for (size_t i = 0; i < sizeof(absent) / sizeof(absent[0]); i++)
+        if (strstr(line.remedy, absent[i]) != NULL)
+            fail_msg("a container is told: %s", line.remedy);
+}
+
 void expect(const struct patient *patient, doctor_check *check, enum doctor_result result,
             const char *detail, const char *remedy)
 {
@@ -117,4 +141,5 @@ void expect(const struct patient *patient, doctor_check *check, enum doctor_resu
         strstr(line.remedy, remedy) == NULL || (remedy[0] == '\0' && line.remedy[0] != '\0'))
         fail_msg("%d '%s' '%s', and not %d '%s' '%s'", (int)line.result, line.detail, line.remedy,
                  (int)result, detail, remedy);
+    expect_advice_for_a_container(patient, check);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The doctor's check of systemd units that follow a VIP. */
+/* The doctor's check of systemd units follow a VIP. */
 #include "doctor_support.h"
 
 #include <setjmp.h>
@@ -42,7 +42,7 @@ static void lay_link(const struct patient *patient, const char *path, const char
 
 static void test_without_units_there_is_nothing_to_ask_of_systemd(void **state)
 {
-    expect(*state, doctor_units, DOCTOR_OK, "0 units that follow a VIP", "");
+    expect(*state, doctor_units, DOCTOR_OK, "0 units follow a VIP", "");
 }
 
 static void test_units_need_a_systemd_on_this_host(void **state)
@@ -54,7 +54,7 @@ static void test_units_need_a_systemd_on_this_host(void **state)
     (void)snprintf(from, sizeof(from), "%s/run/systemd", patient->root);
     (void)snprintf(to, sizeof(to), "%s/run/other", patient->root);
     assert_int_equal(rename(from, to), 0);
-    expect(patient, doctor_units, DOCTOR_FAIL, "needs systemd", "instead of in a container");
+    expect(patient, doctor_units, DOCTOR_FAIL, "needs systemd", "on a host with systemd");
 }
 
 static void test_a_unit_is_installed_not_masked_and_left_to_the_vip(void **state)
@@ -64,9 +64,9 @@ static void test_a_unit_is_installed_not_masked_and_left_to_the_vip(void **state
     lay(patient, RULES, "b@1.service");
     expect(patient, doctor_units, DOCTOR_FAIL, "b@1.service is not installed", "correct 'service'");
     lay(patient, "/etc/systemd/system/b@.service", "[Service]\n");
-    expect(patient, doctor_units, DOCTOR_OK, "1 unit that follows a VIP", "");
+    expect(patient, doctor_units, DOCTOR_OK, "1 unit follows a VIP", "");
     lay(patient, "/etc/systemd/system/multi-user.target.wants/b@1.service", "");
-    expect(patient, doctor_units, DOCTOR_WARN, "starts at boot", "systemctl disable b@1.service");
+    expect(patient, doctor_units, DOCTOR_WARN, "is enabled", "systemctl disable b@1.service");
     lay_link(patient, "/etc/systemd/system/b@1.service", "/dev/null");
     expect(patient, doctor_units, DOCTOR_FAIL, "b@1.service is masked", "systemctl unmask");
 }
@@ -81,10 +81,10 @@ static void test_polkit_has_to_know_a_rule_unless_the_daemon_has_started_them(vo
     lay(patient, RULES, "[\"a.service\"]");
     expect(patient, doctor_units, DOCTOR_FAIL, "stop \"b.service\"", "[\"b.service\"].indexOf");
     answer(patient, "{\"vips\": [{\"name\": \"web\", \"service\": {\"state\": \"started\"}}]}");
-    expect(patient, doctor_units, DOCTOR_OK, "2 units that follow a VIP", "");
+    expect(patient, doctor_units, DOCTOR_OK, "2 units follow a VIP", "");
     answer(patient, "{\"vips\": [{\"name\": \"web\", \"service\": {\"state\": \"failed\"}}]}");
     lay(patient, RULES, "[\"a.service\", \"b.service\"]");
-    expect(patient, doctor_units, DOCTOR_OK, "2 units that follow a VIP", "");
+    expect(patient, doctor_units, DOCTOR_OK, "2 units follow a VIP", "");
 }
 
 static void test_polkit_is_asked_about_the_unit_behind_an_alias(void **state)
@@ -104,7 +104,7 @@ static void test_without_polkit_only_root_can_start_units(void **state)
 
     (void)snprintf(path, sizeof(path), "%s/usr/lib/polkit-1/polkitd", patient->root);
     assert_int_equal(unlink(path), 0);
-    expect(patient, doctor_units, DOCTOR_FAIL, "without polkit", "apt install polkitd");
+    expect(patient, doctor_units, DOCTOR_FAIL, "polkit is not installed", "apt install polkitd");
     lay(patient, "/usr/lib/systemd/system/vipgossipd.service", "[Service]\nUser=root\n");
     expect(patient, doctor_units, DOCTOR_OK, "1 unit", "");
 }

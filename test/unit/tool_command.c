@@ -124,7 +124,7 @@ static void test_a_socket_path_that_is_too_long_is_refused(void **state)
     path[sizeof(path) - 1] = '\0';
     struct run run = run_tool((const char *const[]){"status", "--socket", path, NULL}, "");
     assert_int_equal(run.code, 3);
-    assert_said(run.out, "give 1 to 107 bytes");
+    assert_said(run.out, "must have 1 to 107 bytes");
     run_free(&run);
 }
 
@@ -350,7 +350,7 @@ static void test_following_ends_with_3_when_the_daemon_goes(void **state)
         run_against((const char *const[4]){"events", "--follow"}, &events.buffer, "events follow");
     assert_int_equal(run.code, CLI_NO_DAEMON);
     assert_said(run.out, "its holder died");
-    assert_said(run.err, "it stopped or restarts");
+    assert_said(run.err, "it stopped or is restarting");
     run_free(&run);
     msgpack_sbuffer_destroy(&events.buffer);
 }
@@ -363,14 +363,14 @@ static void test_answers_that_are_none_end_with_unknown(void **state)
         const char *said;
     } answers[] = {
         {"", 0, "closed the connection without a reply"},
-        {"\x82\xa1", 2, "is cut short"},
-        {"\xc1", 1, "is not understood"},
-        {"\x93\x01\x02\x03", 4, "is not understood"},
-        {"\x81\x01\x02", 3, "is not understood"},
-        {"\xdd\xff\xff\xff\xff", 5, "is cut short"},
+        {"\x82\xa1", 2, "is truncated"},
+        {"\xc1", 1, "cannot parse the reply"},
+        {"\x93\x01\x02\x03", 4, "cannot parse the reply"},
+        {"\x81\x01\x02", 3, "cannot parse the reply"},
+        {"\xdd\xff\xff\xff\xff", 5, "is truncated"},
         {"\x81\xa5"
          "error\xa2no",
-         10, "vipgossipd refuses: no"},
+         10, "vipgossipd refused the request: no"},
     };
     (void)state;
 
@@ -400,7 +400,7 @@ static void test_a_refusal_is_told_as_it_is_also_when_it_comes_before_the_questi
         struct run run = run_tool((const char *const[]){"drain", "--socket", path.text, NULL}, "");
 
         assert_int_equal(run.code, CLI_REFUSED);
-        assert_string_equal(run.err, "vipgossip: vipgossipd refuses: full: wait\n");
+        assert_string_equal(run.err, "vipgossip: vipgossipd refused the request: full: wait\n");
         (void)daemon_finish(&daemon);
         run_free(&run);
         directory_remove(&directory);

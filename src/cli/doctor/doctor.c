@@ -16,6 +16,7 @@
 #include "shared/facts.h"
 #include "shared/table.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <sodium.h>
 #include <stdlib.h>
@@ -39,56 +40,64 @@ static const struct {
     unsigned needs;
     const char *about;
 } checks[] = {
-    {"configuration", doctor_configuration, 0, "readable and valid, as 'vipgossipd -t' says"},
-    {"key", doctor_key, NEEDS_CONF, "there, closed to others, and a key"},
-    {"node", doctor_node, NEEDS_CONF | NEEDS_HOST, "which one this host is, by its addresses"},
-    {"state_dir", doctor_state_dir, NEEDS_CONF, "a drain can be kept for the next start"},
+    {"configuration", doctor_configuration, 0,
+     "the configuration is valid, as with 'vipgossipd -t'"},
+    {"key", doctor_key, NEEDS_CONF, "the key exists, is valid and is private"},
+    {"node", doctor_node, NEEDS_CONF | NEEDS_HOST, "this host's addresses identify one node"},
+    {"state_dir", doctor_state_dir, NEEDS_CONF, "the drain state can be stored"},
     {"programs", doctor_programs, NEEDS_CONF,
-     "the daemon can run those of checks and hook, and use the sockets of checks"},
+     "the daemon can use the checks' programs and sockets, and the hook"},
     {"units", doctor_units, NEEDS_CONF,
-     "systemd has those that follow a VIP, and lets the daemon start them"},
-    {"checks", doctor_checks, NEEDS_DAEMON, "those of this node are ok, as the daemon sees them"},
-    {"capabilities", doctor_capabilities, NEEDS_CONF, "NET_ADMIN and NET_RAW can be had"},
-    {"limits", doctor_limits, NEEDS_CONF, "keys can be locked in memory"},
-    {"kernel", doctor_kernel, 0, "marks addresses, has Landlock and seccomp"},
+     "the VIPs' services are installed, and the daemon may start them"},
+    {"checks", doctor_checks, NEEDS_DAEMON, "this node's health checks pass"},
+    {"capabilities", doctor_capabilities, NEEDS_CONF,
+     "CAP_NET_ADMIN and CAP_NET_RAW are available"},
+    {"limits", doctor_limits, NEEDS_CONF, "resource limits suffice (locked memory, open files)"},
+    {"kernel", doctor_kernel, 0, "the kernel supports address marks, Landlock and seccomp"},
     {"service", doctor_service, 0, "the unit starts at boot"},
-    {"daemon", doctor_daemon, 0, "runs, and what its status is"},
+    {"daemon", doctor_daemon, 0, "the daemon is running, and its status is OK"},
     {"agreement", doctor_agreement, NEEDS_CONF | NEEDS_DAEMON,
-     "the same configuration everywhere, and the one of the file"},
-    {"port", doctor_port, NEEDS_CONF, "the UDP port is free, or vipgossipd's"},
-    {"interface", doctor_interface, NEEDS_LINK, "of each VIP: there, up, with a carrier"},
-    {"route", doctor_route, NEEDS_LINK, "a connected network contains each address"},
-    {"mtu", doctor_mtu, NEEDS_CONF | NEEDS_HOST | NEEDS_SELF, "no datagram is fragmented"},
+     "all nodes and the file match the running configuration"},
+    {"port", doctor_port, NEEDS_CONF, "no other program uses the UDP port"},
+    {"interface", doctor_interface, NEEDS_LINK,
+     "each VIP's interface exists, is up and has a carrier"},
+    {"route", doctor_route, NEEDS_LINK, "each VIP is in a connected network"},
+    {"mtu", doctor_mtu, NEEDS_CONF | NEEDS_HOST | NEEDS_SELF, "heartbeats are not fragmented"},
     {"address", doctor_address, NEEDS_CONF | NEEDS_HOST,
-     "no VIP is on this host that vipgossip did not put there"},
-    {"rivals", doctor_rivals, NEEDS_CONF, "keepalived and others that hold addresses"},
-    {"manager", doctor_manager, NEEDS_LINK, "who else manages the interfaces"},
-    {"arp_ignore", doctor_arp_ignore, NEEDS_LINK, "a VIP is answered for"},
-    {"arp_announce", doctor_arp_announce, NEEDS_LINK, "what it means here"},
-    {"rp_filter", doctor_rp_filter, NEEDS_LINK, "what comes in for a VIP is not dropped"},
-    {"ip_nonlocal_bind", doctor_nonlocal_bind, NEEDS_CONF, "when services need it"},
+     "no other program has added a VIP on this host"},
+    {"rivals", doctor_rivals, NEEDS_CONF, "no keepalived or similar daemon manages a VIP"},
+    {"manager", doctor_manager, NEEDS_LINK, "no network manager removes the VIPs"},
+    {"arp_ignore", doctor_arp_ignore, NEEDS_LINK, "this host replies to ARP requests for a VIP"},
+    {"arp_announce", doctor_arp_announce, NEEDS_LINK,
+     "ARP requests do not use a VIP that another node holds"},
+    {"rp_filter", doctor_rp_filter, NEEDS_LINK,
+     "the reverse path filter does not drop VIP traffic"},
+    {"ip_nonlocal_bind", doctor_nonlocal_bind, NEEDS_CONF,
+     "whether services can bind to a VIP on a standby"},
     {"udp_source", doctor_udp_source, NEEDS_LINK, "UDP services reply from the VIP"},
-    {"promote_secondaries", doctor_promote_secondaries, NEEDS_LINK, "whether it matters"},
-    {"ipv6", doctor_ipv6, NEEDS_LINK, "on, where a VIP needs it"},
-    {"ip_vs", doctor_ip_vs, NEEDS_CONF, "why recipes load it, and who needs it"},
-    {"connections", doctor_connections, NEEDS_LINK, "can be kept across a planned move"},
-    {"conntrack", doctor_conntrack, 0, "its table is not full"},
-    {"firewall", doctor_firewall, NEEDS_CONF, "this host's own one lets heartbeats in and out"},
+    {"promote_secondaries", doctor_promote_secondaries, NEEDS_LINK,
+     "informational: the setting has no effect on VIPs"},
+    {"ipv6", doctor_ipv6, NEEDS_LINK, "IPv6 is enabled where a VIP needs it"},
+    {"ip_vs", doctor_ip_vs, NEEDS_CONF, "no IPVS service is left on a VIP"},
+    {"connections", doctor_connections, NEEDS_LINK,
+     "connections can be kept across a planned move"},
+    {"conntrack", doctor_conntrack, 0, "the connection tracking table is not full"},
+    {"firewall", doctor_firewall, NEEDS_CONF, "this host's firewall allows heartbeats in and out"},
     {"members", doctor_members, NEEDS_CONF | NEEDS_DAEMON,
-     "other nodes are found, and none that has the key is refused"},
+     "other nodes are discovered, and none with the key is refused"},
     {"peers", doctor_peers, NEEDS_CONF | NEEDS_DAEMON,
-     "each is heard and hears this node; else which direction fails"},
-    {"reachable", doctor_reachable, NEEDS_CONF | NEEDS_HOST,
-     "a datagram to each peer's port: who refuses it"},
-    {"duplicate", doctor_duplicate, NEEDS_LINK, "who answers when asked for a VIP"},
-    {"vrrp", doctor_vrrp, NEEDS_CONF | NEEDS_HOST,
-     "VRRP and CARP on the link, for an address of ours"},
-    {"mac", doctor_mac, NEEDS_LINK, "a virtual MAC address can work here"},
-    {"cloud", doctor_cloud, NEEDS_CONF, "one that drops a VIP, and what must be allowed there"},
-    {"clock", doctor_clock, 0, "not needed"},
+     "heartbeats pass both ways between this node and each peer"},
+    {"reachable", doctor_reachable, NEEDS_CONF | NEEDS_HOST, "each peer's UDP port is reachable"},
+    {"duplicate", doctor_duplicate, NEEDS_LINK,
+     "only the holder replies to ARP requests for a VIP"},
+    {"vrrp", doctor_vrrp, NEEDS_CONF | NEEDS_HOST, "no VRRP or CARP router advertises a VIP"},
+    {"mac", doctor_mac, NEEDS_LINK, "virtual MAC addresses can work here"},
+    {"cloud", doctor_cloud, NEEDS_CONF, "no cloud network drops VIP traffic"},
+    {"clock", doctor_clock, 0, "informational: clocks need not be synchronised"},
 };
-#define CHECK_COUNT (sizeof(checks) / sizeof(checks[0]))
-#define NAME_WIDTH  19
+#define CHECK_COUNT  (sizeof(checks) / sizeof(checks[0]))
+#define NAME_WIDTH   19
+#define RESULT_WIDTH 6
 
 static const struct {
     const char *word;
@@ -145,8 +154,7 @@ static void read_configuration(struct doctor *doctor, const char *given)
 
     if (environment && given != NULL) {
         (void)snprintf(doctor->conf_error.text, sizeof(doctor->conf_error.text),
-                       "-c and %s cannot be used together: the configuration is "
-                       "either the file or the environment",
+                       "-c cannot be combined with %s: use either a file or the environment",
                        conf_environment_cause());
         doctor->source = given;
         return;
@@ -236,6 +244,7 @@ static void gather(struct doctor *doctor, const struct invocation *invocation)
     if (!invocation->socket_is_given && doctor->has_conf)
         doctor->socket = doctor->conf.control_socket;
     ask_daemon(doctor);
+    doctor->guessed_deployment = doctor_guess_deployment(doctor);
     doctor->self = -1;
     if (doctor->has_conf && doctor->conf.is_open)
         doctor_add_members(doctor);
@@ -259,11 +268,11 @@ static const char *obstacle(const struct doctor *doctor, unsigned needs)
     if ((needs & NEEDS_CONF) != 0 && !doctor->has_conf)
         return "needs a valid configuration";
     if ((needs & NEEDS_HOST) != 0 && !doctor->has_host)
-        return "the kernel does not tell its links and addresses";
+        return "cannot read the host's interfaces and addresses";
     if ((needs & NEEDS_DAEMON) != 0 && doctor->facts == NULL)
-        return "no daemon answers that could be asked";
+        return "needs a running daemon";
     if ((needs & NEEDS_SELF) != 0 && doctor->self < 0)
-        return "which node this is is not known";
+        return "needs to know which node this host is";
     if ((needs & NEEDS_HOLDER) != 0 && doctor_is_witness(doctor))
         return "this node is a witness and never holds a VIP";
     return NULL;
@@ -312,6 +321,27 @@ static void print_json(const struct doctor *doctor, const struct doctor_line *li
     json_decref(whole);
 }
 
+/* Prints each finding on a line of its own, followed by its remedy. */
+static void print_findings(const char *name, const struct doctor_line *line, FILE *out)
+{
+    const int indent = RESULT_WIDTH - (int)strlen(results[line->result].word);
+
+    for (unsigned i = 0; i < line->finding_count; i++) {
+        const struct doctor_span detail = line->findings[i].detail;
+        const struct doctor_span remedy = line->findings[i].remedy;
+
+        (void)fprintf(out, "%*s%-*s  %.*s.\n", i == 0 ? indent : RESULT_WIDTH, "", NAME_WIDTH,
+                      i == 0 ? name : "", (int)(detail.end - detail.start),
+                      line->detail + detail.start);
+        if (line->remedy[0] != '\0' && remedy.start < remedy.end)
+            (void)fprintf(out, "%*sFix: %c%.*s.\n", RESULT_WIDTH, "",
+                          toupper((unsigned char)line->remedy[remedy.start]),
+                          (int)(remedy.end - remedy.start - 1), line->remedy + remedy.start + 1);
+    }
+    if (line->finding_count == 0)
+        (void)fprintf(out, "%*s%s\n", indent, "", name);
+}
+
 /* A skipped check is shown if it has a remedy: the user can make it run. */
 static void print_text(const struct doctor_line *lines, enum doctor_result worst, bool verbose,
                        FILE *out)
@@ -329,10 +359,7 @@ static void print_text(const struct doctor_line *lines, enum doctor_result worst
             continue;
         any = true;
         colour_print(out, coloured, results[line->result].colour, word);
-        (void)fprintf(out, "%*s%-*s  %s.\n", 6 - (int)strlen(word), "", NAME_WIDTH, checks[i].name,
-                      line->detail);
-        if (line->remedy[0] != '\0')
-            (void)fprintf(out, "      Fix: %s.\n", line->remedy);
+        print_findings(checks[i].name, line, out);
     }
     if (any)
         (void)fputc('\n', out);
@@ -364,6 +391,7 @@ int doctor_command(const struct invocation *invocation)
     else
         print_text(lines, worst, (invocation->flags & FLAG_VERBOSE) != 0, invocation->streams.out);
     json_decref(doctor->facts);
+    json_decref(doctor->guessed_deployment);
     host_deinit(&doctor->host);
     sodium_memzero(doctor, sizeof(*doctor)); /* VIPGOSSIP_KEY may be in it */
     free(doctor);

@@ -13,6 +13,7 @@
 #include "conf/conf.h"
 #include "doctor_frame.h"
 #include "host/host.h"
+#include "status/advice.h"
 
 #include <jansson.h>
 #include <pwd.h>
@@ -29,11 +30,23 @@ enum doctor_result {
     DOCTOR_RESULT_COUNT,
 };
 
+#define DOCTOR_FINDINGS_MAX 32
+
+/* Where one finding and its remedy stand in the texts of a line. */
+struct doctor_finding {
+    struct doctor_span {
+        size_t start;
+        size_t end;
+    } detail, remedy;
+};
+
 struct doctor_line {
     enum doctor_result result;
     bool is_heard; /* the finding said last is part of the line, so its remedy counts */
     char detail[1024];
     char remedy[768]; /* empty: nothing to do */
+    unsigned finding_count;
+    struct doctor_finding findings[DOCTOR_FINDINGS_MAX];
 };
 
 /* --- what two seconds on the network showed, doctor_wire.c --- */
@@ -105,9 +118,10 @@ struct doctor {
     struct conf_error conf_error; /* why there is none */
     bool has_host;
     struct host host;
-    int self;         /* index of conf.nodes, -1: not known */
-    json_t *facts;    /* of the running daemon, NULL: none answers */
-    int socket_error; /* why not: errno of connecting to it */
+    int self;                   /* index of conf.nodes, -1: not known */
+    json_t *facts;              /* of the running daemon, NULL: none answers */
+    int socket_error;           /* why not: errno of connecting to it */
+    json_t *guessed_deployment; /* stands in for the facts in advice, while there are none */
     struct doctor_wire wire;
     struct doctor_passing passing;
 };
@@ -123,6 +137,31 @@ void doctor_remedy(struct doctor_line *line, const char *format, ...)
 /* Takes a sentence "what is wrong; what to do" apart; `fallback` is the remedy if it has none. */
 void doctor_say_error(struct doctor_line *line, enum doctor_result result, const char *text,
                       const char *fallback);
+
+/* --- remedies that depend on the deployment, doctor_advice.c --- */
+
+/* A setting of a VIP, as a key of the file and as a variable. */
+struct doctor_setting {
+    const char *key;
+    const char *variable;
+    const char *value;
+};
+
+/* Guesses what a daemon here would report about its deployment. A new reference. */
+json_t *doctor_guess_deployment(const struct doctor *doctor);
+/* The facts to pass to status/advice.h. */
+const json_t *doctor_deployment(const struct doctor *doctor);
+bool doctor_is_container(const struct doctor *doctor);
+bool doctor_is_environment(const struct doctor *doctor);
+/* "run 'systemctl start vipgossipd' on this host", and so on */
+struct advice_text doctor_advise_start(const struct doctor *doctor);
+struct advice_text doctor_advise_restart(const struct doctor *doctor);
+struct advice_text doctor_advise_apply(const struct doctor *doctor);
+/* Stops another program, such as keepalived, for good. */
+struct advice_text doctor_advise_disable(const struct doctor *doctor, const char *program);
+/* "interface = "br0" in the vip section", "VIPGOSSIP_INTERFACE=br0" */
+struct advice_text doctor_advise_setting(const struct doctor *doctor,
+                                         struct doctor_setting setting);
 
 /* --- reading below the root, doctor_read.c --- */
 
@@ -214,8 +253,6 @@ const json_t *doctor_node_facts(const struct doctor *doctor, const char *name);
 bool doctor_is_heard(const struct doctor *doctor, const char *name);
 /* The name of an interface as sysctl(8) wants it: eth0.10 is eth0/10 there. */
 void doctor_sysctl_name(const char *interface, char name[static 16]);
-/* What starts the daemon on this host, for a remedy: "systemctl start vipgossipd"... */
-const char *doctor_start_command(const struct doctor *doctor);
 /* The text of the unit of vipgossipd; false: there is none. */
 bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size);
 /* The end of a plural: "s", or "" for one. */

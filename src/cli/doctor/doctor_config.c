@@ -39,8 +39,8 @@ static void look_as_unit(const struct doctor *doctor, const char *path, struct d
         (doctor->facts == NULL && is_opened_at_start(path, &status)))
         return;
     doctor_say(line, doctor->facts != NULL ? DOCTOR_WARN : DOCTOR_FAIL,
-               "%s cannot be read by the user that vipgossipd.service runs as", path);
-    doctor_remedy(line, "Type 'chgrp " DOCTOR_UNIT_USER " %s && chmod 640 %s'", path, path);
+               "%s is not readable by the user of vipgossipd.service", path);
+    doctor_remedy(line, "Run 'chgrp " DOCTOR_UNIT_USER " %s && chmod 640 %s'", path, path);
 }
 
 void doctor_configuration(const struct doctor *doctor, struct doctor_line *line)
@@ -56,13 +56,13 @@ void doctor_configuration(const struct doctor *doctor, struct doctor_line *line)
     }
     doctor_say(line, DOCTOR_FAIL, "%s", doctor->conf_error.text);
     if (doctor->file != NULL && access(doctor->file, F_OK) < 0 && errno == ENOENT)
-        doctor_remedy(line, "Write it (vipgossip.conf(5) has examples), or say where it is: "
+        doctor_remedy(line, "Create the file (see vipgossip.conf(5)), or pass its path with "
                             "'vipgossip doctor -c FILE'");
     else if (doctor->file != NULL)
-        doctor_remedy(line, "Correct that, then type 'vipgossipd -t -c %s' until it is valid",
+        doctor_remedy(line, "Correct the file, then validate it with 'vipgossipd -t -c %s'",
                       doctor->file);
     else
-        doctor_remedy(line, "Correct that, then type 'vipgossipd -t' until it is valid");
+        doctor_remedy(line, "Correct the variables, then validate them with 'vipgossipd -t'");
 }
 
 static bool is_hidden(const char *path)
@@ -78,19 +78,18 @@ void doctor_key(const struct doctor *doctor, struct doctor_line *line)
     struct conf_error error;
 
     if ((!in_text && is_hidden(conf->key_file)) || is_hidden(conf->node_key_file)) {
-        doctor_say(line, DOCTOR_SKIP, "%s may not be read by this user", conf->key_file);
-        doctor_remedy(line, "Type 'sudo vipgossip doctor'");
+        doctor_say(line, DOCTOR_SKIP, "no permission to read %s", conf->key_file);
+        doctor_remedy(line, "Run 'sudo vipgossip doctor'");
         return;
     }
     if (conf_keys_read(conf, &keys, &error) < 0) {
-        doctor_say_error(line, DOCTOR_FAIL, error.text,
-                         "Make it a file with the key that the other nodes have");
+        doctor_say_error(line, DOCTOR_FAIL, error.text, "Copy the key from another node");
         return;
     }
     doctor_say(line, DOCTOR_OK, "%s has %s", in_text ? "VIPGOSSIP_KEY" : conf->key_file,
-               keys.cluster_count == 2 ? "two keys, of which the first is used" : "one key");
+               keys.cluster_count == 2 ? "two keys; the first one signs" : "one key");
     if (keys.has_node_key)
-        doctor_say(line, DOCTOR_OK, "%s belongs to this node's public_key", conf->node_key_file);
+        doctor_say(line, DOCTOR_OK, "%s matches this node's public_key", conf->node_key_file);
     sodium_memzero(&keys, sizeof(keys));
     if (!in_text)
         look_as_unit(doctor, conf->key_file, line);
@@ -137,15 +136,14 @@ static void say_stranger(const struct doctor *doctor, struct doctor_line *line)
     list_nodes(&doctor->conf, configured);
     local_list_addresses(addresses, count, here, sizeof(here));
     if (doctor->conf.self_name[0] != '\0')
-        doctor_say(line, DOCTOR_FAIL, "\"%s\" is none of the configured nodes",
-                   doctor->conf.self_name);
+        doctor_say(line, DOCTOR_FAIL, "\"%s\" is not a configured node", doctor->conf.self_name);
     else
-        doctor_say(line, DOCTOR_FAIL, "this host %s: the nodes' addresses are %s; this host's %s%s",
-                   matches > 1 ? "has addresses of several nodes"
-                               : "is none of the configured nodes",
-                   configured, here, matches > 1 ? "" : "; vipgossipd waits for one of the former");
-    doctor_remedy(line, "Correct the address in its node section on every node, or say which node "
-                        "this is: 'vipgossipd -n NODE' or VIPGOSSIP_NODE=NODE");
+        doctor_say(line, DOCTOR_FAIL, "this host (%s) matches %s of the nodes' addresses (%s)",
+                   here, matches > 1 ? "several" : "none", configured);
+    doctor_remedy(line,
+                  "Correct this host's address in %s on every node, or name the node with "
+                  "'vipgossipd -n NODE' or VIPGOSSIP_NODE=NODE",
+                  advice_configuration(doctor_deployment(doctor)));
 }
 
 static bool is_same_network(const struct conf_address *a, const struct conf_address *b,
@@ -209,11 +207,11 @@ static void say_twin(const struct doctor *doctor, const struct conf_node *node,
 
     local_list_addresses(node->addresses, node->address_count, list, sizeof(list));
     doctor_say(line, DOCTOR_FAIL,
-               "another host has run as node %s until a moment ago, under another one of its "
-               "addresses (%s) or with VIPGOSSIP_NODE or '-n %s'",
-               node->name, list, node->name);
-    doctor_remedy(line, "To end that, %s, then give it an address and a node section of its own",
-                  advice_disable(doctor->facts, "that host").text);
+               "another host was just running as node %s, by one of its addresses (%s), "
+               "VIPGOSSIP_NODE or -n",
+               node->name, list);
+    doctor_remedy(line, "To fix this, %s, then give it an address and a name of its own",
+                  advice_disable(doctor_deployment(doctor), "that host").text);
 }
 
 void doctor_node(const struct doctor *doctor, struct doctor_line *line)
@@ -231,8 +229,8 @@ void doctor_node(const struct doctor *doctor, struct doctor_line *line)
     }
     node = &doctor->conf.nodes[doctor->self];
     if (node->address_count == 0) {
-        doctor_say(line, DOCTOR_FAIL, "this host has no address on the link of a VIP");
-        doctor_remedy(line, "Give it one, or correct the VIP's address, or set join");
+        doctor_say(line, DOCTOR_FAIL, "this host has no address in a VIP's network");
+        doctor_remedy(line, "Add such an address, correct the VIP's address, or set join");
         return;
     }
     local_list_addresses(node->addresses, node->address_count, list, sizeof(list));
@@ -241,14 +239,13 @@ void doctor_node(const struct doctor *doctor, struct doctor_line *line)
     if (is_here && doctor->wire.has_twin) {
         doctor_mac_text(doctor->wire.twin, mac);
         doctor_say(line, DOCTOR_FAIL,
-                   "another host, %s, has the address of this node (%s) too: a cloned machine?",
-                   mac, list);
+                   "another host (%s) also has this node's address (%s); it may be a clone", mac,
+                   list);
         char host[64];
 
         (void)snprintf(host, sizeof(host), "the host with MAC address %s", mac);
-        doctor_remedy(line,
-                      "To end that, %s, then give it an address and a node section of its own",
-                      advice_disable(doctor->facts, host).text);
+        doctor_remedy(line, "To fix this, %s, then give it an address and a name of its own",
+                      advice_disable(doctor_deployment(doctor), host).text);
         return;
     }
     if (is_here && facts_number(doctor->facts, "retry_ms") >= 0) {
@@ -260,20 +257,17 @@ void doctor_node(const struct doctor *doctor, struct doctor_line *line)
                    node->witness ? ", a witness" : "", list);
         return;
     }
-    doctor_say(
-        line, DOCTOR_FAIL,
-        "this is node %s, but its address %s is not on this host, and vipgossipd waits for it",
-        node->name, list);
+    doctor_say(line, DOCTOR_FAIL, "this is node %s, but its address %s is missing from this host",
+               node->name, list);
     home = find_home(doctor);
     if (home != NULL && node->addresses[0].family == AF_INET)
-        doctor_remedy(
-            line,
-            "Type 'ip address add %s/%u dev %s', with the prefix that the network has, or "
-            "correct the address of node \"%s\"",
-            conf_address_text(&node->addresses[0], false, first), common_prefix(doctor), home->name,
-            node->name);
+        doctor_remedy(line,
+                      "Run 'ip address add %s/%u dev %s' (check the prefix length), or correct the "
+                      "address of node \"%s\"",
+                      conf_address_text(&node->addresses[0], false, first), common_prefix(doctor),
+                      home->name, node->name);
     else
-        doctor_remedy(line, "Give this host that address, or correct the one of node \"%s\"",
+        doctor_remedy(line, "Add that address to this host, or correct the address of node \"%s\"",
                       node->name);
 }
 
@@ -292,45 +286,41 @@ void doctor_state_dir(const struct doctor *doctor, struct doctor_line *line)
     struct stat status;
 
     if (stat(path, &status) < 0 && errno == ENOENT) {
-        doctor_say(line, DOCTOR_OK, "%s does not exist yet; vipgossipd or its unit makes it", path);
+        doctor_say(line, DOCTOR_OK, "%s does not exist yet; it is created at startup", path);
         return;
     }
     if (stat(path, &status) < 0) {
-        doctor_say(line, DOCTOR_SKIP, "%s cannot be looked at: %s", path, strerror(errno));
-        doctor_remedy(line, "Type 'sudo vipgossip doctor'");
+        doctor_say(line, DOCTOR_SKIP, "cannot access %s: %s", path, strerror(errno));
+        doctor_remedy(line, "Run 'sudo vipgossip doctor'");
         return;
     }
     if (!S_ISDIR(status.st_mode)) {
-        doctor_say(line, DOCTOR_FAIL, "%s is no directory: a drain would not outlive a restart",
-                   path);
-        doctor_remedy(line, "Move it away: 'mv %s %s.old'", path, path);
+        doctor_say(line, DOCTOR_FAIL,
+                   "%s is not a directory, so a drain would not survive a restart", path);
+        doctor_remedy(line, "Run 'mv %s %s.old'", path, path);
     } else if (strcmp(path, CONF_STATE_DIR) != 0 && /* that one the unit gives to its user */
                doctor_unit_user(doctor, &user) && !doctor_may(&status, &user, 2)) {
         doctor_say(line, DOCTOR_WARN,
-                   "%s cannot be written by the user that vipgossipd.service runs as: a drain "
-                   "would not outlive a restart",
+                   "%s is not writable by the user of vipgossipd.service, so a drain would not "
+                   "survive a restart",
                    path);
-        doctor_remedy(line, "Type 'chown -R " DOCTOR_UNIT_USER ": %s'", path);
+        doctor_remedy(line, "Run 'chown -R " DOCTOR_UNIT_USER ": %s'", path);
     } else if (geteuid() == 0 && access(path, W_OK) < 0) {
-        doctor_say(line, DOCTOR_FAIL, "%s cannot be written: %s", path, strerror(errno));
-        doctor_remedy(line,
-                      "Make it writable ('findmnt -T %s' shows its mount), or set state_dir "
-                      "to a directory that vipgossipd can write to",
-                      path);
+        doctor_say(line, DOCTOR_FAIL, "%s is not writable: %s", path, strerror(errno));
+        doctor_remedy(
+            line, "Make it writable ('findmnt -T %s' shows its mount), or change state_dir", path);
     } else if (statvfs(path, &space) == 0 && (space.f_bavail == 0 || is_without_inodes(&space))) {
-        doctor_say(line, DOCTOR_FAIL, "the disk of %s is full: a drain would not outlive a restart",
-                   path);
-        doctor_remedy(line,
-                      "Make room there: type 'du -xah $(stat -c %%m %s) | sort -h | tail', which "
-                      "shows what is large",
-                      path);
-    } else if (facts_text(json_object_get(doctor->facts, "drain"), "error") != NULL) {
         doctor_say(line, DOCTOR_FAIL,
-                   "vipgossipd could not keep in %s what this node is drained for: %s", path,
+                   "the file system of %s is full, so a drain would not survive a restart", path);
+        doctor_remedy(
+            line,
+            "Free some space; run 'du -xah $(stat -c %%m %s) | sort -h | tail' to find large files",
+            path);
+    } else if (facts_text(json_object_get(doctor->facts, "drain"), "error") != NULL) {
+        doctor_say(line, DOCTOR_FAIL, "vipgossipd could not store the drain state in %s: %s", path,
                    facts_text(json_object_get(doctor->facts, "drain"), "error"));
-        doctor_remedy(line, "Mend that, then give the order again: 'vipgossip drain' or 'vipgossip "
-                            "undrain'");
+        doctor_remedy(line, "Fix the error, then repeat 'vipgossip drain' or 'vipgossip undrain'");
     } else {
-        doctor_say(line, DOCTOR_OK, "%s keeps what this node is drained for", path);
+        doctor_say(line, DOCTOR_OK, "the drain state is stored in %s", path);
     }
 }

@@ -44,12 +44,12 @@ static void judge_rules(const struct doctor *doctor, struct doctor_line *line)
     const int error = doctor->passing.rules_error;
 
     if (error == EPERM) {
-        doctor_say(line, DOCTOR_SKIP, "only root may ask the kernel");
+        doctor_say(line, DOCTOR_SKIP, "only root can test whether the kernel can keep connections");
     } else if (error != 0) {
-        doctor_say(line, DOCTOR_WARN,
-                   "the kernel refuses the rules that keep connections (%s): a planned move "
-                   "resets them",
-                   strerror(error));
+        doctor_say(
+            line, DOCTOR_WARN,
+            "a planned move resets connections: the kernel rejects the rules that keep them (%s)",
+            strerror(error));
         doctor_remedy(line, "Use Linux 5.12 or later with NF_TABLES_NETDEV, NFT_FWD_NETDEV, "
                             "NFT_DUP_NETDEV, NFT_FIB_NETDEV, BRIDGE, INET_DIAG and policy routing");
     }
@@ -61,9 +61,13 @@ static void judge_ipvs(const struct doctor *doctor, const struct conf_vip *vip,
     if (!doctor_has_ipvs_service(doctor, vip))
         return;
     doctor_say(line, DOCTOR_WARN,
-               "IPVS on this host balances VIP %s: a planned move resets those connections",
+               "IPVS on this host balances VIP %s, so a planned move resets those connections",
                vip->name);
-    doctor_remedy(line, "Set keep_connections = \"0s\" for the VIP");
+    doctor_remedy(
+        line, "Set %s",
+        doctor_advise_setting(
+            doctor, (struct doctor_setting){"keep_connections", "VIPGOSSIP_KEEP_CONNECTIONS", "0s"})
+            .text);
 }
 
 /* An earlier release is no problem of this host, and ends with the upgrade. */
@@ -76,10 +80,9 @@ static void judge_obstacle(const char *vip, const char *node, const char *obstac
         {"no_reply", "that node did not reply in time", "Check the load and the log of that node"},
         {"refused", "that host cannot keep connections", "Run 'vipgossip doctor' on that node"},
         {"filtered", "a test frame with a foreign source address did not arrive",
-         "Turn off port security or source filters for both nodes, or set keep_connections = "
-         "\"0s\" for the VIP"},
+         "Turn off port security or source filters for both nodes, or set keep_connections to 0s"},
         {"unreachable", "the former holder did not reply to probes",
-         "Check the link between both nodes, and that their firewalls allow ping to the VIP"},
+         "Check the link between the two nodes, and that their firewalls allow ping to the VIP"},
     };
 
     for (size_t i = 0; i < sizeof(obstacles) / sizeof(obstacles[0]); i++) {
@@ -108,8 +111,9 @@ static void judge_daemon(const struct doctor *doctor, struct doctor_line *line)
         if (error != NULL) {
             doctor_say(line, DOCTOR_WARN, "vipgossipd cannot keep the connections of VIP %s: %s",
                        name, error);
-            doctor_remedy(line, "Read the log of vipgossipd; if nothing else is wrong here, "
-                                "restart it");
+            doctor_remedy(line, "To find the cause, %s; to retry, %s",
+                          advice_log(doctor->facts, "this host").text,
+                          doctor_advise_restart(doctor).text);
         }
         json_object_foreach(json_object_get(kept, "obstacles"), node, obstacle)
         {
@@ -137,15 +141,15 @@ void doctor_connections(const struct doctor *doctor, struct doctor_line *line)
         judge_ipvs(doctor, vip, line);
     }
     if (!any) {
-        doctor_say(line, DOCTOR_OK, "a planned move resets them: %s",
-                   on_loopback != NULL ? "a VIP on lo keeps none" : "keep_connections is 0s");
+        doctor_say(line, DOCTOR_OK, "a planned move resets connections: %s",
+                   on_loopback != NULL ? "the VIP is on lo" : "keep_connections is 0s");
         return;
     }
     judge_rules(doctor, line);
     judge_daemon(doctor, line);
     if (doctor->passing.rules_error == 0)
         doctor_say(line, DOCTOR_OK,
-                   "this host can keep connections%s; each planned move probes the path first, "
-                   "and resets them if that fails",
+                   "this host can keep connections%s; each planned move probes the path first, and "
+                   "resets them if that fails",
                    on_loopback != NULL ? ", except those of a VIP on lo" : "");
 }

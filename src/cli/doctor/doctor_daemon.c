@@ -23,19 +23,19 @@ void doctor_service(const struct doctor *doctor, struct doctor_line *line)
 
     if (!doctor_exists(doctor, "/run/systemd/system")) {
         doctor_say(line, DOCTOR_SKIP,
-                   "no systemd runs here: what starts " DAEMON " at boot is not known");
+                   "systemd is not running, so it is unknown whether " DAEMON " starts at boot");
         return;
     }
     if (!doctor_read_unit(doctor, unit, sizeof(unit))) {
-        doctor_say(line, DOCTOR_SKIP, "no vipgossipd.service is installed");
+        doctor_say(line, DOCTOR_SKIP, "vipgossipd.service is not installed");
         return;
     }
     if (doctor_exists(doctor, "/etc/systemd/system/multi-user.target.wants/vipgossipd.service")) {
         doctor_say(line, DOCTOR_OK, "vipgossipd.service starts at boot");
         return;
     }
-    doctor_say(line, DOCTOR_WARN, "vipgossipd.service is installed, but does not start at boot");
-    doctor_remedy(line, "Type 'systemctl enable vipgossipd'");
+    doctor_say(line, DOCTOR_WARN, "vipgossipd.service is installed, but not enabled");
+    doctor_remedy(line, "Run 'systemctl enable vipgossipd'");
 }
 
 static void say_no_daemon(const struct doctor *doctor, struct doctor_line *line)
@@ -43,19 +43,20 @@ static void say_no_daemon(const struct doctor *doctor, struct doctor_line *line)
     const long pid = doctor_find_process(doctor, DAEMON);
 
     if (doctor->socket_error == EACCES || doctor->socket_error == EPERM) {
-        doctor_say(line, DOCTOR_SKIP, "%s may not be used by this user", doctor->socket);
-        doctor_remedy(line, "Type 'sudo vipgossip doctor'");
+        doctor_say(line, DOCTOR_SKIP, "no permission to use %s", doctor->socket);
+        doctor_remedy(line, "Run 'sudo vipgossip doctor'");
     } else if (pid != 0) {
-        doctor_say(line, DOCTOR_FAIL,
-                   DAEMON " runs (pid %ld), but nobody answers at %s: it hangs, or its "
-                          "control_socket is another one",
+        doctor_say(line, DOCTOR_FAIL, DAEMON " is running (pid %ld), but does not answer at %s",
                    pid, doctor->socket);
-        doctor_remedy(line, "%s, or name its socket: 'vipgossip doctor --socket PATH'",
-                      pid == 1 || doctor->file == NULL ? "Restart the container"
-                                                       : "Run 'systemctl restart vipgossipd'");
+        doctor_remedy(
+            line,
+            "If it uses another control_socket, pass that with --socket PATH; if it hangs, %s",
+            doctor_advise_restart(doctor).text);
     } else {
-        doctor_say(line, DOCTOR_WARN, DAEMON " does not run: nobody answers at %s", doctor->socket);
-        doctor_remedy(line, "Once the rest is well, type '%s'", doctor_start_command(doctor));
+        doctor_say(line, DOCTOR_WARN, DAEMON " is not running: nothing listens at %s",
+                   doctor->socket);
+        doctor_remedy(line, "After fixing any other problems, %s",
+                      doctor_advise_start(doctor).text);
     }
 }
 
@@ -78,7 +79,7 @@ void doctor_daemon(const struct doctor *doctor, struct doctor_line *line)
     problems_find(doctor->facts, &problems);
     sentences = problems.status == STATUS_CRITICAL ? problems.critical : problems.warnings;
     if (problems.status == STATUS_OK) {
-        doctor_say(line, DOCTOR_OK, DAEMON " %s runs for %s, status OK",
+        doctor_say(line, DOCTOR_OK, DAEMON " %s has been running for %s, status OK",
                    facts_text_or(doctor->facts, "version", "?"),
                    duration_from_ms(facts_number(doctor->facts, "uptime_ms")).text);
     } else {
@@ -142,22 +143,23 @@ void doctor_agreement(const struct doctor *doctor, struct doctor_line *line)
         same += facts_is(node, "config", "same") && !facts_is_true(node, "self");
         if (!facts_is(node, "config", "differs"))
             continue;
-        doctor_say(line, DOCTOR_WARN, "%s has another configuration",
+        doctor_say(line, DOCTOR_WARN, "%s has a different configuration",
                    facts_text_or(node, "name", "?"));
         doctor_remedy(
             line, "Compare 'vipgossipd -t -v' on both, correct %s where it is wrong, and %s",
             advice_configuration(doctor->facts), advice_apply(doctor->facts, "that node").text);
     }
     if (!file_is_what_runs(doctor)) {
-        doctor_say(line, DOCTOR_WARN, "%s is not what " DAEMON " runs with", doctor->source);
-        doctor_remedy(line, "Type 'vipgossip reload'; it says what changed");
+        doctor_say(line, DOCTOR_WARN,
+                   "%s differs from the configuration that " DAEMON " is running", doctor->source);
+        doctor_remedy(line, "To apply it, %s", doctor_advise_apply(doctor).text);
     }
     if (strcmp(version, VG_VERSION) != 0) {
-        doctor_say(line, DOCTOR_WARN, DAEMON " is version %s, this command is " VG_VERSION,
+        doctor_say(line, DOCTOR_WARN, DAEMON " is version %s, but this command is " VG_VERSION,
                    version);
         doctor_remedy(line, "To run the installed version, %s",
                       advice_restart(doctor->facts, "this host").text);
     }
-    doctor_say(line, DOCTOR_OK, "%s is what runs here, and %u other node%s the same",
+    doctor_say(line, DOCTOR_OK, "%s is in effect, and %u other node%s the same configuration",
                doctor->source, same, same == 1 ? " has" : "s have");
 }

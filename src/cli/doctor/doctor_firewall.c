@@ -218,24 +218,22 @@ static void say_dropped(const struct walk *walk, const json_t *chain, struct doc
 
     if (walk->rule != NULL)
         doctor_say(line, DOCTOR_FAIL,
-                   "this host's own firewall drops heartbeats: rule %d in chain %s of table %s %s",
+                   "this host's firewall drops heartbeats: rule %d in chain %s of table %s %s",
                    (int)facts_number(walk->rule, "handle"),
                    facts_text_or(walk->rule, "chain", name), family, table);
     else
         doctor_say(line, DOCTOR_FAIL,
-                   "this host's own firewall drops heartbeats: chain %s of table %s %s drops "
-                   "everything that no rule allows",
+                   "this host's firewall drops heartbeats: chain %s of table %s %s has policy drop",
                    name, family, table);
     if (manager != NULL)
-        doctor_remedy(line,
-                      "Type 'firewall-cmd --add-port=%u/udp && firewall-cmd --permanent "
-                      "--add-port=%u/udp'",
-                      port, port);
+        doctor_remedy(
+            line,
+            "Run 'firewall-cmd --add-port=%u/udp && firewall-cmd --permanent --add-port=%u/udp'",
+            port, port);
     else
         doctor_remedy(line,
-                      "Type 'nft insert rule %s %s %s udp dport %u accept', and write it into the "
-                      "file that makes these rules (/etc/nftables.conf; 'ufw allow %u/udp' where "
-                      "ufw does)",
+                      "Run 'nft insert rule %s %s %s udp dport %u accept', and make it permanent "
+                      "(in /etc/nftables.conf, or with 'ufw allow %u/udp')",
                       family, table, name, port, port);
 }
 
@@ -269,12 +267,12 @@ void doctor_firewall(const struct doctor *doctor, struct doctor_line *line)
         }
     }
     if (rules == NULL && geteuid() != 0) {
-        doctor_say(line, DOCTOR_SKIP, "the rules of the firewall can be read by root alone");
-        doctor_remedy(line, "Type 'sudo vipgossip doctor'");
+        doctor_say(line, DOCTOR_SKIP, "only root can read the firewall rules");
+        doctor_remedy(line, "Run 'sudo vipgossip doctor'");
     } else if (rules == NULL) {
-        doctor_say(line, DOCTOR_OK, "nftables is not used here ('nft' lists no rules)");
+        doctor_say(line, DOCTOR_OK, "no nftables rules found ('nft' is missing or lists none)");
     } else {
-        doctor_say(line, DOCTOR_OK, "no rule of this host drops UDP port %u",
+        doctor_say(line, DOCTOR_OK, "no firewall rule on this host drops UDP port %u",
                    (unsigned)doctor->conf.port);
     }
     json_decref(rules);

@@ -63,24 +63,42 @@ void doctor_capabilities(const struct doctor *doctor, struct doctor_line *line)
     const uint64_t own = read_set(doctor, "self", "CapEff:");
 
     if (doctor_is_witness(doctor)) {
-        doctor_say(line, DOCTOR_OK, "this node is a witness and needs none");
+        doctor_say(line, DOCTOR_OK, "a witness needs no capabilities");
     } else if (doctor->facts != NULL) {
-        doctor_say(line, DOCTOR_OK, "vipgossipd runs, so it has CAP_NET_ADMIN and CAP_NET_RAW");
+        doctor_say(line, DOCTOR_OK,
+                   "vipgossipd is running, so it has CAP_NET_ADMIN and CAP_NET_RAW");
     } else if (bounds == 0) {
-        doctor_say(line, DOCTOR_SKIP, "/proc/self/status cannot be read");
+        doctor_say(line, DOCTOR_SKIP, "cannot read /proc/self/status");
     } else if (missing(bounds) != NULL) {
-        doctor_say(line, DOCTOR_FAIL, "%s cannot be had here", missing(bounds));
+        doctor_say(line, DOCTOR_FAIL, "the capability bounding set lacks %s", missing(bounds));
         doctor_remedy(line, "Start the container with '--cap-add NET_ADMIN --cap-add NET_RAW' "
                             "(cap_add in a compose file)");
     } else if (missing(own) == NULL) {
-        doctor_say(line, DOCTOR_OK, "CAP_NET_ADMIN and CAP_NET_RAW are there");
+        doctor_say(line, DOCTOR_OK, "CAP_NET_ADMIN and CAP_NET_RAW are available");
     } else if (unit_gives_them(doctor)) {
-        doctor_say(line, DOCTOR_OK, "vipgossipd.service gives CAP_NET_ADMIN and CAP_NET_RAW");
+        doctor_say(line, DOCTOR_OK, "vipgossipd.service grants CAP_NET_ADMIN and CAP_NET_RAW");
     } else {
-        doctor_say(line, DOCTOR_WARN, "this user has not %s; vipgossipd needs both", missing(own));
-        doctor_remedy(line, "Start vipgossipd as root, or by its unit: 'systemctl start "
-                            "vipgossipd'");
+        doctor_say(line, DOCTOR_WARN, "this user lacks %s, which vipgossipd needs", missing(own));
+        doctor_remedy(line, "%s",
+                      doctor_is_container(doctor)
+                          ? "Run the container as root, without --user"
+                          : "Start vipgossipd as root, or from its systemd unit");
     }
+}
+
+/* How to raise a limit. */
+struct limit {
+    const char *in_unit;
+    const char *in_container;
+};
+
+static void advise_limit(const struct doctor *doctor, struct limit limit, struct doctor_line *line)
+{
+    if (doctor_is_container(doctor))
+        doctor_remedy(line, "Recreate the container with '%s'", limit.in_container);
+    else
+        doctor_remedy(line, "Set %s with 'systemctl edit vipgossipd', then %s", limit.in_unit,
+                      doctor_advise_restart(doctor).text);
 }
 
 /* A socket for each path to another node, clients of the control socket, and some. */
@@ -111,12 +129,9 @@ static void look_at_files(const struct doctor *doctor, struct doctor_line *line)
     limit = found != NULL ? strtoul(found + sizeof(key) - 1, NULL, 10) : needed;
     if (limit >= needed || limit == 0)
         return;
-    doctor_say(line, DOCTOR_WARN, "vipgossipd may open %lu files, and needs up to %lu", limit,
+    doctor_say(line, DOCTOR_WARN, "vipgossipd may open %lu files, but needs up to %lu", limit,
                needed);
-    doctor_remedy(line,
-                  "Set LimitNOFILE=1024 in a drop-in of the unit ('systemctl edit vipgossipd'; "
-                  "'--ulimit nofile=1024' for a container), then type 'systemctl restart "
-                  "vipgossipd'");
+    advise_limit(doctor, (struct limit){"LimitNOFILE=1024", "--ulimit nofile=1024"}, line);
 }
 
 void doctor_limits(const struct doctor *doctor, struct doctor_line *line)
@@ -129,20 +144,21 @@ void doctor_limits(const struct doctor *doctor, struct doctor_line *line)
         return;
     if ((own & BIT_LOCK) == 0 && locked.rlim_cur < LOCKED_BYTES) {
         doctor_say(line, DOCTOR_WARN,
-                   "only %lu KiB may be locked in memory, so keys could reach the swap",
+                   "only %lu KiB of memory can be locked, so keys could be swapped out",
                    (unsigned long)locked.rlim_cur / 1024);
-        doctor_remedy(line, "Type 'ulimit -l 1024' before it starts, set LimitMEMLOCK=1M in the "
-                            "unit, or '--ulimit memlock=1048576' for a container");
+        advise_limit(doctor, (struct limit){"LimitMEMLOCK=1M", "--ulimit memlock=1048576"}, line);
     }
     if (doctor->conf.realtime && (own & BIT_NICE) == 0 && rt.rlim_cur < RTPRIO_MIN) {
-        doctor_say(line, DOCTOR_WARN, "realtime = true, but real-time priority may not be had");
-        doctor_remedy(line, "Set LimitRTPRIO=10, RestrictRealtime=no and "
-                            "SystemCallFilter=@resources in a drop-in of the unit, or '--cap-add "
-                            "SYS_NICE' for a container");
+        doctor_say(line, DOCTOR_WARN, "realtime is on, but real-time priority is not permitted");
+        advise_limit(
+            doctor,
+            (struct limit){"LimitRTPRIO=10, RestrictRealtime=no and SystemCallFilter=@resources",
+                           "--cap-add SYS_NICE"},
+            line);
     }
     look_at_files(doctor, line);
     doctor_say(line, DOCTOR_OK, "keys can be locked in memory%s",
-               doctor->conf.realtime ? ", real-time priority can be had" : "");
+               doctor->conf.realtime ? ", and real-time priority is permitted" : "");
 }
 
 static bool has_landlock(void)
@@ -155,27 +171,28 @@ void doctor_kernel(const struct doctor *doctor, struct doctor_line *line)
     char release[128];
 
     if (!doctor_read(doctor, "/proc/sys/kernel/osrelease", release, sizeof(release))) {
-        doctor_say(line, DOCTOR_SKIP, "/proc/sys/kernel/osrelease cannot be read");
+        doctor_say(line, DOCTOR_SKIP, "cannot read /proc/sys/kernel/osrelease");
         return;
     }
     if (!kernel_release_has_mark(release)) {
         doctor_say(line, DOCTOR_WARN,
-                   "Linux %s keeps no mark on addresses (5.18 does): with kernel_lease = \"off\" "
-                   "an address left by a killed vipgossipd is not known as its own",
+                   "Linux %s cannot mark addresses, so with kernel_lease off a killed vipgossipd's "
+                   "VIP is not cleaned up",
                    release);
-        doctor_remedy(line, "Keep kernel_lease on, or install a newer kernel");
+        doctor_remedy(line, "Keep kernel_lease on, or upgrade to Linux 5.18 or later");
     }
     if (!has_landlock()) {
         doctor_say(line, DOCTOR_WARN,
-                   "no Landlock: vipgossipd runs, but is not kept from the file system");
-        doctor_remedy(line, "Add landlock to the lsm= of the kernel command line");
+                   "Landlock is unavailable, so vipgossipd's file access is not sandboxed");
+        doctor_remedy(line, "Add landlock to lsm= on the kernel command line");
     }
     if (!doctor_exists(doctor, "/proc/sys/kernel/seccomp/actions_avail")) {
         doctor_say(line, DOCTOR_WARN,
-                   "no seccomp: vipgossipd runs, but its system calls are not limited");
+                   "seccomp is unavailable, so vipgossipd's system calls are not filtered");
         doctor_remedy(line, "Use a kernel with CONFIG_SECCOMP_FILTER");
     }
-    doctor_say(line, DOCTOR_OK, "Linux %s marks addresses, has Landlock and seccomp", release);
+    doctor_say(line, DOCTOR_OK, "Linux %s can mark addresses, and has Landlock and seccomp",
+               release);
 }
 
 void doctor_conntrack(const struct doctor *doctor, struct doctor_line *line)
@@ -184,14 +201,12 @@ void doctor_conntrack(const struct doctor *doctor, struct doctor_line *line)
     const long max = doctor_read_number(doctor, "/proc/sys/net/netfilter/nf_conntrack_max");
 
     if (count < 0 || max <= 0) {
-        doctor_say(line, DOCTOR_OK,
-                   "connections are not tracked, so no full table drops datagrams");
+        doctor_say(line, DOCTOR_OK, "connection tracking is not in use");
     } else if (count >= max / 10 * 9) {
         doctor_say(line, DOCTOR_FAIL,
-                   "%ld of %ld connections are tracked: when the table is full, "
-                   "heartbeats are dropped",
+                   "the conntrack table is almost full (%ld of %ld); a full table drops heartbeats",
                    count, max);
-        doctor_remedy(line, "Type 'sysctl -w net.netfilter.nf_conntrack_max=%ld'", max * 2);
+        doctor_remedy(line, "Run 'sysctl -w net.netfilter.nf_conntrack_max=%ld'", max * 2);
     } else {
         doctor_say(line, DOCTOR_OK, "%ld of %ld connections are tracked", count, max);
     }

@@ -23,14 +23,26 @@ static void make_plain(char *text)
     json_decref(string);
 }
 
-/* Appends `text` to what `whole` has, "; " between; what does not fit ends in "...". */
-static void append(char *whole, size_t size, const char *text)
+/* Appends `text` to what `whole` has, "; " between; what does not fit ends in "...". Returns where
+ * the text stands. */
+static struct doctor_span append(char *whole, size_t size, const char *text)
 {
     const size_t used = strlen(whole);
     const char *between = used > 0 ? "; " : "";
+    const size_t start = used + strlen(between);
 
     if (snprintf(whole + used, size - used, "%s%s", between, text) >= (int)(size - used))
         memcpy(whole + size - 4, "...", 4);
+    return (struct doctor_span){.start = start < size ? start : size - 1, .end = strlen(whole)};
+}
+
+/* The last finding also takes those for which there is no room. */
+static void note_finding(struct doctor_line *line, struct doctor_span detail)
+{
+    if (line->finding_count < DOCTOR_FINDINGS_MAX && detail.start < detail.end)
+        line->findings[line->finding_count++] = (struct doctor_finding){.detail = detail};
+    else if (line->finding_count > 0)
+        line->findings[line->finding_count - 1].detail.end = detail.end;
 }
 
 void doctor_say(struct doctor_line *line, enum doctor_result result, const char *format, ...)
@@ -49,10 +61,11 @@ void doctor_say(struct doctor_line *line, enum doctor_result result, const char 
     if (!is_fine && result > line->result) {
         line->detail[0] = '\0';
         line->remedy[0] = '\0';
+        line->finding_count = 0;
     }
     if (result > line->result)
         line->result = result;
-    append(line->detail, sizeof(line->detail), text);
+    note_finding(line, append(line->detail, sizeof(line->detail), text));
 }
 
 void doctor_remedy(struct doctor_line *line, const char *format, ...)
@@ -60,17 +73,24 @@ void doctor_remedy(struct doctor_line *line, const char *format, ...)
     char text[sizeof(line->remedy)];
     va_list arguments;
 
-    if (!line->is_heard)
+    if (!line->is_heard || line->finding_count == 0)
         return;
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
     make_plain(text);
-    if (strstr(line->remedy, text) != NULL)
-        return; /* once is enough */
+
+    struct doctor_span *span = &line->findings[line->finding_count - 1].remedy;
+    const char *same = strcasestr(line->remedy, text); /* once is enough */
+
+    if (same != NULL) {
+        span->start = (size_t)(same - line->remedy);
+        span->end = span->start + strlen(text);
+        return;
+    }
     if (line->remedy[0] != '\0')
         text[0] = (char)tolower((unsigned char)text[0]);
-    append(line->remedy, sizeof(line->remedy), text);
+    *span = append(line->remedy, sizeof(line->remedy), text);
 }
 
 void doctor_say_error(struct doctor_line *line, enum doctor_result result, const char *text,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Of the doctor: the interfaces of the VIPs, the addresses on them, and other programs that manage
- * them.
+ * Of the doctor: the interfaces of the VIPs, the addresses on them, and other programs that add
+ * VIPs.
  */
 #include "doctor.h"
 
@@ -15,21 +15,23 @@
 /* The largest datagram [SPEC D2] with the headers of UDP and IPv6. */
 #define MTU_NEEDED 1448
 
+static struct advice_text advise_interface(const struct doctor *doctor, const char *name)
+{
+    return doctor_advise_setting(doctor,
+                                 (struct doctor_setting){"interface", "VIPGOSSIP_INTERFACE", name});
+}
+
 static void say_no_interface(const struct doctor *doctor, const struct conf_vip *vip,
                              struct doctor_line *line)
 {
     char text[CONF_ADDRESS_TEXT];
 
-    doctor_say(
-        line, DOCTOR_FAIL,
-        "VIP %s: no connected network of this host contains %s, and vipgossipd waits for one",
-        vip->name, conf_address_text(&doctor->conf.addresses[vip->address_first], false, text));
-    doctor_remedy(line,
-                  "Give this host an address of that network ('ip route' shows those that there "
-                  "are); or, in vip \"%s\", name the other nodes alone in `nodes` if this one is "
-                  "never to hold it, or the interface: interface = \"eth0\" (VIPGOSSIP_INTERFACE "
-                  "without a file)",
-                  vip->name);
+    doctor_say(line, DOCTOR_FAIL, "VIP %s: no connected network on this host contains %s",
+               vip->name,
+               conf_address_text(&doctor->conf.addresses[vip->address_first], false, text));
+    doctor_remedy(line, "Give this host an address in that network, or set %s%s",
+                  advise_interface(doctor, "eth0").text,
+                  doctor_is_environment(doctor) ? "" : ", or leave this node out of its `nodes`");
 }
 
 /* What an interface is a port of, or NULL. */
@@ -80,37 +82,61 @@ static void find_default_route(const struct doctor *doctor, const struct host_li
     }
 }
 
-/* The host's own address has to move to the bridge; on the port even its neighbours lose it. */
+/* Of IPv6 addresses only the node's own one moves: the bridge configures the others by itself. */
+static bool must_move(const struct doctor *doctor, const struct conf_address *address)
+{
+    if (address->family == AF_INET)
+        return doctor_find_vip(doctor, address) == NULL;
+    return doctor->self >= 0 && local_has_node(&doctor->conf.nodes[doctor->self], address, 1);
+}
+
+/* The commands that move the host's addresses from the port to its bridge; "" if it has none. */
+static void write_moves(const struct doctor *doctor, const struct host_link *link,
+                        const struct host_link *master, char *commands, size_t size)
+{
+    commands[0] = '\0';
+    for (size_t i = 0; i < doctor->host.address_count; i++) {
+        const struct kernel_address *address = &doctor->host.addresses[i];
+        const size_t used = strlen(commands);
+        char text[CONF_ADDRESS_TEXT];
+
+        if (address->ifindex != link->ifindex || !must_move(doctor, &address->address))
+            continue;
+        (void)conf_address_text(&address->address, true, text);
+        if ((size_t)snprintf(commands + used, size - used,
+                             " && ip address del %s dev %s && ip address add %s dev %s", text,
+                             link->name, text, master->name) >= size - used)
+            commands[used] = '\0';
+    }
+}
+
+/* The host's own address has to move to the bridge; on the port even its neighbours lose it. A VIP
+ * that names the port has to follow, so the remedy has up to two steps. */
 static void say_port(const struct doctor *doctor, const struct host_link *link,
                      const struct host_link *master, struct doctor_line *line)
 {
-    bool moves = false;
+    char moves[320];
+    char route[128];
+    char setting[2 * sizeof(struct advice_text) + 16] = "";
+    bool is_named = false;
 
-    doctor_say(line, DOCTOR_FAIL, "%s is a port of %s: nobody reaches an address there", link->name,
-               master->name);
-    for (size_t i = 0; i < doctor->host.address_count; i++) {
-        const struct kernel_address *address = &doctor->host.addresses[i];
-        char text[CONF_ADDRESS_TEXT];
-        char route[128];
-
-        if (address->ifindex != link->ifindex || address->address.family != AF_INET ||
-            doctor_find_vip(doctor, &address->address) != NULL)
-            continue;
-        (void)conf_address_text(&address->address, true, text);
-        find_default_route(doctor, link, master->name, route);
+    doctor_say(line, DOCTOR_FAIL, "%s is a port of %s, so addresses on it are unreachable",
+               link->name, master->name);
+    write_moves(doctor, link, master, moves, sizeof(moves));
+    find_default_route(doctor, link, master->name, route);
+    for (unsigned i = 0; i < doctor->conf.vip_count; i++)
+        is_named = is_named || strcmp(doctor->conf.vips[i].interface, link->name) == 0;
+    if (is_named || moves[0] == '\0')
+        (void)snprintf(setting, sizeof(setting), "%s, then %s",
+                       advise_interface(doctor, master->name).text,
+                       doctor_advise_apply(doctor).text);
+    if (moves[0] == '\0')
+        doctor_remedy(line, "Set %s", setting);
+    else
         doctor_remedy(
             line,
-            "Type 'ip link set %s up && ip address del %s dev %s && ip address add %s dev "
-            "%s%s', and write the same into the configuration of the network",
-            master->name, text, link->name, text, master->name, route);
-        moves = true;
-    }
-    for (unsigned i = 0; i < doctor->conf.vip_count; i++)
-        moves = moves && strcmp(doctor->conf.vips[i].interface, link->name) != 0;
-    if (!moves)
-        doctor_remedy(line,
-                      "Set interface = \"%s\" in the vip section, then type 'vipgossip reload'",
-                      master->name);
+            "Run 'ip link set %s up%s%s', and make that permanent in the network configuration%s%s",
+            master->name, moves, route, is_named ? "; also set " : "", setting);
 }
 
 static void look_at_link(const struct doctor *doctor, const char *name, struct doctor_line *line)
@@ -120,34 +146,33 @@ static void look_at_link(const struct doctor *doctor, const char *name, struct d
 
     if (link == NULL) {
         doctor_say(line, DOCTOR_FAIL, "there is no interface %s", name);
-        doctor_remedy(line, "Correct interface in the vip section; 'ip link' shows which there "
-                            "are");
+        doctor_remedy(line, "Correct the interface in %s ('ip link' lists them)",
+                      advice_configuration(doctor_deployment(doctor)));
     } else if (!link->up) {
         doctor_say(line, DOCTOR_FAIL, "%s is down", name);
-        doctor_remedy(line, "Type 'ip link set %s up'", name);
+        doctor_remedy(line, "Run 'ip link set %s up'", name);
     } else if (!link->carrier) {
         doctor_say(line, DOCTOR_FAIL, "%s has no carrier", name);
         doctor_remedy(line,
-                      "Look at its cable and the port of the switch; 'ip link show %s' says "
-                      "LOWER_UP once it is well",
+                      "Check its cable and the switch port; 'ip link show %s' shows LOWER_UP when "
+                      "it has a carrier",
                       name);
     } else if (master != NULL) {
         say_port(doctor, link, master, line);
     } else if (balances_answers(doctor, link)) {
         doctor_say(line, DOCTOR_WARN,
-                   "%s is a bond in mode balance-alb and answers with the MAC addresses of its "
-                   "ports: the other nodes take them for hosts outside the cluster",
+                   "%s is a balance-alb bond, whose ports' MAC addresses look like foreign hosts "
+                   "to other nodes",
                    name);
-        doctor_remedy(line, "Give it the mode active-backup, 802.3ad or balance-tlb");
+        doctor_remedy(line, "Change the bond's mode to active-backup, 802.3ad or balance-tlb");
     } else if (conf_is_routed(name)) {
         doctor_say(line, DOCTOR_OK,
-                   "%s is up; a routing daemon or a cloud hook must bring its VIPs here", name);
+                   "%s is up; a routing daemon or cloud hook must route its VIPs here", name);
     } else if (!link->ethernet) {
-        doctor_say(line, DOCTOR_WARN, "%s is no Ethernet: nobody can be told who holds the VIP",
+        doctor_say(line, DOCTOR_WARN, "%s is not Ethernet, so a failover cannot be announced on it",
                    name);
         doctor_remedy(line,
-                      "Name another interface in the vip section, or see to it that %s is "
-                      "routed to the holder",
+                      "Put the VIP on another interface, or route its traffic on %s to the holder",
                       name);
     } else {
         doctor_say(line, DOCTOR_OK, "%s is up", name);
@@ -178,12 +203,10 @@ static void say_edge(const struct conf_vip *vip, const struct conf_address *addr
     char network[CONF_ADDRESS_TEXT];
     char text[CONF_ADDRESS_TEXT];
 
-    doctor_say(line, DOCTOR_FAIL,
-               "%s of VIP %s is the network or broadcast address of %s: no host is reached there",
+    doctor_say(line, DOCTOR_FAIL, "%s of VIP %s is the network or broadcast address of %s",
                conf_address_text(address, false, text), vip->name,
                conf_address_text(&route->network, true, network));
-    doctor_remedy(line, "Give VIP \"%s\" an address between the first and the last one of %s",
-                  vip->name, network);
+    doctor_remedy(line, "Give VIP \"%s\" a host address in %s", vip->name, network);
 }
 
 void doctor_route(const struct doctor *doctor, struct doctor_line *line)
@@ -216,13 +239,13 @@ void doctor_route(const struct doctor *doctor, struct doctor_line *line)
                 continue;
             if (link != NULL && (vip->interface[0] == '\0' || strcmp(link->name, name) == 0))
                 continue; /* without `interface`, the route of each address decides */
-            doctor_say(line, DOCTOR_WARN, "%s of VIP %s goes on %s, but %s%s",
+            doctor_say(line, DOCTOR_WARN, "%s of VIP %s is placed on %s, but %s%s",
                        conf_address_text(address, false, text), vip->name, name,
-                       link != NULL ? "its network is on " : "no network there contains it",
+                       link != NULL ? "its network is on " : "no connected network contains it",
                        link != NULL ? link->name : "");
             doctor_remedy(line,
-                          "Keep it if routers send it there; else correct interface or address of "
-                          "vip \"%s\" ('ip route get %s' shows the way)",
+                          "Unless the address is routed there, correct the interface or address of "
+                          "VIP \"%s\" (see 'ip route get %s')",
                           vip->name, text);
         }
     }
@@ -232,7 +255,7 @@ void doctor_route(const struct doctor *doctor, struct doctor_line *line)
     else if (any_routed)
         doctor_say(line, DOCTOR_OK, "a routed VIP needs no connected network");
     else
-        doctor_say(line, DOCTOR_SKIP, "the interface of no VIP is known");
+        doctor_say(line, DOCTOR_SKIP, "no VIP's interface is known");
 }
 
 /* Files that may add an address at boot. */
@@ -275,37 +298,28 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
     if (link != NULL && link->isolated && address->address.family == AF_INET &&
         (link->ifindex == KERNEL_LOOPBACK || strcmp(link->name, "kube-ipvs0") == 0)) {
         doctor_say(line, DOCTOR_FAIL,
-                   "%s is on %s, and this host answers ARP for it whether it holds the VIP or not",
-                   text, interface);
+                   "%s is on %s, so this host answers ARP for it even as a standby", text,
+                   interface);
         doctor_remedy(line,
                       "Run 'sysctl -w net.ipv4.conf.all.arp_ignore=1 "
                       "net.ipv4.conf.all.arp_announce=2' (kube-proxy: strictARP), or 'ip addr del "
                       "%s dev %s' if the address is not needed there",
                       whole, interface);
     } else if (rival != NULL) {
-        doctor_say(line, DOCTOR_FAIL,
-                   "%s is on %s and vipgossip did not put it there: %s (pid %ld) runs here, likely "
-                   "it did",
-                   text, interface, rival, pid);
+        doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s (pid %ld)", text,
+                   interface, rival, pid);
         doctor_remedy(line,
-                      "Stop %s on all other hosts first, or one of them takes the address; then "
-                      "type 'systemctl disable --now %s' here and, if the address is still there, "
-                      "'ip addr del %s dev %s'",
-                      rival, rival, whole, interface);
+                      "Stop %s on all other hosts first, or one of them takes over; then %s here "
+                      "and, if the address remains, run 'ip addr del %s dev %s'",
+                      rival, doctor_advise_disable(doctor, rival).text, whole, interface);
     } else if (find_origin(doctor, text, origin)) {
-        doctor_say(line, DOCTOR_FAIL,
-                   "%s is on %s and vipgossip did not put it there: it is written in %s", text,
-                   interface, origin);
-        doctor_remedy(line, "Remove it from %s, then type 'ip addr del %s dev %s'", origin, whole,
+        doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s", text, interface, origin);
+        doctor_remedy(line, "Remove it from %s, then run 'ip addr del %s dev %s'", origin, whole,
                       interface);
     } else {
-        doctor_say(line, DOCTOR_FAIL,
-                   "%s is on %s and vipgossip did not put it there; who did is not known", text,
+        doctor_say(line, DOCTOR_FAIL, "%s is on %s, added by hand or by an unknown program", text,
                    interface);
-        doctor_remedy(line,
-                      "Type 'ip addr del %s dev %s'; vipgossipd never takes such an address "
-                      "away",
-                      whole, interface);
+        doctor_remedy(line, "Run 'ip addr del %s dev %s'", whole, interface);
     }
 }
 
@@ -320,13 +334,13 @@ static void say_own(const struct doctor *doctor, const struct kernel_address *ad
     if (doctor->facts != NULL || doctor->socket_error == EACCES) {
         doctor_say(line, DOCTOR_OK, "%s is on %s, held by vipgossipd", text, interface);
     } else if (address->valid_s == UINT32_MAX) {
-        doctor_say(line, DOCTOR_WARN, "%s is left on %s by a vipgossipd that was killed", text,
+        doctor_say(line, DOCTOR_WARN, "%s was left on %s by a vipgossipd that was killed", text,
                    interface);
-        doctor_remedy(line, "Type '%s', which removes it, or 'ip addr del %s dev %s'",
-                      doctor_start_command(doctor), text, interface);
+        doctor_remedy(line, "To remove it, %s, or run 'ip addr del %s dev %s'",
+                      doctor_advise_start(doctor).text, text, interface);
     } else {
-        doctor_say(line, DOCTOR_OK, "%s is on %s for %u more seconds, left by an earlier run", text,
-                   interface, (unsigned)address->valid_s);
+        doctor_say(line, DOCTOR_OK, "%s was left on %s by an earlier run, and expires in %u s",
+                   text, interface, (unsigned)address->valid_s);
     }
 }
 
@@ -335,7 +349,8 @@ static void say_silent(const struct doctor *doctor, const struct kernel_address 
 {
     char text[CONF_ADDRESS_TEXT];
 
-    doctor_say(line, DOCTOR_OK, "%s is on %s, where it answers no neighbour: that is no conflict",
+    doctor_say(line, DOCTOR_OK,
+               "%s is on %s, but this host does not answer for it, so there is no conflict",
                conf_address_text(&address->address, false, text),
                host_find_link(&doctor->host, address->ifindex)->name);
 }
@@ -360,7 +375,7 @@ void doctor_address(const struct doctor *doctor, struct doctor_line *line)
             say_foreign(doctor, address, line);
     }
     if (line->detail[0] == '\0')
-        doctor_say(line, DOCTOR_OK, "no address of a VIP is on this host now");
+        doctor_say(line, DOCTOR_OK, "no VIP is on this host now");
 }
 
 void doctor_rivals(const struct doctor *doctor, struct doctor_line *line)
@@ -377,144 +392,24 @@ void doctor_rivals(const struct doctor *doctor, struct doctor_line *line)
         mentions = doctor_mentions(doctor, "/etc/keepalived", text, path);
     }
     if (mentions && rival != NULL) {
-        doctor_say(line, DOCTOR_FAIL, "%s runs here (pid %ld), and %s has the VIP %s", rival, pid,
-                   path, text);
-        doctor_remedy(
-            line,
-            "Type 'systemctl disable --now %s' on all nodes but one, which gets every VIP; then "
-            "'systemctl enable --now vipgossipd' on every node, and stop the last one: the VIP "
-            "moves within 100 ms, and 'vipgossip status' says who has it",
-            rival);
+        doctor_say(line, DOCTOR_FAIL, "%s is running (pid %ld), and %s contains the VIP %s", rival,
+                   pid, path, text);
+        doctor_remedy(line,
+                      "To migrate, %s on all nodes but one; start vipgossipd on every node; then "
+                      "stop the last %s",
+                      doctor_advise_disable(doctor, rival).text, rival);
     } else if (mentions) {
-        doctor_say(line, DOCTOR_WARN, "%s still has the VIP %s; keepalived does not run now", path,
-                   text);
-        doctor_remedy(line, "Type 'systemctl disable keepalived', or it is back after a restart");
+        doctor_say(line, DOCTOR_WARN, "keepalived is not running, but %s still contains the VIP %s",
+                   path, text);
+        doctor_remedy(line, "To keep it from starting at boot, %s",
+                      doctor_advise_disable(doctor, "keepalived").text);
     } else if (rival != NULL) {
         doctor_say(line, DOCTOR_OK,
-                   "%s runs here (pid %ld); nothing shows that it has a VIP of "
-                   "ours",
+                   "%s is running (pid %ld), but does not appear to manage a VIP of this cluster",
                    rival, pid);
     } else {
-        doctor_say(line, DOCTOR_OK, "no keepalived, ucarp or other holder of addresses runs here");
+        doctor_say(line, DOCTOR_OK, "no keepalived, ucarp or similar daemon is running");
     }
-}
-
-/* Does networkd keep foreign addresses on this link? The last setting counts, of the link's own
- * file and its drop-ins. */
-static bool networkd_keeps(const struct doctor *doctor, const char *state, char *file, size_t size)
-{
-    char dropins[2048];
-    char all[2048 + DOCTOR_PATH_MAX];
-    char text[DOCTOR_FILE_MAX];
-    char value[32];
-    char kept[32] = "";
-    char *rest = NULL;
-
-    doctor_find_value(state, "NETWORK_FILE", file, size);
-    doctor_find_value(state, "NETWORK_FILE_DROPINS", dropins, sizeof(dropins));
-    (void)snprintf(all, sizeof(all), "%s %s", file, dropins);
-    for (char *path = strtok_r(all, " \"", &rest); path != NULL;
-         path = strtok_r(NULL, " \"", &rest)) {
-        (void)doctor_read(doctor, path, text, sizeof(text));
-        doctor_find_value(text, "KeepConfiguration", value, sizeof(value));
-        if (value[0] != '\0')
-            memcpy(kept, value, sizeof(kept));
-    }
-    return doctor_is_yes(kept);
-}
-
-/* True if networkd manages the link and that was said. */
-static bool look_for_networkd(const struct doctor *doctor, const struct host_link *link,
-                              struct doctor_line *line)
-{
-    char path[64];
-    char state[4096];
-    char value[32];
-    char file[256];
-    const char *name;
-
-    (void)snprintf(path, sizeof(path), "/run/systemd/netif/links/%u", link->ifindex);
-    if (!doctor_read(doctor, path, state, sizeof(state)))
-        return false;
-    doctor_find_value(state, "ADMIN_STATE", value, sizeof(value));
-    if (strcmp(value, "configured") != 0 && strcmp(value, "configuring") != 0)
-        return false;
-    if (networkd_keeps(doctor, state, file, sizeof(file))) {
-        doctor_say(line, DOCTOR_OK, "systemd-networkd manages %s and keeps what others add",
-                   link->name);
-        return true;
-    }
-    name = strrchr(file, '/') != NULL ? strrchr(file, '/') + 1 : file;
-    doctor_say(line, DOCTOR_WARN,
-               "systemd-networkd manages %s and removes a VIP at 'networkctl reconfigure'; "
-               "vipgossipd puts it back",
-               link->name);
-    doctor_remedy(line,
-                  "Write '[Network]' and 'KeepConfiguration=yes' into "
-                  "/etc/systemd/network/%s.d/vipgossip.conf, then type 'networkctl reload'; an "
-                  "address from DHCP is kept then as well when its lease is over",
-                  name);
-    return true;
-}
-
-static bool look_for_manager(const struct doctor *doctor, const struct host_link *link,
-                             struct doctor_line *line)
-{
-    char path[64];
-    char state[4096];
-    char uuid[64];
-
-    (void)snprintf(path, sizeof(path), "/run/NetworkManager/devices/%u", link->ifindex);
-    if (!doctor_read(doctor, path, state, sizeof(state)))
-        return false;
-    doctor_find_value(state, "connection-uuid", uuid, sizeof(uuid));
-    if (uuid[0] == '\0')
-        return false;
-    doctor_say(line, DOCTOR_WARN,
-               "NetworkManager manages %s and removes a VIP when its connection is applied again; "
-               "vipgossipd puts it back",
-               link->name);
-    doctor_remedy(line,
-                  "Drain first when you type 'nmcli device reapply %s' or 'nmcli connection "
-                  "up': 'vipgossip drain --wait 10s'",
-                  link->name);
-    return true;
-}
-
-static void look_for_managers(const struct doctor *doctor, const char *name,
-                              struct doctor_line *line)
-{
-    const struct host_link *link = host_find_link_named(&doctor->host, name);
-    char state[4096];
-    bool found;
-
-    if (link == NULL)
-        return;
-    found = look_for_networkd(doctor, link, line);
-    found = look_for_manager(doctor, link, line) || found;
-    if (doctor_read(doctor, "/run/network/ifstate", state, sizeof(state))) {
-        char value[64];
-
-        doctor_find_value(state, name, value, sizeof(value));
-        if (value[0] != '\0') {
-            doctor_say(line, DOCTOR_OK,
-                       "ifupdown configures %s; 'ifdown %s' takes the VIPs with it", name, name);
-            found = true;
-        }
-    }
-    if (doctor_find_process(doctor, "dhcpcd") != 0) {
-        doctor_say(line, DOCTOR_OK, "dhcpcd runs, and removes no address but its own");
-        found = true;
-    }
-    if (!found)
-        doctor_say(line, DOCTOR_OK, "nobody else is seen to manage %s", name);
-}
-
-void doctor_manager(const struct doctor *doctor, struct doctor_line *line)
-{
-    doctor_each_interface(doctor, 0, line, look_for_managers);
-    if (line->detail[0] == '\0')
-        doctor_say(line, DOCTOR_SKIP, "the interface of no VIP is known");
 }
 
 void doctor_mtu(const struct doctor *doctor, struct doctor_line *line)
@@ -532,11 +427,11 @@ void doctor_mtu(const struct doctor *doctor, struct doctor_line *line)
             continue;
         }
         doctor_say(line, DOCTOR_WARN,
-                   "%u on %s: large datagrams (many VIPs, many nodes) travel in fragments, which "
-                   "firewalls like to drop",
+                   "the MTU is %u on %s, so large heartbeats are fragmented, and firewalls often "
+                   "drop fragments",
                    (unsigned)link->mtu, link->name);
-        doctor_remedy(line, "Type 'ip link set %s mtu 1500' if the network bears it", link->name);
+        doctor_remedy(line, "Run 'ip link set %s mtu 1500' if the network supports it", link->name);
     }
     if (line->detail[0] == '\0')
-        doctor_say(line, DOCTOR_SKIP, "no address of this node is here");
+        doctor_say(line, DOCTOR_SKIP, "this host has none of the node's addresses");
 }

@@ -70,8 +70,9 @@ static void check_replies(const struct doctor *doctor, const struct conf_vip *vi
         if (doctor_find_vip(doctor, &doctor->conf.addresses[reply->address]) != vip ||
             memcmp(reply->mac, vip->mac, sizeof(vip->mac)) == 0)
             continue;
-        doctor_say(line, DOCTOR_WARN, "VIP %s is answered for with %s, not with its mac", vip->name,
-                   conf_mac_text(reply->mac, mac));
+        doctor_say(line, DOCTOR_WARN,
+                   "ARP replies for VIP %s come from %s, not from its virtual MAC address",
+                   vip->name, conf_mac_text(reply->mac, mac));
         doctor_remedy(line, "Look for 'cannot use mac' in the holder's log, and check that its "
                             "configuration has mac");
         return;
@@ -122,7 +123,7 @@ void doctor_mac(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_WARN,
                    "mac needs Linux 5.16: on %s the VIP may have the interface's own MAC address",
                    release);
-        doctor_remedy(line, "Look for 'cannot use mac' in the log; then install a newer kernel");
+        doctor_remedy(line, "Upgrade the kernel if the log says 'cannot use mac'");
     }
     if (unverified != NULL)
         check_hypervisor(doctor, unverified, line);

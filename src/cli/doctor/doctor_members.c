@@ -63,18 +63,19 @@ void doctor_members(const struct doctor *doctor, struct doctor_line *line)
     if (line->detail[0] != '\0')
         return;
     if (!facts_is_true(doctor->facts, "open")) {
-        doctor_say(line, DOCTOR_OK, "the cluster is closed, and no unlisted host has called");
+        doctor_say(line, DOCTOR_OK,
+                   "the cluster is closed, and no unlisted host has tried to join");
     } else if (count > 1) {
         doctor_say(line, DOCTOR_OK, "the cluster is open, and has %zu nodes", count);
     } else {
         doctor_say(line, DOCTOR_WARN, "the cluster is open, and no other node has been found%s",
                    facts_number(json_object_get(doctor->facts, "counters"), "beacons_dropped") > 0
-                       ? "; hosts with another key or cluster name are calling"
+                       ? "; hosts with a different key or cluster name were heard"
                        : "");
-        doctor_remedy(line,
-                      "Start vipgossipd on another host with the same key and cluster name, and "
-                      "allow UDP port %u from the whole network; where broadcasts do not pass, "
-                      "set join to the address of another node",
-                      doctor->conf.port);
+        doctor_remedy(
+            line,
+            "Start another node with the same key and cluster name, and allow UDP port %u from the "
+            "whole network; if broadcasts are blocked, set join to another node's address",
+            doctor->conf.port);
     }
 }

@@ -34,14 +34,14 @@ static void say_dead(const struct doctor *doctor, const json_t *node, struct doc
 
     first_address(doctor, name, address);
     if (heard_ms < 0)
-        doctor_say(line, DOCTOR_WARN, "%s was never heard", name);
+        doctor_say(line, DOCTOR_WARN, "%s has not been heard yet", name);
     else
         doctor_say(line, DOCTOR_WARN, "%s was last heard %s ago", name,
                    duration_from_ms(heard_ms).text);
-    doctor_remedy(line,
-                  "Type 'vipgossip doctor' on %s: vipgossipd has to run there, and UDP port %u has "
-                  "to pass both ways between it and %s",
-                  name, (unsigned)doctor->conf.port, address);
+    doctor_remedy(
+        line,
+        "If the host is up, run 'vipgossip doctor' on %s, and allow UDP port %u to and from %s",
+        name, (unsigned)doctor->conf.port, address);
 }
 
 static void say_half_heard(const struct doctor *doctor, const json_t *node, enum peer_path path,
@@ -54,27 +54,27 @@ static void say_half_heard(const struct doctor *doctor, const json_t *node, enum
     first_address(doctor, name, address);
     if (path == PEER_PATH_INBOUND) {
         doctor_say(line, DOCTOR_FAIL,
-                   "%s does not hear this node directly, though it is heard: UDP port %u is "
-                   "blocked from here to %s",
+                   "%s does not hear this node directly: UDP port %u is blocked from here to %s",
                    name, port, address);
         doctor_remedy(line,
-                      "Let UDP port %u in on %s ('nft list ruleset', security group) and out here",
+                      "Allow UDP port %u inbound on %s and outbound here (check 'nft list ruleset' "
+                      "and security groups)",
                       port, name);
     } else if (path == PEER_PATH_OUTBOUND) {
-        doctor_say(line, DOCTOR_FAIL,
-                   "%s hears this node, but is not heard directly: UDP port %u is blocked from %s "
-                   "to here",
-                   name, port, address);
+        doctor_say(
+            line, DOCTOR_FAIL,
+            "%s hears this node, but is not heard directly: UDP port %u is blocked from %s to here",
+            name, port, address);
         doctor_remedy(line,
-                      "Let UDP port %u in on this host ('nft list ruleset', security group) and "
-                      "out on %s",
+                      "Allow UDP port %u inbound here and outbound on %s (check 'nft list ruleset' "
+                      "and security groups)",
                       port, name);
     } else {
-        doctor_say(line, DOCTOR_FAIL,
-                   "%s and this node know each other through others only: UDP port %u is blocked "
-                   "in both directions",
-                   name, port);
-        doctor_remedy(line, "Let UDP port %u pass on both hosts and on the network between them",
+        doctor_say(
+            line, DOCTOR_FAIL,
+            "%s is heard only through other nodes: UDP port %u is blocked in both directions", name,
+            port);
+        doctor_remedy(line, "Allow UDP port %u on both hosts and on the network between them",
                       port);
     }
 }
@@ -86,13 +86,13 @@ static void look_at_peer(const struct doctor *doctor, const json_t *node, struct
     const json_t *loss = json_object_get(node, "loss_percent");
 
     if (state == PEER_OTHER_KEY) {
-        doctor_say(line, DOCTOR_FAIL, "%s sends what another key has signed", name);
-        doctor_remedy(line, "Make key_file the same here and there: 'vipgossip status' says how");
+        doctor_say(line, DOCTOR_FAIL, "%s has a different cluster key", name);
+        doctor_remedy(line, "Give both nodes the same key; 'vipgossip status' shows how");
     } else if (state == PEER_OTHER_CLUSTER) {
-        doctor_say(line, DOCTOR_FAIL, "%s has another cluster name", name);
-        doctor_remedy(line, "Make cluster the same here and there: 'vipgossip status' says how");
+        doctor_say(line, DOCTOR_FAIL, "%s has a different cluster name", name);
+        doctor_remedy(line, "Give both nodes the same cluster name; 'vipgossip status' shows how");
     } else if (state == PEER_CRASHED) {
-        doctor_say(line, DOCTOR_WARN, "%s ended without being stopped", name);
+        doctor_say(line, DOCTOR_WARN, "vipgossipd crashed on %s", name);
         doctor_remedy(line, "To find the cause, %s", advice_log(doctor->facts, name).text);
     } else if (state == PEER_LEFT) {
         doctor_say(line, DOCTOR_OK, "%s was shut down cleanly", name);
@@ -101,12 +101,13 @@ static void look_at_peer(const struct doctor *doctor, const json_t *node, struct
     } else if (peer_path(node) != PEER_PATH_BOTH) {
         say_half_heard(doctor, node, peer_path(node), line);
     } else if (json_is_number(loss) && json_number_value(loss) > LOSS_WORTH_A_WORD) {
-        doctor_say(line, DOCTOR_WARN, "of the datagrams of %s %.0f %% are lost", name,
-                   json_number_value(loss));
-        doctor_remedy(line, "Look at the link: 'ip -s link' here and there, 'ping -f -c 1000 %s'",
-                      name);
+        doctor_say(line, DOCTOR_WARN, "%.0f %% of the packets from %s are lost",
+                   json_number_value(loss), name);
+        doctor_remedy(
+            line, "Check the link with 'ip -s link' on both nodes, and with 'ping -f -c 1000 %s'",
+            name);
     } else {
-        doctor_say(line, DOCTOR_OK, "%s is heard, and hears this node", name);
+        doctor_say(line, DOCTOR_OK, "heartbeats pass both ways with %s", name);
     }
 }
 
@@ -121,11 +122,11 @@ void doctor_peers(const struct doctor *doctor, struct doctor_line *line)
             look_at_peer(doctor, node, line);
     }
     if (line->detail[0] == '\0')
-        doctor_say(line, DOCTOR_OK, "there is no other node");
+        doctor_say(line, DOCTOR_OK, "there are no other nodes");
 }
 
 struct target {
-    const json_t *facts;
+    const json_t *deployment;
     const char *name;
     unsigned port;
     char address[CONF_ADDRESS_TEXT];
@@ -141,55 +142,55 @@ static void say_reach(const struct target *target, enum doctor_reach reach,
     switch (reach) {
     case REACH_REFUSED:
         doctor_say(line, target->is_expected ? DOCTOR_WARN : DOCTOR_OK,
-                   "%s: %s refuses port %u: no vipgossipd listens there, or a firewall there "
-                   "rejects it",
+                   "%s: %s refuses port %u: vipgossipd is not listening, or a firewall rejects it",
                    name, address, target->port);
-        doctor_remedy(line, "If it is stopped, %s", advice_start(target->facts, name).text);
+        doctor_remedy(line, "If it is stopped, %s", advice_start(target->deployment, name).text);
         break;
     case REACH_FILTERED:
         doctor_say(line, DOCTOR_FAIL, "%s: a firewall on the way to %s rejects UDP port %u", name,
                    address, target->port);
-        doctor_remedy(line, "Let UDP port %u in on %s: 'nft list ruleset' there shows the rule",
+        doctor_remedy(line,
+                      "Allow UDP port %u inbound on %s; 'nft list ruleset' there shows the rule",
                       target->port, name);
         break;
     case REACH_FORBIDDEN:
-        doctor_say(line, DOCTOR_FAIL, "%s: this host's own firewall drops UDP to %s port %u", name,
+        doctor_say(line, DOCTOR_FAIL, "%s: this host's firewall drops UDP to %s port %u", name,
                    address, target->port);
-        doctor_remedy(line,
-                      "Let UDP port %u out here: 'nft list ruleset' shows the rule that drops it",
+        doctor_remedy(line, "Allow UDP port %u outbound here; 'nft list ruleset' shows the rule",
                       target->port);
         break;
     case REACH_NO_ROUTE:
-        doctor_say(line, DOCTOR_FAIL, "%s: this host has no way to %s", name, address);
-        doctor_remedy(line, "Correct its address, or the routes here: 'ip route get %s'", address);
+        doctor_say(line, DOCTOR_FAIL, "%s: this host has no route to %s", name, address);
+        doctor_remedy(line,
+                      "Correct the node's address or this host's routes (see 'ip route get %s')",
+                      address);
         break;
     case REACH_NO_HOST:
         doctor_say(line, DOCTOR_WARN,
-                   "%s: nobody answers at %s: that host is off, or on another "
-                   "network",
+                   "%s: %s is unreachable: the host is off, disconnected or on another network",
                    name, address);
-        doctor_remedy(line, "Start %s, or correct its address; 'ping %s' must answer", name,
+        doctor_remedy(line, "Power on %s, or correct its address; test with 'ping %s'", name,
                       address);
         break;
     case REACH_SILENT:
         if (target->is_expected) {
-            doctor_say(
-                line, DOCTOR_WARN,
-                "%s: %s says nothing and is not heard: its vipgossipd is down, that host is cut "
-                "off, or a firewall drops UDP port %u silently",
-                name, address, target->port);
-            doctor_remedy(line, "Type 'vipgossip doctor' on %s, and let UDP port %u in there", name,
-                          target->port);
+            doctor_say(line, DOCTOR_WARN,
+                       "%s: no reply from %s: the host or its daemon is down, or a firewall drops "
+                       "UDP port %u",
+                       name, address, target->port);
+            doctor_remedy(line,
+                          "If the host is up, run 'vipgossip doctor' on %s, and allow UDP port %u "
+                          "inbound there",
+                          name, target->port);
             break;
         }
         doctor_say(line, DOCTOR_SKIP,
-                   "%s: %s says nothing, as it should: its vipgossipd listens, or a firewall drops "
-                   "it silently, which only the running daemon can tell",
-                   name, address);
+                   "%s: no reply from %s, which is inconclusive until vipgossipd runs here", name,
+                   address);
         break;
     case REACH_UNKNOWN:
     default:
-        doctor_say(line, DOCTOR_SKIP, "%s: no datagram could be sent to %s", name, address);
+        doctor_say(line, DOCTOR_SKIP, "%s: cannot send a probe to %s", name, address);
         break;
     }
 }
@@ -202,7 +203,7 @@ void doctor_reachable(const struct doctor *doctor, struct doctor_line *line)
     for (int i = 0; i < conf->node_count; i++) {
         const struct conf_node *node = &conf->nodes[i];
         struct target target = {
-            .facts = doctor->facts,
+            .deployment = doctor_deployment(doctor),
             .name = node->name,
             .port = conf->port,
             .is_expected = doctor->facts != NULL &&
@@ -223,7 +224,7 @@ void doctor_reachable(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_OK, "vipgossipd hears %u peer%s directly", heard,
                    doctor_plural(heard));
     if (line->detail[0] == '\0')
-        doctor_say(line, DOCTOR_OK, "there is no other node");
+        doctor_say(line, DOCTOR_OK, "there are no other nodes");
 }
 
 /* --- other users of the VIPs --- */
@@ -282,10 +283,10 @@ static void name_answerer(const struct doctor *doctor, const uint8_t *mac, char 
     else if (node != NULL)
         (void)snprintf(text, size, "%s (%s)", node, mac_text);
     else if (is_virtual_mac(mac))
-        (void)snprintf(text, size, "%s (a router of VRRP or CARP with id %u)", mac_text,
+        (void)snprintf(text, size, "%s (VRRP or CARP router %u)", mac_text,
                        (unsigned)mac[KERNEL_MAC_BYTES - 1]);
     else
-        (void)snprintf(text, size, "%s (none of the nodes' known MACs)", mac_text);
+        (void)snprintf(text, size, "%s (not a known node)", mac_text);
 }
 
 /* A host may answer on several interfaces, as Linux does in one network. The nodes tell each other
@@ -320,10 +321,10 @@ static void find_answers(const struct doctor_wire *wire, uint16_t address,
 static void say_duplicate(const char *address, const char *one, const char *other,
                           struct doctor_line *line)
 {
-    doctor_say(line, DOCTOR_FAIL, "%s is answered for by %s and by %s", address, other, one);
+    doctor_say(line, DOCTOR_FAIL, "%s is in use on both %s and %s", address, other, one);
     doctor_remedy(line,
-                  "Find the one that is not the holder by its MAC ('bridge fdb', the switch) and "
-                  "type 'ip addr del %s/32 dev INTERFACE' there",
+                  "Find the host that is not the holder by its MAC address, and run 'ip addr del "
+                  "%s/32 dev INTERFACE' there",
                   address);
 }
 
@@ -355,12 +356,11 @@ static void judge_answers(const struct doctor *doctor, uint16_t address, struct 
     } else if (answers[1] != NULL || is_here(doctor, asked)) {
         say_duplicate(text, one, other, line);
     } else if (is_mac_of_vip(doctor, asked, answers[0]->mac)) {
-        doctor_say(line, DOCTOR_OK, "%s is answered for with its virtual MAC address", text);
+        doctor_say(line, DOCTOR_OK, "%s replies from its virtual MAC address", text);
     } else if (node_of_mac(doctor, answers[0]->mac) == NULL) {
-        doctor_say(line, DOCTOR_WARN, "%s is answered for by %s", text, one);
-        doctor_remedy(line,
-                      "Look whose MAC that is ('ip link' on the holder): if it is no node's, that "
-                      "machine uses the address, and must not");
+        doctor_say(line, DOCTOR_WARN, "%s is in use on %s", text, one);
+        doctor_remedy(line, "Compare that MAC address with 'ip link' on the holder; if it is not a "
+                            "node's, remove the address from that host");
     } else {
         doctor_say(line, DOCTOR_OK, "%s answers for %s", one, text);
     }
@@ -369,8 +369,8 @@ static void judge_answers(const struct doctor *doctor, uint16_t address, struct 
 void doctor_duplicate(const struct doctor *doctor, struct doctor_line *line)
 {
     if (!doctor->wire.listened) {
-        doctor_say(line, DOCTOR_SKIP, "asking by ARP who has a VIP needs CAP_NET_RAW");
-        doctor_remedy(line, "Type 'sudo vipgossip doctor'");
+        doctor_say(line, DOCTOR_SKIP, "ARP probes need CAP_NET_RAW");
+        doctor_remedy(line, "Run 'sudo vipgossip doctor'");
         return;
     }
     if (doctor_proxy_judge(doctor, line))
@@ -378,9 +378,9 @@ void doctor_duplicate(const struct doctor *doctor, struct doctor_line *line)
     for (uint16_t i = 0; i < doctor->conf.address_count; i++)
         judge_answers(doctor, i, line);
     if (line->detail[0] == '\0' && doctor->wire.asked_count == 0)
-        doctor_say(line, DOCTOR_SKIP, "no VIP is an IPv4 address that could be asked for by ARP");
+        doctor_say(line, DOCTOR_SKIP, "there is no IPv4 VIP to probe with ARP");
     else if (line->detail[0] == '\0')
-        doctor_say(line, DOCTOR_OK, "nobody else answers for the VIPs");
+        doctor_say(line, DOCTOR_OK, "no other host answers for the VIPs");
 }
 
 static void judge_speaker(const struct doctor *doctor, const struct frame_speaker *speaker,
@@ -396,13 +396,13 @@ static void judge_speaker(const struct doctor *doctor, const struct frame_speake
         if (vip == NULL)
             continue;
         doctor_say(line, DOCTOR_FAIL,
-                   "%s announces %s, which is VIP %s, by VRRP (router id %u, priority %u)", from,
+                   "%s advertises %s (VIP %s) by VRRP, with router id %u and priority %u", from,
                    conf_address_text(&speaker->addresses[i], false, text), vip->name,
                    (unsigned)speaker->id, (unsigned)speaker->priority);
-        doctor_remedy(line,
-                      "Stop keepalived on all other hosts first, or one of them takes the address; "
-                      "then type 'systemctl disable --now keepalived' on %s",
-                      from);
+        doctor_remedy(
+            line,
+            "Stop keepalived on all other hosts first, or one of them takes over; then %s on %s",
+            doctor_advise_disable(doctor, "keepalived").text, from);
         return;
     }
     for (unsigned i = 0; i < doctor->wire.answer_count; i++) {
@@ -410,13 +410,14 @@ static void judge_speaker(const struct doctor *doctor, const struct frame_speake
 
         if (!is_virtual_mac(answer->mac) || answer->mac[KERNEL_MAC_BYTES - 1] != speaker->id)
             continue;
-        doctor_say(line, DOCTOR_FAIL, "%s speaks %s (id %u), and its virtual MAC answers for %s",
-                   from, speaker->is_carp ? "CARP" : "VRRP", (unsigned)speaker->id,
+        doctor_say(line, DOCTOR_FAIL,
+                   "%s runs %s (id %u), and its virtual MAC address answers for %s", from,
+                   speaker->is_carp ? "CARP" : "VRRP", (unsigned)speaker->id,
                    conf_address_text(&doctor->conf.addresses[answer->address], false, text));
-        doctor_remedy(line, "Take %s away from it on %s", text, from);
+        doctor_remedy(line, "Remove %s from the configuration of %s", text, from);
         return;
     }
-    doctor_say(line, DOCTOR_OK, "%s speaks %s (id %u), for addresses that are no VIP of ours", from,
+    doctor_say(line, DOCTOR_OK, "%s runs %s (id %u), but for no VIP of this cluster", from,
                speaker->is_carp ? "CARP" : "VRRP", (unsigned)speaker->id);
 }
 
@@ -424,11 +425,11 @@ void doctor_vrrp(const struct doctor *doctor, struct doctor_line *line)
 {
     if (!doctor->wire.listened) {
         doctor_say(line, DOCTOR_SKIP, "listening for VRRP and CARP needs CAP_NET_RAW");
-        doctor_remedy(line, "Type 'sudo vipgossip doctor'");
+        doctor_remedy(line, "Run 'sudo vipgossip doctor'");
         return;
     }
     for (unsigned i = 0; i < doctor->wire.speaker_count; i++)
         judge_speaker(doctor, &doctor->wire.speakers[i], line);
     if (line->detail[0] == '\0')
-        doctor_say(line, DOCTOR_OK, "nobody spoke VRRP or CARP within two seconds");
+        doctor_say(line, DOCTOR_OK, "no VRRP or CARP advertisements seen in 2 s");
 }

@@ -79,6 +79,7 @@ static unsigned count_heard(const struct doctor *doctor)
 static void judge_strays(const struct doctor *doctor, struct doctor_line *line)
 {
     const struct doctor_wire *wire = &doctor->wire;
+    const json_t *deployment = doctor_deployment(doctor);
     const bool is_here = wire->stray_count > count_heard(doctor);
     const unsigned port = doctor->conf.port;
     char name[CONF_NAME_MAX + 1];
@@ -87,14 +88,17 @@ static void judge_strays(const struct doctor *doctor, struct doctor_line *line)
         const unsigned theirs = wire->strays[i].port;
 
         name_stray(doctor, &wire->strays[i], name);
-        doctor_say(line, DOCTOR_FAIL, "%s sends heartbeats to port %u, and %s says %u", name,
+        doctor_say(line, DOCTOR_FAIL, "%s sends heartbeats to port %u, but %s has port %u", name,
                    theirs, doctor->source, port);
-        if (is_here)
+        if (doctor_is_environment(doctor))
+            doctor_remedy(line, "Set VIPGOSSIP_PORT=%u, then %s", is_here ? theirs : port,
+                          advice_apply(deployment, is_here ? "this host" : name).text);
+        else if (is_here)
             doctor_remedy(line, "Set port = %u in %s, then %s", theirs, doctor->source,
-                          advice_restart(doctor->facts, "this host").text);
+                          doctor_advise_restart(doctor).text);
         else
             doctor_remedy(line, "Set port = %u in the configuration of %s, then %s", port, name,
-                          advice_restart(doctor->facts, name).text);
+                          advice_restart(deployment, name).text);
     }
 }
 
@@ -113,17 +117,21 @@ void doctor_port(const struct doctor *doctor, struct doctor_line *line)
         return;
     }
     if (inode == 0) {
-        doctor_say(line, DOCTOR_FAIL, DAEMON " runs, but nobody has UDP port %u open here", port);
-        doctor_remedy(line, "Is this the container that it runs in? Else type 'vipgossip reload'");
+        doctor_say(line, DOCTOR_FAIL,
+                   DAEMON " is running, but UDP port %u is not open in this network namespace",
+                   port);
+        doctor_remedy(
+            line, "Run doctor where the daemon runs; if the port has changed, restart the daemon");
         return;
     }
     pid = doctor_find_socket(doctor, inode, name);
     if (strncmp(name, "vipgossip", strlen("vipgossip")) == 0 ||
         (pid == 0 && doctor->facts != NULL)) {
-        doctor_say(line, DOCTOR_OK, "UDP port %u is open, by " DAEMON, port);
+        doctor_say(line, DOCTOR_OK, "UDP port %u is in use by " DAEMON, port);
         return;
     }
     doctor_say(line, DOCTOR_FAIL, "UDP port %u is used by %s (pid %ld)", port,
                pid != 0 ? name : "another process", pid);
-    doctor_remedy(line, "Stop it ('kill %ld'), or set another port on every node", pid);
+    doctor_remedy(line, "Stop that process ('kill %ld'), or choose another port on every node",
+                  pid);
 }

@@ -24,13 +24,12 @@ static void look_as_daemon(const struct doctor *doctor, const char *subject, con
 
     if (why == NULL && stat(path, &status) == 0 && doctor_unit_user(doctor, &user) &&
         !doctor_may(&status, &user, 1))
-        why = "it is closed to user " DOCTOR_UNIT_USER;
+        why = "permission denied for user " DOCTOR_UNIT_USER;
     if (why == NULL)
         return;
     doctor_say(line, doctor->facts != NULL ? DOCTOR_WARN : DOCTOR_FAIL,
                "%s: vipgossipd cannot run %s: %s", subject, path, why);
-    doctor_remedy(line, "Put it where everybody may run it: 'install -m 755 %s /usr/local/bin/'",
-                  path);
+    doctor_remedy(line, "Run 'install -m 755 %s /usr/local/bin/', and configure that copy", path);
 }
 
 static void look_at_program(const struct doctor *doctor, const char *subject, const char *program,
@@ -44,8 +43,8 @@ static void look_at_program(const struct doctor *doctor, const char *subject, co
         look_as_daemon(doctor, subject, program, line);
         return;
     }
-    doctor_say(line, DOCTOR_FAIL, "%s: %s is no program that can be run", subject, program);
-    doctor_remedy(line, "Install %s, or type 'chmod 755 %s'", program, program);
+    doctor_say(line, DOCTOR_FAIL, "%s: %s is missing or not executable", subject, program);
+    doctor_remedy(line, "Install %s, or run 'chmod 755 %s'", program, program);
 }
 
 /* The unit puts its user into the group of a socket before each start, but not into root's. */
@@ -54,18 +53,23 @@ static bool is_for_a_group(const struct stat *status)
     return (status->st_mode & S_IWGRP) != 0 && status->st_gid != 0;
 }
 
-static void say_denied(const char *subject, const char *path, struct doctor_line *line)
+static void say_denied(const struct doctor *doctor, const char *subject, const char *path,
+                       struct doctor_line *line)
 {
     struct stat status;
 
     doctor_say(line, DOCTOR_FAIL, "%s: " DENIED "%s", subject, path);
-    if (stat(path, &status) == 0 && is_for_a_group(&status))
-        doctor_remedy(line, "Type 'systemctl restart vipgossipd': that puts its user into the "
-                            "group of the socket");
+    if (doctor_is_container(doctor))
+        doctor_remedy(
+            line,
+            "Recreate the container with '--group-add GID', where GID is the group of the socket");
+    else if (stat(path, &status) == 0 && is_for_a_group(&status))
+        doctor_remedy(line, "To add the daemon's user to the socket's group, %s",
+                      doctor_advise_restart(doctor).text);
     else
         doctor_remedy(line,
-                      "Type 'chgrp " DOCTOR_UNIT_USER " %s && chmod 660 %s', and have what "
-                      "makes it do so",
+                      "Run 'chgrp " DOCTOR_UNIT_USER
+                      " %s && chmod 660 %s', and configure the socket's server to keep it so",
                       path, path);
 }
 
@@ -78,16 +82,18 @@ static void look_at_socket(const struct doctor *doctor, const char *subject, con
     struct stat status;
 
     if (stat(path, &status) < 0 || !S_ISSOCK(status.st_mode)) {
-        doctor_say(line, DOCTOR_WARN, "%s: nobody has a socket at %s", subject, path);
-        doctor_remedy(line, "Start what listens there ('systemctl start docker'), or mount it into "
-                            "this container");
+        doctor_say(line, DOCTOR_WARN, "%s: there is no socket at %s", subject, path);
+        if (doctor_is_container(doctor))
+            doctor_remedy(line, "Recreate the container with '-v %s:%s'", path, path);
+        else
+            doctor_remedy(line, "Start the service that provides it, or correct the path");
     } else if (why != NULL) {
         doctor_say(line, doctor->facts != NULL ? DOCTOR_WARN : DOCTOR_FAIL,
                    "%s: vipgossipd cannot reach %s: %s", subject, path, why);
-        doctor_remedy(line, "Have it made below /run");
+        doctor_remedy(line, "Move the socket below /run");
     } else if (doctor->facts == NULL && doctor_unit_user(doctor, &user) &&
                !doctor_may(&status, &user, 2) && !is_for_a_group(&status)) {
-        say_denied(subject, path, line);
+        say_denied(doctor, subject, path, line);
     }
 }
 
@@ -103,13 +109,13 @@ static void look_at_certificate(const struct doctor *doctor, const char *subject
     const char *why = stat(path, &status) < 0 ? strerror(errno) : doctor_unseen(doctor, path, text);
 
     if (why == NULL && doctor_unit_user(doctor, &user) && !doctor_may(&status, &user, 4))
-        why = "it is closed to user " DOCTOR_UNIT_USER;
+        why = "permission denied for user " DOCTOR_UNIT_USER;
     if (why == NULL)
         return;
     doctor_say(line, DOCTOR_FAIL, "%s: vipgossipd cannot read %s: %s", subject, path, why);
     doctor_remedy(line,
-                  "Name a copy that it may read: 'install -m 640 -g " DOCTOR_UNIT_USER
-                  " %s /etc/vipgossip/'",
+                  "Run 'install -m 640 -g " DOCTOR_UNIT_USER
+                  " %s /etc/vipgossip/', and configure that copy",
                   path);
 }
 
@@ -179,22 +185,27 @@ static void say_failed(const struct doctor *doctor, const json_t *item, struct d
         const struct conf_words *socket =
             check->kind == CONF_CHECK_DOCKER ? &check->target : &check->socket;
 
-        say_denied(subject, conf_word(&doctor->conf, socket, 0), line);
+        say_denied(doctor, subject, conf_word(&doctor->conf, socket, 0), line);
     } else if (check != NULL && check->kind == CONF_CHECK_EXEC &&
                strstr(detail, "Operation not permitted") != NULL) {
-        doctor_say(line, DOCTOR_FAIL,
-                   "%s fails: %s: a check has no rights of root, and may not signal processes of "
-                   "other users",
-                   subject, detail);
-        doctor_remedy(line, "To see whether it runs, write 'process = \"%s\"' instead of 'exec'",
-                      signalled(doctor, check));
+        doctor_say(
+            line, DOCTOR_FAIL,
+            "%s failed: %s: checks run unprivileged, and cannot signal other users' processes",
+            subject, detail);
+        doctor_remedy(line, "Replace 'exec' with 'process = \"%s\"'", signalled(doctor, check));
     } else if (is_hidden_process(doctor, check)) {
-        doctor_say(line, DOCTOR_FAIL, "%s: %s for vipgossipd, but it runs", subject, detail);
-        doctor_remedy(line, "Is ProtectProc= set in a drop-in ('systemctl cat vipgossipd')? Take "
-                            "it out and type 'systemctl restart vipgossipd'");
+        doctor_say(line, DOCTOR_FAIL, "%s: %s for vipgossipd, although the process is running",
+                   subject, detail);
+        if (doctor_is_container(doctor))
+            doctor_remedy(line, "Recreate the container with '--pid host'");
+        else
+            doctor_remedy(line,
+                          "Remove ProtectProc= from the drop-ins that 'systemctl cat vipgossipd' "
+                          "shows, then %s",
+                          doctor_advise_restart(doctor).text);
     } else {
-        doctor_say(line, DOCTOR_WARN, "%s fails: %s", subject, detail);
-        doctor_remedy(line, "Mend what it looks at; 'vipgossip status' says when it is ok");
+        doctor_say(line, DOCTOR_WARN, "%s failed: %s", subject, detail);
+        doctor_remedy(line, "Fix the checked service; the check recovers by itself");
     }
 }
 
@@ -212,5 +223,5 @@ void doctor_checks(const struct doctor *doctor, struct doctor_line *line)
         else if (json_is_false(json_object_get(item, "ok")))
             say_failed(doctor, item, line);
     }
-    doctor_say(line, DOCTOR_OK, "%u of %u ok", ok, (unsigned)json_array_size(checks));
+    doctor_say(line, DOCTOR_OK, "%u of %u passing", ok, (unsigned)json_array_size(checks));
 }

@@ -118,12 +118,11 @@ bool doctor_proxy_judge(const struct doctor *doctor, struct doctor_line *line)
         if (mac == NULL || !is_proxy(&doctor->wire, mac))
             continue;
         doctor_say(line, DOCTOR_FAIL,
-                   "%s answers for VIP %s, and for addresses that nobody has too: that host has "
-                   "proxy ARP on",
+                   "%s answers for VIP %s and for unused addresses, so it has proxy ARP enabled",
                    mac, conf->vips[i].name);
         doctor_remedy(line,
-                      "Type 'sysctl net.ipv4.conf.all.proxy_arp=0 net.ipv4.conf.eth0.proxy_arp=0' "
-                      "on the host with MAC address %s, with its interface in the place of eth0",
+                      "Run 'sysctl net.ipv4.conf.all.proxy_arp=0 net.ipv4.conf.eth0.proxy_arp=0' "
+                      "on the host with MAC address %s (replace eth0 with its interface)",
                       mac);
         return true;
     }

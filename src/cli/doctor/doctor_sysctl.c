@@ -59,7 +59,7 @@ static void finish(const struct doctor *doctor, struct doctor_line *line)
     if (!doctor_has_family(doctor, AF_INET))
         doctor_say(line, DOCTOR_OK, "no VIP is an IPv4 address");
     else
-        doctor_say(line, DOCTOR_SKIP, "the interface of no VIP is known");
+        doctor_say(line, DOCTOR_SKIP, "no VIP's interface is known");
 }
 
 /* Is the address in a network that the interface has an address of? */
@@ -105,7 +105,7 @@ static bool say_routed(const char *interface, struct doctor_line *line)
 {
     if (!conf_is_routed(interface))
         return false;
-    doctor_say(line, DOCTOR_OK, "every value will do for a routed VIP");
+    doctor_say(line, DOCTOR_OK, "any value works for a routed VIP");
     return true;
 }
 
@@ -121,27 +121,27 @@ static void visit_arp_ignore(const struct doctor *doctor, const char *interface,
         return;
     doctor_sysctl_name(interface, name);
     if (value < 0) {
-        doctor_say(line, DOCTOR_SKIP, "arp_ignore of %s cannot be read", interface);
+        doctor_say(line, DOCTOR_SKIP, "cannot read arp_ignore of %s", interface);
     } else if (value >= 8 || (value == 3 && has_scope_host(doctor, interface)) ||
                (value == 2 && !all_local(doctor, interface))) {
         doctor_say(line, DOCTOR_FAIL,
-                   "arp_ignore of %s is %ld: this host would not answer when asked for a VIP",
+                   "arp_ignore of %s is %ld, so this host does not answer ARP requests for a VIP",
                    interface, value);
-        doctor_remedy(
-            line,
-            "Type 'sysctl -w net.ipv4.conf.%s.arp_ignore=1 net.ipv4.conf.all.arp_ignore=0'"
-            ", and mend the file in /etc/sysctl.d that sets it",
-            name);
+        doctor_remedy(line,
+                      "Run 'sysctl -w net.ipv4.conf.%s.arp_ignore=1 "
+                      "net.ipv4.conf.all.arp_ignore=0', and correct the setting in /etc/sysctl.d",
+                      name);
     } else {
-        doctor_say(line, DOCTOR_OK, "%ld on %s: a VIP there is answered for", value, interface);
+        doctor_say(line, DOCTOR_OK, "%ld on %s: ARP requests for a VIP are answered", value,
+                   interface);
     }
     if (read_conf(doctor, interface, "drop_gratuitous_arp") > 0) {
         doctor_say(line, DOCTOR_WARN,
-                   "drop_gratuitous_arp is on for %s: after a takeover this host goes on sending "
+                   "drop_gratuitous_arp is on for %s, so after a failover this host keeps sending "
                    "to the former holder",
                    interface);
         doctor_remedy(line,
-                      "Type 'sysctl -w net.ipv4.conf.%s.drop_gratuitous_arp=0 "
+                      "Run 'sysctl -w net.ipv4.conf.%s.drop_gratuitous_arp=0 "
                       "net.ipv4.conf.all.drop_gratuitous_arp=0'",
                       name);
     }
@@ -183,9 +183,8 @@ static void visit_neighbours(const struct doctor *doctor, const char *interface,
             continue;
         doctor_sysctl_name(other->name, name);
         doctor_say(line, DOCTOR_OK,
-                   "%s is in the network of VIP %s as well and answers for it, so that clients may "
-                   "come that way; 'sysctl -w net.ipv4.conf.%s.arp_ignore=1 "
-                   "net.ipv4.conf.%s.arp_announce=2' would leave it to %s",
+                   "%s also answers for VIP %s; 'sysctl -w net.ipv4.conf.%s.arp_ignore=1 "
+                   "net.ipv4.conf.%s.arp_announce=2' would leave that to %s",
                    other->name, vip->name, name, name, interface);
     }
 }
@@ -216,17 +215,16 @@ static void visit_arp_announce(const struct doctor *doctor, const char *interfac
     const long value = read_conf(doctor, interface, "arp_announce");
 
     if (value < 0) {
-        doctor_say(line, DOCTOR_SKIP, "arp_announce of %s cannot be read", interface);
+        doctor_say(line, DOCTOR_SKIP, "cannot read arp_announce of %s", interface);
     } else if (value < 2 && has_lasting_copy(doctor)) {
         doctor_say(line, DOCTOR_WARN,
-                   "arp_announce of %s is %ld, and another interface has a VIP: this host's ARP "
-                   "requests may claim the VIP while another node holds it",
+                   "arp_announce of %s is %ld and another interface has a VIP, so ARP requests "
+                   "from this standby may claim it",
                    interface, value);
         doctor_remedy(line, "Run 'sysctl -w net.ipv4.conf.all.arp_announce=2'");
     } else {
         doctor_say(line, DOCTOR_OK,
-                   "%ld on %s; every value will do, since vipgossipd writes its announcements "
-                   "itself",
+                   "%ld on %s: any value works, because vipgossipd sends its own announcements",
                    value, interface);
     }
 }
@@ -251,20 +249,19 @@ static void visit_rp_filter(const struct doctor *doctor, const char *interface,
     if (say_routed(interface, line))
         return;
     if (value < 0) {
-        doctor_say(line, DOCTOR_SKIP, "rp_filter of %s cannot be read", interface);
+        doctor_say(line, DOCTOR_SKIP, "cannot read rp_filter of %s", interface);
         return;
     }
     if (value != 1 || link == NULL || out == NULL || link->ifindex == way_out) {
-        doctor_say(line, DOCTOR_OK, "%ld on %s: what comes in for a VIP is not dropped", value,
-                   interface);
+        doctor_say(line, DOCTOR_OK, "%ld on %s: VIP traffic is not dropped", value, interface);
         return;
     }
     doctor_sysctl_name(interface, name);
     doctor_say(line, DOCTOR_WARN,
-               "rp_filter of %s is 1 (strict), and the default route leaves by %s: clients from "
-               "other networks that come in on %s are dropped",
+               "rp_filter of %s is strict and the default route uses %s, so packets from remote "
+               "clients on %s are dropped",
                interface, out->name, interface);
-    doctor_remedy(line, "Type 'sysctl -w net.ipv4.conf.%s.rp_filter=2'", name);
+    doctor_remedy(line, "Run 'sysctl -w net.ipv4.conf.%s.rp_filter=2'", name);
 }
 
 void doctor_rp_filter(const struct doctor *doctor, struct doctor_line *line)
@@ -280,15 +277,14 @@ void doctor_nonlocal_bind(const struct doctor *doctor, struct doctor_line *line)
     const long value = doctor_read_number(doctor, "/proc/sys/net/%s/ip_nonlocal_bind", family);
 
     if (value < 0)
-        doctor_say(line, DOCTOR_SKIP, "net.%s.ip_nonlocal_bind cannot be read", family);
+        doctor_say(line, DOCTOR_SKIP, "cannot read net.%s.ip_nonlocal_bind", family);
     else if (value == 0)
         doctor_say(line, DOCTOR_OK,
-                   "0: a service that binds to the VIP itself would not start on a standby; those "
-                   "on 0.0.0.0, as all published ports of Docker, need nothing ('sysctl -w "
-                   "net.%s.ip_nonlocal_bind=1' allows the others)",
+                   "0: fine for services on 0.0.0.0; those that bind to the VIP need 'sysctl -w "
+                   "net.%s.ip_nonlocal_bind=1'",
                    family);
     else
-        doctor_say(line, DOCTOR_OK, "%ld: a service may bind to the VIP on a standby", value);
+        doctor_say(line, DOCTOR_OK, "%ld: services can bind to the VIP on a standby", value);
 }
 
 /* A network of one address has no other host. */
@@ -296,8 +292,7 @@ void doctor_promote_secondaries(const struct doctor *doctor, struct doctor_line 
 {
     (void)doctor;
     doctor_say(line, DOCTOR_OK,
-               "does not matter: whatever prefix a VIP is written with, the kernel gets it as a "
-               "/32, which is nobody's secondary address");
+               "does not matter: a VIP is added as a /32, so it is never a secondary address");
 }
 
 static void visit_ipv6(const struct doctor *doctor, const char *interface, struct doctor_line *line)
@@ -307,12 +302,12 @@ static void visit_ipv6(const struct doctor *doctor, const char *interface, struc
     char name[16];
 
     if (disabled == 0) {
-        doctor_say(line, DOCTOR_OK, "IPv6 is on for %s", interface);
+        doctor_say(line, DOCTOR_OK, "IPv6 is enabled on %s", interface);
         return;
     }
     doctor_sysctl_name(interface, name);
-    doctor_say(line, DOCTOR_FAIL, "IPv6 is off for %s: the kernel would refuse the VIP", interface);
-    doctor_remedy(line, "Type 'sysctl -w net.ipv6.conf.%s.disable_ipv6=0'", name);
+    doctor_say(line, DOCTOR_FAIL, "IPv6 is disabled on %s, so the VIP cannot be added", interface);
+    doctor_remedy(line, "Run 'sysctl -w net.ipv6.conf.%s.disable_ipv6=0'", name);
 }
 
 void doctor_ipv6(const struct doctor *doctor, struct doctor_line *line)
@@ -321,7 +316,7 @@ void doctor_ipv6(const struct doctor *doctor, struct doctor_line *line)
     if (!doctor_has_family(doctor, AF_INET6))
         doctor_say(line, DOCTOR_OK, "no VIP is an IPv6 address");
     else if (line->detail[0] == '\0')
-        doctor_say(line, DOCTOR_SKIP, "the interface of no VIP is known");
+        doctor_say(line, DOCTOR_SKIP, "no VIP's interface is known");
 }
 
 /* Parses a line such as "TCP  0A4D0064:0050 rr" or "TCP  [2001:0db8:...:0064]:0050 rr". */
@@ -369,16 +364,12 @@ void doctor_ip_vs(const struct doctor *doctor, struct doctor_line *line)
         if (doctor_has_ipvs_service(doctor, &doctor->conf.vips[i]))
             vip = &doctor->conf.vips[i];
     if (vip != NULL) {
-        doctor_say(line, DOCTOR_WARN,
-                   "an IPVS service stands on VIP %s: keepalived or ipvsadm put it there, and "
-                   "vipgossip does not look after it",
+        doctor_say(line, DOCTOR_WARN, "VIP %s has an IPVS service, which vipgossip does not manage",
                    vip->name);
-        doctor_remedy(line, "Keep it if it is meant; 'ipvsadm -L -n' shows it, 'ipvsadm -D' "
-                            "removes it");
+        doctor_remedy(line, "If it is left over from keepalived, list it with 'ipvsadm -L -n' and "
+                            "remove it with 'ipvsadm -D'");
     } else {
-        doctor_say(line, DOCTOR_OK,
-                   "%s, and vipgossip does not need it: recipes load it for keepalived's "
-                   "virtual_server, and Docker loads it itself for the routing mesh",
+        doctor_say(line, DOCTOR_OK, "%s; vipgossip does not need it",
                    loaded ? "loaded" : "not loaded");
     }
 }

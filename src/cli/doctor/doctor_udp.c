@@ -230,8 +230,8 @@ static int borrow(const struct doctor *doctor, long pid, unsigned long inode)
 static const char *advice(const char *name)
 {
     return strcmp(name, "unbound") == 0 ? "Set 'interface-automatic: yes' in unbound.conf"
-                                        : "Make the service listen on each address by itself, "
-                                          "including the VIP (this needs ip_nonlocal_bind)";
+                                        : "Bind the service to each address separately, including "
+                                          "the VIP (this needs ip_nonlocal_bind)";
 }
 
 static void examine(const struct doctor *doctor, const struct listeners *listeners,
@@ -262,8 +262,8 @@ static void examine(const struct doctor *doctor, const struct listeners *listene
     if (victim == NULL)
         return;
     doctor_say(line, DOCTOR_WARN,
-               "%s (pid %ld) listens on UDP port %u of %s: its replies to clients of %s have the "
-               "host's own address as source, and clients drop them",
+               "%s (pid %ld) listens on UDP port %u of %s, so it replies to clients of %s from the "
+               "wrong address",
                name, pid, listener->port, listener->address.family == AF_INET ? "0.0.0.0" : "[::]",
                conf_address_text(victim, false, text));
     doctor_remedy(line, "%s", advice(name));
@@ -306,7 +306,7 @@ void doctor_udp_source(const struct doctor *doctor, struct doctor_line *line)
         (void)read_table(doctor, AF_INET6, listeners);
         examine_all(doctor, listeners, line);
     } else {
-        doctor_say(line, DOCTOR_SKIP, "/proc/net/udp cannot be read");
+        doctor_say(line, DOCTOR_SKIP, "cannot read /proc/net/udp");
     }
     free(listeners);
 }

@@ -136,22 +136,23 @@ static void say_unruled(const struct doctor *doctor, const struct unruled *unrul
         doctor_remedy(line, "Start and stop them from notify sections with user = \"root\" "
                             "instead; see vipgossip.conf(5)");
     } else if (!has_polkit(doctor)) {
-        doctor_say(line, DOCTOR_FAIL, "without polkit vipgossipd may not start %s", unruled->list);
-        doctor_remedy(line, "Type 'apt install polkitd', and 'vipgossip doctor' again");
+        doctor_say(line, DOCTOR_FAIL, "polkit is not installed, so vipgossipd cannot start %s",
+                   unruled->list);
+        doctor_remedy(line, "Run 'apt install polkitd', then 'vipgossip doctor' again");
     } else if (access(rules, F_OK) == 0 && access(rules, R_OK) < 0) {
-        doctor_say(line, DOCTOR_SKIP, "only root can read whether polkit lets vipgossipd start %s",
+        doctor_say(line, DOCTOR_SKIP, "only root can check whether polkit lets vipgossipd start %s",
                    unruled->list);
     } else {
-        doctor_say(line, DOCTOR_FAIL, "no rule of polkit lets vipgossipd start and stop %s",
+        doctor_say(line, DOCTOR_FAIL, "no polkit rule lets vipgossipd start and stop %s",
                    unruled->list);
-        doctor_remedy(line,
-                      "Write into " RULES "/50-vipgossip.rules: polkit.addRule(function(action, "
-                      "subject) { if (action.id == \"org.freedesktop.systemd1.manage-units\" && "
-                      "subject.user == \"" DOCTOR_UNIT_USER "\" && "
-                      "[%s].indexOf(action.lookup(\"unit\")) >= 0 && "
-                      "[\"start\", \"stop\"].indexOf(action.lookup(\"verb\")) >= 0) "
-                      "return polkit.Result.YES; });",
-                      unruled->list);
+        doctor_remedy(
+            line,
+            "Add this to " RULES
+            "/50-vipgossip.rules: polkit.addRule(function(action, subject) { if (action.id == "
+            "\"org.freedesktop.systemd1.manage-units\" && subject.user == \"" DOCTOR_UNIT_USER
+            "\" && [%s].indexOf(action.lookup(\"unit\")) >= 0 && [\"start\", "
+            "\"stop\"].indexOf(action.lookup(\"verb\")) >= 0) return polkit.Result.YES; });",
+            unruled->list);
     }
 }
 
@@ -161,13 +162,14 @@ static void look_at_unit(const struct doctor *doctor, const char *unit, struct d
 
     if (strcmp(own_name(doctor, unit, target), "null") == 0) {
         doctor_say(line, DOCTOR_FAIL, "%s is masked", unit);
-        doctor_remedy(line, "Type 'systemctl unmask %s'", unit);
+        doctor_remedy(line, "Run 'systemctl unmask %s'", unit);
     } else if (!is_installed(doctor, unit)) {
         doctor_say(line, DOCTOR_FAIL, "%s is not installed", unit);
-        doctor_remedy(line, "Install it, or correct 'service' ('systemctl list-unit-files')");
+        doctor_remedy(line, "Install it, or correct 'service' (see 'systemctl list-unit-files')");
     } else if (starts_at_boot(doctor, unit)) {
-        doctor_say(line, DOCTOR_WARN, "%s starts at boot too, wherever the VIP is", unit);
-        doctor_remedy(line, "Type 'systemctl disable %s'", unit);
+        doctor_say(line, DOCTOR_WARN,
+                   "%s is enabled, so it also starts on nodes that do not hold the VIP", unit);
+        doctor_remedy(line, "Run 'systemctl disable %s'", unit);
     }
 }
 
@@ -196,12 +198,11 @@ void doctor_units(const struct doctor *doctor, struct doctor_line *line)
 
     for (unsigned i = 0; i < conf->vip_count; i++)
         count += conf->vips[i].services.count;
-    doctor_say(line, DOCTOR_OK, "%u unit%s that follow%s a VIP", count, doctor_plural(count),
+    doctor_say(line, DOCTOR_OK, "%u unit%s follow%s a VIP", count, doctor_plural(count),
                count == 1 ? "s" : "");
     if (count > 0 && !doctor_exists(doctor, "/run/systemd/system")) {
-        doctor_say(line, DOCTOR_FAIL, "'service' needs systemd, which does not run here");
-        doctor_remedy(line, "Run vipgossipd on the host instead of in a container, or take "
-                            "'service' out");
+        doctor_say(line, DOCTOR_FAIL, "'service' needs systemd, which is not running here");
+        doctor_remedy(line, "Run vipgossipd on a host with systemd, or remove 'service'");
         return;
     }
     for (unsigned i = 0; i < conf->vip_count; i++)

@@ -79,8 +79,8 @@ const char *doctor_unseen(const struct doctor *doctor, const char *path,
     for (const char *slash = strchr(path + 1, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
         (void)snprintf(parent, sizeof(parent), "%.*s", (int)(slash - path), path);
         if (stat(parent, &status) == 0 && !doctor_may(&status, &user, 1)) {
-            (void)snprintf(why, DOCTOR_WHY_MAX, "%.100s is closed to user " DOCTOR_UNIT_USER,
-                           parent);
+            (void)snprintf(why, DOCTOR_WHY_MAX,
+                           "%.100s is not accessible to user " DOCTOR_UNIT_USER, parent);
             return why;
         }
     }

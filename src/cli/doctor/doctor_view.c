@@ -157,14 +157,6 @@ bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size)
     return false;
 }
 
-const char *doctor_start_command(const struct doctor *doctor)
-{
-    char text[DOCTOR_FILE_MAX];
-
-    return doctor_read_unit(doctor, text, sizeof(text)) ? "systemctl start vipgossipd"
-                                                        : "vipgossipd";
-}
-
 const char *doctor_plural(unsigned count)
 {
     return count == 1 ? "" : "s";

@@ -71,8 +71,8 @@ static int show_newest(const struct invocation *invocation, struct view *view)
         code = show_all(invocation, view);
     if (view->skip > 0 && fflush(view->out) == 0)
         (void)fprintf(invocation->streams.err,
-                      "vipgossip: %zu earlier events are not shown: '--since 1d' shows those of a "
-                      "day, '| less' all\n",
+                      "vipgossip: %zu earlier events are not shown: use '--since 1d', or pipe to "
+                      "'less' for all\n",
                       view->skip);
     return follow ? show_all(invocation, view) : code;
 }
@@ -80,8 +80,8 @@ static int show_newest(const struct invocation *invocation, struct view *view)
 static int show_all(const struct invocation *invocation, struct view *view)
 {
     const bool follow = (invocation->flags & FLAG_FOLLOW) != 0;
-    struct client_error error = {.text = "vipgossipd closed the connection: it stopped or "
-                                         "restarts, or this client read too slowly"};
+    struct client_error error = {.text = "vipgossipd closed the connection: it stopped or is "
+                                         "restarting, or this client read too slowly"};
     struct client client;
     json_t *event;
     int result = client_open(invocation->socket, follow ? CONTROL_EVENTS_FOLLOW : CONTROL_EVENTS,

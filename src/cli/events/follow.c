@@ -93,7 +93,7 @@ static _Noreturn void become(const struct follower *follower, const struct told 
     (void)sigprocmask(SIG_UNBLOCK, &follower->signals, NULL);
     (void)setpgid(0, 0);
     (void)execv(invocation->operand, arguments);
-    (void)fprintf(invocation->streams.err, "vipgossip: %s cannot be run: %s\n", arguments[0],
+    (void)fprintf(invocation->streams.err, "vipgossip: cannot run %s: %s\n", arguments[0],
                   strerror(errno));
     _exit(127);
 }
@@ -106,14 +106,14 @@ static void await(const struct follower *follower, const struct told *told,
     struct launch_end end = {0};
 
     if (!launch_collect(program, PATIENCE_S * 1000, &end)) {
-        (void)fprintf(err, "vipgossip: %s %s: not done within %d s, killed\n", told->state,
+        (void)fprintf(err, "vipgossip: %s %s: killed after a timeout of %d s\n", told->state,
                       told->vip, PATIENCE_S);
         (void)kill(-program->pid, SIGKILL);
         (void)launch_collect(program, -1, &end);
     }
     if (end.code != 0)
         (void)fprintf(err, "vipgossip: %s %s: the program %s %d\n", told->state, told->vip,
-                      end.code < 0 ? "was killed by signal" : "ended with exit code",
+                      end.code < 0 ? "was killed by signal" : "exited with code",
                       end.code < 0 ? end.signal : end.code);
 }
 
@@ -322,7 +322,7 @@ int follow_command(const struct invocation *invocation)
         return CLI_REFUSED;
     follower->invocation = invocation;
     if (invocation->operand == NULL || access(invocation->operand, X_OK) < 0) {
-        (void)fprintf(invocation->streams.err, "vipgossip: follow needs a program that can be run: "
+        (void)fprintf(invocation->streams.err, "vipgossip: follow needs an executable program: "
                                                "vipgossip follow /PATH [ARGUMENT...]\n");
         free(follower);
         return CLI_USAGE;

@@ -37,14 +37,14 @@ int client_open(const char *path, const char *request, bool follow, struct clien
     /* A daemon without a place for this client has answered so and closed: client_next() reads
      * that. */
     if (send_request(fd, request) != 0 && errno != EPIPE && errno != ECONNRESET) {
-        (void)fail(error, "vipgossipd at %s does not accept the request (%s): see its log", path,
+        (void)fail(error, "cannot send the request to vipgossipd at %s (%s): see its log", path,
                    strerror(errno));
         (void)close(fd);
         return -1;
     }
     buffer = malloc(CLIENT_VALUE_BYTES_MAX); /* the kernel gives only what is touched */
     if (buffer == NULL) {
-        (void)fail(error, "out of memory: free some and try again");
+        (void)fail(error, "out of memory");
         (void)close(fd);
         return -1;
     }
@@ -76,7 +76,8 @@ int client_take(const char *bytes, size_t length, size_t *ret_taken, json_t **re
     if (convert_value(bytes, length, ret_taken, &value) != 0)
         return take_value(value, ret, error);
     if (length >= CLIENT_VALUE_BYTES_MAX)
-        return fail(error, "the answer is larger than %u bytes: is that a vipgossipd?",
+        return fail(error,
+                    "the reply is larger than %u bytes: the socket may not belong to vipgossipd",
                     CLIENT_VALUE_BYTES_MAX);
     return 0;
 }
@@ -106,7 +107,7 @@ static int connect_to(const char *path, bool follow, struct client_error *error)
     int fd;
 
     if (path[0] == '\0' || strlen(path) >= sizeof(address.sun_path))
-        return fail(error, "'%.120s' cannot be the path of a socket: give 1 to %zu bytes", path,
+        return fail(error, "invalid socket path '%.120s': it must have 1 to %zu bytes", path,
                     sizeof(address.sun_path) - 1);
     memcpy(address.sun_path, path, strlen(path) + 1);
     fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -191,7 +192,7 @@ static int receive(struct client *client, struct client_error *error)
     if (got < 0)
         return fail(error, "the connection to vipgossipd broke (%s): see its log", strerror(errno));
     if (got == 0 && rest != 0)
-        return fail(error, "the answer of vipgossipd is cut short: see its log");
+        return fail(error, "the reply from vipgossipd is truncated: see its log");
     client->end += (size_t)got;
     return got > 0 ? 1 : 0;
 }
@@ -203,16 +204,16 @@ static int take_value(json_t *value, json_t **ret, struct client_error *error)
 
     if (!json_is_object(value)) {
         json_decref(value);
-        return fail(error, "the answer of vipgossipd is not understood: does 'vipgossipd -V' say "
-                           "the version of 'vipgossip --version'?");
+        return fail(error, "cannot parse the reply from vipgossipd: compare 'vipgossipd -V' with "
+                           "'vipgossip --version'");
     }
     refusal = json_string_value(json_object_get(value, "error"));
     /* An event has a key "error" too, but also a kind. */
     if (refusal != NULL && json_object_size(value) == 1) {
-        (void)fail(error, "vipgossipd refuses: %s%s", refusal,
+        (void)fail(error, "vipgossipd refused the request: %s%s", refusal,
                    strncmp(refusal, "no such request", strlen("no such request")) != 0
                        ? ""
-                       : "; does 'vipgossipd -V' say the version of 'vipgossip --version'?");
+                       : "; compare 'vipgossipd -V' with 'vipgossip --version'");
         json_decref(value);
         return -1;
     }

@@ -36,6 +36,19 @@ static bool has_vip(const struct conf *conf, const struct conf_address *network)
     return false;
 }
 
+/* Every VRRP router of a group has this MAC address (keepalived: use_vmac): it names no host. */
+static bool is_of_vrrp(const uint8_t *mac)
+{
+    return memcmp(mac, (const uint8_t[]){0x00, 0x00, 0x5e, 0x00}, 4) == 0 &&
+           (mac[4] == 1 || mac[4] == 2);
+}
+
+static void note_mac(struct sibling *sibling, const struct kernel_link *link)
+{
+    if (link->ethernet && !is_of_vrrp(link->mac))
+        memcpy(sibling->mac, link->mac, sizeof(sibling->mac));
+}
+
 static void add(struct keeper *keeper, unsigned ifindex)
 {
     struct sibling *free_one = find(keeper, 0);
@@ -45,7 +58,7 @@ static void add(struct keeper *keeper, unsigned ifindex)
         rtnetlink_get_link(&keeper->netlink, ifindex, &link) < 0)
         return;
     *free_one = (struct sibling){.ifindex = ifindex};
-    sibling_note_link(keeper, &link, false);
+    note_mac(free_one, &link);
 }
 
 void sibling_note_address(struct keeper *keeper, const struct kernel_address *address)
@@ -101,23 +114,25 @@ void sibling_read(struct keeper *keeper)
     keeper->siblings.socket.quiet_ns = clock_now_ns() + QUIET_NS;
 }
 
-/* Every VRRP router of a group has this MAC address (keepalived: use_vmac): it names no host. */
-static bool is_of_vrrp(const uint8_t *mac)
+/* In mode balance-alb a bond replies to ARP with the MAC addresses of its ports. */
+static bool is_port_with_own_mac(struct keeper *keeper, const struct kernel_link *link)
 {
-    return memcmp(mac, (const uint8_t[]){0x00, 0x00, 0x5e, 0x00}, 4) == 0 &&
-           (mac[4] == 1 || mac[4] == 2);
+    struct kernel_link bond;
+
+    return link->in_bond && rtnetlink_get_link(&keeper->netlink, link->port_of, &bond) == 0 &&
+           memcmp(bond.mac, link->mac, sizeof(bond.mac)) != 0;
 }
 
 void sibling_note_link(struct keeper *keeper, const struct kernel_link *link, bool gone)
 {
     struct sibling *sibling = find(keeper, link->ifindex);
 
-    if (sibling == NULL)
-        return;
-    if (gone)
+    if (sibling != NULL && gone)
         *sibling = (struct sibling){0};
-    else if (link->ethernet && !is_of_vrrp(link->mac))
-        memcpy(sibling->mac, link->mac, sizeof(sibling->mac));
+    else if (sibling != NULL)
+        note_mac(sibling, link);
+    else if (!gone && is_port_with_own_mac(keeper, link))
+        add(keeper, link->ifindex);
 }
 
 bool sibling_has_mac(const struct keeper *keeper, const uint8_t *mac)

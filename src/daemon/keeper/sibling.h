@@ -3,8 +3,9 @@
  * sibling: other interfaces of this host in the network of a VIP, a wireless one beside a cable
  * say. Linux answers for every address of the host on each of them (arp_ignore 0), so the engine
  * tells the other nodes their MAC addresses too. A host of containers has hundreds of interfaces,
- * so only two kinds count: those with an address in such a network, and those that receive an ARP
- * broadcast about a VIP, whatever addresses they have.
+ * so only three kinds count: those with an address in such a network, those that receive an ARP
+ * broadcast about a VIP, whatever addresses they have, and ports of a bond that keep their own MAC
+ * address.
  */
 #ifndef KEEPER_SIBLING_H
 #define KEEPER_SIBLING_H

@@ -143,6 +143,7 @@ bool kernel_link_parse(struct nlmsghdr *message, struct kernel_link *ret)
     found.master = netlink_get_u32(attributes[IFLA_MASTER]);
     if (kernel_is_switch(read_kind(attributes[IFLA_LINKINFO], IFLA_INFO_SLAVE_KIND, kind)))
         found.port_of = found.master;
+    found.in_bond = found.port_of != 0 && (header.ifi_flags & IFF_SLAVE) != 0;
     found.ethernet = header.ifi_type == ARPHRD_ETHER &&
                      netlink_get(attributes[IFLA_ADDRESS], found.mac, KERNEL_MAC_BYTES);
     *ret = found;

@@ -46,6 +46,7 @@ struct kernel_link {
     bool set_up;     /* administratively */
     bool carrier;
     unsigned port_of; /* ifindex of the bridge, bond or team that it is a port of; 0: of none */
+    bool in_bond;     /* `port_of` is a bond */
     bool ethernet;    /* `mac` is a MAC address */
     uint8_t mac[KERNEL_MAC_BYTES];
     bool isolated;      /* see kernel_link_is_isolated() */

@@ -91,7 +91,7 @@ static _Noreturn void become_program(const struct script_request *request, FILE 
 
     (void)setsid();
     (void)clearenv();
-    (void)setenv("PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", 1);
+    (void)setenv("PATH", SCRIPT_PATH, 1);
     (void)setenv("VIPGOSSIP_NODE", request->node, 1);
     if (!become_user(request->user)) {
         (void)fprintf(log, "vipgossip: cannot switch to user %s\n", request->user);

@@ -113,7 +113,7 @@ static void conclude(struct task *task)
     const struct containers_verdict verdict = judge(task);
 
     task_done(task, verdict.serves ? IPC_OUTCOME_OK : IPC_OUTCOME_GONE, "%s%s", verdict.detail,
-              watch->is_refused ? " (polled: /events is refused)" : "");
+              watch->is_refused ? " (polling: Docker refuses /events)" : "");
     if (watch->is_stale)
         task_run_now(task);
     else if (!verdict.serves && verdict.wait_ns > 0)
@@ -126,7 +126,8 @@ static bool has_failed(struct task *task, const struct fetch_answer *answer, con
     if (answer->error != NULL)
         task_done(task, IPC_OUTCOME_ERROR, "%s", docker_explain(answer, socket_of(task)).text);
     else if (answer->status != 200)
-        task_done(task, IPC_OUTCOME_ERROR, "%s: status %ld", path, answer->status);
+        task_done(task, IPC_OUTCOME_ERROR, "Docker replied to %s with HTTP status %ld", path,
+                  answer->status);
     return answer->error != NULL || answer->status != 200;
 }
 
@@ -174,8 +175,8 @@ static void on_list(void *arg, const struct fetch_answer *answer)
         watch->listed_ns = input.now_ns;
         inspect_next(task);
     } else {
-        task_done(task, IPC_OUTCOME_ERROR, "/containers/json is %s",
-                  answer->cut ? "longer than 32 MiB" : "not what Docker answers");
+        task_done(task, IPC_OUTCOME_ERROR, "Docker's reply to /containers/json is %s",
+                  answer->cut ? "larger than 32 MiB" : "malformed");
     }
 }
 

@@ -34,7 +34,7 @@
 #define LOOK_EVERY      30
 #define COMPLAINT_EVERY 5
 
-#define UNSURE "; who is drained is not known: "
+#define UNSURE "; node availability unknown: "
 
 /* Explains a state of the swarm other than active. */
 static const struct {
@@ -43,10 +43,10 @@ static const struct {
     const char *remedy; /* unless the engine says why */
     bool passes;        /* by itself, and soon: it is asked for each time */
 } states[] = {
-    {"inactive", "this node is in no swarm", "docker swarm join", false},
-    {"pending", "this node waits to be taken into its swarm", "", true},
-    {"error", "this node cannot take part in its swarm", "docker info says why", false},
-    {"locked", "the swarm is locked after a restart: docker swarm unlock", "", false},
+    {"inactive", "this node is not in a swarm", "run 'docker swarm join'", false},
+    {"pending", "this node is waiting to join its swarm", "", true},
+    {"error", "this node's swarm state is \"error\"", "see 'docker info'", false},
+    {"locked", "the swarm is locked after a restart: run 'docker swarm unlock'", "", false},
 };
 
 static void ask(struct task *task, const char *path, fetch_done *done);
@@ -157,7 +157,7 @@ static void fail_state(struct task *task, const char *state, const char *why)
         settle(task);
         return;
     }
-    (void)snprintf(sentence, sizeof(sentence), "the swarm's state is \"%.32s\"", state);
+    (void)snprintf(sentence, sizeof(sentence), "unknown swarm state \"%.32s\"", state);
     fail(task, sentence, why);
 }
 
@@ -173,9 +173,9 @@ static void look_at_address(struct task *task, const char *address)
         char text[CONF_ADDRESS_TEXT];
 
         if (strcmp(conf_address_text(&conf->addresses[i], false, text), address) == 0)
-            log_warning("check %s: the swarm knows this node by the virtual address %s, and loses "
-                        "it when that moves: leave the swarm and join it again with "
-                        "--advertise-addr and an address of this node",
+            log_warning("check %s: this node advertises the VIP %s to the swarm, and will drop out "
+                        "of the swarm when the VIP moves; leave the swarm and rejoin with "
+                        "--advertise-addr set to the node's own address",
                         task->check->name, address);
     }
 }
@@ -187,13 +187,13 @@ static void take_nodes(struct task_docker *docker, const struct fetch_answer *an
     docker->swarm = (struct ipc_swarm){.knows = 0};
     docker->unsure[0] = '\0';
     if (error == NULL && answer->cut)
-        error = "/nodes is longer than 1 MiB";
+        error = "reply to /nodes exceeds 1 MiB";
     if (error == NULL && answer->status == 200)
         error = nodes_parse(answer->body, answer->length, &docker->swarm);
     if (error != NULL)
         (void)snprintf(docker->unsure, sizeof(docker->unsure), "%s", error);
     else if (answer->status != 200)
-        (void)snprintf(docker->unsure, sizeof(docker->unsure), "/nodes: status %ld",
+        (void)snprintf(docker->unsure, sizeof(docker->unsure), "/nodes: HTTP status %ld",
                        answer->status);
 }
 
@@ -218,7 +218,7 @@ static void ask_nodes(struct task *task)
 
     if (docker->is_manager)
         task_expect(task, (enum ipc_outcome)docker->outcome,
-                    "%s" UNSURE "no /nodes within %" PRIu64 " ms", docker->detail,
+                    "%s" UNSURE "/nodes timed out after %" PRIu64 " ms", docker->detail,
                     timeout_ms(task));
     else
         task_expect(task, (enum ipc_outcome)docker->outcome, "%s", docker->detail);
@@ -298,7 +298,7 @@ static void lack_info(struct task *task, const char *why)
     task->docker.looks = 0;
     tell_unknown(task);
     task_done(task, (enum ipc_outcome)task->late_result.outcome, "%s; %s",
-              task->docker.is_manager ? "the engine of a manager answers" : "swarm active", why);
+              task->docker.is_manager ? "swarm manager is up" : "swarm active", why);
 }
 
 static void on_info(void *arg, const struct fetch_answer *answer)
@@ -308,20 +308,20 @@ static void on_info(void *arg, const struct fetch_answer *answer)
     char text[IPC_DETAIL_MAX];
 
     if (answer->error != NULL || answer->status != 200) {
-        (void)snprintf(text, sizeof(text), "/info: status %ld%s%s", answer->status,
+        (void)snprintf(text, sizeof(text), "/info: HTTP status %ld%s%s", answer->status,
                        answer->error != NULL ? ", " : "",
                        answer->error != NULL ? answer->error : "");
         lack_info(task, text);
         return;
     }
     if (answer->cut) {
-        lack_info(task, "/info is longer than 1 MiB");
+        lack_info(task, "reply to /info exceeds 1 MiB");
         return;
     }
     if (parse_info(answer, &info))
         judge_info(task, &info);
     else
-        fail(task, "/info is not what Docker answers", "");
+        fail(task, "malformed reply to /info", "");
     json_decref(info.document);
 }
 
@@ -332,15 +332,15 @@ static void ask_info(struct task *task, bool is_active)
     task->docker.looks = 1;
     task->docker.was_info = true;
     if (is_active)
-        task_expect(task, IPC_OUTCOME_OK, "swarm active; no /info within %" PRIu64 " ms",
+        task_expect(task, IPC_OUTCOME_OK, "swarm active; /info timed out after %" PRIu64 " ms",
                     timeout_ms(task));
     else if (task->docker.is_manager)
         task_expect(task, IPC_OUTCOME_UNKNOWN,
-                    "the engine of a manager answers, but no /info within %" PRIu64 " ms",
+                    "swarm manager is up, but /info timed out after %" PRIu64 " ms",
                     timeout_ms(task));
     else
         task_expect(task, IPC_OUTCOME_FAILED,
-                    "the Docker engine answers /_ping, but not /info within %" PRIu64 " ms",
+                    "Docker replies to /_ping, but /info timed out after %" PRIu64 " ms",
                     timeout_ms(task));
     ask(task, "/info", on_info);
 }
@@ -386,7 +386,7 @@ static void on_ping(void *arg, const struct fetch_answer *answer)
     if (answer->error != NULL) {
         fail(task, docker_explain(answer, conf_word(task->conf, &task->check->target, 0)).text, "");
     } else if (answer->status != 200) {
-        (void)snprintf(text, sizeof(text), "/_ping: status %ld", answer->status);
+        (void)snprintf(text, sizeof(text), "/_ping: HTTP status %ld", answer->status);
         fail(task, text, "");
     } else if (swarm != NULL) {
         judge_header(task, swarm);

@@ -8,8 +8,7 @@
 
 #define NAME_TEXT (CONF_NAME_MAX + 32)
 
-static const char search_path[] =
-    "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+static const char search_path[] = "PATH=" SCRIPT_PATH;
 
 /* ": detail", or nothing. */
 static const char *colon(const char *text)
@@ -35,7 +34,7 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
                   strsignal(number), colon(line), line);
         break;
     case SPAWN_FLOODED:
-        task_done(task, IPC_OUTCOME_FAILED, "it printed more than %d KiB and was killed",
+        task_done(task, IPC_OUTCOME_FAILED, "killed after printing more than %d KiB",
                   SPAWN_OUTPUT_MAX / 1024);
         break;
     }
@@ -55,10 +54,10 @@ static void start(struct task *task)
     int error;
 
     if (task->lingering >= SPAWN_LINGERING_MAX) {
-        task_done(task, IPC_OUTCOME_FAILED,
-                  "it was killed %d times and has not ended: it hangs in "
-                  "the kernel, on a file system that does not answer?",
-                  SPAWN_LINGERING_MAX);
+        task_done(
+            task, IPC_OUTCOME_FAILED,
+            "%d killed runs have not exited; they may be stuck on an unresponsive file system",
+            SPAWN_LINGERING_MAX);
         return;
     }
     for (unsigned i = 0; i < words->count && i < CONF_ARGUMENTS_MAX; i++)
@@ -70,7 +69,7 @@ static void start(struct task *task)
     if (error == 0)
         task->run = spawn;
     else
-        task_done(task, IPC_OUTCOME_ERROR, "cannot be started: %s", strerror(-error));
+        task_done(task, IPC_OUTCOME_ERROR, "cannot run the command: %s", strerror(-error));
 }
 
 static void stop(struct task *task)

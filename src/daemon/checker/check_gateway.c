@@ -37,7 +37,7 @@ static void start(struct task *task)
     const int error = ipc_packet_send(task->gateway, &question, sizeof(question));
 
     if (error < 0)
-        task_done(task, IPC_OUTCOME_FAILED, "cannot ask: %s", strerror(-error));
+        task_done(task, IPC_OUTCOME_FAILED, "cannot send the probe: %s", strerror(-error));
 }
 
 /* An answer that comes now finds a task that does not run. */

@@ -20,11 +20,11 @@ static void judge(struct task *task, const struct fetch_answer *answer)
         task_done(task, answer->is_tls_error ? IPC_OUTCOME_ERROR : IPC_OUTCOME_FAILED, "%s",
                   answer->error);
     else if (answer->status < check->status_min || answer->status > check->status_max)
-        task_done(task, IPC_OUTCOME_FAILED, "status %ld, wanted is %u to %u", answer->status,
+        task_done(task, IPC_OUTCOME_FAILED, "status %ld, expected %u to %u", answer->status,
                   check->status_min, check->status_max);
     else if (text[0] != '\0' && memmem(answer->body, answer->length, text, strlen(text)) == NULL)
         task_done(task, IPC_OUTCOME_FAILED, "status %ld, but \"%s\" is not in the %s",
-                  answer->status, text, answer->cut ? "first MiB of the answer" : "answer");
+                  answer->status, text, answer->cut ? "first MiB of the response" : "response");
     else
         task_done(task, IPC_OUTCOME_OK, "status %ld", answer->status);
 }

@@ -127,11 +127,11 @@ static enum verdict find_by_name(const char *wanted)
             const struct dirent64 *entry = (const void *)(entries + at);
 
             if (is_wanted(entry->d_name, wanted))
-                return SAY(RUNS, wanted, " runs as process ", entry->d_name);
+                return SAY(RUNS, wanted, " is running as process ", entry->d_name);
             at += entry->d_reclen;
         }
     }
-    return SAY(RUNS_NOT, "no process is called ", wanted);
+    return SAY(RUNS_NOT, "no process named ", wanted);
 }
 
 /* The number at the beginning of `text`, which is cut behind it; empty: there is none but 0. */
@@ -156,10 +156,10 @@ static enum verdict find_by_file(const char *path)
         return SAY(RUNS_NOT, path, ": ", strerrordesc_np((int)-length));
     pid = find_number(text);
     if (pid[0] == '\0')
-        return SAY(RUNS_NOT, path, " holds no number");
+        return SAY(RUNS_NOT, path, " contains no process ID");
     if (is_running(pid, comm))
         return SAY(RUNS, "process ", pid, ", ", comm);
-    return SAY(RUNS_NOT, "process ", pid, " of ", path, " does not run");
+    return SAY(RUNS_NOT, "process ", pid, " from ", path, " is not running");
 }
 
 /* In the child. */
@@ -177,7 +177,7 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
     if (end == SPAWN_EXITED && (number == RUNS || number == RUNS_NOT))
         task_done(task, number == RUNS ? IPC_OUTCOME_OK : IPC_OUTCOME_FAILED, "%s", line);
     else
-        task_done(task, IPC_OUTCOME_FAILED, "the process that looks for it ended with %s %d",
+        task_done(task, IPC_OUTCOME_FAILED, "the process lookup failed with %s %d",
                   end == SPAWN_EXITED ? "exit code" : "signal", number);
 }
 
@@ -194,19 +194,19 @@ static void start(struct task *task)
 
     if (task->lingering >= SPAWN_LINGERING_MAX) {
         task_done(task, IPC_OUTCOME_FAILED,
-                  "%s: %d processes that look for it were killed and have not ended: a disk does "
-                  "not answer?",
-                  target, SPAWN_LINGERING_MAX);
+                  "%s: %d killed lookups have not exited; a disk may be unresponsive", target,
+                  SPAWN_LINGERING_MAX);
         return;
     }
-    task_expect(task, IPC_OUTCOME_FAILED, "%s: not found out within %" PRIu64 " ms%s", target,
+    task_expect(task, IPC_OUTCOME_FAILED, "%s: lookup timed out after %" PRIu64 " ms%s", target,
                 task->check->timeout_ns / UINT64_C(1000000),
-                target[0] == '/' ? ": does its disk answer?" : "");
+                target[0] == '/' ? "; the disk may be unresponsive" : "");
     error = spawn_start(task->loop, &plan, &spawn);
     if (error == 0)
         task->run = spawn;
     else
-        task_done(task, IPC_OUTCOME_FAILED, "cannot be looked for: %s", strerror(-error));
+        task_done(task, IPC_OUTCOME_FAILED, "cannot start the process lookup: %s",
+                  strerror(-error));
 }
 
 static void stop(struct task *task)

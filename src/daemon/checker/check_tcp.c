@@ -68,7 +68,7 @@ static void on_connected(uv_connect_t *connect, int status)
     run->error = status;
     if (task != NULL && status == 0) {
         run->task = NULL;
-        task_done(task, IPC_OUTCOME_OK, "%s takes connections", run->target);
+        task_done(task, IPC_OUTCOME_OK, "%s accepts connections", run->target);
     }
     close_socket(run);
 }

@@ -116,7 +116,7 @@ static bool tell_next(struct checker *checker)
         return true;
     }
     if (length > 0) {
-        log_error("the engine sent a message that is none of this version");
+        log_error("the checker received an invalid message from the engine");
         fail(checker);
     }
     checker->over = true;
@@ -176,8 +176,8 @@ static void take_setup(struct checker *checker, int fd)
     }
     if (error == 0)
         return;
-    log_error("cannot take the setup: %s; are vipgossipd and vipgossip-checker of one "
-              "installation?",
+    log_error("the checker cannot read its configuration: %s; make sure that vipgossipd and "
+              "vipgossip-checker are the same version",
               strerror(-error));
     fail(checker);
 }
@@ -326,7 +326,7 @@ int checker_run(const struct checker_descriptors *descriptors)
     checker->descriptors = *descriptors;
     error = open_all(checker);
     if (error != 0) {
-        log_error("cannot start: %s", uv_strerror(error));
+        log_error("cannot start the checker: %s", uv_strerror(error));
     } else {
         while (ipc_packet_receive(descriptors->keeper, &checker->stale, sizeof(checker->stale)) >
                0) {

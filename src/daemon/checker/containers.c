@@ -226,12 +226,9 @@ struct containers_verdict containers_judge(const struct containers *containers, 
                                            uint64_t now_ns)
 {
     static const char *const words[] = {
-        [CONTAINER_HEALTHY] = "is healthy",
-        [CONTAINER_RUNNING] = "is running",
-        [CONTAINER_STARTING] = "is starting",
-        [CONTAINER_UNHEALTHY] = "is unhealthy",
-        [CONTAINER_PAUSED] = "is paused",
-        [CONTAINER_STOPPING] = "was told to stop, or has ended",
+        [CONTAINER_HEALTHY] = "is healthy",   [CONTAINER_RUNNING] = "is running",
+        [CONTAINER_STARTING] = "is starting", [CONTAINER_UNHEALTHY] = "is unhealthy",
+        [CONTAINER_PAUSED] = "is paused",     [CONTAINER_STOPPING] = "is stopping or has exited",
     };
     struct containers_verdict ret = {.serves = false};
     enum container_state best = CONTAINER_STOPPING;
@@ -251,10 +248,10 @@ struct containers_verdict containers_judge(const struct containers *containers, 
         (void)snprintf(ret.detail, sizeof(ret.detail), "a container of %s %s", name, words[best]);
     else if (containers->similar[0] != '\0')
         (void)snprintf(ret.detail, sizeof(ret.detail),
-                       "no service or container named %s runs here; did you mean %s?", name,
+                       "no service or container named %s is running here; did you mean %s?", name,
                        containers->similar);
     else
-        (void)snprintf(ret.detail, sizeof(ret.detail), "no service or container named %s runs here",
-                       name);
+        (void)snprintf(ret.detail, sizeof(ret.detail),
+                       "no service or container named %s is running here", name);
     return ret;
 }

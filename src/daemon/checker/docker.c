@@ -11,11 +11,11 @@ static const char *sentence_of(const struct fetch_answer *answer)
 {
     switch (answer->os_error) {
     case ENOENT:
-        return "Docker's socket is not there: is Docker installed, and running?";
+        return "the Docker socket does not exist: is Docker installed and running?";
     case ECONNREFUSED:
-        return "the Docker engine is down: its socket takes no connection";
+        return "the Docker engine is down: connection refused";
     case EAGAIN: /* the queue of a listener that accepts nothing is full */
-        return "the Docker engine takes no connection any more: it hangs";
+        return "the Docker engine hangs: it no longer accepts connections";
     default:
         return answer->error;
     }

@@ -9,7 +9,7 @@
 #define DOCKER_VERSION_SIZE 8
 
 /* For task_expect(), with the timeout in milliseconds. */
-#define DOCKER_HANGS "the Docker engine does not answer within %" PRIu64 " ms: it hangs"
+#define DOCKER_HANGS "the Docker engine hangs: no reply within %" PRIu64 " ms"
 
 struct docker_text {
     char text[4 * IPC_DETAIL_MAX];

@@ -13,7 +13,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SEARCH_PATH   "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 #define LOOK_AGAIN_MS 1000
 #define VARIABLES     11
 #define VARIABLE_TEXT 320
@@ -46,7 +45,7 @@ static struct environment *make_environment(const struct hook *hook, const struc
         const char *name;
         const char *value;
     } variables[VARIABLES] = {
-        {"PATH", SEARCH_PATH},
+        {"PATH", SCRIPT_PATH},
         {"VIPGOSSIP_EVENT", hook->event},
         {"VIPGOSSIP_VIP", news->vip},
         {"VIPGOSSIP_STATE", news->state},
@@ -122,8 +121,8 @@ static void look_again(uv_timer_t *timer)
 
 static void wait_for_room(struct hook *hook)
 {
-    log_warning("hook %s: calls wait: %u were killed and have not ended: they hang in the "
-                "kernel, on a file system that does not answer?",
+    log_warning("hook %s: further calls are delayed: %u killed runs have not exited; they may be "
+                "stuck on an unresponsive file system",
                 hook->program, hook->lingering);
     (void)uv_timer_start(&hook->limit, look_again, LOOK_AGAIN_MS, 0);
 }
@@ -160,11 +159,11 @@ static void on_limit(uv_timer_t *timer)
 {
     struct hook *hook = timer->data;
 
-    log_warning("hook %s, %s: not done within hook_timeout, %" PRIu64 " ms; it was killed",
+    log_warning("hook %s, %s: timed out after %" PRIu64 " ms (hook_timeout) and was killed",
                 hook->program, hook->event, hook->timeout_ms);
     spawn_kill(hook->spawn);
     hook->spawn = NULL;
-    report(hook, IPC_HOOK_END_FAILED, "not done within hook_timeout");
+    report(hook, IPC_HOOK_END_FAILED, "timed out (hook_timeout)");
     if (hook_state(hook) == HOOK_HANGS)
         wait_for_room(hook);
     hook->changed(hook->arg);
@@ -180,7 +179,7 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
     hook->spawn = NULL;
     (void)uv_timer_stop(&hook->limit);
     if (end == SPAWN_FLOODED)
-        log_warning("hook %s, %s: it printed more than %d KiB and was killed", hook->program,
+        log_warning("hook %s, %s: killed after printing more than %d KiB", hook->program,
                     hook->event, SPAWN_OUTPUT_MAX / 1024);
     else if (end == SPAWN_SIGNALED)
         log_warning("hook %s, %s: killed by signal %d (%s)%s%s", hook->program, hook->event, number,
@@ -240,7 +239,7 @@ static int start_notify(struct hook *hook, const struct conf_notify *notify,
                                      .node = hook->node};
     char node[VARIABLE_TEXT];
     char priority[sizeof("255")];
-    struct spawn_plan plan = {.environment = (const char *const[]){"PATH=" SEARCH_PATH, node, NULL},
+    struct spawn_plan plan = {.environment = (const char *const[]){"PATH=" SCRIPT_PATH, node, NULL},
                               .keep_others = true,
                               .lingering = &hook->lingering,
                               .ended = on_ended,
@@ -257,8 +256,10 @@ static int start_notify(struct hook *hook, const struct conf_notify *notify,
         request.arguments[count + 1] = priority;
     }
     if (notify->user.count > 0 && !delegate_is_enabled())
-        log_warning("notify %s runs without privileges, not as %s; run '" SCRIPT_ENABLE "'",
-                    hook->program, request.user);
+        log_warning(
+            "notify %s runs without privileges, not as %s; on a systemd host, run '" SCRIPT_ENABLE
+            "'",
+            hook->program, request.user);
     delegate_plan(&request, &plan);
     return spawn_start(hook->loop, &plan, &hook->spawn);
 }
@@ -279,7 +280,7 @@ static void call_notify(struct hook *hook, const struct ipc_news *news)
     if (error == 0)
         (void)uv_timer_start(&hook->limit, on_limit, hook->timeout_ms, 0);
     else
-        log_warning("notify %s, %s: cannot be started: %s", hook->program, hook->event,
+        log_warning("notify %s, %s: cannot run the command: %s", hook->program, hook->event,
                     strerror(-error));
 }
 
@@ -324,6 +325,6 @@ void hook_call(struct hook *hook, const struct ipc_news *news)
     if (error == 0)
         (void)uv_timer_start(&hook->limit, on_limit, hook->timeout_ms, 0);
     else
-        log_warning("hook %s, %s: cannot be started: %s", hook->program, hook->event,
+        log_warning("hook %s, %s: cannot run the command: %s", hook->program, hook->event,
                     strerror(-error));
 }

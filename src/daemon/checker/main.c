@@ -31,7 +31,7 @@ int main(void)
     log_open("vipgossip-checker", LOG_LEVEL_INFO);
     (void)prctl(PR_SET_NAME, "vipgossip-checker"); /* it was started by descriptor */
     if (!was_started_by_parent()) {
-        log_error("vipgossip-checker is started by vipgossipd only; start that");
+        log_error("vipgossip-checker is an internal program; run vipgossipd instead");
         return EXIT_USAGE;
     }
     (void)signal(SIGPIPE, SIG_IGN);

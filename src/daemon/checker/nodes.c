@@ -42,7 +42,7 @@ static const char *take_node(json_t *node, struct ipc_swarm *ret)
     if (json_unpack(node, "{s:s, s:{s:I}, s:{s?s}}", "ID", &id, "Version", "Index", &index, "Spec",
                     "Availability", &word) != 0 ||
         index < 0)
-        return "/nodes is not what Docker answers";
+        return "malformed reply to /nodes";
     if (index > UINT32_MAX)
         index = UINT32_MAX;
     if ((uint32_t)index > ret->index)
@@ -82,7 +82,7 @@ static void leave_out_doubles(struct ipc_swarm *swarm)
 const char *nodes_parse(const char *body, size_t length, struct ipc_swarm *ret)
 {
     json_t *nodes = json_loadb(body, length, 0, NULL);
-    const char *error = json_is_array(nodes) ? NULL : "/nodes is not what Docker answers";
+    const char *error = json_is_array(nodes) ? NULL : "malformed reply to /nodes";
     size_t at;
     json_t *node;
 

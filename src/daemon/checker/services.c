@@ -5,6 +5,7 @@
 
 #include "common/name.h"
 #include "log/log.h"
+#include "script/script.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -32,8 +33,7 @@ struct order {
     void *arg;
 };
 
-static const char *const environment[] = {
-    "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C", NULL};
+static const char *const environment[] = {"PATH=" SCRIPT_PATH, "LC_ALL=C", NULL};
 
 static void report(struct service *service, enum ipc_service_state state, const char *detail)
 {
@@ -91,12 +91,11 @@ static void on_again(uv_timer_t *timer);
 
 static void fail(struct service *service, const char *why)
 {
-    const char *verb = service->wanted ? "started" : "stopped";
+    const char *verb = service->wanted ? "start" : "stop";
     uv_timer_t *again = &service->services->again;
 
     if (!service->failed)
-        log_warning("vip %s: its service is not %s: %s; trying again, and 'vipgossip doctor' says "
-                    "what is missing",
+        log_warning("vip %s: cannot %s the service: %s; retrying (see 'vipgossip doctor')",
                     service->vip, verb, why);
     service->failed = true;
     service->may_run = service->may_run && !service->wanted;
@@ -116,14 +115,13 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
 
     service->spawn = NULL;
     if (end == SPAWN_EXITED && number == 0) {
-        log_info("vip %s: its service is %s", service->vip,
-                 service->wanted ? "started" : "stopped");
+        log_info("vip %s: service %s", service->vip, service->wanted ? "started" : "stopped");
         service->failed = false;
         service->may_run = service->wanted;
         report(service, service->wanted ? IPC_SERVICE_STARTED : IPC_SERVICE_STOPPED, "");
     } else {
         (void)snprintf(why, sizeof(why), "%s",
-                       line[0] != '\0' ? line : "systemctl has ended without a word");
+                       line[0] != '\0' ? line : "systemctl failed without a message");
         fail(service, why);
     }
     service->services->idle(service->services->arg);
@@ -185,7 +183,8 @@ static void run(struct service *service)
     }
     error = give(service->services, &order, &service->spawn);
     if (error == -ENOENT)
-        fail(service, "there is no systemctl: in a container nobody can start it");
+        fail(service,
+             "systemctl not found: `service` needs systemd and does not work in a container");
     else if (error < 0)
         fail(service, strerror(-error));
     else if (service->spawn == NULL)
@@ -317,7 +316,7 @@ static struct service *entry_of(struct services *services, const char *vip)
 
 static void warn_of_former(const char *why)
 {
-    log_warning("reload: a unit that follows no VIP any more is not stopped: %s; stop it by hand",
+    log_warning("reload: cannot stop a unit that no longer belongs to a VIP: %s; stop it manually",
                 why);
 }
 

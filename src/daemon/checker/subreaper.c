@@ -17,7 +17,7 @@
 
 static _Noreturn void become_program(const struct subreaper *subreaper, pid_t parent)
 {
-    static const char not_started[] = "cannot be started: ";
+    static const char not_started[] = "cannot run the command: ";
     const char *why;
     sigset_t none;
 

@@ -131,7 +131,7 @@ static void on_limit(uv_timer_t *timer)
         finish_with(task, (enum ipc_outcome)task->late_result.outcome, task->late_result.detail);
         return;
     }
-    (void)snprintf(text, sizeof(text), "not done within its timeout, %" PRIu64 " ms",
+    (void)snprintf(text, sizeof(text), "timed out after %" PRIu64 " ms",
                    task->check->timeout_ns / NS_PER_MS);
     finish_with(task, IPC_OUTCOME_FAILED, text);
 }

@@ -105,7 +105,7 @@ void task_expect(struct task *task, enum ipc_outcome outcome, const char *detail
     __attribute__((format(printf, 3, 4)));
 
 /* Of a Unix socket, for task_done(): the doctor knows these words, and what to type. */
-#define TASK_DENIED "permission denied on %s: type 'vipgossip doctor'"
+#define TASK_DENIED "permission denied on %s: run 'vipgossip doctor'"
 
 /* Each in the file of its name. */
 extern const struct task_kind check_container, check_dns, check_docker, check_exec, check_gateway,

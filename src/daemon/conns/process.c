@@ -62,7 +62,7 @@ static int confine(const struct privilege_user *user)
     if (result < 0)
         return result;
     sandbox_hide(); /* a change of user may have undone it */
-    sandbox_shut_files(NULL, "process that keeps connections");
+    sandbox_shut_files(NULL, "conns process");
     result = sandbox_filter_calls(&list);
     return result == -ENOSYS ? 0 : result;
 }
@@ -99,7 +99,7 @@ static bool read_engine(struct process *process)
         if (length <= 0 || !ipc_keep_is_valid(&message, (size_t)length) ||
             message.type == IPC_KEEP_REPORT) {
             if (length > 0)
-                log_error("the engine sent an invalid message");
+                log_error("the conns process received an invalid message from the engine");
             keep_end_all(process);
             (void)close(process->engine_fd);
             process->engine_fd = -1;
@@ -198,8 +198,8 @@ int connections_main(const struct connections_setup *setup)
         result = channels_open(&process->kernel);
     }
     if (is_unsupported(result)) {
-        log_warning("connections will break when a VIP moves: the kernel gives no netlink socket "
-                    "for nftables or for listing sockets: %s",
+        log_warning("connections will break when a VIP moves: cannot open a netlink socket for "
+                    "nftables or sock_diag: %s",
                     strerror(-result));
         channels_close(&process->kernel);
         free(process);
@@ -213,7 +213,7 @@ int connections_main(const struct connections_setup *setup)
         (void)ipc_packet_send(setup->parent_fd, "", 1);
         result = run(process, setup->alive_fd) ? 0 : -EBADMSG;
     } else {
-        log_error("cannot start: %s", strerror(-result));
+        log_error("cannot start the conns process: %s", strerror(-result));
     }
     free(process);
     return result == 0 ? 0 : 1;

@@ -92,9 +92,9 @@ static const char *name_of(const struct keep *keep)
 void keep_fail(struct keep *keep, int error)
 {
     if (keep->error == 0)
-        log_warning("vip %s: a planned move resets its connections, because the kernel refuses to "
-                    "keep them: %s",
-                    name_of(keep), strerror(-error));
+        log_warning(
+            "vip %s: a switchover will reset open connections: the kernel cannot keep them: %s",
+            name_of(keep), strerror(-error));
     keep->error = error;
 }
 

@@ -62,7 +62,7 @@ void checker_link_tell(struct checker_link *link, struct ipc_news *news)
     }
     if (link->count == CHECKER_NEWS_MAX) {
         drop_first(link);
-        log_warning("the hook is far behind: %d calls wait, and an older one is left out",
+        log_warning("the hook is too slow: %d calls are queued; dropping the oldest",
                     CHECKER_NEWS_MAX);
     }
     link->news[(link->first + link->count) % CHECKER_NEWS_MAX] = news;
@@ -110,9 +110,9 @@ static void on_poll(uv_poll_t *poll, int status, int events)
             return;
         }
         if (length <= 0) {
-            lose(link, "it has ended for good");
+            lose(link, "it has exited");
         } else if (!take(link, &packet, (size_t)length)) {
-            lose(link, "it sent a message that is none of this version");
+            lose(link, "it sent an invalid message");
         }
     }
 }

@@ -74,10 +74,11 @@ int confine_engine(void)
     sandbox_shut_files(NULL, "engine");
     result = sandbox_filter_calls(&list);
     if (result == -ENOSYS) {
-        log_info("no filter of system calls in the engine: not built in, or the kernel has none");
+        log_info(
+            "the engine runs without a seccomp filter: this build or the kernel lacks support");
         return 0;
     }
     if (result < 0)
-        log_error("cannot filter the engine's system calls: %s", strerrordesc_np(-result));
+        log_error("cannot install the engine's seccomp filter: %s", strerrordesc_np(-result));
     return result;
 }

@@ -172,8 +172,8 @@ static void follow(struct control_client *client, struct pack *pack)
     const struct control_source *source = &client->control->source;
 
     if (!make_place(client->control, true)) {
-        pack_error(pack, "as many programs follow the events as there are places: end one of them "
-                         "('pgrep -af vipgossip' lists them), or ask for 'events' alone");
+        pack_error(pack, "too many clients are following events: stop one ('pgrep -af vipgossip' "
+                         "lists them), or run 'vipgossip events' without --follow");
         return;
     }
     client->state = CLIENT_FOLLOWING;
@@ -213,9 +213,9 @@ static void answer(struct control_client *client, enum request request, const ch
         break;
     case REQUEST_UNKNOWN:
     case REQUEST_PARTIAL:
-        pack_error(&pack, "no such request: " CONTROL_STATUS ", " CONTROL_EVENTS
+        pack_error(&pack, "no such request: expected " CONTROL_STATUS ", " CONTROL_EVENTS
                           ", " CONTROL_EVENTS_FOLLOW ", " CONTROL_DRAIN ", " CONTROL_UNDRAIN
-                          ", " CONTROL_FORGET " and " CONTROL_RELOAD " and a newline are known");
+                          ", " CONTROL_FORGET " or " CONTROL_RELOAD ", followed by a newline");
         break;
     }
     if (pack.length == 0 && client->state == CLIENT_ANSWERED && !pack.failed) {
@@ -299,7 +299,7 @@ static void refuse(struct control_client *client)
     struct pack pack;
 
     pack_init(&pack);
-    pack_error(&pack, "too many programs ask at the same time: ask again in a second");
+    pack_error(&pack, "too many clients at once: try again in a second");
     client->state = CLIENT_ANSWERED;
     send_bytes(client, &pack);
     pack_free(&pack);

@@ -54,9 +54,9 @@ static void tell(struct engine *engine, bool drained, const char *vip, int64_t u
     if (uid == 0) {
         (void)snprintf(user, sizeof user, "root");
     } else if (uid > 0) {
-        (void)snprintf(user, sizeof user, "the user with id %" PRId64, uid);
+        (void)snprintf(user, sizeof user, "uid %" PRId64, uid);
     }
-    log_notice("%s has %s this node%s%s", user, drained ? "drained" : "undrained",
+    log_notice("%s %s this node%s%s", user, drained ? "drained" : "undrained",
                vip != NULL ? " for VIP " : "", vip != NULL ? vip : "");
     report_drain(engine, drained, vip, user);
 }
@@ -65,16 +65,14 @@ static void tell(struct engine *engine, bool drained, const char *vip, int64_t u
 static const char *refuse(const struct engine *engine, bool drained, const char *name, int vip)
 {
     if (engine->nameless && engine->retry.ns != 0) {
-        return "another host runs under the name of this node, so this one holds nothing that "
-               "could "
-               "be drained: 'vipgossip status' says more";
+        return "nothing to drain: this node is inactive because another host uses its name; see "
+               "'vipgossip status'";
     }
     if (engine->nameless) {
-        return "this host has no address of a node yet, so there is nothing to drain: 'vipgossip "
-               "status' says more";
+        return "nothing to drain: this host has no node address yet; see 'vipgossip status'";
     }
     if (name[0] != '\0' && vip < 0) {
-        return "no VIP of that name is configured: 'vipgossip status' lists them";
+        return "no such VIP; 'vipgossip status' lists the VIPs";
     }
     if (name[0] != '\0' && !drained && engine->drain.node) {
         return "the whole node is drained: undrain it without naming a VIP";

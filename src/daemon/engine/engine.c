@@ -88,8 +88,8 @@ static void lock_keys(struct engine *engine)
         error = sandbox_lock_secret(&engine->parent.keyring, sizeof engine->parent.keyring);
     }
     if (error != 0) {
-        log_warning("cannot lock the keys in memory: %s; they may be swapped out: raise the limit "
-                    "of locked memory (ulimit -l, LimitMEMLOCK=), or encrypt the swap space",
+        log_warning("cannot lock the keys in memory: %s; they may be swapped out. Raise the locked "
+                    "memory limit (ulimit -l, LimitMEMLOCK=) or encrypt swap",
                     strerrordesc_np(-error));
     }
 }
@@ -123,7 +123,8 @@ static int take_setup(struct engine *engine, const struct ipc_setup *setup, int 
     if (error == 0) {
         wire_init_derived(&engine->wire, &engine->parent.keyring, incarnation);
     } else {
-        log_error("the parent has sent no keys: %s", strerrordesc_np(-error));
+        log_error("the engine received no keys from the parent process: %s",
+                  strerrordesc_np(-error));
     }
     keyring_wipe(&engine->parent.keyring);
     return error;
@@ -136,7 +137,7 @@ int engine_run(const struct ipc_setup *setup, const struct engine_descriptors *d
     int error;
 
     if (sodium_init() < 0) {
-        log_error("libsodium does not start: no source of random numbers");
+        log_error("cannot initialise libsodium: no source of random numbers");
         return 1;
     }
     engine = calloc(1, sizeof *engine);
@@ -152,7 +153,7 @@ int engine_run(const struct ipc_setup *setup, const struct engine_descriptors *d
             error = confine_engine();
         }
         if (error != 0) {
-            log_error("cannot start: %s", uv_strerror(error));
+            log_error("cannot start the engine: %s", uv_strerror(error));
         } else {
             if (!engine->nameless) {
                 report_daemon(engine, REASON_STARTED, "version " VG_VERSION);
@@ -199,7 +200,7 @@ static void on_keeper_gone(void *arg, const char *why)
     struct engine *engine = arg;
 
     if (!engine->keeper.ended) {
-        log_error("the keeper is lost: %s; the engine ends", why);
+        log_error("lost the keeper: %s; the engine is exiting", why);
         step_end(engine, 1);
     }
     /* Else on_prepare() does it, because this may be in the middle of a step. */
@@ -211,7 +212,7 @@ static void on_checker_gone(void *arg, const char *why)
     struct engine *engine = arg;
 
     driver_lose_swarm(engine);
-    log_error("the checker is lost: %s; the daemon ends, so that it is restarted", why);
+    log_error("lost the checker: %s; exiting so that the daemon can be restarted", why);
     parent_link_ask_for_restart(&engine->parent);
 }
 
@@ -283,15 +284,15 @@ static void hint_at_keys(struct engine *engine)
         unheard = true;
         if (engine->wire.peers[n].mac_failures > 0 && (engine->mac_hinted >> n & 1) == 0) {
             engine->mac_hinted |= UINT64_C(1) << n;
-            log_warning("datagrams from %s have a wrong MAC: is its cluster key or cluster name "
-                        "another?",
+            log_warning("packets from %s fail authentication; check that it has the same cluster "
+                        "key and cluster name",
                         engine->conf.nodes[n].name);
         }
     }
     if (unheard && !engine->cluster_hinted && engine->wire.drops[DROP_CLUSTER] > 0) {
         engine->cluster_hinted = true;
-        log_warning("datagrams of another cluster arrive on port %u: is `cluster` spelt the same "
-                    "on every node?",
+        log_warning("packets from another cluster are arriving on port %u; check that the cluster "
+                    "name is the same on every node",
                     engine->conf.port);
     }
 }

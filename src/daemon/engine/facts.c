@@ -57,15 +57,15 @@ static void pack_waits_for(const struct facts *facts, struct pack *pack)
     if (facts->running) {
         pack_key_nil(pack, "waits_for");
     } else if (facts->retry.ns != 0) {
-        pack_key_text(pack, "waits_for", "the end of another host that runs as this node");
+        pack_key_text(pack, "waits_for", "another host to stop using this node's name");
     } else if (facts->nameless) {
         pack_key_text(pack, "waits_for",
                       facts->conf->is_open ? "an address on the link of a VIP"
-                                           : "an address of one of the nodes");
+                                           : "the address of a configured node");
     } else {
-        (void)snprintf(text, sizeof text, "%s%s, with UDP port %u free",
+        (void)snprintf(text, sizeof text, "%s%s to be assigned and UDP port %u to be free",
                        conf_address_text(&self->addresses[0], false, address),
-                       self->address_count > 1 ? " or another address of its own" : "",
+                       self->address_count > 1 ? " (or another of its addresses)" : "",
                        facts->conf->port);
         pack_key_text(pack, "waits_for", text);
     }
@@ -611,7 +611,7 @@ static void pack_checks(const struct facts *facts, struct pack *pack)
 
 static const char *why_not_kept(int error)
 {
-    return error == ETIMEDOUT ? "the disk has not answered in time" : text_error(error);
+    return error == ETIMEDOUT ? "the disk did not respond in time" : text_error(error);
 }
 
 /* The drain orders of an operator; they are in this node's record too once the core runs. */

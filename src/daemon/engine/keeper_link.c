@@ -52,7 +52,7 @@ static bool was_sent(struct keeper_link *link, int error)
         (void)uv_poll_start(&link->poll, UV_READABLE | UV_WRITABLE, on_poll);
     } else {
         link->ended = error == -EPIPE;
-        lose(link, "it does not take messages any more");
+        lose(link, "it no longer accepts messages");
     }
     return false;
 }
@@ -338,11 +338,11 @@ void keeper_link_read_all(struct keeper_link *link)
         }
         if (length <= 0) {
             link->ended = length == 0;
-            lose(link, "it has ended");
+            lose(link, "it has exited");
             return;
         }
         if (!take_message(link, &message, (size_t)length)) {
-            lose(link, "it sent a message that is none of this version");
+            lose(link, "it sent an invalid message");
             return;
         }
         link->silence = 0;
@@ -359,7 +359,7 @@ void keeper_link_watch(struct keeper_link *link, unsigned patience)
     if (!link->gone && ++link->silence > patience) {
         link->ended = true;
         link->silent = true;
-        lose(link, "it stands still");
+        lose(link, "it has stalled");
     }
 }
 
@@ -374,7 +374,7 @@ static void on_poll(uv_poll_t *poll, int status, int events)
     }
     keeper_link_read_all(link);
     if (status < 0) {
-        lose(link, "the connection to it broke");
+        lose(link, "the connection broke");
     }
 }
 

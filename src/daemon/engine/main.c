@@ -60,8 +60,8 @@ static struct ipc_setup *read_setup(void)
     error = ipc_setup_read(IPC_FD_CONF, setup);
     (void)close(IPC_FD_CONF);
     if (error != 0) {
-        log_error("cannot read the setup from the parent: %s; are vipgossipd and "
-                  "vipgossip-engine of one installation?",
+        log_error("the engine cannot read its configuration: %s; make sure that vipgossipd and "
+                  "vipgossip-engine are the same version",
                   strerrordesc_np(-error));
         free(setup);
         return NULL;
@@ -79,7 +79,7 @@ int main(void)
     log_open("vipgossip-engine", LOG_LEVEL_INFO);
     log_open_journal(LOG_JOURNAL_SOCKET);
     if (!was_started_by_parent()) {
-        log_error("vipgossip-engine is started by vipgossipd only; start that");
+        log_error("vipgossip-engine is an internal program; run vipgossipd instead");
         return EXIT_USAGE;
     }
     leave_signals_to_parent();

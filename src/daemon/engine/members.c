@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: MIT
 #include "members.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "common/name.h"
 #include "engine/contacts.h"
+#include "engine/text.h"
 #include "log/log.h"
 #include "step.h"
 #include "wire/beacon.h"
@@ -23,22 +25,38 @@ static const char *address_text(const struct ip_address *ip, char text[static CO
 
 /* --- the log --- */
 
-static void log_refused_other(const struct discovery_news *news)
+/* Says how to add a node to a closed cluster. An environment cannot be reloaded. */
+static const char *how_to_list(const struct engine *engine, const char *name, const char *at,
+                               char text[static TEXT_MAX / 2])
+{
+    if ((engine->deployment & IPC_FROM_ENVIRONMENT) != 0) {
+        (void)snprintf(
+            text, TEXT_MAX / 2,
+            "add %s to VIPGOSSIP_PEERS or VIPGOSSIP_CONFIG on every node and restart vipgossipd",
+            at);
+    } else {
+        (void)snprintf(text, TEXT_MAX / 2,
+                       "add this on every node and reload: node \"%s\" { address = \"%s\" }", name,
+                       at);
+    }
+    return text;
+}
+
+static void log_refused_other(const struct engine *engine, const struct discovery_news *news)
 {
     const char *name = news->contact.name;
     char at[CONF_ADDRESS_TEXT];
+    char remedy[TEXT_MAX / 2];
 
     (void)address_text(&news->contact.addresses[0], at);
     if (news->refusal == REFUSAL_UNLISTED) {
-        log_warning(
-            "%s at %s has the cluster key, but is not listed here; to admit it, add this on "
-            "every node and reload: node \"%s\" { address = \"%s\" }",
-            name, at, name, at);
+        log_warning("%s at %s has the cluster key, but is not listed here; to admit it, %s", name,
+                    at, how_to_list(engine, name, at, remedy));
     } else if (news->refusal == REFUSAL_FULL) {
         log_warning("%s at %s cannot join: a cluster has at most %d nodes", name, at, NODES_MAX);
     } else {
-        log_warning("the host at %s cannot join as %s: another host has that name; give it its own "
-                    "host name, or set VIPGOSSIP_NODE there",
+        log_warning("the host at %s cannot join as %s: another host has that name; change its host "
+                    "name, or set VIPGOSSIP_NODE there",
                     at, name);
     }
 }
@@ -48,18 +66,19 @@ static void log_refused_self(const struct engine *engine, const struct discovery
     const struct discovery *discovery = &engine->members.discovery;
     const char *self = discovery->self.name;
     char at[CONF_ADDRESS_TEXT];
+    char remedy[TEXT_MAX / 2];
 
     if (news->refusal == REFUSAL_UNLISTED) {
-        log_warning("%s does not list this node; add this on every node and reload: node \"%s\" { "
-                    "address = \"%s\" }",
-                    news->contact.name, self, address_text(&discovery->self.addresses[0], at));
+        (void)address_text(&discovery->self.addresses[0], at);
+        log_warning("%s does not list this node; %s", news->contact.name,
+                    how_to_list(engine, self, at, remedy));
     } else if (news->refusal == REFUSAL_FULL) {
-        log_warning("cannot join: the cluster of %s is full, with %d nodes; make room there with "
+        log_warning("cannot join: the cluster of %s is full (%d nodes); remove a node there with "
                     "'vipgossip forget NODE'",
                     news->contact.name, NODES_MAX);
     } else {
-        log_warning("cannot join as %s: the host at %s has that name; give this one its own host "
-                    "name, or set VIPGOSSIP_NODE, and restart vipgossipd",
+        log_warning("cannot join as %s: the host at %s has that name; change this host's name or "
+                    "set VIPGOSSIP_NODE, then restart vipgossipd",
                     self, address_text(&discovery->refusal.name_user, at));
     }
 }
@@ -67,26 +86,26 @@ static void log_refused_self(const struct engine *engine, const struct discovery
 static void log_news(const struct engine *engine, const struct discovery_news *news)
 {
     static const char *const reasons[] = {
-        [NEWS_FORGOT_GONE] = "it has been gone for forget_after",
-        [NEWS_FORGOT_ORDER] = "by 'vipgossip forget'",
-        [NEWS_FORGOT_TOLD] = "another node has forgotten it",
+        [NEWS_FORGOT_GONE] = "it was down for longer than forget_after",
+        [NEWS_FORGOT_ORDER] = "requested with 'vipgossip forget'",
+        [NEWS_FORGOT_TOLD] = "another node forgot it",
         [NEWS_FORGOT_SWARM] = "it was removed from the swarm",
-        [NEWS_FORGOT_REPLACED] = "another node has its address",
+        [NEWS_FORGOT_REPLACED] = "another node now has its address",
     };
     const char *name = news->contact.name;
     char at[CONF_ADDRESS_TEXT];
 
     (void)address_text(&news->contact.addresses[0], at);
     if (news->kind == NEWS_JOINED) {
-        log_notice("node %s joins, at %s", name, at);
+        log_notice("node %s joined at %s", name, at);
     } else if (news->kind == NEWS_MOVED) {
         log_notice("node %s is now at %s", name, at);
     } else if (news->kind == NEWS_REFUSED_OTHER) {
-        log_refused_other(news);
+        log_refused_other(engine, news);
     } else if (news->kind == NEWS_REFUSED_SELF) {
         log_refused_self(engine, news);
     } else {
-        log_notice("node %s is forgotten: %s", name, reasons[news->kind]);
+        log_notice("forgot node %s: %s", name, reasons[news->kind]);
     }
 }
 
@@ -316,18 +335,18 @@ void members_on_swarm(struct engine *engine, const struct ipc_swarm *swarm)
 const char *members_forget(void *arg, const char *name)
 {
     static const char *const refusals[] = {
-        [FORGET_CLOSED] =
-            "this cluster is closed: remove the node's section on every node, and reload",
-        [FORGET_UNKNOWN] = "there is no such node; 'vipgossip status' lists them",
-        [FORGET_LISTED] =
-            "the configuration lists that node: remove its address on every node, and reload",
-        [FORGET_ALIVE] = "that node is alive, and would join again: stop vipgossipd there first",
+        [FORGET_CLOSED] = "this cluster has a fixed list of nodes: remove the node from the "
+                          "configuration of every node",
+        [FORGET_UNKNOWN] = "no such node; 'vipgossip status' lists the nodes",
+        [FORGET_LISTED] = "that node is listed in the configuration: remove its address from the "
+                          "configuration of every node",
+        [FORGET_ALIVE] = "that node is alive and would rejoin: stop vipgossipd there first",
     };
     struct engine *engine = arg;
     enum forget_answer answer;
 
     if (!engine->running || engine->ending || core_is_stopping(engine->core)) {
-        return "this node takes no part in the cluster now: run the command on another one";
+        return "this node is not active in the cluster: run the command on another node";
     }
     answer = discovery_may_forget(&engine->members.discovery, name_id(name));
     if (answer == FORGET_ALLOWED) {

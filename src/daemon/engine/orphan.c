@@ -67,14 +67,14 @@ static void keep_no_connections(struct engine *engine)
 
 void orphan_begin(struct engine *engine)
 {
-    const char *why = engine->keeper.silent ? "stands still" : "has ended";
+    const char *why = engine->keeper.silent ? "has stalled" : "has exited";
     struct event stop = {.type = EVENT_STOP};
     uint64_t lease_ns = 0;
 
     engine->orphaned = true;
     engine->orphan_until = MONO_NEVER;
     if (!engine->running) {
-        log_error("the keeper %s; the engine ends", why);
+        log_error("the keeper %s; the engine is exiting", why);
         step_end(engine, 1);
         return;
     }
@@ -87,8 +87,8 @@ void orphan_begin(struct engine *engine)
         }
     }
     engine->orphan_until = mono_add(clock_now(), lease_ns);
-    log_error("the keeper %s and nobody can remove an address any more: this node claims what it "
-              "holds until the kernel lets go of it, and then ends",
+    log_error("the keeper %s, so addresses cannot be removed: this node keeps its VIPs until the "
+              "kernel expires them (kernel_lease), then exits",
               why);
     if (!engine->keeper.silent) {
         control_retire(&engine->control); /* the next daemon need not wait for this engine's end */
@@ -110,8 +110,8 @@ void orphan_step(struct engine *engine, struct mono now)
     }
     engine->orphan_until = MONO_NEVER;
     if (engine->orphan_endless) {
-        log_error("kernel_lease is off: an address stays on this host until vipgossipd is started "
-                  "again");
+        log_error(
+            "kernel_lease is off: an address stays on this host until vipgossipd is restarted");
         step_end(engine, 1);
     }
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {

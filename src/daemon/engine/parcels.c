@@ -36,7 +36,8 @@ static void on_invalid(void *arg)
 {
     const struct engine *engine = arg;
 
-    log_error("vipgossip-conns is not understood: the daemon ends, so that it is restarted");
+    log_error(
+        "invalid message from the conns process; exiting so that the daemon can be restarted");
     parent_link_ask_for_restart(&engine->parent);
 }
 

@@ -53,7 +53,8 @@ static void on_poll(uv_poll_t *poll, int status, int events)
         link->handlers.seeds(link->handlers.arg, &message->seeds);
     } else if (length != -EAGAIN) {
         if (length != 0) {
-            log_error("the parent is not understood: the daemon ends, so that it is restarted");
+            log_error("invalid message from the parent process; exiting so that the daemon can be "
+                      "restarted");
             parent_link_ask_for_restart(link);
         }
         (void)uv_poll_stop(poll);

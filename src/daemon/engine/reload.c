@@ -35,11 +35,12 @@ uint64_t reload_request(void *arg)
     struct engine *engine = arg;
 
     if (engine->nameless) {
-        conclude(engine, ++engine->reload.asked, true,
-                 engine->retry.ns != 0 ? "cannot reload while another host runs under this node's "
-                                         "name: restart vipgossipd instead"
-                                       : "cannot reload while this host has no address of a node: "
-                                         "restart vipgossipd instead");
+        conclude(
+            engine, ++engine->reload.asked, true,
+            engine->retry.ns != 0
+                ? "cannot reload while another host uses this node's name: restart vipgossipd "
+                  "instead"
+                : "cannot reload while this host has no node address: restart vipgossipd instead");
         return engine->reload.asked;
     }
     parent_link_read(&engine->parent, ++engine->reload.asked);
@@ -64,7 +65,7 @@ void reload_on_failure(void *arg, const struct ipc_failure *failure)
 /* Refuses the configuration that the parent has offered. */
 static void refuse(struct engine *engine, uint64_t number, const char *why)
 {
-    log_error("reload: %s; the running configuration stays", why);
+    log_error("reload: %s; keeping the running configuration", why);
     keyring_wipe(&engine->parent.keyring);
     keeper_link_refuse(&engine->keeper, -EINVAL);
     conclude(engine, number, true, why);
@@ -94,8 +95,8 @@ static const char *find_obstacle(const struct engine *engine, const struct ipc_s
                "voters: retry about 10 s after their reload";
     case VOTERS_DIFFER:
         return "mode quorum allows one change of voters at a time, and a live node has neither the "
-               "running configuration nor the new one: give it the same file first ('vipgossip "
-               "status' names it), then retry";
+               "running configuration nor the new one: update that node first ('vipgossip status' "
+               "names it), then retry";
     }
     return NULL;
 }
@@ -216,8 +217,8 @@ void reload_step(struct engine *engine)
     } else if (mono_reached(clock_now(), reload->until)) {
         feed_retire(engine, 0);
         refuse(engine, reload->next.sequence,
-               "the kernel does not remove the addresses of a VIP that is not in the file "
-               "any more; see the log for which");
+               "cannot remove the addresses of a VIP that is no longer configured; the log names "
+               "the VIP");
     }
 }
 

@@ -77,7 +77,7 @@ static void repeat_hook(struct engine *engine, uint8_t vip)
     }
     news = news_of_change(&reassert, &engine->conf, view.holder,
                           assignment->failed ? "the last call did not move the addresses"
-                                             : "the move is to be confirmed");
+                                             : "confirming the move");
     if (news != NULL) {
         checker_link_tell(&engine->checker, news);
     }

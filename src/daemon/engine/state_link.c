@@ -61,11 +61,11 @@ void state_link_send_events(struct state_link *link)
 static void conclude(struct state_link *link, int error)
 {
     if (error != 0) {
-        log_warning("%s: what this node is drained for is not kept across restarts: %s", link->path,
-                    error == ETIMEDOUT ? "the disk has not answered in time"
-                                       : strerrordesc_np(error));
+        log_warning(
+            "%s: cannot save the drain state: %s; a restart would lose the change", link->path,
+            error == ETIMEDOUT ? "the disk did not respond in time" : strerrordesc_np(error));
     } else if (!link->is_pending) {
-        log_notice("%s: what this node is drained for is kept now", link->path);
+        log_notice("%s: drain state saved", link->path);
     }
     (void)uv_timer_stop(&link->patience);
     link->is_pending = false;

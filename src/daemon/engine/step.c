@@ -180,9 +180,9 @@ static void carry_out_rest(struct engine *engine, const struct action *action, b
         step_end(engine, engine->orphaned ? 1 : 0);
         break;
     case ACTION_CLONED:
-        log_error("another running daemon has proved to be node %s of cluster %s: a machine was "
-                  "cloned, or a name is used twice; give this host a node section and an address "
-                  "of its own (or -n NODE), and start it again",
+        log_error("duplicate node: another host is also running as node %s of cluster %s (a cloned "
+                  "machine, or a name used twice); give this host its own address and node name "
+                  "(-n NODE or VIPGOSSIP_NODE), then restart vipgossipd",
                   engine->conf.nodes[engine->core_config.self].name, engine->conf.cluster);
         step_end(engine, IPC_EXIT_TWIN);
         break;
@@ -240,8 +240,8 @@ void step_feed(struct engine *engine, struct event *event)
     }
     engine->mute = !sent;
     if (engine->mute) {
-        log_warning("no heartbeat can be sent to any node: are this node's address, its interface "
-                    "and its firewall as they should be?");
+        log_warning("cannot send heartbeats to any node; check this node's address, interface and "
+                    "firewall");
     } else {
         log_notice("heartbeats can be sent again");
     }

@@ -83,10 +83,10 @@ void text_link(const struct ipc_message *link, char text[static TEXT_MAX / 2])
     } else if (link->reason == IPC_LINK_NO_CARRIER) {
         (void)snprintf(text, TEXT_MAX / 2, "%s has no carrier", link->interface);
     } else if (link->reason == IPC_LINK_NOWHERE) {
-        (void)snprintf(text, TEXT_MAX / 2, "no connected network has its address");
+        (void)snprintf(text, TEXT_MAX / 2, "no connected network contains the VIP");
     } else {
         (void)snprintf(text, TEXT_MAX / 2, "%s is %s", link->interface,
-                       state != NULL ? state : "not known");
+                       state != NULL ? state : "in an unknown state");
     }
 }
 
@@ -194,7 +194,7 @@ const char *text_change(const struct conf *conf, const struct change *change, co
                    what_of(change->type), or_nobody(text_change_from(conf, change)),
                    or_nobody(text_change_to(conf, change)), reason[0] != '\0' ? ": " : "", reason,
                    other == NULL ? ""
-                   : is_swarm    ? " (says "
+                   : is_swarm    ? " (reported by "
                                  : " (",
                    other != NULL ? other : "", other != NULL ? ")" : "");
     return text;

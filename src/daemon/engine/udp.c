@@ -109,8 +109,8 @@ void udp_reconfigure(struct udp *udp, uint8_t self)
     paths_init(&udp->paths, conf, self);
     for (uint8_t n = 0; n < conf->node_count; n++) {
         if (n != self && conf->nodes[n].name[0] != '\0' && udp->paths.count[n] == 0) {
-            log_warning("node %s has no address of a family that this node has one of: no "
-                        "heartbeat reaches it; give both an IPv4 or both an IPv6 address",
+            log_warning("cannot send heartbeats to node %s: no address family in common; give both "
+                        "nodes an IPv4 address, or both an IPv6 address",
                         conf->nodes[n].name);
         }
     }
@@ -202,9 +202,10 @@ static const char *remedy(int error)
 {
     switch (error) {
     case -EADDRNOTAVAIL:
-        return "this host does not have the address (yet)";
+        return "this host does not have that address (yet)";
     case -EADDRINUSE:
-        return "another program uses it; a second vipgossipd needs its own port (VIPGOSSIP_PORT)";
+        return "another program uses the port; a second vipgossipd needs its own port "
+               "(VIPGOSSIP_PORT)";
     default:
         return strerrordesc_np(-error);
     }
@@ -230,9 +231,9 @@ static void open_senders(struct udp *udp, unsigned index)
     }
     (void)set_option(self->fd, SO_REUSEPORT, 0);
     if (fd < 0 && !self->warned_senders) {
-        log_warning("cannot open a socket for each path to the other nodes: %s; those that do not "
-                    "answer may keep heartbeats from the others",
-                    fd == -EMFILE ? "raise the limit of open files (ulimit -n, LimitNOFILE=)"
+        log_warning("cannot open a separate socket for each peer address: %s; unreachable nodes "
+                    "may delay heartbeats to the others",
+                    fd == -EMFILE ? "too many open files (raise ulimit -n or LimitNOFILE=)"
                                   : strerrordesc_np(-fd));
         self->warned_senders = true;
     }
@@ -249,7 +250,7 @@ static void bind_socket(struct udp *udp, unsigned index)
     (void)conf_address_text(address, false, text);
     if (fd < 0) {
         if (!self->warned) {
-            log_warning("cannot use %s port %u: %s; trying again", text, udp->conf->port,
+            log_warning("cannot listen on %s port %u: %s; retrying", text, udp->conf->port,
                         remedy(fd));
             self->warned = true;
         }
@@ -258,7 +259,7 @@ static void bind_socket(struct udp *udp, unsigned index)
     self->fd = fd;
     watch(self);
     if (self->warned) {
-        log_notice("%s port %u is in use now", text, udp->conf->port);
+        log_notice("now listening on %s port %u", text, udp->conf->port);
     } else {
         log_info("listening on %s port %u", text, udp->conf->port);
     }
@@ -287,7 +288,7 @@ static void bind_listener(struct udp *udp, unsigned index)
     fd = listener_open(udp->conf, family, udp->conf->own_links[index]);
     share_port(udp, 0);
     if (fd < 0 && udp->is_open && !self->warned) {
-        log_warning("cannot listen for other nodes on port %u: %s; trying again", udp->conf->port,
+        log_warning("cannot listen for new nodes on port %u: %s; retrying", udp->conf->port,
                     remedy(fd));
     }
     self->warned = fd < 0;

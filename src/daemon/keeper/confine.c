@@ -54,15 +54,16 @@ int confine_keeper(const struct confine *confine)
     int result = privilege_drop_keeper(!confine->is_witness, confine->may_kill);
 
     if (result < 0)
-        log_warning("cannot drop capabilities that are not needed: %s", strerror(-result));
+        log_warning("the keeper cannot drop unneeded capabilities: %s", strerror(-result));
     sandbox_shut_files(NULL, "keeper");
     result = sandbox_filter_calls(&list);
     if (result == -ENOSYS) {
-        log_info("no filter of system calls in the keeper: not built in, or the kernel has none");
+        log_info(
+            "the keeper runs without a seccomp filter: this build or the kernel lacks support");
         return 0;
     }
     if (result < 0) {
-        log_error("cannot filter the keeper's system calls: %s", strerror(-result));
+        log_error("cannot install the keeper's seccomp filter: %s", strerror(-result));
         return -1;
     }
     return 0;

@@ -57,8 +57,8 @@ static const char *why_removed(const struct vip *vip, uint64_t now_ns)
     if (now_ns >= vip->deadline_ns)
         return "the engine did not renew the deadline in time";
     if (vip_lifetime_s(vip, vip->deadline_ns, now_ns) == 0)
-        return "too little of the lease is left to renew the lifetime in the kernel";
-    return "this process stalled for longer than kernel_lease";
+        return "too little of the lease is left to renew the address lifetime";
+    return "the keeper stalled for longer than kernel_lease";
 }
 
 static void deadline_passed(struct keeper *keeper, unsigned vip)
@@ -75,7 +75,7 @@ static void deadline_passed(struct keeper *keeper, unsigned vip)
 
     if (held)
         log_warning("vip %s: %s; %s", keeper->conf.vips[vip].name, reason,
-                    result == 0 ? "its addresses are removed" : "removing its addresses failed");
+                    result == 0 ? "removed the addresses" : "could not remove the addresses");
     /* An engine that was late shows that it runs, however slow the kernel is. */
     if (held && keeper->engine.silent_end_ns == CLOCK_NEVER_NS)
         keeper->engine.silent_end_ns = clock_now_ns() + DEADLINE_SILENCE_NS;

@@ -25,7 +25,7 @@ void engine_link_send(struct keeper *keeper, const struct ipc_message *message)
     const int result = outbox_send(&keeper->engine.outbox, keeper->engine.fd, message);
 
     if (result == -ENOBUFS) {
-        log_error("the engine has not read a message for a long time");
+        log_error("the engine has stopped reading the keeper's messages");
         engine_link_fail(keeper);
     } else if (result < 0) {
         engine_link_lose(keeper);

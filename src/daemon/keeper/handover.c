@@ -38,7 +38,7 @@ bool handover_defer(struct keeper *keeper, const struct ipc_message *request)
     if (handover->vips[vip].until_ns == 0)
         return false;
     if (!handover->vips[vip].is_owed)
-        log_info("vip %s: waiting for its service to stop before another node may take over",
+        log_info("vip %s: waiting for the service to stop before another node takes over",
                  keeper->conf.vips[vip].name);
     handover->vips[vip].is_owed = true;
     handover->vips[vip].sequence = request->sequence;
@@ -120,8 +120,8 @@ void handover_due(struct keeper *keeper)
         if ((pending >> vip & 1) == 0 || is_pointless(keeper, vip)) {
             finish(keeper, vip);
         } else if (clock_now_ns() >= handover->vips[vip].until_ns) {
-            log_warning("vip %s: its service has not stopped within service_stop_timeout; "
-                        "another node may start it while it still runs here",
+            log_warning("vip %s: the service did not stop within service_stop_timeout; another "
+                        "node may start it while it is still running here",
                         keeper->conf.vips[vip].name);
             finish(keeper, vip);
         }

@@ -22,11 +22,11 @@ static void log_refusal(struct keeper *keeper, unsigned vip, const struct piece 
 
         if (error == 0 || error == -EEXIST)
             continue;
-        log_error("vip %s: the kernel refuses %s on %s: %s%s", keeper->conf.vips[vip].name,
+        log_error("vip %s: cannot add %s to %s: %s%s", keeper->conf.vips[vip].name,
                   conf_address_text(piece->items[i].address, false, text),
                   interfaces_of_address(keeper, vip, piece->index[i])->name, strerror(-error),
                   error == -EACCES && piece->items[i].address->family == AF_INET6
-                      ? " (is net.ipv6.conf disable_ipv6 set for it?)"
+                      ? " (check the interface's disable_ipv6 sysctl)"
                       : "");
         return;
     }
@@ -148,7 +148,7 @@ bool holding_renew(struct keeper *keeper, unsigned vip)
     }
     /* Failures are ignored here: a netlink message tells of an address that is gone. */
     if (result < 0)
-        log_debug("vip %s: not every lifetime was renewed", section->name);
+        log_debug("vip %s: could not renew the lifetime of every address", section->name);
     sweep->next = (uint16_t)next;
     if (sweep->next >= section->address_count)
         sweep_stop(sweep);

@@ -132,12 +132,12 @@ static void run_timers(struct keeper *keeper)
     handover_due(keeper);
     copies_due(keeper);
     if (now_ns >= keeper->stop_end_ns) {
-        log_error("the engine has not stopped within %u s",
+        log_error("the engine did not stop within %u s",
                   (unsigned)((KEEPER_STOP_PATIENCE_NS + handover_patience_ns(keeper)) / NS_PER_S));
         engine_link_fail(keeper);
     }
     if (now_ns >= keeper->engine.silent_end_ns) {
-        log_error("the engine has been silent for %u s more",
+        log_error("the engine is still unresponsive %u s after its deadline",
                   (unsigned)(DEADLINE_SILENCE_NS / NS_PER_S));
         engine_link_fail(keeper);
     }
@@ -175,7 +175,7 @@ static void turn(struct keeper *keeper)
     count = fill_sources(keeper, sources);
     if (poll(sources, count, arm_timer(keeper)) < 0) {
         if (errno != EINTR) {
-            log_error("poll: %s", strerror(errno));
+            log_error("the keeper's poll() failed: %s", strerror(errno));
             engine_link_fail(keeper);
         }
         return;
@@ -230,12 +230,13 @@ static void send_will(struct keeper *keeper, bool removed, bool ended)
     unsigned told;
 
     if (!removed || !ended) {
-        log_error("the last will is not sent: %s",
-                  removed ? "the engine may still run" : "an address may still be there");
+        log_error("cannot tell the other nodes to take over at once: %s",
+                  removed ? "the engine may still be running"
+                          : "an address may still be on this host");
         return;
     }
     told = will_send(&keeper->will);
-    log_notice("all addresses are removed; %u node%s told", told, told == 1 ? " is" : "s are");
+    log_notice("removed all addresses and notified %u node%s", told, told == 1 ? "" : "s");
 }
 
 /* Kills the engine unless it ends by itself. True: it has certainly ended. The pidfd says so even
@@ -247,9 +248,9 @@ static bool end_engine(const struct keeper *keeper)
     if (poll(&end, 1, keeper->engine.is_gone ? END_WAIT_MS : 0) == 1)
         return true;
     if (pidfd_send_signal(keeper->engine.pidfd, SIGKILL, NULL, 0) == 0)
-        log_error("the keeper kills the engine");
+        log_error("killed the engine");
     else if (errno != ESRCH)
-        log_error("the engine cannot be killed: %s", strerror(errno));
+        log_error("cannot kill the engine: %s", strerror(errno));
     return poll(&end, 1, KILLED_END_MS) == 1;
 }
 

@@ -68,16 +68,16 @@ void link_release(struct keeper *keeper, unsigned vip)
 /* In words, for the log. */
 static const char *trouble(const struct interface *interface, char text[static 64])
 {
-    char master[IF_NAMESIZE] = "another one";
+    char master[IF_NAMESIZE] = "another device";
 
     switch (interface->up ? IPC_LINK_DOWN : (enum ipc_link)interface->state) {
     case IPC_LINK_NO_CARRIER:
         return "has no carrier";
     case IPC_LINK_GONE:
-        return "is not there";
+        return "does not exist";
     case IPC_LINK_PORT:
         (void)if_indextoname(interface->port_of, master);
-        (void)snprintf(text, 64, "is a port of %s, where nobody reaches an address", master);
+        (void)snprintf(text, 64, "is a port of %s, so a VIP on it is unreachable", master);
         return text;
     case IPC_LINK_DOWN:
     case IPC_LINK_UP:
@@ -139,9 +139,8 @@ void link_log_waiting(const struct keeper *keeper)
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (interfaces_is_waiting(keeper, vip))
             log_warning(
-                "vip %s: no connected network of this host contains %s; waiting for one. A "
-                "node that is never to hold it is left out of `nodes` in the vip section; "
-                "`interface` there names one that has the address without a network",
+                "vip %s: no connected network contains %s; waiting for one. If that is expected, "
+                "set the VIP's `interface`, or leave this node out of its `nodes`",
                 keeper->conf.vips[vip].name,
                 conf_address_text(&keeper->conf.addresses[keeper->conf.vips[vip].address_first],
                                   false, text));

@@ -95,7 +95,7 @@ static void renamed(struct keeper *keeper, struct interface *interface, struct i
         link_state_lose(keeper, interface);
         return;
     }
-    log_notice("interface %s is called %s now", interface->name, link->name);
+    log_notice("interface %s was renamed to %s", interface->name, link->name);
     if (there != NULL) {
         join(keeper, interface, there);
         return;
@@ -112,7 +112,7 @@ static struct interface *take_other_name(struct keeper *keeper, struct interface
 
     if (waiting == NULL || waiting == there)
         return there;
-    log_info("interface %s is another name of %s", waiting->name, link->name);
+    log_info("interface %s is an alternative name of %s", waiting->name, link->name);
     if (there != NULL) {
         join(keeper, waiting, there);
         return there;

@@ -91,7 +91,7 @@ static void open_one(struct keeper *keeper, struct interface *interface, unsigne
     interface->listen_fingerprint = fingerprint_of(keeper, interface);
     if (fd < 0) {
         interface->listen_retry_ns = clock_now_ns() + RETRY_NS;
-        log_warning("cannot listen on %s for other owners of a VIP: %s", interface->name,
+        log_warning("cannot watch %s for address conflicts: %s; retrying", interface->name,
                     strerror(-fd));
     }
 }

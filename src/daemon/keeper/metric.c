@@ -74,7 +74,7 @@ static void put_routes(struct keeper *keeper, unsigned vip, int flags)
             error = result;
     }
     if (error != 0 && error != keeper->metrics.errors[vip])
-        log_warning("vip %s: cannot add the route that gives BIRD its metric: %s; trying again",
+        log_warning("vip %s: cannot add the route that gives BIRD its metric: %s; retrying",
                     section->name, strerror(-error));
     keeper->metrics.errors[vip] = error;
 }

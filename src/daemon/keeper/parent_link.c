@@ -58,8 +58,8 @@ static bool read_one(struct keeper *keeper)
     } else if (order == IPC_PARENT_ABORT) {
         keeper->ended = true;
     } else if (length != -EAGAIN) {
-        log_error("the parent %s: the VIPs are handed over, and the daemon ends",
-                  length == 0 ? "has ended" : "is not understood");
+        log_error("the parent process %s; handing the VIPs over and exiting",
+                  length == 0 ? "has exited" : "sent an invalid message");
         keeper->parent.fd = -1;
         keeper->stop_wanted = true;
     }

@@ -25,8 +25,7 @@ void pinger_open(struct pinger *pinger)
     for (unsigned i = 0; i < PINGER_SOURCES; i++) {
         pinger->fds[i] = ping_open(families[i]);
         if (pinger->fds[i] < 0 && pinger->fds[i] != -EAFNOSUPPORT)
-            log_info("routed VIPs cannot be verified: no ICMP socket: %s",
-                     strerror(-pinger->fds[i]));
+            log_info("cannot verify routed VIPs: no ICMP socket: %s", strerror(-pinger->fds[i]));
     }
     pinger->is_open = true;
 }

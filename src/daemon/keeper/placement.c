@@ -81,7 +81,7 @@ static uint8_t choose_place(struct keeper *keeper, unsigned vip, const struct lo
         return 0;
     place = link_state_entry(keeper, name);
     if (place == NULL)
-        log_warning("vip %s: its addresses stay on %s: too many interfaces",
+        log_warning("vip %s: too many interfaces; its addresses stay on %s",
                     keeper->conf.vips[vip].name, first->name);
     return place == NULL ? 0 : (uint8_t)(place - keeper->interfaces + 1);
 }
@@ -101,7 +101,7 @@ static void put(struct keeper *keeper, unsigned vip, unsigned index, uint8_t pla
     listen_close(keeper); /* what is to be heard changes */
     address->place = place;
     keeper->updates.resync = true;
-    log_notice("vip %s: %s goes on %s", keeper->conf.vips[vip].name,
+    log_notice("vip %s: %s is placed on %s", keeper->conf.vips[vip].name,
                conf_address_text(&keeper->conf.addresses[index], false, text),
                interfaces_of_address(keeper, vip, index)->name);
 }

@@ -27,7 +27,7 @@ static bool can_ask(struct keeper *keeper, unsigned vip)
 
     if (interface->ethernet && interface->ifindex != 0)
         return true;
-    log_debug("vip %s: %s has no MAC address, nothing to ask", keeper->conf.vips[vip].name,
+    log_debug("vip %s: %s has no MAC address, nothing to probe", keeper->conf.vips[vip].name,
               interface->name);
     return false;
 }
@@ -216,7 +216,7 @@ void probe_step(struct keeper *keeper, unsigned vip)
         return;
     }
     if (result < 0)
-        log_debug("vip %s: cannot ask on %s: %s", section->name, interface->name,
+        log_debug("vip %s: cannot send a probe on %s: %s", section->name, interface->name,
                   strerror(-result));
     sweep->next = (uint16_t)next;
     if (sweep->next >= end)

@@ -115,8 +115,8 @@ static void warn_of_stray(const struct keeper *keeper, unsigned vip, unsigned in
 {
     char text[CONF_ADDRESS_TEXT];
 
-    log_error("vip %s: %s, which is not configured any more, may still be on the interface that "
-              "was renamed from %s, because the kernel does not remove it; remove it by hand",
+    log_error("vip %s: cannot remove %s, which is no longer configured, from the interface "
+              "formerly named %s; remove it manually",
               keeper->conf.vips[vip].name,
               conf_address_text(&keeper->conf.addresses[index], true, text),
               keeper->interfaces[keeper->interface_of[vip]].name);
@@ -177,8 +177,8 @@ static void take_conf(struct keeper *keeper, const struct conf *after)
         return;
     will_close(&keeper->will);
     if (will_open(&keeper->will, &keeper->conf, keeper->self) < 0)
-        log_warning("cannot open the sockets for the last will: after a crash of the engine, a "
-                    "failover may take longer");
+        log_warning("cannot open the sockets that notify other nodes of an engine crash; failover "
+                    "after such a crash may take longer");
 }
 
 static void rename_all(struct keeper *keeper, const struct renamed *renamed)
@@ -221,7 +221,7 @@ static void extend(struct keeper *keeper, unsigned vip)
 
     if (result == 0)
         return;
-    log_error("vip %s: the addresses that a reload has added cannot be taken: %s; it is given up",
+    log_error("vip %s: cannot add the new addresses after the reload: %s; releasing the VIP",
               keeper->conf.vips[vip].name, strerror(-result));
     keeper->vips[vip].loss_untold = keeper->vips[vip].phase == VIP_LEAVING;
     if (!keeper->vips[vip].loss_untold)

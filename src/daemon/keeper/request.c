@@ -73,7 +73,7 @@ static void handle(struct keeper *keeper, const struct ipc_message *message)
         reload_answer(keeper, message->error);
         break;
     case IPC_AWAKE:
-        log_notice("the engine runs again");
+        log_notice("the engine is responding again");
         break;
     default: /* IPC_STOPPED: ipc_valid_from_engine() lets nothing else through */
         keeper->engine.has_stopped = true;
@@ -102,8 +102,8 @@ void request_read(struct keeper *keeper)
             return;
         }
         if (!is_valid(keeper, &request, (size_t)length)) {
-            log_error("the engine sent a message that is not valid (%ld bytes, type %u); it is "
-                      "not to be trusted any more",
+            log_error("the keeper received an invalid message from the engine (%ld bytes, type %u) "
+                      "and no longer trusts it",
                       length, (unsigned)request.type);
             engine_link_fail(keeper);
             return;

@@ -69,12 +69,12 @@ static void note(struct keeper *keeper, unsigned vip, unsigned index, int result
 
     (void)conf_route_text(&keeper->conf.routes[index], text);
     if (result < 0 && is_news)
-        log_warning("vip %s: the route %s is missing: %s; trying until it is there", name, text,
+        log_warning("vip %s: cannot add route %s: %s; retrying", name, text,
                     ipc_route_error(result));
     else if (result == 0 && state->error != 0)
-        log_notice("vip %s: the route %s is there now", name, text);
+        log_notice("vip %s: added route %s", name, text);
     else if (result == 0 && state->ours)
-        log_notice("vip %s: another program removed the route %s; it is back", name, text);
+        log_notice("vip %s: another program removed route %s; restored it", name, text);
     state->error = result;
     state->ours = result == 0;
     if (is_news)
@@ -123,7 +123,7 @@ static void take(struct keeper *keeper, unsigned vip, unsigned index)
     const bool was_missing = keeper->routes.all[index].error != 0;
 
     if (result < 0)
-        log_error("vip %s: the kernel does not remove the route %s: %s; remove it by hand",
+        log_error("vip %s: cannot remove route %s: %s; remove it manually",
                   keeper->conf.vips[vip].name, conf_route_text(&keeper->conf.routes[index], text),
                   strerror(-result));
     keeper->routes.all[index] = (struct route){0};
@@ -148,10 +148,10 @@ void routes_remove_leftovers(struct keeper *keeper)
 
         (void)conf_route_text(&keeper->conf.routes[i], text);
         if (result < 0 && result != -EPERM) /* a witness, which adds none */
-            log_warning("cannot remove the route %s, which an earlier run may have left: %s", text,
+            log_warning("cannot remove route %s, possibly left by an earlier run: %s", text,
                         strerror(-result));
         else if (result > 0)
-            log_notice("removed the route %s that an earlier run left", text);
+            log_notice("removed route %s, left by an earlier run", text);
     }
 }
 

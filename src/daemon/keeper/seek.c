@@ -82,9 +82,9 @@ static void move(struct keeper *keeper, unsigned vip, const char *name)
     const char *former = interfaces_of_vip(keeper, vip)->name;
 
     if (former[0] == '\0')
-        log_notice("vip %s: its network is there now, on %s", keeper->conf.vips[vip].name, name);
+        log_notice("vip %s: its network appeared on %s", keeper->conf.vips[vip].name, name);
     else
-        log_notice("vip %s: its network is on %s now, no longer on %s, and the VIP follows it",
+        log_notice("vip %s: its network moved to %s from %s; the VIP follows",
                    keeper->conf.vips[vip].name, name, former);
     listen_close(keeper); /* what is to be heard changes */
     keeper->interface_of[vip] = (uint8_t)(place_for(keeper, vip, name) - keeper->interfaces);

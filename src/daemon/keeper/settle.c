@@ -98,15 +98,15 @@ void settle_log_owners(struct keeper *keeper)
             continue;
         keeper->settle.owner_named[vip] = address != NULL;
         if (address == NULL) {
-            log_notice("vip %s: the address of another program is gone",
+            log_notice("vip %s: the address that another program added is gone",
                        keeper->conf.vips[vip].name);
             continue;
         }
         (void)if_indextoname(address->foreign_ifindex, interface);
         (void)conf_address_text(&keeper->conf.addresses[address - keeper->addresses], false, text);
-        log_warning("vip %s: %s is on %s without vipgossip's mark, so another program or a person "
-                    "added it (keepalived? a static configuration?); this node cannot hold the VIP "
-                    "until it is removed there: ip address del %s dev %s",
+        log_warning("vip %s: %s is already on %s, but vipgossip did not add it (keepalived? a "
+                    "static address?); this node cannot hold the VIP until it is removed: ip "
+                    "address del %s dev %s",
                     keeper->conf.vips[vip].name, text, interface, text, interface);
     }
 }

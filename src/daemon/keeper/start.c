@@ -117,7 +117,7 @@ static int open_kernel(struct keeper *keeper)
     if (result == 0)
         result = will_open(&keeper->will, &keeper->conf, keeper->self);
     if (result < 0)
-        log_error("cannot open the kernel's interfaces: %s", strerror(-result));
+        log_error("the keeper cannot open its sockets: %s", strerror(-result));
     return result;
 }
 
@@ -127,12 +127,12 @@ static int look_around(struct keeper *keeper)
     int result = withdraw_leftovers(keeper);
 
     if (result < 0) {
-        log_error("cannot remove what an earlier run left: %s", strerror(-result));
+        log_error("cannot clean up after an earlier run: %s", strerror(-result));
         return result;
     }
     result = updates_compare(keeper);
     if (result < 0) {
-        log_error("cannot list links and addresses: %s", strerror(-result));
+        log_error("cannot list interfaces and addresses: %s", strerror(-result));
         return result;
     }
     placement_update(keeper);
@@ -197,6 +197,6 @@ int keeper_clean_up(const struct conf *conf)
     }
     free(keeper);
     if (result < 0)
-        log_error("cannot remove what an earlier run left: %s", strerror(-result));
+        log_error("cannot clean up after an earlier run: %s", strerror(-result));
     return result;
 }

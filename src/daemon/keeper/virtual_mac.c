@@ -328,8 +328,8 @@ static void rebuild(struct keeper *keeper, unsigned vip, char *buffer)
         result = create_table(keeper, vip, buffer);
     if (state->fingerprint != 0 && result < 0) {
         *state = (struct virtual_mac){.fingerprint = state->fingerprint, .error = result};
-        log_error("vip %s: cannot use mac %s, so this node answers with the interface's own MAC "
-                  "address: %s; it needs Linux 5.16 with nftables",
+        log_error("vip %s: cannot use mac %s: %s; using the interface's own MAC address instead "
+                  "(`mac` needs Linux 5.16 or later with nftables)",
                   keeper->conf.vips[vip].name, conf_mac_text(keeper->conf.vips[vip].mac, text),
                   strerror(-result));
     }

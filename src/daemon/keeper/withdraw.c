@@ -36,8 +36,8 @@ int withdraw_vip(struct keeper *keeper, unsigned vip)
             result = error;
     }
     if (result < 0 && !again)
-        log_error("vip %s: the kernel does not remove its addresses: %s; trying until it does",
-                  section->name, strerror(-result));
+        log_error("vip %s: cannot remove the addresses: %s; retrying", section->name,
+                  strerror(-result));
     if (result < 0)
         vip_leaving(state, clock_now_ns());
     else
@@ -55,8 +55,7 @@ void withdraw_address(struct keeper *keeper, unsigned vip, unsigned index)
     piece.items[0].verb = RTNETLINK_REMOVE;
     error = piece.items[0].ifindex == 0 ? 0 : addresses_run(keeper, &piece);
     if (error < 0)
-        log_error("vip %s: the kernel does not remove %s, which is not configured any more: %s; "
-                  "remove it by hand",
+        log_error("vip %s: cannot remove %s, which is no longer configured: %s; remove it manually",
                   keeper->conf.vips[vip].name,
                   conf_address_text(&keeper->conf.addresses[index], true, text), strerror(-error));
 }
@@ -149,7 +148,8 @@ int withdraw_leftovers(struct keeper *keeper)
     removed = remove_all(keeper, false);
 
     if (removed > 0)
-        log_notice("removed %d addresses that an earlier run left", removed);
+        log_notice("removed %d address%s left by an earlier run", removed,
+                   removed == 1 ? "" : "es");
     return removed < 0 ? removed : 0;
 }
 
@@ -158,7 +158,8 @@ int withdraw_strays(struct keeper *keeper)
     const int removed = remove_all(keeper, true);
 
     if (removed > 0)
-        log_notice("removed %d addresses from an interface that was renamed", removed);
+        log_notice("removed %d address%s from a renamed interface", removed,
+                   removed == 1 ? "" : "es");
     keeper->strays = removed < 0;
     return removed < 0 ? removed : 0;
 }

@@ -116,7 +116,7 @@ static bool leave_behind(struct child *child)
 
     if (child->lingering.pid != 0 && !launch_collect(&child->lingering, 0, &end))
         return false;
-    log_warning("%s was killed and has not ended: it hangs in the kernel", child->name);
+    log_warning("%s was killed but has not exited: it is stuck in the kernel", child->name);
     child->lingering = child->process;
     child->process.pid = 0;
     child->end = (struct launch_end){.code = -1, .signal = SIGKILL};
@@ -183,6 +183,7 @@ const char *child_describe_end(const struct child *child, char *text, size_t siz
         (void)snprintf(text, size, "exited with code %d", child->end.code);
     else
         (void)snprintf(text, size, "was killed by signal %d (%s)%s", signal, strsignal(signal),
-                       signal == SIGSYS ? ": its own line in the log names the system call" : "");
+                       signal == SIGSYS ? ": a forbidden system call, named earlier in the log"
+                                        : "");
     return text;
 }

@@ -181,7 +181,7 @@ int children_start_engine(struct parent *parent)
 
     launch_find(child->name, path, sizeof(path));
     if (access(path, X_OK) < 0) {
-        log_error("cannot start the engine, %s: %s", path, strerror(errno));
+        log_error("cannot start the engine (%s): %s", path, strerror(errno));
         return -1;
     }
     result = child_fork(child, NULL);
@@ -252,7 +252,8 @@ static int start_checker(struct parent *parent)
     int result;
 
     if (parent->checker_file < 0) {
-        log_error("cannot start the checker, %s: %s", child->name, strerror(-parent->checker_file));
+        log_error("cannot start the checker (%s): %s", child->name,
+                  strerror(-parent->checker_file));
         child->started_ns = clock_now_ns();
         return -1;
     }
@@ -313,7 +314,7 @@ int children_start(struct parent *parent)
                        parent->children[CHILD_ENGINE].process.pid);
     result = privilege_drop_parent(&parent->user);
     if (result < 0)
-        log_error("cannot drop the rights that the parent must not have: %s", strerror(-result));
+        log_error("the parent process cannot drop its privileges: %s", strerror(-result));
     return result < 0 ? -1 : 0;
 }
 
@@ -343,7 +344,8 @@ static void check_sent(struct child *child, int error)
 {
     if (error == 0)
         return;
-    log_error("%s does not take the new configuration: %s", child->name, strerror(-error));
+    log_error("cannot send the new configuration to %s: %s; killing it", child->name,
+              strerror(-error));
     child_kill(child);
 }
 

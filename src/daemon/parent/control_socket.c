@@ -91,7 +91,7 @@ static int bind_with_mode(int fd, const struct sockaddr_un *address)
         return -error;
     if (group != NULL && !has_group(address->sun_path, group->gr_gid) &&
         lchown(address->sun_path, (uid_t)-1, group->gr_gid) < 0)
-        log_warning("%s: cannot give it to group %s: %s", address->sun_path, PRIVILEGE_GROUP,
+        log_warning("cannot change the group of %s to %s: %s", address->sun_path, PRIVILEGE_GROUP,
                     strerror(errno));
     return listen(fd, CONTROL_PLACES_MAX) < 0 ? -errno : 0;
 }
@@ -123,13 +123,13 @@ int control_socket_open(const char *path)
         (void)close(directory);
     }
     if (result == -EADDRINUSE)
-        log_error("another vipgossipd listens on %s; a second one on this host needs a "
-                  "control_socket and a state_dir of its own",
+        log_error("another vipgossipd is listening on %s; a second instance needs its own "
+                  "control_socket and state_dir",
                   path);
     else if (result == -EEXIST)
-        log_error("%s is there and is no socket; remove it, or set control_socket", path);
+        log_error("%s exists and is not a socket; remove it, or set control_socket", path);
     else if (result < 0)
-        log_error("control socket %s: %s", path, strerror(-result));
+        log_error("cannot create the control socket %s: %s", path, strerror(-result));
     return result < 0 ? -1 : fd;
 }
 

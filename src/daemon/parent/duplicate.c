@@ -88,14 +88,14 @@ uint64_t duplicate_begin(struct duplicate *duplicate, const char *control_socket
     *duplicate = (struct duplicate){.begun_ms = clock_now_ns() / NS_PER_MS};
     duplicate->fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0644);
     if (duplicate->fd < 0) {
-        log_warning("cannot write %s: %s; if another host runs under the name of this node, they "
-                    "take the VIPs from each other at each restart",
+        log_warning("cannot write %s: %s; if another host uses this node's name, the two will take "
+                    "the VIPs from each other at every restart",
                     path, strerror(errno));
         return 0;
     }
     there = read_note(duplicate->fd, &note);
     if (ftruncate(duplicate->fd, 0) < 0 || lseek(duplicate->fd, 0, SEEK_SET) < 0)
-        log_warning("cannot empty %s: %s", path, strerror(errno));
+        log_warning("cannot truncate %s: %s", path, strerror(errno));
     duplicate->times = there && duplicate_pause_ns(&note, duplicate->begun_ms) > 0 ? note.times : 0;
     return there ? duplicate_pause_ns(&note, duplicate->begun_ms) : 0;
 }
@@ -111,8 +111,7 @@ void duplicate_record(struct duplicate *duplicate)
                       former < TIMES_MAX ? former + 1 : former);
     duplicate->met = true;
     if (duplicate->fd >= 0 && write(duplicate->fd, text, (size_t)length) != length)
-        log_warning("cannot write down that another host has the name of this node: %s",
-                    strerror(errno));
+        log_warning("cannot record that another host uses this node's name: %s", strerror(errno));
 }
 
 void duplicate_close(struct duplicate *duplicate, const char *control_socket)

@@ -35,15 +35,15 @@ static int join(const char *user, const char *group)
     const int result = launch_run(arguments);
 
     if (result < 0) {
-        log_error("usermod cannot be started (%s): put the user %s into the group %s",
+        log_error("cannot run usermod: %s; add user %s to group %s manually",
                   strerrordesc_np(-result), user, group);
         return -1;
     }
     if (result > 0) {
-        log_error("usermod does not put the user %s into the group %s: is this root?", user, group);
+        log_error("usermod failed to add user %s to group %s; this needs root", user, group);
         return -1;
     }
-    log_notice("user %s is in group %s now: a check uses a socket of that group", user, group);
+    log_notice("added user %s to group %s, which owns a socket that a check uses", user, group);
     return 0;
 }
 
@@ -55,7 +55,7 @@ int groups_join(const struct conf *conf)
     int result = 0;
 
     if (user == NULL) {
-        log_error("there is no user " PRIVILEGE_USER " on this host");
+        log_error("user " PRIVILEGE_USER " does not exist");
         return -1;
     }
     count = privilege_socket_groups(conf, user->pw_gid, groups);
@@ -80,7 +80,7 @@ void groups_let_read(const char *path)
         status.st_gid == 0 && (status.st_mode & S_IROTH) == 0 &&
         fchown(fd, (uid_t)-1, user->pw_gid) == 0 &&
         fchmod(fd, (status.st_mode & S_IRWXU) | S_IRGRP) == 0)
-        log_notice("%s may be read by the user " PRIVILEGE_USER " now", path);
+        log_notice("made %s readable by user " PRIVILEGE_USER, path);
     if (fd >= 0)
         (void)close(fd);
 }

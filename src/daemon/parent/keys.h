@@ -10,9 +10,9 @@
 #include "conf/key.h"
 #include "wire/keyring.h"
 
-#define KEYS_MISMATCH                                                                           \
-    "the keys do not fit: node_key_file must hold the secret of the public_key that this node " \
-    "is configured with, and every public_key must be one"
+#define KEYS_MISMATCH                                                                       \
+    "key mismatch: node_key_file must contain the private key for this node's public_key, " \
+    "and every public_key must be a valid key"
 
 struct keys {
     struct conf_keys current;

@@ -36,8 +36,8 @@ static int choose_source(const struct options *options, const char **ret)
     }
     if (options->file != NULL) {
         (void)fprintf(stderr,
-                      "vipgossipd: -c and %s cannot be used together: the "
-                      "configuration is either the file or the environment\n",
+                      "vipgossipd: -c and %s cannot be used together: the configuration comes from "
+                      "either a file or the environment\n",
                       conf_environment_cause());
         return -1;
     }
@@ -50,8 +50,7 @@ static int test_configuration(const struct conf *conf, const char *file, bool ve
     conf_environment_notes(print_note, NULL);
     conf_notes(conf, print_note, NULL);
     if (verbose) {
-        printf("What has to be the same on every node, %08x in one number:\n",
-               (unsigned)conf_hash(conf));
+        printf("Settings that must match on every node (hash %08x):\n", (unsigned)conf_hash(conf));
         conf_alike_print(conf, stdout);
     }
     printf("%s: the configuration is valid\n", file != NULL ? file : "environment");

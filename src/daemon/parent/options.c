@@ -27,11 +27,11 @@ static int refuse(int option, char *argv[], char *error, size_t size)
     if (option == ':')
         (void)snprintf(error, size, "-%c needs a value; see vipgossipd --help", optopt);
     else if (optopt == 0)
-        (void)snprintf(error, size, "%s is no option; see vipgossipd --help", argv[optind - 1]);
+        (void)snprintf(error, size, "unknown option %s; see vipgossipd --help", argv[optind - 1]);
     else if (strchr(LETTERS, optopt) != NULL)
         (void)snprintf(error, size, "-%c takes no value; see vipgossipd --help", optopt);
     else
-        (void)snprintf(error, size, "-%c is no option; see vipgossipd --help", optopt);
+        (void)snprintf(error, size, "unknown option -%c; see vipgossipd --help", optopt);
     return -1;
 }
 
@@ -78,12 +78,14 @@ int options_parse(int argc, char *argv[], struct options *ret, char *error, size
         if (apply(option, &options) < 0)
             return refuse(option, argv, error, error_size);
     if (optind < argc) {
-        (void)snprintf(error, error_size, "%s is too much; see vipgossipd --help", argv[optind]);
+        (void)snprintf(error, error_size, "unexpected argument %s; see vipgossipd --help",
+                       argv[optind]);
         return -1;
     }
     if ((options.file != NULL && options.file[0] == '\0') ||
         (options.node != NULL && options.node[0] == '\0')) {
-        (void)snprintf(error, error_size, "an empty value; see vipgossipd --help");
+        (void)snprintf(error, error_size,
+                       "-c and -n need a non-empty value; see vipgossipd --help");
         return -1;
     }
     *ret = options;
@@ -97,24 +99,24 @@ const char *options_help(void)
            "       vipgossipd -g [-c FILE]\n"
            "       vipgossipd -C\n"
            "\n"
-           "Holds virtual IP addresses: nodes gossip, and the best one that lives has them.\n"
-           "Stays in the foreground and logs to standard error.\n"
+           "Keeps virtual IP addresses on the best live node of a cluster.\n"
+           "Runs in the foreground and logs to standard error.\n"
            "\n"
            "  -c, --config FILE  read FILE instead of " CONF_FILE_DEFAULT ";\n"
-           "                     without -c, VIPGOSSIP_PEERS in the environment replaces the file\n"
-           "  -t, --test         check the configuration and exit: 0 it is valid, 2 it is not\n"
-           "  -g, --groups       put the user vipgossip into the groups of the sockets that "
-           "checks\n"
-           "                     use, let its group read FILE, and exit; the unit does that\n"
-           "                     before each start\n"
-           "  -C, --cleanup      remove the devices and routing rules that a stopped daemon left\n"
-           "                     for kept connections, and exit\n"
-           "  -n, --node NODE    which of the nodes this host is; otherwise its addresses tell\n"
-           "  -v, --verbose      log everything; with -t print what has to be the same on every "
-           "node\n"
+           "                     without -c, VIPGOSSIP_* variables can replace the file\n"
+           "  -t, --test         check the configuration and exit: 0 if valid, 2 if not\n"
+           "  -g, --groups       add user vipgossip to the groups that own the checks'\n"
+           "                     sockets, make FILE readable for it, and exit; the systemd\n"
+           "                     unit does this before each start\n"
+           "  -C, --cleanup      remove the devices and routing rules that a stopped daemon\n"
+           "                     left for kept connections, and exit\n"
+           "  -n, --node NODE    run as NODE (default: the node with this host's address,\n"
+           "                     or the host name in an open cluster)\n"
+           "  -v, --verbose      log debug messages; with -t, print the settings that must\n"
+           "                     match on every node\n"
            "  -V, --version      print the version and exit\n"
-           "  -h, --help         print this and exit\n"
+           "  -h, --help         print this help and exit\n"
            "\n"
-           "Exit codes: 0 shut down cleanly, 1 failure at run time, 2 usage or configuration.\n"
+           "Exit codes: 0 clean shutdown, 1 runtime error, 2 usage or configuration error.\n"
            "See vipgossipd(8) and vipgossip.conf(5).\n";
 }

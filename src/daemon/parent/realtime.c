@@ -24,8 +24,8 @@ void realtime_begin(pid_t keeper, pid_t engine)
     if (error == 0)
         error = give(engine, ENGINE_PRIORITY);
     if (error != 0)
-        log_warning("realtime: the system gives no real-time priority: %s; the daemon goes on at "
-                    "normal priority. It needs CAP_SYS_NICE, or LimitRTPRIO=10 and what else "
-                    "'vipgossip doctor' names",
-                    strerror(-error));
+        log_warning(
+            "realtime: cannot set real-time priority: %s; running at normal priority. This needs "
+            "CAP_SYS_NICE or a real-time priority limit of 10; see 'vipgossip doctor'",
+            strerror(-error));
 }

@@ -56,7 +56,7 @@ static void finish(struct parent *parent)
 
 static void log_refusal(const char *text)
 {
-    log_error("reload: %s; the running configuration stays", text);
+    log_error("reload: %s; keeping the running configuration", text);
 }
 
 /* Ends a read without a new configuration. The engine passes the reason on to its client. */
@@ -164,7 +164,7 @@ static void start_reader(struct parent *parent)
                                    .closes_others = true};
     struct conf_error error = {"out of memory"};
 
-    log_info("reading the configuration again");
+    log_info("reloading the configuration");
     reload->report = report;
     if (report != NULL)
         (void)sandbox_lock_secret(&report->keys, sizeof(report->keys));
@@ -266,7 +266,7 @@ static int send_offer(struct parent *parent, const struct conf_reload *change)
     result = ipc_reload_send(keeper->fd, offer, NULL, 0);
     parent->reload.offered += result == 0 ? 1 : 0;
     if (result == 0 && ipc_reload_send(engine->fd, offer, keyring, sizeof(*keyring)) < 0) {
-        log_error("the engine does not take the new configuration; it is killed");
+        log_error("cannot send the new configuration to the engine; killing it");
         child_kill(engine);
     }
     memcpy(offer->setup.conf.words, words, sizeof(words));
@@ -274,8 +274,24 @@ static int send_offer(struct parent *parent, const struct conf_reload *change)
     return result;
 }
 
-/* Checks `reload.offer`, which has its setup, and sends it with a keyring from the next keys. 0, or
- * -1 and the reason in `error`. */
+/* Sends `reload.offer` with a keyring from the next keys. 0, or -1 and the reason in `error`. */
+static int derive_and_send(struct parent *parent, const struct conf_reload *change,
+                           struct conf_error *error)
+{
+    int result;
+
+    if (keys_derive(parent->keys, &parent->keys->next, change->after, change->self) < 0) {
+        (void)snprintf(error->text, sizeof(error->text), KEYS_MISMATCH);
+        return -1;
+    }
+    result = send_offer(parent, change);
+    if (result < 0)
+        (void)snprintf(error->text, sizeof(error->text),
+                       "cannot send the new configuration to the keeper: %s", strerror(-result));
+    return result < 0 ? -1 : 0;
+}
+
+/* Checks `reload.offer`, which has its setup, and sends it. 0, or -1 and the reason in `error`. */
 static int make_offer(struct parent *parent, struct conf_error *error)
 {
     struct ipc_reload *offer = parent->reload.offer;
@@ -286,7 +302,6 @@ static int make_offer(struct parent *parent, struct conf_error *error)
                                        .interfaces_before =
                                            (const char(*)[16])parent->places.interfaces,
                                        .interfaces_after = (const char(*)[16])setup->interfaces};
-    int result;
 
     (void)snprintf(error->text, sizeof(error->text),
                    "internal error: the configuration is inconsistent");
@@ -297,15 +312,7 @@ static int make_offer(struct parent *parent, struct conf_error *error)
         return -1;
     conf_slots_preserve(&change, &setup->conf, setup->interfaces);
     setup->self = parent->setup->self;
-    if (keys_derive(parent->keys, &parent->keys->next, &setup->conf, setup->self) < 0) {
-        (void)snprintf(error->text, sizeof(error->text), KEYS_MISMATCH);
-        return -1;
-    }
-    result = send_offer(parent, &change);
-    if (result < 0)
-        (void)snprintf(error->text, sizeof(error->text),
-                       "the keeper does not take the new configuration: %s", strerror(-result));
-    return result < 0 ? -1 : 0;
+    return derive_and_send(parent, &change, error);
 }
 
 void reload_members(struct parent *parent, const struct conf *conf)
@@ -314,20 +321,20 @@ void reload_members(struct parent *parent, const struct conf *conf)
     const char(*const interfaces)[16] = (const char(*)[16])parent->places.interfaces;
     const struct conf_reload change = {&parent->setup->conf, conf, parent->setup->self, interfaces,
                                        interfaces};
+    struct conf_error error = {"out of memory"};
 
     parent->reload.offer = offer;
-    parent->keys->next = parent->keys->current;
-    if (offer == NULL ||
-        keys_derive(parent->keys, &parent->keys->next, conf, parent->setup->self) < 0) {
-        finish(parent);
-        return;
+    if (offer != NULL) {
+        offer->of_members = 1;
+        offer->setup = *parent->setup;
+        offer->setup.conf = *conf;
+        memcpy(offer->setup.interfaces, parent->places.interfaces, sizeof(offer->setup.interfaces));
+        parent->keys->next = parent->keys->current;
     }
-    offer->of_members = 1;
-    offer->setup = *parent->setup;
-    offer->setup.conf = *conf;
-    memcpy(offer->setup.interfaces, parent->places.interfaces, sizeof(offer->setup.interfaces));
-    if (send_offer(parent, &change) < 0)
+    if (offer == NULL || derive_and_send(parent, &change, &error) < 0) {
+        log_error("cannot update the list of nodes: %s", error.text);
         finish(parent);
+    }
 }
 
 static void take_report(struct parent *parent)

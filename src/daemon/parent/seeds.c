@@ -85,7 +85,7 @@ static void take_answer(struct parent *parent, int error)
     struct seeds_answer *known = &seeds->known[seeds->at];
 
     if (error != 0 && known->error == 0)
-        log_warning("join: cannot resolve %s: %s; trying again",
+        log_warning("join: cannot resolve %s: %s; retrying",
                     conf_word(conf, &conf->join, seeds->at), gai_strerror(error));
     known->error = error;
     if (error == 0 && seeds->answer.count <= SEEDS_PER_NAME &&

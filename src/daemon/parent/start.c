@@ -130,8 +130,8 @@ static int wait_for_duplicate(struct parent *parent)
     pause_ns = duplicate_begin(&parent->duplicate, conf->control_socket);
     if (pause_ns == 0)
         return GO_ON;
-    log_warning("another host runs as node %s too: this one takes part in nothing for %u s, then "
-                "it tries again; 'vipgossip status' says what to do",
+    log_warning("duplicate node: another host is also running as %s; this host stays inactive for "
+                "%u s, then retries (see 'vipgossip status')",
                 conf->nodes[parent->setup->self].name, (unsigned)(pause_ns / NS_PER_S));
     if (keeper_clean_up(conf) < 0)
         return START_EXIT_FAILED;
@@ -145,8 +145,8 @@ static int check_capabilities(const struct ipc_setup *setup)
 
     if (missing == NULL || setup->conf.nodes[setup->self].witness)
         return 0;
-    log_error("%s is missing: start vipgossipd as root, or under systemd with "
-              "AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW, or a container with "
+    log_error("%s is missing: run vipgossipd as root; under systemd, set "
+              "AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW; for a container, use "
               "--cap-add=NET_ADMIN --cap-add=NET_RAW",
               missing);
     return -1;
@@ -166,8 +166,8 @@ static int recall_votes(struct ipc_setup *setup)
         return 0;
     setup->abstain_ns = abstain_begin(conf->control_socket, lease_ns, &error);
     if (error < 0)
-        log_error("the note of the last run beside %s cannot be removed: %s", conf->control_socket,
-                  strerror(-error));
+        log_error("cannot remove the previous run's vote record next to %s: %s",
+                  conf->control_socket, strerror(-error));
     else
         log_info("mode quorum: this node does not vote for the first %.1f s",
                  (double)setup->abstain_ns / 1e9);
@@ -208,8 +208,9 @@ static int run_children(struct parent *parent)
         (void)snprintf(status, sizeof(status), "READY=1\nSTATUS=node %s of cluster %s",
                        conf->self_name, conf->cluster);
         notify_send(status);
-        log_info("node %s of cluster %s, %u nodes, %u vips", conf->self_name, conf->cluster,
-                 conf->node_count, conf->vip_count);
+        log_info("node %s of cluster %s started (version " VG_VERSION ", %u node%s, %u VIP%s)",
+                 conf->self_name, conf->cluster, conf->node_count, conf->node_count == 1 ? "" : "s",
+                 conf->vip_count, conf->vip_count == 1 ? "" : "s");
         is_clean = supervise_run(parent);
     }
     supervise_finish(parent);
@@ -260,7 +261,7 @@ int start_daemon(struct ipc_setup *setup, const char *file, struct launch_title 
     int result;
 
     if (parent.keys == NULL) {
-        log_error("cannot map memory for the keys: %s", strerror(errno));
+        log_error("cannot allocate memory for the keys: %s", strerror(errno));
         return START_EXIT_FAILED;
     }
     setup->magic = IPC_SETUP_MAGIC;

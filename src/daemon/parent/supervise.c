@@ -115,7 +115,7 @@ static void read_signals(struct parent *parent)
             parent->signalled_ns = clock_now_ns();
             stop(parent);
         } else if (clock_now_ns() >= parent->signalled_ns + REPEAT_NS) {
-            log_warning("asked to stop a second time: not waiting any longer");
+            log_warning("received a second stop signal; exiting without waiting");
             order_keeper(parent, IPC_PARENT_ABORT);
             if (!child_runs(&parent->children[CHILD_KEEPER]))
                 child_kill(&parent->children[CHILD_ENGINE]);
@@ -170,7 +170,7 @@ static void read_child(struct parent *parent, enum child_id id)
         } else if (id == CHILD_KEEPER && ipc_valid_places(&message.places, (size_t)length)) {
             parent->places = message.places;
         } else if (id != CHILD_ENGINE || !take_from_engine(parent, &message, (size_t)length)) {
-            log_error("%s sent a message that is not valid; it is killed", child->name);
+            log_error("%s sent an invalid message; killing it", child->name);
             child_close_socket(child);
             child_kill(child);
         }
@@ -179,7 +179,7 @@ static void read_child(struct parent *parent, enum child_id id)
 
 static void put_off(struct child *child, const char *why)
 {
-    log_warning("%s %s; it is started again in %u s", child->name, why,
+    log_warning("%s %s; restarting it in %u s", child->name, why,
                 (unsigned)(child_back_off(child) / NS_PER_S));
 }
 
@@ -207,7 +207,7 @@ static void on_end(struct parent *parent, enum child_id id)
             (void)child_back_off(child); /* the engine's end is seen before that is over */
     } else if (child->end.code != 0) {
         log_error("%s %s%s", child->name, text,
-                  id == CHILD_CONNS ? "; the daemon ends, so that it is restarted" : "");
+                  id == CHILD_CONNS ? "; exiting so that the daemon can be restarted" : "");
         if (id == CHILD_CONNS)
             stop_for_restart(parent);
     }
@@ -223,11 +223,11 @@ static void kill_if_frozen(struct parent *parent, enum child_id id)
     if (!child_runs(child) || child->is_killed)
         return;
     if (id == CHILD_KEEPER && clock_now_ns() >= parent->stop_end_ns) {
-        log_error("%s has not stopped in time; it is killed", child->name);
+        log_error("%s did not stop in time; killing it", child->name);
         child_kill(child);
     } else if (child->overdue >= FROZEN_LOOKS &&
                (id != CHILD_KEEPER || !child_runs(&parent->children[CHILD_ENGINE]))) {
-        log_error("%s is frozen; it is killed", child->name);
+        log_error("%s is frozen; killing it", child->name);
         child_kill(child);
     }
 }
@@ -313,7 +313,7 @@ static void turn(struct parent *parent)
     note_stop_wait(parent);
     for (unsigned id = 0; id < CHILD_COUNT; id++)
         if (clock_now_ns() >= restart_ns(parent, id) && children_replace(parent, id) < 0)
-            put_off(&parent->children[id], "does not start");
+            put_off(&parent->children[id], "failed to start");
     feed_watchdog(parent);
 }
 

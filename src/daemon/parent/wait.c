@@ -35,9 +35,8 @@ static bool read_signals(int signal_fd)
     while (read(signal_fd, &info, sizeof(info)) == sizeof(info)) {
         stops = stops || info.ssi_signo != SIGHUP;
         if (info.ssi_signo == SIGHUP)
-            log_warning(
-                "reload: while the daemon waits, the configuration is read again at a start "
-                "only: restart the daemon");
+            log_warning("reload: not possible while this node is waiting to join the cluster; "
+                        "restart vipgossipd instead");
     }
     return stops;
 }
@@ -52,7 +51,7 @@ static enum wait_end wait_on(const struct parent *parent)
     notify_send("WATCHDOG=1");
     ipc_alive_give(parent->children[CHILD_KEEPER].alive_fd, IPC_ALIVE_S);
     if (poll(sources, 2, IPC_ALIVE_S * 1000) > 0 && sources[1].revents != 0) {
-        log_error("the engine has ended");
+        log_error("the engine exited unexpectedly");
         return WAIT_FAILED;
     }
     return read_signals(parent->signal_fd) ? WAIT_STOPPED : WAIT_OVER;
@@ -79,7 +78,7 @@ enum wait_end wait_for_self(struct parent *parent, int *ret_self)
 
     if (start_engine(parent) < 0)
         return WAIT_FAILED;
-    notify_send("READY=1\nSTATUS=waiting for an address of a node");
+    notify_send("READY=1\nSTATUS=waiting for this host to get a node address");
     do {
         end = wait_on(parent);
         if (parent->file == NULL)
@@ -98,7 +97,7 @@ enum wait_end wait_for_name(struct parent *parent, uint64_t retry_ns)
     parent->setup->retry_ns = retry_ns;
     if (start_engine(parent) < 0)
         return WAIT_FAILED;
-    notify_send("READY=1\nSTATUS=another host runs under the name of this node");
+    notify_send("READY=1\nSTATUS=inactive: another host uses this node's name");
     while (end == WAIT_OVER && clock_now_ns() < retry_ns)
         end = wait_on(parent);
     return stop_engine(parent, end);

@@ -26,7 +26,7 @@ static void take_line(struct drained *drain, const struct conf *conf, const char
             return;
         }
     if (line[0] != '\0')
-        log_notice("this node was drained for a VIP that is not configured any more: %.*s",
+        log_notice("ignoring the saved drain of VIP %.*s, which is no longer configured",
                    CONF_NAME_MAX, line);
 }
 
@@ -51,8 +51,7 @@ int drained_open(struct drained *drain, const struct conf *conf)
     *drain = (struct drained){
         .directory = -1, .since_ms = (int64_t)written.tv_sec * 1000 + written.tv_nsec / 1000000};
     if (length < 0) {
-        log_error("%s/" FILE_NAME " says what this node is drained for and cannot be read (%s): "
-                  "fix or remove it",
+        log_error("%s/" FILE_NAME ": cannot read the saved drain state: %s; fix or remove the file",
                   conf->state_dir, strerror((int)-length));
         return -1;
     }

@@ -34,7 +34,7 @@ uint32_t epoch_file_read(int directory, const char *path)
     epoch = strtoull(text, &end, 10);
     if (end != text && strcmp(end, "\n") == 0 && epoch <= UINT32_MAX)
         return (uint32_t)epoch;
-    log_warning("%s/" FILE_NAME " is unreadable or holds no number, and is ignored", path);
+    log_warning("%s/" FILE_NAME " is unreadable or malformed; ignoring it", path);
     return 0;
 }
 
@@ -45,6 +45,7 @@ void epoch_file_write(int directory, const char *path, uint32_t epoch)
     const int error = file_replace(directory, FILE_NAME, text, (size_t)length);
 
     if (error < 0)
-        log_warning("%s/" FILE_NAME ": the metric of routed VIPs is not kept over a restart: %s",
+        log_warning("%s/" FILE_NAME
+                    ": cannot save the metric of routed VIPs: %s; a restart would lose it",
                     path, strerror(-error));
 }

@@ -101,8 +101,9 @@ static void store_members(struct state *state, const struct ipc_remembered *memb
     const int error = remembered_write(setup->directory, setup->cluster, members);
 
     if (error < 0 && error != state->members_error)
-        log_warning("%s: the members are not remembered for a restart: %s", setup->path,
-                    strerror(-error));
+        log_warning(
+            "%s: cannot save the list of nodes: %s; after a restart they must be discovered again",
+            setup->path, strerror(-error));
     state->members_error = error;
 }
 
@@ -202,12 +203,11 @@ static void store_events(struct state *state, const struct batch *batch)
 
     if (error == 0)
         return;
-    log_warning("%s/" ARCHIVE_FILE ": events are not kept over a restart for now: %s", path,
-                strerror(-error));
+    log_warning("%s/" ARCHIVE_FILE ": cannot save events: %s; retrying", path, strerror(-error));
     while (error != 0 && await(state, 0, SLOW_MS) == 0)
         error = archive_write(state->file, batch->slots, batch->count);
     if (error == 0)
-        log_notice("%s/" ARCHIVE_FILE ": events are kept again", path);
+        log_notice("%s/" ARCHIVE_FILE ": saving events again", path);
 }
 
 static void run(struct state *state)
@@ -239,13 +239,12 @@ int state_main(const struct state_setup *setup)
     const int error = confine(&state);
 
     if (error < 0) {
-        log_error("cannot drop the rights that the state process must not have: %s",
-                  strerror(-error));
+        log_error("the state process cannot drop its privileges: %s", strerror(-error));
         return 1;
     }
     if (state.file < 0)
-        log_notice("%s/" ARCHIVE_FILE ": events are not kept over a restart: %s", setup->path,
-                   strerror(-state.file));
+        log_notice("%s/" ARCHIVE_FILE ": cannot save events: %s; a restart will lose them",
+                   setup->path, strerror(-state.file));
     run(&state);
     return 0;
 }

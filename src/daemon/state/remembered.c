@@ -87,8 +87,8 @@ void remembered_read(const struct conf *conf, struct ipc_remembered *ret)
     if (length == 0 || (length > 0 && strcmp(strsep(&rest, "\n"), conf->cluster) != 0))
         return;
     if (length < 0 || !parse(rest, ret)) {
-        log_warning("%s/" FILE_NAME " is ignored (%s); the nodes are found again", conf->state_dir,
-                    length < 0 ? strerror((int)-length) : "it is malformed");
+        log_warning("%s/" FILE_NAME " is ignored (%s); the nodes will be discovered again",
+                    conf->state_dir, length < 0 ? strerror((int)-length) : "malformed");
         memset(ret, 0, sizeof(*ret));
     }
 }

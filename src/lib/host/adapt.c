@@ -29,7 +29,7 @@ static void add_self(struct conf *conf)
             conf_has_vip_address(conf, &source))
             continue;
         if (conf_add_self(conf, &source) >= 0)
-            log_info("this host is %s, which the list of the peers leaves out",
+            log_info("this host is not in the list of peers; adding it as %s",
                      conf_address_text(&source, false, text));
         return;
     }
@@ -59,8 +59,9 @@ static void check_interface(const struct conf *conf, struct conf_vip *vip, const
         is_good = fits(&conf->addresses[vip->address_first + i], host, link->ifindex);
     if (is_good || vip->interface[0] == '\0')
         return;
-    log_warning("KEEPALIVED_INTERFACE: %s is %s; the interface is found by the route to the VIP",
-                vip->interface, link == NULL ? "not here" : "not in the network of the VIP");
+    log_warning("KEEPALIVED_INTERFACE: %s is %s; using the interface that has the route to the VIP",
+                vip->interface,
+                link == NULL ? "not an interface of this host" : "not on the VIP's network");
     memset(vip->interface, 0, sizeof(vip->interface));
 }
 

@@ -201,8 +201,8 @@ static int find_name(struct conf *conf, const struct host *host, struct conf_err
     const size_t length = strlen(name);
     if (length == 0 || length > CONF_NAME_MAX || strspn(name, NAME_CHARACTERS) != length) {
         (void)snprintf(error->text, sizeof(error->text),
-                       "the host name cannot be the name of a node, which has 1 to %d letters, "
-                       "digits and . _ : -; change it, or use -n NODE or VIPGOSSIP_NODE",
+                       "the host name is not a valid node name (1 to %d letters, digits and . _ : "
+                       "-); change it, or use -n NODE or VIPGOSSIP_NODE",
                        CONF_NAME_MAX);
         return -1;
     }
@@ -223,7 +223,7 @@ static int find_node(struct conf *conf, const struct host *host, const struct co
         index = conf_members_add(conf, &added);
     if (index < 0) {
         (void)snprintf(error->text, sizeof(error->text),
-                       "%s would be node number %d, and a cluster has at most %d", added.name,
+                       "%s would be node number %d, but a cluster has at most %d nodes", added.name,
                        CONF_NODES_MAX + 1, CONF_NODES_MAX);
         return -1;
     }
@@ -246,7 +246,7 @@ int identity_find(struct conf *conf, const struct conf_node *former, struct conf
 
     if (result < 0) {
         (void)snprintf(error->text, sizeof(error->text),
-                       "cannot list the links, addresses and routes of this host: %s",
+                       "cannot list this host's interfaces, addresses and routes: %s",
                        strerror(-result));
         return -1;
     }

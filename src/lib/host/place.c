@@ -23,7 +23,7 @@ static int read_host(struct host *ret)
     const int result = host_read(ret);
 
     if (result < 0)
-        log_error("cannot list the links, addresses and routes of this host: %s",
+        log_error("cannot list this host's interfaces, addresses and routes: %s",
                   strerror(-result));
     return result;
 }
@@ -73,14 +73,13 @@ void place_log_none(const struct conf *conf)
     struct lists lists;
 
     if (conf->is_open) {
-        log_warning("this host has no address on the link of a VIP yet; waiting for one; if none "
-                    "is to come, correct the VIP's address, or set its interface, or set join");
+        log_warning("this host has no address on the link of a VIP yet; waiting for one. If none "
+                    "is expected, correct the VIP's address, set its interface, or set join");
     } else if (list_addresses(&local) == 0) {
         fill_lists(conf, &local, &lists);
-        log_warning("no address of a node is on this host yet; waiting for one: the nodes' "
-                    "addresses are %s; this host's are %s; if none of those is to come, correct "
-                    "them, or say which node this is with -n NODE or VIPGOSSIP_NODE, and "
-                    "restart the daemon",
+        log_warning("this host has no node address yet; waiting for one (configured: %s; on this "
+                    "host: %s). If none is expected, correct the addresses or name this node with "
+                    "-n NODE or VIPGOSSIP_NODE, then restart vipgossipd",
                     lists.configured, lists.here);
     }
     free(local.items);
@@ -98,9 +97,8 @@ static void log_several(const struct conf *conf, const struct addresses *local)
             (void)strcat(names, conf->nodes[node].name);
         }
     fill_lists(conf, local, &lists);
-    log_error("this host has addresses of several nodes (%s): the nodes' addresses are %s; this "
-              "host's are %s; correct them, or say which node this is with -n NODE or "
-              "VIPGOSSIP_NODE",
+    log_error("this host has the addresses of several nodes: %s (configured: %s; on this host: "
+              "%s); correct the addresses, or name this node with -n NODE or VIPGOSSIP_NODE",
               names, lists.configured, lists.here);
 }
 
@@ -109,13 +107,13 @@ static int named_self(const struct conf *conf, const struct addresses *local)
     const int self = conf_node_index(conf, conf->self_name);
 
     if (self < 0) {
-        log_error("\"%s\" is none of the configured nodes", conf->self_name);
+        log_error("\"%s\" is not a configured node", conf->self_name);
         return PLACE_FAILED;
     }
     if (conf->nodes[self].address_count == 0)
         return LOCAL_SELF_NONE;
     if (!local_has_node(&conf->nodes[self], local->items, local->count))
-        log_warning("none of the addresses of node %s is on this host yet; waiting for it",
+        log_warning("this host has none of the addresses of node %s yet; waiting for one",
                     conf->self_name);
     return self;
 }
@@ -158,7 +156,7 @@ static void find_by_name(const struct conf_vip *vip, char name[static IF_NAMESIZ
     if (ifindex == 0 || if_indextoname(ifindex, name) == NULL)
         memcpy(name, vip->interface, sizeof(vip->interface));
     else if (strcmp(name, vip->interface) != 0)
-        log_info("vip %s: %s is another name of %s", vip->name, vip->interface, name);
+        log_info("vip %s: %s is an alternative name of %s", vip->name, vip->interface, name);
 }
 
 /* It looks like any other address, but no host answers for it. */
@@ -174,8 +172,8 @@ static void warn_of_edges(const struct conf *conf, const struct conf_vip *vip,
             local_find_route(address, host->routes, host->route_count);
 
         if (route != NULL && local_is_edge(address, route))
-            log_warning("vip %s: %s is the network or broadcast address of %s: no host is reached "
-                        "there; give the VIP an address between the first and the last one",
+            log_warning("vip %s: %s is the network or broadcast address of %s, so clients cannot "
+                        "reach it; give the VIP a host address",
                         vip->name, conf_address_text(address, false, text),
                         conf_address_text(&route->network, true, network));
     }

@@ -193,18 +193,17 @@ const char *ipc_route_error(int32_t error)
 
     switch (-error) {
     case EEXIST:
-        return "there is another route with the same metric, which is not vipgossip's: remove it, "
-               "or give this one another metric";
+        return "another route has the same metric (remove it, or give this route another metric)";
     case ENETUNREACH:
     case EHOSTUNREACH:
-        return "no network of this host has the gateway: name its interface with dev, and onlink "
-               "if the gateway is no neighbour by its address";
+        return "the gateway is not on a connected network (set dev, and onlink if the gateway is "
+               "outside the interface's subnet)";
     case ENODEV:
-        return "there is no interface of that name: correct it, or bring the interface up";
+        return "no such interface (correct its name, or create it)";
     case ENETDOWN:
-        return "the interface is down: bring it up";
+        return "the interface is down";
     case EINVAL:
-        return "the kernel takes it for invalid: try it with 'ip route add' to see why";
+        return "the kernel rejects it as invalid ('ip route add' shows why)";
     default:
         return text != NULL ? text : "unknown error";
     }

@@ -69,17 +69,15 @@ static void explain(const struct launch_end *end, const struct reader_job *job,
     const bool exited = end->code >= 0;
 
     if (end->signal == SIGKILL)
+        (void)snprintf(error->text, sizeof(error->text),
+                       "%s: reading timed out after %g s; the disk is unresponsive, or the file is "
+                       "a pipe that is still open for writing",
+                       job->what, job->patience_ms / 1000.0);
+    else
         (void)snprintf(
             error->text, sizeof(error->text),
-            "%s: not read within %g s: does its disk answer, or is it a pipe that somebody "
-            "still writes into?",
-            job->what, job->patience_ms / 1000.0);
-    else
-        (void)snprintf(error->text, sizeof(error->text),
-                       "%s: the process that reads it ended without a word (%s %d); this is a "
-                       "fault of vipgossip",
-                       job->what, exited ? "exit code" : "signal",
-                       exited ? end->code : end->signal);
+            "%s: the process reading it failed unexpectedly (%s %d); this is a bug in vipgossip",
+            job->what, exited ? "exit code" : "signal", exited ? end->code : end->signal);
 }
 
 /* It has ended already, or hangs. */
@@ -93,8 +91,8 @@ static enum reader_state give_up(struct reader *reader, bool is_late, struct con
         explain(&end, &reader->job, error);
     else
         (void)snprintf(error->text, sizeof(error->text),
-                       "%s: not read within %g s, and the process that reads it cannot be ended: "
-                       "its disk does not answer",
+                       "%s: reading timed out after %g s, and the reader cannot be killed; the "
+                       "disk is unresponsive",
                        reader->job.what, reader->job.patience_ms / 1000.0);
     return READER_FAILED;
 }
@@ -160,13 +158,12 @@ int reader_begin(struct reader *reader, const struct reader_job *job, struct con
 
     if (reader->child.pid != 0 && !launch_collect(&reader->child, 0, &end)) {
         (void)snprintf(error->text, sizeof(error->text),
-                       "%s: the process that read it before was killed and has not ended: its disk "
-                       "does not answer",
-                       job->what);
+                       "%s: an earlier read is still stuck; the disk is unresponsive", job->what);
         return -1;
     }
     if (pipe2(ends, O_CLOEXEC) < 0) {
-        (void)snprintf(error->text, sizeof(error->text), "pipe: %s", strerror(errno));
+        (void)snprintf(error->text, sizeof(error->text), "cannot create a pipe: %s",
+                       strerror(errno));
         return -1;
     }
     *reader = (struct reader){
@@ -177,7 +174,7 @@ int reader_begin(struct reader *reader, const struct reader_job *job, struct con
     (void)close(ends[1]);
     if (result > 0)
         return 0;
-    (void)snprintf(error->text, sizeof(error->text), "%s: cannot start a process that reads it: %s",
+    (void)snprintf(error->text, sizeof(error->text), "%s: cannot start a process to read it: %s",
                    job->what, strerror(-result));
     let_go(reader);
     return -1;

@@ -141,7 +141,7 @@ static void log_line(enum log_level level, const char *format, va_list arguments
     } else {
         if (log_state.unwritten > 0)
             log_line_write(LOG_LEVEL_WARNING,
-                           "nobody read the log for a while: %u lines are missing here",
+                           "dropped %u log lines because the log was not being read",
                            log_state.unwritten);
         log_state.unwritten = 0;
         log_line_write_list(level, format, arguments);

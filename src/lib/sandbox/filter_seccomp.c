@@ -123,10 +123,10 @@ static void on_violation(int number, siginfo_t *info, void *context)
     char *at = append(text, end, "the sandbox does not allow the system call ");
 
     (void)context;
-    at = append(at, end, name != NULL ? name : "without a name");
+    at = append(at, end, name != NULL ? name : "unknown");
     at = append(at, end, " (number ");
     at = append_number(at, end, (unsigned)info->si_syscall);
-    at = append(at, end, "); the process ends: a fault of vipgossip, or somebody has broken in");
+    at = append(at, end, "); exiting. This is a bug in vipgossip, or the process is compromised");
     *at = '\0';
     log_from_handler(text);
     (void)raise(number); /* SA_RESETHAND has removed the handler: this ends the process */

@@ -11,10 +11,10 @@ void sandbox_shut_files(const char *directory, const char *process)
     const int result = sandbox_close_files(directory);
 
     if (result == -ENOSYS || result == -EOPNOTSUPP)
-        log_debug("the kernel cannot close the file system to the %s: it has no Landlock", process);
+        log_debug("cannot restrict file access for the %s: the kernel has no Landlock", process);
     else if (result < 0)
-        log_warning("the file system is not closed to the %s (Landlock: %s); its filter of system "
-                    "calls is the only wall there: look for what forbids it, a container's profile "
-                    "of system calls perhaps",
-                    process, strerrordesc_np(-result));
+        log_warning(
+            "cannot restrict file access for the %s (Landlock: %s), so only its seccomp filter "
+            "confines it; in a container, check that the seccomp profile allows Landlock",
+            process, strerrordesc_np(-result));
 }

@@ -36,7 +36,7 @@ def test_only_a_host_that_cannot_send_says_so(make_cluster):
     cluster = make_cluster(2, interval="50ms", node=dark(10)).start("n1")
     cluster.wait_holder("n1", seconds=HOLDER_SECONDS)
     cluster.quiet(3, lambda: cluster.holders() == {"n1"})
-    assert "no heartbeat can be sent" not in cluster["n1"].log_text()
+    assert "cannot send heartbeats to any" not in cluster["n1"].log_text()
     cluster.start("n2")
     cluster.wait_alive("n1", "n2")
     cluster.net.hosts["n1"].ns.run("nft", "-f", "-", stdin=NO_UDP)

@@ -55,7 +55,7 @@ def test_the_vip_follows_a_task_from_the_stop_signal_on(following):
     wait_status(cluster, "n2", 2, "a container of proxy is starting")
     successor.turn("healthy")
     cluster.wait_holder("n2")
-    wait_status(cluster, "n1", 0, "was told to stop")
+    wait_status(cluster, "n1", 0, "is stopping")
     assert cluster.dual_ms() == 0
 
 
@@ -118,7 +118,7 @@ def test_an_engine_that_refuses_events_is_polled(following):
     engine.overrides["/events"] = (403, b"forbidden")
     task = engine.task("proxy")
     cluster.start()
-    wait_status(cluster, "n1", 0, "(polled: /events is refused)")
+    wait_status(cluster, "n1", 0, "(polling: Docker refuses /events)")
     cluster.wait_holder("n1")
     task.end()
     cluster.wait_holder(None)
@@ -130,11 +130,11 @@ def test_an_engine_that_cannot_be_asked_is_a_warning_that_names_the_cause(follow
     cluster.start().settle("n1")
     second.overrides["/containers/json"] = (200, b"<html>")
     second.emit(None)
-    wait_status(cluster, "n2", 1, "/containers/json is not what Docker answers")
+    wait_status(cluster, "n2", 1, "/containers/json is malformed")
     second.awake.clear()
-    wait_status(cluster, "n2", 1, "the Docker engine does not answer within 300 ms: it hangs")
+    wait_status(cluster, "n2", 1, "the Docker engine hangs: no reply within 300 ms")
     second.path.chmod(0)
     wait_status(cluster, "n2", 1, "permission denied on")
     second.path.unlink()
-    wait_status(cluster, "n2", 1, "Docker's socket is not there")
+    wait_status(cluster, "n2", 1, "the Docker socket does not exist")
     assert cluster["n1"].sees("n2")["state"] == "alive"

@@ -61,7 +61,7 @@ def test_dns_passes_with_an_address_and_names_each_other_outcome(make_cluster):
               "empty": (False, "the name has no address"), "nxdomain": (False, "NXDOMAIN"),
               "servfail": (False, "SERVFAIL"), "refused": (False, "REFUSED"),
               "silent": (False, "no reply within 200 ms"),
-              "closed": (False, "127.0.0.1:5335: no DNS server listens there")}
+              "closed": (False, "127.0.0.1:5335: no DNS server is listening")}
     checks = {name: {"dns": f"{name}.example"} for name in wanted}
     checks["six"]["server"] = "::1"
     checks["silent"]["timeout"] = "200ms"

@@ -86,12 +86,12 @@ def test_a_docker_that_is_down_or_hangs_moves_the_vip(make_cluster, serve):
     cluster.settle("n1")
     first.close()
     cluster.wait_holder("n2")
-    wait_detail(cluster, "n1", "the Docker engine is down: its socket takes no connection")
+    wait_detail(cluster, "n1", "the Docker engine is down: connection refused")
     second = serve(answering.Answering, sockets["n1"], answering.docker())
     cluster.wait_holder("n1")
     second.server.shutdown()  # it listens on, and nobody takes the connection
     cluster.wait_holder("n2")
-    wait_detail(cluster, "n1", "the Docker engine does not answer within 400 ms: it hangs")
+    wait_detail(cluster, "n1", "the Docker engine hangs: no reply within 400 ms")
     serve(answering.Hung, sockets["n1"])
     cluster.quiet(0.5, lambda: check_of(cluster["n1"])["ok"] is False)
 
@@ -103,7 +103,7 @@ def test_a_docker_whose_swarm_is_not_active_fails_with_the_remedy(make_cluster, 
     serve(answering.Answering, cluster["n1"].directory / "docker.sock",
           answering.docker(state="locked", api=api))
     cluster.start()
-    sentence = "the swarm is locked after a restart: docker swarm unlock"
+    sentence = "the swarm is locked after a restart: run 'docker swarm unlock'"
     assert wait_check(cluster, "n1", False) == sentence
     assert sentence in cluster["n1"].tool("status").stdout
 
@@ -122,9 +122,9 @@ def test_something_else_behind_the_docker_socket_fails(make_cluster, serve):
     server = serve(answering.Answering, cluster["n1"].directory / "docker.sock",
                    {"/_ping": (200, {}, b"OK"), "/info": (200, {}, b"[1, {")})
     cluster.start()
-    assert wait_check(cluster, "n1", False) == "/info is not what Docker answers"
+    assert wait_check(cluster, "n1", False) == "malformed reply to /info"
     server.answers["/_ping"] = (500, {}, b"")
-    cluster.wait_until(lambda: check_of(cluster["n1"])["detail"] == "/_ping: status 500", "it says")
+    cluster.wait_until(lambda: check_of(cluster["n1"])["detail"] == "/_ping: HTTP status 500", "it says")
 
 
 def test_a_swarm_that_knows_the_node_by_a_vip_is_warned_of(make_cluster, serve):
@@ -133,7 +133,7 @@ def test_a_swarm_that_knows_the_node_by_a_vip_is_warned_of(make_cluster, serve):
           answering.docker(address="10.77.0.100"))
     cluster.start()
     wait_check(cluster, "n1", True)
-    cluster.wait_until(lambda: "the swarm knows this node by the virtual address 10.77.0.100"
+    cluster.wait_until(lambda: "this node advertises the VIP 10.77.0.100"
                        in cluster["n1"].log_text(), "the log warns")
 
 
@@ -143,7 +143,7 @@ def test_docker_by_the_environment(make_cluster, serve):
     path = node.directory / "docker.sock"
     serve(answering.Answering, path, answering.docker(state="inactive"))
     node.start_without_file(PEERS=node.host.v4, VIRTUAL_IPS="10.77.0.100", DOCKER=str(path))
-    cluster.wait_until(lambda: "this node is in no swarm" in node.log_text(), "the check has run")
+    cluster.wait_until(lambda: "this node is not in a swarm" in node.log_text(), "the check has run")
     assert node.stop() == 0
 
 
@@ -160,17 +160,17 @@ def test_http_status_is_judged(make_cluster, serve):
     cluster, server = web(make_cluster, serve, {"/health": (302, {"Location": "/x"}, b"")})
     assert wait_check(cluster, "n1", True) == "status 302"
     server.answers["/health"] = (503, {}, b"")
-    assert wait_check(cluster, "n1", False) == "status 503, wanted is 200 to 399"
+    assert wait_check(cluster, "n1", False) == "status 503, expected 200 to 399"
     assert {path for path, _ in server.asked} == {"/health"}  # no redirect was followed
 
 
 def test_http_text_and_headers(make_cluster, serve):
     cluster, server = web(make_cluster, serve, {"/health": (204, {}, b"")}, status="200",
                           contains="ready", header=["Host: web.example", "X-Probe: 1"])
-    assert wait_check(cluster, "n1", False) == "status 204, wanted is 200 to 200"
+    assert wait_check(cluster, "n1", False) == "status 204, expected 200 to 200"
     server.answers["/health"] = (200, {}, b"x" * 100000 + b"not yet")
     cluster.wait_until(lambda: check_of(cluster["n1"])["detail"] ==
-                       'status 200, but "ready" is not in the answer', "the text is missed")
+                       'status 200, but "ready" is not in the response', "the text is missed")
     server.answers["/health"] = (200, {}, b"x" * 100000 + b"all is ready.")
     wait_check(cluster, "n1", True)
     assert server.asked[-1][1]["Host"] == "web.example"
@@ -181,7 +181,7 @@ def test_an_http_answer_without_end_is_bounded(make_cluster, serve):
     cluster, _ = web(make_cluster, serve, {"/health": (200, {}, b"y" * 3000000)},
                      contains="never", timeout="2s")
     assert wait_check(cluster, "n1", False) == \
-        'status 200, but "never" is not in the first MiB of the answer'
+        'status 200, but "never" is not in the first MiB of the response'
 
 
 TRUSTED = "/etc/ssl/certs/ca-certificates.crt"
@@ -238,20 +238,20 @@ def test_process_by_name_and_by_pidfile(make_cluster):
         return [one["detail"] for one in status["checks"]] if status else []
 
     cluster.wait_until(lambda: details() == [
-        f"vg-lab-process runs as process {running.pid}",
+        f"vg-lab-process is running as process {running.pid}",
         f"process {running.pid}, vg-lab-process"], "both are found")
     running.kill()
     cluster.wait_until(lambda: details() == [
-        "no process is called vg-lab-process",
-        f"process {running.pid} of {pidfile} does not run"], "a zombie does not count")
+        "no process named vg-lab-process",
+        f"process {running.pid} from {pidfile} is not running"], "a zombie does not count")
     running.wait()
     pidfile.write_text("none\n")
-    cluster.wait_until(lambda: details()[1] == f"{pidfile} holds no number", "nonsense is said")
+    cluster.wait_until(lambda: details()[1] == f"{pidfile} contains no process ID", "nonsense is said")
     pidfile.unlink()
     cluster.wait_until(lambda: details()[1] == f"{pidfile}: No such file or directory", "none is")
     os.mkfifo(pidfile)  # nobody waits for who writes
     cluster.wait_until(lambda: details()[1] == f"{pidfile} is not a regular file", "a pipe is said")
-    cluster.quiet(0.5, lambda: details()[0] == "no process is called vg-lab-process")
+    cluster.quiet(0.5, lambda: details()[0] == "no process named vg-lab-process")
 
 
 def test_interface_with_and_without_a_carrier(make_cluster):
@@ -281,7 +281,7 @@ def test_a_gateway_that_answers_and_one_that_does_not(make_cluster, version):
     else:
         add = add.replace(" nodad", "")
     cluster.start("n1")
-    assert wait_check(cluster, "n1", False) == "not done within its timeout, 400 ms"
+    assert wait_check(cluster, "n1", False) == "timed out after 400 ms"
     other.ns.ip(add)
     assert wait_check(cluster, "n1", True).startswith(f"{address} is at ")
     other.ns.ip("link set eth0 down")

@@ -202,7 +202,7 @@ def test_tcp_follows_a_listener(make_cluster):
             listeners[name] = socket.create_server(("127.0.0.1", 8080))
     cluster.start()
     cluster.settle("n1")
-    assert check_of(cluster["n1"], "port")["detail"] == "127.0.0.1:8080 takes connections"
+    assert check_of(cluster["n1"], "port")["detail"] == "127.0.0.1:8080 accepts connections"
     listeners["n1"].close()
     cluster.wait_holder("n2")
     assert "connection refused" in check_of(cluster["n1"], "port")["detail"]
@@ -211,12 +211,12 @@ def test_tcp_follows_a_listener(make_cluster):
 
 HOSTILE = {
     "hangs": (["/bin/sh", "-c", "trap '' TERM; while :; do sleep 60; done"],
-              "not done within its timeout, 300 ms"),
-    "floods": (["/usr/bin/yes", "flood"], "it printed more than 64 KiB and was killed"),
+              "timed out after 300 ms"),
+    "floods": (["/usr/bin/yes", "flood"], "killed after printing more than 64 KiB"),
     "dies": (["/bin/sh", "-c", "echo bye; kill -SEGV $$"],
              "killed by signal 11 (Segmentation fault): bye"),
     "is not there": (["/no/such/program"],
-                     "exit code 127: cannot be started: No such file or directory"),
+                     "exit code 127: cannot run the command: No such file or directory"),
     "binary": (["/bin/sh", "-c", "printf 'a\\\\001\\\\377b\\\\n'; exit 9"], "exit code 9: a??b"),
 }
 

@@ -80,14 +80,14 @@ def test_worst_case_is_that_it_holds_the_configured_address(host):
 @pytest.mark.parametrize("deed", ("name_another_vip", "say_nonsense", "say_too_much",
                                   "will_to_nobody"))
 def test_a_message_that_is_not_valid_ends_it_and_removes_the_address(host, deed):
-    host.start(deed).assert_ended("sent a message that is not valid")
+    host.start(deed).assert_ended("invalid message")
 
 
 def test_a_message_to_conns_that_is_not_valid_stops_the_daemon(host):
     host.start("say_nonsense_to_conns")
     host.cluster.wait_until(lambda: "stopping" in host.node.log_text(), "the daemon stops")
     network.kill([host.node.engine_pid()])  # as the keeper would after 10 s
-    host.assert_ended("vipgossip-conns exited with code 1; the daemon ends")
+    host.assert_ended("vipgossip-conns exited with code 1; exiting")
 
 
 def test_a_flood_of_messages_neither_grows_the_keeper_nor_stops_it(host):
@@ -106,7 +106,7 @@ def test_a_flood_of_messages_neither_grows_the_keeper_nor_stops_it(host):
 
 def test_death_by_the_sandbox_is_named_as_such(host):
     host.start("die_of_a_forbidden_call")
-    host.assert_ended("killed by signal 31 (Bad system call): its own line in the log names")
+    host.assert_ended("killed by signal 31 (Bad system call): a forbidden system call")
 
 
 def test_its_word_that_it_stopped_leaves_no_address_and_sends_no_will(host):

@@ -156,7 +156,7 @@ def test_engine_that_wakes_says_what_happened_and_takes_over_once(three):
     assert three.changes() == before + 1
     here = [(one["to"], one["reason"]) for one in events(three["n1"]) if one["kind"] == "state"]
     assert any("missed its own deadline" in reason for _, reason in here)
-    assert "runs again" in three["n1"].log_text()
+    assert "is responding again" in three["n1"].log_text()
     # Longer than the keeper's patience with a silent engine: it is not silent.
     three.quiet(2.5, lambda: three["n1"].engine_pid() is not None)
     assert three.holders() == {"n1"}
@@ -227,7 +227,7 @@ def test_node_whose_keeper_is_frozen_leaves_when_the_kernel_has_let_go(three):
     three.wait_holder("n2")
     assert three.dual_ms(since_ns=since_ns) == 0
     three.wait_alive("n2", "n1", state="left")
-    assert "stands still" in three["n1"].log_text()
+    assert "has stalled" in three["n1"].log_text()
     network.kill([three["n1"].keeper_pid()], signal.SIGCONT)
     assert three["n1"].wait_exit() == 1
     three.quiet(1, lambda: three.holders() == {"n2"})

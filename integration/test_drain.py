@@ -113,8 +113,8 @@ def test_a_disk_that_hangs_is_said_and_costs_no_deadline(patient):
     try:
         done = patient["n1"].tool("drain", "--vip", "web")
         assert done.returncode == 1
-        assert "the disk has not answered in time" in done.stderr
-        assert "not kept across restarts" in patient["n1"].log_text()
+        assert "the disk did not respond in time" in done.stderr
+        assert "cannot save the drain state" in patient["n1"].log_text()
         patient.wait_holder("n2")
         assert patient["n1"].tool("undrain").returncode == 1
         patient.wait_holder("n1")  # the keeper adds and removes all the while
@@ -124,7 +124,7 @@ def test_a_disk_that_hangs_is_said_and_costs_no_deadline(patient):
         os.kill(writer, signal.SIGCONT)
     patient.wait_until(lambda: drained(patient["n1"])["kept"], "the last order is kept")
     assert (patient["n1"].state / "drained").read_text() == ""
-    assert "is kept now" in patient["n1"].log_text()
+    assert "drain state saved" in patient["n1"].log_text()
     assert patient.dual_ms(since_ns=since) == 0
 
 

@@ -123,7 +123,7 @@ def test_the_kernel_ends_what_a_killed_keeper_leaves_and_the_next_start_the_rest
     routers["n2"].start()
     routers.wait_holder("n2", seconds=40)
     routers["n1"].start()
-    routers.wait_until(lambda: "that an earlier run left" in routers["n1"].log_text(),
+    routers.wait_until(lambda: "left by an earlier run" in routers["n1"].log_text(),
                        "the start removes it")
     routers.wait_holder("n1", seconds=40)
     wait_routed(routers, "n1")
@@ -144,13 +144,13 @@ def test_a_route_of_another_program_stays_and_is_named(make_cluster):
     cluster.wait_holder("n1", seconds=40)
 
     told = (f"the route {PLAIN} via {GATEWAY} of VIP web is missing on n1: "
-            "there is another route")
+            "another route has the same metric")
 
     def is_missing():
         return told in cluster["n1"].tool("status").stdout.replace("\n  Fix:", ":")
 
     cluster.wait_until(is_missing, "status says so")
-    assert "which is not vipgossip's" in cluster["n1"].log_text()
+    assert "another route has the same metric" in cluster["n1"].log_text()
     cluster["n1"].write_config(config.merge(cluster.config, {"vip": {"web": {
         "route": [f"{NETWORK} via {GATEWAY}", f"{PLAIN} via {GATEWAY}"]}}}))
     assert cluster["n1"].tool("reload").returncode == 0
@@ -162,7 +162,7 @@ def test_a_route_of_another_program_stays_and_is_named(make_cluster):
     cluster.wait_until(lambda: not is_missing(), "status is content")
     ns.ip(f"route del {PLAIN}")
     cluster.wait_until(lambda: uses(cluster, "n1", PLAIN), "the route is put back")
-    assert "another program removed the route" in cluster["n1"].log_text()
+    assert "another program removed route" in cluster["n1"].log_text()
 
 
 def test_a_reload_touches_only_the_routes_that_change(routers):

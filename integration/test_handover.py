@@ -101,7 +101,7 @@ def assert_drain_takes_the_timeout(database):
     database.cluster.wait_holder("n2", seconds=10)
     assert time.monotonic() - begin >= 1
     assert "n1 stopped" not in database.events()
-    assert "has not stopped within service_stop_timeout" in database.cluster["n1"].log_text()
+    assert "did not stop within service_stop_timeout" in database.cluster["n1"].log_text()
 
 
 def test_a_unit_that_hangs_delays_the_vip_by_the_timeout(make_cluster):
@@ -121,7 +121,7 @@ def test_a_stop_that_fails_once_is_tried_again_soon(make_cluster):
     database.refusal.touch()
     database.hold.unlink()
     assert database.cluster["n1"].tool("drain").returncode == 0
-    database.cluster.wait_until(lambda: "is not stopped" in database.cluster["n1"].log_text(),
+    database.cluster.wait_until(lambda: "cannot stop the service" in database.cluster["n1"].log_text(),
                                 "the stop fails")
     database.refusal.unlink()
     database.cluster.wait_holder("n2", seconds=10)

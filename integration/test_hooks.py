@@ -124,7 +124,7 @@ def test_a_hook_that_hangs_delays_no_takeover_and_is_killed(make_cluster):
     cluster.settle("n1")
     cluster["n1"].kill()
     cluster.wait_holder("n2", seconds=5)
-    cluster.wait_until(lambda: "not done within hook_timeout, 500 ms; it was killed"
+    cluster.wait_until(lambda: "timed out after 500 ms (hook_timeout) and was killed"
                        in cluster["n2"].log_text(), "the log says so")
     assert hooks["n2"].calls() == []
     begun = time.monotonic()
@@ -299,7 +299,7 @@ def test_a_daemon_that_stops_while_its_checker_is_replaced_tells_the_hook_everyt
 
 
 @pytest.mark.parametrize("program, said", [
-    ("/no/such/hook", "exit code 127: cannot be started: No such file or directory"),
+    ("/no/such/hook", "exit code 127: cannot run the command: No such file or directory"),
     ("/bin/false", "exit code 1")])
 def test_a_hook_that_fails_is_named_in_the_log(make_cluster, program, said):
     cluster = make_cluster(1, hook=program)

@@ -65,7 +65,7 @@ def test_each_node_knows_only_its_own_priority_and_its_peers(run, lists):
 def test_an_interface_that_is_the_default_of_the_image_is_no_trap(run):
     nodes = [run("n1", KEEPALIVED_INTERFACE="ens19"), run("n2", KEEPALIVED_INTERFACE=None)]
     wait_well(run, nodes)
-    assert "ens19 is not here" in nodes[0].log_text()
+    assert "ens19 is not an interface of this host" in nodes[0].log_text()
 
 
 def test_an_address_goes_on_its_own_interface_and_brings_its_network(run):

@@ -155,7 +155,7 @@ def test_a_refusal_is_logged_once_and_stays_in_the_status_until_a_move_succeeds(
         assert lab.kept(host) == ([], [table])
         undrain(served, "n1")
         assert "cannot keep them (File exists)" in node.tool("status").stdout
-    assert node.log_text().count("a planned move resets its connections") == 1
+    assert node.log_text().count("a switchover will reset open connections") == 1
     host.run("nft", f"delete {table}")
     one = new_at(served, "n1")
     drain(served, "n1", "n2")

@@ -53,7 +53,7 @@ def test_without_permission_it_warns_and_goes_on(make_cluster):
     cluster.settle("n1")
     assert policies(cluster["n1"])["vipgossip-engine"] == [os.SCHED_OTHER]
     text = cluster["n1"].log_text()
-    assert text.count("realtime: the system gives no real-time priority") == 1
+    assert text.count("realtime: cannot set real-time priority") == 1
     assert "CAP_SYS_NICE" in text and "LimitRTPRIO" in text
     assert cluster["n1"].stop() == 0
 

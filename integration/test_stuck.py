@@ -71,7 +71,7 @@ def test_engine_that_runs_again_takes_over_once(slow, way):
     before = slow.changes()
     one.end()
     slow.settle("n1")
-    assert "runs again" in slow["n1"].log_text()
+    assert "is responding again" in slow["n1"].log_text()
     slow.quiet(1.5, lambda: slow.holders() == {"n1"})
     assert slow.changes() == before + 1
 

@@ -128,7 +128,7 @@ def test_vip_service_drain_and_last_will_do_not_wait_for_a_frozen_parent(make_cl
     wait_served(cluster, "n1")
     network.kill([cluster["n1"].engine_pid()])
     wait_served(cluster, "n2")
-    cluster.wait_until(lambda: "1 node is told" in cluster["n1"].log_text(), "the last will")
+    cluster.wait_until(lambda: "notified 1 node" in cluster["n1"].log_text(), "the last will")
     network.kill(parents, signal.SIGCONT)
     assert cluster["n1"].wait_exit() == 1
     assert cluster["n2"].stop() == 0

@@ -100,7 +100,7 @@ def test_a_host_that_boots_before_its_address_is_there_serves_when_it_is(make_ma
     host = one.host
     host.ns.ip("addr flush dev eth0")
     one.boot()
-    assert one.show("StatusText") == "waiting for an address of a node"
+    assert one.show("StatusText") == "waiting for this host to get a node address"
     host.add_address(f"{host.v4}/16")
     one.cluster.wait_holder("n1")
     assert one.show("NRestarts") == "0"
@@ -215,7 +215,7 @@ def test_systemctl_reload_says_whether_it_was_applied(machine):
     code, said = reload(machine)
     assert code != 0, said
     assert "vipgossip.conf:1: " in machine.journal()
-    assert "the running configuration stays" in machine.journal()
+    assert "keeping the running configuration" in machine.journal()
     assert machine.show("ActiveState") == "active"
     assert machine.pids()[:5] == pids[:5]
     assert machine.cluster.holders() == {"n1"} == machine.cluster.holders("10.77.0.101")

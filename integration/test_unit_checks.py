@@ -66,7 +66,7 @@ def test_checks_find_what_runs_on_the_host_and_docker_answers_them(make_machine)
 def test_a_socket_that_the_daemon_may_not_use_is_named_with_what_to_type(make_machine):
     machine = make_machine(group=0)
     assert checks(machine)["docker"] == (
-        False, "permission denied on /srv/docker.sock: type 'vipgossip doctor'")
+        False, "permission denied on /srv/docker.sock: run 'vipgossip doctor'")
     line = machine.doctor("checks")
     assert line["result"] == "fail"
     assert "permission denied on /srv/docker.sock" in line["detail"]

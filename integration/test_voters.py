@@ -28,7 +28,7 @@ def refused(cluster, name, reason):
     write(cluster, name)
     done = cluster[name].tool("reload")
     assert done.returncode == 1 and reason in done.stderr, done.stderr
-    assert "the running configuration stays" in done.stderr
+    assert "keeping the running configuration" in done.stderr
 
 
 def removals(cluster):

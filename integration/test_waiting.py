@@ -92,7 +92,7 @@ def test_a_node_waits_for_its_own_address_and_says_so(make_cluster, arguments):
     cluster.start("n2")
     with without_address(cluster):
         cluster["n1"].start(*arguments)
-        problem(cluster, f"waits for {'10.77.0.1' if arguments else 'an address of one of'}")
+        problem(cluster, f"waits for {'10.77.0.1' if arguments else 'the address of a'}")
         status = cluster["n1"].status()
         assert status["node"] == ("n1" if arguments else None)
         assert status["status"] == "warning"
@@ -107,12 +107,12 @@ def test_a_daemon_that_waits_stops_in_order_and_says_what_it_cannot_do(make_clus
     node = cluster["n1"]
     with without_address(cluster):
         node.start()
-        problem(cluster, "waits for an address")
-        for command, text in (("drain", "no address of a node"), ("reload", "restart")):
+        problem(cluster, "waits for the address")
+        for command, text in (("drain", "no node address"), ("reload", "restart")):
             done = node.tool(command)
             assert done.returncode == 1 and text in done.stderr
         network.kill([node.process.pid], signal.SIGHUP)
-        cluster.wait_until(lambda: "restart the daemon" in node.log_text(), "it says how")
+        cluster.wait_until(lambda: "restart vipgossipd instead" in node.log_text(), "it says how")
         pids = node.pids()
         assert node.stop() == 0
         assert network.wait_gone(pids)

@@ -40,7 +40,7 @@ static void test_a_program_is_judged_by_its_end(void **state)
         {"echo sad >&2; exit 3", IPC_OUTCOME_FAILED, "exit code 3: sad"},
         {"kill -9 $$", IPC_OUTCOME_FAILED, "killed by signal 9 (Killed)"},
         {"while :; do echo flood; done", IPC_OUTCOME_FAILED,
-         "it printed more than 64 KiB and was killed"},
+         "killed after printing more than 64 KiB"},
         {"test -z \"$HOME$SHLVL$SHELL\" && echo $VIPGOSSIP_NODE $VIPGOSSIP_CHECK $#",
          IPC_OUTCOME_OK, "n1 c6 0"},
         {"read line || echo no input", IPC_OUTCOME_OK, "no input"},
@@ -83,7 +83,7 @@ static void test_a_program_that_hangs_is_killed_with_its_children(void **state)
     start(run);
     result = next_result(run);
     assert_int_equal(result.outcome, IPC_OUTCOME_FAILED);
-    assert_string_equal(result.detail, "not done within its timeout, 1000 ms");
+    assert_string_equal(result.detail, "timed out after 1000 ms");
     assert_true(result.took_us >= 1000000);
     file = fdopen(fd, "r");
     assert_non_null(file);
@@ -133,7 +133,7 @@ static void test_tcp_tells_a_listener_from_none(void **state)
         const struct ipc_result result = next_result(run);
         const unsigned check = check_of(&result);
 
-        (void)snprintf(expected, sizeof(expected), "%s takes connections", target);
+        (void)snprintf(expected, sizeof(expected), "%s accepts connections", target);
         if (check == 0)
             assert_string_equal(result.detail, expected);
         if (check == 1)

@@ -83,47 +83,45 @@ static const struct engine_case sentences[] = {
     {{OLD, INFO("active", MANAGER BECAUSE(NO_LEADER))}, IPC_OUTCOME_OK, "swarm active, " NO_LEADER},
     {{OLD, INFO("inactive", ""), NO_MANAGER("no swarm", 0)},
      IPC_OUTCOME_FAILED,
-     "this node is in no swarm: docker swarm join"},
-    {{OLD, INFO("pending", "")}, IPC_OUTCOME_FAILED, "this node waits to be taken into its swarm"},
+     "this node is not in a swarm: run 'docker swarm join'"},
+    {{OLD, INFO("pending", "")}, IPC_OUTCOME_FAILED, "this node is waiting to join its swarm"},
     {{OLD, INFO("pending", BECAUSE("remote refuses"))},
      IPC_OUTCOME_FAILED,
-     "this node waits to be taken into its swarm: remote refuses"},
+     "this node is waiting to join its swarm: remote refuses"},
     {{OLD, INFO("error", BECAUSE("certificate has expired"))},
      IPC_OUTCOME_FAILED,
-     "this node cannot take part in its swarm: certificate has expired"},
+     "this node's swarm state is \"error\": certificate has expired"},
     {{OLD, INFO("error", "")},
      IPC_OUTCOME_FAILED,
-     "this node cannot take part in its swarm: docker info says why"},
+     "this node's swarm state is \"error\": see 'docker info'"},
     {{OLD, INFO("locked", ""), NO_MANAGER("encrypted", 0)},
      IPC_OUTCOME_FAILED,
-     "the swarm is locked after a restart: docker swarm unlock"},
-    {{OLD, INFO("odd", "")}, IPC_OUTCOME_FAILED, "the swarm's state is \"odd\""},
+     "the swarm is locked after a restart: run 'docker swarm unlock'"},
+    {{OLD, INFO("odd", "")}, IPC_OUTCOME_FAILED, "unknown swarm state \"odd\""},
     {{NEW("active/worker"), INFO("active", "")}, IPC_OUTCOME_OK, "swarm active, worker"},
     {{NEW("active/manager"), INFO("active", MANAGER), NO_NODES},
      IPC_OUTCOME_OK,
      "swarm active, manager"},
-    {{NEW("inactive")}, IPC_OUTCOME_FAILED, "this node is in no swarm: docker swarm join"},
-    {{NEW("pending")}, IPC_OUTCOME_FAILED, "this node waits to be taken into its swarm"},
+    {{NEW("inactive")}, IPC_OUTCOME_FAILED, "this node is not in a swarm: run 'docker swarm join'"},
+    {{NEW("pending")}, IPC_OUTCOME_FAILED, "this node is waiting to join its swarm"},
     {{NEW("locked")},
      IPC_OUTCOME_FAILED,
-     "the swarm is locked after a restart: docker swarm unlock"},
+     "the swarm is locked after a restart: run 'docker swarm unlock'"},
     {{NEW("error"), INFO("error", BECAUSE("certificate has expired"))},
      IPC_OUTCOME_FAILED,
-     "this node cannot take part in its swarm: certificate has expired"},
-    {{{"/_ping", 500, NULL, "", 0}}, IPC_OUTCOME_FAILED, "/_ping: status 500"},
-    {{OLD, {"/info", 503, NULL, "", 0}}, IPC_OUTCOME_FAILED, "/info: status 503"},
+     "this node's swarm state is \"error\": certificate has expired"},
+    {{{"/_ping", 500, NULL, "", 0}}, IPC_OUTCOME_FAILED, "/_ping: HTTP status 500"},
+    {{OLD, {"/info", 503, NULL, "", 0}}, IPC_OUTCOME_FAILED, "/info: HTTP status 503"},
     {{NEW("active/manager"), {"/info", 503, NULL, "", 0}},
      IPC_OUTCOME_OK,
-     "swarm active; /info: status 503"},
-    {{OLD, {"/info", 200, NULL, "[1, {", 0}},
-     IPC_OUTCOME_FAILED,
-     "/info is not what Docker answers"},
+     "swarm active; /info: HTTP status 503"},
+    {{OLD, {"/info", 200, NULL, "[1, {", 0}}, IPC_OUTCOME_FAILED, "malformed reply to /info"},
     {{OLD, {"/info", 200, NULL, "{\"Swarm\":{}}", 0}},
      IPC_OUTCOME_FAILED,
-     "/info is not what Docker answers"},
+     "malformed reply to /info"},
     {{OLD, {"/info", 200, NULL, "{\"Swarm\":{\"LocalNodeState\":7}}", 0}},
      IPC_OUTCOME_FAILED,
-     "/info is not what Docker answers"},
+     "malformed reply to /info"},
 };
 
 /* What has no answer hangs for the whole timeout; an engine that is no manager says so. */
@@ -169,11 +167,10 @@ static void test_an_engine_that_is_down_is_told_from_one_that_was_never_there(vo
     run = run_against(&docker);
     start(run);
     expect(run, IPC_OUTCOME_FAILED,
-           "Docker's socket is not there: is Docker installed, and running?");
+           "the Docker socket does not exist: is Docker installed and running?");
     fake_docker_hang(&docker, 1);
     fake_docker_stop(&docker);
-    expect_soon(run, IPC_OUTCOME_FAILED,
-                "the Docker engine is down: its socket takes no connection");
+    expect_soon(run, IPC_OUTCOME_FAILED, "the Docker engine is down: connection refused");
     finish(run);
     fake_docker_close(&docker);
 }
@@ -189,10 +186,10 @@ static void test_an_engine_that_hangs_is_named_within_the_timeout(void **state)
     run = run_against(&docker);
     run->setup.conf.checks[0].timeout_ns = 200 * NS_PER_MS;
     start(run);
-    expect(run, IPC_OUTCOME_FAILED, "the Docker engine does not answer within 200 ms: it hangs");
+    expect(run, IPC_OUTCOME_FAILED, "the Docker engine hangs: no reply within 200 ms");
     /* Connections that were given up stay in the queue of who accepts none. */
     expect_soon(run, IPC_OUTCOME_FAILED,
-                "the Docker engine takes no connection any more: it hangs");
+                "the Docker engine hangs: it no longer accepts connections");
     finish(run);
     fake_docker_close(&docker);
 }
@@ -201,19 +198,17 @@ static void test_an_engine_that_hangs_is_named_within_the_timeout(void **state)
 static void test_info_that_does_not_come_counts_where_it_says_something(void **state)
 {
     static const struct engine_case cases[] = {
-        {{OLD},
-         IPC_OUTCOME_FAILED,
-         "the Docker engine answers /_ping, but not /info within 200 ms"},
-        {{NEW("active/manager")}, IPC_OUTCOME_OK, "swarm active; no /info within 200 ms"},
+        {{OLD}, IPC_OUTCOME_FAILED, "Docker replies to /_ping, but /info timed out after 200 ms"},
+        {{NEW("active/manager")}, IPC_OUTCOME_OK, "swarm active; /info timed out after 200 ms"},
         {{OLD, INFO_ONCE("active", "")},
          IPC_OUTCOME_FAILED,
-         "the Docker engine answers /_ping, but not /info within 200 ms"},
+         "Docker replies to /_ping, but /info timed out after 200 ms"},
         {{OLD, INFO_ONCE("active", MANAGER)},
          IPC_OUTCOME_UNKNOWN,
-         "the engine of a manager answers, but no /info within 200 ms"},
+         "swarm manager is up, but /info timed out after 200 ms"},
         {{OLD, INFO_ONCE("active", MANAGER), {"/info", 500, NULL, "", 0}},
          IPC_OUTCOME_UNKNOWN,
-         "the engine of a manager answers; /info: status 500"},
+         "swarm manager is up; /info: HTTP status 500"},
     };
     struct fake_docker docker;
     struct run *run;
@@ -303,13 +298,12 @@ static void test_what_is_not_known_is_not_said(void **state)
     const struct ipc_swarm swarms[] = {
         SAID("swarm active, worker", old, worker),
         SAID("swarm active, " NO_LEADER, old, leaderless, stale),
-        SAID("swarm active, manager; who is drained is not known: no /nodes within 300 ms", old,
+        SAID("swarm active, manager; node availability unknown: /nodes timed out after 300 ms", old,
              manager),
-        SAID("swarm active, manager; who is drained is not known: /nodes: status 500", old, manager,
-             broken),
-        SAID(
-            "swarm active, manager; who is drained is not known: /nodes is not what Docker answers",
-            old, manager, odd),
+        SAID("swarm active, manager; node availability unknown: /nodes: HTTP status 500", old,
+             manager, broken),
+        SAID("swarm active, manager; node availability unknown: malformed reply to /nodes", old,
+             manager, odd),
     };
 
     (void)state;
@@ -365,7 +359,7 @@ static void test_info_is_asked_once_while_nothing_changes(void **state)
          "swarm active, manager"},
         {{OLD, INFO_TIMES("inactive", "", 2), NO_MANAGER("no swarm", 0)},
          IPC_OUTCOME_FAILED,
-         "this node is in no swarm: docker swarm join"},
+         "this node is not in a swarm: run 'docker swarm join'"},
     };
 
     (void)state;
@@ -401,7 +395,7 @@ static void test_a_node_that_leaves_its_swarm_is_found_out_at_once(void **state)
     start(run);
     for (int n = 0; n < 5; n++)
         expect(run, IPC_OUTCOME_OK, "swarm active, worker");
-    expect(run, IPC_OUTCOME_FAILED, "this node is in no swarm: docker swarm join");
+    expect(run, IPC_OUTCOME_FAILED, "this node is not in a swarm: run 'docker swarm join'");
     finish(run);
     fake_docker_close(&docker);
 }
@@ -410,8 +404,8 @@ static void test_a_node_that_leaves_its_swarm_is_found_out_at_once(void **state)
 static void test_an_info_without_end_is_named(void **state)
 {
     static const struct engine_case cases[] = {
-        {{OLD}, IPC_OUTCOME_FAILED, "/info is longer than 1 MiB"},
-        {{NEW("active/worker")}, IPC_OUTCOME_OK, "swarm active; /info is longer than 1 MiB"},
+        {{OLD}, IPC_OUTCOME_FAILED, "reply to /info exceeds 1 MiB"},
+        {{NEW("active/worker")}, IPC_OUTCOME_OK, "swarm active; reply to /info exceeds 1 MiB"},
     };
     const size_t size = 2 * 1024 * 1024;
     char *body = malloc(size);
@@ -439,8 +433,8 @@ static void test_an_info_without_end_is_named(void **state)
 
 static void test_a_node_that_is_in_no_swarm_says_so(void **state)
 {
-    const struct ipc_swarm swarm =
-        SAID("this node is in no swarm: docker swarm join", OLD, INFO("inactive", NODE_ID));
+    const struct ipc_swarm swarm = SAID("this node is not in a swarm: run 'docker swarm join'", OLD,
+                                        INFO("inactive", NODE_ID));
 
     (void)state;
     assert_string_equal(swarm.check, "c1");

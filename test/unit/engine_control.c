@@ -428,7 +428,7 @@ static void test_one_client_too_many_is_told_so(void **state)
     (void)state;
     open_server(&server);
     connect_all(&server, fds, CONTROL_PLACES_MAX, "sta");
-    assert_refused(&server, connect_client(&server), "ask again in a second");
+    assert_refused(&server, connect_client(&server), "try again in a second");
     (void)close(fds[0]);
     turn(&server, 5);
     assert_answered(&server);
@@ -448,7 +448,7 @@ static void test_followers_take_no_place_of_those_who_ask(void **state)
     assert_answered(&server);
     late = connect_client(&server);
     ask(late, "events follow\n");
-    assert_refused(&server, late, "end one of them");
+    assert_refused(&server, late, "stop one");
     (void)close(fds[0]);
     turn(&server, 5);
     connect_all(&server, fds, 1, "events follow\n");
@@ -470,7 +470,7 @@ static void test_who_asks_nothing_or_does_not_read_gives_way(void **state)
         server.status_bytes = 900000; /* more than a socket holds */
         connect_all(&server, fds, CONTROL_PLACES_MAX, requests[i]);
         server.status_bytes = 3;
-        assert_refused(&server, connect_client(&server), "ask again in a second");
+        assert_refused(&server, connect_client(&server), "try again in a second");
         (void)usleep(CONTROL_HURRY_MS * 1000);
         assert_answered(&server);
         close_all(fds, CONTROL_PLACES_MAX);

@@ -580,7 +580,7 @@ static void test_a_route_that_is_missing_has_its_reason(void **state)
     vip = item(&facts.map.data, "vips", 0);
     assert_value(item(vip, "routes", 0), "error", "nil");
     assert_value(item(vip, "routes", 1), "route", "\"10.1.0.0/16\"");
-    assert_value(item(vip, "routes", 1), "error", "\"the interface is down: bring it up\"");
+    assert_value(item(vip, "routes", 1), "error", "\"the interface is down\"");
     free_answer(&facts);
     free_cluster(cluster);
 }

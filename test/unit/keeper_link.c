@@ -364,7 +364,7 @@ static void test_what_the_kernel_keeps_of_a_renamed_interface_is_named_by_a_relo
     nl_socket_free(keeper->netlink.requests);
     keeper->netlink.requests = batch;
     assert_non_null(strstr(text, "10.9.0.2/32"));
-    assert_non_null(strstr(text, "remove it by hand"));
+    assert_non_null(strstr(text, "remove it manually"));
     assert_true(settle_is_pending(keeper)); /* what is still configured goes later */
     look(keeper);
     assert_int_equal(in_kernel(fixture, NULL), 0);
@@ -386,7 +386,7 @@ static void test_a_new_interface_that_is_not_there_is_named_by_a_reload(void **s
     rewind(file);
     (void)!fread(text, 1, sizeof(text) - 1, file);
     (void)fclose(file);
-    assert_non_null(strstr(text, "interface nowhere is not there; waiting for it"));
+    assert_non_null(strstr(text, "interface nowhere does not exist; waiting for it"));
 }
 
 static void test_a_neighbour_that_no_longer_replies_is_forgotten(void **state)

@@ -64,10 +64,10 @@ static void test_each_end_of_the_child_has_its_sentence(void **state)
     } cases[] = {
         {"fine", READER_DONE, ""},
         {"hang", READER_FAILED,
-         "FILE: not read within 0.3 s: does its disk answer, or is it a pipe that somebody still "
-         "writes into?"},
+         "FILE: reading timed out after 0.3 s; the disk is unresponsive, or the file is a pipe "
+         "that is still open for writing"},
         {"exit", READER_FAILED,
-         "FILE: the process that reads it ended without a word (exit code 3); this is a fault of "
+         "FILE: the process reading it failed unexpectedly (exit code 3); this is a bug in "
          "vipgossip"},
         {"again", READER_DONE, ""},
     };
@@ -141,12 +141,12 @@ static void test_a_child_that_cannot_be_ended_is_left_behind_and_collected_later
         skip();
     }
     assert_int_equal(go_on(&reader, &error), READER_FAILED);
-    assert_string_equal(error.text, "FILE: not read within 0.3 s, and the process that reads it "
-                                    "cannot be ended: its disk does not answer");
+    assert_string_equal(error.text, "FILE: reading timed out after 0.3 s, and the reader cannot be "
+                                    "killed; the disk is unresponsive");
     job = job_of(fine, report);
     assert_int_equal(reader_begin(&reader, &job, &error), -1);
-    assert_string_equal(error.text, "FILE: the process that read it before was killed and has not "
-                                    "ended: its disk does not answer");
+    assert_string_equal(error.text,
+                        "FILE: an earlier read is still stuck; the disk is unresponsive");
     assert_int_equal(reader.child.pid, child);
     let_go(holder);
     source = reader_source(&reader);

@@ -100,7 +100,7 @@ static void test_nobody_waits_for_a_reader_that_has_stopped(void **state)
     assert_true(length > 0);
     text[length] = '\0';
     char missing[64];
-    (void)snprintf(missing, sizeof(missing), ": %zu lines are missing here\n", 10000 - lines);
+    (void)snprintf(missing, sizeof(missing), ": dropped %zu log lines ", 10000 - lines);
     assert_non_null(strstr(text, missing));
     assert_matches(text, "again\n$");
     close(saved);

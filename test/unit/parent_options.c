@@ -76,11 +76,16 @@ struct refusal_case {
 static void test_wrong_options_are_refused_by_name(void **state)
 {
     static const struct refusal_case cases[] = {
-        {{"-x"}, "-x is no option"},        {{"--nonsense"}, "--nonsense is no option"},
-        {{"-c"}, "-c needs a value"},       {{"--node"}, "-n needs a value"},
-        {{"-v", "-tx"}, "-x is no option"}, {{"--verbose=yes"}, "-v takes no value"},
-        {{"-c", ""}, "empty value"},        {{"-n", ""}, "empty value"},
-        {{"start"}, "start is too much"},   {{"-v", "extra", "-t"}, "extra is too much"},
+        {{"-x"}, "unknown option -x"},
+        {{"--nonsense"}, "unknown option --nonsense"},
+        {{"-c"}, "-c needs a value"},
+        {{"--node"}, "-n needs a value"},
+        {{"-v", "-tx"}, "unknown option -x"},
+        {{"--verbose=yes"}, "-v takes no value"},
+        {{"-c", ""}, "empty value"},
+        {{"-n", ""}, "empty value"},
+        {{"start"}, "unexpected argument start"},
+        {{"-v", "extra", "-t"}, "unexpected argument extra"},
     };
 
     (void)state;

@@ -397,7 +397,7 @@ static void test_files_that_stay_open_for_another_reason_are_a_warning(void **st
     (void)state;
     run(child_cannot_close_its_files, &end);
     assert_int_equal(end.status, 0);
-    assert_non_null(strstr(end.text, "warning: the file system is not closed to the baker"));
+    assert_non_null(strstr(end.text, "warning: cannot restrict file access for the baker"));
     assert_non_null(strstr(end.text, "No such file or directory"));
 }
 

@@ -82,7 +82,9 @@
       changed_when: true
       register: __vipgossip_reloaded
       # A change of voters that the run before has made takes some seconds to complete.
-      until: "'the voters have changed already' not in __vipgossip_reloaded.stderr | default('')"
+      until: >-
+        __vipgossip_reloaded.stderr | default('') is not
+        search('last one is not complete|not completed the last change|voters have changed already')
       retries: 10
       delay: 2
       when:

@@ -6,7 +6,7 @@
   ansible.builtin.command:
     argv: ["{{ __vipgossip_daemon }}", --groups]
   register: __vipgossip_groups
-  changed_when: "'is in group' in __vipgossip_groups.stderr | default('')"
+  changed_when: __vipgossip_groups.stderr | default('') is search('added user|is in group')
   failed_when: false
 
 - name: Restart what was replaced, or is in a new group

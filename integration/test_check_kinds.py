@@ -124,7 +124,8 @@ def test_something_else_behind_the_docker_socket_fails(make_cluster, serve):
     cluster.start()
     assert wait_check(cluster, "n1", False) == "malformed reply to /info"
     server.answers["/_ping"] = (500, {}, b"")
-    cluster.wait_until(lambda: check_of(cluster["n1"])["detail"] == "/_ping: HTTP status 500", "it says")
+    cluster.wait_until(lambda: check_of(cluster["n1"])["detail"] == "/_ping: HTTP status 500",
+                       "it says")
 
 
 def test_a_swarm_that_knows_the_node_by_a_vip_is_warned_of(make_cluster, serve):
@@ -143,7 +144,8 @@ def test_docker_by_the_environment(make_cluster, serve):
     path = node.directory / "docker.sock"
     serve(answering.Answering, path, answering.docker(state="inactive"))
     node.start_without_file(PEERS=node.host.v4, VIRTUAL_IPS="10.77.0.100", DOCKER=str(path))
-    cluster.wait_until(lambda: "this node is not in a swarm" in node.log_text(), "the check has run")
+    cluster.wait_until(lambda: "this node is not in a swarm" in node.log_text(),
+                       "the check has run")
     assert node.stop() == 0
 
 
@@ -246,7 +248,8 @@ def test_process_by_name_and_by_pidfile(make_cluster):
         f"process {running.pid} from {pidfile} is not running"], "a zombie does not count")
     running.wait()
     pidfile.write_text("none\n")
-    cluster.wait_until(lambda: details()[1] == f"{pidfile} contains no process ID", "nonsense is said")
+    cluster.wait_until(lambda: details()[1] == f"{pidfile} contains no process ID",
+                       "nonsense is said")
     pidfile.unlink()
     cluster.wait_until(lambda: details()[1] == f"{pidfile}: No such file or directory", "none is")
     os.mkfifo(pidfile)  # nobody waits for who writes

@@ -112,7 +112,8 @@ def test_a_copy_is_a_conflict_exactly_while_the_host_answers_for_it(make_cluster
     wait_state(cluster, "n1", "fault")
     assert_line(doctor(cluster["n1"])["address"], "fail", "arp_ignore=1")
     ignore_arp(host, "eth0")
-    cluster.wait_until(lambda: "another program added is gone" in cluster["n1"].log_text(), "it is over")
+    cluster.wait_until(lambda: "another program added is gone" in cluster["n1"].log_text(),
+                       "it is over")
 
 
 def test_a_copy_on_an_interface_with_neighbours_is_a_conflict(make_cluster):

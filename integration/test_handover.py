@@ -121,8 +121,8 @@ def test_a_stop_that_fails_once_is_tried_again_soon(make_cluster):
     database.refusal.touch()
     database.hold.unlink()
     assert database.cluster["n1"].tool("drain").returncode == 0
-    database.cluster.wait_until(lambda: "cannot stop the service" in database.cluster["n1"].log_text(),
-                                "the stop fails")
+    database.cluster.wait_until(
+        lambda: "cannot stop the service" in database.cluster["n1"].log_text(), "the stop fails")
     database.refusal.unlink()
     database.cluster.wait_holder("n2", seconds=10)
     assert "n1 stopped" in database.events()

@@ -4,6 +4,7 @@ vg_library(parent
           notify.c options.c realtime.c reload.c seeds.c start.c supervise.c wait.c
   LINK vg_conf vg_conns vg_gateway vg_host vg_ipc vg_keeper vg_launch vg_log vg_sandbox vg_state
        vg_wire)
+target_compile_definitions(vg_parent PRIVATE VG_VERSION="${PROJECT_VERSION}")
 
 add_executable(vipgossipd main.c)
 target_link_libraries(vipgossipd PRIVATE vg_parent)

@@ -280,7 +280,7 @@ static int derive_and_send(struct parent *parent, const struct conf_reload *chan
 {
     int result;
 
-    if (keys_derive(parent->keys, &parent->keys->next, change->after, change->self) < 0) {
+    if (keys_derive(parent->keys, &parent->keys->next, change->after, parent->setup->self) < 0) {
         (void)snprintf(error->text, sizeof(error->text), KEYS_MISMATCH);
         return -1;
     }

@@ -118,9 +118,13 @@ static void write_log(const struct engine *engine, const struct change *change, 
         (change->type == CHANGE_VERIFIED && change->to == VERIFIED_NO) ||
         (change->type == CHANGE_CHECK && change->to == CHECK_FAILED &&
          (!engine->conf.checks[change->check].role || engine->checks[change->check].is_error));
+    /* "ok -> failed: exit code 1" needs no "the check failed" in between. */
+    const bool is_implied =
+        change->type == CHANGE_CHECK && detail[0] != '\0' &&
+        (change->reason == REASON_CHECK_OK || change->reason == REASON_CHECK_FAILED);
     char text[TEXT_MAX];
 
-    (void)text_change(&engine->conf, change, why, text);
+    (void)text_change(&engine->conf, change, is_implied ? "" : why, text);
     log_fields(is_bad ? LOG_LEVEL_WARNING : LOG_LEVEL_NOTICE, fields, "%s%s%s", text,
                detail[0] != '\0' ? ": " : "", detail);
 }

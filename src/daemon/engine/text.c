@@ -167,14 +167,26 @@ static const char *what_of(enum change_type type)
                                   : "";
 }
 
+/* Opens the parenthesis that names the other node of a change. */
+static const char *role_of_other(const struct change *change)
+{
+    const bool gives_away = change->type == CHANGE_VIP &&
+                            (change->from == VIP_HOLDING || change->from == VIP_RELEASING) &&
+                            (change->to == VIP_RELEASING || change->to == VIP_STANDBY);
+
+    if (change->type == CHANGE_AVAILABILITY) {
+        return " (reported by ";
+    }
+    return gives_away ? " (next holder: " : " (";
+}
+
 const char *text_change(const struct conf *conf, const struct change *change, const char *why,
                         char text[static TEXT_MAX])
 {
     const char *kind = subject_kind(change->type);
     const char *subject = subject_name(conf, change);
-    const bool is_swarm = change->type == CHANGE_AVAILABILITY;
-    const bool has_other =
-        change->type == CHANGE_VIP || change->type == CHANGE_VERIFIED || is_swarm;
+    const bool has_other = change->type == CHANGE_VIP || change->type == CHANGE_VERIFIED ||
+                           change->type == CHANGE_AVAILABILITY;
     const char *other = has_other ? text_node(conf, change->node) : NULL;
     char reason[TEXT_MAX / 2];
 
@@ -193,9 +205,7 @@ const char *text_change(const struct conf *conf, const struct change *change, co
     (void)snprintf(text, TEXT_MAX, "%s %s: %s%s -> %s%s%s%s%s%s", kind, subject,
                    what_of(change->type), or_nobody(text_change_from(conf, change)),
                    or_nobody(text_change_to(conf, change)), reason[0] != '\0' ? ": " : "", reason,
-                   other == NULL ? ""
-                   : is_swarm    ? " (reported by "
-                                 : " (",
-                   other != NULL ? other : "", other != NULL ? ")" : "");
+                   other != NULL ? role_of_other(change) : "", other != NULL ? other : "",
+                   other != NULL ? ")" : "");
     return text;
 }

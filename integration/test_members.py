@@ -282,8 +282,10 @@ def test_an_unlisted_node_is_named_on_both_sides_with_the_lines_to_add(make_clus
         cluster[name].write_config(config.merge(cluster.config, {"node": {"n3": None}}))
     cluster.start("n1", "n2").settle("n1")
     cluster.start("n3")
-    for name in cluster.nodes:
-        wait_problem(cluster, name, 'node "n3" { address = "10.77.0.3" priority = 100 }')
+    section = 'node "n3" { address = "10.77.0.3" priority = 100 }'
+    for name, node in cluster.nodes.items():
+        wait_problem(cluster, name, section)
+        assert section in node.log_text()
     assert "firewall" not in cluster["n3"].tool("status").stdout
     for name in ("n1", "n2"):
         cluster[name].write_config(cluster.config)

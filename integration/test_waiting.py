@@ -135,7 +135,7 @@ def test_addresses_of_two_nodes_are_a_mistake_that_names_both(make_cluster):
         "address": ["fd77::1"]}}}))
     cluster.start("n1")
     assert cluster["n1"].wait_exit() == 2
-    assert "several nodes (n1, n2)" in cluster["n1"].log_text()
+    assert "several nodes: n1, n2" in cluster["n1"].log_text()
 
 
 @pytest.mark.parametrize("is_late", (False, True))

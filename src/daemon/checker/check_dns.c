@@ -88,7 +88,7 @@ static void go_on(struct run *run)
     if (!run->is_done)
         return;
     if (run->status == ARES_SUCCESS)
-        task_done(task, IPC_OUTCOME_OK, "%s resolved %s", server_of(task), name_of(task));
+        task_done(task, IPC_OUTCOME_OK, "%s resolves %s", server_of(task), name_of(task));
     else
         task_done(task, IPC_OUTCOME_FAILED, "%s: %s: %s", server_of(task), status_text(run->status),
                   name_of(task));

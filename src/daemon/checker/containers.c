@@ -248,10 +248,10 @@ struct containers_verdict containers_judge(const struct containers *containers, 
         (void)snprintf(ret.detail, sizeof(ret.detail), "a container of %s %s", name, words[best]);
     else if (containers->similar[0] != '\0')
         (void)snprintf(ret.detail, sizeof(ret.detail),
-                       "no service or container named %s is running here; did you mean %s?", name,
+                       "no service or container named %s runs here; did you mean %s?", name,
                        containers->similar);
     else
-        (void)snprintf(ret.detail, sizeof(ret.detail),
-                       "no service or container named %s is running here", name);
+        (void)snprintf(ret.detail, sizeof(ret.detail), "no service or container named %s runs here",
+                       name);
     return ret;
 }

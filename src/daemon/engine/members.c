@@ -26,18 +26,22 @@ static const char *address_text(const struct ip_address *ip, char text[static CO
 /* --- the log --- */
 
 /* Says how to add a node to a closed cluster. An environment cannot be reloaded. */
-static const char *how_to_list(const struct engine *engine, const char *name, const char *at,
+static const char *how_to_list(const struct engine *engine, const struct contact *node,
                                char text[static TEXT_MAX / 2])
 {
+    char at[CONF_ADDRESS_TEXT];
+
+    (void)address_text(&node->addresses[0], at);
     if ((engine->deployment & IPC_FROM_ENVIRONMENT) != 0) {
         (void)snprintf(
             text, TEXT_MAX / 2,
             "add %s to VIPGOSSIP_PEERS or VIPGOSSIP_CONFIG on every node and restart vipgossipd",
             at);
     } else {
-        (void)snprintf(text, TEXT_MAX / 2,
-                       "add this on every node and reload: node \"%s\" { address = \"%s\" }", name,
-                       at);
+        (void)snprintf(
+            text, TEXT_MAX / 2,
+            "add this on every node and reload: node \"%s\" { address = \"%s\" priority = %u }",
+            node->name, at, node->priority);
     }
     return text;
 }
@@ -51,7 +55,7 @@ static void log_refused_other(const struct engine *engine, const struct discover
     (void)address_text(&news->contact.addresses[0], at);
     if (news->refusal == REFUSAL_UNLISTED) {
         log_warning("%s at %s has the cluster key, but is not listed here; to admit it, %s", name,
-                    at, how_to_list(engine, name, at, remedy));
+                    at, how_to_list(engine, &news->contact, remedy));
     } else if (news->refusal == REFUSAL_FULL) {
         log_warning("%s at %s cannot join: a cluster has at most %d nodes", name, at, NODES_MAX);
     } else {
@@ -69,9 +73,8 @@ static void log_refused_self(const struct engine *engine, const struct discovery
     char remedy[TEXT_MAX / 2];
 
     if (news->refusal == REFUSAL_UNLISTED) {
-        (void)address_text(&discovery->self.addresses[0], at);
         log_warning("%s does not list this node; %s", news->contact.name,
-                    how_to_list(engine, self, at, remedy));
+                    how_to_list(engine, &discovery->self, remedy));
     } else if (news->refusal == REFUSAL_FULL) {
         log_warning("cannot join: the cluster of %s is full (%d nodes); remove a node there with "
                     "'vipgossip forget NODE'",

@@ -24,8 +24,8 @@ void realtime_begin(pid_t keeper, pid_t engine)
     if (error == 0)
         error = give(engine, ENGINE_PRIORITY);
     if (error != 0)
-        log_warning(
-            "realtime: cannot set real-time priority: %s; running at normal priority. This needs "
-            "CAP_SYS_NICE or a real-time priority limit of 10; see 'vipgossip doctor'",
-            strerror(-error));
+        log_warning("realtime: cannot set real-time priority: %s; running at normal priority. This "
+                    "needs CAP_SYS_NICE or an rtprio limit of 10 (LimitRTPRIO=, --ulimit rtprio=); "
+                    "see 'vipgossip doctor'",
+                    strerror(-error));
 }

@@ -75,6 +75,7 @@ add_subdirectory(src/cli/report)
 add_subdirectory(src/cli/main)
 add_subdirectory(src/man)
 add_subdirectory(scripts/completion)
+add_subdirectory(scripts/hooks)
 add_subdirectory(scripts/monitoring)
 add_subdirectory(scripts/systemd)
 

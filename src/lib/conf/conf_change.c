@@ -61,8 +61,7 @@ void conf_change_find(const struct conf_reload *reload, struct conf_change *ret)
 
 static int refuse(struct conf_error *error, const char *what)
 {
-    (void)snprintf(error->text, sizeof(error->text),
-                   "%s: a running daemon keeps that, restart it to change it", what);
+    (void)snprintf(error->text, sizeof(error->text), "%s; this change requires a restart", what);
     return -1;
 }
 
@@ -115,8 +114,8 @@ static unsigned count_new(const struct conf *before, const struct conf *after)
 static int refuse_quorum(struct conf_error *error, const char *what)
 {
     (void)snprintf(error->text, sizeof(error->text),
-                   "%s, and a VIP is in mode quorum: what was promised as a voter must not be "
-                   "forgotten; stop every node, then start them all",
+                   "%s, and a VIP is in mode quorum, where voters must remember their votes; stop "
+                   "all nodes, then start them again",
                    what);
     return -1;
 }
@@ -144,19 +143,18 @@ static int set_is_allowed(const struct conf_reload *reload, struct conf_error *e
     if (added + removed > 1) {
         (void)snprintf(
             error->text, sizeof(error->text),
-            "vip \"%.63s\" is in mode quorum, where every node is a voter, and only one "
-            "voter may be added or removed at a time: here %u came and %u went; take one "
-            "of these changes to every node, and when \"vipgossip status\" warns of no "
-            "node with another configuration any more, the next",
+            "vip \"%.63s\" is in mode quorum, which allows only one voter to be added or removed "
+            "at a time (%u added, %u removed); apply one change on every node, and wait until "
+            "'vipgossip status' reports no configuration mismatch before the next",
             vip, added, removed);
         return -1;
     }
     if (removed > 0 && __builtin_popcountll(conf_nodes(reload->after)) == 1) {
-        (void)snprintf(error->text, sizeof(error->text),
-                       "vip \"%.63s\" is in mode quorum: one of two voters is no majority of them, "
-                       "so neither can take the other out while it runs; stop both, then start "
-                       "the one that stays",
-                       vip);
+        (void)snprintf(
+            error->text, sizeof(error->text),
+            "vip \"%.63s\" is in mode quorum, where one of two voters is not a majority and cannot "
+            "remove the other by a reload; stop both nodes, then start the remaining one",
+            vip);
         return -1;
     }
     return 0;
@@ -172,8 +170,8 @@ static int voters_are_allowed(const struct conf_reload *reload, struct conf_erro
         return -1;
     for (unsigned i = 0; i < after->vip_count; i++)
         if (after->vips[i].mode == CONF_QUORUM && !lease_was_there(reload, i))
-            return refuse_quorum(
-                error, "a VIP in mode quorum is new, on another interface, or its lease is longer");
+            return refuse_quorum(error, "a VIP in mode quorum was added, moved to another "
+                                        "interface or given a longer lease");
     return 0;
 }
 
@@ -184,10 +182,11 @@ static int modes_are_allowed(const struct conf *before, const struct conf *after
         for (unsigned was = 0; was < before->vip_count; was++)
             if (strcmp(after->vips[i].name, before->vips[was].name) == 0 &&
                 after->vips[i].mode != before->vips[was].mode) {
-                (void)snprintf(error->text, sizeof(error->text),
-                               "\"mode\" of vip \"%.63s\" has changed: nodes of different modes "
-                               "could both hold it; stop every node, then start them all",
-                               after->vips[i].name);
+                (void)snprintf(
+                    error->text, sizeof(error->text),
+                    "\"mode\" of vip \"%.63s\" has changed, and nodes in different modes could "
+                    "both hold the VIP; stop all nodes, then start them again",
+                    after->vips[i].name);
                 return -1;
             }
     return 0;
@@ -216,12 +215,11 @@ static int addresses_are_allowed(const struct conf *before, const struct conf *a
         if (now == NULL || was == NULL || strcmp(now->name, was->name) == 0 ||
             (now->mode != CONF_QUORUM && was->mode != CONF_QUORUM))
             continue;
-        (void)snprintf(
-            error->text, sizeof(error->text),
-            "%s goes from vip \"%.63s\" to vip \"%.63s\", and mode quorum cannot promise "
-            "one holder meanwhile; take it out of the first everywhere, wait for 10s, "
-            "then put it into the second",
-            conf_address_text(&after->addresses[i], false, text), was->name, now->name);
+        (void)snprintf(error->text, sizeof(error->text),
+                       "%s moves from vip \"%.63s\" to vip \"%.63s\", and mode quorum cannot "
+                       "guarantee a single holder during the change; remove it from the first on "
+                       "every node, wait 10s, then add it to the second",
+                       conf_address_text(&after->addresses[i], false, text), was->name, now->name);
         return -1;
     }
     return 0;
@@ -236,7 +234,7 @@ int conf_change_is_allowed(const struct conf_reload *reload, struct conf_error *
     if (strcmp(before->cluster, after->cluster) != 0)
         return refuse(error, "\"cluster\" has changed");
     if (self < 0)
-        return refuse(error, "this node is not in the file any more");
+        return refuse(error, "this node is no longer in the configuration");
     if (before->port != after->port)
         return refuse(error, "\"port\" has changed");
     if (strcmp(before->control_socket, after->control_socket) != 0)
@@ -292,7 +290,7 @@ void conf_change_text(const struct conf_reload *reload, const struct conf_change
         if ((change->vips >> i & 1) == 0 &&
             conf_vip_addresses_hash(after, i) != conf_vip_addresses_hash(before, i))
             moved++;
-    add_count(&words, moved, "VIP", "with other addresses");
+    add_count(&words, moved, "VIP", "with changed addresses");
     add_things(&words, change->checks & conf_checks(after), change->checks & conf_checks(before),
                "check");
     if (words.length == 0)

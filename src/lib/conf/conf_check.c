@@ -42,8 +42,7 @@ static int check_is_complete(const struct conf_draft *draft)
 {
     struct conf_place place = {draft->file, 1, NULL, draft->error};
     if (draft->conf.vip_count == 0)
-        return conf_fail(&place, "no VIP; at least one section vip NAME { address = ... } is "
-                                 "needed");
+        return conf_fail(&place, "no VIP is defined; add a section vip \"NAME\" { address = ... }");
     return 0;
 }
 
@@ -79,7 +78,7 @@ static int check_vip_names(const struct conf_draft *draft)
 static int check_name_pair(const struct conf_place *place, const char *name, const char *earlier)
 {
     if (strcmp(name, earlier) == 0)
-        return conf_fail(place, "\"%s\" is there twice; names are unique", name);
+        return conf_fail(place, "\"%s\" is defined twice; names must be unique", name);
     if (name_id(name) == name_id(earlier))
         return conf_fail(place, "\"%s\" and \"%s\" have the same hash; rename one of them", name,
                          earlier);
@@ -136,15 +135,16 @@ static int check_vip_address(const struct conf_draft *draft, int address)
     for (int node = 0; node < conf->node_count; node++) {
         for (int path = 0; path < conf->nodes[node].address_count; path++) {
             if (conf_address_equal(wanted, &conf->nodes[node].addresses[path]))
-                return conf_fail(&place,
-                                 "%s is an address of node \"%s\"; a VIP needs one that no host "
-                                 "has",
-                                 conf_address_text(wanted, false, text), conf->nodes[node].name);
+                return conf_fail(
+                    &place,
+                    "%s is an address of node \"%s\"; a VIP must not be a host's own address",
+                    conf_address_text(wanted, false, text), conf->nodes[node].name);
         }
     }
     for (int i = 0; i < address; i++) {
         if (conf_address_equal(wanted, &conf->addresses[i]))
-            return conf_fail(&place, "%s is there twice; an address belongs to one VIP, once",
+            return conf_fail(&place,
+                             "%s is listed twice; an address may appear only once, in one VIP",
                              conf_address_text(wanted, false, text));
     }
     return 0;
@@ -162,7 +162,7 @@ static int check_link_local(const struct conf_draft *draft)
                                                "VIPGOSSIP_VIRTUAL_IPS");
             char text[CONF_ADDRESS_TEXT];
             if (conf_address_is_link_local_v6(&conf->addresses[address]))
-                return conf_fail(&place, "%s is link-local; name the interface too",
+                return conf_fail(&place, "%s is link-local; set the interface too",
                                  conf_address_text(&conf->addresses[address], false, text));
         }
     }
@@ -193,11 +193,12 @@ static int check_leases(const struct conf_draft *draft)
             place_of(draft, draft->vip_lease_line[i], "lease", "VIPGOSSIP_MODE");
         if (vip->mode == CONF_QUORUM &&
             (vip->lease_ns < 3 * conf->interval_ns || vip->lease_ns > CONF_LEASE_MAX_NS))
-            return conf_fail(&place,
-                             "%" PRIu64 "ms is not allowed for \"%s\", allowed are 3 x interval "
-                             "(%" PRIu64 "ms) to 10s in mode quorum; the default is 4 x interval",
-                             vip->lease_ns / NS_PER_MS, vip->name,
-                             3 * conf->interval_ns / NS_PER_MS);
+            return conf_fail(
+                &place,
+                "%" PRIu64
+                "ms is out of range for \"%s\"; mode quorum requires 3 x interval (%" PRIu64
+                "ms) to 10s, and the default is 4 x interval",
+                vip->lease_ns / NS_PER_MS, vip->name, 3 * conf->interval_ns / NS_PER_MS);
     }
     return 0;
 }
@@ -215,10 +216,10 @@ static int check_connections(struct conf_draft *draft)
         if (draft->vip_keep_is_given[i] && vip->keep_connections_ns != 0)
             return conf_fail(
                 &place,
-                "with this the former holder of \"%s\" goes on serving its connections "
-                "beside the new one, which mode quorum is to exclude; leave it out, or "
-                "add allow_two_servers = true%s if the service bears that",
-                vip->name, draft->file != NULL ? "" : ", which needs a file,");
+                "the former holder of \"%s\" would keep serving its connections alongside the new "
+                "holder, which mode quorum must prevent; remove this setting, or add "
+                "allow_two_servers = true%s if the service tolerates two servers",
+                vip->name, draft->file != NULL ? "" : " (in a configuration file)");
         vip->keep_connections_ns = 0;
     }
     return 0;
@@ -234,10 +235,10 @@ static int check_route(struct conf_draft *draft, const struct conf_vip *vip, int
         return -1;
     for (int i = 0; i < index; i++) {
         if (conf_route_is_same(&conf->routes[i], route))
-            return conf_fail(&place,
-                             "there are two routes to %s with the same metric; give this one "
-                             "another metric",
-                             conf_address_text(&route->network, true, text));
+            return conf_fail(
+                &place,
+                "there are two routes to %s with the same metric; give this one a different metric",
+                conf_address_text(&route->network, true, text));
     }
     return 0;
 }
@@ -264,7 +265,7 @@ static int check_group_pair(const struct conf_draft *draft, int vip, int earlier
         return 0;
     if (a->mode != b->mode || a->candidates != b->candidates ||
         (draft->conf.is_open && a->is_restricted != b->is_restricted))
-        return conf_fail(&place, "\"%s\" and \"%s\" are in one group; give them the same %s",
+        return conf_fail(&place, "\"%s\" and \"%s\" are in the same group; give them the same %s",
                          a->name, b->name, a->mode != b->mode ? "mode" : "nodes");
     return 0;
 }

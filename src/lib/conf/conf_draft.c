@@ -28,7 +28,7 @@ int conf_node_add(struct conf_draft *draft, const struct conf_place *place, cons
 {
     struct conf *conf = &draft->conf;
     if (conf->node_count == CONF_NODES_MAX)
-        return conf_fail(place, "this is one node too many, allowed are %d", CONF_NODES_MAX);
+        return conf_fail(place, "too many nodes; the limit is %d", CONF_NODES_MAX);
     struct conf_node *node = &conf->nodes[conf->node_count];
     if (conf_value_name(place, name, node->name) < 0)
         return -1;
@@ -42,5 +42,5 @@ int conf_fail_node(const struct conf_place *place, const struct conf *conf, cons
     char names[256] = "";
     for (int i = 0; i < conf->node_count; i++)
         conf_append(names, sizeof(names), "%s%s", i == 0 ? "" : ", ", conf->nodes[i].name);
-    return conf_fail(place, "\"%.64s\" is no node, the nodes are: %s", name, names);
+    return conf_fail(place, "\"%.64s\" is not a configured node; the nodes are: %s", name, names);
 }

@@ -89,8 +89,9 @@ int conf_environment_read(struct conf_draft *draft)
         return -1;
     struct conf_place place = {NULL, 0, NULL, draft->error};
     if (draft->conf.key_file[0] == '\0' && draft->conf.key_text[0] == '\0')
-        return conf_fail(&place, PREFIX "KEY or " PREFIX "KEY_FILE is needed; make a key with "
-                                        "vipgossip keygen, the same for every node");
+        return conf_fail(&place,
+                         PREFIX "KEY or " PREFIX "KEY_FILE is required; generate a key with "
+                                                 "'vipgossip keygen' and use it on every node");
     return 0;
 }
 
@@ -140,14 +141,14 @@ static int variable_take(size_t index, struct conf_target *target, const struct 
         if (theirs != CONF_ROLE_NONE && conf_keepalived_is_set())
             result = conf_keepalived_take(theirs, target);
         else if (variables[index].example != NULL && getenv(PREFIX "CONFIG") == NULL)
-            result = conf_fail(place, "is not set, such as %s", variables[index].example);
+            result = conf_fail(place, "not set; example: %s", variables[index].example);
         return result;
     }
     char *text = conf_environment_value(place->key);
     if (text == NULL)
         return conf_fail(place, "out of memory");
     if (text[0] == '\0')
-        result = conf_fail(place, "is empty; set it or unset it");
+        result = conf_fail(place, "empty; give it a value or unset it");
     else if (variables[index].set != NULL)
         result = variables[index].set(target, place, text);
     else if (variables[index].keys == conf_keywords_vip)
@@ -166,7 +167,8 @@ static int take_config(struct conf_target *target, const struct conf_place *plac
                                          PREFIX "PRIORITIES", PREFIX "VIRTUAL_IPS"};
     for (size_t i = 0; i < sizeof(inside) / sizeof(inside[0]); i++) {
         if (getenv(inside[i]) != NULL)
-            return conf_fail(place, "is a whole configuration; move what %s says into it",
+            return conf_fail(place,
+                             "contains the whole configuration; move the setting of %s into it",
                              inside[i]);
     }
     conf_draft_init(target->draft, place->key, place->error);
@@ -230,7 +232,7 @@ static int take_named_priority(struct conf_target *target, const struct conf_pla
     if (target->node < 0)
         return -1;
     if (target->draft->conf.settings[target->node].priority != 0)
-        return conf_fail(place, "\"%.64s\" has a priority already", name);
+        return conf_fail(place, "\"%.64s\" already has a priority", name);
     return conf_key_set(conf_keywords_node, "priority", target, place, text + length + 1);
 }
 
@@ -257,9 +259,9 @@ static int take_key(struct conf_target *target, const struct conf_place *place, 
 {
     struct conf *conf = &target->draft->conf;
     if (getenv(PREFIX "KEY_FILE") != NULL)
-        return conf_fail(place, "only one of " PREFIX "KEY and " PREFIX "KEY_FILE is allowed");
+        return conf_fail(place, "set either " PREFIX "KEY or " PREFIX "KEY_FILE, not both");
     if (strlen(text) >= sizeof(conf->key_text))
-        return conf_fail(place, "is too long, allowed are one or two keys of 44 characters");
+        return conf_fail(place, "too long; expected one or two keys of 44 characters");
     conf->key_file[0] = '\0';
     (void)snprintf(conf->key_text, sizeof(conf->key_text), "%s", text);
     struct conf_keys keys;
@@ -286,7 +288,7 @@ static int list_each(conf_setter *set, struct conf_target *target, const struct 
         if (set(target, place, item) < 0)
             return -1;
     }
-    return count > 0 ? 0 : conf_fail(place, "names no address");
+    return count > 0 ? 0 : conf_fail(place, "contains no address");
 }
 
 /* A misspelt variable must not be ignored. */
@@ -312,9 +314,10 @@ static int name_check(struct conf_draft *draft, const char *name)
     }
     const char *meant = name_meant(name);
     if (meant != NULL)
-        return conf_fail(&place, "is unknown, did you mean %s? Known after " PREFIX " are %s",
+        return conf_fail(&place,
+                         "unknown variable; did you mean %s? Valid names after " PREFIX ": %s",
                          meant, names);
-    return conf_fail(&place, "is unknown; known after " PREFIX " are %s", names);
+    return conf_fail(&place, "unknown variable; valid names after " PREFIX ": %s", names);
 }
 
 /* The next variable of ours from `*entry` on, which is moved there. */
@@ -365,15 +368,15 @@ bool conf_environment_ignored(char *text, size_t size)
     }
     if (count > 0)
         conf_append(text, size,
-                    " %s not count: " PREFIX "PEERS is not set, so a file is the "
-                    "configuration",
-                    count == 1 ? "does" : "do");
+                    " %s ignored: " PREFIX
+                    "PEERS is not set, so the configuration is read from a file",
+                    count == 1 ? "is" : "are");
     return count > 0;
 }
 
 static bool kubernetes_ignored(char *text, size_t size)
 {
-    const char *before = "what Kubernetes sets for a service does not count: ";
+    const char *before = "ignoring the service variables set by Kubernetes: ";
     char name[NAME_MAX_SHOWN + 1];
     text[0] = '\0';
     for (char *const *entry = environ; name_next(&entry, name); entry++) {

@@ -39,16 +39,13 @@ int conf_fail_open(const struct conf_place *place, int reason)
     const unsigned group = (unsigned)getegid();
     struct stat status;
     if (reason == EACCES && user != 0)
-        return conf_fail(place,
-                         "cannot be opened: user %u may not read it; as root: chgrp %u %s && "
-                         "chmod g+r %s",
+        return conf_fail(place, "not readable by user %u; run as root: chgrp %u %s && chmod g+r %s",
                          user, group, place->file, place->file);
     /* A file that is mounted into a container keeps the owner and the mode of the host's file. */
     if (reason == EACCES && stat(place->file, &status) == 0 && status.st_uid != 0)
         return conf_fail(place,
-                         "belongs to user %u (mode %04o), and root without CAP_DAC_OVERRIDE, as in "
-                         "a container, cannot read it; give the host's file to root: chown root "
-                         "FILE",
+                         "owned by user %u (mode %04o), so root cannot read it without "
+                         "CAP_DAC_OVERRIDE, as in a container; on the host, run: chown root FILE",
                          (unsigned)status.st_uid, (unsigned)(status.st_mode & 07777));
     return conf_fail(place, "cannot be opened: %s", strerror(reason));
 }

@@ -101,18 +101,20 @@ static int item_fail(struct parser *parser)
     case CONF_TOKEN_WORD:
         return conf_fail_unknown(&place, parser->section, &token);
     case CONF_TOKEN_STRING:
-        return conf_fail(&place, "%.*s: the name of a key stands without quotes",
+        return conf_fail(&place, "%.*s: remove the quotes around the key name",
                          (int)(token.length < 64 ? token.length : 64), token.begin);
     case CONF_TOKEN_CLOSE:
-        return conf_fail(&place, "this } has no {");
+        return conf_fail(&place, "unexpected } without a matching {");
     case CONF_TOKEN_OPEN:
-        return conf_fail(&place, "before { stand a section and its name: node \"NAME\" {");
+        return conf_fail(&place,
+                         "expected a section type and name before {, such as node \"NAME\" {");
     case CONF_TOKEN_EQUALS:
-        return conf_fail(&place, "before = stands the name of a key");
+        return conf_fail(&place, "expected a key name before =");
     case CONF_TOKEN_COMMA:
     case CONF_TOKEN_END:
     default:
-        return conf_fail(&place, "unexpected ,: it separates the values of a list in { }");
+        return conf_fail(&place,
+                         "unexpected comma; commas only separate the values of a list in { }");
     }
 }
 
@@ -130,7 +132,7 @@ static int body_end(struct parser *parser, const struct body *body)
             return conf_fail(&place, "%s = %s is missing", section->required, section->example);
         if (conf_token_text(&place, &body->title, &parser->string) < 0)
             return -1;
-        return conf_fail(&place, "\"%.64s\" ends here without %s = %s", parser->string.text,
+        return conf_fail(&place, "section \"%.64s\" ends here without %s = %s", parser->string.text,
                          section->required, section->example);
     }
     return section->end != NULL ? section->end(&parser->target, &place) : 0;
@@ -145,18 +147,19 @@ static int section_parse(struct parser *parser, const struct conf_section *secti
         return -1;
     body.title = parser->token;
     if (!is_text(&body.title))
-        return conf_fail(&place, "its name is missing: write %s \"NAME\" {", section->name);
+        return conf_fail(&place, "the section name is missing; write %s \"NAME\" {", section->name);
     if (advance(parser) < 0)
         return -1;
     if (parser->token.kind != CONF_TOKEN_OPEN)
-        return conf_fail(&place, "behind its name stands a {: write %s \"NAME\" {", section->name);
+        return conf_fail(&place, "expected { after the section name; write %s \"NAME\" {",
+                         section->name);
     const struct conf_place open = place_of(parser, parser->token.line, NULL);
     parser->section = section;
     if (section_enter(parser, &body.title) < 0 || advance(parser) < 0 ||
         items_parse(parser, &body) < 0)
         return -1;
     if (parser->token.kind == CONF_TOKEN_END)
-        return conf_fail(&open, "the { of this line has no }");
+        return conf_fail(&open, "the { on this line has no matching }");
     if (parser->token.kind != CONF_TOKEN_CLOSE)
         return item_fail(parser);
     if (body_end(parser, &body) < 0)
@@ -187,12 +190,12 @@ static int setting_parse(struct parser *parser, struct body *body, const struct 
     assert(key - parser->section->keys < KEYS_MAX);
     int *line = &body->line[key - parser->section->keys];
     if (*line > 0)
-        return conf_fail(&place, "is there twice, first in line %d", *line);
+        return conf_fail(&place, "set twice; first on line %d", *line);
     *line = place.line;
     if (advance(parser) < 0)
         return -1;
     if (parser->token.kind != CONF_TOKEN_EQUALS)
-        return conf_fail(&place, "is not followed by =: write %s = VALUE", key->name);
+        return conf_fail(&place, "expected = after the key; write %s = VALUE", key->name);
     const char *behind = parser->scanner.at;
     const int equals_line = parser->token.line;
     if (advance(parser) < 0)
@@ -202,7 +205,7 @@ static int setting_parse(struct parser *parser, struct body *body, const struct 
     if (parser->token.kind != CONF_TOKEN_OPEN)
         return value_parse(parser, key);
     if (!key->is_list)
-        return conf_fail(&place, "has one value, which stands without { }");
+        return conf_fail(&place, "takes a single value; remove the { }");
     return list_parse(parser, key);
 }
 
@@ -227,9 +230,9 @@ static int fail_missing(const struct conf_place *place, const char *behind)
 {
     behind += strspn(behind, " \t");
     if (behind[0] == '#' || strncmp(behind, "//", 2) == 0)
-        return conf_fail(place, "has no value: what begins with # or // is a comment, unless it "
-                                "stands in quotes");
-    return conf_fail(place, "has no value; write one behind the =, or leave the key out");
+        return conf_fail(place,
+                         "missing value; # and // start a comment unless the value is quoted");
+    return conf_fail(place, "missing value; add one after the =, or remove the key");
 }
 
 static int list_parse(struct parser *parser, const struct conf_keyword *key)
@@ -238,14 +241,14 @@ static int list_parse(struct parser *parser, const struct conf_keyword *key)
     if (advance(parser) < 0)
         return -1;
     if (parser->token.kind == CONF_TOKEN_CLOSE)
-        return conf_fail(&open, "this list is empty; name at least one value or leave the key out");
+        return conf_fail(&open, "empty list; add at least one value, or remove the key");
     while (parser->token.kind != CONF_TOKEN_CLOSE) {
         if (parser->token.kind == CONF_TOKEN_END)
-            return conf_fail(&open, "the { of this line has no }");
+            return conf_fail(&open, "the { on this line has no matching }");
         if (value_parse(parser, key) < 0)
             return -1;
         if (is_text(&parser->token))
-            return conf_fail(&open, "a , or the } of the list is missing before %.*s",
+            return conf_fail(&open, "expected a comma or } before %.*s",
                              (int)(parser->token.length < 64 ? parser->token.length : 64),
                              parser->token.begin);
         if (parser->token.kind == CONF_TOKEN_COMMA && advance(parser) < 0)
@@ -261,7 +264,7 @@ static int value_parse(struct parser *parser, const struct conf_keyword *key)
     const struct conf_token value = parser->token;
     const struct conf_place place = place_of(parser, value.line, key->name);
     if (!is_text(&value))
-        return conf_fail(&place, "unexpected %c in place of a value", (int)value.kind);
+        return conf_fail(&place, "expected a value, found %c", (int)value.kind);
     if (advance(parser) < 0)
         return -1;
     if (parser->token.kind == CONF_TOKEN_EQUALS)
@@ -280,8 +283,8 @@ static int value_fail(const struct parser *parser, const struct conf_place *plac
 {
     const int length = (int)(value->length < 64 ? value->length : 64);
     if (is_known(parser, value))
-        return conf_fail(place, "a value or a } is missing before %.*s =", length, value->begin);
-    return conf_fail(place, "unexpected = behind %.*s: a value with = in it needs quotes", length,
+        return conf_fail(place, "expected a value or } before %.*s =", length, value->begin);
+    return conf_fail(place, "unexpected = after %.*s; quote a value that contains =", length,
                      value->begin);
 }
 

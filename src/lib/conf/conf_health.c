@@ -62,12 +62,12 @@ int conf_check_add(struct conf_draft *draft, const struct conf_place *place, con
     struct conf *conf = &draft->conf;
     struct conf_check *check = &conf->checks[conf->check_count];
     if (conf->check_count == CONF_CHECKS_MAX)
-        return conf_fail(place, "this is one check too many, allowed are %d", CONF_CHECKS_MAX);
+        return conf_fail(place, "too many checks; the limit is %d", CONF_CHECKS_MAX);
     if (conf_value_name(place, name, check->name) < 0)
         return -1;
     for (int i = 0; i < conf->check_count; i++) {
         if (strcmp(conf->checks[i].name, check->name) == 0)
-            return conf_fail(place, "\"%s\" is there twice; names are unique", check->name);
+            return conf_fail(place, "\"%s\" is defined twice; names must be unique", check->name);
     }
     check->rise_at_start = true;
     check->fall = 3;
@@ -83,7 +83,7 @@ static int check_tls(const struct conf_target *target, const struct conf_place *
     const struct conf *conf = &target->draft->conf;
     const struct conf_check *check = &conf->checks[target->check];
     if (target->tls_key != NULL && strncmp(conf_word(conf, &check->target, 0), "https:", 6) != 0)
-        return conf_fail(place, "\"%s\" has %s, which is for an https URL only", check->name,
+        return conf_fail(place, "\"%s\" has %s, which applies only to an https URL", check->name,
                          target->tls_key);
     if (check->cert_key_file.count > 0 && check->cert_file.count == 0)
         return conf_fail(place, "\"%s\" has cert_key_file, but no cert_file", check->name);
@@ -112,21 +112,20 @@ int conf_check_end(struct conf_target *target, const struct conf_place *place)
 {
     const struct conf_check *check = &target->draft->conf.checks[target->check];
     if (check->kind == CONF_CHECK_NONE)
-        return conf_fail(
-            place,
-            "\"%s\" ends here without what it looks at, one of docker, container, http, dns, tcp, "
-            "exec, process, interface and gateway",
-            check->name);
+        return conf_fail(place,
+                         "\"%s\" has nothing to check; set one of docker, container, http, dns, "
+                         "tcp, exec, process, interface or gateway",
+                         check->name);
     for (unsigned kind = 0; kind < CONF_CHECK_KIND_COUNT; kind++) {
         if (kind != check->kind && target->key_of_kind[kind] != NULL)
-            return conf_fail(place, "\"%s\" has %s, which is for a check with %s only", check->name,
+            return conf_fail(place, "\"%s\" has %s, which applies only to %s checks", check->name,
                              target->key_of_kind[kind],
                              conf_check_kind_name((enum conf_check_kind)kind));
     }
     if (check->role && check->weight != 0)
         return conf_fail(place,
-                         "\"%s\" has role and weight; a node without the role never holds, so "
-                         "remove one of them",
+                         "\"%s\" has both role and weight, but a node without the role never holds "
+                         "the VIP; remove one of them",
                          check->name);
     return check_tls(target, place) < 0 ? -1 : complete(target, place);
 }
@@ -142,8 +141,8 @@ static int set_kind(const struct conf_target *target, const struct conf_place *p
 {
     struct conf_check *check = check_of(target);
     if (check->kind != CONF_CHECK_NONE && check->kind != kind)
-        return conf_fail(place, "\"%s\" looks at %s already; write a second check for this",
-                         check->name, conf_check_kind_name((enum conf_check_kind)check->kind));
+        return conf_fail(place, "\"%s\" already has %s; add a second check instead", check->name,
+                         conf_check_kind_name((enum conf_check_kind)check->kind));
     check->kind = (uint8_t)kind;
     return 0;
 }
@@ -164,8 +163,8 @@ static const char *socket_path(const struct conf_place *place, const char *text)
     if (path[0] == '/' && strlen(path) <= SOCKET_MAX)
         return path;
     (void)conf_fail(place,
-                    "\"%.64s\" is no path of a socket, allowed are absolute paths of at most "
-                    "%d bytes such as /var/run/docker.sock",
+                    "\"%.64s\" is not a socket path; expected an absolute path of at most %d "
+                    "bytes, such as /var/run/docker.sock",
                     text, SOCKET_MAX);
     return NULL;
 }
@@ -194,8 +193,8 @@ static int set_http(struct conf_target *target, const struct conf_place *place, 
             strncmp(text, schemes[i], strlen(schemes[i])) == 0 && text[strlen(schemes[i])] != '\0';
     if (!known || strchr(text, ' ') != NULL || has_control_characters(text))
         return conf_fail(place,
-                         "\"%.64s\" is no URL, allowed are those that begin with http:// or "
-                         "https://, such as http://127.0.0.1:8080/health",
+                         "\"%.64s\" is not a valid URL; expected http:// or https://, such as "
+                         "http://127.0.0.1:8080/health",
                          text);
     return set_target(target, place, CONF_CHECK_HTTP, text);
 }
@@ -227,8 +226,8 @@ static int set_container(struct conf_target *target, const struct conf_place *pl
 {
     if (text[0] == '\0' || text[strspn(text, ALPHANUMERIC "_.-")] != '\0')
         return conf_fail(place,
-                         "\"%.64s\" is no name of a service or container, allowed are letters, "
-                         "digits and _.- as in proxy_traefik",
+                         "\"%.64s\" is not a service or container name; expected letters, digits "
+                         "and _.-, such as proxy_traefik",
                          text);
     return set_target(target, place, CONF_CHECK_CONTAINER, text);
 }
@@ -248,7 +247,8 @@ static bool is_dns_name(const char *text)
 static int set_dns(struct conf_target *target, const struct conf_place *place, const char *text)
 {
     if (!is_dns_name(text))
-        return conf_fail(place, "\"%.64s\" is no DNS name, allowed is such as pi.hole", text);
+        return conf_fail(place, "\"%.64s\" is not a DNS name; expected a name such as pi.hole",
+                         text);
     return set_target(target, place, CONF_CHECK_DNS, text);
 }
 
@@ -267,8 +267,8 @@ static int set_server(struct conf_target *target, const struct conf_place *place
         (void)snprintf(server, sizeof(server), "[%s]:%u", host, port);
     else
         return conf_fail(place,
-                         "\"%.64s\" is no address of a DNS server, allowed is such as 127.0.0.1, "
-                         "127.0.0.1:5335 or [::1]:53",
+                         "\"%.64s\" is not a DNS server address; expected an address such as "
+                         "127.0.0.1, 127.0.0.1:5335 or [::1]:53",
                          text);
     return conf_words_add(&target->draft->conf, place, &check_of(target)->server, server);
 }
@@ -322,7 +322,9 @@ static int set_status(struct conf_target *target, const struct conf_place *place
         conf_value_number(place, dash != NULL ? dash + 1 : first, status_range, &max) < 0)
         return -1;
     if (min > max)
-        return conf_fail(place, "\"%.64s\" is no range, allowed is such as 200 or \"200-399\"",
+        return conf_fail(place,
+                         "\"%.64s\" is not a valid range; expected a status such as 200, or a "
+                         "range such as \"200-399\"",
                          text);
     check->status_min = (uint16_t)min;
     check->status_max = (uint16_t)max;
@@ -334,7 +336,9 @@ static int set_contains(struct conf_target *target, const struct conf_place *pla
 {
     target->key_of_kind[CONF_CHECK_HTTP] = place->key;
     if (text[0] == '\0')
-        return conf_fail(place, "is empty; every answer contains that");
+        return conf_fail(
+            place,
+            "empty, so every response would match; give the expected text, or remove the key");
     return conf_words_add(&target->draft->conf, place, &check_of(target)->contains, text);
 }
 
@@ -343,7 +347,7 @@ static int set_header(struct conf_target *target, const struct conf_place *place
     const char *colon = strchr(text, ':');
     target->key_of_kind[CONF_CHECK_HTTP] = place->key;
     if (colon == NULL || colon == text || has_control_characters(text))
-        return conf_fail(place, "\"%.64s\" is no header, allowed is \"Name: value\"", text);
+        return conf_fail(place, "\"%.64s\" is not a valid header; expected \"Name: value\"", text);
     return conf_words_add(&target->draft->conf, place, &check_of(target)->headers, text);
 }
 
@@ -352,10 +356,10 @@ static int set_tcp(struct conf_target *target, const struct conf_place *place, c
     char host[CONF_HOST_MAX + 1];
     uint16_t port;
     if (!conf_split_host_port(text, host, &port))
-        return conf_fail(place,
-                         "\"%.64s\" is no host and port, allowed is such as 127.0.0.1:80, "
-                         "web.example:443 or [2001:db8::1]:80",
-                         text);
+        return conf_fail(
+            place,
+            "\"%.64s\" is not HOST:PORT, such as 127.0.0.1:80, web.example:443 or [2001:db8::1]:80",
+            text);
     return set_target(target, place, CONF_CHECK_TCP, text);
 }
 
@@ -371,10 +375,8 @@ static int set_process(struct conf_target *target, const struct conf_place *plac
     bool is_name = strchr(text, '/') == NULL;
     if (text[0] == '\0' || strlen(text) > CONF_PATH_MAX || (!is_name && text[0] != '/') ||
         has_control_characters(text))
-        return conf_fail(place,
-                         "\"%.64s\" is no process, allowed is its name or the absolute path of "
-                         "its pidfile",
-                         text);
+        return conf_fail(
+            place, "\"%.64s\" is not a process name or the absolute path of a PID file", text);
     return set_target(target, place, CONF_CHECK_PROCESS, text);
 }
 
@@ -434,8 +436,8 @@ static int set_weight(struct conf_target *target, const struct conf_place *place
     uint64_t number;
     if (conf_value_number(&quiet, text + (negative ? 1 : 0), (struct conf_range){1, WEIGHT_MAX},
                           &number) < 0)
-        return conf_fail(place, "\"%.64s\" is no weight, allowed is -%d to -1 and 1 to %d", text,
-                         WEIGHT_MAX, WEIGHT_MAX);
+        return conf_fail(place, "\"%.64s\" is not a valid weight; expected -%d to -1 or 1 to %d",
+                         text, WEIGHT_MAX, WEIGHT_MAX);
     check_of(target)->weight = (int16_t)(negative ? -(int)number : (int)number);
     return 0;
 }
@@ -469,5 +471,5 @@ static int set_vip(struct conf_target *target, const struct conf_place *place, c
     char names[256] = "";
     for (int i = 0; i < conf->vip_count; i++)
         conf_append(names, sizeof(names), "%s%s", i == 0 ? "" : ", ", conf->vips[i].name);
-    return conf_fail(place, "\"%.64s\" is no vip, the VIPs are: %s", text, names);
+    return conf_fail(place, "\"%.64s\" is not a configured VIP; the VIPs are: %s", text, names);
 }

@@ -79,7 +79,7 @@ void conf_nearest_try(struct conf_nearest *nearest, const char *word, const char
 
 /* conf_text.c */
 
-#define CONF_UTF16 "is text in UTF-16; save it as UTF-8"
+#define CONF_UTF16 "encoded in UTF-16; save it as UTF-8"
 
 struct conf_text {
     char *bytes; /* to be freed */

@@ -63,16 +63,16 @@ static const struct known known[] = {
     {"VIRTUAL_ROUTER_ID", CONF_ROLE_PORT, NULL},
     {"VRID", CONF_ROLE_PORT, NULL},
     {"VIRTUAL_MASK", CONF_ROLE_NONE, "the address of a VIP needs no prefix"},
-    {"TRACK_INTERFACE_#", CONF_ROLE_NONE, "the interface of the address is watched in any case"},
-    {"ADVERT_INT", CONF_ROLE_NONE, "VIPGOSSIP_INTERVAL says how often the nodes speak"},
-    {"COMMAND_LINE_ARGUMENTS", CONF_ROLE_NONE, "there is no keepalived to give them to"},
-    {"CMD", CONF_ROLE_NONE, "there is no keepalived to start"},
+    {"TRACK_INTERFACE_#", CONF_ROLE_NONE, "the interface of the VIP is always monitored"},
+    {"ADVERT_INT", CONF_ROLE_NONE, "VIPGOSSIP_INTERVAL sets the heartbeat interval"},
+    {"COMMAND_LINE_ARGUMENTS", CONF_ROLE_NONE, "this image does not run keepalived"},
+    {"CMD", CONF_ROLE_NONE, "this image does not run keepalived"},
     {"DEBUG", CONF_ROLE_NONE, "VIPGOSSIP_LOG_LEVEL=debug logs everything"},
-    {"AUTOCONF", CONF_ROLE_NONE, "there is no keepalived.conf to write"},
-    {"CUSTOM_CONFIG", CONF_ROLE_NONE, "there is no keepalived.conf to write"},
-    {"CONF", CONF_ROLE_NONE, "there is no keepalived.conf to write"},
-    {"CONF_TEMPLATE", CONF_ROLE_NONE, "there is no keepalived.conf to write"},
-    {"CONF_RELOAD_SCRIPT", CONF_ROLE_NONE, "there is no keepalived.conf to write"},
+    {"AUTOCONF", CONF_ROLE_NONE, "this image does not use keepalived.conf"},
+    {"CUSTOM_CONFIG", CONF_ROLE_NONE, "this image does not use keepalived.conf"},
+    {"CONF", CONF_ROLE_NONE, "this image does not use keepalived.conf"},
+    {"CONF_TEMPLATE", CONF_ROLE_NONE, "this image does not use keepalived.conf"},
+    {"CONF_RELOAD_SCRIPT", CONF_ROLE_NONE, "this image does not use keepalived.conf"},
 };
 #define KNOWN_COUNT (sizeof(known) / sizeof(known[0]))
 
@@ -259,7 +259,7 @@ static int find_virtual_ips(struct conf_target *target)
             return -1;
     }
     return list.count > 0 ? conf_virtual_take(&list, target, &place)
-                          : conf_fail(&place, "is not set, such as 192.168.4.3");
+                          : conf_fail(&place, "not set; example: 192.168.4.3");
 }
 
 /* The list of VIPGOSSIP_PEERS has the priorities, unless it is one of addresses alone. */
@@ -373,15 +373,15 @@ static int take_password(struct conf_target *target, const struct conf_place *pl
     uint8_t key[CONF_KEY_BYTES];
     char label[CONF_NAME_MAX + 32];
     if (is_public(text))
-        return conf_fail(place,
-                         "is the default of an image, which everybody knows; set VIPGOSSIP_KEY "
-                         "to a key of your own, the same on every node");
+        return conf_fail(place, "this is the publicly known default of a keepalived image; set "
+                                "VIPGOSSIP_KEY to your own key, the same on every node");
     (void)snprintf(label, sizeof(label), "vipgossip password %s", conf->cluster);
     (void)crypto_generichash(salt, sizeof(salt), (const uint8_t *)label, strlen(label), NULL, 0);
     if (sodium_init() < 0 ||
         crypto_pwhash(key, sizeof(key), text, strlen(text), salt, PASSWORD_ROUNDS, PASSWORD_MEMORY,
                       crypto_pwhash_ALG_ARGON2ID13) != 0)
-        return conf_fail(place, "making a key of it needs 16 MB of memory");
+        return conf_fail(place,
+                         "cannot derive a key from the password; this needs 16 MB of memory");
     conf_key_text(key, conf->key_text);
     sodium_memzero(key, sizeof(key));
     return 0;
@@ -426,12 +426,10 @@ static void note_notify(const char *name, conf_noter *note, void *arg)
     (void)snprintf(script, sizeof(script), "%.*s",
                    (int)(length < CONF_PATH_MAX ? length : CONF_PATH_MAX), path);
     if (access(script, X_OK) == 0)
-        (void)snprintf(text, sizeof(text),
-                       "%s: %s is called as user vipgossip, without rights of "
-                       "root",
+        (void)snprintf(text, sizeof(text), "%s: %s runs as user vipgossip, without root privileges",
                        name, script);
     else
-        (void)snprintf(text, sizeof(text), "%s is not called: there is no program %s here", name,
+        (void)snprintf(text, sizeof(text), "%s is ignored: %s is missing or not executable", name,
                        script);
     note(arg, text);
     free(value);
@@ -448,10 +446,9 @@ static void note_variable(const char *entry, const char *name, conf_noter *note,
     if (one != NULL)
         (void)snprintf(text, sizeof(text), "%s is not needed: %s", name, one->why);
     else
-        (void)snprintf(text, sizeof(text),
-                       "%s does not count: vipgossip has nothing like it, or has "
-                       "it in a file (man vipgossip.conf)",
-                       name);
+        (void)snprintf(
+            text, sizeof(text),
+            "%s is ignored: vipgossip has no equivalent variable (see man vipgossip.conf)", name);
     note(arg, text);
 }
 
@@ -459,8 +456,8 @@ static void note_router_id(conf_noter *note, void *arg)
 {
     char text[64];
     if (lists_peers()) {
-        note(arg, "with a list of peers the router id selects no port; a second container on this "
-                  "host needs its own VIPGOSSIP_PORT, the same on all its nodes");
+        note(arg, "with a peer list, the router id does not select a port; give a second container "
+                  "on this host its own VIPGOSSIP_PORT, the same on all its nodes");
     } else if (router_port() != 0) {
         (void)snprintf(text, sizeof(text), "router id %u selects UDP port %u", router_id(),
                        router_port());
@@ -478,15 +475,14 @@ void conf_keepalived_notes(conf_noter *note, void *arg)
     if (router_id() != 0 && getenv("VIPGOSSIP_PORT") == NULL)
         note_router_id(note, arg);
     if (conf_keepalived_has_password())
-        note(arg, "the key is made of the password of keepalived, which went through the "
-                  "network in clear text; for one that nobody has seen, type 'vipgossip "
-                  "keygen' once and set VIPGOSSIP_KEY to what it prints, on every node");
+        note(arg, "the key is derived from the keepalived password, which keepalived sent in clear "
+                  "text; for a secret key, run 'vipgossip keygen' once and set VIPGOSSIP_KEY to "
+                  "its output on every node");
     if (file == NULL)
         return;
     (void)snprintf(text, sizeof(text),
-                   "%s does not count, the variables do; if it was your "
-                   "configuration, 'vipgossip import %s' makes one for vipgossip "
-                   "of it",
+                   "%s is ignored because the variables take precedence; to convert it, run "
+                   "'vipgossip import %s'",
                    file, file);
     note(arg, text);
 }

@@ -18,12 +18,13 @@ struct advice {
     const char *damaged;
 };
 static const struct advice cluster_advice = {
-    "copy the key from another node, or make the first one with: vipgossip keygen",
-    "copy the key from another node, they all have the same one",
+    "copy the key from another node, or generate the first key with: vipgossip keygen",
+    "copy the key from another node",
 };
 static const struct advice node_advice = {
-    "make a key with: vipgossip keygen",
-    "take the key from a backup; another one needs another public_key in the file of every node",
+    "generate a key with: vipgossip keygen",
+    "restore the key from a backup; a new key needs a new public_key in the configuration of every "
+    "node",
 };
 
 static int cluster_keys_read(const struct conf *conf, struct conf_keys *keys,
@@ -121,7 +122,7 @@ static int node_key_read(const struct conf *conf, struct conf_keys *keys, struct
     if (result == 0)
         result = keys_take(&place, &node_advice, text, &found);
     if (result == 0 && found.cluster_count != 1)
-        result = conf_fail(&place, "has two keys, a node has one of its own");
+        result = conf_fail(&place, "contains two keys; a node key file must contain exactly one");
     if (result == 0) {
         memcpy(keys->node_key, found.cluster[0], sizeof(keys->node_key));
         keys->has_node_key = true;
@@ -144,8 +145,8 @@ static int own_key_check(const struct conf *conf, const struct conf_keys *keys,
     if (node->has_public_key && !keys->has_node_key) {
         place.file = conf->key_file;
         return conf_fail(&place,
-                         "is not enough: node \"%s\" has a public_key, so node_key_file must name "
-                         "the key that belongs to it",
+                         "the cluster key is not enough: node \"%s\" has a public_key, so set "
+                         "node_key_file to the matching private key",
                          node->name);
     }
     if (!keys->has_node_key)
@@ -156,12 +157,12 @@ static int own_key_check(const struct conf *conf, const struct conf_keys *keys,
     char text[CONF_KEY_TEXT];
     conf_key_text(public_key, text);
     if (!node->has_public_key)
-        return conf_fail(&place, "node \"%s\" needs public_key = \"%s\" to go with this key",
+        return conf_fail(&place, "node \"%s\" needs public_key = \"%s\" to match this key",
                          node->name, text);
     if (sodium_memcmp(public_key, node->public_key, sizeof(public_key)) != 0)
-        return conf_fail(&place,
-                         "the public key of this key is %s, but node \"%s\" has another public_key",
-                         text, node->name);
+        return conf_fail(
+            &place, "the public key for this key is %s, but node \"%s\" has a different public_key",
+            text, node->name);
     return 0;
 }
 
@@ -170,7 +171,7 @@ static int file_read(const struct conf_place *place, const struct advice *advice
 {
     int fd = open(place->file, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
     if (fd < 0 && errno == ENOENT)
-        return conf_fail(place, "there is no such file; %s %s", advice->missing, place->file);
+        return conf_fail(place, "no such file; %s %s", advice->missing, place->file);
     if (fd < 0)
         return conf_fail_open(place, errno);
     int result = file_check(place, advice, fd);
@@ -185,11 +186,11 @@ static int file_read(const struct conf_place *place, const struct advice *advice
     text[length] = '\0';
     (void)close(fd);
     if (result == 0 && length == KEY_FILE_MAX)
-        result = conf_fail(place, "is too long for a file of keys; %s", advice->damaged);
+        result = conf_fail(place, "too large for a key file; %s", advice->damaged);
     else if (result == 0 && conf_is_utf16(text, length))
         result = conf_fail(place, CONF_UTF16);
     else if (result == 0 && strlen(text) != length)
-        result = conf_fail(place, "has zero bytes in it; %s", advice->damaged);
+        result = conf_fail(place, "contains NUL bytes; %s", advice->damaged);
     return result;
 }
 
@@ -197,17 +198,17 @@ static int file_check(const struct conf_place *place, const struct advice *advic
 {
     struct stat status;
     if (fstat(fd, &status) < 0)
-        return conf_fail(place, "cannot be looked at: %s", strerror(errno));
+        return conf_fail(place, "cannot stat the file: %s", strerror(errno));
     if (S_ISDIR(status.st_mode))
         return conf_fail(place,
-                         "is a directory, which Docker makes where the file to be mounted is "
+                         "is a directory, which Docker creates when the source of a bind mount is "
                          "missing; remove it, and %s",
                          advice->missing);
     if (!S_ISREG(status.st_mode))
-        return conf_fail(place, "is not a regular file");
+        return conf_fail(place, "not a regular file");
     /* A group that may read it is the administrator's choice; one that may change it is not. */
     if ((status.st_mode & (S_IRWXO | S_IWGRP)) != 0 && !conf_key_path_is_secret(place->file))
-        return conf_fail(place, "others can read or change it (mode %04o); run: chmod 600 %s",
+        return conf_fail(place, "permissions %04o are too open; run: chmod 600 %s",
                          (unsigned)(status.st_mode & 07777), place->file);
     return 0;
 }
@@ -222,19 +223,19 @@ static int keys_take(const struct conf_place *place, const struct advice *advice
     while (*(text = conf_key_next(text, &length, &line)) != '\0') {
         here.line = place->file != NULL ? line : 0;
         if (ret->cluster_count == 2)
-            return conf_fail(&here, "this is a third key, allowed are one or two");
+            return conf_fail(&here, "too many keys; the limit is two");
         uint8_t *key = ret->cluster[ret->cluster_count];
         if (conf_key_parse(text, length, key) < 0)
             return conf_fail(&here,
-                             "this is no key, which has 44 characters of base64, as vipgossip "
-                             "keygen prints them; %s",
+                             "not a valid key (expected 44 base64 characters, as printed by "
+                             "'vipgossip keygen'); %s",
                              advice->damaged);
         if (ret->cluster_count == 1 && sodium_memcmp(ret->cluster[0], key, CONF_KEY_BYTES) == 0)
-            return conf_fail(&here, "both keys are the same; leave one of them out");
+            return conf_fail(&here, "the two keys are identical; remove one of them");
         ret->cluster_count++;
         text += length;
     }
-    return ret->cluster_count > 0 ? 0 : conf_fail(place, "has no key in it; %s", advice->damaged);
+    return ret->cluster_count > 0 ? 0 : conf_fail(place, "contains no key; %s", advice->damaged);
 }
 
 const char *conf_key_next(const char *text, size_t *ret_length, int *line)

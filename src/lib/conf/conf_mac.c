@@ -33,7 +33,7 @@ int conf_set_vip_mac(struct conf_target *target, const struct conf_place *place,
         return 0;
     if (!parse(text, vip->mac))
         return conf_fail(place,
-                         "\"%.64s\" is not a MAC address, allowed is one such as "
+                         "\"%.64s\" is not a MAC address; expected an address such as "
                          "02:00:5e:10:00:01, or none",
                          text);
     if ((vip->mac[0] & 1) != 0 || memcmp(vip->mac, zero, sizeof(zero)) == 0)
@@ -60,13 +60,13 @@ int conf_mac_check(const struct conf_draft *draft)
         const struct conf_place place = {draft->file, draft->vip_mac_line[i], "mac", draft->error};
 
         if (vips[i].has_mac && conf_is_routed(vips[i].interface))
-            return conf_fail(&place, "\"%s\" is on lo, where no MAC address is used; leave it out",
+            return conf_fail(&place, "\"%s\" is on lo, which uses no MAC address; remove this key",
                              vips[i].name);
         for (int j = 0; j < i; j++)
             if (collide(&vips[j], &vips[i]))
                 return conf_fail(&place,
                                  "\"%s\" and \"%s\" have the same MAC address; give each its own, "
-                                 "put them in one group, or name their different interfaces",
+                                 "put them in one group, or set different interfaces",
                                  vips[j].name, vips[i].name);
     }
     return 0;

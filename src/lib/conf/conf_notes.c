@@ -56,8 +56,8 @@ void conf_notes(const struct conf *conf, void (*note)(void *arg, const char *tex
 /* One note for all that needs this host: a note for each part would read like a fault. */
 static void note_unchecked(const struct notes *notes)
 {
-    say(notes, "key, addresses, interfaces and checks of this host were not looked at; 'vipgossip "
-               "doctor' does that");
+    say(notes, "this host's key, addresses, interfaces and checks were not verified; run "
+               "'vipgossip doctor' to verify them");
 }
 
 static void note_keys(const struct conf *conf, const struct notes *notes)
@@ -67,12 +67,12 @@ static void note_keys(const struct conf *conf, const struct notes *notes)
         with_key += conf->nodes[i].has_public_key ? 1 : 0;
     if (with_key > 0 && with_key < conf->node_count)
         say(notes,
-            "%d of %d nodes have a public_key; whoever has the cluster key can speak for "
+            "only %d of %d nodes have a public_key; anyone with the cluster key can impersonate "
             "the others",
             with_key, conf->node_count);
     if (with_key == 0 && conf->node_key_file[0] != '\0')
-        say(notes, "node_key_file is given, but no node has a public_key; the daemon will not "
-                   "start with it");
+        say(notes,
+            "node_key_file is set, but no node has a public_key; the daemon will refuse to start");
 }
 
 static bool asks_for(const struct conf *conf, const struct conf_check *check, const char *unit)
@@ -107,7 +107,9 @@ static void note_checks(const struct conf *conf, const struct notes *notes)
         const struct conf_check *check = &conf->checks[i];
         note_services(conf, check, notes);
         if (check->weight > 0)
-            say(notes, "check \"%s\": its weight of %d makes the node better while it fails",
+            say(notes,
+                "check \"%s\": the positive weight %d raises the node's priority while the check "
+                "fails",
                 check->name, check->weight);
     }
 }
@@ -116,15 +118,15 @@ static void note_vip(const struct conf *conf, const struct conf_vip *vip, const 
 {
     const uint64_t candidates = conf->is_open ? vip->named_candidates : vip->candidates;
     if ((candidates & (candidates - 1)) == 0 && (!conf->is_open || vip->is_restricted))
-        say(notes, "vip \"%s\" has one candidate; nobody takes it over", vip->name);
+        say(notes, "vip \"%s\" has only one candidate, so it cannot fail over", vip->name);
     if (!vip->preempt && vip->preempt_delay_ns != 0)
-        say(notes, "vip \"%s\": preempt_delay has no meaning with preempt = false", vip->name);
+        say(notes, "vip \"%s\": preempt_delay has no effect with preempt = false", vip->name);
     if (vip->allow_two_servers && vip->mode != CONF_QUORUM)
-        say(notes, "vip \"%s\": allow_two_servers has no meaning in mode available", vip->name);
+        say(notes, "vip \"%s\": allow_two_servers has no effect in mode available", vip->name);
     if (vip->kernel_lease_s == 0)
         say(notes,
-            "vip \"%s\": with kernel_lease = \"off\" its addresses stay when the daemon is "
-            "killed as a whole",
+            "vip \"%s\": with kernel_lease = \"off\", its addresses stay on the interface if all "
+            "processes of the daemon are killed",
             vip->name);
 }
 
@@ -133,14 +135,14 @@ static const char *frozen_remedy(const struct conf_vip *vip, char remedy[static 
 {
     uint32_t least_s = vip->kernel_lease_s + 1;
     if (vip->kernel_lease_s == 1)
-        (void)snprintf(remedy, REMEDY_SIZE, "never with lease = \"2500ms\"");
+        (void)snprintf(remedy, REMEDY_SIZE, "to prevent this, set lease = \"2500ms\"");
     else if (least_s > LEASE_MAX_S)
         (void)snprintf(remedy, REMEDY_SIZE,
-                       "never with a lease of kernel_lease + 1s (kernel_lease = \"2s\" and lease = "
-                       "\"3s\")");
+                       "to prevent this, set lease to kernel_lease + 1s (kernel_lease = \"2s\" and "
+                       "lease = \"3s\")");
     else
         (void)snprintf(remedy, REMEDY_SIZE,
-                       "never with a lease of kernel_lease + 1s (lease = \"%" PRIu32 "s\")",
+                       "to prevent this, set lease to kernel_lease + 1s (lease = \"%" PRIu32 "s\")",
                        least_s);
     return remedy;
 }
@@ -171,34 +173,34 @@ static void note_quorum(const struct conf *conf, const struct conf_vip *vip,
     char remedy[REMEDY_SIZE];
     if (conf->node_count == 2)
         say(notes,
-            "vip \"%s\": mode quorum with two voters: without either of them nobody holds it; a "
-            "third node with witness = true helps",
+            "vip \"%s\": in mode quorum with two voters, the VIP is down if either node fails; add "
+            "a third node with witness = true",
             vip->name);
     else if (conf->node_count % 2 == 0)
-        say(notes, "vip \"%s\": mode quorum: %d voters bear the loss of no more than %d do",
+        say(notes, "vip \"%s\": in mode quorum, %d voters tolerate no more failures than %d",
             vip->name, conf->node_count, conf->node_count - 1);
     if (vip->kernel_lease_s == 0)
         say(notes,
-            "vip \"%s\": with kernel_lease = \"off\" two nodes may hold it when keeper and engine "
-            "of one are killed or frozen together",
+            "vip \"%s\": with kernel_lease = \"off\", two nodes may hold the VIP if the holder's "
+            "keeper and engine are both killed or frozen",
             vip->name);
     else if (conf_vip_lateness_ns(vip) == 0)
         say(notes,
-            "vip \"%s\": two nodes may hold it for up to %" PRIu32
-            "s when keeper and engine of one are killed or frozen together; %s",
+            "vip \"%s\": two nodes may hold the VIP for up to %" PRIu32
+            "s if the holder's keeper and engine are both killed or frozen; %s",
             vip->name, vip->kernel_lease_s + 1, frozen_remedy(vip, remedy));
     else if (vip->lease_ns < CONF_LEASE_FROZEN_NS)
         say(notes,
             "vip \"%s\": a lease of %" PRIu64
-            "ms leaves the kernel 250ms to be late when keeper and "
-            "engine are frozen together; from 2500ms on it has 1s, which it may need when another "
-            "program changes an address of the host in that very second",
+            "ms gives the kernel a margin of 250ms to expire the addresses if keeper and engine "
+            "are both frozen; 2500ms or more gives it 1s, which it may need if another program "
+            "changes an address on the host in the same second",
             vip->name, lease_ms);
     note_service_overlap(vip, notes);
     if (lease_ms < LEASE_SHORT_MS)
         say(notes,
-            "vip \"%s\": a lease of %" PRIu64 "ms leaves the keeper %" PRIu64 "ms to remove the "
-            "addresses; from %dms on it has 20ms, which a busy machine may need",
+            "vip \"%s\": a lease of %" PRIu64 "ms gives the keeper only %" PRIu64
+            "ms to remove the addresses; %dms or more gives it 20ms, which a busy host may need",
             vip->name, lease_ms, lease_ms / 8, LEASE_SHORT_MS);
 }
 
@@ -210,10 +212,10 @@ static void note_unit(const struct conf *conf, const struct notes *notes)
             lease_s = conf->vips[i].kernel_lease_s;
     if (lease_s > UNIT_LEASE_MAX_S)
         say(notes,
-            "kernel_lease = \"%" PRIu32 "s\" is longer than vipgossipd.service waits for: with the "
-            "keeper killed or hanging, systemd ends the engine while the address is still there, "
-            "and two nodes have it; set TimeoutStopSec=%" PRIu32 "s and WatchdogSec=%" PRIu32
-            "s there",
+            "kernel_lease = \"%" PRIu32
+            "s\" exceeds the timeouts of vipgossipd.service: if the keeper is killed or hangs, "
+            "systemd stops the engine before the address expires, and two nodes hold it; set "
+            "TimeoutStopSec=%" PRIu32 "s and WatchdogSec=%" PRIu32 "s in a drop-in",
             lease_s, lease_s + 1, 2 * (lease_s + 1));
 }
 

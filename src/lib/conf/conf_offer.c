@@ -56,8 +56,8 @@ bool conf_environment_offer_key(const char *directory, char *text, size_t size)
     if (is_new && directory != NULL)
         save(directory, path, base64);
     (void)snprintf(text, size,
-                   "this is a new key; add this line to the environment of every node, "
-                   "with the same key on each: VIPGOSSIP_KEY=%s",
+                   "generated a new key; add this same line to the environment of every node: "
+                   "VIPGOSSIP_KEY=%s",
                    base64);
     return true;
 }

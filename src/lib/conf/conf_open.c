@@ -8,7 +8,7 @@
 #define DAY_NS (24 * 60 * NS_PER_M)
 
 #define NEEDS_CLOSED \
-    "needs a closed cluster: give every node a section with its address, and leave join out"
+    "requires a closed cluster; give every node a section with its address, and remove join"
 
 bool conf_draft_is_open(const struct conf_draft *draft)
 {
@@ -35,7 +35,8 @@ int conf_set_join(struct conf_target *target, const struct conf_place *place, co
     struct conf *conf = &target->draft->conf;
     struct conf_address address;
     if (conf->join.count == CONF_JOIN_MAX)
-        return conf_fail(place, "\"%.64s\" is one too many, allowed are %d", text, CONF_JOIN_MAX);
+        return conf_fail(place, "too many entries at \"%.64s\"; the limit is %d", text,
+                         CONF_JOIN_MAX);
     if (conf_address_parse(text, &address)) {
         if (conf_value_node_address(place, text, &address) < 0)
             return -1;
@@ -105,8 +106,8 @@ static int check_closed(const struct conf_draft *draft)
                                          draft->error};
         if (draft->conf.nodes[i].address_count == 0)
             return conf_fail(&place,
-                             "\"%s\" ends here without address = \"192.168.4.1\"; give every node "
-                             "an address, or none, or set join",
+                             "section \"%s\" ends here without address = \"192.168.4.1\"; give an "
+                             "address to every node or to none, or set join",
                              draft->conf.nodes[i].name);
     }
     return 0;
@@ -121,8 +122,8 @@ static int check_open(const struct conf_draft *draft)
         if (conf->vips[i].mode != CONF_QUORUM)
             continue;
         if (draft->file == NULL)
-            return conf_fail(&environment, "mode quorum needs a closed cluster: list every node in "
-                                           "VIPGOSSIP_PEERS, and leave VIPGOSSIP_JOIN out");
+            return conf_fail(&environment, "mode quorum requires a closed cluster; list every node "
+                                           "in VIPGOSSIP_PEERS, and unset VIPGOSSIP_JOIN");
         return conf_fail(&place, "\"%s\": mode quorum " NEEDS_CLOSED, conf->vips[i].name);
     }
     for (int i = 0; i < conf->node_count; i++) {
@@ -132,7 +133,7 @@ static int check_open(const struct conf_draft *draft)
     }
     if (conf->node_key_file[0] != '\0')
         return conf_fail(&(struct conf_place){draft->file, 1, "node_key_file", draft->error},
-                         "goes with public_key, which " NEEDS_CLOSED);
+                         "applies only with public_key, which " NEEDS_CLOSED);
     return 0;
 }
 

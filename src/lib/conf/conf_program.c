@@ -14,7 +14,8 @@ int conf_words_add(struct conf *conf, const struct conf_place *place, struct con
 {
     size_t size = strlen(text) + 1;
     if (size > (size_t)(CONF_WORDS_BYTES - conf->words_length))
-        return conf_fail(place, "all checks and the hook together have more than %d bytes of text",
+        return conf_fail(place,
+                         "the checks and the hook together exceed the limit of %d bytes of text",
                          CONF_WORDS_BYTES);
     if (words->count == 0)
         words->first = conf->words_length;
@@ -30,16 +31,16 @@ int conf_add_argument(struct conf_target *target, const struct conf_place *place
 {
     if (words->count == 0 && text[0] != '/')
         return conf_fail(place,
-                         "\"%.64s\" is no absolute path; the program is started without a shell "
-                         "and without PATH, its arguments follow in the list",
+                         "\"%.64s\" is not an absolute path; programs run without a shell or PATH, "
+                         "so list the full path first and then the arguments",
                          text);
     if (words->count == 0 && target->is_last && strpbrk(text, " \t") != NULL)
         return conf_fail(place,
-                         "\"%.64s\" is one string; the program and each argument are values of a "
-                         "list: %s = {\"%.*s\", \"ARGUMENT\"}",
+                         "\"%.64s\" is a single string; list the program and each argument "
+                         "separately: %s = {\"%.*s\", \"ARGUMENT\"}",
                          text, place->key, (int)strcspn(text, " \t"), text);
     if (words->count == CONF_ARGUMENTS_MAX)
-        return conf_fail(place, "is one argument too many, allowed are %d with the program",
+        return conf_fail(place, "too many arguments; the limit is %d, including the program",
                          CONF_ARGUMENTS_MAX);
     return conf_words_add(&target->draft->conf, place, words, text);
 }
@@ -77,12 +78,14 @@ int conf_set_vip_service(struct conf_target *target, const struct conf_place *pl
     struct conf *conf = &target->draft->conf;
     struct conf_words *services = &conf->vips[target->vip].services;
     if (!is_unit(text))
-        return conf_fail(
-            place, "\"%.64s\" is no systemd unit, allowed are names such as haproxy.service", text);
+        return conf_fail(place,
+                         "\"%.64s\" is not a systemd unit; expected a name such as haproxy.service",
+                         text);
     if (strcmp(text, "vipgossipd.service") == 0)
-        return conf_fail(place, "vipgossipd.service cannot follow a VIP: it holds them");
+        return conf_fail(place, "vipgossipd.service cannot follow a VIP, because it manages the "
+                                "VIPs; remove it from the list");
     if (services->count == CONF_ARGUMENTS_MAX)
-        return conf_fail(place, "is one unit too many, allowed are %d", CONF_ARGUMENTS_MAX);
+        return conf_fail(place, "too many units; the limit is %d", CONF_ARGUMENTS_MAX);
     return conf_words_add(conf, place, services, text);
 }
 

@@ -26,7 +26,7 @@ static int parse_address(const struct conf_place *place, const char *text, struc
     *ret = (struct conf_address){.family = AF_INET6, .prefix = 128};
     if (inet_pton(AF_INET6, text, ret->bytes) == 1)
         return 0;
-    return conf_fail(place, "\"%.64s\" is no address of a host, such as 192.168.4.9", text);
+    return conf_fail(place, "\"%.64s\" is not a host address, such as 192.168.4.9", text);
 }
 
 /* Clears what is behind the prefix. True: something was there. */
@@ -65,7 +65,7 @@ static int set_network(const struct conf_place *place, const char *text, struct 
     route->network.prefix = (uint8_t)prefix;
     if (!cut_host(&route->network))
         return 0;
-    return conf_fail(place, "%.64s has bits behind its prefix; the network is %s", text,
+    return conf_fail(place, "%.64s has host bits set; the network is %s", text,
                      conf_address_text(&route->network, true, correct));
 }
 
@@ -106,17 +106,16 @@ static const struct {
 #define WORD_COUNT (sizeof(words) / sizeof(words[0]))
 #define WORD_TO    0
 
-static const char allowed[] = "a route is written NETWORK via GATEWAY dev INTERFACE src ADDRESS "
-                              "metric NUMBER onlink, or \"default\" in place of the network; all "
-                              "but the network may be left out";
+static const char allowed[] =
+    "expected NETWORK|default [via GATEWAY] [dev INTERFACE] [src ADDRESS] [metric NUMBER] [onlink]";
 
 static int fail_word(const struct conf_place *place, const char *word)
 {
     if (strcmp(word, "table") == 0)
-        return conf_fail(place, "a table of its own may have its rules (from the VIP) and routes "
-                                "all the time, also where the VIP is not: put them into the "
-                                "configuration of the hosts");
-    return conf_fail(place, "\"%.64s\" is no word of a route; %s", word, allowed);
+        return conf_fail(place,
+                         "table is not supported; a separate table need not follow the VIP, so "
+                         "configure its routes and rules (from the VIP) permanently on every host");
+    return conf_fail(place, "unknown route keyword \"%.64s\"; %s", word, allowed);
 }
 
 static int take_word(const struct conf_place *place, char **rest, const char *word, unsigned *seen,
@@ -138,9 +137,9 @@ static int take_word(const struct conf_place *place, char **rest, const char *wo
     else
         return fail_word(place, word);
     if (value == NULL)
-        return conf_fail(place, "\"%s\" at the end has no value; %s", word, allowed);
+        return conf_fail(place, "missing value after \"%s\"; %s", word, allowed);
     if ((*seen >> which & 1) != 0)
-        return conf_fail(place, "\"%s\" is there twice", words[which].name);
+        return conf_fail(place, "\"%s\" appears twice in the route", words[which].name);
     *seen |= 1U << which;
     return words[which].set(place, value, route);
 }
@@ -160,7 +159,7 @@ int conf_value_route(const struct conf_place *place, const char *text, struct co
         if (take_word(place, &rest, word, &seen, &route) < 0)
             return -1;
     if ((seen >> WORD_TO & 1) == 0)
-        return conf_fail(place, "\"%.64s\" names no network; %s", text, allowed);
+        return conf_fail(place, "\"%.64s\" has no destination network; %s", text, allowed);
     *ret = route;
     return 0;
 }
@@ -205,8 +204,8 @@ static int check_source(const struct conf_place *place, const struct conf *conf,
 
     if (route->source.family != 0 && own == NULL)
         return conf_fail(place,
-                         "src %s is no address of vip \"%s\"; without src the kernel chooses the "
-                         "source",
+                         "src %s is not an address of vip \"%s\"; use one that is, or remove src "
+                         "to let the kernel choose",
                          conf_address_text(&route->source, false, text), vip->name);
     if (vip->source && own != NULL)
         route->source = *own;
@@ -219,9 +218,9 @@ int conf_route_check(const struct conf_place *place, const struct conf *conf,
     const uint8_t family = family_of(route, &conf->addresses[vip->address_first]);
 
     if (is_of_other_family(&route->gateway, family) || is_of_other_family(&route->source, family))
-        return conf_fail(place, "IPv4 and IPv6 in one route: write one for each");
+        return conf_fail(place, "the route mixes IPv4 and IPv6; write one route for each");
     if (route->onlink && route->gateway.family == 0)
-        return conf_fail(place, "onlink says something of a gateway; add via GATEWAY");
+        return conf_fail(place, "onlink requires a gateway; add via GATEWAY");
     route->network.family = family;
     return check_source(place, conf, vip, route);
 }

@@ -105,7 +105,7 @@ static int skip_comment(struct conf_scanner *scanner)
         }
         scanner->place.line += *scanner->at == '\n' ? 1 : 0;
     }
-    return conf_fail(&begin, "the comment that begins in this line has no end");
+    return conf_fail(&begin, "unterminated comment; close it with */");
 }
 
 /* A comment right behind a word ends in its line; what does not is a path with a star in it. */
@@ -137,10 +137,10 @@ static int scan_string(struct conf_scanner *scanner, struct conf_token *ret)
         if (*scanner->at == '\0')
             return fail_character(scanner);
         if (*scanner->at == '\\' && scanner->at[1] != '\\' && scanner->at[1] != quote)
-            return conf_fail(&scanner->place,
-                             "a \\ in a string stands before %c or \\ only; write \\\\ for one "
-                             "backslash",
-                             quote);
+            return conf_fail(
+                &scanner->place,
+                "invalid escape: \\ may only precede %c or \\; write \\\\ for one backslash",
+                quote);
         scanner->at += *scanner->at == '\\' ? 2 : 1;
     }
     if (scanner->at >= scanner->end)
@@ -161,11 +161,11 @@ static int fail_string(const struct conf_scanner *scanner, char quote)
         const char *found = strstr(line, typographic[i]);
         if (found != NULL && found < scanner->at)
             return conf_fail(&scanner->place,
-                             "a string begins with %c and does not end with %s: write %c in its "
-                             "place",
+                             "a string opened with %c cannot be closed with %s; replace it with %c",
                              quote, typographic[i], quote);
     }
-    return conf_fail(&scanner->place, "a string has no closing %c in its line", quote);
+    return conf_fail(&scanner->place, "unterminated string; add the closing %c on the same line",
+                     quote);
 }
 
 /* Characters that people write outside of quotes, and what to write instead. */
@@ -175,12 +175,13 @@ static int fail_character(const struct conf_scanner *scanner)
         const char *characters;
         const char *advice;
     } known[] = {
-        {";", "leave it out; a , separates the values of a list, # begins a comment"},
-        {"[]()", "a list is written {\"a\", \"b\"}, a section: node \"a\" { }"},
-        {"$", "a value with ${NAME} in it needs double quotes"},
-        {"+", "a value with it needs quotes; there is no +=, a list has all its values in one { }"},
-        {"\u201c\u201d\u201e\u00ab\u00bb\u2018\u2019\u201a`\u00b4", "write \" in its place"},
-        {"\u2010\u2011\u2012\u2013\u2014\u2212", "write - in its place"},
+        {";", "remove it; commas separate the values of a list, and # starts a comment"},
+        {"[]()", "write a list as {\"a\", \"b\"} and a section as node \"a\" { }"},
+        {"$", "a value that contains ${NAME} needs double quotes"},
+        {"+", "quote a value that contains +; += is not supported, so put all values of a list in "
+              "one { }"},
+        {"\u201c\u201d\u201e\u00ab\u00bb\u2018\u2019\u201a`\u00b4", "replace it with \""},
+        {"\u2010\u2011\u2012\u2013\u2014\u2212", "replace it with -"},
     };
     uint32_t code;
     char character[5] = "";
@@ -191,13 +192,12 @@ static int fail_character(const struct conf_scanner *scanner)
                          length == 0 ? "save the file as UTF-8" : "is this a text file?");
     memcpy(character, scanner->at, length);
     if (conf_is_invisible(code))
-        return conf_fail(&scanner->place, "a character that cannot be seen, %s; delete it",
-                         character);
+        return conf_fail(&scanner->place, "invisible character %s; delete it", character);
     for (size_t i = 0; i < sizeof(known) / sizeof(known[0]); i++) {
         if (strstr(known[i].characters, character) != NULL)
             return conf_fail(&scanner->place, "unexpected %s: %s", character, known[i].advice);
     }
-    return conf_fail(&scanner->place, "unexpected %s outside of quotes: a value with it needs them",
+    return conf_fail(&scanner->place, "unexpected %s; quote a value that contains this character",
                      character);
 }
 
@@ -221,7 +221,7 @@ int conf_token_text(const struct conf_place *place, const struct conf_token *tok
         return -1;
     if (ret->length < CONF_STRING_MAX)
         return 0;
-    return conf_fail(place, "a value has at most %d bytes", CONF_STRING_MAX - 1);
+    return conf_fail(place, "the value is too long; the limit is %d bytes", CONF_STRING_MAX - 1);
 }
 
 /* ${NAME} or ${NAME:-DEFAULT}. Returns what follows it, or NULL after conf_fail(). */
@@ -237,8 +237,8 @@ static const char *expand(const struct conf_place *place, const char *at, const 
     const char *word = is_pair(rest, ":-") ? rest + 2 : NULL;
     const char *close = word != NULL ? word + strcspn(word, "}\\") : rest;
     if (length == 0 || length >= sizeof(name) || close >= end || *close != '}') {
-        (void)conf_fail(place, "a ${ in a string begins ${NAME} or ${NAME:-DEFAULT}, with "
-                               "letters, digits and _ in NAME");
+        (void)conf_fail(place, "invalid variable reference; expected ${NAME} or ${NAME:-DEFAULT}, "
+                               "with letters, digits and _ in NAME");
         return NULL;
     }
     memcpy(name, begin, length);

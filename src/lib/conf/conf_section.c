@@ -166,7 +166,7 @@ int conf_vip_add(struct conf_draft *draft, const struct conf_place *place, const
 {
     struct conf *conf = &draft->conf;
     if (conf->vip_count == CONF_VIPS_MAX)
-        return conf_fail(place, "this is one vip too many, allowed are %d", CONF_VIPS_MAX);
+        return conf_fail(place, "too many VIPs; the limit is %d", CONF_VIPS_MAX);
     struct conf_vip *vip = &conf->vips[conf->vip_count];
     if (conf_value_name(place, name, vip->name) < 0)
         return -1;
@@ -212,7 +212,7 @@ static int begin_vip_node(struct conf_target *target, const struct conf_place *p
         return -1;
     const uint64_t bit = UINT64_C(1) << target->node;
     if ((target->node_sections & bit) != 0)
-        return conf_fail(place, "\"%s\" is there twice; names are unique", name);
+        return conf_fail(place, "\"%s\" is defined twice; names must be unique", name);
     target->node_sections |= bit;
     return 0;
 }
@@ -287,10 +287,9 @@ static int set_log_level(struct conf_target *target, const struct conf_place *pl
                                 : strcasecmp(text, "err") == 0 ? "error"
                                                                : text);
     if (level < 0)
-        return conf_fail(place,
-                         "\"%.64s\" is no level, allowed are error, warning, notice, info and "
-                         "debug",
-                         text);
+        return conf_fail(
+            place, "\"%.64s\" is not a log level; expected error, warning, notice, info or debug",
+            text);
     target->draft->conf.log_level = (uint8_t)level;
     return 0;
 }
@@ -300,7 +299,7 @@ static int set_node_address(struct conf_target *target, const struct conf_place 
 {
     struct conf_node *node = &target->draft->conf.nodes[target->node];
     if (node->address_count == CONF_PATHS_MAX)
-        return conf_fail(place, "%.64s is one address too many, a node has at most %d", text,
+        return conf_fail(place, "too many addresses at %.64s; the limit is %d per node", text,
                          CONF_PATHS_MAX);
     if (conf_value_node_address(place, text, &node->addresses[node->address_count]) < 0)
         return -1;
@@ -331,8 +330,8 @@ static int set_node_public_key(struct conf_target *target, const struct conf_pla
     struct conf_node *node = &target->draft->conf.nodes[target->node];
     if (conf_key_parse(text, strlen(text), node->public_key) < 0)
         return conf_fail(place,
-                         "\"%.64s\" is no public key, allowed are the 44 characters of base64 "
-                         "that vipgossip pubkey prints",
+                         "\"%.64s\" is not a public key; expected 44 base64 characters, as printed "
+                         "by 'vipgossip pubkey'",
                          text);
     node->has_public_key = true;
     return 0;
@@ -343,8 +342,9 @@ static int set_vip_address(struct conf_target *target, const struct conf_place *
 {
     struct conf *conf = &target->draft->conf;
     if (conf->address_count == CONF_ADDRESSES_MAX)
-        return conf_fail(place, "%.64s is one address too many, all VIPs together have at most %d",
-                         text, CONF_ADDRESSES_MAX);
+        return conf_fail(place,
+                         "too many addresses at %.64s; the limit is %d for all VIPs together", text,
+                         CONF_ADDRESSES_MAX);
     if (conf_value_vip_address(place, text, &conf->addresses[conf->address_count]) < 0)
         return -1;
     target->draft->vip_address_line[conf->address_count] = place->line;
@@ -365,7 +365,7 @@ static int set_vip_mode(struct conf_target *target, const struct conf_place *pla
     struct conf_vip *vip = &target->draft->conf.vips[target->vip];
     bool quorum = strcasecmp(text, "quorum") == 0;
     if (!quorum && strcasecmp(text, "available") != 0)
-        return conf_fail(place, "\"%.64s\" is no mode, allowed are \"available\" and \"quorum\"",
+        return conf_fail(place, "\"%.64s\" is not a mode; expected \"available\" or \"quorum\"",
                          text);
     vip->mode = quorum ? CONF_QUORUM : CONF_AVAILABLE;
     return 0;
@@ -419,8 +419,7 @@ static int set_vip_kernel_lease(struct conf_target *target, const struct conf_pl
         return -1;
     }
     if (lease_ns % NS_PER_S != 0)
-        return conf_fail(place, "%.64s is not allowed, allowed are whole seconds and \"off\"",
-                         text);
+        return conf_fail(place, "%.64s is not valid; expected whole seconds or \"off\"", text);
     vip->kernel_lease_s = (uint32_t)(lease_ns / NS_PER_S);
     return 0;
 }
@@ -473,8 +472,8 @@ static int set_vip_route(struct conf_target *target, const struct conf_place *pl
     struct conf *conf = &target->draft->conf;
     if (conf->route_count == CONF_ROUTES_MAX)
         return conf_fail(place,
-                         "\"%.64s\" is one route too many, all VIPs together have at most %d", text,
-                         CONF_ROUTES_MAX);
+                         "too many routes at \"%.64s\"; the limit is %d for all VIPs together",
+                         text, CONF_ROUTES_MAX);
     if (conf_value_route(place, text, &conf->routes[conf->route_count]) < 0)
         return -1;
     target->draft->route_line[conf->route_count++] = place->line;
@@ -491,7 +490,7 @@ static int set_vip_nodes(struct conf_target *target, const struct conf_place *pl
     if (node < 0)
         return -1;
     if (conf->nodes[node].witness)
-        return conf_fail(place, "\"%.64s\" is a witness, which never holds", text);
+        return conf_fail(place, "\"%.64s\" is a witness and cannot hold a VIP", text);
     if (!vip->is_restricted)
         vip->candidates = 0;
     vip->is_restricted = true;
@@ -506,7 +505,8 @@ static int set_vip_node_priority(struct conf_target *target, const struct conf_p
     if (conf_value_priority(place, text, &vip->named_priority[target->node]) < 0)
         return -1;
     if ((vip->candidates & (UINT64_C(1) << target->node)) == 0)
-        return conf_fail(place, "\"%.64s\" cannot hold this VIP, so its priority has no meaning",
+        return conf_fail(place,
+                         "\"%.64s\" is not a candidate for this VIP, so its priority has no effect",
                          target->draft->conf.nodes[target->node].name);
     return 0;
 }

@@ -36,19 +36,17 @@ static int fail_open(const struct conf_place *place, int reason)
     char ignored[256];
     const char *theirs = reason == ENOENT ? conf_keepalived_file() : NULL;
     if (theirs != NULL && strcmp(place->file, CONF_FILE_DEFAULT) == 0)
-        return conf_fail(
-            place,
-            "there is none, but a configuration of keepalived in %.80s; make it one of "
-            "vipgossip: vipgossip import %.80s >vipgossip.conf, and put that here",
-            theirs, theirs);
+        return conf_fail(place,
+                         "no such file, but there is a keepalived configuration in %.80s; convert "
+                         "it with 'vipgossip import %.80s >vipgossip.conf' and put the result here",
+                         theirs, theirs);
     if (reason == ENOENT && conf_environment_ignored(ignored, sizeof(ignored)))
         return conf_fail(place, "cannot be opened: %s; %s", strerror(reason), ignored);
     if (reason == ENOENT && strcmp(place->file, CONF_FILE_DEFAULT) == 0)
-        return conf_fail(
-            place,
-            "cannot be opened: %s; VIPGOSSIP_PEERS, which stands for a file, is not set "
-            "either",
-            strerror(reason));
+        return conf_fail(place,
+                         "cannot be opened: %s; create it, or set VIPGOSSIP_PEERS to configure by "
+                         "environment variables",
+                         strerror(reason));
     return conf_fail_open(place, reason);
 }
 
@@ -56,14 +54,14 @@ static int source_check(const struct conf_place *place, int fd)
 {
     struct stat status;
     if (fstat(fd, &status) < 0)
-        return conf_fail(place, "cannot be looked at: %s", strerror(errno));
+        return conf_fail(place, "cannot stat the file: %s", strerror(errno));
     if (S_ISDIR(status.st_mode))
         return conf_fail(place, "is a directory, not a file");
     if (!S_ISREG(status.st_mode) && !S_ISFIFO(status.st_mode))
-        return conf_fail(place, "is not a regular file");
+        return conf_fail(place, "not a regular file");
     /* The writer of a pipe may take a while. */
     if (S_ISFIFO(status.st_mode) && fcntl(fd, F_SETFL, O_RDONLY) < 0)
-        return conf_fail(place, "cannot be waited for: %s", strerror(errno));
+        return conf_fail(place, "cannot read the pipe: %s", strerror(errno));
     return 0;
 }
 
@@ -82,9 +80,9 @@ static int text_load(const struct conf_place *place, int fd, struct conf_text *r
     if (added < 0)
         result = conf_fail(place, "cannot be read: %s", strerror(errno));
     else if (text.length > CONF_FILE_BYTES_MAX)
-        result = conf_fail(place, "has more than %d bytes", CONF_FILE_BYTES_MAX);
+        result = conf_fail(place, "too large; the limit is %d bytes", CONF_FILE_BYTES_MAX);
     else if (text.length == 0)
-        result = conf_fail(place, "is empty");
+        result = conf_fail(place, "the file is empty");
     else
         result = text_clean(place, &text);
     if (result < 0)

@@ -23,16 +23,15 @@ int conf_fail_unknown(const struct conf_place *place, const struct conf_section 
     word[length] = '\0';
     key.length -= token->begin[token->length - 1] == ':' ? 1 : 0;
     if (key.length < token->length && conf_keyword_find(section, &key) != NULL)
-        return conf_fail(place, "%s has a colon behind it: write %.*s = VALUE", word,
+        return conf_fail(place, "\"%s\" ends with a colon; write %.*s = VALUE", word,
                          (int)key.length, word);
     if (key.length < token->length && conf_section_find(section, &key) != NULL)
-        return conf_fail(place, "%s has a colon behind it: write %.*s \"NAME\" {", word,
+        return conf_fail(place, "\"%s\" ends with a colon; write %.*s \"NAME\" {", word,
                          (int)key.length, word);
     if (section->name != NULL && conf_section_find(&conf_section_top, token) != NULL)
-        return conf_fail(place,
-                         "a section %s cannot stand in a section %s; is a } missing before this "
-                         "line?",
-                         word, section->name);
+        return conf_fail(
+            place, "a %s section cannot be inside a %s section; is a } missing before this line?",
+            word, section->name);
     return fail_with_names(place, section, word);
 }
 
@@ -41,15 +40,15 @@ int conf_fail_behind(const struct conf_place *place, const struct conf_keyword *
 {
     const int length = (int)(token->length < WORD_MAX ? token->length : WORD_MAX);
     if (key->is_list)
-        return conf_fail(place,
-                         "%s: unexpected %.*s: several values stand in braces, such as %s = "
-                         "{\"A\", \"B\"}",
-                         key->name, length, token->begin, key->name);
+        return conf_fail(
+            place,
+            "%s: unexpected %.*s; put multiple values in braces, such as %s = {\"A\", \"B\"}",
+            key->name, length, token->begin, key->name);
     if (token->kind == CONF_TOKEN_COMMA)
-        return conf_fail(place, "%s: unexpected , behind its value: leave it out", key->name);
+        return conf_fail(place, "%s: unexpected comma after the value; remove it", key->name);
     return conf_fail(place,
-                     "%s: unexpected %.*s behind its value: a value with a blank in it needs "
-                     "quotes, and a number and its unit have none between them",
+                     "%s: unexpected %.*s after the value; quote a value that contains spaces, and "
+                     "put no space between a number and its unit",
                      key->name, length, token->begin);
 }
 
@@ -63,7 +62,7 @@ static int fail_with_names(const struct conf_place *place, const struct conf_sec
     hint_append(section, word, hint, sizeof(hint));
     for (size_t i = 0; name_at(section, i) != NULL; i++)
         conf_append(names, sizeof(names), "%s%s", i == 0 ? "" : ", ", name_at(section, i));
-    return conf_fail(place, "%s: unknown key%s%s, %s are %s", word, is_top ? "" : " of a section ",
+    return conf_fail(place, "%s: unknown key%s%s; %s keys: %s", word, is_top ? "" : " in section ",
                      is_top ? "" : section->name, hint, names);
 }
 
@@ -72,11 +71,12 @@ static const struct {
     const char *word;
     const char *instead;
 } missing[] = {
-    {"include", "there is none: the file is the same on every node, and ${NAME} stands for what "
-                "differs; allowed"},
-    {"label", "addresses have none: 'vipgossip status' says where they are; allowed"},
-    {"virtual_routes", "write route; allowed"},
-    {"table", "a table of its own may be there all the time; allowed"},
+    {"include", "includes are not supported: use the same file on every node, with ${NAME} for "
+                "values that differ; valid"},
+    {"label",
+     "address labels are not supported: 'vipgossip status' shows where the addresses are; valid"},
+    {"virtual_routes", "use route instead; valid"},
+    {"table", "configure a separate routing table permanently on the host; valid"},
 };
 
 static const char *find_missing(const char *word)
@@ -97,17 +97,17 @@ static void hint_append(const struct conf_section *section, const char *word, ch
     if (find_missing(word) != NULL)
         conf_append(text, size, "%s", find_missing(word));
     else if (strncmp(word, "vrrp_", 5) == 0 || strcmp(word, "global_defs") == 0)
-        conf_append(text, size,
-                    "but one of keepalived; vipgossip.conf(5) says what stands for it; "
-                    "allowed");
+        conf_append(
+            text, size,
+            "this is a keepalived keyword: see vipgossip.conf(5) for its equivalent; valid");
     else if (home != NULL && home->name == NULL)
-        conf_append(text, size, "it stands outside of sections; allowed");
+        conf_append(text, size, "it belongs at the top level; valid");
     else if (home != NULL)
-        conf_append(text, size, "it stands in a section %s; allowed", home->name);
+        conf_append(text, size, "it belongs in a %s section; valid", home->name);
     else if (nearest.word != NULL)
-        conf_append(text, size, "did you mean %s? Allowed", nearest.word);
+        conf_append(text, size, "did you mean %s? Valid", nearest.word);
     else
-        conf_append(text, size, "allowed");
+        conf_append(text, size, "valid");
 }
 
 /* The section that knows the word as a key. */

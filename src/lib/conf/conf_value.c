@@ -29,9 +29,9 @@ int conf_value_name(const struct conf_place *place, const char *text,
 {
     size_t length = strlen(text);
     if (length == 0 || length > CONF_NAME_MAX || strspn(text, NAME_CHARACTERS) != length)
-        return conf_fail(place,
-                         "\"%.64s\" is no name, allowed are 1 to %d letters, digits and . _ : -",
-                         text, CONF_NAME_MAX);
+        return conf_fail(
+            place, "\"%.64s\" is not a valid name; expected 1 to %d letters, digits and . _ : -",
+            text, CONF_NAME_MAX);
     memcpy(ret, text, length + 1);
     return 0;
 }
@@ -40,7 +40,7 @@ int conf_value_path(const struct conf_place *place, const char *text, size_t len
 {
     size_t length = strlen(text);
     if (length == 0 || length > length_max)
-        return conf_fail(place, "\"%.64s\" is no path, allowed are 1 to %zu bytes", text,
+        return conf_fail(place, "\"%.64s\" is not a valid path; expected 1 to %zu bytes", text,
                          length_max);
     memcpy(ret, text, length + 1);
     return 0;
@@ -52,13 +52,12 @@ int conf_value_interface(const struct conf_place *place, const char *text, char 
     size_t length = strlen(text);
     if (length == 0 || length > 15 || strcspn(text, "/: \t\n\v\f\r") != length ||
         strcmp(text, ".") == 0 || strcmp(text, "..") == 0)
-        return conf_fail(place,
-                         "\"%.64s\" is no interface name, allowed are 1 to 15 bytes without "
-                         "blanks, / and :%s",
-                         text,
-                         length > 15 ? "; in place of a longer alternative name write the one that "
-                                       "'ip link' shows first"
-                                     : "");
+        return conf_fail(
+            place,
+            "\"%.64s\" is not an interface name; expected 1 to 15 bytes without spaces, / or :%s",
+            text,
+            length > 15 ? " (instead of a longer altname, use the name that 'ip link' shows first)"
+                        : "");
     memcpy(ret, text, length + 1);
     return 0;
 }
@@ -70,11 +69,11 @@ int conf_value_number(const struct conf_place *place, const char *text, struct c
     size_t length = digits_parse(text, &number);
     if (length == 0 || text[length] != '\0')
         return conf_fail(place,
-                         "\"%.64s\" is no whole number without leading 0, allowed is %" PRIu64
+                         "\"%.64s\" is not a whole number without leading zeros; expected %" PRIu64
                          " to %" PRIu64,
                          text, range.min, range.max);
     if (length > DIGITS_MAX || number < range.min || number > range.max)
-        return conf_fail(place, "%.64s is out of range, allowed is %" PRIu64 " to %" PRIu64, text,
+        return conf_fail(place, "%.64s is out of range; expected %" PRIu64 " to %" PRIu64, text,
                          range.min, range.max);
     *ret = number;
     return 0;
@@ -91,15 +90,15 @@ int conf_value_duration(const struct conf_place *place, const char *text, struct
     int64_t ms = span_parse_ms(text);
     if (length > 0 && text[length] == '\0')
         return conf_fail(place,
-                         "\"%.32s\" has no unit: write %.32sms or %.32ss, allowed is %s to %s",
+                         "\"%.32s\" has no unit; write %.32sms or %.32ss (the range is %s to %s)",
                          text, text, text, min, max);
     if (ms < 0)
         return conf_fail(place,
-                         "\"%.64s\" is no duration (a whole number and ms, s, m or h, no blank), "
-                         "allowed is %s to %s",
+                         "\"%.64s\" is not a duration (a whole number directly followed by ms, s, "
+                         "m or h); expected %s to %s",
                          text, min, max);
     if ((uint64_t)ms > range.max / NS_PER_MS || (uint64_t)ms * NS_PER_MS < range.min)
-        return conf_fail(place, "%.64s is out of range, allowed is %s to %s", text, min, max);
+        return conf_fail(place, "%.64s is out of range; expected %s to %s", text, min, max);
     *ret = (uint64_t)ms * NS_PER_MS;
     return 0;
 }
@@ -117,7 +116,7 @@ int conf_value_boolean(const struct conf_place *place, const char *text, bool *r
             return 0;
         }
     }
-    return conf_fail(place, "\"%.64s\" is not allowed, allowed is true, yes, on, false, no or off",
+    return conf_fail(place, "\"%.64s\" is not a boolean; expected true, yes, on, false, no or off",
                      text);
 }
 
@@ -126,17 +125,17 @@ int conf_value_node_address(const struct conf_place *place, const char *text,
 {
     if (strchr(text, '/') != NULL)
         return conf_fail(place,
-                         "\"%.64s\" has a prefix, allowed is the address of the host alone, such "
-                         "as \"192.168.4.1\"",
+                         "\"%.64s\" has a prefix length; expected only the host's address, such as "
+                         "\"192.168.4.1\"",
                          text);
     struct conf_address address;
     if (address_parse(place, text, &address) < 0)
         return -1;
     if (conf_address_is_link_local_v6(&address))
-        return conf_fail(place,
-                         "%.64s is link-local and says nothing without an interface, allowed are "
-                         "other unicast addresses",
-                         text);
+        return conf_fail(
+            place,
+            "%.64s is link-local and ambiguous without an interface; use another unicast address",
+            text);
     *ret = address;
     return 0;
 }
@@ -151,13 +150,11 @@ int conf_value_vip_address(const struct conf_place *place, const char *text,
     bool is_loopback = address.family == AF_INET ? address.bytes[0] == 127
                                                  : memcmp(address.bytes, loopback_v6, 16) == 0;
     if (is_loopback)
-        return conf_fail(place, "%.64s is a loopback address, allowed are other unicast addresses",
-                         text);
+        return conf_fail(place, "%.64s is a loopback address; use another unicast address", text);
     if (address_is_edge_of_prefix(&address))
-        return conf_fail(place,
-                         "%.64s is the network or broadcast address of its prefix, allowed are the "
-                         "addresses between",
-                         text);
+        return conf_fail(
+            place, "%.64s is the network or broadcast address of its subnet; use a host address",
+            text);
     *ret = address;
     return 0;
 }
@@ -209,8 +206,8 @@ static int address_parse(const struct conf_place *place, const char *text, struc
     struct conf_address address = {0};
     if (is_more_than_address(text))
         return conf_fail(place,
-                         "\"%.64s\" is more than an address; several stand in braces, {\"A\", "
-                         "\"B\"}, and the interface of a VIP in a key of its own",
+                         "\"%.64s\" is not a single address; write a list as {\"A\", \"B\"}, and "
+                         "set the interface of a VIP with the interface key",
                          text);
     if (length < sizeof(host)) {
         memcpy(host, text, length);
@@ -224,8 +221,8 @@ static int address_parse(const struct conf_place *place, const char *text, struc
         address.prefix = 128;
     } else {
         return conf_fail(place,
-                         "\"%.64s\" is no address, allowed is IPv4 such as 192.168.4.3 or IPv6 "
-                         "such as 2001:db8::3",
+                         "\"%.64s\" is not an IP address; expected IPv4 such as 192.168.4.3 or "
+                         "IPv6 such as 2001:db8::3",
                          text);
     }
     if (text[length] == '/' && address_parse_prefix(place, text, text + length + 1, &address) < 0)
@@ -242,7 +239,7 @@ static int address_parse_prefix(const struct conf_place *place, const char *text
     uint64_t prefix = 0;
     size_t length = digits_parse(digits, &prefix);
     if (length == 0 || length > 3 || digits[length] != '\0' || prefix < 1 || prefix > ret->prefix)
-        return conf_fail(place, "\"%.64s\" has no valid prefix, allowed is /1 to /%u", text,
+        return conf_fail(place, "\"%.64s\" has an invalid prefix length; expected /1 to /%u", text,
                          ret->prefix);
     ret->prefix = (uint8_t)prefix;
     return 0;
@@ -269,11 +266,11 @@ static int address_check_host(const struct conf_place *place, const char *text,
         else if (bytes[0] == 0xff)
             what = "a multicast address";
         else if (memcmp(bytes, mapped, 12) == 0)
-            what = "an IPv4 address mapped to IPv6";
+            what = "an IPv4-mapped IPv6 address";
     }
     if (what == NULL)
         return 0;
-    return conf_fail(place, "%.64s is %s, allowed are unicast addresses", text, what);
+    return conf_fail(place, "%.64s is %s; expected a unicast address", text, what);
 }
 
 /* IPv4 only: all bits behind the prefix 0 or all 1; /31 and /32 have no such addresses. */

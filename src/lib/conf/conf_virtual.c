@@ -43,8 +43,9 @@ static int read_device(struct conf_virtuals *list, const struct conf_place *plac
 {
     char device[CONF_ITEM_MAX + 1];
     if (list->count == 0 || !conf_keepalived_next(text, device))
-        return conf_fail(place, "dev stands between an address and its interface, such as "
-                                "192.168.4.3/24 dev eth0");
+        return conf_fail(
+            place,
+            "dev must be between an address and its interface, such as 192.168.4.3/24 dev eth0");
     return is_said_for_all(device)
                ? 0
                : conf_value_interface(place, device, list->all[list->count - 1].device);
@@ -55,7 +56,7 @@ static int read_address(struct conf_virtuals *list, const struct conf_place *pla
     struct conf_error unheard;
     const struct conf_place trial = {NULL, 0, place->key, &unheard};
     if (list->count == CONF_ADDRESSES_MAX)
-        return conf_fail(place, "%.64s is one address too many, allowed are %d", item,
+        return conf_fail(place, "too many addresses at %.64s; the limit is %d", item,
                          CONF_ADDRESSES_MAX);
     struct conf_address *address = &list->all[list->count++].address;
     if (conf_value_vip_address(&trial, item, address) == 0)
@@ -151,8 +152,8 @@ int conf_virtual_take(struct conf_virtuals *list, struct conf_target *target,
                       const struct conf_place *place)
 {
     if (is_ambiguous(list))
-        return conf_fail(place, "only some addresses have a dev: name the interface of the others "
-                                "with KEEPALIVED_INTERFACE");
+        return conf_fail(place,
+                         "only some addresses have a dev; set KEEPALIVED_INTERFACE for the others");
     for (const char *device; (device = next_device(list)) != NULL;) {
         if (take_device(list, target, place, device) < 0)
             return -1;

@@ -10,10 +10,9 @@
 
 /* For printf, with the unit twice. */
 #define CONF_UNIT_ADVICE                                                                           \
-    "seems to ask for %s, which service stops on every standby: then it fails there too, and the " \
-    "VIP "                                                                                         \
-    "does not move; let the unit run on every node, without service, or write "                    \
-    "exec = {\"/bin/sh\", \"-c\", \"! systemctl -q is-failed %s\"}"
+    "appears to test %s, which the service key stops on every standby, so the check fails there "  \
+    "too and the VIP cannot move; remove service and run the unit on every node, or write exec = " \
+    "{\"/bin/sh\", \"-c\", \"! systemctl -q is-failed %s\"}"
 
 /* Does this process name or command seem to ask whether `unit` runs? It goes by the name alone. */
 bool conf_unit_is_asked(const char *text, const char *unit);

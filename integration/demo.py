@@ -35,7 +35,7 @@ def open_cluster(cluster):
 
 
 def show_file(cluster):
-    step("One file, the same on every node, and one key (vipgossip keygen)")
+    step("The same configuration and the same key on every node (vipgossip keygen)")
     say(config.text(cluster.config).rstrip())
 
 
@@ -54,7 +54,7 @@ def taken_after_ms(cluster, name, since_ns):
 
 def show_loss(report, since_ns):
     lost = report.lost_in(since_ns)
-    say(f"A client that sends one datagram per millisecond lost {lost} of {report.sent}; its "
+    say(f"A client sending one packet per millisecond lost {lost} of {report.sent}; its "
         f"longest outage lasted {report.outage_ms_in(since_ns):.0f} ms. Answered by: "
         + ", then ".join(report.answered_by()) + ".")
 
@@ -63,7 +63,7 @@ def planned_move(cluster):
     """One download runs through a drain and the way back."""
     client = cluster.net.hosts[network.CLIENT].ns
     servers = [moves.Server(cluster.net.hosts[name].ns, name, moves.PORT) for name in NODES]
-    step("A planned move: a client downloads from n1 over one TCP connection, and n1 is drained")
+    step("Switchover: a client downloads from n1 over one TCP connection, and n1 is drained")
     download = moves.Download(moves.Talk(client, VIP))
     assert download.goes_on(), "the download does not start"
     for order, holder in ("drain", "n2"), ("undrain", "n1"):
@@ -73,8 +73,8 @@ def planned_move(cluster):
         assert download.goes_on(), f"the download broke at {order}"
         new = moves.Talk(client, VIP)
         say(f"$ vipgossip {order}\nThe VIP is on {holder}, and a new connection reaches {new.at}. "
-            f"The download from {download.talk.at} goes on: {before / 1e6:.0f} MB before, "
-            f"{download.received / 1e6:.0f} MB now, every byte right.")
+            f"The download from {download.talk.at} continues: {before / 1e6:.0f} MB before, "
+            f"{download.received / 1e6:.0f} MB now, all verified.")
         new.close()
     download.close()
     for server in servers:
@@ -84,16 +84,16 @@ def planned_move(cluster):
 def power_cut(cluster):
     one = cluster.client()
     time.sleep(0.5)  # the client is to know the holder well
-    step("Power cut on n1: both of its processes get kill -9, and its switch port goes silent")
+    step("Power cut on n1: its daemon gets kill -9, and its switch port goes silent")
     since_ns = time.monotonic_ns()
     cluster.net.isolate("n1")
     cluster["n1"].kill()
     cluster.wait_until(lambda: "n2" in cluster.holders(), "n2 holds")
-    say(f"n2 has {VIP} in its kernel {taken_after_ms(cluster, 'n2', since_ns):.0f} ms later. "
-        "Nobody told it: it asked, n3 asked too, and n1 did not answer.")
+    say(f"n2 holds {VIP} {taken_after_ms(cluster, 'n2', since_ns):.0f} ms later, "
+        "after n1 did not reply to probes from n2 and n3.")
     time.sleep(0.7)  # the client is to notice
     show_loss(one.stop(), since_ns)
-    step("The kernel of n1 removes the address by itself: nothing is left to do it")
+    step("No daemon is left on n1 to remove the VIP, so the kernel lets it expire")
     cluster.wait_holder("n2")
     say(f"{VIP} is gone from n1 after {(time.monotonic_ns() - since_ns) / 1e9:.1f} s.")
     cluster.wait_alive("n2", "n1", state="dead")
@@ -102,13 +102,13 @@ def power_cut(cluster):
 def come_back(cluster):
     one = cluster.client()
     time.sleep(0.3)  # the client is to know the holder well
-    step("n1 is back, and takes the address back because its priority is higher")
+    step("n1 returns and takes the VIP back, because it has the higher priority")
     since_ns = time.monotonic_ns()
     cluster.net.heal()
     cluster.start("n1")
     cluster.settle("n1")
-    say(f"n1 has it {taken_after_ms(cluster, 'n1', since_ns):.0f} ms after its start; two holders "
-        f"at once: {cluster.dual_ms(since_ns=since_ns):.1f} ms.")
+    say(f"n1 holds the VIP {taken_after_ms(cluster, 'n1', since_ns):.0f} ms after starting; "
+        f"time with two holders: {cluster.dual_ms(since_ns=since_ns):.1f} ms.")
     time.sleep(0.3)  # the client is to notice
     show_loss(one.stop(), since_ns)
 
@@ -116,27 +116,27 @@ def come_back(cluster):
 def ordered_stop(cluster):
     one = cluster.client()
     time.sleep(0.3)  # the client is to know the holder well
-    step("Clean shutdown of n1 (SIGTERM, as systemctl stop)")
+    step("Clean shutdown of n1 (SIGTERM, as sent by systemctl stop)")
     since_ns = time.monotonic_ns()
     code = cluster["n1"].stop()
     cluster.wait_holder("n2")
-    say(f"vipgossipd on n1 exits {code}; n2 has the address "
+    say(f"vipgossipd on n1 exits with {code}; n2 holds the VIP "
         f"{taken_after_ms(cluster, 'n2', since_ns):.1f} ms after the signal.")
     time.sleep(0.3)  # the client is to notice
     show_loss(one.stop(), since_ns)
-    step("Clean shutdown of the others")
+    step("Clean shutdown of the other nodes")
     for name in ("n3", "n2"):
-        say(f"vipgossipd on {name} exits {cluster[name].stop()}")
+        say(f"vipgossipd on {name} exits with {cluster[name].stop()}")
     cluster.wait_holder(None)
-    say(f"{VIP} is on no host.")
+    say(f"No host has {VIP} any more.")
 
 
 def stay(cluster):
     """Until somebody has seen enough."""
     page = web.Serve(cluster["n3"])
     cluster.closers.append(page.close)
-    step(f"Until Ctrl-C, n1 loses its power every {2 * STAY_SECONDS} s, and comes back")
-    say(f"Look at it in a browser (vipgossip serve): {page.url}")
+    step(f"Until Ctrl-C, n1 loses power every {2 * STAY_SECONDS} s and comes back")
+    say(f"Watch it in a browser (vipgossip serve): {page.url}")
     while True:
         time.sleep(STAY_SECONDS)
         cluster.net.isolate("n1")
@@ -149,20 +149,20 @@ def stay(cluster):
 def story(cluster, stays):
     open_cluster(cluster)
     show_file(cluster)
-    step("Three daemons start, and find each other")
+    step("Three daemons start and find each other")
     since_ns = time.monotonic_ns()
     cluster.start()
     cluster.settle("n1")
-    say(f"n1 has {VIP} {taken_after_ms(cluster, 'n1', since_ns):.0f} ms after the start, and all "
-        "three agree that it does.")
-    show_status(cluster["n3"], "Any node can be asked; here is n3")
+    say(f"n1 holds {VIP} {taken_after_ms(cluster, 'n1', since_ns):.0f} ms after startup, and all "
+        "three nodes agree.")
+    show_status(cluster["n3"], "Any node shows the status of the whole cluster; this is n3")
     if stays:
         stay(cluster)
     planned_move(cluster)
     power_cut(cluster)
-    show_status(cluster["n3"], "What n3 says now")
+    show_status(cluster["n3"], "Status on n3 after the failover")
     come_back(cluster)
-    step("Why all that happened, as n3 saw it")
+    step("The event log on n3 gives the reason for each change")
     say("$ vipgossip events\n" + cluster["n3"].tool("events").stdout.rstrip())
     ordered_stop(cluster)
 
@@ -186,7 +186,7 @@ def main():
     try:
         step("Three hosts (n1, n2, n3) and a client, as network namespaces on one bridge")
         cluster = lab_cluster.Cluster(3, services=True)
-        say(f"n1 10.77.0.1   n2 10.77.0.2   n3 10.77.0.3   client 10.77.0.200   the VIP {VIP}")
+        say(f"n1 10.77.0.1   n2 10.77.0.2   n3 10.77.0.3   client 10.77.0.200   VIP {VIP}")
         story(cluster, "--stay" in sys.argv[1:])
     except KeyboardInterrupt:
         print("\ndemo: interrupted; cleaning up", flush=True)

@@ -131,7 +131,8 @@ def test_a_refusal_is_not_repeated_and_its_message_shows_no_token(hook, kind):
     assert hook.call() == (NOT_MOVED, f"{V4}: HTTP 403 forbidden: not allowed")
     assert len(cloud.requests) == 1
     cloud.intercept = lambda request: cloud.error(401, "unauthorized", f"{'x' * 200} {TOKEN}")
-    assert hook.call() == (NOT_MOVED, f"{V4}: the API's error message quotes the credentials")
+    assert hook.call() == (
+        NOT_MOVED, f"{V4}: the API's error message is hidden because it contains the credentials")
 
 
 @pytest.mark.parametrize("extra, variables, code, said", [
@@ -144,7 +145,7 @@ def test_a_refusal_is_not_repeated_and_its_message_shows_no_token(hook, kind):
     (["--token", TOKEN], {}, NOT_MOVED, "--token-file must be the absolute path"),
     (["--instance", "web-1"], {}, NOT_MOVED, "is not a number"),
     (["--region", "fsn1"], {}, NOT_MOVED, "for aws only"),
-    (["--colour"], {}, NOT_MOVED, "an option is unknown")])
+    (["--colour"], {}, NOT_MOVED, "unknown option")])
 def test_the_api_is_left_alone(hook, extra, variables, code, said):
     cloud = hook.open(Hetzner, {V4: DEAD})
     result = hook.call(*extra, **variables)

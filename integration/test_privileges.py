@@ -192,7 +192,7 @@ def test_a_key_that_root_may_not_read_is_refused_with_the_remedy(make_cluster):
     node.start()
     assert node.wait_exit() == 2
     log = node.log_text()
-    assert f"belongs to user {USER} (mode 0600)" in log and "chown root" in log
+    assert f"owned by user {USER} (mode 0600)" in log and "chown root" in log
 
 
 def test_engine_links_no_more_than_it_calls():

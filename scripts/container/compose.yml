@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: MIT
-# The same on every node: docker compose -f scripts/container/compose.yml up -d
-# Before that, the key beside this file: made once, copied to every node, and root's on each, because
-# a secret of Compose keeps the owner of the file, and root in this container reads no other one:
+# Run on every node: docker compose -f scripts/container/compose.yml up -d
+# First generate the key once, and copy it next to this file on every node. Root must own it: a
+# Compose secret keeps the file's owner, and root in this container cannot read other users' files.
 #   docker build -t vipgossip -f scripts/container/Dockerfile .
 #   docker run --rm -v "$PWD/scripts/container:/key" vipgossip vipgossip keygen /key/vipgossip.key
-#   chown root scripts/container/vipgossip.key     # where it was copied to by somebody else
+#   chown root scripts/container/vipgossip.key     # on each node, after copying
 version: "3.8"
 services:
   vipgossip:
@@ -19,17 +19,17 @@ services:
     read_only: true
     volumes:
       - run:/run/vipgossip
-      # That this node is drained outlives the container.
+      # Keeps the drain state when the container is replaced.
       - vipgossip:/var/lib/vipgossip
-      # For VIPGOSSIP_FOLLOW. Access to this socket is as good as root.
+      # For VIPGOSSIP_FOLLOW. Access to this socket is equivalent to root.
       - /var/run/docker.sock:/var/run/docker.sock
     environment:
       VIPGOSSIP_VIRTUAL_IPS: 192.168.4.3
-      # The VIP is where this Compose service or container runs.
+      # The VIP follows a node that runs this Compose service or container.
       VIPGOSSIP_FOLLOW: traefik
       VIPGOSSIP_KEY_FILE: /run/secrets/vipgossip.key
     secrets: [vipgossip.key]
-  # http://127.0.0.1:9712/ on each node: the page, /status, /metrics and /events.
+  # http://127.0.0.1:9712/ on each node: the status page, /status, /metrics and /events.
   serve:
     image: vipgossip
     command: [vipgossip, serve, --listen, "127.0.0.1:9712"]

@@ -16,7 +16,7 @@ services:
       - /var/run/docker.sock:/var/run/docker.sock
     environment:
       VIPGOSSIP_VIRTUAL_IPS: 192.168.4.3
-      # The VIP is where a task of this service runs; `docker service ls` shows the name.
+      # The VIP follows a node that runs a task of this service (see `docker service ls`).
       VIPGOSSIP_FOLLOW: proxy_traefik
       VIPGOSSIP_DOCKER: /var/run/docker.sock
       VIPGOSSIP_KEY_FILE: /run/secrets/vipgossip.key
@@ -31,7 +31,7 @@ services:
         order: stop-first
         parallelism: 1
         delay: 10s
-  # http://127.0.0.1:9712/ on each node: the page, /status, /metrics and /events.
+  # http://127.0.0.1:9712/ on each node: the status page, /status, /metrics and /events.
   serve:
     image: vipgossip
     command: [vipgossip, serve, --listen, "127.0.0.1:9712"]
@@ -47,7 +47,7 @@ services:
       restart_policy:
         condition: any
         delay: 1s
-      # Two on one host would compete for the port.
+      # Two instances on one host would compete for the port.
       update_config:
         order: stop-first
 networks:

@@ -3,14 +3,14 @@
 Name: vipgossip
 Version: %{vg_version}
 Release: 1
-Summary: Virtual IP addresses held by a live node of a cluster
+Summary: Virtual IP address failover for small clusters
 License: MIT, and the licences in THIRD-PARTY-LICENSES.txt
 # The libraries are private: the package neither needs nor offers any.
 AutoReqProv: no
 
 %description
 vipgossip keeps a virtual IP address on a live node of a small cluster. It
-replaces keepalived. This package brings its own libraries, so it does not
+replaces keepalived. This package bundles its own libraries, so it does not
 depend on those of the distribution.
 
 %files -f %{vg_files}

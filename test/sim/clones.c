@@ -100,7 +100,7 @@ void swarm_clone(struct swarm *swarm, uint8_t node)
     if (!can_be_copied(cluster, node)) {
         return;
     }
-    journal_say(swarm->judge.journal, cluster_now(cluster), "%s: a copy of the machine starts",
+    journal_say(swarm->judge.journal, cluster_now(cluster), "%s: a duplicate node starts",
                 cluster_node_name(cluster, node));
     uint8_t copy = cluster_copy(cluster, node);
     judge_copied(&swarm->judge, node, copy);
@@ -117,8 +117,8 @@ void swarm_clone(struct swarm *swarm, uint8_t node)
         break;
     }
     wait_until_one_stops(swarm, node, copy);
-    journal_say(swarm->judge.journal, cluster_now(cluster), "%s: the copy is switched off",
-                cluster_node_name(cluster, node));
+    journal_say(swarm->judge.journal, cluster_now(cluster),
+                "%s: the duplicate node is switched off", cluster_node_name(cluster, node));
     if (cluster_is_alive(cluster, copy)) {
         cluster_crash(cluster, copy);
     }

@@ -128,9 +128,9 @@ static void take_to(struct swarm *swarm, uint8_t node)
     judge_fault(&swarm->judge);
     if (cluster_reload(cluster, node)) {
         swarm->files.former[node] = former;
-        say_file(swarm, "reads its file", node);
+        say_file(swarm, "reloads its configuration", node);
     } else {
-        say_file(swarm, "refuses its file", node);
+        say_file(swarm, "rejects its configuration", node);
         cluster_write_file(cluster, node, &before);
     }
     judge_fault(&swarm->judge);

@@ -123,7 +123,7 @@ static void installed(struct judge *judge, uint8_t node, uint8_t vip)
     for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
         state->taken[other] |= state->successor[other] == node;
     }
-    journal_say(judge->journal, now_of(judge), "%s has vip%u",
+    journal_say(judge->journal, now_of(judge), "%s holds vip%u",
                 cluster_node_name(judge->cluster, node), vip);
     judge_stillness(judge, node, vip);
     judge_install(judge, node, vip);
@@ -140,7 +140,7 @@ static void removed(struct judge *judge, uint8_t node, uint8_t vip)
     judge->vips[vip].holders &= ~BIT(node);
     judge->vips[vip].kept &= ~BIT(node);
     judge->vips[vip].excused &= ~BIT(node);
-    journal_say(judge->journal, now_of(judge), "%s has no vip%u any more",
+    journal_say(judge->journal, now_of(judge), "%s no longer holds vip%u",
                 cluster_node_name(judge->cluster, node), vip);
     judge_stillness(judge, node, vip);
     judge_count_holders(judge, vip);

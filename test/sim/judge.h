@@ -12,45 +12,44 @@
 #include "journal.h"
 
 /* What can be broken: the rule as SPEC.md numbers it, and in words. */
-#define RULES(X)                                                                          \
-    X(NONE, "", "")                                                                       \
-    X(TWO, "S1", "two nodes have the VIP, in mode quorum")                                \
-    X(DUAL, "S2", "a second node holds the VIP although good paths join them")            \
-    X(MEET, "S2", "two holders can hear each other, and both still hold the VIP")         \
-    X(DEATH, "S2", "a node that lives and is joined by good paths was declared dead")     \
-    X(ROUNDS, "R32", "a node was declared dead that had not been asked twelve times")     \
-    X(LEFT, "R25", "a node that shut down cleanly was declared dead")                     \
-    X(GAP, "S3", "nobody holds the VIP for longer than it takes to notice a death")       \
-    X(CONVERGE, "S3", "after the faults the VIP is not held by the elected node alone")   \
-    X(AGREE, "S3", "after the faults a node says something else than what is")            \
-    X(STILL, "S6", "a VIP moved without a fault")                                         \
-    X(FORGED, "S5", "a datagram that nobody with a key made was taken")                   \
-    X(REPLAYED, "S5", "a datagram was taken twice")                                       \
-    X(ENDED, "R23", "an incarnation that had ended was confirmed")                        \
-    X(BACKWARDS, "R20", "an older record took the place of a newer one")                  \
-    X(TRUTH, "R64", "a record says holding, and the kernel does not have the address")    \
-    X(DEAF, "R68", "a holder stays although a lower one does not hear it")                \
-    X(ANNOUNCE, "R80", "the last announcement is not that of the holder")                 \
-    X(RIVAL, "R67", "a rival came or went, and the holder did not announce itself again") \
-    X(HANDOVER, "R63", "a live node did not take what the holder released to it")         \
-    X(AGE, "R13", "a record is taken for younger than it is")                             \
-    X(DELAY, "R53", "a VIP moved from a fit holder before preempt_delay was over")        \
-    X(HELLO, "R40", "a node claims that has not asked everybody twelve times")            \
-    X(PREEMPT, "R52", "a VIP moved from a fit holder although preempt is off")            \
-    X(PUT_BACK, "R69", "an address that another program removed was not put back")        \
-    X(OVERDUE, "R37", "a node says holding after its own deadline")                       \
-    X(UNVERIFIED, "R87", "a holder that answers on the wire is not verified")             \
-    X(KEPT, "R71",                                                                        \
-      "a holder passes connections on to a host that is gone, or not to their server")    \
-    X(CLONES, "R24", "two machines run under one name, and neither stops")                \
-    X(VOTES, "R97", "a holder lost the majority although the majority hears it")          \
-    X(GROUP, "R54", "after the faults the VIPs of a group are on two nodes")              \
-    X(CLIENT, "S7", "a client does not reach the node that serves the VIP")               \
-    X(HELD, "R76", "a VIP moved although its holder replies on the link")                 \
-    X(JOIN, "J13", "a running node is not known, or not at its address")                  \
-    X(FORGET, "J11", "a node that should be forgotten is listed")                         \
-    X(REFUSED, "J9", "a clone or a 65th node is not told why it cannot join")             \
-    X(ASSERTED, "R69", "the core stopped at an assertion of its own")
+#define RULES(X)                                                                           \
+    X(NONE, "", "")                                                                        \
+    X(TWO, "S1", "two nodes hold the VIP in mode quorum")                                  \
+    X(DUAL, "S2", "a second node holds the VIP although the nodes are well connected")     \
+    X(MEET, "S2", "two holders can hear each other, and both still hold the VIP")          \
+    X(DEATH, "S2", "a live, well-connected node was declared dead")                        \
+    X(ROUNDS, "R32", "a node was declared dead before twelve probes were sent")            \
+    X(LEFT, "R25", "a node that shut down cleanly was declared dead")                      \
+    X(GAP, "S3", "the VIP has no holder for longer than failure detection takes")          \
+    X(CONVERGE, "S3", "after the faults, the elected node is not the only holder")         \
+    X(AGREE, "S3", "after the faults, a node reports a state that is not true")            \
+    X(STILL, "S6", "a VIP moved without a fault")                                          \
+    X(FORGED, "S5", "a forged datagram was accepted")                                      \
+    X(REPLAYED, "S5", "a datagram was accepted twice")                                     \
+    X(ENDED, "R23", "an incarnation that had ended was confirmed")                         \
+    X(BACKWARDS, "R20", "an older record replaced a newer one")                            \
+    X(TRUTH, "R64", "a record says holding, but the kernel does not have the address")     \
+    X(DEAF, "R68", "a holder keeps the VIP although a lower-ranked holder cannot hear it") \
+    X(ANNOUNCE, "R80", "the last announcement did not come from the holder")               \
+    X(RIVAL, "R67", "the holder did not announce again when a split brain began or ended") \
+    X(HANDOVER, "R63", "a live node did not take a VIP that was released to it")           \
+    X(AGE, "R13", "the age of a record is underestimated")                                 \
+    X(DELAY, "R53", "a VIP moved from a healthy holder before preempt_delay expired")      \
+    X(HELLO, "R40", "a node claims a VIP before probing every peer twelve times")          \
+    X(PREEMPT, "R52", "a VIP moved from a healthy holder although preempt is off")         \
+    X(PUT_BACK, "R69", "an address that another program removed was not restored")         \
+    X(OVERDUE, "R37", "a node reports holding after its own deadline")                     \
+    X(UNVERIFIED, "R87", "a holder that replies on the link is not verified")              \
+    X(KEPT, "R71", "a holder forwards connections to a dead host or to the wrong server")  \
+    X(CLONES, "R24", "two machines run under one name, and neither stops")                 \
+    X(VOTES, "R97", "a holder lost the majority although the majority hears it")           \
+    X(GROUP, "R54", "after the faults the VIPs of a group are on two nodes")               \
+    X(CLIENT, "S7", "a client does not reach the node that serves the VIP")                \
+    X(HELD, "R76", "a VIP moved although its holder replies on the link")                  \
+    X(JOIN, "J13", "a running node is unknown, or listed at the wrong address")            \
+    X(FORGET, "J11", "a node that should be forgotten is listed")                          \
+    X(REFUSED, "J9", "a duplicate or a 65th node is not told why it cannot join")          \
+    X(ASSERTED, "R69", "an assertion failed in the core")
 
 enum rule {
 #define X(name, number, text) RULE_##name,

@@ -54,7 +54,8 @@ static void judge_client(struct judge *judge, uint8_t vip)
                has_steady_server(judge, vip, allowed_ns) &&
                !excused(judge->journal, EXCUSE_UNSEEN, followed_unseen(judge, vip))) {
         uint8_t cached = cluster_announcer(judge->cluster, vip);
-        journal_say(judge->journal, state->unserved_since_ns, "the client lost vip%u then", vip);
+        journal_say(judge->journal, state->unserved_since_ns, "the client lost vip%u at this point",
+                    vip);
         judge_break(judge, RULE_CLIENT, cached < cluster_node_count(judge->cluster) ? cached : 0,
                     vip);
     }

@@ -45,17 +45,17 @@ static const char usage_text[] =
     "usage: vipgossip-sim [--seed N] [--runs N] [--nodes N] [--mode MODE] [--hours H]\n"
     "                     [--open] [--cheap-signatures] [--trace]\n"
     "       vipgossip-sim --config FILE --scenario TEXT [--seed N] [--trace]\n"
-    "Runs clusters of the real core on a simulated network until a rule of the protocol breaks.\n"
-    "  --seed N             of the first run [1]; each further run has the next one\n"
-    "  --runs N             how many [10]\n"
-    "  --nodes N            2 to 64 [drawn for each run]\n"
+    "Simulates clusters with the daemon's own logic, and stops at the first protocol violation.\n"
+    "  --seed N             seed of the first run, incremented for each run [1]\n"
+    "  --runs N             number of runs [10]\n"
+    "  --nodes N            number of nodes, 2 to 64 [random for each run]\n"
     "  --mode MODE          available or quorum [available]\n"
-    "  --hours H            simulated hours of each run [0.1]\n"
-    "  --open               open clusters: nodes join, leave, move, and groups merge\n"
-    "  --cheap-signatures   a hash in place of Ed25519, for long campaigns\n"
-    "  --trace              prints what happens\n"
-    "  --config FILE        the cluster of this file instead of a drawn one\n"
-    "  --scenario TEXT      what happens to it: \"at 5s kill NODE; at 9s cut NODE NODE; ...\"\n";
+    "  --hours H            simulated hours per run [0.1]\n"
+    "  --open               open clusters: nodes join, leave and move, and groups merge\n"
+    "  --cheap-signatures   use a hash instead of Ed25519, to speed up long runs\n"
+    "  --trace              print every event\n"
+    "  --config FILE        simulate the cluster in FILE instead of a random one\n"
+    "  --scenario TEXT      steps to run on it: \"at 5s kill NODE; at 9s cut NODE NODE; ...\"\n";
 
 static int refuse(const char *what, const char *argument)
 {
@@ -92,14 +92,14 @@ static int take_option(struct options *options, int option)
     case 's':
         return parse_number(optarg, UINT64_MAX, &options->seed)
                    ? 0
-                   : refuse("--seed is a number from 0 to 2^64 - 1, not ", optarg);
+                   : refuse("--seed must be a number from 0 to 2^64 - 1, not ", optarg);
     case 'r':
         return parse_number(optarg, UINT64_MAX, &options->runs) && options->runs > 0
                    ? 0
-                   : refuse("--runs is a number from 1 on, not ", optarg);
+                   : refuse("--runs must be a positive whole number, not ", optarg);
     case 'n':
         if (!parse_number(optarg, NODES_MAX, &nodes) || nodes < 2) {
-            return refuse("--nodes is a number from 2 to 64, not ", optarg);
+            return refuse("--nodes must be a number from 2 to 64, not ", optarg);
         }
         options->nodes = (uint8_t)nodes;
         return 0;
@@ -107,11 +107,11 @@ static int take_option(struct options *options, int option)
         options->mode = strcmp(optarg, "quorum") == 0 ? VIP_QUORUM : VIP_AVAILABLE;
         return options->mode == VIP_QUORUM || strcmp(optarg, "available") == 0
                    ? 0
-                   : refuse("--mode is available or quorum, not ", optarg);
+                   : refuse("--mode must be available or quorum, not ", optarg);
     case 'h':
         return parse_hours(optarg, &options->hours)
                    ? 0
-                   : refuse("--hours is a number above 0 and at most 100000, not ", optarg);
+                   : refuse("--hours must be a number above 0 and at most 100000, not ", optarg);
     case 'c':
         options->config = optarg;
         return 0;
@@ -158,18 +158,18 @@ static int parse_options(int argc, char **argv, struct options *ret)
         }
     }
     if (optind < argc) {
-        return refuse("there is no argument ", argv[optind]);
+        return refuse("unexpected argument ", argv[optind]);
     }
     if ((ret->config == NULL) != (ret->scenario == NULL)) {
-        return refuse("--config and --scenario go together", "");
+        return refuse("--config and --scenario must be used together", "");
     }
     if (ret->open && ret->mode == VIP_QUORUM) {
-        return refuse("mode quorum needs a closed cluster", "");
+        return refuse("--open cannot be used with --mode quorum, which requires a closed cluster",
+                      "");
     }
     if (ret->config != NULL && ret->drawn) {
         return refuse(
-            "--runs, --nodes, --hours, --open and --cheap-signatures are for clusters that are "
-            "drawn, not for that of --config",
+            "--runs, --nodes, --hours, --open and --cheap-signatures cannot be used with --config",
             "");
     }
     return 0;
@@ -201,9 +201,9 @@ static void print_violation(const struct options *options, const struct progress
     const struct swarm_result *last = &progress->last;
     printf("VIOLATION of %s (seed %llu): %s\n", rule_number(last->broken),
            (unsigned long long)progress->seed, rule_text(last->broken));
-    printf("What happened last:\n");
+    printf("Last events:\n");
     journal_print(&progress->journal, stdout);
-    printf("To see it again: vipgossip-sim --seed %llu --runs 1 --hours %g%s --trace",
+    printf("To reproduce: vipgossip-sim --seed %llu --runs 1 --hours %g%s --trace",
            (unsigned long long)progress->seed, options->hours,
            options->cheap ? " --cheap-signatures" : "");
     if (options->mode == VIP_QUORUM) {
@@ -247,7 +247,7 @@ static int campaign(const struct options *options)
         return 1;
     }
     if (WIFSIGNALED(status) && !is_crash(WTERMSIG(status))) {
-        fprintf(stderr, "vipgossip-sim: ended by signal %d in seed %llu\n", WTERMSIG(status),
+        fprintf(stderr, "vipgossip-sim: killed by signal %d at seed %llu\n", WTERMSIG(status),
                 (unsigned long long)progress->seed);
         return 1;
     }

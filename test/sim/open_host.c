@@ -147,11 +147,11 @@ static void step_discovery(struct world *world, struct world_host *host,
                            struct discovery_event event)
 {
     static const char *const words[] = {[NEWS_JOINED] = "admits",
-                                        [NEWS_MOVED] = "has another address for",
+                                        [NEWS_MOVED] = "has a new address for",
                                         [NEWS_FORGOT_GONE] = "times out",
-                                        [NEWS_FORGOT_ORDER] = "is to forget",
+                                        [NEWS_FORGOT_ORDER] = "is ordered to forget",
                                         [NEWS_FORGOT_TOLD] = "is told to forget",
-                                        [NEWS_FORGOT_SWARM] = "misses in the swarm",
+                                        [NEWS_FORGOT_SWARM] = "no longer finds in the swarm",
                                         [NEWS_FORGOT_REPLACED] = "replaces",
                                         [NEWS_REFUSED_OTHER] = "refuses",
                                         [NEWS_REFUSED_SELF] = "is refused by"};

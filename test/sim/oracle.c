@@ -128,7 +128,7 @@ static void check_members(struct judge *judge, uint8_t node)
         cluster_view_node(judge->cluster, node, other, &view);
         bool seen = view.state == MEMBER_ALIVE || view.state == MEMBER_SUSPECT;
         if (cluster_is_alive(judge->cluster, other) != seen) {
-            journal_say(judge->journal, cluster_now(judge->cluster), "%s says that %s is %s",
+            journal_say(judge->journal, cluster_now(judge->cluster), "%s reports %s as %s",
                         cluster_node_name(judge->cluster, node),
                         cluster_node_name(judge->cluster, other), member_state_name(view.state));
             judge_break(judge, RULE_AGREE, node, 0);

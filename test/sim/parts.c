@@ -37,7 +37,7 @@ static void one_path(struct swarm *swarm, uint8_t from, uint8_t to)
         conditions.delay_spread_ns = draw(swarm, most_ns - conditions.delay_ns);
     }
     journal_say(swarm->judge.journal, cluster_now(swarm->cluster),
-                "%s -> %s alone: %u permille lost, delay %.3f to %.3f ms",
+                "%s -> %s only: %u permille lost, delay %.3f to %.3f ms",
                 cluster_node_name(swarm->cluster, from), cluster_node_name(swarm->cluster, to),
                 conditions.loss_permille, (double)conditions.delay_ns / 1e6,
                 (double)(conditions.delay_ns + conditions.delay_spread_ns) / 1e6);
@@ -66,8 +66,7 @@ static void link_of_vip(struct swarm *swarm, uint8_t node)
 static void link_of_beats(struct swarm *swarm, uint8_t node)
 {
     bool up = chance(swarm, 50);
-    say(swarm, up ? "the interface of the heartbeats is up" : "that of the heartbeats is down",
-        node);
+    say(swarm, up ? "the heartbeat interface is up" : "the heartbeat interface is down", node);
     judge_fault(&swarm->judge);
     cluster_link_beats(swarm->cluster, node, up);
     judge_paths(&swarm->judge);
@@ -84,7 +83,7 @@ static void freeze_keeper(struct swarm *swarm, uint8_t node)
     uint64_t span_ns = draw_span(swarm);
     if (cluster_has_keeper(swarm->cluster, node)) {
         journal_say(swarm->judge.journal, cluster_now(swarm->cluster),
-                    "%s: the keeper alone is frozen for %.3f s",
+                    "%s: only the keeper is frozen for %.3f s",
                     cluster_node_name(swarm->cluster, node), (double)span_ns / 1e9);
         judge_fault(&swarm->judge);
         cluster_freeze_keeper(swarm->cluster, node, span_ns);
@@ -95,7 +94,7 @@ static void freeze_keeper(struct swarm *swarm, uint8_t node)
 static void kill_keeper(struct swarm *swarm, uint8_t node)
 {
     if (cluster_has_keeper(swarm->cluster, node)) {
-        say(swarm, "the keeper alone is killed", node);
+        say(swarm, "only the keeper is killed", node);
         judge_fault(&swarm->judge);
         cluster_kill_keeper(swarm->cluster, node);
         judge_misses_keeper(&swarm->judge, node, UINT64_MAX);
@@ -117,7 +116,7 @@ static void suspend(struct swarm *swarm, uint8_t node)
     uint64_t span_ns = draw_span(swarm);
     if (cluster_has_keeper(swarm->cluster, node) && !cluster_is_stalled(swarm->cluster, node)) {
         journal_say(swarm->judge.journal, cluster_now(swarm->cluster),
-                    "%s: the host sleeps for %.3f s", cluster_node_name(swarm->cluster, node),
+                    "%s: the host is suspended for %.3f s", cluster_node_name(swarm->cluster, node),
                     (double)span_ns / 1e9);
         judge_fault(&swarm->judge);
         cluster_suspend(swarm->cluster, node, span_ns);

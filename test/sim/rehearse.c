@@ -299,8 +299,9 @@ static const struct verb verbs[] = {
 static int refuse(const char *step, const char *why)
 {
     fprintf(stderr,
-            "vipgossip-sim: \"%s\": %s\nA step is \"at TIME WHAT\", steps are separated by "
-            "\";\", times rise (5s, 200ms, 1m). WHAT is one of:\n",
+            "vipgossip-sim: \"%s\": %s\n"
+            "Write each step as \"at TIME ACTION\", in time order (200ms, 5s, 1m), separated by "
+            "\";\". ACTION is one of:\n",
             step, why);
     for (size_t i = 0; i < VERBS; i++) {
         fprintf(stderr, "  %s\n", verbs[i].form);
@@ -312,7 +313,7 @@ static int refuse_words(const struct rehearsal *rehearsal, const struct verb *ve
                         const char *whole)
 {
     char why[512];
-    int used = snprintf(why, sizeof why, "its form is %s; the nodes are", verb->form);
+    int used = snprintf(why, sizeof why, "expected %s; the nodes are", verb->form);
     for (uint8_t node = 0; node < rehearsal->conf.node_count && used < (int)sizeof why; node++) {
         used += snprintf(why + used, sizeof why - (size_t)used, " %s", node_name(rehearsal, node));
     }
@@ -338,19 +339,19 @@ static int read_step(struct rehearsal *rehearsal, char *text, const char *whole)
         return 0;
     }
     if (rehearsal->step_count == STEPS_MAX) {
-        return refuse(whole, "at most 256 steps are allowed");
+        return refuse(whole, "too many steps; the limit is 256");
     }
     struct step *step = &rehearsal->steps[rehearsal->step_count];
     uint64_t before_ns = rehearsal->step_count == 0 ? 0 : step[-1].at_ns;
     if (strcmp(word, "at") != 0 || !parse_span(strtok_r(NULL, " \t\n", &rest), &step->at_ns)) {
-        return refuse(whole, "it does not begin with \"at TIME\"");
+        return refuse(whole, "the step does not begin with \"at TIME\"");
     }
     if (step->at_ns < before_ns) {
-        return refuse(whole, "it comes before the step in front of it");
+        return refuse(whole, "the step is earlier than the previous one");
     }
     step->verb = find_verb(strtok_r(NULL, " \t\n", &rest));
     if (step->verb == NULL) {
-        return refuse(whole, "there is no such thing to do");
+        return refuse(whole, "unknown action");
     }
     while ((word = strtok_r(NULL, " \t\n", &rest)) != NULL) {
         if (step->count == WORDS_MAX) {
@@ -408,10 +409,10 @@ static void watch(void *arg, const struct cluster_news *news)
             say(rehearsal, "%s holds %s: %s (%.1f ms without a holder)", name, vip,
                 reason_text(view.reason), (double)gap_ns / 1e6);
         } else {
-            say(rehearsal, "%s holds %s TOO: %s", name, vip, reason_text(view.reason));
+            say(rehearsal, "%s ALSO holds %s: %s", name, vip, reason_text(view.reason));
         }
     } else if (news->type == NEWS_REMOVED) {
-        say(rehearsal, "%s does not hold %s any more", name, vip);
+        say(rehearsal, "%s no longer holds %s", name, vip);
         if (cluster_holders(rehearsal->cluster, news->vip) == 0) {
             rehearsal->vacant_since_ns[news->vip] = cluster_now(rehearsal->cluster);
         }

@@ -30,7 +30,7 @@ void swarm_crash(struct swarm *swarm, uint8_t node)
         bool whole = chance(swarm, 70);
         /* In mode quorum a host that was not booted remembers for how long it may have voted. */
         bool booted = !whole || swarm->judge.mode == VIP_AVAILABLE || chance(swarm, 50);
-        say(swarm, whole ? "dies" : "has lost its engine, and its keeper says so", node);
+        say(swarm, whole ? "dies" : "has lost its engine, and its keeper reports that", node);
         judge_fault(&swarm->judge);
         if (!booted) {
             cluster_kill(swarm->cluster, node);
@@ -95,9 +95,8 @@ static void hold_back(struct swarm *swarm, uint8_t from, uint8_t to)
 {
     uint64_t span_ns = draw(swarm, 4 * swarm->judge.interval_ns);
     journal_say(swarm->judge.journal, cluster_now(swarm->cluster),
-                "%s -> %s keeps everything back for %.3f ms",
-                cluster_node_name(swarm->cluster, from), cluster_node_name(swarm->cluster, to),
-                (double)span_ns / 1e6);
+                "%s -> %s delays everything for %.3f ms", cluster_node_name(swarm->cluster, from),
+                cluster_node_name(swarm->cluster, to), (double)span_ns / 1e6);
     cluster_hold(swarm->cluster, from, to, span_ns);
     judge_holds_back(&swarm->judge, span_ns);
 }
@@ -134,7 +133,7 @@ static void join_all(struct swarm *swarm)
             cut(swarm, a, b, false);
         }
     }
-    journal_say(swarm->judge.journal, cluster_now(swarm->cluster), "all paths are whole");
+    journal_say(swarm->judge.journal, cluster_now(swarm->cluster), "all paths are restored");
     judge_paths(&swarm->judge);
 }
 
@@ -153,7 +152,7 @@ static void split(struct swarm *swarm)
         }
     }
     journal_say(swarm->judge.journal, cluster_now(swarm->cluster), "nodes %#llx are cut off%s",
-                (unsigned long long)side, one_way ? ", they hear but are not heard" : "");
+                (unsigned long long)side, one_way ? " (they receive but cannot send)" : "");
     judge_fault(&swarm->judge);
 }
 
@@ -184,10 +183,11 @@ static void set_conditions(struct swarm *swarm, bool calm)
     if (!calm && chance(swarm, 30)) {
         conditions.delay_spread_ns = 1 + draw(swarm, swarm->delay_max_ns);
     }
-    journal_say(swarm->judge.journal, cluster_now(swarm->cluster),
-                "network: %u permille lost, %u doubled, %u slow by %.3f ms, delay to %.3f ms",
-                conditions.loss_permille, conditions.duplicate_permille, conditions.slow_permille,
-                (double)conditions.slow_ns / 1e6, (double)conditions.delay_spread_ns / 1e6);
+    journal_say(
+        swarm->judge.journal, cluster_now(swarm->cluster),
+        "network: %u permille lost, %u duplicated, %u delayed by %.3f ms, delay up to %.3f ms",
+        conditions.loss_permille, conditions.duplicate_permille, conditions.slow_permille,
+        (double)conditions.slow_ns / 1e6, (double)conditions.delay_spread_ns / 1e6);
     cluster_set_conditions(swarm->cluster, &conditions);
     judge_conditions_are(&swarm->judge);
 }
@@ -233,14 +233,17 @@ static void set_clock(struct swarm *swarm, uint8_t node)
 
 void swarm_refuse(struct swarm *swarm, uint8_t node, int error)
 {
-    say(swarm, error != 0 ? "the kernel refuses addresses" : "the kernel obeys", node);
+    say(swarm, error != 0 ? "the kernel refuses addresses" : "the kernel accepts addresses again",
+        node);
     cluster_refuse(swarm->cluster, node, error);
     judge_refuses(&swarm->judge, node);
 }
 
 void swarm_keep(struct swarm *swarm, uint8_t node, int error)
 {
-    say(swarm, error != 0 ? "the kernel refuses to remove addresses" : "the kernel removes again",
+    say(swarm,
+        error != 0 ? "the kernel refuses to remove addresses"
+                   : "the kernel removes addresses again",
         node);
     cluster_keep(swarm->cluster, node, error);
     judge_refuses(&swarm->judge, node);
@@ -268,7 +271,7 @@ static void new_priority(struct swarm *swarm, uint8_t node)
         fault_of_life(swarm, FAULT_CRASH, node);
         return;
     }
-    say(swarm, "reads its configuration again", node);
+    say(swarm, "reloads its configuration", node);
     judge_fault(&swarm->judge);
     cluster_reload(swarm->cluster, node);
     judge_fault(&swarm->judge);
@@ -370,7 +373,7 @@ static void one_fault(struct swarm *swarm)
         break;
     case FAULT_HINT:
         if (cluster_is_alive(swarm->cluster, a)) {
-            say(swarm, "is told of a closed port", a);
+            say(swarm, "receives ICMP port unreachable", a);
             cluster_unreachable(swarm->cluster, a, b);
             show_stranger(swarm, a);
         }

@@ -223,7 +223,7 @@ class Decode(unittest.TestCase):
             self.assertIn(f"seq {int(record['record']['seq'], 16)}", text)
             understands = record["record"].get("understands", 0)
             self.assertEqual("understands renewals" in text, understands % 2 == 1, text)
-            self.assertEqual("understands a pace" in text, understands % 8 > 3, text)
+            self.assertEqual("understands pacing" in text, understands % 8 > 3, text)
             self.assertEqual("live for 1.7 intervals" in text, understands % 16 > 7, text)
             self.assertEqual("of a later version" in text, understands > 15, text)
         if "parcel" in message:
@@ -233,9 +233,9 @@ class Decode(unittest.TestCase):
                           f"number {inner.number}, total {inner.total}, "
                           f"body of {len(inner.body)} bytes", text)
         if "next_ms" in message:
-            self.assertIn(f"the next heartbeat within {message['next_ms']} ms", text)
+            self.assertIn(f"next heartbeat within {message['next_ms']} ms", text)
         if "renewed" in message:
-            self.assertIn("renewal   the record holds, step", text)
+            self.assertIn("renewal   record still valid, step", text)
 
     def test_every_form_of_a_capture_says_the_same(self):
         files, datagrams = self.messages(12)
@@ -288,13 +288,13 @@ class Decode(unittest.TestCase):
         self.assertEqual(result.returncode, 0)
         text = result.stdout.decode()
         self.assertIn("cluster swarm, from swarm-1 to swarm-2", text)
-        self.assertIn("without the key nobody knows who wrote it", text)
+        self.assertIn("cannot verify the sender without the key", text)
         self.assertIn("cluster.key", text)
         self.assertNotIn("record", text)
         if not pathlib.Path("/etc/vipgossip/vipgossip.conf").exists():
             text = decode([], datagrams[0].hex().encode()).stdout.decode()
             self.assertIn("cluster d13f0a21, from d1462cc0 to e116c9cb", text)
-            self.assertIn("--config FILE names the configuration", text)
+            self.assertIn("use --config FILE", text)
 
     def test_another_cluster_is_named_and_a_wrong_mac_too(self):
         files, datagrams = self.messages(1)
@@ -302,7 +302,7 @@ class Decode(unittest.TestCase):
         other[4] ^= 1
         result = files.decode(bytes(other).hex().encode())
         self.assertEqual(result.returncode, 0)
-        self.assertIn(b"between others than nodes of cluster swarm", result.stdout)
+        self.assertIn(b"not between two nodes of cluster swarm", result.stdout)
         wrong = bytearray(datagrams[0])
         wrong[-1] ^= 1
         result = files.decode(bytes(wrong).hex().encode())
@@ -330,12 +330,12 @@ class Decode(unittest.TestCase):
 
     def test_what_is_no_capture_is_refused_with_its_place(self):
         files, _ = self.messages(1)
-        for data, said in ((b"76 67\nxx", b"line 2"), (b"7", b"half a byte"), (b"", b"no datagram"),
-                           (b"76\x00", b"line 1"), (b"76" * 65536, b"more bytes than"),
-                           (b"\xd4\xc3\xb2\xa1\x02", b"ends within its header"),
-                           (b"\x0a\x0d\x0d\x0a" + bytes(20), b"no order of bytes"),
-                           (b"\nno\n76 67", b"line 2: neither hexadecimal digits, nor a dump"),
-                           (b"0000: 7667\n0010: 00", b"line 2: rows of the dump are missing"),
+        for data, said in ((b"76 67\nxx", b"line 2"), (b"7", b"odd number"), (b"", b"no datagram"),
+                           (b"76\x00", b"line 1"), (b"76" * 65536, b"is too long"),
+                           (b"\xd4\xc3\xb2\xa1\x02", b"truncated in its header"),
+                           (b"\x0a\x0d\x0d\x0a" + bytes(20), b"byte-order magic"),
+                           (b"\nno\n76 67", b"line 2: unknown format"),
+                           (b"0000: 7667\n0010: 00", b"line 2: the dump has missing rows"),
                            (b"\x1f\x8b\x08\x00" + bytes(20), b"zcat FILE | vipgossip decode -")):
             with self.subTest(said):
                 result = files.decode(data)

@@ -127,7 +127,7 @@ class Files(unittest.TestCase):
         self.assertIn("has not been filled in",
                       self.read(PLAIN.replace("10.1.0.9/24", "{{ vip }}").encode(), 2))
         multicast = PLAIN.replace("state", "use_vmac 01:00:5e:00:00:01\nstate")
-        self.assertIn("vipgossipd would refuse the result", self.read(multicast.encode(), 2))
+        self.assertIn("vipgossipd would reject the result", self.read(multicast.encode(), 2))
 
     def test_hosts_that_convert_their_own_files_agree_on_names(self):
         other = PLAIN.replace("web", "VI_2").replace("MASTER", "BACKUP\nnopreempt")

@@ -103,8 +103,9 @@ static void test_what_stays_keeps_its_slot_wherever_it_stands(void **unused)
     assert_int_equal(change.vips, 1); /* the same name on another interface is another VIP */
     assert_int_equal(change.checks, 0);
     conf_change_text(&pair->reload, &change, text, sizeof text);
-    assert_string_equal(text, "1 node added, 1 node removed, 1 VIP added, 1 VIP removed, "
-                              "1 VIP with other addresses");
+    assert_string_equal(
+        text,
+        "1 node added, 1 node removed, 1 VIP added, 1 VIP removed, 1 VIP with changed addresses");
     free(pair);
 }
 
@@ -262,7 +263,7 @@ static void test_what_a_running_daemon_keeps_is_refused_by_its_name(void **unuse
     refused(pair, "\"state_dir\"");
     pair = new_pair();
     set(pair->after.nodes[0].name, "x");
-    refused(pair, "this node is not in the file");
+    refused(pair, "this node is no longer in the configuration");
     pair = new_pair();
     pair->after.nodes[0].addresses[0].bytes[3] = 9;
     refused(pair, "the addresses of this node");
@@ -299,33 +300,32 @@ static void test_one_voter_at_a_time_and_no_longer_promises(void **unused)
     pair->after.vips[0].lease_ns = 4;
     assert_int_equal(conf_change_is_allowed(&pair->reload, &error), 0);
     set(pair->after.nodes[1].name, "x"); /* one goes, another comes */
-    refused(pair,
-            "vip \"v0\" is in mode quorum, where every node is a voter, and only one voter may "
-            "be added or removed at a time: here 1 came and 1 went; take one");
+    refused(pair, "vip \"v0\" is in mode quorum, which allows only one voter to be added or "
+                  "removed at a time (1 added, 1 removed); apply one");
     pair = new_quorum();
     set(pair->after.nodes[pair->after.node_count++].name, "x");
     assert_int_equal(conf_change_is_allowed(&pair->reload, &error), 0);
     set(pair->after.nodes[pair->after.node_count++].name, "y");
-    refused(pair, "here 2 came and 0 went");
+    refused(pair, "(2 added, 0 removed)");
     pair = new_quorum();
     set(pair->before.nodes[pair->before.node_count++].name, "x");
     assert_int_equal(conf_change_is_allowed(&pair->reload, &error), 0);
     set(pair->before.nodes[pair->before.node_count++].name, "y");
-    refused(pair, "here 0 came and 2 went");
+    refused(pair, "(0 added, 2 removed)");
     pair = new_quorum(); /* and its VIP goes with them: it is held still, by those who vote */
     pair->after.vip_count = 0;
     pair->after.node_count = 1;
-    refused(pair, "here 0 came and 2 went");
+    refused(pair, "(0 added, 2 removed)");
     pair = new_quorum();
     pair->before.node_count = 2;
     pair->after.node_count = 1;
-    refused(pair, "one of two voters is no majority");
+    refused(pair, "one of two voters is not a majority");
     pair = new_quorum();
     pair->after.vips[0].lease_ns = 6;
-    refused(pair, "its lease is longer");
+    refused(pair, "given a longer lease");
     pair = new_quorum();
     set(pair->after.vips[0].name, "new");
-    refused(pair, "in mode quorum is new");
+    refused(pair, "in mode quorum was added");
 }
 
 /* A node with the former file may hold it under the other name. */
@@ -336,11 +336,11 @@ static void test_an_address_goes_from_no_vip_to_another_in_mode_quorum(void **un
     (void)unused;
     pair->after.vips[0].address_first = 1;
     pair->after.vips[1].address_first = 0;
-    refused(pair, "10.0.1.0 goes from vip \"v0\" to vip \"v1\"");
+    refused(pair, "10.0.1.0 moves from vip \"v0\" to vip \"v1\"");
     pair = new_quorum(); /* what v0 leaves behind is v1's, which asks nobody for a vote */
     pair->after.vips[0].address_count = 0;
     pair->after.vips[1].address_first = 0;
-    refused(pair, "10.0.1.0 goes from vip \"v0\" to vip \"v1\"");
+    refused(pair, "10.0.1.0 moves from vip \"v0\" to vip \"v1\"");
     pair = new_pair();
     pair->after.vips[0].address_first = 1;
     pair->after.vips[1].address_first = 0;

@@ -100,8 +100,9 @@ static void test_variables_that_do_not_count_are_named(void **state)
     assert_false(conf_environment_ignored(text, sizeof(text)));
     setenv("VIPGOSSIP_PEER", "10.0.0.1", 1);
     assert_true(conf_environment_ignored(text, sizeof(text)));
-    assert_string_equal(text, "VIPGOSSIP_PEER (did you mean VIPGOSSIP_PEERS?) does not count: "
-                              "VIPGOSSIP_PEERS is not set, so a file is the configuration");
+    assert_string_equal(text,
+                        "VIPGOSSIP_PEER (did you mean VIPGOSSIP_PEERS?) is ignored: "
+                        "VIPGOSSIP_PEERS is not set, so the configuration is read from a file");
     environment_clear(NULL);
 }
 
@@ -133,8 +134,9 @@ static void test_what_kubernetes_sets_for_a_service_is_passed_over(void **state)
     assert_false(conf_environment_ignored(text, sizeof(text)));
     setenv("VIPGOSSIP_PEERS", "10.0.0.1", 1);
     assert_true(conf_environment_ignored(text, sizeof(text)));
-    assert_string_equal(text, "what Kubernetes sets for a service does not count: VIPGOSSIP_PORT, "
-                              "VIPGOSSIP_SERVICE_HOST");
+    assert_string_equal(
+        text,
+        "ignoring the service variables set by Kubernetes: VIPGOSSIP_PORT, VIPGOSSIP_SERVICE_HOST");
     environment_clear(NULL);
 }
 
@@ -226,12 +228,11 @@ static void test_self_without_a_priority_keeps_that_of_the_list(void **state)
     {                \
         "KEY", KEY_1 \
     }
-#define NO_ADDRESS                                                \
-    "is no address, allowed is IPv4 such as 192.168.4.3 or IPv6 " \
-    "such as 2001:db8::3"
-#define NO_KEY                                                                                  \
-    "this is no key, which has 44 characters of base64, as vipgossip keygen prints them; copy " \
-    "the key from another node, they all have the same one"
+#define NO_ADDRESS \
+    "is not an IP address; expected IPv4 such as 192.168.4.3 or IPv6 such as 2001:db8::3"
+#define NO_KEY                                                                                     \
+    "not a valid key (expected 44 base64 characters, as printed by 'vipgossip keygen'); copy the " \
+    "key from another node"
 
 struct refused {
     struct variable variables[VARIABLES_MAX];
@@ -256,60 +257,59 @@ static void test_bad_variables_are_refused_with_their_name(void **state)
     (void)state;
     static const struct refused cases[] = {
         {{BASE},
-         "VIPGOSSIP_KEY or VIPGOSSIP_KEY_FILE is needed; make a key with vipgossip keygen, "
-         "the same for every node"},
+         "VIPGOSSIP_KEY or VIPGOSSIP_KEY_FILE is required; generate a key with 'vipgossip keygen' "
+         "and use it on every node"},
         {{BASE, KEY, {"KEY_FILE", "/k"}},
-         "VIPGOSSIP_KEY: only one of VIPGOSSIP_KEY and VIPGOSSIP_KEY_FILE is allowed"},
+         "VIPGOSSIP_KEY: set either VIPGOSSIP_KEY or VIPGOSSIP_KEY_FILE, not both"},
         {{BASE, {"KEY", "short"}}, "VIPGOSSIP_KEY: " NO_KEY},
-        {{BASE, {"KEY", ""}}, "VIPGOSSIP_KEY: is empty; set it or unset it"},
+        {{BASE, {"KEY", ""}}, "VIPGOSSIP_KEY: empty; give it a value or unset it"},
         {{BASE, {"KEY", KEY_1 "," KEY_2 "," KEY_1}},
-         "VIPGOSSIP_KEY: this is a third key, allowed are one or two"},
+         "VIPGOSSIP_KEY: too many keys; the limit is two"},
         {{BASE, KEY, {"COLOUR", "red"}},
-         "VIPGOSSIP_COLOUR: is unknown; known after VIPGOSSIP_ are CONFIG, CLUSTER, KEY, KEY_FILE, "
-         "PORT, INTERVAL, LOG_LEVEL, PEERS, JOIN, PRIORITY, PRIORITIES, VIRTUAL_IPS, INTERFACE, "
-         "MODE, KEEP_CONNECTIONS, TICKLE, PREEMPT, PREEMPT_DELAY, DOCKER, FOLLOW, CHECK_TCP, "
-         "CHECK_HTTP, CHECK_DNS, NODE"},
-        {{BASE, KEY, {"PRIO", "7"}},
-         "VIPGOSSIP_PRIO: is unknown, did you mean VIPGOSSIP_PRIORITY? Known after VIPGOSSIP_ are "
-         "CONFIG, CLUSTER, KEY, KEY_FILE, PORT, INTERVAL, LOG_LEVEL, PEERS, JOIN, PRIORITY, "
-         "PRIORITIES, "
-         "VIRTUAL_IPS, "
+         "VIPGOSSIP_COLOUR: unknown variable; valid names after VIPGOSSIP_: CONFIG, CLUSTER, KEY, "
+         "KEY_FILE, PORT, INTERVAL, LOG_LEVEL, PEERS, JOIN, PRIORITY, PRIORITIES, VIRTUAL_IPS, "
          "INTERFACE, MODE, KEEP_CONNECTIONS, TICKLE, PREEMPT, PREEMPT_DELAY, DOCKER, FOLLOW, "
          "CHECK_TCP, CHECK_HTTP, CHECK_DNS, NODE"},
-        {{BASE, KEY, {"CLUSTER", "''"}}, "VIPGOSSIP_CLUSTER: is empty; set it or unset it"},
+        {{BASE, KEY, {"PRIO", "7"}},
+         "VIPGOSSIP_PRIO: unknown variable; did you mean VIPGOSSIP_PRIORITY? Valid names after "
+         "VIPGOSSIP_: CONFIG, CLUSTER, KEY, KEY_FILE, PORT, INTERVAL, LOG_LEVEL, PEERS, JOIN, "
+         "PRIORITY, PRIORITIES, VIRTUAL_IPS, INTERFACE, MODE, KEEP_CONNECTIONS, TICKLE, PREEMPT, "
+         "PREEMPT_DELAY, DOCKER, FOLLOW, CHECK_TCP, CHECK_HTTP, CHECK_DNS, NODE"},
+        {{BASE, KEY, {"CLUSTER", "''"}}, "VIPGOSSIP_CLUSTER: empty; give it a value or unset it"},
         {{BASE, KEY, {"DOCKER", "docker.sock"}},
-         "VIPGOSSIP_DOCKER: \"docker.sock\" is no path of a socket, allowed are absolute paths of "
-         "at most 107 bytes such as /var/run/docker.sock"},
+         "VIPGOSSIP_DOCKER: \"docker.sock\" is not a socket path; expected an absolute path of at "
+         "most 107 bytes, such as /var/run/docker.sock"},
         {{BASE, KEY, {"MODE", "master"}},
-         "VIPGOSSIP_MODE: \"master\" is no mode, allowed are \"available\" and \"quorum\""},
+         "VIPGOSSIP_MODE: \"master\" is not a mode; expected \"available\" or \"quorum\""},
         {{BASE, KEY, {"MODE", "quorum"}, {"INTERVAL", "3s"}},
-         "VIPGOSSIP_MODE: 12000ms is not allowed for \"vip\", allowed are 3 x interval (9000ms) to "
-         "10s in mode quorum; the default is 4 x interval"},
+         "VIPGOSSIP_MODE: 12000ms is out of range for \"vip\"; mode quorum requires 3 x interval "
+         "(9000ms) to 10s, and the default is 4 x interval"},
         {{BASE, KEY, {"MODE", "quorum"}, {"KEEP_CONNECTIONS", "1m"}},
-         "VIPGOSSIP_KEEP_CONNECTIONS: with this the former holder of \"vip\" goes on serving its "
-         "connections beside the new one, which mode quorum is to exclude; leave it out, or add "
-         "allow_two_servers = true, which needs a file, if the service bears that"},
+         "VIPGOSSIP_KEEP_CONNECTIONS: the former holder of \"vip\" would keep serving its "
+         "connections alongside the new holder, which mode quorum must prevent; remove this "
+         "setting, or add allow_two_servers = true (in a configuration file) if the service "
+         "tolerates two servers"},
         {{BASE, KEY, {"NODE", "10.0.0.2"}},
-         "VIPGOSSIP_NODE: \"10.0.0.2\" is no node, the nodes are: 10.0.0.1"},
+         "VIPGOSSIP_NODE: \"10.0.0.2\" is not a configured node; the nodes are: 10.0.0.1"},
         {{BASE, KEY, {"PRIORITY", "0"}},
-         "VIPGOSSIP_PRIORITY: 0 is out of range, allowed is 1 to 255"},
+         "VIPGOSSIP_PRIORITY: 0 is out of range; expected 1 to 255"},
         {{BASE, KEY, {"PORT", "http"}},
-         "VIPGOSSIP_PORT: \"http\" is no whole number without "
-         "leading 0, allowed is 1 to 65535"},
+         "VIPGOSSIP_PORT: \"http\" is not a whole number without leading zeros; expected 1 to "
+         "65535"},
         {{BASE, KEY, {"PORT", "http://10.0.0.1"}},
-         "VIPGOSSIP_PORT: \"http://10.0.0.1\" is no whole number without "
-         "leading 0, allowed is 1 to 65535"},
+         "VIPGOSSIP_PORT: \"http://10.0.0.1\" is not a whole number without leading zeros; "
+         "expected 1 to 65535"},
         {{BASE, KEY, {"INTERVAL", "1ms"}},
-         "VIPGOSSIP_INTERVAL: 1ms is out of range, allowed is 10ms to 10s"},
+         "VIPGOSSIP_INTERVAL: 1ms is out of range; expected 10ms to 10s"},
         {{BASE, KEY, {"LOG_LEVEL", "trace"}},
-         "VIPGOSSIP_LOG_LEVEL: \"trace\" is no level, allowed are error, warning, notice, info and "
-         "debug"},
+         "VIPGOSSIP_LOG_LEVEL: \"trace\" is not a log level; expected error, warning, notice, info "
+         "or debug"},
         {{BASE, KEY, {"CLUSTER", "a b"}},
-         "VIPGOSSIP_CLUSTER: \"a b\" is no name, allowed are 1 to "
-         "63 letters, digits and . _ : -"},
+         "VIPGOSSIP_CLUSTER: \"a b\" is not a valid name; expected 1 to 63 letters, digits and . _ "
+         ": -"},
         {{BASE, KEY, {"INTERFACE", "a/b"}},
-         "VIPGOSSIP_INTERFACE: \"a/b\" is no interface name, "
-         "allowed are 1 to 15 bytes without blanks, / and :"},
+         "VIPGOSSIP_INTERFACE: \"a/b\" is not an interface name; expected 1 to 15 bytes without "
+         "spaces, / or :"},
     };
     assert_refused(cases, sizeof(cases) / sizeof(cases[0]));
 }
@@ -318,31 +318,30 @@ static void test_bad_addresses_are_refused_with_their_variable(void **state)
 {
     (void)state;
     static const struct refused cases[] = {
-        {{KEY, {"PEERS", "10.0.0.1"}}, "VIPGOSSIP_VIRTUAL_IPS: is not set, such as 192.168.4.3"},
-        {{KEY, {"PEERS", ""}}, "VIPGOSSIP_PEERS: is empty; set it or unset it"},
-        {{KEY, {"PEERS", " , "}}, "VIPGOSSIP_PEERS: names no address"},
+        {{KEY, {"PEERS", "10.0.0.1"}}, "VIPGOSSIP_VIRTUAL_IPS: not set; example: 192.168.4.3"},
+        {{KEY, {"PEERS", ""}}, "VIPGOSSIP_PEERS: empty; give it a value or unset it"},
+        {{KEY, {"PEERS", " , "}}, "VIPGOSSIP_PEERS: contains no address"},
         {{KEY, {"PEERS", "10.0.0.1=300"}},
-         "VIPGOSSIP_PEERS: 300 is out of range, allowed is 1 to 255, or witness"},
+         "VIPGOSSIP_PEERS: 300 is out of range; expected 1 to 255, or witness"},
         {{KEY, {"PEERS", "10.0.0.1="}},
-         "VIPGOSSIP_PEERS: \"\" is no whole number without leading "
-         "0, allowed is 1 to 255, or witness"},
-        {{KEY, {"PEERS", "10.0.0.1=wit"}},
-         "VIPGOSSIP_PEERS: \"wit\" is no whole number without leading 0, allowed is 1 to 255, or "
+         "VIPGOSSIP_PEERS: \"\" is not a whole number without leading zeros; expected 1 to 255, or "
          "witness"},
+        {{KEY, {"PEERS", "10.0.0.1=wit"}},
+         "VIPGOSSIP_PEERS: \"wit\" is not a whole number without leading zeros; expected 1 to 255, "
+         "or witness"},
         {{KEY, {"PEERS", "swarm-1"}}, "VIPGOSSIP_PEERS: \"swarm-1\" " NO_ADDRESS},
         {{KEY, {"PEERS", "10.0.0.1;10.0.0.2"}},
          "VIPGOSSIP_PEERS: \"10.0.0.1;10.0.0.2\" " NO_ADDRESS},
         {{KEY, {"PEERS", "fd00::1,fd00:0::1"}, {"VIRTUAL_IPS", "10.0.0.9"}},
-         "VIPGOSSIP_PEERS: \"fd00::1\" is there twice; names are unique"},
+         "VIPGOSSIP_PEERS: \"fd00::1\" is defined twice; names must be unique"},
         {{KEY, {"PEERS", "10.0.0.1"}, {"VIRTUAL_IPS", "10.0.0.1"}},
-         "VIPGOSSIP_VIRTUAL_IPS: 10.0.0.1 is an address of node \"10.0.0.1\"; a VIP needs one that "
-         "no host has"},
+         "VIPGOSSIP_VIRTUAL_IPS: 10.0.0.1 is an address of node \"10.0.0.1\"; a VIP must not be a "
+         "host's own address"},
         {{KEY, {"PEERS", "10.0.0.1=witness"}, {"VIRTUAL_IPS", "10.0.0.9"}},
          "VIPGOSSIP_VIRTUAL_IPS: \"vip\" has no candidate; at least one node must not be a "
          "witness"},
         {{KEY, {"PEERS", "10.0.0.1"}, {"VIRTUAL_IPS", "127.0.0.1"}},
-         "VIPGOSSIP_VIRTUAL_IPS: 127.0.0.1 is a loopback address, allowed are other unicast "
-         "addresses"},
+         "VIPGOSSIP_VIRTUAL_IPS: 127.0.0.1 is a loopback address; use another unicast address"},
     };
     assert_refused(cases, sizeof(cases) / sizeof(cases[0]));
 }
@@ -372,8 +371,9 @@ static void test_a_long_key_is_refused(void **state)
     const struct variable variables[] = {
         {"PEERS", "10.0.0.1"}, {"VIRTUAL_IPS", "10.0.0.9"}, {"KEY", key}, {NULL, NULL}};
     assert_int_equal(read_variables(variables, NULL, &conf, &error), -1);
-    assert_string_equal(error.text, "environment: VIPGOSSIP_KEY: is too long, allowed are one or "
-                                    "two keys of 44 characters");
+    assert_string_equal(
+        error.text,
+        "environment: VIPGOSSIP_KEY: too long; expected one or two keys of 44 characters");
 }
 
 static void test_peers_decide_whether_the_environment_is_used(void **state)

@@ -54,7 +54,7 @@ static void test_each_check_variable_makes_one_check(void **state)
     assert_string_equal(READ(OURS, "VIPGOSSIP_FOLLOW=a", "VIPGOSSIP_DOCKER=/d.sock"), "");
     assert_string_equal(conf_check_socket(&conf, 1), "/d.sock");
     assert_non_null(strstr(READ(OURS, "VIPGOSSIP_CHECK_TCP=web"),
-                           "VIPGOSSIP_CHECK_TCP: \"web\" is no host and port"));
+                           "VIPGOSSIP_CHECK_TCP: \"web\" is not HOST:PORT"));
 }
 
 static void test_a_whole_configuration_takes_the_key_and_other_variables_on_top(void **state)
@@ -70,7 +70,7 @@ static void test_a_whole_configuration_takes_the_key_and_other_variables_on_top(
     assert_string_equal(READ(TEXT "key_file = \"/k\""), "");
     assert_string_equal(conf.key_file, "/k");
     assert_non_null(strstr(READ(TEXT "colour = red"), "VIPGOSSIP_CONFIG:3: colour: unknown key"));
-    assert_non_null(strstr(READ(TEXT, OURS), "move what VIPGOSSIP_VIRTUAL_IPS says into it"));
+    assert_non_null(strstr(READ(TEXT, OURS), "move the setting of VIPGOSSIP_VIRTUAL_IPS into it"));
 }
 
 static void test_the_checks_of_keepalived_images_are_taken(void **state)
@@ -132,7 +132,7 @@ static void test_the_key_that_is_offered_is_kept_for_the_next_start(void **state
     (void)state;
     assert_non_null(mkdtemp(directory));
     assert_non_null(
-        strstr(READ("VIPGOSSIP_PEERS=10.0.0.1", "VIPGOSSIP_VIRTUAL_IPS=10.0.0.9"), "is needed"));
+        strstr(READ("VIPGOSSIP_PEERS=10.0.0.1", "VIPGOSSIP_VIRTUAL_IPS=10.0.0.9"), "is required"));
     assert_true(conf_environment_offer_key(directory, first, sizeof(first)));
     assert_true(conf_environment_offer_key(directory, second, sizeof(second)));
     (void)snprintf(path, sizeof(path), "%s/offered.key", directory);

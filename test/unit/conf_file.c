@@ -215,11 +215,13 @@ static void test_self_is_the_option_then_the_environment(void **state)
     assert_string_equal(conf.self_name, "a");
     setenv("VIPGOSSIP_NODE", "", 1);
     assert_int_equal(conf_read_file(FILE_NAME, NULL, &conf, &error), -1);
-    assert_string_equal(error.text,
-                        "environment: VIPGOSSIP_NODE: \"\" is no node, the nodes are: a, b");
+    assert_string_equal(
+        error.text,
+        "environment: VIPGOSSIP_NODE: \"\" is not a configured node; the nodes are: a, b");
     unsetenv("VIPGOSSIP_NODE");
     assert_int_equal(conf_read_file(FILE_NAME, "c", &conf, &error), -1);
-    assert_string_equal(error.text, "f.conf: -n: \"c\" is no node, the nodes are: a, b");
+    assert_string_equal(error.text,
+                        "f.conf: -n: \"c\" is not a configured node; the nodes are: a, b");
 }
 
 static void test_with_a_file_only_the_node_of_the_environment_counts(void **state)
@@ -265,12 +267,12 @@ static void test_bounds_of_the_cluster_hold_at_both_ends(void **state)
     read_good(large_file(1, 1, 1000), &conf);
     assert_int_equal(conf.address_count, 1000);
     read_bad(large_file(65, 1, 1), &error);
-    assert_string_equal(error.text, "f.conf:66: node: this is one node too many, allowed are 64");
+    assert_string_equal(error.text, "f.conf:66: node: too many nodes; the limit is 64");
     read_bad(large_file(1, 33, 1), &error);
-    assert_string_equal(error.text, "f.conf:35: vip: this is one vip too many, allowed are 32");
+    assert_string_equal(error.text, "f.conf:35: vip: too many VIPs; the limit is 32");
     read_bad(large_file(1, 1, 1001), &error);
-    assert_string_equal(error.text, "f.conf:3: address: 10.2.100.1 is one address too many, all "
-                                    "VIPs together have at most 1000");
+    assert_string_equal(error.text, "f.conf:3: address: too many addresses at 10.2.100.1; the "
+                                    "limit is 1000 for all VIPs together");
 }
 
 static void test_a_node_has_at_most_four_paths(void **state)
@@ -281,8 +283,8 @@ static void test_a_node_has_at_most_four_paths(void **state)
     read_good(GOOD "node c { address = {10.0.0.1, 10.0.0.2, fd00::1, fd00::2} }", &conf);
     assert_int_equal(conf.nodes[2].address_count, 4);
     read_bad(GOOD "node c { address = {10.0.0.1, 10.0.0.2, fd00::1, fd00::2, fd00::3} }", &error);
-    assert_string_equal(error.text, "f.conf:5: address: fd00::3 is one address too many, a node "
-                                    "has at most 4");
+    assert_string_equal(
+        error.text, "f.conf:5: address: too many addresses at fd00::3; the limit is 4 per node");
 }
 
 static void test_the_example_file_is_right(void **state)
@@ -315,13 +317,13 @@ static void test_notes_say_what_was_not_checked_and_what_is_unwise(void **state)
     conf_notes(&conf, note_append, notes);
     assert_string_equal(
         notes,
-        "key, addresses, interfaces and checks of this host were not looked at; 'vipgossip doctor' "
-        "does that\n"
-        "node_key_file is given, but no node has a public_key; the daemon will not start with it\n"
-        "vip \"w\" has one candidate; nobody takes it over\n"
-        "vip \"w\": preempt_delay has no meaning with preempt = false\n"
-        "vip \"w\": with kernel_lease = \"off\" its addresses stay when the daemon is killed as a "
-        "whole\n");
+        "this host's key, addresses, interfaces and checks were not verified; run 'vipgossip "
+        "doctor' to verify them\n"
+        "node_key_file is set, but no node has a public_key; the daemon will refuse to start\n"
+        "vip \"w\" has only one candidate, so it cannot fail over\n"
+        "vip \"w\": preempt_delay has no effect with preempt = false\n"
+        "vip \"w\": with kernel_lease = \"off\", its addresses stay on the interface if all "
+        "processes of the daemon are killed\n");
 }
 
 static void test_only_mode_quorum_waits_for_a_service_and_a_note_names_the_limits(void **state)
@@ -355,8 +357,8 @@ static void test_a_lease_fits_the_interval_in_mode_quorum(void **state)
     read_bad(GOOD "vip \"w\" {\n address = 192.168.4.9 mode = quorum lease = \"599ms\" }\n",
              &error);
     assert_string_equal(error.text,
-                        "f.conf:6: lease: 599ms is not allowed for \"w\", allowed are 3 x interval "
-                        "(600ms) to 10s in mode quorum; the default is 4 x interval");
+                        "f.conf:6: lease: 599ms is out of range for \"w\"; mode quorum requires 3 "
+                        "x interval (600ms) to 10s, and the default is 4 x interval");
 }
 
 static void test_notes_say_what_weakens_the_promise_of_mode_quorum(void **state)
@@ -366,31 +368,27 @@ static void test_notes_say_what_weakens_the_promise_of_mode_quorum(void **state)
         const char *keys;
         const char *note; /* NULL: none of the lease */
     } cases[] = {
-        {"",
-         "vip \"w\": two nodes may hold it for up to 3s when keeper and engine of one are killed "
-         "or frozen together; never with a lease of kernel_lease + 1s (lease = \"3s\")\n"},
+        {"", "vip \"w\": two nodes may hold the VIP for up to 3s if the holder's keeper and engine "
+             "are both killed or frozen; to prevent this, set lease to kernel_lease + 1s (lease = "
+             "\"3s\")\n"},
         {"lease = \"3s\"", NULL},
         {"lease = \"2s\" kernel_lease = \"1s\"", NULL},
-        {"lease = \"2s\" kernel_lease = \"1s\"", "vip \"w\": a lease of 2000ms leaves the kernel "
-                                                 "250ms to be late when keeper and engine are "
-                                                 "frozen together; from 2500ms on it has 1s, which "
-                                                 "it may need when another program changes "
-                                                 "an address of the host in that very second\n"},
+        {"lease = \"2s\" kernel_lease = \"1s\"",
+         "vip \"w\": a lease of 2000ms gives the kernel a margin of 250ms to expire the addresses "
+         "if keeper and engine are both frozen; 2500ms or more gives it 1s, which it may need if "
+         "another program changes an address on the host in the same second\n"},
         {"lease = \"2500ms\" kernel_lease = \"1s\"", NULL},
         {"lease = \"10s\" kernel_lease = \"9s\"", NULL},
         {"lease = \"1500ms\" kernel_lease = \"1s\"",
-         "vip \"w\": two nodes may hold it for up to 2s when keeper and engine of one are killed "
-         "or "
-         "frozen together; never with lease = \"2500ms\"\n"},
+         "vip \"w\": two nodes may hold the VIP for up to 2s if the holder's keeper and engine are "
+         "both killed or frozen; to prevent this, set lease = \"2500ms\"\n"},
         {"lease = \"10s\" kernel_lease = \"10s\"",
-         "vip \"w\": two nodes may hold it for up to 11s when keeper and engine of one are killed "
-         "or "
-         "frozen together; never with a lease of kernel_lease + 1s (kernel_lease = \"2s\" and "
-         "lease = "
-         "\"3s\")\n"},
+         "vip \"w\": two nodes may hold the VIP for up to 11s if the holder's keeper and engine "
+         "are both killed or frozen; to prevent this, set lease to kernel_lease + 1s (kernel_lease "
+         "= \"2s\" and lease = \"3s\")\n"},
         {"kernel_lease = \"off\"",
-         "vip \"w\": with kernel_lease = \"off\" two nodes may hold it when "
-         "keeper and engine of one are killed or frozen together\n"},
+         "vip \"w\": with kernel_lease = \"off\", two nodes may hold the VIP if the holder's "
+         "keeper and engine are both killed or frozen\n"},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         static struct conf conf;
@@ -404,10 +402,10 @@ static void test_notes_say_what_weakens_the_promise_of_mode_quorum(void **state)
         if (cases[i].note != NULL)
             assert_non_null(strstr(notes, cases[i].note));
         else
-            assert_null(strstr(notes, "two nodes may hold it"));
-        assert_non_null(strstr(notes, "vip \"w\": mode quorum with two voters: without either of "
-                                      "them nobody holds it; a third node with witness = true "
-                                      "helps\n"));
+            assert_null(strstr(notes, "two nodes may hold the VIP"));
+        assert_non_null(
+            strstr(notes, "vip \"w\": in mode quorum with two voters, the VIP is down if either "
+                          "node fails; add a third node with witness = true\n"));
     }
 }
 
@@ -419,7 +417,7 @@ static void test_a_kernel_lease_that_outlives_systemds_patience_is_noted(void **
     } cases[] = {{"14s", NULL},
                  {"off", NULL},
                  {"15s", "set TimeoutStopSec=16s and WatchdogSec=32s"},
-                 {"1m", "kernel_lease = \"60s\" is longer"}};
+                 {"1m", "kernel_lease = \"60s\" exceeds"}};
 
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
@@ -448,8 +446,8 @@ static void test_notes_say_who_can_still_be_spoken_for(void **state)
                    " public_key = \"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=\" }\n",
               &conf);
     conf_notes(&conf, note_append, notes);
-    assert_non_null(strstr(notes, "1 of 3 nodes have a public_key; whoever has the cluster key can "
-                                  "speak for the others\n"));
+    assert_non_null(strstr(notes, "only 1 of 3 nodes have a public_key; anyone with the cluster "
+                                  "key can impersonate the others\n"));
 }
 
 static void test_a_long_list_of_nodes_is_cut_in_the_message(void **state)
@@ -460,8 +458,10 @@ static void test_a_long_list_of_nodes_is_cut_in_the_message(void **state)
     const char *text = large_file(64, 1, 1);
     file_write(FILE_NAME, text, strlen(text));
     assert_int_equal(conf_read_file(FILE_NAME, "n64", &conf, &error), -1);
-    assert_int_equal(
-        strncmp(error.text, "f.conf: -n: \"n64\" is no node, the nodes are: n0, n1", 51), 0);
+    assert_int_equal(strncmp(error.text,
+                             "f.conf: -n: \"n64\" is not a configured node; the nodes are: n0, n1",
+                             51),
+                     0);
     assert_string_equal(error.text + strlen(error.text) - 3, "...");
 }
 
@@ -501,8 +501,7 @@ static void test_a_check_of_a_unit_that_follows_the_vip_is_noted(void **state)
                        cases[i].check);
         read_good(file, &conf);
         conf_notes(&conf, note_append, notes);
-        assert_int_equal(strstr(notes, "seems to ask for mysql.service") != NULL,
-                         cases[i].is_noted);
+        assert_int_equal(strstr(notes, "appears to test mysql.service") != NULL, cases[i].is_noted);
     }
 }
 

@@ -123,50 +123,48 @@ static void test_what_is_wrong_with_a_check_is_said(void **state)
         const char *keys;
         const char *message;
     } cases[] = {
-        {"", "check: \"c\" ends here without what it looks at, one of docker, container, http, "
-             "dns, tcp, exec, "
-             "process, interface and gateway"},
+        {"", "check: \"c\" has nothing to check; set one of docker, container, http, dns, tcp, "
+             "exec, process, interface or gateway"},
         {"tcp = \"a:1\" exec = \"/bin/true\"",
-         "exec: \"c\" looks at tcp already; write a second check for this"},
-        {"tcp = \"nonsense\"", "tcp: \"nonsense\" is no host and port, allowed is such as "
-                               "127.0.0.1:80, web.example:443 or [2001:db8::1]:80"},
-        {"exec = \"true\"",
-         "exec: \"true\" is no absolute path; the program is started without a shell and without "
-         "PATH, its arguments follow in the list"},
+         "exec: \"c\" already has tcp; add a second check instead"},
+        {"tcp = \"nonsense\"", "tcp: \"nonsense\" is not HOST:PORT, such as 127.0.0.1:80, "
+                               "web.example:443 or [2001:db8::1]:80"},
+        {"exec = \"true\"", "exec: \"true\" is not an absolute path; programs run without a shell "
+                            "or PATH, so list the full path first and then the arguments"},
         {"tcp = \"a:1\" status = 200",
-         "check: \"c\" has status, which is for a check with http only"},
+         "check: \"c\" has status, which applies only to http checks"},
         {"tcp = \"a:1\" weight = 0",
-         "weight: \"0\" is no weight, allowed is -254 to -1 and 1 to 254"},
+         "weight: \"0\" is not a valid weight; expected -254 to -1 or 1 to 254"},
         {"tcp = \"a:1\" weight = -255",
-         "weight: \"-255\" is no weight, allowed is -254 to -1 and 1 to 254"},
-        {"tcp = \"a:1\" vip = \"w\"", "vip: \"w\" is no vip, the VIPs are: v"},
-        {"tcp = \"a:1\" rise = 0", "rise: 0 is out of range, allowed is 1 to 100"},
+         "weight: \"-255\" is not a valid weight; expected -254 to -1 or 1 to 254"},
+        {"tcp = \"a:1\" vip = \"w\"", "vip: \"w\" is not a configured VIP; the VIPs are: v"},
+        {"tcp = \"a:1\" rise = 0", "rise: 0 is out of range; expected 1 to 100"},
         {"tcp = \"a:1\" interval = \"10ms\"",
-         "interval: 10ms is out of range, allowed is 100ms to 60m"},
-        {"tcp = \"a:1\" timeout = \"2m\"", "timeout: 2m is out of range, allowed is 10ms to 1m"},
+         "interval: 10ms is out of range; expected 100ms to 60m"},
+        {"tcp = \"a:1\" timeout = \"2m\"", "timeout: 2m is out of range; expected 10ms to 1m"},
         {"tcp = \"a:1\" shell = true",
-         "shell: unknown key of a section check, allowed are docker, container, docker_socket, "
-         "http, unix_socket, status, contains, header, ca_file, cert_file, cert_key_file, "
-         "insecure, dns, server, tcp, exec, user, process, interface, gateway, interval, timeout, "
-         "rise, rise_at_start, fall, weight, role, vip"},
-        {"container = \"a/b\"", "container: \"a/b\" is no name of a service or container, allowed "
-                                "are letters, digits and _.- as in proxy_traefik"},
-        {"dns = \"a..b\"", "dns: \"a..b\" is no DNS name, allowed is such as pi.hole"},
-        {"dns = \"a\" server = \"ns1\"", "server: \"ns1\" is no address of a DNS server, allowed "
-                                         "is such as 127.0.0.1, 127.0.0.1:5335 or [::1]:53"},
+         "shell: unknown key in section check; valid keys: docker, container, docker_socket, http, "
+         "unix_socket, status, contains, header, ca_file, cert_file, cert_key_file, insecure, dns, "
+         "server, tcp, exec, user, process, interface, gateway, interval, timeout, rise, "
+         "rise_at_start, fall, weight, role, vip"},
+        {"container = \"a/b\"", "container: \"a/b\" is not a service or container name; expected "
+                                "letters, digits and _.-, such as proxy_traefik"},
+        {"dns = \"a..b\"", "dns: \"a..b\" is not a DNS name; expected a name such as pi.hole"},
+        {"dns = \"a\" server = \"ns1\"", "server: \"ns1\" is not a DNS server address; expected an "
+                                         "address such as 127.0.0.1, 127.0.0.1:5335 or [::1]:53"},
         {"tcp = \"a:1\" server = \"::1\"",
-         "check: \"c\" has server, which is for a check with dns only"},
+         "check: \"c\" has server, which applies only to dns checks"},
         {"docker = \"/a\" docker_socket = \"/a\"",
-         "check: \"c\" has docker_socket, which is for a check with container only"},
+         "check: \"c\" has docker_socket, which applies only to container checks"},
         {"http = \"http://a\" ca_file = \"/a\"",
-         "check: \"c\" has ca_file, which is for an https URL only"},
+         "check: \"c\" has ca_file, which applies only to an https URL"},
         {"http = \"https://a\" cert_key_file = \"/a\"",
          "check: \"c\" has cert_key_file, but no cert_file"},
         {"http = \"https://a\" ca_file = \"/a\" insecure = yes",
          "check: \"c\" has ca_file, which insecure would ignore; remove one of them"},
         {"tcp = \"a:1\" role = yes weight = -5",
-         "check: \"c\" has role and weight; a node without the role never holds, so remove one of "
-         "them"},
+         "check: \"c\" has both role and weight, but a node without the role never holds the VIP; "
+         "remove one of them"},
     };
 
     (void)state;
@@ -193,21 +191,22 @@ static void test_checks_their_arguments_and_their_text_have_a_bound(void **state
         length += (size_t)snprintf(text + length, sizeof(text) - length,
                                    "check \"c%d\" { tcp = \"a:1\" }\n", i);
     read_bad(text, &error);
-    assert_string_equal(error.text, "f.conf:37: check: this is one check too many, allowed are 32");
+    assert_string_equal(error.text, "f.conf:37: check: too many checks; the limit is 32");
     length = (size_t)snprintf(text, sizeof(text), GOOD "check \"c\" { exec = {\"/bin/true\"");
     for (int i = 0; i < CONF_ARGUMENTS_MAX; i++)
         length += (size_t)snprintf(text + length, sizeof(text) - length, ", \"x\"");
     (void)snprintf(text + length, sizeof(text) - length, "} }\n");
     read_bad(text, &error);
     assert_string_equal(
-        error.text, "f.conf:5: exec: is one argument too many, allowed are 64 with the program");
+        error.text, "f.conf:5: exec: too many arguments; the limit is 64, including the program");
     length = (size_t)snprintf(text, sizeof(text), GOOD "check \"c\" { exec = {\"/bin/true\", \"");
     memset(text + length, 'x', CONF_WORDS_BYTES);
     (void)snprintf(text + length + CONF_WORDS_BYTES, sizeof(text) - length - CONF_WORDS_BYTES,
                    "\"} }\n");
     read_bad(text, &error);
-    assert_string_equal(error.text, "f.conf:5: exec: all checks and the hook together have more "
-                                    "than 8192 bytes of text");
+    assert_string_equal(
+        error.text,
+        "f.conf:5: exec: the checks and the hook together exceed the limit of 8192 bytes of text");
 }
 
 static void test_the_hook_is_a_program_with_arguments_and_a_timeout(void **state)
@@ -223,8 +222,8 @@ static void test_the_hook_is_a_program_with_arguments_and_a_timeout(void **state
     assert_true(conf_needs_checker(&conf));
     read_bad(GOOD "hook = \"echo\"\n", &error);
     assert_string_equal(error.text,
-                        "f.conf:5: hook: \"echo\" is no absolute path; the program is started "
-                        "without a shell and without PATH, its arguments follow in the list");
+                        "f.conf:5: hook: \"echo\" is not an absolute path; programs run without a "
+                        "shell or PATH, so list the full path first and then the arguments");
 }
 
 int main(void)

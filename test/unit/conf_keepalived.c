@@ -207,14 +207,14 @@ static void test_what_cannot_be_is_refused_with_the_remedy(void **state)
         const char *message;
     } cases[] = {
         {{"KEEPALIVED_UNICAST_PEERS=10.0.0.1", "KEEPALIVED_VIRTUAL_IPS=10.0.0.9"},
-         "VIPGOSSIP_KEY or VIPGOSSIP_KEY_FILE is needed"},
+         "VIPGOSSIP_KEY or VIPGOSSIP_KEY_FILE is required"},
         {{"KEEPALIVED_UNICAST_PEERS=10.0.0.1", "KEEPALIVED_VIRTUAL_IPS=10.0.0.9",
           "KEEPALIVED_PASSWORD=d0cker"},
-         "KEEPALIVED_PASSWORD: is the default of an image, which everybody knows"},
+         "KEEPALIVED_PASSWORD: this is the publicly known default"},
         {{"KEEPALIVED_UNICAST_PEERS=web-1.lan", "KEEPALIVED_PASSWORD=wh1sper"},
-         "KEEPALIVED_UNICAST_PEERS: \"web-1.lan\" is no address"},
+         "KEEPALIVED_UNICAST_PEERS: \"web-1.lan\" is not an IP address"},
         {{"KEEPALIVED_UNICAST_PEERS=10.0.0.1", "KEEPALIVED_PASSWORD=wh1sper"},
-         "KEEPALIVED_VIRTUAL_IPS: is not set"},
+         "KEEPALIVED_VIRTUAL_IPS: not set"},
         {{"KEEPALIVED_UNICAST_PEERS=10.0.0.1", "KEEPALIVED_VIRTUAL_IPS=10.0.0.9",
           "KEEPALIVED_PRIORITY=300", "KEEPALIVED_PASSWORD=wh1sper"},
          "KEEPALIVED_PRIORITY: 300 is out of range"},
@@ -230,7 +230,7 @@ static void test_a_missing_key_is_offered_anew_without_a_directory(void **state)
                                           "KEEPALIVED_VIRTUAL_IPS=10.0.0.9", NULL};
     static const char *const with[] = {COMPOSE, NULL};
     char first[256], second[256];
-    read_bad_environment(without, "is needed");
+    read_bad_environment(without, "is required");
     assert_true(conf_environment_offer_key(NULL, first, sizeof(first)));
     assert_true(conf_environment_offer_key(NULL, second, sizeof(second)));
     assert_non_null(strstr(first, "VIPGOSSIP_KEY="));
@@ -252,12 +252,12 @@ static void test_every_variable_is_taken_or_named(void **state)
 {
     (void)state;
     static const char *const variables[] = {COMPOSE, "KEEPALIVED_GARP_DELAY=443", NULL};
-    static const char *const named[] = {"needs its own VIPGOSSIP_PORT",
+    static const char *const named[] = {"its own VIPGOSSIP_PORT",
                                         "KEEPALIVED_STATE is not needed",
                                         "KEEPALIVED_COMMAND_LINE_ARGUMENTS is not needed",
-                                        "KEEPALIVED_NOTIFY is not called",
-                                        "KEEPALIVED_GARP_DELAY does not count",
-                                        "set VIPGOSSIP_KEY to what it prints"};
+                                        "KEEPALIVED_NOTIFY is ignored",
+                                        "KEEPALIVED_GARP_DELAY is ignored",
+                                        "set VIPGOSSIP_KEY to its output"};
     static const char *const taken[] = {"KEEPALIVED_PRIORITY", "KEEPALIVED_VIRTUAL_IPS",
                                         "KEEPALIVED_UNICAST_PEERS", "wh1sper"};
     char notes[8192] = "";
@@ -328,14 +328,14 @@ static void test_addresses_on_one_interface_stay_one_vip(void **state)
     static const char *const cut[] = {PAIR, "KEEPALIVED_VIRTUAL_IPS=10.0.0.9 dev", NULL};
     static const char *const some[] = {PAIR, "KEEPALIVED_VIRTUAL_IPS=10.0.0.9 dev eth0,10.0.0.8",
                                        NULL};
-    read_bad_environment(some, "with KEEPALIVED_INTERFACE");
+    read_bad_environment(some, "set KEEPALIVED_INTERFACE");
     read_good_environment(ours);
     assert_int_equal(conf.vip_count, 1);
     assert_string_equal(conf.vips[0].interface, "eth9");
     read_good_environment(same);
     assert_int_equal(conf.vip_count, 1);
     assert_addresses("10.0.0.1 10.0.0.2 | 10.0.0.9/32 203.0.113.0/32");
-    read_bad_environment(cut, "dev stands between an address and its interface");
+    read_bad_environment(cut, "dev must be between an address and its interface");
 }
 
 int main(void)

@@ -18,9 +18,9 @@
 #define KEY_2        "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAE="
 #define KEY_FILE     "cluster.key"
 #define NODE_KEY     "node.key"
-#define COPY         "copy the key from another node, they all have the same one"
+#define COPY         "copy the key from another node"
 #define NO_KEY \
-    "this is no key, which has 44 characters of base64, as vipgossip keygen prints them; " COPY
+    "not a valid key (expected 44 base64 characters, as printed by 'vipgossip keygen'); " COPY
 
 static int keys_clear(void **state)
 {
@@ -80,9 +80,9 @@ static void test_what_is_no_key_is_refused_with_line(void **state)
         const char *text;
         const char *message;
     } files[] = {
-        {"", "cluster.key: has no key in it; " COPY},
-        {"\n\n", "cluster.key: has no key in it; " COPY},
-        {"# secret\n", "cluster.key: has no key in it; " COPY},
+        {"", "cluster.key: contains no key; " COPY},
+        {"\n\n", "cluster.key: contains no key; " COPY},
+        {"# secret\n", "cluster.key: contains no key; " COPY},
         {"secret\n", "cluster.key:1: " NO_KEY},
         {"# one\r\n\r\nsecret # two\n", "cluster.key:3: " NO_KEY},
         {"\n" KEY_1 "\nAQID\n", "cluster.key:3: " NO_KEY},
@@ -90,9 +90,8 @@ static void test_what_is_no_key_is_refused_with_line(void **state)
         {"AQIDBAUGBwgJCgsMDQ4PEBESExQVFhcYGRobHB0eHy==", "cluster.key:1: " NO_KEY},
         {"AQIDBAUGBwgJCgsMDQ4PEBESExQVFhcYGRobHB0eHyAh", "cluster.key:1: " NO_KEY},
         {"AQIDBAUGBwgJCgsMDQ4PEBESExQVFhcYGRobHB0eHy-=", "cluster.key:1: " NO_KEY},
-        {KEY_1 "\n" KEY_2 "\n" KEY_1 "\n",
-         "cluster.key:3: this is a third key, allowed are one or two"},
-        {KEY_1 "\n" KEY_1 "\n", "cluster.key:2: both keys are the same; leave one of them out"},
+        {KEY_1 "\n" KEY_2 "\n" KEY_1 "\n", "cluster.key:3: too many keys; the limit is two"},
+        {KEY_1 "\n" KEY_1 "\n", "cluster.key:2: the two keys are identical; remove one of them"},
     };
     for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
         struct conf_keys keys;
@@ -129,8 +128,14 @@ static void test_a_file_that_others_can_read_is_refused_with_the_remedy(void **s
         mode_t mode;
         const char *message; /* NULL: allowed */
     } files[] = {
-        {0600, NULL},          {0400, NULL},          {0640, NULL},          {0644, "(mode 0644)"},
-        {0604, "(mode 0604)"}, {0602, "(mode 0602)"}, {0660, "(mode 0660)"}, {0777, "(mode 0777)"},
+        {0600, NULL},
+        {0400, NULL},
+        {0640, NULL},
+        {0644, "permissions 0644"},
+        {0604, "permissions 0604"},
+        {0602, "permissions 0602"},
+        {0660, "permissions 0660"},
+        {0777, "permissions 0777"},
     };
     static struct conf conf;
     read_good(GOOD "key_file = \"" KEY_FILE "\"\n", &conf);
@@ -167,9 +172,8 @@ static void test_a_missing_file_is_refused_with_the_remedy(void **state)
     struct conf_error error;
     read_good(GOOD "key_file = \"" KEY_FILE "\"\n", &conf);
     assert_int_equal(conf_keys_read(&conf, &keys, &error), -1);
-    assert_string_equal(error.text,
-                        "cluster.key: there is no such file; copy the key from another node, "
-                        "or make the first one with: vipgossip keygen cluster.key");
+    assert_string_equal(error.text, "cluster.key: no such file; copy the key from another node, or "
+                                    "generate the first key with: vipgossip keygen cluster.key");
 }
 
 static void test_what_is_no_file_of_text_is_refused(void **state)
@@ -181,25 +185,25 @@ static void test_what_is_no_file_of_text_is_refused(void **state)
     read_good(GOOD "key_file = \"/tmp\"\n", &conf);
     assert_int_equal(conf_keys_read(&conf, &keys, &error), -1);
     assert_string_equal(error.text,
-                        "/tmp: is a directory, which Docker makes where the file to be mounted is "
-                        "missing; remove it, and copy the key from another node, or make the first "
-                        "one with: vipgossip keygen");
+                        "/tmp: is a directory, which Docker creates when the source of a bind "
+                        "mount is missing; remove it, and copy the key from another node, or "
+                        "generate the first key with: vipgossip keygen");
     static char large[4096];
     memset(large, '\n', sizeof(large));
     read_good(GOOD "key_file = \"" KEY_FILE "\"\n", &conf);
     file_write(KEY_FILE, large, sizeof(large));
     assert_int_equal(conf_keys_read(&conf, &keys, &error), -1);
-    assert_string_equal(error.text, "cluster.key: is too long for a file of keys; " COPY);
+    assert_string_equal(error.text, "cluster.key: too large for a key file; " COPY);
     file_write(KEY_FILE, KEY_1 "\n\0", 46);
     assert_int_equal(conf_keys_read(&conf, &keys, &error), -1);
-    assert_string_equal(error.text, "cluster.key: has zero bytes in it; " COPY);
+    assert_string_equal(error.text, "cluster.key: contains NUL bytes; " COPY);
     file_write(KEY_FILE, "\xff\xfe\x41\0Q\0", 6);
     assert_int_equal(conf_keys_read(&conf, &keys, &error), -1);
-    assert_string_equal(error.text, "cluster.key: is text in UTF-16; save it as UTF-8");
+    assert_string_equal(error.text, "cluster.key: encoded in UTF-16; save it as UTF-8");
     (void)snprintf(conf.key_text, sizeof(conf.key_text), "\xff\xfe%s", KEY_1);
     assert_int_equal(conf_keys_read(&conf, &keys, &error), -1);
     assert_string_equal(error.text,
-                        "environment: VIPGOSSIP_KEY: is text in UTF-16; save it as UTF-8");
+                        "environment: VIPGOSSIP_KEY: encoded in UTF-16; save it as UTF-8");
 }
 
 static void test_the_key_of_the_environment_needs_no_file(void **state)
@@ -230,13 +234,13 @@ static void test_a_node_key_belongs_to_the_public_key_of_this_node(void **state)
         {WITH_NODE_KEY NODE_C(KEY_1_PUBLIC), 2, NULL},
         {WITH_NODE_KEY NODE_C(KEY_1_PUBLIC), -1, NULL},
         {WITH_NODE_KEY NODE_C(KEY_2), 2,
-         "node.key: the public key of this key is " KEY_1_PUBLIC
-         ", but node \"c\" has another public_key"},
+         "node.key: the public key for this key is " KEY_1_PUBLIC
+         ", but node \"c\" has a different public_key"},
         {WITH_NODE_KEY NODE_C(KEY_1_PUBLIC), 0,
-         "node.key: node \"a\" needs public_key = \"" KEY_1_PUBLIC "\" to go with this key"},
+         "node.key: node \"a\" needs public_key = \"" KEY_1_PUBLIC "\" to match this key"},
         {GOOD "key_file = " KEY_FILE "\n" NODE_C(KEY_1_PUBLIC), 2,
-         "cluster.key: is not enough: node \"c\" has a public_key, so node_key_file must name the "
-         "key that belongs to it"},
+         "cluster.key: the cluster key is not enough: node \"c\" has a public_key, so set "
+         "node_key_file to the matching private key"},
         {GOOD "key_file = " KEY_FILE "\n" NODE_C(KEY_1_PUBLIC), 0, NULL},
     };
     key_file_write(KEY_FILE, KEY_2, 0600);
@@ -267,18 +271,19 @@ static void test_a_node_key_file_is_looked_at_like_the_cluster_key(void **state)
     read_good(WITH_NODE_KEY, &conf);
     key_file_write(KEY_FILE, KEY_2, 0600);
     assert_int_equal(conf_keys_read(&conf, &keys, &error), -1);
-    assert_string_equal(error.text, "node.key: there is no such file; make a key with: vipgossip "
-                                    "keygen node.key");
+    assert_string_equal(error.text,
+                        "node.key: no such file; generate a key with: vipgossip keygen node.key");
     key_file_write(NODE_KEY, KEY_1, 0644);
     assert_int_equal(conf_keys_read(&conf, &keys, &error), -1);
-    assert_string_equal(error.text, "node.key: others can read or change it (mode 0644); run: "
-                                    "chmod 600 node.key");
+    assert_string_equal(error.text,
+                        "node.key: permissions 0644 are too open; run: chmod 600 node.key");
     key_file_write(NODE_KEY, KEY_1 "\n" KEY_2, 0600);
     assert_int_equal(conf_keys_read(&conf, &keys, &error), -1);
-    assert_string_equal(error.text, "node.key: has two keys, a node has one of its own");
+    assert_string_equal(error.text,
+                        "node.key: contains two keys; a node key file must contain exactly one");
     key_file_write(NODE_KEY, "AQID", 0600);
     assert_int_equal(conf_keys_read(&conf, &keys, &error), -1);
-    assert_non_null(strstr(error.text, "; take the key from a backup"));
+    assert_non_null(strstr(error.text, "; restore the key from a backup"));
 }
 
 static void test_text_of_a_key_is_read_back(void **state)

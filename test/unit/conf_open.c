@@ -109,10 +109,10 @@ static void what_needs_a_closed_cluster_is_refused(void **state)
 {
     (void)state;
     assert_refused(CLUSTER "vip v { address = 192.168.4.3 mode = quorum }",
-                   ":2: vip: \"v\": mode quorum needs a closed cluster");
+                   ":2: vip: \"v\": mode quorum requires a closed cluster");
     assert_refused(CLUSTER VIP
                    "node a { public_key = \"AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=\" }",
-                   ":3: node: \"a\": public_key needs a closed cluster");
+                   ":3: node: \"a\": public_key requires a closed cluster");
     assert_refused(GOOD "node c { priority = 7 }", "\"c\" ends here without address");
     assert_refused(CLUSTER VIP "join = 10.0.0.256", "neither an address nor a DNS name");
     assert_refused(CLUSTER VIP "join = host:7112", "neither an address nor a DNS name");

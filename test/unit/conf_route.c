@@ -76,22 +76,21 @@ static void test_a_route_that_cannot_be_is_refused_with_the_reason(void **state)
         const char *routes;
         const char *message;
     } refused[] = {
-        {"\"\"", "\"\" names no network; "},
-        {"\"via 192.168.4.9\"", "names no network; "},
-        {"\"10.20.0.0/16 gw 192.168.4.9\"", "\"gw\" is no word of a route; "},
-        {"\"10.20.0.0/16 via\"", "\"via\" at the end has no value; "},
-        {"\"10.20.0.0/16 via a.example\"", "\"a.example\" is no address of a host, "},
-        {"\"10.20.0.0/33\"", "33 is out of range, allowed is 0 to 32"},
-        {"\"10.20.0.0/\"", "\"\" is no whole number "},
-        {"\"10.20.3.0/16\"",
-         "10.20.3.0/16 has bits behind its prefix; the network is 10.20.0.0/16"},
-        {"\"default metric 50 metric 50\"", "\"metric\" is there twice"},
-        {"\"default metric -1\"", "\"-1\" is no whole number "},
-        {"\"default dev a/b\"", "\"a/b\" is no interface name, "},
-        {"\"default table 100\"", "a table of its own may have its rules "},
-        {"\"default src 192.168.4.1\"", "src 192.168.4.1 is no address of vip \"v\"; "},
-        {"\"10.20.0.0/16 via fe80::1\"", "IPv4 and IPv6 in one route: write one for each"},
-        {"\"default onlink\"", "onlink says something of a gateway; add via GATEWAY"},
+        {"\"\"", "\"\" has no destination network; "},
+        {"\"via 192.168.4.9\"", "has no destination network; "},
+        {"\"10.20.0.0/16 gw 192.168.4.9\"", "unknown route keyword \"gw\"; "},
+        {"\"10.20.0.0/16 via\"", "missing value after \"via\"; "},
+        {"\"10.20.0.0/16 via a.example\"", "\"a.example\" is not a host address, "},
+        {"\"10.20.0.0/33\"", "33 is out of range; expected 0 to 32"},
+        {"\"10.20.0.0/\"", "\"\" is not a whole number "},
+        {"\"10.20.3.0/16\"", "10.20.3.0/16 has host bits set; the network is 10.20.0.0/16"},
+        {"\"default metric 50 metric 50\"", "\"metric\" appears twice in the route"},
+        {"\"default metric -1\"", "\"-1\" is not a whole number "},
+        {"\"default dev a/b\"", "\"a/b\" is not an interface name; "},
+        {"\"default table 100\"", "table is not supported; "},
+        {"\"default src 192.168.4.1\"", "src 192.168.4.1 is not an address of vip \"v\"; "},
+        {"\"10.20.0.0/16 via fe80::1\"", "the route mixes IPv4 and IPv6; write one route for each"},
+        {"\"default onlink\"", "onlink requires a gateway; add via GATEWAY"},
         {"\"default\", \"0.0.0.0/0 via 192.168.4.9\"",
          "there are two routes to 0.0.0.0/0 with the same metric; "},
     };
@@ -127,7 +126,7 @@ static void test_no_more_routes_than_there_is_room_for(void **state)
     assert_int_equal(conf.route_count, CONF_ROUTES_MAX);
     (void)snprintf(text, sizeof(text), frame, "", routes);
     read_bad(text, &error);
-    assert_non_null(strstr(error.text, "is one route too many, all VIPs together have at most 64"));
+    assert_non_null(strstr(error.text, "the limit is 64 for all VIPs together"));
 }
 
 int main(void)

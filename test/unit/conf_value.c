@@ -42,13 +42,15 @@ static void assert_values(const char *before, const char *after, const struct va
 #define ASSERT_VALUES(before, after, values) \
     assert_values(before, after, values, sizeof(values) / sizeof((values)[0]))
 
-#define NO_NUMBER  " is no whole number without leading 0, allowed is "
-#define NO_SPAN    " is no duration (a whole number and ms, s, m or h, no blank), allowed is "
-#define OUT        " is out of range, allowed is "
-#define NO_BOOLEAN " is not allowed, allowed is true, yes, on, false, no or off"
-#define NO_MAC     " is not a MAC address, allowed is one such as 02:00:5e:10:00:01, or none"
+#define NO_NUMBER " is not a whole number without leading zeros; expected "
+#define NO_SPAN                                             \
+    " is not a duration (a whole number directly followed " \
+    "by ms, s, m or h); expected "
+#define OUT        " is out of range; expected "
+#define NO_BOOLEAN " is not a boolean; expected true, yes, on, false, no or off"
+#define NO_MAC     " is not a MAC address; expected an address such as 02:00:5e:10:00:01, or none"
 #define NO_UNICAST " is not a unicast MAC address; try one that begins with 02"
-#define NO_NAME    " is no name, allowed are 1 to 63 letters, digits and . _ : -"
+#define NO_NAME    " is not a valid name; expected 1 to 63 letters, digits and . _ : -"
 
 static void test_top_keys_at_both_ends(void **state)
 {
@@ -73,7 +75,7 @@ static void test_top_keys_at_both_ends(void **state)
         {"interval", "10001ms", "10001ms" OUT "10ms to 10s"},
         {"interval", "1m", "1m" OUT "10ms to 10s"},
         {"interval", "999999999999999999999s", "999999999999999999999s" OUT "10ms to 10s"},
-        {"interval", "100", "\"100\" has no unit: write 100ms or 100s, allowed is 10ms to 10s"},
+        {"interval", "100", "\"100\" has no unit; write 100ms or 100s (the range is 10ms to 10s)"},
         {"interval", "100 ms", "\"100 ms\"" NO_SPAN "10ms to 10s"},
         {"interval", "0100ms", "\"0100ms\"" NO_SPAN "10ms to 10s"},
         {"interval", "0.1s", "\"0.1s\"" NO_SPAN "10ms to 10s"},
@@ -93,14 +95,13 @@ static void test_top_keys_at_both_ends(void **state)
         {"log_level", "INFO", NULL},
         {"log_level", "warn", NULL},
         {"log_level", "trace",
-         "\"trace\" is no level, allowed are error, warning, notice, info and debug"},
+         "\"trace\" is not a log level; expected error, warning, notice, info or debug"},
         {"control_socket", BYTES_53 BYTES_53 "x", NULL},
         {"control_socket", BYTES_53 BYTES_53 "xy",
-         "\"" BYTES_53 "/23456789/2\" is no path, allowed "
-         "are 1 to 107 bytes"},
-        {"control_socket", "", "\"\" is no path, allowed are 1 to 107 bytes"},
-        {"key_file", "", "\"\" is no path, allowed are 1 to 255 bytes"},
-        {"node_key_file", "", "\"\" is no path, allowed are 1 to 255 bytes"},
+         "\"" BYTES_53 "/23456789/2\" is not a valid path; expected 1 to 107 bytes"},
+        {"control_socket", "", "\"\" is not a valid path; expected 1 to 107 bytes"},
+        {"key_file", "", "\"\" is not a valid path; expected 1 to 255 bytes"},
+        {"node_key_file", "", "\"\" is not a valid path; expected 1 to 255 bytes"},
     };
     ASSERT_VALUES(GOOD, "\n", values);
 }
@@ -120,8 +121,8 @@ static void test_node_keys_at_both_ends(void **state)
         {"witness", "ye", "\"ye\"" NO_BOOLEAN},
         {"public_key", ZERO_KEY, NULL},
         {"public_key", "AAAA",
-         "\"AAAA\" is no public key, allowed are the 44 characters of base64 that vipgossip pubkey "
-         "prints"},
+         "\"AAAA\" is not a public key; expected 44 base64 characters, as printed by 'vipgossip "
+         "pubkey'"},
     };
     ASSERT_VALUES(GOOD "node \"c\" { address = 192.168.4.9 ", " }\n", values);
 }
@@ -135,20 +136,18 @@ static void test_addresses_of_nodes(void **state)
         {"address", "::1", NULL},
         {"address", "2001:db8::1", NULL},
         {"address", "10.0.0.1/24",
-         "\"10.0.0.1/24\" has a prefix, allowed is the address of the host alone, such as "
+         "\"10.0.0.1/24\" has a prefix length; expected only the host's address, such as "
          "\"192.168.4.1\""},
         {"address", "fe80::1",
-         "fe80::1 is link-local and says nothing without an interface, allowed are other unicast "
-         "addresses"},
-        {"address", "0.0.0.0", "0.0.0.0 is an unspecified address, allowed are unicast addresses"},
-        {"address", "::", ":: is the unspecified address, allowed are unicast addresses"},
-        {"address", "224.0.0.18",
-         "224.0.0.18 is a multicast address, allowed are unicast addresses"},
-        {"address", "ff02::1", "ff02::1 is a multicast address, allowed are unicast addresses"},
+         "fe80::1 is link-local and ambiguous without an interface; use another unicast address"},
+        {"address", "0.0.0.0", "0.0.0.0 is an unspecified address; expected a unicast address"},
+        {"address", "::", ":: is the unspecified address; expected a unicast address"},
+        {"address", "224.0.0.18", "224.0.0.18 is a multicast address; expected a unicast address"},
+        {"address", "ff02::1", "ff02::1 is a multicast address; expected a unicast address"},
         {"address", "255.255.255.255",
-         "255.255.255.255 is the broadcast address, allowed are unicast addresses"},
+         "255.255.255.255 is the broadcast address; expected a unicast address"},
         {"address", "::ffff:10.0.0.1",
-         "::ffff:10.0.0.1 is an IPv4 address mapped to IPv6, allowed are unicast addresses"},
+         "::ffff:10.0.0.1 is an IPv4-mapped IPv6 address; expected a unicast address"},
     };
     ASSERT_VALUES(GOOD "node \"c\" { ", " }\n", values);
 }
@@ -156,7 +155,8 @@ static void test_addresses_of_nodes(void **state)
 static void test_what_is_no_address_is_refused(void **state)
 {
     (void)state;
-#define NO_ADDRESS " is no address, allowed is IPv4 such as 192.168.4.3 or IPv6 such as 2001:db8::3"
+#define NO_ADDRESS \
+    " is not an IP address; expected IPv4 such as 192.168.4.3 or IPv6 such as 2001:db8::3"
     static const struct value values[] = {
         {"address", "", "\"\"" NO_ADDRESS},
         {"address", "10.0.0", "\"10.0.0\"" NO_ADDRESS},
@@ -169,10 +169,9 @@ static void test_what_is_no_address_is_refused(void **state)
         {"address", "10.0.0.1:7112", "\"10.0.0.1:7112\"" NO_ADDRESS},
         {"address", "1111:2222:3333:4444:5555:6666:7777:8888:9999:aaaa",
          "\"1111:2222:3333:4444:5555:6666:7777:8888:9999:aaaa\"" NO_ADDRESS},
-#define TOO_MUCH                                                                                 \
-    " is more than an address; several stand in braces, {\"A\", \"B\"}, and the interface of a " \
-    "VIP in "                                                                                    \
-    "a key of its own"
+#define TOO_MUCH                                                                                \
+    " is not a single address; write a list as {\"A\", \"B\"}, and set the interface of a VIP " \
+    "with the interface key"
         {"address", "10.0.0.1 dev eth0", "\"10.0.0.1 dev eth0\"" TOO_MUCH},
         {"address", "10.0.0.1,10.0.0.2", "\"10.0.0.1,10.0.0.2\"" TOO_MUCH},
     };
@@ -183,7 +182,7 @@ static void test_what_is_no_address_is_refused(void **state)
 static void test_addresses_of_vips(void **state)
 {
     (void)state;
-#define EDGE " is the network or broadcast address of its prefix, allowed are the addresses between"
+#define EDGE " is the network or broadcast address of its subnet; use a host address"
     static const struct value values[] = {
         {"address", "10.0.0.1/1", NULL},
         {"address", "10.0.0.1/32", NULL},
@@ -192,27 +191,31 @@ static void test_addresses_of_vips(void **state)
         {"address", "10.0.0.0", NULL},
         {"address", "2001:db8::/64", NULL},
         {"address", "2001:db8::1/128", NULL},
-        {"address", "10.0.0.1/0", "\"10.0.0.1/0\" has no valid prefix, allowed is /1 to /32"},
-        {"address", "10.0.0.1/33", "\"10.0.0.1/33\" has no valid prefix, allowed is /1 to /32"},
-        {"address", "10.0.0.1/024", "\"10.0.0.1/024\" has no valid prefix, allowed is /1 to /32"},
-        {"address", "10.0.0.1/", "\"10.0.0.1/\" has no valid prefix, allowed is /1 to /32"},
-        {"address", "10.0.0.1/24/", "\"10.0.0.1/24/\" has no valid prefix, allowed is /1 to /32"},
-        {"address", "fd00::1/129", "\"fd00::1/129\" has no valid prefix, allowed is /1 to /128"},
+        {"address", "10.0.0.1/0",
+         "\"10.0.0.1/0\" has an invalid prefix length; expected /1 to /32"},
+        {"address", "10.0.0.1/33",
+         "\"10.0.0.1/33\" has an invalid prefix length; expected /1 to /32"},
+        {"address", "10.0.0.1/024",
+         "\"10.0.0.1/024\" has an invalid prefix length; expected /1 to /32"},
+        {"address", "10.0.0.1/", "\"10.0.0.1/\" has an invalid prefix length; expected /1 to /32"},
+        {"address", "10.0.0.1/24/",
+         "\"10.0.0.1/24/\" has an invalid prefix length; expected /1 to /32"},
+        {"address", "fd00::1/129",
+         "\"fd00::1/129\" has an invalid prefix length; expected /1 to /128"},
         {"address", "10.0.0.0/24", "10.0.0.0/24" EDGE},
         {"address", "10.0.0.255/24", "10.0.0.255/24" EDGE},
         {"address", "10.0.0.3/30", "10.0.0.3/30" EDGE},
-        {"address", "127.0.0.9",
-         "127.0.0.9 is a loopback address, allowed are other unicast addresses"},
-        {"address", "::1", "::1 is a loopback address, allowed are other unicast addresses"},
-        {"address", "0.0.0.0", "0.0.0.0 is an unspecified address, allowed are unicast addresses"},
-        {"address", "::", ":: is the unspecified address, allowed are unicast addresses"},
+        {"address", "127.0.0.9", "127.0.0.9 is a loopback address; use another unicast address"},
+        {"address", "::1", "::1 is a loopback address; use another unicast address"},
+        {"address", "0.0.0.0", "0.0.0.0 is an unspecified address; expected a unicast address"},
+        {"address", "::", ":: is the unspecified address; expected a unicast address"},
         {"address", "239.255.255.255",
-         "239.255.255.255 is a multicast address, allowed are unicast addresses"},
-        {"address", "ff02::12", "ff02::12 is a multicast address, allowed are unicast addresses"},
+         "239.255.255.255 is a multicast address; expected a unicast address"},
+        {"address", "ff02::12", "ff02::12 is a multicast address; expected a unicast address"},
         {"address", "255.255.255.255",
-         "255.255.255.255 is the broadcast address, allowed are unicast addresses"},
+         "255.255.255.255 is the broadcast address; expected a unicast address"},
         {"address", "::ffff:10.0.0.1",
-         "::ffff:10.0.0.1 is an IPv4 address mapped to IPv6, allowed are unicast addresses"},
+         "::ffff:10.0.0.1 is an IPv4-mapped IPv6 address; expected a unicast address"},
     };
     ASSERT_VALUES(GOOD "vip \"w\" { ", " }\n", values);
 }
@@ -220,13 +223,13 @@ static void test_addresses_of_vips(void **state)
 static void test_vip_keys_at_both_ends(void **state)
 {
     (void)state;
-#define NO_INTERFACE " is no interface name, allowed are 1 to 15 bytes without blanks, / and :"
+#define NO_INTERFACE " is not an interface name; expected 1 to 15 bytes without spaces, / or :"
     static const struct value values[] = {
         {"interface", "e", NULL},
         {"interface", "enp0s31f6.12345", NULL},
         {"interface", "enp0s31f6.123456",
          "\"enp0s31f6.123456\"" NO_INTERFACE
-         "; in place of a longer alternative name write the one that 'ip link' shows first"},
+         " (instead of a longer altname, use the name that 'ip link' shows first)"},
         {"interface", "", "\"\"" NO_INTERFACE},
         {"interface", "eth0:1", "\"eth0:1\"" NO_INTERFACE},
         {"interface", "a/b", "\"a/b\"" NO_INTERFACE},
@@ -235,7 +238,7 @@ static void test_vip_keys_at_both_ends(void **state)
         {"mode", "available", NULL},
         {"mode", "quorum", NULL},
         {"mode", "Quorum", NULL},
-        {"mode", "master", "\"master\" is no mode, allowed are \"available\" and \"quorum\""},
+        {"mode", "master", "\"master\" is not a mode; expected \"available\" or \"quorum\""},
         {"lease", "30ms", NULL},
         {"lease", "10s", NULL},
         {"lease", "29ms", "29ms" OUT "30ms to 10s"},
@@ -253,7 +256,7 @@ static void test_vip_keys_at_both_ends(void **state)
         {"kernel_lease", "60m", NULL},
         {"kernel_lease", "0s", "0s" OUT "1s to 60m"},
         {"kernel_lease", "61m", "61m" OUT "1s to 60m"},
-        {"kernel_lease", "1500ms", "1500ms is not allowed, allowed are whole seconds and \"off\""},
+        {"kernel_lease", "1500ms", "1500ms is not valid; expected whole seconds or \"off\""},
         {"announce_refresh", "1s", NULL},
         {"announce_refresh", "60m", NULL},
         {"service_stop_timeout", "0s", NULL},
@@ -270,7 +273,8 @@ static void test_vip_keys_at_both_ends(void **state)
         {"mac", "02-00-5e-10-00-01", "\"02-00-5e-10-00-01\"" NO_MAC},
         {"mac", "01:00:5e:00:00:01", "01:00:5e:00:00:01" NO_UNICAST},
         {"mac", "00:00:00:00:00:00", "00:00:00:00:00:00" NO_UNICAST},
-        {"group", "a b", "\"a b\" is no name, allowed are 1 to 63 letters, digits and . _ : -"},
+        {"group", "a b",
+         "\"a b\" is not a valid name; expected 1 to 63 letters, digits and . _ : -"},
         {"announce_refresh", "999ms", "999ms" OUT "1s to 60m"},
         {"announce_refresh", "3601s", "3601s" OUT "1s to 60m"},
     };

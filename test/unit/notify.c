@@ -85,7 +85,7 @@ static void test_mistakes_are_named(void **unused)
         {GOOD "vip w { address = 192.168.4.4  notify up { exec = /a } }", "is not a state"},
         {GOOD "vip w { address = 192.168.4.4  notify stop { user = root } }", "exec"},
         {GOOD "vip w { address = 192.168.4.4  notify stop { exec = a } }", "absolute path"},
-        {GOOD "check c { process = a  user = root }", "with exec only"},
+        {GOOD "check c { process = a  user = root }", "only to exec checks"},
     };
     struct conf_error error;
 

@@ -117,17 +117,18 @@ static void print_vip(const json_t *facts, const json_t *vip, FILE *out)
 
     if (is_elsewhere(facts, vip) && kept_connections(vip) > 0)
         (void)fprintf(
-            out, "%s: held by %s; %" PRId64 " of its connections still here, for at most %s\n",
+            out,
+            "%s: held by %s; connections still open on this node: %" PRId64 " (for at most %s)\n",
             name, holder, kept_connections(vip),
             duration_from_ms(facts_number(json_object_get(vip, "kept_connections"), "ends_ms"))
                 .text);
     else if (is_elsewhere(facts, vip) && is_counting(vip))
-        (void)fprintf(out, "%s: held by %s; its connections here are not counted yet\n", name,
+        (void)fprintf(out, "%s: held by %s; still counting its connections on this node\n", name,
                       holder);
     else if (is_elsewhere(facts, vip))
         (void)fprintf(out, "%s: held by %s\n", name, holder);
     else if (holder == NULL)
-        (void)fprintf(out, "%s: held by nobody at the moment; see 'vipgossip status'\n", name);
+        (void)fprintf(out, "%s: no holder at the moment; see 'vipgossip status'\n", name);
     else if (next != NULL)
         (void)fprintf(out, "%s: still here, moving to %s\n", name, next);
     else
@@ -206,7 +207,8 @@ static int conclude(const struct order *order, const json_t *facts)
         code = CLI_REFUSED;
     }
     if (order->invocation->wait_ms >= 0 && !every_vip(order, facts, is_elsewhere)) {
-        (void)fprintf(err, "vipgossip: not every VIP is served elsewhere after %" PRId64 " ms\n",
+        (void)fprintf(err,
+                      "vipgossip: not every VIP has moved to another node after %" PRId64 " ms\n",
                       order->invocation->wait_ms);
         code = CLI_REFUSED;
     }

@@ -58,6 +58,7 @@ int forget_command(const struct invocation *invocation)
                       PATIENCE_MS / 1000);
         return CLI_REFUSED;
     }
-    (void)fprintf(invocation->streams.out, "%s is forgotten; it may join again\n", name);
+    (void)fprintf(invocation->streams.out, "%s was removed from the cluster; it can join again\n",
+                  name);
     return CLI_DONE;
 }

@@ -39,7 +39,7 @@ static int conclude(const struct invocation *invocation, json_t *reload)
     }
     (void)fprintf(invocation->streams.err,
                   "vipgossip: %s\n"
-                  "vipgossip: the running configuration stays\n",
+                  "vipgossip: keeping the running configuration\n",
                   facts_text_or(reload, "error", "no reason was given: see the daemon's log"));
     return CLI_REFUSED;
 }

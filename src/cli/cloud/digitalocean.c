@@ -107,7 +107,8 @@ static enum outcome await(struct call *call, struct move *move)
     if (facts_is(action, "status", "errored"))
         outcome = http_fail(call, OUTCOME_REFUSED, "action %" PRId64 " failed", move->action);
     else if (outcome == OUTCOME_DONE && !facts_is(action, "status", "completed"))
-        outcome = http_fail(call, OUTCOME_AGAIN, "action %" PRId64 " still runs", move->action);
+        outcome =
+            http_fail(call, OUTCOME_AGAIN, "action %" PRId64 " is still running", move->action);
     json_decref(reply.json);
     return outcome;
 }

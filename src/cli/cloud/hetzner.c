@@ -122,7 +122,8 @@ static enum outcome await(struct call *call, struct move *move)
         outcome = http_fail(call, OUTCOME_REFUSED, "action %" PRId64 " failed: %s", move->action,
                             facts_text_or(error, "message", "no reason given"));
     else if (outcome == OUTCOME_DONE && !facts_is(action, "status", "success"))
-        outcome = http_fail(call, OUTCOME_AGAIN, "action %" PRId64 " still runs", move->action);
+        outcome =
+            http_fail(call, OUTCOME_AGAIN, "action %" PRId64 " is still running", move->action);
     json_decref(reply.json);
     return outcome;
 }

@@ -54,9 +54,10 @@ enum outcome http_fail(struct call *call, enum outcome outcome, const char *form
         text = NULL;
     va_end(arguments);
     ipc_text_set(call->error, sizeof(call->error),
-                 text == NULL                ? "out of memory"
-                 : quotes_secret(call, text) ? "the API's error message quotes the credentials"
-                                             : text);
+                 text == NULL ? "out of memory"
+                 : quotes_secret(call, text)
+                     ? "the API's error message is hidden because it contains the credentials"
+                     : text);
     free(text);
     return outcome;
 }
@@ -171,7 +172,8 @@ enum outcome http_send(struct call *call, const struct http_request *request,
     if (ret->body == NULL)
         return http_fail(call, OUTCOME_AGAIN, "out of memory");
     if (request->sign_for_ec2 && sign_for_ec2(call) != CURLE_OK)
-        return http_fail(call, OUTCOME_REFUSED, "this libcurl cannot sign for AWS; 7.75 can");
+        return http_fail(call, OUTCOME_REFUSED,
+                         "AWS request signing requires libcurl 7.75 or later");
     headers = list_headers(request);
     trust_system_certificates(curl);
     (void)curl_easy_setopt(curl, CURLOPT_URL, request->url);

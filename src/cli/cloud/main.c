@@ -111,13 +111,13 @@ static bool is_base_url(const char *url)
 static const char *take_arguments(int argc, char **argv, struct call *call, struct arguments *ret)
 {
     if (!take_options(argc, argv, call, ret))
-        return "an option is unknown or lacks its value; see vipgossip-cloud --help";
+        return "unknown option or missing value; see vipgossip-cloud --help";
     for (size_t i = 0; i < sizeof(providers) / sizeof(providers[0]); i++) {
         if (optind == argc - 1 && strcmp(argv[optind], providers[i]->name) == 0)
             call->provider = providers[i];
     }
     if (call->provider == NULL)
-        return "name one provider: aws, digitalocean or hetzner";
+        return "specify one provider: aws, digitalocean or hetzner";
     if (call->provider == &aws_provider && call->token_file != NULL)
         return "aws uses the instance's IAM role, not --token-file";
     if (call->provider != &aws_provider && call->region != NULL)
@@ -154,7 +154,7 @@ static size_t take_addresses(const char *text, struct move ret[CONF_ADDRESSES_MA
 
 static void on_alarm(int number)
 {
-    static const char text[] = "not done within hook_timeout\n";
+    static const char text[] = "timed out (hook_timeout)\n";
     const ssize_t written = write(STDOUT_FILENO, text, sizeof(text) - 1);
 
     (void)number;
@@ -188,12 +188,13 @@ static int run(struct call *call)
     int exit_code;
 
     if (count == 0 || timeout_ms <= 0 || timeout_ms > INT32_MAX)
-        return refuse("VIPGOSSIP_ADDRESSES or HOOK_TIMEOUT_MS is not as vipgossipd sets it");
+        return refuse("VIPGOSSIP_ADDRESSES or HOOK_TIMEOUT_MS is missing or invalid; run this "
+                      "program as a hook");
     set_deadline(call, timeout_ms);
     (void)signal(SIGPIPE, SIG_IGN);
     call->curl = curl_easy_init();
     if (call->curl == NULL)
-        return refuse("libcurl cannot start");
+        return refuse("cannot initialise libcurl");
     exit_code = move_all(call, moves, count);
     (void)fflush(stdout);
     curl_easy_cleanup(call->curl);

@@ -88,7 +88,8 @@ static enum outcome advance(struct call *call, struct move *move)
     if (move->place == PLACE_IN_TRANSIT)
         return http_fail(call, OUTCOME_AGAIN, "a move is still in progress");
     if (move->assigned)
-        return http_fail(call, OUTCOME_AGAIN, "assigned, but the API does not show it here");
+        return http_fail(call, OUTCOME_AGAIN,
+                         "assigned, but the API does not show it on this node yet");
     return change(call, move);
 }
 

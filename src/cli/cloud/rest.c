@@ -78,6 +78,7 @@ void rest_set_place(struct move *move, const json_t *server)
 enum outcome rest_note_action(struct call *call, struct move *move, const json_t *reply)
 {
     move->action = json_integer_value(json_object_get(json_object_get(reply, "action"), "id"));
-    return move->action != 0 ? OUTCOME_DONE
-                             : http_fail(call, OUTCOME_AGAIN, "the API's reply names no action");
+    return move->action != 0
+               ? OUTCOME_DONE
+               : http_fail(call, OUTCOME_AGAIN, "the API's reply contains no action ID");
 }

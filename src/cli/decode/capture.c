@@ -17,7 +17,7 @@ int capture_open(struct capture *capture, FILE *file, uint16_t port)
     capture->line = 1;
     capture->head_length = fread(capture->head, 1, sizeof(capture->head), file);
     if (ferror(file) != 0) {
-        (void)snprintf(capture->error, sizeof(capture->error), "cannot read it: %s",
+        (void)snprintf(capture->error, sizeof(capture->error), "cannot read the file: %s",
                        strerror(errno));
         return -1;
     }
@@ -49,7 +49,8 @@ static int refuse_compressed(struct capture *capture)
             continue;
         capture->unpacker = known[i].program;
         (void)snprintf(capture->error, sizeof(capture->error),
-                       "this is compressed: %s FILE | vipgossip decode -", known[i].program);
+                       "the file is compressed; run: %s FILE | vipgossip decode -",
+                       known[i].program);
         return -1;
     }
     return 0;

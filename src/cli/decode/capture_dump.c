@@ -52,8 +52,9 @@ int capture_text_open(struct capture *capture)
     }
     if (unknown == 0)
         return 0;
-    return refuse(capture, unknown,
-                  "neither hexadecimal digits, nor a dump (tcpdump -X, xxd), nor a capture (pcap)");
+    return refuse(
+        capture, unknown,
+        "unknown format; expected hex digits, a hex dump (tcpdump -X, xxd) or a pcap file");
 }
 
 int capture_character(struct capture *capture)
@@ -72,9 +73,9 @@ int capture_dump_next(struct capture *capture, struct captured *ret)
         if ((!is_row || row.offset == 0) && capture->filled > 0 && give(capture, ret))
             return 1;
         if (is_row && row.offset != capture->filled)
-            return refuse(capture, capture->line, "rows of the dump are missing before this one");
+            return refuse(capture, capture->line, "the dump has missing rows before this line");
         if (is_row && row.count > sizeof(capture->packet) - capture->filled)
-            return refuse(capture, capture->line, "more bytes than a packet can have");
+            return refuse(capture, capture->line, "the packet is too long");
         if (is_row) {
             memcpy(capture->packet + capture->filled, row.bytes, row.count);
             capture->filled += row.count;

@@ -56,7 +56,7 @@ int capture_hex_next(struct capture *capture, struct captured *ret)
     if (ferror(capture->file) != 0)
         return refuse(capture, strerror(errno));
     if (place.has_half)
-        return refuse(capture, "half a byte at its end");
+        return refuse(capture, "odd number of hex digits");
     return capture->filled > 0 ? give(capture, capture->filled, ret) : 0;
 }
 
@@ -71,14 +71,14 @@ static int take_digit(struct capture *capture, struct place *place, int characte
     if (!place->has_half && memchr(separators, character, sizeof(separators)) != NULL)
         return 0;
     if (digit < 0)
-        return refuse(capture, "this is no hexadecimal digit");
+        return refuse(capture, "invalid hex digit");
     if (!place->has_half) {
         place->has_half = true;
         place->half = (uint8_t)(digit << 4);
         return 0;
     }
     if (capture->filled == DATAGRAM_BYTES_MAX)
-        return refuse(capture, "more bytes than a datagram can have");
+        return refuse(capture, "the datagram is too long");
     capture->packet[capture->filled++] = (uint8_t)(place->half | digit);
     place->has_half = false;
     return 0;
@@ -89,7 +89,7 @@ static int end_line(struct capture *capture, struct place *place, bool *ret_ende
     const bool was_empty = capture->filled == place->first && !place->in_comment;
 
     if (place->has_half)
-        return refuse(capture, "half a byte at its end");
+        return refuse(capture, "odd number of hex digits");
     *ret_ended = was_empty && capture->filled > 0;
     *place = (struct place){.first = capture->filled};
     capture->line++;

@@ -56,7 +56,7 @@ int capture_pcap_open(struct capture *capture)
 
     capture->big_endian = magic[0] == 0xA1;
     if (read_exactly(capture, rest, sizeof(rest)) != 1)
-        return refuse(capture, "the capture ends within its header");
+        return refuse(capture, "the capture is truncated in its header");
     capture->link_count = 1;
     capture->links[0].type = number(capture, rest + 16, 4) & 0xFFFFU;
     capture->links[0].units_second = nanoseconds ? 1000 * US_PER_S : US_PER_S;
@@ -72,9 +72,9 @@ int capture_pcap_next(struct capture *capture, struct captured *ret)
         const uint32_t length = number(capture, header + 8, 4);
         const uint64_t fraction = number(capture, header + 4, 4);
         if (length > sizeof(capture->packet))
-            return refuse(capture, "a packet is longer than any can be: the capture is damaged");
+            return refuse(capture, "the capture is corrupt: invalid packet length");
         if (read_exactly(capture, capture->packet, length) != 1)
-            return refuse(capture, "the capture ends within a packet");
+            return refuse(capture, "the capture is truncated in a packet");
         if (!take_datagram(capture, capture->links[0].type, 0, length, ret))
             continue;
         ret->has_time = true;
@@ -82,7 +82,7 @@ int capture_pcap_next(struct capture *capture, struct captured *ret)
         ret->time_us = (uint32_t)(fraction * US_PER_S / capture->links[0].units_second % US_PER_S);
         return 1;
     }
-    return result == 0 ? 0 : refuse(capture, "the capture ends within a packet");
+    return result == 0 ? 0 : refuse(capture, "the capture is truncated in a packet");
 }
 
 /* --- pcapng --- */
@@ -112,14 +112,15 @@ static int read_block(struct capture *capture, struct block *ret)
         capture->head_used = capture->head_length;
         const int result = read_exactly(capture, head + had, sizeof(head) - had);
         if (result != 1)
-            return result == 0 && had == 0 ? 0 : refuse(capture, "the capture ends within a block");
+            return result == 0 && had == 0 ? 0
+                                           : refuse(capture, "the capture is truncated in a block");
         const bool section = memcmp(head, "\x0a\x0d\x0d\x0a", 4) == 0;
         if (section && read_order(capture) != 0)
             return -1;
         ret->type = section ? BLOCK_SECTION : number(capture, head, 4);
         const uint32_t length = number(capture, head + 4, 4);
         if (length < BLOCK_OVERHEAD + (section ? 4U : 0U) || length % 4 != 0)
-            return refuse(capture, "a block has no possible length: the capture is damaged");
+            return refuse(capture, "the capture is corrupt: invalid block length");
         const size_t rest = length - sizeof(head) - (section ? 4U : 0U);
         if (ret->type != BLOCK_INTERFACE && ret->type != BLOCK_PACKET) {
             if (skip_block(capture, rest) != 0)
@@ -127,9 +128,9 @@ static int read_block(struct capture *capture, struct block *ret)
             continue;
         }
         if (rest > sizeof(capture->packet))
-            return refuse(capture, "a packet is longer than any can be: the capture is damaged");
+            return refuse(capture, "the capture is corrupt: invalid packet length");
         if (read_exactly(capture, capture->packet, rest) != 1)
-            return refuse(capture, "the capture ends within a block");
+            return refuse(capture, "the capture is truncated in a block");
         ret->length = rest - 4;
         return 1;
     }
@@ -141,11 +142,11 @@ static int read_order(struct capture *capture)
     uint8_t order[4];
 
     if (read_exactly(capture, order, sizeof(order)) != 1)
-        return refuse(capture, "the capture ends within a block");
+        return refuse(capture, "the capture is truncated in a block");
     capture->big_endian = memcmp(order, ORDER_BIG, sizeof(order)) == 0;
     capture->link_count = 0;
     if (!capture->big_endian && memcmp(order, ORDER_LITTLE, sizeof(order)) != 0)
-        return refuse(capture, "no order of bytes: the capture is damaged");
+        return refuse(capture, "the capture is corrupt: invalid byte-order magic");
     return 0;
 }
 
@@ -154,7 +155,7 @@ static int skip_block(struct capture *capture, size_t length)
     while (length > 0) {
         const size_t part = length < sizeof(capture->packet) ? length : sizeof(capture->packet);
         if (read_exactly(capture, capture->packet, part) != 1)
-            return refuse(capture, "the capture ends within a block");
+            return refuse(capture, "the capture is truncated in a block");
         length -= part;
     }
     return 0;

@@ -86,8 +86,8 @@ static bool read_configuration(struct decoder *decoder, const char *path)
         result = conf_read_environment(NULL, &decoder->conf, &error);
     } else {
         if (path == NULL && access(CONF_FILE_DEFAULT, F_OK) != 0) {
-            (void)strcpy(decoder->without_keys, "there is no " CONF_FILE_DEFAULT
-                                                "; --config FILE names the configuration");
+            (void)strcpy(decoder->without_keys,
+                         "" CONF_FILE_DEFAULT " does not exist; use --config FILE");
             return true;
         }
         result =
@@ -136,8 +136,8 @@ static int decode_all(struct decoder *decoder, const char *path)
     }
     if (count == 0) {
         (void)fprintf(decoder->streams->err,
-                      "vipgossip: %s: no datagram from or to port %u; give a capture "
-                      "(tcpdump -w FILE udp port %u) or hexadecimal digits\n",
+                      "vipgossip: %s: no datagram from or to port %u; pass a capture (tcpdump -w "
+                      "FILE udp port %u) or hex digits\n",
                       name, (unsigned)port, (unsigned)port);
         return CLI_REFUSED;
     }
@@ -198,7 +198,7 @@ static void decode_one(struct decoder *decoder, const struct captured *captured)
         return;
     }
     if (!is_well_formed(decoder, captured, &header)) {
-        bad(decoder, "malformed", "a receiver drops it as a whole (SPEC D7)");
+        bad(decoder, "malformed", "a receiver drops the whole datagram (SPEC D7)");
         return;
     }
     decode_text_items(&decoder->text, header.sender, &decoder->items, &decoder->keyring);
@@ -213,8 +213,8 @@ static bool show_header(struct decoder *decoder, const struct captured *captured
         decode_text_header(&decoder->text, ret);
         if (!captured->cut)
             return true;
-        decode_text_line(&decoder->text, "no more",
-                         "the capture has not got all of its bytes; tcpdump -s 0 takes them");
+        decode_text_line(&decoder->text, "undecoded",
+                         "the packet was truncated by the capture; use tcpdump -s 0");
         return false;
     }
     bad(decoder, "dropped", drop_text(drop));
@@ -226,10 +226,10 @@ static const char *drop_text(enum drop drop)
     if (drop == DROP_TOO_SHORT)
         return "too short for a header (48 bytes, SPEC D1; 56 in a parcel, C1)";
     if (drop == DROP_TOO_LONG)
-        return "longer than any datagram (1400 bytes)";
+        return "longer than the maximum datagram size (1400 bytes)";
     if (drop == DROP_VERSION)
-        return "of another version of the protocol";
-    return "not one of vipgossip: it does not begin with 76 67, 76 63 or 76 64";
+        return "unsupported protocol version";
+    return "not a vipgossip datagram: it does not begin with 76 67, 76 63 or 76 64";
 }
 
 /* Did its sender write it for its receiver? If not, or if no key here can prove it, says why. */
@@ -240,7 +240,7 @@ static bool is_proved(struct decoder *decoder, const struct captured *captured,
     const struct conf *conf = &decoder->conf;
 
     if (!decoder->has_keys) {
-        decode_text_line(text, "no more", "without the key nobody knows who wrote it: %s",
+        decode_text_line(text, "undecoded", "cannot verify the sender without the key: %s",
                          decoder->without_keys);
         return false;
     }
@@ -248,21 +248,22 @@ static bool is_proved(struct decoder *decoder, const struct captured *captured,
     const int receiver = decode_text_node(conf, header->receiver);
     if (header->cluster != name_id(conf->cluster) || sender < 0 || receiver < 0 ||
         sender == receiver) {
-        decode_text_line(text, "no more", "it is between others than nodes of cluster %s%s",
-                         conf->cluster, conf->is_open ? " that a beacon has named so far" : "");
+        decode_text_line(text, "undecoded", "not between two nodes of cluster %s%s", conf->cluster,
+                         conf->is_open ? " that are known from earlier beacons" : "");
         return false;
     }
     const int self = choose_self(decoder, sender, receiver);
     if (self == NO_SELF || !make_keyring(decoder, self)) {
-        decode_text_line(text, "no more",
-                         "both have keys of their own; it takes node_key_file of %s or %s",
-                         conf->nodes[sender].name, conf->nodes[receiver].name);
+        decode_text_line(
+            text, "undecoded",
+            "both nodes have their own keys; decoding needs the node_key_file of %s or %s",
+            conf->nodes[sender].name, conf->nodes[receiver].name);
         return false;
     }
     const uint8_t peer = (uint8_t)(self == sender ? receiver : sender);
     if (inspect_mac_is_good(&decoder->keyring, peer, captured->bytes, captured->length))
         return true;
-    bad(decoder, "MAC WRONG", "written with another key, or changed on its way");
+    bad(decoder, "MAC WRONG", "sent with a different key, or modified in transit");
     return false;
 }
 

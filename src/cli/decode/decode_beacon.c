@@ -52,7 +52,7 @@ bool decode_beacon(const struct decode_text *text, struct conf *conf, const stru
     struct beacon beacon;
 
     if (keys == NULL) {
-        decode_text_line(text, "beacon", "without the key nobody knows who wrote it");
+        decode_text_line(text, "beacon", "cannot verify the sender without the key");
         return true;
     }
     const enum drop drop = open_beacon(conf, keys, datagram, &beacon);
@@ -60,10 +60,11 @@ bool decode_beacon(const struct decode_text *text, struct conf *conf, const stru
         decode_text_line(text, "beacon", "a node of this cluster drops it: %s", drop_name(drop));
         return drop == DROP_CLUSTER;
     }
-    decode_text_line(
-        text, "beacon", "%s%s, incarnation %016" PRIx64 ", counter %" PRIu64 ", digest %08" PRIx32,
-        beacon.echo != 0 ? "reply" : "call", (beacon.flags & BEACON_ASKS) != 0 ? " that asks" : "",
-        beacon.incarnation, beacon.counter, beacon.digest);
+    decode_text_line(text, "beacon",
+                     "%s%s, incarnation %016" PRIx64 ", counter %" PRIu64 ", digest %08" PRIx32,
+                     beacon.echo != 0 ? "reply" : "call",
+                     (beacon.flags & BEACON_ASKS) != 0 ? " (reply requested)" : "",
+                     beacon.incarnation, beacon.counter, beacon.digest);
     decode_text_line(text, "MAC", "good");
     show_contact(text, "from", conf, &beacon.sender);
     if (beacon.refusal != REFUSAL_NONE)

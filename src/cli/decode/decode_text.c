@@ -87,7 +87,7 @@ void decode_text_parcel(const struct decode_text *text, const struct inspect_par
     decode_text_line(text, "parcel", "for incarnation %016" PRIx64 ", %zu bytes",
                      parcel->receiver_incarnation, parcel->contents.length);
     if (!read_message(parcel->contents, &copy, &message)) {
-        decode_text_line(text, "ignored", "no message that this version knows (SPEC C2)");
+        decode_text_line(text, "ignored", "unknown message type (SPEC C2)");
         return;
     }
     decode_text_line(text, types[message.type],
@@ -131,10 +131,9 @@ void decode_text_items(const struct decode_text *text, uint32_t sender,
     if (message->grant.vote_count != 0)
         print_grant(text, &message->grant);
     if (message->next_ms != 0)
-        decode_text_line(text, "pace", "the next heartbeat within %" PRIu32 " ms",
-                         message->next_ms);
+        decode_text_line(text, "pace", "next heartbeat within %" PRIu32 " ms", message->next_ms);
     if (message->renewal.steps != 0)
-        decode_text_line(text, "renewal", "the record holds, step %u", message->renewal.steps);
+        decode_text_line(text, "renewal", "record still valid, step %u", message->renewal.steps);
 }
 
 int decode_text_node(const struct conf *conf, uint32_t id)
@@ -184,7 +183,7 @@ static const char *signature_text(const struct decode_text *text, const struct k
     const int index = text->conf == NULL ? -1 : decode_text_node(text->conf, node);
 
     if (index < 0)
-        return "of no node of the configuration";
+        return "node not in the configuration";
     return inspect_record_is_signed(keyring, (uint8_t)index, record) ? "signature good"
                                                                      : "signature WRONG";
 }
@@ -235,7 +234,7 @@ static void print_vip(const struct decode_text *text, const struct record_vip *v
 {
     static const char *const ready[VIP_READY_COUNT] = {
         [VIP_READY_NO] = "not ready",
-        [VIP_READY_VACANT] = "ready if it is vacant",
+        [VIP_READY_VACANT] = "ready if vacant",
         [VIP_READY_YES] = "ready",
     };
     static const char *const modes[VIP_MODE_COUNT] = {
@@ -269,9 +268,9 @@ static void print_unheard(const struct decode_text *text, const struct record_un
 static void print_swarm(const struct decode_text *text, const struct record_swarm *swarm)
 {
     static const char *const words[SWARM_WORD_COUNT] = {
-        [SWARM_WORD_NONE] = "says nothing of others",
-        [SWARM_WORD_PART] = "names some that are not active",
-        [SWARM_WORD_WHOLE] = "names all that are not active",
+        [SWARM_WORD_NONE] = "no report on other nodes",
+        [SWARM_WORD_PART] = "lists some inactive nodes",
+        [SWARM_WORD_WHOLE] = "lists all inactive nodes",
     };
 
     if (swarm->availability == AVAILABILITY_UNKNOWN && swarm->word == SWARM_WORD_NONE)
@@ -305,10 +304,10 @@ static void print_understands(const struct decode_text *text, unsigned understan
         {RECORD_RENEWAL, "understands renewals"},
         {RECORD_FAST, "its addresses live for 1.7 intervals at most"},
         {RECORD_LISTS, "exchanges lists of connections"},
-        {RECORD_PACE, "understands a pace"},
+        {RECORD_PACE, "understands pacing"},
         {RECORD_DEAF, "receives nothing"},
         {~(unsigned)(RECORD_UNDERSTANDS_ALL | RECORD_DEAF | RECORD_RETIRED),
-         "understands more, of a later version"},
+         "understands features of a later version"},
     };
 
     for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++)
@@ -330,7 +329,7 @@ static void print_echo(const struct decode_text *text, const struct echo *echo,
                        const struct keyring *keyring)
 {
     const int node = text->conf == NULL ? -1 : decode_text_node(text->conf, echo->node);
-    const char *signature = "of no node of the configuration";
+    const char *signature = "node not in the configuration";
 
     if (node >= 0)
         signature = inspect_echo_is_signed(keyring, (uint8_t)node, echo) ? "signature good"
@@ -345,7 +344,7 @@ static void print_echo(const struct decode_text *text, const struct echo *echo,
 static void print_grant(const struct decode_text *text, const struct grant *grant)
 {
     static const char *const verdicts[VERDICT_COUNT] = {
-        [VERDICT_GRANTED] = "granted",   [VERDICT_PROMISED] = "promised to another",
+        [VERDICT_GRANTED] = "granted",   [VERDICT_PROMISED] = "promised to another node",
         [VERDICT_DEFERRED] = "deferred", [VERDICT_ABSTAINED] = "abstained",
         [VERDICT_REFUSED] = "refused",
     };

@@ -41,7 +41,7 @@ static void host_add(const struct reading *reading, const char *file, const char
     expand_read(&expand, file, text);
     if (expand.is_too_long)
         note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .place = {file, 0}},
-                 "The file is too long once it is expanded. The rest was skipped.");
+                 "The file is too long after expansion. The rest was skipped.");
     note_braces(plan, &expand.tree);
     if (root == NULL || plan->host_count == HOSTS_MAX)
         return;

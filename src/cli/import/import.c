@@ -83,7 +83,7 @@ static const char *refusal_of(struct pool *pool, const char *text, size_t length
     if (conf == NULL || fd < 0 || write(fd, text, length) != (ssize_t)length)
         ret = pool_format(pool, "the result cannot be verified: %s", strerror(errno));
     else if (conf_read_file(path, NULL, conf, &error) < 0)
-        ret = pool_format(pool, "vipgossipd would refuse the result, at line %s",
+        ret = pool_format(pool, "vipgossipd would reject the result, at line %s",
                           after_path(error.text, path));
     if (fd >= 0)
         (void)close(fd);

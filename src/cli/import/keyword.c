@@ -162,7 +162,7 @@ static const struct keyword instance[] = {
     {"dont_track_primary", REVIEW,
      "not converted. A node whose interface has no carrier never holds the VIP."},
     {"linkbeat_use_polling", INFO, WATCHED},
-    {"track_src_ip", INFO, "not needed. A node that has lost its own address holds nothing."},
+    {"track_src_ip", INFO, "not needed. A node that has lost its own address holds no VIP."},
     {"vrf", REVIEW, "not converted. Set interface to a member of the VRF."},
     {"no_accept", REVIEW, "not converted. The holder accepts packets addressed to the VIP."},
     {"strict_mode", REVIEW, "not converted. The holder accepts packets addressed to the VIP."},

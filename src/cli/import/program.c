@@ -117,11 +117,10 @@ bool program_read(struct plan *plan, const struct program_site *site, struct pro
     *ret = (struct program){0};
     if (!words_split(plan->pool, site->statement->text, &line) ||
         !words_split(plan->pool, words_at(&line, 1), &ret->words) || ret->words.count == 0) {
-        note_add(
-            plan->notes, &what,
-            "%.80s: not converted. The command is empty or too long, or has an open quote or a "
-            "control character. Put it into a script.",
-            site->statement->text);
+        note_add(plan->notes, &what,
+                 "%.80s: not converted. The command is empty or too long, or has an unclosed quote "
+                 "or a control character. Put it into a script.",
+                 site->statement->text);
         return false;
     }
     const char *own = !site->is_check      ? words_at(&line, 2)

@@ -122,7 +122,7 @@ static int open_source(struct pool *pool, const char *path, const char **ret_err
 
     if (fd < 0) {
         *ret_error = pool_format(pool, "cannot open the file: %s%s", strerror(errno),
-                                 errno == EACCES ? "; try it as root" : "");
+                                 errno == EACCES ? "; run as root" : "");
         return -1;
     }
     *ret_error = NULL;

@@ -172,8 +172,9 @@ static bool prepare(struct migration *self)
         !RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd"))
         return false;
     if (!await(self, standing_is_ready, READY_MS)) {
-        (void)fprintf(self->err, "vipgossip: vipgossipd is not ready, and keepalived still "
-                                 "runs.\nSee 'vipgossip doctor'.\n");
+        (void)fprintf(self->err,
+                      "vipgossip: vipgossipd is not ready, and keepalived is still running.\n"
+                      "See 'vipgossip doctor'.\n");
         return false;
     }
     (void)await(self, is_placed, TAKEOVER_MS); /* a foreign address shows with the first probe */
@@ -187,8 +188,8 @@ static bool prepare(struct migration *self)
         return false;
     }
     (void)fprintf(self->out,
-                  "vipgossipd runs; keepalived %s.\nWhen every host is prepared, run 'vipgossip "
-                  "migrate finish' on each.\n",
+                  "vipgossipd is running; keepalived %s.\n"
+                  "When every host is prepared, run 'vipgossip migrate finish' on each.\n",
                   is_master ? "still serves on this host" : "was a backup here and has stopped");
     return true;
 }

@@ -143,8 +143,8 @@ static bool nodes_allow_finish(const json_t *facts, FILE *err)
         }
         if (facts_is(node, "state", "alive") && facts_is(node, "config", "differs")) {
             (void)fprintf(err,
-                          "vipgossip: %s has other VIPs or another preempt setting.\nMake the vip "
-                          "sections agree, and run 'vipgossip reload'.\n",
+                          "vipgossip: %s has different VIPs or a different preempt setting.\n"
+                          "Make the vip sections agree, and run 'vipgossip reload'.\n",
                           name);
             return false;
         }
@@ -187,8 +187,8 @@ bool standing_allows_finish(const json_t *facts, FILE *err)
         }
         if (is_outside(vip)) {
             (void)fprintf(err,
-                          "vipgossip: a host that has not joined has VIP %s.\nRun 'vipgossip "
-                          "migrate prepare' on every host.\n",
+                          "vipgossip: VIP %s is held by a host that has not joined.\n"
+                          "Run 'vipgossip migrate prepare' on every host.\n",
                           facts_text_or(vip, "name", "?"));
             return false;
         }

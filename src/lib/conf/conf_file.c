@@ -190,7 +190,7 @@ static int setting_parse(struct parser *parser, struct body *body, const struct 
     assert(key - parser->section->keys < KEYS_MAX);
     int *line = &body->line[key - parser->section->keys];
     if (*line > 0)
-        return conf_fail(&place, "set twice; first on line %d", *line);
+        return conf_fail(&place, "already set on line %d; remove one of the two", *line);
     *line = place.line;
     if (advance(parser) < 0)
         return -1;

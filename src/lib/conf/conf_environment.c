@@ -91,7 +91,7 @@ int conf_environment_read(struct conf_draft *draft)
     if (draft->conf.key_file[0] == '\0' && draft->conf.key_text[0] == '\0')
         return conf_fail(&place,
                          PREFIX "KEY or " PREFIX "KEY_FILE is required; generate a key with "
-                                                 "'vipgossip keygen' and use it on every node");
+                                "'vipgossip keygen' and use it on every node");
     return 0;
 }
 

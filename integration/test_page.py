@@ -12,6 +12,30 @@ FILTER = "return getComputedStyle(document.getElementById('picture')).filter"
 # Names of what can be reached by the keyboard, and of pictures and lists that are read aloud.
 NAMELESS = """return [...document.querySelectorAll('a, button, summary, #picture ul, #picture ol')]
     .filter(one => one.offsetParent && !one.innerText.trim() && !one.ariaLabel).length"""
+FONT_SIZE = "return parseFloat(getComputedStyle(document.querySelector(arguments[0])).fontSize)"
+# Every element with a colour that is no grey: its tone, and the shape and words that go with it.
+COLOURED = """
+const isColour = value => {
+  const [r, g, b, alpha] = (value.match(/[\\d.]+/g) || [0, 0, 0]).map(Number);
+  const scale = value.startsWith('color(') ? 255 : 1;
+  return alpha !== 0 && scale * (Math.max(r, g, b) - Math.min(r, g, b)) > 30;
+};
+return [...document.querySelectorAll('body *')].filter(one => {
+  const style = getComputedStyle(one);
+  return [style.color, style.backgroundColor, style.fill, style.stroke].some(isColour);
+}).map(one => {
+  const owner = one.closest('.good, .warn, .bad');
+  const label = owner && (owner.closest('.lane') || owner);
+  return [owner && owner.classList[owner.classList.length - 1],
+          owner && owner.querySelector('path')?.getAttribute('d'), label && label.textContent];
+})"""
+EVENTS = """return [...document.querySelectorAll('#events li')].map(line => {
+  const parts = [line.querySelector('.state'), line.querySelector('.reason')];
+  const [title, reason] = parts.map(part => part.getBoundingClientRect());
+  return [...parts.map(part => part.textContent),
+          reason.left >= title.right + 8 || reason.top >= title.bottom];
+})"""
+HELD_BY_N1 = r"^10\.77\.0\.100 is held by n1$"
 
 
 @pytest.fixture(scope="module")
@@ -25,53 +49,101 @@ def browser():
 def page(three, serve, browser):
     """That of n2, of a cluster of three."""
     browser.open(serve(three["n2"]).url)
-    browser.wait_text("#headline", "^web is served by n1$")
+    browser.wait_text("#headline", HELD_BY_N1)
     yield browser
     assert browser.complaints() == []
 
 
-def test_a_takeover_a_drain_and_the_death_of_the_daemon_are_seen_as_they_happen(three, page):
+def test_a_drain_a_failover_and_the_death_of_the_daemon_are_seen_as_they_happen(three, page):
     assert "If n1 fails, n2 takes over." in page.text("#verdict")
     assert page.run("return document.title").startswith("✓")
 
     assert three["n1"].tool("drain").returncode == 0
-    page.wait_text("#headline", "^web is served by n2$")
-    page.wait_text("#nodes", "n1\\s+drained")
+    page.wait_text("#headline", "is held by n2$")
+    page.wait_text("#nodes", "n1\\s+alive, drained")
     page.wait_text("#events", "web moved from n1 to n2")
 
     assert three["n1"].tool("undrain").returncode == 0
-    page.wait_text("#headline", "^web is served by n1$")
+    page.wait_text("#headline", HELD_BY_N1)
     three.net.isolate("n1")
-    page.wait_text("#headline", "^web is served by n2$")
-    page.wait_text("#problems", "Node n1 is dead")
-    assert page.text("#problems code")  # what to type
+    page.wait_text("#vips", "held by n2")
     page.wait_text("#events", "n1 is dead")
 
     three["n2"].kill()
-    page.wait_text("#headline", "^The daemon on n2 does not answer$")
-    page.wait_text("#problems", "Is vipgossipd running\\?")
+    page.wait_text("#headline", "^Cannot connect to vipgossipd$")
+    assert page.text("#problems code") == "systemctl start vipgossipd"
+    assert page.text("#level") == "UNKNOWN"
     assert page.run("return document.title").startswith("?")
     # The picture of the past is grey.
     assert "grayscale(1)" in page.run(FILTER)
     three.start("n2")
-    page.wait_text("#headline", "^web is served by n2$")
+    page.wait_text("#detail", "is held by n2$")
     assert page.run(FILTER) == "none"
 
 
-def test_an_address_that_is_not_served_as_it_should_be_is_not_green(three, page):
+def test_each_problem_has_its_own_headline_and_a_command_to_copy(three, page):
+    three["n1"].kill()
+    three.net.hosts["n3"].ns.ip("addr add 10.77.0.100/32 dev eth0")
+    page.wait_text("#vips", "used by another program on n3")
+    page.wait_text("#problems", "Node n1 ")
+    assert page.text("#level") == "CRITICAL"
+    status, headlines = page.run("return [facts, [...document.querySelectorAll("
+                                 "'#verdict :is(h1, h2)')].map(one => one.textContent)]")
+    assert len(headlines) == len(status["problems"]) >= 2
+    for headline, problem in zip(headlines, status["problems"]):
+        assert problem.lower().startswith(headline.lower())
+    assert page.run("return document.title").startswith(f"✗ {headlines[0]}")
+
+    command = page.text("#problems code")
+    assert f"'{command}'" in " ".join(status["problem_remedies"])
+    page.run("addEventListener('copy', () => window.taken = String(getSelection()).trim())")
+    page.driver.find_element("css selector", "#problems button").click()
+    assert page.run("return window.taken") == command
+
+
+def test_colour_means_state_and_an_event_has_its_reason_apart(three, page):
+    assert {tone for tone, _, _ in page.run(COLOURED)} == {"good"}
     for wrong in ("service: {state: 'failed'}", "routes: [{error: 'refused'}]"):
         assert page.run(f"return judge({{holder: 'n2', {wrong}}}).tone") == "warn"
-    three.net.hosts["n3"].ns.ip("addr add 10.77.0.100/32 dev eth0")
-    page.wait_text("#headline", "^web is used by another program on n3$")
-    assert page.run("return document.querySelectorAll('li.card.bad').length") == 1
+
+    assert three["n3"].stop() == 0
+    page.wait_text("#events", "n3 left")
+    three.net.isolate("n1")
+    page.wait_text("#events", "web moved from n1 to n2")
+    page.wait_text("#nodes", "n1\\s+dead")
+    page.wait_text("#level", "^WARNING$|^CRITICAL$")
+    for scheme in ("dark", "light"):
+        page.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {
+            "features": [{"name": "prefers-color-scheme", "value": scheme}]})
+        coloured = page.run(COLOURED)
+        assert all(tone and words for tone, _, words in coloured), coloured
+        signs = {(tone, shape) for tone, shape, _ in coloured if shape}
+        assert len(signs) == len(dict(signs)) == len({shape for _, shape in signs}) >= 2
+
+    for width in (360, 1200):
+        page.width(width)
+        assert ["n3 left", "clean shutdown", True] in page.run(EVENTS)
+        assert page.run("return document.documentElement.scrollWidth") <= width
+
+
+def test_twelve_nodes_show_only_the_broken_paths(make_cluster, serve, browser):
+    cluster = make_cluster(12, interval="300ms")
+    cluster.start()
+    cluster.wait_holder("n1")
+    browser.open(serve(cluster["n1"]).url)
+    browser.wait_text("#paths", "^No broken network paths among the 12 live nodes.$")
+    assert browser.run("return document.querySelectorAll('#nodes tbody tr').length") == 12
+    assert browser.run("return document.querySelectorAll('svg:not(.sign)').length") == 0
+    cluster.net.cut("n1", "n7", both=False)
+    browser.wait_text("#paths", "^n7 does not hear n1 directly$")
 
 
 def test_without_its_server_the_page_shows_no_green_picture(three, serve, browser):
     server = serve(three["n3"])
     browser.open(server.url)
-    browser.wait_text("#headline", "^web is served by n1$")
+    browser.wait_text("#headline", HELD_BY_N1)
     assert server.close() == 0
-    browser.wait_text("#headline", "does not answer")
+    browser.wait_text("#headline", "^vipgossip serve is not responding$")
     browser.wait_text("#problems", "systemctl status vipgossip-serve")
 
 
@@ -81,15 +153,18 @@ def test_what_a_check_says_stays_text(make_cluster, serve, browser):
     cluster.start()
     cluster.wait_holder("n1")
     browser.open(serve(cluster["n1"]).url)
-    browser.wait_text("#checks", "evil\\s+fails.*<img src=x")
+    browser.wait_text("#checks", "evil\\s+failed[^<]*<img src=x")
+    browser.wait_text("#problems", "<img src=x")
     assert browser.run("return document.images.length") == 0
     assert "broken" not in browser.run("return document.title")
 
 
-def test_it_fits_a_phone_and_has_a_name_for_everything(page):
+def test_it_fits_a_phone_names_everything_and_makes_the_address_prominent(page):
     for width in (360, 1200):
         page.width(width)
         assert page.run("return document.documentElement.scrollWidth") <= width
+        assert page.text("#vips h3") == "10.77.0.100"
+        assert page.run(FONT_SIZE, "#vips h3") > 1.3 * page.run(FONT_SIZE, "#vips .state")
     assert page.run(NAMELESS) == 0
     assert page.run("return document.querySelector('[role=status] h1').innerText")
     assert page.run("return [...document.querySelectorAll('h1, h2, h3')].length") >= 5

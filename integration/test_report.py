@@ -47,12 +47,12 @@ def test_report_has_what_the_other_nodes_say_of_themselves_and_how_old_it_is(mak
     cluster.wait_until(lambda: cluster["n2"].sees("n3")["elects"]["web"] == "n2", "n3 has told n2")
     text = report(cluster["n2"]).stdout.partition("=== nodes: ")[2].partition("===")[0]
     first, _, second = text.partition("\nn3 (alive), ")
-    assert re.search(r"n1 \(dead\), .* ago, and may be otherwise now:\n  healthy; not drained",
+    assert re.search(r"n1 \(dead\), .* ago, so this may be out of date:\n  healthy; not drained",
                      first), first
     assert re.match(r".* ago, direct:\n"
                     r"  healthy; drained; (hears every live node|does not hear n1)\n"
-                    r"  configuration [0-9a-f]{8}, the same as here\n"
-                    r"  VIP web: does not hold it.*; priority 100; elects n2", second), second
+                    r"  configuration [0-9a-f]{8}, same as on this node\n"
+                    r"  VIP web: not the holder.*; priority 100; elects n2", second), second
     assert "\nn2 (" not in text
 
 

@@ -62,7 +62,10 @@ def test_without_a_daemon_it_says_so_and_finds_the_next_one(two, serve):
     two.wait_until(lambda: server.ask("/metrics")[0] == 503, "there are no metrics")
     code, _, text = server.ask("/status")
     assert (code, json.loads(text)["status"]) == (503, "unknown")
-    assert "is vipgossipd running?" in json.loads(text)["problems"][0]
+    assert json.loads(text)["problem_codes"] == ["no_daemon"]
+    assert "cannot connect to vipgossipd" in json.loads(text)["problems"][0]
+    assert "'systemctl start vipgossipd'" in json.loads(text)["problem_remedies"][0]
+    assert "\n  Fix: run 'systemctl start vipgossipd'" in server.ask("/metrics")[2]
     assert server.ask("/")[0] == 200
     two.start("n2")
     two.wait_until(lambda: server.ask("/status")[0] == 200, "the new daemon is asked")
@@ -71,8 +74,8 @@ def test_without_a_daemon_it_says_so_and_finds_the_next_one(two, serve):
 def test_a_frozen_daemon_is_to_be_restarted(two, serve):
     server = serve(two["n2"])
     two["n2"].kill(signal.SIGSTOP)
-    two.wait_until(lambda: "it hangs" in str(
-        json.loads(server.ask("/status")[2])["problems"]), "it says what to type")
+    two.wait_until(lambda: "systemctl restart vipgossipd" in str(
+        json.loads(server.ask("/status")[2])["problem_remedies"]), "it advises a restart")
 
 
 def test_others_than_readers_of_this_host_are_refused_at_once(two, serve):

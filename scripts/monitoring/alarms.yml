@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: MIT
-# Alarms of a vipgossip cluster for Prometheus:
+# Prometheus alerting rules for vipgossip:
 #
 #   rule_files: [/usr/share/vipgossip/monitoring/alarms.yml]
 #
-# Every node is asked, and each tells what it sees of the others. So an alarm still comes when the
-# node that it is about has gone. Clusters are told apart by their names. docs/MONITORING.md says how
-# the metrics get here.
+# Scrape every node. Each one also reports on its peers, so an alert still fires when the affected
+# node is down. Clusters are distinguished by name. docs/MONITORING.md describes the setup.
 groups:
   - name: vipgossip
     rules:
@@ -20,10 +19,10 @@ groups:
         annotations:
           summary: No node holds VIP {{ $labels.vip }} of cluster {{ $labels.cluster }}
           description: >-
-            Nobody can reach its addresses. `vipgossip status` on any node says what keeps the nodes
-            from holding it.
+            Clients cannot reach its addresses. Run `vipgossip status` on any node to see the cause
+            and the fix.
 
-      # Each side of a network that is cut in two sees one holder only, its own.
+      # In a network partition, each side sees only its own holder.
       - alert: VipgossipVipWithTwoHolders
         expr: |
           max by (cluster, vip) (
@@ -40,8 +39,9 @@ groups:
         annotations:
           summary: '{{ $value }} nodes hold VIP {{ $labels.vip }} of cluster {{ $labels.cluster }}'
           description: >-
-            The nodes do not hear each other. Look at the network between them, and for UDP port 7112
-            in their firewalls: `vipgossip doctor` asks every node.
+            Split brain: the nodes do not hear each other. Check the network between them, and that
+            their firewalls allow the cluster's UDP port (7112 by default). `vipgossip doctor`
+            probes every node.
 
       - alert: VipgossipVipUnreachable
         expr: |
@@ -56,10 +56,10 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: VIP {{ $labels.vip }} of cluster {{ $labels.cluster }} is held, and no node reaches it
+          summary: VIP {{ $labels.vip }} of cluster {{ $labels.cluster }} is unreachable
           description: >-
-            Its holder has the address, and the network does not let anybody there: a cloud that has to
-            allow it first, or a switch. `vipgossip status` says what to do.
+            The holder has the address, but the network drops traffic for it, for example because of
+            a cloud's or a switch's address filter. Run `vipgossip status` to see the fix.
 
       - alert: VipgossipNodeDead
         expr: |
@@ -71,9 +71,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Node {{ $labels.node }} of cluster {{ $labels.cluster }} does not answer
+          summary: Node {{ $labels.node }} of cluster {{ $labels.cluster }} is not responding
           description: >-
-            The others hold its VIPs. Is the host up, and does vipgossipd run there?
+            Check that the host is up and that vipgossipd is running. Run `vipgossip status` on
+            another node to see the cause and who holds the VIPs.
 
       # A daemon that was stopped for maintenance, and forgotten.
       - alert: VipgossipNodeAway
@@ -86,12 +87,12 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: vipgossipd does not run on {{ $labels.node }} of cluster {{ $labels.cluster }}
+          summary: vipgossipd is not running on {{ $labels.node }} of cluster {{ $labels.cluster }}
           description: >-
-            It was stopped in order, or has never run. Until it runs there is one node fewer that could
-            take over.
+            The daemon was shut down cleanly or has never been heard. Until it runs, the node is not
+            available for a failover.
 
-      # It names no node: for the odd one it is all the others that differ.
+      # No node is named: from the odd node's point of view, all the others differ.
       - alert: VipgossipConfigurationDiffers
         expr: |
           max by (cluster) (
@@ -104,7 +105,7 @@ groups:
         annotations:
           summary: The nodes of cluster {{ $labels.cluster }} have different configurations
           description: >-
-            `vipgossip status` on any node says which one is the odd one, and what to type.
+            Run `vipgossip status` on any node to see which node differs and how to fix it.
 
       - alert: VipgossipVipFlaps
         expr: |
@@ -114,33 +115,32 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: VIP {{ $labels.vip }} of cluster {{ $labels.cluster }} moves again and again
+          summary: VIP {{ $labels.vip }} of cluster {{ $labels.cluster }} is flapping
           description: >-
-            `vipgossip events --since 30m` says why: a check that fails now and then, or a link that
-            loses datagrams.
+            Run `vipgossip events --since 30m` to see why. The usual causes are an intermittent
+            check and packet loss.
 
-      # What `vipgossip status` calls critical beside the above: a foreign host that uses an address, a
-      # lost majority.
+      # Any other critical problem, such as an address conflict or a lost quorum.
       - alert: VipgossipCritical
         expr: vipgossip_status == 2
         for: 2m
         labels:
           severity: critical
         annotations:
-          summary: vipgossip is critical on {{ $labels.instance }}
-          description: '`vipgossip status` there says what is wrong, and what to do.'
+          summary: vipgossip reports CRITICAL on {{ $labels.instance }}
+          description: Run `vipgossip status` on that node to see the problem and the fix.
 
-      # A failing check, a refused reload, a missing route. It waits longer than the alarms that say more.
+      # A failed check, a refused reload, a missing route. Fires later than the specific alerts.
       - alert: VipgossipWarning
         expr: vipgossip_status == 1
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: vipgossip warns on {{ $labels.instance }}
-          description: '`vipgossip status` there says what is wrong, and what to do.'
+          summary: vipgossip reports WARNING on {{ $labels.instance }}
+          description: Run `vipgossip status` on that node to see the problem and the fix.
 
-      # A daemon that is dead, or whose metrics do not come here, would else look like no problem.
+      # Without this, a dead daemon or a broken exporter would look healthy.
       - alert: VipgossipMetricsMissing
         expr: |
           max by (cluster, node, job, instance) (
@@ -151,7 +151,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: No metrics of node {{ $labels.node }} of cluster {{ $labels.cluster }}
+          summary: No metrics from node {{ $labels.node }} of cluster {{ $labels.cluster }}
           description: >-
-            Does vipgossipd run there, and what serves its metrics? A node that was taken away for good is
-            forgotten after a day.
+            Check that vipgossipd and its exporter (`vipgossip serve` or the textfile job) are
+            running. For a node that was removed for good, this alert resolves after a day.

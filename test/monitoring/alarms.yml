@@ -97,8 +97,8 @@ tests:
             exp_annotations:
               summary: No node holds VIP nobody of cluster one
               description: >-
-                Nobody can reach its addresses. `vipgossip status` on any node says what keeps the nodes
-                from holding it.
+                Clients cannot reach its addresses. Run `vipgossip status` on any node to see the
+                cause and the fix.
       - eval_time: 2m
         alertname: VipgossipVipWithTwoHolders
         exp_alerts:
@@ -106,40 +106,44 @@ tests:
             exp_annotations:
               summary: 2 nodes hold VIP both of cluster one
               description: >-
-                The nodes do not hear each other. Look at the network between them, and for UDP port 7112
-                in their firewalls: `vipgossip doctor` asks every node.
+                Split brain: the nodes do not hear each other. Check the network between them, and
+                that their firewalls allow the cluster's UDP port (7112 by default). `vipgossip
+                doctor` probes every node.
           - exp_labels: {severity: critical, cluster: one, vip: cut}
             exp_annotations:
               summary: 2 nodes hold VIP cut of cluster one
               description: >-
-                The nodes do not hear each other. Look at the network between them, and for UDP port 7112
-                in their firewalls: `vipgossip doctor` asks every node.
+                Split brain: the nodes do not hear each other. Check the network between them, and
+                that their firewalls allow the cluster's UDP port (7112 by default). `vipgossip
+                doctor` probes every node.
       - eval_time: 2m
         alertname: VipgossipVipUnreachable
         exp_alerts:
           - exp_labels: {severity: critical, cluster: one, vip: swallowed}
             exp_annotations:
-              summary: VIP swallowed of cluster one is held, and no node reaches it
+              summary: VIP swallowed of cluster one is unreachable
               description: >-
-                Its holder has the address, and the network does not let anybody there: a cloud that has
-                to allow it first, or a switch. `vipgossip status` says what to do.
+                The holder has the address, but the network drops traffic for it, for example
+                because of a cloud's or a switch's address filter. Run `vipgossip status` to see the
+                fix.
       - eval_time: 2m
         alertname: VipgossipNodeDead
         exp_alerts:
           - exp_labels: {severity: warning, cluster: one, node: n2}
             exp_annotations:
-              summary: Node n2 of cluster one does not answer
+              summary: Node n2 of cluster one is not responding
               description: >-
-                The others hold its VIPs. Is the host up, and does vipgossipd run there?
+                Check that the host is up and that vipgossipd is running. Run `vipgossip status` on
+                another node to see the cause and who holds the VIPs.
       - eval_time: 61m
         alertname: VipgossipNodeAway
         exp_alerts:
           - exp_labels: {severity: warning, cluster: one, node: n3}
             exp_annotations:
-              summary: vipgossipd does not run on n3 of cluster one
+              summary: vipgossipd is not running on n3 of cluster one
               description: >-
-                It was stopped in order, or has never run. Until it runs there is one node fewer that could
-                take over.
+                The daemon was shut down cleanly or has never been heard. Until it runs, the node is
+                not available for a failover.
       - eval_time: 11m
         alertname: VipgossipConfigurationDiffers
         exp_alerts:
@@ -147,16 +151,16 @@ tests:
             exp_annotations:
               summary: The nodes of cluster one have different configurations
               description: >-
-                `vipgossip status` on any node says which one is the odd one, and what to type.
+                Run `vipgossip status` on any node to see which node differs and how to fix it.
       - eval_time: 4m
         alertname: VipgossipVipFlaps
         exp_alerts:
           - exp_labels: {severity: warning, cluster: one, vip: flaps}
             exp_annotations:
-              summary: VIP flaps of cluster one moves again and again
+              summary: VIP flaps of cluster one is flapping
               description: >-
-                `vipgossip events --since 30m` says why: a check that fails now and then, or a link that
-                loses datagrams.
+                Run `vipgossip events --since 30m` to see why. The usual causes are an intermittent
+                check and packet loss.
       - eval_time: 60m
         alertname: VipgossipVipFlaps
       - eval_time: 3m
@@ -164,21 +168,21 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: v, instance: a}
             exp_annotations:
-              summary: vipgossip is critical on a
-              description: '`vipgossip status` there says what is wrong, and what to do.'
+              summary: vipgossip reports CRITICAL on a
+              description: Run `vipgossip status` on that node to see the problem and the fix.
       - eval_time: 16m
         alertname: VipgossipWarning
         exp_alerts:
           - exp_labels: {severity: warning, job: v, instance: c}
             exp_annotations:
-              summary: vipgossip warns on c
-              description: '`vipgossip status` there says what is wrong, and what to do.'
+              summary: vipgossip reports WARNING on c
+              description: Run `vipgossip status` on that node to see the problem and the fix.
       - eval_time: 30m
         alertname: VipgossipMetricsMissing
         exp_alerts:
           - exp_labels: {severity: warning, cluster: one, node: n2, job: v, instance: b}
             exp_annotations:
-              summary: No metrics of node n2 of cluster one
+              summary: No metrics from node n2 of cluster one
               description: >-
-                Does vipgossipd run there, and what serves its metrics? A node that was taken away for good
-                is forgotten after a day.
+                Check that vipgossipd and its exporter (`vipgossip serve` or the textfile job) are
+                running. For a node that was removed for good, this alert resolves after a day.

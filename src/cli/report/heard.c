@@ -52,11 +52,11 @@ static void print_age(const json_t *node, FILE *out)
 
     (void)fprintf(out, "%s (%s), ", facts_text_or(node, "name", "?"), state);
     if (facts_number(node, "last_heard_ms") < 0)
-        (void)fprintf(out, "never heard here\n");
+        (void)fprintf(out, "never heard by this node\n");
     else if (facts_is(node, "state", "alive"))
-        (void)fprintf(out, "%s ago, %s:\n", age.text, facts_text_or(node, "path", "-"));
+        (void)fprintf(out, "last heard %s ago, %s:\n", age.text, facts_text_or(node, "path", "-"));
     else
-        (void)fprintf(out, "%s ago, and may be otherwise now:\n", age.text);
+        (void)fprintf(out, "last heard %s ago, so this may be out of date:\n", age.text);
 }
 
 static void print_node(const json_t *node, FILE *out)
@@ -71,23 +71,23 @@ static void print_node(const json_t *node, FILE *out)
         (void)fprintf(out, "; hears every live node");
     print_list("does not hear", unheard, out);
     (void)fprintf(out, "\n  configuration %s, %s", facts_text_or(node, "config_hash", "-"),
-                  facts_is(node, "config", "differs") ? "another one than here"
-                                                      : "the same as here");
-    print_list("it differs in VIP", json_object_get(node, "config_vips"), out);
+                  facts_is(node, "config", "differs") ? "differs from this node's"
+                                                      : "same as on this node");
+    print_list("differs in VIP", json_object_get(node, "config_vips"), out);
     (void)fputc('\n', out);
 }
 
 static const char *part_of(const json_t *vip, const char *name)
 {
     if (has(json_object_get(vip, "faults"), name))
-        return "is in fault";
+        return "in fault";
     if (has(json_object_get(vip, "holders"), name))
-        return "holds it";
+        return "holder";
     if (has(json_object_get(vip, "verified_by"), name))
-        return "does not hold it, and reaches its holder";
+        return "not the holder, reaches the VIP";
     if (has(json_object_get(vip, "unverified_by"), name))
-        return "does not hold it, and does not reach its holder";
-    return "does not hold it";
+        return "not the holder, cannot reach the VIP";
+    return "not the holder";
 }
 
 static void print_vip(const json_t *node, const json_t *vip, FILE *out)
@@ -140,7 +140,6 @@ void heard_print(const char *control_socket, FILE *out)
     if (facts == NULL)
         (void)fprintf(out, "%s\n", error.text);
     json_decref(facts);
-    (void)fprintf(out,
-                  "\nWhat its checks, its doctor and its log say a node keeps for itself: type "
-                  "'vipgossip report' there for that.\n");
+    (void)fprintf(out, "\nFor another node's checks, doctor results and events, run "
+                       "'vipgossip report' on that node.\n");
 }

@@ -55,7 +55,7 @@ static void print_head(FILE *out)
         (void)strftime(text, sizeof(text), "%Y-%m-%dT%H:%M:%SZ", &utc);
     (void)fprintf(
         out,
-        "vipgossip report of %s. Keys, passwords and arguments of programs are " SECRET_SHOWN
+        "vipgossip report, created %s. Keys, passwords and program arguments are " SECRET_SHOWN
         ".\n\nvipgossip  %s\n",
         text, VG_VERSION);
     print_system(out);
@@ -68,17 +68,18 @@ static void print_configuration(const struct invocation *invocation, json_t *sec
     FILE *file = NULL;
 
     if (!doctor_find_configuration(invocation, path)) {
-        (void)fputs("It is in the environment of the daemon, which is not shown.\n", out);
+        (void)fputs("The daemon is configured by environment variables, which are not shown.\n",
+                    out);
         free(text);
         return;
     }
-    (void)fprintf(out, "%s, without its comments:\n\n", path);
+    (void)fprintf(out, "%s, without comments:\n\n", path);
     /* O_NONBLOCK: a named pipe without a writer must not hang the report. */
     const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
     if (fd >= 0)
         file = fdopen(fd, "r");
     if (file == NULL || text == NULL) {
-        (void)fprintf(out, "It cannot be read: %s\n", strerror(errno));
+        (void)fprintf(out, "Cannot read the file: %s\n", strerror(errno));
     } else {
         (void)!fread(text, 1, CONFIGURATION_MAX - 1, file);
         configuration_print(text, secrets, out);
@@ -108,7 +109,7 @@ static void print_all(const struct invocation *invocation, json_t *secrets, FILE
     print_head(out);
     print_title(out, "status: the cluster as this node sees it");
     run(invocation, status_command, 0, out);
-    print_title(out, "nodes: what each one says of itself, as far as this node has heard it");
+    print_title(out, "nodes: what each node last reported about itself");
     heard_print(invocation->socket, out);
     print_title(out, "doctor");
     run(invocation, doctor_command, FLAG_VERBOSE, out);
@@ -154,8 +155,8 @@ static int write_file(const char *path, const char *text, FILE *err)
 
     if (file == NULL || fputs(text, file) == EOF || fclose(file) != 0) {
         (void)fprintf(err,
-                      "vipgossip: cannot write %s: %s; name a new file in a directory that "
-                      "you may write to\n",
+                      "vipgossip: cannot write %s: %s; choose a new file in a writable "
+                      "directory\n",
                       path, strerror(errno));
         return CLI_REFUSED;
     }

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 # The parts of the page's script, in their order.
-set(SCRIPTS state.js elements.js words.js meaning.js cards.js map.js hour.js present.js)
+set(SCRIPTS state.js elements.js words.js meaning.js verdict.js tables.js timeline.js events.js
+            present.js)
 set(PAGE_BYTES ${CMAKE_CURRENT_BINARY_DIR}/page_bytes.c)
 list(JOIN SCRIPTS "," SCRIPT_NAMES)
 list(TRANSFORM SCRIPTS PREPEND page/)

@@ -69,6 +69,15 @@ static enum MHD_Result refuse(struct guest *guest, unsigned code, const char *se
     return send_text(guest, code, TEXT_TYPE, text);
 }
 
+static enum MHD_Result refuse_without_daemon(struct guest *guest, const struct ask_failure *why)
+{
+    char *text = NULL;
+
+    if (asprintf(&text, "%s\n  Fix: %s\n", why->problem, why->remedy) < 0)
+        text = NULL;
+    return send_text(guest, MHD_HTTP_SERVICE_UNAVAILABLE, TEXT_TYPE, text);
+}
+
 static enum MHD_Result put_aside(struct guest *guest)
 {
     if (guest->leaves)
@@ -105,9 +114,9 @@ static enum MHD_Result answer_status(struct guest *guest)
     case BOARD_LOST:
         break;
     }
-    unknown = json_pack("{s:s,s:[s],s:[s],s:[s]}", "status", "unknown", "problems", board->error,
-                        "problem_codes", "no_daemon", "problem_remedies",
-                        "run 'vipgossip doctor' on this host");
+    unknown =
+        json_pack("{s:s,s:[s],s:[s],s:[s]}", "status", "unknown", "problems", board->error.problem,
+                  "problem_codes", "no_daemon", "problem_remedies", board->error.remedy);
     text = json_dumps(unknown, JSON_INDENT(2) | JSON_PRESERVE_ORDER);
     json_decref(unknown);
     return send_text(guest, MHD_HTTP_SERVICE_UNAVAILABLE, JSON_TYPE, text);
@@ -143,7 +152,7 @@ static enum MHD_Result answer_metrics(struct guest *guest)
     case BOARD_LOST:
         break;
     }
-    return refuse(guest, MHD_HTTP_SERVICE_UNAVAILABLE, board->error);
+    return refuse_without_daemon(guest, &board->error);
 }
 
 static enum MHD_Result answer_events(struct guest *guest)
@@ -152,7 +161,7 @@ static enum MHD_Result answer_events(struct guest *guest)
 
     if (guest_followers(guest->server) >= FOLLOWERS_MAX)
         return refuse(guest, MHD_HTTP_SERVICE_UNAVAILABLE,
-                      "as many follow the events as there are places: close some pages");
+                      "too many event streams are open: close some browser tabs");
     switch (board_follow(board)) {
     case BOARD_WAITING:
         return put_aside(guest);
@@ -161,7 +170,7 @@ static enum MHD_Result answer_events(struct guest *guest)
     case BOARD_LOST:
         break;
     }
-    return refuse(guest, MHD_HTTP_SERVICE_UNAVAILABLE, board->events_error);
+    return refuse_without_daemon(guest, &board->events_error);
 }
 
 static const struct {
@@ -189,17 +198,16 @@ static unsigned find_fault(const struct guest *guest, const char *method, const 
     }
     if (!request_is_from_here(MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Origin"),
                               host)) {
-        *ret = "pages of other sites may not ask here";
+        *ret = "cross-origin requests are not allowed";
         return MHD_HTTP_FORBIDDEN;
     }
     if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0) {
-        *ret = "there is nothing to change here: only GET and HEAD are known. 'vipgossip --help' "
-               "lists what changes something";
+        *ret = "this server is read-only: only GET and HEAD are allowed";
         return MHD_HTTP_METHOD_NOT_ALLOWED;
     }
     if ((length != NULL && strcmp(length, "0") != 0) ||
         MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Transfer-Encoding") != NULL) {
-        *ret = "a question has no body";
+        *ret = "a request must not have a body";
         return MHD_HTTP_BAD_REQUEST;
     }
     return 0;
@@ -235,5 +243,5 @@ enum MHD_Result answer_request(void *server, struct MHD_Connection *connection, 
             return pages[i].answer(guest);
     }
     return refuse(guest, MHD_HTTP_NOT_FOUND,
-                  "there are / (a page for people), /status, /metrics and /events");
+                  "not found: try / (the status page), /status, /metrics or /events");
 }

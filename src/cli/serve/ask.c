@@ -5,10 +5,16 @@
 #include "shared/client.h"
 
 #include <errno.h>
+#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define BUFFER_FIRST (64U * 1024U)
+
+/* Remedies. Only the daemon knows whether it runs in a container, so they cover both cases. */
+#define START    "run 'systemctl start vipgossipd' or start the vipgossip container"
+#define RESTART  "run 'systemctl restart vipgossipd' or restart the vipgossip container"
+#define READ_LOG "read 'journalctl -u vipgossipd' or the container's log"
 
 /* Frees itself when both of its handles are closed. */
 struct ask {
@@ -41,43 +47,38 @@ void ask_stop(struct ask *ask)
     uv_close((uv_handle_t *)&ask->patience, on_closed);
 }
 
-static void finish(struct ask *ask, const char *why)
+__attribute__((format(printf, 3, 4))) static void finish(struct ask *ask, const char *remedy,
+                                                         const char *format, ...)
 {
     const struct ask_listener listener = ask->listener;
+    struct ask_failure why = {.remedy = remedy};
+    va_list arguments;
 
     if (uv_is_closing((uv_handle_t *)&ask->pipe))
         return;
+    va_start(arguments, format);
+    (void)vsnprintf(why.problem, sizeof(why.problem), format, arguments);
+    va_end(arguments);
     ask_stop(ask);
-    listener.end(listener.arg, why);
+    listener.end(listener.arg, &why);
 }
 
 static void finish_late(uv_timer_t *timer)
 {
-    finish(
-        timer->data,
-        "vipgossipd does not answer, it hangs or is frozen: type 'systemctl restart vipgossipd'");
+    finish(timer->data, RESTART, "vipgossipd is not responding: it hangs or is frozen");
 }
 
 static void finish_unopened(struct ask *ask, int error)
 {
-    char text[512];
-
     if (error == UV_EACCES || error == UV_EPERM)
-        (void)snprintf(text, sizeof(text),
-                       "no access to %s: run 'vipgossip serve' as a member of its group, which is "
-                       "usually vipgossip",
-                       ask->path);
+        finish(ask, "run 'vipgossip serve' as a member of the socket's group, usually vipgossip",
+               "no access to the control socket: %s", ask->path);
     else if (error == UV_EAGAIN)
-        (void)snprintf(text, sizeof(text),
-                       "vipgossipd does not answer at %s, it hangs, is frozen or has too many "
-                       "clients: type 'systemctl restart vipgossipd'",
-                       ask->path);
+        finish(ask, RESTART,
+               "vipgossipd is not responding: it hangs, is frozen or has too many clients at %s",
+               ask->path);
     else
-        (void)snprintf(text, sizeof(text),
-                       "no daemon answers at %s (%s): is vipgossipd running? "
-                       "'systemctl status vipgossipd' shows it",
-                       ask->path, uv_strerror(error));
-    finish(ask, text);
+        finish(ask, START, "cannot connect to vipgossipd: %s (%s)", ask->path, uv_strerror(error));
 }
 
 /* Hands out every value that is there as a whole. False: the conversation has ended. */
@@ -97,7 +98,7 @@ static bool take_values(struct ask *ask)
             return false;
     }
     if (result < 0) {
-        finish(ask, error.text);
+        finish(ask, READ_LOG, "%s", error.text);
         return false;
     }
     ask->length -= begin;
@@ -132,9 +133,9 @@ static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
 
     (void)buffer;
     if (length == UV_EOF) {
-        finish(ask, "vipgossipd closed the connection: it stopped or restarts; see its log");
+        finish(ask, READ_LOG, "vipgossipd closed the connection: it has stopped or is restarting");
     } else if (length < 0) {
-        finish(ask, "the connection to vipgossipd broke: see its log");
+        finish(ask, READ_LOG, "lost the connection to vipgossipd: %s", uv_strerror((int)length));
     } else {
         ask->length += (size_t)length;
         (void)take_values(ask);

@@ -8,11 +8,17 @@
 #include <jansson.h>
 #include <uv.h>
 
+/* Why a conversation ended, for people. */
+struct ask_failure {
+    char problem[512];
+    const char *remedy; /* a string literal */
+};
+
 /* Who asks. None of it is called before ask_start() has returned. */
 struct ask_listener {
     void (*opened)(void *arg);               /* the daemon has the question; or NULL */
     void (*value)(void *arg, json_t *value); /* the value is the listener's */
-    void (*end)(void *arg, const char *why); /* the last call; `why` is a sentence for people */
+    void (*end)(void *arg, const struct ask_failure *why); /* the last call */
     void *arg;
 };
 

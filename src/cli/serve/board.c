@@ -13,6 +13,11 @@
 #define WAIT_MS  3000 /* for an answer of the daemon */
 #define RETRY_MS 1000 /* after the end of the events */
 
+static const struct ask_failure out_of_memory = {
+    .problem = "vipgossip serve is out of memory",
+    .remedy = "free some memory on this host",
+};
+
 void board_init(struct board *board, uv_loop_t *loop, const char *socket)
 {
     memset(board, 0, sizeof(*board));
@@ -48,12 +53,12 @@ static void on_facts(void *arg, json_t *facts)
     board->changed(board->arg);
 }
 
-static void on_no_facts(void *arg, const char *why)
+static void on_no_facts(void *arg, const struct ask_failure *why)
 {
     struct board *board = arg;
 
     forget_facts(board);
-    (void)snprintf(board->error, sizeof(board->error), "%s", why);
+    board->error = *why;
     board->heard_ms = uv_now(board->loop);
     board->status = NULL;
     board->changed(board->arg);
@@ -70,7 +75,7 @@ enum board_state board_look(struct board *board, uint64_t asked_ms)
     board->status = ask_start(board->loop, board->socket, CONTROL_STATUS, WAIT_MS, &listener);
     if (board->status != NULL)
         return BOARD_WAITING;
-    (void)snprintf(board->error, sizeof(board->error), "out of memory: free some and try again");
+    board->error = out_of_memory;
     forget_facts(board);
     return BOARD_LOST;
 }
@@ -122,14 +127,14 @@ static void on_followed(void *arg)
     board->changed(board->arg);
 }
 
-static void on_no_events(void *arg, const char *why)
+static void on_no_events(void *arg, const struct ask_failure *why)
 {
     struct board *board = arg;
 
     board->follower = NULL;
     board->follows = false;
     board->tried_ms = uv_now(board->loop);
-    (void)snprintf(board->events_error, sizeof(board->events_error), "%s", why);
+    board->events_error = *why;
     board->changed(board->arg);
 }
 
@@ -143,7 +148,10 @@ enum board_state board_follow(struct board *board)
     if (board->tried_ms != 0 && uv_now(board->loop) - board->tried_ms < RETRY_MS)
         return BOARD_LOST;
     board->follower = ask_start(board->loop, board->socket, CONTROL_EVENTS_FOLLOW, 0, &listener);
-    return board->follower != NULL ? BOARD_WAITING : BOARD_LOST;
+    if (board->follower != NULL)
+        return BOARD_WAITING;
+    board->events_error = out_of_memory;
+    return BOARD_LOST;
 }
 
 void board_leave(struct board *board)

@@ -30,12 +30,12 @@ struct board {
     struct ask *status; /* NULL: none is on its way */
     json_t *facts;      /* with the status and the problems; NULL: the last question failed */
     uint64_t heard_ms;  /* of the loop; when it was answered, or was not; 0: never asked */
-    char error[512];
+    struct ask_failure error;
 
     struct ask *follower;
     bool follows; /* the daemon has taken the follower */
     uint64_t tried_ms;
-    char events_error[512];
+    struct ask_failure events_error;
     char *events[BOARD_EVENTS_MAX]; /* line number n is in [n % BOARD_EVENTS_MAX] */
     uint64_t event_count;           /* that ever were */
 };

@@ -56,7 +56,7 @@ static int run(uv_loop_t *loop, int fd, const char *socket, const struct request
         return CLI_REFUSED;
     error = confine_server();
     if (error < 0) {
-        log_error("cannot filter the system calls: %s", strerror(-error));
+        log_error("cannot install the seccomp filter: %s", strerror(-error));
         return CLI_REFUSED;
     }
     (void)uv_run(loop, UV_RUN_DEFAULT);
@@ -94,17 +94,17 @@ int main(int argc, char *argv[])
 
     log_open("vipgossip serve", LOG_LEVEL_INFO);
     if (argc != 4) {
-        log_error("this program is started by 'vipgossip serve'; type that");
+        log_error("do not run this program directly: run 'vipgossip serve'");
         return CLI_USAGE;
     }
     if (!listen_parse(argv[1], &endpoint)) {
-        log_error("--listen '%.80s' is no address with a port, such as 127.0.0.1:9712 or "
+        log_error("--listen '%.80s' is not an address and port, such as 127.0.0.1:9712 or "
                   "[::1]:9712",
                   argv[1]);
         return CLI_USAGE;
     }
     if (strlen(argv[2]) >= sizeof(((struct sockaddr_un *)0)->sun_path)) {
-        log_error("--socket '%.120s' is too long for the path of a socket", argv[2]);
+        log_error("--socket '%.120s' is too long for a socket path", argv[2]);
         return CLI_USAGE;
     }
     if (!request_names_allow(&names, argv[3])) {
@@ -116,15 +116,15 @@ int main(int argc, char *argv[])
     request_names_find(&names);
     fd = listen_open(&endpoint);
     if (fd < 0) {
-        log_error("cannot listen at %s: %s", argv[1], strerror(-fd));
+        log_error("cannot listen on %s: %s", argv[1], strerror(-fd));
         return CLI_REFUSED;
     }
     error = confine_user(argv[2]);
     if (error < 0) {
-        log_error("cannot give up the rights of this process: %s", strerror(-error));
+        log_error("cannot drop privileges: %s", strerror(-error));
         return CLI_REFUSED;
     }
     listen_describe(fd, where);
-    log_info("%s shows the cluster; /metrics, /status and /events are for programs", where);
+    log_info("%s shows the cluster status; the API is at /status, /metrics and /events", where);
     return serve(fd, argv[2], &names);
 }

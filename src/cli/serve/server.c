@@ -18,7 +18,7 @@
 static const char no_place[] = "HTTP/1.1 503 Service Unavailable\r\n"
                                "Content-Type: text/plain; charset=utf-8\r\n"
                                "Connection: close\r\nRetry-After: 1\r\n\r\n"
-                               "too many connections: ask again in a second\n";
+                               "too many connections: retry in a second\n";
 
 static void on_again(uv_timer_t *timer);
 
@@ -270,7 +270,7 @@ struct server *server_open(uv_loop_t *loop, int fd, const char *socket,
     server->names = *names;
     server->http = start_http(server);
     if (server->http == NULL || watch(server) != 0) {
-        log_error("cannot start to speak HTTP: %s", strerror(errno));
+        log_error("cannot start the HTTP server: %s", strerror(errno));
         return NULL; /* the program ends */
     }
     return server;

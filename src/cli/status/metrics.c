@@ -35,78 +35,94 @@ struct family {
 };
 
 static const struct family whole_families[] = {
-    {"uptime_seconds", "Since this daemon started.", NULL, "uptime_ms", UNIT_MS, false},
-    {"starting", "1: it says hello and claims nothing yet.", NULL, "starting", UNIT_PLAIN, false},
-    {"mute", "1: the last heartbeat could be sent to nobody.", NULL, "mute", UNIT_PLAIN, false},
+    {"uptime_seconds", "Time since the daemon started.", NULL, "uptime_ms", UNIT_MS, false},
+    {"starting", "1 while the node is looking for its peers and claims no VIP.", NULL, "starting",
+     UNIT_PLAIN, false},
+    {"mute", "1 if the last heartbeat could not be sent to any node.", NULL, "mute", UNIT_PLAIN,
+     false},
 };
 
 static const struct family vip_families[] = {
-    {"vip_holder_age_seconds", "How long its holder, or that there is none, has lasted.", NULL,
-     "since_ms", UNIT_MS, false},
-    {"vip_holders", "Live nodes that say that they hold it; more than one is a conflict.", NULL,
+    {"vip_holder_age_seconds", "Time since the holder of the VIP last changed.", NULL, "since_ms",
+     UNIT_MS, false},
+    {"vip_holders",
+     "Number of live nodes that report holding the VIP; more than 1 is a split brain.", NULL,
      "holders", UNIT_PLAIN, false},
-    {"vip_faults", "Live nodes that are in fault on it.", NULL, "faults", UNIT_PLAIN, false},
-    {"vip_in_kernel", "1: the kernel of this node has confirmed its addresses.", NULL, "in_kernel",
+    {"vip_faults", "Number of live nodes that are in state fault for the VIP.", NULL, "faults",
      UNIT_PLAIN, false},
-    {"vip_verified", "Standbys that asked on the wire and were answered by its holder.", NULL,
-     "verified_by", UNIT_PLAIN, false},
-    {"vip_unverified", "Standbys that asked on the wire and were not.", NULL, "unverified_by",
-     UNIT_PLAIN, false},
-    {"vip_votes_needed", "Votes that a holder needs.", "votes", "needed", UNIT_PLAIN, false},
-    {"vip_votes_granted", "Votes that this node has, while it claims or holds.", "votes", "granted",
-     UNIT_PLAIN, false},
-    {"vip_lease_seconds", "Until this node's keeper removes the addresses; 0 in mode available.",
+    {"vip_in_kernel", "1 if the kernel of this node has confirmed the addresses of the VIP.", NULL,
+     "in_kernel", UNIT_PLAIN, false},
+    {"vip_verified", "Number of standbys whose probes of the VIP were answered by the holder.",
+     NULL, "verified_by", UNIT_PLAIN, false},
+    {"vip_unverified", "Number of standbys whose probes of the VIP were not answered.", NULL,
+     "unverified_by", UNIT_PLAIN, false},
+    {"vip_votes_needed", "Number of votes needed to hold the VIP.", "votes", "needed", UNIT_PLAIN,
+     false},
+    {"vip_votes_granted", "Number of votes granted to this node while it claims or holds the VIP.",
+     "votes", "granted", UNIT_PLAIN, false},
+    {"vip_lease_seconds", "Time left on this node's lease for the VIP; 0 in mode available.",
      "votes", "lease_ms", UNIT_MS, false},
-    {"vip_sees_majority", "Mode quorum: 1 if this node and a majority hear each other.", NULL,
+    {"vip_sees_majority",
+     "1 if this node and a majority of the voters hear each other (mode quorum).", NULL,
      "sees_majority", UNIT_PLAIN, false},
-    {"vip_tier", "Of its holder: 0 healthy, 1 unhealthy, 2 drained.", NULL, "tier", UNIT_PLAIN,
+    {"vip_tier", "State of the holder: 0 healthy, 1 unhealthy, 2 drained.", NULL, "tier",
+     UNIT_PLAIN, false},
+    {"vip_kept_connections",
+     "Number of connections that this node still serves after a switchover.", "kept_connections",
+     "here", UNIT_PLAIN, false},
+    {"vip_taken", "Number of nodes on which another program has added the VIP.", NULL, "taken_on",
+     UNIT_PLAIN, false},
+    {"vip_moves", "Number of holder changes in the current episode.", NULL, "moves", UNIT_PLAIN,
      false},
-    {"vip_kept_connections", "That this node serves since it gave the VIP away.",
-     "kept_connections", "here", UNIT_PLAIN, false},
-    {"vip_taken", "Nodes on whose host another program has it.", NULL, "taken_on", UNIT_PLAIN,
-     false},
-    {"vip_moves", "Times another node became its holder, in the spell of moves that lasts.", NULL,
-     "moves", UNIT_PLAIN, false},
-    {"vip_foreign_removals", "Times another program removed an address, and it was put back.", NULL,
-     "foreign_removals", UNIT_PLAIN, true},
+    {"vip_foreign_removals", "Times that an address was restored after another program removed it.",
+     NULL, "foreign_removals", UNIT_PLAIN, true},
 };
 
 static const struct family node_families[] = {
-    {"node_last_heard_seconds", "Age of its newest record.", NULL, "last_heard_ms", UNIT_MS, false},
-    {"node_rtt_seconds", "Smoothed round trip to it.", NULL, "rtt_us", UNIT_US, false},
-    {"node_loss_ratio", "Of datagrams from it.", NULL, "loss_percent", UNIT_PERCENT, false},
-    {"node_hears_me", "1: it hears this node directly, by its record.", NULL, "hears_me",
+    {"node_last_heard_seconds", "Time since the node was last heard.", NULL, "last_heard_ms",
+     UNIT_MS, false},
+    {"node_rtt_seconds", "Smoothed round-trip time to the node.", NULL, "rtt_us", UNIT_US, false},
+    {"node_loss_ratio", "Fraction of recent packets from the node that were lost.", NULL,
+     "loss_percent", UNIT_PERCENT, false},
+    {"node_hears_me", "1 if the node reports that it hears this node directly.", NULL, "hears_me",
      UNIT_PLAIN, false},
-    {"node_healthy", "1: its checks pass, as it says.", NULL, "healthy", UNIT_PLAIN, false},
-    {"node_drained", "1: it is drained for every VIP, as it says.", NULL, "drained", UNIT_PLAIN,
+    {"node_healthy", "1 if the node reports that it is healthy.", NULL, "healthy", UNIT_PLAIN,
      false},
-    {"node_config_differs", "1: its configuration is not that of this node.", NULL, "config",
-     UNIT_DIFFERS, false},
-    {"node_wrong_macs", "Datagrams that named it as sender and had a wrong MAC.", NULL,
+    {"node_drained", "1 if the node reports that it is drained for all VIPs.", NULL, "drained",
+     UNIT_PLAIN, false},
+    {"node_config_differs", "1 if the node's configuration differs from this node's.", NULL,
+     "config", UNIT_DIFFERS, false},
+    {"node_wrong_macs", "Packets in the node's name that failed authentication.", NULL,
      "mac_failures", UNIT_PLAIN, true},
 };
 
 static const struct family check_families[] = {
-    {"check_ok", "1: it counts as passed.", NULL, "ok", UNIT_PLAIN, false},
-    {"check_heard_seconds", "Age of its newest result.", NULL, "heard_ms", UNIT_MS, false},
+    {"check_ok", "1 if the check passes, after rise and fall.", NULL, "ok", UNIT_PLAIN, false},
+    {"check_heard_seconds", "Time since the last result of the check.", NULL, "heard_ms", UNIT_MS,
+     false},
 };
 
 static const struct family counter_families[] = {
-    {"received_datagrams", "Datagrams that came, on every path.", "counters", "received",
-     UNIT_PLAIN, true},
-    {"sent_datagrams", "Datagrams that went, on every path.", "counters", "sent", UNIT_PLAIN, true},
-    {"receive_errors", "Times the kernel refused.", "counters", "receive_errors", UNIT_PLAIN, true},
-    {"send_errors", "Times the kernel refused.", "counters", "send_errors", UNIT_PLAIN, true},
-    {"takeovers", "Times this node came to hold a VIP.", "counters", "takeovers", UNIT_PLAIN, true},
-    {"handovers", "Of these, handed over by a live holder.", "counters", "handovers", UNIT_PLAIN,
+    {"received_datagrams", "Packets received, on all paths.", "counters", "received", UNIT_PLAIN,
      true},
-    {"suspicions", "Of other nodes.", "counters", "suspicions", UNIT_PLAIN, true},
-    {"deaths", "Of other nodes, as this one judged.", "counters", "deaths", UNIT_PLAIN, true},
-    {"stalls", "Times a timer was later than T/2.", "counters", "stalls", UNIT_PLAIN, true},
-    {"lateness_max_seconds", "How late a timer was at worst.", "counters", "lateness_max_us",
-     UNIT_US, false},
-    {"conflicts", "Hosts outside the cluster that began to use a VIP.", "counters", "conflicts",
+    {"sent_datagrams", "Packets sent, on all paths.", "counters", "sent", UNIT_PLAIN, true},
+    {"receive_errors", "Errors while receiving packets.", "counters", "receive_errors", UNIT_PLAIN,
+     true},
+    {"send_errors", "Errors while sending packets.", "counters", "send_errors", UNIT_PLAIN, true},
+    {"takeovers", "Times that this node became the holder of a VIP.", "counters", "takeovers",
      UNIT_PLAIN, true},
+    {"handovers", "Times that a live holder handed a VIP over to this node.", "counters",
+     "handovers", UNIT_PLAIN, true},
+    {"suspicions", "Times that this node marked another node as suspect.", "counters", "suspicions",
+     UNIT_PLAIN, true},
+    {"deaths", "Times that this node declared another node dead.", "counters", "deaths", UNIT_PLAIN,
+     true},
+    {"stalls", "Times that a timer fired more than half an interval late.", "counters", "stalls",
+     UNIT_PLAIN, true},
+    {"lateness_max_seconds", "Longest delay of a timer since the daemon started.", "counters",
+     "lateness_max_us", UNIT_US, false},
+    {"conflicts", "Times that a host outside the cluster began to use a VIP.", "counters",
+     "conflicts", UNIT_PLAIN, true},
 };
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
@@ -255,7 +271,8 @@ static void print_states(const struct text *text, const struct things *things,
     size_t at;
 
     (void)snprintf(name, sizeof(name), "%s_state", things->label);
-    print_head(text, name, TYPE_STATESET, "As this node sees it.");
+    print_head(text, name, TYPE_STATESET,
+               "1 for the current state as seen by this node, 0 for the others.");
     json_array_foreach(things->list, at, thing)
     {
         for (size_t i = 0; i < count; i++) {
@@ -273,7 +290,7 @@ static void print_holders(const struct text *text, const json_t *vips)
     const json_t *vip;
     size_t at;
 
-    print_head(text, "vip_holder", TYPE_GAUGE, "1, with the node that holds it.");
+    print_head(text, "vip_holder", TYPE_GAUGE, "1 for the node that holds the VIP.");
     json_array_foreach(vips, at, vip)
     {
         const char *holder = facts_text(vip, "holder");
@@ -294,7 +311,7 @@ static void print_passed(const struct text *text, const json_t *vips)
     size_t at;
 
     print_head(text, "vip_passed_connections", TYPE_GAUGE,
-               "That this node, its holder, passes on to that former holder.");
+               "Number of connections that this node forwards to a former holder.");
     json_array_foreach(vips, at, vip)
     {
         json_t *elsewhere = json_object_get(json_object_get(vip, "kept_connections"), "elsewhere");
@@ -319,7 +336,7 @@ static void print_foreign_hosts(const struct text *text, const json_t *vips)
     size_t at;
 
     print_head(text, "vip_conflict", TYPE_GAUGE,
-               "Frames of a host that uses it and must not, by its MAC address; gone with it.");
+               "Frames seen from another host that uses the VIP, while the conflict lasts.");
     json_array_foreach(vips, at, vip)
     {
         const json_t *conflict = json_object_get(vip, "conflict");
@@ -340,8 +357,7 @@ static void print_drops(const struct text *text, const json_t *counters)
     const char *reason;
     json_t *count;
 
-    print_head(text, "drops", TYPE_COUNTER,
-               "Datagrams, and records inside of them, that were not used.");
+    print_head(text, "drops", TYPE_COUNTER, "Dropped packets and records, by reason.");
     json_object_foreach(drops, reason, count)
     {
         (void)fputs("vipgossip_drops_total", text->out);
@@ -354,14 +370,15 @@ static void print_whole(const struct text *text, const json_t *facts)
 {
     struct problems problems;
 
-    print_head(text, "build", TYPE_INFO, "The daemon, its cluster and its node.");
+    print_head(text, "build", TYPE_INFO, "Version, cluster name and node name of the daemon.");
     (void)fputs("vipgossip_build_info", text->out);
     print_label(text->out, "version", facts_text_or(facts, "version", "?"), "{");
     print_label(text->out, "cluster", facts_text_or(facts, "cluster", "?"), ",");
     print_label(text->out, "node", facts_text_or(facts, "node", "?"), ",");
     (void)fputs("} 1\n", text->out);
     problems_find(facts, &problems);
-    print_head(text, "status", TYPE_GAUGE, "As vipgossip status: 0 OK, 1 WARNING, 2 CRITICAL.");
+    print_head(text, "status", TYPE_GAUGE,
+               "Exit code of vipgossip status: 0 OK, 1 WARNING, 2 CRITICAL.");
     (void)fprintf(text->out, "vipgossip_status %d\n", (int)problems.status);
     problems_deinit(&problems);
     print_families(text, whole_families, COUNT(whole_families), facts);

@@ -1,102 +1,152 @@
 // SPDX-License-Identifier: MIT
-/* What the facts mean: is each address served, and what is to be said first? */
-const two = vip => ((vip.holders || []).length > 1 ? list(vip.holders) : '');
+/* Interprets the status: the state of each VIP, node and network path, and the page's verdict. */
+const LOSS_PERCENT = 10; // from here on `vipgossip status` prints a note too
 
-/* Is this address served? */
+const here = () => (facts && facts.node) || 'this host';
+const holdersOf = vip => ((vip.holders || []).length > 1 ? vip.holders : present([vip.holder]));
+const heldBy = node => facts.vips.filter(vip => holdersOf(vip).includes(node.name));
+const isLive = node => ['alive', 'suspect'].includes(node.state);
+const addressOf = vip => plain(vip.addresses[0]);
+
+/* Returns the tone of a VIP, and words that complete "VIP web is ...". */
 function judge(vip) {
-  const asked = (vip.unverified_by || []).length > 0 && !(vip.verified_by || []).length;
-  if (facts.starting && !vip.holder) return { tone: 'warn', said: 'is not known yet' };
-  if (two(vip)) return { tone: 'bad', said: `is held by ${two(vip)} at once` };
+  const is = (tone, words) => ({ tone, words });
+  const held = `held by ${vip.holder}`;
+  const unreached = (vip.unverified_by || []).length > 0 && !(vip.verified_by || []).length;
+  const unheard = facts.nodes.some(node => ['dead', 'unknown'].includes(node.state));
+  if (facts.starting && !vip.holder) return is('idle', 'waiting for a holder');
+  if (holdersOf(vip).length > 1) return is('bad', `held by ${list(vip.holders)} (split brain)`);
   if ((vip.taken_on || []).length)
-    return { tone: 'bad', said: `is used by another program on ${list(vip.taken_on)}` };
-  if (!vip.holder && vip.since_ms < 10 * facts.interval_ms)
-    return { tone: 'warn', said: 'is moving' };
-  if (!vip.holder) return { tone: 'bad', said: 'is served by nobody' };
-  if (vip.conflict) return { tone: 'bad', said: 'is used by another host too' };
-  if (asked) return { tone: 'bad', said: `is held by ${vip.holder}, but nobody reaches it there` };
+    return is('bad', `used by another program on ${list(vip.taken_on)}`);
+  if (!vip.holder && vip.answered_by) return is('bad', 'held by a host that is not heard');
+  if (!vip.holder && vip.since_ms < 10 * facts.interval_ms && facts.status !== 'critical')
+    return is('warn', 'moving');
+  if (!vip.holder) return is('bad', `not held by any ${unheard ? 'reachable ' : ''}node`);
+  /* The daemon remembers a conflict for a minute, but a past one is no problem. */
+  if (vip.conflict && facts.status === 'critical')
+    return is('bad', `${held}, but ${vip.conflict.node || 'another host'} uses it too`);
+  if (unreached) return is('bad', `${held}, but unreachable`);
+  if (vip.move_error) return is('bad', `${held}, but the hook failed to move it`);
   if (vip.holder === facts.node && (vip.service || {}).state === 'failed')
-    return { tone: 'warn', said: `is held by ${vip.holder}, but its service has failed` };
+    return is('warn', `${held}, but its service failed`);
   if ((vip.routes || []).some(route => route.error))
-    return { tone: 'warn', said: `is held by ${vip.holder}, but a route is missing` };
-  const although = ['', ', although it is unhealthy', ', although it is drained'][vip.tier] || '';
-  return { tone: although ? 'warn' : 'good', said: `is served by ${vip.holder}${although}` };
+    return is('warn', `${held}, but a route is missing`);
+  if (vip.holder === facts.node && facts.problem_codes.includes('isolated'))
+    return is('warn', `${held}, which hears no other node`);
+  if (vip.tier) return is('warn', `${held}, which is ${vip.tier === 1 ? 'unhealthy' : 'drained'}`);
+  return is('good', held);
 }
 
+/* Puts the VIPs with problems first. */
+function sorted(vips) {
+  const rank = vip => ['bad', 'warn', 'idle', 'good'].indexOf(judge(vip).tone);
+  return [...vips].sort((one, other) => rank(one) - rank(other));
+}
+
+/* Returns the tone of a node, and its state in the words of `vipgossip status`. */
+function judgeNode(node) {
+  if (!isLive(node))
+    return { tone: { dead: 'bad', left: 'idle' }[node.state] || 'warn', words: node.state };
+  const unhealthy = node.healthy === false || (node.unhealthy_vips || []).length > 0;
+  const drained = node.drained || (node.drained_vips || []).length > 0;
+  const words = present([
+    node.state,
+    unhealthy && (node.healthy === false ? 'unhealthy' : 'partly unhealthy'),
+    drained && (node.drained ? 'drained' : 'partly drained'),
+    node.doubled && 'duplicate',
+    node.config === 'differs' && 'configuration differs',
+  ]).join(', ');
+  if (node.doubled) return { tone: 'bad', words };
+  if (unhealthy || node.state === 'suspect' || node.config === 'differs')
+    return { tone: 'warn', words };
+  return { tone: drained ? 'idle' : 'good', words };
+}
+
+/* Describes the broken paths between live nodes, in at most one line per node and one for packet
+ * loss. A dead node is in the table of nodes; its paths would say nothing new. */
+function brokenPaths() {
+  const live = facts.nodes.filter(isLive);
+  const misses = (one, other) =>
+    one !== other &&
+    ((one.unheard || []).includes(other.name) ||
+      (other.self && one.hears_me === false) ||
+      (one.self && other.path !== 'direct'));
+  const lines = live.map(node => {
+    const names = live.filter(other => misses(node, other)).map(other => other.name);
+    return names.length > 0 && `${node.name} does not hear ${list(names, 8)} directly`;
+  });
+  const lossy = live
+    .filter(node => node.path === 'direct' && node.loss_percent >= LOSS_PERCENT)
+    .map(node => `${node.name} (${percent(node.loss_percent)})`);
+  return present([...lines, lossy.length > 0 && `${here()} loses packets from ${list(lossy, 8)}`]);
+}
+
+/* Says in one sentence how the VIPs are doing. */
+function overview() {
+  const vips = sorted(facts.vips);
+  const wrong = vips.filter(vip => judge(vip).tone !== 'good').length;
+  const worst = `${addressOf(vips[0])} is ${judge(vips[0]).words}`;
+  if (wrong > 1) return `${worst} (${wrong} of ${vips.length} VIPs are affected)`;
+  if (wrong === 1 || vips.length === 1) return worst;
+  const holders = list([...new Set(vips.map(vip => vip.holder))], 3);
+  return `${vips.length === 2 ? 'Both' : `All ${vips.length}`} VIPs are held by ${holders}`;
+}
+
+/* Says what would happen in a failure, and which nodes an operator has taken out of service. */
+function outlook() {
+  const held = facts.vips.filter(vip => vip.holder);
+  const alone = held.filter(vip => !vip.next).map(vip => vip.name);
+  const [first] = held;
+  const alike = first && held.every(vip => vip.holder === first.holder && vip.next === first.next);
+  const named = (test, one, many) => {
+    const names = facts.nodes.filter(test).map(node => node.name);
+    return names.length > 0 && `${list(names)} ${names.length === 1 ? one : many}.`;
+  };
+  return present([
+    alike && first.next && `If ${first.holder} fails, ${first.next} takes over.`,
+    alone.length > 0 &&
+      `No other node can take over${alone.length < held.length ? ` ${list(alone)}` : ''}.`,
+    named(node => isLive(node) && node.drained, 'is drained', 'are drained'),
+    named(node => node.state === 'left', 'was shut down', 'were shut down'),
+  ]).join(' ');
+}
+
+/* Returns what the banner says. The first of `items` is the page's headline: the worst problem,
+ * if there is one. Level and problems are those of `vipgossip status`. */
 function verdict(age) {
-  const vips = facts ? facts.vips : [];
-  const judged = vips.map(vip => ({ vip, ...judge(vip) }));
-  const wrong = judged
-    .filter(one => one.tone === 'bad')
-    .concat(judged.filter(one => one.said === 'is moving'));
+  const item = (problem, remedy) => ({ ...headlineOf(problem), remedy });
   if (lost)
     return {
       tone: 'lost',
-      headline: `The daemon on ${(facts && facts.node) || 'this host'} does not answer`,
-      detail: facts
-        ? 'Whether the addresses are served is not known here: ask another node. ' +
-          `What follows was so at ${clock(Date.now() + wall - age)}, ${span(age)} ago.`
-        : '',
+      level: 'UNKNOWN',
+      items: [item(lost.problem, lost.remedy)],
+      detail:
+        'Another node may be serving the VIPs: check its page.' +
+        (facts ? ` The state below is from ${clock(Date.now() + wall - age)}.` : ''),
     };
-  if (facts.starting || facts.waits_for)
+  const level = facts.status.toUpperCase();
+  const vipTone = judge(sorted(facts.vips)[0]).tone;
+  if (facts.problems.length)
     return {
-      tone: 'warn',
-      headline: `${facts.node || 'This host'} ${facts.waits_for ? 'waits' : 'is starting'}`,
-      detail: facts.waits_for
-        ? `It waits for ${facts.waits_for}.`
-        : 'It listens to the other nodes before it does anything.',
+      tone: facts.status === 'warning' ? 'warn' : 'bad',
+      level,
+      items: facts.problems.map((problem, i) => item(problem, facts.problem_remedies[i])),
+      detail: !facts.starting && !facts.waits_for && badge(vipTone, overview()),
     };
-  const tone = { ok: 'good', warning: 'warn', critical: 'bad' }[facts.status] || 'bad';
-  if (wrong.length === 1)
+  if (facts.starting)
     return {
-      tone: wrong[0].tone,
-      headline: `${wrong[0].vip.name} ${wrong[0].said}`,
-      detail: rest(judged, wrong),
+      tone: 'idle',
+      level,
+      items: [{ headline: capital(`${here()} is starting`) }],
+      detail: 'It looks for its peers before it claims a VIP.',
     };
-  const trouble = wrong.some(one => one.vip.holder) ? 'in trouble' : 'not served';
-  if (wrong.length)
-    return {
-      tone: 'bad',
-      headline: `${wrong.length} of ${vips.length} addresses are ${trouble}`,
-      detail: rest(judged, wrong),
-    };
-  if (vips.length === 1)
-    return { tone, headline: `${vips[0].name} ${judged[0].said}`, detail: future(vips[0], tone) };
-  return {
-    tone,
-    headline: `${vips.length === 2 ? 'Both' : `All ${vips.length}`} addresses are served`,
-    detail: holders(vips, tone),
-  };
+  const tone = vipTone === 'good' ? 'good' : 'idle';
+  return { tone, level, items: [{ headline: overview() }], detail: outlook() };
 }
 
-const attention = tone => (tone === 'good' ? '' : ' Something needs attention, though:');
-
-function rest(judged, wrong) {
-  const fine = judged.length - wrong.length;
-  return fine ? `${count(fine, 'other address is', 'other addresses are')} served.` : '';
-}
-
-function future(vip, tone) {
-  const next = vip.next
-    ? `If ${vip.holder} fails, ${vip.next} takes over.`
-    : 'No other node can take over.';
-  return next + attention(tone);
-}
-
-function holders(vips, tone) {
-  const names = [...new Set(vips.map(vip => vip.holder))];
-  const next = [...new Set(vips.map(vip => vip.next))];
-  if (names.length === 1 && next.length === 1) return `By ${names[0]}. ${future(vips[0], tone)}`;
-  return `By ${list(names.slice(0, 4))}${names.length > 4 ? ' and others' : ''}.` + attention(tone);
-}
-
-/* Why it has this holder: as the move itself says, if that is remembered. */
+/* Returns why a VIP has its holder, preferably from the event of that move. */
 function why(vip) {
   const move = events.findLast(event => event.kind === 'holder' && event.vip === vip.name);
-  return because(move && move.to === vip.holder && because(move) ? move : vip);
-}
-
-/* What is wrong comes first. */
-function sorted(vips) {
-  const rank = vip => ['bad', 'warn', 'good'].indexOf(judge(vip).tone);
-  return [...vips].sort((one, two) => rank(one) - rank(two));
+  const isDelayed = ['holder_replies_on_link', 'no_reception'].includes(vip.reason_code);
+  return (!isDelayed && move && move.to === vip.holder && because(move)) || because(vip);
 }

@@ -1,67 +1,61 @@
 // SPDX-License-Identifier: MIT
-/* The present: asks the server each second, and at once when something has happened. */
+/* Keeps the page current: polls the status each second, and at once after an event. */
+const STALE_MS = 6000;
+
+function noServer() {
+  const remedy =
+    facts && facts.container
+      ? 'check the container that serves this page'
+      : "run 'systemctl status vipgossip-serve'";
+  return {
+    problem: 'vipgossip serve is not responding',
+    remedy: `check that ${here()} is up and reachable, then ${remedy} there`,
+  };
+}
+
 function show() {
   const age = facts ? performance.now() - heard : 0;
-  if (facts && age > 6000 && !lost)
-    lost =
-      'This page has heard nothing for some seconds: see whether the host and the network are up';
+  if (facts && age > STALE_MS && !lost)
+    lost = { problem: 'waiting for a status update', remedy: '' };
   if (!facts && !lost) return;
   document.body.toggleAttribute('data-lost', Boolean(lost));
-  text(at('live'), lost ? 'no connection' : 'live');
+  text(at('live'), lost ? 'disconnected' : 'live');
   showVerdict(age);
   if (!facts) return;
   const now = Date.now() + wall - (lost ? age : 0);
-  const since = lost ? 0 : age;
   at('picture').hidden = false;
-  text(at('where'), `cluster ${facts.cluster}, as ${facts.node || 'this host'} sees it`);
-  at('vips').className = facts.vips.length > 8 ? 'many' : '';
-  at('cluster').className = facts.nodes.length > 8 ? 'many' : '';
-  fill(
-    at('vips'),
-    sorted(facts.vips).map(vip => vipCard(vip, since)),
-  );
-  fill(
-    at('nodes'),
-    facts.nodes.map(node => nodeLine(node, since)),
-  );
-  at('checks-part').hidden = !facts.checks.length;
-  text(at('checks-title'), `Checks on ${facts.node || 'this host'}`);
-  fill(
-    at('checks'),
-    facts.checks.map(check => checkLine(check, since)),
-  );
-  draw();
-  showLanes(now);
+  text(at('where'), `Cluster ${facts.cluster} as seen by ${here()}`);
+  showTables(lost ? 0 : age);
+  showTimeline(now);
   showEvents(now);
 }
 
 async function look() {
-  let answer;
   try {
     const response = await fetch('status', {
       cache: 'no-store',
       signal: AbortSignal.timeout(5000),
     });
-    const words = await response.text();
-    answer =
-      response.headers.get('Content-Type') === 'application/json'
-        ? JSON.parse(words)
-        : { problems: [words.trim()] };
     wall = Date.parse(response.headers.get('Date')) + 500 - Date.now() || 0;
     if (Math.abs(wall) < 3000) wall = 0;
+    if (response.headers.get('Content-Type') === 'application/json') {
+      const answer = await response.json();
+      lost = answer.vips
+        ? null
+        : { problem: answer.problems[0], remedy: answer.problem_remedies[0] };
+      if (!lost) [facts, heard] = [answer, performance.now()];
+    } else {
+      /* A refusal by the server is one line of text; a proxy's error page is of no use here. */
+      const isOurs = /^text\/plain/.test(response.headers.get('Content-Type'));
+      lost = isOurs ? { problem: (await response.text()).trim(), remedy: '' } : noServer();
+    }
   } catch {
-    answer = {
-      problems: [
-        "vipgossip serve does not answer: look on its host with 'systemctl status vipgossip-serve'",
-      ],
-    };
+    lost = noServer();
   }
-  lost = answer.vips ? null : answer.problems[0];
-  if (answer.vips) [facts, heard] = [answer, performance.now()];
   show();
 }
 
-/* One look at a time; another one at once if something happens meanwhile. */
+/* Sends one request at a time, and another at once if an event arrives meanwhile. */
 let looking = false;
 let again = false;
 async function refresh() {
@@ -73,7 +67,7 @@ async function refresh() {
   if (again) refresh();
 }
 
-/* The daemon tells its events anew on each connection. */
+/* The server repeats the remembered events on each connection. */
 let source = null;
 function follow() {
   if (source) source.close();
@@ -101,7 +95,7 @@ document.addEventListener('visibilitychange', () => {
   refresh();
   follow();
 });
-addEventListener('resize', () => facts && show());
+at('problems').addEventListener('click', copy);
 setInterval(refresh, 1000);
 refresh();
 follow();

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MIT
-/* Words: spans, times, lists, and sentences with commands in them. */
+/* Formats durations, times, lists and sentences. */
+
+/* Uses the units of `vipgossip status`. No-break spaces keep a number with its unit. */
 function span(ms) {
   const seconds = Math.max(0, Math.round(ms / 1000));
   const [d, h, m] = [
@@ -7,55 +9,45 @@ function span(ms) {
     Math.floor(seconds / 3600) % 24,
     Math.floor(seconds / 60) % 60,
   ];
-  if (d) return `${d} d ${h} h`;
-  if (h) return `${h} h ${m} min`;
-  return m ? `${m} min` : `${seconds} s`;
+  if (d) return `${d}\xa0d ${h}\xa0h`;
+  if (h) return `${h}\xa0h ${m}\xa0m`;
+  return m ? `${m}\xa0m ${seconds % 60}\xa0s` : `${seconds}\xa0s`;
 }
 
-const clock = ms => new Date(ms - wall).toLocaleTimeString([], { hour12: false });
-/* These reasons say no more than the event does. */
-const because = event =>
-  event.kind === 'check' || event.reason_code === 'heard' ? '' : event.reason;
-const list = names =>
-  names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
-const count = (number, one, many) => `${number} ${number === 1 ? one : many}`;
-const hue = name =>
-  HUES[
-    Math.max(
-      0,
-      facts.nodes.findIndex(node => node.name === name),
-    ) % HUES.length
-  ];
-const plain = address => address.replace(/\/(32|128)$/, '');
+const roundTrip = us => `${(us / 1000).toFixed(us < 10000 ? 1 : 0)}\xa0ms`;
+const percent = number => `${number.toFixed(0)}\xa0%`;
+const clock = ms => new Date(ms - wall).toLocaleTimeString([], { hourCycle: 'h23' });
+const count = (number, noun) => `${number} ${noun}${number === 1 ? '' : 's'}`;
+const plain = address => address.replace(/^([\d.]+)\/32$|^(.*:.*)\/128$/, '$1$2');
 
-/* 'commands' between quotes as something to copy: a click selects all of it. */
-function advice(sentence) {
-  return sentence
-    .split(/\B'([^']+)'\B/)
-    .map((part, i) => (i % 2 ? make('code', { class: 'type' }, part) : part));
+function list(names, most = 4) {
+  const shown =
+    names.length > most ? [...names.slice(0, most - 1), `${names.length - most + 1} more`] : names;
+  return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`;
 }
 
-const capital = words =>
-  words.replace(
-    /^(node|check|no|the|this|interface) /,
-    word => word[0].toUpperCase() + word.slice(1),
-  );
+/* Capitalises a sentence, unless it starts with a name, whose case matters. */
+function capital(sentence) {
+  const [first] = sentence.split(/[ ,:;]/);
+  const things = facts ? [...facts.nodes, ...facts.vips] : [];
+  const isName = first.startsWith('vipgossip') || things.some(one => one.name === first);
+  return isName || !/^[a-z]+$/.test(first) ? sentence : first[0].toUpperCase() + sentence.slice(1);
+}
 
-/* Without a remedy of its own, a problem has it after the first colon outside brackets. */
-function problem(sentence, remedy) {
-  if (remedy)
-    return [
-      make('b', null, capital(sentence)),
-      ...advice(remedy[0].toUpperCase() + remedy.slice(1)),
-    ];
+/* Splits a problem into its headline and the rest, at the first colon or semicolon outside
+ * brackets. */
+function headlineOf(problem) {
   let depth = 0;
-  for (let i = 0; i < sentence.length; i++) {
-    depth += sentence[i] === '(' ? 1 : sentence[i] === ')' ? -1 : 0;
-    if (depth === 0 && sentence.startsWith(': ', i))
-      return [
-        make('b', null, capital(sentence.slice(0, i))),
-        ...advice(sentence[i + 2].toUpperCase() + sentence.slice(i + 3)),
-      ];
+  for (let i = 0; i < problem.length; i++) {
+    depth += problem[i] === '(' ? 1 : problem[i] === ')' ? -1 : 0;
+    if (depth === 0 && /^[:;] /.test(problem.slice(i, i + 2)))
+      return { headline: capital(problem.slice(0, i)), cause: capital(problem.slice(i + 2)) };
   }
-  return [make('b', null, ...advice(capital(sentence)))];
+  return { headline: capital(problem), cause: '' };
 }
+
+/* Returns the reason of an event or a VIP, unless that adds nothing to the change itself. */
+const because = one =>
+  one.reason_code === 'heard' || (one.kind === 'check' && one.reason_code !== 'check_no_result')
+    ? ''
+    : one.reason;

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: MIT
+/* The present state: VIPs, nodes, broken network paths and checks. */
+const note = words => Boolean(words) && make('div', { class: 'small soft' }, words);
+const fact = (name, words) => [make('dt', null, name), make('dd', null, words)];
+
+function vipFacts(vip) {
+  const kept = Object.entries((vip.kept_connections || {}).elsewhere || {}).map(
+    ([node, number]) => `${count(number, 'connection')} on ${node}`,
+  );
+  const [reached, missed] = [vip.verified_by || [], vip.unverified_by || []];
+  return make(
+    'dl',
+    { class: 'small' },
+    fact('Next', vip.next || 'no other node'),
+    reached.length > 0 && fact('Verified by', list(reached, 3)),
+    missed.length > 0 && fact('Not reached by', list(missed, 3)),
+    kept.length > 0 && fact('Kept', list(kept)),
+  );
+}
+
+function vipRow(vip, age) {
+  const { tone, words } = judge(vip);
+  const others = vip.addresses.slice(1).map(plain);
+  const about = present([
+    vip.name,
+    vip.interface,
+    vip.mode === 'quorum' && 'mode quorum',
+    vip.group && `group ${vip.group}`,
+  ]);
+  const since = `last change ${span(vip.since_ms + age)} ago`;
+  return make(
+    'li',
+    null,
+    make(
+      'div',
+      null,
+      make('h3', { class: 'address' }, addressOf(vip)),
+      others.length > 0 && make('div', { title: others.join(' ') }, list(others, 3)),
+      note(about.join(' · ')),
+    ),
+    make('div', null, badge(tone, words), note([since, why(vip)].filter(Boolean).join(': '))),
+    vipFacts(vip),
+  );
+}
+
+function nodeNote(node, age) {
+  if (isLive(node)) return node.failed_check && `check ${node.failed_check} failed`;
+  if (node.last_heard_ms === null) return 'never heard';
+  const what = node.state === 'left' ? 'shut down' : node.crashed ? 'crashed' : 'last heard';
+  return `${what} ${span(node.last_heard_ms + age)} ago`;
+}
+
+function nodeRow(node, age) {
+  const { tone, words } = judgeNode(node);
+  const isPeer = isLive(node) && !node.self;
+  const held = heldBy(node).map(vip => vip.name);
+  const addresses = node.addresses.map(plain);
+  const remark = nodeNote(node, age);
+  return [
+    [node.name, node.self && [' ', make('span', { class: 'tag' }, 'this node')]].flat(),
+    [badge(tone, words), remark && [' ', make('span', { class: 'small soft' }, remark)]].flat(),
+    held.length > 0 && list(held, 3),
+    /* A node that is configured by variables is named by its address. */
+    addresses.some(address => address !== node.name) && addresses.join(', '),
+    node.witness ? 'witness' : String(node.priority),
+    isPeer && node.rtt_us !== null && roundTrip(node.rtt_us),
+    isPeer && node.loss_percent !== null && percent(node.loss_percent),
+    isPeer && node.path !== 'direct' && badge('warn', node.path),
+  ];
+}
+
+function pathLines() {
+  const broken = brokenPaths().map(words => make('li', null, badge('warn', words)));
+  const live = facts.nodes.filter(isLive).length;
+  if (broken.length || live < 2) return broken;
+  return [make('li', { class: 'soft' }, `No broken network paths among the ${live} live nodes.`)];
+}
+
+function checkState(check) {
+  if (check.ok) return badge('good', 'ok');
+  if (check.ok === null) return badge('idle', check.streak > 0 ? 'rising' : 'unknown');
+  const isIdleRole = check.role && check.detail !== null && !check.error;
+  return isIdleRole ? badge('idle', 'not here') : badge('bad', 'failed');
+}
+
+const checkRow = (check, age) => [
+  check.name,
+  checkState(check),
+  check.kind,
+  span(check.since_ms + age),
+  check.detail || null,
+];
+
+function showTables(age) {
+  const vips = sorted(facts.vips).map(vip => vipRow(vip, age));
+  const nodes = facts.nodes.map(node => nodeRow(node, age));
+  const checks = facts.checks.map(check => checkRow(check, age));
+  fill(at('vips'), folded('ul', vips, 8, 'more VIP'));
+  fill(
+    at('nodes'),
+    table(['Node', 'State', 'Holds', 'Address', 'Priority', 'RTT', 'Loss', 'Path'], nodes),
+  );
+  fill(at('paths'), pathLines());
+  at('checks-part').hidden = !checks.length;
+  text(at('checks-title'), `Checks on ${here()}`);
+  fill(at('checks'), table(['Check', 'State', 'Kind', 'Since', 'Detail'], checks));
+}

@@ -78,7 +78,7 @@ static void finish_unopened(struct ask *ask, int error)
                "vipgossipd is not responding: it hangs, is frozen or has too many clients at %s",
                ask->path);
     else
-        finish(ask, START, "cannot connect to vipgossipd: %s (%s)", ask->path, uv_strerror(error));
+        finish(ask, START, "cannot connect to vipgossipd: %s (%s)", uv_strerror(error), ask->path);
 }
 
 /* Hands out every value that is there as a whole. False: the conversation has ended. */

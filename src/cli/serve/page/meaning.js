@@ -6,15 +6,15 @@ const here = () => (facts && facts.node) || 'this host';
 const holdersOf = vip => ((vip.holders || []).length > 1 ? vip.holders : present([vip.holder]));
 const heldBy = node => facts.vips.filter(vip => holdersOf(vip).includes(node.name));
 const isLive = node => ['alive', 'suspect'].includes(node.state);
-const addressOf = vip => plain(vip.addresses[0]);
+const addressOf = vip => vip.addresses[0].split('/')[0];
 
-/* Returns the tone of a VIP, and words that complete "VIP web is ...". */
+/* Returns the tone of a VIP, and its state in words. */
 function judge(vip) {
   const is = (tone, words) => ({ tone, words });
   const held = `held by ${vip.holder}`;
   const unreached = (vip.unverified_by || []).length > 0 && !(vip.verified_by || []).length;
   const unheard = facts.nodes.some(node => ['dead', 'unknown'].includes(node.state));
-  if (facts.starting && !vip.holder) return is('idle', 'waiting for a holder');
+  if ((facts.starting || facts.waits_for) && !vip.holder) return is('idle', 'holder not known yet');
   if (holdersOf(vip).length > 1) return is('bad', `held by ${list(vip.holders)} (split brain)`);
   if ((vip.taken_on || []).length)
     return is('bad', `used by another program on ${list(vip.taken_on)}`);

@@ -18,6 +18,18 @@ function vipFacts(vip) {
   );
 }
 
+/* An IPv6 address is set smaller, and wraps after a colon. */
+function addressHeading(vip) {
+  const address = addressOf(vip);
+  const prefix = plain(vip.addresses[0]).slice(address.length);
+  return make(
+    'h3',
+    { class: address.length > 15 ? 'address long' : 'address' },
+    address.match(/[^:]+:*|:+/g).map(group => [group, make('wbr')]),
+    make('span', { class: 'soft' }, prefix),
+  );
+}
+
 function vipRow(vip, age) {
   const { tone, words } = judge(vip);
   const others = vip.addresses.slice(1).map(plain);
@@ -34,7 +46,7 @@ function vipRow(vip, age) {
     make(
       'div',
       null,
-      make('h3', { class: 'address' }, addressOf(vip)),
+      addressHeading(vip),
       others.length > 0 && make('div', { title: others.join(' ') }, list(others, 3)),
       note(about.join(' · ')),
     ),
@@ -45,6 +57,9 @@ function vipRow(vip, age) {
 
 function nodeNote(node, age) {
   if (isLive(node)) return node.failed_check && `check ${node.failed_check} failed`;
+  const isLatest = ms => ms !== null && ms < (node.last_heard_ms ?? Infinity);
+  if (isLatest(node.wrong_key_ms)) return 'has a different cluster key';
+  if (isLatest(node.other_cluster_ms)) return 'has a different cluster name';
   if (node.last_heard_ms === null) return 'never heard';
   const what = node.state === 'left' ? 'shut down' : node.crashed ? 'crashed' : 'last heard';
   return `${what} ${span(node.last_heard_ms + age)} ago`;

@@ -36,7 +36,8 @@ function capital(sentence) {
 
 /* Splits a problem into its headline and the rest, at the first colon or semicolon outside
  * brackets. */
-function headlineOf(problem) {
+function headlineOf(sentence) {
+  const problem = sentence.replace(/^node (?=node)/, ''); // not "Node node-1"
   let depth = 0;
   for (let i = 0; i < problem.length; i++) {
     depth += problem[i] === '(' ? 1 : problem[i] === ')' ? -1 : 0;

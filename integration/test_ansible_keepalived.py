@@ -8,7 +8,7 @@ import pytest
 
 from lab import ansible
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.xdist_group("keepalived")]
 VIP = ansible.VIP
 CROSS = "10.77.0.101"  # n2 is its master, and n1 its backup
 OLD = """vrrp_instance vip{number} {{
@@ -93,13 +93,18 @@ def filter_vip_later(fleet):
     filter_vip(fleet)
 
 
+def failure(result):
+    """Returns the output without the recap, which has the word "unreachable" too."""
+    return result.text.partition("PLAY RECAP")[0]
+
+
 def test_a_cluster_that_is_not_well_goes_back_to_keepalived(fleet):
     since_ns = time.monotonic_ns()
     fault = threading.Thread(target=filter_vip_later, args=(fleet,), daemon=True)
     fault.start()
     result = fleet.play("from-keepalived")
     assert result.code != 0
-    assert "keepalived serves again" in result.text and "but unreachable" in result.text
+    assert "keepalived serves again" in result.text and "unreachable" in failure(result)
     assert units(fleet) == {name: (("keepalived",), ("keepalived",)) for name in fleet.hosts}
     fleet.net.heal()
     wait_served(fleet)

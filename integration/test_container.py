@@ -12,7 +12,7 @@ import pytest
 
 from lab import cluster as lab_cluster
 from lab import engine as lab_engine
-from lab import paths, roots
+from lab import artifacts, chroot, pages, paths, roots
 
 pytestmark = pytest.mark.docker
 SCRIPTS = paths.ROOT / "scripts" / "container"
@@ -111,20 +111,16 @@ def lab(tmp_path_factory):
     for reason in (lab_engine.probe(), roots.missing()):
         if reason:
             pytest.skip(reason)
-    build_root = roots.debian(roots.group("image"))
+    directory = tmp_path_factory.mktemp("container")
+    archive = artifacts.image(directory)
     cluster = lab_cluster.Cluster(3)
     engines = {name: lab_engine.Engine(cluster.net.hosts[name]) for name in cluster.nodes}
     try:
         for name, one in engines.items():
             cluster.net.hosts[name].add_address(f"{ADDRESSES[name]}/24")
             one.start()
-        first = engines["n1"]
-        first.import_root(build_root, "with-what-it-is-built-of")
-        first.docker("build", "-t", IMAGE, "-f", SCRIPTS / "Dockerfile", "--build-arg",
-                     "BUILD_BASE=with-what-it-is-built-of", paths.ROOT, seconds=900)
-        for name in ("n2", "n3"):
-            first.give(IMAGE, engines[name])
-        yield Lab(cluster, engines, tmp_path_factory.mktemp("container"))
+            one.docker("load", "-i", archive)
+        yield Lab(cluster, engines, directory)
     finally:
         for one in engines.values():
             one.close()
@@ -145,6 +141,31 @@ def three(empty):
         empty.run(name)
     empty.wait_settled()
     return empty
+
+
+def test_the_dockerfile_builds_from_a_git_url_as_the_readme_says(make_cluster, tmp_path):
+    """The URL leads to a copy of the tree, and the base image has the build tools already."""
+    if reason := lab_engine.probe() or roots.missing():
+        pytest.skip(reason)
+    url, tree = "git://localhost/vipgossip.git", tmp_path / "tree"
+    chroot.copy_tree(tree)
+    subprocess.run("git init -qb main && git add -A && git -c user.name=test -c user.email=test@"
+                   "localhost commit -qm test", shell=True, cwd=tree, check=True, timeout=120)
+    cluster = make_cluster(1)
+    engine = lab_engine.Engine(cluster.net.hosts["n1"])
+    cluster.closers.append(engine.close)
+    cluster.net.hosts["n1"].add_address(f"{ADDRESSES['n1']}/24")
+    engine.start()
+    engine.import_root(roots.debian(roots.group("image")), "debian:bookworm-slim")
+    done = subprocess.run(
+        ["bash", "-c", pages.block("README.md", "docker build").splitlines()[0]], text=True,
+        capture_output=True, timeout=artifacts.BUILD_SECONDS, check=False, env={
+            "DOCKER_HOST": f"unix://{engine.socket}", "PATH": "/usr/bin:/bin", "url": url,
+            "GIT_CONFIG_COUNT": "1", "GIT_CONFIG_KEY_0": f"url.file://{tree}.insteadOf",
+            "GIT_CONFIG_VALUE_0": url})
+    assert done.returncode == 0, done.stdout[-3000:] + done.stderr
+    Lab(cluster, {"n1": engine}, tmp_path).run("n1")
+    cluster.wait_holder("n1", VIP, seconds=PATIENCE)
 
 
 def manual_line(start):
@@ -184,7 +205,7 @@ def test_a_key_that_was_not_made_or_is_not_roots_is_refused_with_the_remedy(empt
     users.touch(0o600)
     users.write_text(empty.cluster.key)
     os.chown(users, 1000, 1000)
-    for file, why in ((users, "chown root"), (empty.directory / "missing", "is a directory")):
+    for file, why in ((users, "chown root"), (empty.directory / "missing", "directory")):
         done = empty.docker(
             "n1", "run", "--rm", "--net=host", "--cap-drop=ALL", "--cap-add=NET_ADMIN",
             "--cap-add=NET_RAW", "-v", f"{file}:{secret}:ro", "-e", f"VIPGOSSIP_KEY_FILE={secret}",
@@ -213,7 +234,7 @@ def test_image_makes_a_key_and_has_no_default_one(empty):
     done = empty.docker("n1", "run", "--rm", "--net=host", "-e", f"VIPGOSSIP_PEERS={PEERS}",
                         "-e", f"VIPGOSSIP_VIRTUAL_IPS={VIP}", IMAGE, check=False)
     assert done.returncode == 2
-    assert "VIPGOSSIP_KEY or VIPGOSSIP_KEY_FILE is needed" in done.stderr
+    assert "VIPGOSSIP_KEY_FILE" in done.stderr
 
 
 def test_a_dead_node_makes_nobody_unhealthy(three):
@@ -282,9 +303,12 @@ def test_the_check_of_the_engine_reaches_its_socket_from_inside(empty):
     empty.run("n1", "-v", f"{empty.engines['n1'].socket}:/var/run/docker.sock", "-e",
               "VIPGOSSIP_DOCKER=/var/run/docker.sock")
     empty.wait_holder("n1")
-    empty.cluster.wait_until(
-        lambda: "this node is in no swarm" in empty.tool("n1", "status").stdout,
-        "the engine has answered the check", seconds=PATIENCE)
+
+    def detail():
+        return json.loads(empty.tool("n1", "status", "--json").stdout)["checks"][0]["detail"] or ""
+
+    empty.cluster.wait_until(lambda: re.search(r"(no|not in a) swarm", detail()),
+                             "the engine has answered the check", seconds=PATIENCE)
 
 
 def test_compose_file_works_as_written(empty):

@@ -10,7 +10,7 @@ import subprocess
 import pytest
 
 from lab import cluster as lab_cluster
-from lab import config, network, paths, roots, systemd
+from lab import artifacts, config, network, roots, systemd
 
 pytestmark = pytest.mark.long
 # Beside what the package itself depends on.
@@ -24,25 +24,9 @@ KEPT = re.compile(r"(proc|sys|dev|run|tmp)/|var/(log|cache|tmp)/|var/lib/(dpkg|a
 
 @pytest.fixture(scope="module")
 def packages(tmp_path_factory):
-    """The package of this tree, and the same as a newer and as a still newer version."""
-    directory = tmp_path_factory.mktemp("packages")
-    done = subprocess.run([paths.ROOT / "scripts" / "package", directory], capture_output=True,
-                          text=True, timeout=900, check=False)
-    assert done.returncode == 0, done.stderr
-    first = pathlib.Path(done.stdout.splitlines()[-1])
-    return [first, *(newer(first, directory, number) for number in (1, 2))]
-
-
-def newer(package, directory, number):
-    content = directory / f"newer{number}"
-    subprocess.run(["dpkg-deb", "-R", package, content], check=True)
-    control = content / "DEBIAN" / "control"
-    control.write_text(re.sub(r"^(Version: .*)$", rf"\1+{number}", control.read_text(), 1, re.M))
-    made = directory / f"vipgossip_newer{number}.deb"
-    subprocess.run(["dpkg-deb", "--root-owner-group", "-b", content, made], check=True,
-                   capture_output=True)
-    shutil.rmtree(content)
-    return made
+    """The package, and the same as a newer and as a still newer version."""
+    first = artifacts.deb(tmp_path_factory.mktemp("packages"))
+    return [first, *(artifacts.repack(first, suffix) for suffix in ("+1", "+2"))]
 
 
 @pytest.fixture
@@ -114,6 +98,19 @@ def programs(machine):
             for pid in network.children(machine.init) if not network.gone(pid)]
 
 
+def contents(package):
+    listed = subprocess.run(["dpkg-deb", "--contents", package], capture_output=True, text=True,
+                            check=True).stdout
+    return [(line.split()[0], line.split()[5]) for line in listed.splitlines()]
+
+
+def test_scripts_package_builds_a_package_with_the_files_of_the_release(packages, tmp_path):
+    """Without a release, it has built the package under test."""
+    built = artifacts.build_deb(tmp_path) if artifacts.released(packages[0].name) else packages[0]
+    assert contents(built) == contents(packages[0])
+    assert ("-rwxr-xr-x", "./usr/sbin/vipgossipd") in contents(built)
+
+
 def test_lintian_has_nothing_to_say(packages):
     if shutil.which("lintian") is None:
         pytest.skip("lintian is not installed")
@@ -124,7 +121,7 @@ def test_lintian_has_nothing_to_say(packages):
 
 def test_installed_it_waits_for_its_configuration_and_then_serves(three, packages):
     said = install(three, packages[0])
-    assert "nothing runs yet. Write /etc/vipgossip/vipgossip.conf" in said
+    assert "/etc/vipgossip/vipgossip.conf" in said and "vipgossip keygen" in said
     assert three.show("ActiveState") == "inactive"
     assert three.show("ConditionResult") == "no"
     assert three.run("is-enabled", "vipgossipd").strip() == "enabled"
@@ -146,7 +143,7 @@ def test_upgrade_moves_the_vip_once_where_it_stays_and_back_where_it_prefers_a_n
     install_and_start(three, packages[0])
     cluster = three.cluster
     moved = moves(cluster)
-    assert "nothing runs yet" not in install(three, packages[1])
+    assert "vipgossip keygen" not in install(three, packages[1])
     cluster.wait_until(lambda: moves(cluster) >= moved + 2, "it went, and came back")
     cluster.wait_holder("n1")
     cluster.quiet(2, lambda: cluster.holders() == {"n1"})
@@ -188,7 +185,7 @@ def test_upgrade_to_a_version_that_refuses_the_file_leaves_the_former_one_runnin
     three.write("vipgossip.conf", "cluster = ", 0o644)
     said = install(three, packages[1])
     assert "vipgossip.conf:1: " in said
-    assert "the former one runs, it goes" in said
+    assert "systemctl restart vipgossipd" in said
     three.cluster.quiet(2, lambda: three.cluster.holders() == {"n1"})
     assert (moves(three.cluster), three.show("MainPID")) == (moved, pid)
     configure(three)

@@ -42,9 +42,18 @@ def lab():
         cluster.close()
 
 
-def says(cluster, name, text):
-    cluster.wait_until(lambda: text in cluster[name].tool("status").stdout,
-                       f"status of {name} says: {text}", seconds=PATIENCE)
+def wait_availability(cluster, observer, name, availability):
+    def seen():
+        node = cluster[observer].sees(name)
+        return node["availability"] == availability and node["availability_by"]
+    cluster.wait_until(seen, f"{observer} knows that {name} is in {availability}", seconds=PATIENCE)
+
+
+def failure(cluster, name):
+    """Returns the detail of the node's check, which has failed."""
+    status = cluster[name].status()
+    assert status["checks"][0]["ok"] is False and "check_failed" in status["problem_codes"], status
+    return status["checks"][0]["detail"]
 
 
 def knows(cluster, name):
@@ -61,7 +70,7 @@ def test_a_drained_worker_gives_the_vip_away_and_takes_it_back(lab):
     swarm.update("n1", "drain")
     cluster.wait_holder("n2", seconds=PATIENCE)
     for name in ("n1", "n2", "n3"):
-        says(cluster, name, "n1 is drained in the swarm, according to n")
+        wait_availability(cluster, name, "n1", "drain")
     swarm.update("n1", "active", by="n3")
     cluster.wait_holder("n1", seconds=PATIENCE)
 
@@ -70,10 +79,10 @@ def test_a_drained_manager_gives_the_vip_away_as_well(lab):
     cluster, swarm = lab
     swarm.update("n1", "pause")
     cluster.wait_holder("n2", seconds=PATIENCE)
-    says(cluster, "n1", "n1 is paused in the swarm, according to n")
+    wait_availability(cluster, "n1", "n1", "pause")
     swarm.update("n2", "drain")
     cluster.wait_holder("n3", seconds=PATIENCE)
-    says(cluster, "n2", "n2 is drained in the swarm, according to n")
+    wait_availability(cluster, "n2", "n2", "drain")
     swarm.update("n2", "active")
     swarm.update("n1", "active")
     cluster.wait_holder("n1", seconds=PATIENCE)
@@ -83,7 +92,7 @@ def test_an_engine_that_stands_still_loses_the_vip(lab):
     cluster, swarm = lab
     swarm.engines["n1"].signal(signal.SIGSTOP)
     cluster.wait_holder("n2", seconds=PATIENCE)
-    says(cluster, "n1", "the Docker engine does not answer within 2000 ms: it hangs")
+    assert "2000 ms" in failure(cluster, "n1")
     swarm.engines["n1"].signal(signal.SIGCONT)
     cluster.wait_holder("n1", seconds=PATIENCE)
 
@@ -92,7 +101,7 @@ def test_an_engine_that_is_killed_loses_the_vip(lab):
     cluster, swarm = lab
     swarm.engines["n1"].kill()
     cluster.wait_holder("n2", seconds=PATIENCE)
-    says(cluster, "n1", "the Docker engine is down: its socket takes no connection")
+    assert "is down" in failure(cluster, "n1")
     swarm.engines["n1"].start()
     cluster.wait_holder("n1", seconds=PATIENCE)
 

@@ -8,19 +8,13 @@ import time
 
 import pytest
 
-from lab import docker_hosts, http_client, mock_docker, pages, paths
+from lab import artifacts, docker_hosts, http_client, mock_docker, pages
 from lab.docker_hosts import VIP, until
 
 pytestmark = pytest.mark.docker
-STACK = (paths.ROOT / "scripts" / "container" / "stack.yml").read_bytes()
+STACK = artifacts.stack().read_bytes()
 SERVICE = "proxy_traefik"  # which the documents follow
 TASK = "$(docker ps -q -f name=vipgossip_vipgossip)"
-# The proxy needs a moment to listen, and ends at once: the worst case for a VIP.
-PROXY_IMAGE = """mkdir -p proxy/bin proxy/www; cp /bin/busybox proxy/bin; echo >proxy/www/index.html
-printf '%s\\n' '#!/bin/busybox sh' 'trap exit TERM' 'sleep 0.3; httpd -f -h /www & wait' >proxy/go
-chmod +x proxy/go; tar -C proxy -c . | docker import -c 'CMD ["/go"]' - proxy"""
-PROXY = f"""docker service create -q --no-resolve-image --name {SERVICE} --mode global \
-    --publish mode=host,published=80,target=80 proxy"""
 
 
 @pytest.fixture(scope="module")
@@ -32,10 +26,10 @@ def swarm():
     try:
         hosts.boot()
         for host in hosts.all:
-            host.sh(PROXY_IMAGE)
+            host.sh(docker_hosts.PROXY_IMAGE)
         for host in hosts.all[:3]:
             hosts.join(host)
-        hosts.all[0].sh(PROXY)
+        hosts.all[0].sh(docker_hosts.PROXY.format(SERVICE))
         yield hosts
     finally:
         hosts.close()

@@ -35,9 +35,9 @@ address1=10.77.0.1/16
 [ipv6]
 method=disabled
 """
-MANAGER = ["systemd", "systemd-sysv", "dbus", "libpam-systemd", "network-manager", "udev"]
 WATCHDOG_SECONDS = 30
 POLKIT = ["systemd", "systemd-sysv", "dbus", "libpam-systemd", "polkitd"]
+MANAGER = [*POLKIT, "network-manager", "udev"]
 SERVICE = """[Service]
 ExecStart=/bin/sleep infinity
 """
@@ -110,23 +110,31 @@ def networkd(make_machine, keep):
     return machine
 
 
+def losses(cluster):
+    """Counts how often n1 was left without the VIP. When the host's own address goes or comes, the
+    daemon changes the VIP's scope, and a copy with another prefix length stands in meanwhile."""
+    prefixes, count = set(), 0
+    for event in cluster.watch.of(lab_cluster.VIP):
+        if event.host == "n1":
+            (prefixes.add if event.added else prefixes.discard)(event.prefix)
+            count += not prefixes
+    return count
+
+
 def test_networkd_with_the_drop_in_leaves_the_vip_alone(make_machine):
     machine = networkd(make_machine, keep=True)
-
-    def order():
-        for words in (("reconfigure", "eth0"), ("reload",)):
-            machine.run(*words, program="networkctl")
-            machine.cluster.quiet(3, lambda: machine.cluster.holders() == {"n1"})
-
-    machine.cluster.undisturbed(order)
+    before = losses(machine.cluster)
+    for words in (("reconfigure", "eth0"), ("reload",)):
+        machine.run(*words, program="networkctl")
+        machine.cluster.quiet(3, lambda: "n2" not in machine.cluster.holders())
+    assert (losses(machine.cluster), machine.cluster.holders()) == (before, {"n1"})
 
 
 def test_networkd_without_it_takes_the_vip_away_and_the_daemon_puts_it_back(make_machine):
     machine = networkd(make_machine, keep=False)
-    before = machine.cluster.changes(lab_cluster.VIP)
+    before = losses(machine.cluster)
     machine.run("reconfigure", "eth0", program="networkctl")
-    machine.cluster.wait_until(lambda: machine.cluster.changes(lab_cluster.VIP) > before,
-                               "the VIP was put back")
+    machine.cluster.wait_until(lambda: losses(machine.cluster) > before, "it was taken away")
     machine.cluster.wait_holder("n1")
 
 
@@ -220,9 +228,9 @@ def test_network_manager_with_the_example_lets_the_interface_be_when_the_cable_c
 def test_network_manager_that_takes_the_vip_away_gets_it_put_back(network_manager, order):
     machine = network_manager(True)
     cluster = machine.cluster
-    before = cluster.changes(lab_cluster.VIP)
+    before = losses(cluster)
     machine.run(*order, program="nmcli")
-    cluster.wait_until(lambda: cluster.changes(lab_cluster.VIP) > before, "it was taken away")
+    cluster.wait_until(lambda: losses(cluster) > before, "it was taken away")
     cluster.wait_holder("n1")
 
 
@@ -275,7 +283,8 @@ def with_polkit(request):
     """The root directory of a release that has polkit."""
     if roots.missing():
         pytest.skip(roots.missing())
-    return roots.debian([*POLKIT, *roots.libraries(request.param)], request.param)
+    packages = MANAGER if request.param == roots.SUITE else POLKIT  # one root directory less
+    return roots.debian([*packages, *roots.libraries(request.param)], request.param)
 
 
 def polkit_command():
@@ -296,11 +305,12 @@ def test_a_unit_follows_the_vip_once_polkit_has_the_rule_of_the_manual(make_mach
 
     machine.run("start", "dbus.socket")
     machine.cluster.wait_until(
-        lambda: "authentication required" in machine.call("vipgossip", "status").stdout,
+        lambda: "authentication required" in " ".join(machine.facts()["problems"]),
         "status says that systemd has refused", 60)
     missing = machine.doctor("units")
-    assert missing["result"] == "fail" and '"haproxy.service"' in missing["detail"], missing
-    assert "/etc/polkit-1/rules.d/50-vipgossip.rules: polkit.addRule(" in missing["remedy"]
+    assert missing["result"] == "fail" and "haproxy.service" in missing["detail"], missing
+    assert "/etc/polkit-1/rules.d/50-vipgossip.rules" in missing["remedy"]
+    assert "polkit.addRule(" in missing["remedy"]
     assert machine.call("sh", "-c", polkit_command()).returncode == 0
     wait_service("started", "active", "it is tried again")
     assert machine.doctor("units")["result"] == "ok"

@@ -108,6 +108,9 @@ class Host(systemd.Machine):
         (self.root / "etc" / "fstab").write_text("")
         # Other tests run daemons here whose state has its usual place.
         shutil.rmtree(self.root / "var/lib/vipgossip", ignore_errors=True)
+        # The host reaches no mirror, and apt would parse these lists for seconds at each call.
+        shutil.rmtree(self.root / "var/lib/apt/lists")
+        (self.root / "var/lib/apt/lists/partial").mkdir(parents=True)
         for module in (self.root / "usr/lib/python3/dist-packages").glob("apt_pkg.*"):
             module.unlink()
         ssh = self.root / "root" / ".ssh"

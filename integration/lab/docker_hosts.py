@@ -6,15 +6,11 @@ import os
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 import time
-from typing import Callable, Optional, TypeVar
+from typing import Callable, Optional, Sequence, TypeVar
 
-from lab import network, paths, roots
-
-sys.path.insert(0, str(paths.ROOT / "scripts"))
-from bundle import debian, image  # noqa: E402
+from lab import artifacts, network, roots
 
 VIP = "192.168.4.3"
 CLIENT_ADDRESS = "192.168.4.200"
@@ -39,6 +35,14 @@ exec systemd-nspawn -q -b -D "$at/root" -M "$net" --hostname="$name" --register=
     --bind="$at/docker:/var/lib/docker" --system-call-filter="@keyring bpf \
 landlock_create_ruleset landlock_add_rule landlock_restrict_self"
 """
+# Answers with the name of its host. It needs a moment to listen, and ends at once: the worst case
+# for a VIP.
+PROXY_IMAGE = """mkdir -p proxy/bin proxy/www; cp /bin/busybox proxy/bin
+hostname >proxy/www/index.html
+printf '%s\\n' '#!/bin/busybox sh' 'trap exit TERM' 'sleep 0.3; httpd -f -h /www & wait' >proxy/go
+chmod +x proxy/go; tar -C proxy -c . | docker import -c 'CMD ["/go"]' - proxy"""
+PROXY = """docker service create -q --no-resolve-image --name {} --mode global \
+    --publish mode=host,published=80,target=80 proxy"""
 Result = TypeVar("Result")
 
 
@@ -63,8 +67,10 @@ def until(predicate: Callable[[], Result], what: str) -> Result:
 
 
 class Host:
-    def __init__(self, host: network.Host, name: str, address: str, at: pathlib.Path) -> None:
+    def __init__(self, host: network.Host, name: str, address: str, at: pathlib.Path,
+                 packages: Sequence[str] = ()) -> None:
         self.host, self.name, self.address, self.at = host, name, address, at
+        self.packages = [*PACKAGES, *packages]
         self.group = (cgroups() or at) / host.ns.name
         self.process: Optional[subprocess.Popen[bytes]] = None
         host.ns.ip("address flush dev eth0 scope global", f"address add {address}/24 dev eth0")
@@ -72,7 +78,7 @@ class Host:
             (at / part).mkdir(parents=True)
 
     def boot(self) -> None:
-        root = roots.debian(PACKAGES)
+        root = roots.debian(self.packages)
         self.group.mkdir()
         with (self.at / "log").open("ab") as log:
             self.process = subprocess.Popen(
@@ -87,6 +93,9 @@ class Host:
         assert self.process is not None and self.process.poll() is None, \
             (self.at / "log").read_text(errors="replace")
         return next(network.children(self.process.pid), 0)
+
+    def root(self) -> pathlib.Path:
+        return pathlib.Path(f"/proc/{self.init()}/root")
 
     def sh(self, line: str, stdin: bytes = b"", check: bool = True) -> str:
         """Runs a line of shell as root, in its home; returns what it printed."""
@@ -119,25 +128,20 @@ class Host:
 
 
 class Hosts:
-    """Some hosts that have the image `vipgossip` of this build, and a client."""
+    """Some hosts, which may have more Debian packages, and a client."""
 
-    def __init__(self, count: int) -> None:
+    def __init__(self, count: int, packages: Sequence[str] = ()) -> None:
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="vg-hosts-", dir="/var/tmp"))
         self.net = network.Network(count)
         self.client = self.net.hosts[network.CLIENT]
         self.client.add_address(f"{CLIENT_ADDRESS}/24")
         self.all = [Host(self.net.hosts[f"n{number}"], f"node-{number}", address,
-                         self.directory / str(number))
+                         self.directory / str(number), packages)
                     for number, address in enumerate(ADDRESSES[:count], 1)]
 
     def boot(self) -> None:
-        tree = self.directory / "tree"
-        subprocess.run(["cmake", "--install", paths.BUILD, "--strip", "--prefix", "/usr"],
-                       check=True, capture_output=True, env={**os.environ, "DESTDIR": str(tree)})
-        os.environ.setdefault("SOURCE_DATE_EPOCH", str(int(time.time())))
-        image.write(tree, debian.System(debian.native(), self.directory / "downloads"), "test",
-                    self.directory)
-        archive = next(self.directory.glob("*.tar.gz")).read_bytes()
+        """Boots each host, and loads the image `vipgossip` there."""
+        archive = artifacts.image(self.directory).read_bytes()
         for host in self.all:
             host.boot()
             host.sh("docker load", archive)

@@ -1,0 +1,78 @@
+# SPDX-License-Identifier: MIT
+"""The package and the image under test: those of the release folder that VG_RELEASE names, or else
+new ones of this tree."""
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+from typing import Optional
+
+from lab import paths
+
+sys.path.insert(0, str(paths.ROOT / "scripts"))
+from bundle import debian  # noqa: E402
+from bundle import image as bundle_image  # noqa: E402
+
+BUILD_SECONDS = 1200
+NOTE = "usr/share/vipgossip-test-note"
+
+
+def released(pattern: str) -> Optional[pathlib.Path]:
+    """Returns the one file of the release that matches, or None without VG_RELEASE."""
+    if not os.environ.get("VG_RELEASE"):
+        return None
+    found = list(pathlib.Path(os.environ["VG_RELEASE"]).resolve().glob(pattern))
+    assert len(found) == 1, f"VG_RELEASE has {len(found)} files named {pattern}"
+    return found[0]
+
+
+def build_deb(directory: pathlib.Path) -> pathlib.Path:
+    done = subprocess.run([paths.ROOT / "scripts/package", directory], capture_output=True,
+                          text=True, timeout=BUILD_SECONDS, check=False)
+    assert done.returncode == 0, done.stderr
+    return pathlib.Path(done.stdout.splitlines()[-1])
+
+
+def deb(directory: pathlib.Path) -> pathlib.Path:
+    """Puts the .deb into the directory. Without a release, scripts/package builds it."""
+    if found := released(f"vipgossip_*_{debian.native()}.deb"):
+        return pathlib.Path(shutil.copy(found, directory))
+    return build_deb(directory)
+
+
+def repack(package: pathlib.Path, suffix: str, note: str = "") -> pathlib.Path:
+    """Returns a copy of the package whose version has the suffix, and whose NOTE has the note."""
+    made = package.with_name(f"repacked{suffix}{note}.deb")
+    with tempfile.TemporaryDirectory() as name:
+        tree = pathlib.Path(name) / "tree"
+        debian.output("dpkg-deb", "--raw-extract", package, tree)
+        control = tree / "DEBIAN/control"
+        control.write_text(re.sub(r"(?m)^Version: .*$", rf"\g<0>{suffix}", control.read_text()))
+        (tree / NOTE).write_text(note)
+        with (tree / "DEBIAN/md5sums").open("a") as sums:
+            subprocess.run(["md5sum", NOTE], cwd=tree, stdout=sums, check=True)
+        debian.output("dpkg-deb", "-Zgzip", "-z1", "--root-owner-group", "--build", tree, made)
+    return made
+
+
+def image(directory: pathlib.Path) -> pathlib.Path:
+    """Puts the image's archive into the directory. Without a release, it is made of the build."""
+    if found := released(f"vipgossip-*-image-{debian.native()}.tar.gz"):
+        return pathlib.Path(shutil.copy(found, directory))
+    with tempfile.TemporaryDirectory() as name:
+        work = pathlib.Path(name)
+        subprocess.run(["cmake", "--install", paths.BUILD, "--strip", "--prefix", "/usr"],
+                       check=True, capture_output=True,
+                       env={**os.environ, "DESTDIR": str(work / "tree")})
+        os.environ.setdefault("SOURCE_DATE_EPOCH", str(int(time.time())))
+        bundle_image.write(work / "tree", debian.System(debian.native(), work / "downloads"),
+                           "test", directory)
+    return next(directory.glob("vipgossip-test-image-*.tar.gz"))
+
+
+def stack() -> pathlib.Path:
+    return released("stack.yml") or paths.ROOT / "scripts/container/stack.yml"

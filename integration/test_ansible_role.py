@@ -1,0 +1,223 @@
+# SPDX-License-Identifier: MIT
+"""The parts of the Ansible role that need at most one host: the template, the checks of variables,
+and the builds from source. Run by `scripts/test --long ansible`."""
+import contextlib
+import json
+import shutil
+import subprocess
+
+import pytest
+
+from lab import ansible, answering, chroot, config, paths, systemd
+
+pytestmark = [pytest.mark.long, pytest.mark.xdist_group("role")]
+ROLE = ansible.ROLE
+KEY = "a2V5IG9mIGEgdGVzdCwgd2hpY2ggaXMgbm8gc2VjcmU="
+# Every shape of a value, and text that looks like something else.
+EVERYTHING = {"vipgossip": {
+    "hosts": {
+        "a": {"ansible_host": "10.0.0.1", "vipgossip_priority": 200, "vipgossip_node_key": "-"},
+        "b": {"vipgossip_address": ["10.0.0.2", "fd00::2"]},
+        "c.example": {"ansible_host": "10.0.0.3", "vipgossip_witness": True}},
+    "vars": {
+        "ansible_connection": "local",
+        "ansible_python_interpreter": "/usr/bin/python3",
+        "vipgossip_cluster": "lab",
+        "vipgossip_options": {"fail_open": False, "port": 7113,
+                              "hook": ["/bin/echo", 'a "b" \\', "it's ${HOME}"]},
+        "vipgossip_vips": [
+            {"name": "web", "address": "10.0.0.9", "mode": "quorum", "lease": "2500ms",
+             "kernel_lease": "1s", "preempt": False, "priorities": {"b": 250}},
+            {"name": "two", "address": ["10.0.0.10/24", "fd00::9"], "nodes": ["a", "b"]}],
+        "vipgossip_checks": [
+            {"name": "docker", "docker": "/var/run/docker.sock", "weight": -50},
+            {"name": "spare", "exec": ["/usr/bin/test", "!", "-e", "/spare"], "vip": "web"}],
+    }}}
+RENDERED = """cluster = "lab"
+key_file = "/etc/vipgossip/cluster.key"
+node_key_file = "/etc/vipgossip/node.key"
+fail_open = false
+port = 7113
+hook = {"/bin/echo", "a \\"b\\" \\\\", 'it\\'s ${HOME}'}
+
+node "a" {
+    address = "10.0.0.1"
+    priority = 200
+}
+
+node "b" {
+    address = {"10.0.0.2", "fd00::2"}
+    priority = 100
+}
+
+node "c.example" {
+    address = "10.0.0.3"
+    witness = true
+}
+
+vip "web" {
+    address = "10.0.0.9"
+    mode = "quorum"
+    lease = "2500ms"
+    kernel_lease = "1s"
+    preempt = false
+    node "b" { priority = 250 }
+}
+
+vip "two" {
+    address = {"10.0.0.10/24", "fd00::9"}
+    nodes = {"a", "b"}
+}
+
+check "docker" {
+    docker = "/var/run/docker.sock"
+    weight = -50
+}
+
+check "spare" {
+    exec = {"/usr/bin/test", "!", "-e", "/spare"}
+    vip = "web"
+}
+"""
+
+
+def render(tmp_path, inventory):
+    """The file of host a, which the daemon has accepted."""
+    if ansible.missing():
+        pytest.skip(ansible.missing())
+    out = tmp_path / "vipgossip.conf"
+    (tmp_path / "hosts.yml").write_text(json.dumps(inventory))
+    (tmp_path / "play.yml").write_text(json.dumps([{
+        "hosts": "a", "gather_facts": False, "vars_files": [str(ROLE / "vars" / "main.yml")],
+        "vars": {"vipgossip_group": "vipgossip"},
+        "tasks": [{"ansible.builtin.template": {
+            "src": str(ROLE / "templates" / "vipgossip.conf.j2"), "dest": str(out),
+            "validate": f"{paths.DAEMON} -t -c %s"}}]}]))
+    done = subprocess.run(["ansible-playbook", "-i", "hosts.yml", "play.yml"], cwd=tmp_path,
+                          capture_output=True, text=True, timeout=300, check=False)
+    assert done.returncode == 0, done.stdout
+    return out.read_text().partition("\n\n")[2]
+
+
+def test_template_takes_every_key_and_text_as_it_stands(tmp_path):
+    assert render(tmp_path, EVERYTHING) == RENDERED
+
+
+def test_file_of_an_open_cluster_names_no_other_node(tmp_path):
+    text = render(tmp_path, {"vipgossip": {
+        "hosts": {"a": {"ansible_host": "10.0.0.1"}, "b": {"ansible_host": "10.0.0.2"}},
+        "vars": {"ansible_connection": "local", "ansible_python_interpreter": "/usr/bin/python3",
+                 "vipgossip_cluster": "web", "vipgossip_open": True, "vipgossip_options": {},
+                 "vipgossip_checks": [], "vipgossip_vips": [
+                     {"name": "web", "address": "10.0.0.9", "priorities": {"a": 7, "b": 9}}]}}})
+    assert "\njoin = " in text and text.count('node "a"') == text.count('node "') == 2
+
+
+@pytest.fixture(params=ansible.VERSIONS)
+def controller(request, tmp_path):
+    if ansible.missing():
+        pytest.skip(ansible.missing())
+    one = ansible.Controller(request.param, tmp_path)
+    yield one
+    one.close()
+
+
+def test_key_from_a_vault_needs_no_file(controller):
+    password = ["--vault-password-file", "password"]
+    (controller.directory / "password").write_text("not a secret\n")
+    line = controller.run("ansible-vault", "encrypt_string", *password, "--name", "vipgossip_key",
+                          KEY)
+    group = controller.directory / "group_vars" / "vipgossip"
+    group.mkdir(parents=True)
+    (group / "vault.yml").write_text(line.stdout)
+    done = controller.run_tasks("key_load", {}, *password)
+    assert done.returncode == 0, done.stdout
+    assert not list(controller.directory.glob("*.key"))
+
+
+@pytest.mark.parametrize("variables,why", [
+    ({"vipgossip_install": "deb", "vipgossip_source": "/nowhere"},
+     "no package in /nowhere/build-deb. Make one with scripts/package"),
+    ({"vipgossip_witness": "y"}, "vipgossip_witness is y: write true or false"),
+    ({"vipgossip_nonlocal_bind": "y"}, "vipgossip_nonlocal_bind is y: write true or false"),
+    ({"vipgossip_vips": [{"name": "web", "address": "10.0.0.9", "priorities": {"bb": 250}}]},
+     "priorities for bb; allowed are the hosts of the group vipgossip, a."),
+], ids=["package", "witness", "sysctl", "priorities"])
+def test_what_would_be_misread_is_refused_before_the_first_node(controller, variables, why):
+    done = controller.run_tasks("check", {
+        "vipgossip_install": "none", "vipgossip_vips": [{"name": "web", "address": "10.0.0.9"}],
+        **variables})
+    assert done.returncode != 0
+    assert why in " ".join(done.stdout.split()), done.stdout
+
+
+def test_check_of_a_socket_that_is_a_groups_restarts_the_daemon_once(make_cluster):
+    """Ansible runs on the host itself: its one node gets a check of Docker's socket."""
+    if ansible.missing():
+        pytest.skip(ansible.missing())
+    cluster = make_cluster(1)
+    host = systemd.Machine(cluster["n1"].host)
+    cluster.closers.append(host.close)
+    host.write("cluster.key", cluster.key)
+    host.write("vipgossip.conf", config.text({
+        **cluster.config, "key_file": "/etc/vipgossip/cluster.key"}), 0o644)
+    shutil.copytree(ansible.PLAYBOOKS, host.root / "srv/ansible")
+    (host.root / "srv/hosts.yml").write_text(json.dumps({"vipgossip": {"hosts": {"n1": {
+        "ansible_connection": "local", "ansible_python_interpreter": "/usr/bin/python3",
+        "vipgossip_address": cluster["n1"].host.v4, "vipgossip_key": cluster.key.strip(),
+        "vipgossip_cluster": cluster.config["cluster"], "vipgossip_install": "none",
+        "vipgossip_vips": [{"name": name, "address": vip["address"]}
+                           for name, vip in cluster.config["vip"].items()],
+        "vipgossip_checks": [{"name": "engine", "docker": "/srv/docker.sock"}]}}}}))
+    engine = answering.Answering(host.root / "srv/docker.sock", answering.docker(name="n1"))
+    cluster.closers.append(engine.close)
+    host.boot()
+    host.call("groupadd", "vg-engine")
+    host.call("chown", "root:vg-engine", "/srv/docker.sock")
+    host.call("chmod", "0660", "/srv/docker.sock")
+
+    def deploy():
+        """The daemon's process, and how much was changed."""
+        done = host.call("env", "LC_ALL=C.UTF-8", "HOME=/root", "ansible-playbook", "-i",
+                         "/srv/hosts.yml", "/srv/ansible/deploy.yml", seconds=ansible.PLAY_SECONDS)
+        result = ansible.Result(done)
+        assert result.code == 0, result.text
+        return host.show("MainPID"), result.changed()
+
+    before = host.show("MainPID")
+    after, _ = deploy()
+    assert after != before
+    assert [check["ok"] for check in host.facts()["checks"]] == [True]
+    assert deploy() == (after, {})
+
+
+def replace(file, old, new):
+    text = file.read_text()
+    assert old in text
+    file.write_text(text.replace(old, new))
+
+
+@pytest.mark.parametrize("way", ["host", "controller"])
+def test_what_is_built_is_installed_and_then_upgraded(tmp_path, way):
+    if ansible.missing():
+        pytest.skip(ansible.missing())
+    source = tmp_path / "source"
+    chroot.copy_tree(source)
+    # Without the optimiser, the builds take a third of the time.
+    replace(source / "CMakeLists.txt", "\nproject(",
+            '\nset(CMAKE_C_FLAGS_RELWITHDEBINFO "" CACHE STRING "")\nproject(')
+    with contextlib.closing(ansible.Fleet("2.14", 1, members=1)) as fleet:
+        def play(*arguments):
+            result = fleet.play(*arguments)
+            assert result.code == 0, result.text
+
+        # The VIP has nowhere to go during the upgrade.
+        fleet.inventory = fleet.vary(vipgossip_install=way, vipgossip_source=str(source),
+                                     vipgossip_force=True)
+        play("deploy")
+        replace(source / "src/daemon/engine/facts.c", '"version", VG_VERSION',
+                '"version", VG_VERSION "+1"')
+        play("upgrade")
+        assert fleet.hosts["n1"].status()["version"].endswith("+1")
+        play("remove", "-e", "node=all")
+        assert not fleet.hosts["n1"].path("usr/local/sbin/vipgossipd").exists()

@@ -28,4 +28,4 @@
 - name: Say which are left
   ansible.builtin.debug:
     var: __vipgossip_ended.stdout_lines
-  when: "'connections still here' in __vipgossip_ended.stdout | default('')"
+  when: __vipgossip_ended.stdout | default('') is search('connections still (open|here)')

@@ -19,6 +19,10 @@ function(vg_test NAME)
   target_compile_definitions(test_${NAME} PRIVATE _GNU_SOURCE VG_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
   # cmocka's own macros cast qualifiers and pointers away.
   target_compile_options(test_${NAME} PRIVATE -Wno-cast-qual)
+  # A test's own code takes longer to optimise than to run.
+  if(VG_WHOLE_PROGRAM)
+    target_compile_options(test_${NAME} PRIVATE -Og -fno-lto)
+  endif()
   add_test(NAME ${NAME} COMMAND test_${NAME})
   vg_limit(300 ${NAME})
 endfunction()
@@ -37,9 +41,11 @@ add_subdirectory(monitoring)
 add_subdirectory(package)
 add_subdirectory(systemd)
 
-# The model does not depend on the compiler: once is enough.
+# The model depends on neither the compiler nor src. This only shows that it still runs;
+# scripts/model searches it for two holders.
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
-  add_test(NAME model COMMAND python3 ${CMAKE_SOURCE_DIR}/proto/model/check.py short)
+  add_test(NAME model COMMAND python3 ${CMAKE_SOURCE_DIR}/proto/model/check.py
+                              progress-bound half-is-enough)
   set_tests_properties(model PROPERTIES TIMEOUT 1800 LABELS model SKIP_RETURN_CODE 77)
 endif()
 

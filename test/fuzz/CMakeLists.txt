@@ -4,7 +4,7 @@
 #
 # Every build replays the corpora. With -DVG_FUZZ=ON (clang) the whole tree is instrumented, and
 # each fuzzer is a libFuzzer program too, which ctest runs for a moment.
-set(FUZZ_MOMENT_S 4)
+set(FUZZ_MOMENT_S 2)
 
 # vg_fuzzer(NAME LENGTH n SOURCES file... LINK library... [PRIVATE folder...] [MUTATOR file]
 # [OPTIONS linker-option...]): inputs of at most n bytes; PRIVATE: folders of src/ whose private

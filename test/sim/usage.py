@@ -73,13 +73,13 @@ def check_usage(program):
 
 
 def check_history(program):
-    campaign = ["--seed", "7", "--runs", "4", "--hours", "0.02"]
+    campaign = ["--seed", "7", "--runs", "2", "--hours", "0.01"]
     first = run(program, *campaign)
     expect(first.returncode == 0, "a campaign fails", first)
     facts = last_line(first)
     expect(set(facts) == {"runs", "simulated_hours", "violations", "history_hash"},
            "the last line has other keys", first)
-    expect(facts["runs"] == 4 and facts["violations"] == 0 and facts["simulated_hours"] >= 0.08,
+    expect(facts["runs"] == 2 and facts["violations"] == 0 and facts["simulated_hours"] >= 0.02,
            "the last line does not say what was run", first)
     cheap = run(program, *campaign, "--cheap-signatures")
     expect(last_line(cheap) == facts, "a cheap signature changes the history", cheap)

@@ -17,3 +17,5 @@ add_test(NAME man_options
          COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/options.py ${MAN}
                  $<TARGET_FILE:vipgossipd> $<TARGET_FILE:vipgossip>)
 set_tests_properties(man_options PROPERTIES TIMEOUT 60)
+add_test(NAME man_links COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/links.py ${CMAKE_SOURCE_DIR})
+set_tests_properties(man_links PROPERTIES TIMEOUT 60)

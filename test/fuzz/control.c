@@ -136,12 +136,27 @@ static uint64_t on_reload(void *arg)
     return 1;
 }
 
+static const char *on_forget(void *arg, const char *name)
+{
+    return on_drain(arg, false, name, -1);
+}
+
+static void on_keys(void *arg, const char *which, struct pack *pack)
+{
+    (void)arg;
+    MUST(strnlen(which, CONTROL_REQUEST_MAX) < CONTROL_REQUEST_MAX);
+    pack_map(pack);
+    pack_end(pack);
+}
+
 static void open_server(struct lab *lab)
 {
     const struct control_source source = {.status = on_status,
                                           .events = on_events,
                                           .drain = on_drain,
                                           .reload = on_reload,
+                                          .forget = on_forget,
+                                          .keys = on_keys,
                                           .arg = lab};
     const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     memset(&lab->address, 0, sizeof(lab->address));

@@ -37,6 +37,8 @@ static void test_a_line_is_the_request_it_spells(void **state)
         {"undrain\n", REQUEST_UNDRAIN, ""},
         {"drain web\n", REQUEST_DRAIN, "web"},
         {"undrain web 2\nmore", REQUEST_UNDRAIN, "web 2"},
+        {"keys\n", REQUEST_KEYS, ""},
+        {"keys second\n", REQUEST_KEYS, "second"},
         {"drain \n", REQUEST_UNKNOWN, ""},
         {"drain", REQUEST_PARTIAL, ""},
         {"drainweb\n", REQUEST_UNKNOWN, ""},

@@ -63,7 +63,7 @@ static void test_keygen_never_overwrites_a_key(void **state)
     assert_int_equal(fclose(file), 0);
     struct run run = run_tool((const char *const[]){"keygen", path.text, NULL}, "");
     assert_int_equal(run.code, CLI_REFUSED);
-    assert_non_null(strstr(run.err, "exists and is not overwritten"));
+    assert_non_null(strstr(run.err, "already exists"));
     assert_non_null(strstr(run.err, path.text));
     file = fopen(path.text, "re");
     assert_non_null(file);
@@ -92,9 +92,9 @@ static void test_keygen_follows_no_symbolic_link(void **state)
 static void test_keygen_says_what_else_is_in_the_place_of_its_file(void **state)
 {
     static const char *const cases[][2] = {
-        {"/tmp", "/tmp is a directory: name the file to be made in it, such as /tmp/cluster.key"},
-        {"/dev/null", "/dev/null exists and is no file"},
-        {"", "the name of the file is empty"},
+        {"/tmp", "/tmp is a directory; give a file name, such as /tmp/cluster.key"},
+        {"/dev/null", "/dev/null exists and is not a regular file"},
+        {"", "the file name is empty"},
     };
     (void)state;
 
@@ -114,7 +114,7 @@ static void test_keygen_names_a_missing_directory(void **state)
 
     struct run run = run_tool((const char *const[]){"keygen", path.text, NULL}, "");
     assert_int_equal(run.code, CLI_REFUSED);
-    assert_non_null(strstr(run.err, "its directory does not exist"));
+    assert_non_null(strstr(run.err, "the directory does not exist"));
     run_free(&run);
     directory_remove(&directory);
 }
@@ -131,7 +131,7 @@ static void check_warning(mode_t mode, bool expected)
     struct run run = run_tool_to((const char *const[]){"keygen", NULL}, "", out);
     assert_int_equal(fclose(out), 0);
     assert_int_equal(run.code, CLI_DONE);
-    assert_int_equal(strstr(run.err, "everybody can read") != NULL, expected);
+    assert_int_equal(strstr(run.err, "world-readable") != NULL, expected);
     run_free(&run);
     directory_remove(&directory);
 }
@@ -210,13 +210,13 @@ static void test_pubkey_refuses_what_is_no_key(void **state)
         struct run run = run_tool((const char *const[]){"pubkey", NULL}, inputs[i]);
         assert_int_equal(run.code, CLI_REFUSED);
         assert_string_equal(run.out, "");
-        assert_non_null(strstr(run.err, "standard input is no key"));
+        assert_non_null(strstr(run.err, "standard input is not a key"));
         run_free(&run);
     }
     struct run wide = run_tool((const char *const[]){"pubkey", NULL}, "\xff\xfen");
     assert_int_equal(wide.code, CLI_REFUSED);
     assert_string_equal(wide.err,
-                        "vipgossip: standard input is text in UTF-16; save it as UTF-8\n");
+                        "vipgossip: standard input is UTF-16 text; convert it to UTF-8\n");
     run_free(&wide);
     memset(longest, ' ', sizeof(longest) - 1);
     longest[sizeof(longest) - 1] = '\0';

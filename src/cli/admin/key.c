@@ -35,7 +35,7 @@ int keygen_command(const struct invocation *invocation)
     int code = CLI_DONE;
 
     if (sodium_init() < 0) {
-        (void)fprintf(streams->err, "vipgossip: no random numbers to be had from the kernel\n");
+        (void)fprintf(streams->err, "vipgossip: cannot get random numbers from the kernel\n");
         return CLI_REFUSED;
     }
     randombytes_buf(key, sizeof(key));
@@ -70,12 +70,12 @@ int pubkey_command(const struct invocation *invocation)
     sodium_memzero(input, sizeof(input));
     if (is_utf16) {
         (void)fprintf(streams->err,
-                      "vipgossip: standard input is text in UTF-16; save it as UTF-8\n");
+                      "vipgossip: standard input is UTF-16 text; convert it to UTF-8\n");
         return CLI_REFUSED;
     }
     if (result != 0) {
-        (void)fprintf(streams->err, "vipgossip: standard input is no key: give one line of 44 "
-                                    "characters of base64, as 'vipgossip keygen' makes it\n");
+        (void)fprintf(streams->err, "vipgossip: standard input is not a key: expected one line of "
+                                    "44 base64 characters, as printed by 'vipgossip keygen'\n");
         return CLI_REFUSED;
     }
     (void)crypto_sign_seed_keypair(public_key, secret_key, seed);
@@ -126,32 +126,25 @@ static int refuse_file(const char *path, int reason, FILE *err)
     const bool is_there = lstat(path, &status) == 0;
 
     if (path[0] == '\0')
-        (void)fprintf(err, "vipgossip: the name of the file is empty: is a variable not set?\n");
+        (void)fprintf(err, "vipgossip: the file name is empty; is a shell variable unset?\n");
     else if (is_there && S_ISDIR(status.st_mode))
         (void)fprintf(err,
-                      "vipgossip: %s is a directory: name the file to be made in it, such as "
-                      "%s/cluster.key\n",
+                      "vipgossip: %s is a directory; give a file name, such as %s/cluster.key\n",
                       path, path);
     else if (is_there && !S_ISREG(status.st_mode))
-        (void)fprintf(
-            err,
-            "vipgossip: %s exists and is no file: name one that is to be made, or none to "
-            "have the key printed\n",
-            path);
+        (void)fprintf(err,
+                      "vipgossip: %s exists and is not a regular file; give a new file name, or "
+                      "none to print the key\n",
+                      path);
     else if (reason == EEXIST)
         (void)fprintf(err,
-                      "vipgossip: %s exists and is not overwritten: if its key is no longer used "
-                      "anywhere, remove it first\n",
+                      "vipgossip: %s already exists; remove it first, or use 'vipgossip rotate' to "
+                      "replace the key of a running cluster\n",
                       path);
     else if (reason == ENOENT || reason == ENOTDIR)
-        (void)fprintf(err,
-                      "vipgossip: %s: its directory does not exist: make it with 'install -d', "
-                      "then try again\n",
-                      path);
+        (void)fprintf(err, "vipgossip: cannot create %s: the directory does not exist\n", path);
     else
-        (void)fprintf(err,
-                      "vipgossip: cannot write %s: %s; choose a place where this user may write\n",
-                      path, strerror(reason));
+        (void)fprintf(err, "vipgossip: cannot write %s: %s\n", path, strerror(reason));
     return CLI_REFUSED;
 }
 
@@ -177,7 +170,7 @@ static void warn_if_readable(FILE *out, FILE *err)
     if (fileno(out) < 0 || fstat(fileno(out), &status) != 0)
         return;
     if (S_ISREG(status.st_mode) && (status.st_mode & S_IROTH) != 0)
-        (void)fprintf(err, "vipgossip: warning: everybody can read the file that this key goes to, "
-                           "and vipgossipd refuses such a file: chmod 600 it, or use 'vipgossip "
-                           "keygen FILE'\n");
+        (void)fprintf(err,
+                      "vipgossip: warning: the output file is world-readable, and vipgossipd will "
+                      "refuse it; run 'chmod 600' on it, or use 'vipgossip keygen FILE'\n");
 }

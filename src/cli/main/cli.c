@@ -16,6 +16,7 @@
 #include "ipc/control.h"
 #include "migrate/command.h"
 #include "report/command.h"
+#include "rotate/command.h"
 #include "scripts/command.h"
 #include "shared/duration.h"
 #include "status/command.h"
@@ -149,6 +150,20 @@ static const struct command commands[] = {
         .run = pubkey_command,
         .usage = "pubkey",
         .help = "print the public key for the private key on standard input",
+        .usage_exit = CLI_USAGE,
+    },
+    {
+        .name = "rotate",
+        .run = rotate_command,
+        .usage = "rotate add|switch|remove [-c FILE] [--force]",
+        .help = "replace the cluster key of a running cluster;\n"
+                "run each phase on every node before the next phase:\n"
+                "  add     also accept the new key, which is read from standard input\n"
+                "  switch  use the new key\n"
+                "  remove  stop accepting the old key",
+        .operand = "PHASE",
+        .takes_several = true, /* to refuse a key without printing it */
+        .flags = FLAG_CONFIG | FLAG_FORCE,
         .usage_exit = CLI_USAGE,
     },
     {

@@ -22,6 +22,7 @@ static const struct option_row rows[] = {
     {FLAG_ALLOW_HOST, "allow-host", 0, "NAMES", NULL,
      "additional host names to accept, separated by commas"},
     {FLAG_VERBOSE, "verbose", 0, NULL, NULL, "also list the checks that passed or were skipped"},
+    {FLAG_FORCE, "force", 0, NULL, NULL, "skip the check that all other nodes are ready"},
     {FLAG_SOCKET, "socket", 0, "PATH", NULL,
      "the daemon's control socket [" CONTROL_SOCKET_DEFAULT "]"},
     {FLAG_HELP, "help", 'h', NULL, NULL, "show this help, or the help for a command"},

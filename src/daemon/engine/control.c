@@ -206,6 +206,9 @@ static void answer(struct control_client *client, enum request request, const ch
     case REQUEST_FORGET:
         answer_order(source->forget(source->arg, name), &pack);
         break;
+    case REQUEST_KEYS:
+        source->keys(source->arg, name, &pack);
+        break;
     case REQUEST_RELOAD:
         pack_map(&pack);
         pack_key_uint(&pack, "number", source->reload(source->arg));

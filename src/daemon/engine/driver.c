@@ -5,6 +5,7 @@
 
 #include "common/name.h"
 #include "drain.h"
+#include "keyprobe.h"
 #include "members.h"
 #include "notifier.h"
 #include "orphan.h"
@@ -114,6 +115,7 @@ void driver_on_datagram(void *arg, const uint8_t *bytes, size_t length)
     if (!members_receive(engine, bytes, length) && !parcels_receive(engine, bytes, length) &&
         engine->running && !engine->ending &&
         wire_ingress(&engine->wire, engine->core, bytes, length, &engine->message) == DROP_NONE) {
+        keyprobe_receive(engine, bytes, length);
         step_feed(engine, &event);
     }
 }

@@ -11,6 +11,7 @@
  *   members       connects discovery to sockets, parent and log
  *   orphan        the keeper has ended alone
  *   parcels       connects the connections process to the core, the keeper and its peers
+ *   keyprobe      which cluster keys the peers accept and use
  *   drain         which VIPs this node is to hold last
  *   step          one event through the core, and what it wants done
  *   notifier      runs the scripts of a section notify
@@ -57,6 +58,7 @@
 #include "engine/facts.h"
 #include "engine/mapping.h"
 #include "ipc/alive.h"
+#include "keyprobe.h"
 #include "log/log.h"
 #include "members.h"
 #include "orphan.h"
@@ -349,6 +351,7 @@ static int open_sources(struct engine *engine, const struct engine_descriptors *
                                            .drain = drain_set,
                                            .reload = reload_request,
                                            .forget = members_forget,
+                                           .keys = keyprobe_request,
                                            .arg = engine};
     int error;
 

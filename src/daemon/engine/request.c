@@ -18,6 +18,7 @@ static const struct {
     {CONTROL_UNDRAIN, REQUEST_UNDRAIN, true},
     {CONTROL_RELOAD, REQUEST_RELOAD, false},
     {CONTROL_FORGET, REQUEST_FORGET, true},
+    {CONTROL_KEYS, REQUEST_KEYS, true},
 };
 
 /* Does the line begin with that word, alone or, if it `has_name`, with a name behind it? */

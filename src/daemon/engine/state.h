@@ -53,6 +53,13 @@ struct members {
     uint64_t dropped; /* beacons */
 };
 
+/* See keyprobe.c. */
+struct keyprobe {
+    uint64_t round;
+    uint64_t replied;   /* bit per node: it accepts the key of this round */
+    uint64_t use_first; /* bit per node: its reply was made with this node's first key */
+};
+
 struct engine {
     uv_loop_t loop;
     uv_prepare_t prepare;     /* sets the timer before the loop waits */
@@ -92,6 +99,7 @@ struct engine {
     } drain;
     struct reload reload;
     struct members members;
+    struct keyprobe keyprobe;
     struct mono started;
     struct mono now;          /* of the last event: the core's time never runs backwards */
     bool nameless;            /* this host has no address of a node, or another one has its name:

@@ -265,8 +265,6 @@ int conf_route_check(const struct conf_place *place, const struct conf *conf,
 
 /* conf_key.c */
 
-/* Below /run/secrets, where Docker makes files 0444 and nobody can change that. */
-bool conf_key_path_is_secret(const char *path);
 /*
  * The one or two cluster keys of `text`, as conf_key_next() finds them; with place->file the line
  * of the text is named. Fills ret->cluster and ret->cluster_count.

@@ -28,7 +28,6 @@ _Static_assert(sizeof(domain_signature) / sizeof(domain_signature[0]) == KEYRING
 
 #define DOMAIN_MAX 32 /* bytes of a domain string */
 
-static uint8_t key_id_of(const uint8_t key[static KEY_BYTES]);
 static int derive_public(struct keyring *keyring, const struct keyring_config *config,
                          uint8_t generation);
 static void derive_seed(const struct keyring_config *config, uint8_t generation, uint8_t node,
@@ -63,7 +62,7 @@ int keyring_init(struct keyring *keyring, const struct keyring_config *config)
         keyring->own_keys |= (uint64_t)config->nodes[n].has_public_key << n;
     }
     for (uint8_t g = 0; g < keyring->generations; g++) {
-        keyring->key_id[g] = key_id_of(config->keys[g]);
+        keyring->key_id[g] = keyring_key_id(config->keys[g]);
         derive_discovery(config, g, keyring->discovery[g]);
         if (derive_public(keyring, config, g) != 0 || !public_keys_differ(keyring, g) ||
             derive_pairs(keyring, g) != 0) {
@@ -77,6 +76,28 @@ int keyring_init(struct keyring *keyring, const struct keyring_config *config)
 void keyring_wipe(struct keyring *keyring)
 {
     sodium_memzero(keyring, sizeof(*keyring));
+}
+
+static void swap_halves(void *array, size_t size)
+{
+    uint8_t *first = array;
+    uint8_t *second = first + size / 2;
+    for (size_t i = 0; i < size / 2; i++) {
+        const uint8_t byte = first[i];
+        first[i] = second[i];
+        second[i] = byte;
+    }
+}
+
+void keyring_swap(struct keyring *keyring)
+{
+    _Static_assert(KEYRING_GENERATIONS == 2, "a generation is one half of each array");
+    CHECK(keyring->generations == 2);
+    swap_halves(keyring->key_id, sizeof(keyring->key_id));
+    swap_halves(keyring->secret, sizeof(keyring->secret));
+    swap_halves(keyring->public, sizeof(keyring->public));
+    swap_halves(keyring->pair, sizeof(keyring->pair));
+    swap_halves(keyring->discovery, sizeof(keyring->discovery));
 }
 
 /* A signature covers its purpose, the cluster and the bytes [SPEC K6]. */
@@ -190,7 +211,7 @@ static bool pair_is_own(const struct keyring *keyring, uint8_t peer)
 }
 
 /* The key id is a byte of the key's hash; KEY_ID_OWN is not among them [SPEC K5]. */
-static uint8_t key_id_of(const uint8_t key[static KEY_BYTES])
+uint8_t keyring_key_id(const uint8_t key[static KEY_BYTES])
 {
     uint8_t hash[32];
     (void)crypto_generichash(hash, sizeof(hash), (const uint8_t *)domain_key_id,

@@ -38,6 +38,7 @@ enum command_flag {
     FLAG_PERFDATA = 1U << 9,
     FLAG_VERBOSE = 1U << 10,
     FLAG_ALLOW_HOST = 1U << 11,
+    FLAG_FORCE = 1U << 12,
 };
 
 #define OPERANDS_MAX 64

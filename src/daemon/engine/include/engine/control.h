@@ -27,6 +27,8 @@ struct control_source {
     uint64_t (*reload)(void *arg);
     /* Removes that node from an open cluster. NULL, or why not. */
     const char *(*forget)(void *arg, const char *name);
+    /* Tells which keys the peers use, and probes them if `which` names a key. */
+    void (*keys)(void *arg, const char *which, struct pack *pack);
     void *arg;
 };
 

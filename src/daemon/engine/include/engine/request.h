@@ -17,6 +17,7 @@ enum request {
     REQUEST_UNDRAIN,
     REQUEST_RELOAD,
     REQUEST_FORGET,
+    REQUEST_KEYS,
 };
 
 /*

@@ -33,6 +33,9 @@ int conf_key_parse(const char *text, size_t length, uint8_t ret_key[static CONF_
  */
 const char *conf_key_next(const char *text, size_t *ret_length, int *line);
 
+/* Below /run/secrets, where Docker makes files 0444 and nobody can change that. */
+bool conf_key_path_is_secret(const char *path);
+
 /* Text in UTF-16, with or without its mark: what Notepad may save a key or a configuration as. */
 bool conf_is_utf16(const char *text, size_t length);
 

@@ -17,6 +17,11 @@
  *
  *   "forget NAME\n"    removes that node from an open cluster: one empty map
  *
+ *   "keys first\n", "keys second\n"
+ *                      probes each peer once with that cluster key; answered like "keys"
+ *   "keys\n"           one map: "ids" has the key ids of the "first" and "second" key, "replies"
+ *                      the nodes that replied to the last probe, each with the key that it used
+ *
  * The engine states facts; the sentences ("problems"), the status (ok, warning, critical) and the
  * JSON are the tool's.
  */
@@ -31,6 +36,10 @@
 #define CONTROL_UNDRAIN "undrain"
 #define CONTROL_RELOAD  "reload"
 #define CONTROL_FORGET  "forget"
+#define CONTROL_KEYS    "keys"
+
+#define CONTROL_KEY_FIRST  "first"
+#define CONTROL_KEY_SECOND "second"
 
 #define CONTROL_REQUEST_MAX    128 /* bytes of a request line, newline included */
 #define CONTROL_PLACES_MAX     16  /* connections at a time for requests, and as many that follow */

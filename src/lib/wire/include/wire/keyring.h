@@ -87,6 +87,11 @@ struct keyring_mac {
  */
 int keyring_init(struct keyring *keyring, const struct keyring_config *config);
 void keyring_wipe(struct keyring *keyring);
+/* Exchanges the first generation and the second, which has to exist. */
+void keyring_swap(struct keyring *keyring);
+
+/* The key id of a cluster key [SPEC K5]. Every datagram shows it. */
+uint8_t keyring_key_id(const uint8_t key[static KEY_BYTES]);
 
 /* Signs as this node, with the key in use [SPEC K6]. */
 void keyring_sign(const struct keyring *keyring, const struct keyring_message *message,

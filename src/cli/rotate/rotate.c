@@ -1,0 +1,307 @@
+// SPDX-License-Identifier: MIT
+/*
+ * `vipgossip rotate`: one phase of a key rotation on this node [SPEC K5]. A phase plans the next
+ * text of the key file, checks that the peers are ready for it, replaces the file and reloads.
+ */
+#include "rotate/command.h"
+
+#include "keyfile.h"
+#include "keytext.h"
+#include "peers.h"
+
+#include "admin/command.h"
+#include "doctor/command.h"
+#include "ipc/control.h"
+#include "launch/reader.h"
+#include "shared/facts.h"
+#include "shared/query.h"
+
+#include <errno.h>
+#include <sodium.h>
+#include <stdarg.h>
+#include <string.h>
+#include <unistd.h>
+
+#define MANUAL "'Rotate the key' in docs/OPERATIONS.md"
+
+struct rotation {
+    struct invocation invocation; /* with the socket of the configuration */
+    struct conf conf;
+    json_t *facts;
+    struct keyfile file;
+    struct keytext input;
+    struct keytext before;
+    struct keytext after;
+};
+
+struct phase {
+    const char *name;
+    /* Fills `after`, which begins as a copy of `before`. Returns an exit code. */
+    int (*plan)(struct rotation *self);
+};
+
+static int refuse(const struct rotation *self, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+
+static int refuse(const struct rotation *self, const char *format, ...)
+{
+    FILE *err = self->invocation.streams.err;
+    va_list arguments;
+
+    va_start(arguments, format);
+    (void)fputs("vipgossip: ", err);
+    (void)vfprintf(err, format, arguments);
+    (void)fputc('\n', err);
+    va_end(arguments);
+    return CLI_REFUSED;
+}
+
+static int refuse_file(const struct rotation *self, int error)
+{
+    const char *path = self->conf.key_file;
+
+    if (error == -EWOULDBLOCK)
+        return refuse(self, "%s is locked: another 'vipgossip rotate' is running", path);
+    if (error == -EROFS || error == -EBUSY)
+        return refuse(self,
+                      "cannot replace %s: it is %s\n"
+                      "  Fix: mount its directory writable, or edit the file at its source and "
+                      "reload; see " MANUAL,
+                      path, error == -EROFS ? "on a read-only file system" : "a bind mount");
+    return refuse(self, "cannot replace %s: %s%s", path, strerror(-error),
+                  geteuid() != 0 ? "\n  Fix: run this command as root" : "");
+}
+
+static int place(struct rotation *self, const uint8_t *key, enum keytext_place where)
+{
+    if (keytext_place(&self->before, key, where, &self->after))
+        return CLI_DONE;
+    return refuse(self, "%s is too long for another key\n  Fix: shorten its comments",
+                  self->conf.key_file);
+}
+
+/* Files that were edited by hand, or by Ansible, have no mark. */
+static int refuse_unmarked(const struct rotation *self)
+{
+    return refuse(self,
+                  "%s has two keys, and neither is marked as the new one\n"
+                  "  Fix: run 'vipgossip rotate add < FILE' with the new key",
+                  self->conf.key_file);
+}
+
+static int plan_add(struct rotation *self)
+{
+    const struct keytext *before = &self->before;
+    const uint8_t *key = self->input.keys[0];
+    const int index = keytext_find(before, key);
+
+    if (before->count == 1)
+        return index == 0 ? CLI_DONE : place(self, key, KEYTEXT_SECOND);
+    if (before->marked == 0 && index != 0)
+        return refuse(self, "the previous rotation is not finished on this node\n"
+                            "  Fix: run 'vipgossip rotate remove' first");
+    if (before->marked == 1 && index == 0)
+        return refuse(self, "the key on standard input is the old key, not the new one");
+    return place(self, key, index == 0 ? KEYTEXT_FIRST : KEYTEXT_SECOND);
+}
+
+static int plan_switch(struct rotation *self)
+{
+    const struct keytext *before = &self->before;
+
+    if (before->count == 1)
+        return refuse(self,
+                      "%s has only one key: no rotation is in progress on this node\n"
+                      "  Fix: to start one, run 'vipgossip rotate add < FILE' on every node",
+                      self->conf.key_file);
+    if (before->marked == KEYTEXT_NONE)
+        return refuse_unmarked(self);
+    return place(self, before->keys[before->marked], KEYTEXT_FIRST);
+}
+
+static int plan_remove(struct rotation *self)
+{
+    const struct keytext *before = &self->before;
+
+    if (before->count == 1)
+        return CLI_DONE;
+    if (before->marked == KEYTEXT_NONE)
+        return refuse_unmarked(self);
+    if (before->marked == 1)
+        return refuse(self, "this node still uses the old key\n"
+                            "  Fix: run 'vipgossip rotate switch' on every node first");
+    return place(self, before->keys[0], KEYTEXT_ALONE);
+}
+
+static const struct phase *find_phase(const char *name)
+{
+    static const struct phase phases[] = {
+        {"add", plan_add}, {"switch", plan_switch}, {"remove", plan_remove}};
+
+    for (size_t i = 0; name != NULL && i < sizeof(phases) / sizeof(phases[0]); i++)
+        if (strcmp(phases[i].name, name) == 0)
+            return &phases[i];
+    return NULL;
+}
+
+static int read_new_key(struct rotation *self)
+{
+    FILE *in = self->invocation.streams.in;
+    char *text = self->input.text;
+    const size_t length = isatty(fileno(in)) != 0 ? 0 : fread(text, 1, KEYTEXT_MAX - 1, in);
+
+    if (strlen(text) == length && length < KEYTEXT_MAX - 1 && keytext_parse(&self->input) &&
+        self->input.count == 1)
+        return CLI_DONE;
+    return refuse(self, "'rotate add' needs exactly one key on standard input\n"
+                        "  Fix: run 'vipgossip keygen new.key' once, then 'vipgossip rotate add "
+                        "< new.key' on every node");
+}
+
+/* The path of the key comes from the configuration and never from the engine, which is not trusted
+ * with the key and must not choose where root writes it. */
+static int find_daemon(struct rotation *self)
+{
+    char path[DOCTOR_FILE_BYTES];
+    struct conf_error error;
+    const bool is_file = doctor_find_configuration(&self->invocation, path);
+    const bool is_read = is_file && reader_read(path, NULL, &self->conf, &error) == 0;
+
+    if (is_read && !self->invocation.socket_is_given)
+        self->invocation.socket = self->conf.control_socket;
+    const int code = query_daemon(&self->invocation, CONTROL_STATUS, &self->facts);
+    if (code != CLI_DONE)
+        return code;
+    if (!is_file || facts_is_true(self->facts, "environment"))
+        return refuse(self, "vipgossipd is configured by environment variables, and cannot reload "
+                            "its key\n"
+                            "  Fix: recreate the containers three times, one at a time, with the "
+                            "keys OLD,NEW, then NEW,OLD, then NEW; see " MANUAL);
+    if (!is_read)
+        return refuse(self, "%s", error.text);
+    if (!facts_is(self->facts, "key_file", self->conf.key_file))
+        return refuse(self,
+                      "the daemon does not use %s, the key_file of %s\n"
+                      "  Fix: run 'vipgossip reload', or pass its configuration with -c",
+                      self->conf.key_file, path);
+    if (conf_key_path_is_secret(self->conf.key_file) && access(self->conf.key_file, W_OK) < 0)
+        return refuse(self,
+                      "%s is a read-only secret\n"
+                      "  Fix: replace the secret three times, with the keys OLD,NEW, then NEW,OLD, "
+                      "then NEW; see " MANUAL,
+                      self->conf.key_file);
+    return CLI_DONE;
+}
+
+static int read_keys(struct rotation *self)
+{
+    struct conf_keys keys;
+    struct conf_error error;
+    const int result = conf_keys_read(&self->conf, &keys, &error); /* for its diagnoses */
+
+    sodium_memzero(&keys, sizeof(keys));
+    if (result < 0)
+        return refuse(self, "%s", error.text);
+    if (keyfile_read(self->file.original, self->before.text, KEYTEXT_MAX) < 0 ||
+        !keytext_parse(&self->before))
+        return refuse(self, "%s changed while it was being read; try again", self->conf.key_file);
+    self->after = self->before;
+    return CLI_DONE;
+}
+
+/* Only using another key, or no longer accepting one, can cut a node off. */
+static int check_peers(const struct rotation *self)
+{
+    const struct keytext *before = &self->before;
+    const int second = before->count == 2 ? keytext_find(&self->after, before->keys[1]) : 1;
+    const struct peers_check check = {.invocation = &self->invocation,
+                                      .facts = self->facts,
+                                      .keys = before,
+                                      .need = second == 0 ? PEERS_ACCEPT_SECOND : PEERS_USE_FIRST};
+
+    if (second == 1 || (self->invocation.flags & FLAG_FORCE) != 0)
+        return CLI_DONE;
+    return peers_check(&check);
+}
+
+/* Reloads even if the file stays the same: an earlier run may have been killed before its reload.
+ */
+static int apply(const struct rotation *self)
+{
+    const bool changes = strcmp(self->before.text, self->after.text) != 0;
+    int error = changes ? keyfile_replace(&self->file, self->after.text) : 0;
+
+    if (error < 0)
+        return refuse_file(self, error);
+    const int code = reload_command(&self->invocation);
+    if (code == CLI_DONE || !changes)
+        return code;
+    error = keyfile_replace(&self->file, self->before.text);
+    if (error < 0)
+        return refuse(self,
+                      "the reload failed, and %s could not be restored: %s\n"
+                      "  Fix: correct both errors, and repeat this phase",
+                      self->conf.key_file, strerror(-error));
+    (void)refuse(self, "the reload failed; %s was restored", self->conf.key_file);
+    return code;
+}
+
+static void print_next(const struct rotation *self, const struct phase *phase)
+{
+    const char *text;
+
+    if (self->after.count == 2 && self->after.marked == 1)
+        text = "This node uses the old key and accepts the new one.\n"
+               "Next: once 'add' has run on every node, run 'vipgossip rotate switch' on each.";
+    else if (self->after.count == 2)
+        text = "This node uses the new key and still accepts the old one.\n"
+               "Next: once 'switch' has run on every node, run 'vipgossip rotate remove' on each.";
+    else if (self->before.count == 2)
+        text = "This node accepts only the new key.\n"
+               "The rotation is complete once 'remove' has run on every node.";
+    else if (phase->plan == plan_add)
+        text = "This key is already the only key of this node: nothing to add.";
+    else
+        text = "This node has only one key: nothing to remove.";
+    (void)fprintf(self->invocation.streams.out, "%s\n", text);
+}
+
+static int run_phase(struct rotation *self, const struct phase *phase)
+{
+    const int error = keyfile_open(self->conf.key_file, &self->file);
+
+    if (error < 0)
+        return refuse_file(self, error);
+    int code = read_keys(self);
+    if (code == CLI_DONE)
+        code = phase->plan(self);
+    if (code == CLI_DONE)
+        code = check_peers(self);
+    if (code == CLI_DONE)
+        code = apply(self);
+    if (code == CLI_DONE)
+        print_next(self, phase);
+    keyfile_close(&self->file);
+    return code;
+}
+
+int rotate_command(const struct invocation *invocation)
+{
+    const struct phase *phase = find_phase(invocation->operand);
+    struct rotation self = {.invocation = *invocation};
+
+    /* No operand is repeated in the message: it could be a key. */
+    if (phase == NULL || invocation->operand_count > 1) {
+        (void)refuse(&self, "rotate takes one argument: add, switch or remove; 'add' reads the new "
+                            "key from standard input");
+        return CLI_USAGE;
+    }
+    int code = phase->plan == plan_add ? read_new_key(&self) : CLI_DONE;
+    if (code == CLI_DONE)
+        code = find_daemon(&self);
+    if (code == CLI_DONE)
+        code = run_phase(&self, phase);
+    json_decref(self.facts);
+    sodium_memzero(&self, sizeof(self));
+    return code;
+}

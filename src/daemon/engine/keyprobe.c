@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: MIT
+#include "keyprobe.h"
+
+#include <string.h>
+
+#include "conf/slots.h"
+#include "wire/keyprobe.h"
+
+/* The core's questions have its clock as their id, and it ignores an answer from the future. */
+static uint64_t question_id(const struct keyprobe *keyprobe)
+{
+    return UINT64_MAX - keyprobe->round;
+}
+
+static uint64_t peers_of(const struct engine *engine)
+{
+    return conf_nodes(&engine->conf) & ~(UINT64_C(1) << engine->core_config.self);
+}
+
+static void begin_round(struct engine *engine, bool with_second)
+{
+    engine->keyprobe = (struct keyprobe){.round = engine->keyprobe.round + 1};
+    if (!engine->running || engine->ending ||
+        (with_second && engine->wire.keyring.generations < 2)) {
+        return;
+    }
+    for (uint64_t left = peers_of(engine); left != 0; left &= left - 1) {
+        const struct wire_key_probe probe = {.peer = (uint8_t)__builtin_ctzll(left),
+                                             .with_second = with_second,
+                                             .id = question_id(&engine->keyprobe)};
+        struct datagram datagram;
+
+        wire_seal_key_probe(&engine->wire, &probe, &datagram);
+        (void)udp_send(&engine->udp, probe.peer, &datagram);
+    }
+}
+
+void keyprobe_request(void *arg, const char *which, struct pack *pack)
+{
+    struct engine *engine = arg;
+    const struct keyring *keyring = &engine->wire.keyring;
+    const bool with_second = strcmp(which, CONTROL_KEY_SECOND) == 0;
+
+    if (with_second || strcmp(which, CONTROL_KEY_FIRST) == 0) {
+        begin_round(engine, with_second);
+    }
+    pack_map(pack);
+    pack_key_map(pack, "ids");
+    for (unsigned i = 0; i < keyring->generations; i++) {
+        pack_key_uint(pack, i == 0 ? CONTROL_KEY_FIRST : CONTROL_KEY_SECOND, keyring->key_id[i]);
+    }
+    pack_end(pack);
+    pack_key_map(pack, "replies");
+    for (uint64_t left = engine->keyprobe.replied & peers_of(engine); left != 0; left &= left - 1) {
+        const int node = __builtin_ctzll(left);
+        const bool uses_first = (engine->keyprobe.use_first >> node & 1) != 0;
+
+        pack_key_text(pack, engine->conf.nodes[node].name,
+                      uses_first ? CONTROL_KEY_FIRST : CONTROL_KEY_SECOND);
+    }
+    pack_end(pack);
+    pack_end(pack);
+}
+
+void keyprobe_receive(struct engine *engine, const uint8_t *bytes, size_t length)
+{
+    struct keyprobe *keyprobe = &engine->keyprobe;
+    const uint8_t peer = engine->message.peer;
+
+    if (engine->message.answer != question_id(keyprobe)) {
+        return;
+    }
+    keyprobe->replied |= UINT64_C(1) << peer;
+    if (wire_is_of_first_key(&engine->wire, peer, (struct keyring_span){bytes, length})) {
+        keyprobe->use_first |= UINT64_C(1) << peer;
+    }
+}

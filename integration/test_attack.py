@@ -20,6 +20,7 @@ from lab import attack, paths, stalls, wire
 
 ATTACKER = "attacker"
 FLOOD_KINDS = ("forged", "replayed", "recorded")
+QUIET_SECONDS_MAX = 5
 GROWTH_KB_MAX = 256
 GAP_MS = 50
 # Of the datagrams that were to be sent; less would be no such flood.
@@ -205,12 +206,12 @@ def sink_us(cluster, corpus, rate):
 
 
 def judge_flood(cluster, name, corpus, rate, seconds, short=False):
-    """Quiet, then the flood, for so long each."""
+    """Quiet, then the flood for so long."""
     witness = next(other for other in ("n2", "n3") if other != name)
     machine = stalls.Stalls()
     cluster.closers.append(machine.close)
     quiet = Figures(cluster, name, witness)
-    time.sleep(seconds)
+    time.sleep(min(seconds, QUIET_SECONDS_MAX))
     quiet.end()
     drops = sum(cluster[name].drops().values())
     flood = Figures(cluster, name, witness)

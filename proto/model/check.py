@@ -46,7 +46,7 @@ CHECKS = {
     "safety-unequal": ("long", UNEQUAL, HASHED, ["-m20000000"]),
     "safety-late": ("long", ["-DAGES=3"], HASHED, ["-m20000000"]),
     "safety-frozen": ("long", FROZEN, HASHED, ["-m10000000"]),
-    "safety-five": ("long", ["-DAGES=3", "-DVOTERS=5"], BITSTATE, ["-w34", "-m2000000", "-Q20"]),
+    "safety-five": ("long", ["-DAGES=3", "-DVOTERS=5"], BITSTATE, ["-w34", "-m2000000"]),
     "progress-reached": ("long", [*PROGRESS, "-DRESTARTS=1"], HASHED, ["-m20000000"]),
 }
 
@@ -117,8 +117,10 @@ def search(directory, arguments, to_the_end=True):
     return errors, line
 
 
-def check(name):
+def check(name, minutes):
     _, defines, way, arguments = CHECKS[name]
+    if way is BITSTATE:
+        arguments = [*arguments, f"-Q{minutes}"]
     with tempfile.TemporaryDirectory() as directory:
         build(directory, defines, way)
         errors, line = search(directory, arguments, way is not BITSTATE)
@@ -175,6 +177,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("names", nargs="*")
+    parser.add_argument("--minutes", type=int, default=20, help="of the bitstate search [20]")
     parser.add_argument("--list", action="store_true")
     parser.add_argument("--story", choices=list(MUTANTS))
     options = parser.parse_args()
@@ -192,7 +195,7 @@ def main():
         return 0 if tell(options.story) else 1
     started = time.monotonic()
     bad = [name for name in names
-           if not (check(name) if name in CHECKS else check_mutant(name))]
+           if not (check(name, options.minutes) if name in CHECKS else check_mutant(name))]
     print(f"{len(names) - len(bad)} as they have to be, {len(bad)} not, "
           f"{time.monotonic() - started:.0f} s")
     return 1 if bad else 0

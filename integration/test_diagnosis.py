@@ -1,14 +1,16 @@
 # SPDX-License-Identifier: MIT
 """Every node names the real cause of a move, and a fault that is over is not reported any more."""
 import json
+import os
 import re
+import shutil
 import subprocess
 import sys
 
 import pytest
 
 from lab import cluster as lab
-from lab import daemon
+from lab import daemon, frames, paths, remedy
 
 NODES = ("n1", "n2", "n3")
 
@@ -24,7 +26,7 @@ def wait_reason(cluster, code, text):
 
 
 def wait_codes(cluster, name, codes, seconds=15):
-    cluster.wait_until(lambda: cluster[name].status()["problem_codes"] == codes,
+    cluster.wait_until(lambda: (cluster[name].status() or {}).get("problem_codes") == codes,
                        f"{name} reports {codes}", seconds)
 
 
@@ -86,3 +88,109 @@ def test_the_alarm_ends_soon_after_a_clone_is_switched_off(three):
     clone.kill()
     three.wait_until(lambda: all(three[name].status()["status"] != "critical" for name in NODES),
                      "no node is CRITICAL", 25)
+
+
+def announce(host):
+    with host.ns.inside():
+        sender = frames.open_raw("eth0")
+    with sender:
+        sender.send(frames.claim(host.mac, lab.VIP))
+
+
+@pytest.mark.parametrize("count", [pytest.param(1, marks=pytest.mark.long), 3])
+def test_a_conflict_ends_within_seconds_after_the_foreign_host_has_gone(make_cluster, count):
+    cluster = make_cluster(count)
+    cluster.start()
+    cluster.settle("n1")
+    foreign = cluster.net.hosts["client"]
+    foreign.add_address(f"{lab.VIP}/32")
+    announce(foreign)
+    for name in NODES[:count]:
+        cluster.wait_until(
+            lambda node=cluster[name]: (node.vip()["conflict"] or {}).get("count", 0) >= 2,
+            f"the host has replied to a probe of {name}")
+        assert cluster[name].status()["problem_codes"] == ["address_conflict"]
+    foreign.ns.ip(f"addr del {lab.VIP}/32 dev eth0")
+    for name in NODES[:count]:
+        wait_codes(cluster, name, [], 12)
+
+
+@pytest.mark.long
+@pytest.mark.skipif(not shutil.which("keepalived"), reason="keepalived is not installed")
+@pytest.mark.parametrize("end", ["stopped", "powered off"])
+def test_a_keepalived_that_has_just_ended_is_not_reported(make_cluster, end):
+    cluster = make_cluster(3)
+    file = cluster.directory / "keepalived.conf"
+    file.write_text(daemon.KEEPALIVED_FORGOTTEN.format(vip=lab.VIP))
+    old = cluster.net.add_host("old", 66)
+    with subprocess.Popen(
+            old.ns.command(
+                "keepalived", "--dont-fork", "--vrrp", "--use-file", str(file), "--pid",
+                str(cluster.directory / "k.pid"), "--vrrp_pid", str(cluster.directory / "v.pid")),
+            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as keepalived:
+        try:
+            cluster.wait_until(lambda: lab.VIP in old.ns.run("ip", "address"),
+                               "keepalived has the VIP", 20)
+            cluster.start()
+            for name in NODES:
+                wait_codes(cluster, name, ["address_conflict"])
+            cluster.quiet(3, lambda: True)  # every node probes it meanwhile
+            if end == "powered off":
+                cluster.net.switch.ip("link set old down")
+        finally:
+            keepalived.terminate()
+    for name in NODES:
+        wait_codes(cluster, name, [], 12)
+    cluster.wait_holder("n1")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("is_clean", [False, True])
+def test_a_host_that_is_switched_off_is_never_said_to_be_up(three, is_clean):
+    """Status learns it when the kernel's ARP entry expires; the doctor asks at once."""
+    if is_clean:
+        three["n3"].stop()
+    three.net.isolate("n3")
+    if not is_clean:
+        three["n3"].kill()
+        wait_codes(three, "n1", ["node_dead"])
+    found = {line["name"]: line for line in remedy.doctor(three["n1"])}
+    assert "Power on n3" in found["reachable"]["remedy"], found
+
+    def is_named():
+        text = three["n1"].tool("status").stdout
+        assert "Fix: run 'systemctl" not in text and "n3 is dead: its host is up" not in text
+        return "Fix: power on the host" in text
+    three.wait_until(is_named, "n1 says that the host is off", 100)
+
+
+@pytest.mark.long
+def test_no_loss_is_reported_after_a_cable_is_plugged_in_again(three):
+    three.quiet(10, lambda: True)  # enough heartbeats for a percentage
+    three.net.isolate("n3")
+    three.wait_alive("n1", "n3", state="dead")
+    three.quiet(10, lambda: True)
+    three.net.heal()
+    for name in NODES:
+        wait_codes(three, name, [], 30)
+    three.quiet(10, lambda: not any("are lost" in three[name].tool("status").stdout
+                                    for name in NODES))
+
+
+def test_a_container_gets_no_advice_for_systemd_and_no_warning_from_a_reload(make_cluster):
+    cluster = make_cluster(2)
+    variables = {"PEERS": "10.77.0.1=200,10.77.0.2", "VIRTUAL_IPS": lab.VIP}
+    node = cluster["n1"].start_without_file(**variables)
+    cluster.wait_until(lambda: "daemon_down" in (node.status() or {}).get("problem_codes", []),
+                       "n1 misses the daemon of n2", 30)
+    assert node.tool("reload").returncode != 0
+    assert node.status()["problem_codes"] == ["daemon_down"]
+    status = node.tool("status").stdout
+    assert "restart the vipgossip container on 10.77.0.2" in status
+    doctor = subprocess.run(
+        node.host.ns.command(str(paths.TOOL), "doctor", "--socket", str(node.socket)),
+        env={"PATH": os.environ["PATH"], "VIPGOSSIP_KEY": cluster.key.strip(),
+             **{f"VIPGOSSIP_{name}": text for name, text in variables.items()}},
+        capture_output=True, text=True, timeout=30, check=False).stdout
+    assert "start the vipgossip container on 10.77.0.2" in doctor
+    assert not re.search(r"systemctl|journalctl|vipgossip\.conf", status + doctor)

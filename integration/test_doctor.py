@@ -391,7 +391,7 @@ def test_firewall_is_told_from_a_missing_daemon_and_from_a_missing_host(make_clu
     filter_on(cluster, "n3", "input", "drop")
     cluster.net.link("n4", up=False)
     line = doctor(cluster["n1"])["reachable"]
-    assert_line(line, "fail", "n2: a firewall on the way to 10.77.0.2", "Allow UDP port 7112 inbound")
+    assert_line(line, "fail", "n2: a firewall on the way to 10.77.0.2", "port 7112 inbound")
     cluster.net.hosts["n2"].ns.run("nft", "delete", "table", "inet", "doctor")
     line = doctor(cluster["n1"])["reachable"]
     assert_line(line, "warn", "n4: 10.77.0.4 is unreachable", "ping 10.77.0.4")

@@ -148,6 +148,18 @@ def port_of_a_bridge(cluster, _person):
     cluster.net.hosts["n1"].ns.ip("link add br0 type bridge", "link set eth0 master br0")
 
 
+def port_that_the_vip_names(cluster, person):
+    """The host's address and the VIP's `interface` both have to move."""
+    node = cluster["n1"]
+
+    def name(interface):
+        node.write_config(config.merge(cluster.config, {"vip": {"web": {"interface": interface}}}))
+    name("eth0")
+    assert node.tool("reload").returncode == 0
+    port_of_a_bridge(cluster, person)
+    person.hands['set interface = "br0"'] = lambda: name("br0")
+
+
 def added_address(cluster, _person):
     cluster.net.hosts["n2"].ns.ip(f"addr add {VIP}/32 dev eth0")
 
@@ -292,6 +304,8 @@ FAULTS = {
     "an interface that is down": Fault(interface_down, {"n2": "interface eth0 is down"}, "n2"),
     "an interface that became the port of a bridge": Fault(
         port_of_a_bridge, {"n1": "interface eth0 is a port of br0"}, "n1"),
+    "a port of a bridge that the VIP names": Fault(
+        port_that_the_vip_names, {"n1": "interface eth0 is a port of br0"}, "n1"),
     "an address that somebody added": Fault(
         added_address, {name: "VIP web is on n2 too" for name in ("n1", "n2", "n3")}, "n3",
         quick=True),

@@ -9,6 +9,7 @@
  */
 #include "conflict.h"
 
+#include "conflict_probe.h"
 #include "members.h"
 #include "outbox.h"
 #include "swarm.h"
@@ -213,6 +214,7 @@ static void note(struct core *core, uint8_t vip, uint64_t mac, uint32_t count)
         core->counters.conflicts++;
         conflict->node = owner_of(core, mac);
         tell(core, vip, true);
+        conflict_probe_start(core, vip);
     }
     /* A repeated record is no new frame. */
     if (is_new || count > 0) {
@@ -314,6 +316,7 @@ void conflict_frame(struct core *core, const struct event *event)
     }
     if (number == conflict->mac) {
         conflict->seen = core->now;
+        conflict_probe_frame(core, event);
         dispute(conflict, address);
         note(core, vip, number, 1);
         return;
@@ -357,7 +360,7 @@ void conflict_freed(struct core *core, uint8_t vip)
 /* A node that has not heard of the end goes on telling what it saw before [SPEC R83]. */
 static bool was_given_up(const struct core *core, uint8_t vip, uint64_t mac)
 {
-    struct mono freed = core->arbiters[vip].freed;
+    struct mono freed = mono_max(core->arbiters[vip].freed, core->conflicts[vip].fell_silent);
     return vip_is_being_freed(core, vip) ||
            (mac == core->conflicts[vip].given_up && freed.ns != 0 &&
             mono_elapsed(core->now, freed) < TELL_NS);
@@ -504,6 +507,10 @@ void conflict_step(struct core *core)
             (is_known(core, conflict->mac) || is_untold(core, vip) ||
              mono_elapsed(core->now, conflict->last) >= GONE_AFTER_NS)) {
             forget(core, vip);
+        } else if (conflict_probe_step(core, vip)) {
+            conflict->given_up = conflict->mac;
+            conflict->fell_silent = core->now;
+            forget(core, vip);
         }
     }
 }
@@ -524,6 +531,7 @@ struct mono conflict_deadline(const struct core *core)
         if (conflict->mac != MAC_NONE) {
             deadline = mono_min(deadline, mono_add(conflict->last, GONE_AFTER_NS));
         }
+        deadline = mono_min(deadline, conflict_probe_deadline(core, vip));
     }
     return deadline;
 }
@@ -552,5 +560,6 @@ void conflict_reload(struct core *core, const struct core_reload *reload)
         conflict->disputed = ALL_ADDRESSES; /* they may be others now */
         conflict->strange_address = ALL_ADDRESSES;
         conflict->node = owner_of(core, conflict->mac);
+        conflict_probe_start(core, vip);
     }
 }

@@ -24,6 +24,7 @@
  *   renewal      heartbeats that repeat what was said
  *   pace         who gets only some of the heartbeats
  *   conflict     hosts outside the cluster that use an address
+ *   conflict_probe  whether such a host still uses it
  *   linkprobe    whether a silent holder is dead, or this node is cut off
  *   split_brain  nodes that hold a VIP beside this one
  *   candidate    mode quorum: asks for the votes that this node needs

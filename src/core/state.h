@@ -205,6 +205,15 @@ struct kept {
     enum kept_role role;    /* as the last change has told */
 };
 
+/* Probes of that host's address, which show when the conflict is over. */
+struct conflict_probe {
+    struct mono next; /* 0: none is due */
+    struct mono sent;
+    uint16_t address; /* that the host used last */
+    uint8_t misses;   /* probes since its last frame */
+    bool replies;     /* the host has replied to a probe */
+};
+
 /* A host outside the cluster that uses the address of a VIP; MAC_NONE: there is none. */
 struct conflict {
     uint64_t own; /* MAC of this node's interface for the VIP */
@@ -222,7 +231,9 @@ struct conflict {
     uint16_t strange_address;   /* that it used, or ALL_ADDRESSES */
     uint32_t strange_count;
     struct mono strange_since;
-    uint64_t given_up; /* the MAC of who gave the VIP up last, see `freed` of the arbiter */
+    uint64_t given_up;       /* the MAC of who gave the VIP up last, see `freed` of the arbiter */
+    struct mono fell_silent; /* when probes showed that; 0: never */
+    struct conflict_probe probe;
 };
 
 /* What a standby knows from its probes of a held VIP. */

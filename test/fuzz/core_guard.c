@@ -153,6 +153,13 @@ static void check_keep(const struct core_guard *guard, const struct keep_order *
     MUST(mono_elapsed(order->until, event->now) <= config->keep_connections_ns);
 }
 
+static bool is_in_conflict(const struct core_guard *guard, uint8_t vip, struct mono now)
+{
+    struct vip_view view;
+    core_view_vip(guard->core, vip, now, &view);
+    return view.in_conflict;
+}
+
 static void check_address(struct core_guard *guard, const struct action *action,
                           const struct event *event)
 {
@@ -207,9 +214,11 @@ static void check_address(struct core_guard *guard, const struct action *action,
     case ACTION_LINK_REPLY: /* only a holder keeps others from taking over */
         MUST(vip->state == VIP_HOLDING);
         break;
-    case ACTION_VERIFY: /* who holds it does not ask who has it */
-        MUST(vip->state == VIP_STANDBY && action->address.index < config->address_count);
-        MUST(vip->holder != NODE_NONE && vip->holder != guard->config->self);
+    case ACTION_VERIFY: /* a standby probes the holder, and any candidate a foreign host */
+        MUST(action->address.index < config->address_count);
+        MUST(is_in_conflict(guard, action->address.vip, event->now) ||
+             (vip->state == VIP_STANDBY && vip->holder != NODE_NONE &&
+              vip->holder != guard->config->self));
         break;
     case ACTION_KEEP:
         check_keep(guard, &action->keep, event);

@@ -423,7 +423,7 @@ static void test_what_another_node_has_seen_is_named_and_answered_and_not_passed
     free(core);
 }
 
-static void test_a_stranger_that_is_silent_for_a_minute_is_gone(void **unused)
+static void test_a_stranger_that_ignores_probes_is_gone_after_a_minute(void **unused)
 {
     (void)unused;
     struct core *core = holder();
@@ -431,9 +431,41 @@ static void test_a_stranger_that_is_silent_for_a_minute_is_gone(void **unused)
     step(core, 1000, frame_of(STRANGER));
     run(core, NS_PER_S);
     assert_true(view_of(core).in_conflict);
-    run(core, 60 * NS_PER_S);
+    assert_int_equal(run_and_count(core, 9 * NS_PER_S, ACTION_VERIFY), 8);
+    assert_false(view_of(core).in_conflict);
+    step(core, 1000, frame_of(STRANGER));
+    assert_int_equal(run_and_count(core, 50 * NS_PER_S, ACTION_VERIFY), 8);
+    assert_true(view_of(core).in_conflict); /* it came back, so its silence proves nothing */
+    run(core, 11 * NS_PER_S);
     assert_false(view_of(core).in_conflict);
     assert_int_equal(core->draft.link.seen, MAC_NONE);
+    free(core);
+}
+
+static void test_a_stranger_that_stops_replying_to_probes_is_gone_in_seconds(void **unused)
+{
+    (void)unused;
+    struct core *core = holder();
+    step(core, 1000, frame_of(STRANGER));
+    for (uint64_t seq = 5; seq < 10; seq++) {
+        while (count(ACTION_VERIFY) == 0) {
+            tick(core, mono_elapsed(core_deadline(core), core->now));
+        }
+        keep_alive(core, seq);
+        step(core, 1000, frame_of(STRANGER));
+    }
+    assert_int_equal(run_and_count(core, NODES * NS_PER_S / 4 - 1, ACTION_VERIFY), 0);
+    assert_int_equal(run_and_count(core, 2900 * NS_PER_MS, ACTION_VERIFY), 3);
+    assert_true(view_of(core).in_conflict);
+    run(core, 200 * NS_PER_MS);
+    assert_false(view_of(core).in_conflict);
+    struct record record = record_with(1, 20, 101, STRANGER); /* what that node saw before */
+    hear(core, 1, &record);
+    assert_false(view_of(core).in_conflict);
+    assert_int_equal(run_and_count(core, 5 * NS_PER_S, ACTION_VERIFY), 0);
+    step(core, 1000, frame_of(STRANGER));
+    run(core, NS_PER_S);
+    assert_true(view_of(core).in_conflict);
     free(core);
 }
 
@@ -627,7 +659,8 @@ int main(void)
         cmocka_unit_test(test_a_round_is_of_the_address_in_dispute),
         cmocka_unit_test(test_a_standby_names_the_stranger_and_announces_nothing),
         cmocka_unit_test(test_what_another_node_has_seen_is_named_and_answered_and_not_passed_on),
-        cmocka_unit_test(test_a_stranger_that_is_silent_for_a_minute_is_gone),
+        cmocka_unit_test(test_a_stranger_that_ignores_probes_is_gone_after_a_minute),
+        cmocka_unit_test(test_a_stranger_that_stops_replying_to_probes_is_gone_in_seconds),
         cmocka_unit_test(test_a_dead_node_that_still_answers_is_told_by_its_name),
         cmocka_unit_test(test_a_mac_that_changes_is_told_at_once_and_announced),
         cmocka_unit_test(test_a_mac_that_is_none_is_not_told_and_one_of_many_hosts_is_not_taken),

@@ -129,7 +129,9 @@ static void test_only_the_holder_s_answer_for_that_address_counts(void **unused)
     assert_int_equal(view_of(core).verified, BIT(0));
     step(core, 1000, frame_of(1, HOLDER_MAC)); /* nobody has asked */
     for (uint16_t turn = 1; turn < 4; turn++) {
-        assert_true(wait_asked(core, 20 * NS_PER_S, &span_ns));
+        do { /* the host that has OTHER_MAC is probed too */
+            assert_true(wait_asked(core, 20 * NS_PER_S, &span_ns));
+        } while (!core->verifies[0].waits);
         assert_int_equal(asked_index, turn % 3);
         step(core, 1000, frame_of(asked_index, HOLDER_MAC));
     }

@@ -257,16 +257,6 @@ static void test_a_second_interface_in_the_network_of_a_vip_is_said_to_answer_fo
     expect(patient, doctor_arp_ignore, DOCTOR_OK, "0 on eth0", "");
 }
 
-static void test_a_bond_that_balances_its_answers_looks_like_foreign_hosts(void **state)
-{
-    struct patient *patient = *state;
-
-    lay(patient, "/sys/class/net/eth0/bonding/mode", "active-backup 1\n");
-    expect(patient, doctor_interface, DOCTOR_OK, "eth0 is up", "");
-    lay(patient, "/sys/class/net/eth0/bonding/mode", "balance-alb 6\n");
-    expect(patient, doctor_interface, DOCTOR_WARN, "balance-alb", "active-backup");
-}
-
 static void test_strict_filter_hurts_where_answers_leave_elsewhere(void **state)
 {
     struct patient *patient = *state;
@@ -327,7 +317,6 @@ int main(void)
         CHECKED(test_who_manages_the_interface_is_read_from_its_state),
         CHECKED(test_arp_settings_are_judged_by_prefix_and_scope_of_a_vip),
         CHECKED(test_a_second_interface_in_the_network_of_a_vip_is_said_to_answer_for_it),
-        CHECKED(test_a_bond_that_balances_its_answers_looks_like_foreign_hosts),
         CHECKED(test_strict_filter_hurts_where_answers_leave_elsewhere),
         CHECKED(test_other_settings_matter_only_where_they_do),
         CHECKED(test_ip_vs_is_explained_and_a_service_on_a_vip_is_named),

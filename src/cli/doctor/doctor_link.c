@@ -42,17 +42,6 @@ static const struct host_link *find_switch(const struct host *host, const struct
     return master != NULL && kernel_is_switch(master->kind) ? master : NULL;
 }
 
-/* It tells each client the MAC address of one of its ports, which the others do not know. */
-static bool balances_answers(const struct doctor *doctor, const struct host_link *link)
-{
-    char path[DOCTOR_PATH_MAX];
-    char mode[64];
-
-    (void)snprintf(path, sizeof(path), "/sys/class/net/%s/bonding/mode", link->name);
-    return doctor_read(doctor, path, mode, sizeof(mode)) &&
-           strncmp(mode, "balance-alb", sizeof("balance-alb") - 1) == 0;
-}
-
 /* " && ip route replace default via 10.0.0.254 dev br0", if the default route leaves by `link`. */
 static void find_default_route(const struct doctor *doctor, const struct host_link *link,
                                const char *to, char text[static 128])
@@ -159,12 +148,6 @@ static void look_at_link(const struct doctor *doctor, const char *name, struct d
                       name);
     } else if (master != NULL) {
         say_port(doctor, link, master, line);
-    } else if (balances_answers(doctor, link)) {
-        doctor_say(line, DOCTOR_WARN,
-                   "%s is a balance-alb bond, whose ports' MAC addresses look like foreign hosts "
-                   "to other nodes",
-                   name);
-        doctor_remedy(line, "Change the bond's mode to active-backup, 802.3ad or balance-tlb");
     } else if (conf_is_routed(name)) {
         doctor_say(line, DOCTOR_OK,
                    "%s is up; a routing daemon or cloud hook must route its VIPs here", name);

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
  * Of the doctor: two seconds on the network. It sends an empty datagram to each peer's port and
- * looks for an ICMP refusal, sends an ARP probe for each VIP and looks for answers, and listens for
- * VRRP and CARP, whose speakers repeat themselves every second. Nothing that is sent changes
- * anything elsewhere: a peer counts the datagram as too short, and a probe has no sender address.
+ * looks for an ICMP refusal, sends an ARP probe for each VIP and an ARP request for each silent
+ * peer, and listens for VRRP and CARP, whose speakers repeat themselves every second. Nothing that
+ * is sent changes anything elsewhere: a peer counts the datagram as too short, and a probe has no
+ * sender address.
  */
 #include "doctor.h"
 
@@ -51,6 +52,7 @@ enum ear {
 struct probe {
     uint8_t node;
     uint8_t path;
+    bool awaits_arp; /* the peer's address was probed with ARP, and no reply has come */
 };
 
 struct session {
@@ -195,10 +197,10 @@ static void look_for_neighbours(struct session *session)
     for (unsigned i = 0; i < session->probe_count; i++) {
         const struct probe *probe = &session->probes[i];
         enum doctor_reach *reach = reach_of(session, i);
+        const struct conf_address *peer = &conf->nodes[probe->node].addresses[probe->path];
 
         if (*reach == REACH_SILENT &&
-            !host_find_neighbour(&conf->nodes[probe->node].addresses[probe->path], mac, &failed) &&
-            failed)
+            (probe->awaits_arp || (!host_find_neighbour(peer, mac, &failed) && failed)))
             *reach = REACH_NO_HOST;
     }
 }
@@ -324,6 +326,39 @@ static void ask_for_self(const struct session *session)
     }
 }
 
+static const struct conf_address *address_of(const struct session *session, unsigned index)
+{
+    const struct probe *probe = &session->probes[index];
+
+    return &session->doctor->conf.nodes[probe->node].addresses[probe->path];
+}
+
+/* The kernel keeps the ARP entry of a host that was switched off for half a minute or more, so the
+ * silent peers on this link are asked directly. */
+static void ask_for_peers(struct session *session, bool is_first)
+{
+    const struct host *host = &session->doctor->host;
+
+    for (unsigned i = 0; i < session->probe_count && session->doctor->wire.listened; i++) {
+        const struct conf_address *peer = address_of(session, i);
+        const struct local_route *route = local_find_route(peer, host->routes, host->route_count);
+        const struct host_link *link = route != NULL ? host_find_link(host, route->ifindex) : NULL;
+        struct probe *probe = &session->probes[i];
+
+        if (peer->family != AF_INET || link == NULL || !link->ethernet || link->isolated ||
+            !(is_first || probe->awaits_arp))
+            continue;
+        for (size_t j = 0; j < host->address_count; j++)
+            if (host->addresses[j].ifindex == link->ifindex &&
+                local_find_route(&host->addresses[j].address, route, 1) != NULL &&
+                doctor_find_vip(session->doctor, &host->addresses[j].address) == NULL) {
+                ask_on(session, link, peer, &host->addresses[j].address);
+                probe->awaits_arp = true;
+                break;
+            }
+    }
+}
+
 /* The first IPv4 addresses of each VIP; a set moves together, so one of it says enough. */
 static void ask_for_vips(struct session *session)
 {
@@ -424,8 +459,12 @@ static void hear(struct session *session, enum ear ear)
     if (length <= 0 || from.sll_pkttype == PACKET_OUTGOING)
         return;
     if (ear == EAR_ARP) {
-        if (frame_parse_arp(packet, (size_t)length, address, mac))
-            note_answer(session->doctor, address, mac);
+        if (!frame_parse_arp(packet, (size_t)length, address, mac))
+            return;
+        note_answer(session->doctor, address, mac);
+        for (unsigned i = 0; i < session->probe_count; i++)
+            if (memcmp(address_of(session, i)->bytes, address, sizeof(address)) == 0)
+                session->probes[i].awaits_arp = false;
     } else if (ear == EAR_STRAY) {
         note_stray(session->doctor, packet, (size_t)length);
     } else if (frame_parse_speaker(packet, (size_t)length, &speaker)) {
@@ -500,11 +539,13 @@ void doctor_wire_ask(struct doctor *doctor)
     open_ears(&session);
     open_probes(&session);
     ask_for_self(&session);
+    ask_for_peers(&session, true);
     ask_for_vips(&session);
     if (doctor->facts != NULL)
         step_ms = REPEAT_BESIDE_DAEMON_MS * (session.probe_count / PROBES_OFTEN_MAX + 1);
     end_ms = start_ms + (doctor->wire.listened ? LISTEN_MS : UNPRIVILEGED_MS);
     wait_until(&session, start_ms + REPEAT_MS);
+    ask_for_peers(&session, false);
     ask_for_vips(&session);
     while (now_ms() < end_ms) {
         for (unsigned i = 0; i < session.probe_count; i++)

@@ -129,13 +129,19 @@ static void print_left(const json_t *facts, const json_t *node, FILE *out)
 {
     const char *name = facts_text_or(node, "name", "?");
     const int64_t since_ms = facts_number(node, "last_heard_ms");
+    const bool is_host_down = facts_is(node, "refusal", "no host");
 
-    if (peer_state(node) == PEER_LEFT && since_ms >= LEFT_MS) {
-        (void)fprintf(out, "Note: %s was shut down %s ago.\n", name,
-                      duration_from_ms(since_ms).text);
-        status_print_remedy(out, "%s; if it is running already, run 'vipgossip doctor' on %s",
-                            advice_start(facts, name).text, name);
-    }
+    if (peer_state(node) != PEER_LEFT || since_ms < LEFT_MS)
+        return;
+    (void)fprintf(out, "Note: %s was shut down %s ago%s.\n", name, duration_from_ms(since_ms).text,
+                  is_host_down ? ", and its host is unreachable" : "");
+    if (is_host_down)
+        status_print_remedy(out, "power on the host, or check its cable and IP address");
+    else
+        status_print_remedy(
+            out,
+            "if its host is up, %s; if the daemon is running already, run 'vipgossip doctor' on %s",
+            advice_start(facts, name).text, name);
 }
 
 static bool is_live_peer(const json_t *facts, const char *name)

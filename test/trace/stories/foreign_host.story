@@ -39,8 +39,8 @@ holders
 = A announced 12 times
 = vip0: A
 # another one beside it has to wait
-[87200.519] A vip0 host ..:07: the address conflict has ended
-[95100.129] B vip0 host ..:07: the address conflict has ended
-[95100.272] C vip0 host ..:07: the address conflict has ended
+[17200.000] B vip0 host ..:07: the address conflict has ended
+[24500.000] A vip0 host ..:07: the address conflict has ended
+[34200.084] C vip0 host ..:07: the address conflict has ended
 # it is gone
 = vip0: A

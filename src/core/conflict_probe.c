@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: MIT
+/*
+ * conflict_probe: notices within seconds that an address conflict is over [SPEC R83]. While a
+ * foreign host is named, each candidate probes the address that the host used last. Silence proves
+ * less if the host has never replied: one that does proxy ARP, for example, ignores probes.
+ */
+#include "conflict_probe.h"
+
+#include "outbox.h"
+
+/* Probes without a reply: of a host that has replied before, and of one that has not. */
+#define MISSES_MAX          3U
+#define MISSES_UNPROVEN_MAX 8U
+
+/* Other nodes that still see the host say so more often than this. */
+#define TOLD_NS (10 * NS_PER_S)
+
+#define RETRY_NS NS_PER_S
+
+/* A frame that comes later is taken for no reply. */
+#define REPLY_NS (500 * NS_PER_MS)
+
+/* After a reply. All nodes together send at most four probes a second. */
+static uint64_t spacing(const struct core *core)
+{
+    const uint64_t all_ns = core->size * NS_PER_S / 4;
+    return all_ns > 2 * NS_PER_S ? all_ns : 2 * NS_PER_S;
+}
+
+/* A node that claims the VIP, or waits to do so, sends probes of its own [SPEC R66]. */
+static bool can_probe(const struct core *core, uint8_t vip)
+{
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    return core->phase == PHASE_SERVING && !arbiter->link_down &&
+           (arbiter->state == VIP_STANDBY || arbiter->state == VIP_HOLDING);
+}
+
+void conflict_probe_start(struct core *core, uint8_t vip)
+{
+    struct conflict *conflict = &core->conflicts[vip];
+    const struct core_vip *config = &core->config.vips[vip];
+    const bool is_seen = conflict->strange == conflict->mac;
+    conflict->probe = (struct conflict_probe){.address = is_seen ? conflict->strange_address : 0};
+    /* A node that is not heard is left to the link probes. */
+    if (conflict->node == NODE_NONE && conflict->own != MAC_NONE && !config->routed &&
+        (config->candidates & BIT(core->config.self)) != 0) {
+        conflict->probe.next = mono_add(core->now, RETRY_NS);
+    }
+}
+
+void conflict_probe_frame(struct core *core, const struct event *event)
+{
+    const uint8_t vip = event->frame.vip;
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    struct conflict_probe *probe = &core->conflicts[vip].probe;
+    const bool replies = probe->replies ||
+                         (probe->misses > 0 && mono_elapsed(core->now, probe->sent) < REPLY_NS) ||
+                         (arbiter->state == VIP_FAULT && arbiter->reason == REASON_ADDRESS_USED);
+    conflict_probe_start(core, vip);
+    probe->address = event->frame.address;
+    probe->replies = replies;
+    if (replies && probe->next.ns != 0) {
+        probe->next = mono_add(core->now, spacing(core));
+    }
+}
+
+/* Judges a host whose probes have all gone unanswered. */
+static bool is_gone(const struct core *core, struct conflict *conflict)
+{
+    if (conflict->probe.replies) {
+        return true;
+    }
+    if (conflict->given_up == conflict->mac) { /* it came back once, so it may ignore probes */
+        conflict->probe.next = (struct mono){0};
+        return false;
+    }
+    return conflict->seen.ns != 0 || mono_elapsed(core->now, conflict->last) >= TOLD_NS;
+}
+
+bool conflict_probe_step(struct core *core, uint8_t vip)
+{
+    struct conflict_probe *probe = &core->conflicts[vip].probe;
+    if (!mono_reached(core->now, conflict_probe_deadline(core, vip))) {
+        return false;
+    }
+    probe->next = mono_add(core->now, RETRY_NS);
+    if (!can_probe(core, vip)) {
+        probe->misses = 0;
+        return false;
+    }
+    if (probe->misses >= (probe->replies ? MISSES_MAX : MISSES_UNPROVEN_MAX)) {
+        return is_gone(core, &core->conflicts[vip]);
+    }
+    struct action *action = outbox_action(core, ACTION_VERIFY);
+    action->address.vip = vip;
+    action->address.index =
+        probe->address < core->config.vips[vip].address_count ? probe->address : 0;
+    action->address.holder = core->arbiters[vip].holder;
+    probe->sent = core->now;
+    probe->misses++;
+    return false;
+}
+
+struct mono conflict_probe_deadline(const struct core *core, uint8_t vip)
+{
+    const struct conflict *conflict = &core->conflicts[vip];
+    return conflict->mac != MAC_NONE && conflict->probe.next.ns != 0 ? conflict->probe.next
+                                                                     : MONO_NEVER;
+}

@@ -187,8 +187,8 @@ def test_drain_waits_for_the_first_count_and_says_what_is_left_when_time_is_up(s
     drain(served, "n1", "n2")
     served.wait_agreed("n2")
     served.wait_until(lambda: kept(node)["here"] == 2, "n1 has counted them")
-    assert re.fullmatch(r"n1 is drained\nweb: held by n2; 2 of its connections still here, "
-                        r"for at most 9 m.*\n", wait_in_vain(node))
+    assert re.fullmatch(r"n1 is drained\nweb: held by n2; connections still open on this node: 2 "
+                        r"\(for at most 9 m.*\n", wait_in_vain(node))
     assert json.loads(wait_in_vain(node, "--json")) == {
         "node": "n1", "drained": True,
         "vips": [{"name": "web", "holder": "n2", "connections_left": 2, "counting": False}]}
@@ -196,7 +196,7 @@ def test_drain_waits_for_the_first_count_and_says_what_is_left_when_time_is_up(s
     os.kill(keeping(node), signal.SIGSTOP)
     drain(served, "n1", "n2")
     served.wait_agreed("n2")
-    assert wait_in_vain(node).endswith("held by n2; its connections here are not counted yet\n")
+    assert wait_in_vain(node).endswith("n2; still counting its connections on this node\n")
     assert json.loads(wait_in_vain(node, "--json"))["vips"][0]["counting"] is True
     os.kill(keeping(node), signal.SIGCONT)
     served.wait_until(lambda: not kept(node)["counting"], "n1 knows that the move was plain")

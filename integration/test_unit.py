@@ -61,7 +61,7 @@ def test_systemd_waits_until_the_longest_kernel_lease_without_a_note_is_over(tmp
 
     longest = min(seconds("TimeoutStopSec"), seconds("WatchdogSec") // 2) - 1
     assert "vipgossipd.service" not in notes(longest)
-    assert "vipgossipd.service waits for" in notes(longest + 1)
+    assert "timeouts of vipgossipd.service" in notes(longest + 1)
 
 
 @pytest.fixture

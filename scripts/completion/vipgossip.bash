@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
-# Completion of vipgossip, vipgossipd and vipgossip-sim for bash. The program vipgossip itself says
-# what can stand at a place; vipgossipd tells its options in its help.
+# Completion of vipgossip, vipgossipd and vipgossip-sim for bash. vipgossip --complete lists the
+# candidates; the options of vipgossipd come from its help.
 
 _vipgossip() {
     local word=${COMP_WORDS[COMP_CWORD]}
@@ -29,7 +29,7 @@ _vipgossip_sim() {
     case $before in
     --mode) mapfile -t COMPREPLY < <(compgen -W "available quorum" -- "$word") ;;
     --config) mapfile -t COMPREPLY < <(compgen -f -- "$word") ;;
-    *) mapfile -t COMPREPLY < <(compgen -W "$options --scenario" -- "$word") ;;
+    *) mapfile -t COMPREPLY < <(compgen -W "$options --scenario --help" -- "$word") ;;
     esac
 }
 

@@ -54,6 +54,7 @@ static const char usage_text[] =
     "  --open               open clusters: nodes join, leave and move, and groups merge\n"
     "  --cheap-signatures   use a hash instead of Ed25519, to speed up long runs\n"
     "  --trace              print every event\n"
+    "  --help               show this help\n"
     "  --config FILE        simulate the cluster in FILE instead of a random one\n"
     "  --scenario TEXT      steps to run on it: \"at 5s kill NODE; at 9s cut NODE NODE; ...\"\n";
 
@@ -146,11 +147,15 @@ static int parse_options(int argc, char **argv, struct options *ret)
         {"trace", no_argument, NULL, 't'},
         {"cheap-signatures", no_argument, NULL, 'q'},
         {"open", no_argument, NULL, 'o'},
+        {"help", no_argument, NULL, 'H'},
         {NULL, 0, NULL, 0},
     };
     *ret = (struct options){.seed = 1, .runs = 10, .hours = 0.1};
     int option;
     while ((option = getopt_long(argc, argv, "", known, NULL)) != -1) {
+        if (option == 'H') {
+            exit(fputs(usage_text, stdout) < 0 || fflush(stdout) != 0 ? 1 : 0);
+        }
         ret->drawn |= strchr("rnhqo", option) != NULL;
         int code = take_option(ret, option);
         if (code != 0) {

@@ -119,7 +119,7 @@ class Completion(unittest.TestCase):
         self.assertEqual(complete("vipgossipd -"), options_of(text))
         if "fish" in SHELLS:
             self.assertEqual(complete("vipgossipd -", "fish"), options_of(text))
-        text = output(BUILD / "vipgossip-sim", "--help").stderr.split("usage:")[1]
+        text = output(BUILD / "vipgossip-sim", "--help").stdout.split("usage:")[1]
         self.assertEqual(complete("vipgossip-sim -"), options_of(text))
         self.assertEqual(complete("vipgossip-sim --mode "), {"available", "quorum"})
 

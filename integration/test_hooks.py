@@ -350,7 +350,7 @@ def test_the_example_has_a_cloud_api_move_the_address(make_cluster, api):
     cluster.start()
     cluster.wait_until(lambda: cloud.asked, "the API was asked")
     cloud.answers["/v1/addresses/10.77.0.100"] = (200, {}, b"{}")  # and has got over it
-    cluster.wait_until(lambda: "10.77.0.100 is at n1" in node.log_text(), "it was moved")
+    cluster.wait_until(lambda: "10.77.0.100 is assigned to n1" in node.log_text(), "it was moved")
     path, headers = cloud.asked[-1]
     assert path == "/v1/addresses/10.77.0.100"
     assert headers["Authorization"] == "Bearer secret"
@@ -467,7 +467,7 @@ def test_the_example_does_not_move_an_address_back_that_went_on_meanwhile(make_c
         cluster.wait_until(lambda: cloud.node == "n2", "n2 has moved it")
         cloud.broken.clear()
         cloud.go.set()
-        cluster.wait_until(lambda: "10.77.0.100 is not n1's any more" in cluster["n1"].log_text(),
+        cluster.wait_until(lambda: "n1 no longer holds 10.77.0.100" in cluster["n1"].log_text(),
                            "n1 has given up")
         cluster.wait_until(lambda: ("n1", 503 if late == "retry" else 412) in cloud.puts,
                            "and its word has come")

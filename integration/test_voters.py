@@ -133,7 +133,7 @@ def test_holder_that_is_cut_off_and_taken_out_keeps_what_it_was_promised(make_vo
 def test_two_voters_at_once_are_refused_with_what_to_do(make_voters):
     cluster = make_voters(3)
     keep(cluster, 5)
-    refused(cluster, "n1", "only one voter may be added or removed at a time (2 added")
+    refused(cluster, "n1", "only one voter to be added or removed at a time (2 added")
     keep(cluster, 4)
     cluster.config["node"]["n5"] = cluster.config["node"].pop("n3")
     refused(cluster, "n1", "at a time")

@@ -10,7 +10,7 @@ import sys
 import pytest
 
 from lab import cluster as lab
-from lab import daemon, frames, paths, remedy
+from lab import daemon, frames, paths, remedy, web
 
 NODES = ("n1", "n2", "n3")
 
@@ -194,3 +194,15 @@ def test_a_container_gets_no_advice_for_systemd_and_no_warning_from_a_reload(mak
         capture_output=True, text=True, timeout=30, check=False).stdout
     assert "start the vipgossip container on 10.77.0.2" in doctor
     assert not re.search(r"systemctl|journalctl|vipgossip\.conf", status + doctor)
+
+
+def test_the_page_answers_to_the_full_name_of_its_host_and_to_added_names(two):
+    hosts = two.directory / "hosts"
+    hosts.write_text("127.0.0.1 localhost\n10.77.0.1 n1.example.net n1\n")
+    on_n1 = ("unshare", "--uts", "--mount", "sh", "-c",
+             'hostname n1 && mount --bind "$0" /etc/hosts && exec "$@"', hosts, paths.TOOL)
+    server = web.Serve(two["n1"], "--allow-host", "vip.example.org", tool=on_n1)
+    two.closers.append(server.close)
+    codes = [server.ask("/status", Host=f"{name}:{server.port}")[0]
+             for name in ("n1", "n1.example.net", "vip.example.org", "n2.example.net")]
+    assert codes == [200, 200, 200, 403]

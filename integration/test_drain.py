@@ -77,7 +77,7 @@ def test_last_resort_keeps_the_vip_and_says_so(make_cluster):
     assert "after 300 ms" in done.stderr
     assert cluster.holders() == {"n1"}
     status = cluster["n1"].status()
-    assert any("although it is drained" in problem for problem in status["problems"])
+    assert any("which is drained" in problem for problem in status["problems"])
     assert cluster["n1"].tool("drain").returncode == 0  # without --wait that is no failure
     cluster.start("n2")
     cluster.settle("n2")

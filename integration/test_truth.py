@@ -129,7 +129,7 @@ def failing_check(cluster, person):
     cluster["n2"].write_config(config.merge(cluster.config, {"check": {"flag": {
         "exec": ["/usr/bin/test", "-e", str(flag)], "interval": "200ms"}}}))
     assert cluster["n2"].tool("reload").returncode == 0
-    person.hands["fix the checked service"] = flag.touch
+    person.hands["repair the checked service"] = flag.touch
 
 
 def refused_file(cluster, person):

@@ -426,7 +426,7 @@ static void test_failed_checks_are_those_that_the_daemon_names(void **state)
                     "\"fine\"},{\"name\": \"b\", \"ok\": null, \"detail\": null}]}");
     expect(patient, doctor_checks, DOCTOR_OK, "1 of 2 passing", "");
     answer(patient, "{\"checks\": [{\"name\": \"a\", \"ok\": false, \"detail\": \"status 500\"}]}");
-    expect(patient, doctor_checks, DOCTOR_WARN, "check a failed: status 500", "Fix the checked");
+    expect(patient, doctor_checks, DOCTOR_WARN, "check a failed: status 500", "Repair the checked");
     set_check(patient, CONF_CHECK_PROCESS, "");
     (void)strcpy(patient->doctor.conf.words, "worker");
     lay(patient, "/proc/77/comm", "worker\n");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* What status advises where the wrong advice would do harm. This node is "a". */
 #include "status/problems.h"
+#include "status/refusal.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -217,6 +218,20 @@ static void test_a_host_that_has_stopped_answering_is_no_conflict(void **state)
     assert_advice(cases, sizeof(cases) / sizeof(cases[0]));
 }
 
+static void test_an_unlisted_container_is_told_the_variable(void **state)
+{
+    json_t *facts = json_pack("{s:b, s:b}", "environment", true, "container", true);
+    json_t *refusal =
+        json_pack("{s:s, s:[s], s:i}", "why", "unlisted", "addresses", "10.0.0.4", "priority", 100);
+
+    (void)state;
+    assert_string_equal(refusal_of_other(facts, refusal).remedy,
+                        "add 10.0.0.4=100 to VIPGOSSIP_PEERS on every node, and recreate the "
+                        "vipgossip container on each");
+    json_decref(refusal);
+    json_decref(facts);
+}
+
 static void test_a_container_is_not_told_of_systemd_or_a_file(void **state)
 {
     static const struct advice cases[] = {
@@ -253,6 +268,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_node_with_another_key_is_not_called_a_foreign_host),
         cmocka_unit_test(test_a_host_that_has_stopped_answering_is_no_conflict),
+        cmocka_unit_test(test_an_unlisted_container_is_told_the_variable),
         cmocka_unit_test(test_a_container_is_not_told_of_systemd_or_a_file),
         cmocka_unit_test(test_without_a_majority_nobody_is_told_to_copy_a_key),
         cmocka_unit_test(test_files_go_from_the_many_to_the_few_and_leave_a_copy),

@@ -34,26 +34,26 @@ static const struct problems_case cases[] = {
     {"all is well", HELD, NODES, STATUS_OK, {NULL}},
     {"nothing is known", "{}", "{}", STATUS_OK, {NULL}},
     {"a VIP that one standby reaches, and another does not",
-     "{'name':'v','holder':'b','holders':['b'],'since_ms':99999,'tier':0,'verified_by':['c'],"
-     "'unverified_by':['a']}",
+     "{'name':'v','holder':'b','holders':['b'],'since_ms':99999,'tier':0,'verified_by':['c'],'"
+     "unverified_by':['a']}",
      NODES,
      STATUS_OK,
      {NULL}},
     {"a VIP that nobody reaches",
-     "{'name':'v','holder':'b','holders':['b'],'since_ms':99999,'tier':0,'verified_by':[],"
-     "'unverified_by':['a','c']}",
+     "{'name':'v','holder':'b','holders':['b'],'since_ms':99999,'tier':0,'verified_by':[],'"
+     "unverified_by':['a','c']}",
      NODES,
      STATUS_CRITICAL,
      {"vip_unreachable"}},
     {"the only standby that reaches it restarts",
-     "{'name':'v','holder':'b','holders':['b'],'since_ms':99999,'tier':0,'verified_by':[],"
-     "'unverified_by':['a'],'verified_ms':14999}",
+     "{'name':'v','holder':'b','holders':['b'],'since_ms':99999,'tier':0,'verified_by':[],'"
+     "unverified_by':['a'],'verified_ms':14999}",
      NODES,
      STATUS_OK,
      {NULL}},
     {"what was asked of a former holder says nothing while there is none",
-     "{'name':'v','holder':null,'holders':[],'since_ms':2000,'next':null,'verified_by':[],"
-     "'unverified_by':['a']}",
+     "{'name':'v','holder':null,'holders':[],'since_ms':2000,'next':null,'verified_by':[],'"
+     "unverified_by':['a']}",
      NODES,
      STATUS_OK,
      {NULL}},
@@ -73,14 +73,14 @@ static const struct problems_case cases[] = {
      STATUS_CRITICAL,
      {"no_holder"}},
     {"no majority in mode quorum",
-     "{'name':'v','holder':null,'holders':[],'since_ms':125000,'next':null,'sees_majority':false,"
-     "'votes':{'needed':3}}",
+     "{'name':'v','holder':null,'holders':[],'since_ms':125000,'next':null,'sees_majority':false,'"
+     "votes':{'needed':3}}",
      NODES,
      STATUS_CRITICAL,
      {"no_quorum"}},
     {"no majority of the voters before a change",
-     "{'name':'v','holder':null,'holders':[],'since_ms':125000,'next':null,'sees_majority':false,"
-     "'votes':{'needed':2,'former':['a','b'],'former_needed':2}}",
+     "{'name':'v','holder':null,'holders':[],'since_ms':125000,'next':null,'sees_majority':false,'"
+     "votes':{'needed':2,'former':['a','b'],'former_needed':2}}",
      NODES,
      STATUS_CRITICAL,
      {"no_former_quorum"}},
@@ -105,33 +105,34 @@ static const struct problems_case cases[] = {
      STATUS_CRITICAL,
      {"address_answered"}},
     {"a host outside the cluster uses it too",
-     "{'name':'v','addresses':['10.0.0.9/24'],'holder':'b','holders':['b'],'since_ms':99999,"
-     "'conflict':{'mac':'02:00:00:00:00:01','count':3,'last_ms':12000}}",
+     "{'name':'v','addresses':['10.0.0.9/"
+     "24'],'holder':'b','holders':['b'],'since_ms':99999,'conflict':{'mac':'02:00:00:00:00:01','"
+     "count':3,'last_ms':12000}}",
      NODES,
      STATUS_CRITICAL,
      {"address_conflict"}},
     {"a node that is not heard uses it too",
-     "{'name':'v','holder':'a','holders':['a'],'since_ms':99999,"
-     "'conflict':{'mac':'02:00:00:00:00:01','node':'b','count':3,'last_ms':12000}}",
+     "{'name':'v','holder':'a','holders':['a'],'since_ms':99999,'conflict':{'mac':'02:00:00:00:00:"
+     "01','node':'b','count':3,'last_ms':12000}}",
      NODES,
      STATUS_CRITICAL,
      {"split_brain"}},
     {"a host outside the cluster keeps it from being claimed",
-     "{'name':'v','state':'fault','holder':null,'faults':['a'],'since_ms':5,"
-     "'reason_code':'address_in_use',"
-     "'conflict':{'mac':'02:00:00:00:00:01','count':1,'last_ms':0},'addresses':['10.0.0.9']}",
+     "{'name':'v','state':'fault','holder':null,'faults':['a'],'since_ms':5,'reason_code':'address_"
+     "in_use','conflict':{'mac':'02:00:00:00:00:01','count':1,'last_ms':0},'addresses':['10.0.0.9']"
+     "}",
      NODES,
      STATUS_CRITICAL,
      {"address_conflict"}},
     {"a host outside the cluster uses what nobody holds for another reason",
-     "{'name':'v','state':'standby','holder':null,'since_ms':5,'reason':'its holder died',"
-     "'conflict':{'mac':'02:00:00:00:00:01','count':1,'last_ms':0},'addresses':['10.0.0.9']}",
+     "{'name':'v','state':'standby','holder':null,'since_ms':5,'reason':'its holder "
+     "died','conflict':{'mac':'02:00:00:00:00:01','count':1,'last_ms':0},'addresses':['10.0.0.9']}",
      NODES,
      STATUS_CRITICAL,
      {"address_conflict"}},
     {"no carrier, and another one holds it",
-     "{'name':'v','holder':'b','holders':['b'],'since_ms':99999,'tier':0,'interface':'eth0',"
-     "'link':'no carrier'}",
+     "{'name':'v','holder':'b','holders':['b'],'since_ms':99999,'tier':0,'interface':'eth0','link':"
+     "'no carrier'}",
      NODES,
      STATUS_WARNING,
      {"interface_no_carrier"}},
@@ -146,32 +147,32 @@ static const struct problems_case cases[] = {
      STATUS_WARNING,
      {"interface_missing"}},
     {"the interface is a port of a bridge",
-     "{'name':'v','holder':'b','since_ms':9,'tier':0,'interface':'eth0','link':'port',"
-     "'port_of':'br0'}",
+     "{'name':'v','holder':'b','since_ms':9,'tier':0,'interface':'eth0','link':'port','port_of':'"
+     "br0'}",
      NODES,
      STATUS_WARNING,
      {"interface_is_port"}},
     {"the network of a VIP is not there",
-     "{'name':'v','addresses':['10.0.0.9/32'],'holder':'b','since_ms':9,'tier':0,"
-     "'interface':null,'link':'no network'}",
+     "{'name':'v','addresses':['10.0.0.9/"
+     "32'],'holder':'b','since_ms':9,'tier':0,'interface':null,'link':'no network'}",
      NODES,
      STATUS_WARNING,
      {"no_connected_network"}},
     {"the interface is up, and a witness has none",
-     "{'name':'v','holder':'b','since_ms':9,'tier':0,'interface':'eth0','link':'up'},"
-     "{'name':'w','holder':'b','since_ms':9,'tier':0,'interface':null,'link':'missing'}",
+     "{'name':'v','holder':'b','since_ms':9,'tier':0,'interface':'eth0','link':'up'},{'name':'w','"
+     "holder':'b','since_ms':9,'tier':0,'interface':null,'link':'missing'}",
      NODES,
      STATUS_OK,
      {NULL}},
     {"in fault here and held by nobody: the vacancy behind it is not named too",
-     "{'name':'v','state':'fault','holder':null,'faults':['a'],'since_ms':99999,"
-     "'error':'Operation not permitted','reason':'x'}",
+     "{'name':'v','state':'fault','holder':null,'faults':['a'],'since_ms':99999,'error':'Operation "
+     "not permitted','reason':'x'}",
      NODES,
      STATUS_CRITICAL,
      {"vip_fault"}},
     {"in fault here and held by another",
-     "{'name':'v','state':'fault','holder':'b','faults':['a'],'since_ms':99999,'error':null,"
-     "'reason':'the address is there, but another program added it'}",
+     "{'name':'v','state':'fault','holder':'b','faults':['a'],'since_ms':99999,'error':null,'"
+     "reason':'the address is there, but another program added it'}",
      NODES,
      STATUS_WARNING,
      {"vip_fault"}},
@@ -262,9 +263,8 @@ static const struct problems_case cases[] = {
      STATUS_WARNING,
      {"path_one_way"}},
     {"a VIP without one of its routes",
-     "{'name':'v','holder':'a','holders':['a'],'since_ms':99999,'tier':0,'routes':[{'route':"
-     "'10.1.0.0/16','error':null},{'route':'10.2.0.0/16','error':'the interface is down: bring it "
-     "up'}]}",
+     "{'name':'v','holder':'a','holders':['a'],'since_ms':99999,'tier':0,'routes':[{'route':'10.1."
+     "0.0/16','error':null},{'route':'10.2.0.0/16','error':'the interface is down: bring it up'}]}",
      NODES,
      STATUS_WARNING,
      {"route_missing"}},
@@ -308,11 +308,12 @@ static json_t *facts_of(const struct problems_case *item, bool starting)
 {
     char text[2048];
 
-    assert_in_range(snprintf(text, sizeof(text),
-                             "{'node':'a','interval_ms':200,'starting':%s,'vips':[%s],'nodes':[%s],"
-                             "'checks':[]}",
-                             starting ? "true" : "false", item->vips, item->nodes),
-                    1, sizeof(text) - 1);
+    assert_in_range(
+        snprintf(
+            text, sizeof(text),
+            "{'node':'a','interval_ms':200,'starting':%s,'vips':[%s],'nodes':[%s],'checks':[]}",
+            starting ? "true" : "false", item->vips, item->nodes),
+        1, sizeof(text) - 1);
     return parse(text);
 }
 
@@ -347,6 +348,29 @@ static void assert_short_lines_with_remedies(const json_t *facts)
     }
 }
 
+/* Judges the same facts as those of a container that is configured by variables. */
+static void assert_advice_for_a_container(const json_t *facts)
+{
+    static const char *const absent[] = {"systemctl", "journalctl", ".conf",
+                                         "reload",    "realtime",   "`nodes`"};
+    json_t *copy = json_deep_copy(facts);
+    struct problems problems;
+    char *remedies;
+
+    assert_int_equal(json_object_update_new(
+                         copy, json_pack("{s:b, s:b}", "container", true, "environment", true)),
+                     0);
+    problems_find(copy, &problems);
+    problems_write(&problems, copy);
+    remedies = json_dumps(json_object_get(copy, "problem_remedies"), 0);
+    for (size_t i = 0; i < sizeof(absent) / sizeof(absent[0]); i++)
+        if (strstr(remedies, absent[i]) != NULL)
+            fail_msg("a container is told: %s", remedies);
+    free(remedies);
+    problems_deinit(&problems);
+    json_decref(copy);
+}
+
 /* The first problem of a list as "TEXT: REMEDY". */
 static const char *first(const json_t *list)
 {
@@ -371,6 +395,7 @@ static void test_each_fact_has_its_status_and_its_code(void **state)
         problems_write(&problems, facts);
         assert_problems(&cases[i], json_object_get(facts, "problem_codes"));
         assert_short_lines_with_remedies(facts);
+        assert_advice_for_a_container(facts);
         if (problems.status != cases[i].status)
             fail_msg("%s: %s", cases[i].name, problems_status_name(problems.status));
         assert_string_equal(json_string_value(json_object_get(facts, "status")),
@@ -385,8 +410,8 @@ static void test_a_starting_node_does_not_complain_of_peers_it_has_not_heard_yet
     static const struct problems_case item = {
         "starting",
         "{'name':'v','holder':null,'since_ms':150,'next':null}",
-        SELF_NODE ",{'name':'c','state':'unknown','mac_failures':0}"
-                  ",{'name':'d','state':'alive','path':'direct','hears_me':false}",
+        SELF_NODE ",{'name':'c','state':'unknown','mac_failures':0},{'name':'d','state':'alive','"
+                  "path':'direct','hears_me':false}",
         STATUS_OK,
         {NULL}};
     json_t *facts = facts_of(&item, true);
@@ -403,8 +428,8 @@ static void test_a_starting_node_does_not_complain_of_peers_it_has_not_heard_yet
 static void test_a_node_that_can_send_to_nobody_does_not_complain_of_the_others(void **state)
 {
     json_t *facts = parse("{'node':'a','mute':true,'vips':[" HELD "],'nodes':[" SELF_NODE
-                          ",{'name':'c','state':'dead','last_heard_ms':9000},"
-                          "{'name':'d','state':'suspect','last_heard_ms':300}]}");
+                          ",{'name':'c','state':'dead','last_heard_ms':9000},{'name':'d','state':'"
+                          "suspect','last_heard_ms':300}]}");
     struct problems problems;
     (void)state;
 
@@ -431,8 +456,8 @@ static void test_a_node_that_waits_for_its_address_complains_of_nothing_else(voi
         json_t *facts;
 
         (void)snprintf(text, sizeof(text),
-                       "{'node':%s,'waits_for':'x','interval_ms':1,'vips':[{'name':'v',"
-                       "'holder':null,'since_ms':99999}],'nodes':[" ALIVE "]}",
+                       "{'node':%s,'waits_for':'x','interval_ms':1,'vips':[{'name':'v','holder':"
+                       "null,'since_ms':99999}],'nodes':[" ALIVE "]}",
                        names[i]);
         facts = parse(text);
         problems_find(facts, &problems);
@@ -465,17 +490,16 @@ static void test_a_node_whose_name_another_host_has_says_how_to_end_that(void **
 
 static void test_a_failing_check_is_a_warning(void **state)
 {
-    json_t *facts = parse("{'node':'a','checks':[{'name':'docker','ok':false,'detail':'refused'},"
-                          "{'name':'web','ok':true,'detail':'200'}]}");
+    json_t *facts = parse("{'node':'a','checks':[{'name':'docker','ok':false,'detail':'refused'},{'"
+                          "name':'web','ok':true,'detail':'200'}]}");
     struct problems problems;
     (void)state;
 
     problems_find(facts, &problems);
     assert_int_equal(problems.status, STATUS_WARNING);
     assert_int_equal(json_array_size(problems.warnings), 1);
-    assert_string_equal(
-        first(problems.warnings),
-        "check docker failed on a: refused: fix the checked service; the check recovers by itself");
+    assert_string_equal(first(problems.warnings), "check docker failed on a: refused: repair the "
+                                                  "checked service; the check recovers by itself");
     problems_deinit(&problems);
     json_decref(facts);
 }
@@ -486,8 +510,8 @@ static void test_facts_of_another_shape_are_judged_without_harm(void **state)
         "{}",
         "{'vips':null,'nodes':7,'checks':'x'}",
         "{'vips':[1,null,'x',[]],'nodes':[1,null,'x',[]],'checks':[1]}",
-        ("{'node':5,'interval_ms':'x','vips':[{'name':3,'holders':{},'faults':[1,null],"
-         "'since_ms':'long','holder':7}],'nodes':[{'name':null,'state':4,'path':9}]}"),
+        ("{'node':5,'interval_ms':'x','vips':[{'name':3,'holders':{},'faults':[1,null],'since_ms':'"
+         "long','holder':7}],'nodes':[{'name':null,'state':4,'path':9}]}"),
     };
     (void)state;
 
@@ -571,24 +595,22 @@ static void test_the_odd_one_out_is_told_to_take_the_file_of_the_others(void **s
 static void test_a_node_that_is_there_twice_is_one_problem(void **state)
 {
     (void)state;
-    assert_said("{'node':'a','vips':[{'name':'v','holder':'b','moves':9,'conflict':"
-                "{'mac':'02:00:00:00:00:01','count':3,'last_ms':9}}],'nodes':["
-                "{'name':'b','state':'alive','doubled':true,'hears_me':false}]}",
+    assert_said("{'node':'a','vips':[{'name':'v','holder':'b','moves':9,'conflict':{'mac':'02:00:"
+                "00:00:00:01','count':3,'last_ms':9}}],'nodes':[{'name':'b','state':'alive','"
+                "doubled':true,'hears_me':false}]}",
                 STATUS_CRITICAL,
                 "two hosts run as node b; one may be a clone: run 'systemctl disable --now "
-                "vipgossipd' on the host with MAC address "
-                "02:00:00:00:00:01");
+                "vipgossipd' on the host with MAC address 02:00:00:00:00:01");
 }
 
 /* It has no files. */
 static void test_a_node_of_the_environment_is_to_get_the_same_variables(void **state)
 {
     (void)state;
-    assert_said("{'node':'10.0.0.1','nodes':["
-                "{'name':'10.0.0.1','self':true,'addresses':['10.0.0.1'],'config_hash':'1'},"
-                "{'name':'10.0.0.2','state':'alive','addresses':['10.0.0.2'],'config_hash':'1'},"
-                "{'name':'10.0.0.3','state':'alive','addresses':['10.0.0.3'],'config_hash':'2',"
-                "'config':'differs'}]}",
+    assert_said("{'node':'10.0.0.1','nodes':[{'name':'10.0.0.1','self':true,'addresses':['10.0.0.1'"
+                "],'config_hash':'1'},{'name':'10.0.0.2','state':'alive','addresses':['10.0.0.2'],'"
+                "config_hash':'1'},{'name':'10.0.0.3','state':'alive','addresses':['10.0.0.3'],'"
+                "config_hash':'2','config':'differs'}]}",
                 STATUS_WARNING,
                 "give 10.0.0.3 the same VIPGOSSIP_ variables as 10.0.0.1, then recreate");
 }
@@ -598,34 +620,34 @@ static void test_a_node_with_another_key_than_all_others_says_so_of_itself(void 
 {
     (void)state;
     assert_said(
-        "{'node':'a','key_file':'/k','vips':[{'name':'v','holder':null,'since_ms':99999,"
-        "'answered_by':'02:00:00:00:00:01','state':'fault'}],'nodes':["
-        "{'name':'b','state':'unknown','addresses':['10.0.0.2'],'wrong_key_ms':90},"
-        "{'name':'c','state':'unknown','addresses':['10.0.0.3'],'wrong_key_ms':10}]}",
+        "{'node':'a','key_file':'/"
+        "k','vips':[{'name':'v','holder':null,'since_ms':99999,'answered_by':'02:00:00:00:00:01','"
+        "state':'fault'}],'nodes':[{'name':'b','state':'unknown','addresses':['10.0.0.2'],'wrong_"
+        "key_ms':90},{'name':'c','state':'unknown','addresses':['10.0.0.3'],'wrong_key_ms':10}]}",
         STATUS_CRITICAL,
-        "a has a different cluster key than b and c: run 'cp -p "
-        "--backup=numbered /k /k.old && scp 10.0.0.2:/k /k && systemctl restart vipgossipd' on a");
+        "a has a different cluster key than b and c: run 'cp -p --backup=numbered /k /k.old && scp "
+        "10.0.0.2:/k /k && systemctl restart vipgossipd' on a");
 }
 
 static void test_silence_of_all_others_points_at_this_host(void **state)
 {
     (void)state;
-    assert_said("{'node':'a','nodes':[{'name':'b','state':'dead','last_heard_ms':9000},"
-                "{'name':'c','state':'dead','last_heard_ms':9000}]}",
+    assert_said("{'node':'a','nodes':[{'name':'b','state':'dead','last_heard_ms':9000},{'name':'c',"
+                "'state':'dead','last_heard_ms':9000}]}",
                 STATUS_WARNING, "a hears none of the other nodes (b and c)");
 }
 
 static void test_a_vip_that_moves_again_and_again_names_who_causes_it(void **state)
 {
     (void)state;
-    assert_said("{'node':'a','vips':[{'name':'v','holder':'b','moves':44,'moves_ms':30000}],"
-                "'nodes':[{'name':'b','state':'alive','lapses':22}]}",
+    assert_said("{'node':'a','vips':[{'name':'v','holder':'b','moves':44,'moves_ms':30000}],'nodes'"
+                ":[{'name':'b','state':'alive','lapses':22}]}",
                 STATUS_WARNING,
                 "VIP v has moved 44 times in 30 s, because b keeps falling silent: run 'vipgossip "
                 "drain' on b");
     /* Six moves are a restart of some nodes, unless it is known that they are none. */
-    assert_said("{'node':'a','vips':[{'name':'v','holder':'b','moves':6,'moves_ms':30000,"
-                "'fell_silent':{'node':'b','count':3,'last_ms':9}}],'nodes':[]}",
+    assert_said("{'node':'a','vips':[{'name':'v','holder':'b','moves':6,'moves_ms':30000,'fell_"
+                "silent':{'node':'b','count':3,'last_ms':9}}],'nodes':[]}",
                 STATUS_WARNING, "VIP v has moved 6 times in 30 s, because b keeps falling silent");
 }
 

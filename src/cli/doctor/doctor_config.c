@@ -319,7 +319,8 @@ void doctor_state_dir(const struct doctor *doctor, struct doctor_line *line)
     } else if (facts_text(json_object_get(doctor->facts, "drain"), "error") != NULL) {
         doctor_say(line, DOCTOR_FAIL, "vipgossipd could not store the drain state in %s: %s", path,
                    facts_text(json_object_get(doctor->facts, "drain"), "error"));
-        doctor_remedy(line, "Fix the error, then repeat 'vipgossip drain' or 'vipgossip undrain'");
+        doctor_remedy(line,
+                      "Correct the cause, then repeat 'vipgossip drain' or 'vipgossip undrain'");
     } else {
         doctor_say(line, DOCTOR_OK, "the drain state is stored in %s", path);
     }

@@ -205,7 +205,7 @@ static void say_failed(const struct doctor *doctor, const json_t *item, struct d
                           doctor_advise_restart(doctor).text);
     } else {
         doctor_say(line, DOCTOR_WARN, "%s failed: %s", subject, detail);
-        doctor_remedy(line, "Fix the checked service; the check recovers by itself");
+        doctor_remedy(line, "Repair the checked service; the check recovers by itself");
     }
 }
 

@@ -82,3 +82,9 @@ const char *advice_configuration(const json_t *facts)
 {
     return advice_is_environment(facts) ? "the VIPGOSSIP_ variables" : "vipgossip.conf";
 }
+
+const char *advice_for_stalls(const json_t *facts)
+{
+    return advice_is_environment(facts) ? "consider a longer VIPGOSSIP_INTERVAL"
+                                        : "consider `realtime = true` or a longer `interval`";
+}

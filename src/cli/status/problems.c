@@ -195,7 +195,7 @@ static void judge_check(const struct view *view, const json_t *check)
     } else if (facts_is_false(check, "ok") && !problems_is_idle_role(check)) {
         problems_add(view, WARNING("check_failed"), "check %s failed on %s: %s", name, view->self,
                      detail);
-        problems_remedy(view, "fix the checked service; the check recovers by itself");
+        problems_remedy(view, "repair the checked service; the check recovers by itself");
     }
     if (heard_ms > patience_ms && !view->checker_lost) {
         problems_add(view, WARNING("check_stale"),

@@ -203,9 +203,15 @@ static void judge_distance(const struct view *view, const json_t *node)
         problems_add(view, WARNING("interval_too_short"),
                      "a round trip from %s to node %s takes %s, longer than `interval` (%d ms)",
                      view->self, name, duration_from_us(rtt_us).text, (int)view->interval_ms);
-        problems_remedy(view, "set interval = \"%ds\" in %s on every node, and %s",
-                        (int)(rtt_us / 500000 + 1), advice_configuration(view->facts),
-                        advice_apply(view->facts, "each").text);
+        const int seconds = (int)(rtt_us / 500000 + 1);
+        const struct advice_text apply = advice_apply(view->facts, "each");
+
+        if (advice_is_environment(view->facts))
+            problems_remedy(view, "set VIPGOSSIP_INTERVAL=%ds on every node, and %s", seconds,
+                            apply.text);
+        else
+            problems_remedy(view, "set interval = \"%ds\" in vipgossip.conf on every node, and %s",
+                            seconds, apply.text);
     }
 }
 

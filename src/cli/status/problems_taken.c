@@ -134,9 +134,8 @@ void problems_find_moves(const struct view *view, const json_t *vip)
         problems_add(view, WARNING("vip_flapping"), "%s, because %s keeps %s", text, node,
                      is_here ? "stalling" : "falling silent");
         problems_remedy(view,
-                        "run 'vipgossip drain' on %s, then check its load ('uptime')%s; `realtime "
-                        "= true` protects heartbeats from load",
-                        node, is_here ? "" : " and network");
+                        "run 'vipgossip drain' on %s, then check its load ('uptime')%s, and %s",
+                        node, is_here ? "" : " and network", advice_for_stalls(view->facts));
     } else {
         problems_add(view, WARNING("vip_flapping"), "%s", text);
         problems_remedy(view, "run 'vipgossip events' on %s to see the reason for each move",

@@ -59,10 +59,11 @@ static void say_link(const struct view *view, const json_t *vip, enum status sta
     if (facts_is(vip, "link", "no network")) {
         problems_add(view, PROBLEM(status, "no_connected_network"),
                      "%s: no connected network contains %s", head, first_address(vip));
-        problems_remedy(view,
-                        "give %s an address in that network; or set the VIP's interface, or "
-                        "exclude this node with `nodes`, in %s and %s",
-                        view->self, configuration, apply.text);
+        problems_remedy(
+            view, "give %s an address in that network; or set the VIP's interface%s in %s and %s",
+            view->self,
+            advice_is_environment(view->facts) ? "" : ", or exclude this node with `nodes`,",
+            configuration, apply.text);
     } else if (facts_is(vip, "link", "no carrier")) {
         problems_add(view, PROBLEM(status, "interface_no_carrier"),
                      "%s: interface %s has no carrier", head, interface);
@@ -170,7 +171,7 @@ static bool judge_majority(const struct view *view, const json_t *vip)
     problems_add(view, CRITICAL("no_quorum"),
                  "VIP %s has no quorum on %s: fewer than %" PRId64 " voters hear each other", name,
                  view->self, needed);
-    problems_remedy(view, "fix the network between the voters, or start those that are dead");
+    problems_remedy(view, "restore the network between the voters, or start those that are dead");
     return true;
 }
 
@@ -233,7 +234,8 @@ static void judge_move(const struct view *view, const json_t *vip)
         problems_add(view, CRITICAL("move_failed"),
                      "VIP %s is held by %s, but the hook has not moved its addresses there (%s)",
                      facts_text_or(vip, "name", "?"), view->self, error);
-        problems_remedy(view, "fix the hook's error; vipgossipd retries by itself");
+        problems_remedy(view,
+                        "correct the error that the hook reports; vipgossipd retries by itself");
     }
 }
 
@@ -283,8 +285,9 @@ static bool judge_switchover(const struct view *view, const json_t *vip, const c
     if (facts_is(vip, "mode", "quorum") && json_is_object(json_object_get(vip, "service"))) {
         problems_add(view, WARNING("service_stopping"),
                      "VIP %s is not served until its service has stopped on %s", name, holder);
-        problems_remedy(view,
-                        "run 'systemctl list-jobs' on %s; the wait ends after service_stop_timeout",
+        problems_remedy(view, "%s on %s; the wait ends after service_stop_timeout",
+                        advice_is_container(view->facts) ? "check the service"
+                                                         : "run 'systemctl list-jobs'",
                         holder);
     } else if (facts_number(vip, "tier") > 0) {
         problems_add(view, WARNING("vip_releasing"), "VIP %s is being released by %s", name,
@@ -305,21 +308,22 @@ static void judge_tier(const struct view *view, const json_t *vip)
         return;
     if (tier == TIER_UNHEALTHY) {
         problems_add(view, WARNING("holder_unhealthy"),
-                     "VIP %s is held by %s although it is unhealthy: no healthy candidate is up",
-                     name, holder);
-        problems_remedy(view, "fix the failed checks on %s, or start another candidate", holder);
+                     "VIP %s is held by %s, which is unhealthy: no healthy candidate is up", name,
+                     holder);
+        problems_remedy(view, "repair the checked services on %s, or start another candidate",
+                        holder);
     }
     if (tier == TIER_DRAINED && is_drained_in_swarm(view, holder)) {
         problems_add(
             view, WARNING("holder_drained"),
-            "VIP %s is held by %s although it is drained in the swarm: no other candidate is up",
-            name, holder);
+            "VIP %s is held by %s, which is drained in the swarm: no other candidate is up", name,
+            holder);
         problems_remedy(
             view, "start another candidate, or run 'docker node update --availability active %s'",
             holder);
     } else if (tier == TIER_DRAINED) {
         problems_add(view, WARNING("holder_drained"),
-                     "VIP %s is held by %s although it is drained: no other candidate is up", name,
+                     "VIP %s is held by %s, which is drained: no other candidate is up", name,
                      holder);
         problems_remedy(view, "start another candidate, or run 'vipgossip undrain' on %s", holder);
     }

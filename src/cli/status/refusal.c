@@ -2,6 +2,7 @@
 #include "status/refusal.h"
 
 #include "shared/facts.h"
+#include "status/advice.h"
 
 #include <stdio.h>
 
@@ -32,6 +33,17 @@ static void say_section(const json_t *host, struct refusal_text *ret)
                    count > 1 ? "}" : "", (int)facts_number(host, "priority"));
 }
 
+static void say_listing(const json_t *facts, const json_t *host, struct refusal_text *ret)
+{
+    if (advice_is_environment(facts))
+        (void)snprintf(ret->remedy, sizeof(ret->remedy),
+                       "add %.63s=%d to VIPGOSSIP_PEERS on every node, and %.100s",
+                       address_at(host, 0), (int)facts_number(host, "priority"),
+                       advice_apply(facts, "each").text);
+    else
+        say_section(host, ret);
+}
+
 static const json_t *find_self(const json_t *facts)
 {
     const json_t *node;
@@ -55,7 +67,7 @@ struct refusal_text refusal_of_self(const json_t *facts)
     if (facts_is(refusal, "why", "unlisted")) {
         (void)snprintf(ret.problem, sizeof(ret.problem),
                        "%s has the cluster key, but is not listed on %s", self, other);
-        say_section(find_self(facts), &ret);
+        say_listing(facts, find_self(facts), &ret);
     } else if (facts_is(refusal, "why", "full")) {
         (void)snprintf(ret.problem, sizeof(ret.problem),
                        "%s cannot join: the cluster is full, with 64 nodes", self);
@@ -80,7 +92,7 @@ struct refusal_text refusal_of_other(const json_t *facts, const json_t *refusal)
         (void)snprintf(ret.problem, sizeof(ret.problem),
                        "%s at %s has the cluster key, but is not listed on %s", other, address,
                        self);
-        say_section(refusal, &ret);
+        say_listing(facts, refusal, &ret);
     } else if (facts_is(refusal, "why", "full")) {
         (void)snprintf(ret.problem, sizeof(ret.problem),
                        "%s at %s cannot join: the cluster is full, with 64 nodes", other, address);

@@ -193,8 +193,7 @@ static void print_stalls(const json_t *facts, FILE *out)
                       "Note: the host of %s stalled %" PRId64
                       " times recently, for more than half an interval each.\n",
                       facts_text_or(facts, "node", "this node"), stalls);
-        status_print_remedy(
-            out, "check its load ('uptime'); `realtime = true` protects heartbeats from load");
+        status_print_remedy(out, "check its load ('uptime'), and %s", advice_for_stalls(facts));
     }
 }
 
@@ -221,8 +220,8 @@ static void print_fall(const json_t *facts, const json_t *vip, FILE *out)
                   facts_is(facts, "node", node) ? "stalled briefly" : "was briefly silent");
     status_print_remedy(out,
                         "if this repeats, check its network and load ('vmstat 1' on %s; column st "
-                        "is steal time), and consider `realtime = true` or a longer `interval`",
-                        node);
+                        "is steal time), and %s",
+                        node, advice_for_stalls(facts));
 }
 
 static void print_past_conflict(const json_t *facts, const json_t *vip, FILE *out)
@@ -267,8 +266,8 @@ static void print_obstacle(const json_t *facts, const json_t *vip, const char *n
                     "port security or source filters on the link",
                     out);
     else if (strcmp(obstacle, "unreachable") == 0)
-        (void)fputs(", because the former holder did not reply to probes: check its host, link "
-                    "and firewall",
+        (void)fputs(", because the former holder did not reply to probes: check its host, link and "
+                    "firewall",
                     out);
     (void)fputs(".\n", out);
 }

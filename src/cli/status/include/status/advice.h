@@ -27,5 +27,7 @@ struct advice_text advice_log(const json_t *facts, const char *node);
 struct advice_text advice_apply(const json_t *facts, const char *node);
 /* "vipgossip.conf", "the VIPGOSSIP_ variables" */
 const char *advice_configuration(const json_t *facts);
+/* What helps a node whose host stalls; no variable sets `realtime`. */
+const char *advice_for_stalls(const json_t *facts);
 
 #endif

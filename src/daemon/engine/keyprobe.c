@@ -28,7 +28,7 @@ static void begin_round(struct engine *engine, bool with_second)
         const struct wire_key_probe probe = {.peer = (uint8_t)__builtin_ctzll(left),
                                              .with_second = with_second,
                                              .id = question_id(&engine->keyprobe)};
-        struct datagram datagram;
+        struct datagram datagram = {0};
 
         wire_seal_key_probe(&engine->wire, &probe, &datagram);
         (void)udp_send(&engine->udp, probe.peer, &datagram);

@@ -53,6 +53,8 @@ class Controller:
     def __init__(self, version, directory):
         self.directory = directory
         self.chroot = None
+        # By default, ansible polls for results every millisecond.
+        (directory / ".ansible.cfg").write_text("[defaults]\ninternal_poll_interval = 0.01\n")
         if VERSIONS[version] != roots.SUITE:
             root = roots.debian(PACKAGES, VERSIONS[version])
             self.chroot = chroot.Chroot(root)
@@ -113,6 +115,14 @@ class Host(systemd.Machine):
         (self.root / "var/lib/apt/lists/partial").mkdir(parents=True)
         for module in (self.root / "usr/lib/python3/dist-packages").glob("apt_pkg.*"):
             module.unlink()
+        # bash would run this machine's start-up files for each task.
+        for name in ("root/.bashrc", "etc/bash.bashrc"):
+            (self.root / name).write_text("")
+        # dpkg would index this machine's manual pages after each installation.
+        (self.root / "var/lib/man-db/auto-update").unlink(missing_ok=True)
+        packages = self.root / "root/.local/lib/python3.11/site-packages"
+        packages.mkdir(parents=True, exist_ok=True)
+        shutil.copy(paths.ROOT / "integration/lab/zip_bytecode.py", packages / "usercustomize.py")
         ssh = self.root / "root" / ".ssh"
         ssh.mkdir(mode=0o700, exist_ok=True)
         (ssh / "authorized_keys").write_text(self.public_key)
@@ -210,9 +220,11 @@ class Fleet:
         file = inventory if isinstance(inventory, str) else "hosts.yml"
         if file != inventory:
             (self.directory / file).write_text(json.dumps(inventory or self.inventory))
+        began = time.monotonic()
         done = self.controller.run(
             "ansible-playbook", "-i", file, *arguments, PLAYBOOKS / f"{name}.yml",
             inside=lambda words: self.net.hosts[network.CLIENT].ns.command(*words))
+        print(f"{name}.yml: exit code {done.returncode} after {time.monotonic() - began:.0f} s")
         return Result(done)
 
     def client(self):

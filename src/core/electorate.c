@@ -85,6 +85,9 @@ static void begin_change(struct core *core, const struct core_config *next, uint
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         keep_grants(&core->leases[vip], voters->changing);
     }
+    for (uint8_t node = 0; node < core->config.node_count; node++) {
+        core->members[node].votes_in = 0; /* a node behind a relay would never correct it */
+    }
     voters->back = voters->changing && !voters->back;
     voters->changing = true;
     voters->former = staying;
@@ -331,7 +334,7 @@ bool electorate_would_refuse(const struct core *core, uint8_t vip, uint8_t node)
     return willing != live && !electorate_is_majority(core, willing);
 }
 
-/* Until a node has voted, its configuration tells whether it has this node's voters. */
+/* Until a node has voted, its configuration tells whether it has this node's voters. 0: unknown. */
 static uint32_t votes_in(const struct core *core, uint8_t node)
 {
     const struct member *member = &core->members[node];
@@ -351,7 +354,7 @@ bool electorate_is_divided(const struct core *core, uint8_t claimant)
             bool is_self = voter == core->config.self;
             uint32_t own = is_self ? electorate_told(core, claimant) : votes_in(core, voter);
             live |= BIT(voter);
-            agreeing |= own == set ? BIT(voter) : 0;
+            agreeing |= own == set && own != 0 ? BIT(voter) : 0;
         }
     }
     return agreeing != live && !electorate_is_majority(core, agreeing);

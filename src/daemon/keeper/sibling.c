@@ -114,13 +114,12 @@ void sibling_read(struct keeper *keeper)
     keeper->siblings.socket.quiet_ns = clock_now_ns() + QUIET_NS;
 }
 
-/* In mode balance-alb a bond replies to ARP with the MAC addresses of its ports. */
-static bool is_port_with_own_mac(struct keeper *keeper, const struct kernel_link *link)
+static bool is_port_of_balancing_bond(struct keeper *keeper, const struct kernel_link *link)
 {
     struct kernel_link bond;
 
     return link->in_bond && rtnetlink_get_link(&keeper->netlink, link->port_of, &bond) == 0 &&
-           memcmp(bond.mac, link->mac, sizeof(bond.mac)) != 0;
+           bond.balances_arp;
 }
 
 void sibling_note_link(struct keeper *keeper, const struct kernel_link *link, bool gone)
@@ -131,7 +130,7 @@ void sibling_note_link(struct keeper *keeper, const struct kernel_link *link, bo
         *sibling = (struct sibling){0};
     else if (sibling != NULL)
         note_mac(sibling, link);
-    else if (!gone && is_port_with_own_mac(keeper, link))
+    else if (!gone && is_port_of_balancing_bond(keeper, link))
         add(keeper, link->ifindex);
 }
 

@@ -6,6 +6,7 @@
 #include <linux/if.h>
 #include <linux/if_addr.h>
 #include <linux/if_arp.h>
+#include <linux/if_bonding.h>
 #include <linux/if_link.h>
 #include <linux/ip.h>
 #include <linux/neighbour.h>
@@ -116,6 +117,13 @@ static int32_t read_arp_ignore(struct nlattr *families)
     return value;
 }
 
+static bool is_mode_alb(struct nlattr *bond_info)
+{
+    const struct nlattr *mode = find_nested(find_nested(bond_info, IFLA_INFO_DATA), IFLA_BOND_MODE);
+
+    return mode != NULL && nla_len(mode) >= 1 && nla_get_u8(mode) == BOND_MODE_ALB;
+}
+
 bool kernel_link_parse(struct nlmsghdr *message, struct kernel_link *ret)
 {
     struct nlattr *attributes[IFLA_AF_SPEC + 1] = {NULL};
@@ -144,6 +152,7 @@ bool kernel_link_parse(struct nlmsghdr *message, struct kernel_link *ret)
     if (kernel_is_switch(read_kind(attributes[IFLA_LINKINFO], IFLA_INFO_SLAVE_KIND, kind)))
         found.port_of = found.master;
     found.in_bond = found.port_of != 0 && (header.ifi_flags & IFF_SLAVE) != 0;
+    found.balances_arp = strcmp(found.kind, "bond") == 0 && is_mode_alb(attributes[IFLA_LINKINFO]);
     found.ethernet = header.ifi_type == ARPHRD_ETHER &&
                      netlink_get(attributes[IFLA_ADDRESS], found.mac, KERNEL_MAC_BYTES);
     *ret = found;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Interprets the status: the state of each VIP, node and network path, and the page's verdict. */
 const LOSS_PERCENT = 10; // from here on `vipgossip status` prints a note too
+const CONFLICT_CODES = ['address_conflict', 'split_brain', 'held_by_unheard_node'];
 
 const here = () => (facts && facts.node) || 'this host';
 const holdersOf = vip => ((vip.holders || []).length > 1 ? vip.holders : present([vip.holder]));
@@ -23,7 +24,7 @@ function judge(vip) {
     return is('warn', 'moving');
   if (!vip.holder) return is('bad', `not held by any ${unheard ? 'reachable ' : ''}node`);
   /* The daemon remembers a conflict for a minute, but a past one is no problem. */
-  if (vip.conflict && facts.status === 'critical')
+  if (vip.conflict && facts.problem_codes.some(code => CONFLICT_CODES.includes(code)))
     return is('bad', `${held}, but ${vip.conflict.node || 'another host'} uses it too`);
   if (unreached) return is('bad', `${held}, but unreachable`);
   if (vip.move_error) return is('bad', `${held}, but the hook failed to move it`);

@@ -50,6 +50,7 @@ struct kernel_link {
     bool ethernet;    /* `mac` is a MAC address */
     uint8_t mac[KERNEL_MAC_BYTES];
     bool isolated;      /* see kernel_link_is_isolated() */
+    bool balances_arp;  /* a bond in mode balance-alb: it replies with the MACs of its ports */
     int32_t arp_ignore; /* its own value of that sysctl */
 };
 

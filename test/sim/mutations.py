@@ -513,7 +513,7 @@ UNITS = {
     },
     "core_votes": {
         "a vote for whatever set counts": {"core/candidate.c": [(
-            " ||\n        !electorate_is_known(core, grant->voters)", "")]},
+            "!electorate_is_known(core, grant->voters)", "false")]},
     },
     "conf_change": {
         "voters go in any number with the last VIP in mode quorum": {"lib/conf/conf_change.c": [(

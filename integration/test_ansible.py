@@ -254,7 +254,7 @@ def test_refused_change_ends_the_run_and_leaves_all_as_it_was(fleet, options, wh
     files = fleet.files()
     result = fleet.play("deploy", inventory=fleet.vary(vipgossip_options=options))
     assert result.code != 0 and why in result.text
-    assert "was put back" in result.text
+    assert "which was restored" in result.text
     assert fleet.files() == files
     failed = [name for name, host in result.hosts.items() if host["failed"]]
     assert len(failed) == 1 and failed != [fleet.preferred()]  # a standby; nobody after it
@@ -291,7 +291,7 @@ def test_voters_come_and_go_one_at_a_time(fleet):
     del exchanged["vipgossip"]["hosts"]["n3"]
     files = fleet.files()
     result = fleet.play("deploy", inventory=exchanged)
-    assert result.code != 0 and "n3 and n4 would come or go at once" in result.text
+    assert result.code != 0 and "n3 and n4 would be added or removed at once" in result.text
     assert fleet.files() == files
     fleet.inventory = fleet.vary({"n4": new})
     good(fleet.play("deploy"))

@@ -136,6 +136,6 @@ def test_a_second_run_changes_nothing_even_if_all_is_not_well(fleet):
     filter_vip(fleet)
     result = fleet.play("from-keepalived")
     assert result.code != 0 and result.changed() == {}, result.text
-    assert "Nothing is changed, because no keepalived has served before" in result.text
+    assert "Not rolled back, because no keepalived was serving before" in result.text
     assert fleet.holders() == {"n1"}
     assert units(fleet) == {name: (("vipgossipd",), ("vipgossipd",)) for name in fleet.hosts}

@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: MIT
-# Makes the cluster what the inventory says, one node after the other: the standbys first, then the
-# holders, then new nodes, which the others know by then. Changes nothing where nothing differs.
-# vipgossip that is installed stays as it is: upgrade.yml replaces it.
+# Applies the inventory one node at a time: standbys first, then holders, then new nodes, which the
+# others know by then. It is idempotent, and never replaces an installed version: upgrade.yml does.
 ---
-- name: Refuse what cannot go well
+- name: Run the preflight checks
   hosts: "{{ vipgossip_group | default('vipgossip')
     }}{{ ':!' ~ vipgossip_without if vipgossip_without is defined else '' }}"
   become: true
@@ -15,7 +14,7 @@
         name: vipgossip
         tasks_from: check
 
-- name: One node after the other
+- name: Deploy one node at a time
   hosts: vipgossip_standby:vipgossip_holder:vipgossip_new
   become: true
   gather_facts: false
@@ -24,7 +23,7 @@
   roles:
     - role: vipgossip
 
-- name: Look at the whole
+- name: Verify the cluster
   hosts: "{{ vipgossip_group | default('vipgossip')
     }}{{ ':!' ~ vipgossip_without if vipgossip_without is defined else '' }}"
   become: true

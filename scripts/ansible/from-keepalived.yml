@@ -2,16 +2,16 @@
 # Moves a cluster from keepalived to vipgossip. The inventory is that of deploy.yml.
 # First keepalived stops on all hosts but one, which takes every VIP. Then vipgossip is deployed on
 # every host, where it claims nothing as long as keepalived serves. Then the last keepalived stops,
-# and vipgossip serves within 100 ms. If the deployment fails, that keepalived goes on alone: run
-# this again, or start the others. If the cluster is not well after the move, every host goes back.
+# and vipgossip serves within 100 ms. If the deployment fails, that keepalived keeps serving: run
+# this again, or start the others. If the cluster is unhealthy afterwards, all hosts roll back.
 ---
-- name: See who serves
+- name: Find the keepalived masters
   hosts: "{{ vipgossip_group | default('vipgossip') }}"
   become: true
   gather_facts: false
   any_errors_fatal: true
   tasks:
-    - name: Refuse what cannot go well, before a keepalived stops
+    - name: Run the preflight checks before stopping keepalived
       ansible.builtin.include_role:
         name: vipgossip
         tasks_from: check
@@ -23,7 +23,7 @@
       check_mode: false
       changed_when: false
 
-    - name: Ask systemd for keepalived
+    - name: Query the state of keepalived
       ansible.builtin.command: # noqa: command-instead-of-module
         argv: [systemctl, show, --value, -p, ActiveState, -p, UnitFileState, keepalived]
       register: __vipgossip_keepalived
@@ -31,13 +31,13 @@
       changed_when: false
       failed_when: false
 
-    - name: Keep the addresses of the VIPs
+    - name: Collect the VIP addresses
       ansible.builtin.set_fact:
         __vipgossip_addresses: "{{ vipgossip_vips | map(attribute='address') | flatten
           | map('regex_replace', '/.*', '') }}"
 
     # One that is only enabled was stopped by a run that did not get to its end.
-    - name: Keep where keepalived runs, and with which addresses
+    - name: Record where keepalived runs, and its addresses
       ansible.builtin.set_fact:
         __vipgossip_old_runs: "{{ __vipgossip_keepalived.stdout_lines
           | intersect(['active', 'enabled']) | length > 0 }}"
@@ -45,7 +45,7 @@
           | regex_findall('inet6? ([^/ ]+)')) | list
           if 'active' in __vipgossip_keepalived.stdout_lines else [] }}"
 
-    - name: Choose the first host that serves to be the last one
+    - name: Choose the master that keeps serving
       ansible.builtin.set_fact:
         __vipgossip_old_all: "{{ __vipgossip_each | flatten | unique }}"
         __vipgossip_old_serves: "{{ inventory_hostname == ansible_play_hosts | zip(__vipgossip_each)
@@ -55,7 +55,7 @@
           | map('extract', hostvars, '__vipgossip_old_has') | list }}"
 
 # Once vipgossipd runs, both it and another keepalived would take what a keepalived gives up.
-- name: Leave every VIP to one keepalived
+- name: Gather all VIPs on one keepalived
   hosts: "{{ vipgossip_group | default('vipgossip') }}"
   become: true
   gather_facts: false
@@ -66,13 +66,13 @@
     __vipgossip_lacking: "{{ ansible_play_hosts | map('extract', hostvars, '__vipgossip_gathered')
       | select('failed') | list | length > 0 }}"
   tasks:
-    - name: Stop the others
+    - name: Stop keepalived on the other hosts
       ansible.builtin.systemd:
         name: keepalived
         state: stopped
       when: __vipgossip_yields
 
-    - name: Wait until it has every address
+    - name: Wait until the remaining master has every address
       ansible.builtin.command:
         argv: [ip, -o, address, show]
       register: __vipgossip_gathered
@@ -84,33 +84,33 @@
       ignore_errors: true
       when: __vipgossip_old_serves and not ansible_check_mode
 
-    - name: Start the others again if it has not
+    - name: Restart keepalived on the other hosts if that failed
       ansible.builtin.systemd:
         name: keepalived
         state: started
       when: __vipgossip_lacking and __vipgossip_yields
 
-    - name: Say why
+    - name: Report the failure
       ansible.builtin.fail:
         msg: >-
-          keepalived on {{ inventory_hostname }} does not take all of
-          {{ __vipgossip_old_all | join(', ') }}, so it runs on the other hosts again. Has it an
-          instance for each, and is none of them in fault?
+          keepalived on {{ inventory_hostname }} did not take all of
+          {{ __vipgossip_old_all | join(', ') }}, so it was restarted on the other hosts. Check that
+          it has an instance for each address, and that none is in the FAULT state.
       when: __vipgossip_gathered is failed
 
-- name: Deploy beside keepalived
+- name: Deploy alongside keepalived
   ansible.builtin.import_playbook: deploy.yml
   vars:
     vipgossip_beside_keepalived: true
 
-- name: Disable keepalived where it does not serve
+- name: Disable keepalived on the backups
   hosts: "{{ vipgossip_group | default('vipgossip') }}"
   become: true
   gather_facts: false
   any_errors_fatal: true
   serial: 1
   tasks:
-    - name: Stop it, also at boot
+    - name: Stop and disable keepalived
       ansible.builtin.systemd:
         name: keepalived
         state: stopped
@@ -129,16 +129,16 @@
       | map('extract', hostvars, '__vipgossip_old_serves') | map('default', false)
       | select('equalto', true) | list | length > 0 }}"
   tasks:
-    - name: Stop the keepalived that serves, also at boot
+    - name: Stop and disable the last keepalived
       ansible.builtin.systemd:
         name: keepalived
         state: stopped
         enabled: false
       when: __vipgossip_old_serves
 
-    - name: Look at the whole
+    - name: Verify the cluster
       block:
-        - name: Wait until the new holder was asked for on the wire
+        - name: Wait until the standbys have probed the new holder
           ansible.builtin.include_role:
             name: vipgossip
             tasks_from: reached
@@ -148,19 +148,19 @@
             name: vipgossip
             tasks_from: verify
 
-        - name: Keep that this node is well
+        - name: Record that this node is healthy
           ansible.builtin.set_fact:
             __vipgossip_well: true
       rescue:
-        - name: Keep what is wrong
+        - name: Record that this node is unhealthy
           ansible.builtin.set_fact:
             __vipgossip_well: false
 
     # A second run may find no keepalived that it could go back to.
-    - name: Say what is wrong, and leave it as it is
+    - name: Fail without a rollback
       ansible.builtin.fail:
         msg: >-
-          Nothing is changed, because no keepalived has served before. vipgossip status said:
+          Not rolled back, because no keepalived was serving before. vipgossip status reported:
           {{ __vipgossip_verdict.stdout_lines | default([], true) | first | default('nothing') }}
       when:
         - not __vipgossip_all_well
@@ -168,43 +168,43 @@
 
     # One holder stays until the keepalived beside it is master, which then adds the address anew.
     # Others start when it has done that, or one of them would have taken the address.
-    - name: Go back
+    - name: Roll back
       when: not __vipgossip_all_well
       vars:
         __vipgossip_holds: "{{ inventory_hostname == ansible_play_hosts
           | zip(ansible_play_hosts | map('extract', hostvars, '__vipgossip_has'))
           | selectattr(1) | map('first') | first | default('') }}"
       block:
-        - name: See who holds
+        - name: Find the holders
           ansible.builtin.include_role:
             name: vipgossip
             tasks_from: observe
 
-        - name: Keep who holds
+        - name: Record the holders
           ansible.builtin.set_fact:
             __vipgossip_has: "{{ __vipgossip_before.vips | default([])
               | selectattr('state', 'equalto', 'holding') | map(attribute='name') | list }}"
 
-        - name: Stop vipgossip on all hosts but one holder, also at boot
+        - name: Stop and disable vipgossipd on all hosts but one holder
           ansible.builtin.systemd:
             name: vipgossipd
             state: stopped
             enabled: false
           when: not __vipgossip_holds
 
-        - name: Start keepalived again beside the holder
+        - name: Start keepalived on the holder
           ansible.builtin.systemd:
             name: keepalived
             state: started
             enabled: true
           when: __vipgossip_old_runs and __vipgossip_holds
 
-        - name: Let it become master
+        - name: Wait for keepalived to become master
           ansible.builtin.wait_for:
             timeout: 5
           when: __vipgossip_old_runs and __vipgossip_holds
 
-        - name: Stop the holder, also at boot
+        - name: Stop and disable vipgossipd on the holder
           ansible.builtin.systemd:
             name: vipgossipd
             state: stopped
@@ -223,16 +223,16 @@
           failed_when: false
           when: __vipgossip_old_runs and __vipgossip_holds
 
-        - name: Start keepalived again where it ran
+        - name: Start keepalived where it ran before
           ansible.builtin.systemd:
             name: keepalived
             state: started
             enabled: true
           when: __vipgossip_old_runs
 
-        - name: Say why
+        - name: Report the failure
           ansible.builtin.fail:
             msg: >-
-              keepalived serves again. vipgossip status said:
+              Rolled back: keepalived serves again. vipgossip status reported:
               {{ __vipgossip_verdict.stdout_lines | default([], true) | first
               | default('nothing') }}

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
-# ansible-playbook remove.yml -e node=node-3: takes this node out of the cluster, and everything of
-# vipgossip from its host; the others get a file without it. Then take it out of the inventory.
+# ansible-playbook remove.yml -e node=node-3: removes this node from the cluster, uninstalls
+# vipgossip there, and updates the other nodes. Remove it from the inventory afterwards.
 # -e node=all: the whole cluster.
 ---
 - name: Remove vipgossip
@@ -10,10 +10,10 @@
   any_errors_fatal: true
   serial: "{{ '100%' if node | default('all') == 'all' else 1 }}"
   tasks:
-    - name: Refuse what is not said, and several nodes that are not all
+    - name: Require one node, or all
       ansible.builtin.assert:
         that: node is defined and (node == 'all' or ansible_play_hosts_all | length == 1)
-        fail_msg: One node at a time, -e node=NODE; or all of them, -e node=all.
+        fail_msg: Name one node with -e node=NODE, or the whole cluster with -e node=all.
         quiet: true
 
     - name: Remove
@@ -23,7 +23,7 @@
       vars:
         vipgossip_removing_all: "{{ node == 'all' }}"
 
-- name: Tell the others
+- name: Update the remaining nodes
   ansible.builtin.import_playbook: deploy.yml
   vars:
     vipgossip_without: "{{ node }}"

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: MIT
-# Replaces the cluster key without a lost heartbeat: all nodes accept the next key beside the
-# former one; then all use it; then the former one goes. Each step is done on all nodes before the
-# next one begins. A run that was interrupted is finished by running this again.
+# Rotates the cluster key without downtime, in three phases: accept the new key, use the new key,
+# remove the old key. Each phase completes on all nodes before the next begins. To finish an
+# interrupted rotation, run this again.
 ---
-- name: Refuse what cannot go well, and make the next key
+- name: Run the preflight checks and create the new key
   hosts: "{{ vipgossip_group | default('vipgossip') }}"
   become: true
   gather_facts: false
@@ -14,7 +14,7 @@
         name: vipgossip
         tasks_from: rotate_check
 
-- name: Accept the next key
+- name: Accept the new key
   hosts: "{{ vipgossip_group | default('vipgossip') }}"
   become: true
   gather_facts: false
@@ -28,7 +28,7 @@
       vars:
         vipgossip_step: [former, next]
 
-- name: Use the next key
+- name: Use the new key
   hosts: "{{ vipgossip_group | default('vipgossip') }}"
   become: true
   gather_facts: false
@@ -42,7 +42,7 @@
       vars:
         vipgossip_step: [next, former]
 
-- name: Keep the next key
+- name: Save the new key
   hosts: "{{ vipgossip_group | default('vipgossip') }}"
   become: true
   gather_facts: false
@@ -53,7 +53,7 @@
         name: vipgossip
         tasks_from: rotate_keep
 
-- name: Forget the former key
+- name: Remove the old key
   hosts: "{{ vipgossip_group | default('vipgossip') }}"
   become: true
   gather_facts: false
@@ -67,7 +67,7 @@
       vars:
         vipgossip_step: [next]
 
-- name: Look at the whole
+- name: Verify the cluster
   hosts: "{{ vipgossip_group | default('vipgossip') }}"
   become: true
   gather_facts: false
@@ -77,8 +77,8 @@
         name: vipgossip
         tasks_from: verify
 
-    - name: Remind of the vault
+    - name: Print a reminder to update the vault
       ansible.builtin.debug:
-        msg: Put vipgossip_key_next in the place of vipgossip_key now, and remove the former one.
+        msg: Now replace vipgossip_key with the new key, and remove vipgossip_key_next.
       run_once: true
       when: vipgossip_key_next is defined

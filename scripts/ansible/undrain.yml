@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # After maintenance: ansible-playbook undrain.yml --limit node-1. Without --limit, all nodes.
 ---
-- name: Let the VIPs come back
+- name: Cancel the drain
   hosts: "{{ vipgossip_group | default('vipgossip') }}"
   become: true
   gather_facts: false

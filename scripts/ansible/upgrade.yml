@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
-# Replaces vipgossip by what the inventory names now, one node after the other, the holders last.
-# A node gives its VIPs away before and takes them back after, by the rules of the election. Where
-# nothing is new, nothing happens.
+# Installs the version that the inventory specifies, one node at a time and the holders last. Each
+# node is drained before its upgrade and undrained afterwards. Up-to-date nodes are left alone.
 ---
 - name: Deploy with an upgrade
   ansible.builtin.import_playbook: deploy.yml

@@ -1,10 +1,9 @@
 # SPDX-License-Identifier: MIT
-# Everything that can be set, with its default. README.md explains it by example. What has no
-# default stands behind a #.
+# All variables, with their defaults. Those without a default are commented out. See README.md.
 ---
 # ------------------------------------------------------------------------------ the cluster
-# The hosts of this group are the nodes, by their names in the inventory. The playbooks take another
-# one with -e vipgossip_group=NAME alone, because they need it before they know any host.
+# The hosts of this group are the nodes, by their names in the inventory. Override it only with
+# -e vipgossip_group=NAME, because the playbooks need it before they read any host variables.
 vipgossip_group: vipgossip
 
 # The name of the cluster, and its VIPs, the same for all hosts: set them for the group.
@@ -12,37 +11,36 @@ vipgossip_group: vipgossip
 # vipgossip_vips:
 #   - name: web
 #     address: 192.168.4.3             # one, or a list
-#     priorities: {node-2: 250}        # of single nodes on this VIP
+#     priorities: {node-2: 250}        # per-node priorities for this VIP
 #     mode: quorum                     # and every other key of vipgossip.conf(5)
 
-# An open cluster: the nodes find each other, and a new host changes no other host's file. Where
-# broadcasts do not pass, vipgossip_join has addresses or DNS names of some nodes.
+# An open cluster: the nodes find each other, and a new host changes no other host's file. If the
+# network does not pass broadcasts, list some nodes' addresses or DNS names in vipgossip_join.
 vipgossip_open: false
 vipgossip_join: []
 
-# Other keys of the top level of vipgossip.conf(5): {interval: 100ms, fail_open: false}.
+# Other top-level keys of vipgossip.conf(5): {interval: 100ms, fail_open: false}.
 vipgossip_options: {}
 
-# A list like that of the VIPs: {name: docker, docker: /var/run/docker.sock}. May differ between
-# hosts.
+# A list of checks, such as {name: docker, docker: /var/run/docker.sock}. May differ between hosts.
 vipgossip_checks: []
 
 # ------------------------------------------------------------------------- this node (host_vars)
-# Where it is reached: one address, or a list. Without it, ansible_host.
+# The node's address, or a list of addresses. The default is ansible_host.
 # vipgossip_address: 192.168.4.1
 vipgossip_priority: 100
 vipgossip_witness: false
-# A key of its own, so that nobody else can speak for it: the private one from a vault, the public
-# one as `vipgossip pubkey` prints it.
+# A per-node key, so that no other node can impersonate this one: the private key from a vault, and
+# the public key as `vipgossip pubkey` prints it.
 # vipgossip_node_key: !vault ...
 # vipgossip_public_key: ...
 
 # -------------------------------------------------------------------------------- the cluster key
-# From a vault: one line of base64, as `vipgossip keygen` prints it. Goes before the file.
+# From a vault: one line of base64, as `vipgossip keygen` prints it. Overrides the key file.
 # vipgossip_key: !vault ...
-# The next one, while it is being replaced by rotate-key.yml.
+# The new key, during rotate-key.yml.
 # vipgossip_key_next: !vault ...
-# Else this file on the controller, which is made at the first run, for its owner only. It may be
+# Otherwise this file on the controller, which the first run creates with mode 0600. It may be
 # encrypted with ansible-vault afterwards.
 vipgossip_key_path: "{{ inventory_dir }}/vipgossip-{{ vipgossip_cluster }}.key"
 
@@ -50,23 +48,23 @@ vipgossip_key_path: "{{ inventory_dir }}/vipgossip-{{ vipgossip_cluster }}.key"
 # deb:         the .deb in vipgossip_release, or vipgossip_deb: a path on the controller, or a URL
 # tarball:     the tarball in vipgossip_release, for any distribution
 # rpm:         the .rpm in vipgossip_release
-# archive:     vipgossip_archive, a path on the controller: what DESTDIR=... cmake --install made
+# archive:     vipgossip_archive, a path on the controller: a tar of DESTDIR=... cmake --install
 # controller:  the same, built on the controller from vipgossip_source
 # host:        built from vipgossip_source on each host
-# none:        it is there already
+# none:        already installed
 vipgossip_install: deb
-# A release folder on the controller. Each host gets the file for its processor.
+# A release folder on the controller. Each host gets the file for its architecture.
 # vipgossip_release: ...
 # vipgossip_archive: ...
 vipgossip_source: "{{ playbook_dir | dirname | dirname }}"
-# Else the newest one that scripts/package has made there.
+# The default is the newest package that scripts/package has built in vipgossip_source.
 # vipgossip_deb: ...
-# Below which the programs are. The tarball and the .rpm have their own fixed places.
+# The installation prefix. The tarball and the .rpm have fixed prefixes.
 vipgossip_prefix: "{{ '/usr' if vipgossip_install == 'deb' else '/usr/local' }}"
-# Libraries for what is no package of Debian, as apt-get takes them; [] if the hosts have them.
+# Libraries that apt-get installs for an archive or a build; [] if the hosts already have them.
 vipgossip_libraries:
   - libuv1
-  - ^libmsgpack-?c2$ # by both of its names, before Debian 13 and since
+  - ^libmsgpack-?c2$ # renamed in Debian 13
   - libsodium23
   - libnl-3-200
   - libnl-route-3-200
@@ -80,33 +78,31 @@ vipgossip_libraries:
   - ^libc-?ares2$
 
 # -------------------------------------------------------------------------------------- the host
-# net.ipv4.ip_nonlocal_bind and its like for IPv6: a service that listens on the VIP itself, not on
-# 0.0.0.0 or ::, can start where the VIP is not. vipgossipd needs it nowhere, and a witness never
-# has a VIP. With false neither this role nor the package sets it.
+# Sets ip_nonlocal_bind for IPv4 and IPv6, so that a service that listens on the VIP itself can
+# start on a standby. vipgossipd does not need it, and a witness never has a VIP. With false,
+# neither this role nor the package sets it.
 vipgossip_nonlocal_bind: "{{ not vipgossip_witness | bool }}"
-# Modules of the kernel to load now and at each boot. Recipes for keepalived load ip_vs for its
-# virtual_server; vipgossip does not balance, and Docker loads ip_vs itself. [ip_vs] if you use
-# ipvsadm.
+# Kernel modules to load now and at boot. vipgossip needs none; set [ip_vs] if you use ipvsadm.
 vipgossip_modules: []
-# Opens the UDP port. auto: in ufw, firewalld or the nftables service, if one of them is in force;
-# or the name of one, or none.
+# Opens the UDP port. auto: in ufw, firewalld or the nftables service, whichever is active.
+# Or name one of them, or none.
 vipgossip_firewall: auto
-# firewalld: the zone, if it is not the default one. nftables: the chain that lets come in.
+# firewalld: the zone, if it is not the default one. nftables: the input chain.
 vipgossip_firewalld_zone: ""
 vipgossip_nftables_chain: inet filter input
 
 # ---------------------------------------------------------------------------------- page, metrics
 # Runs `vipgossip serve` on each node: a page, /status, /metrics and /events.
 vipgossip_serve: false
-# There is no password: who can reach the address can read all of it. For a Prometheus on another
-# host the node's own address; the role opens no firewall for it.
+# There is no authentication: anyone who can reach the address can read everything. For a remote
+# Prometheus, use the node's own address. The role does not open the firewall for it.
 vipgossip_serve_listen: 127.0.0.1:9712
 
 # ------------------------------------------------------------------------------------- the change
-# How many seconds a node may take until it hears everyone again, and until its VIPs are elsewhere.
+# Seconds to wait for a node to hear its peers again, and for its VIPs to move.
 vipgossip_wait: 60
-# How long drain.yml waits for the connections that the node still serves, as vipgossip drain takes
-# it; 0s: not at all. They live for the keep_connections of their VIP, 10m by default.
+# How long drain.yml waits for the node's remaining connections; 0s does not wait. They are kept for
+# their VIP's keep_connections, 10m by default.
 vipgossip_drain_wait: 5m
-# Goes on where the role would stop: a VIP that no other node can take, or a drain of several nodes.
+# Continue even if no other node can take a VIP, and allow draining several nodes at once.
 vipgossip_force: false

@@ -3,7 +3,7 @@
 # takes one, all is as before and the run ends. Connections are not waited for: they live on, also
 # while the daemon is replaced.
 ---
-- name: Give the VIPs away
+- name: Hand over the VIPs
   when:
     - __vipgossip_before | length > 0
     - not vipgossip_witness | bool
@@ -19,16 +19,16 @@
       changed_when: true
       failed_when: __vipgossip_away.rc != 0 and not vipgossip_force | bool
 
-    - name: Keep that it was this run that drained it
+    - name: Record that this run drained the node
       ansible.builtin.set_fact:
         __vipgossip_drained_here: true
   rescue:
-    - name: Take the drain back
+    - name: Undo the drain
       ansible.builtin.include_tasks: back.yml
 
-    - name: Say why
+    - name: Report the failure
       ansible.builtin.fail:
         msg: >-
-          The VIPs of {{ inventory_hostname }} do not go away:
-          {{ __vipgossip_away.stderr | default('', true) }} Bring another candidate up first; or
-          go on all the same with -e vipgossip_force=true.
+          The VIPs of {{ inventory_hostname }} did not move:
+          {{ __vipgossip_away.stderr | default('', true) }} Start another candidate first, or
+          continue anyway with -e vipgossip_force=true.

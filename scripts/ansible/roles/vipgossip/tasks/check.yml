@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # Refuses what cannot go well, before the first node is touched. For all nodes at once.
 ---
-- name: The variables have to be complete, and right
+- name: Validate the variables
   ansible.builtin.assert:
     that:
       - vipgossip_cluster is defined
@@ -15,17 +15,17 @@
       - vipgossip_priority | int in range(1, 256)
       - vipgossip_firewall in ['auto', 'none', 'ufw', 'firewalld', 'nftables']
       - (vipgossip_node_key is defined) == (vipgossip_public_key is defined)
-    fail_msg: See defaults/main.yml of the role for what is allowed.
+    fail_msg: A variable is missing or invalid. See the role's defaults/main.yml.
     quiet: true
 
-- name: The host has to be a node
+- name: Check that the host is in the group
   ansible.builtin.assert:
     that: inventory_hostname in groups[vipgossip_group]
     fail_msg: "{{ inventory_hostname }} is not in the group {{ vipgossip_group }}."
     quiet: true
 
 # Whatever else is written, Ansible takes for false without a word.
-- name: What is true or false has to say so
+- name: Validate the boolean variables
   ansible.builtin.assert:
     that: lookup('ansible.builtin.vars', item) | string | lower
           in ['true', 'yes', 'on', '1', 'false', 'no', 'off', '0']
@@ -33,7 +33,7 @@
     quiet: true
   loop: [vipgossip_witness, vipgossip_nonlocal_bind, vipgossip_force, vipgossip_serve]
 
-- name: Priorities are those of nodes
+- name: Check that priorities name existing nodes
   ansible.builtin.assert:
     that: __vipgossip_unknown | length == 0
     fail_msg: >-
@@ -46,31 +46,31 @@
       | difference(groups[vipgossip_group]) }}"
   run_once: true
 
-- name: All nodes have to agree
+- name: Check that the cluster settings match on all nodes
   ansible.builtin.assert:
     that: __vipgossip_members | map('extract', hostvars, item) | map('to_json') | unique
       | length == 1
-    fail_msg: "{{ item }} has to be the same for all nodes: set it for the group."
+    fail_msg: "{{ item }} must be the same on all nodes: set it for the group."
     quiet: true
   run_once: true
   loop: [vipgossip_cluster, vipgossip_vips]
 
-- name: Look at the node
+- name: Read the node's status
   ansible.builtin.include_tasks: observe.yml
 
-- name: Choose a file of the release
+- name: Choose the release artifact
   ansible.builtin.include_tasks: choose.yml
   when:
     - vipgossip_release is defined
     - __vipgossip_portable or (vipgossip_install == 'deb' and not vipgossip_deb | default(''))
     - not __vipgossip_program.stat.exists or vipgossip_upgrade | default(false) | bool
 
-- name: A package has to be there where one is installed
+- name: Check that a package is available
   ansible.builtin.assert:
     that: __vipgossip_deb is truthy
     fail_msg: >-
-      There is no package in {{ vipgossip_source }}/build-deb. Make one with scripts/package, or say
-      where one is with vipgossip_release or vipgossip_deb.
+      There is no package in {{ vipgossip_source }}/build-deb. Make one with scripts/package, or set
+      vipgossip_release or vipgossip_deb.
     quiet: true
   when: vipgossip_install == 'deb'
         and (not __vipgossip_program.stat.exists or vipgossip_upgrade | default(false) | bool)
@@ -83,17 +83,17 @@
       | map('symmetric_difference', __vipgossip_members) | flatten | unique | sort }}"
   run_once: true
 
-- name: Of the voters, one at a time may come or go
+- name: Check that at most one voter changes
   ansible.builtin.assert:
     that: not __vipgossip_votes or __vipgossip_moving | length < 2
     fail_msg: >-
-      {{ __vipgossip_moving | join(' and ') }} would come or go at once, and a VIP is in mode
-      quorum, where that could make two holders. Change the inventory by one node at a time and run
-      this each time; or stop the daemon on all hosts first.
+      {{ __vipgossip_moving | join(' and ') }} would be added or removed at once. A VIP is in mode
+      quorum, where that could cause split brain. Change one node in the inventory per run, or stop
+      the daemon on all hosts first.
     quiet: true
   run_once: true
 
-- name: Look for a key that is being replaced
+- name: Look for an unfinished key rotation
   ansible.builtin.stat:
     path: "{{ vipgossip_key_path }}.next"
   register: __vipgossip_next
@@ -102,18 +102,18 @@
   run_once: true
   when: vipgossip_key is not defined
 
-- name: A rotation of the key has to be finished first
+- name: Check that no key rotation is in progress
   ansible.builtin.assert:
     that: vipgossip_key_next is not defined and not __vipgossip_next.stat.exists | default(false)
     fail_msg: >-
       {{ 'vipgossip_key_next is set' if vipgossip_key is defined
-      else vipgossip_key_path ~ '.next is there' }}: run rotate-key.yml, which goes on where it
-      stopped. After it, put vipgossip_key_next in the place of vipgossip_key, if you use these.
+      else vipgossip_key_path ~ '.next exists' }}: run rotate-key.yml to finish the rotation. If the
+      key is in variables, then set vipgossip_key to the value of vipgossip_key_next.
     quiet: true
   run_once: true
   when: not vipgossip_rotating | default(false)
 
-- name: Sort the nodes by what they are now
+- name: Group the nodes by their current role
   ansible.builtin.group_by:
     key: "vipgossip_{{ 'new' if not __vipgossip_before else 'holder' if __vipgossip_before.vips
       | selectattr('state', 'equalto', 'holding') | list else 'standby' }}"

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # __vipgossip_artifact: the file in the folder vipgossip_release that fits this host.
 ---
-- name: Ask for the processor
+- name: Detect the architecture
   ansible.builtin.command:
     argv: "{{ ['dpkg', '--print-architecture'] if vipgossip_install == 'deb'
       else ['uname', '-m'] }}"
@@ -9,7 +9,7 @@
   check_mode: false
   changed_when: false
 
-- name: Look into the release folder
+- name: List the release folder
   ansible.builtin.set_fact:
     __vipgossip_fitting: "{{ query('ansible.builtin.fileglob',
       vipgossip_release ~ '/' ~ __vipgossip_patterns[vipgossip_install]) }}"
@@ -22,15 +22,15 @@
       tarball: "vipgossip-*-linux-{{ __vipgossip_names[__vipgossip_machine]
         | default(__vipgossip_machine) }}.tar.gz"
 
-- name: The release folder has to have one file for this host
+- name: Check that exactly one artifact fits this host
   ansible.builtin.assert:
     that: __vipgossip_fitting | length == 1
     fail_msg: >-
-      {{ vipgossip_release }} has {{ __vipgossip_fitting | length }} files of the kind
+      {{ vipgossip_release }} has {{ __vipgossip_fitting | length }} files of type
       {{ vipgossip_install }} for {{ __vipgossip_processor.stdout }}. Set vipgossip_release to the
       folder of one release.
     quiet: true
 
-- name: Keep its name
+- name: Record the artifact's name
   ansible.builtin.set_fact:
     __vipgossip_artifact: "{{ __vipgossip_fitting[0] }}"

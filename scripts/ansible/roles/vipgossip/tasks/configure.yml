@@ -6,7 +6,7 @@
   ansible.builtin.include_tasks: key_load.yml
   when: __vipgossip_lines is not defined
 
-- name: Make the directory
+- name: Create the configuration directory
   ansible.builtin.file:
     path: "{{ __vipgossip_directory }}"
     state: directory
@@ -14,7 +14,7 @@
     group: root
     mode: "0755"
 
-- name: Look what the node has
+- name: Read the node's current files
   ansible.builtin.command:
     argv: [cat, "{{ __vipgossip_directory }}/{{ item }}"]
   register: __vipgossip_former
@@ -25,19 +25,19 @@
   loop: [cluster.key, vipgossip.conf]
 
 # The first line of the file is the one that the daemon uses.
-- name: Is it the key that the others have?
+- name: Compare the cluster keys
   ansible.builtin.set_fact:
     __vipgossip_key_fits: "{{ __vipgossip_former.results[0].rc != 0
       or (__vipgossip_former.results[0].stdout_lines | first | default('')) in
       (__vipgossip_lines | default([__vipgossip_key])) }}"
   no_log: true
 
-- name: Another key is taken to all nodes by rotate-key.yml
+- name: Refuse to change the key without a rotation
   ansible.builtin.assert:
     that: __vipgossip_key_fits or not __vipgossip_before or vipgossip_force | bool
     fail_msg: >-
-      {{ inventory_hostname }} runs with another cluster key than that of the controller. With it
-      alone it would not be heard by the others. Put the former key back and run rotate-key.yml; or
+      {{ inventory_hostname }} runs with a different cluster key than the controller has. Replacing
+      it on this node alone would cut the node off. Restore the old key and run rotate-key.yml, or
       stop the daemon on all hosts first.
     quiet: true
 
@@ -54,7 +54,7 @@
       diff: false
       register: __vipgossip_key_written
 
-    - name: Write the key of the node
+    - name: Write the node key
       ansible.builtin.copy:
         content: "{{ vipgossip_node_key | trim }}\n"
         dest: "{{ __vipgossip_directory }}/node.key"
@@ -76,7 +76,7 @@
         validate: "{{ __vipgossip_daemon }} -t -c %s"
       register: __vipgossip_conf_written
 
-    - name: Have the daemon take it over
+    - name: Reload the daemon
       ansible.builtin.command:
         argv: "{{ __vipgossip_ask + ['reload'] }}"
       changed_when: true
@@ -93,7 +93,7 @@
         - __vipgossip_conf_written is changed or __vipgossip_key_written is changed
           or __vipgossip_node_key_written is changed
   rescue:
-    - name: Put back what was there
+    - name: Restore the previous files
       ansible.builtin.copy:
         content: "{{ item.stdout }}\n"
         dest: "{{ __vipgossip_directory }}/{{ item.item }}"
@@ -106,16 +106,16 @@
       loop: "{{ __vipgossip_former.results }}"
 
     # Else its status would warn of the refusal, which is told below.
-    - name: Have the daemon see that it is back
+    - name: Reload the previous configuration
       ansible.builtin.command:
         argv: "{{ __vipgossip_ask + ['reload'] }}"
       changed_when: false
       failed_when: false
       when: __vipgossip_before | length > 0
 
-    - name: Say why
+    - name: Report the failure
       ansible.builtin.fail:
         msg: >-
-          {{ inventory_hostname }} goes on with its former configuration, which was put back:
+          {{ inventory_hostname }} still runs its previous configuration, which was restored:
           {{ ansible_failed_result.stderr | default('', true)
           or ansible_failed_result.msg | default('', true) }}

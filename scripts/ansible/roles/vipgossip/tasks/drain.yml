@@ -1,20 +1,20 @@
 # SPDX-License-Identifier: MIT
 # For drain.yml beside the roles: the VIPs of this node go to others, and stay there.
 ---
-- name: Look at the node
+- name: Read the node's status
   ansible.builtin.include_tasks: observe.yml
 
-- name: A daemon has to run
+- name: Check that the daemon is running
   ansible.builtin.assert:
     that: __vipgossip_before | length > 0
-    fail_msg: No daemon answers on {{ inventory_hostname }}.
+    fail_msg: vipgossipd is not responding on {{ inventory_hostname }}.
     quiet: true
 
 - name: Move the VIPs away
   ansible.builtin.include_tasks: away.yml
 
 # Before maintenance of the host, which would end them.
-- name: Wait until its connections have ended
+- name: Wait for the node's connections to close
   ansible.builtin.command:
     argv: "{{ __vipgossip_ask + ['drain', '--wait', vipgossip_drain_wait] }}"
   register: __vipgossip_ended
@@ -25,7 +25,7 @@
     - not vipgossip_witness | bool
     - __vipgossip_away.rc | default(0) == 0
 
-- name: Say which are left
+- name: Report the remaining connections
   ansible.builtin.debug:
     var: __vipgossip_ended.stdout_lines
   when: __vipgossip_ended.stdout | default('') is search('connections still (open|here)')

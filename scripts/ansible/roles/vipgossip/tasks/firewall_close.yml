@@ -43,12 +43,12 @@
   loop: "{{ __vipgossip_rules.results[2].stdout_lines | default([])
     | select('search', 'comment \"vipgossip\"') | map('regex_replace', '.* handle ', '') }}"
 
-- name: Look for the file of nftables
+- name: Look for nftables.conf
   ansible.builtin.stat:
     path: /etc/nftables.conf
   register: __vipgossip_nftables
 
-- name: Have nftables not read the rule at boot
+- name: Remove the include from nftables.conf
   ansible.builtin.lineinfile:
     path: /etc/nftables.conf
     line: include "/etc/nftables.d/vipgossip.nft"

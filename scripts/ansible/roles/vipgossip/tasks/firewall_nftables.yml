@@ -15,7 +15,7 @@
   vars:
     __vipgossip_wanted: 'udp dport {{ __vipgossip_port }} accept comment "vipgossip"'
   block:
-    - name: Make a place for the rule
+    - name: Create the directory for the rule
       ansible.builtin.file:
         path: /etc/nftables.d
         state: directory
@@ -32,7 +32,7 @@
         group: root
         mode: "0644"
 
-    - name: Have it read at boot
+    - name: Include the rule in nftables.conf
       ansible.builtin.lineinfile:
         path: /etc/nftables.conf
         line: include "/etc/nftables.d/vipgossip.nft"

@@ -2,7 +2,7 @@
 # What services on a VIP may want of the kernel. README.md says who needs it.
 ---
 # A file of this name goes before the package's own; an empty one takes it out.
-- name: Let services bind to a VIP that is elsewhere, or not
+- name: Configure ip_nonlocal_bind
   ansible.builtin.copy:
     content: |
       # Written by Ansible.
@@ -16,7 +16,7 @@
     mode: "0644"
   register: __vipgossip_sysctl
 
-- name: Tell the kernel
+- name: Apply the sysctls
   ansible.builtin.command:
     argv:
       - /lib/systemd/systemd-sysctl
@@ -25,7 +25,7 @@
   changed_when: true
   when: __vipgossip_sysctl is changed and vipgossip_nonlocal_bind | bool
 
-- name: Load modules at each boot, or none
+- name: Configure the modules to load at boot
   ansible.builtin.copy:
     content: |
       # Written by Ansible.
@@ -37,7 +37,7 @@
     group: root
     mode: "0644"
 
-- name: Look which modules are there
+- name: Check which modules are loaded
   ansible.builtin.stat:
     path: "/sys/module/{{ item }}"
   register: __vipgossip_loaded

@@ -2,12 +2,12 @@
 # Installs what is missing; replaces what is there only with vipgossip_upgrade (upgrade.yml), and
 # then moves the VIPs away first. __vipgossip_installed: whether anything was installed.
 ---
-- name: Nothing is installed yet
+- name: Initialise the installation state
   ansible.builtin.set_fact:
     __vipgossip_installed: false
     __vipgossip_drained_here: false
 
-- name: Install, or replace
+- name: Install or upgrade
   ansible.builtin.include_tasks: "install_{{ 'release' if __vipgossip_portable
     else vipgossip_install }}.yml"
   when: vipgossip_install != 'none'

@@ -6,7 +6,7 @@
   vars:
     __vipgossip_packages: "{{ vipgossip_libraries }}"
 
-- name: Make a place for the archive
+- name: Create the directory for the archive
   ansible.builtin.file:
     path: /var/cache/vipgossip
     state: directory
@@ -14,7 +14,7 @@
     group: root
     mode: "0755"
 
-- name: Would the archive be another one?
+- name: Compare the archive with the installed one
   ansible.builtin.copy:
     src: "{{ __vipgossip_local }}"
     dest: /var/cache/vipgossip/installed.tar.gz
@@ -25,7 +25,7 @@
   register: __vipgossip_would
   when: not ansible_check_mode or __vipgossip_local is file
 
-- name: Keep whether it is installed now
+- name: Decide whether to install
   ansible.builtin.set_fact:
     __vipgossip_installed: "{{ __vipgossip_would.changed | default(false) }}"
 
@@ -39,7 +39,7 @@
     __vipgossip_into: /
   when: __vipgossip_installed
 
-- name: Keep the archive
+- name: Save the archive
   ansible.builtin.copy:
     src: "{{ __vipgossip_local }}"
     dest: /var/cache/vipgossip/installed.tar.gz
@@ -48,6 +48,6 @@
     mode: "0644"
   when: __vipgossip_installed
 
-- name: Make what the package would make
+- name: Create the user and directories
   ansible.builtin.include_tasks: user.yml
   when: __vipgossip_installed

@@ -30,5 +30,5 @@
   run_once: true
   changed_when: false
 
-- name: Install what was built
+- name: Install the build
   ansible.builtin.include_tasks: install_archive.yml

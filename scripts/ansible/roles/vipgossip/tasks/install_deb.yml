@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # A package that was built anew is another one, whatever its version.
 ---
-- name: Make a place for the package
+- name: Create the directory for the package
   ansible.builtin.file:
     path: /var/cache/vipgossip
     state: directory
@@ -31,7 +31,7 @@
   when: "'://' in __vipgossip_deb"
 
 # In check mode a package that was not brought cannot be looked at.
-- name: Is it the one that is installed?
+- name: Compare the package with the installed one
   ansible.builtin.command:
     argv: [sh, -euc, "{{ __vipgossip_script }}", compare, "{{ __vipgossip_package }}"]
   vars:
@@ -49,7 +49,7 @@
   when: not (ansible_check_mode
         and (__vipgossip_copied is changed or __vipgossip_fetched is changed))
 
-- name: Keep whether it is installed now
+- name: Decide whether to install
   ansible.builtin.set_fact:
     __vipgossip_installed: "{{ __vipgossip_same.rc | default(0) != 0 }}"
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # Builds on the host. What it was built from is kept beside it, and says whether it is another one.
 ---
-- name: Make a place for the source
+- name: Create the directory for the source
   ansible.builtin.file:
     path: /var/cache/vipgossip
     state: directory
@@ -29,7 +29,7 @@
   check_mode: false
   changed_when: false
 
-- name: Would the source be another one?
+- name: Compare the source with the installed one
   ansible.builtin.copy:
     src: "{{ __vipgossip_local }}"
     dest: /var/cache/vipgossip/source.tar.gz
@@ -39,7 +39,7 @@
   check_mode: true
   register: __vipgossip_would
 
-- name: Keep whether it is installed now
+- name: Decide whether to install
   ansible.builtin.set_fact:
     __vipgossip_installed: "{{ __vipgossip_would.changed | default(false) }}"
 
@@ -47,7 +47,7 @@
   when: __vipgossip_installed and not ansible_check_mode
   block:
     # The files have no dates, so make would take the former build for up to date.
-    - name: Remove the former source and its build
+    - name: Remove the previous source and build
       ansible.builtin.file:
         path: /usr/local/src/vipgossip
         state: absent
@@ -72,13 +72,13 @@
     - name: Move the VIPs away
       ansible.builtin.include_tasks: away.yml
 
-    - name: Install what was built
+    - name: Install the build
       ansible.builtin.command:
         argv: [cmake, --install, build, --strip]
         chdir: /usr/local/src/vipgossip
       changed_when: true
 
-    - name: Keep the source
+    - name: Save the source
       ansible.builtin.copy:
         src: "{{ __vipgossip_local }}"
         dest: /var/cache/vipgossip/source.tar.gz
@@ -86,5 +86,5 @@
         group: root
         mode: "0644"
 
-    - name: Make what the package would make
+    - name: Create the user and directories
       ansible.builtin.include_tasks: user.yml

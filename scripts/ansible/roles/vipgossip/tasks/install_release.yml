@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # Installs the tarball or the .rpm of a release. The copy on the host says which file is installed.
 ---
-- name: Make a place for the release
+- name: Create the directory for the release
   ansible.builtin.file:
     path: /var/cache/vipgossip
     state: directory
@@ -20,7 +20,7 @@
   diff: false
   register: __vipgossip_would
 
-- name: Keep whether it is installed now
+- name: Decide whether to install
   ansible.builtin.set_fact:
     __vipgossip_installed: "{{ __vipgossip_would.changed | default(false)
       or not __vipgossip_program.stat.exists }}"

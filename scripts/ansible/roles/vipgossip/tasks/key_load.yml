@@ -2,7 +2,7 @@
 # __vipgossip_key: the cluster key of the controller; of a vault, or of the file, which is made if
 # there is none.
 ---
-- name: Make the key on the controller, once
+- name: Create the key on the controller if it is missing
   ansible.builtin.include_tasks: key_make.yml
   vars:
     __vipgossip_path: "{{ vipgossip_key_path }}"
@@ -15,9 +15,9 @@
       vipgossip_key_path, errors='ignore' if ansible_check_mode else 'strict') or '') | trim }}"
   no_log: true
 
-- name: It has to be a key
+- name: Validate the key
   ansible.builtin.assert:
     that: __vipgossip_key is match(__vipgossip_key_form) or ansible_check_mode
-    fail_msg: "{{ 'vipgossip_key' if vipgossip_key is defined else vipgossip_key_path }} is no key:
-      one line, as 'vipgossip keygen' prints it."
+    fail_msg: "{{ 'vipgossip_key' if vipgossip_key is defined else vipgossip_key_path }} is invalid:
+      expected one line, as 'vipgossip keygen' prints it."
     quiet: true

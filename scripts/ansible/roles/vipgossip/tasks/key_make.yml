@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # A file with 32 random bytes in base64, for its owner alone; never over one that is there.
 ---
-- name: Make a key on the controller
+- name: Create a key on the controller
   ansible.builtin.command:
     argv:
       - "{{ ansible_playbook_python }}"

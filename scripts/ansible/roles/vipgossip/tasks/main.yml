@@ -2,7 +2,7 @@
 # One node, from whatever it is to what the inventory says. The plays around it (deploy.yml,
 # upgrade.yml) see to it that this is done to one node after the other.
 ---
-- name: Look at the node
+- name: Read the node's status
   ansible.builtin.include_tasks: observe.yml
 
 - name: Install
@@ -11,7 +11,7 @@
 - name: Prepare the host
   ansible.builtin.include_tasks: host.yml
 
-- name: Let the daemon start units
+- name: Allow the daemon to manage units
   ansible.builtin.include_tasks: units.yml
 
 - name: Open the firewall
@@ -23,5 +23,5 @@
 - name: Run the daemon
   ansible.builtin.include_tasks: service.yml
 
-- name: Show the status over HTTP, or not
+- name: Configure the status server
   ansible.builtin.include_tasks: serve.yml

@@ -6,7 +6,7 @@
     path: "{{ __vipgossip_daemon }}"
   register: __vipgossip_program
 
-- name: Ask the daemon
+- name: Query the daemon
   ansible.builtin.command:
     argv: "{{ __vipgossip_ask + ['status', '--json'] }}"
   register: __vipgossip_asked
@@ -15,7 +15,7 @@
   failed_when: false
   when: __vipgossip_program.stat.exists
 
-- name: Keep what it said
+- name: Record the status
   ansible.builtin.set_fact:
     __vipgossip_before: "{{ __vipgossip_asked.stdout | from_json
       if __vipgossip_asked.rc | default(3) < 3 and __vipgossip_asked.stdout else {} }}"

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 ---
-- name: Install packages of the distribution
+- name: Install distribution packages
   ansible.builtin.include_tasks: apt.yml
   vars:
     __vipgossip_apt: "{{ ['install', '--no-install-recommends', '--no-upgrade', '--']

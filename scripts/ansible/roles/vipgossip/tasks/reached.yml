@@ -2,7 +2,7 @@
 # Waits until a standby has asked on the wire who has each VIP, which it does every ten seconds, so
 # that the status knows whether the network lets a new holder be reached. Judges nothing.
 ---
-- name: Wait until each holder was asked for
+- name: Wait until each holder has been probed
   ansible.builtin.command:
     argv: "{{ __vipgossip_ask + ['status', '--json'] }}"
   register: __vipgossip_reached

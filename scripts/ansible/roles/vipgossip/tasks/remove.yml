@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: MIT
 # Takes everything of vipgossip from the host, the key too. The VIPs go to others first.
 ---
-- name: Look at the node
+- name: Read the node's status
   ansible.builtin.include_tasks: observe.yml
 
 - name: Move the VIPs away
   ansible.builtin.include_tasks: away.yml
   when: not vipgossip_removing_all | default(false) | bool
 
-- name: Stop the page
+- name: Stop the status server
   ansible.builtin.include_tasks: serve.yml
   vars:
     vipgossip_serve: false
@@ -21,7 +21,7 @@
   when: __vipgossip_program.stat.exists
 
 # An earlier release does not know the option.
-- name: Remove what the daemon left for kept connections
+- name: Clean up after kept connections
   ansible.builtin.command:
     argv: ["{{ __vipgossip_daemon }}", --cleanup]
   changed_when: false
@@ -50,7 +50,7 @@
     removes: "{{ __vipgossip_prefix }}/libexec/vipgossip/setup"
   when: __vipgossip_portable
 
-- name: List what an archive has installed # noqa: command-instead-of-module
+- name: List the files installed from an archive # noqa: command-instead-of-module
   ansible.builtin.command:
     argv: [tar, -tzf, /var/cache/vipgossip/installed.tar.gz]
   register: __vipgossip_listed
@@ -59,7 +59,7 @@
   failed_when: false
   when: vipgossip_install in ['archive', 'controller']
 
-- name: List what was built
+- name: List the files installed from a build
   ansible.builtin.command:
     argv: [cat, /usr/local/src/vipgossip/build/install_manifest.txt]
   register: __vipgossip_manifest
@@ -68,7 +68,7 @@
   failed_when: false
   when: vipgossip_install == 'host'
 
-- name: Remove what was installed
+- name: Remove the installed files
   ansible.builtin.command:
     argv: "{{ ['rm', '-f', '--'] + __vipgossip_files }}"
   vars:
@@ -78,7 +78,7 @@
   changed_when: true
   when: __vipgossip_files | length > 0
 
-- name: Remove what the role has written, and what the daemon has kept
+- name: Remove the configuration and the state
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent
@@ -93,7 +93,7 @@
     - /var/cache/vipgossip
     - /var/lib/vipgossip
 
-- name: Remove the documentation of what was no package
+- name: Remove the documentation of an unpackaged installation
   ansible.builtin.file:
     path: "{{ __vipgossip_prefix }}/share/doc/vipgossip"
     state: absent
@@ -107,7 +107,7 @@
     name: vipgossip
     state: absent
 
-- name: Have systemd forget the unit
+- name: Reload systemd
   ansible.builtin.systemd:
     daemon_reload: true
   when: __vipgossip_program.stat.exists and not ansible_check_mode

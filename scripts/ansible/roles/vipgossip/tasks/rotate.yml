@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: MIT
 # One step of a rotation on one node: vipgossip_step is the keys in their order.
 ---
-- name: Look at the node
+- name: Read the node's status
   ansible.builtin.include_tasks: observe.yml
 
-- name: Take the keys of this step over
+- name: Install the keys for this phase
   ansible.builtin.include_tasks: configure.yml
   vars:
     __vipgossip_installed: false

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # All nodes use the next key now: it becomes the key of the controller.
 ---
-- name: Put the next key in the place of the former one
+- name: Replace the old key file with the new one
   ansible.builtin.command:
     argv: [mv, "{{ vipgossip_key_path }}.next", "{{ vipgossip_key_path }}"]
   changed_when: true

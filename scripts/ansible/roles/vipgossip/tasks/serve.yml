@@ -2,19 +2,19 @@
 # `vipgossip serve` by its unit. The drop-in says where it is to be asked, and that this role has
 # started it: one that somebody else runs is left alone.
 ---
-- name: Look for the page
+- name: Look for the status server
   ansible.builtin.stat:
     path: /etc/systemd/system/vipgossip-serve.service.d/ansible.conf
   register: __vipgossip_served
 
-- name: Make room for where the page is to be asked
+- name: Create the status server's drop-in directory
   ansible.builtin.file:
     path: /etc/systemd/system/vipgossip-serve.service.d
     state: directory
     mode: "0755"
   when: vipgossip_serve | bool
 
-- name: Say where the page is to be asked
+- name: Set the status server's listen address
   ansible.builtin.copy:
     dest: /etc/systemd/system/vipgossip-serve.service.d/ansible.conf
     content: |
@@ -24,7 +24,7 @@
   register: __vipgossip_serve_changed
   when: vipgossip_serve | bool
 
-- name: Restart the page elsewhere, or what was replaced
+- name: Restart the status server after a change
   ansible.builtin.systemd:
     name: vipgossip-serve
     daemon_reload: true
@@ -35,7 +35,7 @@
     - not ansible_check_mode
     - __vipgossip_serve_changed is changed or __vipgossip_installed
 
-- name: Run the page now and at boot
+- name: Start and enable the status server
   ansible.builtin.systemd:
     name: vipgossip-serve
     state: started
@@ -44,14 +44,14 @@
     - vipgossip_serve | bool
     - not ansible_check_mode or __vipgossip_served.stat.exists
 
-- name: End the page
+- name: Stop and disable the status server
   ansible.builtin.systemd:
     name: vipgossip-serve
     state: stopped
     enabled: false
   when: __vipgossip_served.stat.exists and not vipgossip_serve | bool
 
-- name: Forget where the page was to be asked
+- name: Remove the status server's drop-in
   ansible.builtin.file:
     path: /etc/systemd/system/vipgossip-serve.service.d
     state: absent

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: MIT
 # For undrain.yml beside the roles.
 ---
-- name: Look at the node
+- name: Read the node's status
   ansible.builtin.include_tasks: observe.yml
 
-- name: Let the VIPs come back
+- name: Cancel the drain
   ansible.builtin.include_tasks: back.yml
   when: __vipgossip_before | length > 0
         and (__vipgossip_before.drain.node or __vipgossip_before.drain.vips | length > 0)

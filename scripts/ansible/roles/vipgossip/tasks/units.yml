@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: MIT
 # Lets the daemon, which is not root, start and stop the systemd units that follow a VIP.
 ---
-- name: Look for polkit, which a host without apt has to bring along
+- name: Look for polkit, which must be preinstalled on hosts without apt
   ansible.builtin.stat:
     path: /usr/lib/polkit-1/polkitd
   register: __vipgossip_polkitd
   when: __vipgossip_units | length > 0
 
-- name: Find out the release
+- name: Detect the distribution release
   ansible.builtin.setup:
     gather_subset: ["!all", "!min", distribution]
   when: __vipgossip_units | length > 0 and not __vipgossip_polkitd.stat.exists
@@ -29,7 +29,7 @@
     __vipgossip_packages: [polkitd]
   when: __vipgossip_units | length > 0 and not __vipgossip_polkitd.stat.exists
 
-- name: Write the rule for it
+- name: Write the polkit rule
   ansible.builtin.copy:
     content: |
       // Written by Ansible.
@@ -46,7 +46,7 @@
     mode: "0644"
   when: __vipgossip_units | length > 0
 
-- name: Take it away
+- name: Remove the polkit rule
   ansible.builtin.file:
     path: "{{ __vipgossip_polkit }}"
     state: absent

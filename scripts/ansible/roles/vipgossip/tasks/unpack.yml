@@ -2,7 +2,7 @@
 # Unpacks __vipgossip_local into __vipgossip_into. The module unarchive leaves files alone that
 # differ in nothing but their content, as those of two reproducible archives do.
 ---
-- name: Bring the archive
+- name: Copy the archive
   ansible.builtin.copy:
     src: "{{ __vipgossip_local }}"
     dest: /var/cache/vipgossip/new.tar.gz
@@ -10,7 +10,7 @@
     group: root
     mode: "0644"
 
-- name: Unpack it
+- name: Extract the archive
   ansible.builtin.command:
     argv: [sh, -euc, "{{ __vipgossip_script }}", unpack, "{{ __vipgossip_into }}"]
   vars:

@@ -4,7 +4,7 @@
 - name: Wait for the cluster
   when: not ansible_check_mode
   block:
-    - name: Wait until all is well
+    - name: Wait until the status is OK
       ansible.builtin.command:
         argv: "{{ __vipgossip_ask + ['status'] }}"
       register: __vipgossip_verdict
@@ -14,7 +14,7 @@
       retries: "{{ __vipgossip_retries }}"
       delay: 1
   rescue:
-    - name: A warning is for a person to judge
+    - name: Report the status, and fail if it is critical
       ansible.builtin.assert:
         that: __vipgossip_verdict.rc == 1
         fail_msg: "{{ __vipgossip_verdict.stdout_lines | first

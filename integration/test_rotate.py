@@ -53,7 +53,11 @@ def test_a_client_loses_nothing_while_each_phase_runs_twice(make_cluster, mode, 
         new, client = lab.keygen(), cluster.client()
         for phase, following in zip(PHASES, ("rotate switch", "rotate remove", "is complete")):
             for node in nodes:
-                assert following in succeed(node, phase, key=new)
+                options = []
+                if node.programs != paths.BUILD and phase != "add":
+                    assert "cannot probe" in refuse(node, phase)
+                    options = ["--force"]
+                assert following in succeed(node, phase, *options, key=new)
                 text = node.key.read_text()
                 succeed(node, phase, key=new)
                 assert node.key.read_text() == text
@@ -96,6 +100,16 @@ def test_a_phase_is_refused_until_the_other_nodes_are_ready(three):
     n3.write_key(n1.key.read_text())
     three.start("n3").settle("n1")
     assert three.dual_ms() == 0
+
+
+def test_a_node_behind_a_relay_is_not_told_to_add_the_key_again(three):
+    new = lab.keygen()
+    for node in three.nodes.values():
+        succeed(node, "add", key=new)
+    three.net.cut("n1", "n3")
+    three.wait_until(lambda: three["n1"].sees("n3")["path"] != "direct", "n3 is heard through n2")
+    text = refuse(three["n1"], "switch")
+    assert "direct path" in text and "rotate add" not in text
 
 
 def test_a_failed_phase_leaves_the_file_and_a_killed_one_can_be_repeated(two):

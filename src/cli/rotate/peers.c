@@ -75,7 +75,7 @@ static int probe(const struct peers_check *check, json_t *replies)
     return CLI_DONE;
 }
 
-/* Says what is wrong with the node, if anything. `replies` is NULL if there was no probe. */
+/* Says what is wrong with the node, if anything. */
 static bool is_ready(const struct peers_check *check, const json_t *node, const json_t *replies)
 {
     FILE *err = check->invocation->streams.err;
@@ -88,12 +88,18 @@ static bool is_ready(const struct peers_check *check, const json_t *node, const 
                       "  Fix: bring it back or remove it from the cluster; or use --force, and "
                       "copy the key file to it before it starts\n",
                       name);
-    else if (uses == NULL && replies != NULL && check->need == PEERS_ACCEPT_SECOND)
+    else if (uses == NULL && peer_path(node) != PEER_PATH_BOTH)
+        (void)fprintf(err,
+                      "vipgossip: cannot probe the key of %s without a direct path to it\n"
+                      "  Fix: repair the path, or use --force if %s has completed the previous "
+                      "phase\n",
+                      name, name);
+    else if (uses == NULL && check->need == PEERS_ACCEPT_SECOND)
         (void)fprintf(err,
                       "vipgossip: %s did not reply to probes with the new key\n"
                       "  Fix: run 'vipgossip rotate add' on %s, with the same key as here\n",
                       name, name);
-    else if (uses == NULL && replies != NULL)
+    else if (uses == NULL)
         (void)fprintf(err,
                       "vipgossip: %s did not reply to probes, so its key is unknown\n"
                       "  Fix: see 'vipgossip status', or use --force if it has switched\n",
@@ -110,17 +116,21 @@ static bool is_ready(const struct peers_check *check, const json_t *node, const 
 
 int peers_check(const struct peers_check *check)
 {
-    const bool can_probe = !facts_is(check->facts, "version", "0.1.0");
-    json_t *replies = can_probe ? json_object() : NULL;
-    int code = can_probe ? probe(check, replies) : CLI_DONE;
-    const json_t *nodes = code == CLI_DONE ? json_object_get(check->facts, "nodes") : NULL;
+    json_t *replies;
+    const json_t *nodes;
     const json_t *node;
     size_t i;
+    int code;
 
-    if (!can_probe)
+    if (facts_is(check->facts, "version", "0.1.0")) {
         (void)fprintf(check->invocation->streams.err,
-                      "vipgossip: warning: vipgossipd 0.1.0 cannot probe the keys of the other "
-                      "nodes; checking only that they are up\n");
+                      "vipgossip: the running vipgossipd 0.1.0 cannot probe the keys of the other "
+                      "nodes\n  Fix: restart vipgossipd to finish its upgrade, or use --force\n");
+        return CLI_REFUSED;
+    }
+    replies = json_object();
+    code = probe(check, replies);
+    nodes = code == CLI_DONE ? json_object_get(check->facts, "nodes") : NULL;
     json_array_foreach(nodes, i, node)
     {
         if (!facts_is_true(node, "self") && !is_ready(check, node, replies))

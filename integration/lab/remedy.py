@@ -37,6 +37,7 @@ class Person:
         self.rivals = {}   # of systemctl: unit to what ends it
         self.others = {}   # nodes that are known by a MAC address only
         self.hands = {}    # word of a sentence to what is done without a command: a cable, say
+        self.chosen = ""   # the one of `others` that was last acted on
         self.done = []
         self.seen = ""     # what commands have printed
         self.asked = []    # nodes whose doctor was asked since read()
@@ -68,6 +69,10 @@ class Person:
                 for one in self.cluster.nodes.values():
                     self.run(command, one)
                 continue
+            if name == "one":  # "one of them": the same one each time
+                name = self.chosen or next(iter(self.others))
+            if name in self.others:
+                self.chosen = name
             node = self.others.get(name) or self.cluster.nodes.get(name) or self.cluster[reader]
             self.done.append(f"{node.directory.name}: {command}")
             for part in re.split(r" && |; ", command):

@@ -32,6 +32,12 @@ struct problems_case {
 
 static const struct problems_case cases[] = {
     {"all is well", HELD, NODES, STATUS_OK, {NULL}},
+    {"a holder that replied only on the link is heard again",
+     "{'name':'v','holder':'b','holders':['b'],'since_ms':99999,'tier':0,"
+     "'reason_code':'holder_replies_on_link'}",
+     NODES,
+     STATUS_OK,
+     {NULL}},
     {"nothing is known", "{}", "{}", STATUS_OK, {NULL}},
     {"a VIP that one standby reaches, and another does not",
      "{'name':'v','holder':'b','holders':['b'],'since_ms':99999,'tier':0,'verified_by':['c'],'"

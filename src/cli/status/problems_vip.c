@@ -23,7 +23,11 @@ enum tier {
 /* Only the path of the heartbeats is broken, and the holder goes on serving. True if so. */
 static bool judge_held_on_link(const struct view *view, const json_t *vip)
 {
-    if (!facts_is(vip, "reason_code", "holder_replies_on_link"))
+    const json_t *holder = problems_node(view, facts_text(vip, "holder"));
+
+    /* The reason outlasts the outage: it stays when the holder is heard again. */
+    if (!facts_is(vip, "reason_code", "holder_replies_on_link") ||
+        facts_is(holder, "state", "alive"))
         return false;
     problems_add(view, WARNING("holder_unheard"),
                  "VIP %s stays on a node whose heartbeats do not reach %s",

@@ -8,12 +8,16 @@ import urllib.request
 
 import pytest
 
-from lab import paths, roots, web
+from lab import paths, roots, safety, web
 from lab.chroot import Chroot
 
 pytestmark = pytest.mark.long
 RELEASES = {"trixie": "Debian 13", "noble": "Ubuntu 24.04"}
 LIBRARY = "libmsgpackc.so.2"
+# Optimised, because many warnings need that. Link-time optimisation is left to the package.
+FLAGS = ["-DVG_WERROR=ON", "-DCMAKE_C_FLAGS_RELWITHDEBINFO=-O2", "-DVG_HAS_LTO=OFF"]
+# Long simulations of the core, which uses no library of the system.
+LEFT_OUT = "sim_(campaign|usage|mutants)|core_(bridge|chaos|rejoin|orders|voters|group)"
 
 
 @pytest.fixture(scope="module", params=RELEASES, ids=RELEASES.get)
@@ -62,13 +66,13 @@ def fail_over_and_back(cluster):
     assert cluster["n1"].stop() == 0
     cluster.wait_holder("n2")
     for node in cluster.nodes.values():
-        assert "the sandbox does not allow" not in node.log_text(), cluster.report()
+        assert not safety.CRASH_LOG.search(node.log_text()), cluster.report()
 
 
 def test_the_tree_builds_without_a_warning_and_passes_its_tests(release):
-    release.call("cmake", "-S", "/src", "-B", "/b", "-G", "Ninja", "-DVG_WERROR=ON")
+    release.call("cmake", "-S", "/src", "-B", "/b", "-G", "Ninja", *FLAGS)
     release.call("cmake", "--build", "/b")
-    release.call("ctest", "--test-dir", "/b", "-LE", "lint|model|fuzz", "-j2",
+    release.call("ctest", "--test-dir", "/b", "-LE", "lint|model|fuzz", "-E", LEFT_OUT, "-j2",
                  "--output-on-failure", "--timeout", "600")
 
 

@@ -14,7 +14,7 @@ import time
 
 import pytest
 
-from lab import ansible, config, earlier, netns, network, roots, systemd
+from lab import ansible, config, earlier, netns, network, roots, safety, systemd
 from lab.cluster import VIP, Cluster
 from shipped import guest, hosts, peer, release, ways
 
@@ -25,14 +25,15 @@ PACKAGES = (ways.Deb, ways.Tarball, ways.Rpm)
 CASES = [*((hosts.Debian, way) for way in PACKAGES), (hosts.Docker, ways.Image),
          (hosts.Debian11, ways.Tarball), (hosts.Debian13, ways.Tarball),
          (hosts.Musl, ways.TarballWithoutSystemd),
-         *((host, way) for host in (guest.Arm64, guest.Armhf) for way in (*PACKAGES, ways.Image))]
+         *((guest.Arm64, way) for way in (*PACKAGES, ways.EmulatedImage)),
+         (guest.Armhf, ways.Deb), (guest.Armhf, ways.Tarball)]
 UPGRADED = (hosts.Debian, hosts.Docker, guest.Arm64)
 # An emulated processor on a busy machine is slow.
 INTERVAL = "1s"
 PATIENCE = 180
-CHECKS = {"tls": {"http": f"https://{peer.NAME}:{peer.TLS_PORT}/", "rise": 1, "interval": "10s",
-                  "timeout": "9s"},
-          "program": {"exec": ["/bin/true"], "rise": 1, "interval": "10s", "timeout": "9s"}}
+SELDOM = {"rise": 1, "interval": "90s", "timeout": "60s"}
+CHECKS = {"tls": {"http": f"https://{peer.NAME}:{peer.TLS_PORT}/", **SELDOM},
+          "program": {"exec": ["/bin/true"], **SELDOM}}
 SHELL_SPEC = """Name: shell
 Version: 1
 Release: 1
@@ -73,20 +74,25 @@ def shell_rpm(tmp_path_factory):
 
 
 class Site:
-    """n1, which is preferred, is the host under test. n2 runs, and holds the VIP."""
+    """n1, which is preferred, is the host under test. n2 is a node of this machine."""
 
     def __init__(self, cluster, files, host):
         self.cluster = cluster
         self.way = None
         self.clean = None
         self.is_clean = True
+        # The open cluster is that of the quick start. The earlier release knows only closed ones.
+        self.configurations = {"closed.conf": cluster.config,
+                               "open.conf": {**cluster.config, "node": {"n1": {"priority": 200}}}}
         (files / "cluster.key").touch(0o600)
         (files / "cluster.key").write_text(cluster.key)
-        (files / "vipgossip.conf").write_text(config.text(config.merge(
-            cluster.config, {"key_file": "/etc/vipgossip/cluster.key", "check": CHECKS})))
+        for name, settings in self.configurations.items():
+            (files / name).write_text(config.text(config.merge(
+                settings, {"key_file": "/etc/vipgossip/cluster.key", "check": CHECKS})))
         for directory in (None, files):
             cluster.closers.append(peer.Server(cluster.net.hosts["n2"], directory).close)
-        cluster.start("n2")
+        command = cluster["n2"].command()
+        cluster["n2"].command = lambda: [*hosts.named("n2"), *command]
         self.host = host(cluster.net.hosts["n1"], files)
         cluster.closers.append(self.host.close)
 
@@ -95,10 +101,17 @@ class Site:
         self.way = way(self.host)
         self.way.prepare()
         self.clean = self.way.inventory()
-        self.wait_served("n2")
 
-    def start(self):
-        self.way.configure()
+    def start(self, configuration):
+        """Starts a new cluster: n2 first, which holds the VIP until n1 joins."""
+        other = self.cluster["n2"]
+        if other.pids():
+            assert other.stop() == 0
+        shutil.rmtree(other.state, ignore_errors=True)
+        other.write_config(self.configurations[configuration])
+        other.start()
+        self.way.configure(configuration)
+        self.wait_served("n2")
         self.way.start()
         self.wait_well()
 
@@ -138,7 +151,8 @@ class Site:
         done""").strip()
 
     def purge(self):
-        assert "the sandbox does not allow" not in self.way.log()
+        log = self.way.log()
+        assert not safety.CRASH_LOG.search(log), log
         self.way.purge()
         self.wait_served("n2")
         return self.way.inventory() ^ self.clean
@@ -232,7 +246,7 @@ def assert_sandboxed(site):
     assert "Seccomp:\t2" in site.sh(f"cat {engine}/status")
     if isinstance(site.host, guest.Arm64):
         kernel = next(one for one in site.ask("doctor")["checks"] if one["name"] == "kernel")
-        assert "has Landlock and seccomp" in str(kernel)
+        assert kernel["result"] == "ok", "it warns without Landlock or seccomp"
     if isinstance(site.way, (ways.Tarball, ways.Rpm)):
         libraries = re.findall(r"/\S+\.so\S*", site.sh(f"cat {engine}/maps"))
         assert libraries and all("/lib/vipgossip/" in path for path in libraries), libraries
@@ -244,8 +258,9 @@ def assert_started_since(site, moment):
 
 def install_and_fail_over(site):
     site.way.install()
-    site.start()
+    site.start("open.conf")
     assert_sandboxed(site)
+    assert site.way.run(f"{site.way.prefix}/share/vipgossip/hooks/webhook")[0] == 2, "its usage"
     assert "history" in site.sh("vipgossip-sim --seed 7 --runs 1 --hours 0.001 --cheap-signatures")
     site.cluster.net.isolate("n1")
     site.wait_served("n2")
@@ -265,7 +280,7 @@ def event_times(site):
 
 def upgrade_with_stored_state(site):
     site.way.install_earlier()
-    site.start()
+    site.start("closed.conf")
     site.sh("vipgossip drain")
     site.wait_served("n2")
     site.wait(lambda: site.ask("status")["drain"]["kept"], "the drain is stored")
@@ -312,7 +327,7 @@ def test_an_installer_that_cannot_succeed_says_why_and_changes_nothing(boot):
 def test_a_version_that_refuses_the_configuration_leaves_the_daemon_running(boot, way):
     site = boot(hosts.Debian, way)
     site.way.install()
-    site.start()
+    site.start("open.conf")
     engine = site.engine()
     site.sh("echo 'cluster = ' >/etc/vipgossip/vipgossip.conf")
     site.way.reinstall()

@@ -15,6 +15,9 @@ from shipped import hosts, release, unpacked
 
 PACKAGES = ["?essential", "mawk", "kmod", "passwd", "busybox-static", "docker.io", "apparmor",
             *hosts.SYSTEM]
+# Nothing here uses these files, and an emulated processor needs many seconds just to list them.
+BULK = ["usr/share/doc/*", "usr/share/locale/*", "usr/share/man/*/*", "usr/share/perl/*",
+        "usr/lib/linux-image-*", "usr/lib/*/gconv", "usr/lib/*/perl"]
 MODULES = ["virtio_mmio", "virtio_blk", "virtio_net", "crc32c_generic", "ext4", "9pnet_virtio",
            "9p"]
 # Does what the packages' own scripts would have done, then starts systemd.
@@ -45,7 +48,7 @@ TTYPath=/dev/ttyAMA0
 """
 # With norandmaps, qemu translates a library once and not for each process.
 COMMAND_LINE = ("console=ttyAMA0 loglevel=1 panic=-1 mitigations=off norandmaps init_on_alloc=0 "
-                "audit=0 systemd.show_status=0 "
+                "audit=0 systemd.show_status=0 systemd.hostname=n1 "
                 "systemd.unit=shell.service systemd.default_timeout_start_sec=600 "
                 "systemd.condition-needs-update=0 systemd.condition-first-boot=0")
 
@@ -56,6 +59,8 @@ def disk(root: pathlib.Path) -> pathlib.Path:
     if not image.exists():
         netns.run("depmod", "-b", str(root), kernel_version(root), timeout=hosts.SECONDS)
         (root / "mnt").mkdir(exist_ok=True)
+        netns.run("sh", "-c", f'cd "$0" && rm -rf {" ".join(BULK)}', str(root),
+                  timeout=hosts.SECONDS)
         draft = root.with_suffix(".ext4-draft")
         netns.run("mke2fs", "-q", "-F", "-t", "ext4", "-d", str(root), str(draft), "3G",
                   timeout=hosts.SECONDS)

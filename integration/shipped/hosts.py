@@ -15,6 +15,11 @@ SYSTEM = ["systemd", "systemd-sysv", "dbus", "iproute2", "nftables", "rpm"]
 SECONDS = 600
 
 
+def named(name: str) -> list[str]:
+    """Returns the words that run a command under this host name."""
+    return ["unshare", "--uts", "sh", "-c", 'hostname "$0" && exec "$@"', name]
+
+
 class Host:
     architecture = "amd64"
     shared = "/mnt"
@@ -103,7 +108,7 @@ class Musl(Host):
         self.chroot.call("/bin/busybox", "--install", "-s", "/bin")
 
     def enter(self) -> list[str]:
-        return self.place.ns.command(*self.chroot.command())
+        return self.place.ns.command(*named(self.place.name), *self.chroot.command())
 
     def close(self) -> None:
         netns.empty(self.place.ns.name)

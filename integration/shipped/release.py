@@ -20,8 +20,9 @@ def libraries() -> list[str]:
 
 
 def builder() -> chroot.Chroot:
+    """Returns a Debian 12 with the cross compilers. test_arm.py builds in it too."""
     return chroot.Chroot(roots.release(roots.SUITE, "--arch", "arm64", "--arch", "armhf",
-                                       "release"))
+                                       "release", "cross"))
 
 
 def build(folder: pathlib.Path, source: str, umask: str) -> None:

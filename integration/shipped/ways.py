@@ -15,15 +15,20 @@ NETWORK = "ip -o link | cut -d: -f2; ip -o -4 address | awk '{ print $2, $4 }'; 
 class Way:
     """A package on a host with systemd."""
 
+    prefix = "/usr"
+
     def __init__(self, host: hosts.Host) -> None:
         self.host = host
         self.shared = host.shared
 
     def prepare(self) -> None:
-        """Makes the host know and trust the peer's web server."""
+        """Makes the host know and trust the peer's web server, and serve the page to others."""
         self.host.sh(f"""echo {PEER} >>/etc/hosts
             mkdir -p $(dirname {self.host.certificates})
-            cp {self.shared}/peer.crt {self.host.certificates}""")
+            cp {self.shared}/peer.crt {self.host.certificates}
+            cd /run/systemd/system 2>/dev/null || exit 0
+            mkdir -p vipgossip-serve.service.d; cd vipgossip-serve.service.d
+            printf '[Service]\\nEnvironment=LISTEN={PAGE}\\n' >listen.conf""")
 
     def install(self) -> None:
         raise NotImplementedError
@@ -49,16 +54,13 @@ class Way:
     def reinstall(self) -> None:
         self.install()
 
-    def configure(self) -> None:
-        self.host.sh(f"""cp {self.shared}/vipgossip.conf {self.shared}/cluster.key /etc/vipgossip
+    def configure(self, name: str) -> None:
+        self.host.sh(f"""cp {self.shared}/{name} /etc/vipgossip/vipgossip.conf
+            cp {self.shared}/cluster.key /etc/vipgossip
             chmod 600 /etc/vipgossip/cluster.key""")
 
     def start(self) -> None:
-        self.host.sh(f"""mkdir -p /run/systemd/system/vipgossip-serve.service.d
-            printf '[Service]\\nEnvironment=LISTEN={PAGE}\\n' \\
-                >/run/systemd/system/vipgossip-serve.service.d/listen.conf
-            systemctl daemon-reload
-            systemctl start vipgossipd vipgossip-serve""")
+        self.host.sh("systemctl start vipgossipd vipgossip-serve")
 
     def run(self, script: str) -> tuple[int, str]:
         """Runs shell commands where vipgossip is installed."""
@@ -88,6 +90,8 @@ class Deb(Way):
 
 
 class Tarball(Way):
+    prefix = "/usr/local"
+
     def install(self) -> None:
         self.host.sh(f"""cd /tmp; umask 077
             tar -xzf {self.shared}/vipgossip-*-linux-*.tar.gz
@@ -150,17 +154,15 @@ class Rpm(Way):
 
 
 class Image(Way):
+    options = ""
     mounts = ""
+    configuration = ""
 
     def prepare(self) -> None:
-        if not isinstance(self.host, hosts.Docker):
-            self.host.sh("""modprobe overlay
-                systemd-run dockerd --bridge none --iptables=false
-                until docker version; do sleep 2; done""")
+        """The name and the certificate of the peer are options of the container."""
 
     def install(self) -> None:
         self.host.sh(f"docker load -i {self.shared}/vipgossip-*-image-*.tar.gz")
-        self.mounts = ""
 
     def install_earlier(self) -> None:
         """Mounts the programs and libraries of the earlier image into this one."""
@@ -172,24 +174,26 @@ class Image(Way):
             self.mounts += f" -v $(realpath /usr/lib/$(uname -m)-linux-gnu/{name}):/lib/{name}:ro"
 
     def upgrade_earlier(self) -> None:
-        self.reinstall()
-
-    def reinstall(self) -> None:
-        self.install()
+        self.mounts = ""
         self.host.sh("docker stop vipgossip; docker rm vipgossip")
         self.start()
 
-    def configure(self) -> None:
-        """The files are mounted at the start."""
+    def reinstall(self) -> None:
+        self.install()
+        self.upgrade_earlier()
+
+    def configure(self, name: str) -> None:
+        self.configuration = f"{self.shared}/{name}"
 
     def start(self) -> None:
         address, name = PEER.split()
         self.host.sh(f"""docker run -d --name vipgossip --net=host --cap-drop=ALL \\
                 --cap-add=NET_ADMIN --cap-add=NET_RAW --read-only --tmpfs /run/vipgossip \\
                 -v vipgossip:/var/lib/vipgossip --add-host {name}:{address} \\
-                -v {self.shared}/vipgossip.conf:/etc/vipgossip/vipgossip.conf:ro \\
+                -v {self.configuration}:/etc/vipgossip/vipgossip.conf:ro \\
                 -v {self.shared}/cluster.key:/etc/vipgossip/cluster.key:ro \\
-                -v {self.shared}/peer.crt:{self.host.certificates}:ro {self.mounts} vipgossip
+                -v {self.shared}/peer.crt:{self.host.certificates}:ro \\
+                {self.mounts} {self.options} vipgossip
             docker exec -d vipgossip vipgossip serve --listen {PAGE}""")
 
     def run(self, script: str) -> tuple[int, str]:
@@ -206,3 +210,22 @@ class Image(Way):
     def inventory(self) -> set[str]:
         return set(self.host.sh("docker ps -aq; docker volume ls -q; docker images -q; "
                                 f"{NETWORK}; nft list tables").splitlines())
+
+
+class EmulatedImage(Image):
+    """On an emulated processor each `docker exec` takes many seconds, and so does the health check,
+    which is one. Commands therefore enter the container by nsenter."""
+
+    options = "--no-healthcheck"
+
+    def prepare(self) -> None:
+        self.host.sh("""modprobe overlay
+            systemd-run --service-type=notify dockerd --bridge none --iptables=false""")
+
+    def start(self) -> None:
+        super().start()
+        self.host.sh("docker inspect --format '{{.State.Pid}}' vipgossip >/run/container")
+
+    def run(self, script: str) -> tuple[int, str]:
+        return self.host.run("read -r pid </run/container\n"
+                             f"exec nsenter -t $pid -m -p -u sh -ec {shlex.quote(script)}")

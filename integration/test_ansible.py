@@ -28,15 +28,11 @@ table inet filter {
 """
 # What inventory.example calls swarm-1 to 3, and where Ansible runs.
 EXAMPLE = {"n1": "192.168.4.1", "n2": "192.168.4.2", "n3": "192.168.4.5", "client": "192.168.4.9"}
-
-
-def versions(*names):
-    return pytest.mark.parametrize("fleet", indirect=True, argvalues=[
-        pytest.param(name, marks=pytest.mark.xdist_group(name)) for name in names])
-
-
 # Each playbook runs with both versions. What the daemons then do does not depend on the version.
-once, with_both = versions("2.14"), versions(*ansible.VERSIONS)
+# Both marks have to share the parameters: pytest keeps a fixture only for the identical object.
+VERSIONS = [pytest.param(name, marks=pytest.mark.xdist_group(name)) for name in ansible.VERSIONS]
+once = pytest.mark.parametrize("fleet", VERSIONS[:1], indirect=True)
+with_both = pytest.mark.parametrize("fleet", VERSIONS, indirect=True)
 
 
 @pytest.fixture(scope="module")

@@ -210,7 +210,32 @@ def test_a_rolling_update_of_the_proxy(stack, measure):
 
 def test_an_update_of_vipgossip_itself(stack, measure):
     update = "docker service update -q --no-resolve-image --force vipgossip_vipgossip"
-    assert measure(lambda: (stack[0].sh(update), settle(stack))) <= 0.3
+    state = "docker service inspect -f '{{json .UpdateStatus}}' vipgossip_vipgossip"
+
+    def update_all():
+        stack[0].sh(update)  # returns after the first node
+        until(lambda: '"State":"completed"' in stack[0].sh(state), "all nodes are updated")
+        settle(stack)
+
+    assert measure(update_all) <= 0.3
+
+
+def test_the_key_is_rotated_as_the_manual_says(stack, measure):
+    def keys():
+        return {host.sh(f"docker exec {TASK} cat /run/secrets/vipgossip.key") for host in stack}
+
+    [old] = keys()
+    commands = "".join(pages.block("docs/OPERATIONS.md", start)
+                       for start in ("service=", "replace_secret "))
+    assert measure(lambda: (stack[0].sh(commands), settle(stack))) <= 0.3
+    stack[0].sh("docker stack deploy --resolve-image never -c - vipgossip", STACK)
+    settle(stack)
+    [new] = keys()
+    assert new != old and len(new) == len(old)
+    assert stack[0].sh("docker secret ls --format '{{.Name}}'") == "vipgossip.key"
+    for host in stack:
+        events = host.sh(f"docker exec {TASK} vipgossip events --json").splitlines()
+        assert "conflict" not in {json.loads(line)["kind"] for line in events}
 
 
 def test_a_node_joins_and_a_standby_leaves(swarm, stack, measure):

@@ -17,6 +17,7 @@ from lab import config, earlier, pages, paths, systemd
 pytestmark = pytest.mark.long
 PAGE = "docs/OPERATIONS.md"
 NAMES = ("node-1", "node-2", "node-3")
+RENUMBERED = "10.77.0.33"
 PATIENCE = 90
 SWITCHOVER_MS = 300
 
@@ -97,20 +98,20 @@ class Site:
             {"cluster": "web", "interval": "500ms", "vip": {"web": {"address": [lab.VIP]}},
              "node": nodes}, {"node": {"node-1": {"priority": 200}}})), 0o644)
 
-    def list_third(self, place):
+    def list_third(self, address):
         """Edits and reloads the other two nodes of a closed cluster."""
         if self.is_open:
             return
         self.listed.pop("node-3", None)
-        if place:
-            self.listed["node-3"] = self.cluster.net.hosts[place].v4
+        if address:
+            self.listed["node-3"] = address
         for name in NAMES[:2]:
             self.configure(self.hosts[name])
             self.hosts[name].sh(pages.block(PAGE, "vipgossipd -t"))
 
     def add_third(self, place):
         self.boot("node-3", place)
-        self.list_third(place)
+        self.list_third(self.hosts["node-3"].host.v4)
         self.first.sh(pages.block(PAGE, "scp -p"))
         self.settle()
 
@@ -141,6 +142,13 @@ def test_a_node_is_added_replaced_and_removed_and_the_key_is_rotated(make_site, 
     for place in ("n3", "n4"):  # the same address, then another one
         site.power_off("node-3")
         site.add_third(place)
+
+    if not is_open:  # renumbers the running node
+        site.hosts["node-3"].host.add_address(f"{RENUMBERED}/24")
+        site.list_third(RENUMBERED)
+        site.configure(site.hosts["node-3"])
+        site.hosts["node-3"].sh("systemctl restart vipgossipd")
+        site.settle()
 
     said = site.first.sh(pages.block(PAGE, "vipgossip keygen") + pages.block(PAGE, "for node in"))
     assert said.count("accepts only the new key") == 3

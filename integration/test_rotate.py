@@ -122,6 +122,9 @@ def test_a_failed_phase_leaves_the_file_and_a_killed_one_can_be_repeated(two):
     mounted = ("unshare", "--mount", "sh", "-c", 'mount --bind "$0" "$0" && exec "$@"', n1.key)
     assert "bind mount" in refuse(n1, "add", key=new, before=mounted)
 
+    succeed(n2, "add", key=lab.keygen())
+    lines = n2.key.read_text().splitlines(keepends=True)
+    assert [line for line in lines if "new key" not in line] == [two.key]  # how to cancel
     succeed(n2, "add", key=new)
     n1.write_key(n2.key.read_text())  # as if `add` had been killed before its reload
     assert "has not loaded" in refuse(n1, "switch")

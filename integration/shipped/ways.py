@@ -219,8 +219,10 @@ class EmulatedImage(Image):
     options = "--no-healthcheck"
 
     def prepare(self) -> None:
+        # With the driver "systemd", runc fails if systemd does not reply within a second.
         self.host.sh("""modprobe overlay
-            systemd-run --service-type=notify dockerd --bridge none --iptables=false""")
+            systemd-run --service-type=notify dockerd --bridge none --iptables=false \\
+                --exec-opt native.cgroupdriver=cgroupfs""")
 
     def start(self) -> None:
         super().start()

@@ -17,6 +17,13 @@
 - name: Open the firewall
   ansible.builtin.include_tasks: firewall.yml
 
+- name: Join the groups of the checks' sockets
+  ansible.builtin.include_tasks: groups.yml
+  when:
+    - vipgossip_checks | length > 0
+    - __vipgossip_before | length > 0
+    - not __vipgossip_installed
+
 - name: Configure
   ansible.builtin.include_tasks: configure.yml
 

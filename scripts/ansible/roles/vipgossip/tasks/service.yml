@@ -1,15 +1,7 @@
 # SPDX-License-Identifier: MIT
 # Runs the daemon; waits until the node is as well off as it was, and takes its VIPs back.
 ---
-# The unit does so at each start. A daemon that runs stays without the group, whatever it reloads.
-- name: Give the daemon access to its checks' sockets
-  ansible.builtin.command:
-    argv: ["{{ __vipgossip_daemon }}", --groups]
-  register: __vipgossip_groups
-  changed_when: __vipgossip_groups.stderr | default('') is search('added user|is in group')
-  failed_when: false
-
-- name: Restart the daemon after an upgrade or a group change
+- name: Restart the daemon after an upgrade
   ansible.builtin.systemd:
     name: vipgossipd
     daemon_reload: true
@@ -17,7 +9,7 @@
     enabled: true
   when:
     - not ansible_check_mode
-    - __vipgossip_installed or __vipgossip_groups is changed
+    - __vipgossip_installed
 
 - name: Start and enable the daemon
   ansible.builtin.systemd:

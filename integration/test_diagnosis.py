@@ -18,16 +18,12 @@ NODES = ("n1", "n2", "n3")
 def wait_reason(cluster, code, text):
     for name in NODES:
         def says(node=cluster[name]):
-            return (node.vip()["reason_code"], node.vip()["reason"]) == (code, text)
-        cluster.wait_until(says, f"{name} says: {text}")
-        events = map(json.loads, cluster[name].tool("events", "--json").stdout.splitlines())
-        move = [event for event in events if event["kind"] == "holder"][-1]
-        assert (move["reason_code"], move["reason"]) == (code, text)
-
-
-def wait_codes(cluster, name, codes, seconds=15):
-    cluster.wait_until(lambda: (cluster[name].status() or {}).get("problem_codes") == codes,
-                       f"{name} reports {codes}", seconds)
+            # The reason in status changes when the move begins, the event comes when it is over.
+            events = map(json.loads, node.tool("events", "--json").stdout.splitlines())
+            move = [event for event in events if event["kind"] == "holder"][-1]
+            return all((one["reason_code"], one["reason"]) == (code, text)
+                       for one in (node.vip(), move))
+        cluster.wait_until(says, f"{name} says in status and events: {text}")
 
 
 def test_every_node_names_the_cause_of_a_move(make_cluster):

@@ -3,6 +3,7 @@
 import collections
 import json
 import os
+import pathlib
 import time
 
 from lab import network
@@ -42,10 +43,17 @@ def files(directory):
                 yield f"file {path}"
 
 
+def process(pid):
+    try:
+        return f"process {pid}, {pathlib.Path(f'/proc/{pid}/comm').read_text().strip()}"
+    except OSError:
+        return f"process {pid}"
+
+
 def of(node):
     """How many of each there are."""
     host = node.host
-    return collections.Counter([*(f"process {pid}" for pid in host.pids()), *addresses(host),
+    return collections.Counter([*map(process, host.pids()), *addresses(host),
                                 *sockets(host), *files(node.directory),
                                 *host.ns.run("ip", "route", "show", "table", "all").splitlines()])
 

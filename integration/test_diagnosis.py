@@ -26,6 +26,11 @@ def wait_reason(cluster, code, text):
         cluster.wait_until(says, f"{name} says in status and events: {text}")
 
 
+def wait_codes(cluster, name, codes, seconds=15):
+    cluster.wait_until(lambda: (cluster[name].status() or {}).get("problem_codes") == codes,
+                       f"{name} reports {codes}", seconds)
+
+
 def test_every_node_names_the_cause_of_a_move(make_cluster):
     cluster = make_cluster(3, check={
         "always": {"exec": ["/bin/true"]},

@@ -74,6 +74,19 @@ def test_a_file_from_a_pipe_is_read_whole(tmp_path, command):
     assert done.returncode == 0, done.stderr
 
 
+def test_the_process_that_reads_the_file_ends_with_the_daemon(tmp_path):
+    path = tmp_path / "vipgossip.conf"
+    os.mkfifo(path)
+    with subprocess.Popen([paths.DAEMON, "-t", "-c", path]) as parent:
+        with open(path, "wb"):  # returns when the reader has opened it
+            readers = list(network.children(parent.pid))
+            parent.terminate()
+            has_ended = network.wait_gone(readers, timeout=5)
+            if not has_ended:
+                network.kill(readers)
+    assert readers and has_ended
+
+
 def test_variables_that_do_not_count_are_named(tmp_path):
     path = tmp_path / "vipgossip.conf"
     environment = dict(os.environ, VIPGOSSIP_PEER="10.77.0.1", VIPGOSSIP_PORT="1")

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -37,8 +38,11 @@ static void write_report(int fd, const struct reader_job *job)
     }
 }
 
-static _Noreturn void child_main(int fd, const struct reader_job *job)
+/* Without its parent, the child would wait for ever at a full pipe, or for a file that is one. */
+static _Noreturn void child_main(int fd, const struct reader_job *job, pid_t parent)
 {
+    if (prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0) < 0 || getppid() != parent)
+        _exit(1);
     if (job->closes_others)
         launch_close_others(&fd, 1);
     job->work(job->arg, job->report);
@@ -152,6 +156,7 @@ void reader_cancel(struct reader *reader)
 
 int reader_begin(struct reader *reader, const struct reader_job *job, struct conf_error *error)
 {
+    const pid_t self = getpid();
     struct launch_end end;
     int ends[2];
     int result;
@@ -170,7 +175,7 @@ int reader_begin(struct reader *reader, const struct reader_job *job, struct con
         .job = *job, .fd = ends[0], .end_ms = now_ms() + (uint64_t)job->patience_ms};
     result = launch_fork(&reader->child);
     if (result == 0)
-        child_main(ends[1], &reader->job);
+        child_main(ends[1], &reader->job, self);
     (void)close(ends[1]);
     if (result > 0)
         return 0;

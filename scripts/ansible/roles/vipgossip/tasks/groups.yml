@@ -16,7 +16,7 @@
   changed_when: __vipgossip_groups.stderr | default('') is search('added user|is in group')
   failed_when: false
 
-- name: Restart the daemon in its new group
+- name: Restart the daemon in its new group  # noqa: no-handler
   when: __vipgossip_groups is changed
   block:
     - name: Restart the daemon

@@ -33,6 +33,8 @@ cp usr/share/base-passwd/group.master etc/group
 ln -s mawk usr/bin/awk
 mkdir -p usr/local
 touch etc/machine-id etc/shadow etc/gshadow
+# dpkg knows no other package here, so a purge would remove these directories if they were empty.
+touch usr/share/doc/.keep usr/share/man/man5/.keep usr/share/man/man8/.keep
 chroot . /bin/systemd-sysusers
 rm -r lib/systemd/system-generators # not needed here, and slow at each daemon-reload
 cp /shell.service etc/systemd/system

@@ -114,7 +114,10 @@ def test_scripts_package_builds_a_package_with_the_files_of_the_release(packages
 def test_lintian_has_nothing_to_say(packages):
     if shutil.which("lintian") is None:
         pytest.skip("lintian is not installed")
-    done = subprocess.run(["lintian", "--allow-root", "--fail-on", "error,warning", packages[0]],
+    # INSTALL.md also explains upgrades and removal, and other pages of the package link to it.
+    done = subprocess.run(["lintian", "--allow-root", "--fail-on", "error,warning",
+                           "--suppress-tags=package-contains-upstream-installation-documentation",
+                           packages[0]],
                           capture_output=True, text=True, timeout=300, check=False)
     assert (done.returncode, done.stdout) == (0, ""), done.stdout + done.stderr
 

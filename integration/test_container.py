@@ -147,7 +147,7 @@ def test_the_dockerfile_builds_from_a_git_url_as_the_readme_says(make_cluster, t
     """The URL leads to a copy of the tree, and the base image has the build tools already."""
     if reason := lab_engine.probe() or roots.missing():
         pytest.skip(reason)
-    url, tree = "git://localhost/vipgossip.git", tmp_path / "tree"
+    url, tree = "git://127.0.0.1/vipgossip", tmp_path / "vipgossip"
     chroot.copy_tree(tree)
     subprocess.run("git init -qb main && git add -A && git -c user.name=test -c user.email=test@"
                    "localhost commit -qm test", shell=True, cwd=tree, check=True, timeout=120)
@@ -157,12 +157,15 @@ def test_the_dockerfile_builds_from_a_git_url_as_the_readme_says(make_cluster, t
     cluster.net.hosts["n1"].add_address(f"{ADDRESSES['n1']}/24")
     engine.start()
     engine.import_root(roots.debian(roots.group("image")), "debian:bookworm-slim")
+    ns = cluster.net.hosts["n1"].ns
+    server = subprocess.Popen(ns.command("git", "daemon", "--export-all", "--listen=127.0.0.1",
+                                         f"--base-path={tmp_path}"))
+    cluster.closers += [server.wait, server.terminate]
+    cluster.wait_until(lambda: ns.run("git", "ls-remote", url, check=False), "git daemon serves")
     done = subprocess.run(
-        ["bash", "-c", pages.block("README.md", "docker build").splitlines()[0]], text=True,
-        capture_output=True, timeout=artifacts.BUILD_SECONDS, check=False, env={
-            "DOCKER_HOST": f"unix://{engine.socket}", "PATH": "/usr/bin:/bin", "url": url,
-            "GIT_CONFIG_COUNT": "1", "GIT_CONFIG_KEY_0": f"url.file://{tree}.insteadOf",
-            "GIT_CONFIG_VALUE_0": url})
+        ns.command("bash", "-c", pages.block("README.md", "docker build").splitlines()[0]),
+        text=True, capture_output=True, timeout=artifacts.BUILD_SECONDS, check=False,
+        env={"DOCKER_HOST": f"unix://{engine.socket}", "PATH": "/usr/sbin:/usr/bin", "url": url})
     assert done.returncode == 0, done.stdout[-3000:] + done.stderr
     Lab(cluster, {"n1": engine}, tmp_path).run("n1")
     cluster.wait_holder("n1", VIP, seconds=PATIENCE)

@@ -4,7 +4,7 @@ add_executable(vipgossip-sim main.c swarm.c scenes.c scenes_clients.c files.c pa
   judge_network.c judge_spans.c judge_quorum.c judge_duties.c judge_received.c oracle.c excuses.c
   journal.c rehearse.c open.c open_host.c open_network.c)
 target_link_libraries(vipgossip-sim PRIVATE vg_cluster vg_engine vg_conf)
-target_compile_definitions(vipgossip-sim PRIVATE _GNU_SOURCE)
+target_compile_definitions(vipgossip-sim PRIVATE _GNU_SOURCE $<$<BOOL:${VG_COVERAGE}>:VG_COVERAGE>)
 set_target_properties(vipgossip-sim PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 set_target_properties(vipgossip-sim vg_cluster vg_core vg_wire PROPERTIES VG_SIMULATES ON)
 install(TARGETS vipgossip-sim RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})

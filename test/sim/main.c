@@ -244,7 +244,11 @@ static int campaign(const struct options *options)
         (void)prctl(PR_SET_PDEATHSIG, SIGKILL); /* nobody waits for it any more */
         run_all(options, progress);
         fflush(stdout);
+#ifdef VG_COVERAGE
+        exit(0); /* writes the counters */
+#else
         _exit(0);
+#endif
     }
     int status = 0;
     if (child < 0 || waitpid(child, &status, 0) < 0) {

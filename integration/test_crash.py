@@ -182,7 +182,7 @@ def test_engine_that_stays_silent_is_killed_and_then_its_will_is_sent(three):
     assert not network.gone(engine)  # a will now would be a lie
     assert three["n1"].wait_exit() == 1
     assert network.gone(engine)
-    assert "silent" in three["n1"].log_text()
+    assert "still unresponsive" in three["n1"].log_text()
     three.wait_alive("n2", "n1", state="left")
     assert three.dual_ms() < 100
     three.start("n1")

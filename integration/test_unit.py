@@ -234,7 +234,7 @@ def test_named_node_waits_for_its_address_whether_or_not_others_can_be_bound(mak
     cluster.start("n2")
     cluster.wait_holder("n2")
     cluster["n1"].start("-n", "n1")
-    cluster.wait_until(lambda: "waiting for it" in cluster["n1"].log_text(), "n1 says so")
+    cluster.wait_until(lambda: "waiting for one" in cluster["n1"].log_text(), "n1 says so")
     host.add_address(f"{host.v4}/16")
     cluster.settle("n1")
 

@@ -30,7 +30,8 @@ def test_joins_wait_for_a_busy_connections_process(make_open):  # noqa: F811
     try:
         for name in list(cluster.nodes)[1:]:
             cluster.start(name)
-            cluster.wait_until(lambda: f"node {name} joined" in cluster["n1"].log_text(), "it joins")
+            cluster.wait_until(lambda: f"node {name} joined" in cluster["n1"].log_text(),
+                               "it joins")
         cluster.quiet(0.3, lambda: cluster["n1"].pid_of("conns") == conns)
     finally:
         os.kill(conns, signal.SIGCONT)

@@ -168,7 +168,10 @@ void linkprobe_frame(struct core *core, uint8_t vip, const uint8_t mac[static 6]
     if (!is_seen && mono_elapsed(core->now, probe->sent) >= HOLDING_SPACING_NS) {
         send_probe(core, vip, false);
     }
-    bool counters = is_seen ? split_brain_is_deaf(core, node) : own_rank(core, vip) != 0;
+    /* A node whose reception has just returned has no clients to take back. */
+    bool has_clients =
+        own_rank(core, vip) != 0 && !mono_before(core->now, core->arbiters[vip].listens);
+    bool counters = is_seen ? split_brain_is_deaf(core, node) : has_clients;
     if (counters && may_counter(core, &core->arbiters[vip].counters)) {
         vip_announce_again(core, vip);
     }

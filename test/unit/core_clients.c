@@ -102,6 +102,24 @@ static void test_a_deaf_standby_that_hears_a_third_node_first_takes_no_client(vo
     expect(cluster, 1U << A, MS(5));
 }
 
+/* The first thing that it receives may be an announcement of the holder, or any other packet. */
+static void test_a_deaf_standby_takes_no_client_whenever_its_reception_returns(void **unused)
+{
+    (void)unused;
+    for (uint8_t nodes = 2; nodes <= 3; nodes++) {
+        for (uint64_t phase_ns = 0; phase_ns < NS_PER_S; phase_ns += MS(13)) {
+            struct cluster *cluster = start(nodes);
+            cluster_deafen(cluster, B, true);
+            cluster_run(cluster, MS(9000) + phase_ns);
+            uint64_t announcements = cluster_announcements(cluster, B);
+            cluster_deafen(cluster, B, false);
+            cluster_run(cluster, MS(1000));
+            assert_int_equal(cluster_announcements(cluster, B), announcements);
+            expect(cluster, 1U << A, MS(5));
+        }
+    }
+}
+
 /* The link of the VIP comes back, but the heartbeats of A do not. */
 static void test_a_yield_on_the_link_leaves_no_vacancy_to_a_third_node(void **unused)
 {
@@ -337,6 +355,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_standby_that_receives_nothing_costs_the_client_nothing),
         cmocka_unit_test(test_a_deaf_standby_that_hears_a_third_node_first_takes_no_client),
+        cmocka_unit_test(test_a_deaf_standby_takes_no_client_whenever_its_reception_returns),
         cmocka_unit_test(test_a_yield_on_the_link_leaves_no_vacancy_to_a_third_node),
         cmocka_unit_test(test_a_deaf_standby_of_higher_priority_does_not_win),
         cmocka_unit_test(test_a_deaf_holder_of_an_earlier_release_does_not_win_either),

@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: MIT
 """Open clusters: a key and a VIP are the whole configuration."""
 import json
+import os
 import shutil
+import signal
 
 import pytest
 
-from lab import answering, cluster as lab_cluster, config, earlier, paths, wire
+from lab import answering, cluster as lab_cluster, config, earlier, network, paths, wire
 
 VIP = lab_cluster.VIP
 FAST = {"interval": "100ms", "timeout": "400ms", "rise": 1, "fall": 1}
@@ -205,6 +207,26 @@ def test_a_node_that_was_down_learns_who_is_forgotten_after_the_others_restarted
     wait_listed(cluster, "n1", "n2")
     cluster.start("n3").settle("n1")
     cluster.wait_until(lambda: "!" not in files["n1"].read_text(), "the tombstone is dropped")
+
+
+@pytest.mark.parametrize("stops", [False, True], ids=("running", "stopping"))
+def test_nodes_that_join_while_the_disk_is_slow_are_stored(make_open, stops):
+    cluster = make_open(3).start("n1")
+    cluster.wait_holder("n1")
+    node = cluster["n1"]
+    writer, engine = node.pid_of("state"), node.engine_pid()
+    os.kill(writer, signal.SIGSTOP)
+    try:
+        wait_listed(cluster.start("n2"), "n1", "n2")
+        wait_listed(cluster.start("n3"), "n1", "n2", "n3")
+        if stops:
+            node.process.terminate()
+            cluster.wait_until(lambda: network.gone(engine), "the engine has ended")
+    finally:
+        os.kill(writer, signal.SIGCONT)
+    file = node.state / "members"
+    cluster.wait_until(lambda: file.exists() and "\nn3 " in file.read_text(), "n3 is stored")
+    assert "\nn2 " in file.read_text()
 
 
 @pytest.mark.parametrize("lines, names", [

@@ -62,8 +62,6 @@ static const struct sandbox_call calls[] = {
     {SCMP_SYS(ioctl), {{1, SANDBOX_WHOLE, FIONBIO}}},
     {SCMP_SYS(ioctl), {{1, SANDBOX_WHOLE, FIOCLEX}}},
     {SCMP_SYS(ioctl), {{1, SANDBOX_WHOLE, FIONREAD}}},
-    /* see state_link.c */
-    {SCMP_SYS(ioctl), {{1, SANDBOX_WHOLE, TIOCOUTQ}}},
 };
 
 int confine_engine(void)

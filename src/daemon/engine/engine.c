@@ -441,6 +441,7 @@ static void close_all(struct engine *engine)
         checker_link_close(&engine->checker);
     }
     connections_link_close(&engine->connections);
+    members_store_tombstones(engine);
     state_link_close(&engine->state);
     parent_link_close(&engine->parent);
     control_close(&engine->control);

@@ -230,7 +230,14 @@ static void store(struct engine *engine)
 
     conf_members_get(conf, conf_members_joined(conf, engine->core_config.self), &order.members);
     engine->members.forgotten = order.forgotten;
-    engine->members.is_unstored = !state_link_store_members(&engine->state, &order);
+    state_link_store_members(&engine->state, &order);
+}
+
+void members_store_tombstones(struct engine *engine)
+{
+    if (engine->members.discovery.is_open && has_other_tombstones(engine)) {
+        store(engine);
+    }
 }
 
 void members_reconfigure(struct engine *engine)
@@ -295,10 +302,7 @@ void members_second(struct engine *engine)
     if (looks && finds_own_addresses(engine) && udp_has_lost_address(&engine->udp)) {
         parent_link_look_around(&engine->parent);
     }
-    if (engine->members.is_unstored ||
-        (engine->members.discovery.is_open && has_other_tombstones(engine))) {
-        store(engine);
-    }
+    members_store_tombstones(engine);
     feed(engine, (struct discovery_event){.type = DISCOVERY_TIMER});
 }
 

@@ -18,6 +18,9 @@ bool members_receive(struct engine *engine, const uint8_t *bytes, size_t length)
 struct mono members_step(struct engine *engine);
 void members_second(struct engine *engine);
 
+/* Stores the tombstones if they have changed. For each second, and for the end. */
+void members_store_tombstones(struct engine *engine);
+
 /* The interface of a VIP has come up: this host may have other addresses, and other neighbours. */
 void members_on_link(struct engine *engine);
 

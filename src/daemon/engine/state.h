@@ -48,7 +48,6 @@ struct members {
     uint32_t manager_count;
     struct conf_address managers[IPC_MANAGERS_MAX];
     struct ipc_forgotten forgotten; /* as last read or stored */
-    bool is_unstored;               /* the state process did not take the last list */
     bool was_mute;
     uint64_t dropped; /* beacons */
 };

@@ -2,9 +2,7 @@
 #include "engine/state_link.h"
 
 #include <errno.h>
-#include <linux/sockios.h>
 #include <string.h>
-#include <sys/ioctl.h>
 
 #include "ipc/archive.h"
 #include "ipc/checker.h"
@@ -108,6 +106,25 @@ void state_link_store_epoch(struct state_link *link, uint32_t epoch)
     }
 }
 
+static void send_members(struct state_link *link)
+{
+    if (link->has_members && link->drained_fd >= 0 &&
+        ipc_packet_send(link->drained_fd, &link->members, sizeof link->members) == 0) {
+        link->has_members = false;
+        link->writes_members = true;
+    }
+}
+
+/* One list is under way at a time, as with the epoch. */
+void state_link_store_members(struct state_link *link, const struct ipc_remembered *members)
+{
+    link->members = *members;
+    link->has_members = true;
+    if (!link->writes_members) {
+        send_members(link);
+    }
+}
+
 static void on_stored(uv_poll_t *poll, int status, int events)
 {
     struct state_link *link = poll->data;
@@ -123,6 +140,11 @@ static void on_stored(uv_poll_t *poll, int status, int events)
     if (length == (long)sizeof answer && answer.sequence == IPC_EPOCH_SEQUENCE) {
         link->writes_epoch = false;
         send_epoch(link);
+        return;
+    }
+    if (length == (long)sizeof answer && answer.sequence == IPC_MEMBERS_SEQUENCE) {
+        link->writes_members = false;
+        send_members(link);
         return;
     }
     /* A process that was killed, and the next one, may both answer an order. */
@@ -147,16 +169,6 @@ void state_link_store_drained(struct state_link *link, const struct conf *conf, 
     if (link->sent == 0) {
         send_order(link);
     }
-}
-
-/* Never more than one list in the socket, which must keep room for an order to drain. */
-bool state_link_store_members(const struct state_link *link, const struct ipc_remembered *members)
-{
-    int waiting = 0;
-
-    return link->drained_fd < 0 ||
-           (ioctl(link->drained_fd, SIOCOUTQ, &waiting) == 0 && waiting == 0 &&
-            ipc_packet_send(link->drained_fd, members, sizeof *members) == 0);
 }
 
 static int watch(struct state_link *link, uv_poll_t *poll, int fd, uv_poll_cb on_readable)
@@ -186,6 +198,7 @@ void state_link_close(struct state_link *link)
         send_order(link);
     }
     send_epoch(link);
+    send_members(link);
     uv_close((uv_handle_t *)&link->patience, NULL);
     if (link->events_poll.data != NULL) {
         uv_close((uv_handle_t *)&link->events_poll, NULL);

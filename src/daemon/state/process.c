@@ -131,11 +131,11 @@ static void carry_out_order(struct state *state)
     } else if (length == (ssize_t)sizeof(order.epoch)) {
         epoch_file_write(state->setup->directory, state->setup->path, order.epoch.epoch);
         answer = (struct ipc_stored){.sequence = IPC_EPOCH_SEQUENCE};
-    }
-    if (length == (ssize_t)sizeof(order.members))
+    } else if (length == (ssize_t)sizeof(order.members)) {
         store_members(state, &order.members);
-    else
-        (void)ipc_packet_send(state->drained_fd, &answer, sizeof(answer));
+        answer = (struct ipc_stored){.sequence = IPC_MEMBERS_SEQUENCE};
+    }
+    (void)ipc_packet_send(state->drained_fd, &answer, sizeof(answer));
     (void)ipc_packet_receive(state->drained_fd, &order, sizeof(order));
 }
 

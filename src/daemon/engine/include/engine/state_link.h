@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * state_link: the engine's sockets to the state process, one for events and one for the files
- * "drained" and "epoch". That process may hang in a disk, and is replaced if it dies, so the engine
- * never waits for it: what it does not take is sent later.
+ * "drained", "epoch" and "members". That process may hang in a disk, and is replaced if it dies, so
+ * the engine never waits for it: what it does not take is sent later.
  */
 #ifndef ENGINE_STATE_LINK_H
 #define ENGINE_STATE_LINK_H
@@ -26,13 +26,16 @@ struct state_link {
     int error;                /* errno: why the newest order is not on the disk; or 0 */
     uint32_t epoch;           /* the newest */
     uint32_t epoch_sent;
-    bool writes_epoch; /* `epoch_sent` is not answered yet */
+    bool writes_epoch;             /* `epoch_sent` is not answered yet */
+    struct ipc_remembered members; /* the newest */
+    bool has_members;              /* `members` is not sent yet */
+    bool writes_members;           /* the list that was sent is not answered yet */
 };
 
 /* Takes the events of earlier runs as they come. The descriptors, `events` and `path` are set; the
  * descriptors stay the caller's. Returns 0 or -errno. */
 int state_link_open(struct state_link *link, uv_loop_t *loop);
-/* Also sends an order that still waits. */
+/* Also sends the orders that still wait. */
 void state_link_close(struct state_link *link);
 
 /* Sends the events that the process does not have yet, as far as it takes them now. */
@@ -45,7 +48,7 @@ void state_link_store_drained(struct state_link *link, const struct conf *conf, 
 /* Has the epoch stored, if it has changed [SPEC E1]. */
 void state_link_store_epoch(struct state_link *link, uint32_t epoch);
 
-/* Has the members stored. False: the process has orders left; try again later. */
-bool state_link_store_members(const struct state_link *link, const struct ipc_remembered *members);
+/* Has the members stored. A newer list replaces one that still waits. */
+void state_link_store_members(struct state_link *link, const struct ipc_remembered *members);
 
 #endif

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * state: how the engine has the files "drained" and "epoch" written by the state process, over a
- * SOCK_SEQPACKET socketpair. Events take another socketpair, so that an order never queues behind
- * them; see ipc/archive.h. A struct ipc_remembered is an order too, for the file "members", and
- * gets no answer.
+ * state: how the engine has the files "drained", "epoch" and "members" written by the state
+ * process, over a SOCK_SEQPACKET socketpair. Events take another socketpair, so that an order never
+ * queues behind them; see ipc/archive.h.
  */
 #ifndef IPC_STATE_H
 #define IPC_STATE_H
@@ -35,10 +34,12 @@ struct ipc_forgotten {
     uint32_t since_s[IPC_FORGOTTEN_MAX]; /* in seconds since 1970 */
 };
 
+/* Told from the other orders by its size. The answer has IPC_MEMBERS_SEQUENCE. */
 struct ipc_remembered {
     struct conf_members members;
     struct ipc_forgotten forgotten;
 };
+#define IPC_MEMBERS_SEQUENCE (UINT64_MAX - 1)
 
 struct ipc_stored {
     uint64_t sequence; /* of the order */

@@ -15,6 +15,9 @@ if(VG_WERROR)
   add_compile_options(-Werror)
 endif()
 
+# Without it, stat() and readdir() of a 32-bit program fail on large inode numbers, as on XFS.
+add_compile_definitions(_FILE_OFFSET_BITS=64)
+
 # One source tree, one build: no build path in the binaries, so that two builds are the same.
 if(NOT VG_COVERAGE)
   add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)

@@ -131,6 +131,7 @@ static void take_request(struct core *core, const struct event *event, uint8_t n
         action->link.vip = vip;
         __builtin_memcpy(action->link.mac, event->probe.mac, sizeof action->link.mac);
         if (event->probe.rank != 0) {
+            core->arbiters[vip].listens = (struct mono){0};
             vip_announce_again(core, vip); /* the other holder yields now */
         }
     }
@@ -168,10 +169,7 @@ void linkprobe_frame(struct core *core, uint8_t vip, const uint8_t mac[static 6]
     if (!is_seen && mono_elapsed(core->now, probe->sent) >= HOLDING_SPACING_NS) {
         send_probe(core, vip, false);
     }
-    /* A node whose reception has just returned has no clients to take back. */
-    bool has_clients =
-        own_rank(core, vip) != 0 && !mono_before(core->now, core->arbiters[vip].listens);
-    bool counters = is_seen ? split_brain_is_deaf(core, node) : has_clients;
+    bool counters = is_seen ? split_brain_is_deaf(core, node) : own_rank(core, vip) != 0;
     if (counters && may_counter(core, &core->arbiters[vip].counters)) {
         vip_announce_again(core, vip);
     }

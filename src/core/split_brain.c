@@ -153,8 +153,8 @@ void split_brain_look(struct core *core, uint8_t vip)
     /* This node may have to yield to a holder that does not hear it. That holder would not announce
      * the VIP again, so the clients stay with it meanwhile [SPEC R68]. */
     bool may_yield = !lease_is_needed(core, vip) && any_misses_this(core, serving(core, vip));
-    /* A holder whose reception has just returned may hear a standby before the holder that has the
-     * clients. An announcement would reset their connections [SPEC R78]. */
+    /* A holder whose reception has just returned listens until it has heard the other holder, and
+     * announces the VIP when it stops [SPEC R78]. */
     if ((rivals | yielded) != 0 && split_brain_better(core, vip) == NODE_NONE) {
         arbiter->listens = (struct mono){0};
     }

@@ -70,6 +70,7 @@ void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum re
     }
     outbox_change(core, &change);
     arbiter->state = state;
+    arbiter->listens = (struct mono){0};
     if (state == VIP_CLAIMING || state == VIP_HOLDING) {
         own_tell_link(core, vip);
     }
@@ -177,6 +178,12 @@ static const uint64_t announce_ns[] = {0, 50 * NS_PER_MS, 200 * NS_PER_MS, NS_PE
 void vip_announce(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
+    /* A node that was deaf would take the clients from a holder that it has not heard yet, and
+     * reset their connections [SPEC R78]. */
+    if (mono_before(core->now, arbiter->listens)) {
+        arbiter->announce_next = arbiter->listens;
+        return;
+    }
     vip_order(core, vip, ACTION_ANNOUNCE);
     uint64_t wait_ns = core->config.vips[vip].announce_refresh_ns;
     arbiter->vip_announce++;

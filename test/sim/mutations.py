@@ -580,8 +580,8 @@ UNITS = {
             "return is_outvoted(core, node);")]},
         "announcements are not countered": {"core/linkprobe.c": [(
             "    if (counters && ", "    if (counters && node == NODE_NONE && ")]},
-        "a node that was deaf counters the holder": {"core/linkprobe.c": [(
-            " && !mono_before(core->now, core->arbiters[vip].listens);", ";")]},
+        "a node that was deaf announces at once": {"core/vip.c": [(
+            "if (mono_before(core->now, arbiter->listens)) {", "if (false) {")]},
         "an unhealthy holder replies": {"core/linkprobe.c": [(
             "self) == TIER_HEALTHY;", "self) <= TIER_UNHEALTHY;")]},
         "a node that cannot reply stays dead": {"core/receive.c": [(

@@ -86,20 +86,30 @@ static void test_a_standby_that_receives_nothing_costs_the_client_nothing(void *
     }
 }
 
-static void test_a_deaf_standby_that_hears_a_third_node_first_takes_no_client(void **unused)
+static void hear_third_node_first(uint64_t deaf_ns)
 {
-    (void)unused;
     struct cluster *cluster = start(3);
     cluster_deafen(cluster, B, true);
-    cluster_run(cluster, MS(20000));
+    cluster_run(cluster, deaf_ns - MS(2999));
     cluster_hold(cluster, C, B, MS(3000));
-    cluster_hold(cluster, A, B, MS(3020));
+    cluster_hold(cluster, A, B, MS(3100));
     cluster_run(cluster, MS(2999));
-    uint64_t announcements = cluster_announcements(cluster, B);
     cluster_deafen(cluster, B, false);
+    cluster_run(cluster, MS(2));
+    uint64_t announcements = cluster_announcements(cluster, B);
     cluster_run(cluster, MS(1000));
     assert_int_equal(cluster_announcements(cluster, B), announcements);
     expect(cluster, 1U << A, MS(5));
+}
+
+/* Also if the next announcement of its series is due before it hears the holder. */
+static void test_a_deaf_standby_that_hears_a_third_node_first_takes_no_client(void **unused)
+{
+    (void)unused;
+    hear_third_node_first(MS(23000));
+    for (uint64_t deaf_ns = MS(7000); deaf_ns < MS(8000); deaf_ns += MS(50)) {
+        hear_third_node_first(deaf_ns);
+    }
 }
 
 /* The first thing that it receives may be an announcement of the holder, or any other packet. */

@@ -4,6 +4,7 @@ import json
 import os
 import shutil
 import signal
+import time
 
 import pytest
 
@@ -227,6 +228,19 @@ def test_nodes_that_join_while_the_disk_is_slow_are_stored(make_open, stops):
     file = node.state / "members"
     cluster.wait_until(lambda: file.exists() and "\nn3 " in file.read_text(), "n3 is stored")
     assert "\nn2 " in file.read_text()
+
+
+def test_a_reload_while_the_node_waits_for_its_address_keeps_the_tombstones(make_open):
+    cluster = make_open(1, join=["10.77.0.3"], node={"n1": {"address": "10.77.0.250"}})
+    node = cluster["n1"]
+    file = node.state / "members"
+    node.state.mkdir()
+    file.write_text(f"lab\n!0000abcd {int(time.time())}\n")
+    cluster.start().wait_until(node.status, "the daemon replies")
+    node.write_config({**cluster.config, "interval": "200ms"})
+    assert node.tool("reload").returncode == 0
+    assert node.stop() == 0
+    assert "!0000abcd " in file.read_text()
 
 
 @pytest.mark.parametrize("lines, names", [

@@ -226,7 +226,9 @@ void members_start(struct engine *engine)
 static void store(struct engine *engine)
 {
     const struct conf *conf = &engine->conf;
-    struct ipc_remembered order = {.forgotten = list_forgotten(engine)};
+    /* Until the core runs, discovery has not recalled the stored tombstones. */
+    struct ipc_remembered order = {.forgotten = engine->running ? list_forgotten(engine)
+                                                                : engine->members.forgotten};
 
     conf_members_get(conf, conf_members_joined(conf, engine->core_config.self), &order.members);
     engine->members.forgotten = order.forgotten;

@@ -62,7 +62,11 @@ static void hold(struct core *core, uint8_t vip)
         return;
     }
     if (elected == NODE_NONE) {
-        vip_release(core, vip, NODE_NONE, why_nobody_is_elected(core, vip));
+        enum reason reason = why_nobody_is_elected(core, vip);
+        /* If heartbeats cannot be sent, the deadline or the interface ends it [SPEC R64]. */
+        if (reason == REASON_ROLE_LOST || !members_miss_this(core)) {
+            vip_release(core, vip, NODE_NONE, reason);
+        }
         return;
     }
     const struct record_vip *entry = members_entry(core, elected, vip);

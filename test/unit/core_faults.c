@@ -28,6 +28,25 @@ static void test_who_cannot_be_heard_lets_the_deadline_pass_if_somebody_lives(vo
     free(core);
 }
 
+/* As with the later VIPs of a group, for which no other node is ready. The news that the interface
+ * is down, and so the true reason, may come just after the heartbeat that failed. */
+static void test_who_cannot_be_heard_and_has_no_successor_waits_for_the_deadline(void **unused)
+{
+    (void)unused;
+    struct core *core = new_core();
+    hold(core);
+    struct record other = record_of(1, 1, VIP_STANDBY);
+    other.vips[0].ready = VIP_READY_NO;
+    hear(core, 1, &other);
+    step(core, 1000, (struct event){.type = EVENT_MUTE, .mute.mute = true});
+    assert_int_equal(core->arbiters[0].elected, NODE_NONE);
+    assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
+    step(core, 2 * T_NS, (struct event){.type = EVENT_TIMER});
+    assert_int_equal(core->arbiters[0].state, VIP_RELEASING);
+    assert_int_equal(core->arbiters[0].reason, REASON_MUTE);
+    free(core);
+}
+
 /* The keeper gets no deadline of a heartbeat that could not be sent: the node must not say that it
  * holds the VIP for longer than the keeper lets it [SPEC R37, R64]. */
 static void test_a_heartbeat_that_could_not_be_sent_extends_no_deadline(void **unused)
@@ -374,6 +393,7 @@ int main(void)
         cmocka_unit_test(test_a_last_will_moves_the_vip_in_that_very_step),
         cmocka_unit_test(test_a_last_will_of_another_incarnation_changes_nothing),
         cmocka_unit_test(test_who_cannot_be_heard_lets_the_deadline_pass_if_somebody_lives),
+        cmocka_unit_test(test_who_cannot_be_heard_and_has_no_successor_waits_for_the_deadline),
         cmocka_unit_test(test_a_heartbeat_that_could_not_be_sent_extends_no_deadline),
         cmocka_unit_test(test_who_cannot_be_heard_and_is_alone_keeps_its_address),
         cmocka_unit_test(test_what_waits_in_the_sockets_is_read_before_a_vip_is_taken),

@@ -410,6 +410,10 @@ void conflict_heard(struct core *core, uint8_t node)
 {
     struct member *member = &core->members[node];
     const struct record_link *link = &member->record.link;
+    if (member->hears_me && !member->knows_taken) {
+        core->link_urgent |= core->members[core->config.self].taken; /* in turn takes seconds */
+    }
+    member->knows_taken = member->hears_me;
     if (link->other != MAC_NONE) {
         remember(member, link->other);
     }
@@ -517,7 +521,10 @@ void conflict_step(struct core *core)
 
 struct mono conflict_deadline(const struct core *core)
 {
-    struct mono deadline = MONO_NEVER;
+    /* A record reports one VIP, so the next that is taken needs a step of its own. */
+    bool has_more = conflict_is_urgent(core) &&
+                    (core->link_urgent & core->members[core->config.self].taken) != 0;
+    struct mono deadline = has_more ? mono_add(core->now, NS_PER_MS) : MONO_NEVER;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         const struct conflict *conflict = &core->conflicts[vip];
         if (conflict->strange != MAC_NONE) {

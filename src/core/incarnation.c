@@ -217,6 +217,7 @@ static void confirm(struct core *core, uint8_t node, const struct echo *proof, u
     member->samples = 0;
     member->next_ns = 0;
     member->hears_me = true;
+    member->knows_taken = false;
     member->votes_in = 0;
     core->peer_heard = true;
     if (peer == node) {

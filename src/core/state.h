@@ -80,6 +80,7 @@ struct member {
     struct record record;
     uint64_t links_told;         /* bit per VIP of which it has told its MAC */
     uint64_t taken;              /* bit per VIP that another program of its host has, as it says */
+    bool knows_taken;            /* it has been sent those of this node since it hears it */
     uint64_t macs[VIPS_MAX];     /* of its interfaces, as it has told */
     uint64_t others[OTHER_MACS]; /* of other interfaces of it, as it has told; the newest first. Of
                                     this node: as the keeper says */

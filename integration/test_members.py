@@ -350,7 +350,6 @@ def test_a_cluster_goes_from_closed_to_open_and_back_without_a_gap(make_cluster)
 
 
 @pytest.mark.skipif(earlier.missing() is not None, reason="the earlier version is not here")
-@pytest.mark.skipif(not earlier.directory().is_dir(), reason="the earlier version is not built")
 def test_an_open_node_runs_beside_closed_ones_of_the_earlier_version(make_cluster):
     cluster = make_cluster(2)
     cluster["n2"].programs = earlier.programs()

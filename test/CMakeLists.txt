@@ -46,7 +46,7 @@ add_subdirectory(systemd)
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
   add_test(NAME model COMMAND python3 ${CMAKE_SOURCE_DIR}/proto/model/check.py
                               progress-bound half-is-enough)
-  set_tests_properties(model PROPERTIES TIMEOUT 1800 SKIP_RETURN_CODE 77)
+  set_tests_properties(model PROPERTIES TIMEOUT 1800 LABELS model SKIP_RETURN_CODE 77)
 endif()
 
 # The tree's own rules, and what clang and its tools see that gcc does not.

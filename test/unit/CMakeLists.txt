@@ -87,7 +87,7 @@ foreach(part election health timing)
   target_include_directories(test_core_${part} PRIVATE ${CMAKE_SOURCE_DIR}/src/core)
 endforeach()
 foreach(part address change conflict faults freed gossip handover kept membership pace reload
-    rivals renewal routed slots start suspicion swarm verify view votes)
+    rivals renewal routed slots start suspicion swarm taken verify view votes)
   vg_test(core_${part} SOURCES core_${part}.c core_support.c LINK vg_core)
   target_include_directories(test_core_${part} PRIVATE ${CMAKE_SOURCE_DIR}/src/core)
 endforeach()

@@ -29,13 +29,11 @@ void cluster_tell_frame(struct cluster *cluster, uint8_t node, struct event even
                                         .event = event});
 }
 
-/* Only other holders act on an announcement, so only they are told of it. */
 void cluster_announce_on_link(struct cluster *cluster, uint8_t node, uint8_t vip)
 {
     struct event event = {.type = EVENT_FRAME, .frame = {.vip = vip, .mac = {2, [5] = node}}};
     for (uint8_t other = 0; other < cluster->config.node_count; other++) {
-        if (node < cluster->config.node_count && cluster->hosts[other].vips[vip].present &&
-            cluster_frame_arrives(cluster, vip, node, other)) {
+        if (node < cluster->config.node_count && cluster_frame_arrives(cluster, vip, node, other)) {
             cluster_tell_frame(cluster, other, event);
         }
     }

@@ -86,28 +86,28 @@ dual
 [ 4050.998] A vip0 holder A -> B: a higher-ranked node claims the VIP
 [ 4050.998] A vip3 holder C -> B: the holder handed the VIP over
 [ 4051.152] C vip0 holder A -> B: the holder handed the VIP over
-[ 7220.857] C vip2 holder A -> -: the holder stopped responding
-[ 7220.857] C vip4 holder A -> -: the holder stopped responding
-[ 7220.857] C vip6 holder A -> -: the holder stopped responding
-[ 7220.857] C vip7 holder A -> -: the holder stopped responding
-[ 7220.957] C vip0 standby -> claiming (B): the holder stopped responding
-[ 7220.957] C vip2 standby -> claiming: the VIP had no holder
-[ 7220.957] C vip3 standby -> claiming (B): the holder stopped responding
-[ 7220.957] C vip4 standby -> claiming: the VIP had no holder
-[ 7220.957] C vip6 standby -> claiming: the VIP had no holder
-[ 7220.957] C vip7 standby -> claiming: the VIP had no holder
-[ 7221.057] C vip0 claiming -> holding (B): the holder stopped responding
-[ 7221.057] C vip0 holder B -> C: the holder stopped responding
-[ 7221.157] C vip2 claiming -> holding: the VIP had no holder
-[ 7221.157] C vip2 holder - -> C: the VIP had no holder
-[ 7221.257] C vip3 claiming -> holding (B): the holder stopped responding
-[ 7221.257] C vip3 holder B -> C: the holder stopped responding
-[ 7221.357] C vip4 claiming -> holding: the VIP had no holder
-[ 7221.357] C vip4 holder - -> C: the VIP had no holder
-[ 7221.457] C vip6 claiming -> holding: the VIP had no holder
-[ 7221.457] C vip6 holder - -> C: the VIP had no holder
-[ 7221.557] C vip7 claiming -> holding: the VIP had no holder
-[ 7221.557] C vip7 holder - -> C: the VIP had no holder
+[ 7220.817] C vip2 holder A -> -: the holder stopped responding
+[ 7220.817] C vip4 holder A -> -: the holder stopped responding
+[ 7220.817] C vip6 holder A -> -: the holder stopped responding
+[ 7220.817] C vip7 holder A -> -: the holder stopped responding
+[ 7220.930] C vip0 standby -> claiming (B): the holder stopped responding
+[ 7220.930] C vip2 standby -> claiming: the VIP had no holder
+[ 7220.930] C vip3 standby -> claiming (B): the holder stopped responding
+[ 7220.930] C vip4 standby -> claiming: the VIP had no holder
+[ 7220.930] C vip6 standby -> claiming: the VIP had no holder
+[ 7220.930] C vip7 standby -> claiming: the VIP had no holder
+[ 7221.030] C vip0 claiming -> holding (B): the holder stopped responding
+[ 7221.030] C vip0 holder B -> C: the holder stopped responding
+[ 7221.130] C vip2 claiming -> holding: the VIP had no holder
+[ 7221.130] C vip2 holder - -> C: the VIP had no holder
+[ 7221.230] C vip3 claiming -> holding (B): the holder stopped responding
+[ 7221.230] C vip3 holder B -> C: the holder stopped responding
+[ 7221.330] C vip4 claiming -> holding: the VIP had no holder
+[ 7221.330] C vip4 holder - -> C: the VIP had no holder
+[ 7221.430] C vip6 claiming -> holding: the VIP had no holder
+[ 7221.430] C vip6 holder - -> C: the VIP had no holder
+[ 7221.530] C vip7 claiming -> holding: the VIP had no holder
+[ 7221.530] C vip7 holder - -> C: the VIP had no holder
 = vip0: C
 = vip1: C
 = vip2: C

@@ -150,8 +150,11 @@ def test_a_node_that_gets_another_address_leaves_the_vip_to_the_other(make):
     wait_no_problem(cluster)
 
 
-def test_an_interface_that_was_downed_and_upped_at_once_leaves_no_second_holder(make):
+@pytest.mark.parametrize("unresolved", ([], ["n2"]), ids=("plain", "lost_arp"))
+def test_an_interface_that_was_downed_and_upped_at_once_leaves_no_second_holder(make, unresolved):
+    """After a lost ARP request n1 hears n2 for a second, but n2 does not hear n1."""
     cluster = make()
+    cluster.net.lose_first_arp("n1", unresolved)
     cluster.net.hosts["n1"].ns.ip("link set eth0 down", "link set eth0 up")
     cluster.wait_stable()
     reaches(cluster, next(iter(cluster.holders())))

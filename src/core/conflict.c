@@ -411,7 +411,8 @@ void conflict_heard(struct core *core, uint8_t node)
     struct member *member = &core->members[node];
     const struct record_link *link = &member->record.link;
     if (member->hears_me && !member->knows_taken) {
-        core->link_urgent |= core->members[core->config.self].taken; /* in turn takes seconds */
+        /* Records report one VIP each, so waiting for their turn would take seconds. */
+        core->link_urgent |= core->members[core->config.self].taken;
     }
     member->knows_taken = member->hears_me;
     if (link->other != MAC_NONE) {

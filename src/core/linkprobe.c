@@ -92,6 +92,9 @@ void linkprobe_received(struct core *core, struct mono at)
         struct linkprobe *probe = &core->arbiters[vip].linkprobe;
         if (probe->runs && probe->received.ns == 0 && mono_reached(at, probe->since)) {
             probe->received = core->now;
+            if (probe->waits == REASON_NO_RECEPTION) {
+                probe->next = core->now; /* the holder's replies so far could not have arrived */
+            }
             core->dirty = true;
         }
     }

@@ -2,7 +2,8 @@
 /*
  * rejoin: a link that goes down takes the kernel's neighbour entries along. The kernel asks for
  * them once per second and keeps the datagrams meanwhile. So silence just after a link's return
- * does not show that nobody holds a VIP [SPEC R40].
+ * does not show that nobody holds a VIP, and a peer that is heard may still be about to take it
+ * [SPEC R40].
  */
 #include "rejoin.h"
 
@@ -16,12 +17,25 @@
 /* A driver may poll the carrier once per second, and the kernel may tell of it a second later. */
 #define NOTICE_NS (2 * NS_PER_S)
 
+static uint64_t peers_not_hearing(const struct core *core)
+{
+    uint64_t peers = 0;
+    for (uint8_t node = 0; node < core->config.node_count; node++) {
+        if (members_is_peer(core, node) && members_is_live(core, node) &&
+            !core->members[node].hears_me) {
+            peers |= BIT(node);
+        }
+    }
+    return peers;
+}
+
 void rejoin_lose(struct core *core, uint8_t vip)
 {
     struct rejoin *rejoin = &core->arbiters[vip].rejoin;
     if (!rejoin->is_lost) {
         rejoin->is_lost = true;
         rejoin->lost = core->now;
+        rejoin->unreached = peers_not_hearing(core);
     }
     if (rejoin->down.ns == 0) {
         rejoin->down = core->now;
@@ -59,12 +73,31 @@ static bool has_spoken(const struct member *member, const struct arbiter *arbite
            !mono_before(mono_max(member->heard, member->answered), arbiter->asking.since);
 }
 
-/* Could the node hold the VIP, though no record that counts says so? */
+/* Has the node answered since the hello began, or has one that it hears and that can relay? */
+static bool is_reached(const struct core *core, uint8_t node, const struct arbiter *arbiter)
+{
+    const struct record *record = &core->members[node].record;
+    for (uint8_t other = 0; other < core->config.node_count; other++) {
+        if (members_is_peer(core, other) &&
+            mono_reached(core->members[other].answered, arbiter->asking.since) &&
+            (other == node || !members_may_miss(core, record, other))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Could the node hold the VIP, or take it at any moment, though no record that counts says so? */
 static bool is_missed(const struct core *core, uint8_t node, const struct arbiter *arbiter)
 {
     const struct member *member = &core->members[node];
+    if (members_is_live(core, node)) {
+        /* A path that was broken before the link was lost is not worth waiting for. */
+        bool was_reached = (arbiter->rejoin.unreached & BIT(node)) == 0;
+        return !has_spoken(member, arbiter) || (was_reached && !is_reached(core, node, arbiter));
+    }
     if (member->state != MEMBER_DEAD) {
-        return members_is_live(core, node) && !has_spoken(member, arbiter);
+        return false;
     }
     if (has_spoken(member, arbiter)) {
         /* It beats as a holder does, but stays dead until it can be asked [SPEC R38]. */

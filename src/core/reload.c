@@ -61,6 +61,7 @@ static void forget_in_arbiter(struct arbiter *arbiter, const struct core_reload 
     arbiter->released &= ~reload->nodes;
     arbiter->yielded &= ~reload->nodes;
     arbiter->seen &= ~reload->nodes;
+    arbiter->rejoin.unreached &= ~reload->nodes;
 }
 
 /* Promises of this voter stay valid even for nodes that are not in the file any more [SPEC

@@ -103,6 +103,7 @@ struct rejoin {
     struct mono lost;     /* first */
     struct mono down;     /* since then it is down now; 0: it is not */
     struct mono resolved; /* by then the kernel has found its neighbours */
+    uint64_t unreached;   /* live peers that did not hear this node before the loss */
 };
 
 /* The link probes of a standby whose holder is silent [SPEC R74..R76]. */

@@ -502,6 +502,15 @@ UNITS = {
             "down_ns < timing_detection(core->config.interval_ns)", "down_ns != UINT64_MAX")]},
         "no node that has left starts during a long outage": {"core/start.c": [(
             " && !rejoin_waits(core, vip))) {", ")) {")]},
+        "a standby that is heard and cannot be asked is not missed": {"core/rejoin.c": [(
+            "(was_reached && !is_reached(core, node, arbiter))",
+            "(was_reached && !is_reached(core, node, arbiter) && node == NODE_NONE)")]},
+        "any node that answers is a relay": {"core/rejoin.c": [(
+            "(other == node || !members_may_miss(", "(other != NODE_NONE || !members_may_miss(")]},
+        "no node that answers is a relay": {"core/rejoin.c": [(
+            "(other == node || !members_may_miss(", "(other == node && !members_may_miss(")]},
+        "a standby that was deaf before is waited for": {"core/rejoin.c": [(
+            "unreached = peers_not_hearing(core);", "unreached &= peers_not_hearing(core);")]},
         "a node without peers waits for them": {"core/rejoin.c": [("core->size > 1 && ", "")]},
         "a node that can send again does not wait for its kernel": {"core/core.c": [(
             "start_unmuted(core);", "start_hello(core);")]},
@@ -582,6 +591,8 @@ UNITS = {
             "    if (counters && ", "    if (counters && node == NODE_NONE && ")]},
         "a node that was deaf announces at once": {"core/vip.c": [(
             "if (mono_before(core->now, arbiter->listens)) {", "if (false) {")]},
+        "a node that receives again claims without a probe": {"core/linkprobe.c": [(
+            "probe->next = core->now; /* the holder's", "(void)0; /* the holder's")]},
         "an unhealthy holder replies": {"core/linkprobe.c": [(
             "self) == TIER_HEALTHY;", "self) <= TIER_UNHEALTHY;")]},
         "a node that cannot reply stays dead": {"core/receive.c": [(

@@ -220,6 +220,23 @@ static void test_a_pause_in_reception_moves_nothing(void **unused)
     pause_reception(&config, MS(600));
 }
 
+/* The first packet after the pause is not the holder's, and only a link probe can find that. */
+static void test_a_pause_in_reception_moves_nothing_while_the_holder_is_cut_off(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start(2);
+    cut_heartbeats(cluster);
+    for (uint64_t pause_ms = 600; pause_ms < 700; pause_ms++) {
+        cluster_run(cluster, MS(3007));
+        cluster_deafen(cluster, B, true);
+        cluster_run(cluster, MS(pause_ms));
+        cluster_deafen(cluster, B, false);
+        cluster_unreachable(cluster, B, A);
+    }
+    assert_int_equal(cluster_takeovers(cluster), 0);
+    expect(cluster, 1U << A, 0);
+}
+
 static void test_a_reply_from_the_gateway_keeps_the_failover_fast(void **unused)
 {
     (void)unused;
@@ -373,6 +390,7 @@ int main(void)
         cmocka_unit_test(test_a_deaf_holder_of_an_earlier_release_does_not_win_either),
         cmocka_unit_test(test_a_deaf_node_does_not_block_the_next_failover),
         cmocka_unit_test(test_a_pause_in_reception_moves_nothing),
+        cmocka_unit_test(test_a_pause_in_reception_moves_nothing_while_the_holder_is_cut_off),
         cmocka_unit_test(test_a_reply_from_the_gateway_keeps_the_failover_fast),
         cmocka_unit_test(test_a_reply_from_a_third_node_keeps_the_failover_fast),
         cmocka_unit_test(test_the_wait_for_reception_is_bounded),

@@ -22,23 +22,33 @@ enum {
     NODES
 };
 
-static struct cluster *start(enum vip_mode mode, uint64_t seed)
+static struct cluster_config config_of(enum vip_mode mode, uint64_t seed)
 {
-    struct cluster_config config = {.node_count = NODES,
-                                    .vip_count = 1,
-                                    .interval_ns = T_NS,
-                                    .preempt = true,
-                                    .mode = mode,
-                                    .hosts_remember = true,
-                                    .priority = {200, 150, 100},
-                                    .seed = seed};
-    struct cluster *cluster = cluster_new(&config);
-    for (uint8_t node = 0; node < NODES; node++) {
+    return (struct cluster_config){.node_count = NODES,
+                                   .vip_count = 1,
+                                   .interval_ns = T_NS,
+                                   .preempt = true,
+                                   .mode = mode,
+                                   .hosts_remember = true,
+                                   .priority = {200, 150, 100},
+                                   .seed = seed};
+}
+
+static struct cluster *start_as(const struct cluster_config *config)
+{
+    struct cluster *cluster = cluster_new(config);
+    for (uint8_t node = 0; node < config->node_count; node++) {
         cluster_start(cluster, node);
     }
     cluster_run(cluster, 3 * NS_PER_S);
     assert_int_equal(cluster_holders(cluster, 0), 1U << RETURNING);
     return cluster;
+}
+
+static struct cluster *start(enum vip_mode mode, uint64_t seed)
+{
+    const struct cluster_config config = config_of(mode, seed);
+    return start_as(&config);
 }
 
 /* Frees the cluster. */
@@ -90,6 +100,45 @@ static void test_a_node_waits_for_a_holder_that_it_hears_and_cannot_ask(void **u
     (void)unused;
     come_back_into((struct silence){2 * NS_PER_S, 0, 0});
     come_back_into((struct silence){2 * NS_PER_S, NS_PER_S, 0});
+}
+
+/* The standby hears nothing, so it takes over at any moment; the returning node hears it. */
+static void test_a_node_waits_for_a_standby_that_it_hears_and_cannot_ask(void **unused)
+{
+    (void)unused;
+    for (uint64_t down_ms = 0; down_ms < 700; down_ms++) {
+        struct cluster_config config = config_of(VIP_AVAILABLE, down_ms + 1);
+        config.node_count = 2;
+        config.has_no_neighbours = true;
+        struct cluster *cluster = start_as(&config);
+        cluster_run(cluster, down_ms * 37 % 1000 * NS_PER_MS);
+        cluster_link(cluster, RETURNING, false);
+        cluster_run(cluster, down_ms * NS_PER_MS);
+        cluster_cut_beats(cluster, RETURNING, HOLDER);
+        cluster_link(cluster, RETURNING, true);
+        cluster_run(cluster, NS_PER_S);
+        cluster_cut(cluster, RETURNING, HOLDER, false);
+        expect_clean_return(cluster);
+    }
+}
+
+/* A node that answers is no help unless the standby hears it. */
+static void test_two_nodes_wait_for_a_standby_that_hears_neither(void **unused)
+{
+    (void)unused;
+    for (uint64_t down_ms = 0; down_ms < 700; down_ms += 3) {
+        struct cluster_config config = config_of(VIP_AVAILABLE, down_ms + 1);
+        config.has_no_neighbours = true;
+        struct cluster *cluster = start_as(&config);
+        cluster_link(cluster, RETURNING, false);
+        cluster_link(cluster, THIRD, false);
+        cluster_run(cluster, down_ms * NS_PER_MS);
+        cluster_hold(cluster, RETURNING, HOLDER, NS_PER_S);
+        cluster_hold(cluster, THIRD, HOLDER, NS_PER_S);
+        cluster_link(cluster, RETURNING, true);
+        cluster_link(cluster, THIRD, true);
+        expect_clean_return(cluster);
+    }
 }
 
 /* The interface of the heartbeats has no VIP: only a heartbeat that is sent shows its return. */
@@ -202,6 +251,33 @@ static void test_a_node_that_misses_nobody_does_not_wait(void **unused)
     assert_in_range(return_ns(start_with(1), T_NS), 2 * T_NS, 4 * T_NS);
 }
 
+static void test_a_node_does_not_wait_for_a_standby_that_a_relay_reaches(void **unused)
+{
+    (void)unused;
+    for (uint64_t phase_ms = 0; phase_ms < 1000; phase_ms += 50) {
+        struct cluster *cluster = start_with(3);
+        cluster_run(cluster, phase_ms * NS_PER_MS);
+        cluster_mark(cluster);
+        cluster_link(cluster, RETURNING, false);
+        cluster_cut(cluster, RETURNING, HOLDER, true);
+        cluster_link(cluster, RETURNING, true);
+        cluster_run(cluster, 5 * NS_PER_S);
+        assert_in_range(cluster_gap_ns(cluster, 0), 0, 4 * T_NS);
+        cluster_free(cluster);
+    }
+}
+
+/* That standby holds the VIP too, and serves no client. */
+static void test_a_node_does_not_wait_for_a_standby_that_was_deaf_before(void **unused)
+{
+    (void)unused;
+    struct cluster *cluster = start_with(2);
+    cluster_deafen(cluster, HOLDER, true);
+    cluster_run(cluster, 10 * NS_PER_S);
+    /* Its next slow heartbeat shows that it can send again, and then it runs a hello. */
+    assert_in_range(return_ns(cluster, NS_PER_MS), 0, 13 * T_NS);
+}
+
 static void test_a_cluster_of_one_node_waits_for_nobody(void **unused)
 {
     (void)unused;
@@ -246,11 +322,15 @@ int main(void)
         cmocka_unit_test(test_a_node_waits_while_its_questions_reach_nobody),
         cmocka_unit_test(test_a_node_waits_while_it_hears_nobody),
         cmocka_unit_test(test_a_node_waits_for_a_holder_that_it_hears_and_cannot_ask),
+        cmocka_unit_test(test_a_node_waits_for_a_standby_that_it_hears_and_cannot_ask),
+        cmocka_unit_test(test_two_nodes_wait_for_a_standby_that_hears_neither),
         cmocka_unit_test(test_a_node_waits_when_it_can_send_again),
         cmocka_unit_test(test_two_nodes_that_return_together_wait_for_the_third),
         cmocka_unit_test(test_a_node_waits_for_a_peer_that_started_during_a_long_outage),
         cmocka_unit_test(test_a_node_waits_anew_after_a_second_outage),
         cmocka_unit_test(test_a_node_that_misses_nobody_does_not_wait),
+        cmocka_unit_test(test_a_node_does_not_wait_for_a_standby_that_a_relay_reaches),
+        cmocka_unit_test(test_a_node_does_not_wait_for_a_standby_that_was_deaf_before),
         cmocka_unit_test(test_a_cluster_of_one_node_waits_for_nobody),
         cmocka_unit_test(test_the_wait_for_a_dead_node_is_bounded_and_needless_with_votes),
         cmocka_unit_test(test_a_link_that_flaps_does_not_prolong_the_wait),

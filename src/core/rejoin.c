@@ -73,7 +73,7 @@ static bool has_spoken(const struct member *member, const struct arbiter *arbite
            !mono_before(mono_max(member->heard, member->answered), arbiter->asking.since);
 }
 
-/* Has the node answered since the hello began, or has one that it hears and that can relay? */
+/* Has the node answered since the hello began, or has a possible relay that it hears directly? */
 static bool is_reached(const struct core *core, uint8_t node, const struct arbiter *arbiter)
 {
     const struct record *record = &core->members[node].record;
@@ -88,13 +88,15 @@ static bool is_reached(const struct core *core, uint8_t node, const struct arbit
 }
 
 /* Could the node hold the VIP, or take it at any moment, though no record that counts says so? */
-static bool is_missed(const struct core *core, uint8_t node, const struct arbiter *arbiter)
+static bool is_missed(const struct core *core, uint8_t vip, uint8_t node)
 {
+    const struct arbiter *arbiter = &core->arbiters[vip];
     const struct member *member = &core->members[node];
     if (members_is_live(core, node)) {
         /* A path that was broken before the link was lost is not worth waiting for. */
-        bool was_reached = (arbiter->rejoin.unreached & BIT(node)) == 0;
-        return !has_spoken(member, arbiter) || (was_reached && !is_reached(core, node, arbiter));
+        uint64_t rivals = core->config.vips[vip].candidates & ~arbiter->rejoin.unreached;
+        return !has_spoken(member, arbiter) ||
+               ((rivals & BIT(node)) != 0 && !is_reached(core, node, arbiter));
     }
     if (member->state != MEMBER_DEAD) {
         return false;
@@ -113,7 +115,7 @@ bool rejoin_waits(const struct core *core, uint8_t vip)
     bool hears = false;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         if (members_is_peer(core, node)) {
-            misses |= is_missed(core, node, arbiter);
+            misses |= is_missed(core, vip, node);
             hears |= has_spoken(&core->members[node], arbiter);
         }
     }

@@ -503,8 +503,10 @@ UNITS = {
         "no node that has left starts during a long outage": {"core/start.c": [(
             " && !rejoin_waits(core, vip))) {", ")) {")]},
         "a standby that is heard and cannot be asked is not missed": {"core/rejoin.c": [(
-            "(was_reached && !is_reached(core, node, arbiter))",
-            "(was_reached && !is_reached(core, node, arbiter) && node == NODE_NONE)")]},
+            "&& !is_reached(core, node, arbiter))",
+            "&& !is_reached(core, node, arbiter) && node == NODE_NONE)")]},
+        "a witness is waited for": {"core/rejoin.c": [(
+            "core->config.vips[vip].candidates & ~arbiter", "~arbiter")]},
         "any node that answers is a relay": {"core/rejoin.c": [(
             "(other == node || !members_may_miss(", "(other != NODE_NONE || !members_may_miss(")]},
         "no node that answers is a relay": {"core/rejoin.c": [(

@@ -267,6 +267,17 @@ static void test_a_node_does_not_wait_for_a_standby_that_a_relay_reaches(void **
     }
 }
 
+static void test_a_node_does_not_wait_to_reach_a_witness(void **unused)
+{
+    (void)unused;
+    struct cluster_config config = config_of(VIP_AVAILABLE, 1);
+    config.node_count = 2;
+    config.witnesses = 1U << HOLDER;
+    struct cluster *cluster = start_as(&config);
+    cluster_hold(cluster, RETURNING, HOLDER, 2 * NS_PER_S);
+    assert_in_range(return_ns(cluster, 0), 0, 5 * T_NS);
+}
+
 /* That standby holds the VIP too, and serves no client. */
 static void test_a_node_does_not_wait_for_a_standby_that_was_deaf_before(void **unused)
 {
@@ -330,6 +341,7 @@ int main(void)
         cmocka_unit_test(test_a_node_waits_anew_after_a_second_outage),
         cmocka_unit_test(test_a_node_that_misses_nobody_does_not_wait),
         cmocka_unit_test(test_a_node_does_not_wait_for_a_standby_that_a_relay_reaches),
+        cmocka_unit_test(test_a_node_does_not_wait_to_reach_a_witness),
         cmocka_unit_test(test_a_node_does_not_wait_for_a_standby_that_was_deaf_before),
         cmocka_unit_test(test_a_cluster_of_one_node_waits_for_nobody),
         cmocka_unit_test(test_the_wait_for_a_dead_node_is_bounded_and_needless_with_votes),

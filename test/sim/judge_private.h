@@ -76,7 +76,7 @@ bool judge_votes_twice(const struct judge *judge);
 /* Mode quorum: two that have it, for any time at all [SPEC S1]. */
 void judge_two(struct judge *judge);
 /* May the node have the votes of a majority? They travel straight and both ways [SPEC R91]. */
-bool judge_hears_majority(const struct judge *judge, uint8_t node);
+bool judge_hears_majority(const struct judge *judge, uint8_t node, uint8_t vip);
 /* What mode quorum adds to the bounds of S3: a voter that has started says nothing at first. */
 uint64_t judge_voting_ns(const struct judge *judge);
 /* A standby says that a holder does not answer. */

@@ -46,12 +46,64 @@ uint64_t judge_rivals(const struct judge *judge, uint8_t vip)
     return rivals;
 }
 
+static bool is_up(const struct judge *judge, uint8_t node)
+{
+    return judge->nodes[node].down_since_ns == NEVER && !judge->nodes[node].in_order;
+}
+
+/* While a node changes from some voters to others, it claims and grants with a majority of the
+ * former ones alone [SPEC R101]: without them it is no voter. */
+static bool is_voter(const struct judge *judge, uint8_t node)
+{
+    struct vip_view view = {0};
+    for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
+        if (judge_is_voted(judge, vip) && cluster_names_vip(judge->cluster, node, vip)) {
+            cluster_view_vip(judge->cluster, node, vip, &view);
+            break;
+        }
+    }
+    unsigned former = 0;
+    for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
+        former += (view.former_voters & BIT(other)) != 0 && is_up(judge, other) ? 1U : 0U;
+    }
+    return former >= view.former_needed;
+}
+
+/* Nobody passes on a claim or a grant: a partition between two nodes can cost both of them the
+ * majority.
+ */
+static bool hears_majority(const struct judge *judge, uint8_t node, uint64_t voters)
+{
+    const struct cluster_file *file = cluster_file_in_use(judge->cluster, node);
+    unsigned count = is_voter(judge, node) ? 1U : 0U;
+    for (uint8_t i = 0; i < file->node_count; i++) {
+        uint8_t other = file->nodes[i];
+        count += other != node && (voters & BIT(other)) != 0 && is_up(judge, other) &&
+                         is_voter(judge, other) && cluster_is_joined(judge->cluster, node, other) &&
+                         cluster_is_joined(judge->cluster, other, node)
+                     ? 1U
+                     : 0U;
+    }
+    return judge->mode == VIP_AVAILABLE || count > file->node_count / 2U;
+}
+
+/* A node does not vote for a VIP that is not in its configuration [SPEC R47]. */
+bool judge_hears_majority(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    uint64_t voters = 0;
+    for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
+        voters |=
+            is_up(judge, other) && cluster_names_vip(judge->cluster, other, vip) ? BIT(other) : 0;
+    }
+    return hears_majority(judge, node, voters);
+}
+
 /* Scheduled, and heard by a majority that is scheduled, over a network that loses nothing. */
 static bool is_heard(const struct judge *judge, uint8_t node)
 {
     return judge->nodes[node].down_since_ns == NEVER && judge->conditions.loss_permille == 0 &&
            judge_delay_ns(judge) <= judge->interval_least_ns / 4 &&
-           judge_hears_majority(judge, node);
+           hears_majority(judge, node, UINT64_MAX);
 }
 
 void judge_follow_kept(struct judge *judge)
@@ -121,47 +173,6 @@ uint64_t judge_voting_ns(const struct judge *judge)
         return 0;
     }
     return ABSTAINS_NS + 4 * judge->lease_ns;
-}
-
-static bool is_up(const struct judge *judge, uint8_t node)
-{
-    return judge->nodes[node].down_since_ns == NEVER && !judge->nodes[node].in_order;
-}
-
-/* While a node changes from some voters to others, it claims and grants with a majority of the
- * former ones alone [SPEC R101]: without them it is no voter. */
-static bool is_voter(const struct judge *judge, uint8_t node)
-{
-    struct vip_view view = {0};
-    for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
-        if (judge_is_voted(judge, vip) && cluster_names_vip(judge->cluster, node, vip)) {
-            cluster_view_vip(judge->cluster, node, vip, &view);
-            break;
-        }
-    }
-    unsigned former = 0;
-    for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
-        former += (view.former_voters & BIT(other)) != 0 && is_up(judge, other) ? 1U : 0U;
-    }
-    return former >= view.former_needed;
-}
-
-/* Nobody passes on a claim or a grant: a partition between two nodes can cost both of them the
- * majority.
- */
-bool judge_hears_majority(const struct judge *judge, uint8_t node)
-{
-    const struct cluster_file *file = cluster_file_in_use(judge->cluster, node);
-    unsigned count = is_voter(judge, node) ? 1U : 0U;
-    for (uint8_t i = 0; i < file->node_count; i++) {
-        uint8_t other = file->nodes[i];
-        count += other != node && is_up(judge, other) && is_voter(judge, other) &&
-                         cluster_is_joined(judge->cluster, node, other) &&
-                         cluster_is_joined(judge->cluster, other, node)
-                     ? 1U
-                     : 0U;
-    }
-    return judge->mode == VIP_AVAILABLE || count > file->node_count / 2U;
 }
 
 /* Of the largest set that is in use: files differ while they change. */

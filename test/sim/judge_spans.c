@@ -120,7 +120,7 @@ static bool has_candidate(const struct judge *judge, uint8_t vip, uint64_t stead
         bool healthy = (record->flags & (RECORD_HEALTHY | RECORD_DRAINED)) == RECORD_HEALTHY &&
                        entry->unhealthy == 0;
         if (ready && entry->state != VIP_FAULT && (healthy || oracle_fails_open(judge, vip)) &&
-            (!judge_is_voted(judge, vip) || judge_hears_majority(judge, node))) {
+            (!judge_is_voted(judge, vip) || judge_hears_majority(judge, node, vip))) {
             return true;
         }
     }

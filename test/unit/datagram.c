@@ -238,6 +238,25 @@ static void test_the_window_of_an_incarnation_comes_along_when_it_is_confirmed(v
     assert_accepted(fixture, BETA, &after, &message);
 }
 
+/* It counts as ended only while its replacement is alive, and may be confirmed again [SPEC R24]. */
+static void test_a_replaced_incarnation_keeps_its_one_window(void **state)
+{
+    struct fixture *fixture = *state;
+    struct message_in message;
+    const struct datagram early = fixture_send(fixture, ALPHA, BETA, NULL);
+    const struct datagram late = fixture_send(fixture, ALPHA, BETA, NULL);
+    assert_accepted(fixture, BETA, &early, &message);
+    fixture->hosts[BETA].core.incarnation[ALPHA] = 77;
+    assert_dropped(fixture, BETA, &early, DROP_REPLAYED);
+    assert_accepted(fixture, BETA, &late, &message);
+    fixture->hosts[BETA].core.dead[ALPHA] = 1000 + ALPHA;
+    assert_dropped(fixture, BETA, &late, DROP_DEAD_INCARNATION);
+    fixture->hosts[BETA].core.dead[ALPHA] = 0;
+    fixture->hosts[BETA].core.incarnation[ALPHA] = 1000 + ALPHA;
+    assert_dropped(fixture, BETA, &early, DROP_REPLAYED);
+    assert_dropped(fixture, BETA, &late, DROP_REPLAYED);
+}
+
 /* Whoever looks at what was captured asks this of anything (vipgossip decode). */
 static void test_what_is_no_datagram_has_no_good_mac(void **state)
 {
@@ -266,6 +285,7 @@ int main(void)
         WIRE_TEST(test_an_unconfirmed_incarnation_cannot_push_out_the_confirmed_window),
         WIRE_TEST(test_what_is_no_datagram_has_no_good_mac),
         WIRE_TEST(test_the_window_of_an_incarnation_comes_along_when_it_is_confirmed),
+        WIRE_TEST(test_a_replaced_incarnation_keeps_its_one_window),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

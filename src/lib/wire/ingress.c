@@ -159,9 +159,10 @@ static struct replay_windows follow_core(const struct arrival *arrival)
     uint64_t member = core_member_incarnation(arrival->core, arrival->sender);
     if (member == 0 || windows.confirmed.incarnation == member)
         return windows;
+    const struct replay_window former = windows.ended;
     if (windows.confirmed.incarnation != 0)
         windows.ended = windows.confirmed;
-    windows.confirmed = replay_empty(member);
+    windows.confirmed = former.incarnation == member ? former : replay_empty(member);
     if (windows.tentative.incarnation == member) {
         windows.confirmed = windows.tentative;
         windows.tentative = replay_empty(0);
@@ -169,13 +170,15 @@ static struct replay_windows follow_core(const struct arrival *arrival)
     return windows;
 }
 
-/* The place for the window of the sender's incarnation. */
+/* The place for the window of the sender's incarnation. A replaced one keeps its place, although it
+ * counts as ended only while its replacement is alive. */
 static struct replay_window *find_window(const struct arrival *arrival,
                                          struct replay_windows *windows)
 {
     if (arrival->confirmed)
         return &windows->confirmed;
-    return arrival->ended ? &windows->ended : &windows->tentative;
+    bool is_former = windows->ended.incarnation == arrival->header.incarnation;
+    return arrival->ended || is_former ? &windows->ended : &windows->tentative;
 }
 
 /* The others believe that this incarnation has ended. Its node may still ask which one is running,

@@ -81,7 +81,9 @@ static void judge_deaf(struct judge *judge, uint8_t vip)
     uint64_t holders = judge->vips[vip].holders;
     uint64_t allowed_ns = by_any_clock(judge, 8 * judge->interval_ns + judge_detection_ns(judge)) +
                           judge_slow_ns(judge);
+    /* A holder may be hearing the duplicate of the other one, for as long as that runs. */
     uint64_t from_ns = longest(judge->vips[vip].dual_since_ns, judge->paths_ns);
+    from_ns = longest(from_ns, judge->copy_ended_ns);
     if (judge->conditions.loss_permille > 0 || since(judge, from_ns) <= allowed_ns ||
         judge->held_until_ns != 0 || judge_delay_ns(judge) > judge->interval_least_ns / 8 ||
         __builtin_popcountll(holders) != 2 || count_live(judge) != 2) {
@@ -101,6 +103,24 @@ static void judge_deaf(struct judge *judge, uint8_t vip)
     }
 }
 
+/* A group is not split, even if the node that holds the rest is in fault for this VIP [SPEC R54].
+ */
+static bool stays_with_group(const struct judge *judge, uint8_t vip)
+{
+    uint64_t holders = 0;
+    for (uint8_t other = 0; vip < judge->grouped && other < judge->grouped; other++) {
+        holders |= judge_awake_holders(judge, other);
+    }
+    for (; holders != 0; holders &= holders - 1) {
+        const struct record_vip *entry =
+            cluster_told(judge->cluster, (uint8_t)__builtin_ctzll(holders), vip);
+        if (entry != NULL && entry->state == VIP_FAULT) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Somebody who could have it, and has been there for long enough to know that. */
 static bool has_candidate(const struct judge *judge, uint8_t vip, uint64_t steady_ns)
 {
@@ -116,7 +136,8 @@ static bool has_candidate(const struct judge *judge, uint8_t vip, uint64_t stead
             continue;
         }
         /* Who was refused by the voters stands back, and has to come again [SPEC R98]. */
-        bool ready = judge_is_voted(judge, vip) ? is_named : entry->ready != VIP_READY_NO;
+        bool ready = entry->ready != VIP_READY_NO ||
+                     (judge_is_voted(judge, vip) && is_named && !stays_with_group(judge, vip));
         bool healthy = (record->flags & (RECORD_HEALTHY | RECORD_DRAINED)) == RECORD_HEALTHY &&
                        entry->unhealthy == 0;
         if (ready && entry->state != VIP_FAULT && (healthy || oracle_fails_open(judge, vip)) &&

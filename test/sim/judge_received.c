@@ -68,6 +68,14 @@ static bool was_anybody_stalled(const struct judge *judge)
     return lately;
 }
 
+/* A duplicate of a later release makes the author renew its record, which the original then reads
+ * as the unchanged one that was signed [SPEC R16]. */
+static bool believes_duplicate(const struct judge *judge, uint8_t author, uint8_t node)
+{
+    uint64_t copy = judge->nodes[node].copy;
+    return copy != 0 && judge->nodes[author].known[node].incarnation == copy;
+}
+
 /*
  * A record that came in another way than straight is as old as its author's clock says, but for the
  * time on the wire. What lay in the socket of a stalled relay is not counted [SPEC S3].
@@ -89,6 +97,7 @@ static void judge_age(struct judge *judge, uint8_t node, uint8_t other, uint64_t
         view.last_heard_ns + allowed_ns < age_ns &&
         !excused(judge->journal, EXCUSE_OLD_NEWS, was_anybody_stalled(judge)) &&
         !excused(judge->journal, EXCUSE_HELD_BACK, judge->attacker) &&
+        !excused(judge->journal, EXCUSE_BESIDE, believes_duplicate(judge, other, node)) &&
         !excused(judge->journal, EXCUSE_SLEWED, judge->slewed)) {
         judge_break(judge, RULE_AGE, node, 0);
     }

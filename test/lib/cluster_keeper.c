@@ -301,6 +301,12 @@ void cluster_kernel(struct cluster *cluster, struct item *item)
         }
     }
     cluster_deliver(cluster, item->node, item->event, NULL);
+    /* A second freeze may have put this report behind a later one. A keeper ends with the truth. */
+    if (item->event.type == EVENT_LINK &&
+        item->event.link.up == ((host->vips_down >> item->event.link.vip & 1) != 0)) {
+        item->event.link.up = !item->event.link.up;
+        cluster_deliver(cluster, item->node, item->event, NULL);
+    }
 }
 
 static void tell_deadline(struct cluster *cluster, uint8_t node, uint8_t vip)

@@ -49,7 +49,11 @@ def settle(hosts, container=TASK):
                 {one.name for one in hosts}, {one.address for one in hosts}) and \
             host.sh(f"docker ps -q -f name={SERVICE}")
     for host in hosts:
-        until(lambda: is_well(host), f"all is well on {host.name}")
+        try:
+            until(lambda: is_well(host), f"all is well on {host.name}")
+        except AssertionError:
+            print(host.sh(f"docker exec {container} vipgossip status", check=False))
+            raise
 
 
 @pytest.fixture

@@ -159,9 +159,12 @@ static void take_seeds(struct discovery *discovery, const struct ip_address *see
 
 static void take_swarm(struct discovery *discovery, const struct discovery_event *event)
 {
-    struct contact self = discovery->self;
-    self.swarm_key = event->swarm.own;
-    change_self(discovery, &self);
+    /* A node that leaves its swarm keeps its key: the managers forget it by that [SPEC J11]. */
+    if (event->swarm.own != 0) {
+        struct contact self = discovery->self;
+        self.swarm_key = event->swarm.own;
+        change_self(discovery, &self);
+    }
     roster_take_swarm(discovery, event->swarm.keys, event->swarm.count);
 }
 

@@ -182,6 +182,17 @@ static void a_node_that_is_gone_from_the_swarm_is_forgotten(void **state)
     assert_string_equal(actions.news[0].contact.name, "b");
 }
 
+/* Docker kills its task a moment later, and the managers need the key to forget the node. */
+static void a_node_that_leaves_its_swarm_keeps_its_key(void **state)
+{
+    (void)state;
+    step((struct discovery_event){.type = DISCOVERY_SWARM, .swarm.own = 4});
+    step((struct discovery_event){.type = DISCOVERY_SWARM, .swarm.own = 0});
+    assert_int_equal(discovery.self.swarm_key, 4);
+    step((struct discovery_event){.type = DISCOVERY_SWARM, .swarm.own = 8});
+    assert_int_equal(discovery.self.swarm_key, 8);
+}
+
 static void make_keyring(const uint8_t (*keys)[KEY_BYTES], uint8_t count, struct keyring *ret)
 {
     const struct keyring_config config = {.cluster = "web",
@@ -236,6 +247,7 @@ int main(void)
         TEST(a_closed_node_names_an_unlisted_one_and_admits_nobody),
         TEST(a_node_waits_for_replies_and_for_the_reload),
         TEST(a_node_that_is_gone_from_the_swarm_is_forgotten),
+        TEST(a_node_that_leaves_its_swarm_keeps_its_key),
         TEST(the_largest_beacon_fits_and_opens_with_an_accepted_key_only),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

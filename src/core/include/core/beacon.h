@@ -23,7 +23,7 @@ struct ip_address {
 
 /* Who a node is, and where. Unused bytes are zero. */
 struct contact {
-    uint64_t swarm_key; /* in its Docker Swarm [SPEC F7]; 0: none */
+    uint64_t swarm_key; /* in its last Docker Swarm [SPEC F7]; 0: none */
     uint32_t id;        /* of the name; ID_NONE: nobody */
     char name[CONTACT_NAME_MAX + 1];
     uint8_t priority;

@@ -180,10 +180,17 @@ def test_postgresql_with_patroni(site):
         cursor.execute("select pg_is_in_recovery()")
         return cursor.fetchone()[0]
 
+    def has_orders(address):
+        cursor = connect(address)
+        cursor.execute("select to_regclass('orders')")
+        return cursor.fetchone()[0]
+
     primary, replica = pair.roles()
     assert (is_replica(VIP), is_replica(REPLICA)) == (False, True)
     pooled = connect(VIP)
     pooled.execute("create table orders (id int)")
+    # Replication is asynchronous, and Patroni switches over to a replica that is not streaming yet.
+    pair.wait(lambda: has_orders(REPLICA), "the replica has the table")
     pair.wait(lambda: "Successfully" in pair.ask("patronictl", "-c", files[0], "switchover",
                                                  "--candidate", replica, "--force"), "a switchover")
     pair.cluster.wait_holder(replica, VIP, PATIENCE)

@@ -134,6 +134,16 @@ uint64_t members_receiving(const struct core *core, uint64_t nodes)
     return nodes;
 }
 
+uint64_t members_not_hearing(const struct core *core, uint64_t nodes)
+{
+    uint64_t ret = 0;
+    for (uint64_t left = nodes & ~BIT(core->config.self); left != 0; left &= left - 1) {
+        uint8_t node = (uint8_t)__builtin_ctzll(left);
+        ret |= members_is_live(core, node) && !core->members[node].hears_me ? BIT(node) : 0;
+    }
+    return ret;
+}
+
 bool members_may_miss(const struct core *core, const struct record *record, uint8_t node)
 {
     for (uint8_t i = 0; i < record->unheard_count; i++) {

@@ -42,6 +42,8 @@ bool members_has_mac(const struct core *core, uint8_t node, uint64_t mac);
 uint8_t members_by_mac(const struct core *core, const uint8_t mac[static 6]);
 /* Filters out of `nodes` the peers that say that they receive nothing [SPEC R78]. */
 uint64_t members_receiving(const struct core *core, uint64_t nodes);
+/* The live peers among `nodes` that say that they do not hear this node directly. */
+uint64_t members_not_hearing(const struct core *core, uint64_t nodes);
 /* Does the record name `node` as not heard directly, or is its list too full to tell? */
 bool members_may_miss(const struct core *core, const struct record *record, uint8_t node);
 

@@ -17,25 +17,13 @@
 /* A driver may poll the carrier once per second, and the kernel may tell of it a second later. */
 #define NOTICE_NS (2 * NS_PER_S)
 
-static uint64_t peers_not_hearing(const struct core *core)
-{
-    uint64_t peers = 0;
-    for (uint8_t node = 0; node < core->config.node_count; node++) {
-        if (members_is_peer(core, node) && members_is_live(core, node) &&
-            !core->members[node].hears_me) {
-            peers |= BIT(node);
-        }
-    }
-    return peers;
-}
-
 void rejoin_lose(struct core *core, uint8_t vip)
 {
     struct rejoin *rejoin = &core->arbiters[vip].rejoin;
     if (!rejoin->is_lost) {
         rejoin->is_lost = true;
         rejoin->lost = core->now;
-        rejoin->unreached = peers_not_hearing(core);
+        rejoin->unreached = members_not_hearing(core, core->nodes);
     }
     if (rejoin->down.ns == 0) {
         rejoin->down = core->now;

@@ -46,15 +46,6 @@ static uint64_t serving(const struct core *core, uint8_t vip)
     return ret;
 }
 
-static bool any_misses_this(const struct core *core, uint64_t nodes)
-{
-    bool misses = false;
-    for (uint64_t left = nodes; left != 0; left &= left - 1) {
-        misses |= !core->members[__builtin_ctzll(left)].hears_me;
-    }
-    return misses;
-}
-
 /*
  * A lower holder that hears this node yields within 4 T. If it has not, it does not hear this node,
  * and this one yields. It is then not ready as long as the other's record says so; a record that
@@ -67,7 +58,7 @@ void split_brain_judge_deafness(struct core *core, uint8_t vip)
         return; /* leases alone decide */
     }
     uint64_t rivals = serving(core, vip);
-    bool unheard = any_misses_this(core, rivals);
+    bool unheard = members_not_hearing(core, rivals) != 0;
     if (!unheard && arbiter->deaf) {
         arbiter->deaf = false;
         core->dirty = true;
@@ -152,7 +143,8 @@ void split_brain_look(struct core *core, uint8_t vip)
     arbiter->released = released;
     /* This node may have to yield to a holder that does not hear it. That holder would not announce
      * the VIP again, so the clients stay with it meanwhile [SPEC R68]. */
-    bool may_yield = !lease_is_needed(core, vip) && any_misses_this(core, serving(core, vip));
+    bool may_yield =
+        !lease_is_needed(core, vip) && members_not_hearing(core, serving(core, vip)) != 0;
     /* A holder whose reception has just returned listens until it has heard the other holder, and
      * announces the VIP when it stops [SPEC R78]. */
     if ((rivals | yielded) != 0 && split_brain_better(core, vip) == NODE_NONE) {

@@ -512,7 +512,7 @@ UNITS = {
         "no node that answers is a relay": {"core/rejoin.c": [(
             "(other == node || !members_may_miss(", "(other == node && !members_may_miss(")]},
         "a standby that was deaf before is waited for": {"core/rejoin.c": [(
-            "unreached = peers_not_hearing(core);", "unreached &= peers_not_hearing(core);")]},
+            "unreached = members_not_hearing(", "unreached &= members_not_hearing(")]},
         "a node without peers waits for them": {"core/rejoin.c": [("core->size > 1 && ", "")]},
         "a node that can send again does not wait for its kernel": {"core/core.c": [(
             "start_unmuted(core);", "start_hello(core);")]},

@@ -232,8 +232,10 @@ def test_the_key_is_rotated_as_the_manual_says(stack, measure):
     commands = "".join(pages.block("docs/OPERATIONS.md", start)
                        for start in ("service=", "replace_secret "))
     assert measure(lambda: (stack[0].sh(commands), settle(stack))) <= 0.3
+    template = "docker service inspect -f '{{json .Spec.TaskTemplate}}' vipgossip_vipgossip"
+    before = stack[0].sh(template)
     stack[0].sh("docker stack deploy --resolve-image never -c - vipgossip", STACK)
-    settle(stack)
+    assert stack[0].sh(template) == before, "the deploy starts a rolling update"
     [new] = keys()
     assert new != old and len(new) == len(old)
     assert stack[0].sh("docker secret ls --format '{{.Name}}'") == "vipgossip.key"

@@ -10,10 +10,11 @@ services:
     cap_drop: [ALL]
     cap_add: [NET_ADMIN, NET_RAW]
     read_only: true
+    # Sorted as `docker service update` sorts them, so the next deploy after one restarts nothing.
     volumes:
+      - /var/run/docker.sock:/var/run/docker.sock
       - run:/run/vipgossip
       - vipgossip:/var/lib/vipgossip
-      - /var/run/docker.sock:/var/run/docker.sock
     environment:
       VIPGOSSIP_VIRTUAL_IPS: 192.168.4.3
       # The VIP follows a node that runs a task of this service (see `docker service ls`).

@@ -257,6 +257,8 @@ bool cluster_client_is_served(const struct cluster *cluster, uint8_t vip);
 uint64_t cluster_unserved_ns(const struct cluster *cluster, uint8_t vip);
 /* Is the node of a release with link probes? [SPEC R74] */
 bool cluster_knows_link_probes(const struct cluster *cluster, uint8_t node);
+/* Is the node of a release with renewals? [SPEC R16] */
+bool cluster_knows_renewals(const struct cluster *cluster, uint8_t node);
 /* The core of a node and its configuration: there nodes and VIPs stand as in its file, and another
  * reload makes another core. */
 const struct core *cluster_core(const struct cluster *cluster, uint8_t node);

@@ -49,6 +49,11 @@ bool cluster_knows_link_probes(const struct cluster *cluster, uint8_t node)
     return release_of(cluster, cluster->hosts[node].config.incarnation) == RELEASE_THIS;
 }
 
+bool cluster_knows_renewals(const struct cluster *cluster, uint8_t node)
+{
+    return release_of(cluster, cluster->hosts[node].config.incarnation) != RELEASE_FIRST;
+}
+
 void cluster_step_as_release(const struct cluster *cluster, const struct host *host,
                              const struct event *event)
 {

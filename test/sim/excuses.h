@@ -45,6 +45,8 @@
     X(VOTES, "S3", "the votes for a former holder must expire first")                              \
     X(OTHER_VOTERS, "R101", "a vote counts only among nodes with the same set of voters")          \
     X(ABSTENTION, "R99", "a voter abstains just after it starts")                                  \
+    X(GROUP, "R54", "a group is not split, even if its holder cannot hold one VIP")                \
+    X(FEW_RETRIES, "R97", "a lease below the default may end while all its retries are lost")      \
     /* a client that is not served */                                                              \
     X(UNSEEN, "S7", "a second holder came and went behind a partition; keepalived does no better") \
     /* who did not do its duty, or did what nobody needed */                                       \
@@ -58,12 +60,13 @@
     X(NAME_STAYS, "R67", "a node still named in a record triggers announcements when it goes")     \
     X(WINDOW, "D5", "another incarnation has evicted this one's replay window")                    \
     X(BESIDE, "R23", "either of two duplicate nodes may be believed")                              \
+    X(RENEWED, "R16", "the first release reads a renewal as the record that it renews")            \
     X(HELD_BACK, "S5", "datagrams that are held back look newer than they are")
 
 /* Three things are no excuses, but what the judge takes the world for: a path that keeps back what
  * it carries is cut, and what it hands over late ends the good conditions; they are not good
- * while two machines run under one name; and in mode quorum a candidate is who hears a majority and
- * is heard by it, straight and both ways [SPEC R91, R98]. */
+ * while two machines run under one name; and in mode quorum a candidate is who hears a majority of
+ * voters that have the VIP, and is heard by it, straight and both ways [SPEC R91, R98]. */
 
 enum excuse {
 #define X(name, rule, reason) EXCUSE_##name,

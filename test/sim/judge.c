@@ -321,6 +321,7 @@ static void judge_truth(struct judge *judge, uint8_t node)
     if (state->published[at].seq != record->seq) {
         state->published[at].seq = record->seq;
         state->published[at].at_ns = now_of(judge);
+        state->published[at].may_renew = core_renews(cluster_core(judge->cluster, node));
     }
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
         const struct record_vip *told = cluster_told(judge->cluster, node, vip);

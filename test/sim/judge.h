@@ -88,6 +88,7 @@ struct judge_node {
     struct {
         uint64_t seq;
         uint64_t at_ns;
+        bool may_renew; /* it took all other nodes to understand renewals */
     } published[PUBLISHED_MAX];
     unsigned life_count;
     struct {

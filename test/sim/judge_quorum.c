@@ -164,7 +164,11 @@ void judge_votes(struct judge *judge, uint8_t node, const struct change *change)
             return;
         }
     }
-    judge_break(judge, RULE_VOTES, node, change->vip);
+    const struct cluster_file *file = cluster_file_in_use(judge->cluster, node);
+    if (!excused(judge->journal, EXCUSE_FEW_RETRIES,
+                 judge->conditions.loss_permille > 0 && file->lease_ns < 4 * file->interval_ns)) {
+        judge_break(judge, RULE_VOTES, node, change->vip);
+    }
 }
 
 uint64_t judge_voting_ns(const struct judge *judge)

@@ -81,9 +81,7 @@ static void judge_deaf(struct judge *judge, uint8_t vip)
     uint64_t holders = judge->vips[vip].holders;
     uint64_t allowed_ns = by_any_clock(judge, 8 * judge->interval_ns + judge_detection_ns(judge)) +
                           judge_slow_ns(judge);
-    /* A holder may be hearing the duplicate of the other one, for as long as that runs. */
     uint64_t from_ns = longest(judge->vips[vip].dual_since_ns, judge->paths_ns);
-    from_ns = longest(from_ns, judge->copy_ended_ns);
     if (judge->conditions.loss_permille > 0 || since(judge, from_ns) <= allowed_ns ||
         judge->held_until_ns != 0 || judge_delay_ns(judge) > judge->interval_least_ns / 8 ||
         __builtin_popcountll(holders) != 2 || count_live(judge) != 2) {
@@ -98,13 +96,13 @@ static void judge_deaf(struct judge *judge, uint8_t vip)
                     (hears(judge, b, a) && has_confirmed(judge, b, a));
     if ((hears(judge, a, b) || hears(judge, b, a)) && judge_is_steady(judge, a, allowed_ns) &&
         judge_is_steady(judge, b, allowed_ns) &&
-        !excused(judge->journal, EXCUSE_UNCONFIRMED, !is_known)) {
+        !excused(judge->journal, EXCUSE_UNCONFIRMED, !is_known) &&
+        !excused(judge->journal, EXCUSE_BESIDE, since(judge, judge->copy_ended_ns) <= allowed_ns)) {
         judge_break(judge, RULE_DEAF, a, vip);
     }
 }
 
-/* A group is not split, even if the node that holds the rest is in fault for this VIP [SPEC R54].
- */
+/* Is a holder of the rest of the group in fault for this VIP, or without its link? [SPEC R54] */
 static bool stays_with_group(const struct judge *judge, uint8_t vip)
 {
     uint64_t holders = 0;
@@ -112,9 +110,10 @@ static bool stays_with_group(const struct judge *judge, uint8_t vip)
         holders |= judge_awake_holders(judge, other);
     }
     for (; holders != 0; holders &= holders - 1) {
-        const struct record_vip *entry =
-            cluster_told(judge->cluster, (uint8_t)__builtin_ctzll(holders), vip);
-        if (entry != NULL && entry->state == VIP_FAULT) {
+        uint8_t node = (uint8_t)__builtin_ctzll(holders);
+        const struct record_vip *entry = cluster_told(judge->cluster, node, vip);
+        if (entry != NULL &&
+            (entry->state == VIP_FAULT || judge->vips[vip].linked_ns[node] == NEVER)) {
             return true;
         }
     }
@@ -136,12 +135,13 @@ static bool has_candidate(const struct judge *judge, uint8_t vip, uint64_t stead
             continue;
         }
         /* Who was refused by the voters stands back, and has to come again [SPEC R98]. */
-        bool ready = entry->ready != VIP_READY_NO ||
-                     (judge_is_voted(judge, vip) && is_named && !stays_with_group(judge, vip));
+        bool stands_back = entry->ready == VIP_READY_NO;
+        bool ready = !stands_back || (judge_is_voted(judge, vip) && is_named);
         bool healthy = (record->flags & (RECORD_HEALTHY | RECORD_DRAINED)) == RECORD_HEALTHY &&
                        entry->unhealthy == 0;
         if (ready && entry->state != VIP_FAULT && (healthy || oracle_fails_open(judge, vip)) &&
-            (!judge_is_voted(judge, vip) || judge_hears_majority(judge, node, vip))) {
+            (!judge_is_voted(judge, vip) || judge_hears_majority(judge, node, vip)) &&
+            !excused(judge->journal, EXCUSE_GROUP, stands_back && stays_with_group(judge, vip))) {
             return true;
         }
     }

@@ -49,6 +49,7 @@
     X(FEW_RETRIES, "R97", "a lease below the default may end while all its retries are lost")      \
     /* a client that is not served */                                                              \
     X(UNSEEN, "S7", "a second holder came and went behind a partition; keepalived does no better") \
+    X(RETAKEN, "S7", "a second holder came back unheard while its record still named a successor") \
     /* who did not do its duty, or did what nobody needed */                                       \
     X(BACK_OFF, "R65", "a node backs off after a kernel error or a missed switchover")             \
     X(LEFT_BEHIND, "S6", "the kernel removes what a dead daemon left: no VIP moves")               \

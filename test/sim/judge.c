@@ -120,6 +120,9 @@ static void installed(struct judge *judge, uint8_t node, uint8_t vip)
     state->kept &= ~BIT(node);
     state->excused &= ~BIT(node);
     state->installed_ns[node] = now_of(judge);
+    state->retaken[node] =
+        state->removed_ns[node] != 0 &&
+        since(judge, state->removed_ns[node]) <= by_any_clock(judge, 3 * judge_slow_ns(judge));
     for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
         state->taken[other] |= state->successor[other] == node;
     }
@@ -137,6 +140,7 @@ static void removed(struct judge *judge, uint8_t node, uint8_t vip)
     if ((judge->vips[vip].kept & BIT(node)) != 0) {
         judge_fault(judge); /* at last: only now others may take it */
     }
+    judge->vips[vip].removed_ns[node] = now_of(judge);
     judge->vips[vip].holders &= ~BIT(node);
     judge->vips[vip].kept &= ~BIT(node);
     judge->vips[vip].excused &= ~BIT(node);

@@ -130,7 +130,9 @@ struct judge_vip {
     uint64_t excused;           /* of those: nobody could know [SPEC S1] */
     uint64_t claimed_ns[NODES_MAX];
     uint64_t installed_ns[NODES_MAX];
-    uint64_t linked_ns[NODES_MAX]; /* its interface is up since then; UINT64_MAX: it is down */
+    uint64_t removed_ns[NODES_MAX]; /* 0: never */
+    bool retaken[NODES_MAX];        /* while its record may have named its last successor */
+    uint64_t linked_ns[NODES_MAX];  /* its interface is up since then; UINT64_MAX: it is down */
     uint64_t announced_ns[NODES_MAX];
     uint64_t dual_since_ns;      /* UINT64_MAX: less than two that are scheduled */
     uint64_t vacant_since_ns;    /* UINT64_MAX: a node that is scheduled has it */

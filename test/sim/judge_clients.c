@@ -36,6 +36,18 @@ static bool followed_unseen(const struct judge *judge, uint8_t vip)
            since(judge, state->unserved_since_ns) < by_any_clock(judge, REFRESH_NS) + span_ns;
 }
 
+/* Did the client follow a node that held the VIP twice in quick succession? If the holder missed
+ * the second time, that node's record looks unchanged until the successor's name goes [SPEC R65].
+ */
+static bool followed_retaken(const struct judge *judge, uint8_t vip, uint64_t allowed_ns)
+{
+    const struct judge_vip *state = &judge->vips[vip];
+    uint8_t cached = cluster_announcer(judge->cluster, vip);
+    return cached < cluster_node_count(judge->cluster) && state->retaken[cached] &&
+           since(judge, state->removed_ns[cached]) <=
+               by_any_clock(judge, 3 * judge_slow_ns(judge)) + allowed_ns;
+}
+
 static void judge_client(struct judge *judge, uint8_t vip)
 {
     struct judge_vip *state = &judge->vips[vip];
@@ -52,7 +64,8 @@ static void judge_client(struct judge *judge, uint8_t vip)
         }
     } else if (!is_served && lasts_ns > allowed_ns && judge_is_settled(judge) &&
                has_steady_server(judge, vip, allowed_ns) &&
-               !excused(judge->journal, EXCUSE_UNSEEN, followed_unseen(judge, vip))) {
+               !excused(judge->journal, EXCUSE_UNSEEN, followed_unseen(judge, vip)) &&
+               !excused(judge->journal, EXCUSE_RETAKEN, followed_retaken(judge, vip, allowed_ns))) {
         uint8_t cached = cluster_announcer(judge->cluster, vip);
         journal_say(judge->journal, state->unserved_since_ns, "the client lost vip%u at this point",
                     vip);

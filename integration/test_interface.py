@@ -135,6 +135,18 @@ def test_a_node_whose_own_address_goes_says_that_it_can_send_to_nobody(make):
     wait_no_problem(cluster)
 
 
+def test_a_holder_whose_own_address_goes_for_one_heartbeat_keeps_the_vip(make):
+    """As by `networkctl reconfigure`: the address is back when the standby asks."""
+    cluster = make(interval="2s")
+    host, log = cluster.net.hosts["n1"], cluster["n1"].log_text
+    host.ns.ip(f"addr del {host.v4}/16 dev eth0")
+    cluster.wait_until(lambda: "cannot send heartbeats" in log(), "a heartbeat has failed")
+    host.add_address(f"{host.v4}/16")
+    cluster.wait_until(lambda: "can be sent again" in log(), "a heartbeat is sent")
+    cluster.quiet(2, lambda: cluster.holders() == {"n1"})
+    assert "holding -> releasing" not in log()
+
+
 def test_a_node_that_gets_another_address_leaves_the_vip_to_the_other(make):
     """As by DHCP: the network is there, and the others know the node by the address before."""
     cluster = make()

@@ -225,7 +225,9 @@ void beat_finish(struct core *core, bool beats)
     beat_compose(core);
     struct record *published = &core->record;
     struct record *draft = &core->draft;
-    bool due = beats && mono_reached(core->now, beat_deadline(core));
+    /* Only a heartbeat tells a mute node that it is heard again, so all that it sends is one. */
+    bool due = (beats && mono_reached(core->now, beat_deadline(core))) ||
+               (core->mute && core->actions->send != 0);
     bool urgent = is_urgent(published, draft) || core->swarm.is_urgent ||
                   conflict_is_urgent(core) || begins_to_add(core);
     bool changed = elects_others(published, draft);

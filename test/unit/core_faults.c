@@ -28,6 +28,29 @@ static void test_who_cannot_be_heard_lets_the_deadline_pass_if_somebody_lives(vo
     free(core);
 }
 
+/* Its address may be back. A mere reply would reach the peer and say "not ready", and the holder
+ * would then yield to that peer's claim [SPEC R64]. */
+static void test_a_mute_holder_replies_with_a_heartbeat(void **unused)
+{
+    (void)unused;
+    struct core *core = new_core();
+    hold(core);
+    struct record other = record_of(1, 1, VIP_STANDBY);
+    hear(core, 1, &other);
+    step(core, 1000, (struct event){.type = EVENT_MUTE, .mute.mute = true});
+    other.seq++;
+    say_own(core, 1, &other)->question.id = 1;
+    deliver(core);
+    assert_true(sends_to(1) && actions.beats);
+    assert_int_equal(count(ACTION_DEADLINE), 0);
+    step(core, 0, (struct event){.type = EVENT_MUTE, .mute.mute = false});
+    assert_int_equal(count(ACTION_DEADLINE), 1);
+    other = record_of(1, 3, VIP_CLAIMING);
+    hear(core, 1, &other);
+    assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
+    free(core);
+}
+
 /* As with the later VIPs of a group, for which no other node is ready. The news that the interface
  * is down, and so the true reason, may come just after the heartbeat that failed. */
 static void test_who_cannot_be_heard_and_has_no_successor_waits_for_the_deadline(void **unused)
@@ -393,6 +416,7 @@ int main(void)
         cmocka_unit_test(test_a_last_will_moves_the_vip_in_that_very_step),
         cmocka_unit_test(test_a_last_will_of_another_incarnation_changes_nothing),
         cmocka_unit_test(test_who_cannot_be_heard_lets_the_deadline_pass_if_somebody_lives),
+        cmocka_unit_test(test_a_mute_holder_replies_with_a_heartbeat),
         cmocka_unit_test(test_who_cannot_be_heard_and_has_no_successor_waits_for_the_deadline),
         cmocka_unit_test(test_a_heartbeat_that_could_not_be_sent_extends_no_deadline),
         cmocka_unit_test(test_who_cannot_be_heard_and_is_alone_keeps_its_address),

@@ -14,7 +14,7 @@ import time
 
 import pytest
 
-from lab import ansible, config, earlier, netns, network, roots, safety, systemd
+from lab import ansible, config, earlier, netns, network, paths, roots, safety, systemd
 from lab.cluster import VIP, Cluster
 from shipped import guest, hosts, peer, release, ways
 
@@ -210,6 +210,14 @@ def test_the_folder_has_each_artifact_its_checksum_and_the_licences(folder):
         assert f"\n{package}, from the source " in licences
 
 
+def test_the_workflow_passes_actionlint():
+    if shutil.which("actionlint") is None:
+        pytest.skip("actionlint is not installed")
+    done = subprocess.run(["actionlint", paths.ROOT / ".github/workflows/ci.yml"], text=True,
+                          capture_output=True, timeout=PATIENCE, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
 def test_a_second_build_elsewhere_is_identical(folder, tmp_path):
     release.build(tmp_path, "/opt/another-place", "077")
     assert (tmp_path / "SHA256SUMS").read_text() == (folder / "SHA256SUMS").read_text()
@@ -232,6 +240,9 @@ def test_the_ansible_role_installs_from_the_folder(folder, shell_rpm, way):
         assert fleet.holders() == {"n1"}
         done = fleet.play("upgrade")
         assert (done.code, done.changed()) == (0, {}), done.text
+        if way == "tarball":
+            done = fleet.play("upgrade", "-e", "vipgossip_install=deb")
+            assert done.code != 0 and "is installed in /usr/local" in done.text, done.text
         done = fleet.play("remove", "-e", "node=all")
         assert done.code == 0, done.text
         assert fleet.holders() == set()
@@ -333,3 +344,51 @@ def test_a_version_that_refuses_the_configuration_leaves_the_daemon_running(boot
     site.way.reinstall()
     assert site.engine() == engine
     site.wait_served("n1")
+
+
+@pytest.mark.parametrize("way", PACKAGES, ids=named)
+def test_the_optional_units_are_restarted_by_an_upgrade_and_stopped_by_a_removal(boot, way):
+    site = boot(hosts.Debian, way)
+    site.way.install()
+    site.start("open.conf")
+    site.sh("""ln -s /bin/true /etc/vipgossip/follow
+        systemctl enable --now vipgossip-follow vipgossip-scripts.socket
+        systemctl start vipgossip-scripts""")
+
+    def pids():
+        return set(site.sh("systemctl show -P MainPID vipgossip-follow vipgossip-scripts").split())
+
+    before = pids()
+    site.way.reinstall()
+    assert len(before - {"0"}) == len(pids() - before - {"0"}) == 2
+    site.wait_well()
+    assert not site.purge()
+    assert pids() == {"0"}
+
+
+@pytest.mark.parametrize("package", ["vipgossip_*.deb", "earlier.deb"])
+def test_the_tarball_outlives_the_purge_of_a_deb_that_it_has_replaced(boot, package):
+    site = boot(hosts.Debian, ways.Tarball)
+    site.sh(f"dpkg -i /mnt/{package}")
+    site.start("closed.conf")
+    said = site.sh("""dpkg -r vipgossip; cd /tmp; tar -xf /mnt/*-linux-amd64.tar.gz
+        vipgossip-*-amd64/install 2>&1""")
+    remedy = re.findall(r"Prevent that with: (.*)", said)
+    assert bool(remedy) == (package == "earlier.deb"), said
+    site.sh("\n".join([*remedy, "dpkg -P vipgossip", "systemctl is-enabled vipgossipd",
+                       "systemctl restart vipgossipd vipgossip-serve"]))
+    site.wait_well()
+
+
+@pytest.mark.parametrize(("way", "command"), [(ways.Deb, "dpkg -i /mnt/vipgossip_*.deb"),
+                                              (ways.Rpm, "rpm -U /mnt/vipgossip-*.rpm")],
+                         ids=["deb", "rpm"])
+def test_a_package_that_the_tarball_hides_says_how_to_run_it(boot, way, command):
+    site = boot(hosts.Debian, way)
+    ways.Tarball(site.host).install()
+    site.start("open.conf")
+    [remedy] = re.findall(r"Remove it without purging, then run: (.*)", site.sh(f"{command} 2>&1"))
+    site.sh(f"/usr/local/libexec/vipgossip/uninstall; {remedy}; systemctl is-enabled vipgossipd")
+    site.sh("systemctl start vipgossip-serve")
+    site.wait_well()
+    assert site.sh(f"readlink {site.engine()}/exe").startswith("/usr/libexec/")

@@ -191,6 +191,25 @@ def test_check_of_a_socket_that_is_a_groups_restarts_the_daemon_once(make_cluste
     assert deploy() == (after, {})
 
 
+def test_a_service_gets_its_polkit_rule_on_a_host_without_apt():
+    if ansible.missing():
+        pytest.skip(ansible.missing())
+    with contextlib.closing(ansible.Fleet("2.14", 1, members=1)) as fleet:
+        host = fleet.hosts["n1"]
+        fleet.inventory = fleet.vary(vipgossip_vips=[
+            {"name": "web", "address": ansible.VIP, "service": ["web.service"]}])
+        play = fleet.directory / "units"
+        play.with_suffix(".yml").write_text(json.dumps([{
+            "hosts": "n1", "gather_facts": False, "tasks": [{"ansible.builtin.include_role": {
+                "name": str(ROLE), "tasks_from": "units"}}]}]))
+        assert host.call("mv", "/usr/bin/apt-get", "/usr/lib/polkit-1", "/srv").returncode == 0
+        assert "'service' needs polkit" in fleet.play(play).text
+        assert host.call("mv", "/srv/polkit-1", "/usr/libexec").returncode == 0
+        done = fleet.play(play)
+        assert done.code == 0, done.text
+        assert '["web.service"]' in host.path("etc/polkit-1/rules.d/50-vipgossip.rules").read_text()
+
+
 def replace(file, old, new):
     text = file.read_text()
     assert old in text

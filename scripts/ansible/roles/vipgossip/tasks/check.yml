@@ -75,6 +75,21 @@
   when: vipgossip_install == 'deb'
         and (not __vipgossip_program.stat.exists or vipgossip_upgrade | default(false) | bool)
 
+- name: Look for an installation that would hide the package
+  ansible.builtin.stat:
+    path: /usr/local/lib/systemd/system/vipgossipd.service
+  register: __vipgossip_hiding
+  when: vipgossip_install in ['deb', 'rpm']
+        and (not __vipgossip_program.stat.exists or vipgossip_upgrade | default(false) | bool)
+
+- name: Check that nothing hides the package
+  ansible.builtin.assert:
+    that: not __vipgossip_hiding.stat.exists | default(false)
+    fail_msg: >-
+      vipgossip is installed in /usr/local, and would keep running in place of the package. Set
+      vipgossip_install to tarball, or remove that installation first.
+    quiet: true
+
 # Whoever is in a file that a daemon runs with and not in another, or not in the new one.
 - name: Compare the voters
   ansible.builtin.set_fact:

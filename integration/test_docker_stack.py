@@ -213,15 +213,20 @@ def test_a_rolling_update_of_the_proxy(stack, measure):
 
 
 def test_an_update_of_vipgossip_itself(stack, measure):
-    update = "docker service update -q --no-resolve-image --force vipgossip_vipgossip"
-    state = "docker service inspect -f '{{json .UpdateStatus}}' vipgossip_vipgossip"
+    state = "docker service inspect -f '{{json .UpdateStatus}}' vipgossip_vipgossip vipgossip_serve"
+
+    def tasks():
+        return {task for host in stack for task in host.sh("docker ps -qf name=vipgossip").split()}
 
     def update_all():
-        stack[0].sh(update)  # returns after the first node
-        until(lambda: '"State":"completed"' in stack[0].sh(state), "all nodes are updated")
+        # The commands return after the first node.
+        stack[0].sh(pages.block("docs/INSTALL.md", "docker service update"))
+        until(lambda: stack[0].sh(state).count('"State":"completed"') == 2, "all nodes are updated")
         settle(stack)
 
+    before = tasks()
     assert measure(update_all) <= 0.3
+    assert len(tasks() - before) == len(before) == 2 * len(stack)
 
 
 def test_the_key_is_rotated_as_the_manual_says(stack, measure):

@@ -1,14 +1,15 @@
 # SPDX-License-Identifier: MIT
-# Run on every node: docker compose -f scripts/container/compose.yml up -d
+# Load or build the image on every node, and run there, in this directory:
+#   docker compose -f compose.yml up -d
 # First generate the key once, and copy it next to this file on every node. Root must own it: a
 # Compose secret keeps the file's owner, and root in this container cannot read other users' files.
-#   docker build -t vipgossip -f scripts/container/Dockerfile .
-#   docker run --rm -v "$PWD/scripts/container:/key" vipgossip vipgossip keygen /key/vipgossip.key
-#   chown root scripts/container/vipgossip.key     # on each node, after copying
+#   docker run --rm -v "$PWD:/key" vipgossip vipgossip keygen /key/vipgossip.key
+#   chown root vipgossip.key     # on each node, after copying
 version: "3.8"
 services:
   vipgossip:
     image: vipgossip
+    # Used only in a checkout, if the image is missing.
     build:
       context: ../..
       dockerfile: scripts/container/Dockerfile

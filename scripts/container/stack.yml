@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # Set the VIP and the service below. Then, on a manager, once the image is on every node:
 #   docker run --rm vipgossip vipgossip keygen | docker secret create vipgossip.key -
-#   docker stack deploy -c scripts/container/stack.yml vipgossip
+#   docker stack deploy --resolve-image never -c stack.yml vipgossip
 version: "3.8"
 services:
   vipgossip:

@@ -87,7 +87,8 @@
     that: not __vipgossip_hiding.stat.exists | default(false)
     fail_msg: >-
       vipgossip is installed in /usr/local, and would keep running in place of the package. Set
-      vipgossip_install to tarball, or remove that installation first.
+      vipgossip_install to tarball, or first remove that installation without purging, as
+      docs/INSTALL.md describes. remove.yml would delete the key and the stored state.
     quiet: true
 
 # Whoever is in a file that a daemon runs with and not in another, or not in the new one.

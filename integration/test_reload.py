@@ -110,6 +110,23 @@ def test_addresses_of_a_vip_come_and_go_while_the_others_stay(three):
         three.wait_holder("n2", address)
 
 
+def test_a_keeper_that_is_late_for_a_reload_adds_the_new_address(three):
+    """While it sleeps, the engine moves the deadline beyond the one that the keeper has read."""
+    three.config["vip"]["web"]["address"] = [VIP, MORE]
+    write(three)
+    node = three["n1"]
+    keeper = node.keeper_pid()
+    os.kill(keeper, signal.SIGSTOP)
+    try:
+        node.process.send_signal(signal.SIGHUP)
+        time.sleep(0.3)
+    finally:
+        os.kill(keeper, signal.SIGCONT)
+    three.wait_holder("n1", MORE)
+    assert "cannot add the new addresses" not in node.log_text()
+    assert removals(three) == 0
+
+
 def test_a_vip_follows_another_priority(three):
     three.config["node"]["n2"]["priority"] = 250
     write(three)

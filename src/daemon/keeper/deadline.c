@@ -27,8 +27,7 @@ void deadline_clear(struct keeper *keeper)
         (void)timerfd_settime(keeper->deadline.fd, 0, &left, NULL);
 }
 
-/* Takes the newest deadline of what is held in mode available. */
-static void read_timer(struct keeper *keeper)
+void deadline_refresh(struct keeper *keeper)
 {
     const uint64_t now_ns = clock_now_ns();
     struct itimerspec left = {0};
@@ -98,7 +97,7 @@ static void renew(struct vip *vip)
 
 void deadline_enforce(struct keeper *keeper)
 {
-    read_timer(keeper);
+    deadline_refresh(keeper);
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         struct vip *state = &keeper->vips[vip];
 
@@ -117,7 +116,7 @@ void deadline_enforce(struct keeper *keeper)
 
 bool deadline_has_passed(struct keeper *keeper)
 {
-    read_timer(keeper);
+    deadline_refresh(keeper);
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (vip_due(&keeper->vips[vip], clock_now_ns()) == VIP_DUE_REMOVE)
             return true;

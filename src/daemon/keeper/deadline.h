@@ -27,6 +27,9 @@ struct deadline {
 /* Resets the timer after it has expired. */
 void deadline_clear(struct keeper *keeper);
 
+/* The engine moves the deadlines of mode available without waking this process: reads them. */
+void deadline_refresh(struct keeper *keeper);
+
 /* Returns when the VIP has to be looked at next, if nothing wakes this process before. */
 uint64_t deadline_next_ns(const struct keeper *keeper, unsigned vip, uint64_t now_ns);
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "reload.h"
 
+#include "deadline.h"
 #include "followers.h"
 #include "holding.h"
 #include "state.h"
@@ -235,6 +236,7 @@ static void settle(struct keeper *keeper, const struct renamed *renamed)
         const struct conf_vip *section = &keeper->conf.vips[vip];
 
         vip_set_kernel_lease(state, section->kernel_lease_s, conf_vip_lateness_ns(section));
+        deadline_refresh(keeper);
         if (state->phase == VIP_HELD && renamed->extended[vip])
             extend(keeper, vip);
         else if (state->phase == VIP_HELD)

@@ -143,7 +143,8 @@ def hanging_reload(node):
         with contextlib.suppress(IndexError, ProcessLookupError):
             os.kill(int(found[0]), signal.SIGSTOP)
             try:
-                reload.wait(0.5)
+                # A reader that was stopped after its report delays the reload by only 0.5 s.
+                reload.wait(1.5)
             except subprocess.TimeoutExpired:
                 return reload, int(found[0])
             os.kill(int(found[0]), signal.SIGCONT)

@@ -329,6 +329,9 @@ class Draw:
                 self._own.pop("understands", None)  # nor for an anchor
                 self._own.pop("epoch", None)
                 self._own.pop("failed_check", None)
+            for key in ("link", "swarm"):  # the longer seq takes their room [SPEC F6]
+                if len(records.encode(self._own)) > items.RECORD_BYTES_MAX:
+                    self._own.pop(key, None)
         else:
             step = self.rng.choice([0, 1, 1, 1, 2, 300])
             self._own = dict(self._own, seq=self._own["seq"] + step)

@@ -9,14 +9,21 @@
 #include "own.h"
 #include "random.h"
 
-static void test_who_cannot_be_heard_lets_the_deadline_pass_if_somebody_lives(void **unused)
+/* A holder that has a live standby, and has failed to send a heartbeat. */
+static struct core *mute_holder(void)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     struct record other = record_of(1, 1, VIP_STANDBY);
     hear(core, 1, &other);
     step(core, 1000, (struct event){.type = EVENT_MUTE, .mute.mute = true});
+    return core;
+}
+
+static void test_who_cannot_be_heard_lets_the_deadline_pass_if_somebody_lives(void **unused)
+{
+    (void)unused;
+    struct core *core = mute_holder();
     assert_int_equal(own_ready(core, 0), VIP_READY_NO);
     assert_int_equal(core->arbiters[0].elected, 1); /* in that very step */
     for (unsigned i = 0; i < 3; i++) {
@@ -33,12 +40,8 @@ static void test_who_cannot_be_heard_lets_the_deadline_pass_if_somebody_lives(vo
 static void test_a_mute_holder_replies_with_a_heartbeat(void **unused)
 {
     (void)unused;
-    struct core *core = new_core();
-    hold(core);
-    struct record other = record_of(1, 1, VIP_STANDBY);
-    hear(core, 1, &other);
-    step(core, 1000, (struct event){.type = EVENT_MUTE, .mute.mute = true});
-    other.seq++;
+    struct core *core = mute_holder();
+    struct record other = record_of(1, 2, VIP_STANDBY);
     say_own(core, 1, &other)->question.id = 1;
     deliver(core);
     assert_true(sends_to(1) && actions.beats);

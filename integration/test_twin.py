@@ -33,7 +33,9 @@ def test_a_twin_that_is_started_again_disturbs_nobody_until_the_name_is_free(twi
         assert done.returncode == 1 and text in done.stderr
     assert stays.vip()["state"] == "holding" and cluster.changes() == changes
     assert stays.stop() == 0
-    cluster.wait_until(lambda: ended.vip()["state"] == "holding", "it goes on by itself", 30)
+    # The engine is replaced when the wait ends, and a request that is in flight gets no reply.
+    cluster.wait_until(lambda: (ended.vip() or {}).get("state") == "holding",
+                       "it goes on by itself", 30)
     assert ended.status()["retry_ms"] is None
 
 

@@ -46,7 +46,7 @@
     X(OTHER_VOTERS, "R101", "a vote counts only among nodes with the same set of voters")          \
     X(ABSTENTION, "R99", "a voter abstains just after it starts")                                  \
     X(GROUP, "R54", "a group is not split, even if its holder cannot hold one VIP")                \
-    X(FEW_RETRIES, "R97", "a lease below the default may end while all its retries are lost")      \
+    X(FEW_RETRIES, "R97", "under heavy loss, a lease below the default may lose all its retries")  \
     /* a client that is not served */                                                              \
     X(UNSEEN, "S7", "a second holder came and went behind a partition; keepalived does no better") \
     X(RETAKEN, "S7", "a second holder came back unheard while its record still named a successor") \

@@ -147,6 +147,7 @@ void judge_two(struct judge *judge)
 }
 
 #define LOSS_ASKED 200U /* permille: asking again makes up for that [SPEC R97] */
+#define LOSS_HEAVY 100U /* permille: up to here it does so even with the shortest lease */
 
 void judge_votes(struct judge *judge, uint8_t node, const struct change *change)
 {
@@ -165,8 +166,9 @@ void judge_votes(struct judge *judge, uint8_t node, const struct change *change)
         }
     }
     const struct cluster_file *file = cluster_file_in_use(judge->cluster, node);
-    if (!excused(judge->journal, EXCUSE_FEW_RETRIES,
-                 judge->conditions.loss_permille > 0 && file->lease_ns < 4 * file->interval_ns)) {
+    bool few_retries =
+        judge->conditions.loss_permille > LOSS_HEAVY && file->lease_ns < 4 * file->interval_ns;
+    if (!excused(judge->journal, EXCUSE_FEW_RETRIES, few_retries)) {
         judge_break(judge, RULE_VOTES, node, change->vip);
     }
 }

@@ -199,6 +199,7 @@ def test_the_folder_has_each_artifact_its_checksum_and_the_licences(folder):
                             capture_output=True, check=True).stdout
     names = {path.name for path in folder.iterdir()}
     assert set(re.findall(r"^(.*): OK$", listed, re.M)) == names - {"SHA256SUMS"}
+    assert names >= {"README.md", "INSTALL.md", "LICENSE", "stack.yml", "compose.yml"}
     version = next(folder.glob("*.deb")).name.split("_")[1]
     for name, machine in MACHINES.items():
         assert names >= {f"vipgossip_{version}_{name}.deb", f"vipgossip-{version}-1.{machine}.rpm",

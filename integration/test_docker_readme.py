@@ -1,13 +1,15 @@
 # SPDX-License-Identifier: MIT
-"""The README's quick start on a swarm, pasted as written on a manager. The three hosts run a proxy
-and have nothing of vipgossip. Run by `scripts/test --long docker`."""
+"""The README's quick start on a swarm, pasted as written on a manager, and how INSTALL.md undoes
+it. The three hosts run a proxy and have nothing of vipgossip. Run by `scripts/test --long docker`.
+"""
 import contextlib
 import json
+import re
 import shutil
 
 import pytest
 
-from lab import artifacts, docker_hosts, http_client, quick_start
+from lab import artifacts, docker_hosts, http_client, pages, paths, quick_start
 from lab.quick_start import VIP
 
 pytestmark = pytest.mark.docker
@@ -65,3 +67,30 @@ def test_five_commands_and_two_minutes_give_a_vip_that_fails_over(swarm, capsys)
     with capsys.disabled():
         print(f"\nquick start on a swarm: {clock.report()}; outage {outage * 1000:.0f} ms")
     assert outage <= FAILOVER_SECONDS
+
+
+def inventory(host):
+    return set(host.sh("docker ps -aq; docker volume ls -q; docker images -q; docker secret ls -q; "
+                       "ip -o link | cut -d: -f2; ip -o -4 address | awk '{ print $2, $4 }'; "
+                       "ip route; ip rule").splitlines())
+
+
+def test_the_manual_removes_all_that_the_quick_start_made(swarm):
+    manager = swarm.all[0]
+    for host in swarm.all:
+        docker_hosts.until(lambda: host.sh(f"docker ps -q -f name={SERVICE}"), "the proxy runs")
+    before = [inventory(host) for host in swarm.all]
+    quick_start.paste(manager.init(), quick_start.blocks(HEADING)[0])
+    docker_hosts.until(lambda: served_by(swarm), "the client is served")
+    for host in swarm.all:
+        docker_hosts.until(lambda: len(host.sh("docker ps -qf name=vipgossip").split()) == 2,
+                           "both services run")
+    version = manager.sh("docker run --rm vipgossip vipgossip --version").split()[-1]
+    [row] = re.findall(r"^\| a stack \|.*", (paths.ROOT / "docs/INSTALL.md").read_text(), re.M)
+    on_manager, on_each = re.findall("`(.*?)`", row)
+    manager.sh(on_manager)
+    for host in swarm.all:
+        docker_hosts.until(lambda: not host.sh("docker ps -aqf name=vipgossip"), "they are gone")
+        host.sh(on_each)
+        host.sh(pages.block("docs/INSTALL.md", "docker run --rm").replace("VERSION", version))
+    assert [inventory(host) for host in swarm.all] == before

@@ -85,12 +85,11 @@ def test_the_manual_removes_all_that_the_quick_start_made(swarm):
     for host in swarm.all:
         docker_hosts.until(lambda: len(host.sh("docker ps -qf name=vipgossip").split()) == 2,
                            "both services run")
-    version = manager.sh("docker run --rm vipgossip vipgossip --version").split()[-1]
     [row] = re.findall(r"^\| a stack \|.*", (paths.ROOT / "docs/INSTALL.md").read_text(), re.M)
     on_manager, on_each = re.findall("`(.*?)`", row)
     manager.sh(on_manager)
     for host in swarm.all:
         docker_hosts.until(lambda: not host.sh("docker ps -aqf name=vipgossip"), "they are gone")
         host.sh(on_each)
-        host.sh(pages.block("docs/INSTALL.md", "docker run --rm").replace("VERSION", version))
+        host.sh(pages.block("docs/INSTALL.md", "docker run --rm"))
     assert [inventory(host) for host in swarm.all] == before

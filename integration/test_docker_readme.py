@@ -11,6 +11,7 @@ import pytest
 
 from lab import artifacts, docker_hosts, http_client, pages, paths, quick_start
 from lab.quick_start import VIP
+from shipped import ways
 
 pytestmark = pytest.mark.docker
 HEADING = "Quick start on a Docker Swarm"
@@ -70,9 +71,9 @@ def test_five_commands_and_two_minutes_give_a_vip_that_fails_over(swarm, capsys)
 
 
 def inventory(host):
-    return set(host.sh("docker ps -aq; docker volume ls -q; docker images -q; docker secret ls -q; "
-                       "ip -o link | cut -d: -f2; ip -o -4 address | awk '{ print $2, $4 }'; "
-                       "ip route; ip rule").splitlines())
+    found = host.sh("docker ps -aq; docker volume ls -q; docker images -q; docker secret ls -q; "
+                    f"{ways.NETWORK}; ip rule")
+    return {*found.splitlines(), *host.host.ns.run("nft", "list", "tables").splitlines()}
 
 
 def test_the_manual_removes_all_that_the_quick_start_made(swarm):

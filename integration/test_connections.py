@@ -17,7 +17,7 @@ RESET = "ConnectionResetError"
 
 @pytest.fixture
 def make_moves(make_cluster):
-    return functools.partial(lab.Moves, make_cluster)
+    return functools.partial(lab.Moves, make_cluster, keep_connections="10m")
 
 
 @pytest.fixture

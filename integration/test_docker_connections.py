@@ -48,7 +48,7 @@ def lab():
         if reason:
             pytest.skip(reason)
     root = roots.debian(["postgresql", "python3-websockets"])
-    cluster = lab_cluster.Cluster(3)
+    cluster = lab_cluster.Cluster(3, vip={"web": {"keep_connections": "10m"}})
     engines = {name: lab_engine.Engine(cluster.net.hosts[name]) for name in ("n1", "n2")}
     try:
         for one in engines.values():

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A planned move of a VIP breaks no connection: daemons, and programs that know nothing of it."""
+"""With keep_connections, a planned move of a VIP breaks no connection."""
 import json
 import os
 import re
@@ -26,7 +26,7 @@ def serve(cluster):
 
 @pytest.fixture
 def served(make_cluster):
-    return serve(make_cluster(3))
+    return serve(make_cluster(3, vip={"web": {"keep_connections": "10m"}}))
 
 
 def kept(node):

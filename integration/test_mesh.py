@@ -14,7 +14,8 @@ def with_mesh(make_cluster, **web):
     """Three nodes with a mesh on each; n1 has the VIP."""
     if mesh.missing():
         pytest.skip(mesh.missing())
-    one = lab.Moves(make_cluster, vips=lab.VIPS[:1], families=("v4",), **web)
+    one = lab.Moves(make_cluster, vips=lab.VIPS[:1], families=("v4",),
+                    **{"keep_connections": "10m", **web})
     one.mesh = mesh.Mesh(one.net, one.names, one.closers)
     return one
 

@@ -113,7 +113,7 @@ def swarm(tmp_path_factory):
     for reason in (lab_engine.probe(), mesh.missing()):
         if reason:
             pytest.skip(reason)
-    cluster = lab_cluster.Cluster(3, interval="500ms")
+    cluster = lab_cluster.Cluster(3, interval="500ms", vip={"web": {"keep_connections": "10m"}})
     try:
         lab = Lab(cluster, make_root(tmp_path_factory.mktemp("image")))
         cluster.start()

@@ -9,7 +9,7 @@ from lab.cluster import VIP
 @pytest.fixture
 def moved(make_cluster):
     """n1 has been shut down, and its host still serves a connection; n2 holds the VIP."""
-    cluster = make_cluster(2)
+    cluster = make_cluster(2, vip={"web": {"keep_connections": "10m"}})
     cluster.start()
     cluster.settle("n1")
     host = cluster.net.hosts["n1"].ns
@@ -28,8 +28,9 @@ def restart(cluster):
     cluster.start()
 
 
-def test_a_holder_that_keeps_no_connections_any_more_removes_what_was_parked(moved):
-    moved.config["vip"]["web"]["keep_connections"] = "0s"
+@pytest.mark.parametrize("setting", ({"keep_connections": "0s"}, {}), ids=("0s", "default"))
+def test_a_holder_that_keeps_no_connections_any_more_removes_what_was_parked(moved, setting):
+    moved.config["vip"]["web"] = {"address": [VIP], **setting}
     restart(moved)
     moved.settle("n1")
     assert moves.kept(moved.net.hosts["n1"].ns) == ([], [])

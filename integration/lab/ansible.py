@@ -202,7 +202,7 @@ class Fleet:
                 "ansible_ssh_private_key_file": str(self.directory / "id"),
                 "ansible_python_interpreter": "/usr/bin/python3",
                 "vipgossip_cluster": "lab",
-                "vipgossip_vips": [{"name": "web", "address": VIP}],
+                "vipgossip_vips": [{"name": "web", "address": VIP, "keep_connections": "10m"}],
                 "vipgossip_wait": 30,
             }}}
 

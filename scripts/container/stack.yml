@@ -19,6 +19,9 @@ services:
       VIPGOSSIP_VIRTUAL_IPS: 192.168.4.3
       # The VIP follows a node that runs a task of this service (see `docker service ls`).
       VIPGOSSIP_FOLLOW: proxy_traefik
+      # Open connections finish on their node when the VIP moves. That is safe for a proxy, whose
+      # tasks all use the same backends. Remove the line for a message broker or a database.
+      VIPGOSSIP_KEEP_CONNECTIONS: 10m
       VIPGOSSIP_DOCKER: /var/run/docker.sock
       VIPGOSSIP_KEY_FILE: /run/secrets/vipgossip.key
     secrets: [vipgossip.key]

@@ -90,7 +90,8 @@ static bool is_urgent(const struct record *before, const struct record *now)
         const struct record_vip *a = &before->vips[vip];
         const struct record_vip *b = &now->vips[vip];
         if (a->ready != b->ready || a->state != b->state || a->priority != b->priority ||
-            a->unhealthy != b->unhealthy || a->drained != b->drained) {
+            a->unhealthy != b->unhealthy || a->drained != b->drained ||
+            (a->kept > 0 && b->kept == 0)) {
             return true;
         }
     }

@@ -241,6 +241,7 @@ static void take(struct core *core, const struct event *event)
     case EVENT_DRAIN:
         core->drained = event->drain.all;
         core->drained_vips = event->drain.vips;
+        kept_drain(core, event->drain.ordered, event->drain.keep_ns);
         break;
     case EVENT_CHECK:
         health_result(core, event->check.check, event->check.passed, event->check.is_final);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * kept: the policy for the TCP connections of a VIP that moves. A healthy node that releases a VIP
- * goes on serving its connections, and the new holder forwards their packets. In every other case
- * the clients are reset [SPEC R70..R73]. The connections process carries the orders out.
+ * kept: the policy for the TCP connections of a VIP that moves. If the configuration or a drain
+ * asks for it, a healthy node that releases a VIP goes on serving its connections, and the new
+ * holder forwards their packets [SPEC R70..R73]. The connections process carries the orders out.
  */
 #include "kept.h"
 
@@ -19,6 +19,11 @@ static const struct keep_order no_order = {.successor = NODE_NONE, .standby = NO
 static uint64_t span_ns(const struct core *core, uint8_t vip)
 {
     return core->config.vips[vip].keep_connections_ns;
+}
+
+static bool needs_drain(const struct core *core, uint8_t vip)
+{
+    return core->config.vips[vip].keep_only_on_drain;
 }
 
 static bool is_enabled(const struct core *core, uint8_t vip)
@@ -72,10 +77,12 @@ static struct keep_order order_of(const struct core *core, uint8_t vip)
     }
     ret.holds = core->arbiters[vip].in_kernel;
     ret.serves = kept->serves;
+    ret.relays = kept->relays;
     ret.adopts = kept->adopts;
     ret.successor = kept->successor;
     ret.standby = standby_of(core, vip);
-    ret.is_last = core->phase >= PHASE_STOPPING && (kept->serves || kept->successor != NODE_NONE);
+    ret.is_last = core->phase >= PHASE_STOPPING &&
+                  (kept->serves || kept->relays || kept->successor != NODE_NONE);
     ret.others = ret.holds ? possible_servers(core, vip) : 0;
     ret.until = kept->serves ? kept->until : (struct mono){0};
     return ret;
@@ -97,15 +104,43 @@ static void give_order(struct core *core, const struct keep_order *order)
 
 void kept_init(struct core *core, uint8_t vip)
 {
-    bool adopts = span_ns(core, vip) != 0 &&
-                  (core->config.vips[vip].candidates & BIT(core->config.self)) != 0;
+    bool may_serve = span_ns(core, vip) != 0 &&
+                     (core->config.vips[vip].candidates & BIT(core->config.self)) != 0;
+    bool adopts = may_serve && !needs_drain(core, vip);
     core->kept[vip] = (struct kept){.serves = adopts,
                                     .adopts = adopts,
-                                    .is_due = adopts,
+                                    .is_due = may_serve,
                                     .count = adopts ? KEPT_UNKNOWN : 0,
                                     .until = mono_add(core->now, span_ns(core, vip)),
                                     .successor = NODE_NONE,
                                     .told = no_order};
+}
+
+static bool moves_with(const struct core *core, uint8_t vip, uint64_t vips)
+{
+    uint32_t group = core->config.vips[vip].group;
+    for (uint8_t other = 0; other < core->config.vip_count; other++) {
+        bool is_tied =
+            other == vip || (group != ID_NONE && core->config.vips[other].group == group);
+        if (is_tied && (vips & BIT(other)) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void kept_drain(struct core *core, uint64_t ordered, uint64_t keep_ns)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        struct kept *kept = &core->kept[vip];
+        if (!core->drained && !moves_with(core, vip, core->drained_vips)) {
+            kept->asked = (struct mono){0};
+        } else if (needs_drain(core, vip) && moves_with(core, vip, ordered)) {
+            uint64_t limit_ns = keep_ns < span_ns(core, vip) ? keep_ns : span_ns(core, vip);
+            kept->asked = mono_max(kept->asked, mono_add(core->now, limit_ns));
+            kept->until = mono_max(kept->until, kept->asked);
+        }
+    }
 }
 
 /* One bad result is enough: `fall` guards against needless moves, but a needless reset only costs
@@ -118,7 +153,7 @@ static bool is_suspect(const struct core *core, uint8_t vip)
 
 /* In a split brain the other holder has connections of its own already, and nothing may delay the
  * release. An interface without a MAC address, such as lo, has no link to forward on. */
-static bool may_keep(const struct core *core, uint8_t vip, enum reason reason)
+static bool is_planned(const struct core *core, uint8_t vip, enum reason reason)
 {
     return span_ns(core, vip) != 0 &&
            (reason == REASON_BETTER_CLAIMS || reason == REASON_STOPPING) &&
@@ -133,6 +168,24 @@ static struct mono release_deadline(const struct core *core, uint8_t vip)
     return mono_add(core->now, wait_ns < PREPARE_MAX_NS ? wait_ns : PREPARE_MAX_NS);
 }
 
+/* Returns until when a release at this moment may keep connections. */
+static struct mono keep_until(const struct core *core, uint8_t vip)
+{
+    struct mono limit = mono_add(core->now, span_ns(core, vip));
+    if (!needs_drain(core, vip)) {
+        return limit;
+    }
+    return core->phase >= PHASE_STOPPING ? core->now : mono_min(limit, core->kept[vip].asked);
+}
+
+/* A plain move leaves idle connections alone, because they may outlive it: the VIP may return, or
+ * the successor may route them too. A role, though, says that only one node may serve. */
+static bool sends_list(const struct core *core, uint8_t vip, enum reason reason)
+{
+    return !needs_drain(core, vip) || core->kept[vip].serves || core->config.vips[vip].tickle ||
+           reason == REASON_ROLE_LOST;
+}
+
 void kept_release(struct core *core, uint8_t vip, enum reason reason)
 {
     struct kept *kept = &core->kept[vip];
@@ -144,15 +197,18 @@ void kept_release(struct core *core, uint8_t vip, enum reason reason)
     if (arbiter->released_to == NODE_NONE) {
         return;
     }
+    bool planned = is_planned(core, vip, reason);
     kept->move++;
-    kept->successor = takes_part(core, arbiter->released_to) ? arbiter->released_to : NODE_NONE;
+    kept->until = keep_until(core, vip);
     /* Without a successor that takes part, this only covers the packets that are in flight. */
-    kept->serves = may_keep(core, vip, reason);
+    kept->serves = planned && !mono_reached(core->now, kept->until);
+    kept->relays = planned && !kept->serves;
     kept->adopts = false;
-    kept->count = kept->serves && kept->successor != NODE_NONE ? KEPT_UNKNOWN : 0;
-    kept->until = mono_add(core->now, span_ns(core, vip));
+    bool lists = takes_part(core, arbiter->released_to) && sends_list(core, vip, reason);
+    kept->successor = lists ? arbiter->released_to : NODE_NONE;
+    kept->count = kept->serves && lists ? KEPT_UNKNOWN : 0;
     struct keep_order order = order_of(core, vip);
-    order.release_by = kept->serves ? release_deadline(core, vip) : (struct mono){0};
+    order.release_by = planned ? release_deadline(core, vip) : (struct mono){0};
     give_order(core, &order);
 }
 
@@ -171,6 +227,7 @@ static void pay_list(struct core *core, uint8_t vip)
     kept->owes_list = false;
     if (holder != core->config.self && takes_part(core, holder)) {
         kept->move++;
+        kept->relays = false;
         kept->successor = holder;
     }
 }
@@ -188,6 +245,9 @@ static enum reason why_none_is_left(const struct event *event)
 {
     if (event->kept.error != 0) {
         return REASON_KEPT_REFUSED;
+    }
+    if (event->kept.needs_vip) {
+        return REASON_KEPT_NEEDS_VIP;
     }
     return event->kept.obstacle != OBSTACLE_NONE ? REASON_KEPT_UNREACHED : REASON_KEPT_ENDED;
 }
@@ -224,6 +284,7 @@ void kept_reload(struct core *core, uint8_t vip, uint64_t nodes)
 {
     struct kept *kept = &core->kept[vip];
     kept->until = mono_min(kept->until, mono_add(core->now, span_ns(core, vip)));
+    kept->asked = mono_min(kept->asked, mono_add(core->now, span_ns(core, vip)));
     kept->is_due = is_enabled(core, vip) || !is_same(&kept->told, &no_order);
     if (kept->successor != NODE_NONE && (nodes & BIT(kept->successor)) != 0) {
         kept->successor = NODE_NONE;
@@ -242,6 +303,9 @@ static enum reason why_serving_ends(const struct core *core, uint8_t vip)
     }
     if (is_suspect(core, vip)) {
         return REASON_KEPT_UNHEALTHY;
+    }
+    if (needs_drain(core, vip) && core->phase >= PHASE_STOPPING) {
+        return REASON_STOPPING;
     }
     /* An earlier release would forward by guesswork to any node whose record has a count. */
     uint8_t holder = election_holder(core, vip);

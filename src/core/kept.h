@@ -6,6 +6,9 @@
 
 /* Starts with the connections that an earlier run of this node may have left [SPEC R73]. */
 void kept_init(struct core *core, uint8_t vip);
+/* Lets the `ordered` VIPs and their groups keep connections for `keep_ns` from now, and withdraws
+ * that from VIPs that are no longer drained. A further drain never shortens the time. */
+void kept_drain(struct core *core, uint64_t ordered, uint64_t keep_ns);
 /* Decides what becomes of the connections of a VIP that this node is about to release [SPEC R70].
  */
 void kept_release(struct core *core, uint8_t vip, enum reason reason);

@@ -191,6 +191,7 @@ struct arbiter {
 /* Connections of a VIP that outlive a planned move. */
 struct kept {
     bool serves;       /* this host accepts packets for the VIP without holding it */
+    bool relays;       /* its last release was a plain move, planned and with a successor */
     bool adopts;       /* an earlier run may have left connections; no report has come yet */
     bool is_due;       /* the order is given even if it is unchanged */
     bool owes_list;    /* it released the VIP to nobody, so no node has reset its clients */
@@ -198,6 +199,7 @@ struct kept {
     uint8_t successor; /* gets the list of connections of the last release; or NODE_NONE */
     uint16_t count;    /* of the connections that this node serves, or KEPT_UNKNOWN */
     struct mono until; /* the end of `serves` */
+    struct mono asked; /* a drain wants the connections kept until then */
     enum reason ended; /* why `count` fell to 0 */
     int32_t error;     /* errno; this and the next three are as last reported */
     enum kept_obstacle obstacle;

@@ -75,11 +75,12 @@ static void on_events(void *arg, struct pack *pack)
 }
 
 /* What follows the word is one name, as long as the line allows. */
-static const char *on_drain(void *arg, bool drained, const char *name, int64_t uid)
+static const char *on_drain(void *arg, const struct drain_order *order, int64_t uid)
 {
     const struct lab *lab = arg;
-    (void)drained;
+    const char *name = order->vip;
     (void)uid;
+    MUST(order->keep_ms <= UINT64_MAX / NS_PER_MS);
     MUST(strnlen(name, CONTROL_REQUEST_MAX) < CONTROL_REQUEST_MAX);
     return name[0] == '\0' || strcmp(name, lab->conf.vips[0].name) == 0 ? NULL : "no such VIP";
 }
@@ -138,7 +139,7 @@ static uint64_t on_reload(void *arg)
 
 static const char *on_forget(void *arg, const char *name)
 {
-    return on_drain(arg, false, name, -1);
+    return on_drain(arg, &(struct drain_order){.vip = name}, -1);
 }
 
 static void on_keys(void *arg, const char *which, struct pack *pack)

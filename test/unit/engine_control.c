@@ -51,17 +51,17 @@ static void on_events(void *arg, struct pack *pack)
     pack_text(pack, "old");
 }
 
-static const char *on_drain(void *arg, bool drained, const char *name, int64_t uid)
+static const char *on_drain(void *arg, const struct drain_order *order, int64_t uid)
 {
     struct server *server = arg;
 
     assert_int_equal(uid, getuid());
 
-    if (strcmp(name, "unknown") == 0) {
+    if (strcmp(order->vip, "unknown") == 0) {
         return "there is none";
     }
-    server->drained = drained;
-    (void)snprintf(server->drained_name, sizeof server->drained_name, "%s", name);
+    server->drained = order->drained;
+    (void)snprintf(server->drained_name, sizeof server->drained_name, "%s", order->vip);
     return NULL;
 }
 
@@ -190,6 +190,8 @@ static void test_an_order_to_drain_reaches_the_source_or_is_answered_with_its_re
         const char *refusal;
     } cases[] = {{"drain\n", "", true, NULL},
                  {"drain web\n", "web", true, NULL},
+                 {"drain-for 5000 web\n", "web", true, NULL},
+                 {"drain-for soon\n", NULL, false, "MILLISECONDS"},
                  {"undrain\n", "", false, NULL},
                  {"undrain web\n", "web", false, NULL},
                  {"drain unknown\n", NULL, false, "there is none"}};

@@ -14,9 +14,13 @@
 #include <string.h>
 #include <unistd.h>
 
-/* The keeper writes one small file: longer than that is a disk that hangs. */
+/* Saving the drain writes one small file. If that takes longer, the disk hangs. */
 #define KEPT_WAIT_MS 5000
 #define SLOW_POLL_MS 500 /* for connections to end */
+
+/* Connections outlast the wait by this margin, so that its result can say how many were left. */
+#define KEEP_MARGIN_MS 250
+#define KEEP_MAX_MS    (INT64_C(24) * 60 * 60 * 1000)
 
 struct order {
     const struct invocation *invocation;
@@ -24,23 +28,38 @@ struct order {
     int64_t begin_ms;
 };
 
+/* Returns how long the daemon is to keep connections, where keep_connections is not set. */
+static int64_t keep_ms(int64_t wait_ms)
+{
+    if (wait_ms == 0)
+        return 0;
+    return (wait_ms < KEEP_MAX_MS ? wait_ms : KEEP_MAX_MS) + KEEP_MARGIN_MS;
+}
+
 static int send_order(const struct order *order)
 {
-    const char *word = order->drained ? CONTROL_DRAIN : CONTROL_UNDRAIN;
-    const char *vip = order->invocation->vip;
-    char request[CONTROL_REQUEST_MAX];
+    const struct invocation *invocation = order->invocation;
+    const char *blank = invocation->vip != NULL ? " " : "";
+    const char *vip = invocation->vip != NULL ? invocation->vip : "";
+    char plain[CONTROL_REQUEST_MAX];
+    char timed[CONTROL_REQUEST_MAX];
     json_t *answer = NULL;
-    int length = snprintf(request, sizeof(request), "%s%s%s", word, vip != NULL ? " " : "",
-                          vip != NULL ? vip : "");
+    const int length = snprintf(timed, sizeof(timed), CONTROL_DRAIN_FOR " %" PRId64 "%s%s",
+                                keep_ms(invocation->wait_ms), blank, vip);
+    int code;
 
-    if (length >= (int)sizeof(request) - 1 || strchr(request, '\n') != NULL) {
-        (void)fprintf(order->invocation->streams.err,
+    if (length >= (int)sizeof(timed) - 1 || strchr(vip, '\n') != NULL) {
+        (void)fprintf(invocation->streams.err,
                       "vipgossip: '%s' is not a VIP name: 'vipgossip status' lists them\n", vip);
         return CLI_REFUSED;
     }
-    length = query_daemon(order->invocation, request, &answer);
+    (void)snprintf(plain, sizeof(plain), "%s%s%s", order->drained ? CONTROL_DRAIN : CONTROL_UNDRAIN,
+                   blank, vip);
+    code = order->drained && invocation->wait_ms >= 0
+               ? query_daemon_or(invocation, timed, plain, &answer)
+               : query_daemon(invocation, plain, &answer);
     json_decref(answer);
-    return length;
+    return code;
 }
 
 /* Is the order about that VIP? */
@@ -238,6 +257,15 @@ static void end_progress(const struct order *order)
         (void)fputs("\r\033[K", out);
 }
 
+static long pause_ms(const struct order *order, const json_t *facts)
+{
+    const int64_t left_ms = order->begin_ms + order->invocation->wait_ms - query_now_ms();
+
+    if (all_kept(order, facts) == 0 || left_ms < QUERY_POLL_MS)
+        return QUERY_POLL_MS;
+    return left_ms < SLOW_POLL_MS ? (long)left_ms : SLOW_POLL_MS;
+}
+
 static int run(const struct order *order)
 {
     json_t *facts = NULL;
@@ -252,7 +280,7 @@ static int run(const struct order *order)
             break;
         }
         print_progress(order, facts);
-        query_pause_ms(all_kept(order, facts) > 0 ? SLOW_POLL_MS : QUERY_POLL_MS);
+        query_pause_ms(pause_ms(order, facts));
         json_decref(facts);
         facts = NULL;
     }

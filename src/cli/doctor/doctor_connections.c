@@ -50,8 +50,10 @@ static void judge_rules(const struct doctor *doctor, struct doctor_line *line)
             line, DOCTOR_WARN,
             "a planned move resets connections: the kernel rejects the rules that keep them (%s)",
             strerror(error));
-        doctor_remedy(line, "Use Linux 5.12 or later with NF_TABLES_NETDEV, NFT_FWD_NETDEV, "
-                            "NFT_DUP_NETDEV, NFT_FIB_NETDEV, BRIDGE, INET_DIAG and policy routing");
+        doctor_remedy(
+            line,
+            "Use Linux 5.12 or later with NF_TABLES_NETDEV, NFT_FWD_NETDEV, "
+            "NFT_DUP_NETDEV, NFT_FIB_NETDEV, NFT_LIMIT, BRIDGE, INET_DIAG and policy routing");
     }
 }
 
@@ -79,8 +81,9 @@ static void judge_obstacle(const char *vip, const char *node, const char *obstac
     } obstacles[] = {
         {"no_reply", "that node did not reply in time", "Check the load and the log of that node"},
         {"refused", "that host cannot keep connections", "Run 'vipgossip doctor' on that node"},
-        {"filtered", "a test frame with a foreign source address did not arrive",
-         "Turn off port security or source filters for both nodes, or set keep_connections to 0s"},
+        {"filtered", "a full-size test frame with a foreign source address did not arrive",
+         "Give both nodes the same MTU, and turn off port security or source filters for them; or "
+         "set keep_connections to 0s"},
         {"unreachable", "the former holder did not reply to probes",
          "Check the link between the two nodes, and that their firewalls allow ping to the VIP"},
     };
@@ -148,8 +151,9 @@ void doctor_connections(const struct doctor *doctor, struct doctor_line *line)
     judge_rules(doctor, line);
     judge_daemon(doctor, line);
     if (doctor->passing.rules_error == 0)
-        doctor_say(line, DOCTOR_OK,
-                   "this host can keep connections%s; each planned move probes the path first, and "
-                   "resets them if that fails",
-                   on_loopback != NULL ? ", except those of a VIP on lo" : "");
+        doctor_say(
+            line, DOCTOR_OK,
+            "this host can keep connections%s; a move that keeps them probes the path first, and "
+            "resets them if that fails",
+            on_loopback != NULL ? ", except those of a VIP on lo" : "");
 }

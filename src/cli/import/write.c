@@ -191,8 +191,8 @@ static void write_vip(const struct plan *plan, FILE *out, const struct plan_vip 
         write_duration(out, "    ", "announce_refresh", vip->refresh_s * 1000);
     write_comment(out, "    ",
                   "As with keepalived, connections end when the VIP moves. Remove the next line to "
-                  "keep them across a switchover, if the service tolerates two servers at once: a "
-                  "web server does, a single-writer database does not.");
+                  "let them finish during 'vipgossip drain', if the service tolerates two servers "
+                  "at once: a web server does, a message broker or a database does not.");
     write_setting(out, "keep_connections", "0s");
     for (unsigned i = 0; i < plan->notify_count; i++) {
         if (&plan->vips[plan->notifies[i].vip] == vip)

@@ -86,7 +86,8 @@ static const struct command commands[] = {
         .usage = "drain [--vip NAME] [--wait DURATION] [--json]",
         .help = "move this node's VIPs to other nodes, for maintenance;\n"
                 "the node takes no VIP while another candidate is up, even after a restart.\n"
-                "Waits until the VIPs are held elsewhere and this node's connections have closed.\n"
+                "Open connections stay on this node for DURATION [30s], or for keep_connections.\n"
+                "--wait returns when the VIPs have moved and those connections have closed.\n"
                 "DURATION is a whole number followed by ms, s, m or h",
         .flags = FLAG_VIP | FLAG_WAIT | FLAG_JSON,
         .usage_exit = CLI_USAGE,

@@ -211,7 +211,7 @@ static int take_value(json_t *value, json_t **ret, struct client_error *error)
     /* An event has a key "error" too, but also a kind. */
     if (refusal != NULL && json_object_size(value) == 1) {
         (void)fail(error, "vipgossipd refused the request: %s%s", refusal,
-                   strncmp(refusal, "no such request", strlen("no such request")) != 0
+                   strncmp(refusal, CONTROL_NO_SUCH_REQUEST, strlen(CONTROL_NO_SUCH_REQUEST)) != 0
                        ? ""
                        : "; compare 'vipgossipd -V' with 'vipgossip --version'");
         json_decref(value);

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: MIT
 #include "shared/query.h"
 
+#include "ipc/control.h"
 #include "shared/client.h"
 
+#include <string.h>
 #include <time.h>
 
 int64_t query_now_ms(void)
@@ -20,20 +22,34 @@ void query_pause_ms(long ms)
     (void)nanosleep(&span, NULL);
 }
 
-int query_daemon(const struct invocation *invocation, const char *request, json_t **ret)
+static int query(const char *socket, const char *request, json_t **ret, struct client_error *error)
 {
-    struct client_error error = {.text = "vipgossipd closed the connection: see its log"};
     struct client client;
     int result;
 
-    if (client_open(invocation->socket, request, false, &client, &error) != 0) {
-        (void)fprintf(invocation->streams.err, "vipgossip: %s\n", error.text);
+    *error = (struct client_error){.text = "vipgossipd closed the connection: see its log"};
+    if (client_open(socket, request, false, &client, error) != 0)
         return CLI_NO_DAEMON;
-    }
-    result = client_next(&client, ret, &error);
+    result = client_next(&client, ret, error);
     client_close(&client);
-    if (result == 1)
-        return CLI_DONE;
-    (void)fprintf(invocation->streams.err, "vipgossip: %s\n", error.text);
-    return CLI_REFUSED;
+    return result == 1 ? CLI_DONE : CLI_REFUSED;
+}
+
+int query_daemon_or(const struct invocation *invocation, const char *request, const char *fallback,
+                    json_t **ret)
+{
+    struct client_error error;
+    int code = query(invocation->socket, request, ret, &error);
+
+    if (code == CLI_REFUSED && fallback != NULL &&
+        strstr(error.text, CONTROL_NO_SUCH_REQUEST) != NULL)
+        code = query(invocation->socket, fallback, ret, &error);
+    if (code != CLI_DONE)
+        (void)fprintf(invocation->streams.err, "vipgossip: %s\n", error.text);
+    return code;
+}
+
+int query_daemon(const struct invocation *invocation, const char *request, json_t **ret)
+{
+    return query_daemon_or(invocation, request, NULL, ret);
 }

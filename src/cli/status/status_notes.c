@@ -262,8 +262,8 @@ static void print_obstacle(const json_t *facts, const json_t *vip, const char *n
         (void)fprintf(out, ", because %s cannot keep connections: run 'vipgossip doctor' there",
                       node);
     else if (strcmp(obstacle, "filtered") == 0)
-        (void)fputs(", because a test frame with a foreign source address did not arrive: check "
-                    "port security or source filters on the link",
+        (void)fputs(", because a full-size test frame with a foreign source address did not "
+                    "arrive: compare the MTUs, and check port security or source filters",
                     out);
     else if (strcmp(obstacle, "unreachable") == 0)
         (void)fputs(", because the former holder did not reply to probes: check its host, link and "

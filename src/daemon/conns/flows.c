@@ -17,6 +17,16 @@ int flow_find_address(const struct conf *conf, unsigned vip, uint8_t family, con
     return -1;
 }
 
+bool flow_client_is_in(const struct flow *flow, const struct conf_address *network, unsigned prefix)
+{
+    const unsigned whole = prefix / 8;
+
+    if (network->family != flow->family || memcmp(network->bytes, flow->client, whole) != 0)
+        return false;
+    return prefix % 8 == 0 ||
+           (network->bytes[whole] ^ flow->client[whole]) >> (8 - prefix % 8) == 0;
+}
+
 bool flows_add(struct flows *flows, const struct flow *flow)
 {
     if (flows->count == flows->size) {

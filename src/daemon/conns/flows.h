@@ -18,6 +18,14 @@
 /* The owner of a connection that no node serves any more. */
 #define FLOW_RESET UINT8_MAX
 
+/* What a listing has found on this host. */
+enum flow_kind {
+    FLOW_SOCKET,
+    FLOW_TRANSLATED, /* by DNAT, to something that only this host reaches, such as a container */
+    FLOW_ROUTED,     /* by NAT, to or from another host whose packets follow a VIP */
+    FLOW_OPENING,    /* no connection yet: a socket that listens on the VIP, or connects from it */
+};
+
 struct flow {
     uint8_t vip[16]; /* as in struct conf_address */
     uint8_t client[16];
@@ -25,6 +33,7 @@ struct flow {
     uint16_t client_port;
     uint8_t family;
     uint8_t owner; /* the node that serves it, or FLOW_RESET; no part of its identity */
+    uint16_t kind; /* enum flow_kind; likewise */
 };
 
 struct flows {
@@ -39,6 +48,15 @@ static inline size_t flow_bytes(uint8_t family)
     return family == AF_INET ? 4 : 16;
 }
 
+/* True if the connection depends on this host. A routed one survives a plain move, because the
+ * next holder translates it in the same way, so it is neither kept nor reset. */
+static inline bool flow_is_served(const struct flow *flow)
+{
+    return flow->kind == FLOW_SOCKET || flow->kind == FLOW_TRANSLATED;
+}
+
+bool flow_client_is_in(const struct flow *flow, const struct conf_address *network,
+                       unsigned prefix);
 /* Returns which of the VIP's addresses, from 0, these bytes are; or -1. */
 int flow_find_address(const struct conf *conf, unsigned vip, uint8_t family, const uint8_t *bytes);
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "former.h"
 
+#include "handover.h"
 #include "listing.h"
-
-#include "common/name.h"
+#include "routing.h"
 
 #include <errno.h>
 #include <string.h>
@@ -20,6 +20,7 @@
  */
 #define SETTLE_NS      (2 * NS_PER_S)
 #define SETTLE_STOP_NS (100 * NS_PER_MS)
+#define RELAY_NS       (500 * NS_PER_MS)
 
 #define RENEW_NS     (2 * NS_PER_S)
 #define LIFE_NS      (10 * NS_PER_S)
@@ -54,6 +55,7 @@ static void stop_keeping(struct former *former)
     former->is_adopted = false;
     former->count = 0;
     flows_clear(&former->flows);
+    flows_clear(&former->openings);
 }
 
 /* A list that is still to be sent goes all the same, so that the successor resets the clients. */
@@ -74,8 +76,20 @@ static void unpark(struct keep *keep)
     (void)keep_write_table(keep);
 }
 
+/* Sends what arrives after the release on to the next holder, until `end_ns` (0: not at all). A
+ * kernel that cannot do this loses those few packets, which is not worth a warning. */
+static void relay_until(struct keep *keep, uint64_t end_ns)
+{
+    const bool changes = (keep->former.relay_ns == 0) != (end_ns == 0);
+
+    keep->former.relay_ns = end_ns;
+    if (changes && keep_write_table(keep) < 0)
+        keep->former.relay_ns = 0;
+}
+
 void former_end(struct keep *keep)
 {
+    relay_until(keep, 0);
     unpark(keep);
     keep->former.phase = FORMER_IDLE;
 }
@@ -101,7 +115,24 @@ static int park(struct keep *keep)
     former->is_parked = true;
     former->tag = parking_tag(keep->vip);
     result = renew(keep);
-    return result < 0 ? result : keep_write_table(keep);
+    if (result == 0)
+        result = keep_write_table(keep);
+    return result < 0 ? result : table_empty(&keep->process->kernel, &keep->table, RULES_RELAYED);
+}
+
+static void begin_offer(struct keep *keep)
+{
+    struct former *former = &keep->former;
+
+    keep->error = 0;
+    keep->list_ns = keep->process->now_ns;
+    former->keeps = true;
+    former->count = IPC_COUNT_UNKNOWN;
+    former->serial = ++keep->process->serial;
+    former->replies = 0;
+    former->arrived = 0;
+    former->offer_ns = 0;
+    enter(keep, FORMER_OFFERING, OFFER_MAX_NS);
 }
 
 static void begin_move(struct keep *keep)
@@ -109,19 +140,23 @@ static void begin_move(struct keep *keep)
     struct former *former = &keep->former;
     const bool has_successor = keep->order.successor != IPC_NODE_NONE;
     int result = keep_look(keep);
+    /* If the addresses are gone already, this process was too late. */
+    const bool is_able = result == 0 && keep->place.has[0] && keep->process->kernel_error >= 0;
 
     stop_keeping(former);
     transfer_out_end(&keep->out);
     keep->list_ns = CLOCK_NEVER_NS;
     former->peer = keep->order.successor;
     former->found_none = false;
+    former->needs_vip = false;
     former->released_ns = 0;
     former->unpark_ns = 0;
     former->until_ns = keep->order.until_ns;
     enter(keep, has_successor ? FORMER_LISTING : FORMER_IDLE, REMOVAL_MAX_NS);
-    /* If the addresses are gone already, this process was too late. */
-    if (result < 0 || keep->order.serves == 0 || !keep->place.has[0] ||
-        keep->process->kernel_error < 0) {
+    if (is_able)
+        routing_forget_holder(&keep->process->kernel, &keep->place, keep->vip);
+    relay_until(keep, is_able && keep->order.relays != 0 ? former->phase_ns : 0);
+    if (!is_able || keep->order.serves == 0) {
         unpark(keep);
         return;
     }
@@ -138,14 +173,7 @@ static void begin_move(struct keep *keep)
     } else if (!has_successor) {
         settle(keep);
     } else {
-        keep->error = 0;
-        former->keeps = true;
-        former->count = IPC_COUNT_UNKNOWN;
-        former->serial = ++keep->process->serial;
-        former->replies = 0;
-        former->arrived = 0;
-        former->offer_ns = 0;
-        enter(keep, FORMER_OFFERING, OFFER_MAX_NS);
+        begin_offer(keep);
     }
 }
 
@@ -189,10 +217,15 @@ void former_order(struct keep *keep)
         else if (former->phase == FORMER_OFFERING)
             enter(keep, FORMER_LISTING, REMOVAL_MAX_NS);
     }
-    if (order->serves != 0 && order->until_ns < former->until_ns)
+    if (order->serves != 0 && order->adopts == 0 && order->until_ns != former->until_ns) {
         former->until_ns = order->until_ns;
-    if (order->holds == 0 && former->released_ns == 0)
+        former->renew_ns = 0;
+    }
+    if (order->holds == 0 && former->released_ns == 0) {
         former->released_ns = keep->process->now_ns;
+        if (former->relay_ns != 0)
+            relay_until(keep, former->released_ns + RELAY_NS);
+    }
     if (order->is_last != 0)
         former->renew_ns = 0;
 }
@@ -208,6 +241,7 @@ static bool has_arrived(const struct keep *keep, uint8_t family, enum probe_kind
 static void end_offer(struct keep *keep, enum ipc_obstacle obstacle)
 {
     keep_hinder(keep, keep->former.peer, obstacle);
+    keep->list_ns = CLOCK_NEVER_NS;
     if (obstacle != IPC_OBSTACLE_NONE)
         settle(keep);
     enter(keep, FORMER_LISTING, REMOVAL_MAX_NS);
@@ -252,64 +286,11 @@ static void step_offer(struct keep *keep)
         keep_send(keep, former->peer,
                   (struct message){.type = MESSAGE_OFFER,
                                    .serial = former->serial,
+                                   .total = keep->place.link.mtu,
                                    .body = (const uint8_t *)&keep->place.host,
                                    .length = MESSAGE_OFFER_BYTES});
         former->offer_ns = clock_now_ns() + OFFER_AGAIN_NS;
         (void)keep_is_due(keep, former->offer_ns);
-    }
-}
-
-/* The packets of a client on the successor never leave that host. */
-static bool is_on_successor(const struct keep *keep, const struct flow *flow)
-{
-    const struct conf_node *node = &keep->process->conf.nodes[keep->former.peer];
-
-    for (unsigned i = 0; i < node->address_count; i++)
-        if (node->addresses[i].family == flow->family &&
-            memcmp(node->addresses[i].bytes, flow->client, flow_bytes(flow->family)) == 0)
-            return true;
-    return false;
-}
-
-static bool may_serve(struct keep *keep, const struct flow *flow)
-{
-    const int index = flow_find_address(keep->vip.conf, keep->vip.index, flow->family, flow->vip);
-
-    return keep->former.keeps && index >= 0 && keep->former.parking.has[index] &&
-           !place_is_local(&keep->place, keep->vip, flow) && !is_on_successor(keep, flow) &&
-           place_reaches(&keep->process->kernel.route, &keep->place, keep->vip, flow);
-}
-
-static uint8_t add_owner(struct keep *keep, struct list *list, unsigned node, uint64_t until_ns)
-{
-    const uint64_t now_ns = keep->process->now_ns;
-
-    list->owners[list->owner_count] = (struct list_owner){
-        .id = name_id(keep->process->conf.nodes[node].name),
-        .left_ms = until_ns > now_ns ? (uint32_t)((until_ns - now_ns) / NS_PER_MS) : 0,
-        .host = node == keep->process->self ? keep->place.host : keep->holder.hosts[node]};
-    return list->owner_count++;
-}
-
-/* Adds the connections of earlier holders, but for tuples that this host has used since. */
-static void hand_on(struct keep *keep, const struct flows *own, struct list *list)
-{
-    const struct holder *holder = &keep->holder;
-    uint8_t indexes[CONF_NODES_MAX];
-
-    memset(indexes, FLOW_RESET, sizeof(indexes));
-    for (uint64_t left = keep->former.keeps ? holder->active : 0; left != 0; left &= left - 1) {
-        const unsigned node = (unsigned)__builtin_ctzll(left);
-
-        indexes[node] = add_owner(keep, list, node, holder->owners[node].until_ns);
-    }
-    for (size_t i = 0; i < holder->flows.count; i++) {
-        struct flow flow = holder->flows.items[i];
-        const bool is_successors = flow.owner == keep->former.peer;
-
-        flow.owner = indexes[flow.owner];
-        if (!is_successors && !flows_contain(own, &flow))
-            (void)flows_add(&list->flows, &flow);
     }
 }
 
@@ -325,20 +306,8 @@ static void send_list(struct keep *keep, const struct flows *found)
 
     if (keep->obstacle == IPC_OBSTACLE_FILTERED && former->replies == REPLIES_MAX)
         list.obstacle = IPC_OBSTACLE_FILTERED;
-    if (former->keeps)
-        (void)add_owner(keep, &list, keep->process->self, former->until_ns);
-    for (size_t i = 0; i < found->count; i++) {
-        struct flow flow = found->items[i];
-
-        /* No packet between two programs of this host would ever reach the successor's stack. */
-        if (place_is_local(&keep->place, keep->vip, &flow)) {
-            sockets_abort(&keep->process->kernel.diag, &flow);
-            continue;
-        }
-        flow.owner = may_serve(keep, &flow) && flows_add(&former->flows, &flow) ? 0 : FLOW_RESET;
-        (void)flows_add(&list.flows, &flow);
-    }
-    hand_on(keep, found, &list);
+    handover_select(keep, found);
+    handover_list(keep, found, &list);
     set_count(former, former->flows.count);
     former->phase = FORMER_SENDING;
     if (!keep_send_list(keep, former->peer, &list))
@@ -403,11 +372,15 @@ static void recount(struct keep *keep, const struct flows *found)
     struct former *former = &keep->former;
     size_t count = 0;
 
-    for (size_t i = 0; i < found->count; i++) {
-        if (former->is_adopted && may_serve(keep, &found->items[i]))
-            (void)flows_add(&former->flows, &found->items[i]);
-        count += flows_contain(&former->flows, &found->items[i]);
+    if (former->is_adopted)
+        handover_select(keep, found);
+    if (handover_needs_vip(keep, found)) {
+        former->needs_vip = true;
+        unpark(keep);
+        return;
     }
+    for (size_t i = 0; i < found->count; i++)
+        count += flows_contain(&former->flows, &found->items[i]);
     prune(&former->flows, found);
     if (needs_confirming(keep, count))
         return;
@@ -422,9 +395,26 @@ static void recount(struct keep *keep, const struct flows *found)
     settle(keep);
 }
 
+/* Until it has the list, the successor forwards every connection that it did not see opened. It has
+ * to get the routed ones back: NAT breaks a connection whose two directions pass different hosts.
+ */
+static void return_routed(struct keep *keep, const struct flows *found)
+{
+    struct flows routed = {0};
+
+    for (size_t i = 0; i < found->count; i++)
+        if (found->items[i].kind == FLOW_ROUTED)
+            (void)flows_add(&routed, &found->items[i]);
+    (void)table_insert(&keep->process->kernel, &keep->table, &routed,
+                       (struct table_set){.set = RULES_RELAYED});
+    flows_clear(&routed);
+}
+
 void former_listed(struct keep *keep, const struct flows *found)
 {
-    if (keep->former.phase == FORMER_SERVING)
+    if (keep->former.phase == FORMER_OFFERING)
+        return_routed(keep, found);
+    else if (keep->former.phase == FORMER_SERVING)
         recount(keep, found);
     else if (keep->former.phase == FORMER_LISTING && !needs_confirming(keep, found->count))
         send_list(keep, found);
@@ -447,6 +437,8 @@ void former_step(struct keep *keep)
 {
     struct former *former = &keep->former;
 
+    if (former->relay_ns != 0 && keep_is_due(keep, former->relay_ns))
+        relay_until(keep, 0);
     if (former->phase == FORMER_OFFERING)
         step_offer(keep);
     if (former->phase == FORMER_LISTING)
@@ -480,6 +472,6 @@ bool former_is_busy(struct keep *keep)
 
     if (former->phase != FORMER_IDLE && former->phase != FORMER_SERVING)
         return true;
-    return former->is_parked && keep->order.serves != 0 &&
+    return (former->relay_ns != 0 || (former->is_parked && keep->order.serves != 0)) &&
            (former->released_ns == 0 || !keep_is_due(keep, former->released_ns + SETTLE_STOP_NS));
 }

@@ -116,9 +116,12 @@ static int prepare(struct keep *keep, uint8_t node, const struct list_host *host
     holder->offer_ns = keep->process->now_ns + WINDOW_NS;
     result = keep_open_probes(keep);
     if (result == 0 && keep->table.name[0] != '\0')
-        result = table_empty(kernel, &keep->table);
+        result = table_empty(kernel, &keep->table, RULES_MINE);
     if (result == 0 && keep->table.name[0] != '\0')
-        result = table_insert(kernel, &keep->table, &keep->former.flows, NULL);
+        result = table_empty(kernel, &keep->table, RULES_KEPT);
+    if (result == 0 && keep->table.name[0] != '\0')
+        result = table_insert(kernel, &keep->table, &keep->former.flows,
+                              (struct table_set){.set = RULES_MINE});
     /* Loading many connections takes time, in which the VIP may have come. */
     if (result == 0 && keep->former.flows.count > 0)
         result = keep_look(keep);
@@ -143,7 +146,8 @@ static void take_offer(struct keep *keep, uint8_t node, const struct message *of
     /* The first ping reaches the sender while it still has the VIP. If that one gets a reply, no
      * firewall is in the way, and later ones must get one too. */
     if (holder->offer_result == 0 && keep->probe_fd >= 0) {
-        probe_send_foreign(keep->probe_fd, &keep->place, keep->vip, &host);
+        probe_send_foreign(keep->probe_fd, &keep->place, keep->vip,
+                           (struct probe_path){&host, offer->total});
         probe_send_echo(keep->probe_fd, &keep->place, keep->vip, &host);
         probe_send_arp(keep->probe_fd, &keep->place, &host);
     }
@@ -202,7 +206,8 @@ static void take_handover(struct keep *keep, uint8_t node, struct list *list)
     holder->has_window = false;
     holder->offer_ns = 0;
     holder->active = used;
-    result = table_insert(&keep->process->kernel, &keep->table, &holder->flows, holder->hosts);
+    result = table_insert(&keep->process->kernel, &keep->table, &holder->flows,
+                          (struct table_set){RULES_KEPT, holder->hosts});
     if (check(keep, result < 0 ? result : keep_write_table(keep)) == 0 && used != 0)
         keep->error = 0;
 }
@@ -405,7 +410,8 @@ static void add_for_reset(struct flows *to, const struct flows *from)
         struct flow flow = from->items[i];
 
         flow.owner = FLOW_RESET;
-        (void)flows_add(to, &flow);
+        if (flow_is_served(&flow))
+            (void)flows_add(to, &flow);
     }
 }
 

@@ -138,13 +138,13 @@ static uint64_t processor_ns(void)
     return (uint64_t)used.tv_sec * NS_PER_S + (uint64_t)used.tv_nsec;
 }
 
-static void list_connections(struct process *process, uint32_t vips)
+static void list_connections(struct process *process, uint32_t vips, bool is_preview)
 {
-    struct listing listing = {.conf = &process->conf, .vips = vips};
+    struct listing listing = {.conf = &process->conf, .vips = vips, .is_preview = is_preview};
     const uint64_t begin_ns = processor_ns();
-    const int result = sockets_list(&process->kernel.diag, &listing);
+    const int result = is_preview ? 0 : sockets_list(&process->kernel.diag, &listing);
 
-    tracked_list(&process->kernel.netfilter, &listing);
+    tracked_list(&process->kernel, &listing);
     process->list_cost_ns = processor_ns() - begin_ns;
     process->now_ns = clock_now_ns();
     for (; vips != 0; vips &= vips - 1) {
@@ -197,6 +197,7 @@ static void report(struct keep *keep)
                                   .is_busy = keep->order.is_last != 0 && former_is_busy(keep),
                                   .obstacle = keep->obstacle,
                                   .obstacle_node = keep->obstacle_node,
+                                  .needs_vip = former->needs_vip,
                                   .count = former->count,
                                   .sequence = keep->order.sequence,
                                   .error = keep->error,
@@ -227,6 +228,7 @@ void keep_step_all(struct process *process)
 {
     unsigned transfers = 0;
     uint32_t due = 0;
+    uint32_t offering = 0;
 
     for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++) {
         struct keep *keep = process->keeps[vip];
@@ -239,13 +241,16 @@ void keep_step_all(struct process *process)
         transfers += keep->out.bytes != NULL;
         report(keep);
         due |= (uint32_t)keep_is_due(keep, keep->list_ns) << vip;
+        offering |= (uint32_t)(keep->former.phase == FORMER_OFFERING) << vip;
         /* Closing takes many milliseconds, so not during a handover. */
         if (keep->holder.active == 0 && !keep->former.is_parked &&
             keep->former.phase == FORMER_IDLE)
             close_probes(keep);
     }
-    if (due != 0)
-        list_connections(process, due);
+    if ((due & offering) != 0)
+        list_connections(process, due & offering, true);
+    else if (due != 0)
+        list_connections(process, due, false);
 }
 
 static void close_keep(struct process *process, unsigned vip)
@@ -261,6 +266,7 @@ static void close_keep(struct process *process, unsigned vip)
     transfer_out_end(&keep->out);
     transfer_in_end(&keep->in);
     flows_clear(&keep->former.flows);
+    flows_clear(&keep->former.openings);
     flows_clear(&keep->holder.tickle.flows);
     free(keep);
     process->keeps[vip] = NULL;

@@ -13,19 +13,21 @@
 /* One walk through the kernel's tables serves several VIPs. */
 struct listing {
     const struct conf *conf;
-    uint32_t vips; /* bit per VIP */
+    uint32_t vips;   /* bit per VIP */
+    bool is_preview; /* before a release: only routed connections are wanted, but also by SNAT */
     struct flows flows[CONF_VIPS_MAX];
 };
 
-/* Adds a connection to the list of its VIP, if that is wanted. */
-static inline void listing_add(struct listing *listing, const struct flow *flow)
+/* Returns the list of the connection's VIP, or NULL if that VIP is not wanted. */
+static inline struct flows *listing_find(struct listing *listing, const struct flow *flow)
 {
     for (uint32_t left = listing->vips; left != 0; left &= left - 1) {
         const unsigned vip = (unsigned)__builtin_ctz(left);
 
         if (flow_find_address(listing->conf, vip, flow->family, flow->vip) >= 0)
-            (void)flows_add(&listing->flows[vip], flow);
+            return &listing->flows[vip];
     }
+    return NULL;
 }
 
 /* Returns 0 or -errno. */
@@ -34,6 +36,6 @@ int sockets_list(struct netlink *diag, struct listing *listing);
 void sockets_abort(struct netlink *diag, const struct flow *flow);
 
 /* Finds nothing where the kernel tracks no connections. */
-void tracked_list(struct netlink *netfilter, struct listing *listing);
+void tracked_list(struct channels *kernel, struct listing *listing);
 
 #endif

@@ -45,8 +45,4 @@ int place_find(struct netlink *route, struct vip_ref vip, const char *name, stru
 /* True if the client is this host itself. */
 bool place_is_local(const struct place *place, struct vip_ref vip, const struct flow *flow);
 
-/* False if the way to the client was a route or network that left with the VIP. */
-bool place_reaches(struct netlink *route, const struct place *place, struct vip_ref vip,
-                   const struct flow *flow);
-
 #endif

@@ -11,6 +11,7 @@
 #include <linux/filter.h>
 #include <linux/if_ether.h>
 #include <linux/if_packet.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -27,8 +28,6 @@
 #define IPV6_SOURCE_AT 22
 #define IPV6_ICMP_AT   54
 #define ICMP_ID_AT     4
-
-_Static_assert(ETH_HLEN + SEGMENT_BYTES_MAX <= FRAME_BYTES_MAX, "a probe fits into a frame");
 
 /* No host has these: the dummy address of RFC 7600, and one of the discard prefix of RFC 6666. */
 static const uint8_t foreign_ipv4[4] = {192, 0, 0, 8};
@@ -83,36 +82,41 @@ int probe_open(uint32_t ifindex)
     return -error;
 }
 
+/* The kernel refuses a packet that exceeds this host's own MTU, so that probe fails too. */
 static void send_packet(int fd, const struct place *place, const struct list_host *to,
                         const struct segment_ends *ends)
 {
     const uint16_t type = htons(ends->family == AF_INET ? ETH_P_IP : ETH_P_IPV6);
-    struct frame frame;
-    uint8_t *packet = frame.bytes + ETH_HLEN;
+    uint8_t *frame = calloc(1, ETH_HLEN + SEGMENT_BYTES_MAX + (size_t)ends->length);
+    size_t length;
 
+    if (frame == NULL)
+        return;
     /* A reset draws no reply from any host. */
-    frame.length =
-        ETH_HLEN + (ends->destination_port == 0 ? segment_echo(ends, packet)
-                                                : segment_tcp(ends, SEGMENT_RST, packet));
-    memcpy(frame.bytes, to->mac, ETH_ALEN);
-    memcpy(frame.bytes + ETH_ALEN, place->host.mac, ETH_ALEN);
-    memcpy(frame.bytes + TYPE_AT, &type, sizeof(type));
-    (void)packet_send(fd, place->link.ifindex, &frame, 1);
+    length = ends->destination_port == 0 ? segment_echo(ends, frame + ETH_HLEN)
+                                         : segment_tcp(ends, SEGMENT_RST, frame + ETH_HLEN);
+    memcpy(frame, to->mac, ETH_ALEN);
+    memcpy(frame + ETH_ALEN, place->host.mac, ETH_ALEN);
+    memcpy(frame + TYPE_AT, &type, sizeof(type));
+    (void)send(fd, frame, ETH_HLEN + (length > ends->length ? length : ends->length), MSG_DONTWAIT);
+    free(frame);
 }
 
 void probe_send_foreign(int fd, const struct place *place, struct vip_ref vip,
-                        const struct list_host *to)
+                        struct probe_path path)
 {
+    const uint16_t length = path.mtu < UINT16_MAX ? (uint16_t)path.mtu : UINT16_MAX;
     bool is_sent[2] = {false, false};
 
     for (unsigned i = 0; i < vip_ref_count(vip); i++) {
         const struct conf_address *address = vip_ref_address(vip, i);
         const bool ipv4 = address->family == AF_INET;
-        const struct segment_ends ends = {address->family, ipv4 ? foreign_ipv4 : foreign_ipv6,
-                                          address->bytes, htons(DISCARD_PORT), htons(DISCARD_PORT)};
+        const struct segment_ends ends = {address->family,     ipv4 ? foreign_ipv4 : foreign_ipv6,
+                                          address->bytes,      htons(DISCARD_PORT),
+                                          htons(DISCARD_PORT), length};
 
         if (!is_sent[ipv4])
-            send_packet(fd, place, to, &ends);
+            send_packet(fd, place, path.to, &ends);
         is_sent[ipv4] = true;
     }
 }
@@ -120,8 +124,12 @@ void probe_send_foreign(int fd, const struct place *place, struct vip_ref vip,
 void probe_send_echo(int fd, const struct place *place, struct vip_ref vip,
                      const struct list_host *to)
 {
-    const struct segment_ends ends = {place->source.family, place->source.bytes,
-                                      vip_ref_address(vip, 0)->bytes, htons(PROBE_ECHO_ID), 0};
+    const struct segment_ends ends = {place->source.family,
+                                      place->source.bytes,
+                                      vip_ref_address(vip, 0)->bytes,
+                                      htons(PROBE_ECHO_ID),
+                                      0,
+                                      0};
 
     if (place->source.family != 0)
         send_packet(fd, place, to, &ends);

@@ -13,8 +13,8 @@
 enum probe_kind {
     PROBE_ARP,  /* the host is there */
     PROBE_ECHO, /* it accepts packets for the VIP and can reply; a firewall may hide this */
-    /* A frame with a client's source address passes the network. These get no reply: the daemon of
-     * the former holder sees them. */
+    /* A full-size frame with a client's source address passes the network. These get no reply: the
+     * daemon of the former holder sees them. */
     PROBE_FOREIGN_IPV4,
     PROBE_FOREIGN_IPV6,
     PROBE_NONE,
@@ -24,8 +24,13 @@ enum probe_kind {
 /* Opens a socket that sends probes and receives what probe_receive() knows. It, or -errno. */
 int probe_open(uint32_t ifindex);
 
+struct probe_path {
+    const struct list_host *to;
+    uint32_t mtu; /* of that host, whose clients may send packets that large; 0: unknown */
+};
+
 void probe_send_foreign(int fd, const struct place *place, struct vip_ref vip,
-                        const struct list_host *to);
+                        struct probe_path path);
 void probe_send_echo(int fd, const struct place *place, struct vip_ref vip,
                      const struct list_host *to);
 void probe_send_arp(int fd, const struct place *place, const struct list_host *to);

@@ -4,8 +4,9 @@
  *   process          start, confinement, the loop
  *   keep             one VIP: orders, parcels, reports
  *   former, holder   the two roles
+ *   handover         which connections a former holder keeps
  *   state            what both share
- *   the rest         the kernel (parking, table, listing, probe, tickle) and the formats
+ *   the rest         the kernel (parking, table, listing, routing, probe, tickle) and the formats
  */
 #include "conns/connections.h"
 
@@ -163,14 +164,17 @@ static bool run(struct process *process, int alive_fd)
     return true;
 }
 
-/* No order will come for what an earlier run parked of a VIP that keeps nothing now. */
+/* No order will come for what an earlier run parked of a VIP that keeps nothing now, or
+ * nothing beyond a drain. */
 static void remove_leftovers(struct process *process)
 {
     legacy_remove(&process->kernel, &process->conf);
     for (unsigned index = 0; index < process->conf.vip_count; index++) {
         const struct vip_ref vip = {&process->conf, index};
+        const struct conf_vip *section = &process->conf.vips[index];
 
-        if (vip_ref_count(vip) > 0 && process->conf.vips[index].keep_connections_ns == 0)
+        if (vip_ref_count(vip) > 0 &&
+            (section->keep_connections_ns == 0 || section->keep_only_on_drain))
             parking_remove(&process->kernel, parking_tag(vip));
     }
 }

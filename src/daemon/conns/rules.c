@@ -12,15 +12,44 @@
 #include <netinet/icmp6.h>
 #include <netinet/ip_icmp.h>
 
-#define TCP_FLAGS_AT 13
-#define TCP_SYN      0x02
-#define TCP_ACK      0x10
+#define TCP_FLAGS_AT    13
+#define TCP_SEQ_AT      4
+#define TCP_FIN         0x01
+#define TCP_SYN         0x02
+#define TCP_PSH         0x08
+#define TCP_ACK         0x10
+#define TCP_HEADERS_MAX 100 /* bytes of an IPv6 packet without data */
+
+/* Linux sends a segment for the fourth time after 0.8 s without a reply. */
+#define SENDS_MAX     3
+#define SAMPLES_PER_S 5
+#define SAMPLES_BURST 10
 
 const struct rules_family rules_families[RULES_FAMILIES] = {
-    {AF_INET, ETH_P_IP, 12, 16, IPPROTO_ICMP, ICMP_DEST_UNREACH, TRANSACTION_TYPE_IPV4,
-     TRANSACTION_SET_IPV4, "mine4", "kept4", "tcp4", "open4"},
-    {AF_INET6, ETH_P_IPV6, 8, 24, IPPROTO_ICMPV6, ICMP6_PACKET_TOO_BIG, TRANSACTION_TYPE_IPV6,
-     TRANSACTION_SET_IPV6, "mine6", "kept6", "tcp6", "open6"},
+    {AF_INET,
+     ETH_P_IP,
+     12,
+     16,
+     IPPROTO_ICMP,
+     ICMP_DEST_UNREACH,
+     TRANSACTION_TYPE_IPV4,
+     TRANSACTION_SET_IPV4,
+     {"mine4", "kept4", "relayed4", "sampled4", "seen4"},
+     "tcp4",
+     "open4",
+     "watch4"},
+    {AF_INET6,
+     ETH_P_IPV6,
+     8,
+     24,
+     IPPROTO_ICMPV6,
+     ICMP6_PACKET_TOO_BIG,
+     TRANSACTION_TYPE_IPV6,
+     TRANSACTION_SET_IPV6,
+     {"mine6", "kept6", "relayed6", "sampled6", "seen6"},
+     "tcp6",
+     "open6",
+     "watch6"},
 };
 
 /* --- statements --- */
@@ -60,16 +89,31 @@ static void match_vip(struct nftnl_rule *rule, const struct rules_family *family
     expression_compare(rule, NFT_CMP_EQ, &host, sizeof(host));
 }
 
-/* Matches SYN, and none of the other flags in `mask`. */
-static void match_syn(struct nftnl_rule *rule, uint8_t mask)
+/* Matches if exactly `set` of the flags in `mask` are set. */
+static void match_flags(struct nftnl_rule *rule, uint8_t mask, uint8_t set)
 {
     const uint8_t zero = 0;
-    const uint8_t syn = TCP_SYN;
 
     expression_match_protocol(rule, IPPROTO_TCP);
     expression_load(rule, FIELD_TRANSPORT(TCP_FLAGS_AT, 1), NFT_REG_1);
     change_bits(rule, &mask, &zero, sizeof(mask));
-    expression_compare(rule, NFT_CMP_EQ, &syn, sizeof(syn));
+    expression_compare(rule, NFT_CMP_EQ, &set, sizeof(set));
+}
+
+static void match_short(struct nftnl_rule *rule, uint32_t bytes_max)
+{
+    const uint32_t limit = htonl(bytes_max);
+    struct nftnl_expr *one;
+
+    /* A comparison reads bytes in network order. */
+    expression_load_meta(rule, NFT_META_LEN);
+    one = expression_add(rule, "byteorder");
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_SREG, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_DREG, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_OP, NFT_BYTEORDER_HTON);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_LEN, sizeof(limit));
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_SIZE, sizeof(limit));
+    expression_compare(rule, NFT_CMP_LTE, &limit, sizeof(limit));
 }
 
 /* The matches are redundant, but nft needs them to list the rule by name. */
@@ -90,7 +134,7 @@ static void load_tuple(struct nftnl_rule *rule, const struct rules_family *famil
 static void address_to_owner(struct nftnl_rule *rule, const struct rules_family *family)
 {
     load_tuple(rule, family);
-    nftnl_expr_set_u32(expression_look_up(rule, family->map_kept), NFTNL_EXPR_LOOKUP_DREG,
+    nftnl_expr_set_u32(expression_look_up(rule, family->sets[RULES_KEPT]), NFTNL_EXPR_LOOKUP_DREG,
                        NFT_REG_1);
     (void)expression_store(rule, FIELD_MAC_DESTINATION);
 }
@@ -103,6 +147,43 @@ static void send_out(struct nftnl_rule *rule, const struct rules *rules, bool is
         nftnl_expr_set_u32(expression_add(rule, "dup"), NFTNL_EXPR_DUP_SREG_DEV, NFT_REG_1);
     else
         nftnl_expr_set_u32(expression_add(rule, "fwd"), NFTNL_EXPR_FWD_SREG_DEV, NFT_REG_1);
+}
+
+/* Sends the packet to the holder, unless that is this host. */
+static void relay(struct nftnl_rule *rule, const struct rules *rules,
+                  const struct rules_family *family)
+{
+    struct nftnl_expr *one;
+
+    match_not_local(rule);
+    expression_load_value(rule, &rules->ifindex, sizeof(rules->ifindex));
+    expression_load(rule, FIELD_NETWORK(family->destination, (uint32_t)flow_bytes(family->af)),
+                    NFT_REG_2);
+    one = expression_add(rule, "fwd");
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FWD_SREG_DEV, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FWD_SREG_ADDR, NFT_REG_2);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FWD_NFPROTO,
+                       family->af == AF_INET ? NFPROTO_IPV4 : NFPROTO_IPV6);
+}
+
+struct limit {
+    uint64_t packets;
+    uint64_t seconds;
+    uint32_t burst;
+    uint32_t flags; /* NFT_LIMIT_F_INV: matches once the limit is exceeded */
+};
+
+/* Applies a limit of its own to each value of the loaded key. Ends the rule if the set is full. */
+static void match_limit(struct nftnl_rule *rule, const char *set, struct limit limit)
+{
+    struct nftnl_expr *one = nftnl_expr_alloc("limit");
+
+    nftnl_expr_set_u64(one, NFTNL_EXPR_LIMIT_RATE, limit.packets);
+    nftnl_expr_set_u64(one, NFTNL_EXPR_LIMIT_UNIT, limit.seconds);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_LIMIT_BURST, limit.burst);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_LIMIT_TYPE, NFT_LIMIT_PKTS);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_LIMIT_FLAGS, limit.flags);
+    nftnl_expr_set(expression_insert(rule, NFT_DYNSET_OP_ADD, set), NFTNL_EXPR_DYNSET_EXPR, one, 0);
 }
 
 /* --- chains --- */
@@ -158,8 +239,14 @@ static void write_ingress(const struct rules *rules, const struct rules_family *
 {
     const uint8_t reply = ICMP_ECHOREPLY;
     const uint16_t id = htons(PROBE_ECHO_ID);
-    struct nftnl_rule *rule = next(rules, RULES_CHAIN_INGRESS);
+    struct nftnl_rule *rule;
 
+    if (rules->relays) {
+        rule = next(rules, RULES_CHAIN_INGRESS);
+        match_vip(rule, family, family->destination);
+        relay(rule, rules, family);
+    }
+    rule = next(rules, RULES_CHAIN_INGRESS);
     match_vip(rule, family, family->destination);
     expression_match_protocol(rule, IPPROTO_TCP);
     expression_decide(rule, NFT_GOTO, family->chain_tcp);
@@ -184,19 +271,25 @@ static void write_tcp(const struct rules *rules, const struct rules_family *fami
 {
     struct nftnl_rule *rule = next(rules, family->chain_tcp);
 
-    match_syn(rule, TCP_SYN);
+    match_flags(rule, TCP_SYN, TCP_SYN);
     expression_decide(rule, NFT_GOTO, family->chain_open);
+    if (rules->is_parked) {
+        rule = next(rules, family->chain_tcp);
+        load_tuple(rule, family);
+        (void)expression_look_up(rule, family->sets[RULES_RELAYED]);
+        relay(rule, rules, family);
+    }
     if (rules->owner_count == 0)
         return;
 
     rule = next(rules, family->chain_tcp);
     load_tuple(rule, family);
-    (void)expression_look_up(rule, family->set_mine);
+    (void)expression_look_up(rule, family->sets[RULES_MINE]);
     expression_decide(rule, NF_ACCEPT, NULL);
 
     rule = next(rules, family->chain_tcp);
     address_to_owner(rule, family);
-    expression_decide(rule, NFT_GOTO, RULES_CHAIN_FORWARD);
+    expression_decide(rule, NFT_GOTO, family->chain_watch);
     if (rules->window == NULL)
         return;
 
@@ -207,9 +300,19 @@ static void write_tcp(const struct rules *rules, const struct rules_family *fami
 
 static void write_open(const struct rules *rules, const struct rules_family *family)
 {
-    struct nftnl_rule *rule = next(rules, family->chain_open);
+    struct nftnl_rule *rule;
 
-    match_syn(rule, TCP_SYN | TCP_ACK);
+    /* A neighbour that has missed the announcement sends its new connections here. */
+    if (rules->is_parked) {
+        rule = next(rules, family->chain_open);
+        match_flags(rule, TCP_SYN | TCP_ACK, TCP_SYN);
+        match_not_local(rule);
+        load_tuple(rule, family);
+        (void)expression_insert(rule, NFT_DYNSET_OP_ADD, family->sets[RULES_RELAYED]);
+        relay(rule, rules, family);
+    }
+    rule = next(rules, family->chain_open);
+    match_flags(rule, TCP_SYN | TCP_ACK, TCP_SYN);
     match_not_local(rule);
     expression_decide(rule, NF_DROP, NULL);
     if (rules->owner_count == 0)
@@ -221,7 +324,35 @@ static void write_open(const struct rules *rules, const struct rules_family *fam
         (void)expression_set(rule, FIELD_MAC_DESTINATION, rules->own);
     }
     load_tuple(rule, family);
-    (void)expression_insert(rule, NFT_DYNSET_OP_ADD, family->set_mine);
+    (void)expression_insert(rule, NFT_DYNSET_OP_ADD, family->sets[RULES_MINE]);
+}
+
+/* Acknowledgements, keep-alives and window probes repeat a sequence number even while all is well.
+ * They carry no data, which shows in their flags and their length. */
+static void write_watch(const struct rules *rules, const struct rules_family *family)
+{
+    const uint32_t words = (uint32_t)flow_bytes(family->af) / 4;
+    struct nftnl_rule *rule = next(rules, family->chain_watch);
+
+    match_flags(rule, TCP_PSH | TCP_FIN, 0);
+    match_short(rule, TCP_HEADERS_MAX);
+    expression_decide(rule, NFT_GOTO, RULES_CHAIN_FORWARD);
+
+    rule = next(rules, family->chain_watch);
+    load_tuple(rule, family);
+    match_limit(rule, family->sets[RULES_SAMPLED],
+                (struct limit){.packets = SAMPLES_PER_S, .seconds = 1, .burst = SAMPLES_BURST});
+    load_tuple(rule, family);
+    expression_load(rule, FIELD_TRANSPORT(TCP_SEQ_AT, 4), NFT_REG32_00 + 2 * words + 2);
+    match_limit(
+        rule, family->sets[RULES_SEEN],
+        (struct limit){.packets = 1, .seconds = 60, .burst = SENDS_MAX, .flags = NFT_LIMIT_F_INV});
+    load_tuple(rule, family);
+    (void)expression_insert(rule, NFT_DYNSET_OP_ADD, family->sets[RULES_MINE]);
+    (void)expression_set(rule, FIELD_MAC_DESTINATION, rules->own);
+    expression_decide(rule, NF_ACCEPT, NULL);
+
+    expression_decide(next(rules, family->chain_watch), NFT_GOTO, RULES_CHAIN_FORWARD);
 }
 
 void rules_write_family(const struct rules *rules, const struct rules_family *family)
@@ -229,4 +360,6 @@ void rules_write_family(const struct rules *rules, const struct rules_family *fa
     write_ingress(rules, family);
     write_tcp(rules, family);
     write_open(rules, family);
+    if (rules->owner_count > 0)
+        write_watch(rules, family);
 }

@@ -3,19 +3,29 @@
  * rules: the nftables rules of one VIP, in a netdev table that sees packets before conntrack and
  * the firewall do. With T for "ip saddr . ip daddr . tcp sport . tcp dport", and likewise for IPv6:
  *
- *   chain ingress  pkttype host, ip daddr @vip4:  tcp goto tcp4;  "too big" goto icmp
+ *   chain ingress  pkttype host, ip daddr @vip4:  RELAY                  only in a plain move
+ *                                                 tcp goto tcp4;  "too big" goto icmp
  *                  drop the replies to the holder's pings, which have a local source address
  *   chain tcp4     syn goto open4
+ *                  T @relayed4  RELAY                                    only while parked
  *                  T @mine4 accept
- *                  ether daddr set T map @kept4  goto forward
+ *                  ether daddr set T map @kept4  goto watch4
  *                  ether daddr set FORMER  goto forward                  only in the window
- *   chain open4    syn without ack, fib daddr type != local  drop        a former holder opens
- * nothing add @mine4 { T }                                      in the window, or if T is listed
- *   chain forward  fib daddr type != local  drop
- *                  ether daddr OWNER  ether saddr != OWNER  ether saddr set OWN  fwd to "eth0"
+ *   chain open4    syn without ack, not local:  add @relayed4 { T }  RELAY    if parked, else drop
+ *                  add @mine4 { T }                                 in the window, or if T is
+ * listed chain watch4   no data  goto forward T is sampled, and T . seq keeps coming:  add @mine4 {
+ * T }  accept goto forward chain forward  not local  drop ether daddr OWNER  ether saddr != OWNER
+ * ether saddr set OWN  fwd to "eth0"
  *
- * Only a node that has the address forwards, and a former holder does not have it: no loop can
- * form.
+ * "Not local" is `fib daddr type != local`: this host does not hold the VIP. RELAY is "not local,
+ * fwd ip to ip daddr": as on a router, the kernel queues the packet until a holder has announced
+ * itself, and sends it there [SPEC C8].
+ *
+ * A client that keeps retransmitting gets no reply from the former holder, whatever the cause. Its
+ * connection becomes the holder's, whose stack resets it [SPEC C7].
+ *
+ * Only a node that has the address forwards, never back to the sender, and a former holder relays
+ * only to a node that has the address: no loop can form.
  */
 #ifndef CONNECTIONS_RULES_H
 #define CONNECTIONS_RULES_H
@@ -28,6 +38,16 @@
 #define RULES_CHAIN_FORWARD "forward"
 #define RULES_CHAIN_ICMP    "icmp"
 
+/* The sets of connections in each family. */
+enum rules_set {
+    RULES_MINE,    /* this host's stack gets them */
+    RULES_KEPT,    /* a map to the MAC address of the former holder that serves them */
+    RULES_RELAYED, /* a former holder sends them to the holder */
+    RULES_SAMPLED, /* limits how many segments of each one are watched */
+    RULES_SEEN,    /* counts the watched segments, by connection and sequence number */
+    RULES_SETS,
+};
+
 /* What differs between IPv4 and IPv6. */
 struct rules_family {
     uint8_t af;
@@ -38,10 +58,10 @@ struct rules_family {
     uint8_t icmp_too_big; /* type */
     uint32_t set_type;    /* of an address, as nft shows it */
     const char *set_vip;
-    const char *set_mine;
-    const char *map_kept;
+    const char *sets[RULES_SETS];
     const char *chain_tcp;
     const char *chain_open;
+    const char *chain_watch;
 };
 
 #define RULES_FAMILIES 2
@@ -51,6 +71,8 @@ struct rules {
     uint32_t ifindex;
     const uint8_t *own;    /* MAC addresses */
     const uint8_t *window; /* gets all that is not this host's; NULL: the window is closed */
+    bool is_parked;
+    bool relays; /* everything that arrives for the VIP after its release */
     unsigned owner_count;
     const uint8_t *owners[CONF_NODES_MAX];
     struct transaction *work;

@@ -27,7 +27,7 @@ static void put_checksum(uint8_t *at, uint32_t sum)
     at[1] = (uint8_t)~sum;
 }
 
-static uint32_t pseudo_header(const struct segment_ends *ends, uint8_t protocol, uint8_t length)
+static uint32_t pseudo_header(const struct segment_ends *ends, uint8_t protocol, uint16_t length)
 {
     const size_t bytes = flow_bytes(ends->family);
 
@@ -35,13 +35,14 @@ static uint32_t pseudo_header(const struct segment_ends *ends, uint8_t protocol,
 }
 
 /* Returns where the payload begins, which is zeroed. */
-static uint8_t *put_header(const struct segment_ends *ends, uint8_t protocol, uint8_t length,
+static uint8_t *put_header(const struct segment_ends *ends, uint8_t protocol, uint16_t length,
                            uint8_t *ret)
 {
     memset(ret, 0, SEGMENT_BYTES_MAX);
     if (ends->family == AF_INET6) {
         ret[0] = 0x60;
-        ret[5] = length;
+        ret[4] = (uint8_t)(length >> 8);
+        ret[5] = (uint8_t)length;
         ret[6] = protocol;
         ret[7] = HOP_LIMIT;
         memcpy(ret + 8, ends->source, 16);
@@ -49,6 +50,7 @@ static uint8_t *put_header(const struct segment_ends *ends, uint8_t protocol, ui
         return ret + 40;
     }
     ret[0] = 0x45;
+    ret[2] = (uint8_t)((20 + length) >> 8);
     ret[3] = (uint8_t)(20 + length);
     ret[8] = HOP_LIMIT;
     ret[9] = protocol;
@@ -60,14 +62,16 @@ static uint8_t *put_header(const struct segment_ends *ends, uint8_t protocol, ui
 
 size_t segment_tcp(const struct segment_ends *ends, uint8_t flags, uint8_t *ret)
 {
-    uint8_t *tcp = put_header(ends, IPPROTO_TCP, TCP_BYTES, ret);
+    const int room = ends->length - (ends->family == AF_INET ? 20 : 40);
+    const uint16_t length = (uint16_t)(room > TCP_BYTES ? room : TCP_BYTES);
+    uint8_t *tcp = put_header(ends, IPPROTO_TCP, length, ret);
 
     memcpy(tcp, &ends->source_port, 2);
     memcpy(tcp + 2, &ends->destination_port, 2);
     tcp[12] = TCP_BYTES / 4 << 4;
     tcp[13] = flags;
     tcp[14] = 4; /* a window of 1024 */
-    put_checksum(tcp + 16, pseudo_header(ends, IPPROTO_TCP, TCP_BYTES) + sum_of(tcp, TCP_BYTES));
+    put_checksum(tcp + 16, pseudo_header(ends, IPPROTO_TCP, length) + sum_of(tcp, TCP_BYTES));
     return (size_t)(tcp - ret) + TCP_BYTES;
 }
 

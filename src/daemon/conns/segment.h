@@ -19,9 +19,11 @@ struct segment_ends {
     const uint8_t *destination;
     uint16_t source_port; /* network order */
     uint16_t destination_port;
+    uint16_t length; /* of a TCP packet that is padded with data; 0: no data */
 };
 
-/* Writes a TCP segment without data, whose sequence numbers are 0. Returns its length. */
+/* Writes the headers of a TCP segment whose sequence numbers are 0, and returns their length. The
+ * caller appends zeros up to `ends->length`. */
 size_t segment_tcp(const struct segment_ends *ends, uint8_t flags, uint8_t *ret);
 
 /* Writes an ICMP echo request whose identifier is the source port. Returns its length. */

@@ -12,7 +12,7 @@
 #define BIT(state) (1U << (state))
 
 /* The last of them is for a handshake under way; the kernel's headers keep its name. */
-#define STATES_ALL (0x1fffU & ~(BIT(TCP_LISTEN) | BIT(TCP_CLOSE) | BIT(TCP_TIME_WAIT)))
+#define STATES_ALL (0x1fffU & ~(BIT(TCP_CLOSE) | BIT(TCP_TIME_WAIT)))
 
 /* The kernel compares with each address in turn. This is one piece of that program: "if it is this
  * address, go to the end; else on with the next piece". */
@@ -62,13 +62,18 @@ static void visit(void *arg, struct nlmsghdr *answer)
     const struct inet_diag_msg *socket = nlmsg_data(answer);
     /* A program that listens for both families has its IPv4 connections in sockets of IPv6. */
     const bool mapped = socket->idiag_family == AF_INET6 && is_mapped(socket->id.idiag_src);
+    const bool opens = socket->idiag_state == TCP_LISTEN || socket->idiag_state == TCP_SYN_SENT;
     struct flow flow = {.family = mapped ? AF_INET : socket->idiag_family,
                         .client_port = socket->id.idiag_dport,
-                        .vip_port = socket->id.idiag_sport};
+                        .vip_port = socket->id.idiag_sport,
+                        .kind = opens ? FLOW_OPENING : FLOW_SOCKET};
+    struct flows *flows;
 
     memcpy(flow.client, socket->id.idiag_dst + (mapped ? 3 : 0), flow_bytes(flow.family));
     memcpy(flow.vip, socket->id.idiag_src + (mapped ? 3 : 0), flow_bytes(flow.family));
-    listing_add(arg, &flow);
+    flows = listing_find(arg, &flow);
+    if (flows != NULL)
+        (void)flows_add(flows, &flow);
 }
 
 /* Returns how many conditions there are: one for each address of the VIPs. */

@@ -62,8 +62,11 @@ int keep_write_table(struct keep *keep)
 {
     const struct holder *holder = &keep->holder;
     struct channels *kernel = &keep->process->kernel;
-    struct rules rules = {.ifindex = keep->place.link.ifindex, .own = keep->place.host.mac};
-    const bool is_needed = holder->active != 0 || keep->former.is_parked;
+    struct rules rules = {.ifindex = keep->place.link.ifindex,
+                          .own = keep->place.host.mac,
+                          .is_parked = keep->former.is_parked,
+                          .relays = keep->former.relay_ns != 0};
+    const bool is_needed = holder->active != 0 || rules.is_parked || rules.relays;
     int result = 0;
 
     if (!is_needed || keep->table_ifindex != rules.ifindex)
@@ -103,7 +106,7 @@ void keep_hinder(struct keep *keep, uint8_t node, enum ipc_obstacle obstacle)
     static const char *const causes[IPC_OBSTACLE_COUNT] = {
         [IPC_OBSTACLE_NO_REPLY] = "it did not reply in time",
         [IPC_OBSTACLE_REFUSED] = "its host cannot keep them",
-        [IPC_OBSTACLE_FILTERED] = "the network drops forwarded packets",
+        [IPC_OBSTACLE_FILTERED] = "the network drops forwarded packets, or the MTUs differ",
         [IPC_OBSTACLE_UNREACHABLE] = "it stopped replying to probes",
     };
 

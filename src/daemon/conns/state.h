@@ -28,13 +28,15 @@ struct former {
     bool keeps;       /* the holder forwards, or is about to */
     bool is_adopted;  /* from an earlier run, and not listed yet */
     bool found_none;  /* in the last listing; a second one has to confirm that */
+    bool needs_vip;   /* serving ended because a service opened a new socket on the VIP */
     uint8_t move;     /* of the last order */
     uint8_t peer;     /* the successor, later whoever confirms as the holder */
     uint8_t replies;  /* to the offer */
     unsigned arrived; /* bit per enum probe_kind */
     uint32_t serial;  /* of the offer */
     uint16_t count;
-    struct flows flows; /* that it serves; sorted */
+    struct flows flows;    /* that it serves; sorted */
+    struct flows openings; /* FLOW_OPENING, when `flows` was selected; sorted */
     struct parking parking;
     uint32_t tag;
     uint64_t offer_ns; /* the offer is repeated */
@@ -44,6 +46,7 @@ struct former {
     uint64_t confirmed_ns;
     uint64_t until_ns;
     uint64_t unpark_ns; /* 0: not planned */
+    uint64_t relay_ns;  /* the end of relaying in a plain move; 0: it does not relay */
 };
 
 /* A former holder, as the holder knows it. */

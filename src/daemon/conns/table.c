@@ -10,6 +10,13 @@
 /* Elements in one message, and in one batch; the largest has 68 bytes. */
 #define ELEMENTS_MAX 900U
 
+/* A client whose retransmission timeout starts at 1 s sends a segment four times in 7 s. */
+#define WATCHED_MS  8000
+#define WATCHED_MAX (128U * 1024U)
+
+/* The type as which nft shows a sequence number; it has none for plain numbers in such a key. */
+#define TYPE_MARK 19U
+
 bool table_name_is_ours(const char *name)
 {
     const size_t prefix = strlen(TABLE_PREFIX);
@@ -20,23 +27,31 @@ bool table_name_is_ours(const char *name)
 }
 
 /* Creates a set or map of connections. */
-static void put_set(struct transaction *work, const struct rules_family *family, const char *name,
-                    uint32_t flags)
+static void put_set(struct transaction *work, const struct rules_family *family,
+                    enum rules_set which)
 {
-    const uint32_t bytes = (uint32_t)flow_bytes(family->af);
-    const uint32_t tuple = family->set_type << 18 | family->set_type << 12 |
-                           TRANSACTION_TYPE_SERVICE << 6 | TRANSACTION_TYPE_SERVICE;
-    struct nftnl_set *set = transaction_set(work, name);
+    const bool expires = which == RULES_SAMPLED || which == RULES_SEEN;
+    struct nftnl_set *set = transaction_set(work, family->sets[which]);
+    uint32_t length = 2 * (uint32_t)flow_bytes(family->af) + 8;
+    uint32_t type = family->set_type << 18 | family->set_type << 12 |
+                    TRANSACTION_TYPE_SERVICE << 6 | TRANSACTION_TYPE_SERVICE;
 
-    nftnl_set_set_u32(set, NFTNL_SET_FLAGS, flags);
-    nftnl_set_set_u32(set, NFTNL_SET_KEY_TYPE, tuple);
-    nftnl_set_set_u32(set, NFTNL_SET_KEY_LEN, 2 * bytes + 8);
-    if (flags == NFT_SET_EVAL)
-        nftnl_set_set_u32(set, NFTNL_SET_DESC_SIZE, 2 * FLOWS_MAX);
-    if (flags == NFT_SET_MAP) {
+    if (which == RULES_SEEN) {
+        length += 4;
+        type = type << 6 | TYPE_MARK;
+    }
+    nftnl_set_set_u32(set, NFTNL_SET_KEY_TYPE, type);
+    nftnl_set_set_u32(set, NFTNL_SET_KEY_LEN, length);
+    if (which == RULES_KEPT) {
+        nftnl_set_set_u32(set, NFTNL_SET_FLAGS, NFT_SET_MAP);
         nftnl_set_set_u32(set, NFTNL_SET_DATA_TYPE, TRANSACTION_TYPE_MAC);
         nftnl_set_set_u32(set, NFTNL_SET_DATA_LEN, KERNEL_MAC_BYTES);
+    } else {
+        nftnl_set_set_u32(set, NFTNL_SET_FLAGS, NFT_SET_EVAL | (expires ? NFT_SET_TIMEOUT : 0));
+        nftnl_set_set_u32(set, NFTNL_SET_DESC_SIZE, expires ? WATCHED_MAX : 2 * FLOWS_MAX);
     }
+    if (expires)
+        nftnl_set_set_u64(set, NFTNL_SET_TIMEOUT, WATCHED_MS);
     transaction_add_set(work, set);
 }
 
@@ -54,8 +69,9 @@ static void create(struct transaction *work, struct vip_ref vip, const char *int
 
         transaction_add_chain(work, family->chain_tcp, NULL);
         transaction_add_chain(work, family->chain_open, NULL);
-        put_set(work, family, family->set_mine, NFT_SET_EVAL);
-        put_set(work, family, family->map_kept, NFT_SET_MAP);
+        transaction_add_chain(work, family->chain_watch, NULL);
+        for (unsigned set = 0; set < RULES_SETS; set++)
+            put_set(work, family, (enum rules_set)set);
     }
 }
 
@@ -109,7 +125,7 @@ static void add_flow(struct nftnl_set *set, const struct flow *flow, const struc
 }
 
 int table_insert(struct channels *kernel, const struct table *table, const struct flows *flows,
-                 const struct list_host *hosts)
+                 struct table_set to)
 {
     int result = 0;
 
@@ -124,9 +140,8 @@ int table_insert(struct channels *kernel, const struct table *table, const struc
                 if (flows->items[i].family != family->af)
                     continue;
                 if (set == NULL)
-                    set =
-                        transaction_set(&work, hosts == NULL ? family->set_mine : family->map_kept);
-                add_flow(set, &flows->items[i], hosts);
+                    set = transaction_set(&work, family->sets[to.set]);
+                add_flow(set, &flows->items[i], to.hosts);
             }
             if (set != NULL)
                 transaction_add_elements(&work, set);
@@ -136,14 +151,12 @@ int table_insert(struct channels *kernel, const struct table *table, const struc
     return result;
 }
 
-int table_empty(struct channels *kernel, const struct table *table)
+int table_empty(struct channels *kernel, const struct table *table, enum rules_set set)
 {
     struct transaction work = transaction_begin(kernel->batch.bytes, table->name);
 
-    for (unsigned i = 0; i < RULES_FAMILIES; i++) {
-        transaction_empty_set(&work, transaction_set(&work, rules_families[i].set_mine));
-        transaction_empty_set(&work, transaction_set(&work, rules_families[i].map_kept));
-    }
+    for (unsigned i = 0; i < RULES_FAMILIES; i++)
+        transaction_empty_set(&work, transaction_set(&work, rules_families[i].sets[set]));
     return transaction_commit(&work, &kernel->netfilter);
 }
 
@@ -158,8 +171,11 @@ int table_remove_named(struct channels *kernel, uint8_t family, const char *name
 int table_try(struct channels *kernel, struct vip_ref vip)
 {
     static const uint8_t mac[KERNEL_MAC_BYTES];
-    const struct rules rules = {
-        .ifindex = KERNEL_LOOPBACK, .own = mac, .owner_count = 1, .owners = {mac}};
+    const struct rules rules = {.ifindex = KERNEL_LOOPBACK,
+                                .own = mac,
+                                .is_parked = true,
+                                .owner_count = 1,
+                                .owners = {mac}};
     struct transaction work = transaction_begin(kernel->batch.bytes, TABLE_PREFIX "trial");
 
     create(&work, vip, "lo");

@@ -25,11 +25,16 @@ int table_create(struct channels *kernel, struct vip_ref vip, const char *interf
                  struct table *ret);
 /* Replaces all rules at once. `work` of the rules need not be set. */
 int table_write(struct channels *kernel, const struct table *table, const struct rules *rules);
-/* Adds connections: to this host's own if `hosts` is NULL, else to those of their owners. */
+
+struct table_set {
+    enum rules_set set;
+    const struct list_host *hosts; /* for RULES_KEPT, by the owner of a connection */
+};
+
+/* Adds connections to a set. */
 int table_insert(struct channels *kernel, const struct table *table, const struct flows *flows,
-                 const struct list_host *hosts);
-/* Forgets all connections. */
-int table_empty(struct channels *kernel, const struct table *table);
+                 struct table_set to);
+int table_empty(struct channels *kernel, const struct table *table, enum rules_set set);
 int table_remove_named(struct channels *kernel, uint8_t family, const char *name);
 
 /* Has the kernel check a table with every kind of rule, and keep nothing. */

@@ -56,8 +56,8 @@ static int open_raw(uint8_t family)
 static void send_both(int fd, const struct flow *flow)
 {
     const uint8_t flags[] = {SEGMENT_ACK, SEGMENT_SYN | SEGMENT_ACK};
-    const struct segment_ends ends = {flow->family, flow->vip, flow->client, flow->vip_port,
-                                      flow->client_port};
+    const struct segment_ends ends = {flow->family,   flow->vip,         flow->client,
+                                      flow->vip_port, flow->client_port, 0};
     union {
         struct sockaddr any;
         struct sockaddr_in ipv4;

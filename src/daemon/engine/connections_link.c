@@ -60,7 +60,8 @@ static void take_report(struct connections_link *link, const struct ipc_keep_rep
                                    .obstacle = (enum kept_obstacle)report->obstacle,
                                    .obstacle_node = report->obstacle_node,
                                    .forwarded = report->forwarded,
-                                   .until = {report->until_ns}}};
+                                   .until = {report->until_ns},
+                                   .needs_vip = report->needs_vip != 0}};
 
     if (link->orders[vip].type == 0 || report->sequence != link->orders[vip].sequence) {
         return; /* the report on the newest order follows */
@@ -141,6 +142,7 @@ void connections_link_order(struct connections_link *link, const struct keep_ord
                                 .vip = order->vip,
                                 .holds = order->holds,
                                 .serves = order->serves,
+                                .relays = order->relays,
                                 .adopts = order->adopts,
                                 .is_last = order->is_last,
                                 .move = order->move,
@@ -150,7 +152,7 @@ void connections_link_order(struct connections_link *link, const struct keep_ord
                                 .sequence = link->orders[order->vip].sequence,
                                 .others = order->others,
                                 .until_ns = order->until.ns};
-    if (order->release_by.ns != 0 || !order->serves) {
+    if (order->release_by.ns != 0 || !(order->serves || order->relays)) {
         link->release_by[order->vip] = order->release_by;
     }
     if (order->is_last) {

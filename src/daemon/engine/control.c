@@ -181,6 +181,17 @@ static void follow(struct control_client *client, struct pack *pack)
     source->events(source->arg, pack);
 }
 
+static const char *drain(struct control_client *client, enum request request, const char *name)
+{
+    const struct control_source *source = &client->control->source;
+    struct drain_order order;
+
+    if (!request_read_drain(request, name, &order)) {
+        return "expected " CONTROL_DRAIN_FOR " MILLISECONDS [VIP]";
+    }
+    return source->drain(source->arg, &order, find_user(client));
+}
+
 static void answer(struct control_client *client, enum request request, const char *name)
 {
     const struct control_source *source = &client->control->source;
@@ -199,9 +210,9 @@ static void answer(struct control_client *client, enum request request, const ch
         source->events(source->arg, &pack);
         break;
     case REQUEST_DRAIN:
+    case REQUEST_DRAIN_FOR:
     case REQUEST_UNDRAIN:
-        answer_order(source->drain(source->arg, request == REQUEST_DRAIN, name, find_user(client)),
-                     &pack);
+        answer_order(drain(client, request, name), &pack);
         break;
     case REQUEST_FORGET:
         answer_order(source->forget(source->arg, name), &pack);
@@ -216,9 +227,10 @@ static void answer(struct control_client *client, enum request request, const ch
         break;
     case REQUEST_UNKNOWN:
     case REQUEST_PARTIAL:
-        pack_error(&pack, "no such request: expected " CONTROL_STATUS ", " CONTROL_EVENTS
-                          ", " CONTROL_EVENTS_FOLLOW ", " CONTROL_DRAIN ", " CONTROL_UNDRAIN
-                          ", " CONTROL_FORGET " or " CONTROL_RELOAD ", followed by a newline");
+        pack_error(&pack, CONTROL_NO_SUCH_REQUEST
+                   ": expected " CONTROL_STATUS ", " CONTROL_EVENTS ", " CONTROL_EVENTS_FOLLOW
+                   ", " CONTROL_DRAIN ", " CONTROL_UNDRAIN ", " CONTROL_FORGET " or " CONTROL_RELOAD
+                   ", followed by a newline");
         break;
     }
     if (pack.length == 0 && client->state == CLIENT_ANSWERED && !pack.failed) {

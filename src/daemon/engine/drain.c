@@ -14,10 +14,13 @@
 #include "report.h"
 #include "step.h"
 
-static void tell_core(struct engine *engine)
+static void tell_core(struct engine *engine, uint64_t ordered, uint64_t keep_ms)
 {
     struct event event = {.type = EVENT_DRAIN,
-                          .drain = {.all = engine->drain.node, .vips = engine->drain.vips}};
+                          .drain = {.all = engine->drain.node,
+                                    .vips = engine->drain.vips,
+                                    .ordered = ordered,
+                                    .keep_ns = keep_ms * NS_PER_MS}};
 
     step_feed(engine, &event);
 }
@@ -33,7 +36,7 @@ void drain_begin(struct engine *engine, const struct ipc_setup *setup)
 void drain_start(struct engine *engine)
 {
     if (engine->drain.node || engine->drain.vips != 0) {
-        tell_core(engine);
+        tell_core(engine, 0, 0);
     }
 }
 
@@ -92,9 +95,11 @@ static void set(struct engine *engine, bool drained, int vip)
     }
 }
 
-const char *drain_set(void *arg, bool drained, const char *name, int64_t uid)
+const char *drain_set(void *arg, const struct drain_order *order, int64_t uid)
 {
     struct engine *engine = arg;
+    const bool drained = order->drained;
+    const char *name = order->vip;
     int vip = name[0] != '\0' ? find_vip(engine, name) : -1;
     const char *refusal = refuse(engine, drained, name, vip);
 
@@ -109,7 +114,9 @@ const char *drain_set(void *arg, bool drained, const char *name, int64_t uid)
     tell(engine, drained, vip >= 0 ? name : NULL, uid);
     state_link_store_drained(&engine->state, &engine->conf, engine->drain.node, engine->drain.vips);
     if (engine->running) {
-        tell_core(engine);
+        const uint64_t named = vip < 0 ? UINT64_MAX : UINT64_C(1) << vip;
+
+        tell_core(engine, drained ? named : 0, order->keep_ms);
     }
     return NULL;
 }

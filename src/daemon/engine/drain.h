@@ -8,6 +8,6 @@
 void drain_begin(struct engine *engine, const struct ipc_setup *setup);
 void drain_start(struct engine *engine);
 /* See control_source.drain. Not from within a step. */
-const char *drain_set(void *arg, bool drained, const char *name, int64_t uid);
+const char *drain_set(void *arg, const struct drain_order *order, int64_t uid);
 
 #endif

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: MIT
 #include "engine/request.h"
 
-#include <stdbool.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "ipc/control.h"
+
+#define DRAIN_KEEP_MS 30000U
+#define MS_DIGITS_MAX 12U /* so that the nanoseconds fit */
 
 static const struct {
     const char *line;
@@ -15,6 +18,7 @@ static const struct {
     {CONTROL_EVENTS, REQUEST_EVENTS, false},
     {CONTROL_EVENTS_FOLLOW, REQUEST_EVENTS_FOLLOW, false},
     {CONTROL_DRAIN, REQUEST_DRAIN, true},
+    {CONTROL_DRAIN_FOR, REQUEST_DRAIN_FOR, true},
     {CONTROL_UNDRAIN, REQUEST_UNDRAIN, true},
     {CONTROL_RELOAD, REQUEST_RELOAD, false},
     {CONTROL_FORGET, REQUEST_FORGET, true},
@@ -51,4 +55,21 @@ enum request request_parse(const char *bytes, size_t length, char *ret_name)
         }
     }
     return REQUEST_UNKNOWN;
+}
+
+bool request_read_drain(enum request request, const char *name, struct drain_order *ret)
+{
+    const size_t digits = strspn(name, "0123456789");
+
+    *ret = (struct drain_order){
+        .drained = request != REQUEST_UNDRAIN, .vip = name, .keep_ms = DRAIN_KEEP_MS};
+    if (request != REQUEST_DRAIN_FOR) {
+        return true;
+    }
+    if (digits == 0 || digits > MS_DIGITS_MAX || !matches(name, strlen(name), digits, true)) {
+        return false;
+    }
+    ret->keep_ms = strtoull(name, NULL, 10);
+    ret->vip = name + digits + (name[digits] != '\0');
+    return true;
 }

@@ -213,7 +213,7 @@ static int check_connections(struct conf_draft *draft)
             place_of(draft, line, "keep_connections", "VIPGOSSIP_KEEP_CONNECTIONS");
         if (vip->mode != CONF_QUORUM || vip->allow_two_servers)
             continue;
-        if (draft->vip_keep_is_given[i] && vip->keep_connections_ns != 0)
+        if (!vip->keep_only_on_drain && vip->keep_connections_ns != 0)
             return conf_fail(
                 &place,
                 "the former holder of \"%s\" would keep serving its connections alongside the new "
@@ -221,6 +221,7 @@ static int check_connections(struct conf_draft *draft)
                 "allow_two_servers = true%s if the service tolerates two servers",
                 vip->name, draft->file != NULL ? "" : " (in a configuration file)");
         vip->keep_connections_ns = 0;
+        vip->keep_only_on_drain = false;
     }
     return 0;
 }

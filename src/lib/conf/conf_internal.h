@@ -33,7 +33,6 @@ struct conf_draft {
     int node_end_line[CONF_NODES_MAX];
     int node_address_line[CONF_NODES_MAX][CONF_PATHS_MAX];
     int vip_line[CONF_VIPS_MAX];
-    bool vip_keep_is_given[CONF_VIPS_MAX];
     int vip_keep_line[CONF_VIPS_MAX];
     int vip_lease_line[CONF_VIPS_MAX];
     int vip_group_line[CONF_VIPS_MAX];

@@ -179,7 +179,8 @@ int conf_vip_add(struct conf_draft *draft, const struct conf_place *place, const
     vip->lease_ns = 4 * conf->interval_ns;
     vip->kernel_lease_s = 2;
     vip->announce_refresh_ns = 60 * NS_PER_S;
-    vip->keep_connections_ns = 10 * NS_PER_M;
+    vip->keep_connections_ns = keep_connections_range.max;
+    vip->keep_only_on_drain = true;
     vip->service_stop_timeout_ns = 30 * NS_PER_S;
     for (int i = 0; i < conf->node_count; i++) {
         if (!conf->nodes[i].witness)
@@ -434,7 +435,7 @@ static int set_vip_announce_refresh(struct conf_target *target, const struct con
 static int set_vip_keep_connections(struct conf_target *target, const struct conf_place *place,
                                     const char *text)
 {
-    target->draft->vip_keep_is_given[target->vip] = true;
+    target->draft->conf.vips[target->vip].keep_only_on_drain = false;
     target->draft->vip_keep_line[target->vip] = place->line;
     return conf_value_duration(place, text, keep_connections_range,
                                &target->draft->conf.vips[target->vip].keep_connections_ns);

@@ -17,7 +17,8 @@ static bool is_node_or_none(uint8_t node)
 
 static bool is_order(const struct ipc_keep_order *order)
 {
-    return order->vip < CONF_VIPS_MAX && (order->holds | order->serves | order->is_last) <= 1 &&
+    return order->vip < CONF_VIPS_MAX &&
+           (order->holds | order->serves | order->relays | order->is_last) <= 1 &&
            order->adopts <= order->serves && is_node_or_none(order->successor) &&
            is_node_or_none(order->standby) &&
            memchr(order->interface, '\0', sizeof(order->interface)) != NULL;
@@ -26,7 +27,7 @@ static bool is_order(const struct ipc_keep_order *order)
 static bool is_report(const struct ipc_keep_report *report)
 {
     return report->vip < CONF_VIPS_MAX &&
-           (report->serves | report->is_preparing | report->is_busy) <= 1 &&
+           (report->serves | report->is_preparing | report->is_busy | report->needs_vip) <= 1 &&
            report->obstacle < IPC_OBSTACLE_COUNT && report->obstacle_node < CONF_NODES_MAX &&
            report->error <= 0 && report->error >= -ERRNO_MAX;
 }

@@ -106,7 +106,8 @@ enum action_type {
     X(KEPT_HERE, "kept_here", "this node keeps serving its open connections")                      \
     X(KEPT_ELSEWHERE, "kept_elsewhere", "a former holder still serves connections")                \
     X(KEPT_ENDED, "kept_closed", "the last connection has closed")                                 \
-    X(KEPT_EXPIRED, "kept_expired", "keep_connections has expired")                                \
+    X(KEPT_EXPIRED, "kept_expired", "the time for keeping them has expired")                       \
+    X(KEPT_NEEDS_VIP, "kept_needs_vip", "a service on this node needs the VIP for new sockets")    \
     X(KEPT_UNHEALTHY, "kept_unhealthy", "a check failed on this node")                             \
     X(KEPT_UNREACHED, "kept_not_forwarded", "the holder does not forward their packets")           \
     X(KEPT_OWN, "kept_taken_back", "this node takes the VIP back")                                 \

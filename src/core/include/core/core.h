@@ -36,6 +36,7 @@ struct core_vip {
     uint64_t least_ns; /* so much of a lease has to be left for an addition; 0: anything */
     uint64_t announce_refresh_ns;
     uint64_t keep_connections_ns; /* after a planned move; 0: not at all */
+    bool keep_only_on_drain;      /* and only for as long as the drain says */
     bool tickle;                  /* the next holder resets the clients of a dead one */
     uint8_t priority;             /* this node's, 1..255 */
     uint64_t candidates;          /* bit per node */

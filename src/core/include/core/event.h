@@ -96,6 +96,7 @@ struct event {
             uint8_t obstacle_node;
             const uint16_t *forwarded; /* connections per node, or NULL; belongs to the caller */
             struct mono until;         /* the end of what an earlier run has left */
+            bool needs_vip;            /* serving ended because a service needs the address */
         } kept;
         struct {
             uint8_t vip;
@@ -130,8 +131,10 @@ struct event {
             bool mute;
         } mute;
         struct {
-            bool all;      /* VIPs */
-            uint64_t vips; /* bit per VIP that it is drained for, whatever `all` says */
+            bool all;         /* VIPs */
+            uint64_t vips;    /* bit per VIP that it is drained for, whatever `all` says */
+            uint64_t ordered; /* bit per VIP that an operator drains with this event */
+            uint64_t keep_ns; /* how long their connections may be kept [SPEC R70] */
         } drain;
         struct {
             uint8_t check; /* index of core_config.checks */

@@ -16,13 +16,14 @@ struct keep_order {
     bool holds;        /* the addresses are in the kernel */
     bool serves;       /* this host goes on serving the connections that it had as the holder */
     bool adopts;       /* only those that an earlier run has left */
+    bool relays;       /* with a new `move`: what still arrives here is sent to the next holder */
     bool is_last;      /* the daemon stops: what is served has to outlive it */
     uint8_t move;      /* changes with each release */
     uint8_t successor; /* of that release: forwards or resets the connections; or NODE_NONE */
     uint8_t standby;   /* resets the clients if this holder dies; or NODE_NONE */
     uint64_t others;   /* bit per node to which a holder may go on forwarding */
     struct mono until; /* the end of `serves` */
-    /* With a new `move`: the removal that follows may wait this long for the successor. */
+    /* With a new `move`: the removal that follows may wait this long for the preparations. */
     struct mono release_by;
 };
 
@@ -31,7 +32,7 @@ enum kept_obstacle {
     OBSTACLE_NONE,
     OBSTACLE_NO_REPLY,    /* its daemon did not reply in time */
     OBSTACLE_REFUSED,     /* its host cannot keep connections */
-    OBSTACLE_FILTERED,    /* a frame with a foreign source address did not arrive */
+    OBSTACLE_FILTERED,    /* a full-size frame with a foreign source address did not arrive */
     OBSTACLE_UNREACHABLE, /* the former holder stopped replying to probes */
     OBSTACLE_OLD_RELEASE, /* its release exchanges no lists */
     OBSTACLE_COUNT,

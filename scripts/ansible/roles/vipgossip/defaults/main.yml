@@ -102,7 +102,7 @@ vipgossip_serve_listen: 127.0.0.1:9712
 # Seconds to wait for a node to hear its peers again, and for its VIPs to move.
 vipgossip_wait: 60
 # How long drain.yml waits for the node's remaining connections; 0s does not wait. They are kept for
-# their VIP's keep_connections, 10m by default.
+# that long, but at least 30 s, unless their VIP has keep_connections.
 vipgossip_drain_wait: 5m
 # Continue even if no other node can take a VIP, and allow draining several nodes at once.
 vipgossip_force: false

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 # Moves the VIPs of this node to others, and keeps them there until back.yml. Where no other node
-# takes one, all is as before and the run ends. Connections are not waited for: they live on, also
-# while the daemon is replaced.
+# takes one, all is as before and the run ends. Connections are not waited for.
 ---
 - name: Hand over the VIPs
   when:
@@ -9,7 +8,14 @@
     - not vipgossip_witness | bool
     - not __vipgossip_before.drain.node
   block:
+    # Without --wait, connections get 30 s, which covers the time until drain.yml extends it.
     - name: Drain the node
+      ansible.builtin.command:
+        argv: "{{ __vipgossip_ask + ['drain'] }}"
+      changed_when: true
+      failed_when: false  # the next task repeats the order, and reports what fails
+
+    - name: Wait for the VIPs to move
       ansible.builtin.command:
         argv: "{{ __vipgossip_ask + ['drain', '--wait', '1s'] }}"
       register: __vipgossip_away

@@ -13,6 +13,10 @@
  * saying why. */
 int query_daemon(const struct invocation *invocation, const char *request, json_t **ret);
 
+/* Does the same, but sends `fallback` to a daemon of an earlier release that lacks the request. */
+int query_daemon_or(const struct invocation *invocation, const char *request, const char *fallback,
+                    json_t **ret);
+
 /* Between two looks at whether it is done. */
 #define QUERY_POLL_MS 20
 

@@ -7,7 +7,7 @@
  *    1  vip      4   id of its name
  *    5  serial   4   of the offer or the list
  *    9  number   4   see enum message_type
- *   13  total    4   MESSAGE_CHUNK: bytes of the whole list
+ *   13  total    4   MESSAGE_CHUNK: bytes of the whole list; MESSAGE_OFFER: the sender's MTU, or 0
  *   17  body         the rest
  */
 #ifndef CONNECTIONS_MESSAGE_H

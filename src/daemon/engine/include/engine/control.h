@@ -10,6 +10,7 @@
 #include <uv.h>
 
 #include "engine/pack.h"
+#include "engine/request.h"
 #include "ipc/control.h"
 
 /* A client is closed if it has not sent its request, or not read its answer, after this long. */
@@ -20,9 +21,8 @@
 struct control_source {
     void (*status)(void *arg, struct pack *pack);
     void (*events)(void *arg, struct pack *pack);
-    /* Drains or undrains this node or (`name` not empty) that VIP, as the user with that id has
-     * ordered; the kernel says who it is, -1: it does not. NULL, or why not. */
-    const char *(*drain)(void *arg, bool drained, const char *name, int64_t uid);
+    /* Drains or undrains, for the user with that id (-1: unknown). NULL, or why not. */
+    const char *(*drain)(void *arg, const struct drain_order *order, int64_t uid);
     /* Starts a reload. The number that its result will have, or a later one. */
     uint64_t (*reload)(void *arg);
     /* Removes that node from an open cluster. NULL, or why not. */

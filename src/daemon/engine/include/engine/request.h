@@ -5,7 +5,9 @@
 #ifndef ENGINE_REQUEST_H
 #define ENGINE_REQUEST_H
 
+#include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 enum request {
     REQUEST_PARTIAL, /* no newline yet, and still room for one */
@@ -14,6 +16,7 @@ enum request {
     REQUEST_EVENTS,
     REQUEST_EVENTS_FOLLOW,
     REQUEST_DRAIN,
+    REQUEST_DRAIN_FOR,
     REQUEST_UNDRAIN,
     REQUEST_RELOAD,
     REQUEST_FORGET,
@@ -25,5 +28,14 @@ enum request {
  * CONTROL_REQUEST_MAX bytes, becomes the name that the request has, or empty.
  */
 enum request request_parse(const char *bytes, size_t length, char *ret_name);
+
+struct drain_order {
+    bool drained;
+    const char *vip;  /* empty: the whole node */
+    uint64_t keep_ms; /* for connections, where keep_connections is not set */
+};
+
+/* Reads a drain or undrain request. `ret->vip` points into `name`. False: it is malformed. */
+bool request_read_drain(enum request request, const char *name, struct drain_order *ret);
 
 #endif

@@ -125,6 +125,7 @@ struct conf_vip {
     uint32_t kernel_lease_s; /* whole seconds; 0: off, the address has no lifetime */
     uint64_t announce_refresh_ns;
     uint64_t keep_connections_ns; /* by a former holder, after a planned move; 0: not at all */
+    bool keep_only_on_drain;      /* keep_connections is not set, and a drain says for how long */
     bool allow_two_servers;       /* mode quorum: keep_connections is meant */
     bool tickle;                  /* the next holder resets the clients of a dead one */
     bool source;                  /* what the host sends may come from the VIP */

@@ -42,12 +42,13 @@ struct ipc_keep_order {
     uint8_t vip; /* index of conf.vips */
     uint8_t holds;
     uint8_t serves;
+    uint8_t relays;
     uint8_t adopts;
     uint8_t is_last;
     uint8_t move;
     uint8_t successor; /* index of conf.nodes, or IPC_NODE_NONE */
     uint8_t standby;   /* likewise */
-    uint8_t unused[7];
+    uint8_t unused[6];
     uint32_t vip_id; /* of its name: a reload reaches the two processes at different times */
     uint32_t sequence;
     uint64_t others;
@@ -64,7 +65,8 @@ struct ipc_keep_report {
     uint8_t is_busy;      /* a handover is in progress, and needs the engine */
     uint8_t obstacle;     /* enum ipc_obstacle */
     uint8_t obstacle_node;
-    uint8_t unused[7];
+    uint8_t needs_vip; /* serving ended because a service opened a new socket on the VIP */
+    uint8_t unused[6];
     uint16_t count;    /* connections that this host serves, or IPC_COUNT_UNKNOWN */
     uint32_t sequence; /* of the newest order */
     int32_t error;     /* 0 or -errno: this host cannot keep connections */

@@ -11,6 +11,9 @@
  *   "drain\n", "undrain\n", "drain NAME\n", "undrain NAME\n"
  *                      this node, or for that VIP alone: one empty map. "drain" of the facts says
  *                      what holds now, and whether it is kept for the next start
+ *   "drain-for MS\n", "drain-for MS NAME\n"
+ *                      like "drain", but keeps connections for MS milliseconds instead of 30 s,
+ *                      where keep_connections is not set
  *
  *   "reload\n"         reads the configuration again: one map {"number": N}. "reload" of the
  *                      facts has the result, once its "number" is N or more
@@ -32,11 +35,15 @@
 #define CONTROL_EVENTS        "events"
 #define CONTROL_EVENTS_FOLLOW "events follow"
 
-#define CONTROL_DRAIN   "drain"
-#define CONTROL_UNDRAIN "undrain"
-#define CONTROL_RELOAD  "reload"
-#define CONTROL_FORGET  "forget"
-#define CONTROL_KEYS    "keys"
+#define CONTROL_DRAIN     "drain"
+#define CONTROL_DRAIN_FOR "drain-for"
+#define CONTROL_UNDRAIN   "undrain"
+#define CONTROL_RELOAD    "reload"
+#define CONTROL_FORGET    "forget"
+#define CONTROL_KEYS      "keys"
+
+/* How the error for an unknown request begins, in every release. */
+#define CONTROL_NO_SUCH_REQUEST "no such request"
 
 #define CONTROL_KEY_FIRST  "first"
 #define CONTROL_KEY_SECOND "second"

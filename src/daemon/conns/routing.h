@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: MIT
+/*
+ * routing: asks the kernel how it routes the packets of a connection.
+ */
+#ifndef CONNECTIONS_ROUTING_H
+#define CONNECTIONS_ROUTING_H
+
+#include "place.h"
+
+#define ROUTING_LINKS_MAX   64
+#define ROUTING_TARGETS_MAX 64
+
+enum routing_target {
+    ROUTING_HERE,     /* this host, or a container or network that is behind this host alone */
+    ROUTING_VIP_LINK, /* a host on the link of a VIP, or behind a router on it */
+    ROUTING_UNREACHABLE,
+};
+
+/* The lookups of one listing, cached. Set `route` and `conf`, and zero the rest. */
+struct routing_targets {
+    struct netlink *route;
+    const struct conf *conf;
+    bool has_links;
+    unsigned link_count;
+    uint32_t links[ROUTING_LINKS_MAX];
+    struct {
+        struct conf_address address;
+        enum routing_target target;
+    } known[ROUTING_TARGETS_MAX];
+};
+
+/* Returns where the address is to which DNAT sends a connection. */
+enum routing_target routing_find_target(struct routing_targets *targets,
+                                        const struct conf_address *address);
+
+/* The checks of one list. Set the first three fields, and zero the rest. */
+struct routing_check {
+    struct netlink *route;
+    const struct place *place;
+    struct vip_ref vip;
+    unsigned clients; /* checked so far */
+    struct flow last;
+    bool last_works;
+};
+
+/* Returns whether this host, with the VIP parked, still receives the packets of the connection and
+ * can reply. Call it in the order of a sorted list, so that each client is looked up once. */
+bool routing_works(struct routing_check *check, const struct flow *flow);
+
+/* Forgets the MAC addresses that this host learnt for the VIP before it became the holder. */
+void routing_forget_holder(struct channels *kernel, const struct place *place, struct vip_ref vip);
+
+#endif

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """The programs of an earlier version, built once and kept for the next run: that of the commit in
-integration/earlier-version."""
+integration/earlier-version, or of the commit `which`."""
 import fcntl
 import os
 import pathlib
@@ -26,42 +26,43 @@ def git(*arguments, **options):
                            *arguments], capture_output=True, timeout=60, check=False, **options)
 
 
-def directory():
-    return roots.CACHE / f"earlier-{commit()[:12]}"
+def directory(which=None):
+    return roots.CACHE / f"earlier-{(which or commit())[:12]}"
 
 
-def missing():
+def missing(which=None):
     """Why its programs cannot be had here, or None."""
-    if (directory() / "vipgossipd").exists():
+    which = which or commit()
+    if (directory(which) / "vipgossipd").exists():
         return None
     if shutil.which("git") is None:
         return "git is not installed"
-    if git("cat-file", "-e", f"{commit()}^{{commit}}").returncode != 0:
-        return (f"commit {commit()[:12]} is not here: this tree is no clone, or a shallow one "
+    if git("cat-file", "-e", f"{which}^{{commit}}").returncode != 0:
+        return (f"commit {which[:12]} is not here: this tree is no clone, or a shallow one "
                 "(git fetch --unshallow)")
     return None
 
 
-def programs():
+def programs(which=None):
     """A directory that has them where a build has them. Raises what the compiler said."""
-    target = directory()
+    target = directory(which)
     roots.CACHE.mkdir(parents=True, exist_ok=True)
     with open(target.with_suffix(".lock"), "w", encoding="ascii") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not target.is_dir():
-            build(target)
+            build(target, which or commit())
     return target
 
 
-def build(target):
+def build(target, which):
     draft = target.with_suffix(".draft")
     shutil.rmtree(draft, ignore_errors=True)
     source, made, kept = draft / "source", draft / "build", draft / "kept"
     source.mkdir(parents=True)
-    run("tar", "-x", "-C", source, input=git("archive", commit()).stdout)
+    run("tar", "-x", "-C", source, input=git("archive", which).stdout)
     # Programs tell versions apart by the number and by these headers; two commits may share both.
     with open(next(source.glob("src/**/ipc/ipc.h")), "a", encoding="ascii") as header:
-        header.write(f"/* {commit()} */\n")
+        header.write(f"/* {which} */\n")
     run("cmake", "-S", source, "-B", made, "-G", "Ninja", "-DCMAKE_BUILD_TYPE=RelWithDebInfo",
         "-DCMAKE_C_FLAGS=-g0", "-DVG_TESTS=OFF")
     run("cmake", "--build", made, "--target", *(pathlib.Path(name).name for name in PROGRAMS))

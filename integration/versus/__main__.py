@@ -64,11 +64,14 @@ def prepare(names: list[str]) -> dict[str, str]:
         sys.exit(f"versus: needs {', '.join(absent) or 'root'}; try scripts/test --long versus")
     netns.sweep()
     stalls.witness()
-    if "downgrade" in names:
-        if reason := earlier.missing():
-            return {"downgrade": reason}
-        earlier.programs()  # builds them the first time
-    return {}
+    skipped = {}
+    for name in names:
+        release = situations.BY_NAME[name].release
+        if release and (reason := earlier.missing(release)):
+            skipped[name] = reason
+        elif release:
+            earlier.programs(release)  # builds them the first time
+    return skipped
 
 
 def save_logs(directory: pathlib.Path, outcome: report.Outcome) -> None:

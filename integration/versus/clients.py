@@ -36,6 +36,7 @@ class Group:
         self.ns = ns
         self.target = (address, spec.port)
         self.requests: dict[str, list[Request]] = {kind: [] for kind in model.KINDS}
+        self.idle_until = 0.0  # the pooled client sends nothing before then
         self.tasks: set[asyncio.Task[None]] = set()
 
     async def start(self) -> None:
@@ -108,10 +109,11 @@ class Group:
         await loop.sock_sendall(connection, server.SUBSCRIBE if self.spec.subscribes else b"?\n")
         while reply := await loop.sock_recv(connection, 4096):
             log[-1].node, log[-1].end = self.good(reply), time.monotonic()
-            await asyncio.sleep(0 if self.spec.subscribes else TCP_PERIOD_S)
+            await asyncio.sleep(0 if self.spec.subscribes
+                                else max(TCP_PERIOD_S, self.idle_until - time.monotonic()))
             log.append(Request(time.monotonic()))
             if not self.spec.subscribes:
-                await loop.sock_sendall(connection, b"?\n")
+                await loop.sock_sendall(connection, b"x" * self.spec.uploads + b"?\n")
 
     def is_served(self, node: str, seconds: float) -> bool:
         """Tells whether that node has answered every request for a new connection for so long."""

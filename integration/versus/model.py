@@ -9,6 +9,10 @@ if TYPE_CHECKING:
 VIP = "10.77.0.100"
 PORT = 9000
 HEALTH_URL = "http://127.0.0.1:8080/"
+BACKEND = "app"  # a host behind the nodes; where they only route, it answers from start to end
+SLOW_CHECK_URL = HEALTH_URL + "slow"
+SLOW_CHECK_S = 10
+VIRTUAL_MAC = "00:00:5e:00:01:33"  # what keepalived derives from router id 51
 # The kinds of client. Each runs on every host that a situation names.
 KINDS = ("UDP", "new TCP", "pooled TCP")
 
@@ -26,6 +30,7 @@ class Clients:
     only_from: str | None = None  # a reply from another node counts as a failure
     subscribes: bool = False  # the pooled client only reads what the server pushes
     stale: bool = False  # the pooled client begins with a connection that no server knows
+    uploads: int = 0  # bytes that the pooled client adds to each request
 
 
 @dataclasses.dataclass(frozen=True)
@@ -43,9 +48,13 @@ class Situation:
     interface: str | None = None
     port: int = PORT  # to which the clients connect
     route: str | None = None  # follows the VIP
+    route_address: str | None = None  # the route follows this second VIP of the group instead
+    virtual_mac: bool = False
+    slow_check: bool = False  # a second check, with a small weight, runs every SLOW_CHECK_S
     check_weight: int | None = None  # None: no health check; 0: a check without a weight
     heartbeat_cable: bool = False  # n1 and n2 send heartbeats on a cable of their own
     follows: bool = False  # a systemd unit follows the VIP
+    release: str | None = None  # the commit of an earlier vipgossip that a step installs
     # Settings of vipgossip, only where the situation is about them.
     settings: dict[str, Any] = dataclasses.field(default_factory=dict)
 

@@ -10,10 +10,11 @@ from versus import model, units
 
 CABLE = "eth1"
 CABLE_ADDRESS = "10.78.0.{}"
+SLOW_WEIGHT = -10
 # vipgossip's default timing for a check, which keepalived is given too.
-KEEPALIVED_CHECK = """vrrp_script health {{
+KEEPALIVED_CHECK = """vrrp_script {name} {{
     script "/usr/bin/curl -sf --noproxy 127.0.0.1 -o /dev/null {url}"
-    interval 1
+    interval {interval}
     rise 2
     fall 3
     weight {weight}
@@ -50,8 +51,8 @@ class Product(daemon.Daemon):
     def reload(self) -> None:
         self.process.send_signal(signal.SIGHUP)
 
-    def downgrade(self, programs: pathlib.Path) -> None:
-        """Makes the next start run an earlier release of vipgossip."""
+    def use(self, programs: pathlib.Path) -> None:
+        """Makes the next start run that build of vipgossip."""
 
     def with_systemctl(self, command: list[str]) -> list[str]:
         return units.visible_to(command, self.systemctl) if self.systemctl else command
@@ -64,15 +65,22 @@ class Keepalived(Product, daemon.Keepalived):
 
     def configure(self, situation: model.Situation, key: str, changes: dict[str, Any]) -> None:
         text = block("global_defs", "script_user root")
+        device = "" if situation.virtual_mac else f" dev {situation.interface or 'eth0'}"
         lines = [f"interface {CABLE if situation.heartbeat_cable else 'eth0'}",
                  "virtual_router_id 51", f"priority {priority(self.host.name)}",
                  block("virtual_ipaddress",
-                       f"{situation.address} dev {situation.interface or 'eth0'}")]
+                       situation.address + device, situation.route_address or "")]
+        if situation.virtual_mac:
+            lines.insert(2, "use_vmac")
         if situation.route:
             lines.append(block("virtual_routes", situation.route))
         if situation.check_weight is not None:
-            text += KEEPALIVED_CHECK.format(url=model.HEALTH_URL, weight=situation.check_weight)
-            lines.append(block("track_script", "health"))
+            text += KEEPALIVED_CHECK.format(name="health", url=model.HEALTH_URL, interval=1,
+                                            weight=situation.check_weight)
+            lines.append(block("track_script", "health", "slow" if situation.slow_check else ""))
+        if situation.slow_check:
+            text += KEEPALIVED_CHECK.format(name="slow", url=model.SLOW_CHECK_URL,
+                                            interval=model.SLOW_CHECK_S, weight=SLOW_WEIGHT)
         if situation.follows:
             lines.append(f'notify_master "/usr/bin/systemctl start {units.UNIT}"')
             lines += [f'notify_{state} "/usr/bin/systemctl stop {units.UNIT}"'
@@ -105,10 +113,19 @@ class Vipgossip(Product, daemon.Vipgossip):
             "vip": {"web": config.merge({"address": situation.address}, {
                 "interface": situation.interface, "route": situation.route,
                 "source": True if situation.route else None,
+                "mac": model.VIRTUAL_MAC if situation.virtual_mac else None,
                 "service": units.UNIT if situation.follows else None})}}
+        if situation.route_address:
+            web = data["vip"]["web"]
+            web["group"] = "all"
+            data["vip"]["uplink"] = {"address": situation.route_address, "group": "all",
+                                     **{key: web.pop(key) for key in ("route", "source")}}
         if situation.check_weight is not None:
             data["check"] = {"health": config.merge({"http": model.HEALTH_URL},
                                                     {"weight": situation.check_weight or None})}
+        if situation.slow_check:
+            data["check"]["slow"] = {"http": model.SLOW_CHECK_URL, "weight": SLOW_WEIGHT,
+                                     "interval": f"{model.SLOW_CHECK_S}s"}
         self.write_key(key)
         self.write_config(config.merge(config.merge(data, situation.settings), changes))
 
@@ -126,7 +143,7 @@ class Vipgossip(Product, daemon.Vipgossip):
     def undrain(self) -> None:
         self.order("undrain")
 
-    def downgrade(self, programs: pathlib.Path) -> None:
+    def use(self, programs: pathlib.Path) -> None:
         self.programs = programs
 
 

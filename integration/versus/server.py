@@ -14,6 +14,7 @@ from versus import eventloop, model
 ERROR = "error"
 SUBSCRIBE = b"subscribe\n"
 PUSH_S = 0.05
+BACKEND_S = 1
 IP_PKTINFO = 8
 
 Handler = Callable[[asyncio.StreamReader, asyncio.StreamWriter], Awaitable[None]]
@@ -29,6 +30,8 @@ class Server:
         self.works = True
         self.may_run: Callable[[], bool] = lambda: True
         self.checked = threading.Event()  # set by each health check
+        self.fails_slow_check = False  # once
+        self.backend: tuple[str, str] | None = None  # source and address to ask for each line
         self.listeners: list[asyncio.Server] = []
         self.connections: set[asyncio.StreamWriter] = set()
         self.udp: socket.socket | None = None
@@ -75,9 +78,22 @@ class Server:
         listening = self.bind(address, port, socket.SOCK_STREAM)
         self.listeners.append(await asyncio.start_server(accept, sock=listening))
 
+    async def reaches_backend(self) -> bool:
+        """Opens a connection from a given source address, as nginx does with proxy_bind."""
+        if self.backend is None:
+            return True
+        source, address = self.backend
+        with contextlib.suppress(OSError, asyncio.TimeoutError), \
+                self.bind(source, 0, socket.SOCK_STREAM) as one:
+            connecting = asyncio.get_running_loop().sock_connect(one, (address, model.PORT))
+            await asyncio.wait_for(connecting, BACKEND_S)
+            return True
+        return False
+
     async def serve_lines(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         while line := await reader.readline():
-            writer.write(self.answer() + b"\n")
+            writer.write((self.answer() if await self.reaches_backend() else ERROR.encode())
+                         + b"\n")
             while line == SUBSCRIBE:
                 await writer.drain()
                 await asyncio.sleep(PUSH_S)
@@ -85,11 +101,16 @@ class Server:
 
     async def serve_health(self, reader: asyncio.StreamReader,
                            writer: asyncio.StreamWriter) -> None:
+        is_slow = b"/slow " in await reader.readline()
         while (await reader.readline()).strip():
             pass
-        status = "200 OK" if self.works else "503 Service Unavailable"
+        passes = not self.fails_slow_check if is_slow else self.works
+        status = "200 OK" if passes else "503 Service Unavailable"
         writer.write(f"HTTP/1.0 {status}\r\nContent-Length: 0\r\n\r\n".encode())
-        self.checked.set()
+        if is_slow:
+            self.fails_slow_check = False
+        else:
+            self.checked.set()
 
     def serve_datagram(self, udp: socket.socket) -> None:
         """Replies from the address that the request was sent to, as a DNS server does."""

@@ -1,20 +1,28 @@
 # SPDX-License-Identifier: MIT
 """The table. In each situation n1 holds the VIP and serves all clients when the story begins."""
-from versus.model import PORT, VIP, Clients, Situation
+from lab import earlier
+from versus.model import BACKEND, PORT, VIP, Clients, Situation, Step
 from versus.steps import (
-    add_clients, after_check, answers_arp_first, bind_service, boot, break_service, carrier,
-    downgrade, drain, edit, fix_service, forget_arp, forwarding, freeze, install_keepalived, ip,
-    kill, nft, pause_reception, power_off, register, reload, route_to_announcer, start, stop,
-    stop_service, switch_drops, switch_forgets, switch_rewrites, sysctl, undrain, wait)
+    add_backend, add_clients, after_check, answers_arp_first, bind_service, boot, break_service,
+    carrier, connect_from_vip, downgrade, drain, edit, fail_slow_check_once, fix_service,
+    forget_arp, forwarding, freeze, idle, install_keepalived, ip, kill, nft, pause_reception,
+    power_off, register, reload, restart_on_every_address, route_to_announcer, start, stop,
+    stop_service, switch_drops, switch_forgets, switch_rewrites, sysctl, undrain, upgrade, wait)
 
 # After a failover by keepalived, TCP's backoff delays the pooled client's reset for up to 7 s.
 RECOVERY = wait(8)
 SWITCHOVER = [drain("n1"), wait(5)]
+# With either product, NAT breaks a connection if the move falls between a request and its reply.
+QUIET_SWITCHOVER = [idle(1), wait(0.3), *SWITCHOVER]
 POWER_CUT = [power_off("n1"), RECOVERY]
 ON_N1 = Clients("on n1", host="n1")
 NO_ARP_FOR_OTHER_INTERFACES = sysctl("nodes", net__ipv4__conf__all__arp_ignore=1,
                                      net__ipv4__conf__all__arp_announce=2)
 QUORUM = {"vip": {"web": {"mode": "quorum"}}}
+KEEPS = {"vip": {"web": {"keep_connections": "10m"}}}
+RELEASE_1_0 = "b1648183c2ce189b2993d4fc75f2cc4db3a901be"
+APP = "10.77.0.60"
+CLIENT = "10.77.0.200"
 BETWEEN_NODES = 'iifname != "client" oifname != "client" meta protocol ip'
 HEARTBEATS = "udp dport 7112 accept; meta l4proto { vrrp, igmp } accept"
 
@@ -35,6 +43,19 @@ SYNPROXY = chain("prerouting", f"tcp dport {PORT} tcp flags syn notrack", priori
 NOTRACK = (chain("prerouting", f"th dport {PORT} notrack", priority="raw")
            + chain("output", f"th sport {PORT} notrack", priority="raw"))
 
+
+def forwarded_port(port: int, source: str | None = None) -> list[Step]:
+    """Returns the setup of NAT routers that forward a port of the VIP to the backend. Its replies
+    return by SNAT to `source`, or else because the VIP is its gateway."""
+    snat = f"ct status dnat snat to {source}" if source else "accept"
+    return [add_backend(), ip(BACKEND, f"route add {CLIENT} via {VIP}"),
+            sysctl("nodes", net__ipv4__ip_forward=1, net__ipv4__conf__all__send_redirects=0,
+                   net__ipv4__conf__eth0__send_redirects=0),
+            nft("nodes", chain("prerouting", f"ip daddr {VIP} meta l4proto {{ tcp, udp }} "
+                               f"th dport {port} dnat to {APP}:{PORT}", "nat", "dstnat")
+                + chain("postrouting", snat, "nat", "srcnat"))]
+
+
 PLANNED_MOVES = [
     Situation("switchover", "The holder is drained, and later undrained.",
               [drain("n1"), wait(3), undrain("n1"), RECOVERY], "n1"),
@@ -49,7 +70,7 @@ PLANNED_MOVES = [
               [stop("n2"), start("n2"), wait(4), stop("n1"), start("n1"), RECOVERY], "n1"),
     Situation("downgrade", "The holder gets the previous release. Then the other node dies.",
               [stop("n1"), downgrade("n1"), start("n1"), wait(6), power_off("n2"), forget_arp(),
-               wait(5)], "n1"),
+               wait(5)], "n1", release=earlier.commit()),
     Situation("back-to-keepalived", "Both daemons are stopped and keepalived is started.",
               [stop("n1"), wait(1), stop("n2"), install_keepalived("n1"), start("n1"), wait(10),
                forget_arp(), wait(3)], "n1"),
@@ -91,6 +112,71 @@ PLANNED_MOVES = [
               SWITCHOVER, "n2", setup=[nft("nodes", NOTRACK)]),
 ]
 
+# Services and hosts that do not tolerate a former holder that keeps serving.
+ONE_SERVER = [
+    Situation("subscriber-after-preemption", "The preferred node returns, and gets all messages.",
+              [stop("n1"), wait(2), start("n1"), wait(6), break_service("n2"), wait(4)], "n1"),
+    Situation("stopped-daemon-then-backend", "The daemon is stopped, and then the application.",
+              [stop("n1"), wait(1), break_service("n1"), wait(5)], "n2", check_weight=0),
+    Situation("restart-on-stopped-node", "A service that binds every address is restarted.",
+              [stop("n1"), wait(1), restart_on_every_address("n1"), wait(4)], "n2",
+              clients=[Clients("to n1's own address", address="10.77.0.1", only_from="n1")]),
+    Situation("idle-over-failed-check", "The VIP leaves and returns while a session is idle.",
+              [idle(11), after_check("n1"), break_service("n1"), wait(4), fix_service("n1"),
+               wait(9)], "n1", check_weight=0),
+    Situation("idle-over-restart", "The holder's daemon restarts while sessions are idle.",
+              [idle(8), wait(0.2), stop("n1"), wait(1), start("n1"), wait(9)], "n1",
+              clients=[ON_N1, Clients("on n2", host="n2")]),
+    Situation("nat-router-goes-away", "A NAT router is drained, and then switched off.",
+              [drain("n1"), wait(2), power_off("n1"), wait(4)], BACKEND,
+              setup=forwarded_port(PORT)),
+    Situation("nat-router-check-fails", "The check of a NAT router fails.",
+              [after_check("n1"), break_service("n1"), wait(7)], BACKEND, check_weight=0,
+              setup=forwarded_port(PORT)),
+    Situation("nat-to-another-port", "Switchover of a port that has another number inside.",
+              QUIET_SWITCHOVER, BACKEND, port=80, setup=forwarded_port(80)),
+    Situation("nat-from-the-vip", "Switchover of a forwarded port with SNAT to the VIP.",
+              QUIET_SWITCHOVER, BACKEND, setup=forwarded_port(PORT, VIP)),
+    Situation("nat-outgoing", "Switchover of a gateway that hides its clients behind the VIP.",
+              QUIET_SWITCHOVER, BACKEND, clients=[Clients("through the gateway", address=APP)],
+              setup=[*forwarded_port(PORT), ip("client", f"route add {APP} via {VIP}"),
+                     nft("nodes", chain("postrouting", f"ip daddr {APP} snat to {VIP}", "nat",
+                                        "srcnat"))]),
+    Situation("route-follows-another-vip", "The route to the client leaves with a second VIP.",
+              SWITCHOVER, "n2", route="10.89.0.0/24 via " + CLIENT, route_address="10.77.0.101",
+              setup=[sysctl("client", net__ipv4__conf__all__arp_announce=2),
+                     ip("client", "addr add 10.89.0.1 dev lo",
+                        f"route add {VIP} dev eth0 src 10.89.0.1")]),
+    Situation("earlier-routing-rule", "Switchover beside a VPN's routing rule, without ping.",
+              SWITCHOVER, "n2",
+              setup=[ip("nodes", "rule add to 10.77.0.0/16 priority 2500 lookup main"),
+                     nft("nodes", chain("input", "icmp type echo-request drop"))]),
+    Situation("smaller-mtu", "Switchover to a node with a smaller MTU, during uploads.",
+              SWITCHOVER, "n2", clients=[Clients("uploads", uploads=3000)],
+              setup=[ip("n2", "link set eth0 mtu 1400"),
+                     ip("client", "link set eth0 gso_max_segs 1")]),
+    Situation("proxy-connects-from-vip", "The service connects from the VIP to its backend.",
+              SWITCHOVER, "n2", setup=[add_backend(), connect_from_vip()]),
+    Situation("neighbour-misses-the-move", "The client ignores gratuitous ARP in a switchover.",
+              [drain("n1"), wait(12)], "n2",
+              setup=[sysctl("client", net__ipv4__conf__all__drop_gratuitous_arp=1,
+                            net__ipv4__neigh__eth0__base_reachable_time_ms=2000,
+                            net__ipv4__neigh__eth0__delay_first_probe_time=2)]),
+    Situation("keeps-over-upgrade", "With keep_connections, both daemons are restarted.",
+              [stop("n2"), start("n2"), wait(4), stop("n1"), start("n1"), RECOVERY], "n1",
+              settings=KEEPS),
+    Situation("keeps-stopped-host-goes-away", "With keep_connections, a stopped host goes off.",
+              [stop("n1"), wait(1), power_off("n1"), RECOVERY], "n2", settings=KEEPS),
+    *(Situation(f"mixed-{role}-1.0.0", f"A drain, its end and a stop. The {role} runs 1.0.0.",
+                [drain("n1"), wait(3), undrain("n1"), wait(6), stop("n1"), wait(4)], "n2",
+                setup=[downgrade(name)], release=RELEASE_1_0)
+      for role, name in (("holder", "n1"), ("standby", "n2"))),
+    Situation("upgrade-from-1.0.0", "Both daemons are upgraded, the holder first.",
+              [stop("n1"), upgrade("n1"), start("n1"), wait(6), stop("n2"), upgrade("n2"),
+               start("n2"), wait(4)], "n1",
+              setup=[downgrade("n1"), downgrade("n2")], release=RELEASE_1_0),
+]
+
 HEALTH_CHECKS = [
     Situation("check-fails", "The holder's database is demoted, and answers with errors.",
               [after_check("n1"), break_service("n1"), wait(5), add_clients(ON_N1), wait(4)], "n2",
@@ -102,6 +188,9 @@ HEALTH_CHECKS = [
     Situation("shared-backend-fails", "A backend fails for all nodes. The holder notices first.",
               [after_check("n2"), break_service("nodes"), wait(4.5), after_check("n2"),
                fix_service("nodes"), wait(6)], "n1", check_weight=-150),
+    Situation("slow-check-on-standby", "A slow check fails once on the standby. The holder fails.",
+              [fail_slow_check_once("n2"), after_check("n1"), break_service("n1"), wait(7)], "n2",
+              check_weight=0, slow_check=True),
 ]
 
 ELECTIONS = [
@@ -177,6 +266,14 @@ OPERATIONS = [
               [kill("n1"), wait(1), start("n1"), wait(9)], "n1"),
     Situation("daemon-swapped-out", "The holder's daemon stalls for 5 s. Its service runs on.",
               [freeze("n1", 5), wait(11)], "n1"),
+    Situation("last-node-stalls", "The standby is stopped. The holder's daemon stalls for 6 s.",
+              [stop("n2"), wait(1), freeze("n1", 6), wait(9)], "n1"),
+    Situation("last-node-stalls-twice", "The standby is dead. The holder's daemon stalls twice.",
+              [power_off("n2"), wait(2), freeze("n1", 0.7), wait(0.9), freeze("n1", 0.7), wait(5)],
+              "n1"),
+    Situation("virtual-mac-after-kill", "The daemon is killed. A router asks, and never again.",
+              [kill("n1"), forget_arp(), RECOVERY], None, virtual_mac=True,
+              setup=[sysctl("client", net__ipv4__conf__all__drop_gratuitous_arp=1)]),
     Situation("snapshot", "The holder's virtual machine is paused for 1 s.",
               [forwarding("n1", False), freeze("n1", 1), wait(1), forwarding("n1", True), wait(6)],
               "n1"),
@@ -197,5 +294,5 @@ OPERATIONS = [
               check_weight=0),
 ]
 
-ALL = PLANNED_MOVES + HEALTH_CHECKS + ELECTIONS + ADDRESSES + OPERATIONS
+ALL = PLANNED_MOVES + ONE_SERVER + HEALTH_CHECKS + ELECTIONS + ADDRESSES + OPERATIONS
 BY_NAME = {one.name: one for one in ALL}

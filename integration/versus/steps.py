@@ -13,7 +13,7 @@ import threading
 import time
 from typing import Any, Callable, Concatenate, ParamSpec
 
-from lab import earlier, network
+from lab import earlier, network, paths
 from versus import model, products
 from versus.testbed import Testbed
 
@@ -89,7 +89,12 @@ def freeze(bed: Testbed, name: str, seconds: float) -> None:
 
 @step
 def downgrade(bed: Testbed, name: str) -> None:
-    bed.daemons[name].downgrade(earlier.programs())
+    bed.daemons[name].use(earlier.programs(bed.situation.release))
+
+
+@step
+def upgrade(bed: Testbed, name: str) -> None:
+    bed.daemons[name].use(paths.BUILD)
 
 
 @step
@@ -134,6 +139,46 @@ def bind_service(bed: Testbed, address: str) -> None:
     for host in hosts(bed, "nodes"):
         host.ns.sysctl(net__ipv4__ip_nonlocal_bind=1)
         bed.servers[host.name].address = address.format(own=host.v4)
+
+
+@step
+def fail_slow_check_once(bed: Testbed, name: str) -> None:
+    """Waits for the node's next slow check, which fails."""
+    bed.servers[name].fails_slow_check = True
+    deadline = time.monotonic() + model.SLOW_CHECK_S + 5
+    while bed.servers[name].fails_slow_check:
+        if time.monotonic() > deadline:
+            raise TimeoutError(f"{name} did not run its slow check")
+        time.sleep(0.01)
+    bed.clock = time.monotonic()
+
+
+@step
+def restart_on_every_address(bed: Testbed, name: str) -> None:
+    """Breaks the service unless it can bind each IPv4 address of the host, as dnsmasq has to."""
+    host, server = bed.net.hosts[name], bed.servers[name]
+    try:
+        for link in host.ns.json("-4", "addr"):
+            for address in link.get("addr_info", []):
+                server.bind(address["local"], 53, socket.SOCK_DGRAM).close()
+    except OSError:
+        server.works = False
+
+
+@step
+def add_backend(bed: Testbed) -> None:
+    """Adds the backend, 10.77.0.60, which runs the service too."""
+    bed.net.add_host(model.BACKEND, 60)
+    bed.add_server(model.BACKEND)
+    bed.loop.call(bed.servers[model.BACKEND].start())
+
+
+@step
+def connect_from_vip(bed: Testbed) -> None:
+    """Makes the service connect from the VIP to the backend for each request over TCP."""
+    for host in hosts(bed, "nodes"):
+        host.ns.sysctl(net__ipv4__ip_nonlocal_bind=1)
+        bed.servers[host.name].backend = (bed.situation.vip, bed.net.hosts[model.BACKEND].v4)
 
 
 # The host.
@@ -261,6 +306,13 @@ def route_to_announcer(bed: Testbed) -> None:
 def forget_arp() -> model.Step:
     """Makes the client resolve the VIP again, as a client does that has just appeared."""
     return ip("client", "neigh flush all")
+
+
+@step
+def idle(bed: Testbed, seconds: float) -> None:
+    """Makes the pooled clients send nothing for so long."""
+    for group in bed.groups:
+        group.idle_until = time.monotonic() + seconds
 
 
 @step

@@ -92,7 +92,8 @@ class Testbed:
             time.sleep(STAGGER_S if name == "n1" else 0)
         main = self.add_clients(model.Clients(port=self.situation.port))
         deadline = time.monotonic() + START_S
-        while not main.is_served("n1", STEADY_S):
+        first = self.situation.ends_on if self.situation.ends_on == model.BACKEND else "n1"
+        while not main.is_served(first, STEADY_S):
             for name, one in self.daemons.items():
                 if one.process.poll() is not None:
                     raise RuntimeError(f"the daemon of {name} exited: {one.log_text()[-500:]}")

@@ -86,8 +86,8 @@ foreach(part election health timing)
   vg_test(core_${part} SOURCES core_${part}.c LINK vg_core)
   target_include_directories(test_core_${part} PRIVATE ${CMAKE_SOURCE_DIR}/src/core)
 endforeach()
-foreach(part address change conflict faults freed gossip handover kept membership pace reload
-    rivals renewal routed slots start suspicion swarm taken verify view votes)
+foreach(part address change conflict faults freed gossip handover kept membership pace plain
+    reload rivals renewal routed slots start suspicion swarm taken verify view votes)
   vg_test(core_${part} SOURCES core_${part}.c core_support.c LINK vg_core)
   target_include_directories(test_core_${part} PRIVATE ${CMAKE_SOURCE_DIR}/src/core)
 endforeach()

@@ -24,7 +24,8 @@ static void test_connections_are_kept_where_nothing_is_in_the_way(void **state)
 {
     struct patient *patient = *state;
 
-    expect(patient, doctor_connections, DOCTOR_OK, "each planned move probes the path first", "");
+    expect(patient, doctor_connections, DOCTOR_OK, "a move that keeps them probes the path first",
+           "");
     patient->doctor.conf.vips[0].keep_connections_ns = 0;
     patient->doctor.passing.rules_error = ENOENT;
     expect(patient, doctor_connections, DOCTOR_OK, "keep_connections is 0s", "");

@@ -238,6 +238,14 @@ def test_what_a_node_keeps_is_read_by_the_other_version(mixed, programs, version
     cluster.settle("n1", seconds=30)
 
 
+def test_this_tool_drains_a_daemon_that_has_not_been_restarted_since_the_upgrade(mixed, programs):
+    cluster = mixed(["earlier", "this", "this"])
+    cluster["n1"].programs = programs["this"]
+    done = cluster["n1"].tool("drain", "--wait", "5s")
+    assert (done.returncode, done.stderr) == (0, "")
+    cluster.wait_holder("n2")
+
+
 def installed(directory, daemon, **others):
     """A daemon and its programs in one place: which one comes from where."""
     places = {"vipgossipd": daemon, "vipgossip": daemon, "libexec/vipgossip-engine": daemon,

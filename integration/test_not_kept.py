@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: MIT
 """With keep_connections, a connection that cannot work on the former holder is not kept."""
+import concurrent.futures
 import contextlib
 import functools
 import socket
+import time
 
 import pytest
 
@@ -127,24 +129,33 @@ def test_a_smaller_mtu_on_the_successor_resets_the_connections_and_is_named(move
     assert moves.status("n1")["obstacles"] == {"n2": "filtered"}
 
 
-def test_only_a_client_that_retransmits_without_a_reply_is_reset(moves):
-    stuck = [moves.talk(vip, timeout=8) for vip in lab.VIPS * 2]
-    healthy = [moves.talk(vip) for vip in lab.VIPS]
-    for talk in healthy:  # their keep-alives repeat a sequence number too
+def drop(ns, field, talks):
+    ports = ", ".join(str(talk.socket.getsockname()[1]) for talk in talks)
+    ns.run("nft", "add table inet wall { chain in { type filter hook input priority 0; "
+                  f"tcp {field} {{ {ports} }} drop; }}; }}")
+
+
+def test_only_a_client_that_keeps_retransmitting_is_reset(moves):
+    stuck = [moves.talk(vip) for vip in lab.VIPS * 2]
+    lossy = [moves.talk(vip) for vip in lab.VIPS]
+    quiet = [moves.talk(vip) for vip in lab.VIPS]
+    for talk in quiet:  # their keep-alives repeat a sequence number too
         talk.socket.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
         talk.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPIDLE, 1)
         talk.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_KEEPINTVL, 1)
-    with contextlib.closing(lab.Download(moves.talk())) as download:
+    with contextlib.closing(lab.Download(moves.talk())) as download, \
+            concurrent.futures.ThreadPoolExecutor(6) as pool:
         moves.move("n2")
-        moves.wait_count("n1", 7)
-        ports = ", ".join(str(talk.socket.getsockname()[1]) for talk in stuck)
-        moves.ns("n1").run("nft", "add table inet wall { chain in { type filter hook input "
-                                  f"priority 0; tcp sport {{ {ports} }} drop; }}; }}")
-        assert [talk.ask() for talk in stuck[:2]] == [RESET] * 2
-        assert [talk.ask(UPLOAD) for talk in stuck[2:]] == [RESET] * 2
+        moves.wait_count("n1", 9)
+        drop(moves.ns("n1"), "sport", stuck)
+        drop(moves.ns(), "dport", lossy)
+        answers = pool.map(lab.Talk.ask, stuck + lossy, [b"?\n"] * 2 + [UPLOAD] * 2 + [b"?\n"] * 2)
+        time.sleep(2)
+        moves.ns().run("nft", "flush", "ruleset")
+        assert list(answers) == [RESET] * 4 + ["n1"] * 2
         assert download.goes_on()
     assert "limit rate over" in moves.ns("n2").run("nft", "list", "ruleset")
-    assert [talk.ask(UPLOAD) for talk in healthy] == ["n1", "n1"]
+    assert [talk.ask(UPLOAD) for talk in lossy + quiet] == ["n1"] * 4
 
 
 @pytest.mark.parametrize("opens", ("connect", "listen"))

@@ -9,6 +9,9 @@
 
 #include <string.h>
 
+/* For all VIPs of one listing together, because `now_ns` stays the same meanwhile. */
+#define ROUTING_MAX_NS (50 * NS_PER_MS)
+
 /* The packets of a client on the successor never leave that host. */
 static bool is_on_successor(const struct keep *keep, const struct flow *flow)
 {
@@ -32,8 +35,10 @@ static bool may_serve(const struct keep *keep, const struct flow *flow)
 void handover_select(struct keep *keep, const struct flows *found)
 {
     struct former *former = &keep->former;
-    struct routing_check check = {
-        .route = &keep->process->kernel.route, .place = &keep->place, .vip = keep->vip};
+    struct routing_check check = {.route = &keep->process->kernel.route,
+                                  .place = &keep->place,
+                                  .vip = keep->vip,
+                                  .end_ns = keep->process->now_ns + ROUTING_MAX_NS};
     size_t unroutable = 0;
 
     for (size_t i = 0; i < found->count && former->keeps; i++) {

@@ -2,14 +2,12 @@
 #include "routing.h"
 
 #include "common/fnv.h"
+#include "host/clock.h"
 
 #include <linux/neighbour.h>
 #include <linux/rtnetlink.h>
 #include <netinet/in.h>
 #include <string.h>
-
-/* The list must not wait long for these lookups. The holder notices the rest (rules.h). */
-#define CLIENTS_MAX 8192
 
 struct route {
     uint8_t type; /* RTN_UNSPEC: there is none */
@@ -169,9 +167,8 @@ bool routing_works(struct routing_check *check, const struct flow *flow)
 {
     if (has_same_path(&check->last, flow))
         return check->last_works;
-    if (check->clients >= CLIENTS_MAX && !depends_on(check->vip, flow))
-        return true;
-    check->clients++;
+    if (clock_now_ns() >= check->end_ns)
+        return !depends_on(check->vip, flow) || can_reply(check, flow);
     check->last = *flow;
     check->last_works = can_reply(check, flow) && can_receive(check, flow);
     return check->last_works;

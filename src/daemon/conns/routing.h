@@ -33,12 +33,12 @@ struct routing_targets {
 enum routing_target routing_find_target(struct routing_targets *targets,
                                         const struct conf_address *address);
 
-/* The checks of one list. Set the first three fields, and zero the rest. */
+/* The checks of one list. Set the first four fields, and zero the rest. */
 struct routing_check {
     struct netlink *route;
     const struct place *place;
     struct vip_ref vip;
-    unsigned clients; /* checked so far */
+    uint64_t end_ns; /* the list cannot wait longer; the holder notices the rest (rules.h) */
     struct flow last;
     bool last_works;
 };

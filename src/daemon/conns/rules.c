@@ -20,9 +20,10 @@
 #define TCP_ACK         0x10
 #define TCP_HEADERS_MAX 100 /* bytes of an IPv6 packet without data */
 
-/* Linux sends a segment for the fourth time after 0.8 s without a reply. */
-#define SENDS_MAX     3
-#define SAMPLES_PER_S 5
+/* Replies bypass this host, so loss on the client's own path looks the same. Linux sends a segment
+ * for the seventh time after 6 to 13 s, and survives 3 s of such loss with the sixth. */
+#define SENDS_MAX     6
+#define SAMPLES_PER_S 8
 #define SAMPLES_BURST 10
 
 const struct rules_family rules_families[RULES_FAMILIES] = {
@@ -183,7 +184,8 @@ static void match_limit(struct nftnl_rule *rule, const char *set, struct limit l
     nftnl_expr_set_u32(one, NFTNL_EXPR_LIMIT_BURST, limit.burst);
     nftnl_expr_set_u32(one, NFTNL_EXPR_LIMIT_TYPE, NFT_LIMIT_PKTS);
     nftnl_expr_set_u32(one, NFTNL_EXPR_LIMIT_FLAGS, limit.flags);
-    nftnl_expr_set(expression_insert(rule, NFT_DYNSET_OP_ADD, set), NFTNL_EXPR_DYNSET_EXPR, one, 0);
+    nftnl_expr_set(expression_insert(rule, NFT_DYNSET_OP_UPDATE, set), NFTNL_EXPR_DYNSET_EXPR, one,
+                   0);
 }
 
 /* --- chains --- */
@@ -344,9 +346,9 @@ static void write_watch(const struct rules *rules, const struct rules_family *fa
                 (struct limit){.packets = SAMPLES_PER_S, .seconds = 1, .burst = SAMPLES_BURST});
     load_tuple(rule, family);
     expression_load(rule, FIELD_TRANSPORT(TCP_SEQ_AT, 4), NFT_REG32_00 + 2 * words + 2);
-    match_limit(
-        rule, family->sets[RULES_SEEN],
-        (struct limit){.packets = 1, .seconds = 60, .burst = SENDS_MAX, .flags = NFT_LIMIT_F_INV});
+    match_limit(rule, family->sets[RULES_SEEN],
+                (struct limit){
+                    .packets = 1, .seconds = 3600, .burst = SENDS_MAX, .flags = NFT_LIMIT_F_INV});
     load_tuple(rule, family);
     (void)expression_insert(rule, NFT_DYNSET_OP_ADD, family->sets[RULES_MINE]);
     (void)expression_set(rule, FIELD_MAC_DESTINATION, rules->own);

@@ -21,7 +21,7 @@
  * fwd ip to ip daddr": as on a router, the kernel queues the packet until a holder has announced
  * itself, and sends it there [SPEC C8].
  *
- * A client that keeps retransmitting gets no reply from the former holder, whatever the cause. Its
+ * A client that keeps retransmitting does not hear the former holder, whatever the cause. Its
  * connection becomes the holder's, whose stack resets it [SPEC C7].
  *
  * Only a node that has the address forwards, never back to the sender, and a former holder relays

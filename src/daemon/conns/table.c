@@ -10,9 +10,9 @@
 /* Elements in one message, and in one batch; the largest has 68 bytes. */
 #define ELEMENTS_MAX 900U
 
-/* A client whose retransmission timeout starts at 1 s sends a segment four times in 7 s. */
-#define WATCHED_MS  8000
-#define WATCHED_MAX (128U * 1024U)
+/* Between two copies of a segment; enough for a retransmission timeout that starts at 500 ms. */
+#define WATCHED_MS  17000
+#define WATCHED_MAX (256U * 1024U)
 
 /* The type as which nft shows a sequence number; it has none for plain numbers in such a key. */
 #define TYPE_MARK 19U

@@ -68,7 +68,8 @@ static bool read_tuple(struct nlattr *attribute, uint8_t family, struct tuple *r
            netlink_get(ports.of[CTA_PROTO_DST_PORT], &ret->destination_port, sizeof(uint16_t));
 }
 
-/* A server on the link of a VIP replies to this host only after SNAT to the host's own address. */
+/* A server on the link of a VIP may have the VIP as its gateway. Its replies are sure to come here
+ * only after SNAT to this host's own address. */
 static enum flow_kind kind_of(struct search *search, const struct tuple *request,
                               const struct tuple *reply)
 {

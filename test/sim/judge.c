@@ -322,6 +322,9 @@ static void judge_truth(struct judge *judge, uint8_t node)
     const struct record *record = core_record(cluster_core(judge->cluster, node));
     struct judge_node *state = &judge->nodes[node];
     unsigned at = (unsigned)(record->seq % PUBLISHED_MAX);
+    bool is_deaf = (record->understands & RECORD_DEAF) != 0;
+    state->heard_ns = state->is_deaf && !is_deaf ? now_of(judge) : state->heard_ns;
+    state->is_deaf = is_deaf;
     if (state->published[at].seq != record->seq) {
         state->published[at].seq = record->seq;
         state->published[at].at_ns = now_of(judge);

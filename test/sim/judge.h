@@ -84,6 +84,8 @@ struct judge_node {
     /* Its claims may not have come to a majority, now, and when that was last. */
     bool unheard;
     uint64_t unheard_ns;
+    bool is_deaf;      /* by its newest record [SPEC R78] */
+    uint64_t heard_ns; /* when its records last stopped saying so; 0: never */
     /* When it published its newest records. */
     struct {
         uint64_t seq;

@@ -166,6 +166,15 @@ static bool may_yield(const struct judge *judge, uint8_t node, uint8_t vip)
     return false;
 }
 
+/* A holder that was deaf a moment ago postpones its announcements until it hears the other holder.
+ * The client's judge checks that they follow [SPEC R78]. */
+static bool listens(const struct judge *judge, uint8_t node)
+{
+    uint64_t heard_ns = judge->nodes[node].heard_ns;
+    uint64_t detection_ns = cluster_lifetime_ns(RELEASE_FIRST, judge->interval_ns);
+    return heard_ns != 0 && since(judge, heard_ns) <= by_any_clock(judge, detection_ns);
+}
+
 void judge_rival(struct judge *judge, uint8_t node, uint8_t other)
 {
     struct judge_node *state = &judge->nodes[node];
@@ -189,6 +198,7 @@ void judge_rival(struct judge *judge, uint8_t node, uint8_t other)
     }
     uint32_t news = (rival ^ state->known[other].rival) | (released ^ state->known[other].released);
     news = live && state->known[other].live ? news & listed : 0;
+    news &= listens(judge, node) ? rival : news;
     state->known[other].rival = rival;
     state->known[other].released = released;
     state->known[other].live = live;

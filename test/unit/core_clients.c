@@ -86,7 +86,8 @@ static void test_a_standby_that_receives_nothing_costs_the_client_nothing(void *
     }
 }
 
-static void hear_third_node_first(uint64_t deaf_ns)
+/* `early`: the announcements that are due after the repair, but before any packet arrives. */
+static void hear_third_node_first(uint64_t deaf_ns, uint64_t early)
 {
     struct cluster *cluster = start(3);
     cluster_deafen(cluster, B, true);
@@ -97,7 +98,7 @@ static void hear_third_node_first(uint64_t deaf_ns)
     uint64_t announcements = cluster_announcements(cluster, B);
     cluster_deafen(cluster, B, false);
     cluster_run(cluster, MS(1000));
-    assert_int_equal(cluster_announcements(cluster, B), announcements);
+    assert_int_equal(cluster_announcements(cluster, B), announcements + early);
     expect(cluster, 1U << A, MS(5));
 }
 
@@ -105,12 +106,10 @@ static void hear_third_node_first(uint64_t deaf_ns)
 static void test_a_deaf_standby_that_hears_a_third_node_first_takes_no_client(void **unused)
 {
     (void)unused;
-    hear_third_node_first(MS(23000));
+    hear_third_node_first(MS(23000), 0);
     for (uint64_t deaf_ns = MS(7000); deaf_ns < MS(8000); deaf_ns += MS(50)) {
-        /* At 7450 ms it is due before any packet arrives, so the node cannot know better. */
-        if (deaf_ns != MS(7450)) {
-            hear_third_node_first(deaf_ns);
-        }
+        /* At 7450 ms the node is still deaf when it is due; the holder takes the client back. */
+        hear_third_node_first(deaf_ns, deaf_ns == MS(7450) ? 1 : 0);
     }
 }
 

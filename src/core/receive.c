@@ -194,6 +194,7 @@ static void take_record(struct core *core, const struct message_in *message,
     if (record->seq <= member->seq) {
         return;
     }
+    split_brain_skip(core, node, record->seq - member->seq - 1);
     struct record before = member->record;
     uint32_t busy = voter_busy(core, node);
     member->record = *record;

@@ -166,6 +166,19 @@ void split_brain_forget(struct core *core, uint8_t node)
     }
 }
 
+/* Three records are enough to claim, hold and release a VIP. If the node's record already reported
+ * a release, it looks the same afterwards, so that release counts as new [SPEC R67]. */
+void split_brain_skip(struct core *core, uint8_t node, uint64_t missed)
+{
+    for (uint8_t vip = 0; missed >= 3 && vip < core->config.vip_count; vip++) {
+        struct arbiter *arbiter = &core->arbiters[vip];
+        if ((arbiter->released & BIT(node)) != 0 && !lease_is_needed(core, vip)) {
+            arbiter->seen &= ~BIT(node);
+            core->dirty = true;
+        }
+    }
+}
+
 static bool claims_or_holds(const struct record_vip *entry)
 {
     return entry != NULL && (entry->state == VIP_CLAIMING || entry->state == VIP_HOLDING);

@@ -35,15 +35,30 @@ static void test_a_holder_announces_itself_when_a_node_has_released_it_to_anybod
     free(core);
 }
 
-/* The second release is not seen: the record said the same before. */
+/* The node may have claimed, held and released the VIP in the records that did not arrive. */
+static void test_a_holder_announces_itself_after_it_missed_records_of_a_release(void **unused)
+{
+    (void)unused;
+    struct core *core = holder();
+    hear_state(core, 1, VIP_STANDBY, ID_NONE);
+    hear_state(core, 11, VIP_STANDBY, ID_NONE);
+    assert_int_equal(count(ACTION_ANNOUNCE), 0);
+    hear_state(core, 12, VIP_STANDBY, 1000);
+    hear_state(core, 15, VIP_STANDBY, 1000);
+    assert_int_equal(count(ACTION_ANNOUNCE), 0);
+    hear_state(core, 19, VIP_STANDBY, 1000);
+    assert_int_equal(count(ACTION_ANNOUNCE), 1);
+    free(core);
+}
+
 static void test_a_holder_announces_itself_again_when_the_name_goes(void **unused)
 {
     (void)unused;
     struct core *core = holder();
     hear_state(core, 1, VIP_STANDBY, 1000);
-    hear_state(core, 7, VIP_STANDBY, 1000);
+    hear_state(core, 2, VIP_STANDBY, 1000);
     assert_int_equal(count(ACTION_ANNOUNCE), 0);
-    hear_state(core, 8, VIP_STANDBY, ID_NONE);
+    hear_state(core, 3, VIP_STANDBY, ID_NONE);
     assert_int_equal(count(ACTION_ANNOUNCE), 1);
     free(core);
 }
@@ -207,6 +222,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_holder_announces_itself_when_a_node_has_released_it_to_anybody),
+        cmocka_unit_test(test_a_holder_announces_itself_after_it_missed_records_of_a_release),
         cmocka_unit_test(test_a_holder_announces_itself_again_when_the_name_goes),
         cmocka_unit_test(test_a_node_that_releases_to_nobody_says_so_for_two_slow_beats),
         cmocka_unit_test(test_a_holder_announces_itself_when_a_node_has_started_anew),

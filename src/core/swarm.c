@@ -22,7 +22,7 @@
 #define BYTES_EXCEPTION 9U
 #define BYTES_LINK      39U /* array, VIP, three MAC addresses, one id of two [SPEC F8] */
 #define BYTES_NO_LINK   4U  /* what stands in its place before something that comes later */
-#define BYTES_BITS      (1U + 2U + TOKEN_BYTES) /* what the author understands, and the anchor */
+#define BYTES_BITS      (2U + 2U + TOKEN_BYTES) /* what the author understands, and the anchor */
 #define BYTES_EPOCH     5U
 #define BYTES_CHECK     6U  /* with an epoch of 0 before it */
 #define SHORT_LIST      15U /* elements whose count takes one byte */

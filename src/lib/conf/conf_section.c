@@ -422,6 +422,7 @@ static int set_vip_kernel_lease(struct conf_target *target, const struct conf_pl
     if (lease_ns % NS_PER_S != 0)
         return conf_fail(place, "%.64s is not valid; expected whole seconds or \"off\"", text);
     vip->kernel_lease_s = (uint32_t)(lease_ns / NS_PER_S);
+    vip->has_kernel_lease = true;
     return 0;
 }
 

@@ -123,6 +123,7 @@ struct conf_vip {
     uint64_t preempt_delay_ns;
     uint64_t lease_ns;
     uint32_t kernel_lease_s; /* whole seconds; 0: off, the address has no lifetime */
+    bool has_kernel_lease;   /* the key is set, so a sole holder does not extend the lifetime */
     uint64_t announce_refresh_ns;
     uint64_t keep_connections_ns; /* by a former holder, after a planned move; 0: not at all */
     bool keep_only_on_drain;      /* keep_connections is not set, and a drain says for how long */

@@ -107,9 +107,8 @@ def test_engine_frozen_for_a_moment_gets_the_address_back(three):
 
 
 def test_both_processes_killed_the_kernel_removes_the_address(two):
-    two["n2"].stop()
     two["n1"].kill()
-    two.wait_holder(None, seconds=KERNEL_SECONDS)
+    two.wait_holder("n2", seconds=KERNEL_SECONDS)
 
 
 def test_both_processes_frozen_the_kernel_removes_the_address(two):

@@ -23,7 +23,7 @@ def addresses(family, count):
 
 
 def start(make_cluster, many, interval=None, **vip):
-    """Two nodes; n1 holds all of them, n2 is stopped where nobody is to take over."""
+    """Two nodes; n1 holds all of them, and n2 could take over."""
     # The kernel needs 40 ms for 500 IPv6 addresses, and many times that on a busy machine: they
     # have to be there within two intervals.
     interval = interval or ("500ms" if len(many) > 100 else "100ms")
@@ -47,7 +47,6 @@ def wait_gone(cluster, many, since_ns):
 def test_both_processes_at_once_and_the_kernel_removes_all(make_cluster, family, count, number):
     many = addresses(family, count)
     cluster = start(make_cluster, many)
-    cluster["n2"].stop()
     cluster.wait_until(lambda: len(cluster.watch.of(many[-1])) > 1, "it was renewed")
     since_ns = time.monotonic_ns()
     cluster["n1"].kill(number)

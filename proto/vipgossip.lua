@@ -93,7 +93,7 @@ for _, flag in ipairs(FLAGS) do
     field(ProtoField.bool, "flag." .. (flag[3] or flag[1]), flag[1], 8, nil, flag[2])
 end
 field(ProtoField.uint8, "record.understands",
-      "Understands (1: renewals, 4: a pace, 8: fast rounds, 64: lists)",
+      "Understands (1: renewals, 4: a pace, 8: fast rounds, 32: waits, 64: lists)",
       base.HEX)
 field(ProtoField.bytes, "record.anchor", "Anchor of the chain that renews it")
 field(ProtoField.uint32, "record.epoch", "Epoch of routed VIPs")

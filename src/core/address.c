@@ -36,8 +36,9 @@ static void added(struct core *core, uint8_t vip)
     arbiter->adding = false;
     arbiter->in_kernel = true;
     arbiter->fault_count = 0;
+    arbiter->sole.retries = 0;
     arbiter->error = 0;
-    if (first && mono_reached(core->now, arbiter->until)) {
+    if (first && vip_is_overdue(core, vip)) {
         overdue(core, vip);
     } else if (first) {
         core->counters.takeovers++;
@@ -56,6 +57,7 @@ static void removed(struct core *core, uint8_t vip)
     }
     arbiter->removing = false;
     arbiter->in_kernel = false;
+    arbiter->sole.lingers = false;
     arbiter->error = arbiter->state == VIP_FAULT ? arbiter->error : 0;
     arbiter->released_at = core->now;
     if (arbiter->state == VIP_RELEASING) {
@@ -184,6 +186,7 @@ static void lost(struct core *core, uint8_t vip, enum address_change change)
     case ADDRESS_REMOVED:
     case ADDRESS_ADD_FAILED:
     case ADDRESS_REMOVE_FAILED:
+    case ADDRESS_SHORTENED:
         break;
     }
 }
@@ -207,6 +210,9 @@ void address_take(struct core *core, const struct event *event)
     case ADDRESS_REMOVE_FAILED:
         remove_failed(core, vip, error);
         break;
+    case ADDRESS_SHORTENED:
+        core->arbiters[vip].sole.lingers = core->arbiters[vip].sole.is_ordered;
+        break;
     case ADDRESS_LOST_DEADLINE:
     case ADDRESS_LOST_FOREIGN:
     case ADDRESS_LOST_LINK:
@@ -223,7 +229,7 @@ void address_take(struct core *core, const struct event *event)
 void address_deadline(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    if (arbiter->state == VIP_HOLDING && mono_reached(core->now, arbiter->until)) {
+    if (arbiter->state == VIP_HOLDING && vip_is_overdue(core, vip)) {
         overdue(core, vip);
     } else if (arbiter->state == VIP_HOLDING && lease_is_needed(core, vip) &&
                tally_is_ending(core, vip)) {
@@ -239,7 +245,9 @@ void address_timer(struct core *core, uint8_t vip)
     if (waited_ns < timing_detection(core->config.interval_ns)) {
         return;
     }
-    if (arbiter->adding) {
+    if (arbiter->adding && arbiter->sole.is_ordered) {
+        arbiter->kernel_asked = core->now; /* no other node is waiting for the VIP [SPEC R48] */
+    } else if (arbiter->adding) {
         give_up(core, vip, REASON_KERNEL_SILENT, 0);
     } else if (arbiter->removing) {
         arbiter->kernel_asked = core->now;

@@ -19,6 +19,8 @@
 #include "holder.h"
 #include "lease.h"
 #include "members.h"
+#include "own.h"
+#include "sole.h"
 #include "split_brain.h"
 #include "timing.h"
 #include "vip.h"
@@ -64,7 +66,7 @@ static void hold(struct core *core, uint8_t vip)
     if (elected == NODE_NONE) {
         enum reason reason = why_nobody_is_elected(core, vip);
         /* If heartbeats cannot be sent, the deadline or the interface ends it [SPEC R64]. */
-        if (reason == REASON_ROLE_LOST || !members_miss_this(core)) {
+        if (reason == REASON_ROLE_LOST || !own_is_missed(core)) {
             vip_release(core, vip, NODE_NONE, reason);
         }
         return;
@@ -102,6 +104,21 @@ static void release_again(struct core *core, uint8_t vip)
     }
 }
 
+static void retry(struct core *core, uint8_t vip)
+{
+    struct arbiter *arbiter = &core->arbiters[vip];
+    if (reason_has_mac(arbiter->reason)) {
+        claim_probe_again(core, vip);
+        return;
+    }
+    /* A fault that ends early does not make the next back-off longer [SPEC R69]. */
+    if (mono_before(core->now, arbiter->retry_at) && arbiter->fault_count > 0) {
+        arbiter->fault_count--;
+        arbiter->sole.retries++;
+    }
+    vip_set_state(core, vip, VIP_STANDBY, REASON_RETRY);
+}
+
 static void timers(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -109,12 +126,8 @@ static void timers(struct core *core, uint8_t vip)
         vip_announce(core, vip);
     }
     if (arbiter->state == VIP_FAULT && !arbiter->removing && !arbiter->in_kernel &&
-        mono_reached(core->now, arbiter->retry_at)) {
-        if (reason_has_mac(arbiter->reason)) {
-            claim_probe_again(core, vip);
-        } else {
-            vip_set_state(core, vip, VIP_STANDBY, REASON_RETRY);
-        }
+        mono_reached(core->now, sole_retry_at(core, vip))) {
+        retry(core, vip);
     }
     address_timer(core, vip);
 }
@@ -123,6 +136,7 @@ static void timers(struct core *core, uint8_t vip)
 void arbiter_step(struct core *core, uint8_t vip, bool timer)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
+    sole_step(core, vip);
     if (timer) {
         timers(core, vip);
     }
@@ -205,7 +219,7 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
         }
         return mono_min(deadline, arbiter->in_kernel
                                       ? mono_add(arbiter->kernel_asked, core->config.interval_ns)
-                                      : arbiter->retry_at);
+                                      : sole_retry_at(core, vip));
     case VIP_STATE_COUNT:
         break;
     }

@@ -11,8 +11,10 @@
 #include "lease.h"
 #include "members.h"
 #include "outbox.h"
+#include "own.h"
 #include "pace.h"
 #include "random.h"
+#include "sole.h"
 #include "swarm.h"
 #include "timing.h"
 #include "vip.h"
@@ -74,6 +76,9 @@ void beat_compose(struct core *core)
     if (core->deaf && core->draft.understands != 0) {
         core->draft.understands |= RECORD_DEAF;
     }
+    if (sole_is_told(core) && core->draft.understands != 0) {
+        core->draft.understands |= RECORD_SOLE;
+    }
     swarm_compose(core, &core->draft);
 }
 
@@ -83,7 +88,7 @@ static bool is_urgent(const struct record *before, const struct record *now)
     if (before->flags != now->flags || before->next_ms != now->next_ms) {
         return true;
     }
-    if (((before->understands ^ now->understands) & RECORD_DEAF) != 0) {
+    if (((before->understands ^ now->understands) & (RECORD_DEAF | RECORD_SOLE)) != 0) {
         return true;
     }
     for (uint8_t vip = 0; vip < now->vip_count; vip++) {
@@ -168,9 +173,10 @@ static void beat(struct core *core)
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         const struct arbiter *arbiter = &core->arbiters[vip];
         bool wanted = arbiter->state == VIP_HOLDING || arbiter->adding;
-        if (wanted && !lease_is_needed(core, vip) && !members_miss_this(core)) {
+        if (wanted && !lease_is_needed(core, vip) && !own_is_missed(core)) {
             vip_extend_deadline(core, vip);
         }
+        sole_order(core, vip);
     }
     if (draft->unheard_count == UNHEARD_MAX) {
         core->unheard_first[false] = core->unheard_next[false];
@@ -230,7 +236,7 @@ void beat_finish(struct core *core, bool beats)
     bool due = (beats && mono_reached(core->now, beat_deadline(core))) ||
                (core->mute && core->actions->send != 0);
     bool urgent = is_urgent(published, draft) || core->swarm.is_urgent ||
-                  conflict_is_urgent(core) || begins_to_add(core);
+                  conflict_is_urgent(core) || begins_to_add(core) || sole_is_urgent(core);
     bool changed = elects_others(published, draft);
     if (due || urgent) {
         draw_new_relays(core);

@@ -13,6 +13,7 @@
 #include "lease.h"
 #include "members.h"
 #include "outbox.h"
+#include "sole.h"
 #include "start.h"
 #include "tally.h"
 #include "timing.h"
@@ -24,7 +25,7 @@
 
 #define PROBE_AGAIN_NS NS_PER_S
 
-/* Whoever has just said that he gives the address up is believed sooner than silence is. */
+/* For a known host, which has just released the address or may still have it: clients wait. */
 #define PROBE_QUICKLY_NS (10 * NS_PER_MS)
 
 static void add(struct core *core, uint8_t vip)
@@ -63,13 +64,13 @@ static bool is_taken(const struct core *core, uint8_t vip)
 static bool has_to_ask(const struct core *core, uint8_t vip)
 {
     return is_cut_off(core) || !core->arbiters[vip].ever_held || vip_is_being_freed(core, vip) ||
-           is_taken(core, vip);
+           is_taken(core, vip) || sole_may_linger(core, vip);
 }
 
 static uint64_t probe_spacing(const struct core *core, uint8_t vip)
 {
-    bool quickly = !is_cut_off(core) && vip_is_being_freed(core, vip);
-    return quickly ? PROBE_QUICKLY_NS : PROBE_SPACING_NS;
+    bool quickly = vip_is_being_freed(core, vip) || sole_may_linger(core, vip);
+    return quickly && !is_cut_off(core) ? PROBE_QUICKLY_NS : PROBE_SPACING_NS;
 }
 
 static enum probe probe(struct core *core, uint8_t vip)

@@ -26,6 +26,7 @@
  *   conflict     hosts outside the cluster that use an address
  *   conflict_probe  whether such a host still uses it
  *   linkprobe    whether a silent holder is dead, or this node is cut off
+ *   sole         deadlines and retries of a node that no other node can replace
  *   split_brain  nodes that hold a VIP beside this one
  *   candidate    mode quorum: asks for the votes that this node needs
  *   suspicion    rounds of questions, deaths, vacancy

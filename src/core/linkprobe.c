@@ -12,6 +12,7 @@
 #include "lease.h"
 #include "members.h"
 #include "outbox.h"
+#include "sole.h"
 #include "split_brain.h"
 #include "timing.h"
 #include "vip.h"
@@ -228,6 +229,7 @@ void linkprobe_take(struct core *core, const struct event *event)
         return;
     }
     if (event->probe.news == LINK_REQUEST) {
+        sole_probed(core, vip, node);
         take_request(core, event, node);
     } else {
         take_reply(core, vip, node);

@@ -28,6 +28,16 @@ uint64_t own_holdings(const struct core *core)
     return ret;
 }
 
+bool own_is_missed(const struct core *core)
+{
+    for (uint8_t vip = 0; core->mute && vip < core->config.vip_count; vip++) {
+        if (!core->arbiters[vip].sole.is_so) {
+            return members_miss_this(core);
+        }
+    }
+    return false;
+}
+
 static bool fails_open(const struct core_config *config, uint8_t vip)
 {
     enum fail_open own = config->vips[vip].fail_open;
@@ -42,7 +52,7 @@ static enum vip_ready ready(const struct core *core, uint8_t vip, const struct g
     const struct core_config *config = &core->config;
     bool is_candidate = (config->vips[vip].candidates & BIT(config->self)) != 0;
     if (!is_candidate || core->barred || core->phase > PHASE_SERVING ||
-        arbiter->state == VIP_FAULT || arbiter->link_down || members_miss_this(core) ||
+        arbiter->state == VIP_FAULT || arbiter->link_down || own_is_missed(core) ||
         group->is_pending || !mono_reached(core->now, core->leases[vip].out_until) ||
         (core->retired & BIT(vip)) != 0) {
         return VIP_READY_NO;

@@ -13,6 +13,8 @@ enum vip_ready own_ready(const struct core *core, uint8_t vip);
 bool own_may_hold(const struct core *core, uint8_t vip);
 /* Bit per VIP of which that is so. */
 uint64_t own_holdings(const struct core *core);
+/* Can this node send no heartbeats, and will another node take over because of that? [SPEC R64] */
+bool own_is_missed(const struct core *core);
 enum vip_state own_state(const struct core *core, uint8_t vip);
 bool own_sees_majority(const struct core *core);
 /* The VIP is claimed or held here now: its MAC goes with the record that says so. */

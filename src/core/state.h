@@ -127,6 +127,16 @@ struct counters {
     struct mono last;
 };
 
+/* A VIP that no other node could take [SPEC R48, R49]. */
+struct sole {
+    bool is_so;
+    bool is_ordered;          /* the keeper has been told to extend the deadlines */
+    bool lingers;             /* the kernel may have the extended lifetime */
+    uint32_t retries;         /* of faults in a row, before their back-off was over */
+    struct mono probed_until; /* a node that probes the link counts as a standby */
+    struct mono ready_since;  /* this node itself; MONO_NEVER: it is not ready */
+};
+
 struct arbiter {
     enum vip_state state;
     enum reason reason;
@@ -140,6 +150,7 @@ struct arbiter {
     struct rejoin rejoin;
     struct linkprobe linkprobe;
     struct counters counters;
+    struct sole sole;
     bool deaf;           /* yields to a lower holder that does not hear this node */
     uint8_t elected;     /* at the last evaluation */
     uint8_t holder;      /* as this node sees it, for CHANGE_HOLDER */
@@ -170,6 +181,7 @@ struct arbiter {
     uint8_t vip_announce;
     struct mono announce_next;
     uint32_t fault_count;
+    struct mono faulted;
     struct mono retry_at;
     uint64_t rivals;        /* live nodes that hold it beside this one, or are releasing it */
     bool may_yield;         /* to one of them, which does not hear this node */

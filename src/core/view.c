@@ -52,6 +52,7 @@ void core_view_vip(const struct core *core, uint8_t vip, struct mono now, struct
         .error = arbiter->error,
         .in_kernel = arbiter->in_kernel,
         .may_be_there = own_may_hold(core, vip),
+        .lingers = arbiter->sole.lingers,
         .votes_needed = tally_needed(core, vip),
         .votes_granted = granted(core, vip),
         .former_voters = lease_is_needed(core, vip) ? electorate_former(core) : 0,

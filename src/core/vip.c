@@ -5,6 +5,7 @@
  */
 #include "vip.h"
 
+#include "common/sole.h"
 #include "kept.h"
 #include "lease.h"
 #include "outbox.h"
@@ -25,6 +26,7 @@ void vip_init(struct core *core, uint8_t vip)
     arbiter->rival = NODE_NONE;
     arbiter->vacant_since = MONO_NEVER;
     arbiter->deaf_since = MONO_NEVER;
+    arbiter->sole.ready_since = MONO_NEVER;
     arbiter->holder_since = core->now;
     arbiter->announce_next = MONO_NEVER;
     arbiter->ready_at = mono_add(core->now, core->config.vips[vip].preempt_delay_ns);
@@ -99,12 +101,19 @@ void vip_order(struct core *core, uint8_t vip, enum action_type type)
     }
 }
 
+bool vip_is_overdue(const struct core *core, uint8_t vip)
+{
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    uint64_t longer_ns = arbiter->sole.is_ordered ? SOLE_NS : 0;
+    return mono_reached(core->now, mono_add(arbiter->until, longer_ns));
+}
+
 /* A deadline that has passed stays. The keeper has removed the address or does so now, and a
  * claimant that has yet to read of its addition must not believe that it is there [SPEC R37]. */
 void vip_extend_deadline(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    if (mono_reached(core->now, arbiter->until)) {
+    if (vip_is_overdue(core, vip)) {
         return;
     }
     arbiter->until_before = arbiter->until;
@@ -140,6 +149,7 @@ void vip_fault(struct core *core, uint8_t vip, enum reason reason, int32_t error
     arbiter->error = error;
     arbiter->fault_count++;
     uint64_t backoff_ns = reason_has_mac(reason) ? NS_PER_S : timing_backoff(arbiter->fault_count);
+    arbiter->faulted = core->now;
     arbiter->retry_at = mono_add(core->now, backoff_ns);
     arbiter->probe_rounds = 0;
     vip_set_state(core, vip, VIP_FAULT, reason);
@@ -151,6 +161,7 @@ void vip_take_away(struct core *core, uint8_t vip)
     struct arbiter *arbiter = &core->arbiters[vip];
     arbiter->removing = true;
     arbiter->adding = false;
+    arbiter->sole.is_ordered = false;
     arbiter->kernel_asked = core->now;
     arbiter->announce_next = MONO_NEVER;
     vip_order(core, vip, ACTION_ADDRESS_REMOVE);

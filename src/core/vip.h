@@ -8,6 +8,8 @@ void vip_init_all(struct core *core);
 bool vip_is_being_freed(const struct core *core, uint8_t vip);
 void vip_init(struct core *core, uint8_t vip);
 void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum reason reason);
+/* Has the deadline passed, with the extension of a sole holder? [SPEC R37, R48] */
+bool vip_is_overdue(const struct core *core, uint8_t vip);
 void vip_extend_deadline(struct core *core, uint8_t vip);
 void vip_retain_former_deadlines(struct core *core);
 /* Puts back what another program removed, with the former deadline [SPEC R69]. */

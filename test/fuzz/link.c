@@ -88,6 +88,9 @@ static void carry_out(struct lab *lab, const struct action *action)
     case ACTION_DEADLINE:
         keeper_link_deadline(&lab->link, vip, action->address.until);
         break;
+    case ACTION_SOLE:
+        keeper_link_sole(&lab->link, vip, action->address.is_sole);
+        break;
     case ACTION_STOPPED:
         keeper_link_stopped(&lab->link);
         break;

@@ -8,7 +8,7 @@ target_compile_definitions(vg_cluster PRIVATE _GNU_SOURCE)
 # Cheap signatures: cluster_signature.c decides by the key. Lifetimes: cluster_releases.c.
 target_link_options(vg_cluster INTERFACE
   LINKER:--wrap=crypto_sign_detached LINKER:--wrap=crypto_sign_verify_detached
-  LINKER:--wrap=timing_lifetime)
+  LINKER:--wrap=timing_lifetime LINKER:--wrap=sole_step)
 # The names that the linker asks for begin with two underscores.
 set_source_files_properties(cluster_releases.c cluster_signature.c PROPERTIES
   COMPILE_OPTIONS "$<$<C_COMPILER_ID:Clang>:-Wno-reserved-identifier>")

@@ -208,6 +208,9 @@ static void news_of_core(struct cluster *cluster, uint8_t node, const struct act
         cluster_tell(cluster, (struct cluster_news){
                                   .type = NEWS_CHANGE, .node = node, .change = &action->change});
         break;
+    case ACTION_SOLE:
+        cluster_obey(cluster, node, action);
+        break;
     case ACTION_RECHECK: /* cluster_kernel() fills in the result */
         cluster_tell_frame(
             cluster, node,
@@ -310,7 +313,8 @@ static void take(struct cluster *cluster, uint8_t node, struct event event,
         cluster_receive(cluster, packet);
         return;
     }
-    if (event.type == EVENT_ADDRESS && event.address.change != ADDRESS_LOST_FOREIGN) {
+    if (event.type == EVENT_ADDRESS && event.address.change != ADDRESS_LOST_FOREIGN &&
+        event.address.change != ADDRESS_SHORTENED) {
         struct vip_host *state = &cluster->hosts[node].vips[event.address.vip];
         /* It is told that the address came, and then that it went. */
         state->untold &= event.address.change == ADDRESS_ADDED && !state->present;
@@ -444,6 +448,9 @@ static void happen(struct cluster *cluster, struct item *item)
         break;
     case ITEM_RETRY:
         cluster_retry(cluster, item);
+        break;
+    case ITEM_SOLE:
+        cluster_read_sole(cluster, item);
         break;
     case ITEM_ORPHAN:
         cluster_miss_keeper(cluster, item);

@@ -37,6 +37,7 @@ enum cluster_news_type {
     NEWS_RELOADED,  /* `node` runs with the file that it has read, see cluster_files.h */
     NEWS_STOPPED,
     NEWS_CLONED,
+    NEWS_SILENCED, /* the engine of `node` has ended without its keeper, and without a word */
 };
 
 /* Where a datagram comes from. */

@@ -266,6 +266,11 @@ static uint64_t lifetime_left(struct cluster *cluster, uint8_t node, uint8_t vip
     uint64_t deadline_ns = host->vips[vip].deadline_ns;
     uint64_t left_ns =
         CLUSTER_KERNEL_LEASE_NS - cluster_draw(cluster) % (CLUSTER_KERNEL_LEASE_NS / 2);
+    if (host->vips[vip].lingers) {
+        uint64_t late_ns = now_ns > deadline_ns ? now_ns - deadline_ns : 0;
+        uint64_t more_ns = SOLE_NS - CLUSTER_KERNEL_LEASE_NS;
+        return left_ns + (late_ns < more_ns ? more_ns - late_ns : 0);
+    }
     if (host->vips[vip].least_ns == 0) {
         return left_ns;
     }
@@ -278,13 +283,23 @@ void cluster_let_expire(struct cluster *cluster, uint8_t node, uint8_t vip, uint
     uint64_t left_ns = lifetime_left(cluster, node, vip);
     uint64_t late_ns = cluster_draw(cluster) % KERNEL_LATE_NS;
     uint64_t local_ns = cluster_local(cluster, node);
-    cluster_push(cluster,
-                 (struct item){.at_ns = cluster_global(cluster, node, local_ns + left_ns + late_ns),
-                               .type = ITEM_EXPIRY,
-                               .node = node,
-                               .life = cluster->hosts[node].life,
-                               .sequence = kept,
-                               .event = {.address.vip = vip}});
+    uint64_t at_ns = cluster_global(cluster, node, local_ns + left_ns + late_ns);
+    if (cluster_has_keeper(cluster, node)) {
+        cluster->hosts[node].vips[vip].expires_ns = at_ns;
+    }
+    cluster_push(cluster, (struct item){.at_ns = at_ns,
+                                        .type = ITEM_EXPIRY,
+                                        .node = node,
+                                        .life = cluster->hosts[node].life,
+                                        .sequence = kept,
+                                        .event = {.address.vip = vip}});
+}
+
+void cluster_stop_renewing(struct cluster *cluster, uint8_t node)
+{
+    for (uint8_t vip = 0; vip < cluster->config.vip_count; vip++) {
+        cluster_let_expire(cluster, node, vip, 0);
+    }
 }
 
 /* Nobody renews an address or removes one. */
@@ -292,6 +307,7 @@ static void freeze_keeper(struct cluster *cluster, uint8_t node, uint64_t span_n
 {
     struct host *host = &cluster->hosts[node];
     cluster_observe(cluster);
+    cluster_stop_renewing(cluster, node);
     uint64_t until_ns = cluster->now_ns + span_ns;
     host->frozen_until_ns = host->frozen_until_ns > until_ns ? host->frozen_until_ns : until_ns;
     for (uint8_t vip = 0; vip < cluster->config.vip_count; vip++) {
@@ -301,7 +317,6 @@ static void freeze_keeper(struct cluster *cluster, uint8_t node, uint64_t span_n
                                             .node = node,
                                             .life = host->life,
                                             .event = {.address.vip = vip}});
-        cluster_let_expire(cluster, node, vip, 0);
     }
 }
 

@@ -61,26 +61,89 @@ static uint64_t draw_lateness(struct cluster *cluster, uint8_t node, uint8_t vip
     return cluster_draw(cluster) % most_ns;
 }
 
+/* When the keeper removes the address, by its clock. */
+static uint64_t end_ns(const struct vip_host *state)
+{
+    bool is_extended = state->is_sole && state->contested_ns != state->deadline_ns;
+    return state->deadline_ns + (is_extended ? SOLE_NS : 0);
+}
+
+static void look_at_deadline(struct cluster *cluster, uint8_t node, uint8_t vip)
+{
+    const struct host *host = &cluster->hosts[node];
+    uint64_t late_ns = draw_lateness(cluster, node, vip);
+    uint64_t at_ns = cluster_global(cluster, node, host->vips[vip].deadline_ns) + late_ns;
+    cluster_push(cluster, (struct item){.at_ns = at_ns,
+                                        .type = ITEM_DEADLINE,
+                                        .node = node,
+                                        .life = host->life,
+                                        .event = {.address.vip = vip}});
+}
+
 /* Where the kernel's lifetime has to end before the deadline, it is not renewed at the end. */
 static void keep_deadline(struct cluster *cluster, uint8_t node, uint8_t vip, uint64_t deadline_ns)
 {
     struct host *host = &cluster->hosts[node];
     deadline_ns -= host->vips[vip].least_ns != 0 ? KERNEL_LATE_NS : 0;
     host->vips[vip].deadline_ns = deadline_ns;
-    uint64_t late_ns = draw_lateness(cluster, node, vip);
-    cluster_push(cluster,
-                 (struct item){.at_ns = cluster_global(cluster, node, deadline_ns) + late_ns,
-                               .type = ITEM_DEADLINE,
-                               .node = node,
-                               .life = host->life,
-                               .event = {.address.vip = vip}});
+    look_at_deadline(cluster, node, vip);
+}
+
+/* The keeper reads it when the kernel has done what was ordered before. */
+static void order_sole(struct cluster *cluster, uint8_t node, const struct action *action)
+{
+    struct host *host = &cluster->hosts[node];
+    struct vip_host *state = &host->vips[action->address.vip];
+    bool is_busy = host->kernel_free_ns > cluster->now_ns;
+    state->wants_sole = action->address.is_sole;
+    cluster_push(cluster, (struct item){.at_ns = is_busy ? host->kernel_free_ns : cluster->now_ns,
+                                        .type = ITEM_SOLE,
+                                        .node = node,
+                                        .life = host->life,
+                                        .sequence = ++state->sole_sequence,
+                                        .event = {.address.vip = action->address.vip}});
+}
+
+void cluster_read_sole(struct cluster *cluster, struct item *item)
+{
+    struct host *host = &cluster->hosts[item->node];
+    uint8_t vip = item->event.address.vip;
+    struct vip_host *state = &host->vips[vip];
+    if (host->orphaned || host->keeper_gone || item->sequence != state->sole_sequence) {
+        return;
+    }
+    if (cluster->now_ns < host->frozen_until_ns) {
+        item->at_ns = host->frozen_until_ns;
+        cluster_push(cluster, *item);
+        return;
+    }
+    if (state->leaving) {
+        return;
+    }
+    state->is_sole = state->lingers = state->wants_sole;
+    look_at_deadline(cluster, item->node, vip);
+    if (!state->is_sole) {
+        struct event event = {.type = EVENT_ADDRESS,
+                              .address = {.vip = vip, .change = ADDRESS_SHORTENED}};
+        cluster_say(cluster, item->node, event);
+    }
+}
+
+/* The keeper reads a frame of another host that uses the VIP. */
+static void contest(struct cluster *cluster, uint8_t node, uint8_t vip)
+{
+    struct vip_host *state = &cluster->hosts[node].vips[vip];
+    state->contested_ns = state->deadline_ns;
+    if (state->is_sole && cluster_local(cluster, node) >= state->deadline_ns) {
+        look_at_deadline(cluster, node, vip);
+    }
 }
 
 static void announce(struct cluster *cluster, uint8_t node, uint8_t vip)
 {
     struct host *host = &cluster->hosts[node];
     bool may_claim = host->vips[vip].present && cluster_has_link(cluster, node, vip) &&
-                     cluster_local(cluster, node) < host->vips[vip].deadline_ns;
+                     cluster_local(cluster, node) < end_ns(&host->vips[vip]);
     if (!may_claim) {
         return;
     }
@@ -141,6 +204,8 @@ void cluster_obey(struct cluster *cluster, uint8_t node, const struct action *ac
         keep_deadline(cluster, node, vip, action->address.until.ns);
         break;
     case ACTION_ADDRESS_REMOVE:
+        host->vips[vip].sole_sequence++;
+        host->vips[vip].wants_sole = false;
         event.address.change = ADDRESS_REMOVED;
         request(cluster, node, CLUSTER_REMOVE_NS, event);
         break;
@@ -152,6 +217,7 @@ void cluster_obey(struct cluster *cluster, uint8_t node, const struct action *ac
         break;
     case ACTION_PROBE:
         probe(cluster, node, vip);
+        ask_who_has(cluster, node, action);
         break;
     case ACTION_ASK_NEIGHBOURS:
     case ACTION_LINK_PROBE:
@@ -166,6 +232,9 @@ void cluster_obey(struct cluster *cluster, uint8_t node, const struct action *ac
             keep_deadline(cluster, node, vip, action->address.until.ns);
         }
         break;
+    case ACTION_SOLE:
+        order_sole(cluster, node, action);
+        break;
     case ACTION_RECHECK:
     case ACTION_CHANGE:
     case ACTION_STOPPED:
@@ -179,6 +248,7 @@ static void install(struct cluster *cluster, uint8_t node, uint8_t vip)
     struct vip_host *state = &cluster->hosts[node].vips[vip];
     if (!state->present) {
         state->present = true;
+        state->lingers = state->is_sole;
         state->untold = false;
         state->leaving = false;
         cluster_tell(cluster,
@@ -215,6 +285,7 @@ static bool remove_or_keep(struct cluster *cluster, uint8_t node, uint8_t vip)
 {
     struct host *host = &cluster->hosts[node];
     struct vip_host *state = &host->vips[vip];
+    state->is_sole = false;
     if (host->keeps == 0 || !state->present) {
         cluster_take_away(cluster, node, vip);
         return true;
@@ -271,6 +342,7 @@ static void touch(struct cluster *cluster, uint8_t node, struct event *event)
         }
         return;
     case ADDRESS_REMOVE_FAILED:
+    case ADDRESS_SHORTENED:
     case ADDRESS_LOST_DEADLINE:
     case ADDRESS_LOST_FOREIGN:
     case ADDRESS_LOST_LINK:
@@ -293,6 +365,9 @@ void cluster_kernel(struct cluster *cluster, struct item *item)
     }
     if (item->event.type == EVENT_CHECK) {
         item->event.check.passed = (host->failing >> item->event.check.check & 1) == 0;
+    }
+    if (item->event.type == EVENT_FRAME) {
+        contest(cluster, item->node, item->event.frame.vip);
     }
     if (item->event.type == EVENT_ADDRESS) {
         touch(cluster, item->node, &item->event);
@@ -317,6 +392,22 @@ static void tell_deadline(struct cluster *cluster, uint8_t node, uint8_t vip)
     cluster_say(cluster, node, event);
 }
 
+/* Every interval, and at the end of the extension [SPEC R48]. */
+static void probe_while_extended(struct cluster *cluster, struct item *item)
+{
+    struct host *host = &cluster->hosts[item->node];
+    uint8_t vip = item->event.address.vip;
+    struct vip_host *state = &host->vips[vip];
+    if (cluster->now_ns < state->probe_ns) {
+        return;
+    }
+    ask_who_has(cluster, item->node, &(struct action){.address.vip = vip});
+    uint64_t next_ns = cluster_local(cluster, item->node) + host->config.interval_ns;
+    next_ns = next_ns < end_ns(state) ? next_ns : end_ns(state);
+    item->at_ns = state->probe_ns = cluster_global(cluster, item->node, next_ns);
+    cluster_push(cluster, *item);
+}
+
 void cluster_pass_deadline(struct cluster *cluster, struct item *item)
 {
     struct host *host = &cluster->hosts[item->node];
@@ -329,9 +420,12 @@ void cluster_pass_deadline(struct cluster *cluster, struct item *item)
         cluster_push(cluster, *item);
         return;
     }
-    uint64_t deadline_ns = host->vips[vip].deadline_ns;
+    uint64_t deadline_ns = end_ns(&host->vips[vip]);
     if (cluster_local(cluster, item->node) < deadline_ns && !host->orphaned) {
         /* A newer deadline has an item of its own, unless the clock's rate has changed. */
+        if (cluster_local(cluster, item->node) >= host->vips[vip].deadline_ns) {
+            probe_while_extended(cluster, item);
+        }
         return;
     }
     cluster_tell(cluster,
@@ -349,7 +443,8 @@ void cluster_expire(struct cluster *cluster, struct item *item)
     const struct host *host = &cluster->hosts[item->node];
     uint8_t vip = item->event.address.vip;
     bool kept = host->vips[vip].leaving && item->sequence == host->vips[vip].kept;
-    bool frozen = !cluster_has_keeper(cluster, item->node) && item->sequence == 0;
+    bool frozen = !cluster_has_keeper(cluster, item->node) && item->sequence == 0 &&
+                  cluster->now_ns >= host->vips[vip].expires_ns;
     if (cluster_is_suspended(cluster, item->node)) {
         item->at_ns = host->asleep_until_ns; /* its clock stands, too */
         cluster_push(cluster, *item);

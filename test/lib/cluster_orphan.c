@@ -46,8 +46,26 @@ static void begin(struct cluster *cluster, uint8_t node)
     cluster_deliver(cluster, node, (struct event){.type = EVENT_STOP}, NULL);
 }
 
+/* May the host have a VIP with the lifetime of a sole holder, or one without? */
+static bool has_any(const struct cluster *cluster, uint8_t node, bool lingers)
+{
+    bool any = false;
+    for (uint8_t vip = 0; vip < cluster->config.vip_count; vip++) {
+        struct vip_view view;
+        cluster_view_vip(cluster, node, vip, &view);
+        any |= (view.may_be_there || view.state == VIP_CLAIMING) && view.lingers == lingers;
+    }
+    return any;
+}
+
 static void end(struct cluster *cluster, uint8_t node)
 {
+    if (has_any(cluster, node, true)) { /* a sole holder falls silent [SPEC R48] */
+        cluster_observe(cluster);
+        cluster->hosts[node].alive = false;
+        cluster_tell(cluster, (struct cluster_news){.type = NEWS_SILENCED, .node = node});
+        return;
+    }
     for (uint8_t vip = 0; vip < cluster->config.vip_count; vip++) {
         struct event gone = {.type = EVENT_ADDRESS,
                              .address = {.vip = vip, .change = ADDRESS_REMOVED}};
@@ -64,6 +82,10 @@ void cluster_miss_keeper(struct cluster *cluster, const struct item *item)
         look_again(cluster, item->node, host->stalled_until_ns, item->sequence);
     } else if (host->orphaned && item->sequence == 0) {
         end(cluster, item->node);
+    } else if (!host->orphaned && is_silent && !host->keeper_gone &&
+               has_any(cluster, item->node, true) && !has_any(cluster, item->node, false) &&
+               cluster->now_ns < host->silent_since_ns + SOLE_NS) {
+        look_again(cluster, item->node, cluster->now_ns + NS_PER_S, item->sequence);
     } else if (!host->orphaned && is_silent) {
         begin(cluster, item->node);
     }
@@ -74,9 +96,7 @@ static void leave_to_kernel(struct cluster *cluster, uint8_t node)
 {
     cluster_observe(cluster);
     cluster_mix(cluster, node);
-    for (uint8_t vip = 0; vip < cluster->config.vip_count; vip++) {
-        cluster_let_expire(cluster, node, vip, 0);
-    }
+    cluster_stop_renewing(cluster, node);
 }
 
 void cluster_kill_keeper(struct cluster *cluster, uint8_t node)

@@ -122,7 +122,7 @@ void cluster_actions_from_core(const struct cluster *cluster, uint8_t node)
     const struct host *host = &cluster->hosts[node];
     for (uint32_t i = 0; i < host->actions->count && !host->places.same; i++) {
         struct action *action = &host->actions->items[i];
-        if (action->type <= ACTION_DEADLINE) {
+        if (action->type <= ACTION_SOLE) {
             action->address.vip = vip_of(host, action->address.vip);
             if (action->type == ACTION_KEEP) {
                 action->keep.others = nodes_of(host, action->keep.others);

@@ -14,6 +14,7 @@
 #include <string.h>
 
 #include "cluster_files.h"
+#include "common/sole.h"
 
 #define EPOCH_NS       NS_PER_S /* no node is booted at 0 */
 #define KERNEL_LATE_NS NS_PER_S /* what a kernel removes may live longer by that */
@@ -27,6 +28,7 @@ enum item_type {
     ITEM_DEADLINE,
     ITEM_EXPIRY,
     ITEM_RETRY,
+    ITEM_SOLE,   /* the keeper reads the newest ACTION_SOLE */
     ITEM_ORPHAN, /* an engine misses its keeper, or has waited for the kernel instead */
     ITEM_RELOAD, /* a reload that waits for the kernel may go on */
 };
@@ -59,8 +61,15 @@ struct queued {
 
 struct vip_host {
     bool present;
-    bool untold;  /* gone, and the engine has not read why, or puts it back */
-    bool leaving; /* it has to go, and the kernel has refused to remove it */
+    bool untold;     /* gone, and the engine has not read why, or puts it back */
+    bool leaving;    /* it has to go, and the kernel has refused to remove it */
+    bool is_sole;    /* the keeper extends the deadline [SPEC R48] */
+    bool lingers;    /* the kernel has the extended lifetime */
+    bool wants_sole; /* by the newest ACTION_SOLE */
+    uint64_t sole_sequence;
+    uint64_t contested_ns; /* the deadline when another host last used the address */
+    uint64_t probe_ns;     /* the keeper looks for such a host again */
+    uint64_t expires_ns;   /* since the keeper stopped renewing it */
     uint64_t deadline_ns;
     uint64_t least_ns;        /* so much has to be left of a lease, as in struct core_vip */
     uint64_t sequence;        /* of the newest request */
@@ -236,6 +245,7 @@ void cluster_expire(struct cluster *cluster, struct item *item);
 void cluster_take_away(struct cluster *cluster, uint8_t node, uint8_t vip);
 /* The keeper tells the engine something, as soon as it is scheduled. */
 void cluster_say(struct cluster *cluster, uint8_t node, struct event event);
+void cluster_read_sole(struct cluster *cluster, struct item *item);
 /* Tries again to remove what the kernel did not. */
 void cluster_retry(struct cluster *cluster, const struct item *item);
 
@@ -253,6 +263,8 @@ static inline uint8_t cluster_name_of(const struct cluster *cluster, uint8_t mac
 
 /* cluster_faults.c: nobody renews the kernel's lifetime of an address any more. */
 void cluster_let_expire(struct cluster *cluster, uint8_t node, uint8_t vip, uint64_t kept);
+/* The same of all VIPs, just before the keeper stalls or ends. */
+void cluster_stop_renewing(struct cluster *cluster, uint8_t node);
 
 /* cluster_orphan.c */
 /* The keeper stands still from now on: will the engine miss it? */

@@ -10,7 +10,7 @@ static const struct {
     uint8_t understands;
     uint8_t rounds_percent; /* of T [SPEC R3] */
 } releases[RELEASE_COUNT] = {
-    [RELEASE_THIS] = {RECORD_UNDERSTANDS_ALL | RECORD_DEAF, 45},
+    [RELEASE_THIS] = {RECORD_UNDERSTANDS_ALL | RECORD_DEAF | RECORD_SOLE, 45},
     [RELEASE_SECOND] = {RECORD_RENEWAL | RECORD_PACE | RECORD_FAST, 45},
     [RELEASE_FIRST] = {0, 75},
 };
@@ -26,6 +26,17 @@ uint64_t __wrap_timing_lifetime(uint64_t interval_ns)
 {
     return stepping == RELEASE_THIS ? __real_timing_lifetime(interval_ns)
                                     : cluster_lifetime_ns(stepping, interval_ns);
+}
+
+void __real_sole_step(struct core *core, uint8_t vip);
+void __wrap_sole_step(struct core *core, uint8_t vip);
+
+/* A node of an earlier release never takes itself for a sole holder [SPEC R48]. */
+void __wrap_sole_step(struct core *core, uint8_t vip)
+{
+    if (stepping == RELEASE_THIS) {
+        __real_sole_step(core, vip);
+    }
 }
 
 static uint64_t at_least_ms(uint64_t ns, uint64_t ms)

@@ -225,7 +225,7 @@ class Decode(unittest.TestCase):
             self.assertEqual("understands renewals" in text, understands % 2 == 1, text)
             self.assertEqual("understands pacing" in text, understands % 8 > 3, text)
             self.assertEqual("live for 1.7 intervals" in text, understands % 16 > 7, text)
-            self.assertEqual("of a later version" in text, understands > 15, text)
+            self.assertEqual("no other node could take" in text, understands >= 128, text)
         if "parcel" in message:
             inner = parcel.decode(bytes.fromhex(message["parcel"]))
             self.assertIn("ignored" if inner is None else

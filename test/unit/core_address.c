@@ -18,6 +18,14 @@ static struct core *adding_core(void)
     return core;
 }
 
+/* With a node that could take over, so that the deadlines apply [SPEC R48]. */
+static struct core *adding_beside_a_standby(void)
+{
+    struct core *core = adding_core();
+    hear_standby(core);
+    return core;
+}
+
 static void test_an_address_that_comes_after_its_release_is_not_held(void **unused)
 {
     (void)unused;
@@ -142,8 +150,8 @@ static void test_an_interface_that_goes_while_it_adds_is_a_fault_until_all_is_re
 static void test_a_kernel_that_does_not_answer_is_a_fault_and_is_asked_again(void **unused)
 {
     (void)unused;
-    struct core *core = adding_core();
-    tick(core, DETECTION_NS - 1);
+    struct core *core = adding_beside_a_standby();
+    tick(core, DETECTION_NS - 1 - mono_elapsed(core->now, core->arbiters[0].kernel_asked));
     assert_int_equal(core->arbiters[0].state, VIP_CLAIMING);
     tick(core, 1);
     assert_int_equal(core->arbiters[0].state, VIP_FAULT);
@@ -231,7 +239,7 @@ static void test_a_deadline_that_passed_before_the_kernel_added_ends_the_claim(v
 static void test_an_address_that_is_told_of_after_its_deadline_is_never_held(void **unused)
 {
     (void)unused;
-    struct core *core = adding_core();
+    struct core *core = adding_beside_a_standby();
     uint64_t late_ns = mono_elapsed(core->arbiters[0].until, core->now);
     struct event event = {.type = EVENT_ADDRESS, .address = {.vip = 0, .change = ADDRESS_ADDED}};
     step(core, late_ns, event);
@@ -253,7 +261,7 @@ static void test_an_address_that_is_told_of_after_its_deadline_is_never_held(voi
 static void test_a_late_heartbeat_extends_no_deadline_that_has_passed(void **unused)
 {
     (void)unused;
-    struct core *core = adding_core();
+    struct core *core = adding_beside_a_standby();
     uint64_t late_ns = mono_elapsed(core->arbiters[0].until, core->now);
     step(core, late_ns, (struct event){.type = EVENT_BEAT});
     assert_int_equal(count(ACTION_DEADLINE), 0);

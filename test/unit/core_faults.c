@@ -56,17 +56,21 @@ static void test_a_mute_holder_replies_with_a_heartbeat(void **unused)
 
 /* As with the later VIPs of a group, for which no other node is ready. The news that the interface
  * is down, and so the true reason, may come just after the heartbeat that failed. */
-static void test_who_cannot_be_heard_and_has_no_successor_waits_for_the_deadline(void **unused)
+static void test_who_cannot_be_heard_and_has_no_successor_keeps_the_vip_until_it_has_one(
+    void **unused)
 {
     (void)unused;
     struct core *core = new_core();
     hold(core);
     struct record other = record_of(1, 1, VIP_STANDBY);
     other.vips[0].ready = VIP_READY_NO;
+    other.understands = RECORD_UNDERSTANDS_ALL;
     hear(core, 1, &other);
     step(core, 1000, (struct event){.type = EVENT_MUTE, .mute.mute = true});
-    assert_int_equal(core->arbiters[0].elected, NODE_NONE);
+    run(core, 5 * T_NS);
     assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
+    other = record_of(1, 2, VIP_STANDBY);
+    hear(core, 1, &other);
     step(core, 2 * T_NS, (struct event){.type = EVENT_TIMER});
     assert_int_equal(core->arbiters[0].state, VIP_RELEASING);
     assert_int_equal(core->arbiters[0].reason, REASON_MUTE);
@@ -420,7 +424,8 @@ int main(void)
         cmocka_unit_test(test_a_last_will_of_another_incarnation_changes_nothing),
         cmocka_unit_test(test_who_cannot_be_heard_lets_the_deadline_pass_if_somebody_lives),
         cmocka_unit_test(test_a_mute_holder_replies_with_a_heartbeat),
-        cmocka_unit_test(test_who_cannot_be_heard_and_has_no_successor_waits_for_the_deadline),
+        cmocka_unit_test(
+            test_who_cannot_be_heard_and_has_no_successor_keeps_the_vip_until_it_has_one),
         cmocka_unit_test(test_a_heartbeat_that_could_not_be_sent_extends_no_deadline),
         cmocka_unit_test(test_who_cannot_be_heard_and_is_alone_keeps_its_address),
         cmocka_unit_test(test_what_waits_in_the_sockets_is_read_before_a_vip_is_taken),

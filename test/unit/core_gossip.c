@@ -333,6 +333,7 @@ static void test_a_holder_past_its_own_deadline_releases_and_does_not_beat_on(vo
     (void)unused;
     struct core *core = new_core();
     hold(core);
+    hear_standby(core);
     beat(core, 3 * T_NS);
     assert_int_equal(core->arbiters[0].state, VIP_RELEASING);
     assert_int_equal(core->record.vips[0].state, VIP_RELEASING);

@@ -547,6 +547,8 @@ static void test_a_relay_that_is_dead_raises_no_dead_node(void **unused)
     struct core *core = core_with_a_dead_node();
     struct record relay = record_of(2, 1, VIP_STANDBY);
     struct record record = record_of(1, 2, VIP_HOLDING);
+    struct record standby = record_of(3, 1, VIP_STANDBY);
+    hear(core, 3, &standby); /* or the relay's death would cause a heartbeat [SPEC R48] */
     hear(core, 2, &relay);
     core->members[2].state = MEMBER_DEAD;
     hear_through(core, 2, &record, NS_PER_MS);

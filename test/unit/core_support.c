@@ -163,3 +163,9 @@ void hold(struct core *core)
     kernel_says(core, ADDRESS_ADDED, 0);
     assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
 }
+
+void hear_standby(struct core *core)
+{
+    struct record standby = record_of(1, 1, VIP_STANDBY);
+    hear(core, 1, &standby);
+}

@@ -51,5 +51,7 @@ void hear(struct core *core, uint8_t node, const struct record *record);
 void hear_through(struct core *core, uint8_t relay, const struct record *record, uint64_t age_ns);
 /* From standby, alone or elected, to holding. */
 void hold(struct core *core);
+/* Node 1 says that it is ready, so this node is no sole holder [SPEC R48]. */
+void hear_standby(struct core *core);
 
 #endif

@@ -297,6 +297,66 @@ static void test_a_sweep_waits_for_the_queue_and_starts_over_when_asked(void **s
     assert_true(sweep_is_ready(&sweep, 0));
 }
 
+static struct vip sole_vip(void)
+{
+    struct vip vip = held_vip(2);
+
+    vip_set_sole(&vip, true);
+    assert_int_equal(vip_due(&vip, 100 * S), VIP_DUE_RENEW);
+    vip_renewed(&vip, 100 * S, vip_lifetime_s(&vip, vip.deadline_ns, 100 * S));
+    return vip;
+}
+
+static void test_a_sole_holder_keeps_its_addresses_for_30_s_after_the_deadline(void **state)
+{
+    struct vip vip = sole_vip();
+    const uint64_t deadline = vip.deadline_ns;
+
+    (void)state;
+    assert_true(vip_next_ns(&vip, 100 * S) == 101 * S);
+    assert_true(vip_may_claim(&vip, 130 * S - 1));
+    assert_int_equal(vip_due(&vip, 130 * S), VIP_DUE_REMOVE); /* the kernel's lifetime is over */
+    assert_int_equal(vip_lifetime_s(&vip, deadline, deadline + 20 * S), 10);
+    assert_int_equal(vip_lifetime_s(&vip, deadline, deadline + 29 * S), 2);
+    vip_renewed(&vip, deadline + 29 * S, 2);
+    assert_true(vip_may_claim(&vip, deadline + 30 * S - 1));
+    assert_int_equal(vip_due(&vip, deadline + 30 * S), VIP_DUE_REMOVE);
+    vip_set_deadline(&vip, CLOCK_NEVER_NS - 1);
+    assert_true(vip_may_claim(&vip, deadline + 30 * S));
+}
+
+static void test_another_host_cancels_the_extension_until_the_next_deadline(void **state)
+{
+    struct vip vip = sole_vip();
+    const uint64_t deadline = vip.deadline_ns;
+
+    (void)state;
+    assert_true(vip_probe_ns(&vip, 200 * MS) == deadline);
+    vip.probed_ns = deadline;
+    assert_true(vip_probe_ns(&vip, 200 * MS) == deadline + 200 * MS);
+    vip_contest(&vip);
+    assert_true(vip_may_claim(&vip, deadline - 1));
+    assert_int_equal(vip_due(&vip, deadline), VIP_DUE_REMOVE);
+    vip_set_deadline(&vip, deadline + 200 * MS);
+    assert_true(vip_may_claim(&vip, deadline + 10 * S));
+}
+
+static void test_the_extension_ends_at_once_and_with_the_addresses(void **state)
+{
+    struct vip vip = sole_vip();
+
+    (void)state;
+    vip_set_sole(&vip, false);
+    assert_int_equal(vip_due(&vip, 100 * S), VIP_DUE_RENEW);
+    assert_int_equal(vip_lifetime_s(&vip, vip.deadline_ns, 100 * S), 2);
+    assert_int_equal(vip_due(&vip, vip.deadline_ns), VIP_DUE_REMOVE);
+    vip = sole_vip();
+    vip_gone(&vip);
+    assert_int_equal(vip_lifetime_s(&vip, 101 * S, 100 * S), 2);
+    vip_set_sole(&vip, true);
+    assert_true(vip_probe_ns(&vip, 200 * MS) == CLOCK_NEVER_NS);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -317,6 +377,9 @@ int main(void)
         cmocka_unit_test(test_a_vip_that_goes_takes_its_claims_with_it),
         cmocka_unit_test(test_a_round_of_one_address_ends_with_it),
         cmocka_unit_test(test_a_sweep_waits_for_the_queue_and_starts_over_when_asked),
+        cmocka_unit_test(test_a_sole_holder_keeps_its_addresses_for_30_s_after_the_deadline),
+        cmocka_unit_test(test_another_host_cancels_the_extension_until_the_next_deadline),
+        cmocka_unit_test(test_the_extension_ends_at_once_and_with_the_addresses),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -306,8 +306,7 @@ static void print_understands(const struct decode_text *text, unsigned understan
         {RECORD_LISTS, "exchanges lists of connections"},
         {RECORD_PACE, "understands pacing"},
         {RECORD_DEAF, "receives nothing"},
-        {~(unsigned)(RECORD_UNDERSTANDS_ALL | RECORD_DEAF | RECORD_RETIRED),
-         "understands features of a later version"},
+        {RECORD_SOLE, "holds a VIP that no other node could take"},
     };
 
     for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++)

@@ -57,7 +57,6 @@
 #include "driver.h"
 #include "engine/facts.h"
 #include "engine/mapping.h"
-#include "ipc/alive.h"
 #include "keyprobe.h"
 #include "log/log.h"
 #include "members.h"
@@ -320,9 +319,7 @@ static void on_bind(uv_timer_t *timer)
 static void on_second(struct engine *engine)
 {
     engine->second_due = mono_add(clock_now(), NS_PER_S);
-    if (engine->alive_fd >= 0) {
-        ipc_alive_give(engine->alive_fd, 2 * IPC_ALIVE_S);
-    }
+    step_show_alive(engine);
     if (engine->ending) {
         return;
     }

@@ -68,6 +68,9 @@ static bool send_message(struct keeper_link *link, uint16_t type, uint8_t vip, u
     if (type == IPC_ADD || type == IPC_REMOVE) {
         message.sequence = link->latest[vip];
     }
+    if (type == IPC_SOLE_END) {
+        message.sequence = link->latest_sole[vip];
+    }
     return was_sent(link, ipc_send(link->fd, &message));
 }
 
@@ -101,6 +104,12 @@ static bool flush_vip(struct keeper_link *link, uint8_t vip)
             return false;
         }
         waiting->has_deadline = false;
+    }
+    if (waiting->sole != 0) {
+        if (!send_message(link, waiting->sole, vip, 0)) {
+            return false;
+        }
+        waiting->sole = 0;
     }
     if (waiting->announce) {
         struct ipc_message message = {
@@ -157,8 +166,12 @@ static void flush(struct keeper_link *link)
 
 static void request(struct keeper_link *link, uint8_t vip, uint16_t type, uint64_t deadline_ns)
 {
+    /* A removal ends IPC_SOLE; an address that is put back keeps it. */
+    const uint16_t sole = type == IPC_ADD ? link->waiting[vip].sole : 0;
+
     link->latest[vip] = ++link->sequence;
-    link->waiting[vip] = (struct keeper_link_waiting){.request = type, .deadline_ns = deadline_ns};
+    link->waiting[vip] =
+        (struct keeper_link_waiting){.request = type, .sole = sole, .deadline_ns = deadline_ns};
     flush(link);
 }
 
@@ -182,6 +195,13 @@ void keeper_link_deadline(struct keeper_link *link, uint8_t vip, struct mono unt
     waiting->deadline_ns = until.ns;
     /* An addition that still waits takes the newer deadline with it. */
     waiting->has_deadline = waiting->request != IPC_ADD;
+    flush(link);
+}
+
+void keeper_link_sole(struct keeper_link *link, uint8_t vip, bool is_sole)
+{
+    link->latest_sole[vip] = ++link->sequence;
+    link->waiting[vip].sole = is_sole ? IPC_SOLE : IPC_SOLE_END;
     flush(link);
 }
 
@@ -446,6 +466,11 @@ bool keeper_link_event(const struct keeper_link *link, const struct ipc_message 
     case IPC_ADDED:
     case IPC_REMOVED:
         return answer_event(link, message, ret);
+    case IPC_SHORTENED:
+        ret->type = EVENT_ADDRESS;
+        ret->address.vip = (uint8_t)message->vip;
+        ret->address.change = ADDRESS_SHORTENED;
+        return message->sequence == link->latest_sole[message->vip];
     case IPC_LOST:
         return lost_event(message, ret);
     case IPC_FRAME:

@@ -10,12 +10,15 @@
  * its engine begins when this one has left the port.
  *
  * An address without a lifetime (kernel_lease = "off") stays until vipgossipd is restarted. The
- * node cannot make a true statement about it, so it falls silent.
+ * node cannot make a true statement about it, so it falls silent. So does a sole holder, whose
+ * addresses have a long lifetime: its last record warns the others, and the sooner it ends, the
+ * sooner the daemon is restarted [SPEC R48].
  */
 #include "orphan.h"
 
 #include <errno.h>
 
+#include "common/sole.h"
 #include "core/view.h"
 #include "log/log.h"
 #include "step.h"
@@ -39,6 +42,23 @@ static bool may_be_there(const struct engine *engine, uint8_t vip)
            view.state == VIP_RELEASING;
 }
 
+/* Counts the VIPs that may be on this host, with the lifetime of a sole holder or without. */
+static unsigned count_there(const struct engine *engine, bool is_extended)
+{
+    unsigned count = 0;
+
+    for (uint8_t vip = 0; engine->running && vip < engine->conf.vip_count; vip++) {
+        struct vip_view view;
+
+        core_view_vip(engine->core, vip, engine->now, &view);
+        if (may_be_there(engine, vip) &&
+            is_extended == (view.lingers && !engine->conf.vips[vip].has_kernel_lease)) {
+            count++;
+        }
+    }
+    return count;
+}
+
 void orphan_watch(struct engine *engine)
 {
     unsigned patience_s = PATIENCE_MIN_S;
@@ -52,6 +72,9 @@ void orphan_watch(struct engine *engine)
         patience_s = lease_s > patience_s ? lease_s : patience_s;
     }
     patience_s = patience_s < PATIENCE_MAX_S ? patience_s : PATIENCE_MAX_S;
+    if (count_there(engine, true) > 0 && count_there(engine, false) == 0) {
+        patience_s = SOLE_S - 1; /* no address expires sooner [SPEC R48] */
+    }
     keeper_link_watch(&engine->keeper, patience_s + 1);
 }
 
@@ -112,6 +135,11 @@ void orphan_step(struct engine *engine, struct mono now)
     if (engine->orphan_endless) {
         log_error(
             "kernel_lease is off: an address stays on this host until vipgossipd is restarted");
+        step_end(engine, 1);
+    } else if (count_there(engine, true) > 0) {
+        log_error("no other node could take over: an address stays on this host for up to %u s, or "
+                  "until vipgossipd is restarted",
+                  SOLE_S);
         step_end(engine, 1);
     }
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {

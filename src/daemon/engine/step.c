@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "step.h"
 
+#include "common/sole.h"
 #include "core/view.h"
+#include "ipc/alive.h"
 #include "log/log.h"
 #include "notifier.h"
 #include "report.h"
@@ -16,6 +18,26 @@ void step_end(struct engine *engine, int exit_code)
     if (!engine->ending) {
         engine->ending = true;
         engine->exit_code = exit_code;
+    }
+}
+
+static bool lingers(const struct engine *engine)
+{
+    for (uint8_t vip = 0; engine->running && vip < engine->conf.vip_count; vip++) {
+        struct vip_view view;
+
+        core_view_vip(engine->core, vip, engine->now, &view);
+        if (view.lingers) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void step_show_alive(const struct engine *engine)
+{
+    if (engine->alive_fd >= 0) {
+        ipc_alive_give(engine->alive_fd, lingers(engine) ? SOLE_S : 2 * IPC_ALIVE_S);
     }
 }
 
@@ -93,6 +115,7 @@ static void carry_out_address(struct engine *engine, const struct action *action
             keeper_link_deadline(keeper, vip, action->address.until);
         }
         break;
+    case ACTION_SOLE:
     case ACTION_RECHECK:
     case ACTION_CHANGE:
     case ACTION_STOPPED:
@@ -166,6 +189,10 @@ static void carry_out_rest(struct engine *engine, const struct action *action, b
         if (sent || engine->mute) {
             carry_out_address(engine, action); /* mute: the core knows, and gives it all the same */
         }
+        break;
+    case ACTION_SOLE:
+        keeper_link_sole(&engine->keeper, action->address.vip, action->address.is_sole);
+        step_show_alive(engine);
         break;
     case ACTION_RECHECK:
         order_recheck(engine, action->recheck.check);

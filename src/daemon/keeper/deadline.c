@@ -45,19 +45,33 @@ void deadline_refresh(struct keeper *keeper)
 uint64_t deadline_next_ns(const struct keeper *keeper, unsigned vip, uint64_t now_ns)
 {
     struct vip state = keeper->vips[vip];
+    uint64_t probe_ns;
+    uint64_t next_ns;
 
     if (is_covered(keeper, vip))
         state.deadline_ns = CLOCK_NEVER_NS; /* the engine's timer wakes this process */
-    return vip_next_ns(&state, now_ns);
+    probe_ns = vip_probe_ns(&state, keeper->conf.interval_ns);
+    next_ns = vip_next_ns(&state, now_ns);
+    return probe_ns < next_ns ? probe_ns : next_ns;
 }
 
 static const char *why_removed(const struct vip *vip, uint64_t now_ns)
 {
+    if (vip_is_contested(vip))
+        return "the engine is stalled, and another host uses the address";
     if (now_ns >= vip->deadline_ns)
         return "the engine did not renew the deadline in time";
     if (vip_lifetime_s(vip, vip->deadline_ns, now_ns) == 0)
         return "too little of the lease is left to renew the address lifetime";
     return "the keeper stalled for longer than kernel_lease";
+}
+
+static bool holds_as_sole(const struct keeper *keeper)
+{
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
+        if (keeper->vips[vip].is_sole)
+            return true;
+    return false;
 }
 
 static void deadline_passed(struct keeper *keeper, unsigned vip)
@@ -75,8 +89,9 @@ static void deadline_passed(struct keeper *keeper, unsigned vip)
     if (held)
         log_warning("vip %s: %s; %s", keeper->conf.vips[vip].name, reason,
                     result == 0 ? "removed the addresses" : "could not remove the addresses");
-    /* An engine that was late shows that it runs, however slow the kernel is. */
-    if (held && keeper->engine.silent_end_ns == CLOCK_NEVER_NS)
+    /* An engine that was late shows that it runs, however slow the kernel is. Killing it would also
+     * remove the VIPs that no other node could take [SPEC R48]. */
+    if (held && !holds_as_sole(keeper) && keeper->engine.silent_end_ns == CLOCK_NEVER_NS)
         keeper->engine.silent_end_ns = clock_now_ns() + DEADLINE_SILENCE_NS;
     state->loss_untold = untold && result < 0;
     if (!untold || result < 0)
@@ -95,6 +110,18 @@ static void renew(struct vip *vip)
     sweep_start(&vip->renew);
 }
 
+/* A stalled engine cannot meet a second holder, such as one beyond a partition that has healed. So
+ * this process looks for one, and listen.c hears the reply [SPEC R48]. */
+static void probe_if_due(struct keeper *keeper, unsigned vip)
+{
+    const uint64_t now_ns = clock_now_ns();
+
+    if (now_ns < vip_probe_ns(&keeper->vips[vip], keeper->conf.interval_ns))
+        return;
+    keeper->vips[vip].probed_ns = now_ns;
+    probe_start_of(keeper, vip, 0);
+}
+
 void deadline_enforce(struct keeper *keeper)
 {
     deadline_refresh(keeper);
@@ -111,6 +138,7 @@ void deadline_enforce(struct keeper *keeper)
         case VIP_DUE_NOTHING:
             break;
         }
+        probe_if_due(keeper, vip);
     }
 }
 

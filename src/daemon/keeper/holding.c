@@ -121,6 +121,30 @@ int holding_add(struct keeper *keeper, unsigned vip, uint64_t deadline_ns)
     return 0;
 }
 
+void holding_set_sole(struct keeper *keeper, const struct ipc_message *request)
+{
+    struct vip *state = &keeper->vips[request->vip];
+
+    if (state->phase != VIP_HELD || keeper->conf.vips[request->vip].mode != CONF_AVAILABLE)
+        return;
+    state->is_lease_fixed = keeper->conf.vips[request->vip].has_kernel_lease;
+    vip_set_sole(state, request->type == IPC_SOLE);
+    state->sole_end = request->sequence;
+    followers_add(keeper, request->vip); /* their lifetimes follow those of the addresses */
+}
+
+static void confirm_sole_end(struct keeper *keeper, unsigned vip)
+{
+    struct vip *state = &keeper->vips[vip];
+    const struct ipc_message message = {
+        .type = IPC_SHORTENED, .vip = (uint16_t)vip, .sequence = state->sole_end};
+
+    if (state->sole_end == 0 || state->too_long)
+        return;
+    state->sole_end = 0;
+    engine_link_send(keeper, &message);
+}
+
 bool holding_renew(struct keeper *keeper, unsigned vip)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
@@ -150,7 +174,9 @@ bool holding_renew(struct keeper *keeper, unsigned vip)
     if (result < 0)
         log_debug("vip %s: could not renew the lifetime of every address", section->name);
     sweep->next = (uint16_t)next;
-    if (sweep->next >= section->address_count)
+    if (sweep->next >= section->address_count) {
         sweep_stop(sweep);
+        confirm_sole_end(keeper, vip);
+    }
     return true;
 }

@@ -236,6 +236,7 @@ static void settle(struct keeper *keeper, const struct renamed *renamed)
         const struct conf_vip *section = &keeper->conf.vips[vip];
 
         vip_set_kernel_lease(state, section->kernel_lease_s, conf_vip_lateness_ns(section));
+        state->is_lease_fixed = section->has_kernel_lease;
         deadline_refresh(keeper);
         if (state->phase == VIP_HELD && renamed->extended[vip])
             extend(keeper, vip);

@@ -45,6 +45,10 @@ static void handle(struct keeper *keeper, const struct ipc_message *message)
     case IPC_DEADLINE:
         vip_set_deadline(vip, message->deadline_ns);
         break;
+    case IPC_SOLE:
+    case IPC_SOLE_END:
+        holding_set_sole(keeper, message);
+        break;
     case IPC_ANNOUNCE:
         if (message->address == IPC_ALL_ADDRESSES)
             sweep_start(&vip->announce);

@@ -3,6 +3,7 @@
 
 #include "state.h"
 
+#include "common/sole.h"
 #include "host/clock.h"
 #include "log/log.h"
 
@@ -33,13 +34,22 @@ static unsigned interface_of(struct keeper *keeper, unsigned vip, const struct c
     return interfaces_of_vip(keeper, vip)->ifindex;
 }
 
+/* As long as the addresses live without a renewal; 0: for ever. */
+static uint32_t lifetime_s(const struct keeper *keeper, unsigned vip)
+{
+    const struct conf_vip *section = &keeper->conf.vips[vip];
+
+    return keeper->vips[vip].is_sole && !section->has_kernel_lease ? SOLE_S
+                                                                   : section->kernel_lease_s;
+}
+
 static int add(struct keeper *keeper, unsigned vip, unsigned index, bool renew)
 {
     const struct conf_route *route = &keeper->conf.routes[index];
     const struct rtnetlink_route wanted = {
         .route = route,
         .ifindex = interface_of(keeper, vip, route),
-        .valid_s = route->network.family == AF_INET6 ? keeper->conf.vips[vip].kernel_lease_s : 0,
+        .valid_s = route->network.family == AF_INET6 ? lifetime_s(keeper, vip) : 0,
         .renew = renew};
 
     if (route->interface[0] != '\0' && wanted.ifindex == 0)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "keeper/vip.h"
 
+#include "common/sole.h"
 #include "host/clock.h"
 
 void vip_init(struct vip *vip, uint32_t kernel_lease_s, uint64_t lateness_ns)
@@ -25,6 +26,12 @@ uint32_t vip_lifetime_s(const struct vip *vip, uint64_t deadline_ns, uint64_t no
 
     if (most_ns == 0)
         return VIP_FOR_EVER;
+    if (vip->is_sole && !vip->is_lease_fixed) {
+        const uint64_t late_ns = now_ns > deadline_ns ? now_ns - deadline_ns : 0;
+
+        if (late_ns < SOLE_NS && SOLE_NS - late_ns > most_ns)
+            most_ns = SOLE_NS - late_ns;
+    }
     if (vip->lateness_ns != 0) {
         const uint64_t end_ns = now_ns + vip->lateness_ns;
         const uint64_t left_ns = deadline_ns > end_ns ? deadline_ns - end_ns : 0;
@@ -35,12 +42,19 @@ uint32_t vip_lifetime_s(const struct vip *vip, uint64_t deadline_ns, uint64_t no
     return (uint32_t)(most_ns / NS_PER_S);
 }
 
+static uint64_t extended_ns(const struct vip *vip, uint64_t deadline_ns)
+{
+    if (!vip->is_sole || vip_is_contested(vip))
+        return deadline_ns;
+    return deadline_ns < CLOCK_NEVER_NS - SOLE_NS ? deadline_ns + SOLE_NS : CLOCK_NEVER_NS;
+}
+
 uint64_t vip_tell_before_ns(const struct vip *vip, uint64_t deadline_ns, uint32_t lifetime_s)
 {
     const uint64_t span_ns = vip->lateness_ns + lifetime_s * NS_PER_S;
 
     if (vip->lateness_ns == 0 || lifetime_s == VIP_FOR_EVER)
-        return deadline_ns;
+        return extended_ns(vip, deadline_ns);
     return deadline_ns >= span_ns ? deadline_ns - span_ns + 1 : 0;
 }
 
@@ -59,9 +73,36 @@ void vip_set_deadline(struct vip *vip, uint64_t deadline_ns)
         vip->deadline_ns = deadline_ns;
 }
 
+void vip_set_sole(struct vip *vip, bool is_sole)
+{
+    if (vip->phase != VIP_HELD)
+        return;
+    vip->is_sole = is_sole;
+    vip->too_long = true;
+}
+
+void vip_contest(struct vip *vip)
+{
+    vip->contested_ns = vip->deadline_ns;
+}
+
+bool vip_is_contested(const struct vip *vip)
+{
+    return vip->is_sole && vip->contested_ns == vip->deadline_ns;
+}
+
+uint64_t vip_probe_ns(const struct vip *vip, uint64_t spacing_ns)
+{
+    if (!vip->is_sole)
+        return CLOCK_NEVER_NS;
+    return vip->probed_ns < vip->deadline_ns ? vip->deadline_ns : vip->probed_ns + spacing_ns;
+}
+
 void vip_gone(struct vip *vip)
 {
     vip->phase = VIP_ABSENT;
+    vip->sole_end = 0;
+    vip->is_sole = false;
     vip->loss_untold = false;
     sweep_stop(&vip->renew);
     sweep_stop(&vip->announce);
@@ -102,10 +143,11 @@ void vip_not_renewed(struct vip *vip)
 static uint64_t end_ns(const struct vip *vip)
 {
     const uint64_t lease_end_ns = vip->renewed_ns + vip->lifetime_ns;
+    const uint64_t deadline_ns = extended_ns(vip, vip->deadline_ns);
 
     if (vip->phase == VIP_LEAVING || vip->lifetime_ns == 0)
-        return vip->deadline_ns;
-    return lease_end_ns < vip->deadline_ns ? lease_end_ns : vip->deadline_ns;
+        return deadline_ns;
+    return lease_end_ns < deadline_ns ? lease_end_ns : deadline_ns;
 }
 
 /*
@@ -131,7 +173,9 @@ static uint64_t longer_ns(const struct vip *vip, uint64_t from_ns)
 
 static uint64_t renew_ns(const struct vip *vip, uint64_t now_ns)
 {
-    const uint64_t half_ns = vip->too_long ? 0 : vip->renewed_ns + vip->lifetime_ns / 2;
+    /* An extended lifetime is renewed as often as the usual one, so a stall finds most of it. */
+    const uint64_t span_ns = vip->is_sole ? vip->kernel_lease_ns : vip->lifetime_ns;
+    const uint64_t half_ns = vip->too_long ? 0 : vip->renewed_ns + span_ns / 2;
 
     if (vip->phase != VIP_HELD || (vip->lifetime_ns == 0 && !vip->too_long))
         return CLOCK_NEVER_NS;

@@ -45,6 +45,8 @@ static const struct shape from_engine[] = {
     {IPC_LINK_REPLY, FIELD_VIP | FIELD_MAC},
     {IPC_ASK_NEIGHBOURS, FIELD_VIP},
     {IPC_PING, FIELD_VIP | FIELD_ADDRESS_OF_VIP | FIELD_NUMBER},
+    {IPC_SOLE, FIELD_VIP},
+    {IPC_SOLE_END, FIELD_VIP | FIELD_SEQUENCE},
 };
 
 static const struct shape from_keeper[] = {
@@ -66,6 +68,7 @@ static const struct shape from_keeper[] = {
     {IPC_NEIGHBOURS_ASKED, FIELD_VIP},
     {IPC_PINGED, FIELD_VIP | FIELD_ADDRESS_OF_VIP | FIELD_NUMBER | FIELD_PINGED},
     {IPC_VIRTUAL_MAC, FIELD_VIP | FIELD_ERROR},
+    {IPC_SHORTENED, FIELD_VIP | FIELD_SEQUENCE},
 };
 
 struct limits {

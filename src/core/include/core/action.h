@@ -31,6 +31,8 @@ enum action_type {
     ACTION_VERIFY,         /* `address`: one ARP probe, for address `index` alone */
     /* last: after the datagrams */
     ACTION_DEADLINE, /* `address`: the addresses of the VIP live until `until` */
+    ACTION_SOLE,     /* `address`: with `is_sole` they live SOLE_NS longer, until they are removed;
+                        without, no longer, and ADDRESS_SHORTENED follows [SPEC R48] */
     ACTION_RECHECK,  /* `recheck`: run that check now [SPEC R79] */
     ACTION_CHANGE,   /* `change`: for the log, the list of events and hooks */
     ACTION_STOPPED,  /* the node has shut down cleanly */
@@ -213,6 +215,7 @@ struct action {
             uint16_t index; /* ACTION_VERIFY, ACTION_ANNOUNCE: of the VIP's addresses, or
                                ALL_ADDRESSES */
             uint8_t holder; /* ACTION_VERIFY: the node that should answer */
+            bool is_sole;   /* ACTION_SOLE */
             uint32_t epoch; /* ACTION_ADDRESS_ADD of a routed VIP [SPEC E1]; else 0 */
             struct mono until;
         } address;
@@ -229,7 +232,7 @@ struct action {
     };
 };
 
-#define ACTIONS_MAX 512
+#define ACTIONS_MAX 544
 
 struct actions {
     uint32_t count;

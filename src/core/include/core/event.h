@@ -60,6 +60,7 @@ enum address_change {
     ADDRESS_REMOVED,
     ADDRESS_ADD_FAILED,
     ADDRESS_REMOVE_FAILED,
+    ADDRESS_SHORTENED,     /* the kernel has the usual lifetime again, see ACTION_SOLE */
     ADDRESS_LOST_DEADLINE, /* the keeper removed all of them: this node missed its own deadline */
     ADDRESS_LOST_FOREIGN,  /* another program removed one */
     ADDRESS_LOST_LINK,     /* the interface went */

@@ -33,9 +33,12 @@ enum record_understands {
     RECORD_PACE = 1U << 2,    /* fewer heartbeats than the record promises [SPEC R17] */
     RECORD_FAST = 1U << 3,    /* its own addresses live for 1.7 T at most, not 2 T [SPEC R3] */
     RECORD_DEAF = 1U << 4,    /* a state, not an ability: it receives nothing at all [SPEC R78] */
+    RECORD_WAITS = 1U << 5,   /* it waits for the addresses of a silent sole holder [SPEC R49] */
     RECORD_LISTS = 1U << 6,   /* it exchanges lists of connections [SPEC C1] */
+    RECORD_SOLE = 1U << 7,    /* a state: an address may outlive its deadlines [SPEC R48] */
 };
-#define RECORD_UNDERSTANDS_ALL (RECORD_RENEWAL | RECORD_PACE | RECORD_FAST | RECORD_LISTS)
+#define RECORD_UNDERSTANDS_ALL \
+    (RECORD_RENEWAL | RECORD_PACE | RECORD_FAST | RECORD_WAITS | RECORD_LISTS)
 
 /* seq of the last will: nothing of an incarnation comes after it [SPEC R44]. */
 #define RECORD_SEQ_WILL UINT64_MAX

@@ -20,6 +20,7 @@ struct vip_view {
     int32_t error;        /* errno behind a fault */
     bool in_kernel;       /* the kernel has confirmed the addresses on this node */
     bool may_be_there;    /* or has been asked, and has not answered */
+    bool lingers;         /* they may outlive their deadlines by SOLE_NS [SPEC R48] */
     uint8_t votes_needed;
     uint8_t votes_granted;
     uint64_t former_voters; /* mode quorum: bit per configured node that was a voter before a change

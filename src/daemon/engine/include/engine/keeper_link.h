@@ -30,6 +30,7 @@ struct keeper_link_handlers {
 struct keeper_link_waiting {
     uint16_t request; /* IPC_ADD, IPC_REMOVE, 0: none */
     bool has_deadline;
+    uint16_t sole; /* IPC_SOLE, IPC_SOLE_END, 0: none */
     bool announce;
     uint16_t announce_index; /* of the VIP's addresses, or ALL_ADDRESSES */
     bool probe;
@@ -55,8 +56,9 @@ struct keeper_link {
     bool stopped;     /* IPC_STOPPED waits to be sent, after everything else */
     uint64_t wills;   /* bit per node: its last will waits to be sent, before everything else */
     uint64_t sequence;
-    uint64_t latest[VIPS_MAX]; /* sequence of the newest request of each VIP */
-    uint32_t epochs[VIPS_MAX]; /* for IPC_ADD; set before keeper_link_add() */
+    uint64_t latest[VIPS_MAX];      /* sequence of the newest request of each VIP */
+    uint64_t latest_sole[VIPS_MAX]; /* the same of keeper_link_sole() */
+    uint32_t epochs[VIPS_MAX];      /* for IPC_ADD; set before keeper_link_add() */
     struct keeper_link_waiting waiting[VIPS_MAX];
     struct {
         bool waits;   /* IPC_SWITCH waits to be sent, before everything else */
@@ -80,6 +82,7 @@ void keeper_link_close(struct keeper_link *link);
 void keeper_link_add(struct keeper_link *link, uint8_t vip, struct mono until);
 void keeper_link_remove(struct keeper_link *link, uint8_t vip);
 void keeper_link_deadline(struct keeper_link *link, uint8_t vip, struct mono until);
+void keeper_link_sole(struct keeper_link *link, uint8_t vip, bool is_sole);
 /* One address of the VIP, or ALL_ADDRESSES. Two that wait are all. */
 void keeper_link_announce(struct keeper_link *link, uint8_t vip, uint16_t index);
 /* The same for all that are held in mode available, by the timer that both processes have

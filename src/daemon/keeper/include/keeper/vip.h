@@ -11,6 +11,8 @@
  * In mode quorum the lifetime may be tied to the deadline: where the lease is long enough, the
  * kernel is never told a lifetime that could end after the deadline. Then the address is gone
  * before another node gets it, even if no process here is scheduled any more.
+ *
+ * In mode available both timers run SOLE_NS longer while no other node could take the VIP.
  */
 #ifndef KEEPER_VIP_H
 #define KEEPER_VIP_H
@@ -46,6 +48,11 @@ struct vip {
     uint64_t lifetime_ns;     /* that the kernel was told then; for ever: 0 */
     uint64_t kernel_lease_ns; /* 0: the kernel keeps the addresses for ever */
     uint64_t lateness_ns;     /* of the kernel, if its lifetime has to end before the deadline */
+    uint64_t sole_end;        /* sequence of an IPC_SOLE_END that is not answered; 0: none */
+    uint64_t contested_ns;    /* the deadline at the time when another host last used it */
+    uint64_t probed_ns;       /* the last look for such a host after the deadline */
+    bool is_sole;             /* no other node could take it [SPEC R48] */
+    bool is_lease_fixed;      /* by the configuration: only the deadline is extended then */
     bool too_long;            /* the kernel was told more than it would be told now */
     bool loss_untold;         /* VIP_LEAVING: the engine is told when it is over */
     bool check_order;         /* the host's own addresses may have changed, see order.h */
@@ -82,6 +89,17 @@ void vip_held(struct vip *vip, uint64_t now_ns, uint64_t deadline_ns);
 /* The engine moves the deadline. For a VIP that is not held the message came too late, and changes
  * nothing. */
 void vip_set_deadline(struct vip *vip, uint64_t deadline_ns);
+
+/* Extends the timers of a VIP that is held, or ends that. A renewal is due at once. */
+void vip_set_sole(struct vip *vip, bool is_sole);
+
+/* Notes that another host uses an address. The present deadline is then not extended. */
+void vip_contest(struct vip *vip);
+bool vip_is_contested(const struct vip *vip);
+
+/* When to probe for such a host next, which is done every `spacing_ns` while the deadline is being
+ * extended; UINT64_MAX: never. */
+uint64_t vip_probe_ns(const struct vip *vip, uint64_t spacing_ns);
 
 /* None of the addresses is in the kernel; every sweep ends. */
 void vip_gone(struct vip *vip);

@@ -66,7 +66,10 @@ enum ipc_type {
     IPC_LINK_REPLY,     /* the reply to the link probe of `mac`, if the VIP is here */
     IPC_ASK_NEIGHBOURS, /* probe the neighbours on the VIP's link. Answers, where they apply:
                            IPC_RECEIVED and IPC_NEIGHBOURS_ASKED */
-    IPC_PING, /* as IPC_VERIFY for a routed VIP, which `node` holds. Answers: IPC_PINGED */
+    IPC_PING,     /* as IPC_VERIFY for a routed VIP, which `node` holds. Answers: IPC_PINGED */
+    IPC_SOLE,     /* mode available: no other node could take the VIP. Until they are removed, its
+                     addresses outlive deadline and kernel_lease by SOLE_NS [SPEC R48] */
+    IPC_SOLE_END, /* ends that. Answer, unless the addresses go first: IPC_SHORTENED */
 
     /* keeper to engine */
     IPC_ADDED = 32, /* `error` 0: every address is in the kernel; else -errno, and what was added is
@@ -101,6 +104,7 @@ enum ipc_type {
     IPC_PINGED,      /* what came of IPC_PING with the same fields: `reason` is enum ipc_pinged */
     IPC_VIRTUAL_MAC, /* `error` -errno: the kernel refuses the rules for the `mac` of `vip`; 0: no
                         longer. Told as IPC_ROUTE is */
+    IPC_SHORTENED,   /* the kernel has the usual lifetime again for all addresses of `vip` */
 };
 
 #define IPC_ALL_ADDRESSES UINT16_MAX
@@ -160,7 +164,7 @@ struct ipc_message {
                 uint32_t node;  /* IPC_PING, IPC_PINGED: index of conf.nodes */
             };
             uint64_t deadline_ns; /* CLOCK_BOOTTIME */
-            uint64_t sequence;    /* of IPC_ADD and IPC_REMOVE; the answer carries
+            uint64_t sequence;    /* of IPC_ADD, IPC_REMOVE and IPC_SOLE_END; the answer carries
                                      the same: an old answer is recognised */
         };
         struct {                                 /* IPC_LINK; both end in a zero */

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: MIT
+/*
+ * sole: a node that no other node can replace, in mode available. Deadlines and back-offs make way
+ * for a successor. Without one they would only cut the clients off, so a sole holder's addresses
+ * outlive their deadlines by SOLE_NS, and a sole candidate retries a fault quickly.
+ *
+ * A successor may appear while the sole holder is stalled or killed. It knows from the holder's
+ * last record that the addresses may still be there, and probes before it claims [SPEC R48, R49].
+ */
+#include "sole.h"
+
+#include "common/sole.h"
+#include "election.h"
+#include "lease.h"
+#include "members.h"
+#include "outbox.h"
+#include "own.h"
+#include "timing.h"
+
+/* Between two tries after a fault: none, then this, doubled each time up to the limit. */
+#define RETRY_FIRST_NS (125 * NS_PER_MS)
+#define RETRY_MAX_NS   (2 * NS_PER_S)
+
+/* Returns a bit for the VIP, and one for each other VIP of its group. */
+static uint64_t with_group(const struct core *core, uint8_t vip)
+{
+    uint32_t group = core->config.vips[vip].group;
+    uint64_t ret = BIT(vip);
+    for (uint8_t other = 0; group != ID_NONE && other < core->config.vip_count; other++) {
+        ret |= core->config.vips[other].group == group ? BIT(other) : 0;
+    }
+    return ret;
+}
+
+/* The node's own word counts, not this node's election: it acts on its own view. A standby is ready
+ * only for the leading VIP of a group, but takes the others too [SPEC R54]. */
+static bool is_ready(const struct core *core, uint8_t vip, uint8_t node)
+{
+    for (uint64_t left = with_group(core, vip); left != 0; left &= left - 1) {
+        const struct record_vip *entry = members_entry(core, node, (uint8_t)__builtin_ctzll(left));
+        if (entry != NULL && entry->ready != VIP_READY_NO) {
+            return members_is_live(core, node);
+        }
+    }
+    return false;
+}
+
+/* A candidate of an earlier release would not wait if it became ready during a stall [SPEC D9]. */
+static bool would_not_wait(const struct core *core, uint8_t vip, uint8_t node)
+{
+    return (core->config.vips[vip].candidates & BIT(node)) != 0 && members_is_live(core, node) &&
+           (core->members[node].record.understands & RECORD_WAITS) == 0;
+}
+
+static bool is_sole(const struct core *core, uint8_t vip)
+{
+    if (lease_is_needed(core, vip) ||
+        mono_before(core->now, core->arbiters[vip].sole.probed_until)) {
+        return false;
+    }
+    for (uint8_t node = 0; node < core->config.node_count; node++) {
+        bool counts = is_ready(core, vip, node) || would_not_wait(core, vip, node);
+        if (node != core->config.self && counts) {
+            return false;
+        }
+    }
+    return true;
+}
+
+void sole_step(struct core *core, uint8_t vip)
+{
+    struct arbiter *arbiter = &core->arbiters[vip];
+    struct sole *sole = &arbiter->sole;
+    bool is_so = is_sole(core, vip);
+    core->dirty |= core->mute && is_so != sole->is_so; /* see own_is_missed() */
+    sole->is_so = is_so;
+    /* A wait for the holder's silence to be confirmed is part of every failover [SPEC R75]. */
+    if (arbiter->linkprobe.waits != REASON_NONE) {
+        return;
+    }
+    bool stands_by = is_ready(core, vip, core->config.self);
+    sole->ready_since = stands_by ? mono_min(sole->ready_since, core->now) : MONO_NEVER;
+}
+
+/* A standby that gets no heartbeats is not ready only because this node replies on the link [SPEC
+ * R76]. It probes once per interval. */
+void sole_probed(struct core *core, uint8_t vip, uint8_t node)
+{
+    const struct record_vip *entry = members_entry(core, node, vip);
+    bool is_unfit = entry != NULL && members_is_live(core, node) &&
+                    (entry->state == VIP_FAULT || election_tier(core, vip, node) != TIER_HEALTHY);
+    if (!is_unfit) {
+        core->arbiters[vip].sole.probed_until =
+            mono_add(core->now, 2 * timing_detection(core->config.interval_ns));
+    }
+}
+
+static bool is_wanted(const struct core *core, uint8_t vip)
+{
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    return arbiter->sole.is_so && (arbiter->state == VIP_HOLDING || arbiter->adding) &&
+           !own_is_missed(core);
+}
+
+/* A deadline that has passed stays passed [SPEC R37]. */
+static bool needs_order(const struct core *core, uint8_t vip)
+{
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    bool is_in_time = arbiter->sole.is_ordered || mono_before(core->now, arbiter->until);
+    return is_in_time && is_wanted(core, vip) != arbiter->sole.is_ordered;
+}
+
+bool sole_is_urgent(const struct core *core)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        if (needs_order(core, vip)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void sole_order(struct core *core, uint8_t vip)
+{
+    struct sole *sole = &core->arbiters[vip].sole;
+    if (!needs_order(core, vip)) {
+        return;
+    }
+    sole->is_ordered = !sole->is_ordered;
+    sole->lingers = true;
+    struct action *action = outbox_action(core, ACTION_SOLE);
+    action->address.vip = vip;
+    action->address.is_sole = sole->is_ordered;
+}
+
+bool sole_is_told(const struct core *core)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        if (core->arbiters[vip].sole.lingers || needs_order(core, vip)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* RECORD_SOLE names no VIP. It was not about this one if the author had heard for two slow beats
+ * that this node is ready. */
+static bool was_sole(const struct core *core, uint8_t vip, uint8_t node)
+{
+    const struct member *member = &core->members[node];
+    const struct record_vip *entry = members_entry(core, node, vip);
+    uint64_t known_ns = mono_elapsed(member->heard, core->arbiters[vip].sole.ready_since);
+    return entry != NULL && entry->state != VIP_STANDBY && entry->state != VIP_FAULT &&
+           (member->record.understands & RECORD_SOLE) != 0 &&
+           (!member->hears_me || known_ns < 2 * timing_slow(core->config.interval_ns, core->size));
+}
+
+bool sole_may_linger(const struct core *core, uint8_t vip)
+{
+    uint8_t holder = core->arbiters[vip].holder;
+    for (uint8_t node = 0; !lease_is_needed(core, vip) && node < core->config.node_count; node++) {
+        const struct member *member = &core->members[node];
+        /* Twice the time leaves room for the author's deadline and for a late kernel. */
+        if (member->state == MEMBER_DEAD && (holder == node || holder == NODE_NONE) &&
+            mono_elapsed(core->now, member->heard) < 2 * SOLE_NS && was_sole(core, vip, node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A retry makes this node healthy for a moment, which must not draw a group from another node. */
+static bool is_unserved(const struct core *core, uint8_t vip)
+{
+    for (uint64_t left = with_group(core, vip); left != 0; left &= left - 1) {
+        if (!election_is_vacant(core, (uint8_t)__builtin_ctzll(left), BIT(core->config.self))) {
+            return false;
+        }
+    }
+    return core->arbiters[vip].elected == NODE_NONE && !lease_is_needed(core, vip);
+}
+
+struct mono sole_retry_at(const struct core *core, uint8_t vip)
+{
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    /* With these reasons some host has the address, and its end is noticed [SPEC R66]. */
+    if (reason_has_mac(arbiter->reason) || arbiter->reason == REASON_FOREIGN_OWNER ||
+        !is_unserved(core, vip)) {
+        return arbiter->retry_at;
+    }
+    uint64_t wait_ns = arbiter->sole.retries == 0 ? 0 : RETRY_FIRST_NS;
+    for (uint32_t i = 1; i < arbiter->sole.retries && wait_ns < RETRY_MAX_NS; i++) {
+        wait_ns *= 2;
+    }
+    return mono_min(arbiter->retry_at, mono_add(arbiter->faulted, wait_ns));
+}

@@ -210,6 +210,7 @@ static void check_address(struct core_guard *guard, const struct action *action,
     case ACTION_PROBE:
         MUST(vip->state == VIP_CLAIMING || vip->state == VIP_FAULT);
         break;
+    case ACTION_SOLE:
     case ACTION_ASK_NEIGHBOURS:
     case ACTION_LINK_PROBE:
         MUST(config->mode == VIP_AVAILABLE);

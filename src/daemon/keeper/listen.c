@@ -219,6 +219,8 @@ static void handle_binding(struct keeper *keeper, struct interface *interface,
     message.reason = is_gateway(keeper, interface, binding->address.family, mac) ? IPC_FRAME_GATEWAY
                                                                                  : IPC_FRAME_HOST;
     memcpy(message.mac, mac, sizeof(message.mac));
+    if (message.reason == IPC_FRAME_HOST)
+        vip_contest(&keeper->vips[entry->vip]);
     engine_link_offer(keeper, &message);
 }
 

@@ -3,7 +3,7 @@
  * excuses: all that the judge allows a cluster beyond the letter of a rule, each with the reason.
  * Nothing else is excused. An episode is the time from one fault to the next. Each excuse counts
  * the episodes in which it kept a judgement from a violation, alone or with others. A campaign
- * prints these shares, and campaign.py fails when one grows.
+ * prints these shares, and campaign.py fails when one grows or has no baseline.
  */
 #ifndef SIM_EXCUSES_H
 #define SIM_EXCUSES_H
@@ -49,7 +49,6 @@
     X(FEW_RETRIES, "R97", "under heavy loss, a lease below the default may lose all its retries")  \
     /* a client that is not served */                                                              \
     X(UNSEEN, "S7", "a second holder came and went behind a partition; keepalived does no better") \
-    X(RETAKEN, "S7", "a second holder came back unheard while its record still named a successor") \
     /* who did not do its duty, or did what nobody needed */                                       \
     X(BACK_OFF, "R65", "a node backs off after a kernel error or a missed switchover")             \
     X(LEFT_BEHIND, "S6", "the kernel removes what a dead daemon left: no VIP moves")               \
@@ -58,7 +57,6 @@
     X(ASKS_FIRST, "R40", "a reload restarted the successor's hello just after its claim")          \
     X(UNFIT, "R63", "the successor's kernel or interface cannot take the VIP")                     \
     X(ANOTHER, "R63", "the successor elects a node that has returned or just died")                \
-    X(NAME_STAYS, "R67", "a node still named in a record triggers announcements when it goes")     \
     X(WINDOW, "D5", "another incarnation has evicted this one's replay window")                    \
     X(BESIDE, "R23", "either of two duplicate nodes may be believed")                              \
     X(RENEWED, "R16", "the first release reads a renewal as the record that it renews")            \

@@ -120,9 +120,6 @@ static void installed(struct judge *judge, uint8_t node, uint8_t vip)
     state->kept &= ~BIT(node);
     state->excused &= ~BIT(node);
     state->installed_ns[node] = now_of(judge);
-    state->retaken[node] =
-        state->removed_ns[node] != 0 &&
-        since(judge, state->removed_ns[node]) <= by_any_clock(judge, 3 * judge_slow_ns(judge));
     for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
         state->taken[other] |= state->successor[other] == node;
     }
@@ -137,10 +134,11 @@ static void installed(struct judge *judge, uint8_t node, uint8_t vip)
 static void removed(struct judge *judge, uint8_t node, uint8_t vip)
 {
     judge_deadline(judge, vip); /* nothing else may have happened since the second holder came */
-    if ((judge->vips[vip].kept & BIT(node)) != 0) {
+    /* A node in fault may be waiting for what a killed daemon has left [SPEC R49, R66]. */
+    bool is_awaited = !cluster_is_alive(judge->cluster, node) && judge_has_fault(judge, vip);
+    if ((judge->vips[vip].kept & BIT(node)) != 0 || is_awaited) {
         judge_fault(judge); /* at last: only now others may take it */
     }
-    judge->vips[vip].removed_ns[node] = now_of(judge);
     judge->vips[vip].holders &= ~BIT(node);
     judge->vips[vip].kept &= ~BIT(node);
     judge->vips[vip].excused &= ~BIT(node);
@@ -186,10 +184,18 @@ static void follow_vip(struct judge *judge, uint8_t node, const struct change *c
 {
     struct judge_vip *vip = &judge->vips[change->vip];
     if (change->to == VIP_FAULT) {
+        bool is_kernels = change->reason == REASON_KERNEL_REFUSED ||
+                          change->reason == REASON_KERNEL_SILENT || change->reason == REASON_LINK;
+        vip->faulted_ns[node] = is_kernels ? now_of(judge) : 0;
         vip->fault_count[node]++;
         uint64_t until_ns =
             now_of(judge) + by_any_clock(judge, judge_backoff_ns(vip->fault_count[node]));
         judge->backoff_until_ns = longest(judge->backoff_until_ns, until_ns);
+    } else if (change->from == VIP_FAULT && vip->faulted_ns[node] != 0) {
+        /* A back-off that ends early does not count [SPEC R69]. */
+        uint64_t backoff_ns = judge_backoff_ns(vip->fault_count[node]);
+        vip->fault_count[node] -= since(judge, vip->faulted_ns[node]) < backoff_ns / 10 * 8 ? 1 : 0;
+        vip->faulted_ns[node] = 0;
     } else if (change->to == VIP_CLAIMING) {
         vip->claimed_ns[node] = now_of(judge);
     } else if (change->to == VIP_HOLDING) {
@@ -373,6 +379,7 @@ void judge_starts(struct judge *judge, uint8_t node)
     state->lives[at].ended_ns = NEVER;
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
         judge->vips[vip].fault_count[node] = 0;
+        judge->vips[vip].faulted_ns[node] = 0;
         judge->vips[vip].refused_count[node] = 0;
         judge->vips[vip].successor[node] = NODE_NONE;
     }
@@ -461,6 +468,11 @@ void judge_watch(void *arg, const struct cluster_news *news)
         break;
     case NEWS_RELOADED:
         judge_reloaded(judge, news->node);
+        return;
+    case NEWS_SILENCED:
+        journal_say(judge->journal, now_of(judge), "%s has fallen silent",
+                    cluster_node_name(judge->cluster, news->node));
+        judge_fault(judge);
         return;
     case NEWS_STOPPED:
     case NEWS_CLONED:

@@ -46,6 +46,9 @@
     X(GROUP, "R54", "after the faults the VIPs of a group are on two nodes")               \
     X(CLIENT, "S7", "a client does not reach the node that serves the VIP")                \
     X(HELD, "R76", "a VIP moved although its holder replies on the link")                  \
+    X(SOLE, "R48", "a stall cost a node a VIP that no other node could take")              \
+    X(LINGERS, "R49", "a node claims a VIP beside a stalled sole holder")                  \
+    X(RETRY, "R69", "a node backs off although no node serves the VIP")                    \
     X(JOIN, "J13", "a running node is unknown, or listed at the wrong address")            \
     X(FORGET, "J11", "a node that should be forgotten is listed")                          \
     X(REFUSED, "J9", "a duplicate or a 65th node is not told why it cannot join")          \
@@ -121,6 +124,7 @@ enum shield {
     SHIELD_NONE,
     SHIELD_CLIENT, /* the client goes on being served */
     SHIELD_HOLDER, /* and no other node gets the address */
+    SHIELD_SOLE,   /* the same, although the holder stalls [SPEC R48, R49] */
 };
 
 struct judge_vip {
@@ -132,15 +136,14 @@ struct judge_vip {
     uint64_t excused;           /* of those: nobody could know [SPEC S1] */
     uint64_t claimed_ns[NODES_MAX];
     uint64_t installed_ns[NODES_MAX];
-    uint64_t removed_ns[NODES_MAX]; /* 0: never */
-    bool retaken[NODES_MAX];        /* while its record may have named its last successor */
-    uint64_t linked_ns[NODES_MAX];  /* its interface is up since then; UINT64_MAX: it is down */
+    uint64_t linked_ns[NODES_MAX]; /* its interface is up since then; UINT64_MAX: it is down */
     uint64_t announced_ns[NODES_MAX];
     uint64_t dual_since_ns;      /* UINT64_MAX: less than two that are scheduled */
     uint64_t vacant_since_ns;    /* UINT64_MAX: a node that is scheduled has it */
     uint64_t candidate_since_ns; /* while vacant: somebody could take it; UINT64_MAX: nobody */
     /* Faults of the kernel, and successors that did not take it, per node: back-offs [SPEC R3]. */
     unsigned fault_count[NODES_MAX];
+    uint64_t faulted_ns[NODES_MAX]; /* by the kernel; 0: the last fault had another cause */
     unsigned refused_count[NODES_MAX];
     uint8_t successor[NODES_MAX]; /* NODE_NONE: none waited for */
     uint64_t released_ns[NODES_MAX];
@@ -231,6 +234,9 @@ void judge_condition(struct judge *judge, uint8_t node, bool healthy, bool drain
 
 /* Begins or ends a scene's promise. False: the cluster is not calm enough for one. */
 bool judge_shield(struct judge *judge, uint8_t vip, enum shield shield);
+
+/* Turns the promise of a scene that has begun into another one, or suspends it. */
+void judge_promise(struct judge *judge, uint8_t vip, enum shield shield);
 
 /* A copy of the node has started; and is gone, or was the one that went on, and is gone now. */
 void judge_copied(struct judge *judge, uint8_t node, uint8_t copy);

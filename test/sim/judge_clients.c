@@ -36,18 +36,6 @@ static bool followed_unseen(const struct judge *judge, uint8_t vip)
            since(judge, state->unserved_since_ns) < by_any_clock(judge, REFRESH_NS) + span_ns;
 }
 
-/* Did the client follow a node that held the VIP twice in quick succession? If the holder missed
- * the second time, that node's record looks unchanged until the successor's name goes [SPEC R65].
- */
-static bool followed_retaken(const struct judge *judge, uint8_t vip, uint64_t allowed_ns)
-{
-    const struct judge_vip *state = &judge->vips[vip];
-    uint8_t cached = cluster_announcer(judge->cluster, vip);
-    return cached < cluster_node_count(judge->cluster) && state->retaken[cached] &&
-           since(judge, state->removed_ns[cached]) <=
-               by_any_clock(judge, 3 * judge_slow_ns(judge)) + allowed_ns;
-}
-
 static void judge_client(struct judge *judge, uint8_t vip)
 {
     struct judge_vip *state = &judge->vips[vip];
@@ -57,15 +45,20 @@ static void judge_client(struct judge *judge, uint8_t vip)
     /* The holder learns within a detection time that a second holder has died. */
     uint64_t allowed_ns =
         by_any_clock(judge, judge_detection_ns(judge) + judge->interval_ns) + slack_ns;
-    if (state->shield != SHIELD_NONE) {
+    if (state->shield == SHIELD_SOLE) {
+        if (state->holders != state->shielded || !is_served) {
+            bool has_it = (state->holders & state->shielded) != 0;
+            judge_break(judge, has_it ? RULE_LINGERS : RULE_SOLE,
+                        (uint8_t)__builtin_ctzll(state->shielded), vip);
+        }
+    } else if (state->shield != SHIELD_NONE) {
         bool has_moved = state->shield == SHIELD_HOLDER && state->holders != state->shielded;
         if (has_moved || lasts_ns > by_any_clock(judge, COUNTER_NS) + slack_ns) {
             judge_break(judge, has_moved ? RULE_HELD : RULE_CLIENT, 0, vip);
         }
     } else if (!is_served && lasts_ns > allowed_ns && judge_is_settled(judge) &&
                has_steady_server(judge, vip, allowed_ns) &&
-               !excused(judge->journal, EXCUSE_UNSEEN, followed_unseen(judge, vip)) &&
-               !excused(judge->journal, EXCUSE_RETAKEN, followed_retaken(judge, vip, allowed_ns))) {
+               !excused(judge->journal, EXCUSE_UNSEEN, followed_unseen(judge, vip))) {
         uint8_t cached = cluster_announcer(judge->cluster, vip);
         journal_say(judge->journal, state->unserved_since_ns, "the client lost vip%u at this point",
                     vip);
@@ -100,7 +93,7 @@ static bool is_calm(const struct judge *judge)
 
 bool judge_shield(struct judge *judge, uint8_t vip, enum shield shield)
 {
-    struct judge_vip *state = &judge->vips[vip];
+    const struct judge_vip *state = &judge->vips[vip];
     if (shield != SHIELD_NONE) {
         struct vip_view view;
         if (!is_calm(judge) || __builtin_popcountll(state->holders) != 1) {
@@ -111,7 +104,15 @@ bool judge_shield(struct judge *judge, uint8_t vip, enum shield shield)
             return false; /* an unhealthy or drained holder does not keep others out [SPEC R77] */
         }
     }
-    state->shield = shield;
-    state->shielded = state->holders;
+    judge_promise(judge, vip, shield);
     return true;
+}
+
+void judge_promise(struct judge *judge, uint8_t vip, enum shield shield)
+{
+    if (judge->vips[vip].shield == SHIELD_SOLE) {
+        judge_client(judge, vip); /* a stalled node may have caused no news since */
+    }
+    judge->vips[vip].shield = shield;
+    judge->vips[vip].shielded = judge->vips[vip].holders;
 }

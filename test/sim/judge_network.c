@@ -249,6 +249,18 @@ bool judge_parted_lately(const struct judge *judge, uint8_t a, uint8_t b)
     return since_ns != NEVER && since(judge, since_ns) <= noticed_ns && !met;
 }
 
+bool judge_has_fault(const struct judge *judge, uint8_t vip)
+{
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        bool lives = cluster_is_alive(judge->cluster, node);
+        const struct record_vip *told = lives ? cluster_told(judge->cluster, node, vip) : NULL;
+        if (told != NULL && told->state == VIP_FAULT) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void judge_fault(struct judge *judge)
 {
     uint64_t now_ns = now_of(judge);
@@ -282,6 +294,10 @@ void judge_fault(struct judge *judge)
     judge_follow_kept(judge);
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
         judge_count_holders(judge, vip);
+        if (judge_has_fault(judge, vip)) { /* it probes again within a second [SPEC R66] */
+            uint64_t until_ns = now_ns + by_any_clock(judge, NS_PER_S + 7 * PROBE_NS);
+            judge->backoff_until_ns = longest(judge->backoff_until_ns, until_ns);
+        }
     }
     look_at_network(judge);
     judge->patient = judge_is_patient(judge);

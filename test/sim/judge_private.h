@@ -56,6 +56,8 @@ uint64_t judge_round_ns(uint64_t interval_ns);
 bool judge_parted_lately(const struct judge *judge, uint8_t a, uint8_t b);
 /* Nodes that are not frozen and have the VIP. */
 uint64_t judge_awake_holders(const struct judge *judge, uint8_t vip);
+/* Is a live node in fault for the VIP? */
+bool judge_has_fault(const struct judge *judge, uint8_t vip);
 /* It has shut down cleanly, and said so. */
 void judge_has_left(struct judge *judge, uint8_t node);
 /* A datagram came that somebody had held back: the network is good again from now on at most. */

@@ -276,6 +276,25 @@ static void judge_gap(struct judge *judge, uint8_t vip)
     }
 }
 
+/* While a VIP has no holder, a node tries again within 2 s of a fault [SPEC R69]. */
+static void judge_retry(struct judge *judge, uint8_t vip)
+{
+    const struct judge_vip *state = &judge->vips[vip];
+    uint64_t allowed_ns = by_any_clock(judge, 2 * NS_PER_S) + judge_convergence_ns(judge);
+    if (judge_is_voted(judge, vip) || vip < judge->grouped || state->holders != 0 ||
+        !judge_is_settled(judge) ||
+        since(judge, longest(state->vacant_since_ns, judge->fault_ns)) <= allowed_ns) {
+        return;
+    }
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        const struct record_vip *told = cluster_told(judge->cluster, node, vip);
+        if (state->faulted_ns[node] != 0 && since(judge, state->faulted_ns[node]) > allowed_ns &&
+            judge_is_steady(judge, node, allowed_ns) && told != NULL && told->state == VIP_FAULT) {
+            judge_break(judge, RULE_RETRY, node, vip);
+        }
+    }
+}
+
 /* Did all holders add the address before any could hear of another one's claim? Where a claim may
  * be lost or has to be relayed, only the additions are compared. */
 static bool came_at_once(const struct judge *judge, uint8_t vip)
@@ -365,6 +384,7 @@ void judge_look(struct judge *judge)
         }
         if (judge->vips[vip].vacant_since_ns != NEVER) {
             judge_gap(judge, vip);
+            judge_retry(judge, vip);
         }
         judge_kept(judge, vip);
     }

@@ -84,7 +84,7 @@ def build_mutant(build, changes, directory, objects_of):
     command = [build["compiler"], *build["flags"].split(), "-o", str(program), *objects,
                *build[objects_of].split(";"), *build["libraries"].split(";"),
                "-Wl,--wrap=crypto_sign_detached,--wrap=crypto_sign_verify_detached",
-               "-Wl,--wrap=timing_lifetime",
+               "-Wl,--wrap=timing_lifetime,--wrap=sole_step",
                *build["links"].split(";")]
     subprocess.run(command, cwd=build["build"], check=True, timeout=120)
     return program

@@ -3,6 +3,14 @@
 exactly once."""
 
 MUTANTS = {
+    "a sole holder's deadlines are not extended": {"core/sole.c": [(
+        "    sole->is_so = is_so;", "    sole->is_so = false;")]},
+    "every holder takes itself for a sole one": {"core/sole.c": [(
+        "if (node != core->config.self && counts) {", "if (counts && false) {")]},
+    "nobody probes for a stalled sole holder": {"core/claim.c": [(
+        "is_taken(core, vip) || sole_may_linger(core, vip);", "is_taken(core, vip);")]},
+    "a node backs off while nobody serves": {"core/sole.c": [(
+        "        !is_unserved(core, vip)) {", "        !is_unserved(core, vip) || true) {")]},
     "a holder forwards to nobody": {"core/kept.c": [(
         "entry == NULL || entry->kept > 0 ?", "entry == NULL ?")]},
     "rounds counted by time instead of sent": {"core/suspicion.c": [(
@@ -72,7 +80,7 @@ MUTANTS = {
         "members_is_unheard(core, node, core->judged)) {",
         "        if (node == NODE_NONE && live) {")]},
     "the deadline is never moved": {"core/beat.c": [(
-        "        if (wanted && !lease_is_needed(core, vip) && !members_miss_this(core)) {",
+        "        if (wanted && !lease_is_needed(core, vip) && !own_is_missed(core)) {",
         "        if (wanted && core->random_key[0] == 0) {")]},
     "the deadline is too long": {"core/vip.c": [(
         ": mono_add(core->now, timing_lifetime(core->config.interval_ns));",
@@ -146,13 +154,13 @@ MUTANTS = {
         "        arbiter->deaf = unheard;\n        vip_release(core, vip, NODE_NONE, "
         "REASON_NOT_HEARD);", "        arbiter->deaf = unheard;")]},
     "the own deadline is not looked at": {"core/address.c": [(
-        "    if (arbiter->state == VIP_HOLDING && mono_reached(core->now, arbiter->until)) {",
-        "    if (arbiter->state == VIP_FAULT && mono_reached(core->now, arbiter->until)) {")]},
+        "    if (arbiter->state == VIP_HOLDING && vip_is_overdue(core, vip)) {",
+        "    if (arbiter->state == VIP_FAULT && vip_is_overdue(core, vip)) {")]},
     "an address that is told of too late is held": {"core/address.c": [(
-        "    if (first && mono_reached(core->now, arbiter->until)) {",
+        "    if (first && vip_is_overdue(core, vip)) {",
         "    if (first && mono_reached(core->started_at, core->now)) {")]},
     "a deadline that has passed is extended": {"core/vip.c": [(
-        "    if (mono_reached(core->now, arbiter->until)) {", "    if (false) {")]},
+        "    if (vip_is_overdue(core, vip)) {", "    if (false) {")]},
     "a fault is for ever": {"core/arbiter.c": [(
         "    if (arbiter->state == VIP_FAULT && !arbiter->removing && !arbiter->in_kernel &&",
         "    if (arbiter->state == VIP_STANDBY && !arbiter->removing && !arbiter->in_kernel &&")]},
@@ -285,6 +293,23 @@ UNITS = {
             "core->members[node].state == MEMBER_DEAD", "false")]},
         "an earlier release is told of connections": {"core/kept.c": [(
             "is_old && kept->count > 0 ?", "is_old && false ?")]},
+    },
+    "core_rivals": {
+        "a release in missed records goes unnoticed": {"core/split_brain.c": [(
+            "missed >= 3 &&", "missed >= 300 &&")]},
+    },
+    "core_sole": {
+        "a standby that probes the link does not count": {"core/sole.c": [(
+            "    if (!is_unfit) {", "    if (!is_unfit && false) {")]},
+        "a group has a standby only for its leading VIP": {"core/sole.c": [(
+            "left = with_group(core, vip); left != 0; left &= left - 1) {\n        const",
+            "left = BIT(vip); left != 0; left &= left - 1) {\n        const")]},
+        "a sole holder of one VIP is probed for all": {"core/sole.c": [(
+            "(!member->hears_me || known_ns <", "(true || known_ns <")]},
+        "an earlier release is trusted to wait": {"core/sole.c": [(
+            "& RECORD_WAITS) == 0;", "& RECORD_WAITS) == 1;")]},
+        "quick retries double the back-off": {"core/arbiter.c": [(
+            "        arbiter->fault_count--;\n", "")]},
     },
     "core_reload": {
         "a holder that went and may run on is taken for gone": {"core/reload.c": [(

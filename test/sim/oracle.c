@@ -207,9 +207,7 @@ void oracle_check(struct judge *judge)
         /* Of somebody who has died unheard the holder cannot know; the refresh is for that. */
         uint8_t announcer = cluster_announcer(judge->cluster, vip);
         if (holder != NODE_NONE && announcer != holder &&
-            cluster_is_alive(judge->cluster, announcer) &&
-            !excused(judge->journal, EXCUSE_NAME_STAYS,
-                     cluster_told(judge->cluster, announcer, vip)->released_to != ID_NONE)) {
+            cluster_is_alive(judge->cluster, announcer)) {
             judge_break(judge, RULE_ANNOUNCE, holder, vip);
         }
     }

@@ -78,9 +78,8 @@ static uint64_t draw_span(struct swarm *swarm)
     return chance(swarm, 50) ? draw(swarm, MS(8000)) : draw(swarm, 4 * swarm->judge.interval_ns);
 }
 
-static void freeze_keeper(struct swarm *swarm, uint8_t node)
+void swarm_freeze_keeper(struct swarm *swarm, uint8_t node, uint64_t span_ns)
 {
-    uint64_t span_ns = draw_span(swarm);
     if (cluster_has_keeper(swarm->cluster, node)) {
         journal_say(swarm->judge.journal, cluster_now(swarm->cluster),
                     "%s: only the keeper is frozen for %.3f s",
@@ -128,7 +127,7 @@ void swarm_leave_to_kernel(struct swarm *swarm, uint8_t node)
 {
     switch (draw(swarm, 4)) {
     case 0:
-        freeze_keeper(swarm, node);
+        swarm_freeze_keeper(swarm, node, draw_span(swarm));
         break;
     case 1:
         kill_keeper(swarm, node);
@@ -161,7 +160,7 @@ void swarm_part(struct swarm *swarm, uint8_t node, uint8_t other)
         link_of_beats(swarm, node);
         break;
     case PART_KEEPER_FREEZES:
-        freeze_keeper(swarm, node);
+        swarm_freeze_keeper(swarm, node, draw_span(swarm));
         break;
     case PART_KEEPER_DIES:
         kill_keeper(swarm, node);

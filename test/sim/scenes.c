@@ -21,6 +21,7 @@ enum scene {
     SCENE_MOVES_BEHIND_A_CUT,
     SCENE_DEAF_STANDBY,
     SCENE_CUT_HEARTBEATS,
+    SCENE_SOLE_HOLDER,
     SCENE_COUNT,
 };
 
@@ -452,6 +453,24 @@ static void late_votes(struct swarm *swarm, uint8_t holder)
     }
 }
 
+/* Scenes that only some runs have. False: none was played. */
+static bool play_special(struct swarm *swarm, uint8_t holder, uint8_t vip)
+{
+    bool available = swarm->judge.mode == VIP_AVAILABLE;
+    if (swarm->weight[FAULT_KEEP] > 0 && chance(swarm, 40)) {
+        kept(swarm, holder);
+    } else if (swarm->turns_back && available && chance(swarm, 30)) {
+        turned_back(swarm, holder, vip);
+    } else if (swarm->votes_late && !available && chance(swarm, 40)) {
+        late_votes(swarm, holder);
+    } else if (!available && chance(swarm, 30)) {
+        frozen_when_cut(swarm, holder);
+    } else {
+        return false;
+    }
+    return true;
+}
+
 void swarm_scene(struct swarm *swarm)
 {
     if (chance(swarm, 60)) {
@@ -460,20 +479,7 @@ void swarm_scene(struct swarm *swarm)
     bool available = swarm->judge.mode == VIP_AVAILABLE;
     uint8_t vip = (uint8_t)draw(swarm, cluster_vip_count(swarm->cluster));
     uint8_t holder = holder_of(swarm, vip);
-    if (swarm->weight[FAULT_KEEP] > 0 && chance(swarm, 40)) {
-        kept(swarm, holder);
-        return;
-    }
-    if (swarm->turns_back && available && chance(swarm, 30)) {
-        turned_back(swarm, holder, vip);
-        return;
-    }
-    if (swarm->votes_late && swarm->judge.mode == VIP_QUORUM && chance(swarm, 40)) {
-        late_votes(swarm, holder);
-        return;
-    }
-    if (swarm->judge.mode == VIP_QUORUM && chance(swarm, 30)) {
-        frozen_when_cut(swarm, holder);
+    if (play_special(swarm, holder, vip)) {
         return;
     }
     switch ((enum scene)draw(swarm, available ? SCENE_COUNT : SCENE_COUNT_OF_BOTH_MODES)) {
@@ -515,6 +521,9 @@ void swarm_scene(struct swarm *swarm)
         break;
     case SCENE_CUT_HEARTBEATS:
         swarm_cut_heartbeats(swarm, vip);
+        break;
+    case SCENE_SOLE_HOLDER:
+        swarm_sole_holder(swarm, vip);
         break;
     case SCENE_COUNT:
         break;

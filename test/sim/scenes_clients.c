@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Scenes in which the holder is healthy and only others have a fault. They begin in a calm cluster,
- * and the client must not notice them [SPEC S7].
+ * Scenes in which the holder is healthy, and only others have a fault or none could replace it.
+ * They begin in a calm cluster, and the client must not notice them [SPEC S7].
  */
 #include "swarm_private.h"
 
@@ -58,4 +58,71 @@ void swarm_cut_heartbeats(struct swarm *swarm, uint8_t vip)
     cluster_run(cluster, draw_span(swarm));
     (void)judge_shield(&swarm->judge, vip, SHIELD_NONE);
     swarm_clear_up(swarm);
+}
+
+/* Leaves the node unable to take any VIP. */
+static void disable(struct swarm *swarm, uint8_t node)
+{
+    bool fails_closed = !swarm->judge.fail_open && !swarm->judge.first_vip_differs;
+    if (fails_closed && chance(swarm, 60)) {
+        bool is_drained = chance(swarm, 50);
+        swarm_condition(swarm, node, is_drained, is_drained);
+    } else if (chance(swarm, 50)) {
+        swarm_stop(swarm, node);
+    } else {
+        swarm_crash(swarm, node);
+    }
+}
+
+static void enable(struct swarm *swarm, uint8_t node)
+{
+    if (cluster_is_alive(swarm->cluster, node)) {
+        swarm_condition(swarm, node, true, false);
+    } else {
+        swarm_start(swarm, node);
+    }
+}
+
+/* Stalls the engine, the keeper or both, and returns for how long. */
+static uint64_t stall(struct swarm *swarm, uint8_t node)
+{
+    uint64_t span_ns = 1 + (chance(swarm, 15) ? draw(swarm, MS(25000)) : draw_span(swarm));
+    if (chance(swarm, 25)) {
+        swarm_freeze_keeper(swarm, node, span_ns);
+    } else {
+        swarm_stall(swarm, node, span_ns, chance(swarm, 50));
+    }
+    return span_ns;
+}
+
+void swarm_sole_holder(struct swarm *swarm, uint8_t vip)
+{
+    struct cluster *cluster = swarm->cluster;
+    struct judge *judge = &swarm->judge;
+    uint8_t count = cluster_node_count(cluster);
+    if (!judge_shield(judge, vip, SHIELD_HOLDER)) {
+        return;
+    }
+    uint8_t holder = holder_of(swarm, vip);
+    judge_promise(judge, vip, SHIELD_NONE);
+    for (uint8_t node = 0; node < count; node++) {
+        if (node != holder) {
+            disable(swarm, node);
+        }
+    }
+    cluster_run(cluster, 2 * judge_convergence_ns(judge));
+    if (cluster_holders(cluster, vip) != UINT64_C(1) << holder) {
+        return; /* its own kernel or check has failed it meanwhile */
+    }
+    judge_promise(judge, vip, SHIELD_SOLE);
+    for (uint64_t left = draw(swarm, 3); left > 0; left--) {
+        cluster_run(cluster, stall(swarm, holder) + 1 + draw(swarm, 3 * judge->interval_ns));
+    }
+    /* A node that can take the VIP appears during the last stall. It has to wait for its end. */
+    uint64_t span_ns = stall(swarm, holder);
+    uint64_t before_ns = draw(swarm, span_ns);
+    cluster_run(cluster, before_ns);
+    enable(swarm, (uint8_t)((holder + 1 + draw(swarm, count - 1U)) % count));
+    cluster_run(cluster, span_ns - before_ns - 1);
+    judge_promise(judge, vip, SHIELD_NONE);
 }

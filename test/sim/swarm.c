@@ -4,6 +4,8 @@
 
 #include "swarm_private.h"
 
+#include "common/sole.h"
+
 static void say(struct swarm *swarm, const char *what, uint8_t node)
 {
     journal_say(swarm->judge.journal, cluster_now(swarm->cluster), "%s: %s",
@@ -418,6 +420,18 @@ void swarm_clear_up(struct swarm *swarm)
     judge_paths(&swarm->judge);
 }
 
+static bool has_leftovers(const struct cluster *cluster)
+{
+    for (uint8_t node = 0; node < cluster_node_count(cluster); node++) {
+        for (uint8_t vip = 0; vip < cluster_vip_count(cluster); vip++) {
+            if (!cluster_is_alive(cluster, node) && cluster_has_address(cluster, node, vip)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static void heal(struct swarm *swarm)
 {
     struct cluster *cluster = swarm->cluster;
@@ -432,6 +446,10 @@ static void heal(struct swarm *swarm)
         }
     }
     judge_fault(&swarm->judge);
+    /* What a killed sole holder has left expires [SPEC S3]. */
+    for (unsigned waited_s = 0; waited_s <= SOLE_S && has_leftovers(cluster); waited_s++) {
+        cluster_run(cluster, NS_PER_S);
+    }
 }
 
 static void converge(struct swarm *swarm)

@@ -120,6 +120,7 @@ void swarm_first_files(struct swarm *swarm);
 void swarm_finish_files(struct swarm *swarm);
 /* parts.c */
 void swarm_part(struct swarm *swarm, uint8_t node, uint8_t other);
+void swarm_freeze_keeper(struct swarm *swarm, uint8_t node, uint64_t span_ns);
 void swarm_mend_parts(struct swarm *swarm);
 /* Nobody on the host removes an address any more, for a while or for good. */
 void swarm_leave_to_kernel(struct swarm *swarm, uint8_t node);
@@ -131,6 +132,8 @@ void swarm_clone(struct swarm *swarm, uint8_t node);
 /* A standby receives nothing, or the holder's heartbeats are cut: the client must not notice. */
 void swarm_deaf_standby(struct swarm *swarm, uint8_t vip);
 void swarm_cut_heartbeats(struct swarm *swarm, uint8_t vip);
+/* No other node could take the VIP, and its holder stalls. */
+void swarm_sole_holder(struct swarm *swarm, uint8_t vip);
 
 /* scenes.c */
 void swarm_scene(struct swarm *swarm);

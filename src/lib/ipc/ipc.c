@@ -17,6 +17,7 @@ enum field {
     FIELD_MAC = 1U << 5,
     FIELD_DEADLINE = 1U << 6,
     FIELD_SEQUENCE = 1U << 7,
+    FIELD_MAC_FAULT = 1U << 8, /* `reason`, of enum ipc_mac_fault */
     FIELD_MAC_OR_NONE = 1U << 9,
     FIELD_FRAME = 1U << 11,          /* `reason`, of enum ipc_frame */
     FIELD_ADDRESS_OF_VIP = 1U << 10, /* the receiver knows its limit */
@@ -67,7 +68,7 @@ static const struct shape from_keeper[] = {
     {IPC_RECEIVED, FIELD_VIP | FIELD_DEADLINE},
     {IPC_NEIGHBOURS_ASKED, FIELD_VIP},
     {IPC_PINGED, FIELD_VIP | FIELD_ADDRESS_OF_VIP | FIELD_NUMBER | FIELD_PINGED},
-    {IPC_VIRTUAL_MAC, FIELD_VIP | FIELD_ERROR},
+    {IPC_VIRTUAL_MAC, FIELD_VIP | FIELD_ERROR | FIELD_MAC_FAULT},
     {IPC_SHORTENED, FIELD_VIP | FIELD_SEQUENCE},
 };
 
@@ -98,6 +99,8 @@ static bool reason_is_valid(const struct ipc_message *message, unsigned fields)
         return message->reason == IPC_FRAME_HOST || message->reason == IPC_FRAME_GATEWAY;
     if (fields & FIELD_PINGED)
         return message->reason >= IPC_PINGED_VIP && message->reason <= IPC_PINGED_NODE;
+    if (fields & FIELD_MAC_FAULT)
+        return message->reason < IPC_MAC_FAULT_COUNT;
     if (fields & FIELD_TAKEN)
         return message->reason == IPC_TAKEN_HERE || message->reason == IPC_TAKEN_GONE;
     return message->reason == 0;

@@ -102,8 +102,8 @@ enum ipc_type {
     IPC_RECEIVED,         /* a frame arrived on the VIP's link at `deadline_ns` or later */
     IPC_NEIGHBOURS_ASKED, /* there was a neighbour to probe */
     IPC_PINGED,      /* what came of IPC_PING with the same fields: `reason` is enum ipc_pinged */
-    IPC_VIRTUAL_MAC, /* `error` -errno: the kernel refuses the rules for the `mac` of `vip`; 0: no
-                        longer. Told as IPC_ROUTE is */
+    IPC_VIRTUAL_MAC, /* `reason`, enum ipc_mac_fault: what fails of the `mac` of `vip`, and `error`
+                        why. Told as IPC_ROUTE is */
     IPC_SHORTENED,   /* the kernel has the usual lifetime again for all addresses of `vip` */
 };
 
@@ -141,6 +141,15 @@ enum ipc_pinged {
     IPC_PINGED_VIP = 1,   /* the VIP has replied */
     IPC_PINGED_CONFIRMED, /* the holder has received the request to the VIP */
     IPC_PINGED_NODE,      /* the holder's own address has replied */
+};
+
+enum ipc_mac_fault {
+    IPC_MAC_WORKS,
+    IPC_MAC_REFUSED,   /* the kernel refuses the rules, so the interface's MAC address is used */
+    IPC_MAC_MACVLAN,   /* the interface would not receive it; likewise */
+    IPC_MAC_FLOODED,   /* it is used without the rules for a bridge */
+    IPC_MAC_UNGUARDED, /* it is used without the rules that outlive the keeper */
+    IPC_MAC_FAULT_COUNT,
 };
 
 enum ipc_taken {

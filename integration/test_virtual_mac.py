@@ -2,6 +2,8 @@
 """A MAC address that moves with its VIP, as a client sees it behind a router that pins it."""
 import os
 import signal
+import socket
+import time
 
 import pytest
 
@@ -11,6 +13,7 @@ from lab import moves as lab
 MAC = "02:00:5e:10:00:01"
 OTHER_MAC = "02:00:5e:10:00:02"
 TABLE = "vipgossip-mac-10.77.0.100"
+GUARD = "vipgossip-guard-10.77.0.100"
 
 
 def known_as(ns, address):
@@ -43,6 +46,42 @@ def pin(moves):
 def wait_verified(cluster, name, by):
     cluster.wait_until(lambda: set(cluster[name].vip()["verified_by"]) == by,
                        f"{name} says that {by} have verified the VIP")
+
+
+def tables(ns):
+    return {line.split()[-1] for line in ns.run("nft", "list", "tables").splitlines()} & {
+        TABLE, GUARD}
+
+
+def send_to(ns, target, source=None):
+    """Sends a datagram, for which the kernel has to resolve the target."""
+    with ns.inside(), socket.socket(socket.AF_INET6 if ":" in target else socket.AF_INET,
+                                    socket.SOCK_DGRAM) as one:
+        if source is not None:
+            one.bind((source, 0))
+        one.sendto(b"", (target, 9))
+
+
+def learnt(net, from_node=None):
+    """Returns the MAC addresses that the client learns for the VIP when it has forgotten them: by
+    asking, or from the requests of a node that sends to it from the VIP."""
+    client = net.hosts[network.CLIENT]
+    net.flush_neighbours()
+    if from_node is not None:
+        net.flush_neighbours(from_node)
+    for vip in lab.VIPS:
+        if from_node is None:
+            send_to(client.ns, vip)
+        else:
+            send_to(net.hosts[from_node].ns, client.v6 if ":" in vip else client.v4, vip)
+    time.sleep(0.05)
+    return {one["dst"]: one["lladdr"] for one in client.ns.json("neigh")
+            if one["dst"] in lab.VIPS and "lladdr" in one}
+
+
+def assert_silent(moves):
+    assert moves.on_link("n1") == set(lab.VIPS)
+    assert learnt(moves.net) == {} == learnt(moves.net, "n1")
 
 
 def assert_no_conflict(cluster, *names):
@@ -108,6 +147,94 @@ def test_a_killed_keeper_leaves_nothing_of_the_mac_address(make_cluster):
     assert not has_table(moves.ns("n1")) and not accepts(moves.ns("n1"))
 
 
+@pytest.mark.parametrize("victim", ["all", "keeper", "engine", "conns", "parent"])
+def test_no_router_learns_the_real_mac_address_of_a_killed_holder(make_cluster, victim):
+    moves = lab.Moves(make_cluster, nodes=2, mac=MAC)
+    node = moves.cluster["n1"]
+    moves.ns().sysctl(net__ipv4__conf__all__drop_gratuitous_arp=1)
+    if victim == "all":
+        node.kill()
+    else:
+        os.kill(node.process.pid if victim == "parent" else node.pid_of(victim), signal.SIGKILL)
+    seen = set()
+
+    def has_moved():
+        seen.update(learnt(moves.net).values())
+        return not moves.on_link("n1") and moves.on_link("n2") == set(lab.VIPS)
+
+    moves.cluster.wait_until(has_moved, "n2 alone has the addresses")
+    assert seen <= {MAC}
+    assert served_by(moves, moves.ns()) == {"n2"}
+
+
+def test_a_killed_holders_addresses_are_silent_until_a_restart_or_a_cleanup(make_cluster):
+    moves = lab.Moves(make_cluster, nodes=1, mac=MAC, kernel_lease="off")
+    node, ns = moves.cluster["n1"], moves.ns("n1")
+    ns.run("nft", "flush", "ruleset")
+    moves.cluster.wait_until(lambda: "elements" in ns.run(
+        "nft", "list", "set", "netdev", GUARD, "held", check=False), "the guard is there")
+    node.kill()
+    assert_silent(moves)
+    moves.ns().run("ping", "-c1", "-W5", moves.net.hosts["n1"].v4)
+
+    node.start()
+    moves.wait_holder("n1")
+    ns.run(node.programs / "vipgossipd", "--cleanup")
+    assert learnt(moves.net) == dict.fromkeys(lab.VIPS, MAC) == learnt(moves.net, "n1")
+    assert tables(ns) == {TABLE, GUARD}
+    node.kill()
+    assert_silent(moves)
+
+    ns.run(node.programs / "vipgossipd", "--cleanup")
+    assert not tables(ns) and not moves.on_link("n1")
+
+
+def test_a_frozen_holder_is_silent_while_its_addresses_outlive_the_mac_address(make_cluster):
+    moves = lab.Moves(make_cluster, nodes=2, mac=MAC, kernel_lease="20s")
+    moves.cluster["n1"].kill(signal.SIGSTOP)
+    moves.net.isolate("n2")
+    seen = set()
+
+    def is_silent():
+        now = learnt(moves.net)
+        seen.update(now.values())
+        return not now
+
+    moves.cluster.wait_until(is_silent, "the MAC address has expired on n1")
+    assert seen == {MAC}
+    assert_silent(moves)
+
+
+@pytest.mark.parametrize("release", ["this", "earlier"])
+def test_a_guard_that_a_kill_has_left_does_not_hinder_a_daemon_without_mac(make_cluster, release):
+    if release == "earlier" and earlier.missing():
+        pytest.skip(earlier.missing())
+    moves = lab.Moves(make_cluster, nodes=1, mac=MAC, kernel_lease="off")
+    node = moves.cluster["n1"]
+    node.kill()
+    if release == "earlier":
+        node.programs = earlier.programs()
+    del moves.cluster.config["vip"]["web"]["mac"]
+    node.write_config(moves.cluster.config)
+    node.start()
+    moves.wait_holder("n1")
+    assert served_by(moves, moves.ns()) == {"n1"}
+    assert learnt(moves.net) == dict.fromkeys(lab.VIPS, moves.net.hosts["n1"].mac)
+    assert release == "earlier" or not tables(moves.ns("n1"))
+
+
+def test_on_a_macvlan_clients_are_served_and_status_warns(make_cluster):
+    cluster = make_cluster(1, vip={"web": {"interface": "lan", "mac": MAC}})
+    host = cluster.net.hosts["n1"]
+    host.ns.sysctl(net__ipv4__conf__eth0__arp_ignore=1)
+    host.ns.ip("link add lan link eth0 up type macvlan mode bridge",
+               f"addr add {host.v4}/16 dev lan", f"addr del {host.v4}/16 dev eth0")
+    cluster.start().wait_agreed("n1")
+    cluster.net.hosts[network.CLIENT].ns.run("ping", "-c1", "-w10", lab.VIPS[0])
+    assert "mac_refused" in cluster["n1"].status()["problem_codes"]
+    assert "macvlan's parent" in cluster["n1"].tool("status").stdout
+
+
 def test_a_reload_adds_changes_and_removes_the_mac_address(make_cluster):
     moves = lab.Moves(make_cluster, nodes=2)
     cluster = moves.cluster
@@ -121,7 +248,7 @@ def test_a_reload_adds_changes_and_removes_the_mac_address(make_cluster):
         cluster.wait_until(lambda: all(known_as(moves.ns(), vip) == [wanted] for vip in lab.VIPS),
                            f"the client has learnt {wanted}")
         assert served_by(moves, moves.ns()) == {"n1"}
-    assert not any(has_table(moves.ns(name)) or accepts(moves.ns(name), OTHER_MAC)
+    assert not any(tables(moves.ns(name)) or accepts(moves.ns(name), OTHER_MAC)
                    for name in moves.names)
 
 

@@ -246,13 +246,38 @@ static void judge_move(const struct view *view, const json_t *vip)
 /* A standby says so too: a router that pins the MAC address would not follow the VIP here. */
 static void judge_mac(const struct view *view, const json_t *vip)
 {
+    const char *name = facts_text_or(vip, "name", "?");
     const char *error = facts_text(vip, "mac_error");
 
-    if (error != NULL) {
+    if (error == NULL)
+        return;
+    if (facts_is(vip, "mac_fault", "macvlan")) {
+        problems_add(view, WARNING("mac_refused"),
+                     "VIP %s is on a macvlan on %s, which cannot receive its `mac`, so that node "
+                     "uses its own MAC address",
+                     name, view->self);
+        problems_remedy(view, "put the VIP on the macvlan's parent interface, or remove `mac`");
+    } else if (facts_is(vip, "mac_fault", "flooded")) {
+        problems_add(view, WARNING("mac_flooded"),
+                     "the kernel of %s refuses the bridge rules for `mac` of VIP %s (%s), so the "
+                     "bridge may copy the VIP's traffic to guests, or drop it",
+                     view->self, name, error);
+        problems_remedy(view, "give it a kernel with CONFIG_NF_TABLES_BRIDGE, and %s",
+                        advice_restart(view->facts, view->self).text);
+    } else if (facts_is(vip, "mac_fault", "unguarded")) {
+        problems_add(view, WARNING("mac_unguarded"),
+                     "the kernel of %s refuses the guard for `mac` of VIP %s (%s), so a router may "
+                     "learn that node's own MAC address if its daemon is killed",
+                     view->self, name, error);
+        problems_remedy(view,
+                        "stop the program that owns the nftables table vipgossip-guard-*, "
+                        "if there is one, and %s",
+                        advice_restart(view->facts, view->self).text);
+    } else {
         problems_add(view, WARNING("mac_refused"),
                      "the kernel of %s refuses the rules for `mac` of VIP %s (%s), so that node "
                      "uses its own MAC address",
-                     view->self, facts_text_or(vip, "name", "?"), error);
+                     view->self, name, error);
         problems_remedy(view, "give it Linux 5.16 or later with nftables, and %s",
                         advice_restart(view->facts, view->self).text);
     }

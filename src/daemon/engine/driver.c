@@ -267,12 +267,12 @@ void driver_on_keeper(void *arg, const struct ipc_message *message)
     }
     if (message->type == IPC_SWITCHED) {
         memset(engine->routes, 0, sizeof engine->routes);
-        memset(engine->mac_errors, 0, sizeof engine->mac_errors);
+        memset(engine->mac_notes, 0, sizeof engine->mac_notes);
         reload_on_switched(engine);
         return;
     }
     if (message->type == IPC_VIRTUAL_MAC) {
-        engine->mac_errors[message->vip] = message->error;
+        engine->mac_notes[message->vip] = (struct mac_note){message->reason, message->error};
         return;
     }
     if (message->type == IPC_ROUTE) {

@@ -231,7 +231,7 @@ static void on_status(void *arg, struct pack *pack)
         .services = engine->services,
         .assignments = engine->assignments,
         .routes = engine->routes,
-        .mac_errors = engine->mac_errors,
+        .macs = engine->mac_notes,
         .evidence = &engine->evidence,
         .causes = engine->causes,
         .deployment = engine->deployment,

@@ -271,11 +271,16 @@ static const char *move_error(const struct facts *facts, uint8_t index, const st
     return assignment->detail[0] != '\0' ? assignment->detail : "no reason given";
 }
 
-static const char *mac_error(const struct facts *facts, uint8_t index)
+static void pack_mac(const struct facts *facts, uint8_t index, struct pack *pack)
 {
-    const int32_t error = facts->mac_errors != NULL ? facts->mac_errors[index] : 0;
+    static const char *const faults[IPC_MAC_FAULT_COUNT] = {[IPC_MAC_REFUSED] = "refused",
+                                                            [IPC_MAC_MACVLAN] = "macvlan",
+                                                            [IPC_MAC_FLOODED] = "flooded",
+                                                            [IPC_MAC_UNGUARDED] = "unguarded"};
+    const struct mac_note told = facts->macs != NULL ? facts->macs[index] : (struct mac_note){0};
 
-    return error != 0 ? text_error(-error) : NULL;
+    pack_key_text(pack, "mac_fault", faults[told.fault]);
+    pack_key_text(pack, "mac_error", told.error != 0 ? text_error(-told.error) : NULL);
 }
 
 static void pack_routes(const struct facts *facts, const struct conf_vip *vip, struct pack *pack)
@@ -310,7 +315,7 @@ static void pack_vip(const struct facts *facts, uint8_t index, struct pack *pack
     pack_service(facts, index, pack);
     pack_routes(facts, vip, pack);
     pack_key_text(pack, "move_error", move_error(facts, index, &view));
-    pack_key_text(pack, "mac_error", mac_error(facts, index));
+    pack_mac(facts, index, pack);
     pack_key_text(pack, "group", vip->group[0] != '\0' ? vip->group : NULL);
     pack_key_text(pack, "mode", vip->mode == CONF_QUORUM ? "quorum" : "available");
     pack_key_text(pack, "state", vip_state_name(view.state));

@@ -14,6 +14,7 @@
 #include "engine/control.h"
 #include "engine/events.h"
 #include "engine/evidence.h"
+#include "engine/facts.h"
 #include "engine/keeper_link.h"
 #include "engine/parent_link.h"
 #include "engine/state_link.h"
@@ -81,7 +82,7 @@ struct engine {
     struct conf conf;
     struct ipc_message links[CONF_VIPS_MAX]; /* IPC_LINK of each VIP, as it was told last */
     int32_t routes[CONF_ROUTES_MAX];         /* -errno: why one is missing, as IPC_ROUTE says */
-    int32_t mac_errors[CONF_VIPS_MAX];       /* as IPC_VIRTUAL_MAC says */
+    struct mac_note mac_notes[CONF_VIPS_MAX];
     struct core_config core_config;
     struct core *core;
     struct wire wire;

@@ -2,7 +2,7 @@
 vg_library(keeper
   SOURCES addresses.c announce.c confine.c copies.c deadline.c engine_link.c followers.c gateway.c
           handover.c holding.c interfaces.c keeper.c link.c link_state.c listen.c lookup.c
-          metric.c
+          mac_leftovers.c mac_rules.c metric.c
           monitor.c neighbours.c network.c order.c outbox.c parent_link.c pinger.c placement.c
           probe.c reload.c reorder.c request.c routes.c seek.c services.c settle.c sibling.c
           start.c updates.c vip.c virtual_mac.c vrrp_watch.c will.c withdraw.c

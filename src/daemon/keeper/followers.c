@@ -9,6 +9,7 @@
 /* As the functions of followers.h. All but `add` may be NULL. */
 struct follower {
     void (*open)(struct keeper *keeper);
+    void (*close)(struct keeper *keeper);
     void (*remove_leftovers)(struct keeper *keeper);
     void (*add)(struct keeper *keeper, unsigned vip);
     void (*remove)(struct keeper *keeper, unsigned vip);
@@ -21,6 +22,7 @@ struct follower {
 /* Added in this order, and removed in the opposite one. */
 static const struct follower followers[] = {
     {.open = virtual_mac_open,
+     .close = virtual_mac_close,
      .add = virtual_mac_add,
      .remove = virtual_mac_remove,
      .after_reload = virtual_mac_after_reload,
@@ -49,6 +51,13 @@ void followers_open(struct keeper *keeper)
     for (size_t i = 0; i < COUNT; i++)
         if (followers[i].open != NULL)
             followers[i].open(keeper);
+}
+
+void followers_close(struct keeper *keeper)
+{
+    for (size_t i = COUNT; i-- > 0;)
+        if (followers[i].close != NULL)
+            followers[i].close(keeper);
 }
 
 void followers_remove_leftovers(struct keeper *keeper)

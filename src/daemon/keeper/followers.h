@@ -13,6 +13,8 @@ struct keeper;
 
 /* Opens what cannot be opened in the sandbox. */
 void followers_open(struct keeper *keeper);
+/* Removes what would outlive the process, once no address is left. */
+void followers_close(struct keeper *keeper);
 /* Removes what an earlier run left. May be called without followers_open(). */
 void followers_remove_leftovers(struct keeper *keeper);
 

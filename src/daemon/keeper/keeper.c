@@ -263,6 +263,8 @@ static int finish(struct keeper *keeper, bool removed)
     /* The will goes first: the kernel takes milliseconds to close a packet socket. */
     if (!stopped)
         send_will(keeper, removed, ended);
+    if (removed)
+        followers_close(keeper);
     listen_close(keeper);
     vrrp_watch_close(&keeper->vrrp_watch);
     pinger_close(&keeper->pinger);

@@ -33,6 +33,8 @@
  *   sibling      other interfaces of this host on the link of a VIP
  *   vrrp_watch   hears keepalived release an address
  *   virtual_mac  a follower: the MAC address that moves with a VIP
+ *   mac_rules    its nftables tables
+ *   mac_leftovers  removes the one that a killed keeper leaves
  *   addresses    the state of each address, and batches of changes
  *   interfaces   the state of each interface
  *   engine_link  sends to the engine

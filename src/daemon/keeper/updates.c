@@ -100,6 +100,7 @@ static void note(void *arg, struct nlmsghdr *message)
         break;
     case RTM_NEWLINK:
     case RTM_DELLINK:
+        virtual_mac_note_link(keeper);
         if (kernel_link_parse(message, &link)) {
             link_state_note(keeper, &link, message->nlmsg_type == RTM_DELLINK);
             sibling_note_link(keeper, &link, message->nlmsg_type == RTM_DELLINK);

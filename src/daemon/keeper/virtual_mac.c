@@ -9,201 +9,20 @@
 #include "host/packet.h"
 #include "log/log.h"
 #include "nftables/expression.h"
-#include "nftables/transaction.h"
 
 #include <errno.h>
 #include <linux/if_ether.h>
-#include <linux/if_packet.h>
-#include <netinet/icmp6.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define HOLD_EVERY_NS NS_PER_S
-#define HOLD_NS       (3 * NS_PER_S)
+#define NEW_PORT_NS    (10 * NS_PER_MS) /* changes of links come in bursts */
+#define CHECK_EVERY_NS (100 * NS_PER_MS)
+#define VLAN_DEPTH_MAX 8
 
-/* Until the switches have heard the next holder, they deliver here what a planned move must not
- * lose: packets of kept connections, and those that this host routes. */
-#define LINGER_NS (300 * NS_PER_MS)
+/* A fingerprint that matches nothing, because the others are odd or 0. */
+#define FINGERPRINT_STALE 2U
 
-#define HOOK_EGRESS 1      /* NF_NETDEV_EGRESS of Linux 5.16 */
-#define PRIORITY    (-510) /* before the rules of kept connections, which want pkttype host */
-#define COLLECT_MS  60000  /* expired elements do no harm, so the kernel need not wake for them */
-
-#define SET_HELD     "held"
-#define CHAIN_SWITCH "hold"
-#define CHAIN_ARP    "resolve4"
-#define CHAIN_ND     "resolve6"
-
-/* The kernel sends the option with the MAC address first. */
-#define ARP_SENDER_MAC FIELD_NETWORK(8, ETH_ALEN)
-#define ARP_SENDER     FIELD_NETWORK(14, 4)
-#define ARP_TARGET     FIELD_NETWORK(24, 4)
-#define RARP_TAG       FIELD_NETWORK(FRAME_RARP_TAG_AT, 4)
-#define IP6_SOURCE     FIELD_NETWORK(8, 16)
-#define IP6_TO_FIRST   FIELD_NETWORK(24, 1)
-#define ND_TYPE        FIELD_TRANSPORT(0, 1)
-#define ND_CHECKSUM_AT 2
-#define ND_TARGET      FIELD_TRANSPORT(8, 16)
-#define ND_OPTION      FIELD_TRANSPORT(24, 1)
-#define ND_OPTION_MAC  FIELD_TRANSPORT(26, ETH_ALEN)
-
-/* VIPs of one group may share the MAC address, so each has tags of its own. */
-static uint32_t tag_of(const struct virtual_mac *state, bool holds)
-{
-    return holds ? state->id : ~state->id;
-}
-
-/* --- the table --- */
-
-static void match_byte(struct nftnl_rule *rule, struct field field, uint32_t operation,
-                       uint8_t value)
-{
-    expression_match(rule, field, operation, &value);
-}
-
-static void match_in_set(struct nftnl_rule *rule, struct field field, const char *set)
-{
-    expression_load(rule, field, NFT_REG_1);
-    (void)expression_look_up(rule, set);
-}
-
-/* `key`: NFT_META_IIF or NFT_META_OIF. */
-static void match_held(struct nftnl_rule *rule, uint32_t key)
-{
-    expression_load_meta(rule, key);
-    (void)expression_look_up(rule, SET_HELD);
-}
-
-static void put_switch(struct transaction *work, const struct virtual_mac *state, bool holds)
-{
-    const uint32_t tag = htonl(tag_of(state, holds));
-    struct nftnl_rule *rule = transaction_add_rule(work, CHAIN_SWITCH);
-
-    expression_match(rule, RARP_TAG, NFT_CMP_EQ, &tag);
-    expression_load_meta(rule, NFT_META_OIF);
-    nftnl_expr_set_u64(expression_insert(rule, NFT_DYNSET_OP_UPDATE, SET_HELD),
-                       NFTNL_EXPR_DYNSET_TIMEOUT, (holds ? HOLD_NS : LINGER_NS) / NS_PER_MS);
-    if (!holds)
-        expression_decide(rule, NF_DROP, NULL);
-}
-
-/* The reply to a probe, whose target is 0.0.0.0, keeps its Ethernet source: that tells the other
- * nodes who has replied. The keeper's own announcements name the MAC address already. */
-static void put_arp(struct transaction *work, const uint8_t *mac)
-{
-    struct nftnl_rule *rule = transaction_add_rule(work, CHAIN_ARP);
-
-    expression_match_ethertype(rule, ETH_P_ARP);
-    match_in_set(rule, ARP_SENDER, TRANSACTION_SET_IPV4);
-    expression_match(rule, ARP_SENDER_MAC, NFT_CMP_NEQ, mac);
-    (void)expression_set(rule, ARP_SENDER_MAC, mac);
-    expression_match(rule, ARP_TARGET, NFT_CMP_NEQ, &(uint32_t){0});
-    (void)expression_set(rule, FIELD_MAC_SOURCE, mac);
-}
-
-/* Begins a rule for advertisements about the VIP, or for solicitations from it. */
-static struct nftnl_rule *add_nd_rule(struct transaction *work, uint8_t type)
-{
-    struct nftnl_rule *rule = transaction_add_rule(work, CHAIN_ND);
-
-    expression_match_ethertype(rule, ETH_P_IPV6);
-    match_byte(rule, ND_TYPE, NFT_CMP_EQ, type);
-    match_in_set(rule, type == ND_NEIGHBOR_ADVERT ? ND_TARGET : IP6_SOURCE, TRANSACTION_SET_IPV6);
-    return rule;
-}
-
-static void set_option(struct nftnl_rule *rule, uint8_t option, const uint8_t *mac)
-{
-    struct nftnl_expr *store;
-
-    match_byte(rule, ND_OPTION, NFT_CMP_EQ, option);
-    store = expression_set(rule, ND_OPTION_MAC, mac);
-    nftnl_expr_set_u32(store, NFTNL_EXPR_PAYLOAD_CSUM_TYPE, NFT_PAYLOAD_CSUM_INET);
-    nftnl_expr_set_u32(store, NFTNL_EXPR_PAYLOAD_CSUM_OFFSET, ND_CHECKSUM_AT);
-}
-
-/* As with ARP, the reply to a probe keeps its Ethernet source. It goes to a multicast address. */
-static void put_nd(struct transaction *work, const uint8_t *mac)
-{
-    struct nftnl_rule *rule;
-
-    set_option(add_nd_rule(work, ND_NEIGHBOR_ADVERT), ND_OPT_TARGET_LINKADDR, mac);
-
-    rule = add_nd_rule(work, ND_NEIGHBOR_ADVERT);
-    match_byte(rule, IP6_TO_FIRST, NFT_CMP_NEQ, 0xff);
-    (void)expression_set(rule, FIELD_MAC_SOURCE, mac);
-
-    rule = add_nd_rule(work, ND_NEIGHBOR_SOLICIT);
-    set_option(rule, ND_OPT_SOURCE_LINKADDR, mac);
-    (void)expression_set(rule, FIELD_MAC_SOURCE, mac);
-}
-
-/* With the interface's own MAC address, a frame also passes a macvlan that keepalived has left. */
-static void put_ingress(struct transaction *work, const struct interface *interface,
-                        const uint8_t *mac)
-{
-    const struct transaction_hook hook = {NF_NETDEV_INGRESS, PRIORITY, interface->name};
-    struct nftnl_rule *rule;
-    struct nftnl_expr *type;
-    char chain[32];
-
-    (void)snprintf(chain, sizeof(chain), "ingress%u", interface->ifindex);
-    transaction_add_chain(work, chain, &hook);
-    rule = transaction_add_rule(work, chain);
-    expression_match(rule, FIELD_MAC_DESTINATION, NFT_CMP_EQ, mac);
-    match_held(rule, NFT_META_IIF);
-    expression_load_value(rule, &(uint8_t){PACKET_HOST}, 1);
-    type = expression_add(rule, "meta");
-    nftnl_expr_set_u32(type, NFTNL_EXPR_META_KEY, NFT_META_PKTTYPE);
-    nftnl_expr_set_u32(type, NFTNL_EXPR_META_SREG, NFT_REG_1);
-    (void)expression_set(rule, FIELD_MAC_DESTINATION, interface->mac);
-}
-
-static void put_egress(struct transaction *work, const struct interface *interface)
-{
-    const struct transaction_hook hook = {HOOK_EGRESS, PRIORITY, interface->name};
-    struct nftnl_rule *rule;
-    char chain[32];
-
-    (void)snprintf(chain, sizeof(chain), "egress%u", interface->ifindex);
-    transaction_add_chain(work, chain, &hook);
-    rule = transaction_add_rule(work, chain);
-    expression_match_ethertype(rule, ETH_P_RARP);
-    expression_decide(rule, NFT_GOTO, CHAIN_SWITCH);
-
-    rule = transaction_add_rule(work, chain);
-    expression_match_ethertype(rule, ETH_P_ARP);
-    match_held(rule, NFT_META_OIF);
-    expression_decide(rule, NFT_GOTO, CHAIN_ARP);
-
-    rule = transaction_add_rule(work, chain);
-    expression_match_ethertype(rule, ETH_P_IPV6);
-    expression_match_protocol(rule, IPPROTO_ICMPV6);
-    match_held(rule, NFT_META_OIF);
-    expression_decide(rule, NFT_GOTO, CHAIN_ND);
-}
-
-static void put_shared(struct transaction *work, const struct conf *conf, unsigned vip,
-                       const struct virtual_mac *state)
-{
-    struct nftnl_set *held = transaction_set(work, SET_HELD);
-
-    transaction_add_table(work);
-    nftnl_set_set_u32(held, NFTNL_SET_FLAGS, NFT_SET_EVAL | NFT_SET_TIMEOUT);
-    nftnl_set_set_u32(held, NFTNL_SET_KEY_TYPE, TRANSACTION_TYPE_IFINDEX);
-    nftnl_set_set_u32(held, NFTNL_SET_KEY_LEN, sizeof(uint32_t));
-    nftnl_set_set_u32(held, NFTNL_SET_GC_INTERVAL, COLLECT_MS);
-    transaction_add_set(work, held);
-    transaction_add_addresses(work, conf, vip);
-    transaction_add_chain(work, CHAIN_SWITCH, NULL);
-    transaction_add_chain(work, CHAIN_ARP, NULL);
-    transaction_add_chain(work, CHAIN_ND, NULL);
-    put_switch(work, state, true);
-    put_switch(work, state, false);
-    put_arp(work, state->mac);
-    put_nd(work, state->mac);
-}
+/* --- the tables --- */
 
 /* Returns a bit per entry of keeper->interfaces on which the VIP's MAC address is wanted. */
 static uint32_t interfaces_of(struct keeper *keeper, unsigned vip)
@@ -224,7 +43,7 @@ static uint32_t interfaces_of(struct keeper *keeper, unsigned vip)
     return interfaces;
 }
 
-/* Covers all that create_table() reads. 0: no table is wanted. */
+/* Covers all that create_tables() reads. 0: no table is wanted. */
 static uint32_t fingerprint_of(struct keeper *keeper, unsigned vip)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
@@ -235,6 +54,7 @@ static uint32_t fingerprint_of(struct keeper *keeper, unsigned vip)
         return 0;
     hash = fnv_add(FNV_START, section->name, strlen(section->name));
     hash = fnv_add(hash, section->mac, sizeof(section->mac));
+    hash = fnv_add(hash, &section->kernel_lease_s, sizeof(section->kernel_lease_s));
     hash = fnv_add(hash, &keeper->conf.addresses[section->address_first],
                    section->address_count * sizeof(struct conf_address));
     for (; left != 0; left &= left - 1) {
@@ -247,36 +67,173 @@ static uint32_t fingerprint_of(struct keeper *keeper, unsigned vip)
     return hash | 1;
 }
 
-static int create_table(struct keeper *keeper, unsigned vip, char *buffer)
+static struct mac_plan plan_of(struct keeper *keeper, unsigned vip)
 {
-    const struct conf_vip *section = &keeper->conf.vips[vip];
-    struct virtual_mac *state = &keeper->virtual_macs.vips[vip];
-    struct transaction work = transaction_begin(buffer, state->table);
+    return (struct mac_plan){&keeper->conf, vip, keeper->interfaces, interfaces_of(keeper, vip)};
+}
 
-    transaction_name_table(VIRTUAL_MAC_PREFIX, &keeper->conf.addresses[section->address_first],
-                           state->table, sizeof(state->table));
-    state->id = name_id(section->name);
-    memcpy(state->mac, section->mac, sizeof(state->mac));
-    put_shared(&work, &keeper->conf, vip, state);
-    for (uint32_t left = interfaces_of(keeper, vip); left != 0; left &= left - 1) {
-        const struct interface *interface = &keeper->interfaces[__builtin_ctz(left)];
+static void name_table(const struct keeper *keeper, unsigned vip, const char *prefix,
+                       char ret[static MAC_RULES_NAME_BYTES])
+{
+    transaction_name_table(prefix, &keeper->conf.addresses[keeper->conf.vips[vip].address_first],
+                           ret, MAC_RULES_NAME_BYTES);
+}
 
-        state->ifindexes[state->interface_count++] = interface->ifindex;
-        put_ingress(&work, interface, state->mac);
-        put_egress(&work, interface);
+/* What the frames for a VIP pass on their way to its interfaces. */
+struct below {
+    bool bridge;
+    bool macvlan; /* which does not pass them */
+};
+
+static struct below look_below(struct keeper *keeper, const struct mac_plan *plan)
+{
+    struct below below = {0};
+
+    for (uint32_t left = plan->used; left != 0; left &= left - 1) {
+        struct kernel_link link = {.vlan_of = plan->interfaces[__builtin_ctz(left)].ifindex};
+
+        for (unsigned depth = 0; link.vlan_of != 0 && depth < VLAN_DEPTH_MAX; depth++)
+            (void)rtnetlink_get_link(&keeper->netlink, link.vlan_of, &link);
+        below.bridge |= strcmp(link.kind, "bridge") == 0;
+        below.macvlan |=
+            link.only_own_mac && memcmp(link.mac, plan->conf->vips[plan->vip].mac, ETH_ALEN) != 0;
     }
+    return below;
+}
+
+static int create_table(struct keeper *keeper, const struct mac_plan *plan, uint8_t family,
+                        char *buffer)
+{
+    struct transaction work = transaction_begin(buffer, keeper->virtual_macs.vips[plan->vip].table);
+
+    work.family = family;
+    transaction_add_table(&work);
+    if (family == NFPROTO_BRIDGE)
+        mac_rules_put_bridge(&work, plan);
+    else
+        mac_rules_put_link(&work, plan);
     return transaction_commit(&work, &keeper->virtual_macs.netfilter);
+}
+
+/* Replaces a guard that an earlier run has left. */
+static int try_guard(struct keeper *keeper, const struct mac_plan *plan, char *buffer)
+{
+    struct netlink *netfilter = &keeper->virtual_macs.netfilter;
+    const struct virtual_mac *state = &keeper->virtual_macs.vips[plan->vip];
+    struct transaction work = transaction_begin(buffer, state->guard);
+
+    if (transaction_find_table(netfilter, state->guard) == 0)
+        transaction_delete_table(&work, NFPROTO_NETDEV);
+    transaction_add_lasting_table(&work, !state->guard_is_exposed);
+    mac_rules_put_guard(&work, plan);
+    return transaction_commit(&work, netfilter);
+}
+
+static void note_fault(struct keeper *keeper, unsigned vip, enum ipc_mac_fault kind, int error)
+{
+    static const char *const texts[IPC_MAC_FAULT_COUNT][2] = {
+        [IPC_MAC_REFUSED] = {"cannot use", "using the interface's own MAC address instead (`mac` "
+                                           "needs Linux 5.16 or later with nftables)"},
+        [IPC_MAC_MACVLAN] = {"cannot use", "using the interface's own MAC address instead (a "
+                                           "macvlan receives no other)"},
+        [IPC_MAC_FLOODED] = {"cannot add the bridge rules for",
+                             "the bridge may copy the VIP's traffic to guests, or drop it"},
+        [IPC_MAC_UNGUARDED] = {"cannot add the guard for",
+                               "a router may learn the interface's own MAC address if the daemon "
+                               "is killed"},
+    };
+    const struct conf_vip *section = &keeper->conf.vips[vip];
+    char mac[CONF_MAC_TEXT];
+
+    keeper->virtual_macs.vips[vip].fault = (struct virtual_mac_fault){kind, error};
+    log_error("vip %s: %s mac %s: %s; %s", section->name, texts[kind][0],
+              conf_mac_text(section->mac, mac), strerror(-error), texts[kind][1]);
+}
+
+static void create_guard(struct keeper *keeper, const struct mac_plan *plan, char *buffer)
+{
+    struct virtual_mac *state = &keeper->virtual_macs.vips[plan->vip];
+    int result;
+
+    name_table(keeper, plan->vip, MAC_RULES_GUARD_PREFIX, state->guard);
+    result = try_guard(keeper, plan, buffer);
+    if (result == -EOPNOTSUPP && !state->guard_is_exposed) {
+        state->guard_is_exposed = true;
+        result = try_guard(keeper, plan, buffer);
+    }
+    if (result < 0) {
+        state->guard[0] = '\0';
+        note_fault(keeper, plan->vip, IPC_MAC_UNGUARDED, result);
+    }
+}
+
+static void note_plan(struct virtual_mac *state, const struct mac_plan *plan)
+{
+    state->id = name_id(plan->conf->vips[plan->vip].name);
+    memcpy(state->mac, plan->conf->vips[plan->vip].mac, sizeof(state->mac));
+    for (uint32_t left = plan->used; left != 0; left &= left - 1) {
+        const struct interface *interface = &plan->interfaces[__builtin_ctz(left)];
+
+        state->interfaces[state->interface_count].ifindex = interface->ifindex;
+        memcpy(state->interfaces[state->interface_count++].mac, interface->mac, ETH_ALEN);
+    }
+}
+
+static void create_tables(struct keeper *keeper, unsigned vip, char *buffer)
+{
+    struct virtual_mac *state = &keeper->virtual_macs.vips[vip];
+    const struct mac_plan plan = plan_of(keeper, vip);
+    const struct below below = look_below(keeper, &plan);
+    int result = below.macvlan ? -EOPNOTSUPP : keeper->virtual_macs.error;
+
+    name_table(keeper, vip, MAC_RULES_PREFIX, state->table);
+    if (result == 0)
+        result = create_table(keeper, &plan, NFPROTO_NETDEV, buffer);
+    if (result < 0) {
+        state->table[0] = '\0';
+        note_fault(keeper, vip, below.macvlan ? IPC_MAC_MACVLAN : IPC_MAC_REFUSED, result);
+        return;
+    }
+    note_plan(state, &plan);
+    create_guard(keeper, &plan, buffer);
+    if (!below.bridge)
+        return;
+    result = create_table(keeper, &plan, NFPROTO_BRIDGE, buffer);
+    state->has_bridge_table = result == 0;
+    if (result < 0)
+        note_fault(keeper, vip, IPC_MAC_FLOODED, result);
+}
+
+static void delete_table(struct keeper *keeper, const char *name, uint8_t family, char *buffer)
+{
+    struct transaction work = transaction_begin(buffer, name);
+
+    transaction_delete_table(&work, family);
+    (void)transaction_commit(&work, &keeper->virtual_macs.netfilter);
+}
+
+/* Asks first, because the kernel takes long to refuse a transaction. */
+static void delete_guard(struct keeper *keeper, const struct virtual_mac *state, char *buffer)
+{
+    if (state->guard[0] != '\0' &&
+        transaction_find_table(&keeper->virtual_macs.netfilter, state->guard) == 0)
+        delete_table(keeper, state->guard, NFPROTO_NETDEV, buffer);
 }
 
 /* --- on and off --- */
 
-static void send_frames(const struct keeper *keeper, const struct virtual_mac *state, bool holds)
+/* "Release" comes from the interface's own MAC address, so that no switch learns from it. */
+static void send_order(const struct keeper *keeper, struct virtual_mac *state, enum mac_order order)
 {
-    struct frame frame;
+    for (unsigned i = 0; i < state->interface_count; i++) {
+        const uint8_t *own = state->interfaces[i].mac;
+        struct frame frame;
 
-    frame_rarp(state->mac, tag_of(state, holds), &frame);
-    for (unsigned i = 0; i < state->interface_count; i++)
-        (void)packet_send(keeper->packet_fd, state->ifindexes[i], &frame, 1);
+        frame_rarp(order == MAC_RELEASE ? own : state->mac, mac_rules_tag(state->id, order), own,
+                   &frame);
+        (void)packet_send(keeper->packet_fd, state->interfaces[i].ifindex, &frame, 1);
+    }
+    state->was_held_long |= order == MAC_HOLD_LONG;
 }
 
 /* A network card passes only the MAC addresses in its filter. The entry belongs to the socket. */
@@ -287,8 +244,16 @@ static void set_phase(const struct keeper *keeper, struct virtual_mac *state,
 
     if (accepts != (state->phase != VIRTUAL_MAC_OFF))
         for (unsigned i = 0; i < state->interface_count; i++)
-            (void)packet_accept_mac(keeper->packet_fd, state->ifindexes[i], state->mac, accepts);
+            (void)packet_accept_mac(keeper->packet_fd, state->interfaces[i].ifindex, state->mac,
+                                    accepts);
     state->phase = phase;
+}
+
+/* Addresses that were given more than `kernel_lease` are to outlast a stall, and so is their MAC
+ * address. */
+static enum mac_order order_for(const struct vip *vip)
+{
+    return vip->lifetime_ns > vip->kernel_lease_ns ? MAC_HOLD_LONG : MAC_HOLD;
 }
 
 /* A late frame would take the MAC address from the next holder. */
@@ -299,40 +264,41 @@ static void hold(struct keeper *keeper, unsigned vip)
     if (state->table[0] == '\0')
         return;
     set_phase(keeper, state, VIRTUAL_MAC_HELD);
-    state->due_ns = clock_now_ns() + HOLD_EVERY_NS;
+    state->order = order_for(&keeper->vips[vip]);
+    state->due_ns = clock_now_ns() + MAC_RULES_HOLD_EVERY_MS * NS_PER_MS;
     if (vip_may_claim(&keeper->vips[vip], clock_now_ns()))
-        send_frames(keeper, state, true);
+        send_order(keeper, state, state->order);
+}
+
+/* An interface or port that was down has missed "release", and a long hold would go on there. New
+ * tables hold nothing. */
+static void stop_lingering(const struct keeper *keeper, struct virtual_mac *state)
+{
+    set_phase(keeper, state, VIRTUAL_MAC_OFF);
+    if (state->was_held_long)
+        state->fingerprint = FINGERPRINT_STALE;
 }
 
 /* --- following the configuration and the interfaces --- */
 
-static void delete_table(struct keeper *keeper, struct virtual_mac *state, char *buffer)
+static void delete_tables(struct keeper *keeper, struct virtual_mac *state, char *buffer)
 {
-    struct transaction work = transaction_begin(buffer, state->table);
-
     set_phase(keeper, state, VIRTUAL_MAC_OFF);
-    transaction_delete_table(&work, NFPROTO_NETDEV);
+    if (state->has_bridge_table)
+        delete_table(keeper, state->table, NFPROTO_BRIDGE, buffer);
     if (state->table[0] != '\0')
-        (void)transaction_commit(&work, &keeper->virtual_macs.netfilter);
-    *state = (struct virtual_mac){0};
+        delete_table(keeper, state->table, NFPROTO_NETDEV, buffer);
+    delete_guard(keeper, state, buffer);
+    *state = (struct virtual_mac){.guard_is_exposed = state->guard_is_exposed};
 }
 
 static void rebuild(struct keeper *keeper, unsigned vip, char *buffer)
 {
     struct virtual_mac *state = &keeper->virtual_macs.vips[vip];
-    int result = keeper->virtual_macs.error;
-    char text[CONF_MAC_TEXT];
 
     state->fingerprint = fingerprint_of(keeper, vip);
-    if (state->fingerprint != 0 && result == 0)
-        result = create_table(keeper, vip, buffer);
-    if (state->fingerprint != 0 && result < 0) {
-        *state = (struct virtual_mac){.fingerprint = state->fingerprint, .error = result};
-        log_error("vip %s: cannot use mac %s: %s; using the interface's own MAC address instead "
-                  "(`mac` needs Linux 5.16 or later with nftables)",
-                  keeper->conf.vips[vip].name, conf_mac_text(keeper->conf.vips[vip].mac, text),
-                  strerror(-result));
-    }
+    if (state->fingerprint != 0)
+        create_tables(keeper, vip, buffer);
     if (keeper->vips[vip].phase == VIP_HELD) {
         hold(keeper, vip);
         sweep_start(&keeper->vips[vip].announce);
@@ -353,15 +319,61 @@ static void update_tables(struct keeper *keeper)
     if (buffer == NULL)
         return;
     for (uint32_t left = stale; left != 0; left &= left - 1)
-        delete_table(keeper, &keeper->virtual_macs.vips[__builtin_ctz(left)], buffer);
+        delete_tables(keeper, &keeper->virtual_macs.vips[__builtin_ctz(left)], buffer);
     for (uint32_t left = stale; left != 0; left &= left - 1)
         rebuild(keeper, (unsigned)__builtin_ctz(left), buffer);
     free(buffer);
 }
 
+static void restore_guard(struct keeper *keeper, unsigned vip)
+{
+    const struct mac_plan plan = plan_of(keeper, vip);
+    char *buffer = malloc(NETLINK_SEND_BYTES);
+
+    if (buffer == NULL)
+        return;
+    create_guard(keeper, &plan, buffer);
+    free(buffer);
+    if (keeper->virtual_macs.vips[vip].phase == VIRTUAL_MAC_HELD)
+        hold(keeper, vip);
+}
+
+/* Runs when the keeper is awake anyway, which a holder's is for each heartbeat. */
+static void check_guards(struct keeper *keeper)
+{
+    struct virtual_macs *macs = &keeper->virtual_macs;
+
+    if (clock_now_ns() < macs->check_ns)
+        return;
+    macs->check_ns = clock_now_ns() + CHECK_EVERY_NS;
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
+        if (macs->vips[vip].guard_is_exposed && macs->vips[vip].guard[0] != '\0' &&
+            transaction_find_table(&macs->netfilter, macs->vips[vip].guard) == -ENOENT)
+            restore_guard(keeper, vip);
+}
+
+/* An earlier run may have left a guard for any VIP, even one that has no `mac` now. It counts as an
+ * outdated table, which goes in the first turn: after the addresses that it keeps silent. */
 void virtual_mac_open(struct keeper *keeper)
 {
-    keeper->virtual_macs.error = netlink_open(&keeper->virtual_macs.netfilter, NETLINK_NETFILTER);
+    struct virtual_macs *macs = &keeper->virtual_macs;
+
+    macs->error = netlink_open(&macs->netfilter, NETLINK_NETFILTER);
+    for (unsigned vip = 0; macs->error == 0 && vip < keeper->conf.vip_count; vip++) {
+        if (keeper->conf.vips[vip].address_count == 0)
+            continue;
+        name_table(keeper, vip, MAC_RULES_GUARD_PREFIX, macs->vips[vip].guard);
+        macs->vips[vip].fingerprint = FINGERPRINT_STALE;
+    }
+}
+
+void virtual_mac_close(struct keeper *keeper)
+{
+    char *buffer = malloc(NETLINK_SEND_BYTES);
+
+    for (unsigned vip = 0; buffer != NULL && vip < CONF_VIPS_MAX; vip++)
+        delete_guard(keeper, &keeper->virtual_macs.vips[vip], buffer);
+    free(buffer);
 }
 
 void virtual_mac_add(struct keeper *keeper, unsigned vip)
@@ -381,35 +393,56 @@ void virtual_mac_remove(struct keeper *keeper, unsigned vip)
 
     if (state->phase != VIRTUAL_MAC_HELD)
         return;
-    send_frames(keeper, state, false);
+    send_order(keeper, state, MAC_RELEASE);
     set_phase(keeper, state, VIRTUAL_MAC_LINGERS);
-    state->due_ns = clock_now_ns() + LINGER_NS;
+    state->due_ns = clock_now_ns() + MAC_RULES_LINGER_MS * NS_PER_MS;
+}
+
+void virtual_mac_note_link(struct keeper *keeper)
+{
+    const uint64_t soon_ns = clock_now_ns() + NEW_PORT_NS;
+
+    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++) {
+        struct virtual_mac *state = &keeper->virtual_macs.vips[vip];
+
+        if (state->phase == VIRTUAL_MAC_HELD && state->has_bridge_table && soon_ns < state->due_ns)
+            state->due_ns = soon_ns;
+    }
+}
+
+/* A new lifetime of the addresses cannot wait for the next "hold". */
+static uint64_t due_ns(const struct keeper *keeper, unsigned vip)
+{
+    const struct virtual_mac *state = &keeper->virtual_macs.vips[vip];
+
+    if (state->phase == VIRTUAL_MAC_HELD && state->order != order_for(&keeper->vips[vip]))
+        return 0;
+    return state->phase == VIRTUAL_MAC_OFF ? CLOCK_NEVER_NS : state->due_ns;
 }
 
 uint64_t virtual_mac_next_ns(const struct keeper *keeper)
 {
     uint64_t next_ns = CLOCK_NEVER_NS;
 
-    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++) {
-        const struct virtual_mac *state = &keeper->virtual_macs.vips[vip];
-
-        if (state->phase != VIRTUAL_MAC_OFF && state->due_ns < next_ns)
-            next_ns = state->due_ns;
-    }
+    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
+        if (due_ns(keeper, vip) < next_ns)
+            next_ns = due_ns(keeper, vip);
     return next_ns;
 }
 
-static void tell_errors(struct keeper *keeper)
+static void tell_faults(struct keeper *keeper)
 {
     struct virtual_macs *macs = &keeper->virtual_macs;
 
     for (uint16_t vip = 0; vip < keeper->conf.vip_count; vip++) {
-        const int error = macs->vips[vip].error;
+        const struct virtual_mac_fault fault = macs->vips[vip].fault;
 
-        if (error != macs->told[vip])
-            engine_link_send(
-                keeper, &(struct ipc_message){.type = IPC_VIRTUAL_MAC, .vip = vip, .error = error});
-        macs->told[vip] = error;
+        if (fault.kind != macs->told[vip].kind || fault.error != macs->told[vip].error)
+            engine_link_send(keeper, &(struct ipc_message){.type = IPC_VIRTUAL_MAC,
+                                                           .vip = vip,
+                                                           .reason = (uint16_t)fault.kind,
+                                                           .error = fault.error});
+        macs->told[vip] = fault;
     }
 }
 
@@ -421,18 +454,19 @@ void virtual_mac_after_reload(struct keeper *keeper)
 
 void virtual_mac_due(struct keeper *keeper)
 {
-    update_tables(keeper);
-    tell_errors(keeper);
     for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++) {
         struct virtual_mac *state = &keeper->virtual_macs.vips[vip];
 
-        if (state->phase == VIRTUAL_MAC_OFF || clock_now_ns() < state->due_ns)
-            continue;
-        if (state->phase == VIRTUAL_MAC_HELD)
-            hold(keeper, vip);
-        else
-            set_phase(keeper, state, VIRTUAL_MAC_OFF);
+        if (state->phase == VIRTUAL_MAC_LINGERS && clock_now_ns() >= state->due_ns)
+            stop_lingering(keeper, state);
     }
+    update_tables(keeper);
+    check_guards(keeper);
+    tell_faults(keeper);
+    for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
+        if (keeper->virtual_macs.vips[vip].phase == VIRTUAL_MAC_HELD &&
+            clock_now_ns() >= due_ns(keeper, vip))
+            hold(keeper, vip);
 }
 
 const uint8_t *virtual_mac_in_use(const struct keeper *keeper, unsigned vip)

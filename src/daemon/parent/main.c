@@ -10,6 +10,7 @@
 #include "conf/environment.h"
 #include "conns/connections.h"
 #include "host/adapt.h"
+#include "keeper/process.h"
 #include "launch/reader.h"
 #include "log/log.h"
 #include "sandbox/sandbox.h"
@@ -105,11 +106,15 @@ static int run(const struct options *options, struct ipc_setup *setup, struct la
 static int clean_up(void)
 {
     const int result = connections_clean_up();
+    const int guards = keeper_remove_guards();
 
     if (result < 0)
         log_error("cannot remove the devices and routing rules of kept connections: %s",
                   strerror(-result));
-    return result < 0 ? START_EXIT_FAILED : START_EXIT_OK;
+    if (guards < 0)
+        log_error("cannot remove the nftables tables of virtual MAC addresses: %s",
+                  strerror(-guards));
+    return result < 0 || guards < 0 ? START_EXIT_FAILED : START_EXIT_OK;
 }
 
 int main(int argc, char *argv[])

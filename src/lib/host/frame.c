@@ -119,7 +119,8 @@ void frame_link(const struct frame_link *link, struct frame *ret)
     ret->length = LINK_FRAME_BYTES;
 }
 
-void frame_rarp(const uint8_t mac[static FRAME_MAC_BYTES], uint32_t tag, struct frame *ret)
+void frame_rarp(const uint8_t mac[static FRAME_MAC_BYTES], uint32_t tag,
+                const uint8_t own[static FRAME_MAC_BYTES], struct frame *ret)
 {
     static const uint8_t no_address[4];
 
@@ -128,6 +129,7 @@ void frame_rarp(const uint8_t mac[static FRAME_MAC_BYTES], uint32_t tag, struct 
     memcpy(ret->bytes + AT_ARP_TARGET_MAC, mac, FRAME_MAC_BYTES);
     put_u16(ret->bytes + AT_PAYLOAD + FRAME_RARP_TAG_AT, tag >> 16);
     put_u16(ret->bytes + AT_PAYLOAD + FRAME_RARP_TAG_AT + 2, tag & 0xffff);
+    memcpy(ret->bytes + AT_PAYLOAD + FRAME_RARP_OWN_AT, own, FRAME_MAC_BYTES);
     ret->length = LINK_FRAME_BYTES;
 }
 

@@ -124,15 +124,24 @@ static bool is_mode_alb(struct nlattr *bond_info)
     return mode != NULL && nla_len(mode) >= 1 && nla_get_u8(mode) == BOND_MODE_ALB;
 }
 
+/* In the modes passthru and source, a macvlan gets frames whatever their destination. */
+static bool selects_by_destination(struct nlattr *macvlan_info)
+{
+    const uint32_t mode =
+        netlink_get_u32(find_nested(find_nested(macvlan_info, IFLA_INFO_DATA), IFLA_MACVLAN_MODE));
+
+    return mode != MACVLAN_MODE_PASSTHRU && mode != MACVLAN_MODE_SOURCE;
+}
+
 bool kernel_link_parse(struct nlmsghdr *message, struct kernel_link *ret)
 {
-    struct nlattr *attributes[IFLA_AF_SPEC + 1] = {NULL};
+    struct nlattr *attributes[IFLA_LINK_NETNSID + 1] = {NULL};
     struct kernel_link found = {0};
     uint8_t state = IF_OPER_UNKNOWN;
     struct ifinfomsg header;
     char kind[16];
 
-    if (nlmsg_parse(message, sizeof(header), attributes, IFLA_AF_SPEC, NULL) < 0)
+    if (nlmsg_parse(message, sizeof(header), attributes, IFLA_LINK_NETNSID, NULL) < 0)
         return false;
     memcpy(&header, nlmsg_data(message), sizeof(header));
     if (header.ifi_family != AF_UNSPEC || header.ifi_index <= 0 || attributes[IFLA_IFNAME] == NULL)
@@ -153,6 +162,10 @@ bool kernel_link_parse(struct nlmsghdr *message, struct kernel_link *ret)
         found.port_of = found.master;
     found.in_bond = found.port_of != 0 && (header.ifi_flags & IFF_SLAVE) != 0;
     found.balances_arp = strcmp(found.kind, "bond") == 0 && is_mode_alb(attributes[IFLA_LINKINFO]);
+    if (strcmp(found.kind, "vlan") == 0 && attributes[IFLA_LINK_NETNSID] == NULL)
+        found.vlan_of = netlink_get_u32(attributes[IFLA_LINK]);
+    found.only_own_mac =
+        strcmp(found.kind, "macvlan") == 0 && selects_by_destination(attributes[IFLA_LINKINFO]);
     found.ethernet = header.ifi_type == ARPHRD_ETHER &&
                      netlink_get(attributes[IFLA_ADDRESS], found.mac, KERNEL_MAC_BYTES);
     *ret = found;

@@ -48,6 +48,17 @@ struct nftnl_expr *expression_store(struct nftnl_rule *rule, struct field field)
     return one;
 }
 
+void expression_mask(struct nftnl_rule *rule, uint32_t of, uint32_t mask)
+{
+    struct nftnl_expr *one = expression_add(rule, "bitwise");
+
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_SREG, of);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_DREG, of);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_LEN, sizeof(mask));
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_MASK, mask);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_XOR, 0);
+}
+
 void expression_compare(struct nftnl_rule *rule, uint32_t operation, const void *value,
                         uint32_t bytes)
 {

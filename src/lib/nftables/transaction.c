@@ -7,9 +7,11 @@
 #include <libnftnl/table.h>
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nfnetlink.h>
 #include <string.h>
 
-#define TABLE_F_OWNER 2U /* of Linux 5.12 */
+#define TABLE_F_OWNER   2U /* of Linux 5.12 */
+#define TABLE_F_PERSIST 4U /* of Linux 6.9 */
 
 /* libnftnl does not check for room, and a list of attributes has a length of 16 bits. */
 #define MESSAGE_BYTES_MAX ((size_t)64 * 1024)
@@ -39,7 +41,7 @@ static char *make_room(struct transaction *work)
 
 static struct nlmsghdr *add_message(struct transaction *work, uint16_t type, uint16_t flags)
 {
-    work->message = nftnl_nlmsg_build_hdr(make_room(work), type, NFPROTO_NETDEV, flags, 0);
+    work->message = nftnl_nlmsg_build_hdr(make_room(work), type, work->family, flags, 0);
     return work->message;
 }
 
@@ -55,20 +57,21 @@ void transaction_name_table(const char *prefix, const struct conf_address *addre
 
 struct transaction transaction_begin(char *buffer, const char *table)
 {
-    struct transaction work = {.table = table, .batch.size = NETLINK_SEND_BYTES};
+    struct transaction work = {
+        .table = table, .family = NFPROTO_NETDEV, .batch.size = NETLINK_SEND_BYTES};
 
     work.batch.bytes = buffer;
     work.message = nftnl_batch_begin(buffer, 0);
     return work;
 }
 
-static void put_table(struct transaction *work, bool is_owned)
+static void put_table(struct transaction *work, uint32_t flags)
 {
     struct nftnl_table *table = nftnl_table_alloc();
 
     nftnl_table_set_str(table, NFTNL_TABLE_NAME, work->table);
-    if (is_owned)
-        nftnl_table_set_u32(table, NFTNL_TABLE_FLAGS, TABLE_F_OWNER);
+    if (flags != 0)
+        nftnl_table_set_u32(table, NFTNL_TABLE_FLAGS, flags);
     nftnl_table_nlmsg_build_payload(work->message, table);
     nftnl_table_free(table);
 }
@@ -76,13 +79,19 @@ static void put_table(struct transaction *work, bool is_owned)
 void transaction_add_table(struct transaction *work)
 {
     (void)add_message(work, NFT_MSG_NEWTABLE, NLM_F_CREATE | NLM_F_EXCL);
-    put_table(work, true);
+    put_table(work, TABLE_F_OWNER);
+}
+
+void transaction_add_lasting_table(struct transaction *work, bool is_owned)
+{
+    (void)add_message(work, NFT_MSG_NEWTABLE, NLM_F_CREATE | NLM_F_EXCL);
+    put_table(work, is_owned ? TABLE_F_OWNER | TABLE_F_PERSIST : 0);
 }
 
 void transaction_delete_table(struct transaction *work, uint8_t family)
 {
     work->message = nftnl_nlmsg_build_hdr(make_room(work), NFT_MSG_DELTABLE, family, 0, 0);
-    put_table(work, false);
+    put_table(work, 0);
 }
 
 static struct nftnl_rule *put_rule(struct transaction *work, uint16_t type, uint16_t flags)
@@ -117,7 +126,8 @@ void transaction_add_chain(struct transaction *work, const char *name,
         nftnl_chain_set_str(chain, NFTNL_CHAIN_TYPE, "filter");
         nftnl_chain_set_u32(chain, NFTNL_CHAIN_HOOKNUM, hook->number);
         nftnl_chain_set_s32(chain, NFTNL_CHAIN_PRIO, hook->priority);
-        nftnl_chain_set_str(chain, NFTNL_CHAIN_DEV, hook->interface);
+        if (hook->interface != NULL)
+            nftnl_chain_set_str(chain, NFTNL_CHAIN_DEV, hook->interface);
     }
     nftnl_chain_nlmsg_build_payload(add_message(work, NFT_MSG_NEWCHAIN, NLM_F_CREATE), chain);
     nftnl_chain_free(chain);
@@ -202,4 +212,34 @@ int transaction_commit(struct transaction *work, struct netlink *netfilter)
 {
     work->message = nftnl_batch_end(make_room(work), 0);
     return transaction_try(work, netfilter);
+}
+
+struct nl_msg *transaction_query(int type, int flags)
+{
+    const struct nfgenmsg header = {.nfgen_family = NFPROTO_NETDEV, .version = NFNETLINK_V0};
+
+    return netlink_request(NFNL_SUBSYS_NFTABLES << 8 | type, flags, &header, sizeof(header));
+}
+
+int transaction_find_table(struct netlink *netfilter, const char *table)
+{
+    struct nl_msg *request = transaction_query(NFT_MSG_GETTABLE, 0);
+
+    netlink_put_string(request, NFTA_TABLE_NAME, table);
+    return netlink_command(netfilter, request);
+}
+
+int transaction_find_address(struct netlink *netfilter, const char *table,
+                             const struct conf_address *address)
+{
+    const bool ipv4 = address->family == AF_INET;
+    struct nl_msg *request = transaction_query(NFT_MSG_GETSETELEM, 0);
+    struct nftnl_set *set = transaction_set(&(struct transaction){.table = table},
+                                            ipv4 ? TRANSACTION_SET_IPV4 : TRANSACTION_SET_IPV6);
+
+    (void)transaction_element(set, address->bytes, ipv4 ? 4 : 16);
+    if (request != NULL)
+        nftnl_set_elems_nlmsg_build_payload(nlmsg_hdr(request), set);
+    nftnl_set_free(set);
+    return netlink_command(netfilter, request);
 }

@@ -18,6 +18,12 @@
 #include "ipc/ipc.h"
 #include "wire/wire.h"
 
+/* What fails of a VIP's `mac`, as IPC_VIRTUAL_MAC says. */
+struct mac_note {
+    uint16_t fault; /* enum ipc_mac_fault */
+    int32_t error;
+};
+
 struct facts {
     const struct conf *conf;
     const struct ipc_message *links; /* IPC_LINK of each VIP, as it was told last */
@@ -29,7 +35,7 @@ struct facts {
     const struct service_note *services;  /* of each VIP */
     const struct assignment *assignments; /* of each VIP */
     const int32_t *routes;                /* of each route: -errno: why it is missing */
-    const int32_t *mac_errors;            /* of each VIP: -errno: why `mac` fails; may be NULL */
+    const struct mac_note *macs;          /* of each VIP; may be NULL */
     const struct evidence *evidence;
     const struct cause *causes;        /* of each VIP; may be NULL */
     uint8_t deployment;                /* enum ipc_deployment */

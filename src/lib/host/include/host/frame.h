@@ -50,9 +50,12 @@ void frame_set_destination(struct frame *frame, const uint8_t mac[static FRAME_M
 void frame_set_source(struct frame *frame, const uint8_t mac[static FRAME_MAC_BYTES]);
 
 /* A broadcast RARP request, which hosts ignore and from which switches learn where `mac` is, as
- * hypervisors send it. `tag` is in its padding, so many bytes behind the Ethernet header. */
+ * hypervisors send it. `tag` and the interface's `own` MAC address are in its padding, so many
+ * bytes behind the Ethernet header. */
 #define FRAME_RARP_TAG_AT 28
-void frame_rarp(const uint8_t mac[static FRAME_MAC_BYTES], uint32_t tag, struct frame *ret);
+#define FRAME_RARP_OWN_AT 32
+void frame_rarp(const uint8_t mac[static FRAME_MAC_BYTES], uint32_t tag,
+                const uint8_t own[static FRAME_MAC_BYTES], struct frame *ret);
 
 /* What daemons say to each other on the link of a VIP [SPEC R74]. The numbers are part of the
  * protocol. */

@@ -52,6 +52,8 @@ struct kernel_link {
     bool isolated;      /* see kernel_link_is_isolated() */
     bool balances_arp;  /* a bond in mode balance-alb: it replies with the MACs of its ports */
     int32_t arp_ignore; /* its own value of that sysctl */
+    unsigned vlan_of;   /* ifindex of the link below a VLAN; 0: none in this namespace */
+    bool only_own_mac;  /* a macvlan that gets no frame for another unicast MAC address */
 };
 
 /* A unicast route of the main table. Of several next hops, the first is named. */

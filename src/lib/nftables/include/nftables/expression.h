@@ -34,6 +34,9 @@ void expression_load_meta(struct nftnl_rule *rule, uint32_t key);
 void expression_load_value(struct nftnl_rule *rule, const void *value, uint32_t bytes);
 struct nftnl_expr *expression_store(struct nftnl_rule *rule, struct field field);
 
+/* Clears the bits of a register that `mask` does not have, in its first four bytes. */
+void expression_mask(struct nftnl_rule *rule, uint32_t of, uint32_t mask);
+
 /* `operation`: NFT_CMP_... */
 void expression_compare(struct nftnl_rule *rule, uint32_t operation, const void *value,
                         uint32_t bytes);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * transaction: changes to one nftables table of the family netdev, which the kernel makes all at
- * once or not at all. libnftnl encodes them, and host/netlink.h sends them.
+ * transaction: changes to one nftables table, which the kernel makes all at once or not at all.
+ * libnftnl encodes them, and host/netlink.h sends them.
  */
 #ifndef NFTABLES_TRANSACTION_H
 #define NFTABLES_TRANSACTION_H
@@ -17,10 +17,12 @@
 #define TRANSACTION_TYPE_IPV6    8U
 #define TRANSACTION_TYPE_MAC     9U
 #define TRANSACTION_TYPE_SERVICE 13U
+#define TRANSACTION_TYPE_MARK    19U
 #define TRANSACTION_TYPE_IFINDEX 20U
 
 struct transaction {
     const char *table;
+    uint8_t family; /* NFPROTO_NETDEV, unless the caller changes it before the first message */
     struct netlink_batch batch;
     struct nlmsghdr *message; /* being written, at the end of the batch */
     struct nftnl_rule *rule;  /* being written */
@@ -37,14 +39,17 @@ struct transaction transaction_begin(char *buffer, const char *table);
 /* Creates the table. It belongs to the netlink socket: `nft flush ruleset` leaves it alone, and it
  * goes when the process ends. Needs Linux 5.12. */
 void transaction_add_table(struct transaction *work);
+/* Creates a table that outlives the process. With `is_owned` it belongs to the socket until then,
+ * which needs Linux 6.9: an older kernel refuses it with -EOPNOTSUPP. */
+void transaction_add_lasting_table(struct transaction *work, bool is_owned);
 /* Deletes the table, which is of `family` (NFPROTO_...). */
 void transaction_delete_table(struct transaction *work, uint8_t family);
 void transaction_delete_rules(struct transaction *work);
 
 struct transaction_hook {
-    uint32_t number; /* NF_NETDEV_... */
+    uint32_t number; /* NF_NETDEV_..., or NF_BR_... */
     int32_t priority;
-    const char *interface;
+    const char *interface; /* for the family netdev, and else NULL */
 };
 /* `hook` NULL: packets come here from another chain only. */
 void transaction_add_chain(struct transaction *work, const char *name,
@@ -71,5 +76,13 @@ void transaction_add_addresses(struct transaction *work, const struct conf *conf
 int transaction_commit(struct transaction *work, struct netlink *netfilter);
 /* Has the kernel check the transaction and keep nothing of it. */
 int transaction_try(struct transaction *work, struct netlink *netfilter);
+
+/* Returns a query of the type NFT_MSG_... about the family netdev, for netlink_query(). */
+struct nl_msg *transaction_query(int type, int flags);
+/* Looks up a table of the family netdev, without taking the lock of nftables. 0 or -errno. */
+int transaction_find_table(struct netlink *netfilter, const char *table);
+/* Likewise, an address in the sets of transaction_add_addresses(). */
+int transaction_find_address(struct netlink *netfilter, const char *table,
+                             const struct conf_address *address);
 
 #endif

@@ -1,0 +1,420 @@
+// SPDX-License-Identifier: MIT
+#include "mac_rules.h"
+
+#include "common/name.h"
+#include "host/frame.h"
+#include "nftables/expression.h"
+
+#include <linux/if_ether.h>
+#include <linux/if_packet.h>
+#include <netinet/icmp6.h>
+#include <stdio.h>
+
+#define HOLD_MS (UINT64_C(3) * MAC_RULES_HOLD_EVERY_MS)
+#define LONG_MS (UINT64_C(30) * 1000 + HOLD_MS)
+#define YEAR_MS (UINT64_C(365) * 24 * 3600 * 1000) /* an update cannot remove a timeout */
+
+#define HOOK_EGRESS        1      /* NF_NETDEV_EGRESS of Linux 5.16 */
+#define HOOK_BRIDGE_INPUT  0      /* NF_BR_PRE_ROUTING, whose header clashes with the C library's */
+#define HOOK_BRIDGE_OUTPUT 3      /* NF_BR_LOCAL_OUT */
+#define PRIORITY           (-510) /* before br_netfilter, and the rules of kept connections */
+#define PRIORITY_GUARD     (PRIORITY + 1)
+#define COLLECT_MS         60000 /* expired elements do no harm: the kernel need not wake for them */
+
+#define SET_HELD     "held"
+#define SET_RELEASED "released"
+#define SET_MOVED    "moved"
+#define CHAIN_SWITCH "hold"
+#define CHAIN_ARP    "resolve4"
+#define CHAIN_ND     "resolve6"
+#define CHAIN_MUTE   "mute"
+#define CHAIN_TAKE   "take"
+
+#define ETHER_TYPE ((struct field){NFT_PAYLOAD_LL_HEADER, 12, 2})
+#define VLAN_TAG   ((struct field){NFT_PAYLOAD_LL_HEADER, 12, 4})
+#define VLAN_ID    0x0fffU
+
+/* The kernel sends the option with the MAC address first. */
+#define ARP_SENDER_MAC FIELD_NETWORK(8, ETH_ALEN)
+#define ARP_SENDER     FIELD_NETWORK(14, 4)
+#define ARP_TARGET     FIELD_NETWORK(24, 4)
+#define RARP_TAG       FIELD_NETWORK(FRAME_RARP_TAG_AT, 4)
+#define RARP_OWN       FIELD_NETWORK(FRAME_RARP_OWN_AT, ETH_ALEN)
+#define IP6_SOURCE     FIELD_NETWORK(8, 16)
+#define IP6_TO_FIRST   FIELD_NETWORK(24, 1)
+#define ND_TYPE        FIELD_TRANSPORT(0, 1)
+#define ND_CHECKSUM_AT 2
+#define ND_TARGET      FIELD_TRANSPORT(8, 16)
+#define ND_OPTION      FIELD_TRANSPORT(24, 1)
+#define ND_OPTION_MAC  FIELD_TRANSPORT(26, ETH_ALEN)
+
+uint32_t mac_rules_tag(uint32_t id, enum mac_order order)
+{
+    static const uint32_t flips[] = {
+        [MAC_HOLD] = 0, [MAC_HOLD_LONG] = UINT16_MAX, [MAC_RELEASE] = UINT32_MAX};
+
+    return id ^ flips[order];
+}
+
+/* --- what the tables share --- */
+
+static const struct conf_vip *section_of(const struct mac_plan *plan)
+{
+    return &plan->conf->vips[plan->vip];
+}
+
+static void match_byte(struct nftnl_rule *rule, struct field field, uint32_t operation,
+                       uint8_t value)
+{
+    expression_match(rule, field, operation, &value);
+}
+
+static void match_in_set(struct nftnl_rule *rule, struct field field, const char *set)
+{
+    expression_load(rule, field, NFT_REG_1);
+    (void)expression_look_up(rule, set);
+}
+
+/* `key`: NFT_META_IIF or NFT_META_OIF. */
+static void match_held(struct nftnl_rule *rule, uint32_t key)
+{
+    expression_load_meta(rule, key);
+    (void)expression_look_up(rule, SET_HELD);
+}
+
+/* Describes a set whose elements the rules add, and which expire. */
+static struct nftnl_set *expiring_set(const struct transaction *work, const char *name,
+                                      uint32_t key_type, uint32_t key_bytes)
+{
+    struct nftnl_set *set = transaction_set(work, name);
+
+    nftnl_set_set_u32(set, NFTNL_SET_FLAGS, NFT_SET_EVAL | NFT_SET_TIMEOUT);
+    nftnl_set_set_u32(set, NFTNL_SET_KEY_TYPE, key_type);
+    nftnl_set_set_u32(set, NFTNL_SET_KEY_LEN, key_bytes);
+    nftnl_set_set_u32(set, NFTNL_SET_GC_INTERVAL, COLLECT_MS);
+    return set;
+}
+
+/* Keeps the loaded key in the set for so long from now. 0 removes it. */
+static struct nftnl_expr *keep_for(struct nftnl_rule *rule, const char *set, uint64_t time_ms)
+{
+    struct nftnl_expr *change =
+        expression_insert(rule, time_ms == 0 ? NFT_DYNSET_OP_DELETE : NFT_DYNSET_OP_UPDATE, set);
+
+    if (time_ms != 0)
+        nftnl_expr_set_u64(change, NFTNL_EXPR_DYNSET_TIMEOUT, time_ms);
+    return change;
+}
+
+/* Begins a rule for the RARP frames with that order. */
+static struct nftnl_rule *add_order_rule(struct transaction *work, const struct mac_plan *plan,
+                                         enum mac_order order)
+{
+    const uint32_t tag = htonl(mac_rules_tag(name_id(section_of(plan)->name), order));
+    struct nftnl_rule *rule = transaction_add_rule(work, CHAIN_SWITCH);
+
+    expression_match(rule, RARP_TAG, NFT_CMP_EQ, &tag);
+    return rule;
+}
+
+static void set_type_host(struct nftnl_rule *rule)
+{
+    struct nftnl_expr *type;
+
+    expression_load_value(rule, &(uint8_t){PACKET_HOST}, 1);
+    type = expression_add(rule, "meta");
+    nftnl_expr_set_u32(type, NFTNL_EXPR_META_KEY, NFT_META_PKTTYPE);
+    nftnl_expr_set_u32(type, NFTNL_EXPR_META_SREG, NFT_REG_1);
+}
+
+/* Begins a rule for ARP packets from the VIP that name another MAC address. */
+static struct nftnl_rule *add_arp_rule(struct transaction *work, const uint8_t *mac)
+{
+    struct nftnl_rule *rule = transaction_add_rule(work, CHAIN_ARP);
+
+    expression_match_ethertype(rule, ETH_P_ARP);
+    match_in_set(rule, ARP_SENDER, TRANSACTION_SET_IPV4);
+    expression_match(rule, ARP_SENDER_MAC, NFT_CMP_NEQ, mac);
+    return rule;
+}
+
+/* Begins a rule for advertisements about the VIP, or for solicitations from it. */
+static struct nftnl_rule *add_nd_rule(struct transaction *work, uint8_t type)
+{
+    struct nftnl_rule *rule = transaction_add_rule(work, CHAIN_ND);
+
+    expression_match_ethertype(rule, ETH_P_IPV6);
+    match_byte(rule, ND_TYPE, NFT_CMP_EQ, type);
+    match_in_set(rule, type == ND_NEIGHBOR_ADVERT ? ND_TARGET : IP6_SOURCE, TRANSACTION_SET_IPV6);
+    return rule;
+}
+
+static void put_egress(struct transaction *work, const struct interface *interface,
+                       int32_t priority)
+{
+    const struct transaction_hook hook = {HOOK_EGRESS, priority, interface->name};
+    struct nftnl_rule *rule;
+    char chain[32];
+
+    (void)snprintf(chain, sizeof(chain), "egress%u", interface->ifindex);
+    transaction_add_chain(work, chain, &hook);
+    rule = transaction_add_rule(work, chain);
+    expression_match_ethertype(rule, ETH_P_RARP);
+    expression_decide(rule, NFT_GOTO, CHAIN_SWITCH);
+
+    rule = transaction_add_rule(work, chain);
+    expression_match_ethertype(rule, ETH_P_ARP);
+    match_held(rule, NFT_META_OIF);
+    expression_decide(rule, NFT_GOTO, CHAIN_ARP);
+
+    rule = transaction_add_rule(work, chain);
+    expression_match_ethertype(rule, ETH_P_IPV6);
+    expression_match_protocol(rule, IPPROTO_ICMPV6);
+    match_held(rule, NFT_META_OIF);
+    expression_decide(rule, NFT_GOTO, CHAIN_ND);
+}
+
+/* Puts all but the rules of CHAIN_ARP and CHAIN_ND, which see what a holder sends. */
+static void put_outgoing(struct transaction *work, const struct mac_plan *plan, uint64_t hold_ms,
+                         int32_t priority)
+{
+    const uint64_t times_ms[] = {[MAC_HOLD] = hold_ms,
+                                 [MAC_HOLD_LONG] = hold_ms > LONG_MS ? hold_ms : LONG_MS,
+                                 [MAC_RELEASE] = MAC_RULES_LINGER_MS};
+
+    transaction_add_set(work,
+                        expiring_set(work, SET_HELD, TRANSACTION_TYPE_IFINDEX, sizeof(uint32_t)));
+    transaction_add_addresses(work, plan->conf, plan->vip);
+    transaction_add_chain(work, CHAIN_SWITCH, NULL);
+    transaction_add_chain(work, CHAIN_ARP, NULL);
+    transaction_add_chain(work, CHAIN_ND, NULL);
+    for (unsigned order = MAC_HOLD; order <= MAC_RELEASE; order++) {
+        struct nftnl_rule *rule = add_order_rule(work, plan, (enum mac_order)order);
+
+        expression_load_meta(rule, NFT_META_OIF);
+        (void)keep_for(rule, SET_HELD, times_ms[order]);
+    }
+    for (uint32_t left = plan->used; left != 0; left &= left - 1)
+        put_egress(work, &plan->interfaces[__builtin_ctz(left)], priority);
+}
+
+/* --- the link table --- */
+
+/* The reply to a probe, whose target is 0.0.0.0, keeps its Ethernet source: that tells the other
+ * nodes who has replied. The keeper's own announcements name the MAC address already. */
+static void put_arp(struct transaction *work, const uint8_t *mac)
+{
+    struct nftnl_rule *rule = add_arp_rule(work, mac);
+
+    (void)expression_set(rule, ARP_SENDER_MAC, mac);
+    expression_match(rule, ARP_TARGET, NFT_CMP_NEQ, &(uint32_t){0});
+    (void)expression_set(rule, FIELD_MAC_SOURCE, mac);
+}
+
+static void set_option(struct nftnl_rule *rule, uint8_t option, const uint8_t *mac)
+{
+    struct nftnl_expr *store;
+
+    match_byte(rule, ND_OPTION, NFT_CMP_EQ, option);
+    store = expression_set(rule, ND_OPTION_MAC, mac);
+    nftnl_expr_set_u32(store, NFTNL_EXPR_PAYLOAD_CSUM_TYPE, NFT_PAYLOAD_CSUM_INET);
+    nftnl_expr_set_u32(store, NFTNL_EXPR_PAYLOAD_CSUM_OFFSET, ND_CHECKSUM_AT);
+}
+
+/* As with ARP, the reply to a probe keeps its Ethernet source. It goes to a multicast address. */
+static void put_nd(struct transaction *work, const uint8_t *mac)
+{
+    struct nftnl_rule *rule;
+
+    set_option(add_nd_rule(work, ND_NEIGHBOR_ADVERT), ND_OPT_TARGET_LINKADDR, mac);
+
+    rule = add_nd_rule(work, ND_NEIGHBOR_ADVERT);
+    match_byte(rule, IP6_TO_FIRST, NFT_CMP_NEQ, 0xff);
+    (void)expression_set(rule, FIELD_MAC_SOURCE, mac);
+
+    rule = add_nd_rule(work, ND_NEIGHBOR_SOLICIT);
+    set_option(rule, ND_OPT_SOURCE_LINKADDR, mac);
+    (void)expression_set(rule, FIELD_MAC_SOURCE, mac);
+}
+
+/* With the interface's own MAC address, a frame also passes a macvlan that keepalived has left. */
+static void put_ingress(struct transaction *work, const struct interface *interface,
+                        const uint8_t *mac)
+{
+    const struct transaction_hook hook = {NF_NETDEV_INGRESS, PRIORITY, interface->name};
+    struct nftnl_rule *rule;
+    char chain[32];
+
+    (void)snprintf(chain, sizeof(chain), "ingress%u", interface->ifindex);
+    transaction_add_chain(work, chain, &hook);
+    rule = transaction_add_rule(work, chain);
+    expression_match(rule, FIELD_MAC_DESTINATION, NFT_CMP_EQ, mac);
+    match_held(rule, NFT_META_IIF);
+    set_type_host(rule);
+    (void)expression_set(rule, FIELD_MAC_DESTINATION, interface->mac);
+}
+
+void mac_rules_put_link(struct transaction *work, const struct mac_plan *plan)
+{
+    const uint8_t *mac = section_of(plan)->mac;
+
+    put_outgoing(work, plan, HOLD_MS, PRIORITY);
+    put_arp(work, mac);
+    put_nd(work, mac);
+    for (uint32_t left = plan->used; left != 0; left &= left - 1)
+        put_ingress(work, &plan->interfaces[__builtin_ctz(left)], mac);
+}
+
+/* --- the guard table --- */
+
+static void mute_nd(struct transaction *work, uint8_t type, uint8_t option, const uint8_t *mac)
+{
+    struct nftnl_rule *rule = add_nd_rule(work, type);
+
+    match_byte(rule, ND_OPTION, NFT_CMP_EQ, option);
+    expression_match(rule, ND_OPTION_MAC, NFT_CMP_NEQ, mac);
+    expression_decide(rule, NFT_GOTO, CHAIN_MUTE);
+}
+
+/* Only a program's frames have a user. A program that announces the VIP has taken charge of it, be
+ * it keepalived or a release that does not know this table, so the guard ends. */
+static void put_mute(struct transaction *work)
+{
+    struct nftnl_rule *rule;
+
+    transaction_add_chain(work, CHAIN_MUTE, NULL);
+    rule = transaction_add_rule(work, CHAIN_MUTE);
+    expression_load_meta(rule, NFT_META_SKUID);
+    expression_compare(rule, NFT_CMP_NEQ, &(uint32_t){UINT32_MAX}, sizeof(uint32_t));
+    expression_load_meta(rule, NFT_META_OIF);
+    (void)keep_for(rule, SET_HELD, 0);
+    expression_decide(rule, NF_ACCEPT, NULL);
+    expression_decide(transaction_add_rule(work, CHAIN_MUTE), NF_DROP, NULL);
+}
+
+/* The addresses may have been renewed a second after the last "hold", and the kernel removes them
+ * about a second late. */
+void mac_rules_put_guard(struct transaction *work, const struct mac_plan *plan)
+{
+    const uint64_t lease_ms = section_of(plan)->kernel_lease_s * UINT64_C(1000);
+    const uint8_t *mac = section_of(plan)->mac;
+
+    put_outgoing(work, plan, lease_ms == 0 ? YEAR_MS : lease_ms + HOLD_MS, PRIORITY_GUARD);
+    put_mute(work);
+    expression_decide(add_arp_rule(work, mac), NFT_GOTO, CHAIN_MUTE);
+    mute_nd(work, ND_NEIGHBOR_ADVERT, ND_OPT_TARGET_LINKADDR, mac);
+    mute_nd(work, ND_NEIGHBOR_SOLICIT, ND_OPT_SOURCE_LINKADDR, mac);
+}
+
+/* --- the bridge table --- */
+
+/* Where a rule looks for a port, and for its VLAN. */
+struct way {
+    uint32_t port; /* NFT_META_IIF or NFT_META_OIF */
+    uint16_t tag;  /* the Ethernet type of the frames' VLAN tag; 0: they have none */
+};
+
+static const uint16_t vlan_tags[] = {0, ETH_P_8021Q, ETH_P_8021AD};
+#define VLAN_TAG_COUNT (sizeof(vlan_tags) / sizeof(vlan_tags[0]))
+
+/* Loads the key of a map of ports. Frames without a tag count as VLAN 0. */
+static void load_port(struct nftnl_rule *rule, struct way way)
+{
+    if (way.tag != 0)
+        expression_match(rule, ETHER_TYPE, NFT_CMP_EQ, &(uint16_t){htons(way.tag)});
+    for (size_t i = 1; way.tag == 0 && i < VLAN_TAG_COUNT; i++)
+        expression_match(rule, ETHER_TYPE, NFT_CMP_NEQ, &(uint16_t){htons(vlan_tags[i])});
+    expression_load_meta(rule, way.port);
+    expression_load(rule, VLAN_TAG, NFT_REG32_01);
+    expression_mask(rule, NFT_REG32_01, way.tag == 0 ? 0 : htonl(VLAN_ID));
+}
+
+/* The map's values are the own MAC addresses of the interfaces that the ports lead to. */
+static void add_port_map(struct transaction *work, const char *name)
+{
+    struct nftnl_set *map = expiring_set(
+        work, name, TRANSACTION_TYPE_IFINDEX << 6 | TRANSACTION_TYPE_MARK, 2 * sizeof(uint32_t));
+
+    nftnl_set_set_u32(map, NFTNL_SET_FLAGS, nftnl_set_get_u32(map, NFTNL_SET_FLAGS) | NFT_SET_MAP);
+    nftnl_set_set_u32(map, NFTNL_SET_DATA_TYPE, TRANSACTION_TYPE_MAC);
+    nftnl_set_set_u32(map, NFTNL_SET_DATA_LEN, ETH_ALEN);
+    transaction_add_set(work, map);
+}
+
+static void put_port_orders(struct transaction *work, const struct mac_plan *plan, uint16_t tag)
+{
+    static const struct {
+        enum mac_order order;
+        const char *map;
+        uint64_t time_ms;
+    } effects[] = {{MAC_HOLD, SET_HELD, HOLD_MS},
+                   {MAC_HOLD_LONG, SET_HELD, LONG_MS},
+                   {MAC_RELEASE, SET_RELEASED, MAC_RULES_LINGER_MS},
+                   {MAC_RELEASE, SET_HELD, 0}};
+
+    for (size_t i = 0; i < sizeof(effects) / sizeof(effects[0]); i++) {
+        struct nftnl_rule *rule = add_order_rule(work, plan, effects[i].order);
+
+        load_port(rule, (struct way){NFT_META_OIF, tag});
+        expression_load(rule, RARP_OWN, NFT_REG_2);
+        nftnl_expr_set_u32(keep_for(rule, effects[i].map, effects[i].time_ms),
+                           NFTNL_EXPR_DYNSET_SREG_DATA, NFT_REG_2);
+    }
+}
+
+static void put_take(struct transaction *work, const char *map)
+{
+    for (size_t i = 0; i < VLAN_TAG_COUNT; i++) {
+        struct nftnl_rule *rule = transaction_add_rule(work, CHAIN_TAKE);
+
+        load_port(rule, (struct way){NFT_META_IIF, vlan_tags[i]});
+        nftnl_expr_set_u32(expression_look_up(rule, map), NFTNL_EXPR_LOOKUP_DREG, NFT_REG_1);
+        (void)expression_store(rule, FIELD_MAC_DESTINATION);
+        set_type_host(rule);
+        expression_decide(rule, NF_ACCEPT, NULL);
+    }
+}
+
+/* A former holder lingers only until the bridge has heard the next one. From then on the bridge
+ * knows the way, and the frames of this host's guests have to go there. */
+static void put_bridge_input(struct transaction *work, const uint8_t *mac)
+{
+    const struct transaction_hook hook = {HOOK_BRIDGE_INPUT, PRIORITY, NULL};
+    struct nftnl_rule *rule;
+
+    transaction_add_chain(work, CHAIN_TAKE, NULL);
+    put_take(work, SET_HELD);
+    rule = transaction_add_rule(work, CHAIN_TAKE);
+    match_in_set(rule, FIELD_MAC_DESTINATION, SET_MOVED);
+    expression_decide(rule, NF_ACCEPT, NULL);
+    put_take(work, SET_RELEASED);
+
+    transaction_add_chain(work, "prerouting", &hook);
+    rule = transaction_add_rule(work, "prerouting");
+    expression_match(rule, FIELD_MAC_DESTINATION, NFT_CMP_EQ, mac);
+    expression_decide(rule, NFT_GOTO, CHAIN_TAKE);
+
+    rule = transaction_add_rule(work, "prerouting");
+    expression_match(rule, FIELD_MAC_SOURCE, NFT_CMP_EQ, mac);
+    expression_load(rule, FIELD_MAC_SOURCE, NFT_REG_1);
+    (void)keep_for(rule, SET_MOVED, MAC_RULES_LINGER_MS);
+}
+
+void mac_rules_put_bridge(struct transaction *work, const struct mac_plan *plan)
+{
+    const struct transaction_hook hook = {HOOK_BRIDGE_OUTPUT, PRIORITY, NULL};
+    struct nftnl_rule *rule;
+
+    add_port_map(work, SET_HELD);
+    add_port_map(work, SET_RELEASED);
+    transaction_add_set(work, expiring_set(work, SET_MOVED, TRANSACTION_TYPE_MAC, ETH_ALEN));
+    put_bridge_input(work, section_of(plan)->mac);
+
+    transaction_add_chain(work, CHAIN_SWITCH, NULL);
+    for (size_t i = 0; i < VLAN_TAG_COUNT; i++)
+        put_port_orders(work, plan, vlan_tags[i]);
+    transaction_add_chain(work, "output", &hook);
+    rule = transaction_add_rule(work, "output");
+    expression_match_ethertype(rule, ETH_P_RARP);
+    expression_decide(rule, NFT_GOTO, CHAIN_SWITCH);
+}

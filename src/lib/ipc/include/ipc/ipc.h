@@ -146,7 +146,7 @@ enum ipc_pinged {
 enum ipc_mac_fault {
     IPC_MAC_WORKS,
     IPC_MAC_REFUSED,   /* the kernel refuses the rules, so the interface's MAC address is used */
-    IPC_MAC_MACVLAN,   /* the interface would not receive it; likewise */
+    IPC_MAC_INTERFACE, /* the interface cannot use it; likewise */
     IPC_MAC_FLOODED,   /* it is used without the rules for a bridge */
     IPC_MAC_UNGUARDED, /* it is used without the rules that outlive the keeper */
     IPC_MAC_FAULT_COUNT,

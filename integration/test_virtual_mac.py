@@ -232,7 +232,7 @@ def test_on_a_macvlan_clients_are_served_and_status_warns(make_cluster):
     cluster.start().wait_agreed("n1")
     cluster.net.hosts[network.CLIENT].ns.run("ping", "-c1", "-w10", lab.VIPS[0])
     assert "mac_refused" in cluster["n1"].status()["problem_codes"]
-    assert "macvlan's parent" in cluster["n1"].tool("status").stdout
+    assert "parent interface" in cluster["n1"].tool("status").stdout
 
 
 def test_a_reload_adds_changes_and_removes_the_mac_address(make_cluster):

@@ -30,8 +30,8 @@ LAYOUTS = {
         "links": [f"link add lan {AWARE}", "link set eth0 master lan"], "vlan": 7,
         "ports": ("vid 7", "vid 7 pvid untagged self", "vid 7 pvid untagged")},
     "vlan_on_aware_bridge": {
-        "links": [f"link add br {AWARE}", "link set eth0 master br",
-                  "link add lan link br up type vlan id 7"], "bridge": "br", "vlan": 7,
+        "links": [f"link add vmbr {AWARE}", "link set eth0 master vmbr",
+                  "link add lan link vmbr up type vlan id 7"], "bridge": "vmbr", "vlan": 7,
         "ports": ("vid 7", "vid 7 self", "vid 7 pvid untagged")},
 }
 
@@ -44,7 +44,7 @@ class Hypervisors:
 
     def __init__(self, make_cluster, layout):
         self.cluster = make_cluster(2, vip={"web": {
-            "address": list(lab.VIPS), "interface": "lan", "mac": MAC, "keep_connections": "0s"}})
+            "address": list(lab.VIPS), "interface": "lan", "mac": MAC, "keep_connections": "1m"}})
         self.layout = {"bridge": "lan", **layout}
         self.hosts = self.cluster.net.hosts
         self.client = self.hosts[network.CLIENT].ns
@@ -136,10 +136,13 @@ def test_everyone_reaches_each_holder_and_no_guest_overhears(make_cluster, layou
     assert not {"mac_flooded", "mac_refused", "mac_unguarded"} & set(
         cluster["n1"].status()["problem_codes"])
 
+    kept = [lab.Talk(ns, vip) for ns in (site.client, site.guests["n1"]) for vip in lab.VIPS]
+    cluster.closers += [talk.close for talk in kept]
     assert cluster["n1"].tool("drain").returncode == 0
     cluster.wait_agreed("n2")
     site.guests["n1"].run("ping", "-c1", "-W5", lab.VIPS[0])  # not swallowed while n1 lingers
     site.assert_serves("n2")
+    assert {talk.ask() for talk in kept} == {"n1"}
 
     assert cluster["n1"].tool("undrain").returncode == 0
     cluster.wait_agreed("n1")

@@ -251,12 +251,13 @@ static void judge_mac(const struct view *view, const json_t *vip)
 
     if (error == NULL)
         return;
-    if (facts_is(vip, "mac_fault", "macvlan")) {
-        problems_add(view, WARNING("mac_refused"),
-                     "VIP %s is on a macvlan on %s, which cannot receive its `mac`, so that node "
-                     "uses its own MAC address",
-                     name, view->self);
-        problems_remedy(view, "put the VIP on the macvlan's parent interface, or remove `mac`");
+    if (facts_is(vip, "mac_fault", "interface")) {
+        problems_add(
+            view, WARNING("mac_refused"),
+            "VIP %s is on a macvlan or ipvlan on %s, which cannot use its `mac`, so that node "
+            "uses its own MAC address",
+            name, view->self);
+        problems_remedy(view, "put the VIP on the parent interface, or remove `mac`");
     } else if (facts_is(vip, "mac_fault", "flooded")) {
         problems_add(view, WARNING("mac_flooded"),
                      "the kernel of %s refuses the bridge rules for `mac` of VIP %s (%s), so the "

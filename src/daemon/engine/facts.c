@@ -274,7 +274,7 @@ static const char *move_error(const struct facts *facts, uint8_t index, const st
 static void pack_mac(const struct facts *facts, uint8_t index, struct pack *pack)
 {
     static const char *const faults[IPC_MAC_FAULT_COUNT] = {[IPC_MAC_REFUSED] = "refused",
-                                                            [IPC_MAC_MACVLAN] = "macvlan",
+                                                            [IPC_MAC_INTERFACE] = "interface",
                                                             [IPC_MAC_FLOODED] = "flooded",
                                                             [IPC_MAC_UNGUARDED] = "unguarded"};
     const struct mac_note told = facts->macs != NULL ? facts->macs[index] : (struct mac_note){0};

@@ -82,7 +82,7 @@ static void name_table(const struct keeper *keeper, unsigned vip, const char *pr
 /* What the frames for a VIP pass on their way to its interfaces. */
 struct below {
     bool bridge;
-    bool macvlan; /* which does not pass them */
+    bool only_own_mac; /* see struct kernel_link */
 };
 
 static struct below look_below(struct keeper *keeper, const struct mac_plan *plan)
@@ -95,7 +95,7 @@ static struct below look_below(struct keeper *keeper, const struct mac_plan *pla
         for (unsigned depth = 0; link.vlan_of != 0 && depth < VLAN_DEPTH_MAX; depth++)
             (void)rtnetlink_get_link(&keeper->netlink, link.vlan_of, &link);
         below.bridge |= strcmp(link.kind, "bridge") == 0;
-        below.macvlan |=
+        below.only_own_mac |=
             link.only_own_mac && memcmp(link.mac, plan->conf->vips[plan->vip].mac, ETH_ALEN) != 0;
     }
     return below;
@@ -134,8 +134,8 @@ static void note_fault(struct keeper *keeper, unsigned vip, enum ipc_mac_fault k
     static const char *const texts[IPC_MAC_FAULT_COUNT][2] = {
         [IPC_MAC_REFUSED] = {"cannot use", "using the interface's own MAC address instead (`mac` "
                                            "needs Linux 5.16 or later with nftables)"},
-        [IPC_MAC_MACVLAN] = {"cannot use", "using the interface's own MAC address instead (a "
-                                           "macvlan receives no other)"},
+        [IPC_MAC_INTERFACE] = {"cannot use", "using the interface's own MAC address instead (a "
+                                             "macvlan or ipvlan can use no other)"},
         [IPC_MAC_FLOODED] = {"cannot add the bridge rules for",
                              "the bridge may copy the VIP's traffic to guests, or drop it"},
         [IPC_MAC_UNGUARDED] = {"cannot add the guard for",
@@ -184,14 +184,14 @@ static void create_tables(struct keeper *keeper, unsigned vip, char *buffer)
     struct virtual_mac *state = &keeper->virtual_macs.vips[vip];
     const struct mac_plan plan = plan_of(keeper, vip);
     const struct below below = look_below(keeper, &plan);
-    int result = below.macvlan ? -EOPNOTSUPP : keeper->virtual_macs.error;
+    int result = below.only_own_mac ? -EOPNOTSUPP : keeper->virtual_macs.error;
 
     name_table(keeper, vip, MAC_RULES_PREFIX, state->table);
     if (result == 0)
         result = create_table(keeper, &plan, NFPROTO_NETDEV, buffer);
     if (result < 0) {
         state->table[0] = '\0';
-        note_fault(keeper, vip, below.macvlan ? IPC_MAC_MACVLAN : IPC_MAC_REFUSED, result);
+        note_fault(keeper, vip, below.only_own_mac ? IPC_MAC_INTERFACE : IPC_MAC_REFUSED, result);
         return;
     }
     note_plan(state, &plan);

@@ -165,7 +165,8 @@ bool kernel_link_parse(struct nlmsghdr *message, struct kernel_link *ret)
     if (strcmp(found.kind, "vlan") == 0 && attributes[IFLA_LINK_NETNSID] == NULL)
         found.vlan_of = netlink_get_u32(attributes[IFLA_LINK]);
     found.only_own_mac =
-        strcmp(found.kind, "macvlan") == 0 && selects_by_destination(attributes[IFLA_LINKINFO]);
+        strcmp(found.kind, "ipvlan") == 0 ||
+        (strcmp(found.kind, "macvlan") == 0 && selects_by_destination(attributes[IFLA_LINKINFO]));
     found.ethernet = header.ifi_type == ARPHRD_ETHER &&
                      netlink_get(attributes[IFLA_ADDRESS], found.mac, KERNEL_MAC_BYTES);
     *ret = found;

@@ -238,7 +238,7 @@ int transaction_find_address(struct netlink *netfilter, const char *table,
                                             ipv4 ? TRANSACTION_SET_IPV4 : TRANSACTION_SET_IPV6);
 
     (void)transaction_element(set, address->bytes, ipv4 ? 4 : 16);
-    if (request != NULL)
+    if (request != NULL) /* has room for one element */
         nftnl_set_elems_nlmsg_build_payload(nlmsg_hdr(request), set);
     nftnl_set_free(set);
     return netlink_command(netfilter, request);

@@ -53,7 +53,7 @@ struct kernel_link {
     bool balances_arp;  /* a bond in mode balance-alb: it replies with the MACs of its ports */
     int32_t arp_ignore; /* its own value of that sysctl */
     unsigned vlan_of;   /* ifindex of the link below a VLAN; 0: none in this namespace */
-    bool only_own_mac;  /* a macvlan that gets no frame for another unicast MAC address */
+    bool only_own_mac;  /* a macvlan or ipvlan that cannot use another MAC address */
 };
 
 /* A unicast route of the main table. Of several next hops, the first is named. */

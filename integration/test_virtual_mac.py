@@ -3,6 +3,7 @@
 import os
 import signal
 import socket
+import subprocess
 import time
 
 import pytest
@@ -279,6 +280,17 @@ def test_status_warns_while_the_kernel_refuses_the_rules(make_cluster):
         cluster.wait_until(lambda: node.vip()["mac_error"] == (
             "File exists" if is_refused else None), "status follows the reload")
     assert has_table(ns) and "mac_refused" not in node.status()["problem_codes"]
+
+
+def test_status_warns_while_the_kernel_refuses_the_guard(make_cluster):
+    cluster = make_cluster(1, vip={"web": {"mac": MAC}})
+    ns = cluster.net.hosts["n1"].ns
+    with subprocess.Popen(ns.command("nft", "-i"), stdin=subprocess.PIPE, bufsize=0) as owner:
+        owner.stdin.write(f"add table netdev {GUARD} {{ flags owner; }}\n".encode())
+        cluster.wait_until(lambda: tables(ns), "another program owns the table")
+        cluster.start().wait_agreed("n1")
+    assert "mac_unguarded" in cluster["n1"].status()["problem_codes"]
+    assert learnt(cluster.net) == {lab.VIPS[0]: MAC}
 
 
 def test_the_mac_address_works_on_a_bridge_that_appears_later(make_cluster):

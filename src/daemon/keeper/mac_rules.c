@@ -19,7 +19,7 @@
 #define HOOK_BRIDGE_OUTPUT 3      /* NF_BR_LOCAL_OUT */
 #define PRIORITY           (-510) /* before br_netfilter, and the rules of kept connections */
 #define PRIORITY_GUARD     (PRIORITY + 1)
-#define COLLECT_MS         60000 /* expired elements do no harm: the kernel need not wake for them */
+#define COLLECT_MS         60000 /* expired elements are harmless, so the kernel may sleep */
 
 #define SET_HELD     "held"
 #define SET_RELEASED "released"
@@ -317,13 +317,21 @@ struct way {
 static const uint16_t vlan_tags[] = {0, ETH_P_8021Q, ETH_P_8021AD};
 #define VLAN_TAG_COUNT (sizeof(vlan_tags) / sizeof(vlan_tags[0]))
 
+/* Unlike expression_match_ethertype(), this sees a VLAN tag. */
+static void match_type(struct nftnl_rule *rule, uint32_t operation, uint16_t type)
+{
+    const uint16_t value = htons(type);
+
+    expression_match(rule, ETHER_TYPE, operation, &value);
+}
+
 /* Loads the key of a map of ports. Frames without a tag count as VLAN 0. */
 static void load_port(struct nftnl_rule *rule, struct way way)
 {
     if (way.tag != 0)
-        expression_match(rule, ETHER_TYPE, NFT_CMP_EQ, &(uint16_t){htons(way.tag)});
+        match_type(rule, NFT_CMP_EQ, way.tag);
     for (size_t i = 1; way.tag == 0 && i < VLAN_TAG_COUNT; i++)
-        expression_match(rule, ETHER_TYPE, NFT_CMP_NEQ, &(uint16_t){htons(vlan_tags[i])});
+        match_type(rule, NFT_CMP_NEQ, vlan_tags[i]);
     expression_load_meta(rule, way.port);
     expression_load(rule, VLAN_TAG, NFT_REG32_01);
     expression_mask(rule, NFT_REG32_01, way.tag == 0 ? 0 : htonl(VLAN_ID));

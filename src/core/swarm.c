@@ -64,17 +64,30 @@ void swarm_take(struct core *core, uint8_t check, const struct swarm_report *rep
     swarm->report = *report;
 }
 
+/* Returns true if the node has a report that counts, and its index in `ret`. A witness is trusted
+ * with a vote, not with draining the candidates. */
+static bool gives_word(const struct core *core, uint8_t node, uint32_t *ret)
+{
+    const struct record_swarm *said = &core->members[node].record.swarm;
+    bool is_own = node == core->config.self;
+    *ret = is_own ? core->swarm.report.index : said->index;
+    if (core->config.nodes[node].witness) {
+        return false;
+    }
+    return is_own ? core->swarm.report.knows
+                  : members_is_live(core, node) && said->word != SWARM_WORD_NONE;
+}
+
 /* The statements of all managers are ranked by their index in the log. */
 uint8_t swarm_speaker(const struct core *core)
 {
-    uint8_t best = core->swarm.report.knows ? core->config.self : NODE_NONE;
-    uint32_t index = core->swarm.report.index;
+    uint32_t highest;
+    uint8_t best = gives_word(core, core->config.self, &highest) ? core->config.self : NODE_NONE;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
-        const struct record_swarm *said = &core->members[node].record.swarm;
-        if (node != core->config.self && members_is_live(core, node) &&
-            said->word != SWARM_WORD_NONE && (best == NODE_NONE || said->index > index)) {
+        uint32_t index;
+        if (gives_word(core, node, &index) && (best == NODE_NONE || index > highest)) {
             best = node;
-            index = said->index;
+            highest = index;
         }
     }
     return best;
@@ -153,16 +166,6 @@ static void become(struct core *core, enum availability availability, uint8_t sa
                                              .reason = reason_of(availability)});
     }
     core->dirty = true;
-}
-
-/* Does the node tell a state now? `ret`: how new it is. */
-static bool gives_word(const struct core *core, uint8_t node, uint32_t *ret)
-{
-    const struct record_swarm *said = &core->members[node].record.swarm;
-    bool is_own = node == core->config.self;
-    *ret = is_own ? core->swarm.report.index : said->index;
-    return is_own ? core->swarm.report.knows
-                  : members_is_live(core, node) && said->word != SWARM_WORD_NONE;
 }
 
 /* Finds two managers that differ, and for how long. */
@@ -296,7 +299,7 @@ void swarm_compose(struct core *core, struct record *draft)
     said->word = SWARM_WORD_NONE;
     said->index = 0;
     said->exception_count = 0;
-    if (!report->knows) {
+    if (!report->knows || core->config.nodes[core->config.self].witness) {
         return;
     }
     uint16_t first = is_whole ? 0 : swarm->first;

@@ -109,6 +109,27 @@ static void test_a_part_of_a_list_says_something_from_its_first_to_its_last_key_
     free(core);
 }
 
+static void test_the_report_of_a_witness_does_not_count_and_is_not_sent(void **unused)
+{
+    static const uint64_t named[] = {OWN | DRAINED};
+
+    (void)unused;
+    struct core *core = docker_core(1, true, 0);
+    be_worker(core, OWN);
+    core->config.nodes[1].witness = true;
+    manager_says(core, SWARM_WORD_WHOLE, named, 1);
+    assert_int_equal(core->swarm.availability, AVAILABILITY_UNKNOWN);
+    core->config.nodes[1].witness = false;
+    manager_says(core, SWARM_WORD_WHOLE, named, 1);
+    assert_int_equal(core->swarm.availability, DRAINED);
+    be_manager(core, 1);
+    assert_int_equal(core->record.swarm.word, SWARM_WORD_WHOLE);
+    core->config.nodes[0].witness = true;
+    be_manager(core, 2);
+    assert_int_equal(core->record.swarm.word, SWARM_WORD_NONE);
+    free(core);
+}
+
 /* Two swarms in one cluster: their indexes cannot be compared. */
 static void test_managers_that_stay_apart_for_a_minute_are_of_two_swarms(void **unused)
 {
@@ -268,6 +289,7 @@ static void test_what_the_swarm_says_stays_with_the_check_that_asks(void **unuse
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_the_report_of_a_witness_does_not_count_and_is_not_sent),
         cmocka_unit_test(test_managers_that_stay_apart_for_a_minute_are_of_two_swarms),
         cmocka_unit_test(test_a_part_of_a_list_says_something_from_its_first_to_its_last_key_only),
         cmocka_unit_test(test_who_is_paused_drained_and_active_again_is_told_why),

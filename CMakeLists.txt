@@ -43,6 +43,7 @@ include(scripts/cmake/msgpack.cmake)
 # A folder that is not named in a folder's vg_library() call cannot be included from it.
 add_subdirectory(src/lib/common)
 add_subdirectory(src/core)
+add_subdirectory(src/lib/text)
 add_subdirectory(src/lib/log)
 add_subdirectory(src/lib/sandbox)
 add_subdirectory(src/lib/tls)

@@ -5,6 +5,7 @@ import binascii
 import os
 import pathlib
 import signal
+import subprocess
 import sys
 
 import pytest
@@ -126,6 +127,32 @@ def test_no_key_is_in_a_log_or_in_an_answer(verbose):
         for form in forms(secret):
             for text in told:
                 assert form not in text.encode(), name
+
+
+def test_a_key_among_the_arguments_is_not_repeated():
+    key = base64.b64encode(os.urandom(32)).decode()
+    for command in ((paths.DAEMON, key), (paths.DAEMON, f"--key={key}"), (paths.TOOL, key),
+                    (paths.DAEMON, "-t", "-c", key), (paths.TOOL, "pubkey", key),
+                    (paths.TOOL, "doctor", "-c", key), (paths.TOOL, "status", f"--key={key}")):
+        done = subprocess.run(command, capture_output=True, text=True, timeout=20, check=False)
+        assert done.returncode != 0 and key[8:20] not in done.stdout + done.stderr, command
+
+
+def test_the_output_of_programs_keeps_its_letters_and_loses_secrets_and_controls(make_cluster):
+    cluster = make_cluster(1)
+    node, program = cluster["n1"], cluster.directory / "say"
+    program.write_text(f"#!/bin/sh\necho 'Tr\u00e4ger \u009b2J | {cluster.key.strip()} "
+                       f"x{chr(0xe4) * 99}'; exit 2\n", encoding="utf-8")
+    program.chmod(0o755)
+    node.write_config({**cluster.config, "hook": [str(program)],
+                       "check": {"say": {"exec": [str(program)]}}})
+    cluster.start()
+    said = "exit code 2: Tr\u00e4ger ??2J | (hidden) x\u00e4"
+    cluster.wait_until(lambda: f"holding: {said}" in node.log_text(), "the hook has run")
+    assert node.status()["checks"][0]["detail"] == said + "\u00e4" * 27  # cut between two letters
+    assert said in node.tool("status").stdout and said in node.tool("events").stdout
+    text, _, numbers = node.tool("status", "--perfdata").stdout.partition("|")
+    assert said.replace("|", "\u00a6") in text and numbers.startswith(" 'VIPs held'=1")
 
 
 def test_key_of_the_environment_is_wiped_from_it(make_cluster):

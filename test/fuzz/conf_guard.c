@@ -11,6 +11,7 @@
 #include "engine/mapping.h"
 #include "input.h"
 #include "log/log.h"
+#include "text/utf8.h"
 
 #define NS_OF_10S UINT64_C(10000000000)
 
@@ -30,8 +31,8 @@ static void check_refusal(const struct conf *ret, const struct conf_error *error
     MUST(strncmp(error->text, prefix, strlen(prefix)) == 0);
     /* One line of UTF-8, that a terminal survives. */
     uint32_t code;
-    for (const char *at = error->text; *at != '\0'; at += conf_character(at, &code))
-        MUST(conf_character(at, &code) > 0 && code >= 0x20 && code != 0x7f);
+    for (const char *at = error->text; *at != '\0'; at += utf8_decode(at, &code))
+        MUST(utf8_decode(at, &code) > 0 && code >= 0x20 && code != 0x7f);
 }
 
 static void check_address(const struct conf_address *address)

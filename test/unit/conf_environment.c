@@ -97,12 +97,11 @@ static void test_variables_that_do_not_count_are_named(void **state)
     char text[512];
     environment_clear(NULL);
     setenv("VIPGOSSIP_NODE", "a", 1);
-    assert_false(conf_environment_ignored(text, sizeof(text)));
+    assert_false(conf_environment_ignored(FILE_NAME, text, sizeof(text)));
     setenv("VIPGOSSIP_PEER", "10.0.0.1", 1);
-    assert_true(conf_environment_ignored(text, sizeof(text)));
-    assert_string_equal(text,
-                        "VIPGOSSIP_PEER (did you mean VIPGOSSIP_PEERS?) is ignored: "
-                        "VIPGOSSIP_PEERS is not set, so the configuration is read from a file");
+    assert_true(conf_environment_ignored(FILE_NAME, text, sizeof(text)));
+    assert_string_equal(text, "VIPGOSSIP_PEER (did you mean VIPGOSSIP_PEERS?) is ignored: "
+                              "the configuration is read from a file");
     environment_clear(NULL);
 }
 
@@ -131,9 +130,9 @@ static void test_what_kubernetes_sets_for_a_service_is_passed_over(void **state)
 
     setenv("VIPGOSSIP_PORT", "tcp://10.96.0.7:7113", 1);
     setenv("VIPGOSSIP_SERVICE_HOST", "10.96.0.7", 1);
-    assert_false(conf_environment_ignored(text, sizeof(text)));
+    assert_false(conf_environment_ignored(FILE_NAME, text, sizeof(text)));
     setenv("VIPGOSSIP_PEERS", "10.0.0.1", 1);
-    assert_true(conf_environment_ignored(text, sizeof(text)));
+    assert_true(conf_environment_ignored(NULL, text, sizeof(text)));
     assert_string_equal(
         text,
         "ignoring the service variables set by Kubernetes: VIPGOSSIP_PORT, VIPGOSSIP_SERVICE_HOST");
@@ -329,7 +328,9 @@ static void test_bad_addresses_are_refused_with_their_variable(void **state)
         {{KEY, {"PEERS", "10.0.0.1=wit"}},
          "VIPGOSSIP_PEERS: \"wit\" is not a whole number without leading zeros; expected 1 to 255, "
          "or witness"},
-        {{KEY, {"PEERS", "swarm-1"}}, "VIPGOSSIP_PEERS: \"swarm-1\" " NO_ADDRESS},
+        {{KEY, {"PEERS", "swarm-1"}},
+         "VIPGOSSIP_PEERS: \"swarm-1\" " NO_ADDRESS
+         "; an open cluster needs no list, and takes host names in VIPGOSSIP_JOIN"},
         {{KEY, {"PEERS", "10.0.0.1;10.0.0.2"}},
          "VIPGOSSIP_PEERS: \"10.0.0.1;10.0.0.2\" " NO_ADDRESS},
         {{KEY, {"PEERS", "fd00::1,fd00:0::1"}, {"VIRTUAL_IPS", "10.0.0.9"}},

@@ -262,7 +262,7 @@ static void test_every_variable_is_taken_or_named(void **state)
                                         "KEEPALIVED_UNICAST_PEERS", "wh1sper"};
     char notes[8192] = "";
     read_good_environment(variables);
-    conf_environment_notes(collect, notes);
+    conf_environment_notes(NULL, collect, notes);
     for (size_t i = 0; i < sizeof(named) / sizeof(named[0]); i++) {
         if (strstr(notes, named[i]) == NULL)
             fail_msg("not \"%s\" in:\n%s", named[i], notes);
@@ -288,7 +288,7 @@ static void test_a_mounted_keepalived_conf_is_named_with_what_to_do(void **state
     static const char *const variables[] = {COMPOSE, "KEEPALIVED_CONF=/etc/passwd", NULL};
     char notes[8192] = "";
     read_good_environment(variables);
-    conf_environment_notes(collect, notes);
+    conf_environment_notes(NULL, collect, notes);
     assert_non_null(strstr(notes, "vipgossip import /etc/passwd"));
 }
 

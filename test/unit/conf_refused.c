@@ -146,7 +146,7 @@ static void test_lists_are_refused_with_what_they_need(void **state)
         {"node a { address = {,10.0.0.1} }", "f.conf:1: address: expected a value, found ,"},
         {"node a { address = {{10.0.0.1}} }", "f.conf:1: address: expected a value, found {"},
         {GOOD "hook = \"/bin/hook -x y\"\n",
-         "f.conf:5: hook: \"/bin/hook -x y\" is a single string; list the program and each "
+         "f.conf:5: hook: \"/bin/hook ...\" is a single string; list the program and each "
          "argument separately: hook = {\"/bin/hook\", \"ARGUMENT\"}"},
     };
     ASSERT_REFUSED(files);
@@ -406,7 +406,7 @@ static void test_what_is_no_file_is_refused(void **state)
     assert_string_equal(error.text, "nothing: cannot be opened: No such file or directory");
     if (access(CONF_FILE_DEFAULT, F_OK) != 0) { /* a container whose variables are misspelt */
         assert_int_equal(conf_read_file(CONF_FILE_DEFAULT, NULL, &conf, &error), -1);
-        assert_non_null(strstr(error.text, "or set VIPGOSSIP_PEERS"));
+        assert_non_null(strstr(error.text, "or set VIPGOSSIP_VIRTUAL_IPS"));
     }
     assert_int_equal(mkfifo("fifo", 0600), 0);
     assert_int_equal(conf_read_file("fifo", NULL, &conf, &error), -1);

@@ -95,29 +95,6 @@ static void test_a_table_grows_and_a_row_that_is_not_whole_is_left_out(void **st
     table_deinit(&table);
 }
 
-static void test_no_name_can_steer_the_terminal(void **state)
-{
-    static const char *const cases[][2] = {
-        {"plain", "plain"},
-        {"\033[2Jgone", "?[2Jgone"},
-        {"a\nb\tc\x7f", "a?b?c?"},
-        {"\xc2\x9b"
-         "2J",
-         "??2J"},
-        {"k\xc3\xb6ln", "k\xc3\xb6ln"},
-        {"", ""},
-    };
-    (void)state;
-
-    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        char text[32];
-        assert_true(strlen(cases[i][0]) < sizeof(text));
-        memcpy(text, cases[i][0], strlen(cases[i][0]) + 1);
-        text_clean(text);
-        assert_string_equal(text, cases[i][1]);
-    }
-}
-
 static void test_a_stream_that_is_no_terminal_gets_no_colour(void **state)
 {
     FILE *out = fopen("/dev/null", "we");
@@ -135,7 +112,6 @@ int main(void)
         cmocka_unit_test(test_colour_does_not_move_columns),
         cmocka_unit_test(test_a_character_of_two_bytes_is_one_wide),
         cmocka_unit_test(test_a_table_grows_and_a_row_that_is_not_whole_is_left_out),
-        cmocka_unit_test(test_no_name_can_steer_the_terminal),
         cmocka_unit_test(test_a_stream_that_is_no_terminal_gets_no_colour),
     };
 

@@ -1,27 +1,11 @@
 // SPDX-License-Identifier: MIT
 #include "doctor.h"
-#include "shared/table.h"
+#include "text/utf8.h"
 
 #include <ctype.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-
-/* Names of processes and files come from outside: nothing of them may steer a terminal or break the
- * JSON. */
-static void make_plain(char *text)
-{
-    json_t *string;
-
-    text_clean(text);
-    string = json_string(text);
-    if (string == NULL) {
-        for (char *byte = text; *byte != '\0'; byte++)
-            if ((unsigned char)*byte >= 0x80)
-                *byte = '?';
-    }
-    json_decref(string);
-}
 
 /* Appends `text` to what `whole` has, "; " between; what does not fit ends in "...". Returns where
  * the text stands. */
@@ -57,7 +41,7 @@ void doctor_say(struct doctor_line *line, enum doctor_result result, const char 
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    make_plain(text);
+    utf8_clean(text);
     if (!is_fine && result > line->result) {
         line->detail[0] = '\0';
         line->remedy[0] = '\0';
@@ -78,7 +62,7 @@ void doctor_remedy(struct doctor_line *line, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    make_plain(text);
+    utf8_clean(text);
 
     struct doctor_span *span = &line->findings[line->finding_count - 1].remedy;
     const char *same = strcasestr(line->remedy, text); /* once is enough */

@@ -12,6 +12,7 @@
 #include "shared/client.h"
 #include "shared/facts.h"
 #include "shared/table.h"
+#include "text/utf8.h"
 
 #include <stdbool.h>
 #include <stdlib.h>
@@ -213,7 +214,7 @@ static void print_event(const json_t *event, FILE *out)
     if (mac != NULL)
         (void)fprintf(line, " (%s)", mac);
     if (fclose(line) == 0) {
-        text_clean(text);
+        utf8_clean(text);
         (void)fprintf(out, "%s\n", text);
     }
     free(text);

@@ -2,6 +2,7 @@
 #include "note.h"
 
 #include "conf/character.h"
+#include "text/utf8.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -26,7 +27,7 @@ static void clean(char *text)
     uint32_t code;
 
     while (*text != '\0') {
-        const size_t length = conf_character(text, &code);
+        const size_t length = utf8_decode(text, &code);
         if (length == 1)
             *end++ = code < ' ' || code == 0x7f ? ' ' : *text;
         else

@@ -3,6 +3,7 @@
 
 #include "conf/character.h"
 #include "conf/key.h"
+#include "text/utf8.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -42,7 +43,7 @@ static char plain_character(uint32_t code)
 static size_t clean_character(const char *at, char **ret)
 {
     uint32_t code;
-    const size_t length = conf_character(at, &code);
+    const size_t length = utf8_decode(at, &code);
 
     if (length == 0) { /* Latin-1, which UTF-8 writes in two bytes */
         const unsigned char byte = (unsigned char)*at;

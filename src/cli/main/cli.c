@@ -21,6 +21,7 @@
 #include "shared/duration.h"
 #include "status/command.h"
 #include "status/problems.h"
+#include "text/secret.h"
 
 #include <errno.h>
 #include <getopt.h>
@@ -254,6 +255,20 @@ static int flush(int code, const struct command *command, const struct cli_strea
 static void print_overview(FILE *out);
 static void print_help(const struct command *command, FILE *out);
 
+/* Messages quote the arguments, so a key among them ends the run here. Those of the program that
+ * `follow` runs are not ours. */
+static void hide_secrets(int argc, char *argv[], struct request *request)
+{
+    secret_hide(request->mistake);
+    if (request->command_name != NULL && strcmp(request->command_name, "follow") == 0)
+        return;
+    for (int i = 1; i < argc; i++) {
+        if (secret_has_key(argv[i]))
+            (void)snprintf(request->mistake, sizeof(request->mistake),
+                           "argument %d looks like a key; keys belong in files", i);
+    }
+}
+
 int cli_run(int argc, char *argv[], const struct cli_streams *streams)
 {
     struct request request = {.wait_ms = -1};
@@ -261,6 +276,7 @@ int cli_run(int argc, char *argv[], const struct cli_streams *streams)
     if (argc > 1 && strcmp(argv[1], COMPLETE_OPTION) == 0)
         return complete_print(&(struct commands){commands, COMMAND_COUNT}, argv + 2, streams->out);
     read_arguments(argc, argv, &request);
+    hide_secrets(argc, argv, &request);
     return run_request(&request, streams);
 }
 
@@ -435,7 +451,8 @@ static int run_request(const struct request *request, const struct cli_streams *
 
 static int refuse_unknown(const char *name, FILE *err)
 {
-    (void)fprintf(err, "vipgossip: unknown command '%s'; the commands are", name);
+    (void)fprintf(err, "vipgossip: unknown command '%s'; the commands are",
+                  secret_is_in(name) ? SECRET_SHOWN : name);
     for (size_t i = 0; i < COMMAND_COUNT; i++) {
         const char *before = i == 0 ? " " : i + 1 < COMMAND_COUNT ? ", " : " and ";
         (void)fprintf(err, "%s%s", before, commands[i].name);

@@ -5,6 +5,7 @@
 #include "shared/client.h"
 #include "shared/facts.h"
 #include "shared/table.h"
+#include "text/utf8.h"
 
 #include <string.h>
 
@@ -67,7 +68,7 @@ static void offer_names(const struct line *line, const char *list, const char *d
             char name[TABLE_CELL_BYTES];
 
             (void)snprintf(name, sizeof(name), "%s", facts_text_or(item, "name", ""));
-            text_clean(name);
+            utf8_clean(name);
             offer(line, name, facts_text_or(item, detail, ""), out);
         }
         json_decref(facts);

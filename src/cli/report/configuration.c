@@ -4,6 +4,7 @@
 #include "secrets.h"
 
 #include "conf/character.h"
+#include "text/utf8.h"
 
 #include <stdbool.h>
 #include <stdlib.h>
@@ -42,11 +43,11 @@ struct printer {
 /* Each list has a blank behind each word. The value of a key that is in none of them is hidden. */
 static const char sections[] = "check node notify vip ";
 static const char secret_keys[] = "contains header ";
-static const char url_keys[] = "docker http tcp ";
+static const char url_keys[] = "docker docker_socket http tcp ";
 static const char program_keys[] = "exec hook process ";
 static const char harmless_keys[] =
     "address allow_two_servers announce_refresh ca_file cert_file cert_key_file cluster container "
-    "control_socket dns docker_socket fail_open fall forget_after gateway group hook_timeout "
+    "control_socket dns fail_open fall forget_after gateway group hook_timeout "
     "insecure interface interval join keep_connections kernel_lease key_file lease log_level mac "
     "mode node_key_file nodes port preempt preempt_delay preempt_equal priority public_key "
     "realtime rise rise_at_start role route server service service_stop_timeout source state_dir "
@@ -56,7 +57,7 @@ static const char harmless_keys[] =
 static size_t blank_length(const char *text)
 {
     uint32_t code = 0;
-    const size_t length = conf_character(text, &code);
+    const size_t length = utf8_decode(text, &code);
 
     if (strchr(" \t\r\n", *text) != NULL)
         return 1;

@@ -2,14 +2,12 @@
 #include "secrets.h"
 
 #include <arpa/inet.h>
-#include <ctype.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define SECRET_MIN 5
-#define KEY_DIGITS 43 /* of base64, and an = */
 
 extern char **environ;
 
@@ -49,25 +47,10 @@ void secrets_add_environment(json_t *secrets)
     }
 }
 
-static bool is_base64(char byte)
-{
-    return isalnum((unsigned char)byte) || byte == '+' || byte == '/';
-}
-
-/* Length of the key that begins here, or 0. */
-static size_t key_at(const char *text)
-{
-    size_t length = 0;
-
-    while (length <= KEY_DIGITS && is_base64(text[length]))
-        length++;
-    return length == KEY_DIGITS && text[length] == '=' ? length + 1 : 0;
-}
-
 /* Length of the longest secret that begins here, or 0. */
 static size_t secret_at(const json_t *secrets, const char *text)
 {
-    size_t longest = key_at(text);
+    size_t longest = 0;
     const json_t *item;
     size_t i;
 
@@ -98,8 +81,10 @@ char *secrets_hide(const json_t *secrets, const char *text)
             (void)fputc(*text, out);
         text += length > 0 ? length : 1;
     }
-    if (fclose(out) == 0)
-        return ret;
-    free(ret);
-    return NULL;
+    if (fclose(out) != 0) {
+        free(ret);
+        return NULL;
+    }
+    secret_hide(ret);
+    return ret;
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "shared/facts.h"
 
+#include "ipc/connections.h"
+
 #include <stddef.h>
 #include <string.h>
 
@@ -122,6 +124,11 @@ bool facts_is(const json_t *map, const char *key, const char *text)
     const char *value = facts_text(map, key);
 
     return value != NULL && strcmp(value, text) == 0;
+}
+
+const char *facts_at_least(int64_t connections)
+{
+    return connections >= IPC_COUNT_CAPPED ? "at least " : "";
 }
 
 bool facts_is_true(const json_t *map, const char *key)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "shared/table.h"
 
+#include "text/utf8.h"
+
 #include <assert.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -43,7 +45,7 @@ void table_add(struct table *table, enum colour colour, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(cell->text, sizeof(cell->text), format, arguments);
     va_end(arguments);
-    text_clean(cell->text);
+    utf8_clean(cell->text);
 }
 
 void table_print(const struct table *table, bool coloured, FILE *out)
@@ -90,20 +92,6 @@ void colour_print(FILE *out, bool coloured, enum colour colour, const char *text
         (void)fputs(text, out);
     else
         (void)fprintf(out, "%s%s\033[0m", colour_codes[colour], text);
-}
-
-void text_clean(char *text)
-{
-    for (; *text != '\0'; text++) {
-        const unsigned char byte = (unsigned char)text[0];
-        const unsigned char next = (unsigned char)text[1];
-        if (byte < 0x20 || byte == 0x7f) {
-            text[0] = '?';
-        } else if (byte == 0xc2 && next >= 0x80 && next < 0xa0) {
-            text[0] = '?';
-            text[1] = '?';
-        }
-    }
 }
 
 /* Characters of UTF-8: every byte but those that continue one. */

@@ -37,6 +37,12 @@ static void print_node(FILE *out, const json_t *node)
     }
 }
 
+void perfdata_print_text(const char *text, FILE *out)
+{
+    for (; *text != '\0'; text++)
+        (void)(*text == '|' ? fputs("\u00a6", out) : fputc(*text, out));
+}
+
 void perfdata_print(const json_t *facts, FILE *out)
 {
     const json_t *vips = json_object_get(facts, "vips");

@@ -12,4 +12,8 @@
  * known is left out. */
 void perfdata_print(const json_t *facts, FILE *out);
 
+/* Prints the text that precedes it, with a broken bar for each "|": monitoring systems take all
+ * that follows the first "|" for performance data. */
+void perfdata_print_text(const char *text, FILE *out);
+
 #endif

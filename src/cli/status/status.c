@@ -11,6 +11,7 @@
 #include "status/command.h"
 #include "status/problems.h"
 #include "status_notes.h"
+#include "text/utf8.h"
 
 #include <inttypes.h>
 #include <stdbool.h>
@@ -46,6 +47,8 @@ static int fetch(const char *socket, json_t **ret, struct client_error *error);
 static void print_json(json_t *facts, const struct style *style);
 static void print_text(const json_t *facts, const struct problems *problems,
                        const struct style *style);
+static void print_with_perfdata(const json_t *facts, const struct problems *problems,
+                                const struct style *style);
 static void print_headline(const struct style *style, enum status status, const char *sentence);
 static void print_ok(const json_t *facts, const struct style *style);
 static void print_vips(const json_t *facts, const struct style *style);
@@ -105,10 +108,10 @@ static int show(const char *socket, const struct style *style, FILE *err)
     code = (int)problems.status;
     if (style->json)
         print_json(facts, style);
+    else if (style->perfdata)
+        print_with_perfdata(facts, &problems, style);
     else
         print_text(facts, &problems, style);
-    if (style->perfdata)
-        perfdata_print(facts, style->out);
     if (style->watch && !style->redraw && !style->json)
         (void)fputc('\n', style->out);
     problems_deinit(&problems);
@@ -176,6 +179,23 @@ static void print_text(const json_t *facts, const struct problems *problems,
     print_checks(facts, style);
 }
 
+static void print_with_perfdata(const json_t *facts, const struct problems *problems,
+                                const struct style *style)
+{
+    struct style buffered = *style;
+    char *text = NULL;
+    size_t size = 0;
+
+    buffered.out = open_memstream(&text, &size);
+    if (buffered.out != NULL) {
+        print_text(facts, problems, &buffered);
+        (void)fclose(buffered.out);
+    }
+    perfdata_print_text(text != NULL ? text : "out of memory\n", style->out);
+    perfdata_print(facts, style->out);
+    free(text);
+}
+
 /* "WARNING: node swarm-2 is dead..." */
 static void print_headline(const struct style *style, enum status status, const char *sentence)
 {
@@ -183,7 +203,7 @@ static void print_headline(const struct style *style, enum status status, const 
 
     colour_print(style->out, style->coloured, headlines[status].colour, headlines[status].word);
     if (clean != NULL)
-        text_clean(clean);
+        utf8_clean(clean);
     (void)fprintf(style->out, ": %s\n", clean != NULL ? clean : "out of memory");
     free(clean);
 }

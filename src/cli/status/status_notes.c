@@ -7,6 +7,7 @@
 #include "status/advice.h"
 #include "status/peer.h"
 #include "status/problems.h"
+#include "text/utf8.h"
 
 #include <inttypes.h>
 #include <pwd.h>
@@ -31,7 +32,7 @@ void status_print_remedy(FILE *out, const char *format, ...)
     va_end(arguments);
     if (length < 0)
         return;
-    text_clean(text);
+    utf8_clean(text);
     (void)fprintf(out, "  Fix: %s\n", text);
     free(text);
 }
@@ -236,8 +237,9 @@ static void print_past_conflict(const json_t *facts, const json_t *vip, FILE *ou
 
 static void print_served(const char *node, int64_t count, const json_t *vip, FILE *out)
 {
-    (void)fprintf(out, "Note: %s still serves %" PRId64 " connection%s of VIP %s", node, count,
-                  count == 1 ? "" : "s", facts_text_or(vip, "name", "?"));
+    (void)fprintf(out, "Note: %s still serves %s%" PRId64 " connection%s of VIP %s", node,
+                  facts_at_least(count), count, count == 1 ? "" : "s",
+                  facts_text_or(vip, "name", "?"));
 }
 
 /* Explains why connections are reset instead of kept between this node and another one. */

@@ -3,6 +3,8 @@
 #include "fetch.h"
 #include "task.h"
 
+#include "text/secret.h"
+
 #include <errno.h>
 #include <string.h>
 #include <unistd.h>
@@ -24,7 +26,8 @@ static void judge(struct task *task, const struct fetch_answer *answer)
                   check->status_min, check->status_max);
     else if (text[0] != '\0' && memmem(answer->body, answer->length, text, strlen(text)) == NULL)
         task_done(task, IPC_OUTCOME_FAILED, "status %ld, but \"%s\" is not in the %s",
-                  answer->status, text, answer->cut ? "first MiB of the response" : "response");
+                  answer->status, secret_is_in(text) ? SECRET_SHOWN : text,
+                  answer->cut ? "first MiB of the response" : "response");
     else
         task_done(task, IPC_OUTCOME_OK, "status %ld", answer->status);
 }

@@ -3,6 +3,7 @@
 
 #include "launch/launch.h"
 #include "subreaper.h"
+#include "text/secret.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -27,7 +28,7 @@ struct spawn {
     size_t printed;
     size_t length; /* of `line` */
     bool line_is_whole;
-    char line[IPC_DETAIL_MAX];
+    char line[2 * IPC_DETAIL_MAX]; /* with room for a secret that straddles the limit */
     spawn_ended *ended;
     void *arg;
 };
@@ -103,10 +104,17 @@ static bool read_output(struct spawn *spawn)
     return true;
 }
 
+static void report(struct spawn *spawn, enum spawn_end end, int number)
+{
+    secret_hide(spawn->line);
+    ipc_text_set(spawn->line, IPC_DETAIL_MAX, spawn->line);
+    spawn->ended(spawn->arg, end, number, spawn->line);
+}
+
 static void finish(struct spawn *spawn, enum spawn_end end, int number)
 {
     close_handles(spawn); /* frees it later */
-    spawn->ended(spawn->arg, end, number, spawn->line);
+    report(spawn, end, number);
 }
 
 static void on_output(uv_poll_t *handle, int status, int events)
@@ -118,7 +126,7 @@ static void on_output(uv_poll_t *handle, int status, int events)
     if (spawn->over || read_output(spawn))
         return;
     give_up(spawn);
-    spawn->ended(spawn->arg, SPAWN_FLOODED, 0, spawn->line);
+    report(spawn, SPAWN_FLOODED, 0);
 }
 
 static void on_end(uv_poll_t *handle, int status, int events)

@@ -14,6 +14,7 @@
 #include "launch/reader.h"
 #include "log/log.h"
 #include "sandbox/sandbox.h"
+#include "text/secret.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -48,7 +49,7 @@ static int choose_source(const struct options *options, const char **ret)
 
 static int test_configuration(const struct conf *conf, const char *file, bool verbose)
 {
-    conf_environment_notes(print_note, NULL);
+    conf_environment_notes(file, print_note, NULL);
     conf_notes(conf, print_note, NULL);
     if (verbose) {
         printf("Settings that must match on every node (hash %08x):\n", (unsigned)conf_hash(conf));
@@ -95,7 +96,7 @@ static int run(const struct options *options, struct ipc_setup *setup, struct la
         return test_configuration(conf, file, options->verbose);
     if (options->action == OPTIONS_GROUPS)
         return groups_join(conf) == 0 ? START_EXIT_OK : START_EXIT_FAILED;
-    conf_environment_notes(log_note, NULL);
+    conf_environment_notes(file, log_note, NULL);
     if (file == NULL)
         adapt_to_host(conf);
     log_set_level(options->verbose ? LOG_LEVEL_DEBUG : (enum log_level)conf->log_level);
@@ -126,6 +127,7 @@ int main(int argc, char *argv[])
     int result;
 
     if (options_parse(argc, argv, &options, error, sizeof(error)) < 0) {
+        secret_hide(error);
         (void)fprintf(stderr, "vipgossipd: %s\n", error);
         return START_EXIT_CONF;
     }

@@ -19,6 +19,7 @@
  *   conf_open               the keys of an open cluster
  *   conf_notify             section notify
  *   conf_health             section check
+ *   conf_socket             sockets and hosts of checks
  *   conf_program            the hook and the units
  *   conf_route              key route
  *   conf_mac                key mac
@@ -37,6 +38,7 @@
  *   conf_key                cluster keys and node keys
  *   conf_members            adding nodes, and this node's priority
  *   conf_node               finding nodes, VIPs and checks
+ *   conf_slip               values that would be misread
  *   conf_lifetime           how late the kernel may remove an address
  *   conf_unit               a check of a unit that follows the VIP
  *   conf_words              the words of programs, checks and units

@@ -264,6 +264,11 @@ static int check_group_pair(const struct conf_draft *draft, int vip, int earlier
     struct conf_place place = place_of(draft, draft->vip_group_line[vip], "group", "group");
     if (b->group[0] == '\0' || strcmp(a->group, b->group) != 0)
         return 0;
+    if (conf_slip_is_off(b->group))
+        return conf_fail(&place,
+                         "\"%s\" would be the name of a group, and keep \"%s\" and \"%s\" on one "
+                         "node; remove the key, or choose another name",
+                         b->group, a->name, b->name);
     if (a->mode != b->mode || a->candidates != b->candidates ||
         (draft->conf.is_open && a->is_restricted != b->is_restricted))
         return conf_fail(&place, "\"%s\" and \"%s\" are in the same group; give them the same %s",

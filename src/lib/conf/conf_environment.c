@@ -6,6 +6,9 @@
  */
 #include "conf_keepalived.h"
 
+#include "text/secret.h"
+
+#include <ctype.h>
 #include <regex.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -112,12 +115,12 @@ bool conf_environment_guesses_interface(void)
            conf_environment_is_source();
 }
 
-void conf_environment_notes(conf_noter *note, void *arg)
+void conf_environment_notes(const char *file, conf_noter *note, void *arg)
 {
     char ignored[512];
-    if (conf_environment_ignored(ignored, sizeof(ignored)))
+    if (conf_environment_ignored(file, ignored, sizeof(ignored)))
         note(arg, ignored);
-    if (conf_keepalived_is_set() && conf_environment_is_source())
+    if (file == NULL && conf_keepalived_is_set())
         conf_keepalived_notes(note, arg);
 }
 
@@ -155,6 +158,8 @@ static int variable_take(size_t index, struct conf_target *target, const struct 
         result = conf_key_set_vips(variables[index].key, target, place, text);
     else if (variables[index].keys != NULL)
         result = conf_key_set(variables[index].keys, variables[index].key, target, place, text);
+    if (result < 0)
+        conf_fail_hide(place->error, text);
     explicit_bzero(text, strlen(text)); /* VIPGOSSIP_KEY */
     free(text);
     return result;
@@ -165,6 +170,10 @@ static int take_config(struct conf_target *target, const struct conf_place *plac
 {
     static const char *const inside[] = {PREFIX "INTERVAL", PREFIX "PEERS", PREFIX "JOIN",
                                          PREFIX "PRIORITIES", PREFIX "VIRTUAL_IPS"};
+    if (strpbrk(text, "={") == NULL)
+        return conf_fail(place,
+                         "takes the text of a configuration, not a path; to read a file, unset "
+                         "the variable, and pass -c FILE or mount it at " CONF_FILE_DEFAULT);
     for (size_t i = 0; i < sizeof(inside) / sizeof(inside[0]); i++) {
         if (getenv(inside[i]) != NULL)
             return conf_fail(place,
@@ -197,8 +206,12 @@ static int take_peer(struct conf_target *target, const struct conf_place *place,
     memcpy(host, text, length);
     host[length] = '\0';
     struct conf_address address;
-    if (conf_value_node_address(place, host, &address) < 0)
+    if (conf_value_node_address(place, host, &address) < 0) {
+        if (isalpha((unsigned char)host[0]) != 0 && strchr(host, ':') == NULL)
+            conf_append(place->error->text, sizeof(place->error->text),
+                        "; an open cluster needs no list, and takes host names in " PREFIX "JOIN");
         return -1;
+    }
     /* The name goes into the keys of the nodes: every spelling of the address must give one. */
     target->node = conf_node_add(target->draft, place, conf_address_text(&address, false, name));
     if (target->node < 0 || conf_key_set(conf_keywords_node, "address", target, place, host) < 0)
@@ -260,6 +273,9 @@ static int take_key(struct conf_target *target, const struct conf_place *place, 
     struct conf *conf = &target->draft->conf;
     if (getenv(PREFIX "KEY_FILE") != NULL)
         return conf_fail(place, "set either " PREFIX "KEY or " PREFIX "KEY_FILE, not both");
+    if ((text[0] == '/' || text[0] == '.') && !secret_is_in(text))
+        return conf_fail(place,
+                         "takes the key itself; for the path of a file, set " PREFIX "KEY_FILE");
     if (strlen(text) >= sizeof(conf->key_text))
         return conf_fail(place, "too long; expected one or two keys of 44 characters");
     conf->key_file[0] = '\0';
@@ -273,6 +289,8 @@ static int take_key(struct conf_target *target, const struct conf_place *place, 
 static int take_key_file(struct conf_target *target, const struct conf_place *place,
                          const char *text)
 {
+    if (secret_has_key(text))
+        return conf_fail(place, "takes the path of a file; for the key itself, set " PREFIX "KEY");
     return conf_key_set(conf_keywords_top, "key_file", target, place, text);
 }
 
@@ -351,9 +369,9 @@ static bool is_of_kubernetes(const char *entry)
     return matches;
 }
 
-bool conf_environment_ignored(char *text, size_t size)
+bool conf_environment_ignored(const char *file, char *text, size_t size)
 {
-    if (conf_environment_is_source())
+    if (file == NULL)
         return kubernetes_ignored(text, size);
     char name[NAME_MAX_SHOWN + 1];
     unsigned count = 0;
@@ -366,12 +384,14 @@ bool conf_environment_ignored(char *text, size_t size)
         if (meant != NULL && strcmp(meant, name) != 0)
             conf_append(text, size, " (did you mean %s?)", meant);
     }
-    if (count > 0)
-        conf_append(text, size,
-                    " %s ignored: " PREFIX
-                    "PEERS is not set, so the configuration is read from a file",
-                    count == 1 ? "is" : "are");
-    return count > 0;
+    if (count == 0)
+        return false;
+    conf_append(text, size, " %s ignored: ", count == 1 ? "is" : "are");
+    if (strcmp(file, CONF_FILE_DEFAULT) == 0 && access(file, F_OK) < 0)
+        conf_append(text, size, PREFIX "VIRTUAL_IPS is not set, so a configuration file is needed");
+    else
+        conf_append(text, size, "the configuration is read from a file");
+    return true;
 }
 
 static bool kubernetes_ignored(char *text, size_t size)

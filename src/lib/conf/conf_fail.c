@@ -2,6 +2,9 @@
 /* The text of an error. */
 #include "conf_internal.h"
 
+#include "text/secret.h"
+#include "text/utf8.h"
+
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -29,8 +32,14 @@ int conf_fail(const struct conf_place *place, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(text + length, size - length, format, arguments);
     va_end(arguments);
+    secret_hide(text);
     make_plain(text, size);
     return -1;
+}
+
+void conf_fail_hide(struct conf_error *error, const char *source)
+{
+    secret_hide_quoted(error->text + strcspn(error->text, ":"), source);
 }
 
 int conf_fail_open(const struct conf_place *place, int reason)
@@ -61,7 +70,7 @@ static void make_plain(char *text, size_t size)
     for (const char *at = text; *at != '\0';) {
         char shown[16] = "?";
         uint32_t code;
-        const size_t length = conf_character(at, &code);
+        const size_t length = utf8_decode(at, &code);
         if (length > 1 && (conf_is_blank(code) || conf_is_invisible(code)))
             (void)snprintf(shown, sizeof(shown), "<U+%04X>", (unsigned)code);
         else if (length > 0 && code >= 0x20 && code != 0x7f)

@@ -7,6 +7,7 @@
 #include "conf_grammar.h"
 
 #include <assert.h>
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -40,6 +41,8 @@ static bool is_missing(const struct parser *parser, int line);
 static int fail_missing(const struct conf_place *place, const char *behind);
 static int list_parse(struct parser *parser, const struct conf_keyword *key);
 static int value_parse(struct parser *parser, const struct conf_keyword *key);
+static void hash_sign_take(struct parser *parser, const struct conf_keyword *key,
+                           struct conf_token *value);
 static int value_fail(const struct parser *parser, const struct conf_place *place,
                       const struct conf_token *value);
 static int value_take(struct parser *parser, const struct conf_place *place,
@@ -59,6 +62,8 @@ int conf_file_parse(struct conf_draft *draft, const char *text, size_t length)
         conf_scanner_init(&parser.scanner, &place, text, length);
         result = file_parse(&parser);
     }
+    if (result < 0)
+        conf_fail_hide(draft->error, text);
     return result;
 }
 
@@ -261,10 +266,11 @@ static int list_parse(struct parser *parser, const struct conf_keyword *key)
 /* One value; of a list, if that is what it stands in. */
 static int value_parse(struct parser *parser, const struct conf_keyword *key)
 {
-    const struct conf_token value = parser->token;
+    struct conf_token value = parser->token;
     const struct conf_place place = place_of(parser, value.line, key->name);
     if (!is_text(&value))
         return conf_fail(&place, "expected a value, found %c", (int)value.kind);
+    hash_sign_take(parser, key, &value);
     if (advance(parser) < 0)
         return -1;
     if (parser->token.kind == CONF_TOKEN_EQUALS)
@@ -275,6 +281,19 @@ static int value_parse(struct parser *parser, const struct conf_keyword *key)
         parser->token.line == value.line && !is_known(parser, &parser->token))
         return item_fail(parser);
     return parser->section == parser->taken ? value_take(parser, &place, &value) : 0;
+}
+
+/* A # that touches a value starts a port or a comment. */
+static void hash_sign_take(struct parser *parser, const struct conf_keyword *key,
+                           struct conf_token *value)
+{
+    struct conf *conf = &parser->target.draft->conf;
+    if (value->kind == CONF_TOKEN_WORD)
+        value->length += conf_slip_port_length(key->name, value);
+    const char *after = value->begin + value->length;
+    parser->scanner.at = after;
+    if (after[0] == '#' && isgraph((unsigned char)after[1]) != 0 && conf->glued_line == 0)
+        conf->glued_line = (uint32_t)value->line;
 }
 
 /* A = follows what looked like a value. */
@@ -295,7 +314,10 @@ static int value_take(struct parser *parser, const struct conf_place *place,
     if (conf_token_text(place, value, &parser->string) < 0)
         return -1;
     parser->target.is_last = parser->token.kind != CONF_TOKEN_COMMA;
-    return key->set(&parser->target, place, parser->string.text);
+    if (key->set(&parser->target, place, parser->string.text) == 0)
+        return 0;
+    conf_fail_hide(place->error, parser->string.text); /* it may come from ${NAME} */
+    return -1;
 }
 
 static bool is_text(const struct conf_token *token)

@@ -4,13 +4,13 @@
  */
 #include "conf_internal.h"
 
+#include "text/secret.h"
+
 #include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>
 
-#define SOCKET_MAX    107 /* sun_path of sockaddr_un, without the NUL */
 #define WEIGHT_MAX    254
-#define LABEL_MAX     63 /* of a DNS name */
 #define DOCKER_SOCKET "/var/run/docker.sock"
 #define ALPHANUMERIC  "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
 
@@ -155,20 +155,6 @@ static int set_target(const struct conf_target *target, const struct conf_place 
     return conf_words_add(&target->draft->conf, place, &check_of(target)->target, text);
 }
 
-/* Its path, also from the form that DOCKER_HOST has; NULL after conf_fail(). */
-static const char *socket_path(const struct conf_place *place, const char *text)
-{
-    static const char scheme[] = "unix://";
-    const char *path = strncmp(text, scheme, strlen(scheme)) == 0 ? text + strlen(scheme) : text;
-    if (path[0] == '/' && strlen(path) <= SOCKET_MAX)
-        return path;
-    (void)conf_fail(place,
-                    "\"%.64s\" is not a socket path; expected an absolute path of at most %d "
-                    "bytes, such as /var/run/docker.sock",
-                    text, SOCKET_MAX);
-    return NULL;
-}
-
 static bool has_control_characters(const char *text)
 {
     for (; *text != '\0'; text++) {
@@ -180,8 +166,21 @@ static bool has_control_characters(const char *text)
 
 static int set_docker(struct conf_target *target, const struct conf_place *place, const char *text)
 {
-    const char *path = socket_path(place, text);
-    return path != NULL ? set_target(target, place, CONF_CHECK_DOCKER, path) : -1;
+    if (set_kind(target, place, CONF_CHECK_DOCKER) < 0)
+        return -1;
+    return conf_socket_add_engine(&target->draft->conf, place, &check_of(target)->target, text);
+}
+
+/* The user and the query of a URL may be secrets. */
+static int fail_url(const struct conf_place *place, const char *text)
+{
+    const char *at = strrchr(text, '@');
+    const char *shown = at != NULL ? at : text;
+    const size_t length = strcspn(shown, "?");
+    return conf_fail(place,
+                     "\"%s%.*s\" is not a valid URL; expected http:// or https://, such as "
+                     "http://127.0.0.1:8080/health",
+                     at != NULL ? "..." : "", length < 64 ? (int)length : 64, shown);
 }
 
 static int set_http(struct conf_target *target, const struct conf_place *place, const char *text)
@@ -192,33 +191,32 @@ static int set_http(struct conf_target *target, const struct conf_place *place, 
         known |=
             strncmp(text, schemes[i], strlen(schemes[i])) == 0 && text[strlen(schemes[i])] != '\0';
     if (!known || strchr(text, ' ') != NULL || has_control_characters(text))
-        return conf_fail(place,
-                         "\"%.64s\" is not a valid URL; expected http:// or https://, such as "
-                         "http://127.0.0.1:8080/health",
-                         text);
+        return fail_url(place, text);
+    const char *host = strchr(text, '/') + 2;
+    const char *end = host + strcspn(host, "/?#");
+    if (end[0] == '#' && end[1] >= '0' && end[1] <= '9' &&
+        memchr(host, ':', (size_t)(end - host)) == NULL)
+        return conf_fail(place, "a URL has its port after a colon, not after #");
+    if (conf_socket_check_host(place, host) < 0)
+        return -1;
     return set_target(target, place, CONF_CHECK_HTTP, text);
-}
-
-static int set_socket(struct conf_target *target, const struct conf_place *place,
-                      enum conf_check_kind kind, const char *text)
-{
-    target->key_of_kind[kind] = place->key;
-    const char *path = socket_path(place, text);
-    return path != NULL
-               ? conf_words_add(&target->draft->conf, place, &check_of(target)->socket, path)
-               : -1;
 }
 
 static int set_unix_socket(struct conf_target *target, const struct conf_place *place,
                            const char *text)
 {
-    return set_socket(target, place, CONF_CHECK_HTTP, text);
+    target->key_of_kind[CONF_CHECK_HTTP] = place->key;
+    const char *path = conf_socket_path(place, text);
+    return path != NULL
+               ? conf_words_add(&target->draft->conf, place, &check_of(target)->socket, path)
+               : -1;
 }
 
 static int set_docker_socket(struct conf_target *target, const struct conf_place *place,
                              const char *text)
 {
-    return set_socket(target, place, CONF_CHECK_CONTAINER, text);
+    target->key_of_kind[CONF_CHECK_CONTAINER] = place->key;
+    return conf_socket_add_engine(&target->draft->conf, place, &check_of(target)->socket, text);
 }
 
 static int set_container(struct conf_target *target, const struct conf_place *place,
@@ -237,7 +235,7 @@ static bool is_dns_name(const char *text)
     const char *label = text;
     do {
         const size_t length = strspn(label, ALPHANUMERIC "_-");
-        if (length == 0 || length > LABEL_MAX)
+        if (length == 0 || length > CONF_LABEL_MAX)
             return false;
         label += length;
     } while (*label == '.' && *++label != '\0');
@@ -252,6 +250,17 @@ static int set_dns(struct conf_target *target, const struct conf_place *place, c
     return set_target(target, place, CONF_CHECK_DNS, text);
 }
 
+/* Takes "ADDRESS#PORT" apart, as Pi-hole and dnsmasq write it. */
+static bool split_at_hash(const char *text, char host[static CONF_HOST_MAX + 1], uint16_t *port)
+{
+    char whole[CONF_HOST_MAX + 16];
+    const size_t length = strcspn(text, "#");
+    if (text[length] != '#' || strlen(text) > CONF_HOST_MAX)
+        return false;
+    (void)snprintf(whole, sizeof(whole), "[%.*s]:%s", (int)length, text, text + length + 1);
+    return conf_split_host_port(whole, host, port);
+}
+
 static int set_server(struct conf_target *target, const struct conf_place *place, const char *text)
 {
     char host[CONF_HOST_MAX + 1];
@@ -259,7 +268,7 @@ static int set_server(struct conf_target *target, const struct conf_place *place
     struct in6_addr unused;
     uint16_t port = 53;
     target->key_of_kind[CONF_CHECK_DNS] = place->key;
-    if (!conf_split_host_port(text, host, &port))
+    if (!split_at_hash(text, host, &port) && !conf_split_host_port(text, host, &port))
         (void)snprintf(host, sizeof(host), "%s", text);
     if (inet_pton(AF_INET, host, &unused) == 1)
         (void)snprintf(server, sizeof(server), "%s:%u", host, port);
@@ -347,7 +356,7 @@ static int set_header(struct conf_target *target, const struct conf_place *place
     const char *colon = strchr(text, ':');
     target->key_of_kind[CONF_CHECK_HTTP] = place->key;
     if (colon == NULL || colon == text || has_control_characters(text))
-        return conf_fail(place, "\"%.64s\" is not a valid header; expected \"Name: value\"", text);
+        return conf_fail(place, "not a valid header; expected \"Name: value\"");
     return conf_words_add(&target->draft->conf, place, &check_of(target)->headers, text);
 }
 
@@ -360,7 +369,9 @@ static int set_tcp(struct conf_target *target, const struct conf_place *place, c
             place,
             "\"%.64s\" is not HOST:PORT, such as 127.0.0.1:80, web.example:443 or [2001:db8::1]:80",
             text);
-    return set_target(target, place, CONF_CHECK_TCP, text);
+    return conf_socket_check_host(place, text) < 0
+               ? -1
+               : set_target(target, place, CONF_CHECK_TCP, text);
 }
 
 static int set_exec(struct conf_target *target, const struct conf_place *place, const char *text)
@@ -374,7 +385,7 @@ static int set_process(struct conf_target *target, const struct conf_place *plac
 {
     bool is_name = strchr(text, '/') == NULL;
     if (text[0] == '\0' || strlen(text) > CONF_PATH_MAX || (!is_name && text[0] != '/') ||
-        has_control_characters(text))
+        has_control_characters(text) || secret_has_key(text))
         return conf_fail(
             place, "\"%.64s\" is not a process name or the absolute path of a PID file", text);
     return set_target(target, place, CONF_CHECK_PROCESS, text);

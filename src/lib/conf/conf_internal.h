@@ -15,6 +15,7 @@
 #include "conf/members.h"
 
 #define CONF_FILE_BYTES_MAX (1024 * 1024)
+#define CONF_LABEL_MAX      63 /* of a DNS name */
 
 /* Where something stands that may be wrong. */
 struct conf_place {
@@ -39,13 +40,17 @@ struct conf_draft {
     int vip_mac_line[CONF_VIPS_MAX];
     int vip_address_line[CONF_ADDRESSES_MAX];
     int route_line[CONF_ROUTES_MAX];
+    int join_none_line; /* of `join = none`, -1 in the environment; 0: there is none */
 };
 
 /* conf_fail.c */
 
-/* Writes "FILE:LINE: KEY: message" into place->error, control characters replaced. Always -1. */
+/* Writes "FILE:LINE: KEY: message" into place->error, without control characters and secrets.
+ * Always -1. */
 int conf_fail(const struct conf_place *place, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+/* Hides what is left of the secrets in `source` where the message quotes them truncated. */
+void conf_fail_hide(struct conf_error *error, const char *source);
 /* Why a file cannot be opened, and what to type if it is a matter of rights. Returns -1. */
 int conf_fail_open(const struct conf_place *place, int reason);
 /* Appends to the string in `text` what fits; where it does not, `text` ends in "...". */
@@ -195,6 +200,16 @@ int conf_check_add(struct conf_draft *draft, const struct conf_place *place, con
 /* What can be said when all keys of a check are there. 0, or -1 after conf_fail(). */
 int conf_check_end(struct conf_target *target, const struct conf_place *place);
 
+/* conf_socket.c */
+
+/* Returns the path of a Unix socket, also from "unix://PATH"; NULL after conf_fail(). */
+const char *conf_socket_path(const struct conf_place *place, const char *text);
+/* Refuses 10.0.0.010, which resolvers read as 10.0.0.8. A port or a path may follow `host`. */
+int conf_socket_check_host(const struct conf_place *place, const char *host);
+/* Appends a socket's path to `words`, or the address of a socket proxy as "tcp://HOST:PORT". */
+int conf_socket_add_engine(struct conf *conf, const struct conf_place *place,
+                           struct conf_words *words, const char *text);
+
 /* conf_program.c */
 
 /* Appends the program, or one of its arguments, to `words`. */
@@ -252,6 +267,20 @@ int conf_value_node_address(const struct conf_place *place, const char *text,
 int conf_value_vip_address(const struct conf_place *place, const char *text,
                            struct conf_address *ret);
 bool conf_address_is_link_local_v6(const struct conf_address *address);
+
+/* conf_slip.c: values that have a valid form, and mean something else than their author thinks. */
+
+/* Returns true for "no", "false", "none" and the like, with which people turn a setting off. */
+bool conf_slip_is_off(const char *text);
+/* Returns true for "yes", "true" and "on". */
+bool conf_slip_is_on(const char *text);
+/* Returns true for a host name that is an IPv4 address with a typing error: "10.5.0.1O". */
+bool conf_slip_is_mistyped_address(const char *host);
+/* Returns true for an IPv4 address whose leading zeros make resolvers read another one. */
+bool conf_slip_is_octal(const char *host, size_t length);
+/* Returns the length of "#5335", Pi-hole's and dnsmasq's notation of a port, if that follows the
+ * token and is no comment for this key; else 0. */
+size_t conf_slip_port_length(const char *key, const struct conf_token *value);
 
 /* conf_route.c */
 

@@ -87,6 +87,12 @@ bool conf_key_path_is_secret(const char *path)
     return strncmp(path, prefix, sizeof(prefix) - 1) == 0 && strstr(path, "/../") == NULL;
 }
 
+/* A group that may read it is the administrator's choice; one that may change it is not. */
+bool conf_key_is_exposed(const char *path, mode_t mode)
+{
+    return (mode & (S_IRWXO | S_IWGRP)) != 0 && !conf_key_path_is_secret(path);
+}
+
 int conf_keys_read_text(const struct conf_place *place, const char *text, struct conf_keys *ret)
 {
     /* A shell that put a file into the variable has left out the zeros, and not the mark. */
@@ -156,14 +162,18 @@ static int own_key_check(const struct conf *conf, const struct conf_keys *keys,
     sodium_memzero(secret_key, sizeof(secret_key));
     char text[CONF_KEY_TEXT];
     conf_key_text(public_key, text);
+    if (node->has_public_key &&
+        sodium_memcmp(public_key, node->public_key, sizeof(public_key)) == 0)
+        return 0;
+    (void)conf_fail(&place, "%s", ""); /* it would hide the public key */
     if (!node->has_public_key)
-        return conf_fail(&place, "node \"%s\" needs public_key = \"%s\" to match this key",
-                         node->name, text);
-    if (sodium_memcmp(public_key, node->public_key, sizeof(public_key)) != 0)
-        return conf_fail(
-            &place, "the public key for this key is %s, but node \"%s\" has a different public_key",
-            text, node->name);
-    return 0;
+        conf_append(error->text, sizeof(error->text),
+                    "node \"%s\" needs public_key = \"%s\" to match this key", node->name, text);
+    else
+        conf_append(error->text, sizeof(error->text),
+                    "the public key for this key is %s, but node \"%s\" has a different public_key",
+                    text, node->name);
+    return -1;
 }
 
 static int file_read(const struct conf_place *place, const struct advice *advice,
@@ -206,8 +216,7 @@ static int file_check(const struct conf_place *place, const struct advice *advic
                          advice->missing);
     if (!S_ISREG(status.st_mode))
         return conf_fail(place, "not a regular file");
-    /* A group that may read it is the administrator's choice; one that may change it is not. */
-    if ((status.st_mode & (S_IRWXO | S_IWGRP)) != 0 && !conf_key_path_is_secret(place->file))
+    if (conf_key_is_exposed(place->file, status.st_mode))
         return conf_fail(place, "permissions %04o are too open; run: chmod 600 %s",
                          (unsigned)(status.st_mode & 07777), place->file);
     return 0;

@@ -6,6 +6,7 @@
 #include "conf_internal.h"
 
 #include "conf/unit.h"
+#include "text/utf8.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -31,6 +32,7 @@ static void say(const struct notes *notes, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 static void note_unchecked(const struct notes *notes);
 static void note_keys(const struct conf *conf, const struct notes *notes);
+static void note_slips(const struct conf *conf, const struct notes *notes);
 static void note_checks(const struct conf *conf, const struct notes *notes);
 static void note_vip(const struct conf *conf, const struct conf_vip *vip,
                      const struct notes *notes);
@@ -43,6 +45,7 @@ void conf_notes(const struct conf *conf, void (*note)(void *arg, const char *tex
     struct notes notes = {note, arg};
     note_unchecked(&notes);
     note_keys(conf, &notes);
+    note_slips(conf, &notes);
     note_checks(conf, &notes);
     for (int i = 0; i < conf->vip_count; i++)
         note_vip(conf, &conf->vips[i], &notes);
@@ -73,6 +76,42 @@ static void note_keys(const struct conf *conf, const struct notes *notes)
     if (with_key == 0 && conf->node_key_file[0] != '\0')
         say(notes,
             "node_key_file is set, but no node has a public_key; the daemon will refuse to start");
+}
+
+static void note_operator(const struct conf *conf, const struct conf_words *command,
+                          const struct notes *notes)
+{
+    for (unsigned i = 1; i < command->count; i++) {
+        const char *word = conf_word(conf, command, i);
+        if (strcmp(word, "|") == 0 || strcmp(word, "||") == 0 || strcmp(word, "&&") == 0) {
+            say(notes,
+                "%s gets %s as an argument, because no shell runs it; for a shell, write "
+                "{\"/bin/sh\", \"-c\", \"COMMAND\"}",
+                conf_word(conf, command, 0), word);
+            return;
+        }
+    }
+}
+
+/* What is probably misread, but may be meant. */
+static void note_slips(const struct conf *conf, const struct notes *notes)
+{
+    if (conf->glued_line != 0)
+        say(notes,
+            "line %" PRIu32 ": the # directly after the value starts a comment; put a space before "
+            "it, or quote the value with it",
+            conf->glued_line);
+    for (unsigned i = 0; i < conf->join.count; i++) {
+        const char *name = conf_word(conf, &conf->join, i);
+        if (conf_slip_is_on(name) || conf_slip_is_off(name))
+            say(notes, "join: \"%s\" is looked up as a host name; give the address of a node",
+                name);
+    }
+    for (int i = 0; i < conf->check_count; i++)
+        note_operator(conf, &conf->checks[i].target, notes);
+    for (int i = 0; i < conf->notify_count; i++)
+        note_operator(conf, &conf->notifies[i].exec, notes);
+    note_operator(conf, &conf->hook, notes);
 }
 
 static bool asks_for(const struct conf *conf, const struct conf_check *check, const char *unit)
@@ -226,5 +265,6 @@ static void say(const struct notes *notes, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
+    utf8_clean(text);
     notes->note(notes->arg, text);
 }

@@ -2,6 +2,8 @@
 /* Reading the keys of an open cluster, and what such a cluster cannot have. */
 #include "conf_internal.h"
 
+#include "text/secret.h"
+
 #include <string.h>
 #include <sys/socket.h>
 
@@ -10,13 +12,29 @@
 #define NEEDS_CLOSED \
     "requires a closed cluster; give every node a section with its address, and remove join"
 
+static bool lists_addresses(const struct conf *conf)
+{
+    for (int i = 0; i < conf->node_count; i++) {
+        if (conf->nodes[i].address_count > 0)
+            return true;
+    }
+    return false;
+}
+
 bool conf_draft_is_open(const struct conf_draft *draft)
 {
-    for (int i = 0; i < draft->conf.node_count; i++) {
-        if (draft->conf.nodes[i].address_count > 0)
-            return draft->conf.join.count > 0;
+    return !lists_addresses(&draft->conf) || draft->conf.join.count > 0;
+}
+
+/* No name has one, but the join token of a Docker Swarm has. */
+static bool has_long_label(const char *text)
+{
+    for (; *text != '\0'; text += strspn(text, ".")) {
+        if (strcspn(text, ".") > CONF_LABEL_MAX)
+            return true;
+        text += strcspn(text, ".");
     }
-    return true;
+    return false;
 }
 
 /* The last label of a host name is no number (RFC 1123 2.1): such a text is a mistyped address. */
@@ -27,7 +45,18 @@ static bool is_dns_name(const char *text)
     const size_t length = strlen(text);
     return length > 0 && length <= CONF_HOST_MAX && strspn(text, allowed) == length &&
            strspn(text, "0123456789.") < length && text[0] != '.' && text[0] != '-' &&
-           strstr(text, "..") == NULL;
+           strstr(text, "..") == NULL && !conf_slip_is_mistyped_address(text) &&
+           !has_long_label(text) && (strchr(text, '.') != NULL || !secret_is_in(text));
+}
+
+static int fail_join_off(const struct conf_place *place, const char *text)
+{
+    return conf_fail(place,
+                     "\"%s\" would be read as a host name, and any entry opens the cluster; for a "
+                     "closed cluster, remove this setting and %s",
+                     text,
+                     place->file != NULL ? "give every node a section with its address"
+                                         : "list every node in VIPGOSSIP_PEERS");
 }
 
 int conf_set_join(struct conf_target *target, const struct conf_place *place, const char *text)
@@ -37,6 +66,10 @@ int conf_set_join(struct conf_target *target, const struct conf_place *place, co
     if (conf->join.count == CONF_JOIN_MAX)
         return conf_fail(place, "too many entries at \"%.64s\"; the limit is %d", text,
                          CONF_JOIN_MAX);
+    if (strcasecmp(text, "none") == 0) /* true of a cluster that is open anyway */
+        target->draft->join_none_line = place->file != NULL ? place->line : -1;
+    else if (conf_slip_is_off(text))
+        return fail_join_off(place, text);
     if (conf_address_parse(text, &address)) {
         if (conf_value_node_address(place, text, &address) < 0)
             return -1;
@@ -91,6 +124,11 @@ int conf_node_named(struct conf_draft *draft, const struct conf_place *place, co
         return node;
     if (!conf_draft_is_open(draft))
         return conf_fail_node(place, conf, name);
+    if (strcasecmp(name, "all") == 0 || strcasecmp(name, "any") == 0)
+        return conf_fail(place,
+                         "\"%s\" would be read as a host name; name each node, or remove this "
+                         "setting",
+                         name);
     node = conf_node_add(draft, place, name);
     for (int i = 0; node >= 0 && i < conf->vip_count; i++) {
         if (!conf->vips[i].is_restricted)
@@ -139,6 +177,10 @@ static int check_open(const struct conf_draft *draft)
 
 int conf_open_check(struct conf_draft *draft)
 {
+    const struct conf_place join = {draft->file, draft->join_none_line,
+                                    draft->file != NULL ? "join" : "VIPGOSSIP_JOIN", draft->error};
+    if (draft->join_none_line != 0 && lists_addresses(&draft->conf))
+        return fail_join_off(&join, "none");
     draft->conf.is_open = conf_draft_is_open(draft);
     return draft->conf.is_open ? check_open(draft) : check_closed(draft);
 }

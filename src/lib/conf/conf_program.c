@@ -5,6 +5,8 @@
  */
 #include "conf_internal.h"
 
+#include "text/secret.h"
+
 #include <string.h>
 
 static const struct conf_range hook_timeout_range = {100 * NS_PER_MS, 10 * NS_PER_M};
@@ -29,16 +31,20 @@ int conf_words_add(struct conf *conf, const struct conf_place *place, struct con
 int conf_add_argument(struct conf_target *target, const struct conf_place *place,
                       struct conf_words *words, const char *text)
 {
+    const size_t length = strcspn(text, " \t");
+    const int shown = length < 128 ? (int)length : 128; /* an argument may be a password */
     if (words->count == 0 && text[0] != '/')
         return conf_fail(place,
-                         "\"%.64s\" is not an absolute path; programs run without a shell or PATH, "
+                         "\"%.*s\" is not an absolute path; programs run without a shell or PATH, "
                          "so list the full path first and then the arguments",
-                         text);
+                         shown, text);
+    if (words->count == 0 && secret_has_key(text))
+        return conf_fail(place, "the value looks like a key, not like the path of a program");
     if (words->count == 0 && target->is_last && strpbrk(text, " \t") != NULL)
         return conf_fail(place,
-                         "\"%.64s\" is a single string; list the program and each argument "
+                         "\"%.*s ...\" is a single string; list the program and each argument "
                          "separately: %s = {\"%.*s\", \"ARGUMENT\"}",
-                         text, place->key, (int)strcspn(text, " \t"), text);
+                         shown, text, place->key, shown, text);
     if (words->count == CONF_ARGUMENTS_MAX)
         return conf_fail(place, "too many arguments; the limit is %d, including the program",
                          CONF_ARGUMENTS_MAX);

@@ -5,6 +5,9 @@
  */
 #include "conf_internal.h"
 
+#include "text/secret.h"
+#include "text/utf8.h"
+
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
@@ -40,6 +43,11 @@ int conf_scan(struct conf_scanner *scanner, struct conf_token *ret)
         return 0;
     if (*scanner->at == '"' || *scanner->at == '\'')
         return scan_string(scanner, ret);
+    /* A + would split the key into words that no longer look like one. */
+    if (secret_starts_with_key(scanner->at))
+        return conf_fail(&scanner->place,
+                         "unexpected key; a public_key needs quotes, and the cluster key belongs "
+                         "in the file that key_file names");
     if (is_word_byte(*scanner->at)) {
         scan_word(scanner, ret);
         return 0;
@@ -74,7 +82,7 @@ static int skip_blanks(struct conf_scanner *scanner)
 static size_t blank_length(const struct conf_scanner *scanner)
 {
     uint32_t code;
-    const size_t length = conf_character(scanner->at, &code);
+    const size_t length = utf8_decode(scanner->at, &code);
     return length > 0 && conf_is_blank(code) ? length : 0;
 }
 
@@ -185,7 +193,7 @@ static int fail_character(const struct conf_scanner *scanner)
     };
     uint32_t code;
     char character[5] = "";
-    const size_t length = conf_character(scanner->at, &code);
+    const size_t length = utf8_decode(scanner->at, &code);
     if (length == 0 || code < 0x20 || code == 0x7f)
         return conf_fail(&scanner->place, "unexpected byte 0x%02x; %s",
                          (unsigned)(unsigned char)*scanner->at,

@@ -33,19 +33,19 @@ int conf_text_read(const struct conf_place *place, struct conf_text *ret)
 /* There is no file if the environment was meant to be the configuration and is misspelt. */
 static int fail_open(const struct conf_place *place, int reason)
 {
-    char ignored[256];
+    char ignored[400];
     const char *theirs = reason == ENOENT ? conf_keepalived_file() : NULL;
     if (theirs != NULL && strcmp(place->file, CONF_FILE_DEFAULT) == 0)
         return conf_fail(place,
                          "no such file, but there is a keepalived configuration in %.80s; convert "
                          "it with 'vipgossip import %.80s >vipgossip.conf' and put the result here",
                          theirs, theirs);
-    if (reason == ENOENT && conf_environment_ignored(ignored, sizeof(ignored)))
+    if (reason == ENOENT && conf_environment_ignored(place->file, ignored, sizeof(ignored)))
         return conf_fail(place, "cannot be opened: %s; %s", strerror(reason), ignored);
     if (reason == ENOENT && strcmp(place->file, CONF_FILE_DEFAULT) == 0)
         return conf_fail(place,
-                         "cannot be opened: %s; create it, or set VIPGOSSIP_PEERS to configure by "
-                         "environment variables",
+                         "cannot be opened: %s; create it, or set VIPGOSSIP_VIRTUAL_IPS to "
+                         "configure by environment variables",
                          strerror(reason));
     return conf_fail_open(place, reason);
 }

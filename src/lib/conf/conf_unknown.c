@@ -73,6 +73,7 @@ static const struct {
 } missing[] = {
     {"include", "includes are not supported: use the same file on every node, with ${NAME} for "
                 "values that differ; valid"},
+    {"key", "save the key in a file, and set key_file to the path of that file; valid"},
     {"label",
      "address labels are not supported: 'vipgossip status' shows where the addresses are; valid"},
     {"virtual_routes", "use route instead; valid"},

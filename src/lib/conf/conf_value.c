@@ -5,12 +5,14 @@
 #include "conf_internal.h"
 
 #include "common/name.h"
+#include "text/secret.h"
 
 #include <arpa/inet.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #define DIGITS_MAX 9 /* of a number: more are out of every range, and cannot overflow */
 
@@ -36,9 +38,24 @@ int conf_value_name(const struct conf_place *place, const char *text,
     return 0;
 }
 
+/* A key may begin with a slash. A file may have a random name, but then it exists. */
+static bool is_misplaced_secret(const char *text)
+{
+    return (text[0] == '/' ? secret_has_key(text) : secret_is_in(text)) && access(text, F_OK) < 0;
+}
+
 int conf_value_path(const struct conf_place *place, const char *text, size_t length_max, char *ret)
 {
     size_t length = strlen(text);
+    if (is_misplaced_secret(text))
+        return conf_fail(place,
+                         "the value looks like a key or token, not like a path; save it in a "
+                         "file, and give the path of that file");
+    if (conf_slip_is_off(text) && access(text, F_OK) < 0)
+        return conf_fail(place,
+                         "\"%s\" would be the name of a file, and turns nothing off; give a path, "
+                         "or remove the setting",
+                         text);
     if (length == 0 || length > length_max)
         return conf_fail(place, "\"%.64s\" is not a valid path; expected 1 to %zu bytes", text,
                          length_max);

@@ -55,8 +55,10 @@ bool conf_split_host_port(const char *text, char ret_host[static CONF_HOST_MAX +
 const char *conf_check_socket(const struct conf *conf, unsigned check)
 {
     const struct conf_check *one = &conf->checks[check];
+    const char *text =
+        conf_word(conf, one->kind == CONF_CHECK_DOCKER ? &one->target : &one->socket, 0);
 
-    return conf_word(conf, one->kind == CONF_CHECK_DOCKER ? &one->target : &one->socket, 0);
+    return strncmp(text, CONF_DOCKER_TCP, strlen(CONF_DOCKER_TCP)) == 0 ? "" : text;
 }
 
 bool conf_check_gateway(const struct conf *conf, unsigned check, struct conf_address *ret)

@@ -1,25 +1,18 @@
 // SPDX-License-Identifier: MIT
 #include "ipc/checker.h"
 
+#include "text/utf8.h"
+
 #include <errno.h>
 #include <string.h>
 #include <sys/socket.h>
 
-static bool is_printable(char byte)
-{
-    return byte >= ' ' && byte <= '~';
-}
-
 /* Printable up to the first NUL, which is there, and nothing but NULs from there on. */
 static bool text_is_valid(const char *text, size_t size)
 {
-    size_t length = 0;
-
-    while (length < size && is_printable(text[length]))
-        length++;
-    if (length == size)
+    if (text[size - 1] != '\0')
         return false;
-    for (size_t i = length; i < size; i++)
+    for (size_t i = utf8_printable(text); i < size; i++)
         if (text[i] != '\0')
             return false;
     return true;
@@ -95,10 +88,12 @@ bool ipc_swarm_is_valid(const void *bytes, size_t length)
 
 void ipc_text_set(char *ret, size_t size, const char *text)
 {
-    size_t length = 0;
+    size_t length = strnlen(text, size - 1);
 
-    for (; length < size - 1 && text[length] != '\0'; length++)
-        ret[length] = is_printable(text[length]) ? text[length] : '?';
+    memmove(ret, text, length);
+    ret[length] = '\0';
+    utf8_clean(ret);
+    length = strlen(ret);
     memset(ret + length, 0, size - length);
 }
 

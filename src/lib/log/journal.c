@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "journal.h"
 
+#include "text/utf8.h"
+
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -55,14 +57,13 @@ static void add(struct entry *entry, const char *name, const char *value)
 {
     const size_t left = sizeof(entry->bytes) - entry->length;
     char *begin = entry->bytes + entry->length;
-    const int added = snprintf(begin, left, "%s=%s\n", name, value);
+    const int added = snprintf(begin, left, "%s=%s", name, value);
 
     if (added < 0 || (size_t)added >= left)
         return;
-    for (char *byte = begin; byte < begin + added - 1; byte++)
-        if ((unsigned char)*byte < 0x20 || *byte == 0x7f)
-            *byte = '?';
-    entry->length += (size_t)added;
+    utf8_clean(begin);
+    entry->length += strlen(begin);
+    entry->bytes[entry->length++] = '\n';
 }
 
 bool journal_send(int fd, int priority, const char *text, const struct log_field *fields)

@@ -2,6 +2,7 @@
 #include "log/log.h"
 
 #include "journal.h"
+#include "text/utf8.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -49,7 +50,6 @@ static bool has_room(void);
 static size_t line_begin(enum log_level level, char *line, size_t size);
 static size_t line_append(char *line, size_t length, size_t size, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
-static void line_make_plain(char *line, size_t length);
 
 void log_open(const char *program, enum log_level level)
 {
@@ -199,13 +199,11 @@ static void log_line_write_list(enum log_level level, const char *format, va_lis
 {
     char line[LOG_LINE_MAX];
     size_t length = line_begin(level, line, sizeof(line) - 1);
-    size_t begin = length;
-    int added = vsnprintf(line + length, sizeof(line) - 1 - length, format, arguments);
-    if (added > 0)
-        length += (size_t)added;
-    if (length > sizeof(line) - 2)
-        length = sizeof(line) - 2;
-    line_make_plain(line + begin, length - begin);
+    char *message = line + length;
+    if (vsnprintf(message, sizeof(line) - 1 - length, format, arguments) < 0)
+        message[0] = '\0';
+    utf8_clean(message); /* text from outside must not begin a line or control a terminal */
+    length += strlen(message);
     line[length++] = '\n';
     ssize_t written = write(STDERR_FILENO, line, length);
     (void)written; /* there is no place left to report it */
@@ -237,14 +235,4 @@ static size_t line_append(char *line, size_t length, size_t size, const char *fo
     if (added < 0)
         return length;
     return length + (size_t)added < size ? length + (size_t)added : size - 1;
-}
-
-/* A name or a message from elsewhere must not begin a line of its own or steer a terminal. */
-static void line_make_plain(char *line, size_t length)
-{
-    for (size_t i = 0; i < length; i++) {
-        unsigned char byte = (unsigned char)line[i];
-        if (byte < 0x20 || byte == 0x7f)
-            line[i] = '?';
-    }
 }

@@ -23,6 +23,9 @@ bool facts_is(const json_t *map, const char *key, const char *text);
 bool facts_is_true(const json_t *map, const char *key);
 bool facts_is_false(const json_t *map, const char *key);
 
+/* Returns "at least " for a count of connections that has reached its limit, else "". */
+const char *facts_at_least(int64_t connections);
+
 /* A copy of the facts with the keys in the order of docs/STATUS.md, unknown ones last. A new
  * reference, or NULL without memory. */
 json_t *facts_in_order(json_t *facts);

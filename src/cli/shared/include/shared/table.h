@@ -52,7 +52,4 @@ bool colour_is_wanted(FILE *out);
 /* Prints `text` in `colour` if `coloured`. */
 void colour_print(FILE *out, bool coloured, enum colour colour, const char *text);
 
-/* Replaces control characters (C0, DEL and, in UTF-8, C1) in `text` by '?'. */
-void text_clean(char *text);
-
 #endif

@@ -198,6 +198,7 @@ struct conf {
     uint8_t own_priority;  /* the top-level `priority`; likewise */
     bool is_open;          /* any host that has the key may join; see conf/members.h */
     struct conf_words join;
+    uint32_t glued_line; /* the first line with a comment that touches a value; 0: none */
     uint64_t forget_after_ns;
     uint32_t own_links[CONF_PATHS_MAX]; /* ifindex of each address of this node; 0: not known */
     uint8_t settings_count;
@@ -243,11 +244,11 @@ bool conf_environment_is_used(void);
 const char *conf_environment_cause(void);
 
 /*
- * Writes a sentence about the variables that are set and do not count into `text`: with a file all
- * but VIPGOSSIP_NODE, maybe misspelt; without one those that Kubernetes sets for a service. False:
- * there are none.
+ * Writes a sentence about the variables that are set and do not count into `text`: with a `file`
+ * all but VIPGOSSIP_NODE, maybe misspelt; with NULL those that Kubernetes sets for a service.
+ * False: there are none.
  */
-bool conf_environment_ignored(char *text, size_t size);
+bool conf_environment_ignored(const char *file, char *text, size_t size);
 
 /* The same as conf_read_file from VIPGOSSIP_* alone. */
 int conf_read_environment(const char *self_name, struct conf *ret, struct conf_error *error);
@@ -303,6 +304,9 @@ const char *conf_word(const struct conf *conf, const struct conf_words *words, u
  */
 bool conf_split_host_port(const char *text, char ret_host[static CONF_HOST_MAX + 1],
                           uint16_t *ret_port);
+
+/* The engine of a docker or container check is a path, or this prefix and HOST:PORT. */
+#define CONF_DOCKER_TCP "tcp://"
 
 /* The Unix socket that a check speaks to, "" if it does not. */
 const char *conf_check_socket(const struct conf *conf, unsigned check);

@@ -23,8 +23,9 @@ bool conf_environment_guesses_interface(void);
 /* Takes a sentence without a newline at its end. */
 typedef void conf_noter(void *arg, const char *text);
 
-/* What is to be said about variables: those that do not count or are not needed, and why. */
-void conf_environment_notes(conf_noter *note, void *arg);
+/* What is to be said about variables: those that do not count or are not needed, and why. `file` is
+ * the configuration; NULL: the environment is. */
+void conf_environment_notes(const char *file, conf_noter *note, void *arg);
 
 /* Where the environment is the configuration and has no key: a sentence that offers one. It is the
  * same at each call with that `directory`, where it is kept; NULL: a fresh one. False: there is a

@@ -9,6 +9,8 @@
 
 #include "conf/conf.h"
 
+#include <sys/types.h>
+
 struct conf_keys {
     uint8_t cluster_count; /* 1 or 2 */
     uint8_t cluster[2][CONF_KEY_BYTES];
@@ -35,6 +37,9 @@ const char *conf_key_next(const char *text, size_t *ret_length, int *line);
 
 /* Below /run/secrets, where Docker makes files 0444 and nobody can change that. */
 bool conf_key_path_is_secret(const char *path);
+
+/* Returns true if others have access to a file with a secret, or if its group may change it. */
+bool conf_key_is_exposed(const char *path, mode_t mode);
 
 /* Text in UTF-16, with or without its mark: what Notepad may save a key or a configuration as. */
 bool conf_is_utf16(const char *text, size_t length);

@@ -196,8 +196,8 @@ _Static_assert(sizeof(struct ipc_neighbour) == 26, "no padding");
 /* Is this a result that a checker may send? */
 bool ipc_result_is_valid(const void *bytes, size_t length);
 
-/* Copies `text` into `ret`, shortened to what fits in `size` bytes with a NUL, other than printable
- * ASCII replaced by '?'; the rest is NUL. */
+/* Copies `text` into `ret`, shortened to what fits in `size` bytes with a NUL, and cleaned by
+ * utf8_clean(); the rest is NUL. */
 void ipc_text_set(char *ret, size_t size, const char *text);
 
 /* Sends one message. 0, -EAGAIN if the peer does not read, -EPIPE if it is gone, or another -errno.

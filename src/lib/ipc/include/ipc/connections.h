@@ -18,6 +18,7 @@
 
 #define IPC_NODE_NONE     UINT8_MAX
 #define IPC_COUNT_UNKNOWN UINT16_MAX
+#define IPC_COUNT_CAPPED  (UINT16_MAX - 1) /* that many connections, or more */
 #define IPC_PARCEL_MAX    1280
 
 enum ipc_connections_type {

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Recognizes values that would be misread silently. A configuration that worked must keep loading,
+ * so each test is narrow; what may have been meant gets a note instead (conf_notes.c).
+ */
+#include "conf_internal.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#define DIGITS "0123456789"
+
+static bool is_one_of(const char *text, const char *const *words)
+{
+    while (*words != NULL && strcasecmp(text, *words) != 0)
+        words++;
+    return *words != NULL;
+}
+
+bool conf_slip_is_off(const char *text)
+{
+    return is_one_of(
+        text, (const char *const[]){"no", "false", "off", "none", "never", "disabled", NULL});
+}
+
+bool conf_slip_is_on(const char *text)
+{
+    return is_one_of(text, (const char *const[]){"yes", "true", "on", NULL});
+}
+
+bool conf_slip_is_mistyped_address(const char *host)
+{
+    unsigned numbers = 0;
+    unsigned others = 0;
+    const char *last = host;
+
+    for (const char *label = host; *label != '\0'; label += strspn(label, ".")) {
+        const size_t length = strcspn(label, ".");
+
+        *(strspn(label, DIGITS) == length ? &numbers : &others) += 1;
+        last = label;
+        label += length;
+    }
+    if (numbers >= 4 && isalpha((unsigned char)*last) != 0)
+        return false; /* a whole address in a domain: 10.5.0.1.lan */
+    return numbers >= 3 && others == 1;
+}
+
+bool conf_slip_is_octal(const char *host, size_t length)
+{
+    if (strspn(host, DIGITS ".") < length)
+        return false;
+    for (size_t at = 0; at < length; at += strspn(host + at, DIGITS) + 1) {
+        const size_t zeros = strspn(host + at, "0");
+
+        if (zeros > 0 && strspn(host + at + zeros, DIGITS) > 1)
+            return true;
+    }
+    return false;
+}
+
+/* Returns true if the word ends with a host: "::1" and "http://a" do, "a:53" and "a/b" do not. */
+static bool ends_with_host(const char *word, size_t length)
+{
+    const char *scheme = memmem(word, length, "://", 3);
+    const char *host = scheme != NULL ? scheme + 3 : word;
+    const size_t left = length - (size_t)(host - word);
+    const char *colon = memchr(host, ':', left);
+
+    return memchr(host, '/', left) == NULL && (colon == NULL || colon != memrchr(host, ':', left));
+}
+
+size_t conf_slip_port_length(const char *key, const struct conf_token *value)
+{
+    static const struct {
+        const char *key;
+        const char *harmless; /* the default port, which is right even as a comment */
+    } keys[] = {{"server", "#53"}, {"dns", "#53"}, {"http", "#80"}, {"join", "#7112"}};
+    const char *after = value->begin + value->length;
+    const size_t length = after[0] == '#' ? 1 + strspn(after + 1, DIGITS) : 0;
+
+    if (length <= 1 || isalnum((unsigned char)after[length]) != 0 ||
+        !ends_with_host(value->begin, value->length))
+        return 0;
+    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+        const char *harmless = keys[i].harmless;
+
+        if (strcmp(key, keys[i].key) == 0)
+            return length == strlen(harmless) && memcmp(after, harmless, length) == 0 ? 0 : length;
+    }
+    return 0;
+}

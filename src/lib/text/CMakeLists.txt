@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: MIT
+vg_library(text SOURCES secret.c utf8.c)

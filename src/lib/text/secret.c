@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: MIT
+#include "text/secret.h"
+
+#include <string.h>
+
+#define LOWER        "abcdefghijklmnopqrstuvwxyz"
+#define BASE64       "ABCDEFGHIJKLMNOPQRSTUVWXYZ" LOWER "0123456789+/"
+#define WORD         BASE64 "-_"
+#define KEY_DIGITS   43
+#define TOKEN_MIN    32
+#define UUID_PART    12 /* the longest one */
+#define SHOWN_LENGTH (sizeof(SECRET_SHOWN) - 1)
+
+struct span {
+    size_t start;
+    size_t length; /* 0: there is none */
+};
+
+enum kind {
+    KIND_OTHER,
+    KIND_DIGIT,
+    KIND_LOWER,
+    KIND_UPPER,
+};
+
+static enum kind kind_of(char byte)
+{
+    if (byte >= '0' && byte <= '9')
+        return KIND_DIGIT;
+    if (byte >= 'a' && byte <= 'z')
+        return KIND_LOWER;
+    return byte >= 'A' && byte <= 'Z' ? KIND_UPPER : KIND_OTHER;
+}
+
+/* Paths consist of base64 digits too. Their first directory gives them away: /etc/, /run/. */
+static bool is_path(const char *word)
+{
+    const size_t length = word[0] == '/' ? strspn(word + 1, LOWER) : 0;
+
+    return length >= 3 && word[1 + length] == '/';
+}
+
+/* Random text changes between digits, small and capital letters at 40 to 60 % of its positions,
+ * depending on its alphabet. Names change less often, or have short parts between - and _. */
+static bool is_random(const char *word, size_t length)
+{
+    size_t changes = 0;
+    bool has_long_part = false;
+
+    for (size_t i = 1; i < length; i++) {
+        const enum kind before = kind_of(word[i - 1]);
+        const enum kind kind = kind_of(word[i]);
+
+        changes += before != kind && before != KIND_OTHER && kind != KIND_OTHER ? 1 : 0;
+    }
+    for (size_t i = 0; i < length && !has_long_part; i += strspn(word + i, BASE64) + 1)
+        has_long_part = strspn(word + i, BASE64) > UUID_PART;
+    return has_long_part && 5 * changes >= length;
+}
+
+bool secret_starts_with_key(const char *text)
+{
+    return strnlen(text, KEY_DIGITS) == KEY_DIGITS && text[KEY_DIGITS] == '=' &&
+           strspn(text, BASE64) == KEY_DIGITS;
+}
+
+bool secret_has_key(const char *text)
+{
+    for (; *text != '\0'; text++)
+        if (secret_starts_with_key(text))
+            return true;
+    return false;
+}
+
+static struct span find(const char *text)
+{
+    for (size_t start = strcspn(text, WORD); text[start] != '\0';) {
+        const char *word = text + start;
+        const size_t length = strspn(word, WORD);
+        const size_t padding = strspn(word + length, "=");
+
+        if (length >= TOKEN_MIN && !is_path(word) && is_random(word, length))
+            return (struct span){start, length + padding};
+        if (length >= KEY_DIGITS && secret_starts_with_key(word + length - KEY_DIGITS))
+            return (struct span){start + length - KEY_DIGITS, KEY_DIGITS + padding};
+        start += length + strcspn(word + length, WORD);
+    }
+    return (struct span){0, 0};
+}
+
+bool secret_is_in(const char *text)
+{
+    return find(text).length > 0;
+}
+
+/* Returns what follows the replacement. `length` is at least SHOWN_LENGTH. */
+static char *replace(char *at, size_t length)
+{
+    memmove(at + SHOWN_LENGTH, at + length, strlen(at + length) + 1);
+    return mempcpy(at, SECRET_SHOWN, SHOWN_LENGTH);
+}
+
+void secret_hide(char *text)
+{
+    for (struct span found = find(text); found.length > 0; found = find(text))
+        text = replace(text + found.start, found.length);
+}
+
+static void hide_beginnings(char *text, const char *secret, size_t length)
+{
+    while (*text != '\0') {
+        size_t same = 0;
+
+        while (same < length && text[same] == secret[same])
+            same++;
+        text = same >= SHOWN_LENGTH ? replace(text, same) : text + 1;
+    }
+}
+
+void secret_hide_quoted(char *text, const char *source)
+{
+    for (struct span found = find(source); found.length > 0; found = find(source)) {
+        hide_beginnings(text, source + found.start, found.length);
+        source += found.start + found.length;
+    }
+}

@@ -36,10 +36,27 @@ static void test_each_obstacle_has_one_note_with_its_cause(void **state)
     expect_note("of_a_later_release", "could not be kept between one and two.\n");
 }
 
+static void test_a_count_at_its_limit_is_a_lower_bound(void **state)
+{
+    json_t *facts = json_pack("{s:[{s:s, s:{s:{s:i, s:i}}}]}", "vips", "name", "web",
+                              "kept_connections", "elsewhere", "two", 65533, "three", 65534);
+    char text[1024] = "";
+    FILE *out = fmemopen(text, sizeof(text), "w");
+
+    (void)state;
+    assert_non_null(out);
+    status_print_notes(facts, out);
+    assert_int_equal(fclose(out), 0);
+    json_decref(facts);
+    assert_string_equal(text, "Note: two still serves 65533 connections of VIP web.\n"
+                              "Note: three still serves at least 65534 connections of VIP web.\n");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_each_obstacle_has_one_note_with_its_cause),
+        cmocka_unit_test(test_a_count_at_its_limit_is_a_lower_bound),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

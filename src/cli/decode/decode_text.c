@@ -4,6 +4,7 @@
 #include "common/name.h"
 #include "common/span.h"
 #include "conns/message.h"
+#include "shared/facts.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -247,7 +248,8 @@ static void print_vip(const struct decode_text *text, const struct record_vip *v
     if (vip->kept == KEPT_UNKNOWN)
         (void)snprintf(kept, sizeof(kept), ", keeps connections");
     else if (vip->kept != 0)
-        (void)snprintf(kept, sizeof(kept), ", keeps %u connections", (unsigned)vip->kept);
+        (void)snprintf(kept, sizeof(kept), ", keeps %s%u connections", facts_at_least(vip->kept),
+                       (unsigned)vip->kept);
     decode_text_line(text, "",
                      "vip %s %s, %s%s, mode %s, priority %u, lease %" PRIu32
                      " ms, addresses %08" PRIx32 ", elects %s, released to %s%s",

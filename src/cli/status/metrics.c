@@ -68,8 +68,9 @@ static const struct family vip_families[] = {
     {"vip_tier", "State of the holder: 0 healthy, 1 unhealthy, 2 drained.", NULL, "tier",
      UNIT_PLAIN, false},
     {"vip_kept_connections",
-     "Number of connections that this node still serves after a switchover.", "kept_connections",
-     "here", UNIT_PLAIN, false},
+     "Number of connections that this node still serves after a switchover; 65534 means at least "
+     "that many.",
+     "kept_connections", "here", UNIT_PLAIN, false},
     {"vip_taken", "Number of nodes on which another program has added the VIP.", NULL, "taken_on",
      UNIT_PLAIN, false},
     {"vip_moves", "Number of holder changes in the current episode.", NULL, "moves", UNIT_PLAIN,
@@ -311,7 +312,8 @@ static void print_passed(const struct text *text, const json_t *vips)
     size_t at;
 
     print_head(text, "vip_passed_connections", TYPE_GAUGE,
-               "Number of connections that this node forwards to a former holder.");
+               "Number of connections that this node forwards to a former holder; 65534 means at "
+               "least that many.");
     json_array_foreach(vips, at, vip)
     {
         json_t *elsewhere = json_object_get(json_object_get(vip, "kept_connections"), "elsewhere");

@@ -9,6 +9,7 @@
 #include "conf/slots.h"
 #include "core/view.h"
 #include "engine/text.h"
+#include "ipc/connections.h"
 #include "refusals.h"
 #include "signs.h"
 
@@ -221,6 +222,8 @@ static void pack_obstacles(const struct facts *facts, const struct vip_view *vie
  * others. */
 static void pack_kept(const struct facts *facts, const struct vip_view *view, struct pack *pack)
 {
+    bool is_capped = view->kept == IPC_COUNT_CAPPED;
+
     pack_key_map(pack, "kept_connections");
     pack_key_uint(pack, "here", view->kept);
     pack_key_bool(pack, "counting", view->kept_counting);
@@ -230,8 +233,10 @@ static void pack_kept(const struct facts *facts, const struct vip_view *view, st
         if (view->kept_by[n] != 0) {
             pack_key_uint(pack, facts->conf->nodes[n].name, view->kept_by[n]);
         }
+        is_capped = is_capped || view->kept_by[n] == IPC_COUNT_CAPPED;
     }
     pack_end(pack);
+    pack_key_bool(pack, "capped", is_capped);
     pack_key_text(pack, "error", view->kept_error != 0 ? text_error(view->kept_error) : NULL);
     pack_obstacles(facts, view, pack);
     pack_end(pack);

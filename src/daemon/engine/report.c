@@ -154,6 +154,11 @@ static bool is_ordered(const struct engine *engine, const struct change *change)
              is_drained_for(former.record, engine->core_config.vips[change->vip].id)));
 }
 
+static const char *at_least(uint16_t count)
+{
+    return count == IPC_COUNT_CAPPED ? "at least " : "";
+}
+
 /* "3 on swarm-1, 1 on swarm-3": the connections with which a role begins, as many as fit. */
 static void describe_kept(const struct engine *engine, const struct change *change,
                           char text[static TEXT_MAX / 2])
@@ -162,15 +167,16 @@ static void describe_kept(const struct engine *engine, const struct change *chan
 
     core_view_vip(engine->core, change->vip, engine->now, &view);
     if (change->to == KEPT_SERVING) {
-        (void)snprintf(text, TEXT_MAX / 2, "%d here", view.kept);
+        (void)snprintf(text, TEXT_MAX / 2, "%s%d here", at_least(view.kept), view.kept);
         return;
     }
     for (uint8_t node = 0; node < engine->conf.node_count; node++) {
         const size_t used = strlen(text);
 
         if (view.kept_by[node] != 0) {
-            (void)snprintf(text + used, TEXT_MAX / 2 - used, "%s%d on %s", used > 0 ? ", " : "",
-                           view.kept_by[node], text_node(&engine->conf, node));
+            (void)snprintf(text + used, TEXT_MAX / 2 - used, "%s%s%d on %s", used > 0 ? ", " : "",
+                           at_least(view.kept_by[node]), view.kept_by[node],
+                           text_node(&engine->conf, node));
         }
     }
 }

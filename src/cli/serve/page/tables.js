@@ -2,10 +2,12 @@
 /* The present state: VIPs, nodes, broken network paths and checks. */
 const note = words => Boolean(words) && make('div', { class: 'small soft' }, words);
 const fact = (name, words) => [make('dt', null, name), make('dd', null, words)];
+const COUNT_CAPPED = 65534; /* that many connections, or more */
 
 function vipFacts(vip) {
   const kept = Object.entries((vip.kept_connections || {}).elsewhere || {}).map(
-    ([node, number]) => `${count(number, 'connection')} on ${node}`,
+    ([node, number]) =>
+      `${number >= COUNT_CAPPED ? 'at least ' : ''}${count(number, 'connection')} on ${node}`,
   );
   const [reached, missed] = [vip.verified_by || [], vip.unverified_by || []];
   return make(

@@ -2,6 +2,8 @@
 """vipgossip-cloud against mocks (lab/clouds.py). Every endpoint is overridden, and the namespaces
 have no route out."""
 import contextlib
+import os
+import pwd
 import subprocess
 import threading
 
@@ -23,6 +25,9 @@ json_clouds = pytest.mark.parametrize("kind", [Hetzner, DigitalOcean])
 def command(cloud, node):
     token = node.directory / "token"
     token.write_text(f"{TOKEN}\n")
+    token.chmod(0o640)
+    if user := next((one for one in pwd.getpwall() if one.pw_name == "vipgossip"), None):
+        os.chown(token, 0, user.pw_gid)
     return [str(paths.BUILD / "libexec/vipgossip-cloud"), cloud.name,
             "--api", f"{clouds.URL}/api", "--metadata", f"{clouds.URL}/metadata",
             *([] if cloud.name == "aws" else ["--token-file", str(token)])]
@@ -150,6 +155,27 @@ def test_the_api_is_left_alone(hook, extra, variables, code, said):
     cloud = hook.open(Hetzner, {V4: DEAD})
     result = hook.call(*extra, **variables)
     assert result[0] == code and said in result[1]
+    assert cloud.requests == []
+
+
+def test_the_token_file_is_read_as_a_key_file_is(hook, tmp_path):
+    cloud, file = hook.open(Hetzner, {V4: DEAD}), tmp_path / "token"
+    done = (MOVED, f"web is assigned to {cloud.instance(N1)}")
+    file.touch(0o600)
+    for text in (TOKEN, f"\ufeff{TOKEN}\r\n", f"\n  {TOKEN}\t\n\n", f'"{TOKEN}"\n', f"'{TOKEN}'",
+                 f"# for the VIP\n{TOKEN} # until May\n"):
+        file.write_bytes(text.encode())
+        assert hook.call("--token-file", file) == done, text
+    file.chmod(0o666)
+    assert hook.call("--token-file", file) == (
+        MOVED, f"{done[1]}; warning: token file permissions 0666 are too open")
+    cloud.requests.clear()
+    for text, said in ((TOKEN.encode("utf-16"), "UTF-16"), (b"x" * 9000, "too large"),
+                       *((one.encode(), "nothing else") for one in (
+                           f"HCLOUD_TOKEN={TOKEN}", f"Bearer {TOKEN}", f"{TOKEN}\0x", "# none"))):
+        file.write_bytes(text)
+        code, output = hook.call("--token-file", file)
+        assert code == NOT_MOVED and said in output, text
     assert cloud.requests == []
 
 

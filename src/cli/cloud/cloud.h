@@ -6,6 +6,7 @@
  *   move          the order of the requests, which is the same for every provider
  *   aws, digitalocean, hetzner   the requests
  *   rest          what the JSON APIs have in common: a bearer token, errors, actions
+ *   token         the file with that token
  *   http          one request
  */
 #ifndef CLOUD_CLOUD_H
@@ -47,7 +48,8 @@ struct call {
         char secret_key[256];
         char region[CLOUD_ID_MAX];
     } aws;
-    char error[256]; /* of the last step that was not OUTCOME_DONE */
+    char error[256];  /* of the last step that was not OUTCOME_DONE */
+    char warning[64]; /* follows the message of a success; may be empty */
 };
 
 enum place {

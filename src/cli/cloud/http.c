@@ -2,6 +2,7 @@
 #include "http.h"
 
 #include "ipc/checker.h"
+#include "text/secret.h"
 #include "tls/trust.h"
 
 #include <ctype.h>
@@ -48,14 +49,18 @@ enum outcome http_fail(struct call *call, enum outcome outcome, const char *form
 {
     va_list arguments;
     char *text = NULL;
+    bool is_hidden;
 
     va_start(arguments, format);
     if (vasprintf(&text, format, arguments) < 0)
         text = NULL;
     va_end(arguments);
+    is_hidden = text != NULL && quotes_secret(call, text);
+    if (text != NULL)
+        secret_hide(text);
     ipc_text_set(call->error, sizeof(call->error),
                  text == NULL ? "out of memory"
-                 : quotes_secret(call, text)
+                 : is_hidden
                      ? "the API's error message is hidden because it contains the credentials"
                      : text);
     free(text);

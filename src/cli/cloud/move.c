@@ -157,6 +157,6 @@ int move_all(struct call *call, struct move *moves, size_t count)
     }
     if (verdict.outcome == OUTCOME_REFUSED)
         return give_up(call, verdict.text);
-    (void)printf("%s is assigned to %s\n", call->vip, moves[0].target);
+    (void)printf("%s is assigned to %s%s\n", call->vip, moves[0].target, call->warning);
     return IPC_HOOK_MOVED;
 }

@@ -1,36 +1,19 @@
 // SPDX-License-Identifier: MIT
 #include "rest.h"
 
-#include <errno.h>
+#include "token.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define ID_DIGITS_MAX 18 /* fits in a json_int_t */
 
-static enum outcome read_token(struct call *call)
-{
-    FILE *file = fopen(call->token_file, "re");
-    size_t length;
-
-    if (file == NULL)
-        return http_fail(call, OUTCOME_REFUSED, "%s: %s", call->token_file, strerror(errno));
-    length = fread(call->token, 1, sizeof(call->token) - 1, file);
-    (void)fclose(file);
-    while (length > 0 && strchr(" \t\r\n", call->token[length - 1]) != NULL)
-        length--;
-    call->token[length] = '\0';
-    if (http_is_word(call->token))
-        return OUTCOME_DONE;
-    return http_fail(call, OUTCOME_REFUSED, "%s must contain the API token and nothing else",
-                     call->token_file);
-}
-
 enum outcome rest_prepare(struct call *call, struct move *move, const char *path)
 {
     char url[CLOUD_URL_MAX];
     char id[CLOUD_ID_MAX] = "";
-    enum outcome outcome = read_token(call);
+    enum outcome outcome = token_read(call);
 
     (void)snprintf(url, sizeof(url), "%s%s", call->metadata, path);
     if (call->instance != NULL)

@@ -3,6 +3,7 @@
 import os
 import pathlib
 import socket
+import struct
 import subprocess
 import tempfile
 import time
@@ -122,6 +123,72 @@ def test_a_program_that_another_user_could_replace_is_refused(service, before):
             os.chown(path, owner, group)
             path.chmod(mode)
             assert service.run("root", "n1", *command) == code, (path, owner, group, mode)
+
+
+def script(path, text="#!/bin/sh\nexit 7\n"):
+    path.write_text(text)
+    path.chmod(0o755)
+    return path
+
+
+def run_as_root(service, *command):
+    """Lists the command as the only one, and runs it."""
+    words = ", ".join(f'"{word}"' for word in command)
+    service.file.write_text(LISTED.format(service.directory) +
+                            f'check "new" {{ exec = {{{words}}}  user = "root" }}\n')
+    return service.run("root", "n1", *command)
+
+
+def set_acl(path, tag, identity, rights):
+    """As setfacl does for a file of mode 775, with one entry for a user (2) or a group (8)."""
+    entries = sorted([(1, 7, 0), (4, 7, 0), (16, 7, 0), (32, 5, 0), (tag, rights, identity)])
+    os.setxattr(path, "system.posix_acl_access",
+                struct.pack("<I", 2) + b"".join(struct.pack("<HHI", *one) for one in entries))
+
+
+def test_write_access_by_an_acl_counts(service):
+    (service.directory / "bin").mkdir(0o755)
+    program = script(service.directory / "bin" / "check")
+    for path in (program, program.parent):
+        for entry, code in (((2, 1234, 7), REFUSED), ((8, 1234, 7), REFUSED), ((8, 0, 7), 7),
+                            ((2, 1234, 5), 7)):
+            set_acl(path, *entry)
+            assert run_as_root(service, program) == code, (path, entry)
+
+
+def test_every_link_on_the_way_counts(service):
+    top = service.directory
+    program = script(top / "check")
+    for name, owner, mode in (("root", 0, 0o755), ("user", 1234, 0o755), ("sticky", 0, 0o1777)):
+        (top / name).mkdir()
+        (top / name).chmod(mode)
+        os.chown(top / name, owner, 0)
+        (top / name / "current").symlink_to("../check")
+        (top / name / "up").symlink_to(top)
+        (top / f"to-{name}").symlink_to(f"{name}/current")
+        (top / f"through-{name}").symlink_to(top / name / "up" / program.name)
+        for link in (f"to-{name}", f"through-{name}"):
+            assert run_as_root(service, top / link) == (REFUSED if owner else 7), link
+    for name, code in (("root", 7), ("sticky", REFUSED)):
+        os.lchown(top / name / "current", 1234, 0)
+        assert run_as_root(service, top / f"to-{name}") == code, name
+    (top / "loop").symlink_to("loop")
+    assert run_as_root(service, top / "loop") == REFUSED
+
+
+def test_interpreters_and_the_scripts_that_they_are_given_count(service):
+    inner = script(service.directory / "inner")
+    commands = [(script(service.directory / "direct", f"#!{inner}\n"),),
+                (script(service.directory / "by-env", f"#! /usr/bin/env {inner}\n"),),
+                ("/bin/sh", "-e", inner), ("/bin/bash", "-ec", f"{inner} now"),
+                ("/usr/bin/env", "A=b", "sh", inner),
+                ("/usr/bin/timeout", "-s", "KILL", "9", inner)]
+    for owner, code in ((0, 7), (1234, REFUSED)):
+        os.chown(inner, owner, 0)
+        for command in commands:
+            assert run_as_root(service, *command) == code, command
+    for command in (("/usr/bin/env", "test", "-x", inner), ("/bin/sh", "-c", "true", inner)):
+        assert run_as_root(service, *command) == 0, command  # these do not run it
 
 
 def test_a_program_may_belong_to_its_own_user(service):

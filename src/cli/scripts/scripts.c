@@ -6,10 +6,12 @@
  */
 #include "scripts/command.h"
 
+#include "executed.h"
 #include "ownership.h"
 
 #include "launch/launch.h"
 #include "script/script.h"
+#include "text/utf8.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -53,27 +55,18 @@ static bool load(struct server *server)
 }
 
 /* Whoever can replace a listed program can run anything as its user. */
-static bool is_protected(const char *program, const char *user, FILE *log)
+static bool is_protected(const struct script_request *request, FILE *log)
 {
     char part[PATH_MAX];
 
-    if (ownership_protects(program, getpwnam(user), part))
+    if (executed_is_protected(request->arguments, getpwnam(request->user), part))
         return true;
+    utf8_clean(part);
     (void)fprintf(log,
                   "vipgossip: refused %s: %s is missing, or a user other than %s could replace it; "
-                  "run 'chown root %s; chmod go-w %s'\n",
-                  program, part, user, part, part);
+                  "install a copy that only root can write, such as in /usr/local/sbin\n",
+                  request->arguments[0], part, request->user);
     return false;
-}
-
-/* Import puts env before a script without #!. */
-static const char *program_of(const struct script_request *request)
-{
-    const char *const *words = request->arguments;
-
-    return strcmp(words[0], "/usr/bin/env") == 0 && words[1] != NULL && words[1][0] == '/'
-               ? words[1]
-               : words[0];
 }
 
 static bool become_user(const char *name)
@@ -110,7 +103,7 @@ static uint8_t run(const struct script_request *request, int client, FILE *log)
     struct launch_process program;
     struct launch_end end;
 
-    if (!is_protected(program_of(request), request->user, log))
+    if (!is_protected(request, log))
         return SCRIPT_NOT_RUN;
     const int result = launch_fork(&program);
     if (result == 0)

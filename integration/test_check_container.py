@@ -4,7 +4,7 @@ import signal
 
 import pytest
 
-from lab import mock_docker
+from lab import answering, mock_docker
 
 NEVER = {"interval": "60m"}  # whatever happens after the first run is due to an event
 OFTEN = {"interval": "100ms"}
@@ -138,3 +138,49 @@ def test_an_engine_that_cannot_be_asked_is_a_warning_that_names_the_cause(follow
     second.path.unlink()
     wait_status(cluster, "n2", 1, "the Docker socket does not exist")
     assert cluster["n1"].sees("n2")["state"] == "alive"
+
+
+def test_only_the_containers_of_the_service_are_listed(following):
+    cluster, engine = following(**NEVER)
+    task = engine.task("proxy")
+    for other in ("proxy2", "web"):
+        engine.task(other)
+        engine.run(other, {mock_docker.COMPOSE_SERVICE: other})
+    start_held(cluster, engine)
+    assert engine.listed == {f"/{task.name}"}
+
+
+@pytest.mark.parametrize("events", (None, (403, b"")), ids=("followed", "polled"))
+def test_a_list_that_takes_longer_than_the_timeout_is_used(following, events):
+    cluster, engine = following(**OFTEN, timeout="300ms", fall=10)
+    engine.overrides = {"/events": events} if events else {}
+    engine.list_seconds = 0.4
+    task = engine.task("proxy")
+    cluster.start().wait_holder("n1")
+    assert "Docker replies to /_ping, but has not listed" in cluster["n1"].log_text()
+    task.end()
+    cluster.wait_holder(None)
+
+
+def test_an_engine_is_followed_through_a_socket_proxy(following):
+    address = "tcp://127.0.0.1:2375"
+    cluster, engine = following(**OFTEN, docker_socket=address)
+    task = engine.task("proxy")
+    cluster.start()
+    wait_status(cluster, "n1", 2, f"cannot reach Docker at {address}: Connection refused")
+    engine.overrides["/containers/json"] = (403, b"forbidden")
+    with cluster.net.hosts["n1"].ns.inside():
+        cluster.closers.append(mock_docker.Proxy(engine).close)
+    wait_status(cluster, "n1", 2, "403: allow it in the socket proxy")
+    engine.overrides.clear()
+    cluster.wait_holder("n1")
+    task.kill(signal.SIGTERM)
+    cluster.wait_holder(None)
+
+
+def test_a_swarm_is_checked_through_a_socket_proxy(make_cluster):
+    cluster = make_cluster(1, check={"docker": {"docker": "tcp://127.0.0.1", **OFTEN}})
+    cluster.closers.append(answering.Answering(2375, answering.docker(name="n1"),
+                                               cluster.net.hosts["n1"].ns).close)
+    cluster.start()
+    wait_status(cluster, "n1", 0, "swarm active")

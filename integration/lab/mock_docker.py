@@ -11,6 +11,7 @@ import re
 import secrets
 import socketserver
 import threading
+import time
 import urllib.parse
 from typing import Any, Optional
 
@@ -56,6 +57,12 @@ class Container:
     def turn(self, health: str) -> None:
         self.health = health
         self.change(self.state, f"health_status: {health}")
+
+    def matches(self, filters: dict[str, list[str]]) -> bool:
+        """Every label has to match, and one of the regular expressions for the name."""
+        labels = {f"{key}={value}" for key, value in self.labels.items()}
+        return labels >= set(filters.get("label", [])) and any(
+            re.search(pattern, f"/{self.name}") for pattern in filters.get("name", [""]))
 
     def listed(self) -> dict[str, Any]:
         more = " (Paused)" if self.state == "paused" else HEALTH[self.health]
@@ -105,8 +112,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
         elif path == "/events":
             self.stream(json.loads(urllib.parse.parse_qs(url.query)["filters"][0]))
         elif path == "/containers/json":
-            self.reply(200, json.dumps([one.listed() for one in engine.containers
-                                        if one.state in ("running", "paused")]).encode())
+            filters = json.loads(urllib.parse.parse_qs(url.query).get("filters", ["{}"])[0])
+            chosen = [one.listed() for one in engine.containers
+                      if one.state in ("running", "paused") and one.matches(filters)]
+            engine.listed.update(one["Names"][0] for one in chosen)
+            time.sleep(engine.list_seconds)
+            self.reply(200, json.dumps(chosen).encode())
         elif path in details:
             self.reply(200, json.dumps({"Config": details[path]}).encode())
         else:
@@ -126,6 +137,8 @@ class Engine(socketserver.ThreadingUnixStreamServer):
         self.streams: list[queue.Queue[Optional[dict[str, Any]]]] = []
         self.requests: collections.Counter[str] = collections.Counter()
         self.overrides: dict[str, tuple[int, bytes]] = {}
+        self.listed: set[str] = set()  # the names that any list had
+        self.list_seconds = 0.0
         self.awake = threading.Event()
         self.awake.set()
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
@@ -153,5 +166,24 @@ class Engine(socketserver.ThreadingUnixStreamServer):
     def close(self) -> None:
         self.awake.set()
         self.emit(None)
+        self.shutdown()
+        self.server_close()
+
+
+class Proxy(socketserver.ThreadingTCPServer):
+    """A socket proxy on 127.0.0.1:2375 of the caller's namespace. The engine's `overrides` stand
+    for its refusals."""
+
+    daemon_threads = True
+
+    def __init__(self, engine: Engine) -> None:
+        super().__init__(("127.0.0.1", 2375),
+                         lambda request, peer, _: Handler(request, peer, engine))
+        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
+
+    def handle_error(self, *_: Any) -> None:
+        """A check that times out closes its connection."""
+
+    def close(self) -> None:
         self.shutdown()
         self.server_close()

@@ -14,6 +14,7 @@
 static void take(struct containers *containers, const struct containers_input *input)
 {
     const bool served = containers_judge(containers, input->name, input->now_ns).serves;
+    struct containers next = {.count = 0};
     struct container *container;
 
     (void)containers_take_event(containers, input);
@@ -21,7 +22,9 @@ static void take(struct containers *containers, const struct containers_input *i
     container = containers_uninspected(containers);
     if (container != NULL)
         containers_take_details(container, input->json, input->length);
-    (void)containers_take_list(containers, input);
+    if (containers_add_list(&next, containers, input))
+        *containers = next;
+    containers_take_similar(containers, input);
     MUST(containers->count <= CONTAINERS_MAX);
     for (unsigned i = 0; i < containers->count; i++)
         MUST(containers->all[i].id[0] != '\0' && strpbrk(containers->all[i].id, "/?#%. ") == NULL);

@@ -3,9 +3,10 @@
  * container: a container of a service runs here, and is healthy if it has a health check.
  *
  * The check follows the engine's events, because only they tell that a container was told to stop.
- * A regular run is a /_ping: a stream that hangs looks like one without events. The list of
- * containers is expensive on a busy host, so it is fetched only after an event, now and then, and
- * at every run while there is no stream.
+ * A regular run is a /_ping: a stream that hangs looks like one without events. The containers of
+ * the service are listed only after an event, now and then, and at every run while there is no
+ * stream. A listing outlasts a run that times out, and the next run uses it, so an engine that is
+ * merely slow still gets to answer.
  */
 #include "containers.h"
 #include "docker.h"
@@ -20,13 +21,19 @@
 #include <time.h>
 
 /* The engine drops events for a reader that is slow. */
-#define LIST_EVERY_NS (30 * NS_PER_S)
-#define LIST_MAX      (32 * 1024 * 1024)
+#define LIST_EVERY_NS    (30 * NS_PER_S)
+#define LIST_PATIENCE_NS (10 * NS_PER_S) /* after which a later run asks anew */
+#define LIST_MAX         (32 * 1024 * 1024)
 
 /* {"type":["container"],"event":["start",...]}. Health checks would add three events per run. */
 #define EVENT_FILTERS                                                                      \
     "%7B%22type%22:%5B%22container%22%5D,%22event%22:%5B%22start%22,%22kill%22,%22die%22," \
     "%22pause%22,%22unpause%22,%22rename%22,%22health_status%22%5D%7D"
+
+struct query {
+    struct task *task;
+    struct fetch *fetch; /* NULL: not under way */
+};
 
 struct watch {
     struct containers containers;
@@ -35,6 +42,12 @@ struct watch {
     bool is_refused;      /* the last stream ended with an error status, and none has lasted */
     bool is_stale;        /* the list may have changed since it was requested */
     uint64_t listed_ns;   /* 0: the last request for the list has not succeeded */
+    struct query queries[CONTAINERS_QUERIES]; /* of a listing, all at once */
+    struct containers next;                   /* their answers so far */
+    uint64_t asked_ns;                        /* when they began */
+    bool is_awaited;                          /* the present run waits for them */
+    bool is_unused;                           /* they ended between two runs */
+    uint64_t similar_ns;                      /* when it last looked for a similar name; 0: never */
 };
 
 static void ask(struct task *task, const char *path, fetch_done *done);
@@ -46,7 +59,7 @@ static const char *name_of(const struct task *task)
     return conf_word(task->conf, &task->check->target, 0);
 }
 
-static const char *socket_of(const struct task *task)
+static const char *engine_of(const struct task *task)
 {
     return conf_word(task->conf, &task->check->socket, 0);
 }
@@ -85,8 +98,8 @@ static void on_stream_ended(void *arg, const struct fetch_answer *answer)
 
     watch->stream = NULL;
     watch->is_refused = answer->status >= 400;
-    for (unsigned i = 0; i < watch->containers.count; i++)
-        watch->containers.all[i].stops_until_ns = 0;
+    for (unsigned i = 0; i < CONTAINERS_MAX; i++)
+        watch->containers.all[i].stops_until_ns = watch->next.all[i].stops_until_ns = 0;
 }
 
 /* With `since`, no event is lost between the list and the engine's subscription. */
@@ -97,9 +110,9 @@ static void open_stream(struct task *task)
 
     (void)snprintf(path, sizeof(path), "/events?since=%lld&filters=%s", (long long)time(NULL),
                    EVENT_FILTERS);
-    const struct docker_text url = docker_url(watch->version, path);
+    const struct docker_text url = docker_url(engine_of(task), watch->version, path);
     const struct fetch_plan plan = {.url = url.text,
-                                    .socket = socket_of(task),
+                                    .socket = docker_socket(engine_of(task)),
                                     .line = on_event,
                                     .done = on_stream_ended,
                                     .arg = task};
@@ -124,10 +137,10 @@ static void conclude(struct task *task)
 static bool has_failed(struct task *task, const struct fetch_answer *answer, const char *path)
 {
     if (answer->error != NULL)
-        task_done(task, IPC_OUTCOME_ERROR, "%s", docker_explain(answer, socket_of(task)).text);
+        task_done(task, IPC_OUTCOME_ERROR, "%s", docker_explain(answer, engine_of(task)).text);
     else if (answer->status != 200)
-        task_done(task, IPC_OUTCOME_ERROR, "Docker replied to %s with HTTP status %ld", path,
-                  answer->status);
+        task_done(task, IPC_OUTCOME_ERROR, "Docker replied to %s with HTTP status %ld%s", path,
+                  answer->status, docker_explain_status(answer->status));
     return answer->error != NULL || answer->status != 200;
 }
 
@@ -160,66 +173,177 @@ static void on_details(void *arg, const struct fetch_answer *answer)
     inspect_next(task);
 }
 
-static void on_list(void *arg, const struct fetch_answer *answer)
+static void on_similar(void *arg, const struct fetch_answer *answer)
 {
     struct task *task = arg;
+    struct watch *watch = task->state;
+    const struct containers_input input = {name_of(task), answer->body, answer->length, 0};
+
+    containers_take_similar(&watch->containers, &input);
+    conclude(task);
+}
+
+/* Goes on with a run whose list is up to date. A name that matches nothing may lack its stack. */
+static void use_list(struct task *task)
+{
+    struct watch *watch = task->state;
+    char path[CONTAINERS_PATH_SIZE];
+
+    if (watch->containers.count > 0 || watch->is_stale ||
+        (watch->similar_ns != 0 && uv_hrtime() - watch->similar_ns < LIST_EVERY_NS)) {
+        inspect_next(task);
+        return;
+    }
+    watch->similar_ns = uv_hrtime();
+    task_expect(task, IPC_OUTCOME_GONE, "%s", judge(task).detail);
+    containers_path(CONTAINERS_SIMILAR, name_of(task), path);
+    ask(task, path, on_similar);
+}
+
+static bool is_listing(const struct watch *watch)
+{
+    for (unsigned i = 0; i < CONTAINERS_QUERIES; i++)
+        if (watch->queries[i].fetch != NULL)
+            return true;
+    return false;
+}
+
+static void stop_listing(struct watch *watch)
+{
+    for (unsigned i = 0; i < CONTAINERS_QUERIES; i++) {
+        if (watch->queries[i].fetch != NULL)
+            fetch_stop(watch->queries[i].fetch);
+        watch->queries[i].fetch = NULL;
+    }
+    watch->is_awaited = false;
+}
+
+static void fail_listing(struct task *task, const struct fetch_answer *answer)
+{
+    struct watch *watch = task->state;
+    const bool is_awaited = watch->is_awaited;
+
+    stop_listing(watch);
+    if (is_awaited && !has_failed(task, answer, "/containers/json"))
+        task_done(task, IPC_OUTCOME_ERROR, "Docker's reply to /containers/json is %s",
+                  answer->cut ? "larger than 32 MiB" : "malformed");
+}
+
+static void finish_listing(struct task *task)
+{
+    struct watch *watch = task->state;
+    const bool is_awaited = watch->is_awaited;
+
+    watch->is_awaited = false;
+    if (!watch->is_stale) {
+        memcpy(watch->next.similar, watch->containers.similar, sizeof(watch->next.similar));
+        watch->containers = watch->next;
+        watch->listed_ns = uv_hrtime();
+        watch->is_unused = !is_awaited;
+    }
+    if (!is_awaited)
+        task_run_now(task);
+    else if (watch->is_stale)
+        ask_list(task);
+    else
+        use_list(task);
+}
+
+static void on_list(void *arg, const struct fetch_answer *answer)
+{
+    struct query *query = arg;
+    struct task *task = query->task;
     struct watch *watch = task->state;
     const struct containers_input input = {name_of(task), answer->body, answer->length,
                                            uv_hrtime()};
 
-    if (has_failed(task, answer, "/containers/json"))
-        return;
-    if (watch->is_stale) {
-        ask_list(task);
-    } else if (containers_take_list(&watch->containers, &input)) {
-        watch->listed_ns = input.now_ns;
-        inspect_next(task);
-    } else {
-        task_done(task, IPC_OUTCOME_ERROR, "Docker's reply to /containers/json is %s",
-                  answer->cut ? "larger than 32 MiB" : "malformed");
-    }
+    query->fetch = NULL;
+    if (answer->error != NULL || answer->status != 200 ||
+        !containers_add_list(&watch->next, &watch->containers, &input))
+        fail_listing(task, answer);
+    else if (!is_listing(watch))
+        finish_listing(task);
+}
+
+static struct fetch *request(const struct task *task, const char *path, fetch_done *done, void *arg)
+{
+    const struct watch *watch = task->state;
+    const struct docker_text url =
+        docker_url(engine_of(task), strcmp(path, "/_ping") != 0 ? watch->version : "", path);
+    const struct fetch_plan plan = {.url = url.text,
+                                    .socket = docker_socket(engine_of(task)),
+                                    .body_max = LIST_MAX,
+                                    .done = done,
+                                    .arg = arg};
+
+    return fetch_start(task->fetcher, &plan);
+}
+
+static void await_list(struct task *task)
+{
+    struct watch *watch = task->state;
+
+    watch->is_awaited = true;
+    task_expect(task, IPC_OUTCOME_ERROR,
+                "Docker replies to /_ping, but has not listed the containers within %" PRIu64 " ms",
+                task->check->timeout_ns / NS_PER_MS);
 }
 
 static void ask_list(struct task *task)
 {
     struct watch *watch = task->state;
+    char path[CONTAINERS_PATH_SIZE];
 
+    stop_listing(watch);
     watch->is_stale = false;
     watch->listed_ns = 0;
-    ask(task, "/containers/json", on_list);
+    watch->asked_ns = uv_hrtime();
+    watch->next = (struct containers){.count = 0};
+    for (unsigned i = 0; i < CONTAINERS_QUERIES; i++) {
+        struct query *query = &watch->queries[i];
+
+        containers_path((enum containers_query)i, name_of(task), path);
+        *query = (struct query){task, request(task, path, on_list, query)};
+        if (query->fetch == NULL) {
+            stop_listing(watch);
+            task_done(task, IPC_OUTCOME_ERROR, "out of memory");
+            return;
+        }
+    }
+    await_list(task);
 }
 
 static void on_ping(void *arg, const struct fetch_answer *answer)
 {
     struct task *task = arg;
     struct watch *watch = task->state;
-    const bool was_followed = watch->stream != NULL;
+    const bool is_unused = watch->is_unused;
+    const uint64_t now_ns = uv_hrtime();
 
-    if (has_failed(task, answer, "/_ping"))
+    task->run = NULL;
+    watch->is_unused = false;
+    if (has_failed(task, answer, "/_ping")) {
+        stop_listing(watch);
         return;
+    }
     docker_note_version(answer, watch->version);
-    if (was_followed)
+    if (watch->stream != NULL)
         watch->is_refused = false;
-    else
-        open_stream(task);
-    if (!was_followed || watch->is_stale || watch->listed_ns == 0 ||
-        uv_hrtime() - watch->listed_ns > LIST_EVERY_NS)
+    if (is_listing(watch) && now_ns - watch->asked_ns < LIST_PATIENCE_NS) {
+        await_list(task);
+    } else if (!watch->is_stale && watch->listed_ns != 0 &&
+               now_ns - watch->listed_ns <= LIST_EVERY_NS && (watch->stream != NULL || is_unused)) {
+        use_list(task);
+    } else {
+        if (watch->stream == NULL)
+            open_stream(task);
         ask_list(task);
-    else
-        inspect_next(task);
+    }
 }
 
 static void ask(struct task *task, const char *path, fetch_done *done)
 {
-    const struct watch *watch = task->state;
-    const struct docker_text url = docker_url(done != on_ping ? watch->version : "", path);
-    const struct fetch_plan plan = {.url = url.text,
-                                    .socket = socket_of(task),
-                                    .body_max = LIST_MAX,
-                                    .done = done,
-                                    .arg = task};
-
-    task->run = fetch_start(task->fetcher, &plan);
+    task->run = request(task, path, done, task);
     if (task->run == NULL)
         task_done(task, IPC_OUTCOME_ERROR, "out of memory");
 }
@@ -238,14 +362,21 @@ static void start(struct task *task)
 
 static void stop(struct task *task)
 {
-    fetch_stop(task->run);
+    struct watch *watch = task->state;
+
+    watch->is_awaited = false;
+    if (task->run != NULL)
+        fetch_stop(task->run);
 }
 
 static void end(struct task *task)
 {
     struct watch *watch = task->state;
 
-    if (watch != NULL && watch->stream != NULL)
+    if (watch == NULL)
+        return;
+    stop_listing(watch);
+    if (watch->stream != NULL)
         fetch_stop(watch->stream);
     free(watch);
     task->state = NULL;

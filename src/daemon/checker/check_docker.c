@@ -193,8 +193,8 @@ static void take_nodes(struct task_docker *docker, const struct fetch_answer *an
     if (error != NULL)
         (void)snprintf(docker->unsure, sizeof(docker->unsure), "%s", error);
     else if (answer->status != 200)
-        (void)snprintf(docker->unsure, sizeof(docker->unsure), "/nodes: HTTP status %ld",
-                       answer->status);
+        (void)snprintf(docker->unsure, sizeof(docker->unsure), "/nodes: HTTP status %ld%s",
+                       answer->status, docker_explain_status(answer->status));
 }
 
 static void on_nodes(void *arg, const struct fetch_answer *answer)
@@ -310,7 +310,8 @@ static void on_info(void *arg, const struct fetch_answer *answer)
     if (answer->error != NULL || answer->status != 200) {
         (void)snprintf(text, sizeof(text), "/info: HTTP status %ld%s%s", answer->status,
                        answer->error != NULL ? ", " : "",
-                       answer->error != NULL ? answer->error : "");
+                       answer->error != NULL ? answer->error
+                                             : docker_explain_status(answer->status));
         lack_info(task, text);
         return;
     }
@@ -380,13 +381,14 @@ static void on_ping(void *arg, const struct fetch_answer *answer)
 {
     struct task *task = arg;
     const char *swarm = fetch_header(answer->fetch, "Swarm");
-    char text[32];
+    char text[IPC_DETAIL_MAX];
 
     docker_note_version(answer, task->docker.version);
     if (answer->error != NULL) {
         fail(task, docker_explain(answer, conf_word(task->conf, &task->check->target, 0)).text, "");
     } else if (answer->status != 200) {
-        (void)snprintf(text, sizeof(text), "/_ping: HTTP status %ld", answer->status);
+        (void)snprintf(text, sizeof(text), "/_ping: HTTP status %ld%s", answer->status,
+                       docker_explain_status(answer->status));
         fail(task, text, "");
     } else if (swarm != NULL) {
         judge_header(task, swarm);
@@ -398,9 +400,11 @@ static void on_ping(void *arg, const struct fetch_answer *answer)
 
 static void ask(struct task *task, const char *path, fetch_done *done)
 {
-    const struct docker_text url = docker_url(done != on_ping ? task->docker.version : "", path);
+    const char *engine = conf_word(task->conf, &task->check->target, 0);
+    const struct docker_text url =
+        docker_url(engine, done != on_ping ? task->docker.version : "", path);
     const struct fetch_plan plan = {.url = url.text,
-                                    .socket = conf_word(task->conf, &task->check->target, 0),
+                                    .socket = docker_socket(engine),
                                     .body_max = FETCH_BODY_MAX,
                                     .done = done,
                                     .arg = task};

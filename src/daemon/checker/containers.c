@@ -106,30 +106,65 @@ static struct container listed(struct containers *before, const json_t *item, ui
     return ret;
 }
 
-bool containers_take_list(struct containers *containers, const struct containers_input *input)
+/* {"label":["KEY=NAME"]} and {"name":["REGEX"]}. A name has no character that a URL must escape.
+ * The tasks of a service are named after it. */
+void containers_path(enum containers_query query, const char *name,
+                     char ret[static CONTAINERS_PATH_SIZE])
+{
+    static const struct {
+        const char *filter;
+        const char *before;
+        const char *after;
+    } queries[] = {
+        [CONTAINERS_OF_SWARM] = {"label", SWARM_SERVICE "%3D", ""},
+        [CONTAINERS_OF_COMPOSE] = {"label", COMPOSE_SERVICE "%3D", ""},
+        [CONTAINERS_BY_NAME] = {"name", "%5E%2F%3F", "%24"}, /* ^/?NAME$ */
+        [CONTAINERS_SIMILAR] = {"name", "", ""},
+    };
+
+    (void)snprintf(ret, CONTAINERS_PATH_SIZE,
+                   "/containers/json?filters=%%7B%%22%s%%22:%%5B%%22%s%.400s%s%%22%%5D%%7D",
+                   queries[query].filter, queries[query].before, name, queries[query].after);
+}
+
+/* The filters only save work: a dot in a name matches any character, and a proxy may drop them. */
+bool containers_add_list(struct containers *next, struct containers *before,
+                         const struct containers_input *input)
 {
     json_t *list = json_loadb(input->json, input->length, 0, NULL);
     const bool is_list = json_is_array(list);
-    struct containers next = {.is_listed = true};
     const json_t *item;
     size_t i;
 
     json_array_foreach(list, i, item)
     {
-        const json_t *labels = json_object_get(item, "Labels");
-        const char *service = text_at(labels, SWARM_SERVICE);
+        const char *id = text_at(item, "Id");
 
-        if (has_label(labels, input->name) || has_name(item, input->name)) {
-            if (next.count < CONTAINERS_MAX && is_id(text_at(item, "Id")))
-                next.all[next.count++] = listed(containers, item, input->now_ns);
-        } else if (strstr(service, input->name) != NULL) {
-            (void)snprintf(next.similar, sizeof(next.similar), "%s", service);
-        }
+        if ((has_label(json_object_get(item, "Labels"), input->name) ||
+             has_name(item, input->name)) &&
+            next->count < CONTAINERS_MAX && is_id(id) && find(next, id) == NULL)
+            next->all[next->count++] = listed(before, item, input->now_ns);
     }
     json_decref(list);
-    if (is_list)
-        *containers = next;
+    next->is_listed = true;
     return is_list;
+}
+
+void containers_take_similar(struct containers *containers, const struct containers_input *input)
+{
+    json_t *list = json_loadb(input->json, input->length, 0, NULL);
+    const json_t *item;
+    size_t i;
+
+    containers->similar[0] = '\0';
+    json_array_foreach(list, i, item)
+    {
+        const char *service = text_at(json_object_get(item, "Labels"), SWARM_SERVICE);
+
+        if (strstr(service, input->name) != NULL && strcmp(service, input->name) != 0)
+            (void)snprintf(containers->similar, sizeof(containers->similar), "%s", service);
+    }
+    json_decref(list);
 }
 
 /* Other signals ask for a reload or for new log files. */

@@ -50,8 +50,27 @@ struct containers_input {
     uint64_t now_ns;
 };
 
-/* Takes the answer to /containers/json. False: it is none, and nothing has changed. */
-bool containers_take_list(struct containers *containers, const struct containers_input *input);
+/* The engine ANDs the filters of one request, so each way to match a name needs its own. */
+enum containers_query {
+    CONTAINERS_OF_SWARM,
+    CONTAINERS_OF_COMPOSE,
+    CONTAINERS_BY_NAME,
+    CONTAINERS_QUERIES,
+    CONTAINERS_SIMILAR = CONTAINERS_QUERIES, /* for containers_take_similar() */
+};
+
+#define CONTAINERS_PATH_SIZE 512
+/* Writes the path and the filter of a request. */
+void containers_path(enum containers_query query, const char *name,
+                     char ret[static CONTAINERS_PATH_SIZE]);
+
+/* Adds the answer to one query to `next`, with what `before` knows of its containers. False: it is
+ * no list. */
+bool containers_add_list(struct containers *next, struct containers *before,
+                         const struct containers_input *input);
+
+/* Looks in the answer for a service whose name contains the wanted one. */
+void containers_take_similar(struct containers *containers, const struct containers_input *input);
 
 /* Takes a line of /events. True: it concerns the service, so the list has to be fetched again. */
 bool containers_take_event(struct containers *containers, const struct containers_input *input);

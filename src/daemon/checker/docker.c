@@ -21,12 +21,25 @@ static const char *sentence_of(const struct fetch_answer *answer)
     }
 }
 
-struct docker_text docker_explain(const struct fetch_answer *answer, const char *socket)
+const char *docker_socket(const char *engine)
+{
+    return strncmp(engine, CONF_DOCKER_TCP, strlen(CONF_DOCKER_TCP)) != 0 ? engine : NULL;
+}
+
+const char *docker_explain_status(long status)
+{
+    return status == 403 ? ": allow it in the socket proxy" : "";
+}
+
+struct docker_text docker_explain(const struct fetch_answer *answer, const char *engine)
 {
     struct docker_text ret;
 
-    if (answer->os_error == EACCES)
-        (void)snprintf(ret.text, sizeof(ret.text), TASK_DENIED, socket);
+    if (docker_socket(engine) == NULL)
+        (void)snprintf(ret.text, sizeof(ret.text), "cannot reach Docker at %s: %s", engine,
+                       answer->os_error != 0 ? strerror(answer->os_error) : answer->error);
+    else if (answer->os_error == EACCES)
+        (void)snprintf(ret.text, sizeof(ret.text), TASK_DENIED, engine);
     else
         (void)snprintf(ret.text, sizeof(ret.text), "%s", sentence_of(answer));
     return ret;
@@ -41,11 +54,12 @@ void docker_note_version(const struct fetch_answer *answer, char ret[static DOCK
     (void)snprintf(ret, DOCKER_VERSION_SIZE, "%s", is_valid ? version : "");
 }
 
-struct docker_text docker_url(const char *version, const char *path)
+struct docker_text docker_url(const char *engine, const char *version, const char *path)
 {
+    const char *host = docker_socket(engine) != NULL ? "docker" : engine + strlen(CONF_DOCKER_TCP);
     struct docker_text ret;
 
-    (void)snprintf(ret.text, sizeof(ret.text), "http://docker%s%s%s",
+    (void)snprintf(ret.text, sizeof(ret.text), "http://%s%s%s%s", host,
                    version[0] != '\0' ? "/v" : "", version, path);
     return ret;
 }

@@ -114,3 +114,24 @@ def test_https_with_a_private_ca_and_a_client_certificate(make_cluster):
         "closed": (False, "closed.key: Permission denied")})
     assert {name for name, one in found.items() if one["error"]} == {
         "other-ca", "missing", "closed", "swapped"}
+
+
+def test_the_confined_resolver_of_join_gets_its_answer_from_a_name_server(make_cluster):
+    cluster = make_cluster(1, join=["four.example", "nxdomain.example"])
+    node, file = cluster["n1"], cluster.directory / "resolv.conf"
+    file.write_text("nameserver 127.0.0.1\n")
+    node.command = lambda: ["unshare", "--mount", "sh", "-c",
+                            f'mount --bind {file} /etc/resolv.conf && exec "$@"', "sh",
+                            *type(node).command(node)]
+    with cluster.net.hosts["n1"].ns.inside():
+        server = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+    with server:
+        server.bind(("127.0.0.1", 53))
+        thread = threading.Thread(target=serve_dns, args=(server,), daemon=True)
+        thread.start()
+        cluster.start()
+        cluster.wait_until(lambda: "resolve nxdomain.example: Name or service not known"
+                           in node.log_text(), "the second name is unknown")
+        server.sendto(b"", server.getsockname())
+        thread.join(5)
+    assert "four.example" not in node.log_text()

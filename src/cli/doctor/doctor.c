@@ -47,6 +47,7 @@ static const struct {
     {"state_dir", doctor_state_dir, NEEDS_CONF, "the drain state can be stored"},
     {"programs", doctor_programs, NEEDS_CONF,
      "the daemon can use the checks' programs and sockets, and the hook"},
+    {"groups", doctor_groups, NEEDS_CONF, "the daemon's user is in no group that it does not need"},
     {"units", doctor_units, NEEDS_CONF,
      "the VIPs' services are installed, and the daemon may start them"},
     {"checks", doctor_checks, NEEDS_DAEMON, "this node's health checks pass"},

@@ -2,6 +2,7 @@
 /*
  * Of the doctor: what checks and hook need, and what the daemon's checks have found.
  */
+#include "conf/key.h"
 #include "doctor.h"
 #include "shared/facts.h"
 #include "status/problems.h"
@@ -119,6 +120,28 @@ static void look_at_certificate(const struct doctor *doctor, const char *subject
                   path);
 }
 
+/* Looks at the token file of vipgossip-cloud, which uses it even if others can read it. */
+static void look_at_token(const struct conf *conf, struct doctor_line *line)
+{
+    static const char option[] = "--token-file";
+
+    for (unsigned i = 1; i < conf->hook.count; i++) {
+        const char *word = conf_word(conf, &conf->hook, i);
+        const char *path;
+        struct stat status;
+
+        if (strncmp(word, option, strlen(option)) != 0)
+            continue;
+        path = word[strlen(option)] == '=' ? word + strlen(option) + 1
+                                           : conf_word(conf, &conf->hook, i + 1);
+        if (stat(path, &status) < 0 || !conf_key_is_exposed(path, status.st_mode))
+            continue;
+        doctor_say(line, DOCTOR_WARN, "hook: permissions %04o of the token file %s are too open",
+                   (unsigned)(status.st_mode & 07777), path);
+        doctor_remedy(line, "Run 'chgrp " DOCTOR_UNIT_USER " %s && chmod 640 %s'", path, path);
+    }
+}
+
 void doctor_programs(const struct doctor *doctor, struct doctor_line *line)
 {
     const struct conf *conf = &doctor->conf;
@@ -133,16 +156,15 @@ void doctor_programs(const struct doctor *doctor, struct doctor_line *line)
         (void)snprintf(subject, sizeof(subject), "check %s", check->name);
         if (check->kind == CONF_CHECK_EXEC)
             look_at_program(doctor, subject, conf_word(conf, &check->target, 0), line);
-        else if (check->kind == CONF_CHECK_DOCKER)
-            look_at_socket(doctor, subject, conf_word(conf, &check->target, 0), line);
-        else if (check->socket.count > 0)
-            look_at_socket(doctor, subject, conf_word(conf, &check->socket, 0), line);
+        else if (conf_check_socket(conf, i)[0] != '\0')
+            look_at_socket(doctor, subject, conf_check_socket(conf, i), line);
         look_at_certificate(doctor, subject, conf_word(conf, &check->ca_file, 0), line);
         look_at_certificate(doctor, subject, conf_word(conf, &check->cert_file, 0), line);
         look_at_certificate(doctor, subject, conf_word(conf, &check->cert_key_file, 0), line);
     }
     if (conf->hook.count > 0)
         look_at_program(doctor, "hook", conf_word(conf, &conf->hook, 0), line);
+    look_at_token(conf, line);
 }
 
 /* --- what the daemon has found --- */

@@ -43,7 +43,7 @@ static int join(const char *user, const char *group)
         log_error("usermod failed to add user %s to group %s; this needs root", user, group);
         return -1;
     }
-    log_notice("added user %s to group %s, which owns a socket that a check uses", user, group);
+    log_notice("added user %s to group %s, which a check needs for its socket", user, group);
     return 0;
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "seeds.h"
 
+#include "resolver.h"
+
 #include "conf/endpoint.h"
 #include "host/clock.h"
 #include "ipc/checker.h"
@@ -24,7 +26,7 @@ static void look_up(void *arg, void *ret)
     struct addrinfo *list = NULL;
 
     *answer = (struct seeds_answer){.error = EAI_SYSTEM};
-    if (privilege_drop_engine(&parent->user) < 0)
+    if (resolver_confine(&parent->user) < 0)
         return;
     answer->error =
         getaddrinfo(conf_word(conf, &conf->join, parent->seeds.at), NULL, &hints, &list);

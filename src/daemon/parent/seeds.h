@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * seeds: turns `join` into addresses for the engine. Each DNS name is resolved by a short-lived
- * child without privileges, so that no resolver can delay the parent, let alone a heartbeat.
+ * and confined child, so that no resolver can delay the parent, let alone a heartbeat.
  */
 #ifndef PARENT_SEEDS_H
 #define PARENT_SEEDS_H

@@ -8,6 +8,7 @@
  *   members         the nodes that join an open cluster
  *   reload          another configuration
  *   seeds           the addresses of `join`
+ *   resolver        confines the child that looks them up
  *   children        starts each child, with its descriptors and its rights
  *   child           one supervised process
  *   keys            the cluster key, and the engine's keyring

@@ -6,6 +6,7 @@
 #include <grp.h>
 #include <pwd.h>
 #include <stddef.h>
+#include <string.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -73,17 +74,40 @@ int privilege_drop_engine(const struct privilege_user *user)
     return apply_sets(bounds);
 }
 
-/* The group that may write to the socket at `path`, unless every user may; else `none`. Docker's
- * socket has its group even while no engine runs. */
-static gid_t group_of(const char *path, gid_t none)
+static bool starts_with(const char *text, const char *start)
+{
+    return strncmp(text, start, strlen(start)) == 0;
+}
+
+/* The sockets of Podman and of a rootless Docker do not belong to that group. */
+bool privilege_is_for_docker(const struct conf *conf, unsigned check)
+{
+    const char *path = conf_check_socket(conf, check);
+    const char *name = strrchr(path, '/');
+
+    if (starts_with(path, "/var/run/"))
+        path += strlen("/var");
+    if (conf->checks[check].kind == CONF_CHECK_HTTP)
+        return strcmp(path, "/run/docker.sock") == 0;
+    return name != NULL && strcmp(name, "/docker.sock") == 0 && !starts_with(path, "/run/user/");
+}
+
+/* Returns the group that the check needs to write to its socket, or `none`. Docker's socket has its
+ * group even while no engine runs; that of any other missing socket is unknown. */
+static gid_t group_of(const struct conf *conf, unsigned check, gid_t none)
 {
     const struct group *docker;
     struct stat status;
 
-    if (stat(path, &status) == 0)
-        return (status.st_mode & (S_IWGRP | S_IWOTH)) == S_IWGRP ? status.st_gid : none;
-    docker = getgrnam("docker");
+    if (stat(conf_check_socket(conf, check), &status) == 0)
+        return privilege_needs_group(&status) ? status.st_gid : none;
+    docker = privilege_is_for_docker(conf, check) ? getgrnam(PRIVILEGE_DOCKER_GROUP) : NULL;
     return docker != NULL ? docker->gr_gid : none;
+}
+
+bool privilege_needs_group(const struct stat *status)
+{
+    return S_ISSOCK(status->st_mode) && (status->st_mode & (S_IWGRP | S_IWOTH)) == S_IWGRP;
 }
 
 size_t privilege_socket_groups(const struct conf *conf, gid_t none,
@@ -91,12 +115,9 @@ size_t privilege_socket_groups(const struct conf *conf, gid_t none,
 {
     size_t count = 0;
 
-    for (unsigned i = 0; i < conf->check_count; i++) {
-        const char *socket = conf_check_socket(conf, i);
-
-        if (socket[0] != '\0')
-            ret_groups[count++] = group_of(socket, none);
-    }
+    for (unsigned i = 0; i < conf->check_count; i++)
+        if (conf_check_socket(conf, i)[0] != '\0')
+            ret_groups[count++] = group_of(conf, i, none);
     return count;
 }
 

@@ -23,12 +23,12 @@
     (LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_WRITE_FILE | LANDLOCK_ACCESS_FS_MAKE_REG | \
      LANDLOCK_ACCESS_FS_REMOVE_FILE)
 
-static int allow_files(int rules, const char *directory)
+static int allow(int rules, const char *path, uint64_t rights)
 {
-    struct landlock_path_beneath_attr beneath = {.allowed_access = RIGHTS_FILES};
+    struct landlock_path_beneath_attr beneath = {.allowed_access = rights};
     int result = 0;
 
-    beneath.parent_fd = open(directory, O_PATH | O_CLOEXEC);
+    beneath.parent_fd = open(path, O_PATH | O_CLOEXEC);
     if (beneath.parent_fd < 0)
         return -errno;
     if (syscall(SYS_landlock_add_rule, rules, LANDLOCK_RULE_PATH_BENEATH, &beneath, 0) < 0)
@@ -37,18 +37,40 @@ static int allow_files(int rules, const char *directory)
     return result;
 }
 
-int sandbox_close_files(const char *directory)
+/* Returns the descriptor of a ruleset that allows nothing, or -errno. */
+static int begin(void)
 {
     const struct landlock_ruleset_attr handled = {.handled_access_fs = RIGHTS_FIRST};
     const int rules = (int)syscall(SYS_landlock_create_ruleset, &handled, sizeof(handled), 0);
-    int result = 0;
 
-    if (rules < 0)
-        return -errno;
-    if (directory != NULL)
-        result = allow_files(rules, directory);
+    return rules < 0 ? -errno : rules;
+}
+
+/* Enforces the ruleset unless `result` is an error, and closes it. */
+static int enforce(int rules, int result)
+{
     if (result == 0 && syscall(SYS_landlock_restrict_self, rules, 0) < 0)
         result = -errno;
     (void)close(rules);
     return result;
+}
+
+int sandbox_close_files(const char *directory)
+{
+    const int rules = begin();
+
+    if (rules < 0)
+        return rules;
+    return enforce(rules, directory != NULL ? allow(rules, directory, RIGHTS_FILES) : 0);
+}
+
+int sandbox_read_only(const char *const *paths)
+{
+    const int rules = begin();
+
+    if (rules < 0)
+        return rules;
+    for (; *paths != NULL; paths++)
+        (void)allow(rules, *paths, LANDLOCK_ACCESS_FS_READ_FILE);
+    return enforce(rules, 0);
 }

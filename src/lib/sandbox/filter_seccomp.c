@@ -224,3 +224,10 @@ int sandbox_filter_calls(const struct sandbox_list *list)
         result = set_handler();
     return load(filter, result);
 }
+
+int sandbox_limit_calls(const struct sandbox_list *list)
+{
+    scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ERRNO(EPERM));
+
+    return load(filter, filter == NULL ? -ENOMEM : fill(filter, list));
+}

@@ -20,3 +20,15 @@ int sandbox_filter_calls(const struct sandbox_list *list)
     (void)list;
     return -ENOSYS;
 }
+
+int sandbox_limit_calls(const struct sandbox_list *list)
+{
+    (void)list;
+    return -ENOSYS;
+}
+
+int sandbox_read_only(const char *const *paths)
+{
+    (void)paths;
+    return -ENOSYS;
+}

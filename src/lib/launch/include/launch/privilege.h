@@ -10,10 +10,12 @@
 #include "conf/conf.h"
 
 #include <stdbool.h>
+#include <sys/stat.h>
 #include <sys/types.h>
 
-#define PRIVILEGE_USER  "vipgossip"
-#define PRIVILEGE_GROUP "vipgossip"
+#define PRIVILEGE_USER         "vipgossip"
+#define PRIVILEGE_GROUP        "vipgossip"
+#define PRIVILEGE_DOCKER_GROUP "docker"
 
 struct privilege_user {
     bool change; /* else: the same user as the parent, with empty capability sets */
@@ -29,6 +31,12 @@ struct privilege_user privilege_find_user(void);
 
 /* Drops every capability, and becomes `user`: for the engine and the like. 0 or -errno. */
 int privilege_drop_engine(const struct privilege_user *user);
+
+/* Returns true for a socket that its group may write to, but not every user. */
+bool privilege_needs_group(const struct stat *status);
+
+/* Returns true if the socket of this check is that of Docker's engine, even while it is missing. */
+bool privilege_is_for_docker(const struct conf *conf, unsigned check);
 
 /* The groups that may write to the Unix sockets of the checks, `none` in the place of one that is
  * not needed. Their number. */

@@ -82,6 +82,14 @@ int sandbox_refuse_rings(void);
  */
 int sandbox_filter_calls(const struct sandbox_list *list);
 
+/* As sandbox_filter_calls(), but any other call fails with EPERM: for a process that loads modules
+ * of the host, whose calls cannot all be known. */
+int sandbox_limit_calls(const struct sandbox_list *list);
+
+/* As sandbox_close_files(), but these files, and those below these directories, can still be read.
+ * `paths` ends with NULL; a missing one is skipped. */
+int sandbox_read_only(const char *const *paths);
+
 /* The name of a system call ("openat"), or NULL. Async-signal-safe. */
 const char *sandbox_call_name(int number);
 

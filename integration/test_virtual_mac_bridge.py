@@ -6,7 +6,10 @@
 """
 import contextlib
 import pathlib
+import re
+import signal
 import socket
+import time
 
 import pytest
 
@@ -164,6 +167,27 @@ def test_the_same_mac_address_in_another_network_is_left_alone(make_cluster, lay
     site.assert_serves("n1")
     client.run("ping", "-c1", "-w5", router.address)
     site.assert_serves("n1")
+
+
+def test_the_last_node_serves_through_a_stall_and_swallows_nothing_afterwards(make_cluster):
+    site = Hypervisors(make_cluster, LAYOUTS["bridge"])
+    cluster, host = site.cluster, site.hosts["n1"].ns
+    assert cluster["n2"].stop() == 0
+    cluster.wait_until(lambda: re.search(r"expires 3\ds", host.run("nft", "list", "ruleset")),
+                       "n1 knows that it is the last node")
+    cluster["n1"].kill(signal.SIGSTOP)
+    time.sleep(3.5)
+    cluster.net.flush_neighbours()
+    site.assert_serves("n1")
+    assert MAC in site.client.run("ip", "neigh", "show", lab.VIPS[0])
+    cluster["n1"].kill(signal.SIGCONT)
+
+    host.ip("link set tap1 down")  # this guest's port misses the release
+    cluster.start("n2").wait_alive("n1", "n2")
+    assert cluster["n1"].tool("drain").returncode == 0
+    cluster.wait_agreed("n2")
+    host.ip("link set tap1 up")
+    site.guests["n1"].run("ping", "-c1", "-w5", lab.VIPS[0])
 
 
 def test_status_warns_while_the_kernel_refuses_the_rules_for_a_bridge(make_cluster):

@@ -4,6 +4,7 @@
  * another candidate lives. That outlives a restart.
  */
 #include "admin/command.h"
+#include "ipc/connections.h"
 #include "ipc/control.h"
 #include "shared/duration.h"
 #include "shared/facts.h"
@@ -137,8 +138,8 @@ static void print_vip(const json_t *facts, const json_t *vip, FILE *out)
     if (is_elsewhere(facts, vip) && kept_connections(vip) > 0)
         (void)fprintf(
             out,
-            "%s: held by %s; connections still open on this node: %" PRId64 " (for at most %s)\n",
-            name, holder, kept_connections(vip),
+            "%s: held by %s; connections still open on this node: %s%" PRId64 " (for at most %s)\n",
+            name, holder, facts_at_least(kept_connections(vip)), kept_connections(vip),
             duration_from_ms(facts_number(json_object_get(vip, "kept_connections"), "ends_ms"))
                 .text);
     else if (is_elsewhere(facts, vip) && is_counting(vip))
@@ -185,9 +186,11 @@ static void print_json(const struct order *order, const json_t *facts)
     {
         if (concerns(order, vip))
             (void)json_array_append_new(
-                vips, json_pack("{s:O, s:O, s:I, s:b}", "name", json_object_get(vip, "name"),
-                                "holder", json_object_get(vip, "holder"), "connections_left",
-                                (json_int_t)kept_connections(vip), "counting", is_counting(vip)));
+                vips,
+                json_pack("{s:O, s:O, s:I, s:b, s:o*}", "name", json_object_get(vip, "name"),
+                          "holder", json_object_get(vip, "holder"), "connections_left",
+                          (json_int_t)kept_connections(vip), "counting", is_counting(vip), "capped",
+                          kept_connections(vip) >= IPC_COUNT_CAPPED ? json_true() : NULL));
     }
     json_t *answer = json_pack("{s:O, s:b, s:o}", "node", json_object_get(facts, "node"), "drained",
                                order->drained, "vips", vips);
@@ -243,8 +246,8 @@ static void print_progress(const struct order *order, const json_t *facts)
     if (count == 0 || (order->invocation->flags & FLAG_JSON) != 0 || isatty(fileno(out)) != 1)
         return;
     (void)fprintf(
-        out, "\r\033[K%" PRId64 " connection%s left, waiting for %s more", count,
-        count == 1 ? "" : "s",
+        out, "\r\033[K%s%" PRId64 " connection%s left, waiting for %s more", facts_at_least(count),
+        count, count == 1 ? "" : "s",
         duration_from_ms(order->begin_ms + order->invocation->wait_ms - query_now_ms()).text);
     (void)fflush(out);
 }

@@ -2,6 +2,7 @@
 #include "mac_rules.h"
 
 #include "common/name.h"
+#include "common/sole.h"
 #include "host/frame.h"
 #include "nftables/expression.h"
 
@@ -11,7 +12,7 @@
 #include <stdio.h>
 
 #define HOLD_MS (UINT64_C(3) * MAC_RULES_HOLD_EVERY_MS)
-#define LONG_MS (UINT64_C(30) * 1000 + HOLD_MS)
+#define LONG_MS (SOLE_NS / NS_PER_MS + HOLD_MS)
 #define YEAR_MS (UINT64_C(365) * 24 * 3600 * 1000) /* an update cannot remove a timeout */
 
 #define HOOK_EGRESS        1      /* NF_NETDEV_EGRESS of Linux 5.16 */

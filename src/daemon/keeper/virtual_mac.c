@@ -249,11 +249,10 @@ static void set_phase(const struct keeper *keeper, struct virtual_mac *state,
     state->phase = phase;
 }
 
-/* Addresses that were given more than `kernel_lease` are to outlast a stall, and so is their MAC
- * address. */
+/* A sole holder's addresses outlast a stall, and so does their MAC address [SPEC R48]. */
 static enum mac_order order_for(const struct vip *vip)
 {
-    return vip->lifetime_ns > vip->kernel_lease_ns ? MAC_HOLD_LONG : MAC_HOLD;
+    return vip->is_sole ? MAC_HOLD_LONG : MAC_HOLD;
 }
 
 /* A late frame would take the MAC address from the next holder. */

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: MIT
 """Two hosts under one name, and a service manager that starts the one again that has ended."""
+import socket
+import time
+
 import pytest
 
 
@@ -33,10 +36,29 @@ def test_a_twin_that_is_started_again_disturbs_nobody_until_the_name_is_free(twi
         assert done.returncode == 1 and text in done.stderr
     assert stays.vip()["state"] == "holding" and cluster.changes() == changes
     assert stays.stop() == 0
-    # The engine is replaced when the wait ends, and a request that is in flight gets no reply.
-    cluster.wait_until(lambda: (ended.vip() or {}).get("state") == "holding",
-                       "it goes on by itself", 30)
+    cluster.wait_until(lambda: ended.vip()["state"] == "holding", "it goes on by itself", 30)
     assert ended.status()["retry_ms"] is None
+
+
+def ask_late(node, end):
+    """Connects, has the engine end, and only then sends the request. Returns the reply."""
+    with socket.socket(socket.AF_UNIX) as client:
+        client.settimeout(10)
+        client.connect(str(node.socket))
+        assert node.status() is not None  # a later client, so the first one has been accepted
+        end()
+        time.sleep(0.05)  # an engine that does not wait for its clients has gone by then
+        client.sendall(b"status\n")
+        return b"".join(iter(lambda: client.recv(65536), b""))
+
+
+def test_an_engine_that_ends_answers_the_clients_that_it_has_accepted(twins):
+    cluster, stays, ended = twins
+    ended.start()
+    cluster.wait_until(lambda: ended.status() is not None, "it answers")
+    for node in (ended, stays):  # an idle engine, and one that holds the VIP
+        assert b"uptime_ms" in ask_late(node, node.process.terminate)
+        assert node.wait_exit() == 0
 
 
 def test_who_restarts_a_twin_that_waits_need_not_wait(twins):

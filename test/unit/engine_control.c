@@ -505,6 +505,47 @@ static void test_a_follower_that_does_not_read_gives_way_to_another(void **state
     close_server(&server);
 }
 
+/* Both clients are accepted, and the engine ends before it has read their requests. */
+static void test_an_ending_server_answers_reads_and_refuses_orders(void **state)
+{
+    struct server server;
+    char bytes[128] = "";
+    bool ended;
+
+    (void)state;
+    open_server(&server);
+    const int reader = connect_client(&server);
+    const int admin = connect_client(&server);
+    turn(&server, 10);
+    ask(reader, "status\n");
+    ask(admin, "drain\n");
+    control_finish(&server.control);
+    control_close(&server.control);
+    assert_is_text(bytes, read_answer(&server, reader, bytes, sizeof bytes, &ended), "sss");
+    const size_t length = read_answer(&server, admin, bytes, sizeof bytes, &ended);
+    assert_non_null(memmem(bytes, length, "stopping", strlen("stopping")));
+    assert_false(server.drained);
+    (void)close(reader);
+    (void)close(admin);
+    close_server(&server);
+}
+
+static void test_an_ending_server_gives_up_on_a_silent_client(void **state)
+{
+    struct server server;
+
+    (void)state;
+    open_server(&server);
+    const int silent = connect_client(&server);
+    turn(&server, 10);
+    const uint64_t began_ms = uv_now(&server.loop);
+    control_finish(&server.control);
+    assert_in_range(uv_now(&server.loop) - began_ms, CONTROL_FINISH_MS, CONTROL_PATIENCE_MS - 1000);
+    assert_int_equal(recv(silent, &(char){0}, 1, 0), 0);
+    (void)close(silent);
+    close_server(&server);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -521,6 +562,8 @@ int main(void)
         cmocka_unit_test(test_followers_take_no_place_of_those_who_ask),
         cmocka_unit_test(test_who_asks_nothing_or_does_not_read_gives_way),
         cmocka_unit_test(test_a_follower_that_does_not_read_gives_way_to_another),
+        cmocka_unit_test(test_an_ending_server_answers_reads_and_refuses_orders),
+        cmocka_unit_test(test_an_ending_server_gives_up_on_a_silent_client),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -192,46 +192,63 @@ static const char *drain(struct control_client *client, enum request request, co
     return source->drain(source->arg, &order, find_user(client));
 }
 
-static void answer(struct control_client *client, enum request request, const char *name)
+static void pack_answer(struct control_client *client, enum request request, const char *name,
+                        struct pack *pack)
 {
     const struct control_source *source = &client->control->source;
-    struct pack pack;
 
-    pack_init(&pack);
-    client->state = CLIENT_ANSWERED;
     switch (request) {
     case REQUEST_STATUS:
-        source->status(source->arg, &pack);
+        source->status(source->arg, pack);
         break;
     case REQUEST_EVENTS_FOLLOW:
-        follow(client, &pack);
+        follow(client, pack);
         break;
     case REQUEST_EVENTS:
-        source->events(source->arg, &pack);
+        source->events(source->arg, pack);
         break;
     case REQUEST_DRAIN:
     case REQUEST_DRAIN_FOR:
     case REQUEST_UNDRAIN:
-        answer_order(drain(client, request, name), &pack);
+        answer_order(drain(client, request, name), pack);
         break;
     case REQUEST_FORGET:
-        answer_order(source->forget(source->arg, name), &pack);
+        answer_order(source->forget(source->arg, name), pack);
         break;
     case REQUEST_KEYS:
-        source->keys(source->arg, name, &pack);
+        source->keys(source->arg, name, pack);
         break;
     case REQUEST_RELOAD:
-        pack_map(&pack);
-        pack_key_uint(&pack, "number", source->reload(source->arg));
-        pack_end(&pack);
+        pack_map(pack);
+        pack_key_uint(pack, "number", source->reload(source->arg));
+        pack_end(pack);
         break;
     case REQUEST_UNKNOWN:
     case REQUEST_PARTIAL:
-        pack_error(&pack, CONTROL_NO_SUCH_REQUEST
+        pack_error(pack, CONTROL_NO_SUCH_REQUEST
                    ": expected " CONTROL_STATUS ", " CONTROL_EVENTS ", " CONTROL_EVENTS_FOLLOW
                    ", " CONTROL_DRAIN ", " CONTROL_UNDRAIN ", " CONTROL_FORGET " or " CONTROL_RELOAD
                    ", followed by a newline");
         break;
+    }
+}
+
+static bool only_reads(enum request request)
+{
+    return request == REQUEST_STATUS || request == REQUEST_EVENTS ||
+           request == REQUEST_EVENTS_FOLLOW;
+}
+
+static void answer(struct control_client *client, enum request request, const char *name)
+{
+    struct pack pack;
+
+    pack_init(&pack);
+    client->state = CLIENT_ANSWERED;
+    if (client->control->is_finishing && !only_reads(request)) {
+        pack_error(&pack, "it is stopping or restarting: try again in a second");
+    } else {
+        pack_answer(client, request, name, &pack);
     }
     if (pack.length == 0 && client->state == CLIENT_ANSWERED && !pack.failed) {
         close_client(client); /* no event yet: the answer is empty */
@@ -391,6 +408,34 @@ void control_retire(struct control *control)
 {
     if (!uv_is_closing((uv_handle_t *)&control->listener)) {
         uv_close((uv_handle_t *)&control->listener, NULL);
+    }
+}
+
+static bool owes_answer(const struct control *control)
+{
+    for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++) {
+        if (control->clients[i] != NULL && !is_follower(control->clients[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void control_finish(struct control *control)
+{
+    uv_loop_t *loop = control->listener.loop;
+
+    control_retire(control);
+    control->is_finishing = true;
+    uv_update_time(loop);
+    for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++) {
+        if (control->clients[i] != NULL) {
+            (void)uv_timer_start(&control->clients[i]->patience, on_impatient, CONTROL_FINISH_MS,
+                                 0);
+        }
+    }
+    while (owes_answer(control)) {
+        (void)uv_run(loop, UV_RUN_ONCE);
     }
 }
 

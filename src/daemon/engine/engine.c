@@ -50,6 +50,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #include "confine.h"
 #include "core/view.h"
@@ -441,8 +442,11 @@ static void close_all(struct engine *engine)
     members_store_tombstones(engine);
     state_link_close(&engine->state);
     parent_link_close(&engine->parent);
-    control_close(&engine->control);
     udp_close(&engine->udp);
+    /* The keeper learns of the end now: a slow client must not delay the removal of addresses. */
+    (void)shutdown(engine->keeper.fd, SHUT_RDWR);
+    control_finish(&engine->control);
+    control_close(&engine->control);
     /* One turn, so that the callbacks of closing free the clients. */
     (void)uv_run(&engine->loop, UV_RUN_NOWAIT);
     (void)uv_loop_close(&engine->loop);

@@ -17,6 +17,8 @@
 #define CONTROL_PATIENCE_MS 5000U
 /* And after this long, if another client needs its place. */
 #define CONTROL_HURRY_MS 1000U
+/* And after this long, if the engine ends. The parent waits a second for an idle engine's end. */
+#define CONTROL_FINISH_MS 500U
 
 struct control_source {
     void (*status)(void *arg, struct pack *pack);
@@ -40,6 +42,7 @@ struct control {
     uv_pipe_t listener;
     struct control_source source;
     struct control_client *clients[CONTROL_CLIENTS_MAX];
+    bool is_finishing; /* the source only reports, and takes no more orders */
 };
 
 /* Serves the listening socket `fd`, which becomes the server's. Returns 0 or -errno. `control` must
@@ -55,6 +58,11 @@ bool control_is_followed(const struct control *control);
 
 /* Stops listening, so that another daemon can start; present clients stay. */
 void control_retire(struct control *control);
+
+/* Stops listening, and runs the loop until every accepted client has its answer, for at most
+ * CONTROL_FINISH_MS. Orders are refused. Clients that have not been accepted stay in the socket's
+ * queue for the next engine. Close the loop's other handles first. */
+void control_finish(struct control *control);
 
 void control_close(struct control *control);
 

@@ -27,6 +27,12 @@ function(vg_test NAME)
   vg_limit(300 ${NAME})
 endfunction()
 
+# vg_skipped(NAME REASON): stands in for a test that cannot run here, so that it is counted.
+function(vg_skipped NAME REASON)
+  add_test(NAME ${NAME} COMMAND sh -c "echo '${REASON}'; exit 77")
+  set_tests_properties(${NAME} PROPERTIES SKIP_RETURN_CODE 77)
+endfunction()
+
 add_subdirectory(lib)
 add_subdirectory(trace)
 add_subdirectory(sim)
@@ -48,6 +54,10 @@ if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
                               progress-bound half-is-enough)
   set_tests_properties(model PROPERTIES TIMEOUT 1800 LABELS model SKIP_RETURN_CODE 77)
 endif()
+
+add_test(NAME tally COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/tally_test.py
+                            $<TARGET_FILE:skipping> ${CMAKE_CTEST_COMMAND})
+set_tests_properties(tally PROPERTIES TIMEOUT 60)
 
 # The tree's own rules, and what clang and its tools see that gcc does not.
 add_test(NAME tidy COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/tidy.py ${CMAKE_SOURCE_DIR})

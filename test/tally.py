@@ -6,9 +6,50 @@ Prints each test that failed, each that was skipped with its reason, and each re
 `N passed, N failed, N skipped`, and last the same line with `, N retries`. A file that is missing
 or unreadable counts as one failure: the run that should have written it broke. Exit 1 if a test
 failed, or if none passed.
+
+To ctest a whole program is one test, which passes although it skips cases. Those are found in its
+output, and count as one skipped test each.
 """
+import pathlib
+import re
 import sys
 import xml.etree.ElementTree
+
+# The lines of SKIP_BECAUSE() in test/unit/skip.h and of cmocka, which repeats them in its summary.
+CMOCKA_SKIP = re.compile(r"^(?:skipped: (?P<reason>.*)\n)?\[  SKIPPED \] (?P<name>\S+)$", re.M)
+# Those of unittest.main(verbosity=2), which may show a docstring's first line below the name.
+UNITTEST_SKIP = re.compile(r"^ *(?P<name>\w+) \(.*\)(?:\n(?! *\w+ \().*)? \.\.\. "
+                           r"skipped (['\"])(?P<reason>.*)\2$", re.M)
+
+
+def skipped_cases(output):
+    """Name to reason, for each case that a program has skipped."""
+    found = {}
+    for match in (*CMOCKA_SKIP.finditer(output), *UNITTEST_SKIP.finditer(output)):
+        found.setdefault(match["name"], match["reason"] or "no reason given")
+    return found
+
+
+def skip_reason(skipped, output):
+    """ctest gives only the exit code; the program's last line says why."""
+    message = skipped.get("message") or ""
+    if message.startswith("SKIP_RETURN_CODE") and output.strip():
+        return output.strip().splitlines()[-1].removeprefix("skipped: ")
+    # A module that pytest skips as a whole has its reason in the text.
+    if message == "collection skipped" and skipped.text:
+        return skipped.text
+    return message or "no reason given"
+
+
+def outcome_of(case):
+    kinds = {child.tag for child in case}
+    if kinds & {"failure", "error"} or case.get("status") == "fail":
+        return "failed"
+    if "skipped" not in kinds:
+        return "passed"
+    # ctest also calls a test skipped whose program it cannot find.
+    is_meant = case.get("status") != "notrun" or "SKIP_" in case.find("skipped").get("message", "")
+    return "skipped" if is_meant else "failed"
 
 
 def outcomes(path):
@@ -19,17 +60,16 @@ def outcomes(path):
         yield f"{path}: {error}", "failed", "", []
         return
     for case in tree.iter("testcase"):
-        kinds = {child.tag for child in case}
-        if kinds & {"failure", "error"} or case.get("status") == "fail":
-            outcome = "failed"
-        elif "skipped" in kinds:
-            outcome = "skipped"
-        else:
-            outcome = "passed"
-        skipped = case.find("skipped")
-        reason = skipped.get("message") or "" if skipped is not None else ""
+        name = f"{case.get('classname')}: {case.get('name')}"
+        if case.get("classname") == case.get("name"):  # ctest, which runs it in several builds
+            name = f"{pathlib.Path(path).stem}: {case.get('name')}"
+        output = case.findtext("system-out") or ""
         retries = [one.get("value") for one in case.iter("property") if one.get("name") == "retry"]
-        yield f"{case.get('classname')}: {case.get('name')}", outcome, reason, retries
+        outcome = outcome_of(case)
+        reason = skip_reason(case.find("skipped"), output) if outcome == "skipped" else ""
+        yield name, outcome, reason, retries
+        for inner, reason in skipped_cases(output).items():
+            yield f"{name}: {inner}", "skipped", reason, []
 
 
 def main():
@@ -44,7 +84,7 @@ def main():
             if outcome == "failed":
                 print(f"FAILED {name}")
             elif outcome == "skipped":
-                print(f"SKIPPED {name}{': ' if reason else ''}{reason}")
+                print(f"SKIPPED {name}: {reason}")
     total = ", ".join(f"{count} {outcome}" for outcome, count in counts.items())
     print(total)  # CI reads a line of exactly this form
     print(f"{total}, {retried} retries")

@@ -182,4 +182,4 @@ class Datagrams(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)

@@ -21,9 +21,14 @@ target_link_libraries(bench_steps PRIVATE vg_cluster)
 target_include_directories(bench_steps PRIVATE ${CMAKE_SOURCE_DIR}/src/core)
 find_program(VALGRIND valgrind)
 # With other flags there are other instructions.
-if(VALGRIND AND CMAKE_C_COMPILER_ID STREQUAL "GNU" AND NOT VG_ASAN AND NOT VG_COVERAGE
-   AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
-  add_test(NAME instructions
-    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/instructions.py $<TARGET_FILE:bench_steps>)
-  set_tests_properties(instructions PROPERTIES TIMEOUT 400)
+if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND NOT VG_ASAN AND NOT VG_COVERAGE)
+  if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+    vg_skipped(instructions "the counts are those of x86_64")
+  elseif(NOT VALGRIND)
+    vg_skipped(instructions "valgrind is not installed")
+  else()
+    add_test(NAME instructions
+      COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/instructions.py $<TARGET_FILE:bench_steps>)
+    set_tests_properties(instructions PROPERTIES TIMEOUT 400)
+  endif()
 endif()

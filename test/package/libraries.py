@@ -40,6 +40,7 @@ def packages(paths):
 
 def main():
     if shutil.which("dpkg") is None:
+        print("dpkg is not installed")
         return SKIPPED
     listed = set(output(sys.argv[1] + "/scripts/install-deps", "--list", "run").split())
     wanted = packages(set().union(*(needed(program) for program in sys.argv[2:])))

@@ -56,7 +56,8 @@ def zsh(words):
     return done.stderr, {line.split(":")[0] for line in done.stdout.splitlines()}
 
 
-SHELLS = {shell.__name__: shell for shell in (bash, fish, zsh) if shutil.which(shell.__name__)}
+KNOWN = {shell.__name__: shell for shell in (bash, fish, zsh)}
+SHELLS = {name: shell for name, shell in KNOWN.items() if shutil.which(name)}
 
 
 def complete(line, shell="bash"):
@@ -86,6 +87,12 @@ class Completion(unittest.TestCase):
     def commands(self):
         text = output(BUILD / "vipgossip", "--help").stdout
         return set(re.findall(r"^  ([a-z]+)", text, re.M))
+
+    @unittest.skipIf(SHELLS != KNOWN, f"not installed: {', '.join(KNOWN.keys() - SHELLS.keys())}")
+    def test_every_shell_is_tested(self):
+        """The other tests leave out the shells that are missing."""
+        for shell in KNOWN:
+            self.assertIn("status", complete("vipgossip ", shell))
 
     def test_every_shell_offers_every_command_of_the_help_and_no_other(self):
         self.assertGreaterEqual(len(self.commands()), 10)
@@ -176,4 +183,4 @@ class Manual(unittest.TestCase):
 
 if __name__ == "__main__":
     BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
-    unittest.main()
+    unittest.main(verbosity=2)

@@ -291,10 +291,13 @@ class Decode(unittest.TestCase):
         self.assertIn("cannot verify the sender without the key", text)
         self.assertIn("cluster.key", text)
         self.assertNotIn("record", text)
-        if not pathlib.Path("/etc/vipgossip/vipgossip.conf").exists():
-            text = decode([], datagrams[0].hex().encode()).stdout.decode()
-            self.assertIn("cluster d13f0a21, from d1462cc0 to e116c9cb", text)
-            self.assertIn("use --config FILE", text)
+
+    @unittest.skipIf(pathlib.Path("/etc/vipgossip/vipgossip.conf").exists(), "this host has one")
+    def test_without_a_configuration_ids_stand_for_names(self):
+        _, datagrams = self.messages(1)
+        text = decode([], datagrams[0].hex().encode()).stdout.decode()
+        self.assertIn("cluster d13f0a21, from d1462cc0 to e116c9cb", text)
+        self.assertIn("use --config FILE", text)
 
     def test_another_cluster_is_named_and_a_wrong_mac_too(self):
         files, datagrams = self.messages(1)
@@ -366,4 +369,4 @@ class Decode(unittest.TestCase):
 
 if __name__ == "__main__":
     PROGRAM = sys.argv.pop(1)
-    unittest.main()
+    unittest.main(verbosity=2)

@@ -287,4 +287,4 @@ if __name__ == "__main__":
     if "--write" in sys.argv:
         sys.argv.remove("--write")
         WRITE = True
-    unittest.main()
+    unittest.main(verbosity=2)

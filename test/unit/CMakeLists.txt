@@ -3,6 +3,8 @@ vg_test(ipc SOURCES ipc.c LINK vg_ipc)
 vg_test(ipc_connections SOURCES ipc_connections.c LINK vg_ipc)
 vg_test(log SOURCES log.c LINK vg_log)
 vg_test(text SOURCES text.c LINK vg_text PkgConfig::SODIUM)
+add_executable(skipping skipping.c) # for the test of test/tally.py
+target_link_libraries(skipping PRIVATE PkgConfig::CMOCKA)
 vg_test(name SOURCES name.c LINK vg_common)
 vg_test(sandbox SOURCES sandbox.c LINK vg_sandbox)
 

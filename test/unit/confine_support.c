@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "confine_support.h"
+#include "skip.h"
 
 #include "log/log.h"
 
@@ -57,7 +58,7 @@ static void ask_for_the_system(void)
 static void skip_without_filter(int (*confine)(void))
 {
     if (WIFEXITED(run(confine, ask_for_the_system)))
-        skip();
+        SKIP_BECAUSE("this build or kernel has no seccomp filter");
 }
 
 void confine_assert_deadly(int (*confine)(void), const struct deed *deeds, size_t count)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The doctor's checks of the daemon, its rights and files, and its peers. */
 #include "doctor_support.h"
+#include "skip.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -406,7 +407,7 @@ static void test_programs_and_sockets_are_looked_at_with_the_eyes_of_the_daemon(
            "install -m 755");
     lay(patient, unit, UNIT_OF_USER);
     if (geteuid() != 0)
-        return; /* only root gives a socket to a group */
+        SKIP_BECAUSE("only root can give a socket to a group");
     set_check(patient, CONF_CHECK_DOCKER, "socket");
     open_socket(patient, 0);
     expect(patient, doctor_programs, DOCTOR_FAIL, "permission denied on ", "chgrp vipgossip");

@@ -16,6 +16,7 @@
 
 #include "engine/udp.h"
 #include "silent_network.h"
+#include "skip.h"
 
 #define TURNS_MAX 1000
 
@@ -358,7 +359,7 @@ static void test_hosts_that_do_not_answer_cost_the_others_nothing(void **state)
 
     (void)state;
     if (network < 0) {
-        skip();
+        SKIP_BECAUSE("no network namespace can be made");
     }
     open_node(&two, 1);
     memset(&one, 0, sizeof one);

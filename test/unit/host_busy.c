@@ -16,6 +16,8 @@
 
 #include <cmocka.h>
 
+#include "skip.h"
+
 /* More than the kernel tells in one piece: between two it notices what has changed. */
 #define ADDRESSES 1000
 #define READINGS  100
@@ -55,7 +57,7 @@ static void test_what_changes_while_it_is_listed_is_listed_again(void **state)
 
     (void)state;
     if (unshare(CLONE_NEWNET) < 0 || system("ip link set lo up") != 0)
-        skip();
+        SKIP_BECAUSE("no network namespace can be made");
     feed_ip("add", ADDRESSES);
     child = start_changes();
     assert_true(child > 0);

@@ -2,6 +2,7 @@
 /* Addresses in a real kernel. */
 #include "keeper_support.h"
 #include "request.h"
+#include "skip.h"
 
 #include "host/clock.h"
 
@@ -368,7 +369,7 @@ static void set_forwarding(const char *value)
     const int fd = open("/proc/sys/net/ipv6/conf/lo/forwarding", O_WRONLY | O_CLOEXEC);
 
     if (fd < 0)
-        skip(); /* read-only here */
+        SKIP_BECAUSE("/proc/sys is read-only");
     assert_int_equal(write(fd, value, 1), 1);
     (void)close(fd);
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* What becomes of VIPs whose interface is renamed, goes, or becomes a port of a bridge. */
 #include "keeper_support.h"
+#include "skip.h"
 
 #include "host/clock.h"
 
@@ -24,7 +25,7 @@ static struct fixture *on_cable(void **state)
 
     if (system("ip link add va type veth peer name vb && ip link set va up && ip link set vb up &&"
                "ip addr add 10.9.0.200/24 dev va") != 0)
-        skip();
+        SKIP_BECAUSE("this kernel has no veth");
     interfaces_init(&keeper->interfaces[0], "va");
     assert_int_equal(updates_compare(keeper), 0);
     settle_all(keeper);
@@ -118,7 +119,7 @@ static void test_an_interface_that_the_route_chose_may_be_renamed_while_it_is_up
     struct keeper *keeper = fixture->keeper;
 
     if (system("ip link set va name vx") != 0)
-        skip(); /* a kernel that wants it down */
+        SKIP_BECAUSE("this kernel renames only interfaces that are down");
     look(keeper);
     assert_int_equal(in_kernel(fixture, NULL), 3);
     assert_int_equal(keeper->vips[0].phase, VIP_HELD);
@@ -134,7 +135,7 @@ static void test_a_port_of_a_bridge_carries_nothing_and_the_vip_follows_its_rout
 
     if (system("ip link add br0 type bridge && ip link set br0 up && ip link set va master br0") !=
         0)
-        skip();
+        SKIP_BECAUSE("this kernel has no bridge");
     look(keeper);
     assert_int_equal(in_kernel(fixture, NULL), 0);
     expect_link(fixture, IPC_LINK_PORT, "va");
@@ -210,7 +211,7 @@ static void test_an_interface_that_takes_the_name_of_another_one_is_one_entry(vo
     struct keeper *keeper = fixture->keeper;
 
     if (system("ip link set va name vx") != 0)
-        skip(); /* a kernel that wants it down */
+        SKIP_BECAUSE("this kernel renames only interfaces that are down");
     look(keeper);
     assert_int_equal(entries_of(keeper, "vx"), 1);
     assert_ptr_equal(interfaces_of_vip(keeper, 0), interfaces_of_vip(keeper, 1));
@@ -294,7 +295,7 @@ static void test_networks_of_both_families_are_followed(void **state)
     lookup_build(&keeper->conf, &keeper->lookup);
     if (system("ip link del va && ip link add br0 type bridge && ip link set br0 up &&"
                "ip addr add 10.9.0.200/24 dev br0 && ip addr add fd09::200/64 dev br0") != 0)
-        skip();
+        SKIP_BECAUSE("this kernel has no bridge, or no IPv6");
     look(keeper);
     seek_due(keeper);
     assert_string_equal(interfaces_of_vip(keeper, 0)->name, "br0");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Which interfaces beside that of a VIP the engine is told of. */
 #include "keeper_support.h"
+#include "skip.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,7 +15,7 @@ static void run_ip(const char *commands)
 
     (void)snprintf(line, sizeof(line), "ip -batch - <<'END'\n%s\nEND", commands);
     if (system(line) != 0)
-        skip();
+        SKIP_BECAUSE("this kernel lacks a kind of interface that the test needs");
 }
 
 static void look(struct keeper *keeper)

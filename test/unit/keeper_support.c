@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "keeper_support.h"
+#include "skip.h"
 
 #include "host/clock.h"
 
@@ -123,7 +124,7 @@ int teardown(void **state)
 struct fixture *fixture_of(void **state)
 {
     if (*state == NULL)
-        skip();
+        SKIP_BECAUSE("no network namespace can be made");
     return *state;
 }
 

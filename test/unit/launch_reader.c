@@ -17,6 +17,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "skip.h"
+
 #define PATIENCE_MS 300
 
 static void work(void *arg, void *report)
@@ -138,7 +140,7 @@ static void test_a_child_that_cannot_be_ended_is_left_behind_and_collected_later
     if (!held) {
         (void)go_on(&reader, &error);
         let_go(holder);
-        skip();
+        SKIP_BECAUSE("the child cannot be held");
     }
     assert_int_equal(go_on(&reader, &error), READER_FAILED);
     assert_string_equal(error.text, "FILE: reading timed out after 0.3 s, and the reader cannot be "

@@ -26,6 +26,8 @@
 
 #include <cmocka.h>
 
+#include "skip.h"
+
 #define EXIT_NO_FILTER 77
 
 /* How a child ended, and its standard error. */
@@ -60,7 +62,7 @@ static void run(void (*child)(void), struct end *ret)
     (void)close(ends[0]);
     assert_int_equal(waitpid(pid, &ret->status, 0), pid);
     if (WIFEXITED(ret->status) && WEXITSTATUS(ret->status) == EXIT_NO_FILTER)
-        skip(); /* built for a sanitizer, or on a kernel without */
+        SKIP_BECAUSE("this build or kernel has no seccomp filter");
 }
 
 static void enter(void)
@@ -327,7 +329,7 @@ static void test_a_stop_and_a_continue_do_no_harm(void **state)
     if (WIFSTOPPED(status))
         assert_int_equal(waitpid(pid, &status, 0), pid);
     if (WIFEXITED(status) && WEXITSTATUS(status) == EXIT_NO_FILTER)
-        skip();
+        SKIP_BECAUSE("this build or kernel has no seccomp filter");
     assert_true(WIFEXITED(status));
     assert_int_equal(WEXITSTATUS(status), 0);
 }

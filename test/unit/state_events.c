@@ -21,6 +21,8 @@
 #include "log/log.h"
 #include "state/process.h"
 
+#include "skip.h"
+
 #define PATIENCE_MS (-1) /* until it has ended, however slow the disk is */
 
 struct place {
@@ -262,7 +264,7 @@ static void test_a_full_disk_loses_what_was_told_last_and_no_more(void **state)
     (void)signal(SIGXFSZ, SIG_IGN);
     assert_int_equal(getrlimit(RLIMIT_FSIZE, &former), 0);
     if (setrlimit(RLIMIT_FSIZE, &limit) < 0)
-        skip(); /* a hard limit is there already */
+        SKIP_BECAUSE("the size of files has a hard limit");
     write_run(place, 1, 4);
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &former), 0);
     assert_recalled(place, two, 2);

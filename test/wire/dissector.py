@@ -224,4 +224,4 @@ if __name__ == "__main__":
     if shutil.which("tshark") is None:
         print("tshark is not installed: scripts/install-deps test")
         sys.exit(77)
-    unittest.main()
+    unittest.main(verbosity=2)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Files that are wrong, files that differ, and no file at all."""
 import os
+import re
 import subprocess
 
 import pytest
@@ -198,21 +199,20 @@ def test_environment_priority_overrides_that_of_the_list(make_cluster):
     cluster.wait_holder("n2")
 
 
-@pytest.mark.parametrize("variables", [
-    {"PEERS": "10.77.0.1", "VIRTUAL_IPS": VIP},
-    {"PEERS": "10.77.0.1", "VIRTUAL_IPS": VIP, "KEY": ""},
-    {"PEERS": "10.77.0.1", "VIRTUAL_IPS": VIP, "KEY": "short"},
-    {"PEERS": "10.77.0.1", "KEY": lab_cluster.KEY_EXAMPLE},
-    {"PEERS": "10.77.0.1=300", "VIRTUAL_IPS": VIP, "KEY": lab_cluster.KEY_EXAMPLE},
-    {"PEERS": "10.77.0.1", "VIRTUAL_IPS": VIP, "KEY": lab_cluster.KEY_EXAMPLE, "COLOUR": "red"},
+@pytest.mark.parametrize("culprit, value", [
+    ("KEY", None), ("KEY", ""), ("KEY", "short"), ("VIRTUAL_IPS", None),
+    ("PEERS", "10.77.0.1=300"), ("COLOUR", "red"),
 ], ids=["no key", "empty key", "short key", "no virtual ip", "priority 300", "unknown name"])
-def test_bad_environment_exits_2_and_names_the_variable(make_cluster, variables):
+def test_bad_environment_exits_2_and_names_the_variable(make_cluster, culprit, value):
+    good = {"PEERS": "10.77.0.1", "VIRTUAL_IPS": VIP, "KEY": lab_cluster.KEY_EXAMPLE}
+    variables = {name: text for name, text in (good | {culprit: value}).items() if text is not None}
     cluster = make_cluster(1)
     node = Environment(cluster.net.hosts["n1"], cluster.directory / "env", **variables)
     cluster.closers.append(node.close)
     node.start(env=node.environment)
     assert node.wait_exit() == 2
-    assert "VIPGOSSIP_" in node.log_text()
+    error = node.log_text().partition("error: ")[2]
+    assert re.findall(r"VIPGOSSIP_\w+", error)[:1] == [f"VIPGOSSIP_{culprit}"], error
 
 
 def test_environment_together_with_a_file_exits_2(make_cluster):

@@ -8,13 +8,17 @@ import time
 
 import pytest
 
-from lab import artifacts, docker_hosts, http_client, mock_docker, pages
+from lab import artifacts, docker_hosts, http_client, mock_docker, pages, watch
 from lab.docker_hosts import VIP, until
 
 pytestmark = pytest.mark.docker
 STACK = artifacts.stack().read_bytes()
 SERVICE = "proxy_traefik"  # which the documents follow
 TASK = "$(docker ps -q -f name=vipgossip_vipgossip)"
+# How long two hosts may have the VIP: in a switchover, and after a kill. The kernel then removes
+# the address after kernel_lease (2 s), which it counts in whole seconds.
+IN_ORDER_MS = 100
+DUAL_MS = 3500
 
 
 @pytest.fixture(scope="module")
@@ -58,12 +62,22 @@ def settle(hosts, container=TASK):
 
 @pytest.fixture
 def measure(swarm, request, capsys):
-    def run(action):
+    """Runs an action and returns the longest outage. Fails if two hosts had the VIP too long."""
+    addresses = watch.Watch(swarm.net)
+
+    def run(action, dual_ms_max=IN_ORDER_MS):
+        since_ns = time.monotonic_ns()
         seconds = http_client.longest_outage(swarm.client, VIP, action)
+        dual_ms = addresses.dual_ms(VIP, since_ns)
         with capsys.disabled():
-            print(f"\n{request.node.name}: longest outage {seconds * 1000:.0f} ms")
+            print(f"\n{request.node.name}: longest outage {seconds * 1000:.0f} ms, "
+                  f"two holders for {dual_ms:.0f} ms")
+        assert addresses.holders(VIP), "the watch does not see the VIP"
+        assert dual_ms < dual_ms_max
         return seconds
-    return run
+
+    yield run
+    addresses.close()
 
 
 @pytest.mark.parametrize("line", pages.daemon_lines("docs/CONTAINERS.md"),
@@ -195,6 +209,17 @@ def test_a_restart_of_docker_on_the_holder(swarm, stack, measure):
     assert measure(lambda: (holder.sh("systemctl restart docker"), settle(stack))) <= 0.5
 
 
+def test_the_holders_task_is_killed(swarm, stack, measure):
+    holder = swarm.holder()
+
+    def kill():
+        holder.sh(f"docker kill {TASK}")
+        until(lambda: any(host.holds() for host in stack if host is not holder), "a failover")
+        settle(stack)
+
+    assert measure(kill, DUAL_MS) <= DUAL_MS / 1000
+
+
 def test_a_drain_of_the_holder_and_its_return(swarm, stack, measure):
     holder = swarm.holder()
 
@@ -265,4 +290,4 @@ def test_a_node_joins_and_a_standby_leaves(swarm, stack, measure):
 
 def test_the_holders_host_dies(swarm, stack, measure):
     holder = swarm.holder()
-    assert measure(lambda: (holder.power_off(), swarm.holder())) <= 0.5
+    assert measure(lambda: (holder.power_off(), swarm.holder()), DUAL_MS) <= 0.5

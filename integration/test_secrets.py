@@ -20,6 +20,7 @@ pytestmark = pytest.mark.skipif(
     not paths.filtered(), reason="a sanitizer has terabytes of memory and locks none of it")
 
 CHILDREN = ("keeper", "engine", "conns", "state", "checker")
+INSPECTING = {19, 21, 38}  # CAP_SYS_PTRACE, CAP_SYS_ADMIN, CAP_PERFMON
 
 
 def forms(secret):
@@ -177,13 +178,35 @@ def start_without_a_file(cluster, name):
         INTERVAL="100ms")
 
 
+def as_equal_of(pid):
+    """The start of a command line that runs with the user, group and capabilities of a process.
+    The capabilities that let root inspect any process are left out."""
+    status = memory.status(pid)
+    permitted = int(status["CapPrm"], 16)
+    kept = ",".join(["-all", *(f"+cap_{number}" for number in range(64)
+                               if permitted >> number & 1 and number not in INSPECTING)])
+    return ["setpriv", f"--reuid={status['Uid'].split()[0]}", f"--regid={status['Gid'].split()[0]}",
+            "--clear-groups", f"--bounding-set={kept}", f"--inh-caps={kept}",
+            f"--ambient-caps={kept}"]
+
+
+def can_inspect(prefix, pid):
+    """Yama may guard /proc/PID/mem of any process; /proc/PID/environ shows memory without that."""
+    return subprocess.run([*prefix, "cat", f"/proc/{pid}/environ"], capture_output=True,
+                          timeout=10, check=False).returncode == 0
+
+
 def test_no_process_leaves_a_core_file_or_lets_others_look(verbose):
     for pid in verbose["n1"].pids():
         limits = pathlib.Path(f"/proc/{pid}/limits").read_text(encoding="ascii")
         line = next(line for line in limits.splitlines() if line.startswith("Max core file size"))
         assert line.split()[4:6] == ["0", "0"]
-        # What is not dumpable belongs to root in /proc, whoever's process it is.
-        assert os.stat(f"/proc/{pid}/mem").st_uid == 0
+        equal = as_equal_of(pid)
+        with subprocess.Popen([*equal, "sh", "-c", "echo; read line"], stdin=subprocess.PIPE,
+                              stdout=subprocess.PIPE) as unprotected:
+            unprotected.stdout.readline()
+            assert can_inspect(equal, unprotected.pid), "the attempt proves nothing"
+        assert not can_inspect(equal, pid), memory.status(pid)["Name"]
 
 
 def test_without_the_right_to_lock_memory_the_daemon_says_so_and_runs(make_cluster):

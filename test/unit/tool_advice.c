@@ -151,6 +151,26 @@ static void test_a_stranger_is_to_give_up_every_address(void **state)
          {ALIVE},
          "::4' there, and the same for the other addresses",
          "::5"},
+        {"'conflict':{'gateway':true},'addresses':['10.0.0.9/24']",
+         {ALIVE},
+         "unused address",
+         "flush"},
+    };
+
+    (void)state;
+    assert_advice(cases, sizeof(cases) / sizeof(cases[0]));
+}
+
+#define WAITS(tier) HELD ",'holders':['a'],'next':'b','tier':" #tier
+#define FIT         ALIVE ",'healthy':true,'drained':false"
+
+static void test_a_better_node_that_waits_is_not_called_missing(void **state)
+{
+    static const struct advice cases[] = {
+        {WAITS(1), {FIT}, "unhealthy: b has not taken over yet", "no healthy candidate"},
+        {WAITS(2), {FIT}, "drained: b has not taken over yet", "no other candidate"},
+        {WAITS(1), {FIT ",'unhealthy_vips':['v']"}, "no healthy candidate", "not taken over"},
+        {WAITS(2), {FIT ",'drained_vips':['v']"}, "no other candidate", "not taken over"},
     };
 
     (void)state;
@@ -275,6 +295,7 @@ int main(void)
         cmocka_unit_test(test_only_the_file_of_a_closed_cluster_lacks_a_node),
         cmocka_unit_test(test_the_last_survivor_names_what_fails_on_it),
         cmocka_unit_test(test_a_stranger_is_to_give_up_every_address),
+        cmocka_unit_test(test_a_better_node_that_waits_is_not_called_missing),
         cmocka_unit_test(test_a_keepalived_that_serves_is_stopped_last),
         cmocka_unit_test(test_a_mute_node_names_that_before_the_second_holder),
     };

@@ -137,6 +137,20 @@ static void say_foreign(const struct view *view, const json_t *vip)
                     flush_advice(vip).text, view->self);
 }
 
+/* Removing the address there would cut the network off. */
+static void say_gateway(const struct view *view, const json_t *vip)
+{
+    problems_add(view, CRITICAL("address_conflict"),
+                 "VIP %s is %sused by the default gateway of %s (%s)",
+                 facts_text_or(vip, "name", "?"), facts_text(vip, "holder") != NULL ? "also " : "",
+                 view->self, facts_text_or(json_object_get(vip, "conflict"), "mac", "?"));
+    problems_remedy(view,
+                    "give the VIP an unused address in %s on every node. If the gateway runs "
+                    "keepalived and this cluster is to replace it, stop keepalived everywhere else "
+                    "first and there last",
+                    advice_configuration(view->facts));
+}
+
 bool problems_find_conflict(const struct view *view, const json_t *vip)
 {
     const json_t *conflict = json_object_get(vip, "conflict");
@@ -150,6 +164,8 @@ bool problems_find_conflict(const struct view *view, const json_t *vip)
         say_unheard(view, vip, node);
     else if (json_array_size(mismatched) > 0)
         say_mismatched(view, vip, mismatched);
+    else if (facts_is_true(conflict, "gateway"))
+        say_gateway(view, vip);
     else
         say_foreign(view, vip);
     json_decref(mismatched);

@@ -327,6 +327,48 @@ static bool judge_switchover(const struct view *view, const json_t *vip, const c
     return true;
 }
 
+static bool lists_vip(const json_t *node, const char *key, const char *name)
+{
+    const json_t *item;
+    size_t i;
+
+    json_array_foreach(json_object_get(node, key), i, item)
+    {
+        if (json_is_string(item) && strcmp(json_string_value(item), name) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* Does the node that is next in line rank in a better tier than the holder? */
+static bool has_better_successor(const struct view *view, const json_t *vip, int64_t tier)
+{
+    const char *name = facts_text_or(vip, "name", "?");
+    const json_t *next = problems_node(view, facts_text(vip, "next"));
+
+    if (!facts_is_false(next, "drained") || lists_vip(next, "drained_vips", name))
+        return false;
+    return tier == TIER_DRAINED || (tier == TIER_UNHEALTHY && facts_is_true(next, "healthy") &&
+                                    !lists_vip(next, "unhealthy_vips", name));
+}
+
+/* A better node is up, but waits for checks that all nodes may share, or for its preempt_delay. */
+static void say_successor_waits(const struct view *view, const json_t *vip, int64_t tier)
+{
+    const bool is_drained = tier == TIER_DRAINED;
+    const char *holder = facts_text_or(vip, "holder", "?");
+    const char *next = facts_text_or(vip, "next", "?");
+
+    problems_add(view, is_drained ? WARNING("holder_drained") : WARNING("holder_unhealthy"),
+                 "VIP %s is held by %s, which is %s: %s has not taken over yet",
+                 facts_text_or(vip, "name", "?"), holder, is_drained ? "drained" : "unhealthy",
+                 next);
+    problems_remedy(view,
+                    "wait for the next results of the checks on %s and %s, or for the end of "
+                    "preempt_delay on %s",
+                    holder, next, next);
+}
+
 /* Unhealthy or drained nodes serve when nobody else lives (fail_open). */
 static void judge_tier(const struct view *view, const json_t *vip)
 {
@@ -336,6 +378,10 @@ static void judge_tier(const struct view *view, const json_t *vip)
 
     if (holder == NULL || judge_switchover(view, vip, holder))
         return;
+    if (has_better_successor(view, vip, tier)) {
+        say_successor_waits(view, vip, tier);
+        return;
+    }
     if (tier == TIER_UNHEALTHY) {
         problems_add(view, WARNING("holder_unhealthy"),
                      "VIP %s is held by %s, which is unhealthy: no healthy candidate is up", name,

@@ -65,28 +65,25 @@ bool fitness_is_pending(const struct core *core, uint8_t vip)
     return false;
 }
 
-bool fitness_has(const struct core *core, uint8_t vip, enum check_state state, bool is_turning)
-{
-    for (uint8_t check = 0; check < core->config.check_count; check++) {
-        const struct health *health = &core->health[check];
-        if (fitness_believed(health) == state && (health->streak > 0) == is_turning &&
-            concerns(&core->config.checks[check], vip)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 uint64_t fitness_checks(const struct core *core, uint8_t vip)
 {
-    uint32_t group = core->config.vips[vip].group;
     uint64_t ret = 0;
-    for (uint8_t other = 0; other < core->config.vip_count; other++) {
-        if (other != vip && (group == ID_NONE || core->config.vips[other].group != group)) {
-            continue;
-        }
-        for (uint8_t check = 0; check < core->config.check_count; check++) {
-            ret |= concerns(&core->config.checks[check], other) ? BIT(check) : 0;
+    for (uint8_t check = 0; check < core->config.check_count; check++) {
+        ret |= concerns(&core->config.checks[check], vip) ? BIT(check) : 0;
+    }
+    return ret;
+}
+
+struct fitness_trend fitness_trend(const struct core *core, uint64_t checks)
+{
+    struct fitness_trend ret = {0};
+    for (; checks != 0; checks &= checks - 1) {
+        uint8_t check = (uint8_t)__builtin_ctzll(checks);
+        const struct health *health = &core->health[check];
+        if (fitness_believed(health) == CHECK_OK) {
+            *(health->streak > 0 ? &ret.falling : &ret.passing) |= BIT(check);
+        } else if (health->state == CHECK_FAILED) {
+            *(health->streak > 0 ? &ret.rising : &ret.failing) |= BIT(check);
         }
     }
     return ret;
@@ -129,18 +126,7 @@ bool fitness_lacks_role(const struct core *core, uint8_t vip)
     return false;
 }
 
-bool fitness_has_failed(const struct core *core, uint8_t vip)
-{
-    for (uint8_t check = 0; check < core->config.check_count; check++) {
-        if (core->health[check].state == CHECK_FAILED &&
-            concerns(&core->config.checks[check], vip)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-uint8_t fitness_priority(const struct core *core, uint8_t vip)
+uint8_t fitness_priority(const struct core *core, uint8_t vip, uint64_t failed)
 {
     int priority = core->config.vips[vip].priority;
     if (fitness_swarm_is(core, vip, AVAILABILITY_PAUSED)) {
@@ -148,7 +134,7 @@ uint8_t fitness_priority(const struct core *core, uint8_t vip)
     }
     for (uint8_t check = 0; check < core->config.check_count; check++) {
         const struct core_check *config = &core->config.checks[check];
-        if (core->health[check].state == CHECK_FAILED && concerns(config, vip)) {
+        if ((failed & BIT(check)) != 0 && concerns(config, vip)) {
             priority += config->weight;
         }
     }

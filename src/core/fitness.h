@@ -14,17 +14,22 @@ bool fitness_of_node(const struct core *core);
 bool fitness_of_vip(const struct core *core, uint8_t vip);
 /* Does a role check of that VIP say that it does not belong here? */
 bool fitness_lacks_role(const struct core *core, uint8_t vip);
-/* Has any check of that VIP failed, also one with a weight or a role? */
-bool fitness_has_failed(const struct core *core, uint8_t vip);
-/* The priority, with the weights of the checks that fail. */
-uint8_t fitness_priority(const struct core *core, uint8_t vip);
+/* The priority while the checks in `failed` (a bit each) have failed. */
+uint8_t fitness_priority(const struct core *core, uint8_t vip, uint64_t failed);
 /* Is this node `availability` in its swarm, as far as that VIP is concerned? */
 bool fitness_swarm_is(const struct core *core, uint8_t vip, enum availability availability);
 /* Drained for every VIP? */
 bool fitness_swarm_drains(const struct core *core);
-/* Is a check of the VIP in that state, with newest results that contradict it or not? */
-bool fitness_has(const struct core *core, uint8_t vip, enum check_state state, bool is_turning);
-/* Bit per check that concerns the VIP or another one of its group. */
+/* Bit per check that applies to the VIP. */
 uint64_t fitness_checks(const struct core *core, uint8_t vip);
+
+/* Checks by their state and their newest result, a bit each. An unknown check is in no set. */
+struct fitness_trend {
+    uint64_t passing; /* ok, and passed */
+    uint64_t falling; /* still ok, but failed */
+    uint64_t failing; /* failed, and failed again */
+    uint64_t rising;  /* still failed, but passed */
+};
+struct fitness_trend fitness_trend(const struct core *core, uint64_t checks);
 
 #endif

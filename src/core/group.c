@@ -11,7 +11,6 @@
 #include "group.h"
 
 #include "election.h"
-#include "fitness.h"
 #include "members.h"
 
 static bool are_together(const struct core *core, uint8_t a, uint8_t b)
@@ -27,43 +26,56 @@ static bool is_possible(const struct core *core, uint8_t vip)
     return !arbiter->link_down && arbiter->state != VIP_FAULT && !arbiter->asking.runs;
 }
 
+/* Bit per VIP of the group, or this VIP alone. One that goes with a reload takes no other along. */
+static uint64_t vips_of(const struct core *core, uint8_t vip)
+{
+    uint64_t ret = 0;
+    if (core->config.vips[vip].group == ID_NONE) {
+        return BIT(vip);
+    }
+    for (uint8_t other = 0; other < core->config.vip_count; other++) {
+        ret |= are_together(core, vip, other) ? BIT(other) : 0;
+    }
+    return (ret & ~core->retired) | BIT(vip);
+}
+
+uint8_t group_priority(const struct core *core, uint8_t vip, uint64_t failed)
+{
+    uint8_t lowest = UINT8_MAX;
+    for (uint64_t left = vips_of(core, vip); left != 0; left &= left - 1) {
+        uint8_t priority = fitness_priority(core, (uint8_t)__builtin_ctzll(left), failed);
+        lowest = priority < lowest ? priority : lowest;
+    }
+    return lowest;
+}
+
 static void add(const struct core *core, uint8_t vip, struct group_fitness *sum)
 {
-    uint8_t priority = fitness_priority(core, vip);
     sum->is_pending |= fitness_is_pending(core, vip);
-    sum->is_falling |= fitness_has(core, vip, CHECK_OK, true);
-    sum->is_rising |= fitness_has(core, vip, CHECK_FAILED, true);
-    sum->is_down |= fitness_has(core, vip, CHECK_FAILED, false);
     sum->is_healthy &= fitness_of_vip(core, vip);
     sum->lacks_role |= fitness_lacks_role(core, vip);
-    sum->has_failed |= fitness_has_failed(core, vip);
     sum->is_drained |= (core->drained_vips & BIT(vip)) != 0;
     sum->is_drained_in_swarm |= fitness_swarm_is(core, vip, AVAILABILITY_DRAINED);
     sum->is_delayed |= !mono_reached(core->now, core->arbiters[vip].ready_at);
-    sum->priority = priority < sum->priority ? priority : sum->priority;
 }
 
 struct group_fitness group_fitness(const struct core *core, uint8_t vip)
 {
-    struct group_fitness sum = {.is_healthy = true, .priority = UINT8_MAX};
-    add(core, vip, &sum);
-    if (core->config.vips[vip].group == ID_NONE) {
-        return sum;
+    struct group_fitness sum = {.is_healthy = true, .is_complete = true};
+    uint64_t checks = 0;
+    for (uint64_t left = vips_of(core, vip); left != 0; left &= left - 1) {
+        uint8_t other = (uint8_t)__builtin_ctzll(left);
+        add(core, other, &sum);
+        sum.is_complete &= other == vip || is_possible(core, other);
+        checks |= fitness_checks(core, other);
     }
-    for (uint8_t other = 0; other < core->config.vip_count; other++) {
-        /* One that goes with a reload takes no other along. */
-        if (other != vip && are_together(core, vip, other) && (core->retired & BIT(other)) == 0) {
-            add(core, other, &sum);
-            sum.is_healthy &= is_possible(core, other);
-        }
-    }
+    sum.is_healthy &= sum.is_complete;
+    sum.checks = fitness_trend(core, checks);
+    uint64_t failed = sum.checks.failing | sum.checks.rising;
+    sum.has_failed = failed != 0;
+    sum.is_falling = sum.checks.falling != 0;
+    sum.priority = group_priority(core, vip, failed);
     return sum;
-}
-
-bool group_is_recovering(const struct core *core, uint8_t vip)
-{
-    const struct group_fitness fitness = group_fitness(core, vip);
-    return fitness.is_rising && !fitness.is_down && !fitness.is_falling;
 }
 
 /* The VIP of the group that comes after `vip` in the order of their ids, which is the same on every

@@ -11,6 +11,7 @@
 #include <cmocka.h>
 
 #include "cluster_files.h"
+#include "cluster_private.h"
 
 #define MS(n)    ((uint64_t)(n)*NS_PER_MS)
 #define LEASE_NS MS(1200)
@@ -138,6 +139,216 @@ static void test_one_failed_run_does_not_delay_a_failover(void **unused)
     expect(cluster, B, 1, MS(342));
 }
 
+/* --- a slow check beside a fast one: no test waits for its next regular run --- */
+
+enum {
+    WEB,
+    SLOW,
+    CHECKS
+};
+
+struct setup {
+    int16_t weights[CHECKS];
+    bool has_local_names; /* each node has its own names for the checks */
+    bool has_group;       /* of two VIPs */
+    bool is_pair;         /* C is down */
+};
+
+static void configure_both(void *arg, uint8_t self, struct core_config *ret)
+{
+    const struct setup *setup = arg;
+    ret->check_count = CHECKS;
+    ret->check_patience_ns = MS(10000);
+    for (unsigned check = 0; check < CHECKS; check++) {
+        ret->checks[check] =
+            (struct core_check){.rise = 2,
+                                .fall = 3,
+                                .is_general = true,
+                                .weight = setup->weights[check],
+                                .id = 1 + check + (setup->has_local_names ? 10U * self : 0)};
+    }
+    for (uint8_t vip = 0; setup->has_group && vip < ret->vip_count; vip++) {
+        ret->vips[vip].group = 7;
+    }
+}
+
+/* Reports `results` of a check, '+' for a pass and '-' for a failure. A rerun repeats the last. */
+static void report(struct cluster *cluster, uint8_t node, uint8_t check, const char *results)
+{
+    for (; *results != '\0'; results++) {
+        struct event event = {.type = EVENT_CHECK,
+                              .check = {.check = check, .passed = *results == '+'}};
+        cluster_observe(cluster);
+        cluster_deliver(cluster, node, event, NULL);
+        cluster_run(cluster, MS(5));
+    }
+}
+
+static struct cluster *start_both(struct setup *setup)
+{
+    const struct cluster_config config = {.node_count = NODES,
+                                          .vip_count = setup->has_group ? 2 : 1,
+                                          .interval_ns = MS(200),
+                                          .preempt = true,
+                                          .fail_open = true,
+                                          .priority = {200, 150, 100},
+                                          .configure = configure_both,
+                                          .arg = setup};
+    struct cluster *cluster = cluster_new(&config);
+    for (unsigned node = 0; node < (setup->is_pair ? C : NODES); node++) {
+        cluster_start(cluster, (uint8_t)node);
+        report(cluster, (uint8_t)node, WEB, "++");
+        report(cluster, (uint8_t)node, SLOW, "++");
+    }
+    cluster_run(cluster, MS(8000));
+    assert_int_equal(cluster_holders(cluster, 0), 1U << A);
+    cluster_mark(cluster);
+    return cluster;
+}
+
+/* The slow check keeps failing on B, so a rerun would not help. */
+static void test_an_unrelated_check_on_the_standby_does_not_delay_a_failover(void **unused)
+{
+    (void)unused;
+    struct setup setups[] = {
+        {.weights = {0, -10}},
+        {.weights = {0, 0}},
+        {.weights = {-90, 0}},
+        {.weights = {-90, -60}},
+        {.weights = {0, -10}, .has_local_names = true},
+        {.weights = {-90, -10}, .has_local_names = true},
+    };
+    for (size_t i = 0; i < 2 * (sizeof setups / sizeof setups[0]); i++) {
+        setups[i / 2].is_pair = true;
+        struct cluster *cluster = start_both(&setups[i / 2]);
+        report(cluster, B, SLOW, i % 2 == 0 ? "-" : "--");
+        report(cluster, A, WEB, "---");
+        expect(cluster, B, 1, MS(1));
+    }
+}
+
+static void test_a_falling_check_on_the_standby_does_not_delay_a_drain(void **unused)
+{
+    (void)unused;
+    struct setup setup = {.is_pair = true};
+    struct cluster *cluster = start_both(&setup);
+    report(cluster, B, SLOW, "-");
+    cluster_deliver(cluster, A, (struct event){.type = EVENT_DRAIN, .drain.all = true}, NULL);
+    cluster_run(cluster, MS(5));
+    expect(cluster, B, 1, MS(1));
+}
+
+static void test_a_falling_check_on_the_standby_does_not_delay_a_shutdown(void **unused)
+{
+    (void)unused;
+    struct setup setup = {.is_pair = true, .has_group = true};
+    struct cluster *cluster = start_both(&setup);
+    report(cluster, B, SLOW, "-");
+    cluster_stop(cluster, A);
+    cluster_run(cluster, MS(5));
+    assert_int_equal(cluster_holders(cluster, 1), 1U << B);
+    expect(cluster, B, 2, MS(1));
+}
+
+/* B's check is falling, or A's has yet to rise. */
+static void test_a_slow_check_does_not_split_a_group(void **unused)
+{
+    (void)unused;
+    for (uint8_t i = 0; i < 4; i++) {
+        bool rises = i / 2 == 1;
+        struct setup setup = {.weights = {0, rises ? -10 : 0}, .is_pair = true, .has_group = true};
+        struct cluster *cluster = start_both(&setup);
+        report(cluster, rises ? A : B, SLOW, rises ? "---+" : "-");
+        cluster_link_vip(cluster, A, i % 2, false);
+        cluster_run(cluster, MS(20));
+        assert_int_equal(cluster_holders(cluster, 1), 1U << B);
+        expect(cluster, B, 2, MS(5));
+    }
+}
+
+static void test_a_rising_check_does_not_delay_a_failover(void **unused)
+{
+    (void)unused;
+    struct setup setup = {.weights = {0, -10}};
+    struct cluster *cluster = start_both(&setup);
+    report(cluster, A, SLOW, "---+");
+    report(cluster, A, WEB, "---");
+    expect(cluster, B, 1, MS(1));
+}
+
+static void test_a_rising_check_does_not_hold_back_a_preferred_node(void **unused)
+{
+    (void)unused;
+    struct setup setup = {.weights = {0, -10}};
+    struct cluster *cluster = start_both(&setup);
+    report(cluster, A, WEB, "---");
+    report(cluster, B, SLOW, "---+");
+    report(cluster, A, WEB, "++");
+    expect(cluster, A, 2, MS(2));
+}
+
+/* The holder's failure could be shared: it is the same check, or one that B does not know. */
+static void test_an_old_failure_is_rerun_once_if_it_delays_a_failover(void **unused)
+{
+    (void)unused;
+    for (unsigned i = 0; i < 4; i++) {
+        struct setup setup = {.is_pair = true, .has_local_names = i / 2 == 1};
+        bool recovers = i % 2 == 0;
+        struct check_view view;
+        struct cluster *cluster = start_both(&setup);
+        report(cluster, B, SLOW, "-");
+        cluster->hosts[B].failing = recovers ? 0 : 1U << SLOW;
+        report(cluster, A, setup.has_local_names ? WEB : SLOW, "---");
+        assert_int_equal(cluster_holders(cluster, 0), 1U << A);
+        cluster_run(cluster, MS(recovers ? 1010 : 10000));
+        core_view_check(cluster_core(cluster, B), SLOW, (struct mono){0}, &view);
+        assert_int_equal(view.state, CHECK_OK);
+        assert_int_equal(view.streak, recovers ? 0 : 2);
+        expect(cluster, recovers ? B : A, recovers ? 1 : 0, MS(1));
+    }
+}
+
+static void test_a_standby_without_a_falling_check_is_preferred(void **unused)
+{
+    (void)unused;
+    struct setup setup = {0};
+    struct cluster *cluster = start_both(&setup);
+    report(cluster, B, SLOW, "-");
+    report(cluster, A, WEB, "---");
+    cluster_run(cluster, MS(5000));
+    expect(cluster, C, 1, MS(1));
+}
+
+static void test_standbys_with_a_falling_check_do_not_wait_for_each_other(void **unused)
+{
+    (void)unused;
+    struct setup setup = {0};
+    struct cluster *cluster = start_both(&setup);
+    report(cluster, B, SLOW, "-");
+    report(cluster, C, SLOW, "-");
+    report(cluster, A, WEB, "---");
+    assert_int_equal(cluster_holders(cluster, 0) & 1U << A, 0);
+    cluster_run(cluster, MS(5000));
+    expect(cluster, cluster_holders(cluster, 0) == 1U << B ? B : C, 1, MS(1));
+}
+
+static void test_a_backend_that_two_checks_share_moves_nothing(void **unused)
+{
+    (void)unused;
+    for (unsigned i = 0; i < 8 * NODES; i++) {
+        struct setup setup = {.weights = {i % 2 == 0 ? 0 : -60, i / 2 % 2 == 0 ? 0 : -30},
+                              .has_local_names = i / 4 % 2 == 1};
+        struct cluster *cluster = start_both(&setup);
+        for (unsigned run = 0; run < 8 * NODES; run++) {
+            uint8_t node = (uint8_t)((i / 8 + run) % NODES);
+            report(cluster, node, WEB, run < 4 * NODES ? "-" : "+");
+            report(cluster, node, SLOW, run < 4 * NODES ? "-" : "+");
+            cluster_run(cluster, MS(300));
+        }
+        expect(cluster, A, 0, 0);
+    }
+}
+
 /* --- leases --- */
 
 static struct cluster *start_quorum(void)
@@ -263,6 +474,16 @@ int main(void)
         cmocka_unit_test(test_a_successor_takes_over_when_its_check_passes_again),
         cmocka_unit_test(test_a_holder_that_passes_once_and_fails_again_hands_over),
         cmocka_unit_test(test_one_failed_run_does_not_delay_a_failover),
+        cmocka_unit_test(test_an_unrelated_check_on_the_standby_does_not_delay_a_failover),
+        cmocka_unit_test(test_a_falling_check_on_the_standby_does_not_delay_a_drain),
+        cmocka_unit_test(test_a_falling_check_on_the_standby_does_not_delay_a_shutdown),
+        cmocka_unit_test(test_a_slow_check_does_not_split_a_group),
+        cmocka_unit_test(test_a_rising_check_does_not_delay_a_failover),
+        cmocka_unit_test(test_a_rising_check_does_not_hold_back_a_preferred_node),
+        cmocka_unit_test(test_an_old_failure_is_rerun_once_if_it_delays_a_failover),
+        cmocka_unit_test(test_a_standby_without_a_falling_check_is_preferred),
+        cmocka_unit_test(test_standbys_with_a_falling_check_do_not_wait_for_each_other),
+        cmocka_unit_test(test_a_backend_that_two_checks_share_moves_nothing),
         cmocka_unit_test(test_a_shorter_lease_can_be_reloaded_in_any_order),
         cmocka_unit_test(test_restarts_with_a_shorter_lease_move_the_vip_once),
         cmocka_unit_test(test_a_node_with_a_longer_lease_does_not_preempt),

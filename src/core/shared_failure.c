@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: MIT
+/*
+ * shared_failure: a check that depends on something shared fails and recovers on all nodes, but not
+ * at the same moment. The VIP should stay where it is meanwhile [SPEC R79].
+ *
+ * Waiting for a check can take a long interval, so a node waits only if the check could explain the
+ * holder's failure and its next results could change the election.
+ */
+#include "shared_failure.h"
+
+#include "election.h"
+#include "members.h"
+#include "outbox.h"
+
+/* A younger failure is not rerun: one short glitch would count twice towards `fall`. */
+#define STALE_NS NS_PER_S
+
+/* Does the holder's record show that a check fails there? A full record omits its name. */
+static bool has_failed_check(const struct record *holder)
+{
+    return holder->failed_check != ID_NONE || (holder->flags & RECORD_HEALTHY) == 0;
+}
+
+/* Is the holder's trouble its own? Checks are matched by name. The failure of one that this node
+ * does not have may be shared, because the same check may have another name here. */
+static bool fails_alone(const struct core *core, uint8_t vip, uint8_t holder)
+{
+    const struct record *record = &core->members[holder].record;
+    if (!has_failed_check(record)) {
+        return election_tier(core, vip, holder) != TIER_HEALTHY;
+    }
+    for (uint8_t check = 0; check < core->config.check_count; check++) {
+        if (record->failed_check != ID_NONE &&
+            record->failed_check == core->config.checks[check].id) {
+            return fitness_trend(core, BIT(check)).passing != 0;
+        }
+    }
+    return false;
+}
+
+static bool have_weights(const struct core *core, uint64_t checks)
+{
+    while (checks != 0 && core->config.checks[__builtin_ctzll(checks)].weight != 0) {
+        checks &= checks - 1;
+    }
+    return checks == 0;
+}
+
+/* Would this node rank before the holder even after its falling checks have failed? */
+static bool wins_anyway(const struct core *core, uint8_t vip, uint8_t holder,
+                        const struct fitness_trend *checks)
+{
+    uint8_t tier = election_tier(core, vip, holder);
+    if (tier == TIER_DRAINED) {
+        return true;
+    }
+    if (!have_weights(core, checks->falling)) {
+        return false;
+    }
+    uint8_t priority =
+        group_priority(core, vip, checks->falling | checks->failing | checks->rising);
+    return tier == TIER_UNHEALTHY || priority > members_entry(core, holder, vip)->priority;
+}
+
+/* Does another healthy node take the VIP if this one waits? Only a lower-ranked one counts, or two
+ * nodes with a falling check would keep yielding to each other. */
+static bool has_substitute(const struct core *core, uint8_t vip, uint8_t holder)
+{
+    uint8_t self = core->config.self;
+    uint8_t other = election_best(core, vip, BIT(self));
+    return other != NODE_NONE && other != holder &&
+           election_tier(core, vip, other) == TIER_HEALTHY &&
+           election_prefers(core, vip, self, other);
+}
+
+bool shared_failure_defers_claim(const struct core *core, uint8_t vip,
+                                 const struct group_fitness *group)
+{
+    if (group->checks.falling == 0) {
+        return false;
+    }
+    uint8_t holder = election_holder(core, vip);
+    if (holder == NODE_NONE || holder == core->config.self || has_substitute(core, vip, holder)) {
+        return true;
+    }
+    return !fails_alone(core, vip, holder) && !wins_anyway(core, vip, holder, &group->checks);
+}
+
+bool shared_failure_defers_release(const struct core *core, uint8_t vip, uint8_t claimant)
+{
+    const struct group_fitness group = group_fitness(core, vip);
+    if (group.checks.rising == 0 || group.checks.failing != 0 || group.checks.falling != 0) {
+        return false;
+    }
+    /* Rising cures neither a drain nor an interface that is down, nor a lower priority. */
+    return election_tier(core, vip, core->config.self) != TIER_DRAINED && group.is_complete &&
+           (!core->config.vips[vip].preempt ||
+            group_priority(core, vip, 0) >= members_entry(core, claimant, vip)->priority);
+}
+
+/* The falling checks that keep this node from relieving a holder on which a check has failed. */
+static uint64_t find_obstacles(const struct core *core, uint8_t vip)
+{
+    uint8_t self = core->config.self;
+    if (members_entry(core, self, vip)->ready != VIP_READY_VACANT) {
+        return 0;
+    }
+    uint8_t holder = election_holder(core, vip);
+    if (holder == NODE_NONE || holder == self || core->arbiters[vip].elected != holder ||
+        !has_failed_check(&core->members[holder].record) ||
+        !election_prefers(core, vip, self, holder)) {
+        return 0;
+    }
+    return group_fitness(core, vip).checks.falling;
+}
+
+/* The obstacles that have failed only once and have not been rerun since. A second failure confirms
+ * the first, so the check then runs at its own interval. */
+static uint64_t find_unconfirmed(const struct core *core)
+{
+    uint64_t obstacles = 0;
+    uint64_t ret = 0;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        obstacles |= find_obstacles(core, vip);
+    }
+    for (; obstacles != 0; obstacles &= obstacles - 1) {
+        uint8_t check = (uint8_t)__builtin_ctzll(obstacles);
+        const struct health *health = &core->health[check];
+        if (health->streak == 1 && !mono_before(health->heard, health->rechecked)) {
+            ret |= BIT(check);
+        }
+    }
+    return ret;
+}
+
+void shared_failure_step(struct core *core)
+{
+    for (uint64_t left = find_unconfirmed(core); left != 0; left &= left - 1) {
+        uint8_t check = (uint8_t)__builtin_ctzll(left);
+        struct health *health = &core->health[check];
+        if (mono_elapsed(core->now, health->heard) >= STALE_NS) {
+            health->rechecked = core->now;
+            outbox_action(core, ACTION_RECHECK)->recheck.check = check;
+        }
+    }
+}
+
+struct mono shared_failure_deadline(const struct core *core)
+{
+    struct mono deadline = MONO_NEVER;
+    for (uint64_t left = find_unconfirmed(core); left != 0; left &= left - 1) {
+        struct mono heard = core->health[__builtin_ctzll(left)].heard;
+        deadline = mono_min(deadline, mono_add(heard, STALE_NS));
+    }
+    return deadline;
+}

@@ -15,6 +15,7 @@
 #include "swarm.h"
 #include "timing.h"
 #include "verify.h"
+#include "vetting.h"
 #include "vip.h"
 
 /* A node announces the VIP at the same moment as it sends the record with its MAC. */
@@ -314,6 +315,10 @@ void conflict_frame(struct core *core, const struct event *event)
     if (is_known(core, number) || vip_is_being_freed(core, vip)) {
         return;
     }
+    if (event->frame.is_router) {
+        conflict->router = number;
+        vetting_hear_router(core, vip);
+    }
     if (number == conflict->mac) {
         conflict->seen = core->now;
         conflict_probe_frame(core, event);
@@ -345,6 +350,7 @@ static void forget(struct core *core, uint8_t vip)
     conflict->mac = MAC_NONE;
     conflict->count = 0;
     conflict->seen = (struct mono){0};
+    conflict->vetting.has_failed = false;
 }
 
 void conflict_freed(struct core *core, uint8_t vip)
@@ -504,6 +510,7 @@ void conflict_step(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         struct conflict *conflict = &core->conflicts[vip];
+        vetting_step(core, vip);
         judge_stranger(core, vip);
         if (conflict->is_disputed) {
             defend(core, vip, false);
@@ -540,6 +547,7 @@ struct mono conflict_deadline(const struct core *core)
             deadline = mono_min(deadline, mono_add(conflict->last, GONE_AFTER_NS));
         }
         deadline = mono_min(deadline, conflict_probe_deadline(core, vip));
+        deadline = mono_min(deadline, vetting_deadline(core, vip));
     }
     return deadline;
 }

@@ -25,6 +25,7 @@
  *   pace         who gets only some of the heartbeats
  *   conflict     hosts outside the cluster that use an address
  *   conflict_probe  whether such a host still uses it
+ *   vetting      whether the router has an address that a reload gave to a VIP
  *   linkprobe    whether a silent holder is dead, or this node is cut off
  *   sole         deadlines and retries of a node that no other node can replace
  *   split_brain  nodes that hold a VIP beside this one
@@ -39,6 +40,7 @@
  *   verify       whether the holder answers on the wire
  *   epoch        the number by which a router prefers the newest holder
  *   own          what this node says of its VIPs
+ *   shared_failure  whether a check fails on every node, so that a move would gain nothing
  *   holder       reports who holds a VIP
  *   electorate   mode quorum: whose votes count, while the set of voters changes
  *   group        VIPs that are to be on one node
@@ -68,6 +70,7 @@
 #include "rejoin.h"
 #include "reload.h"
 #include "renewal.h"
+#include "shared_failure.h"
 #include "start.h"
 #include "stop.h"
 #include "suspicion.h"
@@ -272,6 +275,7 @@ static struct mono rest_deadline(const struct core *core)
     struct mono deadline = mono_min(start_deadline(core), health_deadline(core));
     deadline = mono_min(deadline, electorate_deadline(core));
     deadline = mono_min(deadline, conflict_deadline(core));
+    deadline = mono_min(deadline, shared_failure_deadline(core));
     deadline = mono_min(deadline, verify_deadline(core));
     deadline = mono_min(deadline, linkprobe_deadline(core));
     deadline = mono_min(deadline, kept_deadline(core));
@@ -404,6 +408,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
             arbiter_step(core, vip, timer && pass == 0);
         }
     }
+    shared_failure_step(core);
     verify_step(core);
     kept_step(core, changed);
     own_compose(core);

@@ -53,12 +53,16 @@ void holder_observe(struct core *core, uint8_t vip)
         return; /* during a takeover there is nothing to report yet */
     }
     enum reason reason = holder_reason(core, vip);
-    outbox_change(core, &(struct change){.type = CHANGE_HOLDER,
-                                         .vip = vip,
-                                         .node = NODE_NONE,
-                                         .from = arbiter->holder,
-                                         .to = holder,
-                                         .reason = reason});
+    struct change change = {.type = CHANGE_HOLDER,
+                            .vip = vip,
+                            .node = NODE_NONE,
+                            .from = arbiter->holder,
+                            .to = holder,
+                            .reason = reason};
+    if (reason_has_mac(reason)) {
+        __builtin_memcpy(change.mac, arbiter->answered_mac, sizeof change.mac);
+    }
+    outbox_change(core, &change);
     if (arbiter->state == VIP_STANDBY && holder != NODE_NONE) {
         arbiter->reason = reason;
     }

@@ -15,6 +15,7 @@
 #include "start.h"
 #include "swarm.h"
 #include "verify.h"
+#include "vetting.h"
 #include "vip.h"
 #include "voter.h"
 
@@ -132,16 +133,17 @@ static void change_checks(struct core *core, const struct core_reload *reload)
     swarm_reload(core, reload);
 }
 
-/* Announces new addresses, and announces again after a node has gone: that node may have misled the
- * neighbours, and will not correct it [SPEC R67]. */
+/* Announces new addresses once they are probed [SPEC R88], and announces again after a node has
+ * gone: that node may have misled the neighbours, and will not correct it [SPEC R67]. */
 static void announce_changed(struct core *core, const struct core_config *former, bool is_gone)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         struct arbiter *arbiter = &core->arbiters[vip];
-        if (arbiter->state == VIP_HOLDING &&
-            (is_gone || core->config.vips[vip].addresses != former->vips[vip].addresses)) {
+        bool is_changed = core->config.vips[vip].addresses != former->vips[vip].addresses;
+        struct mono vetted = is_changed ? vetting_start(core, vip) : core->now;
+        if (arbiter->state == VIP_HOLDING && (is_gone || is_changed)) {
             arbiter->vip_announce = 0;
-            arbiter->announce_next = core->now;
+            arbiter->announce_next = is_gone ? core->now : vetted;
         }
     }
 }

@@ -33,6 +33,7 @@ static void view_conflict(const struct core *core, uint8_t vip, struct mono now,
         ret->conflict_mac[i] = (uint8_t)(conflict->mac >> (40 - 8 * i));
     }
     ret->conflict_node = conflict->node;
+    ret->conflict_is_router = conflict->mac == conflict->router;
     ret->conflict_count = conflict->count;
     ret->conflict_last_ns = mono_elapsed(now, conflict->last);
 }

@@ -208,7 +208,7 @@ static void check_address(struct core_guard *guard, const struct action *action,
         MUST(vip->state == VIP_HOLDING && vip->requested);
         break;
     case ACTION_PROBE:
-        MUST(vip->state == VIP_CLAIMING || vip->state == VIP_FAULT);
+        MUST(vip->state != VIP_RELEASING);
         break;
     case ACTION_SOLE:
     case ACTION_ASK_NEIGHBOURS:

@@ -119,6 +119,57 @@ static void test_other_addresses_are_announced_and_the_vip_stays(void **unused)
     free(core);
 }
 
+/* Returns a holder with a MAC address, just after a reload has changed the VIP's addresses. */
+static struct core *hold_other_addresses(void)
+{
+    struct core *core = new_core();
+    struct core_config config = default_config();
+    hold(core);
+    step(core, 0, (struct event){.type = EVENT_MAC, .frame.mac = {2, 0, 0, 0, 0, 1}});
+    config.vips[0].addresses = 5;
+    core_reconfigure(core, &config, &(struct core_reload){0});
+    tick(core, 0);
+    assert_int_equal(count(ACTION_PROBE), 1);
+    assert_int_equal(count(ACTION_ANNOUNCE), 0);
+    return core;
+}
+
+static void hear_host(struct core *core, bool is_router)
+{
+    step(core, 1000,
+         (struct event){.type = EVENT_FRAME,
+                        .frame = {.is_router = is_router, .mac = {2, 0, 0, 0, 0, 9}}});
+}
+
+static void test_a_new_address_that_the_router_has_is_given_up(void **unused)
+{
+    (void)unused;
+    struct core *core = hold_other_addresses();
+    hear_host(core, true);
+    assert_int_equal(count(ACTION_ADDRESS_REMOVE), 1);
+    kernel_says(core, ADDRESS_REMOVED, 0);
+    for (unsigned i = 0; i < 200; i++) {
+        run(core, 25 * NS_PER_MS);
+        hear_host(core, true);
+        assert_int_equal(core->arbiters[0].state, VIP_FAULT);
+    }
+    run(core, 3 * NS_PER_S);
+    assert_int_not_equal(core->arbiters[0].reason, REASON_ADDRESS_USED);
+    free(core);
+}
+
+/* The holder defends the VIP against other hosts, and against a router that takes it later. */
+static void test_other_conflicts_do_not_make_a_holder_give_up(void **unused)
+{
+    (void)unused;
+    struct core *core = hold_other_addresses();
+    hear_host(core, false);
+    run(core, 2 * NS_PER_S);
+    hear_host(core, true);
+    assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
+    free(core);
+}
+
 static struct core_config with_checks(uint8_t checks)
 {
     struct core_config config = default_config();
@@ -357,6 +408,8 @@ int main(void)
         cmocka_unit_test(test_what_stays_is_known_beside_what_goes_and_comes),
         cmocka_unit_test(test_a_vip_that_goes_is_released_and_not_claimed_again),
         cmocka_unit_test(test_other_addresses_are_announced_and_the_vip_stays),
+        cmocka_unit_test(test_a_new_address_that_the_router_has_is_given_up),
+        cmocka_unit_test(test_other_conflicts_do_not_make_a_holder_give_up),
         cmocka_unit_test(test_a_holder_does_not_give_up_for_a_check_that_was_never_asked),
         cmocka_unit_test(test_a_check_that_is_new_to_a_holder_has_failed_after_fall_results),
         cmocka_unit_test(test_a_failure_of_before_the_reload_counts),

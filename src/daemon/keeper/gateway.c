@@ -40,3 +40,13 @@ void gateway_refresh(struct gateway *gateway, struct netlink *netlink, uint8_t f
     gateway->known = neighbour.has_mac;
     memcpy(gateway->mac, neighbour.mac, FRAME_MAC_BYTES);
 }
+
+void gateway_hear(struct gateway *gateway, const struct frame_binding *binding)
+{
+    struct gateway_proxy *proxy = &gateway->proxy;
+
+    if (memcmp(binding->mac, proxy->mac, FRAME_MAC_BYTES) != 0)
+        return;
+    for (unsigned i = 0; i < proxy->sample_count; i++)
+        proxy->is_proven |= conf_address_equal(&binding->address, &proxy->samples[i]);
+}

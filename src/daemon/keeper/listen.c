@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "listen.h"
 
+#include "proxy.h"
 #include "state.h"
 
 #include "common/fnv.h"
@@ -88,6 +89,7 @@ static void open_one(struct keeper *keeper, struct interface *interface, unsigne
     fd = packet_listen(interface->ifindex, family_of(family), &wanted);
     interface->listen_fds[family] = fd < 0 ? -1 : fd;
     interface->listen_ifindex = interface->ifindex;
+    memset(keeper->probes.began_ns, 0, sizeof(keeper->probes.began_ns)); /* replies were missed */
     interface->listen_fingerprint = fingerprint_of(keeper, interface);
     if (fd < 0) {
         interface->listen_retry_ns = clock_now_ns() + RETRY_NS;
@@ -142,15 +144,6 @@ static bool is_nobody_else(const struct keeper *keeper, const uint8_t *mac)
         if (memcmp(keeper->interfaces[i].mac, mac, FRAME_MAC_BYTES) == 0)
             return true;
     return sibling_has_mac(keeper, mac);
-}
-
-static bool is_gateway(struct keeper *keeper, struct interface *interface, uint8_t family,
-                       const uint8_t *mac)
-{
-    struct gateway *gateway = &interface->gateways[family == AF_INET ? 0 : 1];
-
-    gateway_refresh(gateway, &keeper->netlink, family, interface->ifindex);
-    return gateway->known && memcmp(gateway->mac, mac, FRAME_MAC_BYTES) == 0;
 }
 
 /* Has the engine not heard of that MAC for a moment, or is there a slot for one more? That a MAC
@@ -216,8 +209,7 @@ static void handle_binding(struct keeper *keeper, struct interface *interface,
     if (entry->index == keeper->conf.vips[entry->vip].address_first &&
         keeper->probes.asked_for[entry->vip] != 0)
         message.address = keeper->probes.asked_for[entry->vip];
-    message.reason = is_gateway(keeper, interface, binding->address.family, mac) ? IPC_FRAME_GATEWAY
-                                                                                 : IPC_FRAME_HOST;
+    message.reason = (uint16_t)proxy_classify(keeper, entry->vip, binding, mac);
     memcpy(message.mac, mac, sizeof(message.mac));
     if (message.reason == IPC_FRAME_HOST)
         vip_contest(&keeper->vips[entry->vip]);

@@ -102,6 +102,7 @@ static void read_one(struct keeper *keeper, struct interface *interface, int fd)
         if (length > 0 && frame_parse(bytes, (size_t)length, &host)) {
             interface->neighbours.received_ns = interface->neighbours.read_ns;
             neighbours_add(keeper, interface, &host);
+            gateway_hear(&interface->gateways[host.address.family == AF_INET ? 0 : 1], &host);
         }
     }
 }

@@ -18,9 +18,6 @@
 #define BUDGET_FRAMES 64U
 #define BUDGET_NS     (50 * NS_PER_MS)
 
-/* A frame that comes later is not the reply to a verification. */
-#define REPLY_NS (500 * NS_PER_MS)
-
 static bool can_ask(struct keeper *keeper, unsigned vip)
 {
     const struct interface *interface = interfaces_of_vip(keeper, vip);
@@ -32,9 +29,8 @@ static bool can_ask(struct keeper *keeper, unsigned vip)
     return false;
 }
 
-/* Without a sender address it changes no neighbour's table. */
-static void fill(const struct interface *interface, const struct conf_address *address,
-                 struct frame *ret)
+void probe_fill(const struct interface *interface, const struct conf_address *address,
+                struct frame *ret)
 {
     if (address->family == AF_INET)
         frame_arp_probe(interface->mac, address->bytes, ret);
@@ -82,7 +78,7 @@ void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank)
         const struct interface *interface = interfaces_of_vip(keeper, vip);
         struct frame frame;
 
-        fill(interface, address, &frame);
+        probe_fill(interface, address, &frame);
         (void)packet_send(keeper->packet_fd, interface->ifindex, &frame, 1);
     }
     send_link(keeper, vip, link, NULL);
@@ -178,7 +174,7 @@ void probe_start_of(struct keeper *keeper, unsigned vip, uint16_t index)
         !neighbours_exist(keeper, interfaces_of_vip(keeper, vip)))
         send_link(keeper, vip, (struct frame_link){.kind = FRAME_LINK_NEIGHBOUR_REQUEST}, NULL);
     keeper->probes.asked_for[vip] = keeper->addresses[wanted].place != 0 ? (uint16_t)wanted : 0;
-    keeper->probes.verify_end_ns[vip] = clock_now_ns() + REPLY_NS;
+    keeper->probes.verify_end_ns[vip] = clock_now_ns() + PROBE_REPLY_NS;
     sweep_start_of(&keeper->vips[vip].probe, keeper->probes.asked_for[vip] != 0 ? 0 : index);
 }
 
@@ -190,7 +186,7 @@ bool probe_virtual_mac(struct keeper *keeper, const struct lookup_entry *entry)
     if (clock_now_ns() >= keeper->probes.verify_end_ns[entry->vip])
         return false;
     keeper->probes.verify_end_ns[entry->vip] = 0;
-    fill(interface, &entry->address, &frame);
+    probe_fill(interface, &entry->address, &frame);
     frame_set_destination(&frame, keeper->conf.vips[entry->vip].mac);
     return packet_send(keeper->packet_fd, interface->ifindex, &frame, 1) == 0;
 }
@@ -208,8 +204,10 @@ void probe_step(struct keeper *keeper, unsigned vip)
 
     for (; count < PIECE_ADDRESSES && next < end; next++)
         if (keeper->addresses[section->address_first + next].place == 0)
-            fill(interface, &keeper->conf.addresses[section->address_first + next],
-                 &frames[count++]);
+            probe_fill(interface, &keeper->conf.addresses[section->address_first + next],
+                       &frames[count++]);
+    if (clock_now_ns() - keeper->probes.began_ns[vip] >= PROBE_REPLY_NS)
+        keeper->probes.began_ns[vip] = clock_now_ns();
     result = packet_send(keeper->packet_fd, interface->ifindex, frames, count);
     if (result == -EAGAIN) {
         sweep->not_before_ns = clock_now_ns() + NS_PER_MS;

@@ -12,6 +12,9 @@
 
 struct keeper;
 
+/* A frame that comes later is not the reply to a probe. */
+#define PROBE_REPLY_NS (500 * NS_PER_MS)
+
 /* Link probes and replies that the engine was told of since `since_ns`. */
 struct link_budget {
     uint64_t since_ns;
@@ -23,9 +26,13 @@ struct probes {
     /* The address that the engine asked about, where the VIP's first one was probed in its place;
      * 0: none. */
     uint16_t asked_for[CONF_VIPS_MAX];
+    uint64_t began_ns[CONF_VIPS_MAX];      /* the oldest probe that a reply may still belong to */
     uint64_t verify_end_ns[CONF_VIPS_MAX]; /* a verification waits for its reply until then */
 };
 
+/* Builds a probe for an address. It has no sender address, so it changes no neighbour's table. */
+void probe_fill(const struct interface *interface, const struct conf_address *address,
+                struct frame *ret);
 /* Starts a round of probes for all addresses of the VIP. */
 void probe_start(struct keeper *keeper, unsigned vip);
 /* Starts a verification: one probe for the VIP's `index`-th address, if it has so many. */

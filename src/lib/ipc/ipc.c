@@ -96,7 +96,7 @@ static bool reason_is_valid(const struct ipc_message *message, unsigned fields)
     if (fields & FIELD_LINK)
         return message->reason >= IPC_LINK_DOWN && message->reason < IPC_LINK_COUNT;
     if (fields & FIELD_FRAME)
-        return message->reason == IPC_FRAME_HOST || message->reason == IPC_FRAME_GATEWAY;
+        return message->reason >= IPC_FRAME_HOST && message->reason <= IPC_FRAME_ROUTER;
     if (fields & FIELD_PINGED)
         return message->reason >= IPC_PINGED_VIP && message->reason <= IPC_PINGED_NODE;
     if (fields & FIELD_MAC_FAULT)

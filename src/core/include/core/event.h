@@ -104,6 +104,7 @@ struct event {
             uint16_t address; /* EVENT_FRAME: which one of the VIP's, from 0 */
             bool is_gateway;  /* EVENT_FRAME: it is the default gateway's, which may answer for
                                  others and is no stranger */
+            bool is_router;   /* EVENT_FRAME: the default gateway has the address itself */
             uint8_t here;     /* EVENT_FRAME: enum frame_here */
             uint8_t mac[6];   /* EVENT_MAC: all zero: there is no interface, or it has none */
         } frame;              /* EVENT_FRAME, EVENT_MAC; EVENT_OTHER_MAC: `mac` alone;

@@ -34,6 +34,7 @@ struct vip_view {
     bool in_conflict; /* a host outside the cluster uses the address */
     uint8_t conflict_mac[6];
     uint8_t conflict_node;   /* whose MAC that is, of those that do not live; NODE_NONE: nobody's */
+    bool conflict_is_router; /* that host is this node's default gateway */
     uint32_t conflict_count; /* of its frames that this node saw, at least 1 */
     uint64_t conflict_last_ns; /* since the last sign of it, here or at another node */
     uint64_t verified;         /* bit per live standby whose probes the holder answers */

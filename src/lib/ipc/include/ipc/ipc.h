@@ -135,6 +135,7 @@ enum ipc_link {
 enum ipc_frame {
     IPC_FRAME_HOST = 1,
     IPC_FRAME_GATEWAY, /* the default gateway, which may answer for others (proxy ARP) */
+    IPC_FRAME_ROUTER,  /* the default gateway, which has the address itself */
 };
 
 enum ipc_pinged {

@@ -117,6 +117,7 @@ static int take_setup(struct engine *engine, const struct ipc_setup *setup, int 
     engine->members.forgotten = setup->forgotten;
     engine->deployment = setup->deployment;
     engine->nameless = setup->waits != 0;
+    engine->has_vip = setup->has_vip != 0;
     engine->retry.ns = setup->retry_ns;
     if (engine->nameless) {
         return 0; /* nothing will be signed */
@@ -241,6 +242,7 @@ static void on_status(void *arg, struct pack *pack)
         .checker_lost = engine->checker.gone,
         .mute = engine->mute,
         .nameless = engine->nameless,
+        .has_vip = engine->has_vip,
         .retry = engine->retry,
         .running = engine->running,
         .drained = engine->drain.node,

@@ -102,6 +102,7 @@ struct engine {
     struct keyprobe keyprobe;
     struct mono started;
     struct mono now;          /* of the last event: the core's time never runs backwards */
+    bool has_vip;             /* `nameless`, because this host's own address is a VIP */
     bool nameless;            /* this host has no address of a node, or another one has its name:
                                  the engine only reports that */
     struct mono retry;        /* until then, for the name; 0: for the address */

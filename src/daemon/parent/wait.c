@@ -65,6 +65,7 @@ static enum wait_end stop_engine(struct parent *parent, enum wait_end end)
     (void)ipc_send(engine->fd, &stop);
     child_stop(engine, STOP_PATIENCE_NS);
     parent->setup->waits = 0;
+    parent->setup->has_vip = 0;
     parent->setup->retry_ns = 0;
     if (end == WAIT_STOPPED)
         log_notice("stopped");
@@ -76,6 +77,7 @@ enum wait_end wait_for_self(struct parent *parent, int *ret_self)
     struct conf *conf = &parent->setup->conf;
     enum wait_end end;
 
+    parent->setup->has_vip = conf->is_open && place_has_vip_address(conf);
     if (start_engine(parent) < 0)
         return WAIT_FAILED;
     notify_send("READY=1\nSTATUS=waiting for this host to get a node address");

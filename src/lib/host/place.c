@@ -67,12 +67,27 @@ static void fill_lists(const struct conf *conf, const struct addresses *local, s
     local_list_addresses(local->items, local->count, ret->here, sizeof(ret->here));
 }
 
+bool place_has_vip_address(const struct conf *conf)
+{
+    struct addresses local = {0};
+    bool ret = false;
+
+    (void)list_addresses(&local);
+    for (size_t i = 0; i < local.count; i++)
+        ret |= conf_has_vip_address(conf, &local.items[i]);
+    free(local.items);
+    return ret;
+}
+
 void place_log_none(const struct conf *conf)
 {
     struct addresses local = {0};
     struct lists lists;
 
-    if (conf->is_open) {
+    if (conf->is_open && place_has_vip_address(conf)) {
+        log_warning("a VIP is this host's own address; give the VIP an unused address, then "
+                    "restart vipgossipd");
+    } else if (conf->is_open) {
         log_warning("this host has no address on the link of a VIP yet; waiting for one. If none "
                     "is expected, correct the VIP's address, set its interface, or set join");
     } else if (list_addresses(&local) == 0) {

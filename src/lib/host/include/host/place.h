@@ -21,6 +21,8 @@ struct place_interfaces {
 #define PLACE_FAILED (-3) /* the kernel did not answer; beside those of local_find_self() */
 int place_find_self(const struct conf *conf);
 void place_log_none(const struct conf *conf);
+/* Does this host have an address of a VIP? An open cluster never takes that for the node's own. */
+bool place_has_vip_address(const struct conf *conf);
 
 /* The interface of each VIP, configured or by route; empty: a witness needs none, and a network may
  * not be there yet. 0, or -1 with the reason in the log. */

@@ -20,6 +20,7 @@
 #include "lease.h"
 #include "members.h"
 #include "own.h"
+#include "shared_failure.h"
 #include "sole.h"
 #include "split_brain.h"
 #include "timing.h"
@@ -30,7 +31,7 @@ static bool is_better_kept(const struct core *core, uint8_t vip, uint8_t claiman
 {
     uint8_t tier = election_tier(core, vip, core->config.self);
     bool is_ready = members_entry(core, core->config.self, vip)->ready != VIP_READY_NO;
-    bool is_recovering = is_ready && tier != TIER_DRAINED && group_is_recovering(core, vip);
+    bool is_recovering = is_ready && shared_failure_defers_release(core, vip, claimant);
     bool may_lose = is_ready && tier <= election_tier(core, vip, claimant) &&
                     lease_is_needed(core, vip) && electorate_is_divided(core, claimant);
     return is_recovering || may_lose || split_brain_is_deaf(core, claimant) ||

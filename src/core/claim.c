@@ -9,7 +9,7 @@
 #include "candidate.h"
 #include "election.h"
 #include "epoch.h"
-#include "fitness.h"
+#include "group.h"
 #include "lease.h"
 #include "members.h"
 #include "outbox.h"
@@ -17,6 +17,7 @@
 #include "start.h"
 #include "tally.h"
 #include "timing.h"
+#include "vetting.h"
 #include "vip.h"
 
 #define PROBE_ROUNDS 3U
@@ -64,7 +65,7 @@ static bool is_taken(const struct core *core, uint8_t vip)
 static bool has_to_ask(const struct core *core, uint8_t vip)
 {
     return is_cut_off(core) || !core->arbiters[vip].ever_held || vip_is_being_freed(core, vip) ||
-           is_taken(core, vip) || sole_may_linger(core, vip);
+           is_taken(core, vip) || sole_may_linger(core, vip) || vetting_has_doubts(core, vip);
 }
 
 static uint64_t probe_spacing(const struct core *core, uint8_t vip)
@@ -339,7 +340,9 @@ static uint64_t checks_to_confirm(const struct core *core, uint8_t vip)
         election_tier(core, vip, holder) == TIER_DRAINED) {
         return 0;
     }
-    uint64_t checks = fitness_checks(core, vip);
+    /* A falling check has a result from after a shared cause already. */
+    const struct fitness_trend trend = group_fitness(core, vip).checks;
+    uint64_t checks = trend.passing | trend.failing | trend.rising;
     for (uint8_t check = 0; check < core->config.check_count; check++) {
         bool matters = core->config.checks[check].weight != 0 ||
                        election_tier(core, vip, holder) == TIER_UNHEALTHY;

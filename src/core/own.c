@@ -10,6 +10,7 @@
 #include "group.h"
 #include "lease.h"
 #include "members.h"
+#include "shared_failure.h"
 #include "timing.h"
 
 /* The addresses are in the kernel, or may be [SPEC R64]. */
@@ -67,7 +68,7 @@ static enum vip_ready ready(const struct core *core, uint8_t vip, const struct g
     }
     /* No holder should give way to a node that is about to fail or to be refused [SPEC R79, R93].
      */
-    if (arbiter->deaf || group->is_delayed || group->is_falling ||
+    if (arbiter->deaf || group->is_delayed || shared_failure_defers_claim(core, vip, group) ||
         electorate_would_refuse(core, vip, config->self)) {
         return VIP_READY_VACANT;
     }

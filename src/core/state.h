@@ -230,14 +230,23 @@ struct conflict_probe {
     bool replies;     /* the host has replied to a probe */
 };
 
+/* Probes for the addresses that a reload has given to a VIP. */
+struct vetting {
+    uint8_t probes_left;
+    bool has_failed; /* the router has one of them */
+    struct mono next;
+    struct mono until; /* replies count until then */
+};
+
 /* A host outside the cluster that uses the address of a VIP; MAC_NONE: there is none. */
 struct conflict {
     uint64_t own; /* MAC of this node's interface for the VIP */
     uint64_t mac;
-    uint8_t node;               /* that has told this MAC, and does not live; NODE_NONE */
-    uint32_t count;             /* of its frames, as far as this node saw them; at least 1 */
-    struct mono last;           /* sign of it, by whomever */
-    struct mono seen;           /* by this node itself; 0: never */
+    uint64_t router;  /* MAC of the default gateway, if that was seen to have the address */
+    uint8_t node;     /* that has told this MAC, and does not live; NODE_NONE */
+    uint32_t count;   /* of its frames, as far as this node saw them; at least 1 */
+    struct mono last; /* sign of it, by whomever */
+    struct mono seen; /* by this node itself; 0: never */
     struct mono defended_until; /* no defence before */
     bool is_disputed;           /* by a frame since the last defence */
     uint16_t disputed;          /* the address, from 0, or ALL_ADDRESSES */
@@ -249,6 +258,7 @@ struct conflict {
     struct mono strange_since;
     uint64_t given_up;       /* the MAC of who gave the VIP up last, see `freed` of the arbiter */
     struct mono fell_silent; /* when probes showed that; 0: never */
+    struct vetting vetting;
     struct conflict_probe probe;
 };
 

@@ -565,7 +565,7 @@ UNITS = {
     },
     "core_group": {
         "what keeps one VIP of a group away keeps no other": {"core/group.c": [(
-            "            sum.is_healthy &= is_possible(core, other);\n", "")]},
+            "    sum.is_healthy &= sum.is_complete;\n", "")]},
         "a VIP is taken from its group's place": {"core/own.c": [(
             "        if (group_is_elsewhere(core, vip)) {", "        if (vip == VIP_NONE) {")]},
     },
@@ -626,6 +626,10 @@ UNITS = {
             "    return !member->hears_me && member->via", "    return false && member->via")]},
     },
     "core_needless": {
+        "any falling check delays a failover": {"core/shared_failure.c": [(
+            "return !fails_alone(core, vip, holder) && ", "return ")]},
+        "a rising check splits a group": {"core/shared_failure.c": [(
+            " && group.is_complete &&", " &&")]},
         "a reload lowers what a voter grants": {"core/voter.c": [(
             "lease_ns > core->promisable_ns ? lease_ns : core->promisable_ns", "lease_ns")]},
         "a holder releases to other voters": {"core/electorate.c": [(

@@ -59,6 +59,8 @@ static void pack_waits_for(const struct facts *facts, struct pack *pack)
         pack_key_nil(pack, "waits_for");
     } else if (facts->retry.ns != 0) {
         pack_key_text(pack, "waits_for", "another host to stop using this node's name");
+    } else if (facts->has_vip) {
+        pack_key_text(pack, "waits_for", "another address, because its own address is a VIP");
     } else if (facts->nameless) {
         pack_key_text(pack, "waits_for",
                       facts->conf->is_open ? "an address on the link of a VIP"
@@ -172,6 +174,7 @@ static void pack_conflict(const struct facts *facts, const struct vip_view *view
     pack_key_map(pack, "conflict");
     pack_key_text(pack, "mac", text_mac(view->conflict_mac, mac));
     pack_key_text(pack, "node", text_node(facts->conf, view->conflict_node));
+    pack_key_bool(pack, "gateway", view->conflict_is_router);
     pack_key_uint(pack, "count", view->conflict_count);
     pack_key_uint(pack, "last_ms", view->conflict_last_ns / NS_PER_MS);
     pack_end(pack);

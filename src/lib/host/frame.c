@@ -244,6 +244,7 @@ static bool parse_advertisement(const uint8_t *bytes, size_t length, struct fram
     *ret = (struct frame_binding){.address = {.family = AF_INET6, .prefix = 128}};
     memcpy(ret->source, bytes + AT_SOURCE, FRAME_MAC_BYTES);
     ret->may_answer_probe = bytes[AT_IP_DESTINATION] == 0xff;
+    ret->is_by_proxy = (bytes[AT_ICMP_FLAGS] & FLAG_OVERRIDE) == 0;
     memcpy(ret->address.bytes, bytes + AT_ICMP_TARGET, 16);
     memcpy(ret->mac, bytes + AT_SOURCE, FRAME_MAC_BYTES);
     /* A proxy names the owner in the option, and only that MAC is of use. */

@@ -44,6 +44,7 @@ struct facts {
     bool checker_lost;
     bool mute;             /* the last heartbeat could not be sent to any node */
     bool nameless;         /* this host has no address of a node, or another one has its name */
+    bool has_vip;          /* `nameless`, because this host's own address is a VIP */
     struct mono retry;     /* until then, for the name; 0: for the address */
     bool running;          /* an own address is in use */
     bool drained;          /* this node, by an operator */

@@ -88,6 +88,7 @@ struct frame_binding {
     uint8_t mac[FRAME_MAC_BYTES];
     uint8_t source[FRAME_MAC_BYTES]; /* of the Ethernet frame */
     bool may_answer_probe;           /* it is addressed as the reply to a probe is */
+    bool is_by_proxy;                /* IPv6: the override flag is clear [RFC 4861 7.2.8] */
 };
 
 /*

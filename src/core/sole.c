@@ -11,6 +11,7 @@
 
 #include "common/sole.h"
 #include "election.h"
+#include "fitness.h"
 #include "lease.h"
 #include "members.h"
 #include "outbox.h"
@@ -45,11 +46,24 @@ static bool is_ready(const struct core *core, uint8_t vip, uint8_t node)
     return false;
 }
 
-/* A candidate of an earlier release would not wait if it became ready during a stall [SPEC D9]. */
+static bool follows_role(const struct core *core, uint8_t vip)
+{
+    uint64_t checks = 0;
+    for (uint64_t left = with_group(core, vip); left != 0; left &= left - 1) {
+        checks |= fitness_checks(core, (uint8_t)__builtin_ctzll(left));
+    }
+    return (checks & core->config.roles) != 0;
+}
+
+/* Returns whether the node could not wait if it became ready during a stall: it runs an earlier
+ * release [SPEC D9], it cannot probe a routed VIP, or it would have the role, such as that of the
+ * primary, while clients stayed here. */
 static bool would_not_wait(const struct core *core, uint8_t vip, uint8_t node)
 {
-    return (core->config.vips[vip].candidates & BIT(node)) != 0 && members_is_live(core, node) &&
-           (core->members[node].record.understands & RECORD_WAITS) == 0;
+    const struct core_vip *config = &core->config.vips[vip];
+    return (config->candidates & BIT(node)) != 0 && members_is_live(core, node) &&
+           ((core->members[node].record.understands & RECORD_WAITS) == 0 || config->routed ||
+            follows_role(core, vip));
 }
 
 static bool is_sole(const struct core *core, uint8_t vip)

@@ -6,6 +6,7 @@
  */
 #include "vetting.h"
 
+#include "members.h"
 #include "vip.h"
 
 /* For much longer than a claim probes: after a reload the keeper first reopens its sockets, which
@@ -43,10 +44,22 @@ void vetting_hear_router(struct core *core, uint8_t vip)
     }
 }
 
+/* Clients of the last holder must not wait for probes; the vetting goes on after the claim. */
+static bool follows_holder(const struct core *core, uint8_t vip)
+{
+    uint8_t holder = core->arbiters[vip].holder;
+    if (holder == NODE_NONE || holder == core->config.self) {
+        return false;
+    }
+    const struct record_vip *entry = members_entry(core, holder, vip);
+    return entry == NULL || entry->state != VIP_FAULT;
+}
+
 bool vetting_has_doubts(const struct core *core, uint8_t vip)
 {
     const struct vetting *vetting = &core->conflicts[vip].vetting;
-    return vetting->has_failed || mono_before(core->now, vetting->until);
+    return vetting->has_failed ||
+           (mono_before(core->now, vetting->until) && !follows_holder(core, vip));
 }
 
 void vetting_step(struct core *core, uint8_t vip)

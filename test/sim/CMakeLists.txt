@@ -24,7 +24,7 @@ set_tests_properties(sim_campaign sim_campaign_quorum sim_open sim_usage PROPERT
 
 # What mutants.py needs to link a broken file with the rest.
 set(LIBRARIES "")
-foreach(LIBRARY cluster engine conf ipc log wire core common)
+foreach(LIBRARY cluster engine conf ipc log text wire core common)
   list(APPEND LIBRARIES $<TARGET_FILE:vg_${LIBRARY}>)
 endforeach()
 if(VG_ASAN)

@@ -8,7 +8,7 @@ MUTANTS = {
     "every holder takes itself for a sole one": {"core/sole.c": [(
         "if (node != core->config.self && counts) {", "if (counts && false) {")]},
     "nobody probes for a stalled sole holder": {"core/claim.c": [(
-        "is_taken(core, vip) || sole_may_linger(core, vip);", "is_taken(core, vip);")]},
+        "is_taken(core, vip) || sole_may_linger(core, vip) ||", "is_taken(core, vip) ||")]},
     "a node backs off while nobody serves": {"core/sole.c": [(
         "        !is_unserved(core, vip)) {", "        !is_unserved(core, vip) || true) {")]},
     "a holder forwards to nobody": {"core/kept.c": [(

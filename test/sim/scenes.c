@@ -203,8 +203,12 @@ static void run_to_beat(struct swarm *swarm, uint8_t node)
     }
     const struct cluster *cluster = swarm->cluster;
     uint64_t seq = core_record(cluster_core(cluster, node))->seq;
-    for (unsigned i = 0; i < 40 && core_record(cluster_core(cluster, node))->seq == seq; i++) {
+    for (unsigned i = 0; i < 40; i++) {
         run(swarm, swarm->judge.interval_ns / 32);
+        if (!cluster_is_alive(cluster, node) ||
+            core_record(cluster_core(cluster, node))->seq != seq) {
+            return;
+        }
     }
 }
 

@@ -181,15 +181,17 @@ static void follow(struct control_client *client, struct pack *pack)
     source->events(source->arg, pack);
 }
 
-static const char *drain(struct control_client *client, enum request request, const char *name)
+static void answer_drain(struct control_client *client, enum request request, const char *name,
+                         struct pack *pack)
 {
     const struct control_source *source = &client->control->source;
     struct drain_order order;
 
-    if (!request_read_drain(request, name, &order)) {
-        return "expected " CONTROL_DRAIN_FOR " MILLISECONDS [VIP]";
+    if (request_read_drain(request, name, &order)) {
+        answer_order(source->drain(source->arg, &order, find_user(client)), pack);
+    } else {
+        pack_error(pack, "expected " CONTROL_DRAIN_FOR " MILLISECONDS [VIP]");
     }
-    return source->drain(source->arg, &order, find_user(client));
 }
 
 static void pack_answer(struct control_client *client, enum request request, const char *name,
@@ -210,7 +212,7 @@ static void pack_answer(struct control_client *client, enum request request, con
     case REQUEST_DRAIN:
     case REQUEST_DRAIN_FOR:
     case REQUEST_UNDRAIN:
-        answer_order(drain(client, request, name), pack);
+        answer_drain(client, request, name, pack);
         break;
     case REQUEST_FORGET:
         answer_order(source->forget(source->arg, name), pack);

@@ -211,7 +211,7 @@ static void handle_binding(struct keeper *keeper, struct interface *interface,
         message.address = keeper->probes.asked_for[entry->vip];
     message.reason = (uint16_t)proxy_classify(keeper, entry->vip, binding, mac);
     memcpy(message.mac, mac, sizeof(message.mac));
-    if (message.reason == IPC_FRAME_HOST)
+    if (message.reason != IPC_FRAME_GATEWAY)
         vip_contest(&keeper->vips[entry->vip]);
     engine_link_offer(keeper, &message);
 }

@@ -252,7 +252,7 @@ static void set_phase(const struct keeper *keeper, struct virtual_mac *state,
 /* A sole holder's addresses outlast a stall, and so does their MAC address [SPEC R48]. */
 static enum mac_order order_for(const struct vip *vip)
 {
-    return vip->is_sole ? MAC_HOLD_LONG : MAC_HOLD;
+    return vip->is_sole && !vip->is_lease_fixed ? MAC_HOLD_LONG : MAC_HOLD;
 }
 
 /* A late frame would take the MAC address from the next holder. */

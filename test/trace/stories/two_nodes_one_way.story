@@ -24,10 +24,10 @@ holders
 [ 3521.156] A vip0 holder A -> B: another holder does not hear this node
 = vip0: B
 = two holders for 400.352 ms
-[ 5521.688] A vip0 standby -> claiming (B): this node outranks the holder
-[ 5521.756] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[ 5521.816] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[ 5522.135] A vip0 claiming -> holding (B): this node outranks the holder
-[ 5522.135] A vip0 holder B -> A: the holder handed the VIP over
-[ 5522.255] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[ 5521.654] A vip0 standby -> claiming (B): this node outranks the holder
+[ 5521.843] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[ 5521.903] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[ 5522.324] A vip0 claiming -> holding (B): this node outranks the holder
+[ 5522.324] A vip0 holder B -> A: the holder handed the VIP over
+[ 5522.440] B vip0 holder B -> A: a higher-ranked node claims the VIP
 = vip0: A

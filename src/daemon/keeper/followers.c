@@ -11,6 +11,7 @@ struct follower {
     void (*open)(struct keeper *keeper);
     void (*close)(struct keeper *keeper);
     void (*remove_leftovers)(struct keeper *keeper);
+    void (*prepare)(struct keeper *keeper, unsigned vip);
     void (*add)(struct keeper *keeper, unsigned vip);
     void (*remove)(struct keeper *keeper, unsigned vip);
     void (*before_reload)(struct keeper *keeper, const struct conf *after, uint32_t replaced);
@@ -23,6 +24,7 @@ struct follower {
 static const struct follower followers[] = {
     {.open = virtual_mac_open,
      .close = virtual_mac_close,
+     .prepare = virtual_mac_prepare,
      .add = virtual_mac_add,
      .remove = virtual_mac_remove,
      .after_reload = virtual_mac_after_reload,
@@ -65,6 +67,13 @@ void followers_remove_leftovers(struct keeper *keeper)
     for (size_t i = COUNT; i-- > 0;)
         if (followers[i].remove_leftovers != NULL)
             followers[i].remove_leftovers(keeper);
+}
+
+void followers_prepare(struct keeper *keeper, unsigned vip)
+{
+    for (size_t i = 0; i < COUNT; i++)
+        if (followers[i].prepare != NULL)
+            followers[i].prepare(keeper, vip);
 }
 
 void followers_add(struct keeper *keeper, unsigned vip)

@@ -18,6 +18,9 @@ void followers_close(struct keeper *keeper);
 /* Removes what an earlier run left. May be called without followers_open(). */
 void followers_remove_leftovers(struct keeper *keeper);
 
+/* Runs just before the VIP's addresses are added. followers_remove() follows if that fails. */
+void followers_prepare(struct keeper *keeper, unsigned vip);
+
 /* Adds what belongs to a VIP that is held. Called again after a reload. */
 void followers_add(struct keeper *keeper, unsigned vip);
 /* Removes it. Called also when it is not there. */

@@ -106,6 +106,7 @@ int holding_add(struct keeper *keeper, unsigned vip, uint64_t deadline_ns)
     vip_renewed(state, start_ns, vip_lifetime_s(state, deadline_ns, start_ns));
     if (result == 0) {
         services_note(keeper, vip, true);
+        followers_prepare(keeper, vip);
         result = add_once(keeper, vip, deadline_ns);
     }
     /* Is it ours after all (a netlink message was lost), or another program's? */

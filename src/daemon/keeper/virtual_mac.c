@@ -375,6 +375,17 @@ void virtual_mac_close(struct keeper *keeper)
     free(buffer);
 }
 
+/* The kernel answers for an address from the moment it has it, and a router may be asking. */
+void virtual_mac_prepare(struct keeper *keeper, unsigned vip)
+{
+    struct virtual_mac *state = &keeper->virtual_macs.vips[vip];
+
+    if (state->table[0] == '\0')
+        return;
+    set_phase(keeper, state, VIRTUAL_MAC_HELD);
+    send_order(keeper, state, MAC_HOLD);
+}
+
 void virtual_mac_add(struct keeper *keeper, unsigned vip)
 {
     if (!keeper->conf.vips[vip].has_mac)

@@ -60,6 +60,7 @@ struct virtual_macs {
 /* A follower, see followers.h. */
 void virtual_mac_open(struct keeper *keeper);
 void virtual_mac_close(struct keeper *keeper);
+void virtual_mac_prepare(struct keeper *keeper, unsigned vip);
 void virtual_mac_add(struct keeper *keeper, unsigned vip);
 void virtual_mac_remove(struct keeper *keeper, unsigned vip);
 void virtual_mac_after_reload(struct keeper *keeper);

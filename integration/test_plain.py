@@ -191,3 +191,13 @@ def test_stopping_a_drained_node_resets_its_clients_and_leaves_nothing(moves):
     assert moves.cluster["n1"].stop() == 0
     assert lab.parking(moves.ns("n1")) == lab.kept(moves.ns("n1")) == NOTHING
     assert waiting(talks, 2) == [RESET] * 2
+
+
+def test_a_move_right_after_a_reload_that_adds_an_address_waits_for_no_probe(moves):
+    more = {"vip": {"web": {"address": [*lab.VIPS, "10.77.0.101"]}}}
+    for node in moves.cluster.nodes.values():
+        node.write_config(config.merge(moves.cluster.config, more))
+        assert node.tool("reload").returncode == 0
+    since_ns = time.monotonic_ns()
+    moves.move("n2")
+    assert moves.cluster.max_gap_ms(since_ns=since_ns) < 100  # three probes take 150 ms

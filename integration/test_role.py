@@ -76,3 +76,13 @@ def test_a_vip_has_a_fail_open_of_its_own(make_cluster):
                       vips={**VIPS, "read": {"address": [REPLICA], "fail_open": True}})
     cluster.start().wait_until(lambda: cluster.holders(REPLICA), "an unhealthy node holds")
     cluster.quiet(0.5, lambda: not cluster.holders(PRIMARY))
+
+
+def test_a_promoted_replica_does_not_wait_for_a_primary_whose_daemon_was_killed(make_cluster):
+    cluster = flagged(make_cluster, {"primary": {"role": True}})
+    (cluster["n1"].directory / "primary").touch()
+    cluster.start().settle("n1")
+    cluster["n1"].kill()
+    cluster.wait_alive("n2", "n1", "dead")
+    (cluster["n2"].directory / "primary").touch()
+    cluster.wait_holder("n2", seconds=5)

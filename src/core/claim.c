@@ -70,8 +70,7 @@ static bool has_to_ask(const struct core *core, uint8_t vip)
 
 static uint64_t probe_spacing(const struct core *core, uint8_t vip)
 {
-    bool quickly = vip_is_being_freed(core, vip) || sole_may_linger(core, vip);
-    return quickly && !is_cut_off(core) ? PROBE_QUICKLY_NS : PROBE_SPACING_NS;
+    return vip_is_being_freed(core, vip) && !is_cut_off(core) ? PROBE_QUICKLY_NS : PROBE_SPACING_NS;
 }
 
 static enum probe probe(struct core *core, uint8_t vip)

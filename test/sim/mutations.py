@@ -307,7 +307,7 @@ UNITS = {
         "a sole holder of one VIP is probed for all": {"core/sole.c": [(
             "(!member->hears_me || known_ns <", "(true || known_ns <")]},
         "an earlier release is trusted to wait": {"core/sole.c": [(
-            "& RECORD_WAITS) == 0;", "& RECORD_WAITS) == 1;")]},
+            "& RECORD_WAITS) == 0 ||", "& RECORD_WAITS) == 1 ||")]},
         "quick retries double the back-off": {"core/arbiter.c": [(
             "        arbiter->fault_count--;\n", "")]},
     },

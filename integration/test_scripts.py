@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """The service that runs checks and notify programs as another user."""
+import json
 import os
 import pathlib
 import socket
@@ -131,9 +132,13 @@ def script(path, text="#!/bin/sh\nexit 7\n"):
     return path
 
 
+def quoted(word):
+    return json.dumps(str(word))
+
+
 def run_as_root(service, *command):
     """Lists the command as the only one, and runs it."""
-    words = ", ".join(f'"{word}"' for word in command)
+    words = ", ".join(quoted(word) for word in command)
     service.file.write_text(LISTED.format(service.directory) +
                             f'check "new" {{ exec = {{{words}}}  user = "root" }}\n')
     return service.run("root", "n1", *command)
@@ -189,6 +194,51 @@ def test_interpreters_and_the_scripts_that_they_are_given_count(service):
             assert run_as_root(service, *command) == code, command
     for command in (("/usr/bin/env", "test", "-x", inner), ("/bin/sh", "-c", "true", inner)):
         assert run_as_root(service, *command) == 0, command  # these do not run it
+
+
+def test_a_script_counts_however_it_is_wrapped(service):
+    inner = script(service.directory / "inner", "exit (7)\n")  # for Python
+    shell = script(service.directory / "shell")
+    lock = service.directory / "lock"
+    on_node = """case $VIPGOSSIP_NODE in 'n0'|'n1') exec "$@";; esac"""
+    inverted = ("/bin/sh", "-c", '! "$@"', "sh", shell)
+    commands = {inverted: 0, ("/bin/sh", "-c", on_node, "sh", *inverted): 0,
+                ("/bin/sh", "-c", on_node, "sh", shell): 7,
+                ("/bin/sh", "-c", f"/bin/bash {shell} || exit 1"): 1,
+                ("/bin/sh", "-c", f"exec {shell}"): 7,
+                ("/bin/sh", "-c", f"true && A=b '{shell}' >/dev/null"): 7,
+                ("/bin/bash", "-Eeuo", "pipefail", "-c", f"{shell} MASTER"): 7,
+                ("/usr/bin/env", "-C", "/", shell): 7, ("/usr/bin/env", "-S", f"{shell} a"): 7,
+                ("/usr/bin/python3", "-Wignore", inner): 7,
+                ("/usr/bin/flock", "-w", "5", lock, shell): 7,
+                ("/usr/bin/flock", lock, "-c", f"{shell} a"): 7}
+    for owner in (0, 1234):
+        os.chown(inner, owner, 0)
+        os.chown(shell, owner, 0)
+        for command, code in commands.items():
+            assert run_as_root(service, *command) == (REFUSED if owner else code), command
+
+
+def test_arguments_that_are_not_executed_may_belong_to_anyone(service):
+    safe = script(service.directory / "safe")
+    home = service.directory / "home"
+    home.mkdir()
+    data = script(home / "data", "7\n")
+    for path in (home, data):
+        os.chown(path, 1234, 0)
+    for command in (("/bin/bash", "-Eeuc", f"{safe} MASTER"),
+                    ("/bin/sh", "-c", f'{safe} "$@"', "sh", data),
+                    ("/bin/sh", "-c", f"echo 'a; {data}' 2>&1 > {home}/log; {safe} {data}"),
+                    ("/bin/sh", "-c", f"A=safe; sh {service.directory}/$A"),
+                    ("/bin/sh", "-c", f"{safe} $(echo $((1 + 1)) | cat) {data}"),
+                    ("/usr/bin/perl", "-E", "exit 7", home / "flag"),
+                    ("/usr/bin/perl", "-I", home, script(service.directory / "pl", "exit 7")),
+                    ("/usr/bin/python3", "-cexit(7)", data),
+                    ("/usr/bin/env", "-C", home, safe),
+                    ("/usr/bin/env", f"PATH={service.directory}", "safe", data),
+                    ("/usr/bin/flock", data, safe)):
+        assert run_as_root(service, *command) == 7, command
+    assert run_as_root(service, "/usr/bin/python3", "-mjson.tool", data) == 0
 
 
 def test_a_program_may_belong_to_its_own_user(service):

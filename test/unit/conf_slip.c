@@ -36,6 +36,8 @@ static void test_a_port_may_follow_a_hash_sign(void **state)
         {DNS("::1#5335 # unbound"), "[::1]:5335"},
         {GOOD "check c { server = 127.0.0.1#5335 dns = a }", "127.0.0.1:5335"},
         {DNS("127.0.0.1 #5335"), "127.0.0.1:53"},
+        {DNS("1.1.1.1#2 on the list"), "1.1.1.1:53"},
+        {DNS("1.1.1.1#2, the backup"), "1.1.1.1:53"},
         {DNS("127.0.0.1#local"), "127.0.0.1:53"},
         {DNS("127.0.0.1#1st choice"), "127.0.0.1:53"},
         {DNS("127.0.0.1:5335#5353"), "127.0.0.1:5335"},
@@ -51,10 +53,13 @@ static void test_a_port_may_follow_a_hash_sign(void **state)
 static void test_what_would_be_misread_is_refused(void **state)
 {
     static const char *const cases[][2] = {
-        {GOOD "join = no", "f.conf:5: join: \"no\" would be read as a host name"},
-        {GOOD "join = {a, False}", "opens the cluster"},
-        {GOOD "join = none", "f.conf:5: join: \"none\" would be read as a host name"},
-        {OPEN "join = off", "give every node a section"},
+        {GOOD "join = no", "f.conf:5: join: cannot be turned off"},
+        {GOOD "join = {False}", "opens the cluster"},
+        {GOOD "join = none", "give every node a section"},
+        {GOOD "join = 10.5.0.l2", "neither an address nor a DNS name"},
+        {GOOD "check c { container = no }", "or remove the check"},
+        {GOOD "check c { docker = tcp://127.0.0.1#2376\n}", "such as tcp://127.0.0.1:2375"},
+        {GOOD "check c { http = https://a.org#80\n}", "port after a colon"},
         {GOOD "join = 10.5.0.1O", "neither an address nor a DNS name"},
         {GOOD "join = l0.5.0.1", "neither an address nor a DNS name"},
         {GOOD "join = 10.5.0.1-10.5.0.9", "neither an address nor a DNS name"},
@@ -84,7 +89,18 @@ static void test_what_worked_as_meant_loads_with_a_note_if_it_is_doubtful(void *
 {
     static const char *const cases[][2] = {
         {GOOD "join = yes", "\"yes\" is looked up as a host name"},
-        {OPEN "join = none", "\"none\" is looked up as a host name"},
+        {OPEN "join = none", "is ignored; the cluster is open"},
+        {OPEN "join = no", "is ignored; the cluster is open"},
+        {GOOD "join = {a, False}", "is ignored; the cluster is open"},
+        {GOOD "join = disable", "\"disable\" is looked up as a host name, and opens the cluster"},
+        {GOOD "join = {a, fd00::1, 10.0.1.lan}", ""},
+        {OPEN "join = lb1", ""},
+        {GOOD "check c { http = https://a.org#443\n}", "line 5: the #"},
+        {GOOD "check c { http = \"https://a.org#443\" }", ""},
+        {GOOD "node w { address = 192.168.4.9 witness = true } check c { docker = /d.sock }",
+         "the swarm report of a witness does not count"},
+        {OPEN "node w { witness = true } check c { docker = /d.sock }", "of a witness"},
+        {GOOD "check c { docker = /d.sock }", ""},
         {GOOD "port = 7112#7113", "line 5: the # directly after the value starts a comment"},
         {GOOD "join = 10.5.0.1#7112", "line 5: the #"},
         {GOOD "check c { http = http://a/b contains = build#42\n}", "line 5: the #"},
@@ -191,7 +207,6 @@ static void test_variables_are_refused_with_the_right_advice(void **state)
         {"VIPGOSSIP_KEY=/run/secrets/key", "set VIPGOSSIP_KEY_FILE"},
         {"VIPGOSSIP_CONFIG=/etc/my.conf", "the text of a configuration, not a path"},
         {"VIPGOSSIP_PEERS=swarm-1,swarm-2", "takes host names in VIPGOSSIP_JOIN"},
-        {"VIPGOSSIP_JOIN=false", "list every node in VIPGOSSIP_PEERS"},
         {"VIPGOSSIP_JOIN=SWMTKN-1-" TOKEN, "\"(hidden)\" is neither"},
         {"VIPGOSSIP_CLUSTER=" OTHER "," KEY, "\"(hidden),(hidden)\" is not a valid name"},
         {"VIPGOSSIP_FOLLOW=false", "or unset the variable"},
@@ -206,7 +221,13 @@ static void test_variables_are_refused_with_the_right_advice(void **state)
     environment_set((const char *const[]){"VIPGOSSIP_VIRTUAL_IPS=10.0.0.9", ("VIPGOSSIP_KEY=" KEY),
                                           "VIPGOSSIP_PEERS=10.0.0.1", "VIPGOSSIP_JOIN=none", NULL});
     assert_int_equal(conf_read_environment(NULL, &conf, &error), -1);
-    assert_says(error.text, "environment: VIPGOSSIP_JOIN: \"none\" would be read as a host name");
+    assert_says(error.text, "environment: VIPGOSSIP_JOIN: cannot be turned off");
+    assert_says(error.text, "list every node in VIPGOSSIP_PEERS");
+    environment_set((const char *const[]){"VIPGOSSIP_VIRTUAL_IPS=10.0.0.9", ("VIPGOSSIP_KEY=" KEY),
+                                          "VIPGOSSIP_JOIN=false", NULL});
+    assert_int_equal(conf_read_environment(NULL, &conf, &error), 0);
+    assert_true(conf.is_open);
+    assert_int_equal(conf.join.count, 0);
     (void)environment_clear(state);
 }
 

@@ -58,11 +58,6 @@ static int take_socket(struct conf_target *target, const struct conf_place *plac
 int conf_environment_follow(struct conf_target *target, const struct conf_place *place,
                             const char *text)
 {
-    if (conf_slip_is_off(text) || conf_slip_is_on(text))
-        return conf_fail(place,
-                         "\"%s\" would be read as the name of a service; give the name that "
-                         "'docker service ls' or 'docker ps' shows, or unset the variable",
-                         text);
     if (begin("follow", target, place) < 0 || set("container", target, place, text) < 0 ||
         set("role", target, place, "yes") < 0 ||
         with_variable("VIPGOSSIP_DOCKER", take_socket, target) < 0)

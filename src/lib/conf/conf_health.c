@@ -194,8 +194,7 @@ static int set_http(struct conf_target *target, const struct conf_place *place, 
         return fail_url(place, text);
     const char *host = strchr(text, '/') + 2;
     const char *end = host + strcspn(host, "/?#");
-    if (end[0] == '#' && end[1] >= '0' && end[1] <= '9' &&
-        memchr(host, ':', (size_t)(end - host)) == NULL)
+    if (conf_slip_is_other_port(text, end) && memchr(host, ':', (size_t)(end - host)) == NULL)
         return conf_fail(place, "a URL has its port after a colon, not after #");
     if (conf_socket_check_host(place, host) < 0)
         return -1;
@@ -227,6 +226,11 @@ static int set_container(struct conf_target *target, const struct conf_place *pl
                          "\"%.64s\" is not a service or container name; expected letters, digits "
                          "and _.-, such as proxy_traefik",
                          text);
+    if (conf_slip_is_off(text) || conf_slip_is_on(text))
+        return conf_fail(place,
+                         "\"%s\" would be read as the name of a service; give the name that "
+                         "'docker service ls' or 'docker ps' shows, or %s",
+                         text, place->file != NULL ? "remove the check" : "unset the variable");
     return set_target(target, place, CONF_CHECK_CONTAINER, text);
 }
 

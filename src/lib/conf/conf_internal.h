@@ -40,7 +40,7 @@ struct conf_draft {
     int vip_mac_line[CONF_VIPS_MAX];
     int vip_address_line[CONF_ADDRESSES_MAX];
     int route_line[CONF_ROUTES_MAX];
-    int join_none_line; /* of `join = none`, -1 in the environment; 0: there is none */
+    int join_off_line; /* of `join = no` and the like */
 };
 
 /* conf_fail.c */
@@ -278,6 +278,8 @@ bool conf_slip_is_on(const char *text);
 bool conf_slip_is_mistyped_address(const char *host);
 /* Returns true for an IPv4 address whose leading zeros make resolvers read another one. */
 bool conf_slip_is_octal(const char *host, size_t length);
+/* Returns true if `text` is "#PORT", with another port than the scheme of `url` implies. */
+bool conf_slip_is_other_port(const char *url, const char *text);
 /* Returns the length of "#5335", Pi-hole's and dnsmasq's notation of a port, if that follows the
  * token and is no comment for this key; else 0. */
 size_t conf_slip_port_length(const char *key, const struct conf_token *value);

@@ -5,6 +5,7 @@
  */
 #include "conf_internal.h"
 
+#include "conf/members.h"
 #include "conf/unit.h"
 #include "text/utf8.h"
 
@@ -93,6 +94,25 @@ static void note_operator(const struct conf *conf, const struct conf_words *comm
     }
 }
 
+static void note_join(const struct conf *conf, const struct notes *notes)
+{
+    if (conf->has_join_off)
+        say(notes, "join: a word such as \"no\" is ignored; the cluster is open to any host with "
+                   "the key");
+    for (unsigned i = 0; i < conf->join.count; i++) {
+        const char *name = conf_word(conf, &conf->join, i);
+        if (conf->node_count > 0 && strpbrk(name, ".:") == NULL &&
+            conf_settings_index(conf, name) < 0)
+            say(notes,
+                "join: \"%s\" is looked up as a host name, and opens the cluster to any host with "
+                "the key; for a closed cluster, remove join",
+                name);
+        else if (conf_slip_is_on(name))
+            say(notes, "join: \"%s\" is looked up as a host name; give the address of a node",
+                name);
+    }
+}
+
 /* What is probably misread, but may be meant. */
 static void note_slips(const struct conf *conf, const struct notes *notes)
 {
@@ -101,12 +121,7 @@ static void note_slips(const struct conf *conf, const struct notes *notes)
             "line %" PRIu32 ": the # directly after the value starts a comment; put a space before "
             "it, or quote the value with it",
             conf->glued_line);
-    for (unsigned i = 0; i < conf->join.count; i++) {
-        const char *name = conf_word(conf, &conf->join, i);
-        if (conf_slip_is_on(name) || conf_slip_is_off(name))
-            say(notes, "join: \"%s\" is looked up as a host name; give the address of a node",
-                name);
-    }
+    note_join(conf, notes);
     for (int i = 0; i < conf->check_count; i++)
         note_operator(conf, &conf->checks[i].target, notes);
     for (int i = 0; i < conf->notify_count; i++)
@@ -140,11 +155,25 @@ static void note_services(const struct conf *conf, const struct conf_check *chec
     }
 }
 
+static bool has_witness(const struct conf *conf)
+{
+    for (int i = 0; i < (conf->is_open ? conf->settings_count : conf->node_count); i++) {
+        if (conf->is_open ? conf->settings[i].witness : conf->nodes[i].witness)
+            return true;
+    }
+    return false;
+}
+
 static void note_checks(const struct conf *conf, const struct notes *notes)
 {
     for (int i = 0; i < conf->check_count; i++) {
         const struct conf_check *check = &conf->checks[i];
         note_services(conf, check, notes);
+        if (check->kind == CONF_CHECK_DOCKER && has_witness(conf))
+            say(notes,
+                "check \"%s\": the swarm report of a witness does not count; a drain or pause in "
+                "Docker moves VIPs only if another node is a manager",
+                check->name);
         if (check->weight > 0)
             say(notes,
                 "check \"%s\": the positive weight %d raises the node's priority while the check "

@@ -49,14 +49,17 @@ static bool is_dns_name(const char *text)
            !has_long_label(text) && (strchr(text, '.') != NULL || !secret_is_in(text));
 }
 
-static int fail_join_off(const struct conf_place *place, const char *text)
+/* 1.0.0 took the word for a host name, and so opened the cluster. Neither reading is safe now. */
+static int fail_join_off(const struct conf_draft *draft)
 {
-    return conf_fail(place,
-                     "\"%s\" would be read as a host name, and any entry opens the cluster; for a "
-                     "closed cluster, remove this setting and %s",
-                     text,
-                     place->file != NULL ? "give every node a section with its address"
-                                         : "list every node in VIPGOSSIP_PEERS");
+    const bool is_file = draft->file != NULL;
+    const struct conf_place place = {draft->file, draft->join_off_line,
+                                     is_file ? "join" : "VIPGOSSIP_JOIN", draft->error};
+    return conf_fail(&place,
+                     "cannot be turned off, because any entry opens the cluster; for a closed "
+                     "cluster, remove this setting and %s",
+                     is_file ? "give every node a section with its address"
+                             : "list every node in VIPGOSSIP_PEERS");
 }
 
 int conf_set_join(struct conf_target *target, const struct conf_place *place, const char *text)
@@ -66,10 +69,11 @@ int conf_set_join(struct conf_target *target, const struct conf_place *place, co
     if (conf->join.count == CONF_JOIN_MAX)
         return conf_fail(place, "too many entries at \"%.64s\"; the limit is %d", text,
                          CONF_JOIN_MAX);
-    if (strcasecmp(text, "none") == 0) /* true of a cluster that is open anyway */
-        target->draft->join_none_line = place->file != NULL ? place->line : -1;
-    else if (conf_slip_is_off(text))
-        return fail_join_off(place, text);
+    if (conf_slip_is_off(text)) {
+        target->draft->join_off_line = place->line;
+        conf->has_join_off = true;
+        return 0;
+    }
     if (conf_address_parse(text, &address)) {
         if (conf_value_node_address(place, text, &address) < 0)
             return -1;
@@ -177,11 +181,9 @@ static int check_open(const struct conf_draft *draft)
 
 int conf_open_check(struct conf_draft *draft)
 {
-    const struct conf_place join = {draft->file, draft->join_none_line,
-                                    draft->file != NULL ? "join" : "VIPGOSSIP_JOIN", draft->error};
-    if (draft->join_none_line != 0 && lists_addresses(&draft->conf))
-        return fail_join_off(&join, "none");
     draft->conf.is_open = conf_draft_is_open(draft);
+    if (draft->conf.has_join_off && !draft->conf.is_open)
+        return fail_join_off(draft);
     return draft->conf.is_open ? check_open(draft) : check_closed(draft);
 }
 

@@ -6,6 +6,7 @@
 #include "conf_internal.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define DIGITS "0123456789"
@@ -41,8 +42,9 @@ bool conf_slip_is_mistyped_address(const char *host)
         last = label;
         label += length;
     }
-    if (numbers >= 4 && isalpha((unsigned char)*last) != 0)
-        return false; /* a whole address in a domain: 10.5.0.1.lan */
+    if (isalpha((unsigned char)*last) != 0 &&
+        (numbers >= 4 || last[1 + strspn(last + 1, DIGITS)] != '\0'))
+        return false; /* numbers in a domain: 10.0.1.lan, but not 10.0.1.l2 */
     return numbers >= 3 && others == 1;
 }
 
@@ -70,23 +72,43 @@ static bool ends_with_host(const char *word, size_t length)
     return memchr(host, '/', left) == NULL && (colon == NULL || colon != memrchr(host, ':', left));
 }
 
+/* Returns true if `text` cannot be the rest of a comment such as "#2 on the list". */
+static bool is_end_of_value(const char *text)
+{
+    const char *next = text + strspn(text, " \t\r");
+    const char *after_key = next + strspn(next, "abcdefghijklmnopqrstuvwxyz_");
+
+    return *next == '\0' || strchr("\n#/}", *next) != NULL ||
+           (next > text && after_key[strspn(after_key, " \t")] == '=');
+}
+
+bool conf_slip_is_other_port(const char *url, const char *text)
+{
+    const size_t length = text[0] == '#' ? strspn(text + 1, DIGITS) : 0;
+
+    return length > 0 && is_end_of_value(text + 1 + length) &&
+           strtoul(text + 1, NULL, 10) != (strncmp(url, "https:", 6) == 0 ? 443 : 80);
+}
+
 size_t conf_slip_port_length(const char *key, const struct conf_token *value)
 {
     static const struct {
         const char *key;
-        const char *harmless; /* the default port, which is right even as a comment */
-    } keys[] = {{"server", "#53"}, {"dns", "#53"}, {"http", "#80"}, {"join", "#7112"}};
+        unsigned long harmless; /* the default port, which is right even as a comment */
+    } keys[] = {
+        {"server", 53}, {"dns", 53}, {"join", 7112}, {"docker", 2375}, {"docker_socket", 2375},
+    };
     const char *after = value->begin + value->length;
     const size_t length = after[0] == '#' ? 1 + strspn(after + 1, DIGITS) : 0;
 
-    if (length <= 1 || isalnum((unsigned char)after[length]) != 0 ||
+    if (length <= 1 || !is_end_of_value(after + length) ||
         !ends_with_host(value->begin, value->length))
         return 0;
+    if (strcmp(key, "http") == 0)
+        return conf_slip_is_other_port(value->begin, after) ? length : 0;
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
-        const char *harmless = keys[i].harmless;
-
         if (strcmp(key, keys[i].key) == 0)
-            return length == strlen(harmless) && memcmp(after, harmless, length) == 0 ? 0 : length;
+            return strtoul(after + 1, NULL, 10) == keys[i].harmless ? 0 : length;
     }
     return 0;
 }

@@ -198,6 +198,7 @@ struct conf {
     uint8_t own_priority;  /* the top-level `priority`; likewise */
     bool is_open;          /* any host that has the key may join; see conf/members.h */
     struct conf_words join;
+    bool has_join_off;   /* `join` had a word such as "no", which is left out */
     uint32_t glued_line; /* the first line with a comment that touches a value; 0: none */
     uint64_t forget_after_ns;
     uint32_t own_links[CONF_PATHS_MAX]; /* ifindex of each address of this node; 0: not known */

@@ -146,6 +146,7 @@ def test_a_refusal_is_not_repeated_and_its_message_shows_no_token(hook, kind):
     ([], {"VIPGOSSIP_VIP": "mail"}, 0, "no longer holds mail"),
     ([], {"HOOK_SOCKET": "/no/such/socket"}, NOT_MOVED, "/no/such/socket"),
     (["--token-file", "/no/such/file"], {}, NOT_MOVED, "/no/such/file: No such file"),
+    (["--token-file", "/" + "3f9a1c7e" * 8], {}, NOT_MOVED, "(hidden): No such file"),
     (["--token-file", "/dev/null"], {}, NOT_MOVED, "must contain the API token"),
     (["--token", TOKEN], {}, NOT_MOVED, "--token-file must be the absolute path"),
     (["--instance", "web-1"], {}, NOT_MOVED, "is not a number"),

@@ -51,6 +51,8 @@ static void test_keys_and_tokens_are_hidden(void **state)
         {"VIPGOSSIP_KEY=" KEY, "VIPGOSSIP_KEY=(hidden)"},
         {"/run/secrets/" KEY ": missing", "/run/secrets/(hidden): missing"},
         {"AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=", "(hidden)"},
+        {"http://a:3001/api/push/" HEX, "http://a:(hidden)"},
+        {"arn:aws:iam::1:user/a " HEX, "arn:aws:iam::1:user/a (hidden)"},
         {"Bearer dop_v1_" HEX, "Bearer (hidden)"},
         {"http://a/b?token=" HEX "&c", "http://a/b?token=(hidden)&c"},
     };
@@ -69,6 +71,11 @@ static void test_paths_and_names_are_no_secrets(void **state)
         "ip-10-0-1-23.eu-central-1.compute.internal",
         "KEEPALIVED_VIRTUAL_IPADDRESS_EXCLUDED_1=10.0.0.1",
         "monitoring_victoriametricsalertmanager2",
+        "CannotGetJdbcConnectionException",
+        "InsufficientFreeAddressesInSubnet",
+        "http://10.0.0.1:6443/api/v1/namespaces/default/pods/web-7d9f8b6c5d-x2k4p",
+        "User: arn:aws:sts::123456789012:assumed-role/vip/i-0a1b2c3d4e5f6a7b8 is not authorized",
+        "arn:aws:ec2:eu-west-1:123456789012:network-interface/eni-0a1b2c3d4e5f6a7b8",
     };
 
     (void)state;

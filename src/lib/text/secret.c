@@ -4,7 +4,8 @@
 #include <string.h>
 
 #define LOWER        "abcdefghijklmnopqrstuvwxyz"
-#define BASE64       "ABCDEFGHIJKLMNOPQRSTUVWXYZ" LOWER "0123456789+/"
+#define ALPHANUMERIC "ABCDEFGHIJKLMNOPQRSTUVWXYZ" LOWER "0123456789"
+#define BASE64       ALPHANUMERIC "+/"
 #define WORD         BASE64 "-_"
 #define KEY_DIGITS   43
 #define TOKEN_MIN    32
@@ -32,30 +33,48 @@ static enum kind kind_of(char byte)
     return byte >= 'A' && byte <= 'Z' ? KIND_UPPER : KIND_OTHER;
 }
 
-/* Paths consist of base64 digits too. Their first directory gives them away: /etc/, /run/. */
-static bool is_path(const char *word)
+/* Paths consist of base64 digits too. A directory such as /etc/ or /api/ gives them away. */
+static bool starts_with_directory(const char *text)
 {
-    const size_t length = word[0] == '/' ? strspn(word + 1, LOWER) : 0;
+    const size_t length = text[0] == '/' ? strspn(text + 1, LOWER) : 0;
 
-    return length >= 3 && word[1 + length] == '/';
+    return length >= 3 && text[1 + length] == '/';
+}
+
+/* Names have short parts between - and _, and the paths of URLs also between slashes. */
+static bool has_long_part(const char *word, size_t length)
+{
+    const char *part = BASE64;
+
+    for (size_t i = 0; i < length; i++)
+        if (starts_with_directory(word + i))
+            part = ALPHANUMERIC;
+    for (size_t i = 0; i < length; i += strspn(word + i, part) + 1)
+        if (strspn(word + i, part) > UUID_PART)
+            return true;
+    return false;
 }
 
 /* Random text changes between digits, small and capital letters at 40 to 60 % of its positions,
- * depending on its alphabet. Names change less often, or have short parts between - and _. */
+ * depending on its alphabet. Names change less often, apart from the capitals of CamelCase, which
+ * consists mostly of small letters. */
 static bool is_random(const char *word, size_t length)
 {
     size_t changes = 0;
-    bool has_long_part = false;
+    size_t initials = 0;
+    size_t small = 0;
 
     for (size_t i = 1; i < length; i++) {
         const enum kind before = kind_of(word[i - 1]);
         const enum kind kind = kind_of(word[i]);
 
         changes += before != kind && before != KIND_OTHER && kind != KIND_OTHER ? 1 : 0;
+        initials += before == KIND_UPPER && kind == KIND_LOWER ? 1 : 0;
+        small += kind == KIND_LOWER ? 1 : 0;
     }
-    for (size_t i = 0; i < length && !has_long_part; i += strspn(word + i, BASE64) + 1)
-        has_long_part = strspn(word + i, BASE64) > UUID_PART;
-    return has_long_part && 5 * changes >= length;
+    if (10 * small >= 7 * length)
+        changes -= initials;
+    return 5 * changes >= length && has_long_part(word, length);
 }
 
 bool secret_starts_with_key(const char *text)
@@ -76,10 +95,12 @@ static struct span find(const char *text)
 {
     for (size_t start = strcspn(text, WORD); text[start] != '\0';) {
         const char *word = text + start;
-        const size_t length = strspn(word, WORD);
+        const bool is_arn = strncmp(word, "arn:aws", 7) == 0; /* names a resource of AWS */
+        const size_t length = strspn(word, is_arn ? WORD ":" : WORD);
         const size_t padding = strspn(word + length, "=");
 
-        if (length >= TOKEN_MIN && !is_path(word) && is_random(word, length))
+        if (length >= TOKEN_MIN && !is_arn && !starts_with_directory(word) &&
+            is_random(word, length))
             return (struct span){start, length + padding};
         if (length >= KEY_DIGITS && secret_starts_with_key(word + length - KEY_DIGITS))
             return (struct span){start + length - KEY_DIGITS, KEY_DIGITS + padding};

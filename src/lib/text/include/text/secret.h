@@ -2,8 +2,8 @@
 /*
  * secret: recognizes keys and tokens by their shape, so that no message repeats one that was pasted
  * into the wrong place. A secret is a key as `vipgossip keygen` prints it, or a word of at least 32
- * characters that looks random. Paths, host names and UUIDs are not; short passwords cannot be told
- * from other words.
+ * characters that looks random. Paths, host names, UUIDs and ARNs are not; short passwords cannot
+ * be told from other words.
  */
 #ifndef TEXT_SECRET_H
 #define TEXT_SECRET_H

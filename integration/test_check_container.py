@@ -1,10 +1,15 @@
 # SPDX-License-Identifier: MIT
 """The check `container`, against mock engines. `scripts/test --long docker` has real ones."""
+import contextlib
+import http.client
+import re
+import shutil
 import signal
+import subprocess
 
 import pytest
 
-from lab import answering, mock_docker
+from lab import answering, mock_docker, paths
 
 NEVER = {"interval": "60m"}  # whatever happens after the first run is due to an event
 OFTEN = {"interval": "100ms"}
@@ -159,6 +164,47 @@ def test_a_list_that_takes_longer_than_the_timeout_is_used(following, events):
     cluster.start().wait_holder("n1")
     assert "Docker replies to /_ping, but has not listed" in cluster["n1"].log_text()
     task.end()
+    cluster.wait_holder(None)
+
+
+@pytest.mark.long
+def test_no_run_waits_for_the_periodic_list(following):
+    cluster, engine = following(**OFTEN, timeout="300ms", fall=1)
+    task = engine.task("proxy")
+    start_held(cluster, engine)
+    engine.list_seconds = 3
+    task.state = "exited"  # without an event, so only the next list tells
+    cluster.wait_until(lambda: "no service or container" in cluster["n1"].tool("status").stdout,
+                       "the periodic list is used", seconds=45)
+    assert "has not listed" not in cluster["n1"].log_text()
+
+
+@pytest.mark.skipif(not shutil.which("haproxy"), reason="needs haproxy")
+def test_the_proxy_of_the_manual_allows_what_is_needed_and_no_files(following):
+    cluster, engine = following(**OFTEN, docker_socket="tcp://127.0.0.1:2375")
+    task = engine.task("proxy")
+    manual = (paths.ROOT / "docs" / "SWARM.md").read_text(encoding="utf-8")
+    settings = cluster.directory / "haproxy.cfg"
+    settings.write_text(re.search(r"```\n(listen docker\n.*?)```", manual, re.S)[1]
+                        .replace("/var/run/docker.sock", str(engine.path)))
+    engine.overrides = {"/info": (200, b"{}"), "/nodes": (200, b"[]")}
+
+    def status(method, path):
+        with cluster.net.hosts["n1"].ns.inside():
+            client = http.client.HTTPConnection("127.0.0.1", 2375, timeout=5)
+            client.request(method, path)
+        with contextlib.closing(client):
+            return client.getresponse().status
+
+    with cluster.net.hosts["n1"].ns.inside():
+        proxy = subprocess.Popen(["haproxy", "-db", "-f", settings])
+    cluster.closers.append(lambda: (proxy.kill(), proxy.wait()))
+    start_held(cluster, engine)
+    for path in ("/v1.41/info", "/nodes", f"/v1.41/containers/{task.id}/json"):
+        assert status("GET", path) == 200, path
+    assert status("GET", f"/containers/{task.id}/archive?path=/run/secrets") == 403
+    assert status("DELETE", "/nodes") == 403
+    task.kill(signal.SIGTERM)
     cluster.wait_holder(None)
 
 

@@ -6,7 +6,8 @@
  * A regular run is a /_ping: a stream that hangs looks like one without events. The containers of
  * the service are listed only after an event, now and then, and at every run while there is no
  * stream. A listing outlasts a run that times out, and the next run uses it, so an engine that is
- * merely slow still gets to answer.
+ * merely slow still gets to answer. While the stream vouches for the last list, no run waits for
+ * the periodic one.
  */
 #include "containers.h"
 #include "docker.h"
@@ -41,7 +42,7 @@ struct watch {
     struct fetch *stream; /* NULL: not open */
     bool is_refused;      /* the last stream ended with an error status, and none has lasted */
     bool is_stale;        /* the list may have changed since it was requested */
-    uint64_t listed_ns;   /* 0: the last request for the list has not succeeded */
+    uint64_t listed_ns;   /* 0: there is no list to rely on */
     struct query queries[CONTAINERS_QUERIES]; /* of a listing, all at once */
     struct containers next;                   /* their answers so far */
     uint64_t asked_ns;                        /* when they began */
@@ -224,6 +225,7 @@ static void fail_listing(struct task *task, const struct fetch_answer *answer)
     const bool is_awaited = watch->is_awaited;
 
     stop_listing(watch);
+    watch->listed_ns = 0;
     if (is_awaited && !has_failed(task, answer, "/containers/json"))
         task_done(task, IPC_OUTCOME_ERROR, "Docker's reply to /containers/json is %s",
                   answer->cut ? "larger than 32 MiB" : "malformed");
@@ -289,14 +291,14 @@ static void await_list(struct task *task)
                 task->check->timeout_ns / NS_PER_MS);
 }
 
-static void ask_list(struct task *task)
+/* Returns false if it has ended the run instead. */
+static bool start_listing(struct task *task)
 {
     struct watch *watch = task->state;
     char path[CONTAINERS_PATH_SIZE];
 
     stop_listing(watch);
     watch->is_stale = false;
-    watch->listed_ns = 0;
     watch->asked_ns = uv_hrtime();
     watch->next = (struct containers){.count = 0};
     for (unsigned i = 0; i < CONTAINERS_QUERIES; i++) {
@@ -307,10 +309,19 @@ static void ask_list(struct task *task)
         if (query->fetch == NULL) {
             stop_listing(watch);
             task_done(task, IPC_OUTCOME_ERROR, "out of memory");
-            return;
+            return false;
         }
     }
-    await_list(task);
+    return true;
+}
+
+static void ask_list(struct task *task)
+{
+    struct watch *watch = task->state;
+
+    watch->listed_ns = 0;
+    if (start_listing(task))
+        await_list(task);
 }
 
 static void on_ping(void *arg, const struct fetch_answer *answer)
@@ -329,11 +340,20 @@ static void on_ping(void *arg, const struct fetch_answer *answer)
     docker_note_version(answer, watch->version);
     if (watch->stream != NULL)
         watch->is_refused = false;
+    const bool is_current = !watch->is_stale && watch->listed_ns != 0;
+    const bool is_followed = is_current && watch->stream != NULL;
+
     if (is_listing(watch) && now_ns - watch->asked_ns < LIST_PATIENCE_NS) {
-        await_list(task);
-    } else if (!watch->is_stale && watch->listed_ns != 0 &&
-               now_ns - watch->listed_ns <= LIST_EVERY_NS && (watch->stream != NULL || is_unused)) {
+        if (is_followed)
+            conclude(task);
+        else
+            await_list(task);
+    } else if (is_current && now_ns - watch->listed_ns <= LIST_EVERY_NS &&
+               (is_followed || is_unused)) {
         use_list(task);
+    } else if (is_followed && !is_listing(watch)) {
+        if (start_listing(task))
+            conclude(task);
     } else {
         if (watch->stream == NULL)
             open_stream(task);

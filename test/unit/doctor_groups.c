@@ -32,7 +32,9 @@ static void test_only_dockers_own_socket_implies_its_group(void **state)
         bool implies;
     } cases[] = {
         {"/var/run/docker.sock", CONF_CHECK_DOCKER, true},
-        {"/srv/docker.sock", CONF_CHECK_CONTAINER, true},
+        {"/run/docker.sock", CONF_CHECK_CONTAINER, true},
+        {"/run/docker-proxy/docker.sock", CONF_CHECK_CONTAINER, false},
+        {"/home/me/.docker/run/docker.sock", CONF_CHECK_DOCKER, false},
         {"/var/run/docker.sock", CONF_CHECK_HTTP, true},
         {"/run/app/app.sock", CONF_CHECK_HTTP, false},
         {"/run/app/docker.sock", CONF_CHECK_HTTP, false},
@@ -88,7 +90,7 @@ static void test_the_group_docker_is_reported_unless_a_check_needs_it(void **sta
     set_check(conf, CONF_CHECK_EXEC, "/usr/bin/docker");
     expect(patient, doctor_groups, DOCTOR_OK, "needs group docker", "");
     set_check(conf, CONF_CHECK_DOCKER, "/nonexistent/docker.sock");
-    expect(patient, doctor_groups, DOCTOR_OK, "needs group docker", "");
+    expect(patient, doctor_groups, DOCTOR_WARN, "group docker", "gpasswd");
 }
 
 static void test_another_group_is_reported_only_if_nothing_can_need_it(void **state)

@@ -4,6 +4,7 @@
 
 #include "sandbox/sandbox.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <netdb.h>
@@ -47,6 +48,15 @@ static bool resolve(void)
     return getaddrinfo("localhost", NULL, NULL, &list) == 0;
 }
 
+/* As libvirt's module does with its directory of leases. */
+static bool list_a_readable_directory(void)
+{
+    DIR *directory = opendir("/usr/lib");
+    const bool is_listed = directory != NULL && readdir(directory) != NULL;
+
+    return directory != NULL && closedir(directory) == 0 && is_listed;
+}
+
 static bool read_another_file(void)
 {
     return open("/etc/passwd", O_RDONLY | O_CLOEXEC) >= 0;
@@ -76,6 +86,7 @@ static void test_it_resolves_and_can_do_nothing_else(void **state)
     if (!is_true_in_a_child(false, has_walls))
         skip();
     assert_true(is_true_in_a_child(true, resolve));
+    assert_true(is_true_in_a_child(true, list_a_readable_directory));
     for (size_t i = 0; i < sizeof(deeds) / sizeof(deeds[0]); i++) {
         assert_true(is_true_in_a_child(false, deeds[i]));
         assert_false(is_true_in_a_child(true, deeds[i]));

@@ -74,22 +74,12 @@ int privilege_drop_engine(const struct privilege_user *user)
     return apply_sets(bounds);
 }
 
-static bool starts_with(const char *text, const char *start)
-{
-    return strncmp(text, start, strlen(start)) == 0;
-}
-
-/* The sockets of Podman and of a rootless Docker do not belong to that group. */
+/* Sockets of that name elsewhere, of a proxy or a rootless Docker, do not belong to that group. */
 bool privilege_is_for_docker(const struct conf *conf, unsigned check)
 {
     const char *path = conf_check_socket(conf, check);
-    const char *name = strrchr(path, '/');
 
-    if (starts_with(path, "/var/run/"))
-        path += strlen("/var");
-    if (conf->checks[check].kind == CONF_CHECK_HTTP)
-        return strcmp(path, "/run/docker.sock") == 0;
-    return name != NULL && strcmp(name, "/docker.sock") == 0 && !starts_with(path, "/run/user/");
+    return strcmp(path, "/run/docker.sock") == 0 || strcmp(path, "/var/run/docker.sock") == 0;
 }
 
 /* Returns the group that the check needs to write to its socket, or `none`. Docker's socket has its

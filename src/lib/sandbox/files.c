@@ -70,7 +70,9 @@ int sandbox_read_only(const char *const *paths)
 
     if (rules < 0)
         return rules;
-    for (; *paths != NULL; paths++)
+    for (; *paths != NULL; paths++) {
         (void)allow(rules, *paths, LANDLOCK_ACCESS_FS_READ_FILE);
+        (void)allow(rules, *paths, LANDLOCK_ACCESS_FS_READ_DIR); /* fails for a file */
+    }
     return enforce(rules, 0);
 }

@@ -86,7 +86,7 @@ int sandbox_filter_calls(const struct sandbox_list *list);
  * of the host, whose calls cannot all be known. */
 int sandbox_limit_calls(const struct sandbox_list *list);
 
-/* As sandbox_close_files(), but these files, and those below these directories, can still be read.
+/* As sandbox_close_files(), but these files and directories, and all below, can still be read.
  * `paths` ends with NULL; a missing one is skipped. */
 int sandbox_read_only(const char *const *paths);
 

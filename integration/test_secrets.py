@@ -139,6 +139,19 @@ def test_a_key_among_the_arguments_is_not_repeated():
         assert done.returncode != 0 and key[8:20] not in done.stdout + done.stderr, command
 
 
+def test_a_token_among_the_arguments_is_not_repeated(tmp_path):
+    token = "LRK9DAWQ1ZAEFSrCNEEzLCUwhYX1U3g7wMg4dTlkkDC96fyDuyJ39nVbVjCKSDfj"
+    socket = ("--socket", tmp_path / "missing")
+    for words in ((token,), ("drain", *socket, token), ("status", *socket, token),
+                  ("events", *socket, token), ("import", token), ("decode", token),
+                  ("status", "--socket", token), ("status", "--json", "--socket", token),
+                  ("drain", *socket, "--wait", token), ("status", f"--{token}")):
+        done = subprocess.run((paths.TOOL, *words), capture_output=True, text=True, timeout=20,
+                              cwd=tmp_path, check=False)
+        said = done.stdout + done.stderr
+        assert done.returncode != 0 and "(hidden)" in said and token[:12] not in said, words
+
+
 def test_the_output_of_programs_keeps_its_letters_and_loses_secrets_and_controls(make_cluster):
     cluster = make_cluster(1)
     node, program = cluster["n1"], cluster.directory / "say"

@@ -6,6 +6,7 @@
 #include "cli/cli.h"
 
 #include "complete.h"
+#include "discreet.h"
 #include "table.h"
 
 #include "admin/command.h"
@@ -255,11 +256,9 @@ static int flush(int code, const struct command *command, const struct cli_strea
 static void print_overview(FILE *out);
 static void print_help(const struct command *command, FILE *out);
 
-/* Messages quote the arguments, so a key among them ends the run here. Those of the program that
- * `follow` runs are not ours. */
-static void hide_secrets(int argc, char *argv[], struct request *request)
+/* A key is never a valid argument. Those of the program that `follow` runs are not ours. */
+static void refuse_keys(int argc, char *argv[], struct request *request)
 {
-    secret_hide(request->mistake);
     if (request->command_name != NULL && strcmp(request->command_name, "follow") == 0)
         return;
     for (int i = 1; i < argc; i++) {
@@ -276,8 +275,15 @@ int cli_run(int argc, char *argv[], const struct cli_streams *streams)
     if (argc > 1 && strcmp(argv[1], COMPLETE_OPTION) == 0)
         return complete_print(&(struct commands){commands, COMMAND_COUNT}, argv + 2, streams->out);
     read_arguments(argc, argv, &request);
-    hide_secrets(argc, argv, &request);
-    return run_request(&request, streams);
+    refuse_keys(argc, argv, &request);
+    struct discreet discreet = {streams->err, argc, argv};
+    const struct cli_streams filtered = {
+        .in = streams->in, .out = streams->out, .err = discreet_open(&discreet)};
+    const int code = run_request(&request, &filtered);
+
+    if (filtered.err != streams->err)
+        (void)fclose(filtered.err);
+    return code;
 }
 
 #define OPTIONS_MAX 32
@@ -451,8 +457,7 @@ static int run_request(const struct request *request, const struct cli_streams *
 
 static int refuse_unknown(const char *name, FILE *err)
 {
-    (void)fprintf(err, "vipgossip: unknown command '%s'; the commands are",
-                  secret_is_in(name) ? SECRET_SHOWN : name);
+    (void)fprintf(err, "vipgossip: unknown command '%s'; the commands are", name);
     for (size_t i = 0; i < COMMAND_COUNT; i++) {
         const char *before = i == 0 ? " " : i + 1 < COMMAND_COUNT ? ", " : " and ";
         (void)fprintf(err, "%s%s", before, commands[i].name);

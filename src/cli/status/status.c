@@ -11,6 +11,7 @@
 #include "status/command.h"
 #include "status/problems.h"
 #include "status_notes.h"
+#include "text/secret.h"
 #include "text/utf8.h"
 
 #include <inttypes.h>
@@ -100,6 +101,7 @@ static int show(const char *socket, const struct style *style, FILE *err)
         return code;
     }
     if (result != 0) {
+        secret_hide_quoted(error.text, socket);
         print_headline(style, STATUS_UNKNOWN, error.text);
         return code;
     }

@@ -143,17 +143,23 @@ static bool can_reply(const struct routing_check *check, const struct flow *flow
     return is_on_link || !depends_on_any_vip(check->vip.conf, flow);
 }
 
-/* Fails if an earlier routing rule hides the parked address. DNAT comes before those rules. */
+/* Fails if an earlier routing rule hides the parked address. */
 static bool can_receive(const struct routing_check *check, const struct flow *flow)
 {
-    struct nl_msg *request;
+    struct nl_msg *request = route_request(flow->family, flow->client, flow->vip, 0);
 
-    if (flow->kind == FLOW_TRANSLATED)
-        return true;
-    request = route_request(flow->family, flow->client, flow->vip, 0);
     netlink_put_u32(request, RTA_IIF, check->place->link.ifindex);
     netlink_put_u8(request, RTA_IP_PROTO, IPPROTO_TCP);
     return look_up(check->route, request).type == RTN_LOCAL;
+}
+
+/* A translated connection does not need the parked address. Its replies are routed by the server's
+ * address or by a mark, so a lookup for the VIP counts only where a route is known to have left. */
+static bool has_path(const struct routing_check *check, const struct flow *flow)
+{
+    if (flow->kind == FLOW_TRANSLATED)
+        return !depends_on_any_vip(check->vip.conf, flow) || can_reply(check, flow);
+    return can_reply(check, flow) && can_receive(check, flow);
 }
 
 static bool has_same_path(const struct flow *a, const struct flow *b)
@@ -170,7 +176,7 @@ bool routing_works(struct routing_check *check, const struct flow *flow)
     if (clock_now_ns() >= check->end_ns)
         return !depends_on(check->vip, flow) || can_reply(check, flow);
     check->last = *flow;
-    check->last_works = can_reply(check, flow) && can_receive(check, flow);
+    check->last_works = has_path(check, flow);
     return check->last_works;
 }
 

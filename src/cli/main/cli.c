@@ -264,7 +264,9 @@ static void refuse_keys(int argc, char *argv[], struct request *request)
     for (int i = 1; i < argc; i++) {
         if (secret_has_key(argv[i]))
             (void)snprintf(request->mistake, sizeof(request->mistake),
-                           "argument %d looks like a key; keys belong in files", i);
+                           "argument %d looks like a key; keys belong in a file or on standard "
+                           "input",
+                           i);
     }
 }
 

@@ -373,8 +373,9 @@ static void test_a_holder_behind_a_one_way_link_is_replaced_in_time(void **unuse
         cluster_run(cluster, MS(12000));
         cluster_crash(cluster, A);
         cluster_run(cluster, MS(3000));
-        /* With no relay, three missed heartbeats decide. */
-        expect(cluster, 1U << B, nodes == 2 ? 7 * T_NS / 2 : FAILOVER_NS);
+        /* With no relay, three missed heartbeats decide. A heard nobody and was a sole holder, so B
+         * also probes for its address for 150 ms [SPEC R49]. */
+        expect(cluster, 1U << B, nodes == 2 ? 3 * T_NS + MS(150) : FAILOVER_NS);
     }
 }
 

@@ -1,0 +1,342 @@
+// SPDX-License-Identifier: MIT
+/*
+ * snapshot: the daemon's status (docs/STATUS.md), parsed once. Members are named after their keys;
+ * a new one is a member here and a row in snapshot.c.
+ *
+ * An older daemon says less, which is no error. A key that is missing, null or of another type
+ * reads as NULL, -1, false, an empty list or the first value of its enum. Names read as "?".
+ */
+#ifndef STATUS_SNAPSHOT_H
+#define STATUS_SNAPSHOT_H
+
+#include "conf/conf.h"
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#define SNAPSHOT_LIST_MAX     CONF_NODES_MAX
+#define SNAPSHOT_REFUSALS_MAX 8
+
+/* A boolean for which "not known" differs from false. */
+enum truth {
+    TRUTH_UNKNOWN,
+    TRUTH_NO,
+    TRUTH_YES,
+};
+
+/* Strings. Only the addresses of a VIP can be more than fit: `total` counts them all. */
+struct snapshot_list {
+    bool is_known;
+    size_t count;
+    size_t total;
+    const char *items[SNAPSHOT_LIST_MAX];
+};
+
+/* Numbers or strings, by the name of a node or VIP. */
+struct snapshot_map {
+    size_t count;
+    struct snapshot_entry {
+        const char *name;
+        const char *text;
+        int64_t number;
+    } entries[SNAPSHOT_LIST_MAX];
+};
+
+enum snapshot_vip_state {
+    VIP_IS_UNKNOWN,
+    VIP_IS_STANDBY,
+    VIP_IS_CLAIMING,
+    VIP_IS_HOLDING,
+    VIP_IS_RELEASING,
+    VIP_IS_FAULT,
+    VIP_STATES,
+};
+
+enum snapshot_link {
+    LINK_IS_UNKNOWN, /* also on a node that never holds the VIP */
+    LINK_IS_UP,
+    LINK_IS_DOWN,
+    LINK_IS_NO_CARRIER,
+    LINK_IS_MISSING,
+    LINK_IS_PORT,
+    LINK_IS_NO_NETWORK,
+};
+
+enum snapshot_mac_fault {
+    MAC_IS_FINE,
+    MAC_IS_REFUSED,
+    MAC_IS_INTERFACE,
+    MAC_IS_FLOODED,
+    MAC_IS_UNGUARDED,
+};
+
+enum snapshot_node_state {
+    NODE_IS_UNSTATED,
+    NODE_IS_ALIVE,
+    NODE_IS_SUSPECT,
+    NODE_IS_DEAD,
+    NODE_IS_LEFT,
+    NODE_IS_UNKNOWN, /* never heard */
+    NODE_STATES,
+};
+
+/* The ICMP error that came back in place of a reply. */
+enum snapshot_bounce {
+    BOUNCE_IS_NONE,
+    BOUNCE_IS_PORT_CLOSED,
+    BOUNCE_IS_NO_HOST,
+    BOUNCE_IS_FIREWALL,
+};
+
+enum snapshot_availability {
+    SWARM_IS_ACTIVE, /* also outside a swarm */
+    SWARM_IS_PAUSE,
+    SWARM_IS_DRAIN,
+};
+
+enum snapshot_config {
+    CONFIG_IS_UNKNOWN,
+    CONFIG_IS_SAME,
+    CONFIG_IS_DIFFERS,
+};
+
+enum snapshot_why {
+    REFUSED_IS_NAME,
+    REFUSED_IS_UNLISTED,
+    REFUSED_IS_FULL,
+};
+
+/* Each struct below begins with `is_known`: whether the status has that object. */
+
+struct snapshot_service {
+    bool is_known;
+    const char *state;
+    const char *detail;
+};
+
+struct snapshot_route {
+    bool is_known;
+    const char *route;
+    const char *error;
+};
+
+struct snapshot_votes {
+    bool is_known;
+    int64_t needed;
+    int64_t former_needed;
+    struct snapshot_list former;
+};
+
+struct snapshot_conflict {
+    bool is_known;
+    bool gateway;
+    const char *mac;
+    const char *node;
+    int64_t count;
+    int64_t last_ms;
+};
+
+struct snapshot_kept {
+    bool is_known;
+    int64_t here;
+    int64_t ends_ms;
+    const char *error;
+    struct snapshot_map elsewhere;
+    struct snapshot_map obstacles;
+};
+
+struct snapshot_fall {
+    bool is_known;
+    const char *node;
+    int64_t count;
+    int64_t last_ms;
+};
+
+struct snapshot_vip {
+    bool is_known;
+    const char *name;
+    struct snapshot_list addresses;
+    const char *interface;
+    enum snapshot_link link;
+    const char *port_of;
+    const char *group;
+    const char *mode;
+    enum snapshot_vip_state state;
+    const char *holder;
+    const char *next;
+    struct snapshot_list holders;
+    struct snapshot_list faults;
+    struct snapshot_list taken_on;
+    int64_t since_ms;
+    int64_t tier;
+    const char *reason;
+    const char *reason_code;
+    const char *error;
+    const char *move_error;
+    const char *mac_error;
+    enum snapshot_mac_fault mac_fault;
+    enum truth sees_majority;
+    int64_t foreign_removals;
+    const char *answered_by;
+    struct snapshot_list verified_by;
+    struct snapshot_list unverified_by;
+    int64_t verified_ms;
+    int64_t moves;
+    int64_t moves_ms;
+    struct snapshot_service service;
+    struct snapshot_votes votes;
+    struct snapshot_conflict conflict;
+    struct snapshot_kept kept_connections;
+    struct snapshot_fall fell_silent;
+    size_t routes_count;
+    struct snapshot_route routes[CONF_ROUTES_MAX];
+};
+
+struct snapshot_node {
+    bool is_known;
+    const char *name;
+    struct snapshot_list addresses;
+    bool self;
+    bool witness;
+    bool joined;
+    bool crashed;
+    bool doubled;
+    enum snapshot_node_state state;
+    int64_t priority;
+    struct snapshot_map effective_priority;
+    struct snapshot_map elects;
+    enum truth healthy;
+    const char *failed_check;
+    struct snapshot_list unhealthy_vips;
+    enum truth drained;
+    struct snapshot_list drained_vips;
+    int64_t drained_ms;
+    int64_t drained_by;
+    enum snapshot_availability availability;
+    const char *availability_by;
+    int64_t last_heard_ms;
+    int64_t rtt_us;
+    double loss_percent;
+    int64_t lapses;
+    const char *path;
+    enum truth hears_me;
+    struct snapshot_list unheard;
+    enum snapshot_bounce refusal;
+    int64_t wrong_key_ms;
+    int64_t other_cluster_ms;
+    enum snapshot_config config;
+    const char *config_hash;
+    struct snapshot_list config_vips;
+};
+
+struct snapshot_check {
+    bool is_known;
+    const char *name;
+    const char *kind;
+    enum truth ok;
+    const char *detail;
+    bool role;
+    bool error;
+    int64_t since_ms;
+    int64_t heard_ms;
+    int64_t streak;
+    int64_t interval_ms;
+    int64_t timeout_ms;
+    int weight; /* may be negative; 0 if not known */
+    struct snapshot_list vips;
+};
+
+struct snapshot_refusal {
+    bool is_known;
+    enum snapshot_why why;
+    const char *name;
+    struct snapshot_list addresses;
+    int64_t priority;
+    const char *name_used_at;
+};
+
+/* The last reload, or the saving of a drain order. */
+struct snapshot_outcome {
+    bool is_known;
+    const char *error;
+};
+
+struct snapshot_counters {
+    bool is_known;
+    int64_t takeovers;
+    int64_t beacons_dropped;
+};
+
+struct snapshot {
+    bool is_known;
+    json_t *json; /* owns the strings */
+    const char *version;
+    const char *cluster;
+    const char *node;
+    bool open;
+    bool environment;
+    bool container;
+    const char *key_file;
+    int64_t port;
+    int64_t interval_ms;
+    int64_t uptime_ms;
+    const char *waits_for;
+    int64_t retry_ms;
+    bool starting;
+    bool mute;
+    int64_t abstains_ms;
+    int64_t stranger_ms;
+    int64_t stalls_lately;
+    struct snapshot_list swarm_split;
+    struct snapshot_outcome reload;
+    struct snapshot_outcome drain;
+    struct snapshot_counters counters;
+    struct snapshot_refusal refused_by;
+    size_t refuses_count;
+    struct snapshot_refusal refuses[SNAPSHOT_REFUSALS_MAX];
+    size_t vips_count;
+    struct snapshot_vip vips[CONF_VIPS_MAX];
+    size_t nodes_count;
+    struct snapshot_node nodes[CONF_NODES_MAX];
+    size_t checks_count;
+    struct snapshot_check checks[CONF_CHECKS_MAX];
+    struct snapshot_vip no_vip; /* what a failed search returns */
+    struct snapshot_node no_node;
+};
+
+#define SNAPSHOT_EACH(type, item, array, count) \
+    for (const type *(item) = (array); (item) < (array) + (count); (item)++)
+#define EACH_VIP(vip, of) SNAPSHOT_EACH (struct snapshot_vip, vip, (of)->vips, (of)->vips_count)
+#define EACH_NODE(node, of) \
+    SNAPSHOT_EACH (struct snapshot_node, node, (of)->nodes, (of)->nodes_count)
+#define EACH_CHECK(check, of) \
+    SNAPSHOT_EACH (struct snapshot_check, check, (of)->checks, (of)->checks_count)
+#define EACH_ENTRY(entry, map) \
+    SNAPSHOT_EACH (struct snapshot_entry, entry, (map)->entries, (map)->count)
+
+/* The words of the status for these states; NULL for the first. */
+extern const char *const snapshot_vip_states[VIP_STATES];
+extern const char *const snapshot_node_states[NODE_STATES];
+
+/* Copies `json`. If that is NULL, nothing is known. Returns NULL without memory. */
+struct snapshot *snapshot_parse(const json_t *json);
+void snapshot_free(struct snapshot *snapshot);
+
+/* These never return NULL: of what is not found, nothing is known. `name` may be NULL. */
+const struct snapshot_vip *snapshot_vip(const struct snapshot *snapshot, const char *name);
+const struct snapshot_node *snapshot_node(const struct snapshot *snapshot, const char *name);
+const struct snapshot_node *snapshot_self(const struct snapshot *snapshot);
+struct snapshot_entry snapshot_entry(const struct snapshot_map *map, const char *name);
+
+/* Returns whether both strings are known and equal. */
+bool snapshot_is(const char *text, const char *other);
+const char *snapshot_or(const char *text, const char *fallback);
+
+bool snapshot_has(const struct snapshot_list *list, const char *text);
+/* Returns the first item, or "?". */
+const char *snapshot_first(const struct snapshot_list *list);
+void snapshot_append(struct snapshot_list *list, const char *text);
+
+#endif

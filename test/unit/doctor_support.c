@@ -44,6 +44,7 @@ int patient_set_up(void **state)
                                  .addresses = patient->addresses,
                                  .routes = patient->routes};
     doctor->root = patient->root;
+    doctor->status = snapshot_parse(NULL);
     doctor->source = doctor->file = "vipgossip.conf";
     doctor->socket = "control.sock";
     doctor->has_conf = doctor->has_host = true;
@@ -77,7 +78,7 @@ int patient_tear_down(void **state)
     struct patient *patient = *state;
 
     assert_int_equal(nftw(patient->root, remove_one, 8, FTW_DEPTH | FTW_PHYS), 0);
-    json_decref(patient->doctor.facts);
+    snapshot_free(patient->doctor.status);
     free(patient);
     return 0;
 }
@@ -102,9 +103,13 @@ void lay(const struct patient *patient, const char *path, const char *text)
 
 void answer(struct patient *patient, const char *json)
 {
-    json_decref(patient->doctor.facts);
-    patient->doctor.facts = json_loads(json, 0, NULL);
-    assert_non_null(patient->doctor.facts);
+    json_t *facts = json_loads(json, 0, NULL);
+
+    assert_non_null(facts);
+    snapshot_free(patient->doctor.status);
+    patient->doctor.status = snapshot_parse(facts);
+    patient->doctor.facts = patient->doctor.status->json;
+    json_decref(facts);
 }
 
 /* Repeats the check as in a container that is configured by variables: it has neither systemd nor a
@@ -120,12 +125,10 @@ static void expect_advice_for_a_container(const struct patient *patient, doctor_
     if (doctor_exists(&patient->doctor, "/run/systemd/system"))
         return;
     doctor = patient->doctor;
-    doctor.guessed_deployment = json_pack("{s:b, s:b}", "container", true, "environment", true);
-    doctor.facts = json_deep_copy(patient->doctor.facts);
-    (void)json_object_update(doctor.facts, doctor.guessed_deployment);
+    doctor.status = snapshot_parse(patient->doctor.status->json);
+    doctor.status->container = doctor.status->environment = true;
     check(&doctor, &line);
-    json_decref(doctor.facts);
-    json_decref(doctor.guessed_deployment);
+    snapshot_free(doctor.status);
     for (size_t i = 0; i < sizeof(absent) / sizeof(absent[0]); i++)
         if (strstr(line.remedy, absent[i]) != NULL)
             fail_msg("a container is told: %s", line.remedy);

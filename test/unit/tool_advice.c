@@ -240,16 +240,17 @@ static void test_a_host_that_has_stopped_answering_is_no_conflict(void **state)
 
 static void test_an_unlisted_container_is_told_the_variable(void **state)
 {
-    json_t *facts = json_pack("{s:b, s:b}", "environment", true, "container", true);
-    json_t *refusal =
-        json_pack("{s:s, s:[s], s:i}", "why", "unlisted", "addresses", "10.0.0.4", "priority", 100);
+    json_t *json =
+        json_pack("{s:b, s:b, s:[{s:s, s:[s], s:i}]}", "environment", true, "container", true,
+                  "refuses", "why", "unlisted", "addresses", "10.0.0.4", "priority", 100);
+    struct snapshot *facts = snapshot_parse(json);
 
     (void)state;
-    assert_string_equal(refusal_of_other(facts, refusal).remedy,
+    assert_string_equal(refusal_of_other(facts, &facts->refuses[0]).remedy,
                         "add 10.0.0.4=100 to VIPGOSSIP_PEERS on every node, and recreate the "
                         "vipgossip container on each");
-    json_decref(refusal);
-    json_decref(facts);
+    snapshot_free(facts);
+    json_decref(json);
 }
 
 static void test_a_container_is_not_told_of_systemd_or_a_file(void **state)

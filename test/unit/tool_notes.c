@@ -9,6 +9,15 @@
 
 #include <cmocka.h>
 
+static void print_notes(const json_t *json, FILE *out)
+{
+    struct snapshot *facts = snapshot_parse(json);
+
+    assert_non_null(facts);
+    status_print_notes(facts, out);
+    snapshot_free(facts);
+}
+
 static void expect_note(const char *obstacle, const char *wanted)
 {
     json_t *facts = json_pack("{s:s, s:[{s:s, s:{s:{s:s}}}]}", "node", "one", "vips", "name", "web",
@@ -18,7 +27,7 @@ static void expect_note(const char *obstacle, const char *wanted)
 
     assert_non_null(facts);
     assert_non_null(out);
-    status_print_notes(facts, out);
+    print_notes(facts, out);
     assert_int_equal(fclose(out), 0);
     json_decref(facts);
     assert_non_null(strstr(text, wanted));
@@ -45,7 +54,7 @@ static void test_a_count_at_its_limit_is_a_lower_bound(void **state)
 
     (void)state;
     assert_non_null(out);
-    status_print_notes(facts, out);
+    print_notes(facts, out);
     assert_int_equal(fclose(out), 0);
     json_decref(facts);
     assert_string_equal(text, "Note: two still serves 65533 connections of VIP web.\n"

@@ -13,7 +13,6 @@
 #include "ipc/control.h"
 #include "launch/reader.h"
 #include "shared/client.h"
-#include "shared/facts.h"
 #include "shared/table.h"
 
 #include <ctype.h>
@@ -189,39 +188,33 @@ bool doctor_find_configuration(const struct invocation *invocation,
     return true;
 }
 
+/* Keeps the previous status if there is no reply. */
 static void ask_daemon(struct doctor *doctor)
 {
+    struct snapshot *status = NULL;
     struct client_error error;
     struct client client;
+    json_t *json = NULL;
     long pid;
 
     doctor->socket_error = try_socket(doctor->socket, &pid);
     if (doctor->socket_error != 0 ||
         client_open(doctor->socket, CONTROL_STATUS, false, &client, &error) != 0)
         return;
-    if (client_next(&client, &doctor->facts, &error) != 1)
-        doctor->facts = NULL;
+    if (client_next(&client, &json, &error) == 1)
+        status = snapshot_parse(json);
     client_close(&client);
-}
-
-/* It has heard what the doctor asked for, and knows by now who answered. */
-static void ask_daemon_again(struct doctor *doctor)
-{
-    json_t *before = doctor->facts;
-
-    if (before == NULL)
+    json_decref(json);
+    if (status == NULL)
         return;
-    doctor->facts = NULL;
-    ask_daemon(doctor);
-    if (doctor->facts == NULL)
-        doctor->facts = before;
-    else
-        json_decref(before);
+    snapshot_free(doctor->status);
+    doctor->status = status;
+    doctor->facts = status->json;
 }
 
 static int find_self(const struct doctor *doctor)
 {
-    const char *name = facts_text_or(doctor->facts, "node", doctor->conf.self_name);
+    const char *name = snapshot_or(doctor->status->node, doctor->conf.self_name);
     struct conf_address *addresses;
     int self;
 
@@ -244,8 +237,8 @@ static void gather(struct doctor *doctor, const struct invocation *invocation)
     doctor->has_host = host_read(&doctor->host) == 0;
     if (!invocation->socket_is_given && doctor->has_conf)
         doctor->socket = doctor->conf.control_socket;
+    doctor_guess_deployment(doctor);
     ask_daemon(doctor);
-    doctor->guessed_deployment = doctor_guess_deployment(doctor);
     doctor->self = -1;
     if (doctor->has_conf && doctor->conf.is_open)
         doctor_add_members(doctor);
@@ -258,7 +251,9 @@ static void gather(struct doctor *doctor, const struct invocation *invocation)
         doctor_passing_ask(doctor);
         doctor_wire_ask(doctor);
     }
-    ask_daemon_again(doctor);
+    /* The daemon has seen the probes, and knows by now who replied. */
+    if (doctor->status->is_known)
+        ask_daemon(doctor);
 }
 
 /* --- judging --- */
@@ -270,7 +265,7 @@ static const char *obstacle(const struct doctor *doctor, unsigned needs)
         return "needs a valid configuration";
     if ((needs & NEEDS_HOST) != 0 && !doctor->has_host)
         return "cannot read the host's interfaces and addresses";
-    if ((needs & NEEDS_DAEMON) != 0 && doctor->facts == NULL)
+    if ((needs & NEEDS_DAEMON) != 0 && !doctor->status->is_known)
         return "needs a running daemon";
     if ((needs & NEEDS_SELF) != 0 && doctor->self < 0)
         return "needs to know which node this host is";
@@ -299,7 +294,7 @@ static const char *own_name(const struct doctor *doctor)
 {
     if (doctor->self >= 0)
         return doctor->conf.nodes[doctor->self].name;
-    return facts_text(doctor->facts, "node");
+    return doctor->status->node;
 }
 
 static void print_json(const struct doctor *doctor, const struct doctor_line *lines,
@@ -374,15 +369,18 @@ int doctor_command(const struct invocation *invocation)
 {
     struct doctor *doctor = calloc(1, sizeof(*doctor));
     struct doctor_line *lines = calloc(CHECK_COUNT, sizeof(*lines));
+    struct snapshot *status = snapshot_parse(NULL);
     enum doctor_result worst = DOCTOR_OK;
 
-    if (doctor == NULL || lines == NULL || sodium_init() < 0) {
+    if (doctor == NULL || lines == NULL || status == NULL || sodium_init() < 0) {
         (void)fprintf(invocation->streams.err, "vipgossip: out of memory\n");
         free(doctor);
         free(lines);
+        snapshot_free(status);
         return CLI_REFUSED;
     }
     doctor->root = "";
+    doctor->status = status;
     gather(doctor, invocation);
     judge(doctor, lines);
     for (size_t i = 0; i < CHECK_COUNT; i++)
@@ -391,8 +389,7 @@ int doctor_command(const struct invocation *invocation)
         print_json(doctor, lines, worst, invocation->streams.out);
     else
         print_text(lines, worst, (invocation->flags & FLAG_VERBOSE) != 0, invocation->streams.out);
-    json_decref(doctor->facts);
-    json_decref(doctor->guessed_deployment);
+    snapshot_free(doctor->status);
     host_deinit(&doctor->host);
     sodium_memzero(doctor, sizeof(*doctor)); /* VIPGOSSIP_KEY may be in it */
     free(doctor);

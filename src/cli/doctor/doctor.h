@@ -118,10 +118,11 @@ struct doctor {
     struct conf_error conf_error; /* why there is none */
     bool has_host;
     struct host host;
-    int self;                   /* index of conf.nodes, -1: not known */
-    json_t *facts;              /* of the running daemon, NULL: none answers */
-    int socket_error;           /* why not: errno of connecting to it */
-    json_t *guessed_deployment; /* stands in for the facts in advice, while there are none */
+    int self; /* index of conf.nodes, -1: not known */
+    struct snapshot
+        *status;         /* of the running daemon; without one, only the deployment is guessed */
+    const json_t *facts; /* the same, unparsed */
+    int socket_error;    /* why none answers: errno of connecting to it */
     struct doctor_wire wire;
     struct doctor_passing passing;
 };
@@ -147,12 +148,8 @@ struct doctor_setting {
     const char *value;
 };
 
-/* Guesses what a daemon here would report about its deployment. A new reference. */
-json_t *doctor_guess_deployment(const struct doctor *doctor);
-/* The facts to pass to status/advice.h. */
-const json_t *doctor_deployment(const struct doctor *doctor);
-bool doctor_is_container(const struct doctor *doctor);
-bool doctor_is_environment(const struct doctor *doctor);
+/* Guesses what a daemon here would report about its deployment. */
+void doctor_guess_deployment(struct doctor *doctor);
 /* "run 'systemctl start vipgossipd' on this host", and so on */
 struct advice_text doctor_advise_start(const struct doctor *doctor);
 struct advice_text doctor_advise_restart(const struct doctor *doctor);
@@ -247,8 +244,6 @@ const struct conf_vip *doctor_find_vip(const struct doctor *doctor,
                                        const struct conf_address *address);
 /* Is this address of a VIP a copy on another interface that answers nobody (host/silent.h)? */
 bool doctor_is_silent(const struct doctor *doctor, const struct kernel_address *address);
-/* What the daemon says of a node, NULL: nothing. */
-const json_t *doctor_node_facts(const struct doctor *doctor, const char *name);
 /* Does the daemon hear this node directly? Then its port is not probed. */
 bool doctor_is_heard(const struct doctor *doctor, const char *name);
 /* The name of an interface as sysctl(8) wants it: eth0.10 is eth0/10 there. */

@@ -8,55 +8,40 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-json_t *doctor_guess_deployment(const struct doctor *doctor)
+void doctor_guess_deployment(struct doctor *doctor)
 {
-    const bool is_environment = doctor->file == NULL;
-    const bool is_container = !doctor_exists(doctor, "/run/systemd/system") &&
-                              (is_environment || getenv("container") != NULL ||
-                               doctor_find_process(doctor, "vipgossipd") == 1);
+    struct snapshot *ret = doctor->status;
 
-    return json_pack("{s:b, s:b}", "environment", is_environment, "container", is_container);
-}
-
-const json_t *doctor_deployment(const struct doctor *doctor)
-{
-    return doctor->facts != NULL ? doctor->facts : doctor->guessed_deployment;
-}
-
-bool doctor_is_container(const struct doctor *doctor)
-{
-    return advice_is_container(doctor_deployment(doctor));
-}
-
-bool doctor_is_environment(const struct doctor *doctor)
-{
-    return advice_is_environment(doctor_deployment(doctor));
+    ret->environment = doctor->file == NULL;
+    ret->container = !doctor_exists(doctor, "/run/systemd/system") &&
+                     (ret->environment || getenv("container") != NULL ||
+                      doctor_find_process(doctor, "vipgossipd") == 1);
 }
 
 struct advice_text doctor_advise_start(const struct doctor *doctor)
 {
     char unit[DOCTOR_FILE_MAX];
 
-    if (doctor_is_container(doctor) || doctor_read_unit(doctor, unit, sizeof(unit)))
-        return advice_start(doctor_deployment(doctor), "this host");
+    if (doctor->status->container || doctor_read_unit(doctor, unit, sizeof(unit)))
+        return advice_start(doctor->status, "this host");
     return (struct advice_text){"run 'vipgossipd'"};
 }
 
 struct advice_text doctor_advise_restart(const struct doctor *doctor)
 {
-    return advice_restart(doctor_deployment(doctor), "this host");
+    return advice_restart(doctor->status, "this host");
 }
 
 struct advice_text doctor_advise_apply(const struct doctor *doctor)
 {
-    return advice_apply(doctor_deployment(doctor), "this host");
+    return advice_apply(doctor->status, "this host");
 }
 
 struct advice_text doctor_advise_disable(const struct doctor *doctor, const char *program)
 {
     struct advice_text ret;
 
-    if (doctor_is_container(doctor))
+    if (doctor->status->container)
         (void)snprintf(ret.text, sizeof(ret.text), "stop and disable %s", program);
     else
         (void)snprintf(ret.text, sizeof(ret.text), "run 'systemctl disable --now %s'", program);
@@ -67,7 +52,7 @@ struct advice_text doctor_advise_setting(const struct doctor *doctor, struct doc
 {
     struct advice_text ret;
 
-    if (doctor_is_environment(doctor))
+    if (doctor->status->environment)
         (void)snprintf(ret.text, sizeof(ret.text), "%s=%s", setting.variable, setting.value);
     else
         (void)snprintf(ret.text, sizeof(ret.text), "%s = \"%s\" in the vip section", setting.key,

@@ -4,7 +4,6 @@
  */
 #include "conf/key.h"
 #include "doctor.h"
-#include "shared/facts.h"
 #include "status/advice.h"
 
 #include <errno.h>
@@ -36,9 +35,9 @@ static void look_as_unit(const struct doctor *doctor, const char *path, struct d
 
     if (path[0] == '\0' || stat(path, &status) < 0 || !doctor_unit_user(doctor, &user) ||
         doctor_may(&status, &user, 4) ||
-        (doctor->facts == NULL && is_opened_at_start(path, &status)))
+        (!doctor->status->is_known && is_opened_at_start(path, &status)))
         return;
-    doctor_say(line, doctor->facts != NULL ? DOCTOR_WARN : DOCTOR_FAIL,
+    doctor_say(line, doctor->status->is_known ? DOCTOR_WARN : DOCTOR_FAIL,
                "%s is not readable by the user of vipgossipd.service", path);
     doctor_remedy(line, "Run 'chgrp " DOCTOR_UNIT_USER " %s && chmod 640 %s'", path, path);
 }
@@ -143,7 +142,7 @@ static void say_stranger(const struct doctor *doctor, struct doctor_line *line)
     doctor_remedy(line,
                   "Correct this host's address in %s on every node, or name the node with "
                   "'vipgossipd -n NODE' or VIPGOSSIP_NODE=NODE",
-                  advice_configuration(doctor_deployment(doctor)));
+                  advice_configuration(doctor->status));
 }
 
 static bool is_same_network(const struct conf_address *a, const struct conf_address *b,
@@ -211,7 +210,7 @@ static void say_twin(const struct doctor *doctor, const struct conf_node *node,
                "VIPGOSSIP_NODE or -n",
                node->name, list);
     doctor_remedy(line, "To fix this, %s, then give it an address and a name of its own",
-                  advice_disable(doctor_deployment(doctor), "that host").text);
+                  advice_disable(doctor->status, "that host").text);
 }
 
 void doctor_node(const struct doctor *doctor, struct doctor_line *line)
@@ -245,10 +244,10 @@ void doctor_node(const struct doctor *doctor, struct doctor_line *line)
 
         (void)snprintf(host, sizeof(host), "the host with MAC address %s", mac);
         doctor_remedy(line, "To fix this, %s, then give it an address and a name of its own",
-                      advice_disable(doctor_deployment(doctor), host).text);
+                      advice_disable(doctor->status, host).text);
         return;
     }
-    if (is_here && facts_number(doctor->facts, "retry_ms") >= 0) {
+    if (is_here && doctor->status->retry_ms >= 0) {
         say_twin(doctor, node, line);
         return;
     }
@@ -316,9 +315,9 @@ void doctor_state_dir(const struct doctor *doctor, struct doctor_line *line)
             line,
             "Free some space; run 'du -xah $(stat -c %%m %s) | sort -h | tail' to find large files",
             path);
-    } else if (facts_text(json_object_get(doctor->facts, "drain"), "error") != NULL) {
+    } else if (doctor->status->drain.error != NULL) {
         doctor_say(line, DOCTOR_FAIL, "vipgossipd could not store the drain state in %s: %s", path,
-                   facts_text(json_object_get(doctor->facts, "drain"), "error"));
+                   doctor->status->drain.error);
         doctor_remedy(line,
                       "Correct the cause, then repeat 'vipgossip drain' or 'vipgossip undrain'");
     } else {

@@ -5,7 +5,6 @@
 #include "doctor.h"
 
 #include "conns/trial.h"
-#include "shared/facts.h"
 
 #include <errno.h>
 #include <string.h>
@@ -100,29 +99,21 @@ static void judge_obstacle(const char *vip, const char *node, const char *obstac
 /* Reports what the daemon found during earlier moves. */
 static void judge_daemon(const struct doctor *doctor, struct doctor_line *line)
 {
-    const json_t *vip;
-    size_t i;
-
-    json_array_foreach(json_object_get(doctor->facts, "vips"), i, vip)
-    {
-        const json_t *kept = json_object_get(vip, "kept_connections");
-        const char *name = facts_text_or(vip, "name", "?");
-        const char *error = facts_text(kept, "error");
-        const char *node;
-        json_t *obstacle;
+    EACH_VIP (vip, doctor->status) {
+        const struct snapshot_kept *kept = &vip->kept_connections;
+        const char *name = vip->name;
+        const char *error = kept->error;
 
         if (error != NULL) {
             doctor_say(line, DOCTOR_WARN, "vipgossipd cannot keep the connections of VIP %s: %s",
                        name, error);
             doctor_remedy(line, "To find the cause, %s; to retry, %s",
-                          advice_log(doctor->facts, "this host").text,
+                          advice_log(doctor->status, "this host").text,
                           doctor_advise_restart(doctor).text);
         }
-        json_object_foreach(json_object_get(kept, "obstacles"), node, obstacle)
-        {
-            if (json_is_string(obstacle))
-                judge_obstacle(name, node, json_string_value(obstacle), line);
-        }
+        EACH_ENTRY (node, &kept->obstacles)
+            if (node->text != NULL)
+                judge_obstacle(name, node->name, node->text, line);
     }
 }
 

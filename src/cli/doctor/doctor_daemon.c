@@ -72,16 +72,16 @@ void doctor_daemon(const struct doctor *doctor, struct doctor_line *line)
     struct problems problems;
     const json_t *sentences;
 
-    if (doctor->facts == NULL) {
+    if (!doctor->status->is_known) {
         say_no_daemon(doctor, line);
         return;
     }
-    problems_find(doctor->facts, &problems);
+    problems_judge(doctor->status, &problems);
     sentences = problems.status == STATUS_CRITICAL ? problems.critical : problems.warnings;
     if (problems.status == STATUS_OK) {
         doctor_say(line, DOCTOR_OK, DAEMON " %s has been running for %s, status OK",
-                   facts_text_or(doctor->facts, "version", "?"),
-                   duration_from_ms(facts_number(doctor->facts, "uptime_ms")).text);
+                   snapshot_or(doctor->status->version, "?"),
+                   duration_from_ms(doctor->status->uptime_ms).text);
     } else {
         const char *sentence = facts_text(json_array_get(sentences, 0), "text");
 
@@ -95,37 +95,26 @@ void doctor_daemon(const struct doctor *doctor, struct doctor_line *line)
 /* Has the daemon this VIP with these addresses? */
 static bool daemon_has_vip(const struct doctor *doctor, const struct conf_vip *vip)
 {
-    const json_t *item;
-    size_t i;
+    const struct snapshot_list *addresses = &snapshot_vip(doctor->status, vip->name)->addresses;
+    bool same = addresses->total == vip->address_count;
+    char text[CONF_ADDRESS_TEXT];
 
-    json_array_foreach(json_object_get(doctor->facts, "vips"), i, item)
-    {
-        const json_t *addresses = json_object_get(item, "addresses");
-        char text[CONF_ADDRESS_TEXT];
-        unsigned same = 0;
-
-        if (!facts_is(item, "name", vip->name))
-            continue;
-        for (unsigned j = 0; j < vip->address_count; j++) {
-            const struct conf_address *own = &doctor->conf.addresses[vip->address_first + j];
-            const char *theirs = json_string_value(json_array_get(addresses, j));
-
-            same += theirs != NULL && strcmp(theirs, conf_address_text(own, true, text)) == 0;
-        }
-        return same == vip->address_count && json_array_size(addresses) == same;
-    }
-    return false;
+    for (size_t i = 0; same && i < addresses->count; i++)
+        same = snapshot_is(
+            addresses->items[i],
+            conf_address_text(&doctor->conf.addresses[vip->address_first + i], true, text));
+    return same;
 }
 
 /* The file may have been changed since the daemon read it. */
 static bool file_is_what_runs(const struct doctor *doctor)
 {
     const struct conf *conf = &doctor->conf;
-    bool same = json_array_size(json_object_get(doctor->facts, "nodes")) == conf->node_count &&
-                json_array_size(json_object_get(doctor->facts, "vips")) == conf->vip_count;
+    bool same = doctor->status->nodes_count == conf->node_count &&
+                doctor->status->vips_count == conf->vip_count;
 
     for (unsigned i = 0; same && i < conf->node_count; i++)
-        same = doctor_node_facts(doctor, conf->nodes[i].name) != NULL;
+        same = snapshot_node(doctor->status, conf->nodes[i].name)->is_known;
     for (unsigned i = 0; same && i < conf->vip_count; i++)
         same = daemon_has_vip(doctor, &conf->vips[i]);
     return same;
@@ -133,21 +122,17 @@ static bool file_is_what_runs(const struct doctor *doctor)
 
 void doctor_agreement(const struct doctor *doctor, struct doctor_line *line)
 {
-    const char *version = facts_text_or(doctor->facts, "version", VG_VERSION);
-    const json_t *node;
+    const char *version = snapshot_or(doctor->status->version, VG_VERSION);
     unsigned same = 0;
-    size_t i;
 
-    json_array_foreach(json_object_get(doctor->facts, "nodes"), i, node)
-    {
-        same += facts_is(node, "config", "same") && !facts_is_true(node, "self");
-        if (!facts_is(node, "config", "differs"))
+    EACH_NODE (node, doctor->status) {
+        same += node->config == CONFIG_IS_SAME && !node->self;
+        if (node->config != CONFIG_IS_DIFFERS)
             continue;
-        doctor_say(line, DOCTOR_WARN, "%s has a different configuration",
-                   facts_text_or(node, "name", "?"));
+        doctor_say(line, DOCTOR_WARN, "%s has a different configuration", node->name);
         doctor_remedy(
             line, "Compare 'vipgossipd -t -v' on both, correct %s where it is wrong, and %s",
-            advice_configuration(doctor->facts), advice_apply(doctor->facts, "that node").text);
+            advice_configuration(doctor->status), advice_apply(doctor->status, "that node").text);
     }
     if (!file_is_what_runs(doctor)) {
         doctor_say(line, DOCTOR_WARN,
@@ -158,7 +143,7 @@ void doctor_agreement(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_WARN, DAEMON " is version %s, but this command is " VG_VERSION,
                    version);
         doctor_remedy(line, "To run the installed version, %s",
-                      advice_restart(doctor->facts, "this host").text);
+                      advice_restart(doctor->status, "this host").text);
     }
     doctor_say(line, DOCTOR_OK, "%s is in effect, and %u other node%s the same configuration",
                doctor->source, same, same == 1 ? " has" : "s have");

@@ -64,7 +64,7 @@ void doctor_capabilities(const struct doctor *doctor, struct doctor_line *line)
 
     if (doctor_is_witness(doctor)) {
         doctor_say(line, DOCTOR_OK, "a witness needs no capabilities");
-    } else if (doctor->facts != NULL) {
+    } else if (doctor->status->is_known) {
         doctor_say(line, DOCTOR_OK,
                    "vipgossipd is running, so it has CAP_NET_ADMIN and CAP_NET_RAW");
     } else if (bounds == 0) {
@@ -80,7 +80,7 @@ void doctor_capabilities(const struct doctor *doctor, struct doctor_line *line)
     } else {
         doctor_say(line, DOCTOR_WARN, "this user lacks %s, which vipgossipd needs", missing(own));
         doctor_remedy(line, "%s",
-                      doctor_is_container(doctor)
+                      doctor->status->container
                           ? "Run the container as root, without --user"
                           : "Start vipgossipd as root, or from its systemd unit");
     }
@@ -94,7 +94,7 @@ struct limit {
 
 static void advise_limit(const struct doctor *doctor, struct limit limit, struct doctor_line *line)
 {
-    if (doctor_is_container(doctor))
+    if (doctor->status->container)
         doctor_remedy(line, "Recreate the container with '%s'", limit.in_container);
     else
         doctor_remedy(line, "Set %s with 'systemctl edit vipgossipd', then %s", limit.in_unit,

@@ -31,7 +31,7 @@ static void say_no_interface(const struct doctor *doctor, const struct conf_vip 
                conf_address_text(&doctor->conf.addresses[vip->address_first], false, text));
     doctor_remedy(line, "Give this host an address in that network, or set %s%s",
                   advise_interface(doctor, "eth0").text,
-                  doctor_is_environment(doctor) ? "" : ", or leave this node out of its `nodes`");
+                  doctor->status->environment ? "" : ", or leave this node out of its `nodes`");
 }
 
 /* What an interface is a port of, or NULL. */
@@ -136,7 +136,7 @@ static void look_at_link(const struct doctor *doctor, const char *name, struct d
     if (link == NULL) {
         doctor_say(line, DOCTOR_FAIL, "there is no interface %s", name);
         doctor_remedy(line, "Correct the interface in %s ('ip link' lists them)",
-                      advice_configuration(doctor_deployment(doctor)));
+                      advice_configuration(doctor->status));
     } else if (!link->up) {
         doctor_say(line, DOCTOR_FAIL, "%s is down", name);
         doctor_remedy(line, "Run 'ip link set %s up'", name);
@@ -314,7 +314,7 @@ static void say_own(const struct doctor *doctor, const struct kernel_address *ad
     char text[CONF_ADDRESS_TEXT];
 
     (void)conf_address_text(&address->address, true, text);
-    if (doctor->facts != NULL || doctor->socket_error == EACCES) {
+    if (doctor->status->is_known || doctor->socket_error == EACCES) {
         doctor_say(line, DOCTOR_OK, "%s is on %s, held by vipgossipd", text, interface);
     } else if (address->valid_s == UINT32_MAX) {
         doctor_say(line, DOCTOR_WARN, "%s was left on %s by a vipgossipd that was killed", text,

@@ -2,8 +2,6 @@
 /* Of the doctor: what keeps a virtual MAC address (the key `mac`) from working. */
 #include "doctor.h"
 
-#include "shared/facts.h"
-
 #include <string.h>
 
 /* By the beginning of DMI's sys_vendor. */
@@ -25,15 +23,7 @@ static const struct {
 /* Has a standby reached the VIP? It probes the virtual MAC address. */
 static bool is_verified(const struct doctor *doctor, const struct conf_vip *vip)
 {
-    const json_t *item;
-    size_t i;
-
-    json_array_foreach(json_object_get(doctor->facts, "vips"), i, item)
-    {
-        if (facts_is(item, "name", vip->name))
-            return json_array_size(json_object_get(item, "verified_by")) > 0;
-    }
-    return false;
+    return snapshot_vip(doctor->status, vip->name)->verified_by.count > 0;
 }
 
 static void check_interface(const struct doctor *doctor, const struct conf_vip *vip,

@@ -26,10 +26,11 @@ static void first_address(const struct doctor *doctor, const char *name,
         (void)conf_address_text(&doctor->conf.nodes[index].addresses[0], false, text);
 }
 
-static void say_dead(const struct doctor *doctor, const json_t *node, struct doctor_line *line)
+static void say_dead(const struct doctor *doctor, const struct snapshot_node *node,
+                     struct doctor_line *line)
 {
-    const char *name = facts_text_or(node, "name", "?");
-    const int64_t heard_ms = facts_number(node, "last_heard_ms");
+    const char *name = node->name;
+    const int64_t heard_ms = node->last_heard_ms;
     char address[CONF_ADDRESS_TEXT];
 
     first_address(doctor, name, address);
@@ -44,10 +45,10 @@ static void say_dead(const struct doctor *doctor, const json_t *node, struct doc
         name, (unsigned)doctor->conf.port, address);
 }
 
-static void say_half_heard(const struct doctor *doctor, const json_t *node, enum peer_path path,
-                           struct doctor_line *line)
+static void say_half_heard(const struct doctor *doctor, const struct snapshot_node *node,
+                           enum peer_path path, struct doctor_line *line)
 {
-    const char *name = facts_text_or(node, "name", "?");
+    const char *name = node->name;
     const unsigned port = doctor->conf.port;
     char address[CONF_ADDRESS_TEXT];
 
@@ -79,11 +80,11 @@ static void say_half_heard(const struct doctor *doctor, const json_t *node, enum
     }
 }
 
-static void look_at_peer(const struct doctor *doctor, const json_t *node, struct doctor_line *line)
+static void look_at_peer(const struct doctor *doctor, const struct snapshot_node *node,
+                         struct doctor_line *line)
 {
-    const char *name = facts_text_or(node, "name", "?");
+    const char *name = node->name;
     const enum peer_state state = peer_state(node);
-    const json_t *loss = json_object_get(node, "loss_percent");
 
     if (state == PEER_OTHER_KEY) {
         doctor_say(line, DOCTOR_FAIL, "%s has a different cluster key", name);
@@ -93,16 +94,16 @@ static void look_at_peer(const struct doctor *doctor, const json_t *node, struct
         doctor_remedy(line, "Give both nodes the same cluster name; 'vipgossip status' shows how");
     } else if (state == PEER_CRASHED) {
         doctor_say(line, DOCTOR_WARN, "vipgossipd crashed on %s", name);
-        doctor_remedy(line, "To find the cause, %s", advice_log(doctor->facts, name).text);
+        doctor_remedy(line, "To find the cause, %s", advice_log(doctor->status, name).text);
     } else if (state == PEER_LEFT) {
         doctor_say(line, DOCTOR_OK, "%s was shut down cleanly", name);
     } else if (state != PEER_ALIVE) {
         say_dead(doctor, node, line);
     } else if (peer_path(node) != PEER_PATH_BOTH) {
         say_half_heard(doctor, node, peer_path(node), line);
-    } else if (json_is_number(loss) && json_number_value(loss) > LOSS_WORTH_A_WORD) {
-        doctor_say(line, DOCTOR_WARN, "%.0f %% of the packets from %s are lost",
-                   json_number_value(loss), name);
+    } else if (node->loss_percent > LOSS_WORTH_A_WORD) {
+        doctor_say(line, DOCTOR_WARN, "%.0f %% of the packets from %s are lost", node->loss_percent,
+                   name);
         doctor_remedy(
             line, "Check the link with 'ip -s link' on both nodes, and with 'ping -f -c 1000 %s'",
             name);
@@ -113,12 +114,8 @@ static void look_at_peer(const struct doctor *doctor, const json_t *node, struct
 
 void doctor_peers(const struct doctor *doctor, struct doctor_line *line)
 {
-    const json_t *node;
-    size_t i;
-
-    json_array_foreach(json_object_get(doctor->facts, "nodes"), i, node)
-    {
-        if (!facts_is_true(node, "self"))
+    EACH_NODE (node, doctor->status) {
+        if (!node->self)
             look_at_peer(doctor, node, line);
     }
     if (line->detail[0] == '\0')
@@ -126,7 +123,7 @@ void doctor_peers(const struct doctor *doctor, struct doctor_line *line)
 }
 
 struct target {
-    const json_t *deployment;
+    const struct snapshot *deployment;
     const char *name;
     unsigned port;
     char address[CONF_ADDRESS_TEXT];
@@ -202,12 +199,12 @@ void doctor_reachable(const struct doctor *doctor, struct doctor_line *line)
 
     for (int i = 0; i < conf->node_count; i++) {
         const struct conf_node *node = &conf->nodes[i];
-        struct target target = {
-            .deployment = doctor_deployment(doctor),
-            .name = node->name,
-            .port = conf->port,
-            .is_expected = doctor->facts != NULL &&
-                           !facts_is(doctor_node_facts(doctor, node->name), "state", "left")};
+        struct target target = {.deployment = doctor->status,
+                                .name = node->name,
+                                .port = conf->port,
+                                .is_expected = doctor->status->is_known &&
+                                               snapshot_node(doctor->status, node->name)->state !=
+                                                   NODE_IS_LEFT};
 
         if (i == doctor->self)
             continue;
@@ -294,16 +291,9 @@ static void name_answerer(const struct doctor *doctor, const uint8_t *mac, char 
 static bool are_all_of_nodes(const struct doctor *doctor, const struct conf_address *address)
 {
     const struct conf_vip *vip = doctor_find_vip(doctor, address);
-    const json_t *item;
-    size_t i;
+    const struct snapshot_vip *seen = snapshot_vip(doctor->status, vip != NULL ? vip->name : NULL);
 
-    json_array_foreach(json_object_get(doctor->facts, "vips"), i, item)
-    {
-        if (vip != NULL && facts_is(item, "name", vip->name))
-            return json_is_null(json_object_get(item, "conflict")) &&
-                   json_is_null(json_object_get(item, "answered_by"));
-    }
-    return false;
+    return seen->is_known && !seen->conflict.is_known && seen->answered_by == NULL;
 }
 
 /* Two who answer for an address; fewer: NULL. */

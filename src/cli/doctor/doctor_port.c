@@ -3,7 +3,6 @@
  * Of the doctor: the UDP port, here and on the other nodes.
  */
 #include "doctor.h"
-#include "shared/facts.h"
 #include "status/advice.h"
 
 #include <stdio.h>
@@ -79,7 +78,7 @@ static unsigned count_heard(const struct doctor *doctor)
 static void judge_strays(const struct doctor *doctor, struct doctor_line *line)
 {
     const struct doctor_wire *wire = &doctor->wire;
-    const json_t *deployment = doctor_deployment(doctor);
+    const struct snapshot *deployment = doctor->status;
     const bool is_here = wire->stray_count > count_heard(doctor);
     const unsigned port = doctor->conf.port;
     char name[CONF_NAME_MAX + 1];
@@ -90,7 +89,7 @@ static void judge_strays(const struct doctor *doctor, struct doctor_line *line)
         name_stray(doctor, &wire->strays[i], name);
         doctor_say(line, DOCTOR_FAIL, "%s sends heartbeats to port %u, but %s has port %u", name,
                    theirs, doctor->source, port);
-        if (doctor_is_environment(doctor))
+        if (doctor->status->environment)
             doctor_remedy(line, "Set VIPGOSSIP_PORT=%u, then %s", is_here ? theirs : port,
                           advice_apply(deployment, is_here ? "this host" : name).text);
         else if (is_here)
@@ -112,7 +111,7 @@ void doctor_port(const struct doctor *doctor, struct doctor_line *line)
     judge_strays(doctor, line);
     if (inode == 0)
         inode = find_port_in(doctor, "/proc/net/udp6");
-    if (inode == 0 && doctor->facts == NULL) {
+    if (inode == 0 && !doctor->status->is_known) {
         doctor_say(line, DOCTOR_OK, "UDP port %u is free", port);
         return;
     }
@@ -126,7 +125,7 @@ void doctor_port(const struct doctor *doctor, struct doctor_line *line)
     }
     pid = doctor_find_socket(doctor, inode, name);
     if (strncmp(name, "vipgossip", strlen("vipgossip")) == 0 ||
-        (pid == 0 && doctor->facts != NULL)) {
+        (pid == 0 && doctor->status->is_known)) {
         doctor_say(line, DOCTOR_OK, "UDP port %u is in use by " DAEMON, port);
         return;
     }

@@ -4,7 +4,6 @@
  */
 #include "conf/key.h"
 #include "doctor.h"
-#include "shared/facts.h"
 #include "status/problems.h"
 
 #include <errno.h>
@@ -28,7 +27,7 @@ static void look_as_daemon(const struct doctor *doctor, const char *subject, con
         why = "permission denied for user " DOCTOR_UNIT_USER;
     if (why == NULL)
         return;
-    doctor_say(line, doctor->facts != NULL ? DOCTOR_WARN : DOCTOR_FAIL,
+    doctor_say(line, doctor->status->is_known ? DOCTOR_WARN : DOCTOR_FAIL,
                "%s: vipgossipd cannot run %s: %s", subject, path, why);
     doctor_remedy(line, "Run 'install -m 755 %s /usr/local/bin/', and configure that copy", path);
 }
@@ -60,7 +59,7 @@ static void say_denied(const struct doctor *doctor, const char *subject, const c
     struct stat status;
 
     doctor_say(line, DOCTOR_FAIL, "%s: " DENIED "%s", subject, path);
-    if (doctor_is_container(doctor))
+    if (doctor->status->container)
         doctor_remedy(
             line,
             "Recreate the container with '--group-add GID', where GID is the group of the socket");
@@ -84,15 +83,15 @@ static void look_at_socket(const struct doctor *doctor, const char *subject, con
 
     if (stat(path, &status) < 0 || !S_ISSOCK(status.st_mode)) {
         doctor_say(line, DOCTOR_WARN, "%s: there is no socket at %s", subject, path);
-        if (doctor_is_container(doctor))
+        if (doctor->status->container)
             doctor_remedy(line, "Recreate the container with '-v %s:%s'", path, path);
         else
             doctor_remedy(line, "Start the service that provides it, or correct the path");
     } else if (why != NULL) {
-        doctor_say(line, doctor->facts != NULL ? DOCTOR_WARN : DOCTOR_FAIL,
+        doctor_say(line, doctor->status->is_known ? DOCTOR_WARN : DOCTOR_FAIL,
                    "%s: vipgossipd cannot reach %s: %s", subject, path, why);
         doctor_remedy(line, "Move the socket below /run");
-    } else if (doctor->facts == NULL && doctor_unit_user(doctor, &user) &&
+    } else if (!doctor->status->is_known && doctor_unit_user(doctor, &user) &&
                !doctor_may(&status, &user, 2) && !is_for_a_group(&status)) {
         say_denied(doctor, subject, path, line);
     }
@@ -195,10 +194,11 @@ static const char *signalled(const struct doctor *doctor, const struct conf_chec
     return words->count > 2 ? conf_word(&doctor->conf, words, words->count - 1U) : "NAME";
 }
 
-static void say_failed(const struct doctor *doctor, const json_t *item, struct doctor_line *line)
+static void say_failed(const struct doctor *doctor, const struct snapshot_check *item,
+                       struct doctor_line *line)
 {
-    const char *name = facts_text_or(item, "name", "?");
-    const char *detail = facts_text_or(item, "detail", "it has not run yet");
+    const char *name = item->name;
+    const char *detail = snapshot_or(item->detail, "it has not run yet");
     const struct conf_check *check = find_check(doctor, name);
     char subject[CONF_NAME_MAX + 8];
 
@@ -218,7 +218,7 @@ static void say_failed(const struct doctor *doctor, const json_t *item, struct d
     } else if (is_hidden_process(doctor, check)) {
         doctor_say(line, DOCTOR_FAIL, "%s: %s for vipgossipd, although the process is running",
                    subject, detail);
-        if (doctor_is_container(doctor))
+        if (doctor->status->container)
             doctor_remedy(line, "Recreate the container with '--pid host'");
         else
             doctor_remedy(line,
@@ -233,17 +233,14 @@ static void say_failed(const struct doctor *doctor, const json_t *item, struct d
 
 void doctor_checks(const struct doctor *doctor, struct doctor_line *line)
 {
-    const json_t *checks = json_object_get(doctor->facts, "checks");
-    const json_t *item;
     unsigned ok = 0;
-    size_t i;
 
-    json_array_foreach(checks, i, item)
-    {
-        if (facts_is_true(item, "ok") || problems_is_idle_role(item))
+    EACH_CHECK (item, doctor->status) {
+
+        if (item->ok == TRUTH_YES || problems_is_idle_role(item))
             ok++;
-        else if (json_is_false(json_object_get(item, "ok")))
+        else if (item->ok == TRUTH_NO)
             say_failed(doctor, item, line);
     }
-    doctor_say(line, DOCTOR_OK, "%u of %u passing", ok, (unsigned)json_array_size(checks));
+    doctor_say(line, DOCTOR_OK, "%u of %u passing", ok, (unsigned)doctor->status->checks_count);
 }

@@ -4,7 +4,6 @@
  * another way. It is told from a host that has the VIP by addresses that nobody has.
  */
 #include "doctor.h"
-#include "shared/facts.h"
 
 #include <string.h>
 #include <sys/socket.h>
@@ -56,17 +55,9 @@ static void choose(struct doctor *doctor, const struct conf_address *vip)
 /* The MAC address of the host outside the cluster that uses it, or NULL. */
 static const char *stranger(const struct doctor *doctor, const struct conf_vip *vip)
 {
-    const json_t *item;
-    size_t i;
+    const struct snapshot_conflict *conflict = &snapshot_vip(doctor->status, vip->name)->conflict;
 
-    json_array_foreach(json_object_get(doctor->facts, "vips"), i, item)
-    {
-        const json_t *conflict = json_object_get(item, "conflict");
-
-        if (facts_is(item, "name", vip->name) && facts_text(conflict, "node") == NULL)
-            return facts_text(conflict, "mac");
-    }
-    return NULL;
+    return conflict->is_known && conflict->node == NULL ? conflict->mac : NULL;
 }
 
 const struct conf_address *doctor_proxy_choose(struct doctor *doctor)

@@ -4,7 +4,6 @@
  * them, so polkit has to know a rule.
  */
 #include "doctor.h"
-#include "shared/facts.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -89,15 +88,7 @@ static bool has_polkit_without_rules(const struct doctor *doctor)
 /* Has the daemon started the units of this VIP? Then it may, whatever the files say. */
 static bool has_started(const struct doctor *doctor, const char *vip)
 {
-    const json_t *item;
-    size_t i;
-
-    json_array_foreach(json_object_get(doctor->facts, "vips"), i, item)
-    {
-        if (facts_is(item, "name", vip))
-            return facts_is(json_object_get(item, "service"), "state", "started");
-    }
-    return false;
+    return snapshot_is(snapshot_vip(doctor->status, vip)->service.state, "started");
 }
 
 /* The units that no rule names, as a list in JavaScript. */

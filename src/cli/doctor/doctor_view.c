@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
 #include "doctor.h"
-#include "shared/facts.h"
 
 #include <linux/rtnetlink.h>
 #include <stdio.h>
@@ -115,24 +114,11 @@ const struct conf_vip *doctor_find_vip(const struct doctor *doctor,
     return NULL;
 }
 
-const json_t *doctor_node_facts(const struct doctor *doctor, const char *name)
-{
-    const json_t *node;
-    size_t i;
-
-    json_array_foreach(json_object_get(doctor->facts, "nodes"), i, node)
-    {
-        if (facts_is(node, "name", name))
-            return node;
-    }
-    return NULL;
-}
-
 bool doctor_is_heard(const struct doctor *doctor, const char *name)
 {
-    const json_t *node = doctor_node_facts(doctor, name);
+    const struct snapshot_node *node = snapshot_node(doctor->status, name);
 
-    return facts_is(node, "state", "alive") && facts_is(node, "path", "direct");
+    return node->state == NODE_IS_ALIVE && snapshot_is(node->path, "direct");
 }
 
 void doctor_sysctl_name(const char *interface, char name[static 16])

@@ -541,7 +541,7 @@ void doctor_wire_ask(struct doctor *doctor)
     ask_for_self(&session);
     ask_for_peers(&session, true);
     ask_for_vips(&session);
-    if (doctor->facts != NULL)
+    if (doctor->status->is_known)
         step_ms = REPEAT_BESIDE_DAEMON_MS * (session.probe_count / PROBES_OFTEN_MAX + 1);
     end_ms = start_ms + (doctor->wire.listened ? LISTEN_MS : UNPRIVILEGED_MS);
     wait_until(&session, start_ms + REPEAT_MS);

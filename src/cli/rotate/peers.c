@@ -11,11 +11,6 @@
 #define FIRST_ROUND_MS 125
 #define LAST_ROUND_MS  1000
 
-static const char *name_of(const json_t *node)
-{
-    return facts_text_or(node, "name", "?");
-}
-
 /* Does the daemon run with the keys of the file? Otherwise its probes prove nothing. */
 static bool has_same_keys(const struct keytext *keys, const json_t *answer)
 {
@@ -25,15 +20,10 @@ static bool has_same_keys(const struct keytext *keys, const json_t *answer)
            facts_number(ids, CONTROL_KEY_SECOND) == keyring_key_id(keys->keys[1]);
 }
 
-static bool is_complete(const json_t *facts, const json_t *replies)
+static bool is_complete(const struct snapshot *facts, const json_t *replies)
 {
-    const json_t *node;
-    size_t i;
-
-    json_array_foreach(json_object_get(facts, "nodes"), i, node)
-    {
-        if (!facts_is_true(node, "self") && peer_is_live(node) &&
-            facts_text(replies, name_of(node)) == NULL)
+    EACH_NODE (node, facts) {
+        if (!node->self && peer_is_live(node) && facts_text(replies, node->name) == NULL)
             return false;
     }
     return true;
@@ -76,10 +66,11 @@ static int probe(const struct peers_check *check, json_t *replies)
 }
 
 /* Says what is wrong with the node, if anything. */
-static bool is_ready(const struct peers_check *check, const json_t *node, const json_t *replies)
+static bool is_ready(const struct peers_check *check, const struct snapshot_node *node,
+                     const json_t *replies)
 {
     FILE *err = check->invocation->streams.err;
-    const char *name = name_of(node);
+    const char *name = node->name;
     const char *uses = facts_text(replies, name);
 
     if (uses == NULL && !peer_is_live(node))
@@ -117,12 +108,9 @@ static bool is_ready(const struct peers_check *check, const json_t *node, const 
 int peers_check(const struct peers_check *check)
 {
     json_t *replies;
-    const json_t *nodes;
-    const json_t *node;
-    size_t i;
     int code;
 
-    if (facts_is(check->facts, "version", "0.1.0")) {
+    if (snapshot_is(check->facts->version, "0.1.0")) {
         (void)fprintf(check->invocation->streams.err,
                       "vipgossip: the running vipgossipd 0.1.0 cannot probe the keys of the other "
                       "nodes\n  Fix: restart vipgossipd to finish its upgrade, or use --force\n");
@@ -130,10 +118,10 @@ int peers_check(const struct peers_check *check)
     }
     replies = json_object();
     code = probe(check, replies);
-    nodes = code == CLI_DONE ? json_object_get(check->facts, "nodes") : NULL;
-    json_array_foreach(nodes, i, node)
-    {
-        if (!facts_is_true(node, "self") && !is_ready(check, node, replies))
+    const bool is_probed = code == CLI_DONE;
+
+    EACH_NODE (node, check->facts) {
+        if (is_probed && !node->self && !is_ready(check, node, replies))
             code = CLI_REFUSED;
     }
     json_decref(replies);

@@ -6,8 +6,7 @@
 #include "keytext.h"
 
 #include "shared/invocation.h"
-
-#include <jansson.h>
+#include "status/snapshot.h"
 
 enum peers_need {
     PEERS_ACCEPT_SECOND, /* before the second key is used */
@@ -16,7 +15,7 @@ enum peers_need {
 
 struct peers_check {
     const struct invocation *invocation;
-    const json_t *facts;
+    const struct snapshot *facts;
     const struct keytext *keys; /* what the key file holds now */
     enum peers_need need;
 };

@@ -13,7 +13,6 @@
 #include "doctor/command.h"
 #include "ipc/control.h"
 #include "launch/reader.h"
-#include "shared/facts.h"
 #include "shared/query.h"
 
 #include <errno.h>
@@ -27,7 +26,7 @@
 struct rotation {
     struct invocation invocation; /* with the socket of the configuration */
     struct conf conf;
-    json_t *facts;
+    struct snapshot *facts;
     struct keyfile file;
     struct keytext input;
     struct keytext before;
@@ -169,17 +168,22 @@ static int find_daemon(struct rotation *self)
 
     if (is_read && !self->invocation.socket_is_given)
         self->invocation.socket = self->conf.control_socket;
-    const int code = query_daemon(&self->invocation, CONTROL_STATUS, &self->facts);
+    json_t *json = NULL;
+    const int code = query_daemon(&self->invocation, CONTROL_STATUS, &json);
     if (code != CLI_DONE)
         return code;
-    if (!is_file || facts_is_true(self->facts, "environment"))
+    self->facts = snapshot_parse(json);
+    json_decref(json);
+    if (self->facts == NULL)
+        return refuse(self, "out of memory");
+    if (!is_file || self->facts->environment)
         return refuse(self, "vipgossipd is configured by environment variables, and cannot reload "
                             "its key\n"
                             "  Fix: recreate the containers three times, one at a time, with the "
                             "keys OLD,NEW, then NEW,OLD, then NEW; see " MANUAL);
     if (!is_read)
         return refuse(self, "%s", error.text);
-    if (!facts_is(self->facts, "key_file", self->conf.key_file))
+    if (!snapshot_is(self->facts->key_file, self->conf.key_file))
         return refuse(self,
                       "the daemon does not use %s, the key_file of %s\n"
                       "  Fix: run 'vipgossip reload', or pass its configuration with -c",
@@ -301,7 +305,7 @@ int rotate_command(const struct invocation *invocation)
         code = find_daemon(&self);
     if (code == CLI_DONE)
         code = run_phase(&self, phase);
-    json_decref(self.facts);
+    snapshot_free(self.facts);
     sodium_memzero(&self, sizeof(self));
     return code;
 }

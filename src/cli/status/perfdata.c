@@ -21,19 +21,18 @@ static void print_count(FILE *out, const char *what, size_t count, size_t all)
     (void)fprintf(out, "%zu;;;0;%zu", count, all);
 }
 
-static void print_node(FILE *out, const json_t *node)
+static void print_node(FILE *out, const struct snapshot_node *node)
 {
-    const char *name = facts_text_or(node, "name", "?");
-    const json_t *loss = json_object_get(node, "loss_percent");
-    const int64_t rtt_us = facts_number(node, "rtt_us");
+    const char *name = node->name;
+    const int64_t rtt_us = node->rtt_us;
 
     if (rtt_us != FACTS_UNKNOWN) {
         print_label(out, name, "rtt");
         (void)fprintf(out, "%gs;;;0", (double)rtt_us / 1e6);
     }
-    if (json_is_number(loss)) {
+    if (node->loss_percent >= 0) {
         print_label(out, name, "loss");
-        (void)fprintf(out, "%g%%;;;0;100", json_number_value(loss));
+        (void)fprintf(out, "%g%%;;;0;100", node->loss_percent);
     }
 }
 
@@ -43,34 +42,24 @@ void perfdata_print_text(const char *text, FILE *out)
         (void)(*text == '|' ? fputs("\u00a6", out) : fputc(*text, out));
 }
 
-void perfdata_print(const json_t *facts, FILE *out)
+void perfdata_print(const struct snapshot *facts, FILE *out)
 {
-    const json_t *vips = json_object_get(facts, "vips");
-    const json_t *nodes = json_object_get(facts, "nodes");
-    const int64_t takeovers = facts_number(json_object_get(facts, "counters"), "takeovers");
-    const json_t *item;
+    const int64_t takeovers = facts->counters.takeovers;
     size_t held = 0;
     size_t alive = 0;
-    size_t i;
 
-    json_array_foreach(vips, i, item)
-    {
-        held += facts_text(item, "holder") != NULL;
-    }
-    json_array_foreach(nodes, i, item)
-    {
-        alive += facts_is(item, "state", "alive");
-    }
+    EACH_VIP (vip, facts)
+        held += vip->holder != NULL;
+    EACH_NODE (node, facts)
+        alive += node->state == NODE_IS_ALIVE;
     (void)fputc('|', out);
-    print_count(out, "VIPs held", held, json_array_size(vips));
-    print_count(out, "nodes alive", alive, json_array_size(nodes));
+    print_count(out, "VIPs held", held, facts->vips_count);
+    print_count(out, "nodes alive", alive, facts->nodes_count);
     if (takeovers != FACTS_UNKNOWN) {
         print_label(out, "", "takeovers");
         (void)fprintf(out, "%lldc", (long long)takeovers);
     }
-    json_array_foreach(nodes, i, item)
-    {
-        print_node(out, item);
-    }
+    EACH_NODE (node, facts)
+        print_node(out, node);
     (void)fputc('\n', out);
 }

@@ -5,12 +5,13 @@
 #ifndef PERFDATA_H
 #define PERFDATA_H
 
-#include <jansson.h>
+#include "status/snapshot.h"
+
 #include <stdio.h>
 
 /* One line that begins with '|'. Such a line may stand behind the text of a plugin. What is not
  * known is left out. */
-void perfdata_print(const json_t *facts, FILE *out);
+void perfdata_print(const struct snapshot *facts, FILE *out);
 
 /* Prints the text that precedes it, with a broken bar for each "|": monitoring systems take all
  * that follows the first "|" for performance data. */

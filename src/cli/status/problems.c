@@ -4,7 +4,6 @@
 #include "problems_cause.h"
 #include "problems_view.h"
 #include "shared/duration.h"
-#include "shared/facts.h"
 #include "status/refusal.h"
 
 #include <assert.h>
@@ -27,9 +26,9 @@ static_assert(sizeof(status_names) / sizeof(status_names[0]) == STATUS_COUNT, "a
 static bool judge_waiting(const struct view *view);
 static void judge_twin(const struct view *view);
 static void judge_mute(const struct view *view);
-static void judge_check(const struct view *view, const json_t *check);
-static void judge_swarm(const struct view *view, const json_t *split);
-static void judge_reload(const struct view *view, const json_t *reload);
+static void judge_check(const struct view *view, const struct snapshot_check *check);
+static void judge_swarm(const struct view *view, const struct snapshot_list *split);
+static void judge_reload(const struct view *view, const struct snapshot_outcome *reload);
 
 const char *problems_status_name(enum status status)
 {
@@ -37,19 +36,23 @@ const char *problems_status_name(enum status status)
     return status_names[status];
 }
 
-void problems_find(const json_t *facts, struct problems *ret)
+void problems_find(const json_t *json, struct problems *ret)
+{
+    struct snapshot *facts = snapshot_parse(json);
+
+    *ret = (struct problems){.status = STATUS_UNKNOWN};
+    if (facts != NULL)
+        problems_judge(facts, ret);
+    snapshot_free(facts);
+}
+
+void problems_judge(const struct snapshot *facts, struct problems *ret)
 {
     struct view view = {
         .facts = facts,
-        .self = facts_text_or(facts, "node", "this node"),
-        .interval_ms = facts_number(facts, "interval_ms"),
-        .starting = facts_is_true(facts, "starting"),
-        .mute = facts_is_true(facts, "mute"),
-        .checker_lost = facts_is_true(facts, "checker_lost"),
+        .self = snapshot_or(facts->node, "this node"),
         .problems = ret,
     };
-    const json_t *item;
-    size_t i;
 
     *ret = (struct problems){
         .status = STATUS_OK,
@@ -61,50 +64,34 @@ void problems_find(const json_t *facts, struct problems *ret)
     problems_find_cause(&view);
     judge_mute(&view);
     problems_say_cause(&view);
-    json_array_foreach(json_object_get(facts, "vips"), i, item)
-    {
-        problems_find_vip(&view, item);
-    }
+    EACH_VIP (vip, facts)
+        problems_find_vip(&view, vip);
     problems_say_doubled(&view);
-    json_array_foreach(json_object_get(facts, "nodes"), i, item)
-    {
-        problems_find_node(&view, item);
-    }
-    json_array_foreach(json_object_get(facts, "refuses"), i, item)
-    {
-        const struct refusal_text text = refusal_of_other(facts, item);
+    EACH_NODE (node, facts)
+        problems_find_node(&view, node);
+    for (size_t i = 0; i < facts->refuses_count; i++) {
+        const struct refusal_text text = refusal_of_other(facts, &facts->refuses[i]);
 
         problems_add(&view, WARNING("join_refused"), "%s", text.problem);
         problems_remedy(&view, "%s", text.remedy);
     }
     problems_find_files(&view);
-    json_array_foreach(json_object_get(facts, "checks"), i, item)
-    {
-        judge_check(&view, item);
-    }
-    if (view.checker_lost) {
-        problems_add(&view, WARNING("checker_lost"),
-                     "checks no longer run on %s; their last results still count", view.self);
-        problems_remedy(&view, "%s", advice_restart(facts, view.self).text);
-    }
-    judge_swarm(&view, json_object_get(facts, "swarm_split"));
-    judge_reload(&view, json_object_get(facts, "reload"));
+    EACH_CHECK (check, facts)
+        judge_check(&view, check);
+    judge_swarm(&view, &facts->swarm_split);
+    judge_reload(&view, &facts->reload);
 }
 
 /* Nobody hears this node, and it may not know who has a VIP. */
 static void judge_mute(const struct view *view)
 {
     enum status status = STATUS_WARNING;
-    const json_t *vip;
-    size_t i;
 
-    json_array_foreach(json_object_get(view->facts, "vips"), i, vip)
-    {
-        if (facts_text(vip, "answered_by") != NULL ||
-            json_is_object(json_object_get(vip, "conflict")))
+    EACH_VIP (vip, view->facts) {
+        if (vip->answered_by != NULL || vip->conflict.is_known)
             status = STATUS_CRITICAL;
     }
-    if (view->mute) {
+    if (view->facts->mute) {
         problems_add(view, PROBLEM(status, "cannot_send"), "%s cannot send heartbeats to any node",
                      view->self);
         problems_remedy(view,
@@ -116,12 +103,12 @@ static void judge_mute(const struct view *view)
 /* Does this node wait for an address of its own? */
 static bool judge_waiting(const struct view *view)
 {
-    const char *waits_for = facts_text(view->facts, "waits_for");
-    const char *node = facts_text(view->facts, "node");
+    const char *waits_for = view->facts->waits_for;
+    const char *node = view->facts->node;
 
     if (waits_for == NULL)
         return false;
-    if (facts_number(view->facts, "retry_ms") >= 0) {
+    if (view->facts->retry_ms >= 0) {
         judge_twin(view);
     } else {
         problems_add(view, WARNING("waiting_for_address"), "%s waits for %s",
@@ -132,11 +119,10 @@ static bool judge_waiting(const struct view *view)
         else
             problems_remedy(
                 view, "give this host such an address ('ip address'), or correct %s in %s and %s",
-                facts_is_true(view->facts, "open") ? "the VIP's address or `join`"
-                                                   : "the node's address",
+                view->facts->open ? "the VIP's address or `join`" : "the node's address",
                 advice_configuration(view->facts), advice_restart(view->facts, "this host").text);
     }
-    judge_reload(view, json_object_get(view->facts, "reload"));
+    judge_reload(view, &view->facts->reload);
     return true;
 }
 
@@ -145,7 +131,7 @@ static void judge_twin(const struct view *view)
 {
     problems_add(view, WARNING("duplicate_of_this_node"),
                  "another host runs as node %s too; this one stays idle and retries in %s",
-                 view->self, duration_from_ms(facts_number(view->facts, "retry_ms")).text);
+                 view->self, duration_from_ms(view->facts->retry_ms).text);
     problems_remedy(view,
                     "run 'vipgossip doctor' on this host to find the other one; give the clone its "
                     "own address and name, then %s",
@@ -179,25 +165,24 @@ void problems_deinit(struct problems *problems)
     *problems = (struct problems){.status = STATUS_UNKNOWN};
 }
 
-static void judge_check(const struct view *view, const json_t *check)
+static void judge_check(const struct view *view, const struct snapshot_check *check)
 {
-    const char *name = facts_text_or(check, "name", "?");
-    const char *detail = facts_text(check, "detail");
-    const int64_t heard_ms = facts_number(check, "heard_ms");
-    const int64_t patience_ms =
-        facts_number(check, "interval_ms") + facts_number(check, "timeout_ms") + STALE_MS;
+    const char *name = check->name;
+    const char *detail = check->detail;
+    const int64_t heard_ms = check->heard_ms;
+    const int64_t patience_ms = check->interval_ms + check->timeout_ms + STALE_MS;
 
-    if (facts_is_false(check, "ok") && detail == NULL) {
+    if (check->ok == TRUTH_NO && detail == NULL) {
         problems_add(view, WARNING("check_no_result"),
                      "check %s has had no result on %s since the start and counts as failed", name,
                      view->self);
         problems_remedy(view, "%s", advice_log(view->facts, view->self).text);
-    } else if (facts_is_false(check, "ok") && !problems_is_idle_role(check)) {
+    } else if (check->ok == TRUTH_NO && !problems_is_idle_role(check)) {
         problems_add(view, WARNING("check_failed"), "check %s failed on %s: %s", name, view->self,
                      detail);
         problems_remedy(view, "repair the checked service; the check recovers by itself");
     }
-    if (heard_ms > patience_ms && !view->checker_lost) {
+    if (heard_ms > patience_ms) {
         problems_add(view, WARNING("check_stale"),
                      "check %s has had no result on %s for %s; its last result still counts", name,
                      view->self, duration_from_ms(heard_ms).text);
@@ -207,11 +192,11 @@ static void judge_check(const struct view *view, const json_t *check)
 
 /* After a failed reload the file and the running configuration differ. Variables cannot change
  * under a process, so a refused reload leaves nothing to correct there. */
-static void judge_reload(const struct view *view, const json_t *reload)
+static void judge_reload(const struct view *view, const struct snapshot_outcome *reload)
 {
-    const char *error = facts_text(reload, "error");
+    const char *error = reload->error;
 
-    if (error != NULL && !advice_is_environment(view->facts)) {
+    if (error != NULL && !view->facts->environment) {
         problems_add(view, WARNING("reload_failed"),
                      "the last reload of %s failed; it still runs the previous configuration",
                      view->self);
@@ -220,10 +205,10 @@ static void judge_reload(const struct view *view, const json_t *reload)
 }
 
 /* Managers of one swarm are compared by the index of its log; those of two swarms cannot be. */
-static void judge_swarm(const struct view *view, const json_t *split)
+static void judge_swarm(const struct view *view, const struct snapshot_list *split)
 {
-    const char *one = json_string_value(json_array_get(split, 0));
-    const char *other = json_string_value(json_array_get(split, 1));
+    const char *one = split->items[0];
+    const char *other = split->items[1];
 
     if (one != NULL && other != NULL) {
         problems_add(view, WARNING("swarm_split"),

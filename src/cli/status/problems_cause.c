@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "problems_cause.h"
 
-#include "shared/facts.h"
 #include "status/peer.h"
 #include "status/refusal.h"
 
@@ -12,74 +11,44 @@
 struct silence {
     unsigned count; /* of nodes that should be heard */
     unsigned silent;
-    json_t *names; /* of all of them */
-    json_t *wrong_key;
-    json_t *other_cluster;
-    json_t *refuse; /* the port is closed there */
-    json_t *no_host;
+    struct snapshot_list names; /* of all of them */
+    struct snapshot_list wrong_key;
+    struct snapshot_list other_cluster;
+    struct snapshot_list refuse; /* the port is closed there */
 };
 
-static void note(struct silence *silence, const json_t *node)
+static void note(struct silence *silence, const struct snapshot_node *node)
 {
-    json_t *name = json_object_get(node, "name");
+    const char *name = node->name;
 
     if (peer_state(node) == PEER_OTHER_KEY)
-        (void)json_array_append(silence->wrong_key, name);
+        snapshot_append(&silence->wrong_key, name);
     if (peer_state(node) == PEER_OTHER_CLUSTER)
-        (void)json_array_append(silence->other_cluster, name);
-    if (facts_is(node, "state", "left"))
+        snapshot_append(&silence->other_cluster, name);
+    if (node->state == NODE_IS_LEFT)
         return;
     silence->count++;
-    (void)json_array_append(silence->names, name);
+    snapshot_append(&silence->names, name);
     if (!peer_is_silent(node))
         return;
     silence->silent++;
-    if (facts_is(node, "refusal", "port closed"))
-        (void)json_array_append(silence->refuse, name);
-    if (facts_is(node, "refusal", "no host"))
-        (void)json_array_append(silence->no_host, name);
-}
-
-static void look(const struct view *view, struct silence *ret)
-{
-    const json_t *node;
-    size_t i;
-
-    *ret = (struct silence){.names = json_array(),
-                            .wrong_key = json_array(),
-                            .other_cluster = json_array(),
-                            .refuse = json_array(),
-                            .no_host = json_array()};
-    json_array_foreach(json_object_get(view->facts, "nodes"), i, node)
-    {
-        if (!facts_is_true(node, "self"))
-            note(ret, node);
-    }
-}
-
-static void forget(struct silence *silence)
-{
-    json_decref(silence->names);
-    json_decref(silence->wrong_key);
-    json_decref(silence->other_cluster);
-    json_decref(silence->refuse);
-    json_decref(silence->no_host);
+    if (node->refusal == BOUNCE_IS_PORT_CLOSED)
+        snapshot_append(&silence->refuse, name);
 }
 
 /* This node is the odd one only if a majority differs from it: else its files may be the last good
  * ones. */
 static void blame_files(struct view *view, const struct silence *silence)
 {
-    const bool is_key =
-        json_array_size(silence->wrong_key) > json_array_size(silence->other_cluster);
-    const json_t *names = is_key ? silence->wrong_key : silence->other_cluster;
-    const struct copy copy = {.from = json_string_value(json_array_get(names, 0)),
+    const bool is_key = silence->wrong_key.count > silence->other_cluster.count;
+    const struct snapshot_list *names = is_key ? &silence->wrong_key : &silence->other_cluster;
+    const struct copy copy = {.from = names->items[0],
                               .to = view->self,
                               .is_key = is_key,
                               .then = "systemctl restart vipgossipd"};
     struct cut_off *ret = &view->cut_off;
 
-    if (!problems_is_majority(view, json_array_size(names)))
+    if (!problems_is_majority(view, names->count))
         return;
     ret->kind = is_key ? WARNING("key_mismatch") : WARNING("cluster_name_mismatch");
     (void)snprintf(ret->text, sizeof(ret->text), "%s has a different cluster %s than %s",
@@ -90,13 +59,13 @@ static void blame_files(struct view *view, const struct silence *silence)
 /* All others are silent at once: that points at this host. */
 static void blame_host(struct view *view, const struct silence *silence)
 {
-    const struct names all = problems_join(silence->names);
+    const struct names all = problems_join(&silence->names);
     struct cut_off *ret = &view->cut_off;
 
-    if (json_array_size(silence->refuse) == silence->count) {
+    if (silence->refuse.count == silence->count) {
         ret->kind = WARNING("no_peer_listens");
         (void)snprintf(ret->text, sizeof(ret->text), "no other node listens on UDP port %d (%s)",
-                       (int)facts_number(view->facts, "port"), all.text);
+                       (int)view->facts->port, all.text);
         (void)snprintf(
             ret->remedy, sizeof(ret->remedy),
             "run 'vipgossip doctor' on %s to see whether they use another port or are stopped",
@@ -112,9 +81,9 @@ static void blame_host(struct view *view, const struct silence *silence)
 
 void problems_find_cause(struct view *view)
 {
-    struct silence silence;
+    struct silence silence = {0};
 
-    if (json_is_object(json_object_get(view->facts, "refused_by"))) {
+    if (view->facts->refused_by.is_known) {
         const struct refusal_text text = refusal_of_self(view->facts);
 
         view->cut_off.kind = WARNING("join_refused");
@@ -122,27 +91,23 @@ void problems_find_cause(struct view *view)
         (void)snprintf(view->cut_off.remedy, sizeof(view->cut_off.remedy), "%s", text.remedy);
         return;
     }
-    if (view->starting || view->mute)
+    if (view->facts->starting || view->facts->mute)
         return;
-    look(view, &silence);
+    EACH_NODE (node, view->facts)
+        if (!node->self)
+            note(&silence, node);
     /* Datagrams that do not fit have arrived, so the network of this host works. */
-    if (json_array_size(silence.wrong_key) + json_array_size(silence.other_cluster) > 0)
+    if (silence.wrong_key.count + silence.other_cluster.count > 0)
         blame_files(view, &silence);
     else if (silence.count > 1 && silence.silent == silence.count)
         blame_host(view, &silence);
-    forget(&silence);
 }
 
 /* Is a VIP served badly for that reason, or nobody here knows whether it is served? */
 static bool has_victim(const struct view *view)
 {
-    const json_t *vip;
-    size_t i;
-
-    json_array_foreach(json_object_get(view->facts, "vips"), i, vip)
-    {
-        if (facts_text(vip, "answered_by") != NULL || facts_text(vip, "holder") == NULL ||
-            json_is_object(json_object_get(vip, "conflict")))
+    EACH_VIP (vip, view->facts) {
+        if (vip->answered_by != NULL || vip->holder == NULL || vip->conflict.is_known)
             return true;
     }
     return false;
@@ -151,13 +116,9 @@ static bool has_victim(const struct view *view)
 /* Is the interface of a VIP of no use? That was said, and explains the silence. */
 static bool has_bad_link(const struct view *view)
 {
-    const json_t *vip;
-    size_t i;
-
-    json_array_foreach(json_object_get(view->facts, "vips"), i, vip)
-    {
-        if (facts_is(vip, "link", "down") || facts_is(vip, "link", "no carrier") ||
-            facts_is(vip, "link", "port"))
+    EACH_VIP (vip, view->facts) {
+        if (vip->link == LINK_IS_DOWN || vip->link == LINK_IS_NO_CARRIER ||
+            vip->link == LINK_IS_PORT)
             return true;
     }
     return false;

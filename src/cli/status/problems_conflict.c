@@ -5,7 +5,6 @@
  */
 #include "problems_view.h"
 #include "shared/duration.h"
-#include "shared/facts.h"
 #include "status/peer.h"
 
 #include <stdio.h>
@@ -19,56 +18,48 @@
 /* Records tell of one VIP at a time. */
 #define TOLD_WITHIN_MS 2000
 
-bool problems_conflict_is_over(const json_t *facts, const json_t *vip)
+bool problems_conflict_is_over(const struct snapshot *facts, const struct snapshot_vip *vip)
 {
-    const int64_t last_ms = facts_number(json_object_get(vip, "conflict"), "last_ms");
-    const int64_t addresses = (int64_t)json_array_size(json_object_get(vip, "addresses"));
-    const int64_t other_vips = (int64_t)json_array_size(json_object_get(facts, "vips")) - 1;
+    const int64_t last_ms = vip->conflict.last_ms;
+    const int64_t addresses = (int64_t)vip->addresses.count;
+    const int64_t other_vips = (int64_t)facts->vips_count - 1;
 
-    if (last_ms < 0 || facts_text(vip, "holder") == NULL)
+    if (last_ms < 0 || vip->holder == NULL)
         return false;
     /* The holder probed the vacant address before it claimed it, and got no reply. */
-    if (facts_is(vip, "reason_code", "vacant") && last_ms > facts_number(vip, "since_ms"))
+    if (snapshot_is(vip->reason_code, "vacant") && last_ms > vip->since_ms)
         return true;
-    return addresses > 0 && json_array_size(json_object_get(vip, "verified_by")) > 0 &&
+    return addresses > 0 && vip->verified_by.count > 0 &&
            last_ms > addresses * PROBED_WITHIN_MS + other_vips * TOLD_WITHIN_MS;
 }
 
-static bool is_mismatched(const json_t *node)
+static bool is_mismatched(const struct snapshot_node *node)
 {
     return peer_state(node) == PEER_OTHER_KEY || peer_state(node) == PEER_OTHER_CLUSTER;
 }
 
-/* Names of the nodes that run with another key or cluster name. A new reference. */
-static json_t *find_mismatched(const struct view *view)
+/* Lists the nodes that run with another key or cluster name. */
+static struct snapshot_list find_mismatched(const struct view *view)
 {
-    json_t *names = json_array();
-    const json_t *node;
-    size_t i;
+    struct snapshot_list ret = {0};
 
-    json_array_foreach(json_object_get(view->facts, "nodes"), i, node)
-    {
-        if (!facts_is_true(node, "self") && is_mismatched(node))
-            (void)json_array_append(names, json_object_get(node, "name"));
-    }
-    return names;
+    EACH_NODE (node, view->facts)
+        if (!node->self && is_mismatched(node))
+            snapshot_append(&ret, node->name);
+    return ret;
 }
 
 bool problems_has_mismatch(const struct view *view)
 {
-    json_t *names = find_mismatched(view);
-    const bool ret = json_array_size(names) > 0;
-
-    json_decref(names);
-    return ret;
+    return find_mismatched(view).count > 0;
 }
 
-static void say_unheard(const struct view *view, const json_t *vip, const char *node)
+static void say_unheard(const struct view *view, const struct snapshot_vip *vip, const char *node)
 {
-    const char *name = facts_text_or(vip, "name", "?");
-    const char *mac = facts_text_or(json_object_get(vip, "conflict"), "mac", "?");
-    const char *holder = facts_text(vip, "holder");
-    const json_t *facts = problems_node(view, node);
+    const char *name = vip->name;
+    const char *mac = vip->conflict.mac;
+    const char *holder = vip->holder;
+    const struct snapshot_node *other = snapshot_node(view->facts, node);
 
     if (holder != NULL && strcmp(holder, node) != 0)
         problems_add(view, CRITICAL("split_brain"), "VIP %s is held by both %s and %s (%s)", name,
@@ -77,9 +68,9 @@ static void say_unheard(const struct view *view, const json_t *vip, const char *
         problems_add(view, CRITICAL("held_by_unheard_node"),
                      "VIP %s is in use on %s (%s), which %s does not hear", name, node, mac,
                      view->self);
-    if (facts != NULL && is_mismatched(facts))
+    if (is_mismatched(other))
         problems_remedy(view, "give %s and %s the same cluster %s", view->self, node,
-                        peer_state(facts) == PEER_OTHER_KEY ? "key" : "name");
+                        peer_state(other) == PEER_OTHER_KEY ? "key" : "name");
     else
         problems_remedy(view,
                         "run 'vipgossip doctor' on %s: a firewall may drop its heartbeats, or its "
@@ -88,27 +79,27 @@ static void say_unheard(const struct view *view, const json_t *vip, const char *
 }
 
 /* A node that restarts with a new key has never learnt the MAC addresses of its peers. */
-static void say_mismatched(const struct view *view, const json_t *vip, const json_t *nodes)
+static void say_mismatched(const struct view *view, const struct snapshot_vip *vip,
+                           const struct snapshot_list *nodes)
 {
     problems_add(view, CRITICAL("held_by_unheard_node"),
                  "VIP %s is %sin use on %s, probably a node with another cluster key or name (%s)",
-                 facts_text_or(vip, "name", "?"), facts_text(vip, "holder") != NULL ? "also " : "",
-                 facts_text_or(json_object_get(vip, "conflict"), "mac", "?"),
+                 vip->name, vip->holder != NULL ? "also " : "", vip->conflict.mac,
                  problems_join(nodes).text);
     problems_remedy(view, "give all nodes the same cluster key and name; do not remove the "
                           "address by hand, because that node may be serving it");
 }
 
 /* The commands that remove the VIP from a host. Which of its addresses that has is not known. */
-static struct names flush_advice(const json_t *vip)
+static struct names flush_advice(const struct snapshot_vip *vip)
 {
-    const json_t *addresses = json_object_get(vip, "addresses");
-    const size_t count = json_array_size(addresses);
+    const struct snapshot_list *addresses = &vip->addresses;
+    const size_t count = addresses->count;
     char commands[400] = "";
     struct names ret;
 
     for (size_t i = 0; i < count && i < FLUSHED_MAX; i++) {
-        const char *address = json_string_value(json_array_get(addresses, i));
+        const char *address = addresses->items[i];
         const size_t used = strlen(commands);
 
         /* With its prefix, all addresses of that network would go. */
@@ -121,15 +112,14 @@ static struct names flush_advice(const json_t *vip)
     return ret;
 }
 
-static void say_foreign(const struct view *view, const json_t *vip)
+static void say_foreign(const struct view *view, const struct snapshot_vip *vip)
 {
-    const json_t *conflict = json_object_get(vip, "conflict");
+    const struct snapshot_conflict *conflict = &vip->conflict;
 
     problems_add(view, CRITICAL("address_conflict"),
-                 "VIP %s is %sused by a host outside the cluster (%s, last seen %s ago)",
-                 facts_text_or(vip, "name", "?"), facts_text(vip, "holder") != NULL ? "also " : "",
-                 facts_text_or(conflict, "mac", "?"),
-                 duration_from_ms(facts_number(conflict, "last_ms")).text);
+                 "VIP %s is %sused by a host outside the cluster (%s, last seen %s ago)", vip->name,
+                 vip->holder != NULL ? "also " : "", conflict->mac,
+                 duration_from_ms(conflict->last_ms).text);
     problems_remedy(view,
                     "find the host by its MAC address. If it runs keepalived, stop keepalived "
                     "everywhere else first and there last; otherwise %s. If that does not help, "
@@ -138,12 +128,11 @@ static void say_foreign(const struct view *view, const json_t *vip)
 }
 
 /* Removing the address there would cut the network off. */
-static void say_gateway(const struct view *view, const json_t *vip)
+static void say_gateway(const struct view *view, const struct snapshot_vip *vip)
 {
     problems_add(view, CRITICAL("address_conflict"),
-                 "VIP %s is %sused by the default gateway of %s (%s)",
-                 facts_text_or(vip, "name", "?"), facts_text(vip, "holder") != NULL ? "also " : "",
-                 view->self, facts_text_or(json_object_get(vip, "conflict"), "mac", "?"));
+                 "VIP %s is %sused by the default gateway of %s (%s)", vip->name,
+                 vip->holder != NULL ? "also " : "", view->self, vip->conflict.mac);
     problems_remedy(view,
                     "give the VIP an unused address in %s on every node. If the gateway runs "
                     "keepalived and this cluster is to replace it, stop keepalived everywhere else "
@@ -151,23 +140,21 @@ static void say_gateway(const struct view *view, const json_t *vip)
                     advice_configuration(view->facts));
 }
 
-bool problems_find_conflict(const struct view *view, const json_t *vip)
+bool problems_find_conflict(const struct view *view, const struct snapshot_vip *vip)
 {
-    const json_t *conflict = json_object_get(vip, "conflict");
-    const char *node = facts_text(conflict, "node");
-    json_t *mismatched;
+    const struct snapshot_conflict *conflict = &vip->conflict;
+    const char *node = conflict->node;
+    const struct snapshot_list mismatched = find_mismatched(view);
 
-    if (!json_is_object(conflict) || problems_conflict_is_over(view->facts, vip))
+    if (!conflict->is_known || problems_conflict_is_over(view->facts, vip))
         return false;
-    mismatched = find_mismatched(view);
     if (node != NULL)
         say_unheard(view, vip, node);
-    else if (json_array_size(mismatched) > 0)
-        say_mismatched(view, vip, mismatched);
-    else if (facts_is_true(conflict, "gateway"))
+    else if (mismatched.count > 0)
+        say_mismatched(view, vip, &mismatched);
+    else if (conflict->gateway)
         say_gateway(view, vip);
     else
         say_foreign(view, vip);
-    json_decref(mismatched);
-    return facts_is(vip, "reason_code", "address_in_use") && facts_text(vip, "holder") == NULL;
+    return snapshot_is(vip->reason_code, "address_in_use") && vip->holder == NULL;
 }

@@ -13,84 +13,50 @@
 
 /* Nodes that live and have the same configuration as `hash`; those that do not live say nothing of
  * the present. */
-static json_t *camp_of(const struct view *view, const char *hash)
+static struct snapshot_list camp_of(const struct view *view, const char *hash)
 {
-    json_t *names = json_array();
-    const json_t *node;
-    size_t i;
+    struct snapshot_list ret = {0};
 
-    json_array_foreach(json_object_get(view->facts, "nodes"), i, node)
-    {
-        if ((facts_is_true(node, "self") || peer_is_live(node)) &&
-            facts_is(node, "config_hash", hash))
-            (void)json_array_append(names, json_object_get(node, "name"));
-    }
-    return names;
+    EACH_NODE (node, view->facts)
+        if ((node->self || peer_is_live(node)) && snapshot_is(node->config_hash, hash))
+            snapshot_append(&ret, node->name);
+    return ret;
 }
 
-/* The largest camp, if it is larger than every other one; else NULL, as with a daemon that tells no
- * hashes. The camp with the hash `except`, which may be NULL, does not count. */
-static json_t *largest_camp(const struct view *view, const char *except)
+/* The largest camp, if it is larger than every other one; else nobody, as with a daemon that tells
+ * no hashes. The camp with the hash `except`, which may be NULL, does not count. */
+static struct snapshot_list largest_camp(const struct view *view, const char *except)
 {
-    json_t *best = json_array();
+    struct snapshot_list best = {0};
     bool is_tie = false;
-    const json_t *node;
-    size_t i;
 
-    json_array_foreach(json_object_get(view->facts, "nodes"), i, node)
-    {
-        const char *hash = facts_text(node, "config_hash");
-        const bool counts = hash != NULL && (except == NULL || strcmp(hash, except) != 0);
-        json_t *camp = counts ? camp_of(view, hash) : json_array();
+    EACH_NODE (node, view->facts) {
+        const struct snapshot_list camp = camp_of(view, node->config_hash);
 
-        if (json_array_size(camp) > json_array_size(best)) {
-            is_tie = false;
-        } else {
-            is_tie = is_tie || (json_array_size(camp) == json_array_size(best) &&
-                                !json_equal(camp, best) && json_array_size(camp) > 0);
-            json_decref(camp);
+        if (snapshot_is(node->config_hash, except) || camp.count < best.count)
             continue;
-        }
-        json_decref(best);
+        is_tie = camp.count == best.count && (is_tie || camp.items[0] != best.items[0]);
         best = camp;
     }
-    if (!is_tie && json_array_size(best) > 0)
-        return best;
-    json_decref(best);
-    return NULL;
-}
-
-static bool is_in(const json_t *names, const char *name)
-{
-    const json_t *item;
-    size_t i;
-
-    json_array_foreach(names, i, item)
-    {
-        if (strcmp(json_string_value(item), name) == 0)
-            return true;
-    }
-    return false;
+    return is_tie ? (struct snapshot_list){0} : best;
 }
 
 /* " (VIP mail)": where they differ, as far as records tell. */
-static struct names difference(const json_t *node)
+static struct names difference(const struct snapshot_node *node)
 {
-    const json_t *vips = json_object_get(node, "config_vips");
+    const struct snapshot_list *vips = &node->config_vips;
     struct names ret = {.text = ""};
 
-    if (json_array_size(vips) > 0)
+    if (vips->count > 0)
         (void)snprintf(ret.text, sizeof(ret.text), " (VIP %.400s)", problems_join(vips).text);
     return ret;
 }
 
 /* `odd` is to take the file of the others. */
-static void say_odd(const struct view *view, const char *odd, const json_t *others,
+static void say_odd(const struct view *view, const char *odd, const struct snapshot_list *others,
                     const char *where)
 {
-    const struct copy copy = {.from = json_string_value(json_array_get(others, 0)),
-                              .to = odd,
-                              .then = "vipgossip reload"};
+    const struct copy copy = {.from = others->items[0], .to = odd, .then = "vipgossip reload"};
 
     problems_add(view, WARNING("config_mismatch"),
                  "the configuration of %s differs from that of %s%s", odd,
@@ -99,11 +65,11 @@ static void say_odd(const struct view *view, const char *odd, const json_t *othe
 }
 
 /* One file against another one: who is right is for a person to say. */
-static void say_tie(const struct view *view, const json_t *node)
+static void say_tie(const struct view *view, const struct snapshot_node *node)
 {
     problems_add(view, WARNING("config_mismatch"),
-                 "the configuration of %s differs from that of %s%s",
-                 facts_text_or(node, "name", "?"), view->self, difference(node).text);
+                 "the configuration of %s differs from that of %s%s", node->name, view->self,
+                 difference(node).text);
     problems_remedy(
         view,
         "compare the output of 'vipgossipd -t -v' on both, correct %s where it is wrong, and %s",
@@ -114,42 +80,33 @@ static void say_tie(const struct view *view, const json_t *node)
  * open cluster they come from a node that was joining. */
 static bool misses_a_node(const struct view *view)
 {
-    const int64_t age_ms = facts_number(view->facts, "stranger_ms");
+    const int64_t age_ms = view->facts->stranger_ms;
 
-    return !facts_is_true(view->facts, "open") && age_ms >= 0 && age_ms < PEER_RECENT_MS;
+    return !view->facts->open && age_ms >= 0 && age_ms < PEER_RECENT_MS;
 }
 
 void problems_find_files(const struct view *view)
 {
-    json_t *best = largest_camp(view, NULL);
-    json_t *best_other =
-        largest_camp(view, facts_text(problems_node(view, view->self), "config_hash"));
-    json_t *others = json_array();
-    const json_t *node;
-    size_t i;
+    const struct snapshot_list best = largest_camp(view, NULL);
+    const struct snapshot_list best_other =
+        largest_camp(view, snapshot_self(view->facts)->config_hash);
+    const bool is_best = snapshot_has(&best, view->self);
 
-    json_array_foreach(json_object_get(view->facts, "nodes"), i, node)
-    {
-        if (!facts_is_true(node, "self") && peer_is_live(node) &&
-            facts_is(node, "config", "differs"))
-            (void)json_array_append(others, json_object_get(node, "name"));
+    if (best_other.count > 0 && misses_a_node(view) && !is_best) {
+        say_odd(view, view->self, &best_other, " (it lacks a node that sends heartbeats here)");
+        return;
     }
-    if (best_other != NULL && misses_a_node(view) && (best == NULL || !is_in(best, view->self)))
-        say_odd(view, view->self, best_other, " (it lacks a node that sends heartbeats here)");
-    else if (best != NULL && !is_in(best, view->self) && json_array_size(others) > 0)
-        say_odd(view, view->self, best,
-                difference(problems_node(view, json_string_value(json_array_get(best, 0)))).text);
-    else
-        json_array_foreach(others, i, node)
-        {
-            const json_t *other = problems_node(view, json_string_value(node));
-
-            if (best != NULL)
-                say_odd(view, json_string_value(node), best, difference(other).text);
-            else
-                say_tie(view, other);
+    EACH_NODE (node, view->facts) {
+        if (node->self || !peer_is_live(node) || node->config != CONFIG_IS_DIFFERS)
+            continue;
+        if (best.count == 0) {
+            say_tie(view, node);
+        } else if (is_best) {
+            say_odd(view, node->name, &best, difference(node).text);
+        } else {
+            say_odd(view, view->self, &best,
+                    difference(snapshot_node(view->facts, best.items[0])).text);
+            return;
         }
-    json_decref(others);
-    json_decref(best_other);
-    json_decref(best);
+    }
 }

@@ -4,7 +4,6 @@
  */
 #include "problems_view.h"
 #include "shared/duration.h"
-#include "shared/facts.h"
 #include "status/peer.h"
 
 #include <string.h>
@@ -12,13 +11,10 @@
 /* This node and those that it hears: they have one key and one name of the cluster. */
 static size_t count_live(const struct view *view)
 {
-    const json_t *node;
     size_t count = 1;
-    size_t i;
 
-    json_array_foreach(json_object_get(view->facts, "nodes"), i, node)
-    {
-        if (!facts_is_true(node, "self") && peer_is_live(node))
+    EACH_NODE (node, view->facts) {
+        if (!node->self && peer_is_live(node))
             count++;
     }
     return count;
@@ -26,13 +22,13 @@ static size_t count_live(const struct view *view)
 
 /* A node with another key or cluster name. Only a majority hands out its own files: else this node
  * may be the odd one. */
-static void judge_mismatch(const struct view *view, const json_t *node)
+static void judge_mismatch(const struct view *view, const struct snapshot_node *node)
 {
-    const char *name = facts_text_or(node, "name", "?");
+    const char *name = node->name;
     const bool is_key = peer_state(node) == PEER_OTHER_KEY;
     const struct copy copy = {
         .from = view->self, .to = name, .is_key = is_key, .then = "systemctl restart vipgossipd"};
-    const struct advice_text restart = advice_is_environment(view->facts)
+    const struct advice_text restart = view->facts->environment
                                            ? advice_apply(view->facts, "that node")
                                            : advice_restart(view->facts, "that node");
 
@@ -41,7 +37,7 @@ static void judge_mismatch(const struct view *view, const json_t *node)
                  view->self);
     if (problems_is_majority(view, count_live(view)))
         problems_remedy(view, "%s", problems_copy(view, &copy).text);
-    else if (is_key && !advice_is_environment(view->facts))
+    else if (is_key && !view->facts->environment)
         problems_remedy(view, "compare 'sha256sum %s' on both, replace the wrong key, and %s",
                         problems_key_file(view), restart.text);
     else
@@ -52,30 +48,29 @@ static void judge_mismatch(const struct view *view, const json_t *node)
 /* What came back in place of a reply says where to look. A host without the daemon reports the
  * closed port at once. A host that is off is reported only when its ARP entry has expired, so until
  * then silence must not be blamed on the daemon. */
-static void judge_dead(const struct view *view, const json_t *node)
+static void judge_dead(const struct view *view, const struct snapshot_node *node)
 {
-    const char *name = facts_text_or(node, "name", "?");
-    const char *first = json_string_value(json_array_get(json_object_get(node, "addresses"), 0));
-    const char *address = first != NULL ? first : "?";
-    const int64_t heard_ms = facts_number(node, "last_heard_ms");
+    const char *name = node->name;
+    const char *address = snapshot_first(&node->addresses);
+    const int64_t heard_ms = node->last_heard_ms;
     const char *state = heard_ms < 0 ? "has not been heard yet" : "is dead";
     char forget[160] = "";
 
-    if (facts_is_true(node, "joined"))
+    if (node->joined)
         (void)snprintf(forget, sizeof(forget),
                        "; if it is gone for good, run 'vipgossip forget %.64s'", name);
-    if (facts_is(node, "refusal", "no host")) {
+    if (node->refusal == BOUNCE_IS_NO_HOST) {
         problems_add(view, WARNING("host_down"), "node %s %s: its host %s does not answer %s", name,
                      state, address, strchr(address, ':') != NULL ? "neighbour discovery" : "ARP");
         problems_remedy(view, "power on the host, or check its cable and IP address%s", forget);
-    } else if (facts_is(node, "refusal", "firewall")) {
+    } else if (node->refusal == BOUNCE_IS_FIREWALL) {
         problems_add(view, WARNING("node_firewalled"),
                      "node %s %s: a firewall rejects packets to it", name, state);
         problems_remedy(view, "run 'vipgossip doctor' on %s", name);
-    } else if (facts_is(node, "refusal", "port closed")) {
+    } else if (node->refusal == BOUNCE_IS_PORT_CLOSED) {
         problems_add(view, WARNING("daemon_down"),
                      "node %s %s: its host is up, but nothing listens on UDP port %d", name, state,
-                     (int)facts_number(view->facts, "port"));
+                     (int)view->facts->port);
         problems_remedy(view, "%s; if that does not help, run 'vipgossip doctor' on %s%s",
                         advice_restart(view->facts, name).text, name, forget);
     } else {
@@ -89,13 +84,13 @@ static void judge_dead(const struct view *view, const json_t *node)
     }
 }
 
-static void judge_silence(const struct view *view, const json_t *node)
+static void judge_silence(const struct view *view, const struct snapshot_node *node)
 {
-    const char *name = facts_text_or(node, "name", "?");
-    const struct duration_text heard = duration_from_ms(facts_number(node, "last_heard_ms"));
+    const char *name = node->name;
+    const struct duration_text heard = duration_from_ms(node->last_heard_ms);
     const enum peer_state state = peer_state(node);
 
-    if (view->mute || view->cut_off.kind.code != NULL)
+    if (view->facts->mute || view->cut_off.kind.code != NULL)
         return;
     if (state == PEER_SUSPECT) {
         problems_add(view, WARNING("node_suspect"), "node %s is suspect, last heard %s ago", name,
@@ -109,37 +104,29 @@ static void judge_silence(const struct view *view, const json_t *node)
                      heard.text);
         problems_remedy(view, "%s, and %s for the cause", advice_restart(view->facts, name).text,
                         advice_log(view->facts, name).text);
-    } else if (state == PEER_DEAD || (state == PEER_NEVER_HEARD && !view->starting))
+    } else if (state == PEER_DEAD || (state == PEER_NEVER_HEARD && !view->facts->starting))
         judge_dead(view, node);
 }
 
 /* Is one of these VIPs in a group? Then an interface may be the reason. */
-static bool is_grouped(const struct view *view, const json_t *names)
+static bool is_grouped(const struct view *view, const struct snapshot_list *names)
 {
-    const json_t *vips = json_object_get(view->facts, "vips");
-    const json_t *vip;
-    size_t index;
-
-    json_array_foreach(vips, index, vip)
-    {
-        for (size_t i = 0; i < json_array_size(names); i++)
-            if (facts_is(vip, "name", json_string_value(json_array_get(names, i))) &&
-                facts_text(vip, "group") != NULL)
-                return true;
-    }
+    EACH_VIP (vip, view->facts)
+        if (vip->group != NULL && snapshot_has(names, vip->name))
+            return true;
     return false;
 }
 
 /* What the checks of another node say. Those of this node are judged one by one. */
-static void judge_fitness(const struct view *view, const json_t *node)
+static void judge_fitness(const struct view *view, const struct snapshot_node *node)
 {
-    const char *name = facts_text_or(node, "name", "?");
-    const char *check = facts_text(node, "failed_check");
-    const json_t *vips = json_object_get(node, "unhealthy_vips");
-    const bool is_general = facts_is_false(node, "healthy");
+    const char *name = node->name;
+    const char *check = node->failed_check;
+    const struct snapshot_list *vips = &node->unhealthy_vips;
+    const bool is_general = node->healthy == TRUTH_NO;
     char text[sizeof(struct names) + 16] = "";
 
-    if (!is_general && json_array_size(vips) == 0)
+    if (!is_general && vips->count == 0)
         return;
     if (!is_general)
         (void)snprintf(text, sizeof(text), " for VIP %s", problems_join(vips).text);
@@ -154,29 +141,25 @@ static void judge_fitness(const struct view *view, const json_t *node)
 
 /* Does a node that lives hear none of the others, though they hear each other? Then the fault is on
  * that host. */
-static bool hears_nobody(const struct view *view, const json_t *node)
+static bool hears_nobody(const struct view *view, const struct snapshot_node *node)
 {
-    const json_t *unheard = json_object_get(node, "unheard");
-    const json_t *other;
+    const struct snapshot_list *unheard = &node->unheard;
     size_t count = 0;
-    size_t i;
 
-    json_array_foreach(json_object_get(view->facts, "nodes"), i, other)
-    {
-        if (!json_equal(json_object_get(other, "name"), json_object_get(node, "name")) &&
-            (facts_is_true(other, "self") || peer_is_live(other)))
+    EACH_NODE (other, view->facts) {
+        if (other != node && (other->self || peer_is_live(other)))
             count++;
     }
-    return count > 1 && json_array_size(unheard) >= count;
+    return count > 1 && unheard->count >= count;
 }
 
 /* A path has two directions: this node hears the other one, and the other one says that it hears
  * this one. */
-static void judge_path(const struct view *view, const json_t *node)
+static void judge_path(const struct view *view, const struct snapshot_node *node)
 {
     static const char relayed[] = "relayed via ";
-    const char *name = facts_text_or(node, "name", "?");
-    const char *path = facts_text_or(node, "path", "");
+    const char *name = node->name;
+    const char *path = snapshot_or(node->path, "");
 
     if (hears_nobody(view, node)) {
         problems_add(view, WARNING("node_isolated"), "node %s hears none of the other nodes", name);
@@ -186,7 +169,8 @@ static void judge_path(const struct view *view, const json_t *node)
                      view->self, path + sizeof(relayed) - 1);
         problems_remedy(view, "run 'vipgossip doctor' on %s to find where UDP is dropped",
                         view->self);
-    } else if (peer_path(node) == PEER_PATH_INBOUND && !view->starting && !view->mute) {
+    } else if (peer_path(node) == PEER_PATH_INBOUND && !view->facts->starting &&
+               !view->facts->mute) {
         problems_add(view, WARNING("path_one_way"), "node %s does not hear %s directly", name,
                      view->self);
         problems_remedy(view, "run 'vipgossip doctor' on %s to find where UDP is dropped", name);
@@ -194,19 +178,20 @@ static void judge_path(const struct view *view, const json_t *node)
 }
 
 /* A cluster works over far paths if `interval` fits. */
-static void judge_distance(const struct view *view, const json_t *node)
+static void judge_distance(const struct view *view, const struct snapshot_node *node)
 {
-    const char *name = facts_text_or(node, "name", "?");
-    const int64_t rtt_us = facts_number(node, "rtt_us");
+    const char *name = node->name;
+    const int64_t rtt_us = node->rtt_us;
 
-    if (view->interval_ms > 0 && rtt_us > view->interval_ms * 1000) {
+    if (view->facts->interval_ms > 0 && rtt_us > view->facts->interval_ms * 1000) {
         problems_add(view, WARNING("interval_too_short"),
                      "a round trip from %s to node %s takes %s, longer than `interval` (%d ms)",
-                     view->self, name, duration_from_us(rtt_us).text, (int)view->interval_ms);
+                     view->self, name, duration_from_us(rtt_us).text,
+                     (int)view->facts->interval_ms);
         const int seconds = (int)(rtt_us / 500000 + 1);
         const struct advice_text apply = advice_apply(view->facts, "each");
 
-        if (advice_is_environment(view->facts))
+        if (view->facts->environment)
             problems_remedy(view, "set VIPGOSSIP_INTERVAL=%ds on every node, and %s", seconds,
                             apply.text);
         else
@@ -215,15 +200,15 @@ static void judge_distance(const struct view *view, const json_t *node)
     }
 }
 
-void problems_find_node(const struct view *view, const json_t *node)
+void problems_find_node(const struct view *view, const struct snapshot_node *node)
 {
-    if (facts_is_true(node, "self") || facts_is_true(node, "doubled"))
+    if (node->self || node->doubled)
         return;
     judge_silence(view, node);
     if (!peer_is_live(node))
         return;
     judge_fitness(view, node);
-    if (!facts_is(node, "config", "differs"))
+    if (node->config != CONFIG_IS_DIFFERS)
         judge_path(view, node);
     judge_distance(view, node);
 }

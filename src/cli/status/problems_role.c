@@ -4,65 +4,47 @@
  * it has no holder.
  */
 #include "problems_view.h"
-#include "shared/facts.h"
 
 #include <string.h>
 
-bool problems_is_idle_role(const json_t *check)
+bool problems_is_idle_role(const struct snapshot_check *check)
 {
-    return facts_is_true(check, "role") && facts_is_false(check, "ok") &&
-           facts_text(check, "detail") != NULL && !facts_is_true(check, "error");
+    return check->role && check->ok == TRUTH_NO && check->detail != NULL && !check->error;
 }
 
 /* A check without a list of VIPs is for all of them. */
-static bool names(const json_t *check, const char *vip)
+static bool names(const struct snapshot_check *check, const char *vip)
 {
-    const json_t *vips = json_object_get(check, "vips");
-    const json_t *name;
-    size_t i;
-
-    json_array_foreach(vips, i, name)
-    {
-        if (json_is_string(name) && strcmp(json_string_value(name), vip) == 0)
-            return true;
-    }
-    return json_array_size(vips) == 0;
+    return check->vips.count == 0 || snapshot_has(&check->vips, vip);
 }
 
 /* A check of one VIP of a group counts for the others too. */
-static bool concerns(const struct view *view, const json_t *check, const json_t *vip)
+static bool concerns(const struct view *view, const struct snapshot_check *check,
+                     const struct snapshot_vip *vip)
 {
-    const char *group = facts_text(vip, "group");
-    const json_t *other;
-    size_t i;
+    const char *group = vip->group;
 
-    json_array_foreach(json_object_get(view->facts, "vips"), i, other)
-    {
-        if ((other == vip || (group != NULL && facts_is(other, "group", group))) &&
-            names(check, facts_text_or(other, "name", "")))
+    EACH_VIP (other, view->facts) {
+        if ((other == vip || (group != NULL && snapshot_is(other->group, group))) &&
+            names(check, other->name))
             return true;
     }
     return false;
 }
 
-bool problems_find_role(const struct view *view, const json_t *vip)
+bool problems_find_role(const struct view *view, const struct snapshot_vip *vip)
 {
-    const json_t *check;
-    size_t i;
-
-    if (view->starting || facts_text(vip, "holder") != NULL || facts_text(vip, "next") != NULL)
+    if (view->facts->starting || vip->holder != NULL || vip->next != NULL)
         return false;
-    json_array_foreach(json_object_get(view->facts, "checks"), i, check)
-    {
-        if (!facts_is_true(check, "role") || !facts_is_false(check, "ok") ||
-            !concerns(view, check, vip))
+    EACH_CHECK (check, view->facts) {
+        if (!check->role || check->ok != TRUTH_NO || !concerns(view, check, vip))
             continue;
         problems_add(view, CRITICAL("role_nowhere"),
-                     "VIP %s has no holder: role check %s passes on no candidate",
-                     facts_text_or(vip, "name", "?"), facts_text_or(check, "name", "?"));
+                     "VIP %s has no holder: role check %s passes on no candidate", vip->name,
+                     check->name);
         problems_remedy(view,
                         "start or promote the service that the VIP follows (result on %s: %s)",
-                        view->self, facts_text_or(check, "detail", "none"));
+                        view->self, snapshot_or(check->detail, "none"));
         return true;
     }
     return false;

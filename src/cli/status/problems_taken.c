@@ -17,17 +17,14 @@
 /* So often a node has to have lost the VIP for that. */
 #define FALLS_MANY 3
 
-bool problems_find_taken(const struct view *view, const json_t *vip)
+bool problems_find_taken(const struct view *view, const struct snapshot_vip *vip)
 {
-    const json_t *nodes = json_object_get(vip, "taken_on");
-    const char *name = facts_text_or(vip, "name", "?");
-    const char *holder = facts_text(vip, "holder");
-    const json_t *node;
-    size_t i;
+    const struct snapshot_list *nodes = &vip->taken_on;
+    const char *name = vip->name;
+    const char *holder = vip->holder;
 
-    json_array_foreach(nodes, i, node)
-    {
-        const char *where = json_string_value(node);
+    for (size_t i = 0; i < nodes->count; i++) {
+        const char *where = nodes->items[i];
 
         if (holder != NULL) {
             problems_add(
@@ -47,17 +44,13 @@ bool problems_find_taken(const struct view *view, const json_t *vip)
                             where, where);
         }
     }
-    return json_array_size(nodes) > 0 && holder == NULL;
+    return nodes->count > 0 && holder == NULL;
 }
 
-const json_t *problems_find_doubled(const struct view *view)
+const struct snapshot_node *problems_find_doubled(const struct view *view)
 {
-    const json_t *node;
-    size_t i;
-
-    json_array_foreach(json_object_get(view->facts, "nodes"), i, node)
-    {
-        if (facts_is_true(node, "doubled"))
+    EACH_NODE (node, view->facts) {
+        if (node->doubled)
             return node;
     }
     return NULL;
@@ -66,23 +59,16 @@ const json_t *problems_find_doubled(const struct view *view)
 /* The MAC address of the one that the others do not believe, if a VIP was seen there. */
 static const char *other_mac(const struct view *view)
 {
-    const json_t *vip;
-    size_t i;
-
-    json_array_foreach(json_object_get(view->facts, "vips"), i, vip)
-    {
-        const char *mac = facts_text(json_object_get(vip, "conflict"), "mac");
-
-        if (mac != NULL)
-            return mac;
+    EACH_VIP (vip, view->facts) {
+        if (vip->conflict.is_known)
+            return vip->conflict.mac;
     }
     return NULL;
 }
 
 void problems_say_doubled(const struct view *view)
 {
-    const json_t *node = problems_find_doubled(view);
-    const char *name = facts_text_or(node, "name", "?");
+    const struct snapshot_node *node = problems_find_doubled(view);
     const char *mac = other_mac(view);
     char host[64] = "one of them";
 
@@ -91,45 +77,39 @@ void problems_say_doubled(const struct view *view)
     if (mac != NULL)
         (void)snprintf(host, sizeof(host), "the host with MAC address %s", mac);
     problems_add(view, CRITICAL("duplicate_node"), "two hosts run as node %s; one may be a clone",
-                 name);
+                 node->name);
     problems_remedy(view, "%s, then give it an address and a name of its own",
                     advice_disable(view->facts, host).text);
 }
 
 /* The node that falls silent most often, of those that do so again and again. */
-static const json_t *find_lapsing(const struct view *view)
+static const char *find_lapsing(const struct view *view)
 {
-    const json_t *found = NULL;
+    const char *found = NULL;
     int64_t most = LAPSES_MANY - 1;
-    const json_t *node;
-    size_t i;
 
-    json_array_foreach(json_object_get(view->facts, "nodes"), i, node)
-    {
-        if (facts_number(node, "lapses") > most) {
-            most = facts_number(node, "lapses");
-            found = node;
+    EACH_NODE (node, view->facts) {
+        if (node->lapses > most) {
+            most = node->lapses;
+            found = node->name;
         }
     }
     return found;
 }
 
-void problems_find_moves(const struct view *view, const json_t *vip)
+void problems_find_moves(const struct view *view, const struct snapshot_vip *vip)
 {
-    const int64_t moves = facts_number(vip, "moves");
-    const json_t *fallen = json_object_get(vip, "fell_silent");
-    const bool is_known = facts_number(fallen, "count") >= FALLS_MANY;
-    const bool is_here = facts_number(view->facts, "stalls_lately") >= LAPSES_MANY;
-    const char *node = is_here    ? view->self
-                       : is_known ? facts_text(fallen, "node")
-                                  : facts_text(find_lapsing(view), "name");
+    const int64_t moves = vip->moves;
+    const struct snapshot_fall *fallen = &vip->fell_silent;
+    const bool is_known = fallen->count >= FALLS_MANY;
+    const bool is_here = view->facts->stalls_lately >= LAPSES_MANY;
+    const char *node = is_here ? view->self : is_known ? fallen->node : find_lapsing(view);
     char text[256];
 
     if (moves < MOVES_MANY && !is_known)
         return;
-    (void)snprintf(text, sizeof(text), "VIP %s has moved %" PRId64 " times in %s",
-                   facts_text_or(vip, "name", "?"), moves,
-                   duration_from_ms(facts_number(vip, "moves_ms")).text);
+    (void)snprintf(text, sizeof(text), "VIP %s has moved %" PRId64 " times in %s", vip->name, moves,
+                   duration_from_ms(vip->moves_ms).text);
     if (node != NULL) {
         problems_add(view, WARNING("vip_flapping"), "%s, because %s keeps %s", text, node,
                      is_here ? "stalling" : "falling silent");

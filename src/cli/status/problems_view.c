@@ -1,26 +1,24 @@
 // SPDX-License-Identifier: MIT
 #include "problems_view.h"
 
-#include "shared/facts.h"
-
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
 #define NAMES_SHOWN_MAX 4
 
-struct names problems_join(const json_t *list)
+struct names problems_join(const struct snapshot_list *list)
 {
     struct names ret = {.text = ""};
-    const size_t count = json_array_size(list);
+    const size_t count = list->count;
     const size_t shown = count > NAMES_SHOWN_MAX ? NAMES_SHOWN_MAX - 1 : count;
     size_t used = 0;
 
     for (size_t i = 0; i < shown && used < sizeof(ret.text); i++) {
-        const char *name = json_string_value(json_array_get(list, i));
+
         const char *before = i == 0 ? "" : i + 1 == count ? " and " : ", ";
         used += (size_t)snprintf(ret.text + used, sizeof(ret.text) - used, "%s%s", before,
-                                 name != NULL ? name : "?");
+                                 list->items[i]);
     }
     if (shown < count && used < sizeof(ret.text))
         (void)snprintf(ret.text + used, sizeof(ret.text) - used, " and %zu more", count - shown);
@@ -52,33 +50,20 @@ void problems_remedy(const struct view *view, const char *format, ...)
     va_end(arguments);
 }
 
-const json_t *problems_node(const struct view *view, const char *name)
-{
-    const json_t *node;
-    size_t i;
-
-    json_array_foreach(json_object_get(view->facts, "nodes"), i, node)
-    {
-        if (name != NULL && facts_is(node, "name", name))
-            return node;
-    }
-    return NULL;
-}
-
 bool problems_is_majority(const struct view *view, size_t count)
 {
-    return 2 * count > json_array_size(json_object_get(view->facts, "nodes"));
+    return 2 * count > view->facts->nodes_count;
 }
 
 const char *problems_key_file(const struct view *view)
 {
-    return facts_text_or(view->facts, "key_file", "/etc/vipgossip/cluster.key");
+    return snapshot_or(view->facts->key_file, "/etc/vipgossip/cluster.key");
 }
 
 struct copy_text problems_copy(const struct view *view, const struct copy *copy)
 {
-    const json_t *node = problems_node(view, copy->from);
-    const char *address = json_string_value(json_array_get(json_object_get(node, "addresses"), 0));
+    const struct snapshot_node *node = snapshot_node(view->facts, copy->from);
+    const char *address = node->addresses.items[0];
     const char *from = copy->from != NULL ? copy->from : "?";
     const char *host = address != NULL ? address : from;
     const bool is_ipv6 = strchr(host, ':') != NULL;
@@ -89,15 +74,14 @@ struct copy_text problems_copy(const struct view *view, const struct copy *copy)
                                      "them back from vipgossip.conf.old";
     struct copy_text ret;
 
-    if (advice_is_container(view->facts) || advice_is_environment(view->facts))
+    if (view->facts->container || view->facts->environment)
         (void)snprintf(ret.text, sizeof(ret.text), "give %s the same %s as %s, then %s", copy->to,
-                       copy->is_key                         ? "key"
-                       : advice_is_environment(view->facts) ? "VIPGOSSIP_ variables"
-                                                            : "vipgossip.conf",
+                       copy->is_key               ? "key"
+                       : view->facts->environment ? "VIPGOSSIP_ variables"
+                                                  : "vipgossip.conf",
                        from,
-                       advice_is_environment(view->facts)
-                           ? advice_apply(view->facts, copy->to).text
-                           : advice_restart(view->facts, copy->to).text);
+                       view->facts->environment ? advice_apply(view->facts, copy->to).text
+                                                : advice_restart(view->facts, copy->to).text);
     else
         (void)snprintf(ret.text, sizeof(ret.text),
                        "run 'cp -p --backup=numbered %s %s.old && scp %s%s%s:%s %s && %s' on %s%s",

@@ -32,12 +32,8 @@ struct cut_off {
 
 /* What every rule needs beside the VIP, node or check that it looks at. */
 struct view {
-    const json_t *facts;
+    const struct snapshot *facts;
     const char *self; /* name of this node */
-    int64_t interval_ms;
-    bool starting;
-    bool mute; /* no node hears this one, so the silence of the others means nothing */
-    bool checker_lost;
     struct cut_off cut_off;
     struct problems *problems;
 };
@@ -47,7 +43,7 @@ struct names {
     char text[512];
 };
 
-struct names problems_join(const json_t *list);
+struct names problems_join(const struct snapshot_list *list);
 
 /* Adds one short line: what is wrong, and where. The only place where the status gets worse. */
 void problems_add(const struct view *view, struct problem_kind kind, const char *format, ...)
@@ -55,9 +51,6 @@ void problems_add(const struct view *view, struct problem_kind kind, const char 
 /* Sets the remedy of the problem that was added last. */
 void problems_remedy(const struct view *view, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-
-/* A node by its name, or NULL. */
-const json_t *problems_node(const struct view *view, const char *name);
 
 /* Are so many nodes more than half of all? Those that are down count: they may be the right ones.
  */
@@ -78,22 +71,22 @@ struct copy_text {
 };
 struct copy_text problems_copy(const struct view *view, const struct copy *copy);
 
-void problems_find_vip(const struct view *view, const json_t *vip);
+void problems_find_vip(const struct view *view, const struct snapshot_vip *vip);
 /* Another host answers for the VIP. True if nobody holds it for that reason. */
-bool problems_find_conflict(const struct view *view, const json_t *vip);
+bool problems_find_conflict(const struct view *view, const struct snapshot_vip *vip);
 /* Returns whether some node runs with another key or cluster name. */
 bool problems_has_mismatch(const struct view *view);
 /* Another program has the VIP, on a node. True if nobody holds it for that reason. */
-bool problems_find_taken(const struct view *view, const json_t *vip);
+bool problems_find_taken(const struct view *view, const struct snapshot_vip *vip);
 /* Is a VIP without a holder because its role check passes nowhere? True if that was said. */
-bool problems_find_role(const struct view *view, const json_t *vip);
+bool problems_find_role(const struct view *view, const struct snapshot_vip *vip);
 /* A node under whose name two daemons run, or NULL; it explains strange hosts and moves. */
-const json_t *problems_find_doubled(const struct view *view);
+const struct snapshot_node *problems_find_doubled(const struct view *view);
 void problems_say_doubled(const struct view *view);
 /* A VIP that moves again and again. */
-void problems_find_moves(const struct view *view, const json_t *vip);
+void problems_find_moves(const struct view *view, const struct snapshot_vip *vip);
 /* Nodes whose files are others than those of the rest. */
 void problems_find_files(const struct view *view);
-void problems_find_node(const struct view *view, const json_t *node);
+void problems_find_node(const struct view *view, const struct snapshot_node *node);
 
 #endif

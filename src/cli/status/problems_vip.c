@@ -5,7 +5,6 @@
 #include "conf/routed.h"
 #include "problems_view.h"
 #include "shared/duration.h"
-#include "shared/facts.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -21,17 +20,15 @@ enum tier {
 };
 
 /* Only the path of the heartbeats is broken, and the holder goes on serving. True if so. */
-static bool judge_held_on_link(const struct view *view, const json_t *vip)
+static bool judge_held_on_link(const struct view *view, const struct snapshot_vip *vip)
 {
-    const json_t *holder = problems_node(view, facts_text(vip, "holder"));
+    const struct snapshot_node *holder = snapshot_node(view->facts, vip->holder);
 
     /* The reason outlasts the outage: it stays when the holder is heard again. */
-    if (!facts_is(vip, "reason_code", "holder_replies_on_link") ||
-        facts_is(holder, "state", "alive"))
+    if (!snapshot_is(vip->reason_code, "holder_replies_on_link") || holder->state == NODE_IS_ALIVE)
         return false;
     problems_add(view, WARNING("holder_unheard"),
-                 "VIP %s stays on a node whose heartbeats do not reach %s",
-                 facts_text_or(vip, "name", "?"), view->self);
+                 "VIP %s stays on a node whose heartbeats do not reach %s", vip->name, view->self);
     if (problems_has_mismatch(view))
         problems_remedy(view, "give all nodes the same cluster key and name");
     else
@@ -40,44 +37,34 @@ static bool judge_held_on_link(const struct view *view, const json_t *vip)
     return true;
 }
 
-/* "10.0.0.9/32" */
-static const char *first_address(const json_t *vip)
-{
-    const char *address = json_string_value(json_array_get(json_object_get(vip, "addresses"), 0));
-
-    return address != NULL ? address : "?";
-}
-
 /* What is wrong with the interface, and what to do. */
-static void say_link(const struct view *view, const json_t *vip, enum status status)
+static void say_link(const struct view *view, const struct snapshot_vip *vip, enum status status)
 {
-    const char *interface = facts_text_or(vip, "interface", "?");
-    const char *port_of = facts_text_or(vip, "port_of", "?");
+    const char *interface = snapshot_or(vip->interface, "?");
+    const char *port_of = snapshot_or(vip->port_of, "?");
     const char *configuration = advice_configuration(view->facts);
     const struct advice_text apply = advice_apply(view->facts, view->self);
     char head[256];
 
-    (void)snprintf(head, sizeof(head), "%s cannot hold VIP %s%s", view->self,
-                   facts_text_or(vip, "name", "?"),
+    (void)snprintf(head, sizeof(head), "%s cannot hold VIP %s%s", view->self, vip->name,
                    status == STATUS_CRITICAL ? ", which has no holder" : "");
-    if (facts_is(vip, "link", "no network")) {
+    if (vip->link == LINK_IS_NO_NETWORK) {
         problems_add(view, PROBLEM(status, "no_connected_network"),
-                     "%s: no connected network contains %s", head, first_address(vip));
+                     "%s: no connected network contains %s", head, snapshot_first(&vip->addresses));
         problems_remedy(
             view, "give %s an address in that network; or set the VIP's interface%s in %s and %s",
-            view->self,
-            advice_is_environment(view->facts) ? "" : ", or exclude this node with `nodes`,",
+            view->self, view->facts->environment ? "" : ", or exclude this node with `nodes`,",
             configuration, apply.text);
-    } else if (facts_is(vip, "link", "no carrier")) {
+    } else if (vip->link == LINK_IS_NO_CARRIER) {
         problems_add(view, PROBLEM(status, "interface_no_carrier"),
                      "%s: interface %s has no carrier", head, interface);
         problems_remedy(view, "check its cable and the switch port");
-    } else if (facts_is(vip, "link", "missing")) {
+    } else if (vip->link == LINK_IS_MISSING) {
         problems_add(view, PROBLEM(status, "interface_missing"), "%s: there is no interface %s",
                      head, interface);
         problems_remedy(view, "create the interface, or correct its name in %s and %s",
                         configuration, apply.text);
-    } else if (facts_is(vip, "link", "port")) {
+    } else if (vip->link == LINK_IS_PORT) {
         /* Both the host's address and the VIP have to leave the port; doctor knows which has not.
          */
         problems_add(view, PROBLEM(status, "interface_is_port"), "%s: interface %s is a port of %s",
@@ -94,35 +81,31 @@ static void say_link(const struct view *view, const json_t *vip, enum status sta
 }
 
 /* This node's interface cannot carry the VIP. True if nobody holds the VIP for that reason. */
-static bool judge_link(const struct view *view, const json_t *vip)
+static bool judge_link(const struct view *view, const struct snapshot_vip *vip)
 {
-    const char *link = facts_text(vip, "link");
-    const enum status status = facts_text(vip, "holder") != NULL ? STATUS_WARNING : STATUS_CRITICAL;
+    const enum status status = vip->holder != NULL ? STATUS_WARNING : STATUS_CRITICAL;
 
-    const bool has_place =
-        facts_text(vip, "interface") != NULL || facts_is(vip, "link", "no network");
+    const bool has_place = vip->interface != NULL || vip->link == LINK_IS_NO_NETWORK;
 
-    if (link == NULL || strcmp(link, "up") == 0 || !has_place)
+    if (vip->link == LINK_IS_UNKNOWN || vip->link == LINK_IS_UP || !has_place)
         return false;
     say_link(view, vip, status);
     return status == STATUS_CRITICAL;
 }
 
 /* The nodes in fault on the VIP: critical while nobody holds it. True if that was said. */
-static bool judge_faults(const struct view *view, const json_t *vip)
+static bool judge_faults(const struct view *view, const struct snapshot_vip *vip)
 {
-    const char *name = facts_text_or(vip, "name", "?");
-    const char *holder = facts_text(vip, "holder");
-    const char *detail = facts_text(vip, "error");
+    const char *name = vip->name;
+    const char *holder = vip->holder;
+    const char *detail = vip->error;
     const enum status status = holder != NULL ? STATUS_WARNING : STATUS_CRITICAL;
     bool found = false;
-    const json_t *fault;
-    size_t i;
 
-    if (facts_is(vip, "state", "fault")) {
+    if (vip->state == VIP_IS_FAULT) {
         found = true;
         if (detail == NULL)
-            detail = facts_text_or(vip, "reason", "no reason known");
+            detail = snapshot_or(vip->reason, "no reason known");
         problems_add(view, PROBLEM(status, "vip_fault"),
                      "VIP %s is in fault on %s (%s), held by %s", name, view->self, detail,
                      holder != NULL ? holder : "nobody");
@@ -130,10 +113,10 @@ static bool judge_faults(const struct view *view, const json_t *vip)
             view, "run 'vipgossip doctor' on %s to find the cause; vipgossipd retries by itself",
             view->self);
     }
-    json_array_foreach(json_object_get(vip, "faults"), i, fault)
-    {
-        const char *node = json_string_value(fault);
-        if (node == NULL || strcmp(node, view->self) == 0)
+    for (size_t i = 0; i < vip->faults.count; i++) {
+        const char *node = vip->faults.items[i];
+
+        if (strcmp(node, view->self) == 0)
             continue;
         found = true;
         problems_add(view, PROBLEM(status, "vip_fault"), "VIP %s is in fault on %s, held by %s",
@@ -144,29 +127,29 @@ static bool judge_faults(const struct view *view, const json_t *vip)
 }
 
 /* A node with a new set of voters also needs a majority of the former ones. */
-static void say_former_voters(const struct view *view, const json_t *vip, int64_t needed)
+static void say_former_voters(const struct view *view, const struct snapshot_vip *vip,
+                              int64_t needed)
 {
-    const json_t *former = json_object_get(json_object_get(vip, "votes"), "former");
 
     problems_add(view, CRITICAL("no_former_quorum"),
                  "VIP %s is changing voters, and %s lacks a quorum (%" PRId64
                  ") of the former ones",
-                 facts_text_or(vip, "name", "?"), view->self, needed);
+                 vip->name, view->self, needed);
     problems_remedy(view,
                     "start the dead nodes among %s; if too few can return, stop vipgossipd on all "
                     "nodes, then start them all with the same configuration",
-                    problems_join(former).text);
+                    problems_join(&vip->votes.former).text);
 }
 
 /* Mode quorum, on the minority side of a partition. True if it was said. */
-static bool judge_majority(const struct view *view, const json_t *vip)
+static bool judge_majority(const struct view *view, const struct snapshot_vip *vip)
 {
-    const char *name = facts_text_or(vip, "name", "?");
-    const json_t *votes = json_object_get(vip, "votes");
-    const int64_t needed = facts_number(votes, "needed");
-    const int64_t former = facts_number(votes, "former_needed");
+    const char *name = vip->name;
+    const struct snapshot_votes *votes = &vip->votes;
+    const int64_t needed = votes->needed;
+    const int64_t former = votes->former_needed;
 
-    if (!facts_is_false(vip, "sees_majority") || view->starting)
+    if (vip->sees_majority != TRUTH_NO || view->facts->starting)
         return false;
     if (former > 0) {
         say_former_voters(view, vip, former);
@@ -179,16 +162,16 @@ static bool judge_majority(const struct view *view, const json_t *vip)
     return true;
 }
 
-static void judge_vacancy(const struct view *view, const json_t *vip)
+static void judge_vacancy(const struct view *view, const struct snapshot_vip *vip)
 {
-    const char *name = facts_text_or(vip, "name", "?");
-    const char *next = facts_text(vip, "next");
-    const int64_t since_ms = facts_number(vip, "since_ms");
+    const char *name = vip->name;
+    const char *next = vip->next;
+    const int64_t since_ms = vip->since_ms;
     const struct duration_text since = duration_from_ms(since_ms);
 
-    if (facts_text(vip, "holder") != NULL || view->interval_ms < 0)
+    if (vip->holder != NULL || view->facts->interval_ms < 0)
         return;
-    if (since_ms <= VACANT_INTERVALS * view->interval_ms)
+    if (since_ms <= VACANT_INTERVALS * view->facts->interval_ms)
         return;
     if (next != NULL) {
         problems_add(view, CRITICAL("no_holder"),
@@ -202,70 +185,56 @@ static void judge_vacancy(const struct view *view, const json_t *vip)
     }
 }
 
-static bool is_drained_in_swarm(const struct view *view, const char *name)
-{
-    const json_t *node;
-    size_t i;
-
-    json_array_foreach(json_object_get(view->facts, "nodes"), i, node)
-    {
-        if (facts_is(node, "name", name))
-            return facts_is(node, "availability", "drain");
-    }
-    return false;
-}
-
 /* The VIP does not wait for it: an address that answers is worth more than none. */
-static void judge_service(const struct view *view, const json_t *vip)
+static void judge_service(const struct view *view, const struct snapshot_vip *vip)
 {
-    const json_t *service = json_object_get(vip, "service");
+    const struct snapshot_service *service = &vip->service;
 
-    if (facts_is(service, "state", "failed")) {
+    if (snapshot_is(service->state, "failed")) {
         problems_add(view, WARNING("service_failed"),
-                     "the service of VIP %s failed to start or stop on %s: %s",
-                     facts_text_or(vip, "name", "?"), view->self,
-                     facts_text_or(service, "detail", "no reason given"));
+                     "the service of VIP %s failed to start or stop on %s: %s", vip->name,
+                     view->self, snapshot_or(service->detail, "no reason given"));
         problems_remedy(view, "run 'vipgossip doctor' on %s to see what is missing", view->self);
     }
 }
 
 /* In a cloud the holder gets no traffic until the hook has succeeded. */
-static void judge_move(const struct view *view, const json_t *vip)
+static void judge_move(const struct view *view, const struct snapshot_vip *vip)
 {
-    const char *error = facts_text(vip, "move_error");
+    const char *error = vip->move_error;
 
     if (error != NULL) {
         problems_add(view, CRITICAL("move_failed"),
                      "VIP %s is held by %s, but the hook has not moved its addresses there (%s)",
-                     facts_text_or(vip, "name", "?"), view->self, error);
+                     vip->name, view->self, error);
         problems_remedy(view,
                         "correct the error that the hook reports; vipgossipd retries by itself");
     }
 }
 
 /* A standby says so too: a router that pins the MAC address would not follow the VIP here. */
-static void judge_mac(const struct view *view, const json_t *vip)
+static void judge_mac(const struct view *view, const struct snapshot_vip *vip)
 {
-    const char *name = facts_text_or(vip, "name", "?");
-    const char *error = facts_text(vip, "mac_error");
+    const char *name = vip->name;
+    const char *error = vip->mac_error;
 
     if (error == NULL)
         return;
-    if (facts_is(vip, "mac_fault", "interface")) {
+    if (vip->mac_fault == MAC_IS_INTERFACE) {
         problems_add(
             view, WARNING("mac_refused"),
             "VIP %s is on a macvlan or ipvlan on %s, which cannot use its `mac`, so that node "
             "uses its own MAC address",
             name, view->self);
         problems_remedy(view, "put the VIP on the parent interface, or remove `mac`");
-    } else if (facts_is(vip, "mac_fault", "flooded")) {
+    } else if (vip->mac_fault == MAC_IS_FLOODED) {
         problems_add(view, WARNING("mac_flooded"),
                      "the kernel of %s refuses the bridge rules for `mac` of VIP %s (%s), so the "
                      "bridge may copy the VIP's traffic to guests, or drop it",
                      view->self, name, error);
         problems_remedy(view, "give it a kernel with CONFIG_NF_TABLES_BRIDGE, and %s",
                         advice_restart(view->facts, view->self).text);
-    } else if (facts_is(vip, "mac_fault", "unguarded")) {
+    } else if (vip->mac_fault == MAC_IS_UNGUARDED) {
         problems_add(view, WARNING("mac_unguarded"),
                      "the kernel of %s refuses the guard for `mac` of VIP %s (%s), so a router may "
                      "learn that node's own MAC address if its daemon is killed",
@@ -285,19 +254,14 @@ static void judge_mac(const struct view *view, const json_t *vip)
 }
 
 /* It is held without its routes rather than not at all. */
-static void judge_routes(const struct view *view, const json_t *vip)
+static void judge_routes(const struct view *view, const struct snapshot_vip *vip)
 {
-    const json_t *route;
-    size_t i;
-
-    json_array_foreach(json_object_get(vip, "routes"), i, route)
-    {
-        const char *error = facts_text(route, "error");
+    SNAPSHOT_EACH (struct snapshot_route, route, vip->routes, vip->routes_count) {
+        const char *error = route->error;
 
         if (error != NULL) {
             problems_add(view, WARNING("route_missing"), "the route %s of VIP %s is missing on %s",
-                         facts_text_or(route, "route", "?"), facts_text_or(vip, "name", "?"),
-                         view->self);
+                         route->route, vip->name, view->self);
             problems_remedy(view, "%s", error);
         }
     }
@@ -305,21 +269,21 @@ static void judge_routes(const struct view *view, const json_t *vip)
 
 /* Is the VIP on its way to another node? A node that releases it is `holder`, but not in `holders`.
  * In mode quorum that lasts until the service has stopped. */
-static bool judge_switchover(const struct view *view, const json_t *vip, const char *holder)
+static bool judge_switchover(const struct view *view, const struct snapshot_vip *vip,
+                             const char *holder)
 {
-    const char *name = facts_text_or(vip, "name", "?");
-    const json_t *holders = json_object_get(vip, "holders");
+    const char *name = vip->name;
+    const struct snapshot_list *holders = &vip->holders;
 
-    if (!json_is_array(holders) || json_array_size(holders) > 0)
-        return facts_is(vip, "state", "claiming");
-    if (facts_is(vip, "mode", "quorum") && json_is_object(json_object_get(vip, "service"))) {
+    if (!holders->is_known || holders->count > 0)
+        return vip->state == VIP_IS_CLAIMING;
+    if (snapshot_is(vip->mode, "quorum") && vip->service.is_known) {
         problems_add(view, WARNING("service_stopping"),
                      "VIP %s is not served until its service has stopped on %s", name, holder);
         problems_remedy(view, "%s on %s; the wait ends after service_stop_timeout",
-                        advice_is_container(view->facts) ? "check the service"
-                                                         : "run 'systemctl list-jobs'",
+                        view->facts->container ? "check the service" : "run 'systemctl list-jobs'",
                         holder);
-    } else if (facts_number(vip, "tier") > 0) {
+    } else if (vip->tier > 0) {
         problems_add(view, WARNING("vip_releasing"), "VIP %s is being released by %s", name,
                      holder);
         problems_remedy(view, "if this persists, run 'vipgossip doctor' on %s", holder);
@@ -327,42 +291,30 @@ static bool judge_switchover(const struct view *view, const json_t *vip, const c
     return true;
 }
 
-static bool lists_vip(const json_t *node, const char *key, const char *name)
-{
-    const json_t *item;
-    size_t i;
-
-    json_array_foreach(json_object_get(node, key), i, item)
-    {
-        if (json_is_string(item) && strcmp(json_string_value(item), name) == 0)
-            return true;
-    }
-    return false;
-}
-
 /* Does the node that is next in line rank in a better tier than the holder? */
-static bool has_better_successor(const struct view *view, const json_t *vip, int64_t tier)
+static bool has_better_successor(const struct view *view, const struct snapshot_vip *vip,
+                                 int64_t tier)
 {
-    const char *name = facts_text_or(vip, "name", "?");
-    const json_t *next = problems_node(view, facts_text(vip, "next"));
+    const char *name = vip->name;
+    const struct snapshot_node *next = snapshot_node(view->facts, vip->next);
 
-    if (!facts_is_false(next, "drained") || lists_vip(next, "drained_vips", name))
+    if (next->drained != TRUTH_NO || snapshot_has(&next->drained_vips, name))
         return false;
-    return tier == TIER_DRAINED || (tier == TIER_UNHEALTHY && facts_is_true(next, "healthy") &&
-                                    !lists_vip(next, "unhealthy_vips", name));
+    return tier == TIER_DRAINED || (tier == TIER_UNHEALTHY && next->healthy == TRUTH_YES &&
+                                    !snapshot_has(&next->unhealthy_vips, name));
 }
 
 /* A better node is up, but waits for checks that all nodes may share, or for its preempt_delay. */
-static void say_successor_waits(const struct view *view, const json_t *vip, int64_t tier)
+static void say_successor_waits(const struct view *view, const struct snapshot_vip *vip,
+                                int64_t tier)
 {
     const bool is_drained = tier == TIER_DRAINED;
-    const char *holder = facts_text_or(vip, "holder", "?");
-    const char *next = facts_text_or(vip, "next", "?");
+    const char *holder = snapshot_or(vip->holder, "?");
+    const char *next = snapshot_or(vip->next, "?");
 
     problems_add(view, is_drained ? WARNING("holder_drained") : WARNING("holder_unhealthy"),
-                 "VIP %s is held by %s, which is %s: %s has not taken over yet",
-                 facts_text_or(vip, "name", "?"), holder, is_drained ? "drained" : "unhealthy",
-                 next);
+                 "VIP %s is held by %s, which is %s: %s has not taken over yet", vip->name, holder,
+                 is_drained ? "drained" : "unhealthy", next);
     problems_remedy(view,
                     "wait for the next results of the checks on %s and %s, or for the end of "
                     "preempt_delay on %s",
@@ -370,11 +322,11 @@ static void say_successor_waits(const struct view *view, const json_t *vip, int6
 }
 
 /* Unhealthy or drained nodes serve when nobody else lives (fail_open). */
-static void judge_tier(const struct view *view, const json_t *vip)
+static void judge_tier(const struct view *view, const struct snapshot_vip *vip)
 {
-    const char *name = facts_text_or(vip, "name", "?");
-    const char *holder = facts_text(vip, "holder");
-    const int64_t tier = facts_number(vip, "tier");
+    const char *name = vip->name;
+    const char *holder = vip->holder;
+    const int64_t tier = vip->tier;
 
     if (holder == NULL || judge_switchover(view, vip, holder))
         return;
@@ -389,7 +341,8 @@ static void judge_tier(const struct view *view, const json_t *vip)
         problems_remedy(view, "repair the checked services on %s, or start another candidate",
                         holder);
     }
-    if (tier == TIER_DRAINED && is_drained_in_swarm(view, holder)) {
+    if (tier == TIER_DRAINED &&
+        snapshot_node(view->facts, holder)->availability == SWARM_IS_DRAIN) {
         problems_add(
             view, WARNING("holder_drained"),
             "VIP %s is held by %s, which is drained in the swarm: no other candidate is up", name,
@@ -410,20 +363,19 @@ static void judge_tier(const struct view *view, const json_t *vip)
 
 /* The network carries heartbeats but drops the VIP. If one standby reaches the VIP, the network
  * does not drop it, and the failure of another one is only a note (status_notes.c). */
-static void judge_reach(const struct view *view, const json_t *vip)
+static void judge_reach(const struct view *view, const struct snapshot_vip *vip)
 {
-    const char *name = facts_text_or(vip, "name", "?");
-    const char *holder = facts_text(vip, "holder");
-    const json_t *unverified = json_object_get(vip, "unverified_by");
-    const int64_t verified_ms = facts_number(vip, "verified_ms");
+    const char *name = vip->name;
+    const char *holder = vip->holder;
+    const struct snapshot_list *unverified = &vip->unverified_by;
+    const int64_t verified_ms = vip->verified_ms;
 
-    if (holder == NULL || json_array_size(unverified) == 0 ||
-        json_array_size(json_object_get(vip, "verified_by")) > 0)
+    if (holder == NULL || unverified->count == 0 || vip->verified_by.count > 0)
         return;
     /* The standby that verified it may be restarting. */
     if (verified_ms >= 0 && verified_ms < RESTART_MS)
         return;
-    if (conf_is_routed(facts_text_or(vip, "interface", ""))) {
+    if (conf_is_routed(snapshot_or(vip->interface, ""))) {
         problems_add(view, CRITICAL("vip_unreachable"),
                      "VIP %s is held by %s, but pings from %s do not reach it through the router",
                      name, holder, problems_join(unverified).text);
@@ -446,24 +398,23 @@ static void judge_reach(const struct view *view, const json_t *vip)
 
 /* Does what is wrong with it follow from this node's hearing nobody, or from a node that is there
  * twice? */
-static bool is_consequence(const struct view *view, const json_t *vip)
+static bool is_consequence(const struct view *view, const struct snapshot_vip *vip)
 {
-    return (view->cut_off.kind.code != NULL && !facts_is_false(vip, "sees_majority")) ||
+    return (view->cut_off.kind.code != NULL && vip->sees_majority != TRUTH_NO) ||
            problems_find_doubled(view) != NULL;
 }
 
 /* A node that leaves the VIP to another host is in fault too, though nothing is wrong with it. */
-static bool gives_way(const json_t *vip)
+static bool gives_way(const struct snapshot_vip *vip)
 {
-    return facts_text(vip, "error") == NULL && (facts_text(vip, "answered_by") != NULL ||
-                                                json_is_object(json_object_get(vip, "conflict")));
+    return vip->error == NULL && (vip->answered_by != NULL || vip->conflict.is_known);
 }
 
-void problems_find_vip(const struct view *view, const json_t *vip)
+void problems_find_vip(const struct view *view, const struct snapshot_vip *vip)
 {
-    const char *name = facts_text_or(vip, "name", "?");
-    const json_t *holders = json_object_get(vip, "holders");
-    const char *answered_by = facts_text(vip, "answered_by");
+    const char *name = vip->name;
+    const struct snapshot_list *holders = &vip->holders;
+    const char *answered_by = vip->answered_by;
     bool explained = problems_find_taken(view, vip);
 
     judge_move(view, vip);
@@ -471,10 +422,10 @@ void problems_find_vip(const struct view *view, const json_t *vip)
     explained = judge_held_on_link(view, vip) || explained;
     if (is_consequence(view, vip)) {
         /* Two holders are worse than their cause. */
-        if (facts_text(vip, "holder") != NULL && problems_find_doubled(view) == NULL)
+        if (vip->holder != NULL && problems_find_doubled(view) == NULL)
             (void)problems_find_conflict(view, vip);
         /* What fails on this host does not follow from that, and it may be the last one alive. */
-        if (!explained && facts_is(vip, "state", "fault") && !gives_way(vip))
+        if (!explained && vip->state == VIP_IS_FAULT && !gives_way(vip))
             (void)judge_faults(view, vip);
         judge_service(view, vip);
         judge_routes(view, vip);
@@ -482,7 +433,7 @@ void problems_find_vip(const struct view *view, const json_t *vip)
         return;
     }
     problems_find_moves(view, vip);
-    if (json_array_size(holders) > 1) {
+    if (holders->count > 1) {
         problems_add(view, CRITICAL("split_brain"),
                      "VIP %s is held by %s at once: they do not hear each other", name,
                      problems_join(holders).text);
@@ -493,7 +444,8 @@ void problems_find_vip(const struct view *view, const json_t *vip)
                      "%s does not claim VIP %s: it hears no peer, and %s answers for the address",
                      view->self, name, answered_by);
         problems_remedy(view, "run 'vipgossip doctor' on %s to find %s", view->self,
-                        view->mute ? "why it cannot send heartbeats" : "a wrong key or a firewall");
+                        view->facts->mute ? "why it cannot send heartbeats"
+                                          : "a wrong key or a firewall");
     } else if (!explained)
         explained = problems_find_conflict(view, vip);
     explained = (!explained && judge_faults(view, vip)) || explained;

@@ -44,17 +44,17 @@ static const struct {
 };
 
 static int show(const char *socket, const struct style *style, FILE *err);
-static int fetch(const char *socket, json_t **ret, struct client_error *error);
+static int fetch(const char *socket, struct snapshot **ret, struct client_error *error);
 static void print_json(json_t *facts, const struct style *style);
-static void print_text(const json_t *facts, const struct problems *problems,
+static void print_text(const struct snapshot *facts, const struct problems *problems,
                        const struct style *style);
-static void print_with_perfdata(const json_t *facts, const struct problems *problems,
+static void print_with_perfdata(const struct snapshot *facts, const struct problems *problems,
                                 const struct style *style);
 static void print_headline(const struct style *style, enum status status, const char *sentence);
-static void print_ok(const json_t *facts, const struct style *style);
-static void print_vips(const json_t *facts, const struct style *style);
-static void print_nodes(const json_t *facts, const struct style *style);
-static void print_checks(const json_t *facts, const struct style *style);
+static void print_ok(const struct snapshot *facts, const struct style *style);
+static void print_vips(const struct snapshot *facts, const struct style *style);
+static void print_nodes(const struct snapshot *facts, const struct style *style);
+static void print_checks(const struct snapshot *facts, const struct style *style);
 
 int status_command(const struct invocation *invocation)
 {
@@ -90,7 +90,7 @@ static int show(const char *socket, const struct style *style, FILE *err)
 {
     struct client_error error;
     struct problems problems;
-    json_t *facts = NULL;
+    struct snapshot *facts = NULL;
     const int result = fetch(socket, &facts, &error);
     int code = STATUS_UNKNOWN;
 
@@ -105,11 +105,11 @@ static int show(const char *socket, const struct style *style, FILE *err)
         print_headline(style, STATUS_UNKNOWN, error.text);
         return code;
     }
-    problems_find(facts, &problems);
-    problems_write(&problems, facts);
+    problems_judge(facts, &problems);
+    problems_write(&problems, facts->json);
     code = (int)problems.status;
     if (style->json)
-        print_json(facts, style);
+        print_json(facts->json, style);
     else if (style->perfdata)
         print_with_perfdata(facts, &problems, style);
     else
@@ -117,25 +117,31 @@ static int show(const char *socket, const struct style *style, FILE *err)
     if (style->watch && !style->redraw && !style->json)
         (void)fputc('\n', style->out);
     problems_deinit(&problems);
-    json_decref(facts);
+    snapshot_free(facts);
     return code;
 }
 
-/* The facts as a new reference in `ret`, or -1 and `error`. */
-static int fetch(const char *socket, json_t **ret, struct client_error *error)
+/* Returns 0 and the facts, which the caller frees, or -1 and `error`. */
+static int fetch(const char *socket, struct snapshot **ret, struct client_error *error)
 {
     struct client client;
+    json_t *json = NULL;
     int result;
 
     if (client_open(socket, CONTROL_STATUS, false, &client, error) != 0)
         return -1;
-    result = client_next(&client, ret, error);
+    result = client_next(&client, &json, error);
     client_close(&client);
     if (result == 0)
         (void)snprintf(error->text, sizeof(error->text),
                        "vipgossipd at %s closed the connection without a reply: see its log",
                        socket);
-    return result == 1 ? 0 : -1;
+    if (result != 1)
+        return -1;
+    *ret = snapshot_parse(json);
+    json_decref(json);
+    (void)snprintf(error->text, sizeof(error->text), "out of memory");
+    return *ret != NULL ? 0 : -1;
 }
 
 /* One object, indented; with --watch one per line, for a program that reads them as they come. */
@@ -162,7 +168,7 @@ static void print_problems(const struct style *style, enum status status, const 
     }
 }
 
-static void print_text(const json_t *facts, const struct problems *problems,
+static void print_text(const struct snapshot *facts, const struct problems *problems,
                        const struct style *style)
 {
     print_problems(style, STATUS_CRITICAL, problems->critical);
@@ -171,9 +177,8 @@ static void print_text(const json_t *facts, const struct problems *problems,
         print_ok(facts, style);
     status_print_notes(facts, style->out);
     (void)fprintf(style->out, "Cluster %s as seen by %s, vipgossipd %s, up %s.\n",
-                  facts_text_or(facts, "cluster", "-"), facts_text_or(facts, "node", "this host"),
-                  facts_text_or(facts, "version", "-"),
-                  duration_from_ms(facts_number(facts, "uptime_ms")).text);
+                  snapshot_or(facts->cluster, "-"), snapshot_or(facts->node, "this host"),
+                  snapshot_or(facts->version, "-"), duration_from_ms(facts->uptime_ms).text);
     (void)fputc('\n', style->out);
     print_vips(facts, style);
     (void)fputc('\n', style->out);
@@ -181,7 +186,7 @@ static void print_text(const json_t *facts, const struct problems *problems,
     print_checks(facts, style);
 }
 
-static void print_with_perfdata(const json_t *facts, const struct problems *problems,
+static void print_with_perfdata(const struct snapshot *facts, const struct problems *problems,
                                 const struct style *style)
 {
     struct style buffered = *style;
@@ -211,42 +216,37 @@ static void print_headline(const struct style *style, enum status status, const 
 }
 
 /* "OK: ingress held by swarm-1 for 2 h 3 m; swarm-3 left" */
-static void print_ok(const json_t *facts, const struct style *style)
+static void print_ok(const struct snapshot *facts, const struct style *style)
 {
-    const json_t *vips = json_object_get(facts, "vips");
-    const json_t *item;
     char *text = NULL;
     size_t size = 0;
     FILE *line = open_memstream(&text, &size);
     size_t held = 0;
-    size_t i;
 
     if (line == NULL)
         return;
-    json_array_foreach(vips, i, item)
-    {
-        const char *holder = facts_text(item, "holder");
+    EACH_VIP (item, facts) {
+
+        const char *holder = item->holder;
         held += holder != NULL;
-        if (json_array_size(vips) > VIPS_NAMED_MAX)
+        if (facts->vips_count > VIPS_NAMED_MAX)
             continue;
-        (void)fprintf(line, "%s%s ", i == 0 ? "" : ", ", facts_text_or(item, "name", "?"));
+        (void)fprintf(line, "%s%s ", item == facts->vips ? "" : ", ", item->name);
         (void)fprintf(line, holder != NULL ? "held by %s" : "is moving, held by %s",
                       holder != NULL ? holder : "nobody");
-        (void)fprintf(line, " for %s", duration_from_ms(facts_number(item, "since_ms")).text);
+        (void)fprintf(line, " for %s", duration_from_ms(item->since_ms).text);
     }
-    if (json_array_size(vips) > VIPS_NAMED_MAX)
-        (void)fprintf(line, "%zu of %zu VIPs held", held, json_array_size(vips));
-    json_array_foreach(json_object_get(facts, "nodes"), i, item)
-    {
-        if (facts_is(item, "state", "left"))
-            (void)fprintf(line, "; %s left", facts_text_or(item, "name", "?"));
-        else if (facts_is_true(item, "drained"))
-            (void)fprintf(line, "; %s drained%s", facts_text_or(item, "name", "?"),
-                          facts_is(item, "availability", "drain") ? " in the swarm" : "");
-        else if (json_array_size(json_object_get(item, "drained_vips")) > 0)
-            (void)fprintf(
-                line, "; %s drained for %zu of %zu VIPs", facts_text_or(item, "name", "?"),
-                json_array_size(json_object_get(item, "drained_vips")), json_array_size(vips));
+    if (facts->vips_count > VIPS_NAMED_MAX)
+        (void)fprintf(line, "%zu of %zu VIPs held", held, facts->vips_count);
+    EACH_NODE (item, facts) {
+        if (item->state == NODE_IS_LEFT)
+            (void)fprintf(line, "; %s left", item->name);
+        else if (item->drained == TRUTH_YES)
+            (void)fprintf(line, "; %s drained%s", item->name,
+                          item->availability == SWARM_IS_DRAIN ? " in the swarm" : "");
+        else if (item->drained_vips.count > 0)
+            (void)fprintf(line, "; %s drained for %zu of %zu VIPs", item->name,
+                          item->drained_vips.count, facts->vips_count);
     }
     if (fclose(line) == 0)
         print_headline(style, STATUS_OK, text);
@@ -254,10 +254,10 @@ static void print_ok(const json_t *facts, const struct style *style)
 }
 
 /* "192.168.4.3/32 + 2 more" */
-static void add_addresses(struct table *table, const json_t *addresses)
+static void add_addresses(struct table *table, const struct snapshot_list *addresses)
 {
-    const char *first = json_string_value(json_array_get(addresses, 0));
-    const size_t count = json_array_size(addresses);
+    const char *first = addresses->items[0];
+    const size_t count = addresses->total;
 
     if (first == NULL)
         first = "-";
@@ -267,18 +267,18 @@ static void add_addresses(struct table *table, const json_t *addresses)
         table_add(table, COLOUR_NONE, "%s", first);
 }
 
-static enum colour vip_state_colour(const json_t *vip)
+static enum colour vip_state_colour(const struct snapshot_vip *vip)
 {
-    if (facts_is(vip, "state", "fault"))
+    if (vip->state == VIP_IS_FAULT)
         return COLOUR_RED;
-    return facts_is(vip, "state", "holding") ? COLOUR_GREEN : COLOUR_NONE;
+    return vip->state == VIP_IS_HOLDING ? COLOUR_GREEN : COLOUR_NONE;
 }
 
 /* By how many standbys: "by 2", "by 1, not by 1", "not by 2"; "-" while nobody has asked. */
-static void add_reach(struct table *table, const json_t *vip)
+static void add_reach(struct table *table, const struct snapshot_vip *vip)
 {
-    const size_t reached = json_array_size(json_object_get(vip, "verified_by"));
-    const size_t missed = json_array_size(json_object_get(vip, "unverified_by"));
+    const size_t reached = vip->verified_by.count;
+    const size_t missed = vip->unverified_by.count;
 
     if (reached > 0 && missed > 0)
         table_add(table, COLOUR_NONE, "by %zu, not by %zu", reached, missed);
@@ -290,26 +290,24 @@ static void add_reach(struct table *table, const json_t *vip)
         table_add(table, COLOUR_NONE, "-");
 }
 
-static void print_vips(const json_t *facts, const struct style *style)
+static void print_vips(const struct snapshot *facts, const struct style *style)
 {
     static const char *const headings[] = {"VIP",        "ADDRESSES", "HOLDER",   "SINCE",
                                            "STATE HERE", "NEXT",      "VERIFIED", "WHY"};
-    const json_t *vip;
     struct table table;
-    size_t i;
 
     table_init(&table, headings, sizeof(headings) / sizeof(headings[0]));
-    json_array_foreach(json_object_get(facts, "vips"), i, vip)
-    {
-        const char *holder = facts_text(vip, "holder");
-        const char *reason = facts_text_or(vip, "reason", "");
-        table_add(&table, COLOUR_NONE, "%s", facts_text_or(vip, "name", "?"));
-        add_addresses(&table, json_object_get(vip, "addresses"));
+    EACH_VIP (vip, facts) {
+        const char *holder = vip->holder;
+        const char *reason = snapshot_or(vip->reason, "");
+        table_add(&table, COLOUR_NONE, "%s", vip->name);
+        add_addresses(&table, &vip->addresses);
         table_add(&table, holder != NULL ? COLOUR_NONE : COLOUR_RED, "%s",
                   holder != NULL ? holder : "nobody");
-        table_add(&table, COLOUR_NONE, "%s", duration_from_ms(facts_number(vip, "since_ms")).text);
-        table_add(&table, vip_state_colour(vip), "%s", facts_text_or(vip, "state", "-"));
-        table_add(&table, COLOUR_NONE, "%s", facts_text_or(vip, "next", "nobody"));
+        table_add(&table, COLOUR_NONE, "%s", duration_from_ms(vip->since_ms).text);
+        table_add(&table, vip_state_colour(vip), "%s",
+                  snapshot_or(snapshot_vip_states[vip->state], "-"));
+        table_add(&table, COLOUR_NONE, "%s", snapshot_or(vip->next, "nobody"));
         add_reach(&table, vip);
         table_add(&table, COLOUR_NONE, "%s", reason[0] != '\0' ? reason : "-");
     }
@@ -317,53 +315,50 @@ static void print_vips(const json_t *facts, const struct style *style)
     table_deinit(&table);
 }
 
-static const char *drained_text(const json_t *node)
+static const char *drained_text(const struct snapshot_node *node)
 {
-    if (facts_is(node, "availability", "drain"))
+    if (node->availability == SWARM_IS_DRAIN)
         return ", drained in the swarm";
-    if (facts_is(node, "availability", "pause"))
+    if (node->availability == SWARM_IS_PAUSE)
         return ", paused in the swarm";
-    if (facts_is_true(node, "drained"))
+    if (node->drained == TRUTH_YES)
         return ", drained";
-    return json_array_size(json_object_get(node, "drained_vips")) > 0 ? ", partly drained" : "";
+    return node->drained_vips.count > 0 ? ", partly drained" : "";
 }
 
 /* "alive", "alive, witness", "this node, drained" */
-static void add_node_state(struct table *table, const json_t *node)
+static void add_node_state(struct table *table, const struct snapshot_node *node)
 {
-    const char *state = facts_text_or(node, "state", "-");
+    const char *state = snapshot_or(snapshot_node_states[node->state], "-");
     enum colour colour = COLOUR_NONE;
 
-    if (facts_is(node, "state", "dead"))
+    if (node->state == NODE_IS_DEAD)
         colour = COLOUR_RED;
-    else if (facts_is(node, "state", "suspect") || facts_is(node, "state", "unknown"))
+    else if (node->state == NODE_IS_SUSPECT || node->state == NODE_IS_UNKNOWN)
         colour = COLOUR_YELLOW;
-    table_add(table, colour, "%s%s%s%s", facts_is_true(node, "self") ? "this node" : state,
-              facts_is_true(node, "witness") ? ", witness" : "",
-              facts_is_false(node, "healthy") ? ", unhealthy" : "", drained_text(node));
+    table_add(table, colour, "%s%s%s%s", node->self ? "this node" : state,
+              node->witness ? ", witness" : "", node->healthy == TRUTH_NO ? ", unhealthy" : "",
+              drained_text(node));
 }
 
 /* "200", or "200 (web 150)", "200 (web 150 and 2 more)" where it differs on some VIPs. */
-static void add_priority(struct table *table, json_t *node)
+static void add_priority(struct table *table, const struct snapshot_node *node)
 {
-    const int64_t priority = facts_number(node, "priority");
+    const int64_t priority = node->priority;
     const char *first = NULL;
     int64_t first_value = 0;
     size_t differing = 0;
-    const char *vip;
-    json_t *value;
 
-    if (facts_is_true(node, "witness") || priority < 0) {
+    if (node->witness || priority < 0) {
         table_add(table, COLOUR_NONE, "-");
         return;
     }
-    json_object_foreach(json_object_get(node, "effective_priority"), vip, value)
-    {
-        if (!json_is_integer(value) || json_integer_value(value) == priority)
+    EACH_ENTRY (vip, &node->effective_priority) {
+        if (vip->number < 0 || vip->number == priority)
             continue;
         if (differing++ == 0) {
-            first = vip;
-            first_value = json_integer_value(value);
+            first = vip->name;
+            first_value = vip->number;
         }
     }
     if (differing == 0)
@@ -375,70 +370,67 @@ static void add_priority(struct table *table, json_t *node)
                   first_value, differing - 1);
 }
 
-static void add_heard(struct table *table, const json_t *node)
+static void add_heard(struct table *table, const struct snapshot_node *node)
 {
-    const int64_t heard_ms = facts_number(node, "last_heard_ms");
-    const json_t *loss = json_object_get(node, "loss_percent");
+    const int64_t heard_ms = node->last_heard_ms;
 
     if (heard_ms < 0)
-        table_add(table, COLOUR_NONE, "%s", facts_is_true(node, "self") ? "-" : "never");
+        table_add(table, COLOUR_NONE, "%s", node->self ? "-" : "never");
     else
         table_add(table, COLOUR_NONE, "%s ago", duration_from_ms(heard_ms).text);
-    table_add(table, COLOUR_NONE, "%s", duration_from_us(facts_number(node, "rtt_us")).text);
-    if (json_is_number(loss))
-        table_add(table, COLOUR_NONE, "%.3g %%", json_number_value(loss));
+    table_add(table, COLOUR_NONE, "%s", duration_from_us(node->rtt_us).text);
+    if (node->loss_percent >= 0)
+        table_add(table, COLOUR_NONE, "%.3g %%", node->loss_percent);
     else
         table_add(table, COLOUR_NONE, "-");
 }
 
-static void print_nodes(const json_t *facts, const struct style *style)
+static void print_nodes(const struct snapshot *facts, const struct style *style)
 {
     static const char *const headings[] = {"NODE", "STATE", "ADDRESS", "PRIORITY", "HEARD",
                                            "RTT",  "LOSS",  "PATH",    "CONFIG"};
-    json_t *node;
     struct table table;
-    size_t i;
 
     table_init(&table, headings, sizeof(headings) / sizeof(headings[0]));
-    json_array_foreach(json_object_get(facts, "nodes"), i, node)
-    {
-        table_add(&table, COLOUR_NONE, "%s", facts_text_or(node, "name", "?"));
+    EACH_NODE (node, facts) {
+        table_add(&table, COLOUR_NONE, "%s", node->name);
         add_node_state(&table, node);
-        add_addresses(&table, json_object_get(node, "addresses"));
+        add_addresses(&table, &node->addresses);
         add_priority(&table, node);
         add_heard(&table, node);
-        table_add(&table, COLOUR_NONE, "%s", facts_text_or(node, "path", "-"));
-        table_add(&table, facts_is(node, "config", "differs") ? COLOUR_YELLOW : COLOUR_NONE, "%s",
-                  facts_text_or(node, "config", "-"));
+        table_add(&table, COLOUR_NONE, "%s", snapshot_or(node->path, "-"));
+        table_add(&table, node->config == CONFIG_IS_DIFFERS ? COLOUR_YELLOW : COLOUR_NONE, "%s",
+                  node->config == CONFIG_IS_UNKNOWN ? "-"
+                  : node->config == CONFIG_IS_SAME  ? "same"
+                                                    : "differs");
     }
     table_print(&table, style->coloured, style->out);
     table_deinit(&table);
 }
 
-static void add_check_state(struct table *table, const json_t *check)
+static void add_check_state(struct table *table, const struct snapshot_check *check)
 {
-    if (facts_is_true(check, "ok"))
+    if (check->ok == TRUTH_YES)
         table_add(table, COLOUR_NONE, "ok");
     else if (problems_is_idle_role(check))
         table_add(table, COLOUR_NONE, "not here");
-    else if (facts_is_false(check, "ok"))
+    else if (check->ok == TRUTH_NO)
         table_add(table, COLOUR_RED, "failed");
-    else if (facts_number(check, "streak") > 0)
+    else if (check->streak > 0)
         table_add(table, COLOUR_YELLOW, "rising");
     else
         table_add(table, COLOUR_YELLOW, "unknown");
 }
 
 /* What its failure does: "unhealthy", "priority -20", "unhealthy for web". */
-static void add_check_effect(struct table *table, const json_t *check)
+static void add_check_effect(struct table *table, const struct snapshot_check *check)
 {
-    const int64_t weight = json_integer_value(json_object_get(check, "weight"));
-    const json_t *vips = json_object_get(check, "vips");
-    const char *vip = json_string_value(json_array_get(vips, 0));
-    const size_t count = json_array_size(vips);
+    const int64_t weight = check->weight;
+    const char *vip = check->vips.items[0];
+    const size_t count = check->vips.count;
     char text[160] = "unhealthy";
 
-    if (facts_is_true(check, "role"))
+    if (check->role)
         (void)snprintf(text, sizeof(text), "no candidate");
     if (weight != 0)
         (void)snprintf(text, sizeof(text), "priority %+" PRId64, weight);
@@ -450,27 +442,23 @@ static void add_check_effect(struct table *table, const json_t *check)
         table_add(table, COLOUR_NONE, "%s for %s + %zu more", text, vip, count - 1);
 }
 
-static void print_checks(const json_t *facts, const struct style *style)
+static void print_checks(const struct snapshot *facts, const struct style *style)
 {
     static const char *const headings[] = {"CHECK", "KIND",        "STATE",
                                            "SINCE", "IF IT FAILS", "DETAIL"};
-    const json_t *checks = json_object_get(facts, "checks");
-    const json_t *check;
     struct table table;
-    size_t i;
 
-    if (json_array_size(checks) == 0)
+    if (facts->checks_count == 0)
         return;
     (void)fputc('\n', style->out);
     table_init(&table, headings, sizeof(headings) / sizeof(headings[0]));
-    json_array_foreach(checks, i, check)
-    {
-        const char *detail = facts_text_or(check, "detail", "");
-        table_add(&table, COLOUR_NONE, "%s", facts_text_or(check, "name", "?"));
-        table_add(&table, COLOUR_NONE, "%s", facts_text_or(check, "kind", "-"));
+    EACH_CHECK (check, facts) {
+
+        const char *detail = snapshot_or(check->detail, "");
+        table_add(&table, COLOUR_NONE, "%s", check->name);
+        table_add(&table, COLOUR_NONE, "%s", snapshot_or(check->kind, "-"));
         add_check_state(&table, check);
-        table_add(&table, COLOUR_NONE, "%s",
-                  duration_from_ms(facts_number(check, "since_ms")).text);
+        table_add(&table, COLOUR_NONE, "%s", duration_from_ms(check->since_ms).text);
         add_check_effect(&table, check);
         table_add(&table, COLOUR_NONE, "%s", detail[0] != '\0' ? detail : "-");
     }

@@ -5,11 +5,12 @@
 #ifndef STATUS_NOTES_H
 #define STATUS_NOTES_H
 
-#include <jansson.h>
+#include "status/snapshot.h"
+
 #include <stdio.h>
 
 /* One line each, "Note: ...", between the problems and the tables. */
-void status_print_notes(const json_t *facts, FILE *out);
+void status_print_notes(const struct snapshot *facts, FILE *out);
 
 /* Prints the indented line that follows a problem or a note. */
 void status_print_remedy(FILE *out, const char *format, ...) __attribute__((format(printf, 2, 3)));

@@ -7,27 +7,25 @@
 #ifndef STATUS_ADVICE_H
 #define STATUS_ADVICE_H
 
-#include <jansson.h>
+#include "status/snapshot.h"
+
 #include <stdbool.h>
 
 struct advice_text {
     char text[320];
 };
 
-bool advice_is_container(const json_t *facts);
-bool advice_is_environment(const json_t *facts);
-
 /* "run 'systemctl restart vipgossipd' on NODE", "restart the vipgossip container on NODE" */
-struct advice_text advice_restart(const json_t *facts, const char *node);
-struct advice_text advice_start(const json_t *facts, const char *node);
+struct advice_text advice_restart(const struct snapshot *facts, const char *node);
+struct advice_text advice_start(const struct snapshot *facts, const char *node);
 /* Stops the daemon so that it stays stopped after a reboot. */
-struct advice_text advice_disable(const json_t *facts, const char *node);
-struct advice_text advice_log(const json_t *facts, const char *node);
+struct advice_text advice_disable(const struct snapshot *facts, const char *node);
+struct advice_text advice_log(const struct snapshot *facts, const char *node);
 /* Puts a changed configuration into effect. */
-struct advice_text advice_apply(const json_t *facts, const char *node);
+struct advice_text advice_apply(const struct snapshot *facts, const char *node);
 /* "vipgossip.conf", "the VIPGOSSIP_ variables" */
-const char *advice_configuration(const json_t *facts);
+const char *advice_configuration(const struct snapshot *facts);
 /* What helps a node whose host stalls; no variable sets `realtime`. */
-const char *advice_for_stalls(const json_t *facts);
+const char *advice_for_stalls(const struct snapshot *facts);
 
 #endif

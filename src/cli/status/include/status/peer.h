@@ -6,7 +6,8 @@
 #ifndef STATUS_PEER_H
 #define STATUS_PEER_H
 
-#include <jansson.h>
+#include "status/snapshot.h"
+
 #include <stdbool.h>
 
 /* Datagrams that do not fit come with each heartbeat, so an older one is history. */
@@ -31,12 +32,12 @@ enum peer_path {
     PEER_PATH_NEITHER,
 };
 
-enum peer_state peer_state(const json_t *node);
-enum peer_path peer_path(const json_t *node);
+enum peer_state peer_state(const struct snapshot_node *node);
+enum peer_path peer_path(const struct snapshot_node *node);
 
 /* Alive or suspect. */
-bool peer_is_live(const json_t *node);
+bool peer_is_live(const struct snapshot_node *node);
 /* Dead or never heard, whatever the cause. */
-bool peer_is_silent(const json_t *node);
+bool peer_is_silent(const struct snapshot_node *node);
 
 #endif

@@ -6,6 +6,8 @@
 #ifndef STATUS_PROBLEMS_H
 #define STATUS_PROBLEMS_H
 
+#include "status/snapshot.h"
+
 #include <jansson.h>
 #include <stdbool.h>
 
@@ -28,9 +30,11 @@ struct problems {
     json_t *newest; /* the one that was added last */
 };
 
-/* Looks for problems in `facts` (docs/STATUS.md). A fact that is missing or null is no problem.
- * `ret` is to be given to problems_deinit(). */
-void problems_find(const json_t *facts, struct problems *ret);
+/* Looks for problems. A fact that is not known is no problem. `ret` is to be given to
+ * problems_deinit(). */
+void problems_judge(const struct snapshot *facts, struct problems *ret);
+/* The same for a status that has not been parsed. */
+void problems_find(const json_t *json, struct problems *ret);
 
 /* Adds `status`, `problems` (the worst first), `problem_codes` and `problem_remedies` to `facts`.
  */
@@ -39,9 +43,9 @@ void problems_write(const struct problems *problems, json_t *facts);
 void problems_deinit(struct problems *problems);
 
 /* Does this entry of `checks` only say that the role is not on this node? That is no problem. */
-bool problems_is_idle_role(const json_t *check);
+bool problems_is_idle_role(const struct snapshot_check *check);
 
 /* Returns whether the host in `conflict` of this VIP has since stopped replying to probes. */
-bool problems_conflict_is_over(const json_t *facts, const json_t *vip);
+bool problems_conflict_is_over(const struct snapshot *facts, const struct snapshot_vip *vip);
 
 #endif

@@ -3,7 +3,7 @@
 #ifndef STATUS_REFUSAL_H
 #define STATUS_REFUSAL_H
 
-#include <jansson.h>
+#include "status/snapshot.h"
 
 struct refusal_text {
     char problem[256];
@@ -11,9 +11,10 @@ struct refusal_text {
 };
 
 /* For `refused_by` of the facts, which must be an object. */
-struct refusal_text refusal_of_self(const json_t *facts);
+struct refusal_text refusal_of_self(const struct snapshot *facts);
 
 /* For an element of `refuses`. */
-struct refusal_text refusal_of_other(const json_t *facts, const json_t *refusal);
+struct refusal_text refusal_of_other(const struct snapshot *facts,
+                                     const struct snapshot_refusal *refusal);
 
 #endif

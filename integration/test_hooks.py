@@ -65,11 +65,12 @@ def test_the_hook_is_told_of_holding_and_of_standby(make_cluster):
         "VIPGOSSIP_ADDRESSES": "10.77.0.100 10.77.0.102", "VIPGOSSIP_HOLDER": "n1",
         "VIPGOSSIP_REASON": "the VIP had no holder",
         "VIPGOSSIP_NODE": "n1", "VIPGOSSIP_CLUSTER": "lab",
-        "VIPGOSSIP_CHECK": ""}
+        "VIPGOSSIP_CHECK": "", "VIPGOSSIP_PEER": "", "VIPGOSSIP_TEXT": data["text"]}
     assert data == {
         "event": "holding", "vip": "web", "addresses": ["10.77.0.100/32", "10.77.0.102/32"],
         "state": "holding", "holder": "n1", "reason": "the VIP had no holder", "node": "n1",
-        "cluster": "lab", "check": None}
+        "cluster": "lab", "check": None, "peer": None,
+        "text": "n1 (cluster lab): VIP web is now held by this node: the VIP had no holder"}
     assert cluster["n1"].stop() == 0
     assert hooks["n1"].events() == ["holding", "standby"]  # before the daemon had ended
     assert hooks["n1"].calls()[1][1]["reason"] == "this node is shutting down"
@@ -336,6 +337,18 @@ def test_the_example_posts_each_change_to_a_webhook(make_cluster, api):
     cluster.wait_until(lambda: receiver.bodies, "it was posted")
     assert json.loads(receiver.bodies[0])["event"] == "holding"
     assert receiver.asked[0][1]["Content-Type"] == "application/json"
+
+
+@pytest.mark.parametrize("path, is_json, template", [
+    ("/ntfy/alerts", False, None), ("/services/T0/B0/x", True, "{{.text}}"),
+    ("/ntfy/alerts?template=yes&message=own", True, None)])
+def test_the_example_gives_people_a_sentence(make_cluster, api, path, is_json, template):
+    cluster = make_cluster(1, hook=[example("webhook"), f"http://127.0.0.1:9100{path}"])
+    receiver = api(cluster, "n1", {path: (200, {}, b"")})
+    cluster.start().wait_until(lambda: receiver.asked, "it was posted")
+    body = receiver.bodies[0].decode()
+    assert (json.loads(body)["text"] if is_json else body).startswith("n1 (cluster lab): VIP web")
+    assert receiver.asked[0][1].get("X-Message") == template
 
 
 def test_the_example_has_a_cloud_api_move_the_address(make_cluster, api):

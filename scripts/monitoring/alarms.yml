@@ -61,6 +61,22 @@ groups:
             The holder has the address, but the network drops traffic for it, for example because of
             a cloud's or a switch's address filter. Run `vipgossip status` to see the fix.
 
+      # No standby is normal while status is OK: for a VIP that follows a role, or during a drain.
+      - alert: VipgossipVipWithoutStandby
+        expr: |
+          max by (cluster, vip) (
+            (vipgossip_vip_standbys and on (job, instance) vipgossip_status > 0)
+            * on (job, instance) group_left (cluster) vipgossip_build_info
+          ) == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: VIP {{ $labels.vip }} of cluster {{ $labels.cluster }} has no standby
+          description: >-
+            No node could take it now, so the holder's failure would be an outage. Run `vipgossip
+            status` on any node to see the cause and the fix.
+
       - alert: VipgossipNodeDead
         expr: |
           max by (cluster, node) (

@@ -5,7 +5,7 @@ vg_library(core
           discovery.c election.c electorate.c epoch.c fitness.c gossip.c group.c health.c holder.c
           incarnation.c kept.c lease.c linkprobe.c members.c names.c outbox.c own.c pace.c random.c
           receive.c rejoin.c reload.c renewal.c roster.c shared_failure.c sole.c split_brain.c
-          start.c stop.c suspicion.c swarm.c tally.c timing.c verify.c vetting.c view.c vip.c
+          standby.c start.c stop.c suspicion.c swarm.c tally.c timing.c verify.c vetting.c view.c vip.c
           voter.c
   LINK vg_common)
 

@@ -54,6 +54,7 @@ static void on_status(void *arg, struct pack *pack)
 {
     struct lab *lab = arg;
     static const struct assignment assignments[CONF_VIPS_MAX];
+    static const struct redundancy redundancy;
     const struct mono now = {2 * NS_PER_S};
     const struct facts facts = {.conf = &lab->conf,
                                 .links = lab->links,
@@ -63,6 +64,7 @@ static void on_status(void *arg, struct pack *pack)
                                 .udp = &lab->udp,
                                 .checks = lab->notes,
                                 .assignments = assignments,
+                                .redundancy = &redundancy,
                                 .started = {NS_PER_S},
                                 .now = now};
     facts_pack(&facts, pack);

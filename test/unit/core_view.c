@@ -194,6 +194,31 @@ static void test_a_node_that_ended_without_a_stop_is_shown_so(void **unused)
     free(core);
 }
 
+static void test_a_standby_is_live_ready_healthy_and_not_drained(void **unused)
+{
+    (void)unused;
+    struct core *core = new_core();
+    hold(core);
+    assert_true(core_view_standbys(core, 0).ready == 0);
+    struct record second = record_of(1, 1, VIP_STANDBY);
+    struct record third = record_of(2, 1, VIP_STANDBY);
+    third.vips[0].ready = VIP_READY_NO; /* its interface is down, for example */
+    hear(core, 1, &second);
+    hear(core, 2, &third);
+    struct standby_view view = core_view_standbys(core, 0);
+    assert_true(view.ready == BIT(1) && view.excused == 0);
+
+    second.seq++;
+    second.flags |= RECORD_DRAINED;
+    third = record_of(2, 2, VIP_STANDBY);
+    third.flags = 0; /* unhealthy */
+    hear(core, 1, &second);
+    hear(core, 2, &third);
+    view = core_view_standbys(core, 0);
+    assert_true(view.ready == 0 && view.excused == (BIT(1) | BIT(2)));
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -204,6 +229,7 @@ int main(void)
         cmocka_unit_test(test_a_node_is_shown_as_far_as_it_is_known),
         cmocka_unit_test(test_a_node_that_has_only_proved_to_run_is_alive_and_no_more_is_known),
         cmocka_unit_test(test_a_node_that_ended_without_a_stop_is_shown_so),
+        cmocka_unit_test(test_a_standby_is_live_ready_healthy_and_not_drained),
     };
     return cmocka_run_group_tests_name("core_view", tests, NULL, NULL);
 }

@@ -182,6 +182,7 @@ static void pack_of(struct cluster *cluster, int node, struct pack *pack)
         {.heard = true, .heard_at = {NS_PER_S}, .detail = "exit code 0"}};
     static const int32_t routes[CONF_ROUTES_MAX] = {0, -ENETDOWN};
     static const struct assignment assignments[CONF_VIPS_MAX];
+    static const struct redundancy redundancy;
     const struct facts facts = {
         .conf = &cluster->conf,
         .links = links,
@@ -192,6 +193,7 @@ static void pack_of(struct cluster *cluster, int node, struct pack *pack)
         .checks = notes,
         .assignments = assignments,
         .routes = routes,
+        .redundancy = &redundancy,
         .started = {NS_PER_S},
         .now = cluster->now,
     };

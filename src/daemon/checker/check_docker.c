@@ -189,7 +189,7 @@ static void take_nodes(struct task_docker *docker, const struct fetch_answer *an
     if (error == NULL && answer->cut)
         error = "reply to /nodes exceeds 1 MiB";
     if (error == NULL && answer->status == 200)
-        error = nodes_parse(answer->body, answer->length, &docker->swarm);
+        error = nodes_parse(answer->body, answer->length, &docker->stack, &docker->swarm);
     if (error != NULL)
         (void)snprintf(docker->unsure, sizeof(docker->unsure), "%s", error);
     else if (answer->status != 200)
@@ -203,6 +203,8 @@ static void on_nodes(void *arg, const struct fetch_answer *answer)
     struct task_docker *docker = &task->docker;
 
     take_nodes(docker, answer);
+    if (docker->was_info && docker->swarm.knows != 0 && task->tell != NULL && task->conf->is_open)
+        stack_refresh(task);
     /* Keys have two bits that are 0: neither of these is one. */
     docker->seen = answer->error != NULL ? 2 : answer->status == 200 ? 1 : nodes_key(answer->body);
     if (docker->was_info || docker->seen == docker->sign)
@@ -277,6 +279,7 @@ static void judge_info(struct task *task, const struct swarm_info *info)
     docker->is_manager = info->is_manager != 0;
     docker->is_known = info->node_id[0] != '\0';
     docker->own = docker->is_known ? nodes_key(info->node_id) : 0;
+    (void)snprintf(docker->stack.node, sizeof(docker->stack.node), "%s", info->node_id);
     docker->complains = info->error[0] != '\0';
     remember(task, IPC_OUTCOME_OK, "swarm active, %s", docker->complains ? info->error : role);
     settle(task);
@@ -432,4 +435,9 @@ static void stop(struct task *task)
     fetch_stop(task->run);
 }
 
-const struct task_kind check_docker = {.start = start, .stop = stop};
+static void end(struct task *task)
+{
+    stack_stop(&task->docker.stack);
+}
+
+const struct task_kind check_docker = {.start = start, .stop = stop, .end = end};

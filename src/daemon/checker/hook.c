@@ -14,8 +14,8 @@
 #include <string.h>
 
 #define LOOK_AGAIN_MS 1000
-#define VARIABLES     11
-#define VARIABLE_TEXT 320
+#define VARIABLES     13
+#define VARIABLE_TEXT 640
 #define ADDRESS_TEXT  ((size_t)CONF_ADDRESSES_MAX * CONF_ADDRESS_TEXT + 32)
 
 /* What the program finds in its environment. */
@@ -38,8 +38,39 @@ static void write_addresses(const struct ipc_news *news, char *text, size_t size
     }
 }
 
+struct sentence {
+    char text[VARIABLE_TEXT - 32];
+};
+
+/* Describes the event for people, such as those in a chat room. */
+static struct sentence describe(const struct hook *hook, const struct ipc_news *news)
+{
+    const struct {
+        const char *kind;
+        const char *name;
+        const char *predicate;
+    } parts[] = {
+        [IPC_NEWS_HOLDING] = {"VIP", news->vip, "is now held by this node"},
+        [IPC_NEWS_STANDBY] = {"VIP", news->vip, "is not held by this node"},
+        [IPC_NEWS_FAULT] = {"VIP", news->vip, "is in fault"},
+        [IPC_NEWS_CONFLICT] = {"VIP", news->vip, "has an address conflict"},
+        [IPC_NEWS_REASSERT] = {"VIP", news->vip, "is still held by this node"},
+        [IPC_NEWS_NODE_LOST] = {"node", news->peer, "is lost"},
+        [IPC_NEWS_NODE_BACK] = {"node", news->peer, "is back"},
+        [IPC_NEWS_HEALTH] = {"check", news->check,
+                             strcmp(news->state, "ok") == 0 ? "passes again" : "failed"},
+    };
+    struct sentence ret;
+
+    (void)snprintf(ret.text, sizeof(ret.text), "%s (cluster %s): %s %s %s: %s", hook->node,
+                   hook->conf->cluster, parts[news->event].kind, parts[news->event].name,
+                   parts[news->event].predicate, news->reason);
+    return ret;
+}
+
 static struct environment *make_environment(const struct hook *hook, const struct ipc_news *news)
 {
+    const struct sentence sentence = describe(hook, news);
     char timeout_ms[24];
     const struct {
         const char *name;
@@ -54,6 +85,8 @@ static struct environment *make_environment(const struct hook *hook, const struc
         {"VIPGOSSIP_NODE", hook->node},
         {"VIPGOSSIP_CLUSTER", hook->conf->cluster},
         {"VIPGOSSIP_CHECK", news->check},
+        {"VIPGOSSIP_PEER", news->peer},
+        {"VIPGOSSIP_TEXT", sentence.text},
         {"HOOK_SOCKET", hook->conf->control_socket},
         {"HOOK_TIMEOUT_MS", timeout_ms},
     };
@@ -94,10 +127,11 @@ static json_t *list_addresses(const struct ipc_news *news)
 static char *make_input(const struct hook *hook, const struct ipc_news *news)
 {
     json_t *object =
-        json_pack("{s:s, s:o, s:o, s:s, s:o, s:s, s:s, s:s, s:o}", "event", hook->event, "vip",
-                  text_or_null(news->vip), "addresses", list_addresses(news), "state", news->state,
-                  "holder", text_or_null(news->holder), "reason", news->reason, "node", hook->node,
-                  "cluster", hook->conf->cluster, "check", text_or_null(news->check));
+        json_pack("{s:s, s:o, s:o, s:s, s:o, s:s, s:s, s:s, s:o, s:o, s:s}", "event", hook->event,
+                  "vip", text_or_null(news->vip), "addresses", list_addresses(news), "state",
+                  news->state, "holder", text_or_null(news->holder), "reason", news->reason, "node",
+                  hook->node, "cluster", hook->conf->cluster, "check", text_or_null(news->check),
+                  "peer", text_or_null(news->peer), "text", describe(hook, news).text);
     char *text = object != NULL ? json_dumps(object, JSON_COMPACT) : NULL;
     char *line = NULL;
 

@@ -32,7 +32,24 @@ static unsigned availability_of(const char *word)
     return strcmp(word, "pause") == 0 ? PAUSED : 0;
 }
 
-static const char *take_node(json_t *node, struct ipc_swarm *ret)
+/* Swarm starts tasks only on nodes that are ready and active. */
+static void take_stack_node(json_t *node, const char *id, struct ipc_stack *ret)
+{
+    const char *name = "";
+    const char *state = "";
+
+    (void)json_unpack(node, "{s?{s?s}, s?{s?s}}", "Description", "Hostname", &name, "Status",
+                      "State", &state);
+    if (strcmp(state, "ready") != 0 || ret->count == CONF_NODES_MAX)
+        return;
+    struct ipc_stack_node *entry = &ret->nodes[ret->count++];
+    entry->key = nodes_key(id);
+    ipc_text_set(entry->name, sizeof(entry->name), name);
+    if (entry->name[0] == '\0')
+        ipc_text_set(entry->name, sizeof(entry->name), "(no host name)");
+}
+
+static const char *take_node(json_t *node, const struct stack *stack, struct ipc_swarm *ret)
 {
     const char *id = NULL;
     const char *word = "active";
@@ -50,6 +67,8 @@ static const char *take_node(json_t *node, struct ipc_swarm *ret)
     if (ret->key_count < IPC_EXCEPTIONS_MAX)
         ret->keys[ret->key_count++] = nodes_key(id);
     availability = availability_of(word);
+    if (availability == 0 && stack_includes(stack, nodes_key(id)))
+        take_stack_node(node, id, &ret->stack);
     if (availability == 0)
         return NULL;
     if (ret->count == IPC_EXCEPTIONS_MAX)
@@ -79,7 +98,8 @@ static void leave_out_doubles(struct ipc_swarm *swarm)
     swarm->count = kept;
 }
 
-const char *nodes_parse(const char *body, size_t length, struct ipc_swarm *ret)
+const char *nodes_parse(const char *body, size_t length, const struct stack *stack,
+                        struct ipc_swarm *ret)
 {
     json_t *nodes = json_loadb(body, length, 0, NULL);
     const char *error = json_is_array(nodes) ? NULL : "malformed reply to /nodes";
@@ -89,7 +109,7 @@ const char *nodes_parse(const char *body, size_t length, struct ipc_swarm *ret)
     if (error == NULL) {
         json_array_foreach(nodes, at, node)
         {
-            error = take_node(node, ret);
+            error = take_node(node, stack, ret);
             if (error != NULL)
                 break;
         }
@@ -101,6 +121,7 @@ const char *nodes_parse(const char *body, size_t length, struct ipc_swarm *ret)
         return error;
     qsort(ret->exceptions, ret->count, sizeof(ret->exceptions[0]), by_key);
     leave_out_doubles(ret);
+    ret->stack.is_assumed = stack->is_assumed;
     ret->knows = 1;
     return NULL;
 }

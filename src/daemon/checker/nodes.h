@@ -6,6 +6,8 @@
 #ifndef CHECKER_NODES_H
 #define CHECKER_NODES_H
 
+#include "stack.h"
+
 #include "ipc/checker.h"
 
 #include <stddef.h>
@@ -13,8 +15,9 @@
 /* The key of a NodeID: its hash without the last two bits, never 0 [SPEC F7]. */
 uint64_t nodes_key(const char *node_id);
 
-/* Fills in index, exceptions and keys of `ret`, which has none, and sets knows. NULL, or why
+/* Fills in index, exceptions, keys and stack of `ret`, which has none, and sets knows. NULL, or why
  * not, for people. */
-const char *nodes_parse(const char *body, size_t length, struct ipc_swarm *ret);
+const char *nodes_parse(const char *body, size_t length, const struct stack *stack,
+                        struct ipc_swarm *ret);
 
 #endif

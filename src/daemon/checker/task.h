@@ -8,6 +8,7 @@
 #define CHECKER_TASK_H
 
 #include "docker.h"
+#include "stack.h"
 
 #include "conf/conf.h"
 #include "ipc/checker.h"
@@ -45,6 +46,7 @@ struct task_docker {
     struct ipc_swarm swarm; /* that list */
     uint32_t manager_count; /* as /info said last */
     struct conf_address managers[IPC_MANAGERS_MAX];
+    struct stack stack;
 };
 
 struct task {

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 vg_library(engine
-  SOURCES assignment.c cause.c checker_link.c clock.c confine.c connections_link.c contacts.c
+  SOURCES absences.c redundancy.c
+          assignment.c cause.c checker_link.c clock.c confine.c connections_link.c contacts.c
           control.c drain.c driver.c engine.c events.c evidence.c facts.c keeper_link.c keyprobe.c
           listener.c mapping.c members.c news.c notifier.c orphan.c pack.c parcels.c parent_link.c
           paths.c refusals.c reload.c report.c request.c signs.c state_link.c step.c text.c udp.c

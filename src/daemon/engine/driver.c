@@ -192,6 +192,7 @@ void driver_on_swarm(void *arg, const struct ipc_swarm *swarm)
     memcpy(engine->swarm.exceptions, swarm->exceptions, sizeof engine->swarm.exceptions);
     feed_swarm(engine);
     members_on_swarm(engine, swarm);
+    redundancy_take_stack(&engine->redundancy, &swarm->stack);
 }
 
 /* No event of the core: nothing follows from it but what people are told. */

@@ -235,6 +235,7 @@ static void on_status(void *arg, struct pack *pack)
         .routes = engine->routes,
         .macs = engine->mac_notes,
         .evidence = &engine->evidence,
+        .redundancy = &engine->redundancy,
         .causes = engine->causes,
         .deployment = engine->deployment,
         .discovery = engine->running ? &engine->members.discovery : NULL,
@@ -332,6 +333,11 @@ static void on_second(struct engine *engine)
     bind_addresses(engine);
     members_second(engine);
     evidence_look(&engine->evidence, &engine->wire, engine->core, clock_now());
+    if (engine->running) {
+        redundancy_look(&engine->redundancy, &engine->conf, &engine->members.discovery,
+                        clock_now());
+        report_absences(engine);
+    }
     if (engine->running && mono_elapsed(clock_now(), engine->started) >= HINT_AFTER_NS) {
         hint_at_keys(engine);
     }

@@ -109,6 +109,7 @@ void facts_pack(const struct facts *facts, struct pack *pack)
     pack_checks(facts, pack);
     pack_key_bool(pack, "checker_lost", facts->checker_lost);
     pack_swarm(facts, pack);
+    redundancy_pack(facts->redundancy, conf, facts->now, pack);
     pack_drain(facts, pack);
     pack_reload(facts, pack);
     pack_counters(facts, pack);
@@ -331,6 +332,7 @@ static void pack_vip(const struct facts *facts, uint8_t index, struct pack *pack
     pack_key_nodes(facts, pack, "holders", view.holders);
     pack_key_nodes(facts, pack, "faults", view.faults);
     pack_key_text(pack, "next", text_node(conf, view.next));
+    redundancy_pack_vip(facts->redundancy, facts->core, index, facts->now, pack);
     pack_key_uint(pack, "since_ms", view.since_ns / NS_PER_MS);
     signs_pack_reason(facts, index, view.reason, pack);
     pack_key_text(pack, "error", view.error != 0 ? text_error(view.error) : NULL);

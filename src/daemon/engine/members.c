@@ -8,6 +8,7 @@
 #include "engine/contacts.h"
 #include "engine/text.h"
 #include "log/log.h"
+#include "report.h"
 #include "step.h"
 #include "wire/beacon.h"
 
@@ -86,7 +87,7 @@ static void log_refused_self(const struct engine *engine, const struct discovery
     }
 }
 
-static void log_news(const struct engine *engine, const struct discovery_news *news)
+static void log_news(struct engine *engine, const struct discovery_news *news)
 {
     static const char *const reasons[] = {
         [NEWS_FORGOT_GONE] = "it was down for longer than forget_after",
@@ -108,7 +109,7 @@ static void log_news(const struct engine *engine, const struct discovery_news *n
     } else if (news->kind == NEWS_REFUSED_SELF) {
         log_refused_self(engine, news);
     } else {
-        log_notice("forgot node %s: %s", name, reasons[news->kind]);
+        report_forgotten(engine, name, reasons[news->kind]);
     }
 }
 

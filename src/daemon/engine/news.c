@@ -83,3 +83,17 @@ struct ipc_news *news_of_change(const struct change *change, const struct conf *
     }
     return news;
 }
+
+struct ipc_news *news_of_node(enum ipc_news_event event, const struct conf *conf, uint8_t vip,
+                              const struct vip_view *view)
+{
+    struct ipc_news *news = calloc(1, ipc_news_size(conf->vips[vip].address_count));
+
+    if (news != NULL) {
+        news->event = (uint16_t)event;
+        ipc_text_set(news->state, sizeof news->state,
+                     vip_state_name(view->state == VIP_HOLDING ? VIP_HOLDING : VIP_STANDBY));
+        add_vip(news, conf, vip, view->holder);
+    }
+    return news;
+}

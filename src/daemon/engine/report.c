@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/name.h"
+#include "conf/slots.h"
 #include "core/view.h"
 #include "engine/news.h"
 #include "engine/text.h"
@@ -88,6 +89,92 @@ void report_repeat_hook(struct engine *engine)
     for (uint8_t vip = 0; engine->running && vip < engine->conf.vip_count; vip++) {
         if (engine->assignments[vip].vip != ID_NONE) {
             repeat_hook(engine, vip);
+        }
+    }
+}
+
+/* Returns the VIP that this node names when it calls the hook about another node; VIP_NONE if that
+ * is another node's task. It falls to the holder of the held VIP with the lowest id, and to the
+ * next in line or to every node while nothing is held. */
+static uint8_t vip_to_speak_for(const struct engine *engine, struct vip_view *ret)
+{
+    const uint8_t self = engine->core_config.self;
+    uint8_t best = VIP_NONE;
+    uint64_t best_rank = UINT64_MAX;
+
+    for (uint64_t left = conf_vips(&engine->conf); left != 0; left &= left - 1) {
+        const uint8_t vip = (uint8_t)__builtin_ctzll(left);
+        struct vip_view view;
+
+        core_view_vip(engine->core, vip, engine->now, &view);
+        const uint64_t rank =
+            (uint64_t)(view.holders == 0) << 32 | engine->core_config.vips[vip].id;
+        if (rank < best_rank) {
+            best = vip;
+            best_rank = rank;
+            *ret = view;
+        }
+    }
+    if (best != VIP_NONE && ret->holders == 0) {
+        return ret->next == self || ret->next == NODE_NONE ? best : VIP_NONE;
+    }
+    return best != VIP_NONE && (ret->holders >> self & 1) != 0 ? best : VIP_NONE;
+}
+
+static void tell_hook_of_node(struct engine *engine, enum ipc_news_event event, const char *node,
+                              const char *why)
+{
+    struct vip_view view;
+    const uint8_t vip = engine->conf.hook.count > 0 ? vip_to_speak_for(engine, &view) : VIP_NONE;
+    struct ipc_news *news = vip != VIP_NONE ? news_of_node(event, &engine->conf, vip, &view) : NULL;
+    char reason[TEXT_MAX / 2];
+
+    if (news == NULL) {
+        return;
+    }
+    const int standbys = __builtin_popcountll(core_view_standbys(engine->core, vip).ready);
+    if (event == IPC_NEWS_NODE_LOST && view.holders == 0) {
+        (void)snprintf(reason, sizeof reason, "%s, and VIP %s has no holder", why, news->vip);
+    } else if (event == IPC_NEWS_NODE_LOST) {
+        (void)snprintf(reason, sizeof reason, "%s, and VIP %s has %d standby%s left", why,
+                       news->vip, standbys, standbys == 1 ? "" : "s");
+    } else {
+        (void)snprintf(reason, sizeof reason, "%s", why);
+    }
+    ipc_text_set(news->peer, sizeof news->peer, node);
+    ipc_text_set(news->reason, sizeof news->reason, reason);
+    checker_link_tell(&engine->checker, news);
+}
+
+/* A return is reported at once: the node may become the holder, and does not know that it was
+ * lost. */
+static void note_member(struct engine *engine, uint8_t node)
+{
+    const char *name = engine->conf.nodes[node].name;
+    struct node_view view;
+
+    core_view_node(engine->core, node, engine->now, &view);
+    if (absences_note(&engine->absences, name, view.state, clock_now())) {
+        tell_hook_of_node(engine, IPC_NEWS_NODE_BACK, name, "it sends heartbeats again");
+    }
+}
+
+void report_absences(struct engine *engine)
+{
+    const struct absence *lost;
+
+    if (core_is_starting(engine->core) || core_is_stopping(engine->core)) {
+        return;
+    }
+    for (uint64_t left = conf_nodes(&engine->conf); left != 0; left &= left - 1) {
+        note_member(engine, (uint8_t)__builtin_ctzll(left));
+    }
+    while ((lost = absences_take_lost(&engine->absences, &engine->conf, clock_now())) != NULL) {
+        if (lost->state == MEMBER_LEFT) {
+            tell_hook_of_node(engine, IPC_NEWS_NODE_LOST, lost->name, "its daemon has stopped");
+        } else if (lost->state == MEMBER_DEAD || core_counters(engine->core)->handovers == 0) {
+            /* A node that was never heard has been reported by the former holder, if any. */
+            tell_hook_of_node(engine, IPC_NEWS_NODE_LOST, lost->name, "it does not reply");
         }
     }
 }
@@ -228,6 +315,9 @@ void report_change(struct engine *engine, const struct change *change)
     if (!is_ordered(engine, change)) {
         evidence_change(&engine->evidence, change, engine->now);
     }
+    if (change->type == CHANGE_MEMBER) {
+        note_member(engine, change->node);
+    }
     tell_hook(engine, change, cause.text, detail);
     write_log(engine, change, cause.text, detail);
     (void)snprintf(entry.detail, sizeof entry.detail, "%.*s", (int)sizeof entry.detail - 1, detail);
@@ -245,6 +335,27 @@ void report_daemon(struct engine *engine, enum reason reason, const char *text)
                                        .reason_code = reason_code(reason)};
     struct pack pack;
 
+    pack_init(&pack);
+    events_pack_words(&words, clock_wall_ms(), &pack);
+    keep_event(engine, &pack);
+}
+
+void report_forgotten(struct engine *engine, const char *node, const char *why)
+{
+    const uint8_t index = core_node_index(engine->core, name_id(node));
+    struct node_view view = {.state = MEMBER_UNKNOWN};
+    struct pack pack;
+
+    if (index != NODE_NONE) {
+        core_view_node(engine->core, index, engine->now, &view);
+    }
+    const struct events_words words = {.kind = text_change_kind(CHANGE_MEMBER),
+                                       .node = node,
+                                       .from = member_state_name(view.state),
+                                       .to = "forgotten",
+                                       .reason = why,
+                                       .reason_code = "forgotten"};
+    log_notice("forgot node %s: %s", node, why);
     pack_init(&pack);
     events_pack_words(&words, clock_wall_ms(), &pack);
     keep_event(engine, &pack);

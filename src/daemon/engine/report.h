@@ -14,6 +14,11 @@ void report_on_hook(void *arg, const struct ipc_hook_result *result);
 /* Calls a hook that moves addresses again where that is due. Runs each second. */
 void report_repeat_hook(struct engine *engine);
 
+/* Calls the hook for nodes that are lost or back. Runs each second. */
+void report_absences(struct engine *engine);
+
+void report_forgotten(struct engine *engine, const char *node, const char *why);
+
 /* The daemon has started (REASON_STARTED) or shuts down (REASON_LEFT). */
 void report_daemon(struct engine *engine, enum reason reason, const char *text);
 

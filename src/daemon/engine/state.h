@@ -6,6 +6,7 @@
 #define ENGINE_STATE_H
 
 #include "core/discovery.h"
+#include "engine/absences.h"
 #include "engine/assignment.h"
 #include "engine/cause.h"
 #include "engine/checker_link.h"
@@ -17,6 +18,7 @@
 #include "engine/facts.h"
 #include "engine/keeper_link.h"
 #include "engine/parent_link.h"
+#include "engine/redundancy.h"
 #include "engine/state_link.h"
 #include "engine/udp.h"
 #include "engine/vrrp_state.h"
@@ -89,6 +91,8 @@ struct engine {
     struct events events;
     struct state_link state;
     struct evidence evidence;
+    struct redundancy redundancy;
+    struct absences absences;
     struct cause causes[CONF_VIPS_MAX]; /* of the reason that the core gives for each VIP */
     uint8_t deployment;                 /* enum ipc_deployment */
     struct {

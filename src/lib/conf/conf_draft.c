@@ -20,6 +20,7 @@ void conf_draft_init(struct conf_draft *draft, const char *file, struct conf_err
     conf->interval_ns = UINT64_C(200000000);
     conf->fail_open = true;
     conf->forget_after_ns = 24 * 60 * NS_PER_M;
+    conf->min_nodes = 2;
     conf->hook_timeout_ns = UINT64_C(10000000000);
     conf->log_level = LOG_LEVEL_INFO;
 }

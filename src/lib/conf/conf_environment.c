@@ -55,6 +55,7 @@ static const struct {
     {PREFIX "PORT", take_port, NULL, NULL, NULL, CONF_ROLE_PORT},
     {PREFIX "INTERVAL", NULL, conf_keywords_top, "interval", NULL, CONF_ROLE_NONE},
     {PREFIX "LOG_LEVEL", NULL, conf_keywords_top, "log_level", NULL, CONF_ROLE_NONE},
+    {PREFIX "MIN_NODES", NULL, conf_keywords_top, "min_nodes", NULL, CONF_ROLE_NONE},
     {PREFIX "PEERS", take_peers, NULL, NULL, NULL, CONF_ROLE_PEERS},
     {PREFIX "JOIN", take_join, NULL, NULL, NULL, CONF_ROLE_NONE},
     {PREFIX "PRIORITY", conf_environment_priority, NULL, NULL, NULL, CONF_ROLE_PRIORITY},

@@ -231,6 +231,7 @@ int conf_mac_check(const struct conf_draft *draft);
 
 /* Known once the top level and the nodes are read. */
 bool conf_draft_is_open(const struct conf_draft *draft);
+conf_setter conf_set_min_nodes;
 conf_setter conf_set_join, conf_set_forget_after, conf_set_own_priority, conf_set_vip_own_priority;
 int conf_value_priority(const struct conf_place *place, const char *text, uint8_t *ret);
 int conf_node_end(struct conf_target *target, const struct conf_place *place);

@@ -93,6 +93,15 @@ int conf_set_forget_after(struct conf_target *target, const struct conf_place *p
                                &target->draft->conf.forget_after_ns);
 }
 
+int conf_set_min_nodes(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    uint64_t count;
+    if (conf_value_number(place, text, (struct conf_range){1, CONF_NODES_MAX}, &count) < 0)
+        return -1;
+    target->draft->conf.min_nodes = (uint8_t)count;
+    return 0;
+}
+
 int conf_value_priority(const struct conf_place *place, const char *text, uint8_t *ret)
 {
     uint64_t priority;

@@ -35,6 +35,7 @@ const struct conf_keyword conf_keywords_top[] = {
     {"join", true, conf_set_join},                  /* where to look for the cluster */
     {"priority", false, conf_set_own_priority},     /* of this node */
     {"forget_after", false, conf_set_forget_after}, /* a node that joined and is gone */
+    {"min_nodes", false, conf_set_min_nodes},       /* fewer live nodes are a warning */
     {"port", false, set_port},                      /* UDP, the same on every node */
     {"interval", false, set_interval},              /* T: heartbeat of a holder */
     {"control_socket", false, set_control_socket},  /* what the tool connects to */

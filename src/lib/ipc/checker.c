@@ -61,6 +61,16 @@ bool ipc_hook_result_is_valid(const void *bytes, size_t length)
 
 #define KEY_MASK (~UINT64_C(3))
 
+static bool stack_is_valid(const struct ipc_stack *stack)
+{
+    if (stack->count > CONF_NODES_MAX || stack->is_assumed > 1)
+        return false;
+    for (unsigned i = 0; i < stack->count; i++)
+        if (!name_is_valid(stack->nodes[i].name))
+            return false;
+    return true;
+}
+
 bool ipc_swarm_is_valid(const void *bytes, size_t length)
 {
     struct ipc_swarm swarm;
@@ -71,7 +81,7 @@ bool ipc_swarm_is_valid(const void *bytes, size_t length)
     memcpy(&swarm, bytes, sizeof(swarm));
     if (!name_is_valid(swarm.check) || swarm.knows > 1 || (swarm.own & ~KEY_MASK) != 0 ||
         swarm.count > IPC_EXCEPTIONS_MAX || swarm.key_count > IPC_EXCEPTIONS_MAX ||
-        swarm.manager_count > IPC_MANAGERS_MAX)
+        swarm.manager_count > IPC_MANAGERS_MAX || !stack_is_valid(&swarm.stack))
         return false;
     if (swarm.knows == 0 && (swarm.count != 0 || swarm.index != 0))
         return false;
@@ -98,9 +108,10 @@ void ipc_text_set(char *ret, size_t size, const char *text)
 }
 
 static const char *const event_names[] = {
-    [IPC_NEWS_HOLDING] = "holding",   [IPC_NEWS_STANDBY] = "standby",
-    [IPC_NEWS_FAULT] = "fault",       [IPC_NEWS_CONFLICT] = "conflict",
-    [IPC_NEWS_REASSERT] = "reassert", [IPC_NEWS_HEALTH] = "health",
+    [IPC_NEWS_HOLDING] = "holding",     [IPC_NEWS_STANDBY] = "standby",
+    [IPC_NEWS_FAULT] = "fault",         [IPC_NEWS_CONFLICT] = "conflict",
+    [IPC_NEWS_REASSERT] = "reassert",   [IPC_NEWS_HEALTH] = "health",
+    [IPC_NEWS_NODE_LOST] = "node_lost", [IPC_NEWS_NODE_BACK] = "node_back",
     [IPC_NEWS_NOTIFY] = "notify",
 };
 
@@ -138,6 +149,7 @@ bool ipc_news_are_valid(const void *bytes, size_t length)
            text_is_valid(news->reason, sizeof(news->reason)) &&
            text_is_valid(news->vip, sizeof(news->vip)) && (news->vip[0] == '\0') == is_health &&
            text_is_valid(news->holder, sizeof(news->holder)) &&
+           text_is_valid(news->peer, sizeof(news->peer)) &&
            text_is_valid(news->check, sizeof(news->check)) &&
            (news->check[0] != '\0') == is_health && addresses_are_valid(news);
 }

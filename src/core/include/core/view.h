@@ -52,6 +52,13 @@ struct vip_view {
     uint8_t answered_mac[6];
 };
 
+/* Live candidates other than the holder. In mode quorum there are none if the voters would lose
+ * their majority with the holder. */
+struct standby_view {
+    uint64_t ready;   /* healthy, not drained, and able to take the VIP now */
+    uint64_t excused; /* not ready for a known reason: unhealthy, drained, in fault, or a role */
+};
+
 struct node_view {
     enum member_state state;
     uint64_t incarnation;   /* 0: none */
@@ -85,6 +92,7 @@ struct core_counters {
 };
 
 void core_view_vip(const struct core *core, uint8_t vip, struct mono now, struct vip_view *ret);
+struct standby_view core_view_standbys(const struct core *core, uint8_t vip);
 void core_view_node(const struct core *core, uint8_t node, struct mono now, struct node_view *ret);
 void core_view_check(const struct core *core, uint8_t check, struct mono now,
                      struct check_view *ret);

@@ -14,6 +14,7 @@
 #include "engine/checker_link.h"
 #include "engine/evidence.h"
 #include "engine/pack.h"
+#include "engine/redundancy.h"
 #include "engine/udp.h"
 #include "ipc/ipc.h"
 #include "wire/wire.h"
@@ -37,6 +38,7 @@ struct facts {
     const int32_t *routes;                /* of each route: -errno: why it is missing */
     const struct mac_note *macs;          /* of each VIP; may be NULL */
     const struct evidence *evidence;
+    const struct redundancy *redundancy;
     const struct cause *causes;        /* of each VIP; may be NULL */
     uint8_t deployment;                /* enum ipc_deployment */
     const struct discovery *discovery; /* NULL: it does not run */

@@ -6,6 +6,7 @@
 #define ENGINE_NEWS_H
 
 #include "core/action.h"
+#include "core/view.h"
 #include "ipc/checker.h"
 
 /*
@@ -15,5 +16,10 @@
  */
 struct ipc_news *news_of_change(const struct change *change, const struct conf *conf,
                                 uint8_t holder, const char *reason);
+
+/* Returns IPC_NEWS_NODE_LOST or IPC_NEWS_NODE_BACK without `peer` and `reason`, or NULL. The rest
+ * describes a VIP, because a hook may act on the state without looking at the event. */
+struct ipc_news *news_of_node(enum ipc_news_event event, const struct conf *conf, uint8_t vip,
+                              const struct vip_view *view);
 
 #endif

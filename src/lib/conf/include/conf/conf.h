@@ -201,6 +201,7 @@ struct conf {
     bool has_join_off;   /* `join` had a word such as "no", which is left out */
     uint32_t glued_line; /* the first line with a comment that touches a value; 0: none */
     uint64_t forget_after_ns;
+    uint8_t min_nodes;
     uint32_t own_links[CONF_PATHS_MAX]; /* ifindex of each address of this node; 0: not known */
     uint8_t settings_count;
     struct conf_settings settings[CONF_NODES_MAX];

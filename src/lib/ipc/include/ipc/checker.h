@@ -109,6 +109,16 @@ bool ipc_hook_result_is_valid(const void *bytes, size_t length);
 
 #define IPC_MANAGERS_MAX 16
 
+/* The ready and active nodes of a swarm on which its stack should run vipgossip. */
+struct ipc_stack {
+    uint32_t count;
+    uint32_t is_assumed; /* 1: the engine does not list tasks, so these are all such nodes */
+    struct ipc_stack_node {
+        uint64_t key;
+        char name[CONF_NAME_MAX + 1];
+    } nodes[CONF_NODES_MAX];
+};
+
 /* Checker to engine: what the Docker engine of a check says of its swarm. A key is the hash of a
  * NodeID, the last two bits of it 0. */
 struct ipc_swarm {
@@ -124,9 +134,11 @@ struct ipc_swarm {
     uint32_t manager_count;
     uint64_t keys[IPC_EXCEPTIONS_MAX];              /* of all nodes */
     struct conf_address managers[IPC_MANAGERS_MAX]; /* workers know them too */
+    struct ipc_stack stack;
 };
 _Static_assert(sizeof(struct ipc_swarm) == CONF_NAME_MAX + 1 + 32 + 16 * IPC_EXCEPTIONS_MAX +
-                                               IPC_MANAGERS_MAX * sizeof(struct conf_address),
+                                               IPC_MANAGERS_MAX * sizeof(struct conf_address) + 8 +
+                                               CONF_NODES_MAX * (8 + CONF_NAME_MAX + 1),
                "no padding");
 
 /* Is this what a checker may send? */
@@ -139,6 +151,8 @@ enum ipc_news_event {
     IPC_NEWS_FAULT,       /* the kernel refused, or somebody else owns an address */
     IPC_NEWS_CONFLICT,    /* another node holds it too, or a foreign host uses it */
     IPC_NEWS_REASSERT,    /* and does not any more, while this one does: say again where it is */
+    IPC_NEWS_NODE_LOST,   /* another node has been dead or stopped for a while */
+    IPC_NEWS_NODE_BACK,   /* and is alive again */
     IPC_NEWS_NOTIFY,      /* not for the hook: call a notify section of the VIP */
     IPC_NEWS_HEALTH,      /* a check of this node has failed, or is ok again */
     IPC_NEWS_RECHECK,     /* not for the hook: run `check` now */
@@ -167,10 +181,11 @@ struct ipc_news {
     char vip[CONF_NAME_MAX + 1];      /* IPC_NEWS_HEALTH: none */
     char holder[CONF_NAME_MAX + 1];   /* as this node sees it */
     char check[CONF_NAME_MAX + 1];    /* IPC_NEWS_HEALTH */
+    char peer[CONF_NAME_MAX + 1];     /* IPC_NEWS_NODE_LOST, IPC_NEWS_NODE_BACK */
     struct conf_address addresses[];
 };
 _Static_assert(sizeof(struct ipc_news) == 4 + sizeof(struct ipc_notify) + IPC_NEWS_STATE_MAX +
-                                              IPC_NEWS_REASON_MAX + 3 * (CONF_NAME_MAX + 1),
+                                              IPC_NEWS_REASON_MAX + 4 * (CONF_NAME_MAX + 1),
                "no padding");
 _Static_assert(sizeof(struct conf_address) == 18, "no padding");
 

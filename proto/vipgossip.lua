@@ -44,7 +44,7 @@ local RANGES = {
     ["record.understands"] = {0, 255}, ["record.epoch"] = {0, 0xFFFFFFFF},
     ["record.failed_check"] = {0, 0xFFFFFFFF},
     ["pace.next"] = {1, 100000}, ["vip.priority"] = {1, 255}, ["vip.lease"] = {0, 60000},
-    ["vip.kept"] = {0, 65535}, ["item.key_id"] = {0, 255},
+    ["vip.kept"] = {0, 65535}, ["vip.assigned"] = {0, 3}, ["item.key_id"] = {0, 255},
     ["vote.verdict"] = {0, 4}, ["vote.rest"] = {0, 60000},
 }
 for _, name in ipairs({"record.node", "record.incarnation", "record.seq", "unheard.node", "vip.id",
@@ -113,6 +113,7 @@ field(ProtoField.uint32, "vip.lease", "Lease (ms)")
 id_field("vip.elects", "Elects")
 id_field("vip.released_to", "Released to")
 field(ProtoField.uint16, "vip.kept", "Connections that it serves for another holder")
+field(ProtoField.uint8, "vip.assigned", "Assignment (1 pending, 2 done, 3 failed)")
 
 field(ProtoField.uint8, "swarm.availability", "Availability in its swarm", base.DEC, AVAILABILITIES)
 field(ProtoField.uint8, "swarm.word", "Word on the others", base.DEC, WORDS)
@@ -365,8 +366,11 @@ local function dissect_vip(cursor, tree, seen)
         if elements > 7 then
             add_integer(cursor, subtree, "vip.kept")
         end
+        if elements > 8 then
+            add_integer(cursor, subtree, "vip.assigned")
+        end
         return string.format(" %s: %s, priority %d", hex_id(vip), state, priority:tonumber()),
-            elements > 7 and 1 or 0
+            math.min(elements - 7, 2)
     end)
     return state
 end

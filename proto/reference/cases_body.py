@@ -126,7 +126,7 @@ def growth():
     yield _pass("elements appended to what is said of a link", ["F6", "F8"],
                 _changed(lambda all_: all_ + [NO_SWARM, [7, MAC, 0, 0, 0, 0, *tail]]))
     yield _pass("elements appended to a VIP", ["F6"],
-                _changed(lambda all_: all_[8][0].extend([0, *tail])))
+                _changed(lambda all_: all_[8][0].extend([0, 0, *tail])))
     yield _pass("a VIP of 64 elements", ["F6"], _changed(lambda all_: all_[8][0].extend([0] * 57)))
     yield _pass("elements appended to a node not heard", ["F6"],
                 _changed(lambda all_: all_[7].append([ID["swarm-3"], 0, 0, *tail])))
@@ -284,6 +284,11 @@ def bad_records():
     for value in (2**16, [], None):
         yield _fail(f"connections that it serves: {_text(value)}", ["F4"],
                     _changed(lambda all_, value=value: all_[8][0].append(value)))
+    for assigned in (1, 3):
+        yield _pass(f"assignment {assigned}", ["F4"], _record(vips=[vip(assigned=assigned)]))
+    for value in (4, [], None):
+        yield _fail(f"assignment {_text(value)}", ["F4"],
+                    _changed(lambda all_, value=value: all_[8][0].extend([0, value])))
     yield _fail("a VIP of 6 elements", ["F4"], _changed(lambda all_: all_[8][0].pop()))
     yield _fail("a VIP of 65 elements", ["F4"],
                 _changed(lambda all_: all_[8][0].extend([0] * 58)))

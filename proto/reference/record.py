@@ -9,6 +9,7 @@ UNHEARD_MAX = 16
 VIPS_MAX = 32
 EXCEPTIONS_MAX = 64
 KEPT_MAX = 2**16 - 1
+ASSIGNED_MAX = 3
 MAC_MAX = 2**48 - 1
 MAC_GROUP = 2**40
 
@@ -69,7 +70,9 @@ def _decode_vip(reader):
     vip = _split_conduct(_numbers(reader, VIP_NUMBERS))
     kept = reader.integer(0, KEPT_MAX) if count > len(VIP_NUMBERS) else 0
     vip.update({"kept": kept} if kept else {})
-    reader.skip(max(count - len(VIP_NUMBERS) - 1, 0))
+    assigned = reader.integer(0, ASSIGNED_MAX) if count > len(VIP_NUMBERS) + 1 else 0
+    vip.update({"assigned": assigned} if assigned else {})
+    reader.skip(max(count - len(VIP_NUMBERS) - 2, 0))
     return vip
 
 
@@ -143,8 +146,10 @@ def elements(record):
     for vip in record["vips"]:
         values = dict(vip, conduct=vip["state"] + 8 * vip["ready"] + 32 * vip["mode"]
                       + 64 * vip["unhealthy"] + 128 * vip["drained"])
-        vips.append([values[key] for key, _, _ in VIP_NUMBERS]
-                    + ([vip["kept"]] if vip.get("kept") else []))
+        appended = [vip.get("kept", 0), vip.get("assigned", 0)]
+        while appended and appended[-1] == 0:
+            appended.pop()
+        vips.append([values[key] for key, _, _ in VIP_NUMBERS] + appended)
     return [*numbers, unheard, vips, *_appended(record)]
 
 

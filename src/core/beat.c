@@ -96,7 +96,8 @@ static bool is_urgent(const struct record *before, const struct record *now)
         const struct record_vip *b = &now->vips[vip];
         if (a->ready != b->ready || a->state != b->state || a->priority != b->priority ||
             a->unhealthy != b->unhealthy || a->drained != b->drained ||
-            (a->kept > 0 && b->kept == 0)) {
+            (a->kept > 0 && b->kept == 0) ||
+            (a->assigned != b->assigned && b->assigned >= ASSIGNED_YES)) {
             return true;
         }
     }

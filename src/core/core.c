@@ -197,6 +197,14 @@ static void take_frame(struct core *core, const struct event *event)
     }
 }
 
+static void take_assigned(struct core *core, uint8_t vip, enum assigned assigned)
+{
+    ASSERT(vip < core->config.vip_count && assigned < ASSIGNED_COUNT);
+    if (core->arbiters[vip].state == VIP_HOLDING) {
+        core->arbiters[vip].assigned = assigned;
+    }
+}
+
 static void take(struct core *core, const struct event *event)
 {
     switch (event->type) {
@@ -259,6 +267,9 @@ static void take(struct core *core, const struct event *event)
         break;
     case EVENT_RETIRE:
         reload_retire(core, event->retire.vips);
+        break;
+    case EVENT_ASSIGNED:
+        take_assigned(core, event->assigned.vip, event->assigned.state);
         break;
     case EVENT_STOP:
         stop_begin(core);

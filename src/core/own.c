@@ -161,7 +161,8 @@ static void compose_vip(struct core *core, uint8_t vip)
                             .state = (uint8_t)own_state(core, vip),
                             .elects = id_of(core, core->arbiters[vip].elected),
                             .released_to = successor(core, vip),
-                            .kept = core->kept[vip].count};
+                            .kept = core->kept[vip].count,
+                            .assigned = (uint8_t)core->arbiters[vip].assigned};
 }
 
 /* The election reads its own part of it. */

@@ -141,10 +141,11 @@ struct arbiter {
     enum vip_state state;
     enum reason reason;
     int32_t error;
-    uint32_t epoch; /* of this tenure, if the VIP is routed [SPEC E1] */
-    bool in_kernel; /* the kernel has confirmed the addresses */
-    bool adding;    /* ACTION_ADDRESS_ADD is not answered yet */
-    bool removing;  /* ACTION_ADDRESS_REMOVE is not answered yet */
+    uint32_t epoch;         /* of this tenure, if the VIP is routed [SPEC E1] */
+    enum assigned assigned; /* in this tenure [SPEC E3] */
+    bool in_kernel;         /* the kernel has confirmed the addresses */
+    bool adding;            /* ACTION_ADDRESS_ADD is not answered yet */
+    bool removing;          /* ACTION_ADDRESS_REMOVE is not answered yet */
     bool link_down;
     struct asking asking; /* beside the hello for all VIPs */
     struct rejoin rejoin;

@@ -17,6 +17,7 @@
 #define BYTES_LIST      3U
 #define BYTES_VIP       28U
 #define BYTES_KEPT      3U
+#define BYTES_ASSIGNED  2U /* with no kept connections before it */
 #define BYTES_UNHEARD   16U
 #define BYTES_SWARM     7U /* array, conduct, index */
 #define BYTES_EXCEPTION 9U
@@ -225,6 +226,7 @@ static uint32_t taken_by_vips(const struct record *draft)
     for (uint8_t vip = 0; vip < draft->vip_count; vip++) {
         ret += draft->vips[vip].vip != ID_NONE ? BYTES_VIP : 0;
         ret += draft->vips[vip].kept > 0 ? BYTES_KEPT : 0;
+        ret += draft->vips[vip].assigned != ASSIGNED_UNKNOWN ? BYTES_ASSIGNED : 0;
     }
     return ret;
 }
@@ -247,6 +249,12 @@ static uint32_t taken_by(const struct record *draft)
 
 void swarm_fit_kept(struct record *draft)
 {
+    /* Assignments only inform, so they leave room for all that is added later. */
+    const uint32_t later =
+        1 + BYTES_LINK + BYTES_BITS + BYTES_EPOCH + BYTES_CHECK + BYTES_EXCEPTION;
+    for (uint8_t vip = draft->vip_count; vip > 0 && taken_by(draft) + later > BYTES_RECORD; vip--) {
+        draft->vips[vip - 1].assigned = ASSIGNED_UNKNOWN;
+    }
     for (uint8_t vip = draft->vip_count; vip > 0 && taken_by(draft) + 1 > BYTES_RECORD; vip--) {
         draft->vips[vip - 1].kept = 0;
     }

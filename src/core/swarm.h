@@ -8,7 +8,7 @@ void swarm_init(struct core *core);
 void swarm_take(struct core *core, uint8_t check, const struct swarm_report *report);
 /* The availability of this node in its swarm, by the newest statement of a live manager. */
 void swarm_step(struct core *core);
-/* A record that has no room for them leaves connections out that are kept. */
+/* A record that has no room for them leaves out assignments, then kept connections. */
 void swarm_fit_kept(struct record *draft);
 /* Does a record with these VIPs and nodes not heard have room for what it tells of a link? */
 bool swarm_leaves_room(const struct record *draft);

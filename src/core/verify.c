@@ -26,6 +26,9 @@
 /* Between two answers; and a VIP is asked for about once a second by however many nodes. */
 #define SPACING_NS (10 * NS_PER_S)
 
+/* How long a drained node waits for a routed VIP to reach its new holder. */
+#define AWAITED_NS (60 * NS_PER_S)
+
 /* Spreads moments that must not coincide on all nodes. It does not use the node's own generator,
  * whose numbers must stay unpredictable. */
 static uint64_t spread(const struct core *core, uint8_t vip, uint64_t span_ns)
@@ -33,8 +36,21 @@ static uint64_t spread(const struct core *core, uint8_t vip, uint64_t span_ns)
     return random_siphash(core->random_key, core->now.ns ^ (uint64_t)vip << 56) % span_ns;
 }
 
+/* If the new holder does not report its assignment, only a probe can end `drain --wait` [SPEC E3].
+ */
+static bool is_awaited(const struct core *core, uint8_t vip)
+{
+    return core->config.vips[vip].routed &&
+           (core->drained || (core->drained_vips & BIT(vip)) != 0) &&
+           core->verifies[vip].result != VERIFIED_YES &&
+           mono_elapsed(core->now, core->arbiters[vip].holder_since) < AWAITED_NS;
+}
+
 static uint64_t spacing(const struct core *core, uint8_t vip)
 {
+    if (is_awaited(core, vip)) {
+        return ANSWER_NS / 2;
+    }
     uint64_t all_ns = core->size * NS_PER_S;
     uint64_t span_ns = all_ns > SPACING_NS ? all_ns : SPACING_NS;
     return span_ns / 2 + spread(core, vip, span_ns);
@@ -58,6 +74,10 @@ static uint32_t asked_for(const struct core *core, uint8_t vip)
     const struct record_vip *entry = members_entry(core, holder, vip);
     bool holds = entry != NULL && entry->state == VIP_HOLDING && members_is_live(core, holder) &&
                  entry->addresses == core->config.vips[vip].addresses;
+    /* A cloud's API takes seconds, and until then a miss is no fault [SPEC E3]. */
+    if (holds && core->config.vips[vip].routed && entry->assigned == ASSIGNED_PENDING) {
+        return ID_NONE;
+    }
     return holds ? core->config.nodes[holder].id : ID_NONE;
 }
 
@@ -118,9 +138,9 @@ static void rest(struct core *core, uint8_t vip, enum verified result)
     struct verify *verify = &core->verifies[vip];
     verify->waits = false;
     verify->misses = 0;
-    verify->next = mono_add(core->now, spacing(core, vip));
     verify->turn = (uint16_t)((verify->turn + 1U) % core->config.vips[vip].address_count);
     set_result(core, vip, result);
+    verify->next = mono_add(core->now, spacing(core, vip));
 }
 
 /* Silence proves nothing where a firewall may drop pings: all of them, or those to this address. */

@@ -69,6 +69,11 @@ void core_view_vip(const struct core *core, uint8_t vip, struct mono now, struct
         .foreign_removals = arbiter->foreign_removals,
         .answered = arbiter->state == VIP_FAULT && arbiter->reason == REASON_ADDRESS_ANSWERED,
     };
+    if (holder == core->config.self) {
+        ret->assigned = arbiter->assigned;
+    } else if (holder != NODE_NONE) {
+        ret->assigned = (enum assigned)members_entry(core, holder, vip)->assigned;
+    }
     view_conflict(core, vip, now, ret);
     kept_view(core, vip, now, ret);
     __builtin_memcpy(ret->answered_mac, arbiter->answered_mac, sizeof ret->answered_mac);

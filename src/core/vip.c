@@ -71,6 +71,9 @@ void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum re
         __builtin_memcpy(change.mac, arbiter->answered_mac, sizeof change.mac);
     }
     outbox_change(core, &change);
+    if (state != VIP_HOLDING) {
+        arbiter->assigned = ASSIGNED_UNKNOWN;
+    }
     arbiter->state = state;
     arbiter->listens = (struct mono){0};
     if (state == VIP_CLAIMING || state == VIP_HOLDING) {

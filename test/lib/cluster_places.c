@@ -78,6 +78,9 @@ bool cluster_event_to_core(const struct cluster *cluster, uint8_t node, struct e
     case EVENT_RETIRE:
         event->retire.vips = vips_at(host, event->retire.vips);
         return true;
+    case EVENT_ASSIGNED:
+        event->assigned.vip = vip_at(host, event->assigned.vip);
+        return event->assigned.vip != VIP_NONE;
     case EVENT_TIMER:
     case EVENT_BEAT:
     case EVENT_MESSAGE: /* its wire counts as the core does */

@@ -100,6 +100,53 @@ static void test_a_routed_vip_that_stops_replying_is_missed(void **unused)
     free(core);
 }
 
+static void test_a_holder_reports_its_assignment_at_once_and_for_this_tenure_only(void **unused)
+{
+    const struct event done = {.type = EVENT_ASSIGNED, .assigned = {0, ASSIGNED_YES}};
+    struct core *core = routed_core(0);
+    (void)unused;
+    step(core, 1, done);
+    node_says(core, VIP_STANDBY, 0);
+    kernel_says(core, ADDRESS_ADDED, 0);
+    assert_int_equal(core_record(core)->vips[0].assigned, ASSIGNED_UNKNOWN);
+    step(core, 1, done);
+    assert_int_not_equal(actions.send, 0);
+    assert_int_equal(core_record(core)->vips[0].assigned, ASSIGNED_YES);
+    node_says(core, VIP_HOLDING, 0);
+    assert_int_equal(core_record(core)->vips[0].state, VIP_RELEASING);
+    assert_int_equal(core_record(core)->vips[0].assigned, ASSIGNED_UNKNOWN);
+    free(core);
+}
+
+/* Returns the probes of 20 s in which node 1 holds, and nothing replies. */
+static unsigned probes_of(bool is_drained, enum assigned assigned)
+{
+    struct core *core = routed_core(0);
+    unsigned ret = 0;
+    for (uint64_t seq = 1; seq < 40 * NS_PER_S / T_NS; seq++) {
+        struct record record = record_of(1, seq, VIP_HOLDING);
+        record.vips[0].priority = 250;
+        record.vips[0].assigned = (uint8_t)assigned;
+        hear(core, 1, &record);
+        ret += count(ACTION_VERIFY);
+        if (seq == 1) {
+            step(core, 1, (struct event){.type = EVENT_DRAIN, .drain = {.all = is_drained}});
+        }
+        tick(core, T_NS / 2);
+        ret += count(ACTION_VERIFY);
+    }
+    free(core);
+    return ret;
+}
+
+static void test_probes_wait_for_the_provider_and_hurry_for_a_drain(void **unused)
+{
+    (void)unused;
+    assert_int_equal(probes_of(false, ASSIGNED_PENDING), 0);
+    assert_in_range(probes_of(false, ASSIGNED_YES), 1, 4);
+    assert_in_range(probes_of(true, ASSIGNED_UNKNOWN), 8, 14);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -107,6 +154,8 @@ int main(void)
         cmocka_unit_test(test_a_vip_on_a_link_has_no_epoch),
         cmocka_unit_test(test_a_routed_vip_is_verified_by_what_its_pings_bring),
         cmocka_unit_test(test_a_routed_vip_that_stops_replying_is_missed),
+        cmocka_unit_test(test_a_holder_reports_its_assignment_at_once_and_for_this_tenure_only),
+        cmocka_unit_test(test_probes_wait_for_the_provider_and_hurry_for_a_drain),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

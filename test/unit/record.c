@@ -262,15 +262,15 @@ static void test_an_empty_slot_is_not_said_and_a_vip_without_an_id_is_refused(vo
 static void test_what_a_later_version_appends_is_stepped_over(void **state)
 {
     (void)state;
-    /* 16 instead of 15 elements: [nil, bytes]; a VIP with a ninth element; an
+    /* 16 instead of 15 elements: [nil, bytes]; a VIP with a tenth element; an
      * unheard node, and what is said of a swarm, with a fourth; what is said of a link with a
      * seventh. */
     static const uint8_t bytes[] = {
         0xDC, 0x00, 0x10, 0x01, 0x02, 0x03, 0x0A, 0x00, 0x00, 0x00, 0x91, 0x94, 0x05, 0x00,
-        0x00, 0x91, 0xC3, 0x91, 0x99, 0x06, 0x00, 0x00, 0x01, 0x00, 0x00, 0x00, 0x07, 0xC0,
-        0x94, 0x03, 0x00, 0x90, 0xC0, 0x97, 0x06, 0x02, 0x03, 0x05, 0x00, 0x04, 0xC0, 0x01,
-        0xC4, 12,   1,    2,    3,    4,    5,    6,    7,    8,    9,    10,   11,   12,
-        0xCD, 0x01, 0x00, 0x07, 0x92, 0xC0, 0xC4, 0x02, 0xAA, 0xBB};
+        0x00, 0x91, 0xC3, 0x91, 0x9A, 0x06, 0x00, 0x00, 0x01, 0x00, 0x00, 0x00, 0x07, 0x02,
+        0xC0, 0x94, 0x03, 0x00, 0x90, 0xC0, 0x97, 0x06, 0x02, 0x03, 0x05, 0x00, 0x04, 0xC0,
+        0x01, 0xC4, 12,   1,    2,    3,    4,    5,    6,    7,    8,    9,    10,   11,
+        12,   0xCD, 0x01, 0x00, 0x07, 0x92, 0xC0, 0xC4, 0x02, 0xAA, 0xBB};
     struct record record;
     assert_true(record_decode(bytes, sizeof(bytes), &record));
     assert_int_equal(record.unheard_count, 1);
@@ -278,6 +278,7 @@ static void test_what_a_later_version_appends_is_stepped_over(void **state)
     assert_int_equal(record.vip_count, 1);
     assert_int_equal(record.vips[0].vip, 6);
     assert_int_equal(record.vips[0].kept, 7);
+    assert_int_equal(record.vips[0].assigned, ASSIGNED_YES);
     assert_int_equal(record.swarm.availability, AVAILABILITY_DRAINED);
     assert_int_equal(record.link.vip, 6);
     assert_int_equal(record.link.own, 2);

@@ -93,6 +93,7 @@ static void read_vip(const json_t *json, struct record_vip *ret)
         .unhealthy = byte_of(json, "unhealthy"),
         .drained = byte_of(json, "drained"),
         .kept = (uint16_t)vector_json_small(json, "kept"),
+        .assigned = (uint8_t)vector_json_small(json, "assigned"),
     };
 }
 
@@ -233,6 +234,8 @@ static json_t *write_vip(const struct record_vip *vip)
         (int)vip->lease_ms, "elects", id(vip->elects), "released_to", id(vip->released_to));
     if (vip->kept != 0)
         (void)json_object_set_new(ret, "kept", json_integer(vip->kept));
+    if (vip->assigned != ASSIGNED_UNKNOWN)
+        (void)json_object_set_new(ret, "assigned", json_integer(vip->assigned));
     return ret;
 }
 

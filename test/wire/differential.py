@@ -137,6 +137,8 @@ class Draw:
         del vip["conduct"]
         if self.chance(30):
             vip["kept"] = self.number(1, records.KEPT_MAX)
+        if self.chance(30):
+            vip["assigned"] = self.number(1, records.ASSIGNED_MAX)
         return {**vip, "vip": 32 * self.rng.randint(1, 2**26) + at,
                 "state": self.rng.randrange(5), "ready": self.rng.randrange(3),
                 "mode": self.rng.randrange(2), "unhealthy": self.rng.randrange(2),

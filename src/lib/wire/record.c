@@ -8,7 +8,8 @@
 /* Elements that this version knows; later ones append more [SPEC F6]. */
 #define RECORD_ELEMENTS  9
 #define UNHEARD_ELEMENTS (1 + RELAYS_MAX)
-#define VIP_ELEMENTS     7 /* at least; kept came later */
+#define VIP_ELEMENTS     7 /* at least; kept and assigned came later */
+#define VIP_APPENDED     2
 #define SWARM_ELEMENTS   3
 #define LINK_ELEMENTS    3 /* at least; verifies, misses and the other MAC came later */
 #define LINK_APPENDED    3
@@ -194,7 +195,8 @@ static int encode_vip(msgpack_packer *packer, const struct record_vip *vip)
         (uint8_t)((unsigned)vip->state | (unsigned)vip->ready << READY_SHIFT |
                   (unsigned)vip->mode << MODE_SHIFT | (unsigned)vip->unhealthy << HEALTH_SHIFT |
                   (unsigned)vip->drained << DRAIN_SHIFT);
-    int failed = msgpack_pack_array(packer, VIP_ELEMENTS + (vip->kept > 0 ? 1 : 0));
+    unsigned appended = vip->assigned != ASSIGNED_UNKNOWN ? 2 : vip->kept > 0 ? 1 : 0;
+    int failed = msgpack_pack_array(packer, VIP_ELEMENTS + appended);
     failed |= msgpack_pack_uint32(packer, vip->vip);
     failed |= msgpack_pack_uint32(packer, vip->addresses);
     failed |= msgpack_pack_uint8(packer, conduct);
@@ -202,8 +204,10 @@ static int encode_vip(msgpack_packer *packer, const struct record_vip *vip)
     failed |= msgpack_pack_uint32(packer, vip->lease_ms);
     failed |= msgpack_pack_uint32(packer, vip->elects);
     failed |= msgpack_pack_uint32(packer, vip->released_to);
-    if (vip->kept > 0)
+    if (appended > 0)
         failed |= msgpack_pack_uint16(packer, vip->kept);
+    if (appended > 1)
+        failed |= msgpack_pack_uint8(packer, vip->assigned);
     return failed;
 }
 
@@ -225,10 +229,13 @@ static void decode_vip(struct cursor *cursor, struct record_vip *ret)
     ret->kept = 0;
     if (elements > VIP_ELEMENTS)
         ret->kept = (uint16_t)cursor_uint(cursor, (struct cursor_range){0, UINT16_MAX});
+    ret->assigned = ASSIGNED_UNKNOWN;
+    if (elements > VIP_ELEMENTS + 1)
+        ret->assigned = (uint8_t)cursor_uint(cursor, (struct cursor_range){0, ASSIGNED_COUNT - 1});
     if (ret->state >= VIP_STATE_COUNT || ret->ready >= VIP_READY_COUNT)
         cursor->failed = true;
-    if (!cursor->failed && elements > VIP_ELEMENTS + 1)
-        cursor_skip(cursor, elements - VIP_ELEMENTS - 1);
+    if (!cursor->failed && elements > VIP_ELEMENTS + VIP_APPENDED)
+        cursor_skip(cursor, elements - VIP_ELEMENTS - VIP_APPENDED);
 }
 
 static int encode_swarm(msgpack_packer *packer, const struct record_swarm *swarm)

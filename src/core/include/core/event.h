@@ -30,6 +30,7 @@ enum event_type {
     EVENT_SWARM, /* what this node's Docker engine says of its swarm */
     EVENT_DISCOVERY, /* from core/discovery.h */
     EVENT_RETIRE,    /* VIPs that a reload is about to remove are given up [SPEC R47] */
+    EVENT_ASSIGNED,  /* what the hook has done about a VIP that this node holds [SPEC E3] */
     EVENT_STOP,      /* shut down cleanly */
 };
 
@@ -154,6 +155,10 @@ struct event {
         struct {
             uint64_t vips; /* bit per VIP; those that are not named stay, or stay after all */
         } retire;
+        struct {
+            uint8_t vip;
+            enum assigned state;
+        } assigned;
     };
 };
 

@@ -70,6 +70,19 @@ enum vip_state {
 /* "standby", "claiming", "holding", "releasing", "fault". */
 const char *vip_state_name(enum vip_state state);
 
+/* Has the holder's hook had the provider assign the addresses to the holder [SPEC E3]? The numbers
+ * are part of the protocol. */
+enum assigned {
+    ASSIGNED_UNKNOWN, /* no holder, no hook, or an earlier release */
+    ASSIGNED_PENDING,
+    ASSIGNED_YES,
+    ASSIGNED_NO,
+    ASSIGNED_COUNT,
+};
+
+/* "unknown", "pending", "done", "failed". */
+const char *assigned_name(enum assigned assigned);
+
 #define KEPT_UNKNOWN UINT16_MAX /* some, which nobody has counted yet */
 
 struct record_vip {
@@ -85,6 +98,7 @@ struct record_vip {
     uint8_t unhealthy;    /* 1: a check that is for this VIP alone fails on the author */
     uint8_t drained;      /* 1: the author is to hold this VIP last */
     uint16_t kept;        /* connections that the author serves, though it does not hold the VIP */
+    uint8_t assigned;     /* enum assigned */
 };
 
 /* A node that the author does not hear directly, and the relays through which it wants to hear of

@@ -41,6 +41,7 @@ struct vip_view {
     uint64_t verified_ns;      /* since a standby verified the present holder; 0: one does;
                                   VIEW_UNKNOWN_NS: none ever has */
     uint64_t unverified;       /* whose probes it does not answer; a new standby is in neither */
+    enum assigned assigned;    /* as the holder says */
     uint16_t kept;      /* connections that this node serves, though it does not hold the VIP */
     bool kept_counting; /* the first count is not there yet: `kept` is 0, and says nothing */
     uint64_t kept_ns;   /* until it does so no longer */

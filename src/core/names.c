@@ -64,6 +64,16 @@ const char *vip_state_name(enum vip_state state)
     return vip_states[state];
 }
 
+const char *assigned_name(enum assigned assigned)
+{
+    static const char *const names[ASSIGNED_COUNT] = {[ASSIGNED_UNKNOWN] = "unknown",
+                                                      [ASSIGNED_PENDING] = "pending",
+                                                      [ASSIGNED_YES] = "done",
+                                                      [ASSIGNED_NO] = "failed"};
+    ASSERT(assigned < ASSIGNED_COUNT);
+    return names[assigned];
+}
+
 const char *member_state_name(enum member_state state)
 {
     ASSERT(state < MEMBER_STATE_COUNT);

@@ -243,6 +243,7 @@ static void print_vip(const struct decode_text *text, const struct record_vip *v
         [VIP_QUORUM] = "quorum",
     };
 
+    const bool is_assigned = vip->assigned != ASSIGNED_UNKNOWN;
     char kept[48] = "";
 
     if (vip->kept == KEPT_UNKNOWN)
@@ -252,12 +253,13 @@ static void print_vip(const struct decode_text *text, const struct record_vip *v
                        (unsigned)vip->kept);
     decode_text_line(text, "",
                      "vip %s %s, %s%s, mode %s, priority %u, lease %" PRIu32
-                     " ms, addresses %08" PRIx32 ", elects %s, released to %s%s",
+                     " ms, addresses %08" PRIx32 ", elects %s, released to %s%s%s%s",
                      vip_name(text, vip->vip).text, vip_state_name((enum vip_state)vip->state),
                      ready[vip->ready], vip->unhealthy != 0 ? ", unhealthy" : "", modes[vip->mode],
                      (unsigned)vip->priority, vip->lease_ms, vip->addresses,
                      node_name(text, vip->elects).text, node_name(text, vip->released_to).text,
-                     kept);
+                     kept, is_assigned ? ", assignment " : "",
+                     is_assigned ? assigned_name((enum assigned)vip->assigned) : "");
 }
 
 static void print_unheard(const struct decode_text *text, const struct record_unheard *unheard)

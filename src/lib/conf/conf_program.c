@@ -5,6 +5,7 @@
  */
 #include "conf_internal.h"
 
+#include "common/name.h"
 #include "text/secret.h"
 
 #include <string.h>
@@ -63,7 +64,14 @@ int conf_set_user(struct conf_target *target, const struct conf_place *place,
 
 int conf_set_hook(struct conf_target *target, const struct conf_place *place, const char *text)
 {
-    return conf_add_argument(target, place, &target->draft->conf.hook, text);
+    struct conf *conf = &target->draft->conf;
+    const char *name = strrchr(text, '/');
+
+    if (conf->hook.count == 0) {
+        conf->hook_id = name_id(text);
+        conf->hook_is_cloud = name != NULL && strcmp(name, "/vipgossip-cloud") == 0;
+    }
+    return conf_add_argument(target, place, &conf->hook, text);
 }
 
 /* What systemd allows in a name, and a type, without which systemctl assumes one. */

@@ -55,7 +55,8 @@ bool ipc_hook_result_is_valid(const void *bytes, size_t length)
         return false;
     memcpy(&result, bytes, sizeof(result));
     return name_is_valid(result.vip) && result.end >= IPC_HOOK_END_DONE &&
-           result.end <= IPC_HOOK_END_FAILED && result.wait_s <= IPC_HOOK_WAIT_MAX_S &&
+           result.end <= IPC_HOOK_END_FAILED && result.found <= IPC_HOOK_FOUND_ELSEWHERE &&
+           result.wait_s <= IPC_HOOK_WAIT_MAX_S &&
            text_is_valid(result.detail, sizeof(result.detail));
 }
 

@@ -218,6 +218,8 @@ struct conf {
     struct conf_address addresses[CONF_ADDRESSES_MAX];
     struct conf_route routes[CONF_ROUTES_MAX];
     struct conf_words hook; /* program and arguments; count 0: none */
+    uint32_t hook_id;       /* name_id() of its program, for the engine, which gets no words */
+    bool hook_is_cloud;     /* that program is vipgossip-cloud */
     uint64_t hook_timeout_ns;
     uint8_t notify_count;
     struct conf_notify notifies[CONF_NOTIFIES_MAX];

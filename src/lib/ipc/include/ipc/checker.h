@@ -75,11 +75,20 @@ _Static_assert(sizeof(struct ipc_service) != sizeof(struct ipc_result), "told by
 bool ipc_service_is_valid(const void *bytes, size_t length);
 
 /* Exit codes of a hook that moves addresses, for `holding` and `reassert`; see vipgossip.conf(5).
- * With the first, its line may begin with "wait=SECONDS ". */
+ * With the first, its line may begin with "wait=SECONDS ". Then may follow what its lookup found.
+ */
 #define IPC_HOOK_NOT_MOVED  75
 #define IPC_HOOK_MOVED      76
 #define IPC_HOOK_WAIT       "wait="
 #define IPC_HOOK_WAIT_MAX_S 3600
+#define IPC_HOOK_ELSEWHERE  "found=elsewhere "
+#define IPC_HOOK_UNKNOWN    "found=unknown "
+
+enum ipc_hook_found {
+    IPC_HOOK_FOUND_UNSAID,
+    IPC_HOOK_FOUND_UNKNOWN,   /* the lookup failed, so the addresses may well be here */
+    IPC_HOOK_FOUND_ELSEWHERE, /* an address was not here when the call began */
+};
 
 enum ipc_hook_end {
     IPC_HOOK_END_DONE = 1, /* exit code 0 */
@@ -92,7 +101,8 @@ enum ipc_hook_end {
  * printable, the rest NUL. */
 struct ipc_hook_result {
     char vip[CONF_NAME_MAX + 1];
-    uint32_t end;    /* enum ipc_hook_end */
+    uint16_t end;    /* enum ipc_hook_end */
+    uint16_t found;  /* enum ipc_hook_found */
     uint32_t wait_s; /* before the next call, at least */
     char detail[IPC_DETAIL_MAX];
 };

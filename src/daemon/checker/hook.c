@@ -161,10 +161,25 @@ static void wait_for_room(struct hook *hook)
     (void)uv_timer_start(&hook->limit, look_again, LOOK_AGAIN_MS, 0);
 }
 
+/* Returns what the line says about the hook's lookup, and steps over it. */
+static enum ipc_hook_found take_found(const char **line)
+{
+    static const char *const marks[] = {[IPC_HOOK_FOUND_UNKNOWN] = IPC_HOOK_UNKNOWN,
+                                        [IPC_HOOK_FOUND_ELSEWHERE] = IPC_HOOK_ELSEWHERE};
+
+    for (unsigned i = IPC_HOOK_FOUND_UNKNOWN; i <= IPC_HOOK_FOUND_ELSEWHERE; i++) {
+        if (strncmp(*line, marks[i], strlen(marks[i])) == 0) {
+            *line += strlen(marks[i]);
+            return (enum ipc_hook_found)i;
+        }
+    }
+    return IPC_HOOK_FOUND_UNSAID;
+}
+
 /* Tells the engine how a call ended that may have had to move addresses. */
 static void report(const struct hook *hook, enum ipc_hook_end end, const char *line)
 {
-    struct ipc_hook_result result = {.end = end};
+    struct ipc_hook_result result = {.end = (uint16_t)end};
 
     if (hook->vip[0] == '\0')
         return;
@@ -175,6 +190,7 @@ static void report(const struct hook *hook, enum ipc_hook_end end, const char *l
         result.wait_s = wait_s < IPC_HOOK_WAIT_MAX_S ? (uint32_t)wait_s : IPC_HOOK_WAIT_MAX_S;
         line = rest + strspn(rest, " ");
     }
+    result.found = (uint16_t)take_found(&line);
     ipc_text_set(result.vip, sizeof(result.vip), hook->vip);
     ipc_text_set(result.detail, sizeof(result.detail), line);
     hook->ended(hook->arg, &result);
@@ -203,6 +219,13 @@ static void on_limit(uv_timer_t *timer)
     hook->changed(hook->arg);
 }
 
+/* A lookup that finds the addresses in place comes twice a minute, and is no news. */
+static bool is_routine(const struct hook *hook, enum ipc_hook_end end, const char *line)
+{
+    return end == IPC_HOOK_END_MOVED && take_found(&line) != IPC_HOOK_FOUND_ELSEWHERE &&
+           strcmp(hook->event, ipc_news_event_name(IPC_NEWS_REASSERT)) == 0;
+}
+
 static void on_ended(void *arg, enum spawn_end end, int number, const char *line)
 {
     struct hook *hook = arg;
@@ -221,6 +244,8 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
     else if (how != IPC_HOOK_END_DONE && how != IPC_HOOK_END_MOVED)
         log_warning("hook %s, %s: exit code %d%s%s", hook->program, hook->event, number, colon,
                     line);
+    else if (is_routine(hook, how, line))
+        log_debug("hook %s, %s: done%s%s", hook->program, hook->event, colon, line);
     else
         log_info("hook %s, %s: done%s%s", hook->program, hook->event, colon, line);
     report(hook, how, line);
@@ -356,9 +381,11 @@ void hook_call(struct hook *hook, const struct ipc_news *news)
     (void)snprintf(hook->program, sizeof(hook->program), "%s",
                    conf_word(hook->conf, &hook->conf->hook, 0));
     error = start(hook, news);
-    if (error == 0)
+    if (error == 0) {
         (void)uv_timer_start(&hook->limit, on_limit, hook->timeout_ms, 0);
-    else
-        log_warning("hook %s, %s: cannot run the command: %s", hook->program, hook->event,
-                    strerror(-error));
+        return;
+    }
+    log_warning("hook %s, %s: cannot run the command: %s", hook->program, hook->event,
+                strerror(-error));
+    report(hook, IPC_HOOK_END_FAILED, strerror(-error));
 }

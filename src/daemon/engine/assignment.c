@@ -63,3 +63,11 @@ bool assignment_take_due(struct assignment *assignment, uint32_t addresses, stru
     assignment->due = mono_add(now, LOST_NS);
     return true;
 }
+
+const char *assignment_move_error(const struct assignment *assignment)
+{
+    if (!assignment->failed) {
+        return NULL;
+    }
+    return assignment->detail[0] != '\0' ? assignment->detail : "no reason given";
+}

@@ -30,4 +30,7 @@ void assignment_doubt(struct assignment *assignment);
 /* Returns true once for each call that is due. `addresses` is the present hash of the VIP's. */
 bool assignment_take_due(struct assignment *assignment, uint32_t addresses, struct mono now);
 
+/* Returns why the addresses are not assigned to this node, or NULL. */
+const char *assignment_move_error(const struct assignment *assignment);
+
 #endif

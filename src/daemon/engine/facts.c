@@ -274,10 +274,10 @@ static const char *move_error(const struct facts *facts, uint8_t index, const st
 {
     const struct assignment *assignment = &facts->assignments[index];
 
-    if (view->state != VIP_HOLDING || facts->conf->hook.count == 0 || !assignment->failed) {
+    if (view->state != VIP_HOLDING || facts->conf->hook.count == 0) {
         return NULL;
     }
-    return assignment->detail[0] != '\0' ? assignment->detail : "no reason given";
+    return assignment_move_error(assignment);
 }
 
 static void pack_mac(const struct facts *facts, uint8_t index, struct pack *pack)

@@ -5,69 +5,253 @@
 
 #include <string.h>
 
-/* The pauses are 1, 2, 4, 8, 16 and 32 s. A failed call is repeated for ever at the last one. A
- * success is confirmed once after each: that outlasts a former holder's request, and it ends, so
- * the two sides of a split brain do not take the address from each other for ever. */
-#define PAUSES 6U
+/* After a move, and between retries, the pauses double from 1 s up to the routine pause. */
+#define DOUBLINGS  5U
+#define ROUTINE_NS (NS_PER_S << DOUBLINGS)
 
-/* A call whose result does not come was lost with its checker. */
-#define LOST_NS (60 * NS_PER_S)
+/* The tightest limits are Hetzner's 3600 requests an hour and DigitalOcean's 250 a minute, which
+ * other programs share. A call looks up each address. These spans, for each address of the cluster,
+ * keep routine calls to 720 lookups an hour, and confirmations to 120 a minute. */
+#define ROUTINE_PER_ADDRESS_NS (5 * NS_PER_S)
+#define LEAST_PER_ADDRESS_NS   (NS_PER_S / 2)
 
-void assignment_note(struct assignment *assignment, uint32_t vip,
-                     const struct ipc_hook_result *result, struct mono now)
+/* However often peers come and go: this many calls, and then two in each routine pause. */
+#define BURST 16U
+
+/* A holder whose addresses are taken again and again doubles its routine pause up to three times.
+ * One that has the better claim first takes them back this often. */
+#define STUBBORN_LOSSES 3U
+#define YIELD_DOUBLINGS 3U
+
+#define FAILURES_REPORTED DOUBLINGS       /* of lookups in a row: 15 s or more */
+#define SETTLING_NS       (64 * NS_PER_S) /* outlasts a former holder's request */
+#define LOST_NS           (60 * NS_PER_S) /* a call without a result was lost with its checker */
+
+struct assignment_subject assignment_subject(const struct conf *conf,
+                                             const struct core_config *config, uint8_t vip)
 {
-    const uint64_t wait_ns = result->wait_s * NS_PER_S;
-    uint64_t pause_ns;
+    return (struct assignment_subject){.vip = config->vips[vip].id,
+                                       .addresses = config->vips[vip].addresses,
+                                       .hook = conf->hook_id,
+                                       .is_cloud = conf->hook_is_cloud};
+}
 
-    if (assignment->vip != vip || result->end == IPC_HOOK_END_DONE) {
-        *assignment = (struct assignment){0};
-        if (result->end == IPC_HOOK_END_DONE || result->end == IPC_HOOK_END_FAILED) {
-            return; /* an ordinary hook */
-        }
-        assignment->vip = vip;
-    }
-    assignment->failed = result->end != IPC_HOOK_END_MOVED;
-    memcpy(assignment->detail, result->detail, sizeof assignment->detail);
-    if (assignment->failed) {
-        pause_ns = NS_PER_S << assignment->failures;
-        if (assignment->failures < PAUSES - 1) {
-            assignment->failures++;
-        }
-        assignment->due = mono_add(now, pause_ns > wait_ns ? pause_ns : wait_ns);
+static bool is_about(const struct assignment *assignment, struct assignment_subject subject)
+{
+    return assignment->subject.vip == subject.vip && assignment->subject.hook == subject.hook;
+}
+
+/* Ends the tenure. */
+static void reset(struct assignment *assignment, struct assignment_subject subject)
+{
+    const bool hook_moves = assignment->hook_moves && is_about(assignment, subject);
+
+    *assignment = (struct assignment){.subject = subject, .hook_moves = hook_moves};
+}
+
+/* Begins a tenure whose first call is due at once. */
+static void restart(struct assignment *assignment, struct assignment_subject subject)
+{
+    reset(assignment, subject);
+    assignment->hook_moves |= subject.is_cloud;
+    assignment->is_held = true;
+    assignment->state = ASSIGNED_PENDING;
+}
+
+static void await_result(struct assignment *assignment, struct mono now)
+{
+    assignment->is_called = true;
+    assignment->due = mono_add(now, LOST_NS);
+}
+
+void assignment_begin(struct assignment *assignment, struct assignment_subject subject,
+                      struct mono now)
+{
+    restart(assignment, subject);
+    await_result(assignment, now);
+}
+
+void assignment_contest(struct assignment *assignment, struct mono now)
+{
+    if (!assignment->is_held || !assignment->hook_moves) {
         return;
     }
+    if (assignment->state == ASSIGNED_YES) {
+        assignment->state = ASSIGNED_PENDING;
+    }
+    assignment->confirmations = assignment->losses = 0;
+    await_result(assignment, now);
+}
+
+void assignment_update(struct assignment *assignment, struct assignment_subject subject, bool holds,
+                       struct mono now)
+{
+    const bool is_same = is_about(assignment, subject);
+    const bool is_reloaded = !is_same || assignment->subject.addresses != subject.addresses;
+
+    if (holds && is_reloaded && (subject.is_cloud || (is_same && assignment->hook_moves))) {
+        restart(assignment, subject);
+    } else if (!holds || !is_same) {
+        reset(assignment, subject);
+    } else if (assignment->is_called && mono_reached(now, assignment->due)) {
+        assignment->is_called = false;
+        assignment->state = assignment->hook_moves ? assignment->state : ASSIGNED_UNKNOWN;
+    }
+}
+
+static uint64_t longer(uint64_t a_ns, uint64_t b_ns)
+{
+    return a_ns > b_ns ? a_ns : b_ns;
+}
+
+static uint64_t routine_ns(const struct assignment_cluster *cluster)
+{
+    return longer(ROUTINE_NS, cluster->address_count * ROUTINE_PER_ADDRESS_NS);
+}
+
+/* Returns the next pause of a series, and counts it. */
+static uint64_t double_pause(uint8_t *count, const struct assignment_cluster *cluster)
+{
+    return *count < DOUBLINGS ? NS_PER_S << (*count)++ : routine_ns(cluster);
+}
+
+/* In a partition either holder can serve, but each move interrupts the clients. So the side with
+ * more nodes keeps the addresses, and of two equal sides the one that held the VIP before. The
+ * other side cannot stop for good, because it would not notice the winner's death. */
+static bool yields(const struct assignment *assignment, const struct assignment_cluster *cluster)
+{
+    return cluster->heard < cluster->unheard ||
+           (cluster->heard == cluster->unheard && !assignment->is_incumbent);
+}
+
+static uint64_t note_success(struct assignment *assignment, const struct ipc_hook_result *result,
+                             const struct assignment_cluster *cluster, struct mono now)
+{
+    const unsigned tolerated = yields(assignment, cluster) ? 0 : STUBBORN_LOSSES;
+
+    if (assignment->state != ASSIGNED_YES) {
+        assignment->settled = mono_add(now, SETTLING_NS);
+    } else if (result->found != IPC_HOOK_FOUND_ELSEWHERE) {
+        assignment->losses = 0;
+    } else if (assignment->losses < tolerated + YIELD_DOUBLINGS) {
+        assignment->losses++;
+    }
+    assignment->state = ASSIGNED_YES;
     assignment->failures = 0;
-    assignment->due = assignment->confirmations < PAUSES
-                          ? mono_add(now, NS_PER_S << assignment->confirmations++)
-                          : MONO_NEVER;
+    if (assignment->losses > tolerated) {
+        const unsigned excess = assignment->losses - tolerated;
+
+        assignment->confirmations = DOUBLINGS;
+        return routine_ns(cluster) << (excess < YIELD_DOUBLINGS ? excess : YIELD_DOUBLINGS);
+    }
+    return double_pause(&assignment->confirmations, cluster);
 }
 
-void assignment_doubt(struct assignment *assignment)
+/* Does the failure mean that clients are not served? A hook that does not say what it found is
+ * taken at its word while the move is being confirmed. */
+static bool is_misplaced(const struct assignment *assignment, const struct ipc_hook_result *result,
+                         struct mono now)
 {
-    assignment->confirmations = 0;
+    return assignment->state != ASSIGNED_YES || !assignment->hook_moves ||
+           result->found == IPC_HOOK_FOUND_ELSEWHERE ||
+           (result->found == IPC_HOOK_FOUND_UNSAID && mono_before(now, assignment->settled));
 }
 
-bool assignment_take_due(struct assignment *assignment, uint32_t addresses, struct mono now)
+static void set_pace(struct assignment *assignment, const struct ipc_hook_result *result,
+                     const struct assignment_cluster *cluster, struct mono now)
 {
-    const bool are_others = assignment->addresses != 0 && assignment->addresses != addresses;
+    const uint64_t cost_ns = routine_ns(cluster) / 2;
+    const uint64_t least_ns =
+        longer(result->wait_s * NS_PER_S, cluster->address_count * LEAST_PER_ADDRESS_NS);
 
-    if (assignment->vip == 0) {
-        return false;
+    assignment->earliest = mono_add(now, least_ns);
+    if (result->end == IPC_HOOK_END_MOVED) {
+        assignment->spent = mono_add(mono_max(assignment->spent, now), cost_ns);
+        assignment->earliest =
+            mono_max(assignment->earliest, mono_sub(assignment->spent, BURST * cost_ns));
     }
-    assignment->addresses = addresses;
-    if (are_others) {
-        assignment_doubt(assignment);
-    } else if (!mono_reached(now, assignment->due)) {
-        return false;
+}
+
+void assignment_note(struct assignment *assignment, const struct ipc_hook_result *result,
+                     const struct assignment_cluster *cluster, struct mono now)
+{
+    uint64_t pause_ns;
+
+    if (result->end == IPC_HOOK_END_DONE ||
+        (result->end == IPC_HOOK_END_FAILED && !assignment->hook_moves)) {
+        if (assignment->is_held) {
+            *assignment = (struct assignment){
+                .subject = assignment->subject,
+                .is_held = true,
+                .state = result->end == IPC_HOOK_END_DONE ? ASSIGNED_YES : ASSIGNED_UNKNOWN};
+        }
+        return;
     }
-    assignment->due = mono_add(now, LOST_NS);
-    return true;
+    if (!assignment->is_held) {
+        assignment->hook_moves = true;
+        return;
+    }
+    if (result->end == IPC_HOOK_END_MOVED) {
+        pause_ns = note_success(assignment, result, cluster, now);
+    } else {
+        assignment->state = is_misplaced(assignment, result, now) ? ASSIGNED_NO : ASSIGNED_YES;
+        pause_ns = double_pause(&assignment->failures, cluster);
+    }
+    assignment->hook_moves = true;
+    assignment->is_called = false;
+    assignment->due = mono_add(now, pause_ns);
+    set_pace(assignment, result, cluster, now);
+    memcpy(assignment->detail, result->detail, sizeof assignment->detail);
+}
+
+void assignment_doubt(struct assignment *assignment, bool has_died)
+{
+    assignment->is_incumbent |= has_died && assignment->state == ASSIGNED_YES;
+    assignment->confirmations = assignment->losses = 0;
+    if (!assignment->is_called && assignment->state == ASSIGNED_YES) {
+        assignment->due = (struct mono){0};
+    }
+}
+
+struct mono assignment_due(const struct assignment *assignment)
+{
+    if (!assignment->is_held || !assignment->hook_moves || assignment->is_called) {
+        return MONO_NEVER;
+    }
+    return mono_max(assignment->due, assignment->earliest);
+}
+
+const char *assignment_call(struct assignment *assignment, struct mono now)
+{
+    await_result(assignment, now);
+    return assignment->state == ASSIGNED_NO ? "the last call did not move the addresses"
+                                            : "confirming the move";
+}
+
+static const char *detail_of(const struct assignment *assignment)
+{
+    return assignment->detail[0] != '\0' ? assignment->detail : "no reason given";
 }
 
 const char *assignment_move_error(const struct assignment *assignment)
 {
-    if (!assignment->failed) {
+    return assignment->state == ASSIGNED_NO ? detail_of(assignment) : NULL;
+}
+
+const char *assignment_lookup_error(const struct assignment *assignment)
+{
+    return assignment->state == ASSIGNED_YES && assignment->failures >= FAILURES_REPORTED
+               ? detail_of(assignment)
+               : NULL;
+}
+
+const char *assignment_word(const struct assignment *assignment, const struct vip_view *view)
+{
+    const enum assigned said = view->state == VIP_HOLDING ? assignment->state : view->assigned;
+
+    if (view->holder == NODE_NONE || (!assignment->hook_moves && said != ASSIGNED_NO)) {
         return NULL;
     }
-    return assignment->detail[0] != '\0' ? assignment->detail : "no reason given";
+    /* An earlier release says nothing, but a ping that reaches it proves the move. */
+    return assigned_name(said == ASSIGNED_UNKNOWN && view->verified != 0 ? ASSIGNED_YES : said);
 }

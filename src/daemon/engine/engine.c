@@ -13,6 +13,7 @@
  *   parcels       connects the connections process to the core, the keeper and its peers
  *   keyprobe      which cluster keys the peers accept and use
  *   drain         which VIPs this node is to hold last
+ *   reconcile     keeps a cloud's addresses on the holder, through the hook
  *   step          one event through the core, and what it wants done
  *   notifier      runs the scripts of a section notify
  *   vrrp_state    the state that keepalived would tell them
@@ -63,6 +64,7 @@
 #include "members.h"
 #include "orphan.h"
 #include "parcels.h"
+#include "reconcile.h"
 #include "reload.h"
 #include "report.h"
 #include "sandbox/sandbox.h"
@@ -329,7 +331,7 @@ static void on_second(struct engine *engine)
     }
     state_link_send_events(&engine->state);
     orphan_watch(engine);
-    report_repeat_hook(engine);
+    reconcile_step(engine);
     bind_addresses(engine);
     members_second(engine);
     evidence_look(&engine->evidence, &engine->wire, engine->core, clock_now());
@@ -350,7 +352,7 @@ static int open_sources(struct engine *engine, const struct engine_descriptors *
     const struct parent_link_handlers parent = {reload_on_configuration, reload_on_failure,
                                                 members_on_seeds, engine};
     const struct checker_link_handlers checker = {driver_on_result,  driver_on_swarm,
-                                                  driver_on_service, report_on_hook,
+                                                  driver_on_service, reconcile_on_hook,
                                                   on_checker_gone,   engine};
     const struct control_source control = {.status = on_status,
                                            .events = on_events,

@@ -1,14 +1,123 @@
 // SPDX-License-Identifier: MIT
 #include "reconcile.h"
 
-#include "report.h"
+#include "engine/news.h"
+#include "step.h"
+
+#include <string.h>
+
+/* Counts the nodes. Returns a number that changes when one of them dies, leaves, returns or
+ * restarts. */
+static uint64_t survey(const struct engine *engine, struct assignment_cluster *ret)
+{
+    uint64_t incarnations = 0;
+
+    *ret = (struct assignment_cluster){.address_count = engine->conf.address_count};
+    for (uint8_t node = 0; node < engine->core_config.node_count; node++) {
+        struct node_view view;
+
+        core_view_node(engine->core, node, engine->now, &view);
+        if (view.state == MEMBER_ALIVE || view.state == MEMBER_SUSPECT) {
+            incarnations ^= view.incarnation;
+            ret->heard++;
+        } else if (view.state != MEMBER_LEFT && engine->core_config.nodes[node].id != ID_NONE) {
+            ret->unheard++;
+        }
+    }
+    return incarnations;
+}
+
+static void watch_peers(struct engine *engine)
+{
+    struct assignment_cluster cluster;
+    const uint64_t peers = survey(engine, &cluster);
+    const uint64_t deaths = core_counters(engine->core)->deaths;
+
+    if (peers == engine->peers_seen && deaths == engine->deaths_seen) {
+        return;
+    }
+    for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
+        assignment_doubt(&engine->assignments[vip], deaths != engine->deaths_seen);
+    }
+    engine->peers_seen = peers;
+    engine->deaths_seen = deaths;
+}
+
+static void update(struct engine *engine, uint8_t vip, struct mono now)
+{
+    struct assignment *assignment = &engine->assignments[vip];
+    const struct assignment_subject subject =
+        assignment_subject(&engine->conf, &engine->core_config, vip);
+    struct vip_view view;
+
+    if (subject.hook == ID_NONE && assignment->subject.hook == ID_NONE) {
+        return;
+    }
+    core_view_vip(engine->core, vip, engine->now, &view);
+    assignment_update(assignment, subject, view.state == VIP_HOLDING, now);
+    if (view.state == VIP_HOLDING && view.assigned != assignment->state) {
+        step_feed(engine,
+                  &(struct event){.type = EVENT_ASSIGNED, .assigned = {vip, assignment->state}});
+    }
+}
+
+/* Makes one call at a time, so that a slow API queues no lookups ahead of a failover's call. */
+static void call_next(struct engine *engine, struct mono now)
+{
+    struct change reassert = {.type = CHANGE_RIVAL, .to = NODE_NONE};
+    struct mono first = MONO_NEVER;
+    struct ipc_news *news;
+
+    for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
+        const struct assignment *assignment = &engine->assignments[vip];
+
+        if (assignment->is_called) {
+            return;
+        }
+        if (mono_before(assignment_due(assignment), first)) {
+            first = assignment_due(assignment);
+            reassert.vip = vip;
+        }
+    }
+    if (!mono_reached(now, first)) {
+        return;
+    }
+    news = news_of_change(&reassert, &engine->conf, engine->core_config.self,
+                          assignment_call(&engine->assignments[reassert.vip], now));
+    if (news != NULL) {
+        checker_link_tell(&engine->checker, news);
+    }
+}
 
 void reconcile_step(struct engine *engine)
 {
-    report_repeat_hook(engine);
+    const struct mono now = clock_now();
+
+    if (!engine->running || engine->ending) {
+        return;
+    }
+    for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
+        update(engine, vip, now);
+    }
+    watch_peers(engine);
+    call_next(engine, now);
 }
 
 void reconcile_on_hook(void *arg, const struct ipc_hook_result *result)
 {
-    report_on_hook(arg, result);
+    struct engine *engine = arg;
+    struct assignment_cluster cluster;
+
+    if (!engine->running) {
+        return;
+    }
+    watch_peers(engine); /* the death that caused a failover must count before its first result */
+    (void)survey(engine, &cluster);
+    for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
+        if (strcmp(engine->conf.vips[vip].name, result->vip) == 0) {
+            update(engine, vip, clock_now()); /* this node may just have released the VIP */
+            assignment_note(&engine->assignments[vip], result, &cluster, clock_now());
+        }
+    }
+    reconcile_step(engine);
 }

@@ -43,54 +43,13 @@ static void tell_hook(struct engine *engine, const struct change *change, const 
         return;
     }
     if (news->event == IPC_NEWS_HOLDING) {
-        engine->assignments[change->vip] = (struct assignment){0};
+        assignment_begin(&engine->assignments[change->vip],
+                         assignment_subject(&engine->conf, &engine->core_config, change->vip),
+                         engine->now);
     } else if (news->event == IPC_NEWS_REASSERT) {
-        assignment_doubt(&engine->assignments[change->vip]);
+        assignment_contest(&engine->assignments[change->vip], engine->now);
     }
     checker_link_tell(&engine->checker, news);
-}
-
-void report_on_hook(void *arg, const struct ipc_hook_result *result)
-{
-    struct engine *engine = arg;
-
-    for (uint8_t vip = 0; engine->running && vip < engine->conf.vip_count; vip++) {
-        if (strcmp(engine->conf.vips[vip].name, result->vip) == 0) {
-            assignment_note(&engine->assignments[vip], name_id(result->vip), result, clock_now());
-        }
-    }
-}
-
-static void repeat_hook(struct engine *engine, uint8_t vip)
-{
-    const struct change reassert = {.type = CHANGE_RIVAL, .vip = vip, .to = NODE_NONE};
-    struct assignment *assignment = &engine->assignments[vip];
-    struct ipc_news *news;
-    struct vip_view view;
-
-    core_view_vip(engine->core, vip, engine->now, &view);
-    if (view.state != VIP_HOLDING || engine->conf.hook.count == 0 ||
-        assignment->vip != name_id(engine->conf.vips[vip].name)) {
-        *assignment = (struct assignment){0};
-    }
-    if (!assignment_take_due(assignment, engine->core_config.vips[vip].addresses, clock_now())) {
-        return;
-    }
-    news = news_of_change(&reassert, &engine->conf, view.holder,
-                          assignment->failed ? "the last call did not move the addresses"
-                                             : "confirming the move");
-    if (news != NULL) {
-        checker_link_tell(&engine->checker, news);
-    }
-}
-
-void report_repeat_hook(struct engine *engine)
-{
-    for (uint8_t vip = 0; engine->running && vip < engine->conf.vip_count; vip++) {
-        if (engine->assignments[vip].vip != ID_NONE) {
-            repeat_hook(engine, vip);
-        }
-    }
 }
 
 /* Returns the VIP that this node names when it calls the hook about another node; VIP_NONE if that

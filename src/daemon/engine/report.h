@@ -9,11 +9,6 @@
 
 void report_change(struct engine *engine, const struct change *change);
 
-/* Takes the result of a call of the hook; `arg` is the engine. */
-void report_on_hook(void *arg, const struct ipc_hook_result *result);
-/* Calls a hook that moves addresses again where that is due. Runs each second. */
-void report_repeat_hook(struct engine *engine);
-
 /* Calls the hook for nodes that are lost or back. Runs each second. */
 void report_absences(struct engine *engine);
 

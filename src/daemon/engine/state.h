@@ -78,6 +78,8 @@ struct engine {
     struct service_note services[CONF_VIPS_MAX];
     struct vrrp_state vrrp_states[CONF_VIPS_MAX];
     struct assignment assignments[CONF_VIPS_MAX];
+    uint64_t peers_seen; /* see reconcile.c */
+    uint64_t deaths_seen;
     struct swarm_report swarm; /* of the last EVENT_SWARM */
     uint8_t swarm_check;       /* the check that it came from */
     struct control control;

@@ -1,36 +1,85 @@
 // SPDX-License-Identifier: MIT
 /*
  * assignment: in a cloud, a held VIP gets traffic only after the hook has assigned its addresses to
- * this node. This tracks what the hook has reported for one VIP, and when to call it again.
+ * this node. This tracks what the hook has reported for one VIP, and when to call it again. Only a
+ * hook that has exited with IPC_HOOK_MOVED or IPC_HOOK_NOT_MOVED, or vipgossip-cloud, is called
+ * again.
  */
 #ifndef ENGINE_ASSIGNMENT_H
 #define ENGINE_ASSIGNMENT_H
 
-#include "core/mono.h"
+#include "core/view.h"
 #include "ipc/checker.h"
 
-/* All zero: the hook has not said that it assigns this VIP. */
+/* What the configuration says about one VIP and its hook. */
+struct assignment_subject {
+    uint32_t vip;       /* id of its name */
+    uint32_t addresses; /* their hash */
+    uint32_t hook;      /* id of the program's path; ID_NONE: there is none */
+    bool is_cloud;      /* the program is vipgossip-cloud */
+};
+
+/* What sets the pace of the calls. */
+struct assignment_cluster {
+    uint32_t address_count; /* of all VIPs: they share the provider's rate limit */
+    uint8_t heard;          /* live nodes, this one included */
+    uint8_t unheard;        /* other nodes that may be running */
+};
+
+/* All zero: nothing is known. */
 struct assignment {
-    uint32_t vip;       /* id of its name; for another one nothing of this counts */
-    uint32_t addresses; /* their hash at the last call */
-    bool failed;
-    uint8_t failures; /* in a row */
-    uint8_t confirmations;
-    struct mono due; /* the next call, or MONO_NEVER */
+    struct assignment_subject subject;
+    bool hook_moves; /* the hook assigns this VIP; still known after this node has released it */
+    bool is_held;    /* what follows is about the present tenure */
+    enum assigned state;
+    bool is_called;        /* the result of a call is outstanding, until `due` */
+    bool is_incumbent;     /* a peer has died since the first result */
+    uint8_t failures;      /* in a row */
+    uint8_t confirmations; /* since the last reason for doubt */
+    uint8_t losses;        /* calls in a row that had to take the addresses back */
+    struct mono due;       /* the next call, or MONO_NEVER */
+    struct mono earliest;  /* the rate limit allows no call before this */
+    struct mono spent;     /* the budget for calls is used up to this time */
+    struct mono settled;   /* the confirmations of the move end */
     char detail[IPC_DETAIL_MAX];
 };
 
-/* Takes the result of a call for `holding` or `reassert`. `vip` is the id of the VIP's name. */
-void assignment_note(struct assignment *assignment, uint32_t vip,
-                     const struct ipc_hook_result *result, struct mono now);
+struct assignment_subject assignment_subject(const struct conf *conf,
+                                             const struct core_config *config, uint8_t vip);
 
-/* Starts the confirmations anew, after another node may have had the addresses assigned. */
-void assignment_doubt(struct assignment *assignment);
+/* Notes that the hook is called for `holding`. */
+void assignment_begin(struct assignment *assignment, struct assignment_subject subject,
+                      struct mono now);
 
-/* Returns true once for each call that is due. `addresses` is the present hash of the VIP's. */
-bool assignment_take_due(struct assignment *assignment, uint32_t addresses, struct mono now);
+/* Notes that the hook is called for `reassert`, because another host has had the addresses. */
+void assignment_contest(struct assignment *assignment, struct mono now);
+
+/* Follows a reload, and the end of a tenure or of a lost call. */
+void assignment_update(struct assignment *assignment, struct assignment_subject subject, bool holds,
+                       struct mono now);
+
+/* Takes the result of a call for `holding` or `reassert`. */
+void assignment_note(struct assignment *assignment, const struct ipc_hook_result *result,
+                     const struct assignment_cluster *cluster, struct mono now);
+
+/* Starts the confirmations anew: a peer has died, left or returned, and may have had the addresses
+ * assigned while it was not heard. */
+void assignment_doubt(struct assignment *assignment, bool has_died);
+
+/* Returns when the hook is to be called again, or MONO_NEVER. */
+struct mono assignment_due(const struct assignment *assignment);
+
+/* Notes that call, and returns its reason for people. */
+const char *assignment_call(struct assignment *assignment, struct mono now);
 
 /* Returns why the addresses are not assigned to this node, or NULL. */
 const char *assignment_move_error(const struct assignment *assignment);
+
+/* Returns why the lookups keep failing while the addresses were last seen here, or NULL. */
+const char *assignment_lookup_error(const struct assignment *assignment);
+
+/* Returns assigned_name() of the holder's assignment, whichever node that is; NULL if there is no
+ * holder, or no sign that the VIP needs an assignment. */
+const char *assignment_word(const struct assignment *assignment, const struct vip_view *view);
 
 #endif

@@ -64,6 +64,8 @@ static const char *const vip_keys[] = {
     "conflict",
     "kept_connections",
     "mac_fault",
+    "assignment",
+    "lookup_error",
     NULL,
 };
 

@@ -269,15 +269,14 @@ static void pack_service(const struct facts *facts, uint8_t index, struct pack *
     pack_end(pack);
 }
 
-/* Why the hook has not moved the addresses to this node, or NULL. */
-static const char *move_error(const struct facts *facts, uint8_t index, const struct vip_view *view)
+static void pack_assignment(const struct assignment *assignment, const struct vip_view *view,
+                            struct pack *pack)
 {
-    const struct assignment *assignment = &facts->assignments[index];
+    const bool holds = view->state == VIP_HOLDING;
 
-    if (view->state != VIP_HOLDING || facts->conf->hook.count == 0) {
-        return NULL;
-    }
-    return assignment_move_error(assignment);
+    pack_key_text(pack, "move_error", holds ? assignment_move_error(assignment) : NULL);
+    pack_key_text(pack, "lookup_error", holds ? assignment_lookup_error(assignment) : NULL);
+    pack_key_text(pack, "assignment", assignment_word(assignment, view));
 }
 
 static void pack_mac(const struct facts *facts, uint8_t index, struct pack *pack)
@@ -323,7 +322,7 @@ static void pack_vip(const struct facts *facts, uint8_t index, struct pack *pack
     pack_interface(facts, index, pack);
     pack_service(facts, index, pack);
     pack_routes(facts, vip, pack);
-    pack_key_text(pack, "move_error", move_error(facts, index, &view));
+    pack_assignment(&facts->assignments[index], &view, pack);
     pack_mac(facts, index, pack);
     pack_key_text(pack, "group", vip->group[0] != '\0' ? vip->group : NULL);
     pack_key_text(pack, "mode", vip->mode == CONF_QUORUM ? "quorum" : "available");

@@ -71,13 +71,25 @@ static bool concerns(const struct order *order, const json_t *vip)
     return name == NULL || facts_is(vip, "name", name);
 }
 
-/* Is that VIP served by another node? */
+/* Is that VIP held by another node? */
 static bool is_elsewhere(const json_t *facts, const json_t *vip)
 {
     const char *holder = facts_text(vip, "holder");
 
     return holder != NULL && !facts_is(facts, "node", holder) &&
            facts_is(vip, "state", "standby") && !facts_is_true(vip, "in_kernel");
+}
+
+/* In a cloud, clients reach the new holder only once the provider has moved the addresses. */
+static bool has_moved(const json_t *facts, const json_t *vip)
+{
+    return is_elsewhere(facts, vip) &&
+           (facts_text(vip, "assignment") == NULL || facts_is(vip, "assignment", "done"));
+}
+
+static bool is_not_refused(const json_t *facts, const json_t *vip)
+{
+    return !is_elsewhere(facts, vip) || !facts_is(vip, "assignment", "failed");
 }
 
 /* Connections of that VIP that this node still serves. */
@@ -97,7 +109,7 @@ static bool is_counting(const json_t *vip)
 /* Is nothing of that VIP left on this node? */
 static bool is_gone(const json_t *facts, const json_t *vip)
 {
-    return is_elsewhere(facts, vip) && !is_counting(vip) && kept_connections(vip) == 0;
+    return has_moved(facts, vip) && !is_counting(vip) && kept_connections(vip) == 0;
 }
 
 /* Of all VIPs that the order is about. */
@@ -128,6 +140,24 @@ static bool every_vip(const struct order *order, const json_t *facts,
     return true;
 }
 
+static void print_unmoved(const json_t *vip, FILE *out)
+{
+    const char *holder = facts_text(vip, "holder");
+
+    (void)fprintf(out, "%s: held by %s, but ", facts_text_or(vip, "name", "?"), holder);
+    if (facts_is(vip, "assignment", "pending"))
+        (void)fputs("the provider has not moved its addresses yet\n", out);
+    else if (facts_is(vip, "assignment", "failed"))
+        (void)fprintf(
+            out, "the hook there has failed to move its addresses; see 'vipgossip status' on %s\n",
+            holder);
+    else
+        (void)fprintf(out,
+                      "neither that node nor a ping confirms that its addresses have moved; see "
+                      "'vipgossip status' on %s\n",
+                      holder);
+}
+
 /* "ingress: held by swarm-2", and why not if it is not. */
 static void print_vip(const json_t *facts, const json_t *vip, FILE *out)
 {
@@ -135,7 +165,9 @@ static void print_vip(const json_t *facts, const json_t *vip, FILE *out)
     const char *holder = facts_text(vip, "holder");
     const char *next = facts_text(vip, "next");
 
-    if (is_elsewhere(facts, vip) && kept_connections(vip) > 0)
+    if (is_elsewhere(facts, vip) && !has_moved(facts, vip))
+        print_unmoved(vip, out);
+    else if (is_elsewhere(facts, vip) && kept_connections(vip) > 0)
         (void)fprintf(
             out,
             "%s: held by %s; connections still open on this node: %s%" PRId64 " (for at most %s)\n",
@@ -187,10 +219,11 @@ static void print_json(const struct order *order, const json_t *facts)
         if (concerns(order, vip))
             (void)json_array_append_new(
                 vips,
-                json_pack("{s:O, s:O, s:I, s:b, s:o*}", "name", json_object_get(vip, "name"),
+                json_pack("{s:O, s:O, s:I, s:b, s:o*, s:s*}", "name", json_object_get(vip, "name"),
                           "holder", json_object_get(vip, "holder"), "connections_left",
                           (json_int_t)kept_connections(vip), "counting", is_counting(vip), "capped",
-                          kept_connections(vip) >= IPC_COUNT_CAPPED ? json_true() : NULL));
+                          kept_connections(vip) >= IPC_COUNT_CAPPED ? json_true() : NULL,
+                          "assignment", facts_text(vip, "assignment")));
     }
     json_t *answer = json_pack("{s:O, s:b, s:o}", "node", json_object_get(facts, "node"), "drained",
                                order->drained, "vips", vips);
@@ -208,7 +241,9 @@ static bool is_over(const struct order *order, const json_t *facts)
 
     if (json_is_null(kept) && waited_ms < KEPT_WAIT_MS)
         return false;
-    return wait_ms < 0 || waited_ms >= wait_ms || every_vip(order, facts, is_gone);
+    /* After a refusal no client is served, so the operator must learn of it at once. */
+    return wait_ms < 0 || waited_ms >= wait_ms || every_vip(order, facts, is_gone) ||
+           !every_vip(order, facts, is_not_refused);
 }
 
 static int conclude(const struct order *order, const json_t *facts)
@@ -228,7 +263,12 @@ static int conclude(const struct order *order, const json_t *facts)
                       facts_text_or(drain, "error", "the disk does not respond"));
         code = CLI_REFUSED;
     }
-    if (order->invocation->wait_ms >= 0 && !every_vip(order, facts, is_elsewhere)) {
+    if (order->invocation->wait_ms >= 0 && !every_vip(order, facts, is_not_refused)) {
+        (void)fputs("vipgossip: the provider has not moved every VIP; this node stays drained "
+                    "until you run 'vipgossip undrain'\n",
+                    err);
+        code = CLI_REFUSED;
+    } else if (order->invocation->wait_ms >= 0 && !every_vip(order, facts, has_moved)) {
         (void)fprintf(err,
                       "vipgossip: not every VIP has moved to another node after %" PRId64 " ms\n",
                       order->invocation->wait_ms);

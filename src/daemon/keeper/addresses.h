@@ -14,6 +14,7 @@ struct address {
     unsigned foreign_ifindex; /* in the kernel without our mark, there; 0: nowhere */
     bool seen;                /* while a dump is compared: on the VIP's interface */
     bool foreign_seen;        /* while a dump is compared: without our mark */
+    bool has_copy;            /* a silent one, on another interface; see copies.h */
     uint8_t place; /* 0: it belongs on the VIP's interface; else on interfaces[place - 1], see
                       placement.c */
 };

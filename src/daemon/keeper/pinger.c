@@ -63,6 +63,8 @@ void pinger_send(struct keeper *keeper, const struct ipc_message *request)
     if (!keeper->pinger.is_open || request->address >= vip->address_count ||
         request->node >= conf->node_count)
         return;
+    if (keeper->addresses[vip->address_first + request->address].has_copy)
+        return; /* this host would reply itself */
     ping.vip = name_id(vip->name);
     ping.standby = name_id(conf->nodes[keeper->self].name);
     ping.holder = name_id(conf->nodes[request->node].name);

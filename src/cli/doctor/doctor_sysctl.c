@@ -48,6 +48,7 @@ bool doctor_is_silent(const struct doctor *doctor, const struct kernel_address *
                .set_up = there->up,
                .isolated = there->isolated,
                .is_routed = here != NULL && !here->ethernet,
+               .is_assigned = conf_is_routed(name) && doctor->conf.hook.count > 0,
                .arp_ignore = read_conf(doctor, here != NULL ? here->name : "all", "arp_ignore")});
 }
 
@@ -216,7 +217,7 @@ static void visit_arp_announce(const struct doctor *doctor, const char *interfac
 
     if (value < 0) {
         doctor_say(line, DOCTOR_SKIP, "cannot read arp_announce of %s", interface);
-    } else if (value < 2 && has_lasting_copy(doctor)) {
+    } else if (value < 2 && !conf_is_routed(interface) && has_lasting_copy(doctor)) {
         doctor_say(line, DOCTOR_WARN,
                    "arp_announce of %s is %ld and another interface has a VIP, so ARP requests "
                    "from this standby may claim it",

@@ -3,6 +3,7 @@
 
 #include "state.h"
 
+#include "conf/routed.h"
 #include "host/clock.h"
 #include "host/silent.h"
 
@@ -44,14 +45,15 @@ static bool judge(struct keeper *keeper, const struct copy *copy)
         result = rtnetlink_get_link(&keeper->netlink, place->ifindex, &here);
     if (result < 0)
         return copy->is_silent;
-    return silent_is(
-        &(struct silent_facts){.family = copy->family,
-                               .scope = copy->scope,
-                               .interface = there.name,
-                               .set_up = there.set_up,
-                               .isolated = there.isolated,
-                               .is_routed = place->ifindex != 0 && !here.ethernet,
-                               .arp_ignore = here.arp_ignore > all ? here.arp_ignore : all});
+    return silent_is(&(struct silent_facts){
+        .family = copy->family,
+        .scope = copy->scope,
+        .interface = there.name,
+        .set_up = there.set_up,
+        .isolated = there.isolated,
+        .is_routed = place->ifindex != 0 && !here.ethernet,
+        .is_assigned = conf_is_routed(place->name) && keeper->conf.hook.count > 0,
+        .arp_ignore = here.arp_ignore > all ? here.arp_ignore : all});
 }
 
 bool copies_is_silent(struct keeper *keeper, const struct kernel_address *found,

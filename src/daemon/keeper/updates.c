@@ -78,8 +78,10 @@ static void note_address(struct keeper *keeper, const struct kernel_address *fou
     }
     if (kernel_address_is_parked(found))
         return; /* for connections that are kept, see conns/parking.h */
-    if (found->ifindex != interface->ifindex && copies_is_silent(keeper, found, interface))
+    if (found->ifindex != interface->ifindex && copies_is_silent(keeper, found, interface)) {
+        address->has_copy = true;
         return;
+    }
     address->foreign_ifindex = found->ifindex;
     address->foreign_seen = true;
     note_loss(keeper, entry->vip, entry->index, IPC_LOST_CONFLICT);
@@ -139,6 +141,7 @@ static int compare_addresses(struct keeper *keeper)
     for (unsigned i = 0; i < keeper->conf.address_count; i++) {
         keeper->addresses[i].seen = false;
         keeper->addresses[i].foreign_seen = false;
+        keeper->addresses[i].has_copy = false;
     }
     result = rtnetlink_dump_addresses(&keeper->netlink, AF_UNSPEC, NETLINK_VISITOR(note, keeper));
     for (unsigned i = 0; result == 0 && i < keeper->lookup.count; i++) {

@@ -20,6 +20,9 @@ bool silent_is(const struct silent_facts *facts)
 {
     if (!facts->set_up && strncmp(facts->interface, OWN_PREFIX, strlen(OWN_PREFIX)) == 0)
         return true;
+    /* An image puts its copy on the uplink. One on a dummy interface is for a routing daemon. */
+    if (facts->is_assigned)
+        return !facts->isolated;
     /* An interface with neighbours may be on the VIP's link, as that of keepalived's use_vmac is.
      */
     if (!facts->isolated || facts->is_routed)

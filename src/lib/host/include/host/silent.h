@@ -2,7 +2,9 @@
 /*
  * silent: an address of a VIP on another interface than the VIP's, for which the host answers no
  * ARP request or neighbour solicitation. kube-proxy keeps such copies on kube-ipvs0, and the real
- * servers of direct routing have them on lo. They attract no traffic, so they are no conflict.
+ * servers of direct routing have them on lo. They attract no traffic, so they are no conflict. Nor
+ * does the copy that a cloud's image makes of an address that the provider has assigned to the
+ * host.
  */
 #ifndef HOST_SILENT_H
 #define HOST_SILENT_H
@@ -18,11 +20,12 @@ struct silent_facts {
     bool set_up;
     bool isolated; /* see kernel_link_is_isolated() */
     /* The VIP's interface. */
-    bool is_routed;  /* it is no Ethernet, so something other than ARP attracts the traffic */
-    long arp_ignore; /* the larger of its own value and that of `all` */
+    bool is_routed;   /* it is no Ethernet, so something other than ARP attracts the traffic */
+    bool is_assigned; /* it is lo and there is a hook, so a provider's API directs the traffic */
+    long arp_ignore;  /* the larger of its own value and that of `all` */
 };
 
-/* True if no neighbour on the VIP's link gets an answer because of this copy. */
+/* True if this copy attracts no traffic. */
 bool silent_is(const struct silent_facts *facts);
 
 #endif

@@ -6,10 +6,11 @@ import os
 import pwd
 import subprocess
 import threading
+import time
 
 import pytest
 
-from lab import clouds, config, paths, systemd
+from lab import clouds, config, earlier, paths, systemd
 from lab.clouds import TOKEN, Aws, DigitalOcean, Hetzner
 from lab.cluster import Cluster
 
@@ -17,6 +18,7 @@ V4, V6 = "203.0.113.7", "2001:db8:7::1"
 VIP = {"web": {"address": [V4], "interface": "lo"}}
 N1, N2, DEAD = 101, 102, 999
 NOT_MOVED, MOVED = 75, 76
+V1_0 = "b1648183c2ce189b2993d4fc75f2cc4db3a901be"  # does not report its assignments
 
 every_cloud = pytest.mark.parametrize("kind", [Hetzner, DigitalOcean, Aws])
 json_clouds = pytest.mark.parametrize("kind", [Hetzner, DigitalOcean])
@@ -81,12 +83,68 @@ def test_addresses_are_taken_from_a_dead_holder_and_the_hook_waits_for_that(hook
     assert len(cloud.actions) == 2
 
 
-@json_clouds
-def test_an_address_is_unassigned_first_where_the_api_wants_that(hook, kind):
-    cloud = hook.open(kind, {V4: DEAD})
+def test_an_address_is_unassigned_first_where_the_api_wants_that(hook):
+    cloud = hook.open(Hetzner, {V4: DEAD})
     cloud.wants_unassign, cloud.action_seconds = True, 0
     assert hook.call()[0] == MOVED
     assert [action.server for action in cloud.actions] == [None, N1]
+
+
+def test_an_unassigned_address_goes_back_if_the_api_then_refuses(hook):
+    cloud = hook.open(Hetzner, {V4: N2})
+    cloud.wants_unassign, cloud.action_seconds = True, 0
+    cloud.intercept = lambda request: (
+        cloud.error(422, "invalid_input", "other network zone")
+        if str(N1) in request.body and cloud.owner(V4) is None else None)
+    assert hook.call() == (NOT_MOVED, f"wait=30 {V4}: HTTP 422 invalid_input: other network zone")
+    assert cloud.owner(V4) == N2
+
+
+@pytest.mark.parametrize("kind, address, other, said", [
+    (DigitalOcean, V4, "203.0.113.8", "Droplet is already assigned"),
+    (DigitalOcean, V6, "2001:db8:8::1", "Droplet is already assigned"),
+    (Aws, V4, "203.0.113.8", "PrivateIpAddressLimitExceeded")])
+def test_an_address_stays_where_it_is_if_this_node_has_no_room(hook, kind, address, other, said):
+    cloud = hook.open(kind, {address: N2, other: N1})
+    cloud.secondary_max = 1
+    code, line = hook.call(VIPGOSSIP_ADDRESSES=address)
+    assert code == NOT_MOVED and said in line
+    assert cloud.actions == []
+
+
+def test_digitalocean_may_refuse_because_the_address_has_just_arrived(hook):
+    cloud = hook.open(DigitalOcean, {V4: N2})
+    cloud.intercept = lambda request: (cloud.owners.update({V4: N1}) if cloud.is_change(request)
+                                       else None)
+    assert hook.call()[0] == MOVED
+
+
+def test_digitalocean_need_not_show_the_action(hook):
+    cloud = hook.open(DigitalOcean, {V4: DEAD})
+    cloud.shows_actions = False
+    assert hook.call()[0] == MOVED
+    assert cloud.owners[V4] == N1
+
+
+@every_cloud
+def test_a_repeated_call_says_what_it_has_found(hook, kind):
+    last = "203.0.113.8" if kind is Aws else V6
+    cloud = hook.open(kind, {V4: N1, last: N2})
+    cloud.action_seconds = 0
+
+    def reassert():
+        code, line = hook.call(VIPGOSSIP_EVENT="reassert")
+        return code, line.split()[0]
+
+    cloud.intercept = lambda request: cloud.is_change(request) and cloud.error(403, "no", "no")
+    assert reassert() == (NOT_MOVED, "found=elsewhere")
+    cloud.intercept = lambda request: None
+    assert reassert() == (MOVED, "found=elsewhere")
+    assert reassert() == (MOVED, "web")
+    cloud.requests.clear()
+    cloud.intercept = lambda request: cloud.error(500, "server_error", "try again")
+    assert reassert() == (NOT_MOVED, "found=unknown")
+    assert len(cloud.requests) == 2
 
 
 @json_clouds
@@ -247,6 +305,72 @@ def test_a_former_holder_does_not_take_the_address_back(in_cloud, late):
     cluster.wait_until(lambda: "no longer holds web" in cluster["n1"].log_text(), "n1 has given up")
     cluster.wait_until(lambda: [action.server for action in cloud.actions] == expected,
                        "the address is at n2")
+
+
+def serving_pair(in_cloud, kind):
+    """Returns a cluster of two in which the provider delivers to n1, the holder."""
+    cluster, cloud = in_cloud(kind, 2)
+    cloud.action_seconds = 0
+    cluster.start()
+    cluster.wait_agreed("n1")
+    cluster.wait_until(lambda: cluster["n1"].vip()["assignment"] == "done", "n1 has the address")
+    return cluster, cloud
+
+
+def test_the_holder_takes_the_address_back_from_a_standby_that_died_while_cut_off(in_cloud):
+    cluster, cloud = serving_pair(in_cloud, Aws)
+    cluster.net.cut("n1", "n2")
+    cluster.wait_until(lambda: any(one.server == N2 for one in cloud.actions), "n2 has taken it")
+    cluster["n2"].kill()
+    cluster.wait_until(lambda: cloud.owner(V4) == N1, "n1 has it back")
+
+
+def test_drain_waits_for_the_provider_and_fails_if_it_refuses(in_cloud):
+    cluster, cloud = serving_pair(in_cloud, DigitalOcean)
+    cloud.intercept = lambda request: cloud.error(401, "unauthorized", "expired")
+    began = time.monotonic()
+    done = cluster["n1"].tool("drain", "--wait", "20s")
+    assert done.returncode == 1 and "see 'vipgossip status' on n2" in done.stdout
+    assert time.monotonic() - began < 15
+    assert [node.tool("status").returncode for node in cluster.nodes.values()] == [2, 2]
+    cloud.intercept, cloud.action_seconds = lambda request: None, 0
+    assert cluster["n1"].tool("undrain").returncode == 0
+    cluster.wait_agreed("n1")
+    cluster.wait_until(lambda: cluster["n1"].vip()["assignment"] == "done", "n1 has the address")
+    cloud.action_seconds = 0.7
+    assert cluster["n1"].tool("drain", "--wait", "20s").returncode == 0
+    assert cloud.owner(V4) == N2
+
+
+@pytest.mark.skipif(earlier.missing(V1_0) is not None, reason="needs the commit of version 1.0.0")
+def test_drain_to_an_earlier_version_waits_until_a_ping_reaches_the_holder(in_cloud):
+    cluster, cloud = in_cloud(Hetzner, 2)
+    cluster["n2"].programs = earlier.programs(V1_0)
+    cluster.start()
+    cluster.wait_agreed("n1")
+    done = cluster["n1"].tool("drain", "--wait", "500ms")
+    assert done.returncode == 1 and "nor a ping confirms" in done.stdout
+    cluster.net.hosts["n1"].ns.run("ip", "route", "add", V4, "via", cluster.net.hosts["n2"].v4)
+    assert cluster["n1"].tool("drain", "--wait", "4s").returncode == 0
+
+
+def test_the_copy_that_an_image_makes_of_the_address_is_no_conflict(in_cloud):
+    cluster, cloud = serving_pair(in_cloud, Aws)
+    for host in ("n1", "n2"):
+        cluster.net.hosts[host].ns.run("ip", "address", "add", f"{V4}/32", "dev", "eth0")
+    cluster.quiet(0.5, lambda: cluster["n1"].vip()["state"] == "holding")
+    assert cluster["n1"].tool("status").returncode == 0
+    cluster["n1"].kill()
+    cluster.wait_until(lambda: cloud.owner(V4) == N2, "n2 has taken over")
+
+
+def test_a_shutdown_does_not_wait_for_the_provider(in_cloud):
+    cluster, cloud = in_cloud(Hetzner, 1)
+    cloud.action_seconds = 60
+    cluster.start()
+    cluster.wait_until(lambda: cloud.actions, "the move has begun")
+    assert cluster["n1"].stop() == 0
+    assert "no longer holds web" in cluster["n1"].log_text()
 
 
 @pytest.mark.skipif(systemd.missing() is not None or not paths.filtered(),

@@ -385,7 +385,7 @@ class Cloud:
         class Handler(http.server.BaseHTTPRequestHandler):
             def do_GET(self):
                 known = self.path == cloud.path
-                self.reply(200 if known else 404)
+                self.reply(200 if known else 404, json.dumps({"node": cloud.node}).encode())
 
             def do_PUT(self):
                 length = int(self.headers["Content-Length"])
@@ -395,11 +395,12 @@ class Cloud:
             def do_DELETE(self):
                 self.reply(cloud.delete(self.headers["If-Match"]))
 
-            def reply(self, status):
+            def reply(self, status, body=b""):
                 self.send_response(status)
                 self.send_header("ETag", f'"{cloud.version}"')
-                self.send_header("Content-Length", "0")
+                self.send_header("Content-Length", str(len(body)))
                 self.end_headers()
+                self.wfile.write(body)
 
             def log_message(self, *arguments):
                 pass
@@ -459,6 +460,8 @@ def test_the_example_takes_an_address_off_a_dead_node_where_the_api_wants_that(m
         cluster["n1"].kill()
         cluster.wait_until(lambda: cloud.node == "n2", "n2 has moved it")
         assert ("n2", 409) in cloud.puts
+        cloud.node = None  # by hand
+        cluster.wait_until(lambda: cloud.node == "n2", "n2 has corrected that")
     finally:
         cloud.close()
 

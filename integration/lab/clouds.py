@@ -51,7 +51,6 @@ class Cloud:
         self.owners = owners
         self.action_seconds = 0.2
         self.actions_fail = False
-        self.wants_unassign = False  # refuses an address that another instance has
         self.actions: list[Action] = []
         self.requests: list[Request] = []  # to the API
         # Called before the API handles a request. It may block, or reply in the API's place.
@@ -139,7 +138,11 @@ class Cloud:
 
 
 class Hetzner(Cloud):
+    """The API documents the error floating_ip_assigned, but not when it occurs. The provider's own
+    clients reassign an address directly, so that is the default."""
+
     name = "hetzner"
+    wants_unassign = False  # refuses an address that another server has
 
     def error(self, status: int, code: str, message: str) -> Reply:
         return status, {}, {"error": {"code": code, "message": message, "details": None}}
@@ -181,13 +184,17 @@ class Hetzner(Cloud):
         server = json.loads(request.body)["server"] if match[2] == "assign" else None
         if self.is_locked(address):
             return self.error(423, "locked", "another action is running")
-        if self.wants_unassign and server and self.owners[address]:
+        if server and self.owners[address] and (self.wants_unassign
+                                                or self.owners[address] == server):
             return self.error(422, "floating_ip_assigned", "The Floating IP is already assigned")
         return 201, {}, self.action(self.start_action(address, server))
 
 
 class DigitalOcean(Cloud):
+    """An address is reassigned directly, but a droplet can have only one of each family."""
+
     name = "digitalocean"
+    shows_actions = True  # not those of an address from a customer's own prefix
 
     def error(self, status: int, code: str, message: str) -> Reply:
         return status, {}, {"id": code, "message": message}
@@ -210,7 +217,8 @@ class DigitalOcean(Cloud):
     def api(self, request: Request, path: str) -> Reply:
         if request.headers.get("authorization") != f"Bearer {TOKEN}":
             return self.error(401, "unauthorized", "Unable to authenticate you.")
-        if match := re.fullmatch(r"(?:/reserved_ips/[0-9.]+)?/actions/(\d+)", path):
+        match = re.fullmatch(r"(?:/reserved_ips/[0-9.]+)?/actions/(\d+)", path)
+        if match and self.shows_actions:
             return 200, {}, self.action(int(match[1]))
         match = re.fullmatch(r"/reserved_ip(?:s/([0-9.]+)|v6/(.*:[^/]*))(/actions)?", path)
         if not match or (address := match[1] or match[2]) not in self.owners:
@@ -224,8 +232,10 @@ class DigitalOcean(Cloud):
         server = order["droplet_id"] if order["type"] == "assign" else None
         if self.is_locked(address):
             return self.error(422, "unprocessable_entity", "The IP already has a pending event.")
-        if self.wants_unassign and server and owner:
-            return self.error(422, "unprocessable_entity", "The IP is already assigned.")
+        if server and any(one == server and (":" in other) == (":" in address)
+                          for other, one in self.owners.items()):
+            return self.error(422, "unprocessable_entity",
+                              "Droplet is already assigned to another reserved IP.")
         return 201, {}, self.action(self.start_action(address, server))
 
 
@@ -235,6 +245,7 @@ class Aws(Cloud):
 
     name = "aws"
     KEY_ID, SECRET, SESSION, REGION = "ASIAEXAMPLE", "the/secret+key", "session==", "eu-west-1"
+    secondary_max = 5  # addresses of one interface; it depends on the instance type
     MACS = ("02:00:00:00:00:01", "02:00:00:00:00:02")
 
     def is_change(self, request: Request) -> bool:
@@ -309,5 +320,9 @@ class Aws(Cloud):
         address = form["PrivateIpAddress.1"]
         if self.owners[address] and form.get("AllowReassignment") != "true":
             return self.error(400, "InvalidParameterValue", "assigned, but move is not allowed")
-        self.start_action(address, int(form["NetworkInterfaceId"].removeprefix("eni-")))
+        server = int(form["NetworkInterfaceId"].removeprefix("eni-"))
+        if list(self.owners.values()).count(server) >= self.secondary_max:
+            return self.error(400, "PrivateIpAddressLimitExceeded",
+                              "Number of private addresses will exceed limit.")
+        self.start_action(address, server)
         return 200, {}, "<AssignPrivateIpAddressesResponse/>"

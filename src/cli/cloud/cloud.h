@@ -37,9 +37,11 @@ struct call {
     const char *region;     /* likewise; AWS only */
     const char *vip;
     const char *socket; /* the daemon's control socket */
+    bool is_repeat;     /* the event is `reassert`, so the addresses may be here already */
 
     CURL *curl;
     int64_t deadline_ms;  /* by http_now_ms() */
+    int64_t timeout_ms;   /* hook_timeout */
     int64_t throttled_ms; /* the rate limit allows no request before this */
     char token[CLOUD_SECRET_MAX];
     struct {
@@ -69,7 +71,11 @@ struct move {
     enum place place;
     int64_t action;     /* id of the asynchronous action that runs; 0: none */
     bool must_unassign; /* the API wants the address taken off its present server first */
-    bool assigned;      /* the API has accepted the assignment */
+    int64_t owner;      /* id of the server that has the address, at PLACE_ELSEWHERE */
+    int64_t taken_from; /* id of the server from which this call has unassigned it; 0: none */
+    int64_t shown_ms;   /* the API has accepted the assignment, and should show it by then */
+    bool is_located;    /* the last lookup has succeeded */
+    bool was_elsewhere; /* at some lookup of this call */
     enum outcome outcome;
 };
 

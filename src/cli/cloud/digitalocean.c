@@ -60,15 +60,17 @@ static enum outcome locate(struct call *call, struct move *move)
     return outcome;
 }
 
-/* Status 422 has no documented codes, so only its message tells the cases apart. */
-static enum outcome judge_unprocessable(struct move *move, const char *message)
+/* Status 422 has no documented codes, so only its message tells the cases apart. "Already assigned"
+ * is about the droplet, which can have only one address of a family; unassigning would not help.
+ * That one address may be this one, if an earlier request has just completed. */
+static enum outcome judge_unprocessable(struct call *call, struct move *move, const char *message)
 {
     if (strcasestr(message, "pending") != NULL)
         return OUTCOME_AGAIN;
-    if (strcasestr(message, "already assigned") == NULL || move->place != PLACE_ELSEWHERE)
-        return OUTCOME_REFUSED;
-    move->must_unassign = true;
-    return OUTCOME_AGAIN;
+    if (strcasestr(message, "already assigned") != NULL && locate(call, move) == OUTCOME_DONE &&
+        (move->place == PLACE_HERE || move->place == PLACE_IN_TRANSIT))
+        return OUTCOME_AGAIN;
+    return OUTCOME_REFUSED;
 }
 
 static enum outcome assign(struct call *call, struct move *move)
@@ -80,11 +82,11 @@ static enum outcome assign(struct call *call, struct move *move)
 
     (void)snprintf(path, sizeof(path), "/%s/%s/actions", collection(move), move->address);
     (void)snprintf(body, sizeof(body), "{\"type\":\"assign\",\"droplet_id\":%s}", move->target);
-    outcome = request(call, path, move->must_unassign ? "{\"type\":\"unassign\"}" : body, &reply);
+    outcome = request(call, path, body, &reply);
     if (outcome == OUTCOME_DONE)
         outcome = rest_note_action(call, move, reply.json);
     else if (reply.http.status == 422)
-        outcome = judge_unprocessable(move, facts_text_or(reply.json, "message", ""));
+        outcome = judge_unprocessable(call, move, facts_text_or(reply.json, "message", ""));
     json_decref(reply.json);
     return outcome;
 }
@@ -104,7 +106,9 @@ static enum outcome await(struct call *call, struct move *move)
         (void)snprintf(path, sizeof(path), "/actions/%" PRId64, move->action);
     outcome = request(call, path, NULL, &reply);
     action = json_object_get(reply.json, "action");
-    if (facts_is(action, "status", "errored"))
+    if (reply.http.status == 404)
+        outcome = OUTCOME_DONE; /* always, for a customer's own prefix; the next lookup decides */
+    else if (facts_is(action, "status", "errored"))
         outcome = http_fail(call, OUTCOME_REFUSED, "action %" PRId64 " failed", move->action);
     else if (outcome == OUTCOME_DONE && !facts_is(action, "status", "completed"))
         outcome =

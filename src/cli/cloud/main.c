@@ -152,14 +152,26 @@ static size_t take_addresses(const char *text, struct move ret[CONF_ADDRESSES_MA
     return count;
 }
 
-static void on_alarm(int number)
-{
-    static const char text[] = "timed out (hook_timeout)\n";
-    const ssize_t written = write(STDOUT_FILENO, text, sizeof(text) - 1);
+#define TIMED_OUT "timed out (hook_timeout)\n"
 
-    (void)number;
+static void time_out(const char *text)
+{
+    const ssize_t written = write(STDOUT_FILENO, text, strlen(text));
+
     (void)written;
     _exit(IPC_HOOK_NOT_MOVED);
+}
+
+static void on_alarm(int number)
+{
+    (void)number;
+    time_out(TIMED_OUT);
+}
+
+static void on_alarm_in_repeat(int number)
+{
+    (void)number;
+    time_out(IPC_HOOK_UNKNOWN TIMED_OUT);
 }
 
 /* A hook that is killed after hook_timeout tells the daemon nothing, so this one ends before. The
@@ -170,7 +182,8 @@ static void set_deadline(struct call *call, long timeout_ms)
     const struct itimerval timer = {.it_value = {alarm_ms / 1000, alarm_ms % 1000 * 1000}};
 
     call->deadline_ms = http_now_ms() + timeout_ms - timeout_ms / 5;
-    (void)signal(SIGALRM, on_alarm);
+    call->timeout_ms = timeout_ms;
+    (void)signal(SIGALRM, call->is_repeat ? on_alarm_in_repeat : on_alarm);
     (void)setitimer(ITIMER_REAL, &timer, NULL);
 }
 
@@ -212,7 +225,8 @@ int main(int argc, char **argv)
         (void)fputs(USAGE, arguments.help ? stdout : stderr);
         return arguments.help ? 0 : 2;
     }
-    if (strcmp(event, "holding") != 0 && strcmp(event, "reassert") != 0)
+    call.is_repeat = strcmp(event, "reassert") == 0;
+    if (strcmp(event, "holding") != 0 && !call.is_repeat)
         return 0;
     if (mistake != NULL)
         return refuse(mistake);

@@ -13,13 +13,18 @@
 #include "shared/client.h"
 #include "shared/facts.h"
 
+#include <ifaddrs.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
+#include <string.h>
 
 #define PAUSE_FIRST_MS 125
 #define PAUSE_MAX_MS   1000
 #define ROUND_MS       500 /* no round begins with less time than this */
+#define PUT_BACK_S     30
+#define REPLY_MS       250  /* a daemon that runs has replied by then */
+#define SHOWN_MS       3000 /* lookups may lag; after this, another node has taken the address */
 
 enum hold {
     HOLD_YES,
@@ -27,7 +32,35 @@ enum hold {
     HOLD_UNKNOWN,
 };
 
-static enum hold ask_daemon(struct call *call)
+/* Does an interface of this host have the address? True if that cannot be found out. */
+static bool is_local(const struct move *move)
+{
+    struct ifaddrs *list = NULL;
+    bool ret = getifaddrs(&list) != 0;
+
+    for (const struct ifaddrs *one = list; one != NULL && !ret; one = one->ifa_next) {
+        const struct sockaddr_in *v4 = (const void *)one->ifa_addr;
+        const struct sockaddr_in6 *v6 = (const void *)one->ifa_addr;
+
+        if (one->ifa_addr == NULL || one->ifa_addr->sa_family != move->family)
+            continue;
+        ret = move->family == AF_INET ? memcmp(&v4->sin_addr, move->bytes, 4) == 0
+                                      : memcmp(&v6->sin6_addr, move->bytes, 16) == 0;
+    }
+    if (list != NULL)
+        freeifaddrs(list);
+    return ret;
+}
+
+/* A daemon that shuts down waits for this hook. Its socket is still open then, but nobody replies.
+ */
+static bool has_stopped(const struct client *client, const struct move *move)
+{
+    return poll(&(struct pollfd){.fd = client->fd, .events = POLLIN}, 1, REPLY_MS) == 0 &&
+           !is_local(move);
+}
+
+static enum hold ask_daemon(struct call *call, const struct move *move)
 {
     enum hold hold = HOLD_UNKNOWN;
     struct client_error error = {"vipgossipd does not reply"};
@@ -37,7 +70,7 @@ static enum hold ask_daemon(struct call *call)
     size_t i;
 
     if (client_open(call->socket, CONTROL_STATUS, false, &client, &error) == 0) {
-        if (client_next(&client, &facts, &error) == 1)
+        if (has_stopped(&client, move) || client_next(&client, &facts, &error) == 1)
             hold = HOLD_NO;
         client_close(&client);
     }
@@ -54,17 +87,22 @@ static enum hold ask_daemon(struct call *call)
 
 static enum outcome change(struct call *call, struct move *move)
 {
-    const enum hold hold = ask_daemon(call);
+    const enum hold hold = ask_daemon(call, move);
     enum outcome outcome;
 
     if (hold != HOLD_YES)
         return hold == HOLD_NO ? OUTCOME_AGAIN : OUTCOME_REFUSED; /* the next round ends the call */
     if (move->place != PLACE_ELSEWHERE)
         move->must_unassign = false;
+    if (move->must_unassign && call->deadline_ms - http_now_ms() < call->timeout_ms / 2)
+        return http_fail(call, OUTCOME_REFUSED,
+                         "too little of hook_timeout is left to unassign it safely");
+    if (move->must_unassign)
+        move->taken_from = move->owner; /* even if the reply is lost */
     outcome = call->provider->assign(call, move);
     if (outcome != OUTCOME_DONE)
         return outcome;
-    move->assigned = !move->must_unassign;
+    move->shown_ms = move->must_unassign ? 0 : http_now_ms() + SHOWN_MS;
     move->must_unassign = false;
     return http_fail(call, OUTCOME_AGAIN, "the move is still in progress");
 }
@@ -81,16 +119,35 @@ static enum outcome advance(struct call *call, struct move *move)
         outcome = provider->await(call, move);
     if (outcome != OUTCOME_DONE)
         return outcome;
+    if (move->action != 0 && move->shown_ms != 0)
+        move->shown_ms = http_now_ms() + SHOWN_MS;
     move->action = 0;
     outcome = provider->locate(call, move);
+    move->is_located = outcome == OUTCOME_DONE;
     if (outcome != OUTCOME_DONE || move->place == PLACE_HERE)
         return outcome;
     if (move->place == PLACE_IN_TRANSIT)
         return http_fail(call, OUTCOME_AGAIN, "a move is still in progress");
-    if (move->assigned)
+    move->was_elsewhere = true;
+    if (http_now_ms() < move->shown_ms)
         return http_fail(call, OUTCOME_AGAIN,
                          "assigned, but the API does not show it on this node yet");
     return change(call, move);
+}
+
+/* Returns an address that this call has unassigned, and could not assign, to its former server. */
+static void put_back(struct call *call, const struct move *move)
+{
+    struct move back = *move;
+
+    if (move->taken_from == 0 || move->outcome == OUTCOME_DONE)
+        return;
+    back.must_unassign = false;
+    (void)snprintf(back.target, sizeof(back.target), "%" PRId64, move->taken_from);
+    if (call->provider->locate(call, &back) != OUTCOME_DONE || back.place != PLACE_NOWHERE)
+        return;
+    if (call->provider->assign(call, &back) == OUTCOME_DONE && move->outcome == OUTCOME_REFUSED)
+        http_throttle(call, PUT_BACK_S); /* each retry would interrupt the clients again */
 }
 
 /* What the call prints if it fails. A refusal says more than a delay, so it stays. */
@@ -119,44 +176,76 @@ static bool run_round(struct call *call, struct move *moves, size_t count, struc
     return goes_on;
 }
 
-static int give_up(const struct call *call, const char *why)
+static bool was_elsewhere(const struct move *moves, size_t count)
 {
-    const int64_t wait_ms = call->throttled_ms - http_now_ms();
+    for (size_t i = 0; i < count; i++) {
+        if (moves[i].was_elsewhere)
+            return true;
+    }
+    return false;
+}
 
-    if (wait_ms > 0)
-        (void)printf(IPC_HOOK_WAIT "%" PRId64 " ", (wait_ms + 999) / 1000);
-    (void)puts(why);
-    return IPC_HOOK_NOT_MOVED;
+/* A repeated call that only fails to look is left to the daemon's retries: waiting here would delay
+ * the calls for other VIPs. */
+static bool is_blind(const struct call *call, const struct move *moves, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (moves[i].outcome == OUTCOME_AGAIN && moves[i].is_located)
+            return false;
+    }
+    return call->is_repeat && !was_elsewhere(moves, count);
+}
+
+/* Returns the exit code. With IPC_HOOK_NOT_MOVED, `verdict` says why. */
+static int run_rounds(struct call *call, struct move *moves, size_t count, struct verdict *verdict)
+{
+    int64_t pause_ms = PAUSE_FIRST_MS;
+
+    for (;;) {
+        const enum hold hold = ask_daemon(call, moves);
+        int64_t wait_ms;
+
+        if (hold == HOLD_NO)
+            return 0;
+        if (hold == HOLD_UNKNOWN) {
+            (void)snprintf(verdict->text, sizeof(verdict->text), "%s", call->error);
+            return IPC_HOOK_NOT_MOVED;
+        }
+        if (!run_round(call, moves, count, verdict))
+            return verdict->outcome == OUTCOME_REFUSED ? IPC_HOOK_NOT_MOVED : IPC_HOOK_MOVED;
+        wait_ms = call->throttled_ms - http_now_ms();
+        if (wait_ms < pause_ms)
+            wait_ms = pause_ms;
+        if (http_now_ms() + wait_ms + ROUND_MS > call->deadline_ms || is_blind(call, moves, count))
+            return IPC_HOOK_NOT_MOVED;
+        (void)poll(NULL, 0, (int)wait_ms);
+        pause_ms = 2 * pause_ms < PAUSE_MAX_MS ? 2 * pause_ms : PAUSE_MAX_MS;
+    }
 }
 
 int move_all(struct call *call, struct move *moves, size_t count)
 {
     struct verdict verdict = {.outcome = OUTCOME_DONE};
-    int64_t pause_ms = PAUSE_FIRST_MS;
+    const int code = run_rounds(call, moves, count, &verdict);
+    int64_t wait_ms;
 
-    for (;;) {
-        const enum hold hold = ask_daemon(call);
-        int64_t wait_ms;
-
-        if (hold == HOLD_UNKNOWN)
-            return give_up(call, call->error);
-        if (hold == HOLD_NO) {
-            (void)printf("this node no longer holds %s, so its addresses are left alone\n",
-                         call->vip);
-            return 0;
-        }
-        if (!run_round(call, moves, count, &verdict))
-            break;
-        wait_ms = call->throttled_ms - http_now_ms();
-        if (wait_ms < pause_ms)
-            wait_ms = pause_ms;
-        if (http_now_ms() + wait_ms + ROUND_MS > call->deadline_ms)
-            return give_up(call, verdict.text);
-        (void)poll(NULL, 0, (int)wait_ms);
-        pause_ms = 2 * pause_ms < PAUSE_MAX_MS ? 2 * pause_ms : PAUSE_MAX_MS;
+    call->deadline_ms += call->timeout_ms / 12; /* still before the alarm */
+    for (size_t i = 0; i < count; i++)
+        put_back(call, &moves[i]);
+    if (code == 0) {
+        (void)printf("this node no longer holds %s, so its addresses are left alone\n", call->vip);
+        return code;
     }
-    if (verdict.outcome == OUTCOME_REFUSED)
-        return give_up(call, verdict.text);
-    (void)printf("%s is assigned to %s%s\n", call->vip, moves[0].target, call->warning);
-    return IPC_HOOK_MOVED;
+    wait_ms = call->throttled_ms - http_now_ms();
+    if (code == IPC_HOOK_NOT_MOVED && wait_ms > 0)
+        (void)printf(IPC_HOOK_WAIT "%" PRId64 " ", (wait_ms + 999) / 1000);
+    if (call->is_repeat && was_elsewhere(moves, count))
+        (void)fputs(IPC_HOOK_ELSEWHERE, stdout);
+    else if (call->is_repeat && code == IPC_HOOK_NOT_MOVED)
+        (void)fputs(IPC_HOOK_UNKNOWN, stdout);
+    if (code == IPC_HOOK_MOVED)
+        (void)printf("%s is assigned to %s%s\n", call->vip, moves[0].target, call->warning);
+    else
+        (void)puts(verdict.text);
+    return code;
 }

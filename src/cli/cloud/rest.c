@@ -50,6 +50,7 @@ enum outcome rest_send(struct call *call, const char *path, const char *body,
 
 void rest_set_place(struct move *move, const json_t *server)
 {
+    move->owner = json_integer_value(server);
     if (!json_is_integer(server))
         move->place = PLACE_NOWHERE;
     else if (json_integer_value(server) == strtoll(move->target, NULL, 10))

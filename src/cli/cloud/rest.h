@@ -22,7 +22,8 @@ struct rest_reply {
 enum outcome rest_send(struct call *call, const char *path, const char *body,
                        struct rest_reply *ret);
 
-/* Sets move->place from the id of the server that has the address, which may be null. */
+/* Sets move->place and move->owner from the id of the server that has the address, which may be
+ * null. */
 void rest_set_place(struct move *move, const json_t *server);
 
 /* Notes the action that a reply describes in move->action. */

@@ -76,10 +76,11 @@ static void advise(const struct doctor *doctor, const struct cloud *cloud, struc
         doctor_remedy(line, "Configure a hook (see vipgossip.conf(5)) that runs '%.*s%s%s'", before,
                       cloud->how, vip, cloud->how + before + 2);
     else
-        doctor_remedy(line,
-                      "Set hook = {\"" VG_LIBEXEC_DIR
-                      "/vipgossip-cloud\", %s} and hook_timeout = 30s (see vipgossip.conf(5))",
-                      cloud->how);
+        doctor_remedy(
+            line,
+            "Set hook = {\"" VG_LIBEXEC_DIR
+            "/vipgossip-cloud\", %s}, hook_timeout = 30s, and interface = \"lo\" in each VIP",
+            cloud->how);
 }
 
 static void say_cloud(const struct doctor *doctor, const struct cloud *cloud,

@@ -46,6 +46,10 @@ static void host_add(const struct reading *reading, const char *file, const char
     if (root == NULL || plan->host_count == HOSTS_MAX)
         return;
     *root = expand.tree.root;
+    for (struct statement *section = root->child; section != NULL; section = section->next)
+        section->parent = root;
+    if (expand.is_local && plan->local_addresses == NULL)
+        plan->local_addresses = local_addresses(plan->pool);
     plan->hosts[plan->host_count++] = (struct host){
         file, id, root, .node = -1, .included = expand.included, .is_local = expand.is_local};
 }

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: MIT
 #include "local.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <ifaddrs.h>
 #include <limits.h>
+#include <net/if.h>
 #include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,6 +35,52 @@ const char *local_name(struct pool *pool)
 bool local_has_user(const char *name)
 {
     return getpwnam(name) != NULL;
+}
+
+bool local_has_interface(const char *name)
+{
+    return if_nametoindex(name) != 0;
+}
+
+static const uint8_t *bytes_of(const struct sockaddr *address, int family)
+{
+    return (const uint8_t *)address + (family == AF_INET ? offsetof(struct sockaddr_in, sin_addr)
+                                                         : offsetof(struct sockaddr_in6, sin6_addr));
+}
+
+static bool read_address(struct pool *pool, const struct ifaddrs *one, struct value_address *ret)
+{
+    const int family = one->ifa_addr != NULL ? one->ifa_addr->sa_family : AF_UNSPEC;
+    char text[INET6_ADDRSTRLEN];
+
+    if ((family != AF_INET && family != AF_INET6) || one->ifa_netmask == NULL ||
+        inet_ntop(family, bytes_of(one->ifa_addr, family), text, sizeof(text)) == NULL ||
+        !value_address(pool, text, ret))
+        return false;
+    for (unsigned i = 0; i < (family == AF_INET ? 4U : 16U); i++)
+        ret->prefix += (unsigned)__builtin_popcount(bytes_of(one->ifa_netmask, family)[i]);
+    return family == AF_INET || !value_is_link_local(ret);
+}
+
+const struct local_address *local_addresses(struct pool *pool)
+{
+    const struct local_address *ret = NULL;
+    struct ifaddrs *all = NULL;
+
+    if (getifaddrs(&all) < 0)
+        return NULL;
+    for (const struct ifaddrs *one = all; one != NULL; one = one->ifa_next) {
+        struct local_address *address = pool_take(pool, sizeof(*address));
+
+        if (address == NULL || !read_address(pool, one, &address->value))
+            continue;
+        /* An IPv4 address is listed under its label, such as eth0:1. */
+        address->interface = pool_text(pool, one->ifa_name, strcspn(one->ifa_name, ":"));
+        address->next = ret;
+        ret = address;
+    }
+    freeifaddrs(all);
+    return ret;
 }
 
 /* The caller need not be root, so a directory that it cannot search proves nothing. */

@@ -4,6 +4,13 @@
 #define IMPORT_LOCAL_H
 
 #include "pool.h"
+#include "value.h"
+
+struct local_address {
+    const struct local_address *next;
+    const char *interface;
+    struct value_address value;
+};
 
 /* Returns true if `path` is below this host's /etc/keepalived. */
 bool local_is_own(const char *path);
@@ -12,6 +19,10 @@ bool local_is_own(const char *path);
 const char *local_name(struct pool *pool);
 
 bool local_has_user(const char *name);
+bool local_has_interface(const char *name);
+
+/* Returns this host's addresses with their prefixes, without link-local ones. */
+const struct local_address *local_addresses(struct pool *pool);
 
 /* Returns true if no executable has that path, or that name in the daemon's PATH. */
 bool local_lacks_program(struct pool *pool, const char *path);

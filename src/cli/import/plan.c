@@ -25,6 +25,48 @@ bool plan_is_local(const struct plan *plan, unsigned node)
     return false;
 }
 
+bool plan_sees(const struct plan *plan, unsigned node, const char *interface)
+{
+    return plan_is_local(plan, node) && local_has_interface(value_plain(plan->pool, interface));
+}
+
+/* keepalived may be master here while import runs, so the host may have the VIPs. */
+static bool is_own(const struct plan *plan, const struct local_address *address,
+                   const char *interface)
+{
+    if (interface != NULL && strcmp(address->interface, interface) != 0)
+        return false;
+    for (const struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++) {
+        for (unsigned i = 0; i < vip->address_count; i++) {
+            if (strcmp(vip->addresses[i].value.text, address->value.text) == 0)
+                return false;
+        }
+    }
+    return true;
+}
+
+bool plan_has_own(const struct plan *plan, const char *interface, int family)
+{
+    interface = value_plain(plan->pool, interface);
+    for (const struct local_address *one = plan->local_addresses; one != NULL; one = one->next) {
+        if ((family == AF_UNSPEC || one->value.family == family) && is_own(plan, one, interface))
+            return true;
+    }
+    return false;
+}
+
+bool plan_is_on_link(const struct plan *plan, const char *interface,
+                     const struct value_address *address)
+{
+    interface = interface != NULL ? value_plain(plan->pool, interface) : NULL;
+    for (const struct local_address *one = plan->local_addresses; one != NULL; one = one->next) {
+        if (value_is_in_network(address, &one->value, one->value.prefix) &&
+            is_own(plan, one, interface))
+            return true;
+    }
+    return false;
+}
+
 static size_t count_of(const char *const *list)
 {
     size_t count = 0;

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
  * plan: what the result will say. It is built from the files of all hosts, in this order: nodes
- * (plan_node.c), VIPs (plan_vip.c, plan_group.c, plan_route.c), checks (plan_check.c), priorities
- * and preemption (plan_priority.c), notify scripts (plan_notify.c). write.c prints it.
+ * (plan_node.c), VIPs (plan_vip.c, plan_group.c, plan_route.c), networks (plan_network.c), checks
+ * (plan_check.c), priorities and preemption (plan_priority.c), notify scripts (plan_notify.c).
+ * write.c prints it.
  *
  * Each step produces what behaves as keepalived did, or adds a NOTE_REVIEW that says how it
  * differs.
@@ -11,6 +12,7 @@
 #define IMPORT_PLAN_H
 
 #include "include.h"
+#include "local.h"
 #include "note.h"
 #include "value.h"
 #include "words.h"
@@ -51,6 +53,7 @@ struct plan_vip {
     unsigned address_count;
     const struct statement *instances[CONF_NODES_MAX]; /* per node; NULL: its file has none */
     const char *devices[CONF_NODES_MAX];
+    const char *macs[CONF_NODES_MAX]; /* "": that of the device */
     uint64_t candidates; /* bit per node that may hold it */
     int priorities[CONF_NODES_MAX];
     int bonus[CONF_NODES_MAX]; /* what keepalived's weights add while every check passes */
@@ -101,6 +104,9 @@ struct plan {
     unsigned node_count;
     const char *join[CONF_NODES_MAX]; /* empty in a closed cluster */
     unsigned join_count;
+    const char *heartbeat_interfaces[CONF_PATHS_MAX];
+    unsigned heartbeat_interface_count;
+    const struct local_address *local_addresses; /* NULL unless a file is this host's */
     struct plan_vip vips[CONF_VIPS_MAX];
     unsigned vip_count;
     unsigned address_count; /* of all VIPs */
@@ -117,6 +123,7 @@ void plan_nodes(struct plan *plan);
 void plan_vips(struct plan *plan);
 void plan_groups(struct plan *plan);
 void plan_routes(struct plan *plan);
+void plan_networks(struct plan *plan);
 void plan_checks(struct plan *plan);
 void plan_priorities(struct plan *plan);
 void plan_notifies(struct plan *plan);
@@ -131,6 +138,16 @@ bool plan_is_per_host(const struct plan *plan);
 
 /* Returns true if the node is the host that import runs on. */
 bool plan_is_local(const struct plan *plan, unsigned node);
+
+/* Returns true if import runs on that node, and finds the interface there. */
+bool plan_sees(const struct plan *plan, unsigned node, const char *interface);
+
+/* Returns true if this host has an address there that is no VIP. `family` may be AF_UNSPEC. */
+bool plan_has_own(const struct plan *plan, const char *interface, int family);
+
+/* Returns true if `address` is in the network of such an address. `interface` NULL: on any. */
+bool plan_is_on_link(const struct plan *plan, const char *interface,
+                     const struct value_address *address);
 
 /* Returns a name that vipgossip.conf accepts, from any text; "" if nothing is left of it. */
 const char *plan_name(struct pool *pool, const char *text);

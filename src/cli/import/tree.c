@@ -29,6 +29,23 @@ const char *tree_word(const struct statement *statement, unsigned index)
     return index < statement->word_count ? statement->words[index] : "";
 }
 
+static const struct statement *section_of(const struct statement *statement)
+{
+    while (statement->parent->parent != NULL)
+        statement = statement->parent;
+    return statement;
+}
+
+bool tree_is_below(const struct statement *statement, const struct statement *other)
+{
+    const struct statement *wanted = section_of(statement);
+    const struct statement *one = section_of(other)->next;
+
+    while (one != NULL && one != wanted)
+        one = one->next;
+    return one != NULL;
+}
+
 /* What can only be a section of its own. Within another one a brace is missing before it. */
 static bool is_section(const char *word)
 {

@@ -40,6 +40,9 @@ void tree_init(struct tree *tree, struct pool *pool);
 /* Takes one line without comments. A block may begin and end within it. */
 void tree_add_line(struct tree *tree, const struct place *place, const char *line);
 
+/* Returns true if the section of `statement` comes after that of `other`, in the same tree. */
+bool tree_is_below(const struct statement *statement, const struct statement *other);
+
 /* Word number `index`, "" if there is none. */
 const char *tree_word(const struct statement *statement, unsigned index);
 

@@ -180,6 +180,11 @@ bool value_is_link_local(const struct value_address *address)
            (address->bytes[1] & 0xc0) == 0x80;
 }
 
+bool value_has_network(const struct value_address *address)
+{
+    return address->prefix != 0 && address->prefix != (address->family == AF_INET ? 32U : 128U);
+}
+
 bool value_is_in_network(const struct value_address *a, const struct value_address *b,
                          unsigned prefix)
 {

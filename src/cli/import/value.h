@@ -51,6 +51,8 @@ bool value_address(struct pool *pool, const char *text, struct value_address *re
 /* Could an interface have that name? */
 bool value_is_interface(struct pool *pool, const char *name);
 bool value_is_link_local(const struct value_address *address);
+/* Returns true if its prefix is that of a network, not of one host. */
+bool value_has_network(const struct value_address *address);
 /* Are both in one network with a prefix of that length? */
 bool value_is_in_network(const struct value_address *a, const struct value_address *b,
                          unsigned prefix);

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: MIT
+/*
+ * What depends on the networks of the hosts: where the nodes meet, and whether a VIP is routed. The
+ * files say little about them, so import also looks at the interfaces of the host that it runs on.
+ */
+#include "plan.h"
+
+#include "member.h"
+
+#include "conf/routed.h"
+
+#include <string.h>
+
+/* Returns true if the instance has a peer that `join` can name. */
+static bool is_unicast(struct plan *plan, const struct statement *instance)
+{
+    struct member_cursor cursor = {0};
+    struct value_address peer;
+    struct member member;
+
+    while (member_next(&cursor, instance, "unicast_peer", &member)) {
+        if (value_address(plan->pool, member.text, &peer) && !value_is_link_local(&peer))
+            return true;
+    }
+    return false;
+}
+
+static bool has_vip_on(const struct plan *plan, unsigned node, const char *interface)
+{
+    for (const struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++) {
+        if (vip->instances[node] != NULL && strcmp(vip->devices[node], interface) == 0)
+            return true;
+    }
+    return false;
+}
+
+static void add_heartbeat_interface(struct plan *plan, const struct statement *instance,
+                                    const char *interface)
+{
+    for (unsigned i = 0; i < plan->heartbeat_interface_count; i++) {
+        if (strcmp(plan->heartbeat_interfaces[i], interface) == 0)
+            return;
+    }
+    if (plan->heartbeat_interface_count < CONF_PATHS_MAX)
+        plan->heartbeat_interfaces[plan->heartbeat_interface_count++] = interface;
+    else
+        note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .place = instance->place},
+                 "interface %.32s: heartbeats use at most %d interfaces. Make sure that "
+                 "heartbeat_interface names one that reaches every host.",
+                 interface, CONF_PATHS_MAX);
+}
+
+/* Without `join`, nodes look for each other on the links of the VIPs only. */
+static void find_meeting_place(struct plan *plan, const struct plan_vip *vip, unsigned node)
+{
+    const struct statement *instance = vip->instances[node];
+    const char *interface = plan_interface(plan, node, instance);
+    const struct note what = {.weight = NOTE_REVIEW, .place = instance->place};
+
+    if (is_unicast(plan, instance))
+        return;
+    if (!value_is_interface(plan->pool, interface) || conf_is_routed(interface)) {
+        if (conf_is_routed(vip->devices[node]))
+            note_add(plan->notes, &what,
+                     "%s is on lo, and the file does not say where the hosts meet. Set join to "
+                     "their addresses.",
+                     vip->name);
+        return;
+    }
+    if (!has_vip_on(plan, node, interface))
+        add_heartbeat_interface(plan, instance, interface);
+    if (plan_sees(plan, node, interface) && !plan_has_own(plan, interface, AF_UNSPEC))
+        note_add(plan->notes, &what,
+                 "interface %.32s: this host has no address there, or only a link-local one, which "
+                 "heartbeats cannot use. Give each host an address there, or set join to their "
+                 "addresses in another network.",
+                 interface);
+}
+
+/* Returns true if VRRP shows that the other hosts are on the link of the VIP. */
+static bool is_link_shared(struct plan *plan, const struct plan_vip *vip, unsigned node)
+{
+    const struct statement *instance = vip->instances[node];
+    struct member_cursor cursor = {0};
+    struct value_address peer;
+    struct member member;
+
+    while (member_next(&cursor, instance, "unicast_peer", &member)) {
+        if (value_address(plan->pool, member.text, &peer) &&
+            plan_is_on_link(plan, vip->devices[node], &peer))
+            return true;
+    }
+    return !is_unicast(plan, instance) &&
+           strcmp(vip->devices[node], plan_interface(plan, node, instance)) == 0;
+}
+
+/* A standby verifies a VIP by ARP, and reports a provider's floating address as unreachable. */
+static void note_floating(struct plan *plan, const struct plan_vip *vip, unsigned node)
+{
+    const struct value_address *address = &vip->addresses[0].value;
+    const char *device = vip->devices[node];
+
+    if (!plan_sees(plan, node, device) || value_has_network(address) ||
+        value_is_link_local(address) || vip->mac != NULL ||
+        !plan_has_own(plan, device, address->family) || plan_is_on_link(plan, device, address) ||
+        is_link_shared(plan, vip, node))
+        return;
+    note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
+             "%s is outside the networks of %s. If a provider or a router routes it to the "
+             "holder, set interface = \"lo\"; otherwise status reports it as unreachable. If the "
+             "hosts share that link and ARP moves the address, change nothing.",
+             address->text, device);
+}
+
+/* On lo, an IPv4 prefix makes every address of its network local. */
+static void note_local_networks(struct plan *plan, const struct plan_vip *vip)
+{
+    for (unsigned i = 0; i < vip->address_count; i++) {
+        const struct value_address *address = &vip->addresses[i].value;
+
+        if (address->family == AF_INET && value_has_network(address))
+            note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
+                     "%s/%u on lo: under keepalived the holder answers for the whole network, in "
+                     "the result for this address only. Add the others that clients use.",
+                     address->text, address->prefix);
+    }
+}
+
+void plan_networks(struct plan *plan)
+{
+    for (const struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++) {
+        for (unsigned node = 0; node < plan->node_count; node++) {
+            if (vip->instances[node] == NULL)
+                continue;
+            find_meeting_place(plan, vip, node);
+            if (conf_is_routed(vip->devices[node]))
+                note_local_networks(plan, vip);
+            else
+                note_floating(plan, vip, node);
+        }
+    }
+}

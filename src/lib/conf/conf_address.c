@@ -65,6 +65,35 @@ bool conf_has_vip_address(const struct conf *conf, const struct conf_address *ad
     return false;
 }
 
+const struct conf_vip *conf_find_vip(const struct conf *conf, const struct conf_address *address,
+                                     const char *interface)
+{
+    const struct conf_vip *ret = NULL;
+
+    for (const struct conf_vip *vip = conf->vips; vip < conf->vips + conf->vip_count; vip++)
+        for (unsigned i = 0; i < vip->address_count; i++)
+            if (conf_address_equal(&conf->addresses[vip->address_first + i], address) &&
+                (ret == NULL || strcmp(vip->interface, interface) == 0))
+                ret = vip;
+    return ret;
+}
+
+bool conf_address_is_ambiguous(const struct conf *conf, const struct conf_address *address)
+{
+    unsigned count = 0;
+
+    if (!conf_address_is_link_local_v6(address))
+        return false;
+    for (unsigned i = 0; i < conf->address_count; i++)
+        count += conf_address_equal(&conf->addresses[i], address) ? 1 : 0;
+    return count > 1;
+}
+
+const char *conf_vip_zone(const struct conf *conf, const struct conf_vip *vip)
+{
+    return conf_address_is_ambiguous(conf, &conf->addresses[vip->address_first]) ? vip->interface : "";
+}
+
 bool conf_vip_has_family(const struct conf *conf, const struct conf_vip *vip, uint8_t family)
 {
     for (unsigned i = 0; i < vip->address_count; i++)

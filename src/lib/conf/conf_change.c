@@ -192,36 +192,33 @@ static int modes_are_allowed(const struct conf *before, const struct conf *after
     return 0;
 }
 
-/* The VIP that has the address, or NULL. */
-static const struct conf_vip *owner_of(const struct conf *conf, const struct conf_address *address)
-{
-    for (unsigned vip = 0; vip < conf->vip_count; vip++)
-        for (unsigned i = 0; i < conf->vips[vip].address_count; i++)
-            if (conf_address_equal(&conf->addresses[conf->vips[vip].address_first + i], address))
-                return &conf->vips[vip];
-    return NULL;
-}
-
 /* Votes name a VIP. A node with the former file may hold the address under its former name while
  * another node gets the votes for the new name. */
+static int move_is_allowed(const struct conf *before, const struct conf_vip *now,
+                           const struct conf_address *address, struct conf_error *error)
+{
+    const struct conf_vip *was = conf_find_vip(before, address, now->interface);
+    char text[CONF_ADDRESS_TEXT];
+
+    if (was == NULL || strcmp(now->name, was->name) == 0 ||
+        (now->mode != CONF_QUORUM && was->mode != CONF_QUORUM) ||
+        (conf_address_is_link_local_v6(address) && strcmp(now->interface, was->interface) != 0))
+        return 0;
+    (void)snprintf(error->text, sizeof(error->text),
+                   "%s moves from vip \"%.63s\" to vip \"%.63s\", and mode quorum cannot "
+                   "guarantee a single holder during the change; remove it from the first on "
+                   "every node, wait 10s, then add it to the second",
+                   conf_address_text(address, false, text), was->name, now->name);
+    return -1;
+}
+
 static int addresses_are_allowed(const struct conf *before, const struct conf *after,
                                  struct conf_error *error)
 {
-    for (unsigned i = 0; i < after->address_count; i++) {
-        const struct conf_vip *now = owner_of(after, &after->addresses[i]);
-        const struct conf_vip *was = owner_of(before, &after->addresses[i]);
-        char text[CONF_ADDRESS_TEXT];
-
-        if (now == NULL || was == NULL || strcmp(now->name, was->name) == 0 ||
-            (now->mode != CONF_QUORUM && was->mode != CONF_QUORUM))
-            continue;
-        (void)snprintf(error->text, sizeof(error->text),
-                       "%s moves from vip \"%.63s\" to vip \"%.63s\", and mode quorum cannot "
-                       "guarantee a single holder during the change; remove it from the first on "
-                       "every node, wait 10s, then add it to the second",
-                       conf_address_text(&after->addresses[i], false, text), was->name, now->name);
-        return -1;
-    }
+    for (const struct conf_vip *vip = after->vips; vip < after->vips + after->vip_count; vip++)
+        for (unsigned i = 0; i < vip->address_count; i++)
+            if (move_is_allowed(before, vip, &after->addresses[vip->address_first + i], error) < 0)
+                return -1;
     return 0;
 }
 
@@ -350,7 +347,8 @@ bool conf_is_sound(const struct conf *conf)
     if (!IS_ENDED(conf->cluster) || !IS_ENDED(conf->key_file) || !IS_ENDED(conf->node_key_file) ||
         !IS_ENDED(conf->control_socket) || !IS_ENDED(conf->state_dir) ||
         !IS_ENDED(conf->self_name) || !counts_are_sound(conf) ||
-        !words_are_sound(conf, &conf->hook) || !words_are_sound(conf, &conf->join))
+        !words_are_sound(conf, &conf->hook) || !words_are_sound(conf, &conf->join) ||
+        !words_are_sound(conf, &conf->heartbeat_interfaces))
         return false;
     for (unsigned i = 0; i < conf->settings_count; i++)
         if (!IS_ENDED(conf->settings[i].name))

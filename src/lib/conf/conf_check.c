@@ -17,7 +17,8 @@ static int check_name_pair(const struct conf_place *place, const char *name, con
 static int check_node_addresses(const struct conf_draft *draft);
 static int check_node_address(const struct conf_draft *draft, int node, int path);
 static int check_vip_addresses(const struct conf_draft *draft);
-static int check_vip_address(const struct conf_draft *draft, int address);
+static int check_vip_address(const struct conf_draft *draft, const struct conf_vip *vip,
+                             int address);
 static int check_link_local(const struct conf_draft *draft);
 static int check_candidates(const struct conf_draft *draft);
 static int check_leases(const struct conf_draft *draft);
@@ -31,7 +32,7 @@ int conf_validate(struct conf_draft *draft)
 {
     if (conf_open_check(draft) < 0 || check_is_complete(draft) < 0 || check_node_names(draft) < 0 ||
         check_vip_names(draft) < 0 || check_node_addresses(draft) < 0 ||
-        check_vip_addresses(draft) < 0 || check_link_local(draft) < 0)
+        check_link_local(draft) < 0 || check_vip_addresses(draft) < 0)
         return -1;
     if (check_candidates(draft) < 0 || check_leases(draft) < 0 || check_connections(draft) < 0)
         return -1;
@@ -117,15 +118,35 @@ static int check_node_address(const struct conf_draft *draft, int node, int path
 
 static int check_vip_addresses(const struct conf_draft *draft)
 {
-    for (int address = 0; address < draft->conf.address_count; address++) {
-        if (check_vip_address(draft, address) < 0)
-            return -1;
+    for (int i = 0; i < draft->conf.vip_count; i++) {
+        const struct conf_vip *vip = &draft->conf.vips[i];
+        for (int j = 0; j < vip->address_count; j++) {
+            if (check_vip_address(draft, vip, vip->address_first + j) < 0)
+                return -1;
+        }
     }
     return 0;
 }
 
+/* A link-local address is a different address on each interface. */
+static bool is_listed_before(const struct conf *conf, const struct conf_vip *vip, int address)
+{
+    const struct conf_address *wanted = &conf->addresses[address];
+    for (const struct conf_vip *other = conf->vips; other <= vip; other++) {
+        if (conf_address_is_link_local_v6(wanted) && strcmp(other->interface, vip->interface) != 0)
+            continue;
+        const int end = other == vip ? address : other->address_first + other->address_count;
+        for (int i = other->address_first; i < end; i++) {
+            if (conf_address_equal(wanted, &conf->addresses[i]))
+                return true;
+        }
+    }
+    return false;
+}
+
 /* Against all addresses of nodes, and those of VIPs that stand before it. */
-static int check_vip_address(const struct conf_draft *draft, int address)
+static int check_vip_address(const struct conf_draft *draft, const struct conf_vip *vip,
+                             int address)
 {
     const struct conf *conf = &draft->conf;
     const struct conf_address *wanted = &conf->addresses[address];
@@ -141,13 +162,11 @@ static int check_vip_address(const struct conf_draft *draft, int address)
                     conf_address_text(wanted, false, text), conf->nodes[node].name);
         }
     }
-    for (int i = 0; i < address; i++) {
-        if (conf_address_equal(wanted, &conf->addresses[i]))
-            return conf_fail(&place,
-                             "%s is listed twice; an address may appear only once, in one VIP",
-                             conf_address_text(wanted, false, text));
-    }
-    return 0;
+    if (!is_listed_before(conf, vip, address))
+        return 0;
+    return conf_fail(&place, "%s is listed twice; an address may appear only once%s",
+                     conf_address_text(wanted, false, text),
+                     conf_address_is_link_local_v6(wanted) ? " on each interface" : ", in one VIP");
 }
 
 /* Every interface has the route fe80::/64, so that no route can name the interface. */

@@ -40,6 +40,7 @@ struct conf_draft {
     int vip_mac_line[CONF_VIPS_MAX];
     int vip_address_line[CONF_ADDRESSES_MAX];
     int route_line[CONF_ROUTES_MAX];
+    int heartbeat_interface_line;
     int join_off_line; /* of `join = no` and the like */
 };
 
@@ -233,6 +234,7 @@ int conf_mac_check(const struct conf_draft *draft);
 bool conf_draft_is_open(const struct conf_draft *draft);
 conf_setter conf_set_min_nodes;
 conf_setter conf_set_join, conf_set_forget_after, conf_set_own_priority, conf_set_vip_own_priority;
+conf_setter conf_set_heartbeat_interface;
 int conf_value_priority(const struct conf_place *place, const char *text, uint8_t *ret);
 int conf_node_end(struct conf_target *target, const struct conf_place *place);
 /* Finds a node that another key names; an open cluster adds it. -1 after conf_fail(). */
@@ -267,7 +269,6 @@ int conf_value_node_address(const struct conf_place *place, const char *text,
                             struct conf_address *ret);
 int conf_value_vip_address(const struct conf_place *place, const char *text,
                            struct conf_address *ret);
-bool conf_address_is_link_local_v6(const struct conf_address *address);
 
 /* conf_slip.c: values that have a valid form, and mean something else than their author thinks. */
 

@@ -2,6 +2,7 @@
 /* Reading the keys of an open cluster, and what such a cluster cannot have. */
 #include "conf_internal.h"
 
+#include "conf/routed.h"
 #include "text/secret.h"
 
 #include <string.h>
@@ -86,6 +87,22 @@ int conf_set_join(struct conf_target *target, const struct conf_place *place, co
     return conf_words_add(conf, place, &conf->join, text);
 }
 
+int conf_set_heartbeat_interface(struct conf_target *target, const struct conf_place *place,
+                                 const char *text)
+{
+    struct conf *conf = &target->draft->conf;
+    char name[16];
+    if (conf->heartbeat_interfaces.count == CONF_PATHS_MAX)
+        return conf_fail(place, "too many entries at \"%.64s\"; the limit is %d", text,
+                         CONF_PATHS_MAX);
+    if (conf_value_interface(place, text, name) < 0)
+        return -1;
+    if (conf_is_routed(name))
+        return conf_fail(place, "lo reaches no other node; name the interface that does");
+    target->draft->heartbeat_interface_line = place->line;
+    return conf_words_add(conf, place, &conf->heartbeat_interfaces, name);
+}
+
 int conf_set_forget_after(struct conf_target *target, const struct conf_place *place,
                           const char *text)
 {
@@ -161,6 +178,11 @@ static int check_closed(const struct conf_draft *draft)
                              "address to every node or to none, or set join",
                              draft->conf.nodes[i].name);
     }
+    if (draft->conf.heartbeat_interfaces.count > 0)
+        return conf_fail(&(struct conf_place){draft->file, draft->heartbeat_interface_line,
+                                              "heartbeat_interface", draft->error},
+                         "a closed cluster uses the addresses of its nodes; remove this key, and "
+                         "give each node its address on that interface");
     return 0;
 }
 

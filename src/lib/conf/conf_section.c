@@ -29,11 +29,12 @@ static conf_setter set_vip_address, set_vip_interface, set_vip_mode, set_vip_pre
     set_vip_node_priority;
 
 const struct conf_keyword conf_keywords_top[] = {
-    {"cluster", false, set_cluster},                /* the name that all nodes share; required */
-    {"key_file", false, set_key_file},              /* the cluster key */
-    {"node_key_file", false, set_node_key_file},    /* this node's own key, with public_key */
-    {"join", true, conf_set_join},                  /* where to look for the cluster */
-    {"priority", false, conf_set_own_priority},     /* of this node */
+    {"cluster", false, set_cluster},             /* the name that all nodes share; required */
+    {"key_file", false, set_key_file},           /* the cluster key */
+    {"node_key_file", false, set_node_key_file}, /* this node's own key, with public_key */
+    {"join", true, conf_set_join},               /* where to look for the cluster */
+    {"heartbeat_interface", true, conf_set_heartbeat_interface}, /* and on which links */
+    {"priority", false, conf_set_own_priority},                  /* of this node */
     {"forget_after", false, conf_set_forget_after}, /* a node that joined and is gone */
     {"min_nodes", false, conf_set_min_nodes},       /* fewer live nodes are a warning */
     {"port", false, set_port},                      /* UDP, the same on every node */

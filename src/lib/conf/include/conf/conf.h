@@ -24,13 +24,15 @@
 #define CONF_PATH_MAX      255  /* bytes of a file path, without the NUL */
 #define CONF_STATE_DIR     "/var/lib/vipgossip"
 #define CONF_FILE_DEFAULT  "/etc/vipgossip/vipgossip.conf"
-#define CONF_KEY_BYTES     32
-#define CONF_MAC_BYTES     6
-#define CONF_CHECKS_MAX    32   /* check sections */
-#define CONF_ROUTES_MAX    64   /* routes of all VIPs together */
-#define CONF_NOTIFIES_MAX  160  /* notify sections of all VIPs together */
-#define CONF_ARGUMENTS_MAX 64   /* of a check or the hook, the program included */
-#define CONF_WORDS_BYTES   8192 /* text of all checks and the hook */
+/* The cluster of every host that `vipgossip import` converts by itself. */
+#define CONF_CLUSTER_IMPORTED "keepalived"
+#define CONF_KEY_BYTES        32
+#define CONF_MAC_BYTES        6
+#define CONF_CHECKS_MAX       32   /* check sections */
+#define CONF_ROUTES_MAX       64   /* routes of all VIPs together */
+#define CONF_NOTIFIES_MAX     160  /* notify sections of all VIPs together */
+#define CONF_ARGUMENTS_MAX    64   /* of a check or the hook, the program included */
+#define CONF_WORDS_BYTES      8192 /* text of all checks and the hook */
 /* preempt_delay = never: a hundred years. */
 #define CONF_DELAY_NEVER_NS   UINT64_C(3155760000000000000)
 #define CONF_PRIORITY_DEFAULT 100
@@ -198,7 +200,8 @@ struct conf {
     uint8_t own_priority;  /* the top-level `priority`; likewise */
     bool is_open;          /* any host that has the key may join; see conf/members.h */
     struct conf_words join;
-    bool has_join_off;   /* `join` had a word such as "no", which is left out */
+    struct conf_words heartbeat_interfaces; /* besides those of the VIPs; at most CONF_PATHS_MAX */
+    bool has_join_off;                      /* `join` had a word such as "no", which is left out */
     uint32_t glued_line; /* the first line with a comment that touches a value; 0: none */
     uint64_t forget_after_ns;
     uint8_t min_nodes;
@@ -294,6 +297,19 @@ bool conf_address_parse(const char *text, struct conf_address *ret);
 
 /* Is it an address of any VIP? */
 bool conf_has_vip_address(const struct conf *conf, const struct conf_address *address);
+
+/* True for fe80::/10, which is a different address on each link. */
+bool conf_address_is_link_local_v6(const struct conf_address *address);
+
+/* Returns the VIP that has the address, or NULL; of several, the one on `interface` if any. */
+const struct conf_vip *conf_find_vip(const struct conf *conf, const struct conf_address *address,
+                                     const char *interface);
+
+/* True if VIPs on several interfaces have this address. */
+bool conf_address_is_ambiguous(const struct conf *conf, const struct conf_address *address);
+
+/* Returns the VIP's interface if its first address alone does not identify it, or else "". */
+const char *conf_vip_zone(const struct conf *conf, const struct conf_vip *vip);
 
 /* Has the VIP an address of this family? */
 bool conf_vip_has_family(const struct conf *conf, const struct conf_vip *vip, uint8_t family);

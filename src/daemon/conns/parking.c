@@ -25,8 +25,10 @@
 uint32_t parking_tag(struct vip_ref vip)
 {
     const struct conf_address *first = vip_ref_address(vip, 0);
+    const char *zone = conf_vip_zone(vip.conf, &vip.conf->vips[vip.index]);
+    const uint32_t hash = fnv_add(FNV_START, first->bytes, flow_bytes(first->family));
 
-    return fnv_add(FNV_START, first->bytes, flow_bytes(first->family)) & TAG_MASK;
+    return fnv_add(hash, zone, strlen(zone)) & TAG_MASK;
 }
 
 static const char *device_name(uint32_t tag, char ret[static IFNAMSIZ])

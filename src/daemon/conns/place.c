@@ -20,7 +20,8 @@ static void note_address(const struct search *search, const struct kernel_addres
 
     if (index >= 0) {
         place->has[index] |= is_here;
-        place->has_copy |= !is_here && found->mark != KERNEL_MARK && found->valid_s == UINT32_MAX;
+        place->has_copy |= !is_here && found->mark != KERNEL_MARK && found->valid_s == UINT32_MAX &&
+                           !conf_address_is_link_local_v6(address);
         return;
     }
     if (place->own_count < PLACE_OWN_MAX && !found->is_parked)

@@ -81,7 +81,8 @@ int table_create(struct channels *kernel, struct vip_ref vip, const char *interf
     struct transaction work = transaction_begin(kernel->batch.bytes, ret->name);
     int result;
 
-    transaction_name_table(TABLE_PREFIX, vip_ref_address(vip, 0), ret->name, sizeof(ret->name));
+    (void)snprintf(ret->name, sizeof(ret->name), TABLE_PREFIX "%s",
+                   transaction_suffix_of(vip.conf, vip.index).text);
     create(&work, vip, interface);
     result = transaction_commit(&work, &kernel->netfilter);
     if (result < 0)

@@ -11,7 +11,7 @@
 #include "rules.h"
 
 #define TABLE_PREFIX   "vipgossip-"
-#define TABLE_NAME_MAX (sizeof(TABLE_PREFIX) + CONF_ADDRESS_TEXT)
+#define TABLE_NAME_MAX (sizeof(TABLE_PREFIX) + sizeof(struct transaction_suffix))
 
 struct table {
     char name[TABLE_NAME_MAX]; /* empty: there is no table */

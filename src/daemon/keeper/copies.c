@@ -49,6 +49,7 @@ static bool judge(struct keeper *keeper, const struct copy *copy)
         .family = copy->family,
         .scope = copy->scope,
         .interface = there.name,
+        .kind = there.kind,
         .set_up = there.set_up,
         .isolated = there.isolated,
         .is_routed = place->ifindex != 0 && !here.ethernet,

@@ -26,6 +26,17 @@ struct interface *interfaces_of_address(struct keeper *keeper, unsigned vip, uns
     return place == 0 ? interfaces_of_vip(keeper, vip) : &keeper->interfaces[place - 1];
 }
 
+const struct lookup_entry *interfaces_find_address(struct keeper *keeper, unsigned ifindex,
+                                                   const struct conf_address *address)
+{
+    const struct lookup_entry *entry = lookup_find(&keeper->lookup, address);
+
+    while (entry != NULL &&
+           interfaces_of_address(keeper, entry->vip, entry->index)->ifindex != ifindex)
+        entry = lookup_next(&keeper->lookup, entry);
+    return entry;
+}
+
 struct interface *interfaces_weakest(struct keeper *keeper, unsigned vip)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];

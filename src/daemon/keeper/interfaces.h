@@ -9,6 +9,8 @@
 #include "gateway.h"
 #include "neighbours.h"
 
+#include "keeper/lookup.h"
+
 struct keeper;
 
 struct interface {
@@ -40,6 +42,9 @@ void interfaces_init(struct interface *interface, const char *name);
 struct interface *interfaces_of_vip(struct keeper *keeper, unsigned vip);
 /* Returns the interface of one address, an index of conf.addresses. */
 struct interface *interfaces_of_address(struct keeper *keeper, unsigned vip, unsigned address);
+/* Returns the address of a VIP that belongs on that interface, or NULL. */
+const struct lookup_entry *interfaces_find_address(struct keeper *keeper, unsigned ifindex,
+                                                   const struct conf_address *address);
 /* Returns the first interface of the VIP that is not up, or else that of its first address. */
 struct interface *interfaces_weakest(struct keeper *keeper, unsigned vip);
 /* Returns the entry of that name, or NULL. */

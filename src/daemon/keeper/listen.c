@@ -193,7 +193,8 @@ static const uint8_t *find_host(struct keeper *keeper, const struct lookup_entry
 static void handle_binding(struct keeper *keeper, struct interface *interface,
                            const struct frame_binding *binding)
 {
-    const struct lookup_entry *entry = lookup_find(&keeper->lookup, &binding->address);
+    const struct lookup_entry *entry =
+        interfaces_find_address(keeper, interface->ifindex, &binding->address);
     struct ipc_message message = {.type = IPC_FRAME};
     const uint8_t *mac;
 

@@ -34,7 +34,19 @@ const struct lookup_entry *lookup_find(const struct lookup *lookup,
                                        const struct conf_address *address)
 {
     const struct lookup_entry key = {.address = *address};
+    const struct lookup_entry *ret =
+        bsearch(&key, lookup->entries, lookup->count, sizeof(lookup->entries[0]), compare_entries);
 
-    return bsearch(&key, lookup->entries, lookup->count, sizeof(lookup->entries[0]),
-                   compare_entries);
+    while (ret != NULL && ret > lookup->entries && compare_entries(ret - 1, ret) == 0)
+        ret--;
+    return ret;
+}
+
+const struct lookup_entry *lookup_next(const struct lookup *lookup,
+                                       const struct lookup_entry *entry)
+{
+    const struct lookup_entry *next = entry + 1;
+
+    return next < lookup->entries + lookup->count && compare_entries(entry, next) == 0 ? next
+                                                                                       : NULL;
 }

@@ -29,7 +29,7 @@
 
 #define MAC_RULES_PREFIX       "vipgossip-mac-" /* of the link table and the bridge table */
 #define MAC_RULES_GUARD_PREFIX "vipgossip-guard-"
-#define MAC_RULES_NAME_BYTES   (sizeof(MAC_RULES_GUARD_PREFIX) + CONF_ADDRESS_TEXT)
+#define MAC_RULES_NAME_BYTES   (sizeof(MAC_RULES_GUARD_PREFIX) + sizeof(struct transaction_suffix))
 
 #define MAC_RULES_HOLD_EVERY_MS 1000U
 

@@ -42,21 +42,12 @@ static void note_address_gone(struct keeper *keeper, const struct lookup_entry *
     forget_foreign(keeper, address, ifindex);
 }
 
-static void note_address(struct keeper *keeper, const struct kernel_address *found, bool gone)
+static void note_vip_address(struct keeper *keeper, const struct lookup_entry *entry,
+                             const struct kernel_address *found, bool gone)
 {
-    const struct lookup_entry *entry = lookup_find(&keeper->lookup, &found->address);
-    const struct interface *interface;
-    struct address *address;
+    const struct interface *interface = interfaces_of_address(keeper, entry->vip, entry->index);
+    struct address *address = &keeper->addresses[entry->index];
 
-    if (entry == NULL) {
-        keeper->updates.networks_changed = true;
-        order_note_address(keeper, found);
-        if (!gone)
-            sibling_note_address(keeper, found);
-        return;
-    }
-    interface = interfaces_of_address(keeper, entry->vip, entry->index);
-    address = &keeper->addresses[entry->index];
     if (address->ours && found->ifindex == interface->ifindex && keeper->updates.remover != 0 &&
         keeper->updates.remover == keeper->netlink.port)
         return; /* reorder.c has removed it and added it again */
@@ -85,6 +76,24 @@ static void note_address(struct keeper *keeper, const struct kernel_address *fou
     address->foreign_ifindex = found->ifindex;
     address->foreign_seen = true;
     note_loss(keeper, entry->vip, entry->index, IPC_LOST_CONFLICT);
+}
+
+static void note_address(struct keeper *keeper, const struct kernel_address *found, bool gone)
+{
+    const struct lookup_entry *entry = lookup_find(&keeper->lookup, &found->address);
+    const struct lookup_entry *home =
+        interfaces_find_address(keeper, found->ifindex, &found->address);
+
+    if (entry == NULL) {
+        keeper->updates.networks_changed = true;
+        order_note_address(keeper, found);
+        if (!gone)
+            sibling_note_address(keeper, found);
+    }
+    /* On the interface of one VIP, a link-local address is no copy of another VIP's. */
+    for (; entry != NULL; entry = lookup_next(&keeper->lookup, entry))
+        if (home == NULL || entry == home || gone)
+            note_vip_address(keeper, entry, found, gone);
 }
 
 static void note(void *arg, struct nlmsghdr *message)

@@ -75,8 +75,8 @@ static struct mac_plan plan_of(struct keeper *keeper, unsigned vip)
 static void name_table(const struct keeper *keeper, unsigned vip, const char *prefix,
                        char ret[static MAC_RULES_NAME_BYTES])
 {
-    transaction_name_table(prefix, &keeper->conf.addresses[keeper->conf.vips[vip].address_first],
-                           ret, MAC_RULES_NAME_BYTES);
+    (void)snprintf(ret, MAC_RULES_NAME_BYTES, "%s%s", prefix,
+                   transaction_suffix_of(&keeper->conf, vip).text);
 }
 
 /* What the frames for a VIP pass on their way to its interfaces. */

@@ -113,11 +113,10 @@ static uint32_t find_vips(const struct keeper *keeper, const uint8_t *addresses,
 
     for (size_t i = 0; i < count; i++) {
         struct conf_address address = {.family = family};
-        const struct lookup_entry *entry;
 
         memcpy(address.bytes, addresses + i * size, size);
-        entry = lookup_find(&keeper->lookup, &address);
-        if (entry != NULL)
+        for (const struct lookup_entry *entry = lookup_find(&keeper->lookup, &address);
+             entry != NULL; entry = lookup_next(&keeper->lookup, entry))
             vips |= UINT32_C(1) << entry->vip;
     }
     return vips;

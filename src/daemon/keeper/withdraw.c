@@ -84,22 +84,19 @@ static void collect_leftover(void *arg, struct nlmsghdr *message)
 {
     struct leftovers *leftovers = arg;
     struct keeper *keeper = leftovers->keeper;
-    const struct lookup_entry *entry;
     struct kernel_address address;
     bool ours;
 
     if (leftovers->count == RTNETLINK_BATCH_IPV4 || !kernel_address_parse(message, &address))
         return;
-    entry = lookup_find(&keeper->lookup, &address.address);
-    if (entry == NULL)
+    if (lookup_find(&keeper->lookup, &address.address) == NULL)
         return;
     ours = kernel_address_is_ours(&address, keeper->kernel_has_mark);
     if (leftovers->strays_only) {
         /* Without marks, addresses that this run added without a lifetime are recognised by their
          * flags. */
         ours = ours || (!keeper->kernel_has_mark && kernel_address_looks_ours(&address));
-        ours = ours &&
-               address.ifindex != interfaces_of_address(keeper, entry->vip, entry->index)->ifindex;
+        ours = ours && interfaces_find_address(keeper, address.ifindex, &address.address) == NULL;
     }
     if (!ours)
         return;

@@ -20,6 +20,10 @@ bool silent_is(const struct silent_facts *facts)
 {
     if (!facts->set_up && strncmp(facts->interface, OWN_PREFIX, strlen(OWN_PREFIX)) == 0)
         return true;
+    /* A link-local address is another address on another link, such as fe80::1 on docker0. */
+    if (facts->family == AF_INET6 && facts->scope == RT_SCOPE_LINK &&
+        strcmp(facts->kind, "macvlan") != 0 && strcmp(facts->kind, "ipvlan") != 0)
+        return true;
     /* An image puts its copy on the uplink. One on a dummy interface is for a routing daemon. */
     if (facts->is_assigned)
         return !facts->isolated;

@@ -45,14 +45,19 @@ static struct nlmsghdr *add_message(struct transaction *work, uint16_t type, uin
     return work->message;
 }
 
-void transaction_name_table(const char *prefix, const struct conf_address *address, char *ret,
-                            size_t size)
+struct transaction_suffix transaction_suffix_of(const struct conf *conf, unsigned vip)
 {
+    const struct conf_vip *section = &conf->vips[vip];
+    const char *zone = conf_vip_zone(conf, section);
+    struct transaction_suffix ret;
     char text[CONF_ADDRESS_TEXT];
 
-    (void)snprintf(ret, size, "%s%s", prefix, conf_address_text(address, false, text));
-    for (char *at = strchr(ret, ':'); at != NULL; at = strchr(at, ':'))
+    (void)snprintf(ret.text, sizeof(ret.text), "%s%s%.15s",
+                   conf_address_text(&conf->addresses[section->address_first], false, text),
+                   zone[0] != '\0' ? "-" : "", zone);
+    for (char *at = strchr(ret.text, ':'); at != NULL; at = strchr(at, ':'))
         *at = '_';
+    return ret;
 }
 
 struct transaction transaction_begin(char *buffer, const char *table)

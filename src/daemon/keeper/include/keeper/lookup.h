@@ -21,8 +21,12 @@ struct lookup {
 
 void lookup_build(const struct conf *conf, struct lookup *ret);
 
-/* The entry with this host address, whatever its prefix, or NULL. */
+/* The first entry with this host address, whatever its prefix, or NULL. */
 const struct lookup_entry *lookup_find(const struct lookup *lookup,
                                        const struct conf_address *address);
+
+/* The next entry with the same address, or NULL. A link-local one may be on several interfaces. */
+const struct lookup_entry *lookup_next(const struct lookup *lookup,
+                                       const struct lookup_entry *entry);
 
 #endif

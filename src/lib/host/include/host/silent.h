@@ -17,6 +17,7 @@ struct silent_facts {
     uint8_t family;
     uint8_t scope; /* RT_SCOPE_... */
     const char *interface;
+    const char *kind; /* "macvlan", "bridge"...; empty for hardware */
     bool set_up;
     bool isolated; /* see kernel_link_is_isolated() */
     /* The VIP's interface. */

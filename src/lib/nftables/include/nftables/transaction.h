@@ -29,9 +29,13 @@ struct transaction {
     uint32_t sets;            /* created so far */
 };
 
-/* Writes the name of a table: the prefix, and the address in a form that nft accepts. */
-void transaction_name_table(const char *prefix, const struct conf_address *address, char *ret,
-                            size_t size);
+/* What identifies a VIP in the name of a table, in a form that nft accepts. */
+struct transaction_suffix {
+    char text[CONF_ADDRESS_TEXT + 16];
+};
+
+/* Returns the VIP's first address, followed by its interface if another VIP has that address. */
+struct transaction_suffix transaction_suffix_of(const struct conf *conf, unsigned vip);
 
 /* Begins a transaction in a buffer of NETLINK_SEND_BYTES. `table` has to outlive it. */
 struct transaction transaction_begin(char *buffer, const char *table);

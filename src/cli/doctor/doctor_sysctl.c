@@ -27,13 +27,14 @@ static long read_conf(const struct doctor *doctor, const char *interface, const 
 
 bool doctor_is_silent(const struct doctor *doctor, const struct kernel_address *address)
 {
-    const struct conf_vip *vip = doctor_find_vip(doctor, &address->address);
     const struct host_link *there = host_find_link(&doctor->host, address->ifindex);
+    const struct conf_vip *vip =
+        there != NULL ? conf_find_vip(&doctor->conf, &address->address, there->name) : NULL;
     const struct host_link *here;
     char name[16];
     unsigned index = 0;
 
-    if (vip == NULL || there == NULL)
+    if (vip == NULL)
         return false;
     while (
         !conf_address_equal(&doctor->conf.addresses[vip->address_first + index], &address->address))
@@ -45,6 +46,7 @@ bool doctor_is_silent(const struct doctor *doctor, const struct kernel_address *
                .family = address->address.family,
                .scope = address->scope,
                .interface = there->name,
+               .kind = there->kind,
                .set_up = there->up,
                .isolated = there->isolated,
                .is_routed = here != NULL && !here->ethernet,

@@ -105,13 +105,7 @@ void doctor_each_interface(const struct doctor *doctor, int family, struct docto
 const struct conf_vip *doctor_find_vip(const struct doctor *doctor,
                                        const struct conf_address *address)
 {
-    const struct conf *conf = &doctor->conf;
-
-    for (unsigned i = 0; i < conf->vip_count; i++)
-        for (unsigned j = 0; j < conf->vips[i].address_count; j++)
-            if (conf_address_equal(&conf->addresses[conf->vips[i].address_first + j], address))
-                return &conf->vips[i];
-    return NULL;
+    return conf_find_vip(&doctor->conf, address, "");
 }
 
 bool doctor_is_heard(const struct doctor *doctor, const char *name)

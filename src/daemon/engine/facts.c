@@ -10,6 +10,7 @@
 #include "core/view.h"
 #include "engine/text.h"
 #include "ipc/connections.h"
+#include "overlap.h"
 #include "refusals.h"
 #include "signs.h"
 
@@ -515,12 +516,15 @@ static void pack_link(const struct facts *facts, uint8_t index, const struct nod
     }
 }
 
-static const char *config_text(const struct node_view *view)
+static const char *config_text(const struct facts *facts, const struct node_view *view)
 {
     if (view->record == NULL) {
         return NULL;
     }
-    return view->config_same ? "same" : "differs";
+    return view->config_same ||
+                   overlap_of(facts->conf, facts->core_config, view->record) == OVERLAP_SAME
+               ? "same"
+               : "differs";
 }
 
 /* Its availability in its Docker Swarm, and the manager that says so: the newest statement
@@ -546,6 +550,10 @@ static void pack_node(const struct facts *facts, uint8_t index, struct pack *pac
     if (facts->nameless) {
         view.record = NULL; /* the core takes this host for the first node */
     }
+    if (view.record != NULL && !view.config_same &&
+        overlap_of(facts->conf, facts->core_config, view.record) == OVERLAP_NONE) {
+        return;
+    }
     pack_map(pack);
     pack_key_text(pack, "name", node->name);
     pack_addresses(node->addresses, node->address_count, false, pack);
@@ -561,7 +569,7 @@ static void pack_node(const struct facts *facts, uint8_t index, struct pack *pac
     pack_drained_vips(facts, view.record, pack);
     pack_availability(facts, &view, pack);
     pack_link(facts, index, &view, pack);
-    pack_key_text(pack, "config", config_text(&view));
+    pack_key_text(pack, "config", config_text(facts, &view));
     pack_elects(facts, view.record, pack);
     pack_key_uint(pack, "mac_failures", facts->wire->peers[index].mac_failures);
     pack_unhealthy_vips(facts, view.record, pack);

@@ -6,6 +6,7 @@
 #include "conf/slots.h"
 #include "engine/text.h"
 #include "ipc/parent.h"
+#include "overlap.h"
 
 /* What an incarnation said before it ended may come late, but not for so many seconds. */
 #define DOUBLED_SECONDS 4
@@ -128,20 +129,6 @@ static void pack_unheard(const struct facts *facts, const struct record *record,
     pack_end(pack);
 }
 
-/* Has the node this VIP as this node has it? */
-static bool has_vip(const struct core_vip *vip, const struct record *record)
-{
-    for (unsigned i = 0; i < record->vip_count; i++) {
-        const struct record_vip *theirs = &record->vips[i];
-
-        if (theirs->vip == vip->id) {
-            return theirs->addresses == vip->addresses && theirs->mode == (uint8_t)vip->mode &&
-                   theirs->lease_ms == vip->lease_ns / NS_PER_MS;
-        }
-    }
-    return false;
-}
-
 /* The VIPs of this node's file that are missing in that of the other one, or are others there. */
 static void pack_vips(const struct facts *facts, const struct record *record, struct pack *pack)
 {
@@ -150,7 +137,7 @@ static void pack_vips(const struct facts *facts, const struct record *record, st
 
     pack_key_array(pack, "config_vips");
     for (unsigned i = 0; i < slot_count; i++) {
-        if (!has_vip(&facts->core_config->vips[slots[i]], record)) {
+        if (!overlap_has_vip(&facts->core_config->vips[slots[i]], record)) {
             pack_text(pack, facts->conf->vips[slots[i]].name);
         }
     }

@@ -6,12 +6,17 @@
  * backup and leaves a watcher behind, which stops the keepalived of a master as soon as any other
  * releases a VIP, well within VRRP's skew time. Until then a node is drained for the VIPs of other
  * hosts, so that each VIP stays on its host and its connections survive.
+ *
+ * A routed VIP cannot be probed, so a backup would take it beside a master that is not prepared
+ * yet. The daemon therefore starts drained for it, and stays so until the master has joined.
  */
 #include "migrate/command.h"
 
 #include "standing.h"
 
 #include "conf/key.h"
+#include "conf/routed.h"
+#include "host/host.h"
 #include "ipc/control.h"
 #include "launch/launch.h"
 #include "script/script.h"
@@ -26,9 +31,11 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #define WATCHER      "vipgossip-migrate.service"
+#define DRAIN_FILE   "%s/drained" /* in state_dir */
 #define LOOK_MS      20
 #define IDLE_LOOK_MS 200
 #define READY_MS     90000 /* longer than the longest timeout of a check */
@@ -151,6 +158,60 @@ static bool has_script_service(const struct migration *self)
     return false;
 }
 
+static bool is_on_host(const struct host *host, const struct conf_address *address)
+{
+    for (size_t i = 0; i < host->address_count; i++) {
+        if (conf_address_equal(&host->addresses[i].address, address))
+            return true;
+    }
+    return false;
+}
+
+/* Adds a line to the daemon's saved drain state. Its directory is not root's, so follow no link. */
+static bool save_drain(const struct migration *self, const char *vip)
+{
+    char path[PATH_MAX];
+    struct stat status;
+
+    (void)snprintf(path, sizeof(path), DRAIN_FILE, self->conf.state_dir);
+    (void)mkdir(self->conf.state_dir, 0755);
+    const int fd =
+        open(path, O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0644);
+    const bool ret = fd >= 0 && fstat(fd, &status) == 0 && status.st_nlink == 1 &&
+                     fchmod(fd, 0644) == 0 && dprintf(fd, "%s\n", vip) > 0;
+
+    if (!ret)
+        (void)fprintf(self->err, "vipgossip: cannot write %s: %s\n", path, strerror(errno));
+    if (fd >= 0)
+        (void)close(fd);
+    return ret;
+}
+
+/* Drains the routed VIPs for which keepalived is a backup here, before the daemon starts. */
+static bool hold_back(struct migration *self)
+{
+    struct host host;
+    bool ret = true;
+
+    if (look(self) || !RUN(self, "systemctl", "--quiet", "is-active", "keepalived"))
+        return true;
+    const int result = host_read(&host);
+    if (result < 0) {
+        (void)fprintf(self->err, "vipgossip: cannot list this host's addresses: %s\n",
+                      strerror(-result));
+        return false;
+    }
+    for (unsigned i = 0; ret && i < self->conf.vip_count; i++) {
+        const struct conf_vip *vip = &self->conf.vips[i];
+
+        if (conf_is_routed(vip->interface) &&
+            !is_on_host(&host, &self->conf.addresses[vip->address_first]))
+            ret = save_drain(self, vip->name);
+    }
+    host_deinit(&host);
+    return ret;
+}
+
 static bool start_watcher(const struct migration *self)
 {
     char program[PATH_MAX] = "";
@@ -168,7 +229,7 @@ static bool is_placed(const json_t *facts)
 
 static bool prepare(struct migration *self)
 {
-    if (!has_script_service(self) || !install_key(self) ||
+    if (!has_script_service(self) || !install_key(self) || !hold_back(self) ||
         !RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd"))
         return false;
     if (!await(self, standing_is_ready, READY_MS)) {
@@ -197,13 +258,15 @@ static bool prepare(struct migration *self)
 static bool watch(struct migration *self)
 {
     json_t *before = NULL;
+    uint32_t unseen = UINT32_MAX;
 
     for (;;) {
         if (look(self) && standing_is_ready(self->facts)) {
+            unseen &= standing_unseen(self->facts);
             if (standing_has_released(before, self->facts))
                 (void)RUN(self, "systemctl", "stop", "--no-block", "keepalived");
             /* A node in fault retries now and then, and sees nothing foreign for that moment. */
-            if (!standing_is_taken(self->facts) &&
+            if (unseen == 0 && !standing_is_taken(self->facts) &&
                 !(await(self, is_placed, TAKEOVER_MS) && standing_is_taken(self->facts)))
                 break;
             json_decref(before);
@@ -264,11 +327,15 @@ static bool back(struct migration *self)
     const int interval_ms = (int)(self->conf.interval_ns / (UINT64_C(1000) * MS_PER_S));
     const bool is_last =
         look(self) && !standing_has_peer(self->facts) && !standing_is_taken(self->facts);
+    const bool is_watched = RUN(self, "systemctl", "--quiet", "is-active", WATCHER);
+    /* A master that was never prepared still has these VIPs. */
+    const bool stays_drained = is_watched && standing_unseen(self->facts) != 0;
+    char path[PATH_MAX];
 
-    if (RUN(self, "systemctl", "--quiet", "is-active", WATCHER)) {
+    if (is_watched)
         (void)RUN(self, "systemctl", "stop", WATCHER);
+    if (is_watched && !stays_drained)
         order_for_others(self, CONTROL_UNDRAIN);
-    }
     if (is_last && can_overlap(&self->conf)) {
         if (!RUN(self, "systemctl", "start", "keepalived"))
             return false;
@@ -278,6 +345,9 @@ static bool back(struct migration *self)
     if (!RUN(self, "systemctl", "--quiet", "disable", "--now", "vipgossipd") ||
         (is_last && !RUN(self, "systemctl", "--quiet", "enable", "--now", "keepalived")))
         return false;
+    (void)snprintf(path, sizeof(path), DRAIN_FILE, self->conf.state_dir);
+    if (stays_drained)
+        (void)unlink(path);
     (void)fprintf(self->out,
                   "vipgossipd has stopped%s.\nWhen it has stopped on every host, run 'systemctl "
                   "enable --now keepalived' on each.\n",

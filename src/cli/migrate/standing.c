@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "standing.h"
 
+#include "conf/routed.h"
 #include "shared/facts.h"
 
 #include <string.h>
@@ -83,6 +84,33 @@ bool standing_has_holders(const json_t *facts)
             return false;
     }
     return true;
+}
+
+static bool is_drained_here(const json_t *facts, const json_t *vip)
+{
+    const json_t *node;
+
+    EACH(facts, "nodes", node)
+    {
+        if (facts_is_true(node, "self"))
+            return has_text(node, "drained_vips", facts_text_or(vip, "name", ""));
+    }
+    return false;
+}
+
+uint32_t standing_unseen(const json_t *facts)
+{
+    const json_t *vip;
+    uint32_t ret = 0, bit = 1;
+
+    EACH(facts, "vips", vip)
+    {
+        if (conf_is_routed(facts_text_or(vip, "interface", "")) && is_empty(vip, "taken_on") &&
+            facts_text(vip, "holder") == NULL && is_drained_here(facts, vip))
+            ret |= bit;
+        bit <<= 1;
+    }
+    return ret;
 }
 
 bool standing_has_peer(const json_t *facts)

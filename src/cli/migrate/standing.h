@@ -5,6 +5,7 @@
 
 #include <jansson.h>
 #include <stdbool.h>
+#include <stdint.h>
 #include <stdio.h>
 
 /* Returns true once the daemon has found its peers and every check has a result. */
@@ -18,6 +19,9 @@ bool standing_is_taken(const json_t *facts);
 
 /* Returns true if a node of the cluster holds each VIP. */
 bool standing_has_holders(const json_t *facts);
+
+/* Returns a bit for each routed VIP that no node has, and that this node is drained for. */
+uint32_t standing_unseen(const json_t *facts);
 
 bool standing_has_peer(const json_t *facts);
 

@@ -22,6 +22,7 @@ static void make_plan(struct plan *plan)
     plan_vips(plan);
     plan_groups(plan);
     plan_routes(plan);
+    plan_networks(plan);
     plan_checks(plan);
     plan_priorities(plan);
     plan_notifies(plan);

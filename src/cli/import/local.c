@@ -44,8 +44,9 @@ bool local_has_interface(const char *name)
 
 static const uint8_t *bytes_of(const struct sockaddr *address, int family)
 {
-    return (const uint8_t *)address + (family == AF_INET ? offsetof(struct sockaddr_in, sin_addr)
-                                                         : offsetof(struct sockaddr_in6, sin6_addr));
+    return (const uint8_t *)address + (family == AF_INET
+                                           ? offsetof(struct sockaddr_in, sin_addr)
+                                           : offsetof(struct sockaddr_in6, sin6_addr));
 }
 
 static bool read_address(struct pool *pool, const struct ifaddrs *one, struct value_address *ret)

@@ -36,6 +36,8 @@ static void take_option(const struct statement *line, unsigned word, struct memb
         ret->device = value;
     else if (strcmp(name, "label") == 0)
         ret->label = value;
+    else if (strcmp(name, "use_vmac") == 0)
+        ret->has_vmac = true;
     else if (strcmp(name, "weight") == 0)
         ret->weight = value;
     else if (strcmp(name, "reverse") == 0)

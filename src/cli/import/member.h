@@ -13,6 +13,7 @@ struct member {
     const char *text;
     const char *device; /* of a VIP: behind dev; NULL: that of the instance */
     const char *label;  /* of a VIP */
+    bool has_vmac;      /* of a VIP: use_vmac */
     const char *weight; /* of what is tracked; NULL: none */
     bool is_reverse;    /* of what is tracked */
 };

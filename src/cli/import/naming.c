@@ -88,3 +88,48 @@ const char *naming_next(struct plan *plan, const struct host *host, unsigned ind
         return NULL;
     }
 }
+
+static const char *lowest_address(const struct plan_vip *vip)
+{
+    const char *ret = vip->addresses[0].value.text;
+
+    for (unsigned i = 1; i < vip->address_count; i++) {
+        if (strcmp(vip->addresses[i].value.text, ret) < 0)
+            ret = vip->addresses[i].value.text;
+    }
+    return ret;
+}
+
+/* VIPs on several links may have the same link-local address. No name depends on their order. */
+static const char *name_of_vip(struct plan *plan, const struct plan_vip *vip)
+{
+    const char *address = lowest_address(vip);
+    const int id = plan_router_id(plan, vip->instances[0]);
+    bool is_first = true, has_same_id = false;
+
+    for (const struct plan_vip *other = plan->vips; other < plan->vips + plan->vip_count; other++) {
+        if (other == vip || strcmp(lowest_address(other), address) != 0)
+            continue;
+        const int other_id = plan_router_id(plan, other->instances[0]);
+        has_same_id |= other_id == id;
+        is_first &=
+            id < other_id || (id == other_id && strcmp(vip->devices[0], other->devices[0]) < 0);
+    }
+    if (is_first)
+        return address;
+    if (!has_same_id)
+        return pool_format(plan->pool, "%s-%d", address, id);
+    const char *ret =
+        plan_name(plan->pool, pool_format(plan->pool, "%s-%s", address, vip->devices[0]));
+    note_add(plan->notes, &(struct note){.weight = NOTE_INFO, .subject = vip},
+             "%s is named after its interface. If another host calls that interface differently, "
+             "give the VIP the same name on both.",
+             ret);
+    return ret;
+}
+
+void naming_vips(struct plan *plan)
+{
+    for (struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++)
+        vip->name = name_of_vip(plan, vip);
+}

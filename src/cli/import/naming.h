@@ -9,4 +9,7 @@
  * there are no more. */
 const char *naming_next(struct plan *plan, const struct host *host, unsigned index);
 
+/* Names the VIPs of one host after their addresses, on which the files of all hosts agree. */
+void naming_vips(struct plan *plan);
+
 #endif

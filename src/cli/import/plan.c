@@ -168,6 +168,11 @@ bool plan_move_together(const struct plan_vip *a, const struct plan_vip *b)
                       a->candidates == b->candidates);
 }
 
+int plan_router_id(const struct plan *plan, const struct statement *instance)
+{
+    return value_number(plan->pool, value_text(instance, "virtual_router_id"), 0);
+}
+
 int plan_base_priority(const struct plan *plan, const struct statement *instance)
 {
     const char *text = value_text(instance, "priority");

@@ -54,7 +54,7 @@ struct plan_vip {
     const struct statement *instances[CONF_NODES_MAX]; /* per node; NULL: its file has none */
     const char *devices[CONF_NODES_MAX];
     const char *macs[CONF_NODES_MAX]; /* "": that of the device */
-    uint64_t candidates; /* bit per node that may hold it */
+    uint64_t candidates;              /* bit per node that may hold it */
     int priorities[CONF_NODES_MAX];
     int bonus[CONF_NODES_MAX]; /* what keepalived's weights add while every check passes */
     const char *group;         /* NULL: none */
@@ -173,6 +173,8 @@ const struct statement *plan_group_of(const struct plan *plan, unsigned node,
 
 /* Returns true if both are the same VIP, or in the same group. */
 bool plan_move_together(const struct plan_vip *a, const struct plan_vip *b);
+
+int plan_router_id(const struct plan *plan, const struct statement *instance);
 
 /* Returns the priority that keepalived gives an instance before any weight. */
 int plan_base_priority(const struct plan *plan, const struct statement *instance);

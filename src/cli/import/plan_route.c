@@ -2,6 +2,8 @@
 /* The routes of virtual_routes: vipgossip.conf has them in the words of `ip route`, too. */
 #include "plan.h"
 
+#include "conf/routed.h"
+
 #include <arpa/inet.h>
 #include <string.h>
 
@@ -13,6 +15,7 @@ struct route {
     const char *metric;
     const char *unused; /* what says nothing here */
     bool is_onlink;
+    bool is_on_vmac; /* its device is one that keepalived makes, which has only the VIP */
 };
 
 /* Words that are followed by a value, and where it goes; NULL: it says nothing here. */
@@ -80,8 +83,12 @@ static bool read_route(struct plan *plan, unsigned node, const struct statement 
         else if (strcmp(word, "no_track") != 0)
             return false;
     }
-    if (ret->device != NULL)
-        ret->device = plan_device(plan, node, ret->device);
+    if (ret->device != NULL) {
+        const char *parent = plan_device(plan, node, ret->device);
+
+        ret->is_on_vmac = strcmp(parent, ret->device) != 0;
+        ret->device = parent;
+    }
     ret->network = ret->network != NULL ? network_of(plan, ret->network) : "";
     return ret->network[0] != '\0' && (!ret->is_onlink || ret->gateway != NULL);
 }
@@ -172,34 +179,143 @@ static bool is_allowed(struct plan *plan, const struct route *route)
     return route->metric == NULL || strspn(route->metric, "0123456789") == strlen(route->metric);
 }
 
-/* In a network where the node has no address, the VIP is the only one to send from. */
-static bool is_only_way_in(struct plan *plan, const struct plan_vip *vip, const struct route *route)
+/* Returns the first address of the VIP whose network has the gateway, or NULL. */
+static const struct value_address *find_neighbour(const struct plan_vip *vip,
+                                                  const struct value_address *gateway)
 {
-    const struct plan_address *address = &vip->addresses[0];
-    struct value_address gateway;
+    for (unsigned i = 0; i < vip->address_count; i++) {
+        const struct value_address *address = &vip->addresses[i].value;
 
-    return strchr(address->text, '/') != NULL && !has_node_in(plan, &address->value) &&
-           (route->gateway == NULL ||
-            (value_address(plan->pool, route->gateway, &gateway) &&
-             value_is_in_network(&gateway, &address->value, address->value.prefix)));
+        if (value_has_network(address) && !value_is_link_local(address) &&
+            value_is_in_network(gateway, address, address->prefix))
+            return address;
+    }
+    return NULL;
 }
 
-static void route_add(struct plan *plan, struct plan_vip *vip, const struct statement *line,
-                      struct route *route)
+static const struct value_address *find_first(const struct plan_vip *vip, int family)
 {
-    if (route->source != NULL && !vip_has(vip, route->source)) {
-        note_add(plan->notes,
-                 &(struct note){.weight = NOTE_REVIEW, .place = line->place, .subject = vip},
-                 "virtual_routes %.120s: src is dropped, because it is not an address of the VIP.",
-                 line->text);
-        route->source = NULL;
+    for (unsigned i = 0; i < vip->address_count; i++) {
+        if (vip->addresses[i].value.family == family &&
+            !value_is_link_local(&vip->addresses[i].value))
+            return &vip->addresses[i].value;
     }
+    return NULL;
+}
+
+static bool has_peer_in(struct plan *plan, const struct value_address *network)
+{
+    struct value_address peer;
+
+    for (unsigned i = 0; i < plan->join_count; i++) {
+        if (value_address(plan->pool, plan->join[i], &peer) &&
+            value_is_in_network(&peer, network, network->prefix))
+            return true;
+    }
+    return false;
+}
+
+/* Without the host to ask, tells from the files whether it has no other address to send from. */
+static bool guess_is_alone(struct plan *plan, const struct plan_vip *vip,
+                           const struct value_address *address, bool has_gateway)
+{
+    const unsigned node = (unsigned)__builtin_ctzll(vip->candidates);
+    const bool has_vrrp =
+        strcmp(vip->devices[node], plan_interface(plan, node, vip->instances[node])) == 0;
+
+    if (value_has_network(address) && (has_node_in(plan, address) || has_peer_in(plan, address)))
+        return false;
+    /* VRRP is sent from an address of its interface, which unicast_src_ip names. */
+    if (has_vrrp && (!has_gateway || value_text(vip->instances[node], "unicast_src_ip") != NULL))
+        return has_gateway;
+    note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
+             "virtual_routes: they have %s as their source only where the host has no address of "
+             "its own in that network. The result assumes that it has %s. To be sure, run "
+             "'vipgossip import' on each host.",
+             address->text, has_vrrp ? "one" : "none");
+    return !has_vrrp;
+}
+
+/*
+ * Returns the address of the VIP that the kernel sends from under keepalived, or NULL. It prefers
+ * the host's first address in the network of the gateway, then its first one on the interface.
+ */
+static const struct value_address *find_source(struct plan *plan, const struct plan_vip *vip,
+                                               const struct route *route)
+{
+    const unsigned node = (unsigned)__builtin_ctzll(vip->candidates);
+    const char *device = vip->devices[node];
+    struct value_address gateway = {.family = strchr(route->network, ':') != NULL ? AF_INET6
+                                              : strchr(route->network, '.') != NULL
+                                                  ? AF_INET
+                                                  : vip->addresses[0].value.family};
+    const bool has_gateway =
+        route->gateway != NULL && value_address(plan->pool, route->gateway, &gateway);
+    const struct value_address *near = has_gateway ? find_neighbour(vip, &gateway) : NULL;
+    const struct value_address *address = near != NULL ? near : find_first(vip, gateway.family);
+
+    if (address == NULL ||
+        (route->device != NULL ? strcmp(route->device, device) != 0 : near == NULL))
+        return NULL;
+    if (route->is_on_vmac)
+        return address;
+    if (!plan_sees(plan, node, device))
+        return guess_is_alone(plan, vip, address, near != NULL) ? address : NULL;
+    if (near != NULL)
+        return plan_is_on_link(plan, route->device, &gateway) ? NULL : near;
+    return plan_has_own(plan, device, address->family) ? NULL : address;
+}
+
+/* The routes of one VIP. */
+struct routes {
+    unsigned count;
+    struct route all[CONF_ROUTES_MAX];
+};
+
+/* Returns true if this host has nothing but the VIP to send from on its interface. */
+static bool is_only_address(struct plan *plan, const struct plan_vip *vip)
+{
+    const unsigned node = (unsigned)__builtin_ctzll(vip->candidates);
+    const char *device = vip->devices[node];
+
+    return plan_is_per_host(plan) && !conf_is_routed(device) && plan_sees(plan, node, device) &&
+           find_first(vip, AF_INET) != NULL && !plan_has_own(plan, device, AF_INET);
+}
+
+/* `source` gives every route the VIP's first address. Where that is wrong, each names its own. */
+static void choose_sources(struct plan *plan, struct plan_vip *vip, struct routes *routes)
+{
+    const struct value_address *sources[CONF_ROUTES_MAX];
+    const bool is_only = is_only_address(plan, vip);
+    bool is_wanted = is_only, fits_all = true;
+
+    for (unsigned i = 0; i < routes->count; i++) {
+        if (routes->all[i].source != NULL)
+            continue;
+        sources[i] = find_source(plan, vip, &routes->all[i]);
+        is_wanted |= sources[i] != NULL;
+        fits_all &= sources[i] != NULL && sources[i] == find_first(vip, sources[i]->family);
+    }
+    vip->source = is_wanted && fits_all;
+    for (unsigned i = 0; i < routes->count && !vip->source; i++) {
+        if (routes->all[i].source == NULL && sources[i] != NULL)
+            routes->all[i].source = sources[i]->text;
+    }
+    if (is_only && !vip->source)
+        note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
+                 "%s: MASQUERADE cannot use this VIP, although its interface has no other address. "
+                 "If you need that, use SNAT with the VIP's address.",
+                 vip->name);
+}
+
+static void route_add(struct plan *plan, struct plan_vip *vip, const struct route *route)
+{
     const char *text = text_of(plan, vip, route);
+
     if (is_known(vip, text))
         return;
     vip->routes[vip->route_count++] = text;
     plan->route_count++;
-    vip->source |= route->source == NULL && is_only_way_in(plan, vip, route);
 }
 
 static const struct statement *first_route(const struct statement *instance)
@@ -209,24 +325,38 @@ static const struct statement *first_route(const struct statement *instance)
     return block != NULL ? block->child : NULL;
 }
 
-static void take_routes(struct plan *plan, unsigned node, const struct statement *instance)
+static void take_routes(struct plan *plan, struct plan_vip *vip, unsigned node)
 {
+    const struct statement *instance = vip->instances[node];
+    struct routes routes = {.count = 0};
     struct route route;
 
     for (const struct statement *line = first_route(instance); line != NULL; line = line->next) {
+        const struct note what = {.weight = NOTE_REVIEW, .place = line->place, .subject = vip};
         const bool is_read = read_route(plan, node, line, &route);
-        struct plan_vip *vip = vip_for(plan, node, instance, &route);
-        if (!is_read || vip == NULL || !is_allowed(plan, &route) ||
-            plan->route_count == CONF_ROUTES_MAX) {
-            note_add(plan->notes,
-                     &(struct note){.weight = NOTE_REVIEW, .place = line->place, .subject = vip},
+
+        if (vip_for(plan, node, instance, &route) != vip)
+            continue;
+        if (!is_read || !is_allowed(plan, &route) ||
+            plan->route_count + routes.count == CONF_ROUTES_MAX) {
+            note_add(plan->notes, &what,
                      "virtual_routes %.120s: not converted. Configure the route permanently on "
                      "every node, with its table and rules.",
                      line->text);
             continue;
         }
-        route_add(plan, vip, line, &route);
+        if (route.source != NULL && !vip_has(vip, route.source)) {
+            note_add(plan->notes, &what,
+                     "virtual_routes %.120s: src is dropped, because it is not an address of the "
+                     "VIP.",
+                     line->text);
+            route.source = NULL;
+        }
+        routes.all[routes.count++] = route;
     }
+    choose_sources(plan, vip, &routes);
+    for (unsigned i = 0; i < routes.count; i++)
+        route_add(plan, vip, &routes.all[i]);
 }
 
 /* The routes that the file of a node gives a VIP, each as the result would have it. */
@@ -292,10 +422,9 @@ static void add_ipv6_networks(struct plan *plan, struct plan_vip *vip)
 
         if (address->value.family != AF_INET6 || strchr(address->text, '/') == NULL ||
             route.network[0] == '\0' || value_is_link_local(&address->value) ||
-            has_node_in(plan, &address->value) || is_known(vip, text_of(plan, vip, &route)))
+            has_node_in(plan, &address->value))
             continue;
-        vip->routes[vip->route_count++] = text_of(plan, vip, &route);
-        plan->route_count++;
+        route_add(plan, vip, &route);
     }
 }
 
@@ -304,7 +433,7 @@ void plan_routes(struct plan *plan)
     for (struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++) {
         const unsigned first = (unsigned)__builtin_ctzll(vip->candidates);
 
-        take_routes(plan, first, vip->instances[first]);
+        take_routes(plan, vip, first);
         note_differences(plan, vip, first);
         add_ipv6_networks(plan, vip);
     }

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: MIT
 /*
- * The VIPs: an instance is one, or one per interface on which it has addresses. What has an address
- * in common in the files of two hosts is the same VIP, whatever each of them calls it.
+ * The VIPs: an instance is one, or one per interface and MAC address of its addresses. What has an
+ * address in common in the files of two hosts is the same VIP, whatever each of them calls it.
  */
 #include "plan.h"
 
 #include "keyword.h"
 #include "member.h"
+#include "naming.h"
+
+#include "conf/routed.h"
 
 #include <string.h>
 
@@ -14,22 +17,59 @@
 #define INTERVAL_MIN_MS 10
 #define INTERVAL_MAX_MS 10000
 
-/* An instance in the file of one node. */
+/* An instance in the file of one node, and where one of its addresses goes. */
 struct source {
     const struct statement *instance;
     unsigned node;
-    const char *interface;
+    const char *interface; /* that VRRP runs on */
+    int family;            /* that VRRP uses: of the first address */
+    const char *device;
+    const char *mac; /* "": that of the device */
 };
 
-static int vip_of_address(const struct plan *plan, const struct value_address *address)
+static bool has_address(const struct plan_vip *vip, const struct value_address *address)
 {
+    for (unsigned i = 0; i < vip->address_count; i++) {
+        if (strcmp(vip->addresses[i].value.text, address->text) == 0)
+            return true;
+    }
+    return false;
+}
+
+/*
+ * Rates how likely the VIP is on the link of `source`; 0: it is not. Hosts may name an interface
+ * differently, but VRRP needs the same router id on both.
+ */
+static unsigned rate_link(const struct plan *plan, const struct plan_vip *vip,
+                          const struct source *source)
+{
+    const unsigned first = (unsigned)__builtin_ctzll(vip->candidates);
+
+    if (vip->instances[source->node] != NULL)
+        return strcmp(vip->devices[source->node], source->device) == 0 ? 3 : 0;
+    if (plan_router_id(plan, vip->instances[first]) != plan_router_id(plan, source->instance))
+        return 0;
+    return strcmp(vip->devices[first], source->device) == 0 ? 2 : 1;
+}
+
+/* Returns the VIP that has the address, or -1. A link-local one is another on each link. */
+static int vip_of_address(const struct plan *plan, const struct source *source,
+                          const struct value_address *address)
+{
+    unsigned best = 0;
+    int ret = -1;
+
     for (unsigned i = 0; i < plan->vip_count; i++) {
-        for (unsigned j = 0; j < plan->vips[i].address_count; j++) {
-            if (strcmp(plan->vips[i].addresses[j].value.text, address->text) == 0)
-                return (int)i;
+        if (!has_address(&plan->vips[i], address))
+            continue;
+        const unsigned rating =
+            value_is_link_local(address) ? rate_link(plan, &plan->vips[i], source) : 1;
+        if (rating > best) {
+            best = rating;
+            ret = (int)i;
         }
     }
-    return -1;
+    return ret;
 }
 
 static bool is_free(const struct plan *plan, const char *name)
@@ -42,24 +82,24 @@ static bool is_free(const struct plan *plan, const char *name)
 }
 
 /* The name of the instance; with the interface if the instance has another VIP already. */
-static const char *name_of(struct plan *plan, const struct source *source, const char *device)
+static const char *name_of(struct plan *plan, const struct source *source)
 {
     const char *name = plan_name(plan->pool, tree_word(source->instance, 1));
     const char *ret = name[0] != '\0' ? name : "vip";
 
     if (!is_free(plan, ret))
-        ret = plan_name(plan->pool, pool_format(plan->pool, "%.40s-%s", ret, device));
+        ret = plan_name(plan->pool, pool_format(plan->pool, "%.40s-%s", ret, source->device));
     for (unsigned i = 2; !is_free(plan, ret) && !plan->pool->is_full; i++)
         ret = plan_name(plan->pool, pool_format(plan->pool, "%.50s-%u", name, i));
     return ret;
 }
 
-static int vip_add(struct plan *plan, const struct source *source, const char *device)
+static int vip_add(struct plan *plan, const struct source *source)
 {
     if (plan->vip_count == CONF_VIPS_MAX)
         return -1;
     struct plan_vip *vip = &plan->vips[plan->vip_count];
-    vip->name = name_of(plan, source, device);
+    vip->name = name_of(plan, source);
     vip->addresses = pool_take(plan->pool, CONF_ADDRESSES_MAX * sizeof(*vip->addresses));
     return vip->addresses != NULL ? (int)plan->vip_count++ : -1;
 }
@@ -91,7 +131,7 @@ static int vip_alike(struct plan *plan, const struct source *source)
 }
 
 /* The VIP that an address which no VIP has yet belongs to: one of the instance, or a new one. */
-static int vip_for(struct plan *plan, const struct source *source, const char *device)
+static int vip_for(struct plan *plan, const struct source *source)
 {
     const char *name = tree_word(source->instance, 1);
     const char *id = value_text(source->instance, "virtual_router_id");
@@ -99,7 +139,8 @@ static int vip_for(struct plan *plan, const struct source *source, const char *d
     for (unsigned i = 0; i < plan->vip_count; i++) {
         const struct plan_vip *vip = &plan->vips[i];
         if (vip->instances[source->node] == source->instance &&
-            strcmp(vip->devices[source->node], device) == 0)
+            strcmp(vip->devices[source->node], source->device) == 0 &&
+            strcmp(vip->macs[source->node], source->mac) == 0)
             return (int)i;
     }
     /* Another host has the instance with other addresses. */
@@ -112,8 +153,7 @@ static int vip_for(struct plan *plan, const struct source *source, const char *d
                 return (int)i;
         }
     }
-    return plan->vip_count < CONF_VIPS_MAX ? vip_add(plan, source, device)
-                                           : vip_alike(plan, source);
+    return plan->vip_count < CONF_VIPS_MAX ? vip_add(plan, source) : vip_alike(plan, source);
 }
 
 static bool is_taken(const struct plan *plan, const struct source *source)
@@ -125,8 +165,7 @@ static bool is_taken(const struct plan *plan, const struct source *source)
     return false;
 }
 
-static void take_instance(struct plan *plan, int vip, const struct source *source,
-                          const char *device)
+static void take_instance(struct plan *plan, int vip, const struct source *source)
 {
     struct plan_vip *one = &plan->vips[vip];
 
@@ -135,7 +174,8 @@ static void take_instance(struct plan *plan, int vip, const struct source *sourc
     if (!is_taken(plan, source))
         keyword_note(plan->notes, source->instance, one);
     one->instances[source->node] = source->instance;
-    one->devices[source->node] = device;
+    one->devices[source->node] = source->device;
+    one->macs[source->node] = source->mac;
     one->candidates |= UINT64_C(1) << source->node;
 }
 
@@ -162,25 +202,37 @@ static void note_difference(struct plan *plan, const struct source *source,
     }
 }
 
+static void note_mac_differs(struct plan *plan, const struct plan_vip *vip)
+{
+    note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
+             "%s: use_vmac differs between the nodes. The result follows the first file.",
+             vip->name);
+}
+
 static void address_add(struct plan *plan, const struct source *source, const struct member *member,
                         const struct value_address *value)
 {
-    const char *device = member->device != NULL ? plan_device(plan, source->node, member->device)
-                                                : source->interface;
     const struct note what = {.weight = NOTE_REVIEW, .place = member->statement->place};
-    int vip = vip_of_address(plan, value);
+    int vip = vip_of_address(plan, source, value);
 
     if (vip >= 0 && plan->vips[vip].instances[source->node] != NULL) {
-        if (plan->vips[vip].instances[source->node] != source->instance &&
-            !plan->vips[vip].is_mixed)
+        const struct plan_vip *found = &plan->vips[vip];
+
+        if (found->instances[source->node] != source->instance && !found->is_mixed)
             note_add(plan->notes, &what,
                      "%s is in two instances. The result has it in the first one only.",
                      value->text);
+        else if (strcmp(found->devices[source->node], source->device) != 0 && !found->is_mixed)
+            note_add(plan->notes, &what,
+                     "%s is on two interfaces. The result has it on the first one only.",
+                     value->text);
+        else if (strcmp(found->macs[source->node], source->mac) != 0 && !found->is_mixed)
+            note_mac_differs(plan, found);
         return;
     }
     const bool is_new = vip < 0;
     if (is_new && plan->address_count < CONF_ADDRESSES_MAX)
-        vip = vip_for(plan, source, device);
+        vip = vip_for(plan, source);
     if (vip < 0) {
         note_add(plan->notes, &what,
                  "%s: not converted, because a cluster has at most %d VIPs with %d addresses. Put "
@@ -188,7 +240,7 @@ static void address_add(struct plan *plan, const struct source *source, const st
                  value->text, CONF_VIPS_MAX, CONF_ADDRESSES_MAX);
         return;
     }
-    take_instance(plan, vip, source, device);
+    take_instance(plan, vip, source);
     if (!is_new)
         return;
     struct plan_vip *one = &plan->vips[vip];
@@ -211,8 +263,43 @@ static bool is_of_a_host(const struct plan *plan, const struct value_address *ad
     return ret;
 }
 
-static void take_address(struct plan *plan, const struct source *source,
-                         const struct member *member)
+/* Returns the MAC address that keepalived answers with for the address [RFC 5798 7.3], or "". */
+static const char *mac_of(struct plan *plan, const struct source *source,
+                          const struct member *member, int family)
+{
+    const struct statement *vmac = value_find(source->instance, "use_vmac");
+    const unsigned id = (unsigned)plan_router_id(plan, source->instance) & 0xffU;
+    const bool is_primary = strcmp(source->device, source->interface) == 0;
+    const bool has_own =
+        member->has_vmac || (value_find(source->instance, "use_vmac_addr") != NULL &&
+                             (!is_primary || family != source->family));
+
+    if (conf_is_routed(source->device) || !(has_own || (is_primary && vmac != NULL)))
+        return "";
+    for (unsigned i = 1; vmac != NULL && i < vmac->word_count; i++) {
+        const char *own = vmac->words[i];
+
+        if (strlen(own) == strlen("00:00:5e:00:01:01") && own[2] == ':')
+            return own;
+        if (strlen(own) == strlen("00:00:5e:00:01:") && own[2] == ':')
+            return pool_format(plan->pool, "%s%02x", own, id);
+    }
+    return pool_format(plan->pool, "00:00:5e:00:%s:%02x",
+                       (has_own ? family : source->family) == AF_INET ? "01" : "02", id);
+}
+
+static void place_address(struct plan *plan, struct source *source, const struct member *member,
+                          const struct value_address *value)
+{
+    if (source->family == 0)
+        source->family = value->family;
+    source->device = member->device != NULL ? plan_device(plan, source->node, member->device)
+                                            : source->interface;
+    source->mac = mac_of(plan, source, member, value->family);
+    address_add(plan, source, member, value);
+}
+
+static void take_address(struct plan *plan, struct source *source, const struct member *member)
 {
     const struct note what = {.weight = NOTE_REVIEW, .place = member->statement->place};
     struct value_address value;
@@ -227,7 +314,7 @@ static void take_address(struct plan *plan, const struct source *source,
                  "virtual_ipaddress %.80s: not converted, because it is a host's own address.",
                  member->text);
     else
-        address_add(plan, source, member, &value);
+        place_address(plan, source, member, &value);
     if (member->label != NULL)
         note_add(
             plan->notes, &(struct note){.weight = NOTE_INFO, .place = what.place},
@@ -235,7 +322,7 @@ static void take_address(struct plan *plan, const struct source *source,
             member->label);
 }
 
-static void take_addresses(struct plan *plan, const struct source *source)
+static void take_addresses(struct plan *plan, struct source *source)
 {
     static const char *const keywords[] = {"virtual_ipaddress", "virtual_ipaddress_excluded"};
     unsigned count = 0;
@@ -290,10 +377,9 @@ static bool is_elsewhere(const struct plan *plan, const struct plan_vip *vip)
  */
 static bool keeps_prefix(struct plan *plan, const struct value_address *address)
 {
-    const unsigned whole = address->family == AF_INET ? 32 : 128;
     bool is_known = false;
 
-    return address->prefix != 0 && address->prefix != whole && !value_is_edge(address) &&
+    return value_has_network(address) && !value_is_edge(address) &&
            (plan_is_per_host(plan) || !has_node(plan, address, &is_known));
 }
 
@@ -304,7 +390,7 @@ static bool is_routed(struct plan *plan, const struct plan_vip *vip)
     const unsigned whole = network.family == AF_INET ? 32 : 128;
     bool is_known = false;
 
-    if (network.prefix == 0 || network.prefix == whole)
+    if (!value_has_network(&network))
         network.prefix = whole / 2; /* hardly any link is larger */
     return !is_elsewhere(plan, vip) && (has_node(plan, &network, &is_known) || !is_known);
 }
@@ -345,34 +431,11 @@ static void find_interface(struct plan *plan, struct plan_vip *vip)
     }
 }
 
-/* Returns the MAC address that keepalived answers with on that node [RFC 5798 7.3], or "". */
-static const char *mac_of(struct plan *plan, const struct plan_vip *vip, unsigned node)
-{
-    const struct statement *instance = vip->instances[node];
-    const struct statement *vmac = value_find(instance, "use_vmac");
-    const int id = value_number(plan->pool, value_text(instance, "virtual_router_id"), 0);
-    const bool is_primary = strcmp(vip->devices[node], plan_interface(plan, node, instance)) == 0;
-
-    if (is_primary ? vmac == NULL : value_find(instance, "use_vmac_addr") == NULL)
-        return "";
-    for (unsigned i = 1; vmac != NULL && i < vmac->word_count; i++) {
-        const char *own = vmac->words[i];
-
-        if (strlen(own) == strlen("00:00:5e:00:01:01") && own[2] == ':')
-            return own;
-        if (strlen(own) == strlen("00:00:5e:00:01:") && own[2] == ':')
-            return pool_format(plan->pool, "%s%02x", own, (unsigned)id & 0xffU);
-    }
-    return pool_format(plan->pool, "00:00:5e:00:%s:%02x",
-                       vip->addresses[0].value.family == AF_INET ? "01" : "02",
-                       (unsigned)id & 0xffU);
-}
-
 static void take_settings(struct plan *plan, struct plan_vip *vip, unsigned node)
 {
     const struct statement *instance = vip->instances[node];
     const struct statement *refresh = value_find(instance, "garp_master_refresh");
-    const char *mac = mac_of(plan, vip, node);
+    const char *mac = vip->macs[node];
 
     if (refresh == NULL)
         refresh = plan_global(plan, node, "vrrp_garp_master_refresh");
@@ -380,28 +443,14 @@ static void take_settings(struct plan *plan, struct plan_vip *vip, unsigned node
         vip->refresh_s =
             value_within(value_number(plan->pool, tree_word(refresh, 1), 0), 0, REFRESH_MAX_S);
     if (vip->mac != NULL && strcmp(vip->mac, mac) != 0)
-        note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
-                 "%s: use_vmac differs between the nodes. The result follows the first file.",
-                 vip->name);
+        note_mac_differs(plan, vip);
     else
         vip->mac = mac;
 }
 
-/* Hosts may call an instance differently, but they agree on its addresses. */
-static void name_by_address(struct plan_vip *vip)
-{
-    vip->name = vip->addresses[0].value.text;
-    for (unsigned i = 1; i < vip->address_count; i++) {
-        if (strcmp(vip->addresses[i].value.text, vip->name) < 0)
-            vip->name = vip->addresses[i].value.text;
-    }
-}
-
 static void finish(struct plan *plan, struct plan_vip *vip)
 {
-    if (plan_is_per_host(plan))
-        name_by_address(vip);
-    else if ((vip->candidates & (vip->candidates - 1)) == 0)
+    if (!plan_is_per_host(plan) && (vip->candidates & (vip->candidates - 1)) == 0)
         note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
                  "%s is in the file of one node only, so it cannot fail over.", vip->name);
     find_interface(plan, vip);
@@ -439,10 +488,13 @@ void plan_vips(struct plan *plan)
         while (host->node >= 0 && (source.instance = plan_next_section(host, "vrrp_instance",
                                                                        source.instance)) != NULL) {
             source.interface = plan_interface(plan, source.node, source.instance);
+            source.family = 0;
             take_addresses(plan, &source);
             find_interval(plan, source.instance);
         }
     }
+    if (plan_is_per_host(plan))
+        naming_vips(plan);
     for (unsigned i = 0; i < plan->vip_count; i++)
         finish(plan, &plan->vips[i]);
 }

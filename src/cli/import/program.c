@@ -2,10 +2,12 @@
 #include "program.h"
 
 #include "local.h"
+#include "reliance.h"
 
 #include "script/script.h"
 
 #include <string.h>
+#include <unistd.h>
 
 const char *program_name(const struct words *words)
 {
@@ -52,7 +54,8 @@ static const char *user_of(struct plan *plan, const struct program_site *site, c
 
     if (own[0] != '\0')
         return own;
-    if (global != NULL && global->word_count > 1)
+    /* keepalived gives a script its user when it reads the script's section. */
+    if (global != NULL && global->word_count > 1 && !tree_is_below(global, site->statement))
         return global->words[1];
     return plan_is_local(plan, site->node) && local_has_user("keepalived_script")
                ? "keepalived_script"
@@ -109,6 +112,35 @@ static void note_doubts(struct plan *plan, const struct program_site *site,
             path);
 }
 
+static void note_reliance(struct plan *plan, const struct program_site *site,
+                          const struct program *program)
+{
+    const struct note what = {.weight = NOTE_REVIEW, .place = site->statement->place};
+    const struct reliance found = reliance_find(plan->pool, &program->words, what.place.file);
+    const char *path = program->words.all[0];
+    const char *remedy =
+        site->is_check
+            ? "Remove that command. Where it stops keepalived, exit with status 1 instead: the "
+              "node then releases the VIP until the check passes again."
+            : "Remove that command. Where it stops keepalived to release the VIP, run 'vipgossip "
+              "drain' instead.";
+
+    if (found.is_found)
+        note_add(plan->notes, &what,
+                 "%.200s stops, starts or looks for keepalived, which no longer runs after the "
+                 "migration. %s",
+                 found.place.file != NULL
+                     ? pool_format(plan->pool, "%s:%d", found.place.file, found.place.line)
+                     : site->statement->text,
+                 remedy);
+    else if (site->is_check && program->user != NULL && !found.is_read && path[0] == '/' &&
+             access(path, R_OK) < 0)
+        note_add(plan->notes, &what,
+                 "%.80s cannot be read here. If it stops keepalived to cause a failover, make it "
+                 "exit with status 1 instead.",
+                 path);
+}
+
 bool program_read(struct plan *plan, const struct program_site *site, struct program *ret)
 {
     const struct note what = {.weight = NOTE_REVIEW, .place = site->statement->place};
@@ -140,6 +172,7 @@ bool program_read(struct plan *plan, const struct program_site *site, struct pro
     ret->exec = exec_of(plan, site, &ret->words);
     if (strcmp(user, "nobody") != 0 && !needs_no_privileges(&ret->words))
         ret->user = plan_name(plan->pool, user)[0] != '\0' ? plan_name(plan->pool, user) : "root";
+    note_reliance(plan, site, ret);
     return ret->exec != NULL;
 }
 

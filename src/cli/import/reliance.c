@@ -20,15 +20,15 @@
 #define PREFIXES "if then elif else do while until sudo exec export local sh bash -c "
 /* Their arguments are messages. */
 #define PRINTERS "echo printf print logger log mail mailx sendmail wall curl wget tee "
-#define CONTROLLERS                                                                               \
-    "systemctl rc-service invoke-rc.d initctl start-stop-daemon supervisorctl monit sv s6-svc "   \
+#define CONTROLLERS                                                                             \
+    "systemctl rc-service invoke-rc.d initctl start-stop-daemon supervisorctl monit sv s6-svc " \
     "docker podman kill os.kill killall pkill killproc pgrep pidof ps "
 
 struct search {
     struct pool *pool;
     const char *scripts[SCRIPTS_MAX]; /* to be read, in this order */
     unsigned script_count;
-    unsigned named_count; /* the first ones, which the command itself names */
+    unsigned named_count;                      /* the first ones, which the command itself names */
     char variables[VARIABLES_MAX][WORD_BYTES]; /* set from keepalived's name */
     unsigned variable_count;
 };

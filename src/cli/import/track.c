@@ -77,6 +77,14 @@ bool track_find(struct plan *plan, struct track *track)
         }
     }
     find_weight(plan, track);
+    if (track->definition != NULL && tree_is_below(track->definition, track->member.statement)) {
+        note_add(plan->notes,
+                 &(struct note){.weight = NOTE_INFO, .place = track->member.statement->place},
+                 "%s %.64s: keepalived ignores it, because its %s comes later in the file, and so "
+                 "does the result. To use it, move that section up and import again.",
+                 track->keyword, track->member.text, track->definition->words[0]);
+        return false;
+    }
     if (section == NULL || track->definition != NULL)
         return true;
     note_add(plan->notes,

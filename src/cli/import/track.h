@@ -16,7 +16,7 @@ struct track {
     bool is_reverse;
 };
 
-/* Finds its definition and its weight. Returns false, after a note, if there is no definition. */
+/* Finds its definition and its weight. Returns false, after a note, if keepalived finds none. */
 bool track_find(struct plan *plan, struct track *track);
 
 /* Fills in what the check tests, and when. Returns false, after a note, if there is no such check.

@@ -245,9 +245,12 @@ static void write_top(const struct plan *plan, FILE *out)
                   is_per_host ? "this host; convert the file of each other host too"
                               : "every node");
     write_comment(out, "", files);
-    (void)fprintf(out, "\ncluster = \"%s\"\n", is_per_host ? "keepalived" : plan->vips[0].name);
+    (void)fprintf(out, "\ncluster = \"%s\"\n",
+                  is_per_host ? CONF_CLUSTER_IMPORTED : plan->vips[0].name);
     (void)fprintf(out, "key_file = \"/etc/vipgossip/cluster.key\"  # the same key on every node\n");
     write_list(out, "join", plan->join, plan->join_count);
+    write_list(out, "heartbeat_interface", plan->heartbeat_interfaces,
+               plan->heartbeat_interface_count);
     if (is_per_host && plan->nodes[0].priority > 0)
         (void)fprintf(out, "priority = %d\n", plan->nodes[0].priority);
     /* Nearly every file repeats keepalived's default, and ours detects a failure sooner. */

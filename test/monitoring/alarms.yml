@@ -36,6 +36,8 @@ tests:
         values: 0x100 1x10 0x89
       - series: vipgossip_node_config_differs{job="v", instance="a", node="n2"}
         values: 0x100 1x10 0x89
+      - series: vipgossip_vip_standbys{job="v", instance="a", vip="role"}
+        values: 0x200
       - series: vipgossip_status{job="v", instance="a"}
         values: 0x100 2 1x10 0x88
     alert_rule_test:
@@ -44,6 +46,7 @@ tests:
       - {eval_time: 25m15s, alertname: VipgossipVipWithTwoHolders}
       - {eval_time: 40m, alertname: VipgossipVipWithTwoHolders}
       - {eval_time: 40m, alertname: VipgossipVipUnreachable}
+      - {eval_time: 27m, alertname: VipgossipVipWithoutStandby}
       - {eval_time: 40m, alertname: VipgossipNodeDead}
       - {eval_time: 27m, alertname: VipgossipNodeAway}
       - {eval_time: 27m, alertname: VipgossipConfigurationDiffers}
@@ -59,6 +62,10 @@ tests:
         values: 1x300
       - series: vipgossip_build_info{job="v", instance="b", cluster="one", node="n2", version="1"}
         values: 1x20 _x280
+      - series: vipgossip_vip_standbys{job="v", instance="a", vip="alone"}
+        values: 0x300
+      - series: vipgossip_vip_standbys{job="v", instance="a", vip="both"}
+        values: 1x300
       - series: vipgossip_vip_holders{job="v", instance="a", vip="nobody"}
         values: 0x300
       - series: vipgossip_vip_holders{job="v", instance="a", vip="both"}
@@ -170,6 +177,15 @@ tests:
             exp_annotations:
               summary: vipgossip reports CRITICAL on a
               description: Run `vipgossip status` on that node to see the problem and the fix.
+      - eval_time: 16m
+        alertname: VipgossipVipWithoutStandby
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: one, vip: alone}
+            exp_annotations:
+              summary: VIP alone of cluster one has no standby
+              description: >-
+                No node could take it now, so the holder's failure would be an outage. Run
+                `vipgossip status` on any node to see the cause and the fix.
       - eval_time: 16m
         alertname: VipgossipWarning
         exp_alerts:

@@ -449,6 +449,54 @@ static void test_a_node_that_can_send_to_nobody_does_not_complain_of_the_others(
     json_decref(facts);
 }
 
+#define OPEN_WITH(top, vip, nodes)                                                        \
+    "{'node':'a','open':true,'interval_ms':200,'min_nodes':2," top "'vips':[{'name':'v'," \
+    "'holder':'a','holders':['a'],'tier':0" vip "}],'nodes':[" SELF_NODE nodes "]}"
+
+static void test_ok_needs_a_served_vip_and_enough_nodes(void **state)
+{
+    static const struct {
+        const char *facts;
+        enum status status;
+        const char *code; /* the only one */
+    } rows[] = {
+        {OPEN_WITH("'too_few_nodes_ms':9999,", ",'no_standby_ms':9999", ""), STATUS_OK, NULL},
+        {OPEN_WITH("'too_few_nodes_ms':10000,", ",'no_standby_ms':10000", ""), STATUS_WARNING,
+         "too_few_nodes"},
+        {OPEN_WITH("'too_few_nodes_ms':10000,", "", ",{'name':'b','state':'left'}"), STATUS_WARNING,
+         "too_few_nodes"},
+        {OPEN_WITH("", ",'no_standby_ms':10000", "," ALIVE), STATUS_WARNING, "no_standby"},
+        {OPEN_WITH("'swarm_missing':[{'name':'c','since_ms':9999}],", "", "," ALIVE), STATUS_OK,
+         NULL},
+        {OPEN_WITH("'swarm_missing':[{'name':'c','since_ms':10000}],", "", "," ALIVE),
+         STATUS_WARNING, "swarm_node_missing"},
+        {OPEN_WITH("'waits_for':'x','uptime_ms':2000,", "", ""), STATUS_WARNING,
+         "waiting_for_address"},
+        {OPEN_WITH("'waits_for':'x','uptime_ms':2001,", "", ""), STATUS_CRITICAL,
+         "waiting_for_address"},
+        {OPEN_WITH("'waits_for':'x','uptime_ms':9999,", "", "," ALIVE), STATUS_WARNING,
+         "waiting_for_address"},
+        {OPEN_WITH("'waits_for':'x','uptime_ms':10000,", "", "," ALIVE), STATUS_CRITICAL,
+         "waiting_for_address"},
+    };
+    struct problems problems;
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        json_t *facts = parse(rows[i].facts);
+
+        problems_find(facts, &problems);
+        problems_write(&problems, facts);
+        const json_t *codes = json_object_get(facts, "problem_codes");
+        assert_int_equal(problems.status, rows[i].status);
+        assert_int_equal(json_array_size(codes), rows[i].code != NULL);
+        if (rows[i].code != NULL)
+            assert_string_equal(json_string_value(json_array_get(codes, 0)), rows[i].code);
+        problems_deinit(&problems);
+        json_decref(facts);
+    }
+}
+
 /* It hears nobody, so it knows of no VIP whether somebody holds it. */
 static void test_a_node_that_waits_for_its_address_complains_of_nothing_else(void **state)
 {
@@ -683,6 +731,7 @@ int main(void)
         cmocka_unit_test(test_a_silent_host_is_told_from_a_daemon_that_is_down),
         cmocka_unit_test(test_a_starting_node_does_not_complain_of_peers_it_has_not_heard_yet),
         cmocka_unit_test(test_a_node_that_can_send_to_nobody_does_not_complain_of_the_others),
+        cmocka_unit_test(test_ok_needs_a_served_vip_and_enough_nodes),
         cmocka_unit_test(test_a_node_that_waits_for_its_address_complains_of_nothing_else),
         cmocka_unit_test(test_a_node_whose_name_another_host_has_says_how_to_end_that),
         cmocka_unit_test(test_a_failing_check_is_a_warning),

@@ -48,6 +48,8 @@ static const struct family vip_families[] = {
     {"vip_holders",
      "Number of live nodes that report holding the VIP; more than 1 is a split brain.", NULL,
      "holders", UNIT_PLAIN, false},
+    {"vip_standbys", "Number of nodes other than the holder that could take the VIP now.", NULL,
+     "standbys", UNIT_PLAIN, false},
     {"vip_faults", "Number of live nodes that are in state fault for the VIP.", NULL, "faults",
      UNIT_PLAIN, false},
     {"vip_in_kernel", "1 if the kernel of this node has confirmed the addresses of the VIP.", NULL,

@@ -80,6 +80,7 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
         judge_check(&view, check);
     judge_swarm(&view, &facts->swarm_split);
     judge_reload(&view, &facts->reload);
+    problems_find_redundancy(&view);
 }
 
 /* Nobody hears this node, and it may not know who has a VIP. */
@@ -111,8 +112,8 @@ static bool judge_waiting(const struct view *view)
     if (view->facts->retry_ms >= 0) {
         judge_twin(view);
     } else {
-        problems_add(view, WARNING("waiting_for_address"), "%s waits for %s",
-                     node != NULL ? node : "this host", waits_for);
+        problems_add(view, PROBLEM(problems_status_of_waiting(view), "waiting_for_address"),
+                     "%s waits for %s", node != NULL ? node : "this host", waits_for);
         if (node != NULL)
             problems_remedy(view, "give this host that address ('ip address'), or stop the process "
                                   "that uses the port ('ss -ulpn')");

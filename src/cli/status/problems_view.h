@@ -87,6 +87,11 @@ void problems_say_doubled(const struct view *view);
 void problems_find_moves(const struct view *view, const struct snapshot_vip *vip);
 /* Nodes whose files are others than those of the rest. */
 void problems_find_files(const struct view *view);
+/* Too few nodes or standbys. Runs last, because most other problems explain that. */
+void problems_find_redundancy(const struct view *view);
+bool problems_is_vacant_too_long(const struct view *view, int64_t vacant_ms);
+/* A node without an address serves nothing and hears no holder: CRITICAL after the startup. */
+enum status problems_status_of_waiting(const struct view *view);
 void problems_find_node(const struct view *view, const struct snapshot_node *node);
 
 #endif

@@ -10,10 +10,6 @@
 #include <stdio.h>
 #include <string.h>
 
-/* A VIP may be without a holder for this many intervals before that is a problem: a takeover takes
- * two on average, five at worst, and a start one more. */
-#define VACANT_INTERVALS 10
-
 enum tier {
     TIER_UNHEALTHY = 1,
     TIER_DRAINED = 2,
@@ -169,9 +165,7 @@ static void judge_vacancy(const struct view *view, const struct snapshot_vip *vi
     const int64_t since_ms = vip->since_ms;
     const struct duration_text since = duration_from_ms(since_ms);
 
-    if (vip->holder != NULL || view->facts->interval_ms < 0)
-        return;
-    if (since_ms <= VACANT_INTERVALS * view->facts->interval_ms)
+    if (vip->holder != NULL || !problems_is_vacant_too_long(view, since_ms))
         return;
     if (next != NULL) {
         problems_add(view, CRITICAL("no_holder"),

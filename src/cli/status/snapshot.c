@@ -141,6 +141,8 @@ static const struct field vip_fields[] = {
     FIELD(taken_on),
     FIELD(since_ms),
     FIELD(tier),
+    FIELD(standbys),
+    FIELD(no_standby_ms),
     FIELD(reason),
     FIELD(reason_code),
     FIELD(error),
@@ -218,6 +220,15 @@ static const struct field refusal_fields[] = {
 };
 #undef OWNER
 
+#define OWNER struct snapshot_missing
+static const struct field missing_fields[] = {
+    FIELD(has_task),
+    NAME(name),
+    FIELD(since_ms),
+    END,
+};
+#undef OWNER
+
 #define OWNER struct snapshot_outcome
 static const struct field outcome_fields[] = {
     FIELD(error),
@@ -253,6 +264,9 @@ static const struct field top_fields[] = {
     FIELD(stranger_ms),
     FIELD(stalls_lately),
     FIELD(swarm_split),
+    FIELD(min_nodes),
+    FIELD(too_few_nodes_ms),
+    ARRAY(swarm_missing, missing_fields),
     OBJECT(reload, outcome_fields),
     OBJECT(drain, outcome_fields),
     OBJECT(counters, counters_fields),

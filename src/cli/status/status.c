@@ -292,8 +292,8 @@ static void add_reach(struct table *table, const struct snapshot_vip *vip)
 
 static void print_vips(const struct snapshot *facts, const struct style *style)
 {
-    static const char *const headings[] = {"VIP",        "ADDRESSES", "HOLDER",   "SINCE",
-                                           "STATE HERE", "NEXT",      "VERIFIED", "WHY"};
+    static const char *const headings[] = {"VIP",  "ADDRESSES", "HOLDER",   "SINCE", "STATE HERE",
+                                           "NEXT", "STANDBYS",  "VERIFIED", "WHY"};
     struct table table;
 
     table_init(&table, headings, sizeof(headings) / sizeof(headings[0]));
@@ -308,6 +308,11 @@ static void print_vips(const struct snapshot *facts, const struct style *style)
         table_add(&table, vip_state_colour(vip), "%s",
                   snapshot_or(snapshot_vip_states[vip->state], "-"));
         table_add(&table, COLOUR_NONE, "%s", snapshot_or(vip->next, "nobody"));
+        if (vip->standbys >= 0)
+            table_add(&table, vip->standbys > 0 ? COLOUR_NONE : COLOUR_YELLOW, "%d",
+                      (int)vip->standbys);
+        else
+            table_add(&table, COLOUR_NONE, "-");
         add_reach(&table, vip);
         table_add(&table, COLOUR_NONE, "%s", reason[0] != '\0' ? reason : "-");
     }

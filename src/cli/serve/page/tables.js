@@ -14,6 +14,7 @@ function vipFacts(vip) {
     'dl',
     { class: 'small' },
     fact('Next', vip.next || 'no other node'),
+    Number.isInteger(vip.standbys) && fact('Standbys', String(vip.standbys)),
     reached.length > 0 && fact('Verified by', list(reached, 3)),
     missed.length > 0 && fact('Not reached by', list(missed, 3)),
     kept.length > 0 && fact('Kept', list(kept)),

@@ -171,6 +171,8 @@ struct snapshot_vip {
     struct snapshot_list taken_on;
     int64_t since_ms;
     int64_t tier;
+    int64_t standbys;
+    int64_t no_standby_ms;
     const char *reason;
     const char *reason_code;
     const char *error;
@@ -257,6 +259,14 @@ struct snapshot_refusal {
     const char *name_used_at;
 };
 
+/* A swarm node on which vipgossip should run. */
+struct snapshot_missing {
+    bool is_known;
+    bool has_task;
+    const char *name;
+    int64_t since_ms;
+};
+
 /* The last reload, or the saving of a drain order. */
 struct snapshot_outcome {
     bool is_known;
@@ -290,6 +300,10 @@ struct snapshot {
     int64_t stranger_ms;
     int64_t stalls_lately;
     struct snapshot_list swarm_split;
+    int64_t min_nodes;
+    int64_t too_few_nodes_ms;
+    size_t swarm_missing_count;
+    struct snapshot_missing swarm_missing[CONF_NODES_MAX];
     struct snapshot_outcome reload;
     struct snapshot_outcome drain;
     struct snapshot_counters counters;

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: MIT
+/*
+ * problems_redundancy: OK requires that each VIP is served, and that the cluster has the nodes that
+ * the next failover needs. The other rules name causes; these report what is left unexplained.
+ */
+#include "problems_view.h"
+#include "shared/duration.h"
+#include "status/peer.h"
+
+#include <stdio.h>
+
+/* A start or a restart takes less. */
+#define GRACE_MS 10000
+
+/* A failover takes two intervals on average and five at worst, and a start one more. */
+#define VACANT_INTERVALS 10
+
+static struct advice_text declare_single(const struct view *view)
+{
+    struct advice_text ret;
+
+    (void)snprintf(ret.text, sizeof(ret.text), "set %s, and %.200s",
+                   view->facts->environment ? "VIPGOSSIP_MIN_NODES=1" : "min_nodes = 1",
+                   advice_apply(view->facts, view->self).text);
+    return ret;
+}
+
+/* Says how to get one more node. */
+static void remedy_shortage(const struct view *view, const char *otherwise)
+{
+    const struct snapshot *facts = view->facts;
+
+    EACH_NODE (node, facts) {
+        if (peer_state(node) == PEER_LEFT) {
+            problems_remedy(view, "%s; if it is running already, run 'vipgossip doctor' on %s",
+                            advice_start(facts, node->name).text, node->name);
+            return;
+        }
+    }
+    if (facts->open && facts->too_few_nodes_ms >= 0)
+        problems_remedy(
+            view,
+            "start vipgossip on another host; if it runs there, compare the key and the "
+            "cluster name, allow UDP port %d, and set `join` where broadcasts do not "
+            "pass; %s",
+            (int)facts->port, otherwise);
+    else
+        problems_remedy(
+            view,
+            "run 'vipgossip status' on the other nodes to see why they cannot, or add a node; %s",
+            otherwise);
+}
+
+static void report_too_few(const struct view *view, int live)
+{
+    const int wanted = (int)view->facts->min_nodes;
+    char otherwise[sizeof(struct advice_text) + 64] = "if fewer are intended, lower min_nodes";
+
+    if (live == 1) {
+        problems_add(view, WARNING("too_few_nodes"),
+                     "%s is the only live node, so no failover is possible (min_nodes is %d)",
+                     view->self, wanted);
+        (void)snprintf(otherwise, sizeof(otherwise), "if a single node is intended, %s",
+                       declare_single(view).text);
+    } else {
+        problems_add(view, WARNING("too_few_nodes"), "only %d nodes are alive (min_nodes is %d)",
+                     live, wanted);
+    }
+    remedy_shortage(view, otherwise);
+}
+
+static void report_no_standby(const struct view *view, const struct snapshot_vip *vip)
+{
+    char otherwise[sizeof(struct advice_text) + 64];
+
+    problems_add(view, WARNING("no_standby"),
+                 "VIP %s has no standby: no node could take it from %s", vip->name, vip->holder);
+    (void)snprintf(otherwise, sizeof(otherwise), "if that is intended, %s",
+                   declare_single(view).text);
+    remedy_shortage(view, otherwise);
+}
+
+static void find_missing_in_swarm(const struct view *view)
+{
+    struct snapshot_list names = {.is_known = true};
+    bool has_task = true;
+
+    for (size_t i = 0; i < view->facts->swarm_missing_count; i++) {
+        const struct snapshot_missing *node = &view->facts->swarm_missing[i];
+
+        if (node->since_ms >= GRACE_MS)
+            snapshot_append(&names, node->name);
+        has_task = node->has_task;
+    }
+    if (names.count == 0)
+        return;
+    problems_add(view, WARNING("swarm_node_missing"),
+                 "vipgossip does not run on swarm node%s %s, or is not heard from there",
+                 names.count == 1 ? "" : "s", problems_join(&names).text);
+    problems_remedy(view,
+                    "run 'docker stack ps --no-trunc vipgossip' on %s to see why; every node needs "
+                    "the image, and UDP port %d open%s",
+                    view->self, (int)view->facts->port,
+                    has_task ? ""
+                             : "; if the stack is not meant to run there, let the socket proxy "
+                               "pass /tasks");
+}
+
+void problems_find_redundancy(const struct view *view)
+{
+    const struct snapshot *facts = view->facts;
+    const bool has_other_problem = view->problems->status != STATUS_OK;
+    int live = 0;
+    int reported = 0;
+
+    EACH_NODE (node, facts) {
+        live += peer_is_live(node);
+        reported += !peer_is_live(node) && peer_state(node) != PEER_LEFT;
+    }
+    find_missing_in_swarm(view);
+    if (facts->too_few_nodes_ms >= GRACE_MS && live + reported < facts->min_nodes) {
+        report_too_few(view, live);
+        return;
+    }
+    EACH_VIP (vip, facts) {
+        if (!has_other_problem && vip->holder != NULL && vip->no_standby_ms >= GRACE_MS)
+            report_no_standby(view, vip);
+    }
+}
+
+bool problems_is_vacant_too_long(const struct view *view, int64_t vacant_ms)
+{
+    return view->facts->interval_ms >= 0 && vacant_ms > VACANT_INTERVALS * view->facts->interval_ms;
+}
+
+enum status problems_status_of_waiting(const struct view *view)
+{
+    const int64_t waited_ms = view->facts->uptime_ms;
+    const bool is_too_long = view->facts->nodes_count > 1
+                                 ? waited_ms >= GRACE_MS
+                                 : problems_is_vacant_too_long(view, waited_ms);
+
+    return is_too_long ? STATUS_CRITICAL : STATUS_WARNING;
+}

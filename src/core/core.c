@@ -17,6 +17,7 @@
  *   receive      one datagram
  *   reload       another configuration
  *   view         what people are shown
+ *   standby      which nodes could take a VIP now
  *   start        hello rounds at the start and after a stall
  *   rejoin       whether silence after the return of a link may hide a holder
  *   stop         the clean shutdown

@@ -112,8 +112,10 @@ static bool judge_waiting(const struct view *view)
     if (view->facts->retry_ms >= 0) {
         judge_twin(view);
     } else {
-        problems_add(view, PROBLEM(problems_status_of_waiting(view), "waiting_for_address"),
-                     "%s waits for %s", node != NULL ? node : "this host", waits_for);
+        const enum status status = problems_status_of_waiting(view);
+
+        problems_add(view, PROBLEM(status, "waiting_for_address"), "%s waits for %s",
+                     node != NULL ? node : "this host", waits_for);
         if (node != NULL)
             problems_remedy(view, "give this host that address ('ip address'), or stop the process "
                                   "that uses the port ('ss -ulpn')");

@@ -33,11 +33,13 @@
  *   paths         from which own address to which address of a peer
  *   facts         the answer to `vipgossip status`
  *   refusals      the part of it that says who cannot join
+ *   redundancy    the part of it that says which nodes and standbys are lacking
  *   signs         the part of it that explains silence and unrest
  *   events        the last changes, for `vipgossip events`
  *   cause         why a VIP moved, in the same words on every node
  *   evidence      what explains silence and unrest
  *   news          which changes the hook is told of
+ *   absences      when the hook is told that a node is lost or back
  *   assignment    whether the hook has moved a VIP in its cloud, and when to call it again
  *   contacts      the nodes in the terms of discovery, and back
  *   mapping       the configuration in the terms of the core

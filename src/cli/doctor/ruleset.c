@@ -1,0 +1,282 @@
+// SPDX-License-Identifier: MIT
+#include "ruleset.h"
+
+#include "host/local.h"
+#include "shared/facts.h"
+
+#include <fnmatch.h>
+#include <netinet/in.h>
+#include <string.h>
+
+#define DEPTH_MAX 16 /* of chains that call each other, as in the kernel */
+
+enum verdict {
+    VERDICT_NONE, /* the next rule decides */
+    VERDICT_RETURN,
+    VERDICT_ACCEPT,
+    VERDICT_DROP,
+};
+
+/* Ordered, so that all conditions of a rule together are their minimum. */
+enum match {
+    MATCH_NO,
+    MATCH_MAYBE,
+    MATCH_YES,
+};
+
+/* What the packet has in a field that a rule looks at. */
+struct value {
+    bool is_absent; /* the packet has no such header */
+    const char *word;
+    json_int_t number;
+    const struct conf_address *address;
+};
+
+struct walk {
+    const json_t *rules;
+    const json_t *base; /* the chain in which the walk began */
+    const struct ruleset_packet *packet;
+    bool is_hopeful; /* a rule that may match does so if that helps the packet; else if it harms */
+    const json_t *dropper;
+};
+
+static enum verdict run_chain(struct walk *walk, const char *name, unsigned depth);
+
+/* Returns the next rule of the chain `name`, or the set or map of that name, in the same table. */
+static const json_t *find_next(const struct walk *walk, const char *kind, const char *name,
+                               size_t *at)
+{
+    while (*at < json_array_size(walk->rules)) {
+        const json_t *item = json_object_get(json_array_get(walk->rules, (*at)++), kind);
+
+        if (facts_is(item, strcmp(kind, "rule") == 0 ? "chain" : "name", name) &&
+            facts_is(item, "table", facts_text_or(walk->base, "table", "")) &&
+            facts_is(item, "family", facts_text_or(walk->base, "family", "")))
+            return item;
+    }
+    return NULL;
+}
+
+/* Returns the elements of a literal or named set or map; NULL for anything else. */
+static const json_t *elements_of(const struct walk *walk, const json_t *set, const char *kind)
+{
+    const char *name = json_string_value(set);
+    size_t at = 0;
+
+    if (name != NULL && name[0] == '@')
+        return json_object_get(find_next(walk, kind, name + 1, &at), "elem");
+    return json_is_array(set) ? set : json_object_get(set, "set");
+}
+
+static struct value header_value(const struct ruleset_packet *packet, const json_t *payload)
+{
+    const char *protocol = facts_text_or(payload, "protocol", "ether"); /* or raw bytes */
+    const bool is_udp = strcmp(protocol, "udp") == 0 || strcmp(protocol, "th") == 0;
+    const bool is_ip = strcmp(protocol, packet->source.family == AF_INET ? "ip" : "ip6") == 0;
+
+    if (is_udp && (facts_is(payload, "field", "dport") || facts_is(payload, "field", "sport")))
+        return (struct value){.word = "", .number = packet->port};
+    if (is_ip && facts_is(payload, "field", "saddr"))
+        return (struct value){.address = &packet->source};
+    if (is_ip && facts_is(payload, "field", "daddr"))
+        return (struct value){.address = &packet->destination};
+    if (is_ip && (facts_is(payload, "field", "protocol") || facts_is(payload, "field", "nexthdr")))
+        return (struct value){.word = "udp", .number = IPPROTO_UDP};
+    return (struct value){.is_absent = !is_udp && !is_ip && strcmp(protocol, "ether") != 0};
+}
+
+/* Neither a word nor an address: the value is not known. */
+static struct value value_of(const struct ruleset_packet *packet, const json_t *left)
+{
+    const char *meta = facts_text_or(json_object_get(left, "meta"), "key", "");
+
+    if (json_object_get(left, "payload") != NULL)
+        return header_value(packet, json_object_get(left, "payload"));
+    if (facts_is(json_object_get(left, "ct"), "key", "state"))
+        return (struct value){.word = packet->state};
+    if (facts_is(json_object_get(left, "ct"), "key", "status"))
+        return (struct value){.word = strcmp(packet->state, "new") == 0 ? "" : NULL};
+    if (strcmp(meta, "l4proto") == 0)
+        return (struct value){.word = "udp", .number = IPPROTO_UDP};
+    if (strcmp(meta, "nfproto") == 0)
+        return (struct value){.word = packet->source.family == AF_INET ? "ipv4" : "ipv6"};
+    if (fnmatch("[io]if", meta, 0) == 0 || fnmatch("[io]ifname", meta, 0) == 0)
+        return (struct value){.word = packet->interface};
+    return (struct value){0};
+}
+
+/* Compares like memcmp(); an address that cannot be parsed, or of another family, is greater. */
+static int compare_address(const json_t *text, const struct conf_address *address)
+{
+    struct conf_address parsed;
+
+    if (!json_is_string(text) || !conf_address_parse(json_string_value(text), &parsed) ||
+        parsed.family != address->family)
+        return 1;
+    return memcmp(parsed.bytes, address->bytes, address->family == AF_INET ? 4 : 16);
+}
+
+static bool has_address(const json_t *right, const struct conf_address *address)
+{
+    const json_t *prefix = json_object_get(right, "prefix");
+    const json_t *range = json_object_get(right, "range");
+    struct local_route network = {0};
+
+    if (range != NULL)
+        return compare_address(json_array_get(range, 0), address) <= 0 &&
+               compare_address(json_array_get(range, 1), address) >= 0;
+    if (!conf_address_parse(facts_text_or(prefix, "addr", ""), &network.network))
+        return compare_address(right, address) == 0;
+    network.network.prefix = (uint8_t)facts_number(prefix, "len");
+    return network.network.prefix == 0 || local_find_route(address, &network, 1) != NULL;
+}
+
+static bool has_value(const struct walk *walk, const json_t *right, const struct value *value)
+{
+    const json_t *elements = elements_of(walk, right, "set");
+    const json_t *range = json_object_get(right, "range");
+
+    for (size_t i = 0; i < json_array_size(elements); i++)
+        if (has_value(walk, json_array_get(elements, i), value))
+            return true;
+    if (json_object_get(right, "elem") != NULL) /* with a timeout or a comment */
+        return has_value(walk, json_object_get(json_object_get(right, "elem"), "val"), value);
+    if (value->address != NULL)
+        return has_address(right, value->address);
+    if (range != NULL)
+        return json_integer_value(json_array_get(range, 0)) <= value->number &&
+               value->number <= json_integer_value(json_array_get(range, 1));
+    if (json_is_integer(right))
+        return json_integer_value(right) == value->number;
+    return json_is_string(right) && fnmatch(json_string_value(right), value->word, 0) == 0;
+}
+
+static enum match match_of(const struct walk *walk, const json_t *match)
+{
+    const struct value value = value_of(walk->packet, json_object_get(match, "left"));
+    const json_t *right = json_object_get(match, "right");
+    const char *op = facts_text_or(match, "op", "");
+    const json_int_t bound = json_integer_value(right);
+    bool holds;
+
+    if (value.is_absent)
+        return MATCH_NO;
+    if (value.word == NULL && value.address == NULL)
+        return MATCH_MAYBE;
+    if (strcmp(op, "==") == 0 || strcmp(op, "in") == 0 || strcmp(op, "!=") == 0)
+        holds = has_value(walk, right, &value) != (op[0] == '!');
+    else if (json_is_integer(right) && (op[0] == '<' || op[0] == '>'))
+        holds = value.number == bound ? op[1] == '=' : (value.number < bound) == (op[0] == '<');
+    else
+        return MATCH_MAYBE;
+    return holds ? MATCH_YES : MATCH_NO;
+}
+
+/* Returns the verdict that a verdict map has for the packet, or NULL. */
+static const json_t *look_up(const struct walk *walk, const json_t *vmap, enum match *match)
+{
+    const struct value value = value_of(walk->packet, json_object_get(vmap, "key"));
+    const json_t *pairs = elements_of(walk, json_object_get(vmap, "data"), "map");
+
+    if (value.is_absent)
+        return NULL;
+    if (value.word == NULL && value.address == NULL) {
+        *match = MATCH_MAYBE;
+        return vmap;
+    }
+    for (size_t i = 0; i < json_array_size(pairs); i++)
+        if (has_value(walk, json_array_get(json_array_get(pairs, i), 0), &value))
+            return json_array_get(json_array_get(pairs, i), 1);
+    return NULL;
+}
+
+static enum verdict run_statement(struct walk *walk, const json_t *rule, const json_t *statement,
+                                  unsigned depth)
+{
+    const char *jump = facts_text(json_object_get(statement, "jump"), "target");
+    const char *go_to = facts_text(json_object_get(statement, "goto"), "target");
+    enum verdict verdict;
+
+    if (json_object_get(statement, "accept") != NULL)
+        return VERDICT_ACCEPT;
+    if (json_object_get(statement, "return") != NULL)
+        return VERDICT_RETURN;
+    if (json_object_get(statement, "drop") != NULL ||
+        json_object_get(statement, "reject") != NULL) {
+        walk->dropper = rule;
+        return VERDICT_DROP;
+    }
+    /* A queue, or a map whose key is not known, may give any verdict. */
+    if (json_object_get(statement, "queue") != NULL || json_object_get(statement, "key") != NULL)
+        return walk->is_hopeful ? VERDICT_ACCEPT : VERDICT_DROP;
+    if ((jump == NULL && go_to == NULL) || depth == DEPTH_MAX)
+        return VERDICT_NONE;
+    verdict = run_chain(walk, jump != NULL ? jump : go_to, depth + 1);
+    return verdict == VERDICT_NONE && go_to != NULL ? VERDICT_RETURN : verdict;
+}
+
+static bool is_opaque(const json_t *statement)
+{
+    static const char *const keys[] = {"xt", "limit", "quota", "meter", "ct count", "set"};
+
+    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
+        if (json_object_get(statement, keys[i]) != NULL)
+            return true;
+    return false;
+}
+
+static enum verdict run_rule(struct walk *walk, const json_t *rule, unsigned depth)
+{
+    const json_t *statements = json_object_get(rule, "expr");
+    enum verdict verdict = VERDICT_NONE;
+    enum match match = MATCH_YES;
+
+    for (size_t i = 0; i < json_array_size(statements) && verdict == VERDICT_NONE; i++) {
+        const json_t *statement = json_array_get(statements, i);
+        const json_t *condition = json_object_get(statement, "match");
+        const enum match one = condition != NULL      ? match_of(walk, condition)
+                               : is_opaque(statement) ? MATCH_MAYBE
+                                                      : MATCH_YES;
+
+        match = one < match ? one : match;
+        if (match == MATCH_NO)
+            return VERDICT_NONE;
+        if (json_object_get(statement, "vmap") != NULL)
+            statement = look_up(walk, json_object_get(statement, "vmap"), &match);
+        verdict = run_statement(walk, rule, statement, depth);
+    }
+    return match == MATCH_YES || (verdict != VERDICT_DROP) == walk->is_hopeful ? verdict
+                                                                               : VERDICT_NONE;
+}
+
+static enum verdict run_chain(struct walk *walk, const char *name, unsigned depth)
+{
+    enum verdict verdict = VERDICT_NONE;
+    const json_t *rule;
+    size_t at = 0;
+
+    while (verdict == VERDICT_NONE && (rule = find_next(walk, "rule", name, &at)) != NULL)
+        verdict = run_rule(walk, rule, depth);
+    return verdict == VERDICT_RETURN ? VERDICT_NONE : verdict;
+}
+
+static bool is_dropped(struct walk *walk)
+{
+    const enum verdict verdict = run_chain(walk, facts_text_or(walk->base, "name", ""), 0);
+
+    if (verdict != VERDICT_DROP)
+        walk->dropper = NULL;
+    return verdict == VERDICT_NONE ? facts_is(walk->base, "policy", "drop")
+                                   : verdict == VERDICT_DROP;
+}
+
+enum ruleset_fate ruleset_follow(const json_t *rules, const json_t *chain,
+                                 const struct ruleset_packet *packet, const json_t **ret_rule)
+{
+    struct walk at_best = {rules, chain, packet, .is_hopeful = true};
+    struct walk at_worst = {rules, chain, packet, .is_hopeful = false};
+    const int drops = is_dropped(&at_best) + is_dropped(&at_worst);
+
+    *ret_rule = at_best.dropper;
+    return drops == 0 ? RULESET_PASSES : drops == 1 ? RULESET_UNSURE : RULESET_DROPPED;
+}

@@ -1,235 +1,186 @@
 // SPDX-License-Identifier: MIT
 /*
- * Of the doctor: does this host's own firewall drop heartbeats? The rules of nftables, which are
- * those of iptables too, are followed as a heartbeat would follow them. What a rule looks at beyond
- * protocol, port and address cannot be told from here, so such a rule is stepped over.
+ * Of the doctor: does this host's own firewall drop heartbeats? "ok" needs every rule to be read,
+ * and a heartbeat of each node to pass them for certain.
  */
 #include "doctor.h"
 
 #include "launch/launch.h"
+#include "ruleset.h"
 #include "shared/facts.h"
 
-#include <arpa/inet.h>
 #include <fcntl.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define DEPTH_MAX 16 /* of chains that call each other */
+/* The names for one address family. */
+static const struct family {
+    const char *nft;
+    const char *iptables;
+    const char *legacy;
+    const char *legacy_tables;
+} ipv4 = {"ip", "iptables", "iptables-legacy", "/proc/net/ip_tables_names"},
+  ipv6 = {"ip6", "ip6tables", "ip6tables-legacy", "/proc/net/ip6_tables_names"};
 
-extern char **environ;
-
-enum verdict {
-    VERDICT_NONE, /* the next rule decides */
-    VERDICT_PASS,
-    VERDICT_DROP,
-};
-
-enum match {
-    MATCH_NO,
-    MATCH_YES,
-    MATCH_MAYBE,
-};
-
-/* A heartbeat on its way, and where it ended. */
-struct walk {
-    const json_t *ruleset;
+struct firewall {
     const struct doctor *doctor;
-    const char *hook; /* "input" or "output" */
-    const json_t *rule;
+    const struct family *family;
+    struct conf_address own;
+    json_t *rules;
+    const char *unread; /* a program whose rules are missing */
+    bool has_xt;        /* nft shows some rules of iptables only as opaque statements */
+    bool is_unsure;
 };
 
-/* What `nft` prints, or NULL. */
-static json_t *read_rules(void)
+/* Appends the rules that a program lists: "nft", or a variant of iptables. False if it fails. */
+static bool read_rules(json_t *rules, const char *program)
 {
-    static const char *const arguments[] = {"nft", "--json", "list", "ruleset", NULL};
-    json_t *rules = NULL;
+    const bool is_nft = strcmp(program, "nft") == 0;
+    char name[32];
+    const char *const arguments[] = {name, is_nft ? "--json" : NULL, "list", "ruleset", NULL};
+    bool is_read = !is_nft;
+    int status = -1;
     FILE *output;
     int ends[2];
-    pid_t pid;
-    int null;
 
+    (void)snprintf(name, sizeof(name), "%s%s", program, is_nft ? "" : "-save");
     if (pipe2(ends, O_CLOEXEC) < 0)
-        return NULL;
-    null = open("/dev/null", O_WRONLY | O_CLOEXEC);
-    pid = launch_spawn(arguments, (int[]){-1, ends[1], null});
+        return false;
+    const int null = open("/dev/null", O_WRONLY | O_CLOEXEC);
+    const pid_t pid = launch_spawn(arguments, (int[]){-1, ends[1], null});
+
     if (null >= 0)
         (void)close(null);
     (void)close(ends[1]);
-    output = pid > 0 ? fdopen(ends[0], "r") : NULL;
-    if (output == NULL) {
-        (void)close(ends[0]);
-        return NULL;
+    output = fdopen(ends[0], "r");
+    if (output != NULL && is_nft) {
+        json_t *json = json_loadf(output, 0, NULL);
+
+        is_read = json_array_extend(rules, json_object_get(json, "nftables")) == 0;
+        json_decref(json);
+    } else if (output != NULL) {
+        ruleset_add_iptables(rules, program, output);
     }
-    rules = json_loadf(output, JSON_DISABLE_EOF_CHECK, NULL);
-    (void)fclose(output);
-    (void)waitpid(pid, NULL, 0);
-    return rules;
+    (void)(output != NULL ? fclose(output) : close(ends[0]));
+    return pid > 0 && waitpid(pid, &status, 0) == pid && status == 0 && is_read && output != NULL;
 }
 
-/* Is the number in `right`: a number, a range, or a set of both? */
-static bool has_number(const json_t *right, json_int_t number)
+/* Returns whether a rule of that table, or of any if it is NULL, has a statement of iptables. */
+static bool has_xt(const struct firewall *firewall, const char *table)
 {
-    const json_t *range = json_object_get(right, "range");
-    const json_t *set = json_object_get(right, "set");
-    const json_t *item;
-    size_t i;
+    for (size_t i = 0; i < json_array_size(firewall->rules); i++) {
+        const json_t *rule = json_object_get(json_array_get(firewall->rules, i), "rule");
+        const json_t *statements = json_object_get(rule, "expr");
 
-    if (json_is_integer(right))
-        return json_integer_value(right) == number;
-    if (range != NULL)
-        return json_integer_value(json_array_get(range, 0)) <= number &&
-               number <= json_integer_value(json_array_get(range, 1));
-    json_array_foreach(set, i, item)
-    {
-        if (has_number(item, number))
-            return true;
+        if (!facts_is(rule, "family", firewall->family->nft) ||
+            (table != NULL && !facts_is(rule, "table", table)))
+            continue;
+        for (size_t j = 0; j < json_array_size(statements); j++)
+            if (json_object_get(json_array_get(statements, j), "xt") != NULL)
+                return true;
     }
     return false;
 }
 
-static enum match with(const json_t *match, bool equal)
+static void read_firewall(struct firewall *firewall)
 {
-    const bool is_not = facts_is(match, "op", "!=");
+    const struct family *family = firewall->family;
+    char tables[256];
 
-    return equal != is_not ? MATCH_YES : MATCH_NO;
+    if (!read_rules(firewall->rules, "nft"))
+        firewall->unread = "nft";
+    firewall->has_xt = has_xt(firewall, NULL);
+    if ((firewall->unread != NULL || firewall->has_xt) &&
+        !read_rules(firewall->rules, family->iptables) && firewall->unread == NULL)
+        firewall->unread = family->iptables;
+    (void)doctor_read(firewall->doctor, family->legacy_tables, tables, sizeof(tables));
+    if (tables[0] != '\0' && !read_rules(firewall->rules, family->legacy))
+        firewall->unread = family->legacy;
 }
 
-/* Is it a field that a heartbeat has beside those of UDP: of IP, or of the link? */
-static bool is_of_network(const json_t *payload)
+static bool is_inbound(const json_t *chain)
 {
-    return facts_is(payload, "protocol", "ip") || facts_is(payload, "protocol", "ip6") ||
-           facts_is(payload, "protocol", "ether") || facts_is(payload, "protocol", "udp") ||
-           facts_is(payload, "protocol", "th");
+    return facts_is(chain, "hook", "input") || facts_is(chain, "hook", "prerouting");
 }
 
-static enum match match_of(const struct walk *walk, const json_t *match)
+static bool is_iptables(const json_t *chain)
 {
-    const json_t *left = json_object_get(match, "left");
-    const json_t *right = json_object_get(match, "right");
-    const json_t *payload = json_object_get(left, "payload");
-    const json_t *meta = json_object_get(left, "meta");
-    const bool is_port = facts_is(payload, "field", "dport") || facts_is(payload, "field", "sport");
-
-    if (is_port && (facts_is(payload, "protocol", "udp") || facts_is(payload, "protocol", "th")))
-        return with(match, has_number(right, walk->doctor->conf.port));
-    if (payload != NULL && !is_of_network(payload))
-        return MATCH_NO;
-    if (facts_is(meta, "key", "l4proto") && json_is_string(right))
-        return with(match, strcmp(json_string_value(right), "udp") == 0);
-    if ((facts_is(meta, "key", "iifname") || facts_is(meta, "key", "iif")) &&
-        json_is_string(right) && strcmp(json_string_value(right), "lo") == 0)
-        return with(match, false);
-    return MATCH_MAYBE;
+    return strstr(facts_text_or(chain, "family", ""), "tables") != NULL;
 }
 
-static enum verdict run_chain(struct walk *walk, const json_t *chain, unsigned depth);
-
-static const json_t *find_chain(const struct walk *walk, const json_t *of, const char *name)
+/* The daemon's own tables drop no heartbeat. A table that iptables has written is judged once. */
+static bool sees_heartbeats(const struct firewall *firewall, const json_t *chain)
 {
-    const json_t *item;
-    size_t i;
+    const char *table = facts_text_or(chain, "table", "");
 
-    json_array_foreach(walk->ruleset, i, item)
-    {
-        const json_t *chain = json_object_get(item, "chain");
+    if (!facts_is(chain, "type", "filter") ||
+        strncmp(table, "vipgossip", strlen("vipgossip")) == 0 ||
+        !(is_inbound(chain) || facts_is(chain, "hook", "output") ||
+          facts_is(chain, "hook", "postrouting")))
+        return false;
+    if (facts_is(chain, "family", firewall->family->nft))
+        return !has_xt(firewall, table);
+    if (facts_is(chain, "family", firewall->family->iptables))
+        return !firewall->has_xt || has_xt(firewall, table);
+    return facts_is(chain, "family", "inet") || is_iptables(chain);
+}
 
-        if (facts_is(chain, "name", name) &&
-            facts_is(chain, "family", facts_text_or(of, "family", "")) &&
-            facts_is(chain, "table", facts_text_or(of, "table", "")))
-            return chain;
+static const char *interface_of(const struct doctor *doctor, const struct conf_address *own)
+{
+    for (size_t i = 0; i < doctor->host.address_count; i++) {
+        const struct host_link *link =
+            host_find_link(&doctor->host, doctor->host.addresses[i].ifindex);
+
+        if (link != NULL && conf_address_equal(&doctor->host.addresses[i].address, own))
+            return link->name;
     }
     return NULL;
 }
 
-/* What one statement of a rule does to a heartbeat that it applies to. */
-static enum verdict run_statement(struct walk *walk, const json_t *rule, const json_t *statement,
-                                  unsigned depth)
+/* Returns the worst fate of the heartbeats between this node and the others. Until a peer is known,
+ * this node's own address stands for its network. */
+static enum ruleset_fate follow(const struct firewall *firewall, const json_t *chain,
+                                const char *state, const json_t **ret_rule)
 {
-    const json_t *jump = json_object_get(statement, "jump");
-    const json_t *target = jump != NULL ? jump : json_object_get(statement, "goto");
+    const struct doctor *doctor = firewall->doctor;
+    const struct conf *conf = &doctor->conf;
+    struct ruleset_packet packet = {firewall->own, firewall->own,
+                                    interface_of(doctor, &firewall->own), state, conf->port};
+    struct conf_address *peer = is_inbound(chain) ? &packet.source : &packet.destination;
+    enum ruleset_fate worst = RULESET_PASSES;
 
-    if (json_object_get(statement, "accept") != NULL)
-        return VERDICT_PASS;
-    if (json_object_get(statement, "drop") != NULL ||
-        json_object_get(statement, "reject") != NULL) {
-        walk->rule = rule;
-        return VERDICT_DROP;
-    }
-    return target != NULL && depth < DEPTH_MAX
-               ? run_chain(walk, find_chain(walk, rule, facts_text_or(target, "target", "")),
-                           depth + 1)
-               : VERDICT_NONE;
-}
-
-static enum verdict run_rule(struct walk *walk, const json_t *rule, unsigned depth)
-{
-    enum verdict verdict = VERDICT_NONE;
-    bool is_sure = true;
-    const json_t *statement;
-    size_t i;
-
-    json_array_foreach(json_object_get(rule, "expr"), i, statement)
-    {
-        const json_t *match = json_object_get(statement, "match");
-        const enum match result = match != NULL ? match_of(walk, match) : MATCH_YES;
-
-        if (result == MATCH_NO || json_object_get(statement, "xt") != NULL)
-            return VERDICT_NONE;
-        is_sure = is_sure && result == MATCH_YES;
-        if (match == NULL && verdict == VERDICT_NONE)
-            verdict = run_statement(walk, rule, statement, depth);
-    }
-    /* A rule that may let it pass counts as one that does: a false alarm would be worse. */
-    return is_sure || verdict == VERDICT_PASS ? verdict : VERDICT_NONE;
-}
-
-static enum verdict run_chain(struct walk *walk, const json_t *chain, unsigned depth)
-{
-    enum verdict verdict = VERDICT_NONE;
-    const json_t *item;
-    size_t i;
-
-    json_array_foreach(walk->ruleset, i, item)
-    {
-        const json_t *rule = json_object_get(item, "rule");
-
-        if (rule == NULL || chain == NULL ||
-            !facts_is(rule, "chain", facts_text_or(chain, "name", "")) ||
-            !facts_is(rule, "table", facts_text_or(chain, "table", "")) ||
-            !facts_is(rule, "family", facts_text_or(chain, "family", "")))
+    if (conf->node_count <= 1)
+        return ruleset_follow(firewall->rules, chain, &packet, ret_rule);
+    for (int i = 0; i < conf->node_count && worst != RULESET_DROPPED; i++) {
+        if (i == doctor->self || conf->nodes[i].addresses[0].family != firewall->own.family)
             continue;
-        verdict = run_rule(walk, rule, depth);
-        if (verdict != VERDICT_NONE)
-            return verdict;
+        *peer = conf->nodes[i].addresses[0];
+        const enum ruleset_fate fate = ruleset_follow(firewall->rules, chain, &packet, ret_rule);
+
+        worst = fate > worst ? fate : worst;
     }
-    return verdict;
+    return worst;
 }
 
-static void say_dropped(const struct walk *walk, const json_t *chain, struct doctor_line *line)
+static void advise_opening(const json_t *chain, unsigned port, struct doctor_line *line)
 {
-    const char *family = facts_text_or(chain, "family", "inet");
-    const char *table = facts_text_or(chain, "table", "filter");
-    const char *name = facts_text_or(chain, "name", walk->hook);
-    const unsigned port = walk->doctor->conf.port;
-    const char *manager = strstr(table, "firewalld") != NULL ? "firewalld" : NULL;
+    const char *family = facts_text_or(chain, "family", "?");
+    const char *table = facts_text_or(chain, "table", "?");
+    const char *name = facts_text_or(chain, "name", "?");
 
-    if (walk->rule != NULL)
-        doctor_say(line, DOCTOR_FAIL,
-                   "this host's firewall drops heartbeats: rule %d in chain %s of table %s %s",
-                   (int)facts_number(walk->rule, "handle"),
-                   facts_text_or(walk->rule, "chain", name), family, table);
-    else
-        doctor_say(line, DOCTOR_FAIL,
-                   "this host's firewall drops heartbeats: chain %s of table %s %s has policy drop",
-                   name, family, table);
-    if (manager != NULL)
+    if (strstr(table, "firewalld") != NULL)
         doctor_remedy(
             line,
             "Run 'firewall-cmd --add-port=%u/udp && firewall-cmd --permanent --add-port=%u/udp'",
             port, port);
+    else if (is_iptables(chain))
+        doctor_remedy(line,
+                      "Run '%s -t %s -I %s -p udp --dport %u -j ACCEPT', and make it permanent "
+                      "(in /etc/iptables, or with 'ufw allow %u/udp')",
+                      family, table, name, port, port);
     else
         doctor_remedy(line,
                       "Run 'nft insert rule %s %s %s udp dport %u accept', and make it permanent "
@@ -237,43 +188,73 @@ static void say_dropped(const struct walk *walk, const json_t *chain, struct doc
                       family, table, name, port, port);
 }
 
-static void look_at_chain(struct walk *walk, const json_t *chain, struct doctor_line *line)
+/* A firewall that admits replies lets heartbeats pass once both nodes send to each other. */
+static void look_at_chain(struct firewall *firewall, const json_t *chain, struct doctor_line *line)
 {
-    enum verdict verdict;
+    const json_t *rule = NULL;
+    const enum ruleset_fate fate = follow(firewall, chain, "new", &rule);
+    const bool admits_replies =
+        follow(firewall, chain, "established", &(const json_t *){NULL}) != RULESET_DROPPED;
+    const unsigned port = firewall->doctor->conf.port;
+    char culprit[32] = "the policy";
 
-    if (!facts_is(chain, "type", "filter") || !facts_is(chain, "hook", walk->hook) ||
-        facts_is(chain, "family", "arp") || facts_is(chain, "family", "bridge"))
+    firewall->is_unsure = firewall->is_unsure || fate == RULESET_UNSURE;
+    if (fate != RULESET_DROPPED)
         return;
-    walk->rule = NULL;
-    verdict = run_chain(walk, chain, 0);
-    if (verdict == VERDICT_DROP || (verdict == VERDICT_NONE && facts_is(chain, "policy", "drop")))
-        say_dropped(walk, chain, line);
+    if (facts_number(rule, "handle") >= 0)
+        (void)snprintf(culprit, sizeof(culprit), "rule %d", (int)facts_number(rule, "handle"));
+    else if (rule != NULL)
+        (void)snprintf(culprit, sizeof(culprit), "a rule");
+    doctor_say(
+        line, admits_replies ? DOCTOR_WARN : DOCTOR_FAIL,
+        "this host's firewall drops heartbeats on UDP port %u%s: %s of chain %s in table %s %s",
+        port, admits_replies ? ", except replies" : "", culprit,
+        facts_text_or(rule, "chain", facts_text_or(chain, "name", "?")),
+        facts_text_or(chain, "family", "?"), facts_text_or(chain, "table", "?"));
+    advise_opening(chain, port, line);
+}
+
+static void conclude(const struct firewall *firewall, struct doctor_line *line)
+{
+    const unsigned port = firewall->doctor->conf.port;
+
+    if (firewall->unread != NULL && geteuid() != 0) {
+        doctor_say(line, DOCTOR_SKIP, "only root can read the firewall rules");
+        doctor_remedy(line, "Run 'sudo vipgossip doctor'");
+    } else if (firewall->unread != NULL) {
+        doctor_say(line, DOCTOR_SKIP,
+                   "cannot read the firewall rules: %s is missing here, or failed",
+                   firewall->unread);
+    } else if (firewall->is_unsure) {
+        doctor_say(line, DOCTOR_SKIP, "cannot tell whether the firewall rules allow UDP port %u",
+                   port);
+    } else {
+        doctor_say(line, DOCTOR_OK, "no firewall rule on this host drops UDP port %u", port);
+    }
+    if (line->result == DOCTOR_SKIP && line->remedy[0] == '\0')
+        doctor_remedy(line,
+                      "If nodes do not hear each other, check with 'nft list ruleset' and "
+                      "'iptables-save' on the host that UDP port %u is allowed",
+                      port);
 }
 
 void doctor_firewall(const struct doctor *doctor, struct doctor_line *line)
 {
-    static const char *const hooks[] = {"input", "output"};
-    json_t *rules = read_rules();
-    struct walk walk = {.ruleset = json_object_get(rules, "nftables"), .doctor = doctor};
-    const json_t *item;
-    size_t i;
+    struct firewall firewall = {
+        .doctor = doctor,
+        .own = doctor->conf.nodes[doctor->self >= 0 ? doctor->self : 0].addresses[0],
+        .rules = json_array()};
 
-    for (size_t hook = 0; hook < 2; hook++) {
-        walk.hook = hooks[hook];
-        json_array_foreach(walk.ruleset, i, item)
-        {
-            if (json_object_get(item, "chain") != NULL)
-                look_at_chain(&walk, json_object_get(item, "chain"), line);
-        }
+    if (firewall.own.family == 0) /* this node has no address yet */
+        firewall.own = doctor->conf.addresses[0];
+    firewall.family = firewall.own.family == AF_INET6 ? &ipv6 : &ipv4;
+    read_firewall(&firewall);
+    for (size_t i = 0; i < json_array_size(firewall.rules); i++) {
+        const json_t *chain = json_object_get(json_array_get(firewall.rules, i), "chain");
+
+        if (sees_heartbeats(&firewall, chain))
+            look_at_chain(&firewall, chain, line);
     }
-    if (rules == NULL && geteuid() != 0) {
-        doctor_say(line, DOCTOR_SKIP, "only root can read the firewall rules");
-        doctor_remedy(line, "Run 'sudo vipgossip doctor'");
-    } else if (rules == NULL) {
-        doctor_say(line, DOCTOR_OK, "no nftables rules found ('nft' is missing or lists none)");
-    } else {
-        doctor_say(line, DOCTOR_OK, "no firewall rule on this host drops UDP port %u",
-                   (unsigned)doctor->conf.port);
-    }
-    json_decref(rules);
+    conclude(&firewall, line);
+    json_decref(firewall.rules);
 }

@@ -43,6 +43,13 @@ void signs_pack_host(const struct facts *facts, struct pack *pack)
 
     pack_key_uint(pack, "port", facts->conf->port);
     pack_key_text(pack, "key_file", facts->conf->key_file);
+    if (facts->conf->file[0] != '\0') {
+        pack_key_text(pack, "config_file", facts->conf->file);
+        pack_key_int(pack, "config_mtime_ms", facts->conf->file_mtime_ms);
+    } else {
+        pack_key_nil(pack, "config_file");
+        pack_key_nil(pack, "config_mtime_ms");
+    }
     pack_key_bool(pack, "environment", (facts->deployment & IPC_FROM_ENVIRONMENT) != 0);
     pack_key_bool(pack, "container", (facts->deployment & IPC_IN_CONTAINER) != 0);
     pack_age(facts, "stranger_ms", evidence->stranger, pack);

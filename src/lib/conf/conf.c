@@ -56,15 +56,33 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 static int self_set(struct conf_draft *draft, const struct conf_place *place, const char *name);
 static int read_with(int (*read)(struct conf_draft *draft), struct conf_draft *draft,
                      const char *self_name, struct conf *ret);
 
+/* Lets `vipgossip status` name the file, and tell that it has changed since. */
+static void note_file(const char *path, struct conf *ret)
+{
+    char directory[CONF_PATH_MAX + 1] = "";
+    struct stat status;
+
+    if (stat(path, &status) < 0 || !S_ISREG(status.st_mode) ||
+        (path[0] != '/' && getcwd(directory, sizeof(directory)) == NULL))
+        return;
+    if (snprintf(ret->file, sizeof(ret->file), "%s%s%s", directory, path[0] != '/' ? "/" : "",
+                 path) > CONF_PATH_MAX)
+        ret->file[0] = '\0';
+    ret->file_mtime_ms = (int64_t)status.st_mtim.tv_sec * 1000 + status.st_mtim.tv_nsec / 1000000;
+}
+
 static int read_file(struct conf_draft *draft)
 {
     const struct conf_place place = {draft->file, 0, NULL, draft->error};
     struct conf_text text;
+    note_file(draft->file, &draft->conf);
     if (conf_text_read(&place, &text) < 0)
         return -1;
     const int result = conf_file_parse(draft, text.begin, text.length);

@@ -345,7 +345,7 @@ static bool counts_are_sound(const struct conf *conf)
 bool conf_is_sound(const struct conf *conf)
 {
     if (!IS_ENDED(conf->cluster) || !IS_ENDED(conf->key_file) || !IS_ENDED(conf->node_key_file) ||
-        !IS_ENDED(conf->control_socket) || !IS_ENDED(conf->state_dir) ||
+        !IS_ENDED(conf->control_socket) || !IS_ENDED(conf->state_dir) || !IS_ENDED(conf->file) ||
         !IS_ENDED(conf->self_name) || !counts_are_sound(conf) ||
         !words_are_sound(conf, &conf->hook) || !words_are_sound(conf, &conf->join) ||
         !words_are_sound(conf, &conf->heartbeat_interfaces))

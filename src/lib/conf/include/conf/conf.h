@@ -186,6 +186,8 @@ struct conf_check {
 };
 
 struct conf {
+    char file[CONF_PATH_MAX + 1]; /* absolute path of the regular file that was read, or empty */
+    int64_t file_mtime_ms;        /* of that file, from before it was read */
     char cluster[CONF_NAME_MAX + 1];
     char key_file[CONF_PATH_MAX + 1];
     char node_key_file[CONF_PATH_MAX + 1];  /* empty: derived from the cluster key */

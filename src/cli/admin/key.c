@@ -137,10 +137,11 @@ static int refuse_file(const char *path, int reason, FILE *err)
                       "none to print the key\n",
                       path);
     else if (reason == EEXIST)
-        (void)fprintf(err,
-                      "vipgossip: %s already exists; remove it first, or use 'vipgossip rotate' to "
-                      "replace the key of a running cluster\n",
-                      path);
+        (void)fprintf(
+            err,
+            "vipgossip: %s already exists; give a new file name, or use 'vipgossip rotate' to "
+            "replace the key of a running cluster\n",
+            path);
     else if (reason == ENOENT || reason == ENOTDIR)
         (void)fprintf(err, "vipgossip: cannot create %s: the directory does not exist\n", path);
     else

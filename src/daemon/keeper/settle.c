@@ -105,8 +105,8 @@ void settle_log_owners(struct keeper *keeper)
         (void)if_indextoname(address->foreign_ifindex, interface);
         (void)conf_address_text(&keeper->conf.addresses[address - keeper->addresses], false, text);
         log_warning("vip %s: %s is already on %s, but vipgossip did not add it (keepalived? a "
-                    "static address?); this node cannot hold the VIP until it is removed: ip "
-                    "address del %s dev %s",
-                    keeper->conf.vips[vip].name, text, interface, text, interface);
+                    "static address?); this node cannot hold the VIP. If the host needs that "
+                    "address, give the VIP an unused one; otherwise run 'vipgossip doctor'",
+                    keeper->conf.vips[vip].name, text, interface);
     }
 }

@@ -83,6 +83,8 @@ bool problems_find_role(const struct view *view, const struct snapshot_vip *vip)
 /* A node under whose name two daemons run, or NULL; it explains strange hosts and moves. */
 const struct snapshot_node *problems_find_doubled(const struct view *view);
 void problems_say_doubled(const struct view *view);
+/* The hook cannot move or look up the VIP's addresses. */
+void problems_find_cloud(const struct view *view, const struct snapshot_vip *vip);
 /* A VIP that moves again and again. */
 void problems_find_moves(const struct view *view, const struct snapshot_vip *vip);
 /* Nodes whose files are others than those of the rest. */

@@ -192,20 +192,6 @@ static void judge_service(const struct view *view, const struct snapshot_vip *vi
     }
 }
 
-/* In a cloud the holder gets no traffic until the hook has succeeded. */
-static void judge_move(const struct view *view, const struct snapshot_vip *vip)
-{
-    const char *error = vip->move_error;
-
-    if (error != NULL) {
-        problems_add(view, CRITICAL("move_failed"),
-                     "VIP %s is held by %s, but the hook has not moved its addresses there (%s)",
-                     vip->name, view->self, error);
-        problems_remedy(view,
-                        "correct the error that the hook reports; vipgossipd retries by itself");
-    }
-}
-
 /* A standby says so too: a router that pins the MAC address would not follow the VIP here. */
 static void judge_mac(const struct view *view, const struct snapshot_vip *vip)
 {
@@ -411,7 +397,7 @@ void problems_find_vip(const struct view *view, const struct snapshot_vip *vip)
     const char *answered_by = vip->answered_by;
     bool explained = problems_find_taken(view, vip);
 
-    judge_move(view, vip);
+    problems_find_cloud(view, vip);
     explained = judge_link(view, vip) || explained;
     explained = judge_held_on_link(view, vip) || explained;
     if (is_consequence(view, vip)) {

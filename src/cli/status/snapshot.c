@@ -147,6 +147,8 @@ static const struct field vip_fields[] = {
     FIELD(reason_code),
     FIELD(error),
     FIELD(move_error),
+    FIELD(lookup_error),
+    FIELD(assignment),
     FIELD(mac_error),
     WORD(mac_fault, mac_faults),
     FIELD(sees_majority),

@@ -27,7 +27,8 @@ function judge(vip) {
   if (vip.conflict && facts.problem_codes.some(code => CONFLICT_CODES.includes(code)))
     return is('bad', `${held}, but ${vip.conflict.node || 'another host'} uses it too`);
   if (unreached) return is('bad', `${held}, but unreachable`);
-  if (vip.move_error) return is('bad', `${held}, but the hook failed to move it`);
+  if (vip.move_error || vip.assignment === 'failed')
+    return is('bad', `${held}, but the hook failed to move it`);
   if (vip.holder === facts.node && (vip.service || {}).state === 'failed')
     return is('warn', `${held}, but its service failed`);
   if ((vip.routes || []).some(route => route.error))

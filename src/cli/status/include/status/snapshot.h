@@ -177,6 +177,8 @@ struct snapshot_vip {
     const char *reason_code;
     const char *error;
     const char *move_error;
+    const char *lookup_error;
+    const char *assignment;
     const char *mac_error;
     enum snapshot_mac_fault mac_fault;
     enum truth sees_majority;

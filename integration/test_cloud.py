@@ -119,6 +119,19 @@ def test_digitalocean_may_refuse_because_the_address_has_just_arrived(hook):
     assert hook.call()[0] == MOVED
 
 
+def test_digitalocean_has_moved_the_address_even_if_another_node_has_locked_it_since(hook):
+    cloud = hook.open(DigitalOcean, {V4: DEAD})
+    cloud.action_seconds = 0
+
+    def take_back(request):
+        if request.path.endswith("/actions/1"):
+            cloud.action_seconds = 60
+            cloud.start_action(V4, N2)
+
+    cloud.intercept = take_back
+    assert hook.call(HOOK_TIMEOUT_MS="3000")[0] == MOVED
+
+
 def test_digitalocean_need_not_show_the_action(hook):
     cloud = hook.open(DigitalOcean, {V4: DEAD})
     cloud.shows_actions = False
@@ -247,8 +260,8 @@ def test_the_hook_ends_by_itself_before_hook_timeout(hook):
 def in_cloud(make_cluster):
     """Makes a cluster whose daemons call the hook themselves."""
     with contextlib.ExitStack() as stack:
-        def make(kind, nodes):
-            cluster, cloud = make_cluster(nodes, vip=VIP), kind({V4: None})
+        def make(kind, nodes, **changes):
+            cluster, cloud = make_cluster(nodes, vip=VIP, **changes), kind({V4: None})
             stack.callback(cloud.close)
             for server, (name, node) in enumerate(cluster.nodes.items(), N1):
                 cloud.listen(cluster.net.hosts[name].ns, server)
@@ -307,9 +320,9 @@ def test_a_former_holder_does_not_take_the_address_back(in_cloud, late):
                        "the address is at n2")
 
 
-def serving_pair(in_cloud, kind):
+def serving_pair(in_cloud, kind, **changes):
     """Returns a cluster of two in which the provider delivers to n1, the holder."""
-    cluster, cloud = in_cloud(kind, 2)
+    cluster, cloud = in_cloud(kind, 2, **changes)
     cloud.action_seconds = 0
     cluster.start()
     cluster.wait_agreed("n1")
@@ -323,6 +336,20 @@ def test_the_holder_takes_the_address_back_from_a_standby_that_died_while_cut_of
     cluster.wait_until(lambda: any(one.server == N2 for one in cloud.actions), "n2 has taken it")
     cluster["n2"].kill()
     cluster.wait_until(lambda: cloud.owner(V4) == N1, "n1 has it back")
+
+
+@pytest.mark.long
+def test_a_move_by_hand_is_undone_and_an_api_that_is_down_is_only_a_warning(in_cloud):
+    cluster, cloud = serving_pair(in_cloud, Hetzner, interval="2s")
+    node = cluster["n1"]
+    cluster.quiet(45, lambda: cloud.owner(V4) == N1)
+    cloud.owners[V4] = DEAD
+    cluster.wait_until(lambda: cloud.owner(V4) == N1, "a routine lookup has found it", 45)
+    cluster.quiet(2, lambda: node.tool("status").returncode == 0)
+    cloud.intercept = lambda request: cloud.error(503, "unavailable", "maintenance")
+    cluster.wait_until(lambda: node.tool("status").returncode != 0, "status reports it", 70)
+    assert node.status()["problem_codes"] == ["lookup_failed"]
+    assert node.tool("status").returncode == 1
 
 
 def test_drain_waits_for_the_provider_and_fails_if_it_refuses(in_cloud):

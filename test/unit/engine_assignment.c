@@ -273,6 +273,7 @@ static void test_even_a_winner_backs_off_from_another_program(void **state)
 static void test_a_former_holder_knows_that_the_vip_needs_an_assignment(void **state)
 {
     const struct assignment never_held = {0};
+    const struct assignment in_cloud = {.subject.is_cloud = true};
     struct vip_view view = {.state = VIP_STANDBY, .holder = 1};
     struct holder holder = settled_holder(2, 0);
 
@@ -280,10 +281,12 @@ static void test_a_former_holder_knows_that_the_vip_needs_an_assignment(void **s
     assignment_update(&holder.assignment, web, false, holder.now);
     end_call(&holder, &done); /* the hook has noticed the release */
     assert_string_equal(assignment_word(&holder.assignment, &view), "unknown");
+    assert_null(assignment_word(&in_cloud, &view));
     view.verified = 1;
     assert_string_equal(assignment_word(&holder.assignment, &view), "done");
     view.assigned = ASSIGNED_PENDING;
     assert_string_equal(assignment_word(&holder.assignment, &view), "pending");
+    assert_string_equal(assignment_word(&in_cloud, &view), "pending");
     assert_null(assignment_word(&never_held, &view));
     view.assigned = ASSIGNED_NO;
     assert_string_equal(assignment_word(&never_held, &view), "failed");

@@ -74,6 +74,7 @@ struct move {
     int64_t owner;      /* id of the server that has the address, at PLACE_ELSEWHERE */
     int64_t taken_from; /* id of the server from which this call has unassigned it; 0: none */
     int64_t shown_ms;   /* the API has accepted the assignment, and should show it by then */
+    bool is_completed;  /* DigitalOcean: the last action has */
     bool is_located;    /* the last lookup has succeeded */
     bool was_elsewhere; /* at some lookup of this call */
     enum outcome outcome;

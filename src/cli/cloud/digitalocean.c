@@ -29,7 +29,9 @@ static enum outcome request(struct call *call, const char *path, const char *bod
         return outcome;
     if (ret->http.status == 429)
         http_throttle(call, rate_limit_s(&ret->http));
-    return http_reject(call, ret->http.status, facts_text_or(ret->json, "id", ""),
+    /* The id of a 422 says nothing, and status has little room for the message. */
+    return http_reject(call, ret->http.status,
+                       ret->http.status == 422 ? "" : facts_text_or(ret->json, "id", ""),
                        facts_text_or(ret->json, "message", ""));
 }
 
@@ -54,7 +56,8 @@ static enum outcome locate(struct call *call, struct move *move)
     outcome = request(call, path, NULL, &reply);
     ip = json_object_get(reply.json, move->family == AF_INET ? "reserved_ip" : "reserved_ipv6");
     rest_set_place(move, json_object_get(json_object_get(ip, "droplet"), "id"));
-    if (facts_is_true(ip, "locked"))
+    /* After this node's action the lock is another node's, which the daemon has to deal with. */
+    if (facts_is_true(ip, "locked") && !(move->is_completed && move->place == PLACE_HERE))
         move->place = PLACE_IN_TRANSIT;
     json_decref(reply.json);
     return outcome;
@@ -106,11 +109,12 @@ static enum outcome await(struct call *call, struct move *move)
         (void)snprintf(path, sizeof(path), "/actions/%" PRId64, move->action);
     outcome = request(call, path, NULL, &reply);
     action = json_object_get(reply.json, "action");
+    move->is_completed = facts_is(action, "status", "completed");
     if (reply.http.status == 404)
         outcome = OUTCOME_DONE; /* always, for a customer's own prefix; the next lookup decides */
     else if (facts_is(action, "status", "errored"))
         outcome = http_fail(call, OUTCOME_REFUSED, "action %" PRId64 " failed", move->action);
-    else if (outcome == OUTCOME_DONE && !facts_is(action, "status", "completed"))
+    else if (outcome == OUTCOME_DONE && !move->is_completed)
         outcome =
             http_fail(call, OUTCOME_AGAIN, "action %" PRId64 " is still running", move->action);
     json_decref(reply.json);

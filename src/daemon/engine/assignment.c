@@ -248,8 +248,10 @@ const char *assignment_lookup_error(const struct assignment *assignment)
 const char *assignment_word(const struct assignment *assignment, const struct vip_view *view)
 {
     const enum assigned said = view->state == VIP_HOLDING ? assignment->state : view->assigned;
+    const bool is_needed = assignment->hook_moves || said == ASSIGNED_NO ||
+                           (assignment->subject.is_cloud && said != ASSIGNED_UNKNOWN);
 
-    if (view->holder == NODE_NONE || (!assignment->hook_moves && said != ASSIGNED_NO)) {
+    if (view->holder == NODE_NONE || !is_needed) {
         return NULL;
     }
     /* An earlier release says nothing, but a ping that reaches it proves the move. */

@@ -36,6 +36,8 @@ static bool is_same(const struct plan_check *a, const struct plan_check *b)
 
 static bool wrap(struct plan *plan, struct plan_check *check, const char *line)
 {
+    if (strcmp(check->key, "interface") == 0)
+        check->interval_ms = TRACK_INTERVAL_MS; /* it now starts three processes */
     check->key = "exec";
     check->takes_any_status = false;
     check->is_insecure = false;
@@ -164,6 +166,7 @@ static void take_primary(struct collection *all, struct track track,
                          const struct statement *instance)
 {
     track.keyword = "track_interface";
+    track.is_primary = true;
     track.member = (struct member){.statement = instance,
                                    .text = plan_interface(all->plan, track.node, instance)};
     for (unsigned i = 0; i < all->plan->vip_count; i++) {

@@ -8,7 +8,6 @@
 #include <string.h>
 
 #define WEIGHT_MAX      254
-#define INTERVAL_MS     1000
 #define INTERVAL_MIN_MS 100
 #define INTERVAL_MAX_MS 3600000
 #define TIMEOUT_MIN_MS  10
@@ -107,7 +106,7 @@ static void read_timing(struct plan *plan, const struct statement *script, struc
     const char *seconds = value_text(script, "interval");
     struct value_variable variable;
 
-    ret->interval_ms = value_ms(plan->pool, seconds, INTERVAL_MS);
+    ret->interval_ms = value_ms(plan->pool, seconds, TRACK_INTERVAL_MS);
     ret->timeout_ms = value_ms(plan->pool, value_text(script, "timeout"), 0);
     if (ret->timeout_ms == 0)
         ret->timeout_ms = ret->interval_ms;
@@ -177,8 +176,8 @@ static void convert_process(struct plan *plan, const struct track *track, struct
     ret->key = "process";
     ret->values = name[0] != '\0' ? plan_list(plan, LIST(name), NULL) : NULL;
     ret->exec = exec_for(plan, ret->key, name);
-    ret->rise = 1 + (int)(value_ms(plan->pool, up, delay_ms) / INTERVAL_MS);
-    ret->fall = 1 + (int)(value_ms(plan->pool, down, delay_ms) / INTERVAL_MS);
+    ret->rise = 1 + (int)(value_ms(plan->pool, up, delay_ms) / TRACK_INTERVAL_MS);
+    ret->fall = 1 + (int)(value_ms(plan->pool, down, delay_ms) / TRACK_INTERVAL_MS);
 }
 
 static void convert_interface(struct plan *plan, const struct track *track, struct plan_check *ret)
@@ -186,6 +185,9 @@ static void convert_interface(struct plan *plan, const struct track *track, stru
     const char *name = value_plain(plan->pool, track->member.text);
 
     ret->key = "interface";
+    /* A node that loses the link of its heartbeats must know before it declares the others dead. */
+    if (track->is_primary)
+        ret->interval_ms = INTERVAL_MIN_MS;
     ret->values = value_is_interface(plan->pool, name) ? plan_list(plan, LIST(name), NULL) : NULL;
     ret->exec = exec_for(plan, ret->key, name);
 }
@@ -225,8 +227,11 @@ static void limit_timing(struct plan *plan, const struct track *track, struct pl
 
 bool track_convert(struct plan *plan, const struct track *track, struct plan_check *ret)
 {
-    *ret = (struct plan_check){
-        .key = "exec", .interval_ms = INTERVAL_MS, .timeout_ms = PATIENT_MS, .rise = 1, .fall = 1};
+    *ret = (struct plan_check){.key = "exec",
+                               .interval_ms = TRACK_INTERVAL_MS,
+                               .timeout_ms = PATIENT_MS,
+                               .rise = 1,
+                               .fall = 1};
     if (is_kind(track, "track_process"))
         convert_process(plan, track, ret);
     else if (is_kind(track, "track_file"))

@@ -6,6 +6,8 @@
 #include "member.h"
 #include "plan.h"
 
+#define TRACK_INTERVAL_MS 1000 /* keepalived's default for a script */
+
 struct track {
     const char *keyword; /* track_script, track_process, track_interface or track_file */
     struct member member;
@@ -14,6 +16,7 @@ struct track {
     unsigned node;
     int weight; /* as keepalived has it; 0: a failure is a fault */
     bool is_reverse;
+    bool is_primary; /* the interface that VRRP runs on */
 };
 
 /* Finds its definition and its weight. Returns false, after a note, if keepalived finds none. */

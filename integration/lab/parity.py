@@ -9,7 +9,7 @@ import tempfile
 import time
 from typing import Iterator
 
-from lab import cluster, daemon, network, paths, setups, watch
+from lab import cluster, daemon, frames, network, paths, setups, watch
 
 # All hosts share the file system, so a script tells its host by a sysctl of the namespace.
 # The shell reads only its first digit.
@@ -24,11 +24,35 @@ PATIENCE_SECONDS = 15
 Calls = dict[str, list[tuple[str, ...]]]
 
 
-def convert(*files: pathlib.Path) -> str:
-    done = subprocess.run([paths.TOOL, "import", *files], capture_output=True, text=True,
+def run_import(*files: pathlib.Path) -> subprocess.CompletedProcess[str]:
+    return subprocess.run([paths.TOOL, "import", *files], capture_output=True, text=True,
                           timeout=30, check=False)
-    assert done.returncode == 0, done.stderr
-    return done.stdout
+
+
+def run_import_on(host: network.Host, file: pathlib.Path) -> subprocess.CompletedProcess[str]:
+    """Imports the file as that host's /etc/keepalived/keepalived.conf."""
+    line = 'mount -t tmpfs none /etc/keepalived && cp "$1" /etc/keepalived/keepalived.conf && '
+    return subprocess.run(
+        host.ns.command("unshare", "--mount", "sh", "-c", line + '"$0" import', paths.TOOL, file),
+        capture_output=True, text=True, timeout=30, check=False)
+
+
+def add_second_switch(net: network.Network) -> None:
+    """Gives each host an eth2, in 10.66.0.0/16 and fd66::/64."""
+    net.switch.ip("link add br2 type bridge mcast_snooping 0 forward_delay 0", "link set br2 up")
+    for name, host in net.hosts.items():
+        number = host.v4.rpartition(".")[2]
+        net.switch.ip(f"link add {name}-eth2 type veth peer name eth2 netns {host.ns.name}",
+                      f"link set {name}-eth2 master br2 up")
+        host.ns.ip("link set eth2 up", f"addr add 10.66.0.{number}/16 dev eth2",
+                   f"addr add fd66::{number}/64 dev eth2 nodad")
+
+
+def places(net: network.Network, address: str) -> set[str]:
+    """Returns "HOST INTERFACE" for each interface that has the address."""
+    return {f"{name} {link['ifname']}" for name, host in net.hosts.items()
+            for link in host.ns.json("addr", "show")
+            if any(one.get("local") == address for one in link["addr_info"])}
 
 
 class Side:
@@ -38,12 +62,14 @@ class Side:
                  first_tag: int) -> None:
         self.setup = setup
         self.directory = directory
-        self.net = network.Network(len(setup.hosts), client=False)
+        self.net = network.Network(len(setup.hosts), client=setup.layout == "vmac")
         stack.callback(self.net.close)
         self.tags = {host: first_tag + i for i, host in enumerate(setup.hosts)}
         self.daemons: dict[str, daemon.Daemon] = {}
         self.seen = dict.fromkeys(setup.hosts, 0)
-        for name, host in self.net.hosts.items():
+        self.hosts = {name: self.net.hosts[name] for name in setup.hosts}
+        self.lay_out()
+        for name, host in self.hosts.items():
             host.ns.sysctl(net__ipv4__conf__lo__tag=self.tags[name])
             host.ns.ip("link add eth1 type veth peer name cable", "link set eth1 up",
                        "link set cable up")
@@ -51,10 +77,20 @@ class Side:
         stack.callback(self.watch.close)
         stack.callback(lambda: [one.close() for one in self.daemons.values()])
 
+    def lay_out(self) -> None:
+        if self.setup.layout in ("private", "unaddressed", "link-local"):
+            add_second_switch(self.net)
+        if self.setup.layout == "private":
+            self.net.rules += [f'iifname "{name}" meta l4proto udp drop' for name in self.hosts]
+            self.net.apply()
+        if self.setup.layout == "unaddressed":
+            for host in self.hosts.values():
+                host.ns.ip("addr flush dev eth0 scope global")
+
     def verify_scripts(self) -> None:
         """Two sides whose scripts never fail and never log would agree too."""
         argument = self.setup.arguments["script0"]
-        for name, host in self.net.hosts.items():
+        for name, host in self.hosts.items():
             for fails in (True, False):
                 self.apply(setups.Event(name, "script0"), fails)
                 command = host.ns.command(f"{self.directory}/check", "script0", argument)
@@ -77,6 +113,8 @@ class Side:
                 self.start(event.host)
         elif event.thing == "eth0":
             self.net.switch.ip(f"link set {event.host} {state}")
+        elif event.thing == "eth2":
+            self.net.switch.ip(f"link set {event.host}-eth2 {state}")
         elif event.thing == "eth1":
             self.net.hosts[event.host].ns.ip(f"link set cable {state}")
         else:
@@ -107,9 +145,30 @@ class Side:
                 calls.setdefault(f"{host} {label}", []).append(tuple(words))
         return calls
 
+    def sources(self) -> set[str]:
+        """Returns the address that each host with the virtual route sends from."""
+        return {f"{name} {host.ns.json('route', 'get', setups.ROUTED)[0].get('prefsrc')}"
+                for name, host in self.hosts.items()
+                if host.ns.json("route", "show", setups.ROUTED)}
+
+    def virtual_macs(self) -> set[str]:
+        """Returns the addresses for which a client learns a virtual MAC address, each with it."""
+        client = self.net.hosts[network.CLIENT].ns
+        self.net.flush_neighbours()
+        for address in self.setup.addresses:
+            frames.ping(client, address)
+        macs = {address: frames.cached_mac(client, address) for address in self.setup.addresses}
+        return {f"{address} {mac}" for address, mac in macs.items() if str(mac)[:8] == "00:00:5e"}
+
     def observe(self, starting: str) -> tuple[dict[str, set[str]], Calls]:
-        return ({address: self.watch.holders(address) for address in self.setup.addresses},
-                self.calls(starting))
+        seen = {address: self.watch.holders(address) for address in self.setup.addresses}
+        if self.setup.layout == "link-local":
+            seen = {address: places(self.net, address) for address in self.setup.addresses}
+        elif self.setup.layout == "source":
+            seen["sources"] = self.sources()
+        elif self.setup.layout == "vmac":
+            seen["virtual MACs"] = self.virtual_macs()
+        return seen, self.calls(starting)
 
     def end_step(self) -> None:
         self.seen = {host: len(self.lines(host)) for host in self.setup.hosts}
@@ -120,22 +179,31 @@ class Side:
 
 
 def install_keepalived(side: Side) -> None:
-    for name, host in side.net.hosts.items():
+    for name, host in side.hosts.items():
         one = side.daemons[name] = daemon.Keepalived(host, side.directory / f"keepalived-{name}")
         (one.directory / "keepalived.conf").write_text(side.setup.files[name])
 
 
-def install_vipgossip(side: Side) -> None:
+def convert(side: Side, host: str) -> subprocess.CompletedProcess[str]:
     files = {name: side.directory / f"{name}.conf" for name in side.setup.hosts}
-    key = cluster.keygen()
     for name, file in files.items():
         file.write_text(side.setup.files[name])
-    for name, host in side.net.hosts.items():
+    if not side.setup.is_per_host:
+        return run_import(*files.values())
+    if side.setup.layout:
+        return run_import_on(side.hosts[host], files[host])
+    return run_import(files[host])
+
+
+def install_vipgossip(side: Side) -> None:
+    key = cluster.keygen()
+    for name, host in side.hosts.items():
         one = side.daemons[name] = daemon.Vipgossip(host, side.directory / name)
-        text = convert(files[name]) if side.setup.is_per_host else convert(*files.values())
+        done = convert(side, name)
+        assert done.returncode == 0, done.stderr
         own = f'key_file = "{one.key}"\ncontrol_socket = "{one.socket}"\nstate_dir = "{one.state}"'
         one.write_key(key)
-        one.file.write_text(re.sub("^key_file = .*", own, text, flags=re.M))
+        one.file.write_text(re.sub("^key_file = .*", own, done.stdout, flags=re.M))
 
 
 @contextlib.contextmanager
@@ -164,6 +232,21 @@ def compare_step(old: Side, new: Side, starting: str, story: str) -> None:
     new.end_step()
 
 
+def verify_report(side: Side) -> None:
+    """A script that stops keepalived cannot be converted, and is never run here."""
+    (side.directory / "stop").write_text(f"#!/bin/sh\npidof nginx || {side.setup.stop}\n")
+    (side.directory / "stop").chmod(0o755)
+    done = convert(side, "n1")
+    assert done.returncode == 1 and "looks for keepalived" in done.stderr, done.stderr
+
+
+def verify_no_mismatch(side: Side) -> None:
+    """keepalived has no objection to hosts with different instances."""
+    for one in side.daemons.values():
+        assert isinstance(one, daemon.Vipgossip)
+        assert {node["config"] for node in one.status()["nodes"]} == {"same"}, one.tool("status")
+
+
 def compare(seed: int, event_count: int) -> None:
     """Asserts that after each event both have the same holders and made the same calls."""
     with contextlib.ExitStack() as stack:
@@ -172,14 +255,19 @@ def compare(seed: int, event_count: int) -> None:
         for name, argument in setup.arguments.items():
             (directory / f"{name}.argument").write_text(f"{argument}\n")
         old, new = Side(stack, setup, directory, 1), Side(stack, setup, directory, 5)
+        if setup.layout == "stops":
+            verify_report(new)
+            return
         old.verify_scripts()
         new.verify_scripts()
         install_keepalived(old)
         install_vipgossip(new)
         events = [setups.Event(host, "daemon") for host in setup.hosts]
         failed = set(events)
-        story = f"seed {seed}:"
-        for event in events + setup.events:
+        story = f"seed {seed} {setup.layout}:"
+        for step, event in enumerate(events + setup.events):
+            if step == len(events):
+                verify_no_mismatch(new)
             failed ^= {event}
             starts = event.thing == "daemon" and event not in failed
             for side in (old, new):

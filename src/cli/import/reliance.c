@@ -39,6 +39,7 @@ struct command {
     char assigns[WORD_BYTES]; /* the variable that it sets, or "" */
     bool has_program;         /* in this stage of the pipeline */
     bool is_message;          /* likewise */
+    unsigned depth;           /* of $() within a message */
     bool has_controller;
     bool has_keepalived;
 };
@@ -114,7 +115,7 @@ static void take_word(const struct search *search, struct command *command, cons
     const char *name = base_of(word);
     const bool is_program = !command->has_program && !value_is_in(PREFIXES, name);
 
-    if ((is_program && is_assigned) || strcmp(command->previous, "for") == 0) {
+    if ((is_program && is_assigned) || value_is_in("for read ", command->previous)) {
         (void)snprintf(command->assigns, sizeof(command->assigns), "%s", word);
     } else if (is_program && value_is_in(PRINTERS, name)) {
         command->is_message = true;
@@ -156,6 +157,14 @@ static size_t take_separator(struct search *search, struct command *command, con
     if (strncmp(at, "\\\n", 2) == 0 || strncmp(at, "$#", 2) == 0 || strncmp(at, "{#", 2) == 0 ||
         strncmp(at, ">&", 2) == 0 || strncmp(at, "&>", 2) == 0)
         return 2;
+    /* A message may contain a command. */
+    if (strncmp(at, "$(", 2) == 0 && command->is_message) {
+        command->has_program = command->is_message = false;
+        command->depth++;
+    } else if (*at == ')' && command->depth > 0) {
+        command->depth--;
+        command->is_message = true;
+    }
     if (*at == '#')
         return strcspn(at, "\n");
     if (strchr(";&\n", *at) != NULL || strncmp(at, "||", 2) == 0)

@@ -168,6 +168,20 @@ def test_a_vip_stays_with_a_master_of_lower_priority(make_hosts, more):
 
 
 @pytest.mark.long
+def test_a_backup_that_is_prepared_first_leaves_a_routed_vip_to_the_master(make_hosts):
+    cluster, hosts = make_hosts(*(instance(VIP, priority).replace("/16", "/32 dev lo")
+                                  for priority in (150, 100)))
+    prepare(hosts[1:])
+    cluster.quiet(2, lambda: cluster.holders() == {"n1"})
+    go_back(hosts[1:])
+    assert not (hosts[1].root / "var/lib/vipgossip/drained").exists()
+    prepare(hosts[::-1])
+    finish(cluster, hosts[::-1], {VIP: "n1"})
+    hosts[0].shell("systemctl stop vipgossipd")
+    cluster.wait_holder("n2")
+
+
+@pytest.mark.long
 @pytest.mark.parametrize("order", (1, -1))
 def test_the_way_back_works_with_a_connection_open(make_hosts, order):
     cluster, hosts = make_hosts(instance(VIP, 150), instance(VIP, 100))

@@ -273,6 +273,160 @@ class Pair(unittest.TestCase):
         self.assertEqual(re.findall(r"(?:priority|weight) = (\S+)", said), ["51", "52", "-50"])
 
 
+def instance(addresses, interface="eth0", number=51, inside=""):
+    return (f"vrrp_instance v{number}{interface} {{\ninterface {interface}\n"
+            f"virtual_router_id {number}\nvirtual_ipaddress {{\n{addresses}\n}}\n{inside}\n}}\n")
+
+
+def vips_of(said):
+    """The name of each VIP, with its interface and its MAC address."""
+    return {name: " ".join(re.findall(r'^    (?:interface|mac) = "(.*)"', body, re.M))
+            for name, body in re.findall(r'^vip "(.*?)" \{$(.*?)^\}', said, re.M | re.S)}
+
+
+class Layouts(unittest.TestCase):
+    """One import per host, of a file that was copied from there."""
+
+    def setUp(self):
+        directory = tempfile.TemporaryDirectory()
+        self.addCleanup(directory.cleanup)
+        self.directory = pathlib.Path(directory.name)
+
+    def convert(self, code, *texts):
+        names = [f"10.1.0.{i + 1}.conf" for i in range(len(texts))]
+        for name, text in zip(names, texts):
+            (self.directory / name).write_text(text)
+        done = run(*names, cwd=self.directory)
+        said = (done.stdout + done.stderr).decode()
+        self.assertEqual(done.returncode, code, said)
+        self.assertIsNone(refusal(done.stdout))
+        return said
+
+    def check(self, code, command):
+        return self.convert(code, f'vrrp_script c {{\nscript "{command}"\nuser nobody\n}}\n'
+                            + instance("10.1.0.9", inside="track_script { c }"))
+
+    def script(self, code, text):
+        (self.directory / "check").write_text(f"#!/bin/sh\n{text}\n")
+        return self.check(code, f"{self.directory}/check")
+
+    def test_multicast_on_another_interface_names_that_interface(self):
+        for device in ("eth0", "lo"):
+            text = instance(f"10.1.0.9 dev {device}", "eth1")
+            self.assertIn('heartbeat_interface = {"eth1"}', self.convert(0, text))
+            self.assertIn('heartbeat_interface = {"eth1", "ens4"}',
+                          self.convert(0, text, text.replace("e eth1", "e ens4")))
+
+    def test_a_file_that_1_0_0_converted_well_gets_no_new_key_and_no_other_name(self):
+        for text in (instance("10.1.0.9"), instance("10.1.0.9\n10.2.0.9 dev eth1"),
+                     instance("10.1.0.9 dev eth0", "eth1", inside="unicast_peer { 10.9.0.2 }")):
+            said = self.convert(0, text)
+            self.assertNotIn("heartbeat_interface", said)
+            self.assertIn('cluster = "keepalived"', said)
+            self.assertEqual(vips_of(said)["10.1.0.9"], "eth0")
+
+    def test_what_lo_cannot_do_is_a_difference(self):
+        self.assertIn("the whole network", self.convert(1, instance("10.1.0.9/29 dev lo")))
+        self.assertIn("Set join", self.convert(1, instance("10.1.0.9", "lo")))
+
+    def test_a_script_that_relies_on_keepalived_is_reported_with_its_line(self):
+        for text in ("systemctl stop keepalived", "/usr/bin/systemctl kill keepalived.service",
+                     "pidof nginx || sudo service keepalived stop", "/etc/init.d/keepalived stop",
+                     "/etc/rc.d/init.d/keepalived restart", "rc-service keepalived stop",
+                     "killall keepalived", "pkill -9 keepalive", "kill $(pidof keepalived)",
+                     "kill -15 `cat /var/run/keepalived.pid`", "kill $PPID", "stop keepalived",
+                     "ps -ef | grep [k]eepalived | awk '{print $2}' | xargs kill -9",
+                     "if [ $# = 0 ]; then echo down && systemctl disable --now keepalived; fi",
+                     'UNIT="keepalived"; systemctl stop "${UNIT}"', "$CTL stop keepalived",
+                     "read P </run/keepalived.pid; kill $P",
+                     "P=$(cat /run/keepalived.pid); kill $P", "stop_service keepalived",
+                     "for s in nginx keepalived; do service $s stop; done",
+                     "subprocess.call(['systemctl', 'stop', 'keepalived'])",
+                     'os.system("killall keepalived")', "docker stop lb-keepalived",
+                     'echo "stopped: $(systemctl stop keepalived)"',
+                     "supervisorctl stop keepalived", "systemctl is-active keepalived"):
+            with self.subTest(text):
+                self.assertIn("/check:2 stops, starts or looks for keepalived",
+                              self.script(1, text))
+
+    def test_a_script_that_only_mentions_keepalived_is_not(self):
+        for text in ("# systemctl stop keepalived", "exit 1 # killall keepalived",
+                     'echo "kill keepalived" >>/var/log/keepalived.log', "cd /etc/keepalived",
+                     "logger -t keepalived 'service down'; systemctl restart nginx",
+                     "ps ax | grep nginx | grep -v keepalived", "curl --no-keepalive localhost",
+                     "systemctl status nginx | mail -s 'keepalived alert' root",
+                     'TEXT="keepalived service stop"; systemctl start nginx; echo $TEXT',
+                     "kill -0 $(cat /etc/keepalived/nginx.pid)"):
+            with self.subTest(text):
+                self.script(0, text)
+
+    def test_it_is_found_inline_behind_an_interpreter_and_in_a_second_script(self):
+        (self.directory / "stop.sh").write_text("true\n\nkillall \\\n keepalived\n")
+        for command in ("/bin/sh -c 'pidof nginx || service keepalived stop'",
+                        "killall -0 keepalived", f"bash {self.directory}/stop.sh",
+                        "/etc/keepalived/stop.sh"):
+            self.assertIn("exit with status 1 instead", self.check(1, command))
+        self.assertIn("stop.sh:4 stops", self.script(1, '. "$(dirname "$0")/stop.sh"'))
+        self.assertIn("'vipgossip drain'", self.convert(
+            1, instance("10.1.0.9", inside='notify_fault "systemctl stop keepalived" nobody')))
+
+    def test_what_is_defined_below_its_user_is_ignored(self):
+        for track, section in (("track_script", 'vrrp_script c {\nscript "pidof a"\n}\n'),
+                               ("track_process", "vrrp_track_process c {\nprocess a\n}\n"),
+                               ("track_file", "track_file c {\nfile /run/c\nweight 0\n}\n")):
+            user = instance("10.1.0.9", inside=f"{track} {{ c }}")
+            group = f"vrrp_sync_group g {{\ngroup {{ v51eth0 }}\n{track} {{ c }}\n}}\n"
+            self.assertIn('check "c"', self.convert(0, section + user))
+            for text in (user + section, group + section + instance("10.1.0.9")):
+                said = self.convert(0, text)
+                self.assertNotIn('check "c"', said)
+                self.assertIn("comes later in the file", said)
+
+    def test_script_user_counts_only_for_the_scripts_below_it(self):
+        user = "global_defs {\nscript_user nobody\n}\n"
+        text = instance("10.1.0.9", inside="notify_master /opt/up")
+        self.convert(0, user + text)
+        self.assertIn('user = "root"', self.convert(1, text + user))
+
+    def test_use_vmac_on_an_address_gives_that_address_the_mac(self):
+        said = self.convert(0, instance("10.1.0.8\n10.1.0.9 use_vmac\n10.2.0.9 dev eth1 use_vmac",
+                                        inside="virtual_ipaddress_excluded { fd00::9 use_vmac }"))
+        self.assertEqual(vips_of(said), {
+            "10.1.0.8": "eth0", "10.1.0.9": "eth0 00:00:5e:00:01:33",
+            "10.2.0.9": "eth1 00:00:5e:00:01:33", "fd00::9": "eth0 00:00:5e:00:02:33"})
+        self.assertEqual(said.count('group = "10.1.0.8"'), 4)
+        self.assertIn("use_vmac differs", self.convert(1, instance("10.1.0.8\n10.1.0.9"),
+                                                       instance("10.1.0.8\n10.1.0.9 use_vmac")))
+
+    def test_a_link_local_address_is_a_vip_on_each_interface_in_any_order(self):
+        lan, guests = instance("fe80::1/64", "eth0", 5), instance("fe80::1/64", "eth1", 6)
+        for text in (lan + guests, guests + lan):
+            self.assertEqual(vips_of(self.convert(0, text)),
+                             {"fe80::1": "eth0", "fe80::1-6": "eth1"})
+        self.assertEqual(vips_of(self.convert(0, instance("fe80::1 dev eth1\nfe80::1"))),
+                         {"fe80::1": "eth0", "fe80::1-eth1": "eth1"})
+        self.assertEqual(vips_of(self.convert(0, lan + guests, guests + lan)),
+                         {"v5eth0": "eth0", "v6eth1": "eth1"})
+        self.assertIn("on two interfaces", self.convert(1, instance("fd00::1 dev eth1\nfd00::1")))
+
+    def route(self, code, routes, inside=""):
+        return self.convert(code, instance("10.1.0.9/24",
+                                           inside=f"virtual_routes {{\n{routes}\n}}\n{inside}"))
+
+    def test_the_vip_is_the_source_of_a_route_only_where_the_host_has_no_address(self):
+        near, far = "10.8.0.0/16 via 10.1.0.254", "10.7.0.0/16 via 10.9.0.254"
+        outside = "unicast_src_ip 10.9.0.1\nunicast_peer { 10.9.0.2 }"
+        self.assertNotIn("source =", self.route(0, near, "unicast_peer { 10.1.0.2 }"))
+        self.assertNotIn("source =", self.route(0, "10.8.0.0/16 dev eth0"))
+        self.assertIn('source = "true"', self.route(0, near, outside))
+        said = self.route(0, f"{near}\n{far}", outside)
+        self.assertNotIn("source =", said)
+        self.assertIn(f'{{"{near} src 10.1.0.9", "{far}"}}', said)
+        said = self.route(1, near)
+        self.assertNotIn("source =", said)
+        self.assertIn("run 'vipgossip import' on each host", said)
+
+
 class Manual(unittest.TestCase):
     def test_has_every_keyword_that_import_knows(self):
         source = (ROOT / "src/cli/import/keyword.c").read_text(encoding="utf-8")

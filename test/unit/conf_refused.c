@@ -323,6 +323,21 @@ static void test_contradictions_between_sections_are_refused(void **state)
         {GOOD "vip \"w\" {\n address = \"192.168.4.3/24\"\n}\n",
          "f.conf:6: address: 192.168.4.3 is listed twice; an address may appear only once, in one "
          "VIP"},
+        {GOOD "vip \"w\" { address = fe80::1 interface = a }\n"
+              "vip \"x\" { address = fe80::1 interface = b }\n"
+              "vip \"y\" { address = fe80::1 interface = a }\n",
+         "f.conf:7: address: fe80::1 is listed twice; an address may appear only once on each "
+         "interface"},
+        {GOOD "vip \"w\" { address = fd00::9 interface = a }\n"
+              "vip \"x\" { address = fd00::9 interface = b }\n",
+         "f.conf:6: address: fd00::9 is listed twice; an address may appear only once, in one VIP"},
+        {GOOD "heartbeat_interface = eth1\n",
+         "f.conf:5: heartbeat_interface: a closed cluster uses the addresses of its nodes; remove "
+         "this key, and give each node its address on that interface"},
+        {GOOD "heartbeat_interface = lo\n",
+         "f.conf:5: heartbeat_interface: lo reaches no other node; name the interface that does"},
+        {GOOD "heartbeat_interface = {a, b, c, d, e}\n",
+         "f.conf:5: heartbeat_interface: too many entries at \"e\"; the limit is 4"},
         {GOOD "vip \"w\" { address = \"192.168.4.2\" }\n",
          "f.conf:5: address: 192.168.4.2 is an address of node \"b\"; a VIP must not be a host's "
          "own address"},

@@ -117,7 +117,8 @@ class Generator:
         address = f"{self.network}.{100 + number}/16"
         return {"private": [f"{address} dev eth0"], "unaddressed": [f"{address} dev eth0"],
                 "loopback": [f"10.99.0.{100 + number}/32 dev lo"], "link-local": ["fe80::1/64"],
-                "vmac": [address, f"10.77.0.{110 + number}/32 use_vmac"]}.get(self.layout, [address])
+                "vmac": [address, f"10.77.0.{110 + number}/32 use_vmac"],
+                }.get(self.layout, [address])
 
     def vrrp_interface(self, number: int) -> str:
         is_apart = self.layout in ("private", "unaddressed")

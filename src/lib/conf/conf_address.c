@@ -65,6 +65,12 @@ bool conf_has_vip_address(const struct conf *conf, const struct conf_address *ad
     return false;
 }
 
+bool conf_address_is_link_local_v6(const struct conf_address *address)
+{
+    return address->family == AF_INET6 && address->bytes[0] == 0xfe &&
+           (address->bytes[1] & 0xc0) == 0x80;
+}
+
 const struct conf_vip *conf_find_vip(const struct conf *conf, const struct conf_address *address,
                                      const char *interface)
 {
@@ -91,7 +97,9 @@ bool conf_address_is_ambiguous(const struct conf *conf, const struct conf_addres
 
 const char *conf_vip_zone(const struct conf *conf, const struct conf_vip *vip)
 {
-    return conf_address_is_ambiguous(conf, &conf->addresses[vip->address_first]) ? vip->interface : "";
+    const struct conf_address *first = &conf->addresses[vip->address_first];
+
+    return conf_address_is_ambiguous(conf, first) ? vip->interface : "";
 }
 
 bool conf_vip_has_family(const struct conf *conf, const struct conf_vip *vip, uint8_t family)

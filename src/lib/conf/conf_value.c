@@ -176,12 +176,6 @@ int conf_value_vip_address(const struct conf_place *place, const char *text,
     return 0;
 }
 
-bool conf_address_is_link_local_v6(const struct conf_address *address)
-{
-    return address->family == AF_INET6 && address->bytes[0] == 0xfe &&
-           (address->bytes[1] & 0xc0) == 0x80;
-}
-
 /*
  * The number at the beginning of `text` and how many digits it has; 0 digits if there is none or it
  * begins with a 0 that is not all of it (people may take such a number as octal).

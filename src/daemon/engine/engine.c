@@ -35,6 +35,7 @@
  *   refusals      the part of it that says who cannot join
  *   redundancy    the part of it that says which nodes and standbys are lacking
  *   signs         the part of it that explains silence and unrest
+ *   overlap       which VIPs a peer has in common with this node
  *   events        the last changes, for `vipgossip events`
  *   cause         why a VIP moved, in the same words on every node
  *   evidence      what explains silence and unrest

@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from lab import client, earlier, paths, routed
+from lab import client, earlier, paths, roots, routed
 from lab.routed import VIP, VIP6
 
 # Far below the router's hold time, and generous for a busy machine.
@@ -16,7 +16,10 @@ OUTAGE_MS = 3000
 
 pytestmark = pytest.mark.skipif(shutil.which("bird") is None, reason="bird2 is not installed")
 needs_frr = pytest.mark.skipif(not (routed.FRR / "bgpd").exists(), reason="frr is not installed")
-speakers = pytest.mark.parametrize("speaker", ["bird", pytest.param("frr", marks=needs_frr)])
+needs_root = pytest.mark.skipif(roots.missing() is not None, reason=f"{roots.missing()}")
+speakers = pytest.mark.parametrize("speaker", [
+    "bird", pytest.param("frr", marks=needs_frr),
+    *(pytest.param(name, marks=needs_root) for name in routed.NEWER)])
 
 
 def start(make_cluster, speaker="bird", nodes=2, old=(), **changes):
@@ -67,6 +70,10 @@ def test_the_metric_lasts_for_a_tenure_and_its_routes_leave_nothing(make_cluster
         return {(route["dst"], route.get("prefsrc"), route["metric"]) for family in ("-4", "-6")
                 for route in ns.json(family, "route", "show", "table", "all", "proto", "118")}
 
+    def kernel_routes():
+        """The kernel's own route to an IPv6 address on lo would outlive the address."""
+        return ns.json("-6", "route", "show", "table", "main", "root", "fd09::/64")
+
     def wait_metric(metric, *addresses):
         def is_shown():
             on_lo = {(one["local"], one["metric"])
@@ -74,6 +81,9 @@ def test_the_metric_lasts_for_a_tenure_and_its_routes_leave_nothing(make_cluster
             return (on_lo == {(address, metric) for address in addresses}
                     and routes() == {(address, address, metric) for address in addresses})
         cluster.wait_until(is_shown, f"{addresses} and their routes have the metric {metric}")
+        cluster.wait_until(lambda: not kernel_routes(), "table main has no route to the VIP", 1)
+        assert not any(one.get("noprefixroute")
+                       for one in ns.json("addr", "show", "lo")[0]["addr_info"])
 
     cluster.start()
     wait_metric(16777214, VIP, VIP6)
@@ -85,10 +95,11 @@ def test_the_metric_lasts_for_a_tenure_and_its_routes_leave_nothing(make_cluster
     wait_metric(16777214, "10.9.9.10", "fd09::10")
     cluster.wait_until((node.state / "epoch").exists, "the epoch is stored")
     node.kill()
+    assert not kernel_routes()
     cluster.start()
     wait_metric(16777213, "10.9.9.10", "fd09::10")
     assert node.stop() == 0
-    assert routes() == set()
+    assert routes() == set() and not kernel_routes()
 
 
 @pytest.mark.long
@@ -113,6 +124,19 @@ def test_each_new_holder_wins_in_both_directions(make_cluster, speaker, vip):
 
 @pytest.mark.long
 @speakers
+def test_renewals_cause_no_updates_and_a_former_holder_reaches_the_vip(make_cluster, speaker):
+    cluster, net = start(make_cluster, speaker)
+    cluster.wait_until(lambda: net.meds() == net.meds(VIP6) == {"n1": 16777214}, "the MED is set")
+    updates = net.updates()
+    # FRR repeats each of the two routes once, when it applies its route maps 5 s after its start.
+    cluster.quiet(6, lambda: 0 < net.updates() <= updates + 2)
+    move(net, lambda: cluster["n1"].tool("drain"), "n2")
+    for address in (VIP, VIP6):
+        assert "gateway" in cluster.net.hosts["n1"].ns.json("route", "get", address)[0]
+
+
+@pytest.mark.long
+@speakers
 def test_the_metric_survives_a_restart_of_all_nodes(make_cluster, speaker):
     """n2 comes back alone, while the router still has the route of n1."""
     cluster, net = start(make_cluster, speaker)
@@ -128,7 +152,8 @@ def test_the_metric_survives_a_restart_of_all_nodes(make_cluster, speaker):
 @pytest.mark.long
 @speakers
 def test_the_routes_of_a_killed_daemon_are_withdrawn(make_cluster, speaker):
-    cluster, net = start(make_cluster, speaker, nodes=1)
+    """Without a kernel_lease, a node that nobody can replace would keep its address for 30 s."""
+    cluster, net = start(make_cluster, speaker, nodes=1, vip={"web": {"kernel_lease": "2s"}})
     cluster["n1"].kill()
     cluster.wait_until(lambda: not net.meds() and not net.meds(VIP6), "the router has no route")
 
@@ -185,6 +210,8 @@ def test_doctor_has_no_warning_about_the_network(make_cluster, name):
 @speakers
 @pytest.mark.parametrize("old", ["n1", "n2"])
 def test_a_cluster_with_the_earlier_release_moves_the_vip_both_ways(make_cluster, speaker, old):
+    if speaker == "frr10":
+        pytest.skip("FRR 10 ignores the addresses of releases up to 1.0.0")
     cluster, net = start(make_cluster, speaker, old=[old])
     if old == "n1":
         wait_verified(cluster, ["n2"])

@@ -13,11 +13,14 @@ import shutil
 import subprocess
 import tempfile
 
-from lab import cluster, netns, network, paths
+from lab import chroot, cluster, netns, network, paths, roots
 
 VIP, VIP6 = "10.9.9.9", "fd09::9"
 CLIENT_SUBNET = 9
 FRR = pathlib.Path("/usr/lib/frr")
+# The routing daemons of Debian 13, with their language on the page. "bird" and "frr" are this
+# machine's.
+NEWER = {"bird3": "bird", "frr10": "frr"}
 
 ROUTER = """router id 10.1.9.1;
 protocol device { }
@@ -37,14 +40,19 @@ def from_page(language: str, subnet: int) -> str:
 
 
 class Routed:
-    """Rewires a cluster that has not started: its switch becomes the router. `speaker` is "bird"
-    or "frr"."""
+    """Rewires a cluster that has not started: its switch becomes the router. `speaker` is "bird",
+    "frr" or one of NEWER."""
 
     def __init__(self, lab: cluster.Cluster, speaker: str) -> None:
         self.lab, self.router = lab, lab.net.switch
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="vg-bgp-"))
         self.processes: list[subprocess.Popen[bytes]] = []
+        self.newer: chroot.Chroot | None = None
         lab.closers.append(self.close)
+        if speaker in NEWER:
+            self.newer = chroot.Chroot(roots.release("trixie", "speakers"))
+            self.newer.share(self.directory)
+        language = NEWER.get(speaker, speaker)
         self.router.sysctl(net__ipv4__ip_forward=1, net__ipv6__conf__all__forwarding=1)
         self.rewire(network.CLIENT, CLIENT_SUBNET)
         sessions = ""
@@ -53,8 +61,8 @@ class Routed:
             lab.config["node"][name]["address"] = [host.v4, host.v6]
             sessions += SESSION.format(address=host.v4, family="ipv4")
             sessions += SESSION.format(address=host.v6, family="ipv6")
-            start = self.start_bird if speaker == "bird" else self.start_frr
-            start(host.ns, name, from_page(speaker, subnet))
+            start = self.start_bird if language == "bird" else self.start_frr
+            start(host.ns, name, from_page(language, subnet))
         self.start_bird(self.router, "router", ROUTER + sessions)
         lab.config["vip"]["web"].update(address=[VIP, VIP6], interface="lo")
         for node in lab.nodes.values():
@@ -74,6 +82,8 @@ class Routed:
         return host
 
     def spawn(self, ns: netns.Netns, *command: str) -> None:
+        if self.newer is not None and ns is not self.router:
+            command = tuple(self.newer.command(*command))
         self.processes.append(subprocess.Popen(ns.command(*command), stdin=subprocess.DEVNULL))
 
     def start_bird(self, ns: netns.Netns, name: str, text: str) -> None:
@@ -85,7 +95,7 @@ class Routed:
         home = self.directory / name
         home.mkdir()
         self.directory.chmod(0o755)
-        shutil.chown(home, "frr")
+        home.chmod(0o777)  # the user frr has another ID in Debian 13's root
         for program, configuration in (("zebra", ""), ("bgpd", text)):
             (home / f"{program}.conf").write_text(configuration)
             self.spawn(ns, str(FRR / program), "-f", f"{home}/{program}.conf", "-P", "0",
@@ -98,6 +108,8 @@ class Routed:
             process.terminate()
         for process in self.processes:
             process.wait(20)
+        if self.newer is not None:
+            self.newer.close()
         shutil.rmtree(self.directory)
 
     def birdc(self, *words: str) -> str:
@@ -113,6 +125,11 @@ class Routed:
             subnet = re.findall(r"BGP.next_hop: (?:10\.1\.|fd01:)(\d)", route)[0]
             found[f"n{subnet}"] = int((re.findall(r"BGP.med: (\d+)", route) or [0])[0])
         return found
+
+    def updates(self) -> int:
+        """How many announcements and withdrawals the router has received."""
+        return sum(map(int, re.findall(r"Import (?:updates|withdraws): +(\d+)",
+                                       self.birdc("show", "protocols", "all"))))
 
     def is_routed_to(self, name: str) -> bool:
         return all([route.get("dev") for route in self.router.json(family, "route", "show", vip)]

@@ -62,6 +62,7 @@ bool kernel_address_parse(struct nlmsghdr *message, struct kernel_address *ret)
                       : header.ifa_flags;
     if (attributes[KERNEL_IFA_PROTO] != NULL && nla_len(attributes[KERNEL_IFA_PROTO]) >= 1)
         found.mark = nla_get_u8(attributes[KERNEL_IFA_PROTO]);
+    found.metric = netlink_get_u32(attributes[IFA_RT_PRIORITY]);
     found.valid_s = read_lifetime(attributes[IFA_CACHEINFO]);
     if (attributes[IFA_LABEL] != NULL) {
         char label[IFNAMSIZ];
@@ -241,8 +242,9 @@ bool kernel_neighbour_parse(struct nlmsghdr *message, struct kernel_neighbour *r
 bool kernel_address_looks_ours(const struct kernel_address *address)
 {
     const uint8_t alone = address->address.family == AF_INET ? 32 : 128;
+    const bool is_routed = address->ifindex == KERNEL_LOOPBACK && address->metric != 0;
 
-    if (!(address->flags & IFA_F_NOPREFIXROUTE))
+    if (!(address->flags & IFA_F_NOPREFIXROUTE) && !is_routed)
         return false;
     if (!(address->flags & IFA_F_DEPRECATED)) /* `source` */
         return address->address.prefix == alone && address->scope == RT_SCOPE_UNIVERSE;

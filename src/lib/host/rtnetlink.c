@@ -13,6 +13,8 @@
 
 /* Room for one item: header, ifaddrmsg and five attributes take 100 bytes with IPv6. */
 #define ITEM_BYTES 128
+/* Room for the removal of an item's prefix route, which takes 64 bytes. */
+#define ROUTE_BYTES 64
 
 static void put_address(struct nl_msg *request, int type, const struct conf_address *address)
 {
@@ -28,6 +30,31 @@ static void put_number(struct nl_msg *request, int type, uint32_t value)
 }
 
 /* --- addresses --- */
+
+/* FRR 10 ignores an address with IFA_F_NOPREFIXROUTE, so that of a routed VIP goes without. */
+static bool is_announced(const struct rtnetlink_item *item)
+{
+    return item->verb != RTNETLINK_REMOVE && item->ifindex == KERNEL_LOOPBACK &&
+           item->metric != 0 && item->prefix == (item->address->family == AF_INET ? 32 : 128);
+}
+
+/*
+ * Without that flag the kernel adds a route for an IPv6 /128, also at each renewal. On lo that
+ * route rejects packets and outlives its address, which would cut a former holder off from the VIP.
+ */
+static struct nl_msg *prefix_route_removal(const struct rtnetlink_item *item)
+{
+    const struct rtmsg header = {.rtm_family = AF_INET6,
+                                 .rtm_dst_len = item->prefix,
+                                 .rtm_table = RT_TABLE_MAIN,
+                                 .rtm_protocol = RTPROT_KERNEL};
+    struct nl_msg *request = netlink_request(RTM_DELROUTE, 0, &header, sizeof(header));
+
+    put_address(request, RTA_DST, item->address);
+    put_number(request, RTA_OIF, item->ifindex);
+    put_number(request, RTA_PRIORITY, item->metric);
+    return request;
+}
 
 struct nl_msg *rtnetlink_address_request(const struct rtnetlink_item *item)
 {
@@ -50,7 +77,8 @@ struct nl_msg *rtnetlink_address_request(const struct rtnetlink_item *item)
     put_address(request, IFA_ADDRESS, item->address);
     if (item->verb == RTNETLINK_REMOVE)
         return request;
-    netlink_put_u32(request, IFA_FLAGS, IFA_F_NOPREFIXROUTE | (ipv4 ? 0U : IFA_F_NODAD));
+    netlink_put_u32(request, IFA_FLAGS,
+                    (is_announced(item) ? 0U : IFA_F_NOPREFIXROUTE) | (ipv4 ? 0U : IFA_F_NODAD));
     if (item->metric != 0)
         netlink_put_u32(request, IFA_RT_PRIORITY, item->metric);
     netlink_put(request, IFA_CACHEINFO, &info, sizeof(info));
@@ -66,14 +94,20 @@ static bool is_gone(int error)
 int rtnetlink_change_addresses(struct netlink *netlink, struct rtnetlink_item *items, size_t count,
                                uint64_t before_ns)
 {
-    _Alignas(struct nlmsghdr) char bytes[RTNETLINK_BATCH_IPV4 * ITEM_BYTES];
+    _Alignas(struct nlmsghdr) char bytes[RTNETLINK_BATCH_IPV4 * (ITEM_BYTES + ROUTE_BYTES)];
     struct netlink_batch batch = {.bytes = bytes, .size = sizeof(bytes)};
-    int errors[RTNETLINK_BATCH_IPV4] = {0};
+    int errors[2 * RTNETLINK_BATCH_IPV4] = {0}; /* those of the items come first */
     int refusal = count > RTNETLINK_BATCH_IPV4 ? -EMSGSIZE : 0;
     int first = 0;
 
     for (size_t i = 0; i < count && refusal == 0; i++) {
         netlink_batch_add(&batch, rtnetlink_address_request(&items[i]));
+        refusal = batch.error;
+    }
+    /* In the same system call, so that no kill can leave such a route behind. */
+    for (size_t i = 0; i < count && refusal == 0; i++) {
+        if (items[i].address->family == AF_INET6 && is_announced(&items[i]))
+            netlink_batch_add(&batch, prefix_route_removal(&items[i]));
         refusal = batch.error;
     }
     if (refusal == 0 && clock_now_ns() >= before_ns)

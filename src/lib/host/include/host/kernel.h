@@ -33,6 +33,7 @@ struct kernel_address {
     uint8_t scope; /* RT_SCOPE_... */
     uint8_t mark;  /* IFA_PROTO; 0 if there is none */
     uint32_t flags;
+    uint32_t metric;  /* 0: none */
     uint32_t valid_s; /* UINT32_MAX: for ever */
     bool is_parked;   /* on such a device */
 };
@@ -104,8 +105,8 @@ bool kernel_forwarding_parse(struct nlmsghdr *message);
  */
 bool kernel_address_is_ours(const struct kernel_address *address, bool kernel_has_mark);
 
-/* Does it look like one of vipgossip, which brings no route: no source address (deprecated, and
- * IPv4 with scope host or prefix 32), or one that is alone in its prefix? */
+/* Does it look like one of vipgossip? That has `noprefixroute`, or a metric on lo. It is no source
+ * address (deprecated, and IPv4 with scope host or prefix 32), or is alone in its prefix. */
 bool kernel_address_looks_ours(const struct kernel_address *address);
 
 bool kernel_name_is_parking(const char *name);

@@ -32,7 +32,7 @@ struct rtnetlink_item {
     int error;        /* the kernel's reply: 0 or -errno */
 };
 
-/* Builds the request of one item. */
+/* Builds the request of one item. An IPv6 address with a metric needs the function below. */
 struct nl_msg *rtnetlink_address_request(const struct rtnetlink_item *item);
 
 /*

@@ -125,7 +125,8 @@ def test_each_new_holder_wins_in_both_directions(make_cluster, speaker, vip):
 @pytest.mark.long
 @speakers
 def test_renewals_cause_no_updates_and_a_former_holder_reaches_the_vip(make_cluster, speaker):
-    cluster, net = start(make_cluster, speaker)
+    # With a short interval, a stall of the machine would remove the address and add it again.
+    cluster, net = start(make_cluster, speaker, interval="1s")
     cluster.wait_until(lambda: net.meds() == net.meds(VIP6) == {"n1": 16777214}, "the MED is set")
     updates = net.updates()
     # FRR repeats each of the two routes once, when it applies its route maps 5 s after its start.

@@ -255,21 +255,6 @@ static void test_only_what_vipgossip_added_is_ours(void **state)
          {.address = {.family = AF_INET6}, .flags = IFA_F_DEPRECATED, .valid_s = 2},
          false,
          false},
-        {"routed, and a source",
-         {.address = {.family = AF_INET, .prefix = 32},
-          .ifindex = KERNEL_LOOPBACK,
-          .metric = 16777214,
-          .valid_s = 2},
-         false,
-         true},
-        {"on the loopback interface without a metric",
-         {.address = {.family = AF_INET, .prefix = 32}, .ifindex = KERNEL_LOOPBACK, .valid_s = 2},
-         false,
-         false},
-        {"from DHCP, with a metric",
-         {.address = {.family = AF_INET, .prefix = 32}, .ifindex = 2, .metric = 100, .valid_s = 2},
-         false,
-         false},
         {"keepalived's",
          {.address = {.family = AF_INET}, .valid_s = UINT32_MAX, .flags = IFA_F_PERMANENT},
          false,
@@ -283,6 +268,19 @@ static void test_only_what_vipgossip_added_is_ours(void **state)
         if (kernel_address_is_ours(&cases[i].address, false) != cases[i].without_marks)
             fail_msg("%s, on an old kernel", cases[i].name);
     }
+}
+
+static void test_a_routed_address_is_known_by_its_metric(void **state)
+{
+    struct kernel_address address = {
+        .address = {.family = AF_INET, .prefix = 32}, .ifindex = KERNEL_LOOPBACK, .valid_s = 2};
+
+    (void)state;
+    assert_false(kernel_address_looks_ours(&address));
+    address.metric = 16777214;
+    assert_true(kernel_address_looks_ours(&address));
+    address.ifindex = 2; /* as from DHCP */
+    assert_false(kernel_address_looks_ours(&address));
 }
 
 static void test_what_is_served_is_on_the_loopback_interface_for_a_while(void **state)
@@ -324,6 +322,7 @@ int main(void)
         cmocka_unit_test(test_a_port_of_a_switch_is_one_and_a_member_of_a_vrf_is_none),
         cmocka_unit_test(test_a_link_without_a_name_and_a_bridge_port_are_nothing),
         cmocka_unit_test(test_only_what_vipgossip_added_is_ours),
+        cmocka_unit_test(test_a_routed_address_is_known_by_its_metric),
         cmocka_unit_test(test_what_is_served_is_on_the_loopback_interface_for_a_while),
         cmocka_unit_test(test_kernels_from_5_18_on_keep_our_mark),
     };

@@ -77,6 +77,31 @@ def test_each_way_out_of_service_and_back(following):
         cluster.wait_holder("n1")
 
 
+@pytest.mark.parametrize("has_events", [True, False])
+def test_the_health_of_a_podman_container_counts(following, has_events):
+    cluster, engine = following(**(NEVER if has_events else OFTEN))
+    engine.is_podman = True
+    container = engine.run("proxy", health="unhealthy")
+    turn = container.turn if has_events else lambda health: setattr(container, "health", health)
+    cluster.start()
+    wait_status(cluster, "n1", 2, "a container of proxy is unhealthy")
+    cluster.wait_until(lambda: engine.streams, "the events are followed")
+    for health in ("unhealthy", "starting"):
+        turn("healthy")
+        cluster.wait_holder("n1")
+        turn(health)
+        cluster.wait_holder(None)
+        wait_status(cluster, "n1", 2, f"a container of proxy is {health}")
+
+
+def test_podman_4_leaves_a_disabled_health_check_starting(following):
+    cluster, engine = following(**NEVER)
+    engine.is_podman = True
+    engine.run("proxy", health="starting", Healthcheck={"Test": ["NONE"]})
+    cluster.start()
+    wait_status(cluster, "n1", 0, "a container of proxy is running")
+
+
 def test_a_reload_signal_another_service_and_one_task_of_two_change_nothing(following):
     cluster, engine = following(**NEVER)
     one, two, other = engine.task("proxy"), engine.task("proxy"), engine.task("proxy2")

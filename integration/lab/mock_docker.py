@@ -33,10 +33,13 @@ class Container:
         self.health: Optional[str] = None
         self.config: dict[str, Any] = {}
 
+    def event(self, action: str, **attributes: str) -> dict[str, Any]:
+        return {"Type": "container", "Action": action, "Actor": {
+            "ID": self.id, "Attributes": {**self.labels, "name": self.name, **attributes}}}
+
     def change(self, state: str, action: str, **attributes: str) -> None:
         self.state = state
-        self.engine.emit({"Type": "container", "Action": action, "Actor": {
-            "ID": self.id, "Attributes": {**self.labels, "name": self.name, **attributes}}})
+        self.engine.emit(self.event(action, **attributes))
 
     def start(self) -> None:
         self.change("running", "start")
@@ -56,7 +59,10 @@ class Container:
 
     def turn(self, health: str) -> None:
         self.health = health
-        self.change(self.state, f"health_status: {health}")
+        if self.engine.is_podman:
+            self.engine.emit({**self.event("health_status"), "HealthStatus": health})
+        else:
+            self.change(self.state, f"health_status: {health}")
 
     def matches(self, filters: dict[str, list[str]]) -> bool:
         """Every label has to match, and one of the regular expressions for the name."""
@@ -65,9 +71,14 @@ class Container:
             re.search(pattern, f"/{self.name}") for pattern in filters.get("name", [""]))
 
     def listed(self) -> dict[str, Any]:
-        more = " (Paused)" if self.state == "paused" else HEALTH[self.health]
+        more = " (Paused)" if self.state == "paused" else \
+            HEALTH[None if self.engine.is_podman else self.health]
         return {"Id": self.id, "Names": [f"/{self.name}"], "Labels": self.labels,
                 "State": self.state, "Status": f"Up 2 minutes{more}"}
+
+    def details(self) -> dict[str, Any]:
+        return {"Config": self.config,
+                "State": {"Health": {"Status": self.health}} if self.health else {}}
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -104,7 +115,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         engine = self.server
         engine.requests[path] += 1
         engine.awake.wait()
-        details = {f"/containers/{one.id}/json": one.config for one in engine.containers}
+        details = {f"/containers/{one.id}/json": one for one in engine.containers}
         if path in engine.overrides:
             self.reply(*engine.overrides[path])
         elif path == "/_ping":
@@ -119,13 +130,14 @@ class Handler(http.server.BaseHTTPRequestHandler):
             time.sleep(engine.list_seconds)
             self.reply(200, json.dumps(chosen).encode())
         elif path in details:
-            self.reply(200, json.dumps({"Config": details[path]}).encode())
+            self.reply(200, json.dumps(details[path].details()).encode())
         else:
             self.reply(404, b'{"message":"page not found"}')
 
 
 class Engine(socketserver.ThreadingUnixStreamServer):
-    """Listens at `path` until close(). It hangs while `awake` is cleared."""
+    """Listens at `path` until close(). It hangs while `awake` is cleared. With `is_podman` it
+    tells the health as Podman 4 and 5 do: not in the list, and in another field of the event."""
 
     daemon_threads = True
 
@@ -139,6 +151,7 @@ class Engine(socketserver.ThreadingUnixStreamServer):
         self.overrides: dict[str, tuple[int, bytes]] = {}
         self.listed: set[str] = set()  # the names that any list had
         self.list_seconds = 0.0
+        self.is_podman = False
         self.awake = threading.Event()
         self.awake.set()
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()

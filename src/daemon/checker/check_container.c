@@ -7,7 +7,7 @@
  * the service are listed only after an event, now and then, and at every run while there is no
  * stream. A listing outlasts a run that times out, and the next run uses it, so an engine that is
  * merely slow still gets to answer. While the stream vouches for the last list, no run waits for
- * the periodic one.
+ * the periodic one. Under Podman a run also inspects the containers that have a health check.
  */
 #include "containers.h"
 #include "docker.h"
@@ -26,10 +26,11 @@
 #define LIST_PATIENCE_NS (10 * NS_PER_S) /* after which a later run asks anew */
 #define LIST_MAX         (32 * 1024 * 1024)
 
-/* {"type":["container"],"event":["start",...]}. Health checks would add three events per run. */
+/* {"type":["container"],"event":["start",...]}. Health checks would add three events per run.
+ * Podman 4.3 filters "die" by the name "died". */
 #define EVENT_FILTERS                                                                      \
     "%7B%22type%22:%5B%22container%22%5D,%22event%22:%5B%22start%22,%22kill%22,%22die%22," \
-    "%22pause%22,%22unpause%22,%22rename%22,%22health_status%22%5D%7D"
+    "%22died%22,%22pause%22,%22unpause%22,%22rename%22,%22health_status%22%5D%7D"
 
 struct query {
     struct task *task;
@@ -145,7 +146,7 @@ static bool has_failed(struct task *task, const struct fetch_answer *answer, con
     return answer->error != NULL || answer->status != 200;
 }
 
-/* Each container has its own stop signal, which the list does not tell. */
+/* The list tells neither a container's stop signal nor, under Podman, its health. */
 static void inspect_next(struct task *task)
 {
     struct watch *watch = task->state;
@@ -190,6 +191,7 @@ static void use_list(struct task *task)
     struct watch *watch = task->state;
     char path[CONTAINERS_PATH_SIZE];
 
+    containers_expire_health(&watch->containers);
     if (watch->containers.count > 0 || watch->is_stale ||
         (watch->similar_ns != 0 && uv_hrtime() - watch->similar_ns < LIST_EVERY_NS)) {
         inspect_next(task);

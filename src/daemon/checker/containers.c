@@ -71,29 +71,40 @@ static struct container *find(struct containers *containers, const char *id)
     return NULL;
 }
 
+/* Returns CONTAINER_RUNNING for no health. Podman says "reset" after a pause. */
+static enum container_state named_health(const char *status)
+{
+    if (strcmp(status, "healthy") == 0)
+        return CONTAINER_HEALTHY;
+    if (strcmp(status, "unhealthy") == 0)
+        return CONTAINER_UNHEALTHY;
+    if (strcmp(status, "starting") == 0 || strcmp(status, "reset") == 0)
+        return CONTAINER_STARTING;
+    return CONTAINER_RUNNING;
+}
+
 /* Older engines tell the health only in the text for people: "Up 2 hours (healthy)". */
 static enum container_state listed_state(const json_t *item)
 {
     const char *status = text_at(item, "Status");
-    const json_t *health = json_object_get(item, "Health");
 
     if (text_is(item, "State", "paused"))
         return CONTAINER_PAUSED;
     if (!text_is(item, "State", "running"))
         return CONTAINER_STOPPING;
-    if (text_is(health, "Status", "unhealthy") || strstr(status, "(unhealthy)") != NULL)
+    if (strstr(status, "(unhealthy)") != NULL)
         return CONTAINER_UNHEALTHY;
-    if (text_is(health, "Status", "starting") || strstr(status, "(health: starting)") != NULL)
+    if (strstr(status, "(health: starting)") != NULL)
         return CONTAINER_STARTING;
-    if (text_is(health, "Status", "healthy") || strstr(status, "(healthy)") != NULL)
+    if (strstr(status, "(healthy)") != NULL)
         return CONTAINER_HEALTHY;
-    return CONTAINER_RUNNING;
+    return named_health(text_at(json_object_get(item, "Health"), "Status"));
 }
 
 static struct container listed(struct containers *before, const json_t *item, uint64_t now_ns)
 {
     const struct container *known = find(before, text_at(item, "Id"));
-    struct container ret = {.stop_timeout_ns = STOP_TIMEOUT_NS};
+    struct container ret = {.health = CONTAINER_RUNNING, .stop_timeout_ns = STOP_TIMEOUT_NS};
 
     if (known != NULL) {
         ret = *known;
@@ -103,6 +114,8 @@ static struct container listed(struct containers *before, const json_t *item, ui
             ret.serves_at_ns = now_ns + SETTLE_NS;
     }
     ret.state = now_ns < ret.stops_until_ns ? CONTAINER_STOPPING : listed_state(item);
+    if (ret.state == CONTAINER_RUNNING)
+        ret.is_inspected = false; /* it may have a health check all the same */
     return ret;
 }
 
@@ -193,6 +206,8 @@ static void apply(struct container *container, const json_t *event, uint64_t now
         state = CONTAINER_PAUSED;
     } else if (strcmp(action, "health_status: unhealthy") == 0) {
         state = CONTAINER_UNHEALTHY;
+    } else if (text_is(event, "HealthStatus", "unhealthy")) { /* Podman */
+        container->health = CONTAINER_UNHEALTHY;
     }
     container->state = state > container->state ? state : container->state;
 }
@@ -219,6 +234,30 @@ struct container *containers_uninspected(struct containers *containers)
         if (!containers->all[i].is_inspected && containers->all[i].state != CONTAINER_STOPPING)
             return &containers->all[i];
     return NULL;
+}
+
+void containers_expire_health(struct containers *containers)
+{
+    if (containers_uninspected(containers) != NULL)
+        return; /* or a slow engine would never get to the last ones */
+    for (unsigned i = 0; i < containers->count; i++) {
+        struct container *container = &containers->all[i];
+
+        if (container->state == CONTAINER_RUNNING && container->health != CONTAINER_RUNNING)
+            container->is_inspected = false;
+    }
+}
+
+/* Podman 4 calls a container whose health check is disabled "starting" for ever. */
+static enum container_state detailed_health(const json_t *details)
+{
+    const json_t *check = json_object_get(json_object_get(details, "Config"), "Healthcheck");
+    const char *kind = json_string_value(json_array_get(json_object_get(check, "Test"), 0));
+    const json_t *health = json_object_get(json_object_get(details, "State"), "Health");
+
+    if (kind != NULL && strcmp(kind, "NONE") == 0)
+        return CONTAINER_RUNNING;
+    return named_health(text_at(health, "Status"));
 }
 
 /* Reads "SIGQUIT", "quit", "3" or "SIGRTMIN+3". Returns 0 for anything else. */
@@ -249,7 +288,10 @@ void containers_take_details(struct container *container, const char *json, size
     const json_int_t seconds = json_integer_value(timeout);
 
     container->is_inspected = true;
-    container->stop_signal = signal_number(text_at(config, "StopSignal"));
+    if (config != NULL || json_object_get(details, "State") != NULL) {
+        container->stop_signal = signal_number(text_at(config, "StopSignal"));
+        container->health = detailed_health(details);
+    }
     if (json_is_integer(timeout)) /* a negative one is for ever */
         container->stop_timeout_ns =
             (uint64_t)(seconds < 0 || seconds > STOP_TIMEOUT_MAX_S ? STOP_TIMEOUT_MAX_S : seconds) *
@@ -270,7 +312,8 @@ struct containers_verdict containers_judge(const struct containers *containers, 
 
     for (unsigned i = 0; i < containers->count; i++) {
         const struct container *container = &containers->all[i];
-        enum container_state state = container->state;
+        enum container_state state =
+            container->state == CONTAINER_RUNNING ? container->health : container->state;
 
         if (state == CONTAINER_RUNNING && now_ns < container->serves_at_ns) {
             state = CONTAINER_STARTING;

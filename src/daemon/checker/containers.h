@@ -27,7 +27,8 @@ enum container_state {
 
 struct container {
     char id[CONTAINER_ID_SIZE];
-    enum container_state state;
+    enum container_state state;  /* by the list and the events */
+    enum container_state health; /* by the details, for a list without it; or CONTAINER_RUNNING */
     bool is_inspected;
     int stop_signal;          /* 0: only SIGTERM and SIGKILL stop it */
     uint64_t stop_timeout_ns; /* from the stop signal to SIGKILL */
@@ -78,7 +79,12 @@ bool containers_take_event(struct containers *containers, const struct container
 /* Returns the first container whose details are missing, or NULL. */
 struct container *containers_uninspected(struct containers *containers);
 
-/* Takes the answer to /containers/ID/json; what it does not say keeps Docker's default. */
+/* Makes those containers uninspected whose health only their details tell. Podman's list has no
+ * health, and its events may lag by one health check or be turned off. */
+void containers_expire_health(struct containers *containers);
+
+/* Takes the answer to /containers/ID/json. An answer without details changes nothing else than
+ * `is_inspected`. */
 void containers_take_details(struct container *container, const char *json, size_t length);
 
 struct containers_verdict {

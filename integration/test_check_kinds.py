@@ -166,6 +166,20 @@ def test_http_status_is_judged(make_cluster, serve):
     assert {path for path, _ in server.asked} == {"/health"}  # no redirect was followed
 
 
+def test_grace_covers_no_response_for_a_while_but_never_a_bad_one(make_cluster, serve):
+    cluster, server = web(make_cluster, serve, {"/health": (200, {}, b"")}, grace="1500ms")
+    wait_check(cluster, "n1", True)
+    server.answers["/health"] = (503, {}, b"")
+    assert wait_check(cluster, "n1", False) == "status 503, expected 200 to 399"
+    server.answers["/health"] = (200, {"Connection": "close"}, b"")
+    wait_check(cluster, "n1", True)
+    server.close()
+    cluster.wait_until(lambda: "within the grace period" in check_of(cluster["n1"])["detail"],
+                       "the grace period has begun")
+    assert check_of(cluster["n1"])["ok"]
+    wait_check(cluster, "n1", False)
+
+
 def test_http_text_and_headers(make_cluster, serve):
     cluster, server = web(make_cluster, serve, {"/health": (204, {}, b"")}, status="200",
                           contains="ready", header=["Host: web.example", "X-Probe: 1"])

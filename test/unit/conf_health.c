@@ -144,8 +144,9 @@ static void test_what_is_wrong_with_a_check_is_said(void **state)
         {"tcp = \"a:1\" timeout = \"2m\"", "timeout: 2m is out of range; expected 10ms to 1m"},
         {"tcp = \"a:1\" shell = true",
          "shell: unknown key in section check; valid keys: docker, container, docker_socket, http, "
-         "unix_socket, status, contains, header, ca_file, cert_file, cert_key_file, insecure, dns, "
-         "server, tcp, exec, user, process, interface, gateway, interval, timeout, rise, "
+         "unix_socket, status, contains, header, grace, ca_file, cert_file, cert_key_file, "
+         "insecure, dns, server, tcp, exec, user, process, interface, gateway, interval, timeout, "
+         "rise, "
          "rise_at_start, fall, weight, role, vip"},
         {"container = \"a/b\"", "container: \"a/b\" is not a service or container name; expected "
                                 "letters, digits and _.-, such as proxy_traefik"},
@@ -154,6 +155,8 @@ static void test_what_is_wrong_with_a_check_is_said(void **state)
                                          "address such as 127.0.0.1, 127.0.0.1:5335 or [::1]:53"},
         {"tcp = \"a:1\" server = \"::1\"",
          "check: \"c\" has server, which applies only to dns checks"},
+        {"tcp = \"a:1\" grace = 5s", "check: \"c\" has grace, which applies only to http checks"},
+        {"http = \"http://a\" grace = 11m", "grace: 11m is out of range; expected 0ms to 10m"},
         {"docker = \"/a\" docker_socket = \"/a\"",
          "check: \"c\" has docker_socket, which applies only to container checks"},
         {"http = \"http://a\" ca_file = \"/a\"",

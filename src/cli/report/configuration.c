@@ -47,12 +47,12 @@ static const char url_keys[] = "docker docker_socket http tcp ";
 static const char program_keys[] = "exec hook process ";
 static const char harmless_keys[] =
     "address allow_two_servers announce_refresh ca_file cert_file cert_key_file cluster container "
-    "control_socket dns fail_open fall forget_after gateway group heartbeat_interface hook_timeout "
-    "insecure interface interval join keep_connections kernel_lease key_file lease log_level mac "
-    "min_nodes "
-    "mode node_key_file nodes port preempt preempt_delay preempt_equal priority public_key "
-    "realtime rise rise_at_start role route server service service_stop_timeout source state_dir "
-    "status tickle timeout unix_socket user vip weight witness ";
+    "control_socket dns fail_open fall forget_after gateway grace group heartbeat_interface "
+    "hook_timeout insecure interface interval join keep_connections kernel_lease key_file lease "
+    "log_level mac min_nodes mode node_key_file nodes port preempt preempt_delay preempt_equal "
+    "priority public_key realtime rise rise_at_start role route server service "
+    "service_stop_timeout source state_dir status tickle timeout unix_socket user vip weight "
+    "witness ";
 
 /* Bytes of what the daemon takes for a blank, too; 0: it is none. */
 static size_t blank_length(const char *text)

@@ -1,17 +1,27 @@
 // SPDX-License-Identifier: MIT
-/* http: an answer comes, its status is in a range, and a text is in it. */
+/* http: an answer comes, its status is in a range, and a text is in it. For `grace` after a good
+ * answer, a server that restarts need not answer at all. */
 #include "fetch.h"
 #include "task.h"
 
+#include "common/span.h"
 #include "text/secret.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <string.h>
 #include <unistd.h>
 
-#define PATH_SHOWN 50 /* leaves room for the key and the reason */
+#define PATH_SHOWN   50 /* leaves room for the key and the reason */
+#define GRACE_DETAIL "no response for %" PRIu64 " ms, within the grace period"
 
-static void judge(struct task *task, const struct fetch_answer *answer)
+static bool has_grace(const struct task *task, uint64_t at_ns)
+{
+    return task->good_ns != 0 && at_ns - task->good_ns < task->check->grace_ns;
+}
+
+/* Ends the run unless the answer is a good one. */
+static bool report_failure(struct task *task, const struct fetch_answer *answer)
 {
     const struct conf_check *check = task->check;
     const char *text = conf_word(task->conf, &check->contains, 0);
@@ -29,12 +39,24 @@ static void judge(struct task *task, const struct fetch_answer *answer)
                   answer->status, secret_is_in(text) ? SECRET_SHOWN : text,
                   answer->cut ? "first MiB of the response" : "response");
     else
-        task_done(task, IPC_OUTCOME_OK, "status %ld", answer->status);
+        return false;
+    return true;
 }
 
 static void on_done(void *arg, const struct fetch_answer *answer)
 {
-    judge(arg, answer);
+    struct task *task = arg;
+    const uint64_t now_ns = uv_hrtime();
+    const bool is_silent = answer->error != NULL && answer->status == 0;
+
+    if (is_silent && has_grace(task, now_ns)) {
+        task_done(task, IPC_OUTCOME_OK, GRACE_DETAIL, (now_ns - task->good_ns) / NS_PER_MS);
+    } else if (report_failure(task, answer)) {
+        task->good_ns = 0;
+    } else {
+        task->good_ns = now_ns;
+        task_done(task, IPC_OUTCOME_OK, "status %ld", answer->status);
+    }
 }
 
 static const char *word_or_null(const struct task *task, const struct conf_words *words)
@@ -72,11 +94,14 @@ static void start(struct task *task)
         .done = on_done,
         .arg = task,
     };
+    const uint64_t late_ns = task->started_ns + check->timeout_ns;
 
     if (lacks_file(task, "ca_file", plan.tls.ca_file) ||
         lacks_file(task, "cert_file", plan.tls.cert_file) ||
         lacks_file(task, "cert_key_file", plan.tls.key_file))
         return;
+    if (has_grace(task, late_ns))
+        task_expect(task, IPC_OUTCOME_OK, GRACE_DETAIL, (late_ns - task->good_ns) / NS_PER_MS);
     task->run = fetch_start(task->fetcher, &plan);
     if (task->run == NULL)
         task_done(task, IPC_OUTCOME_FAILED, "out of memory");

@@ -67,6 +67,7 @@ struct task {
     uint64_t started_ns; /* uv_hrtime() */
     void *run;           /* of the kind, while it runs */
     void *state;         /* of the kind, from one run to the next */
+    uint64_t good_ns;    /* http: when the last answer came, if it was good; or 0 */
     unsigned lingering;  /* exec: see struct spawn_plan */
     struct {
         uint16_t outcome;            /* enum ipc_outcome */

@@ -16,6 +16,7 @@
 
 static const struct conf_range interval_range = {100 * NS_PER_MS, 60 * NS_PER_M};
 static const struct conf_range timeout_range = {10 * NS_PER_MS, 1 * NS_PER_M};
+static const struct conf_range grace_range = {0, 10 * NS_PER_M};
 static const struct conf_range count_range = {1, 100};
 static const struct conf_range status_range = {100, 599};
 
@@ -23,7 +24,7 @@ static conf_setter set_docker, set_container, set_docker_socket, set_dns, set_se
     set_cert_file, set_cert_key_file, set_insecure, set_http, set_unix_socket, set_status,
     set_contains, set_header, set_tcp, set_exec, set_process, set_interface, set_gateway,
     set_interval, set_timeout, set_rise, set_fall, set_weight, set_role, set_user,
-    set_rise_at_start, set_vip;
+    set_rise_at_start, set_vip, set_grace;
 
 const struct conf_keyword conf_keywords_check[] = {
     {"docker", false, set_docker},       /* Docker's socket: the engine is up, its swarm active */
@@ -34,6 +35,7 @@ const struct conf_keyword conf_keywords_check[] = {
     {"status", false, set_status},               /* ... and answered with one of these */
     {"contains", false, set_contains},           /* ... and with this text in it */
     {"header", true, set_header},                /* ... when asked with these */
+    {"grace", false, set_grace},                 /* ... or not at all, for this long */
     {"ca_file", false, set_ca_file},             /* ... by a server that this CA has signed */
     {"cert_file", false, set_cert_file},         /* ... to a client with this certificate */
     {"cert_key_file", false, set_cert_key_file}, /* ... and key */
@@ -423,6 +425,12 @@ static int set_interval(struct conf_target *target, const struct conf_place *pla
 static int set_timeout(struct conf_target *target, const struct conf_place *place, const char *text)
 {
     return conf_value_duration(place, text, timeout_range, &check_of(target)->timeout_ns);
+}
+
+static int set_grace(struct conf_target *target, const struct conf_place *place, const char *text)
+{
+    target->key_of_kind[CONF_CHECK_HTTP] = place->key;
+    return conf_value_duration(place, text, grace_range, &check_of(target)->grace_ns);
 }
 
 static int set_rise(struct conf_target *target, const struct conf_place *place, const char *text)

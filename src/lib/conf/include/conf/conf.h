@@ -171,6 +171,7 @@ struct conf_check {
     uint32_t vips;              /* bit per VIP that it is for; 0: for all */
     uint64_t interval_ns;       /* between two starts of it */
     uint64_t timeout_ns;        /* after which it has failed */
+    uint64_t grace_ns;          /* http: how long after a good answer none is needed; 0: never */
     struct conf_words target;   /* what the key of its kind says */
     struct conf_words user;     /* exec: whom vipgossip-scripts runs it as */
     struct conf_words socket;   /* http: instead of host and port; container: Docker's */

@@ -1,12 +1,15 @@
 # SPDX-License-Identifier: MIT
 """The pages in docs/howto, with the real programs. Run by `scripts/test --long howto`, as is
 test_howto_traefik.py."""
+import contextlib
 import glob
 import json
 import os
+import pathlib
 import shutil
 import signal
 import subprocess
+import time
 
 import psycopg2
 import pytest
@@ -50,25 +53,25 @@ class Site:
         self.cluster.closers.append(lambda: (print(program.log_text()[-1500:]), program.close()))
         return program.start()
 
-    def start(self):
+    def start(self, more=""):
         """vipgossipd with the page's file, in which only the paths are the test's."""
         for name, node in self.cluster.nodes.items():
             node.write_config({})
             with node.file.open("a") as file:
                 file.write(self.block("# /etc/vipgossip/vipgossip.conf")
-                           .replace('"/etc/vipgossip/', f'"{node.directory}/'))
+                           .replace('"/etc/vipgossip/', f'"{node.directory}/') + more)
             node.start("-n", name)
 
     def wait(self, predicate, what):
         return self.cluster.wait_until(predicate, what, PATIENCE)
 
-    def wait_status(self, code):
+    def wait_status(self, code, *names):
         def all_say_so():
-            views = [node.status() for node in self.cluster.nodes.values()]
+            views = [self.cluster[name].status() for name in names or NODES]
             return all(view and len(view["nodes"]) == 2 and view["status"] == code
                        and all(vip["holder"] or code == "critical" for vip in view["vips"])
                        for view in views)
-        self.wait(all_say_so, f"status is {code} on both")
+        self.wait(all_say_so, f"status is {code}")
 
     def roles(self):
         """The holder and the other host, once all is well."""
@@ -139,6 +142,27 @@ def test_a_dns_pair(site):
     assert pair.ask("busybox", "nslookup", "-type=a", "pi.hole", VIP).endswith(ADDRESSES[other])
 
 
+def test_a_dns_pair_whose_upstream_server_dies_behind_the_cache(site):
+    pair = site("dns", "dnsmasq", "busybox")
+    dnsmasq = ("dnsmasq", "-k", "-C", "/dev/null", "--no-resolv", "--no-hosts", "--pid-file=")
+    upstreams = {}
+    for name in NODES:
+        upstreams[name] = pair.spawn(name, *dnsmasq, "--port=5335", "--local-ttl=300",
+                                     "--address=/localhost/127.0.0.1",
+                                     f"--address=/example.org/{ADDRESSES[name]}")
+        pair.spawn(name, *dnsmasq, "--server=127.0.0.1#5335", f"--address=/pi.hole/{VIP}")
+    pair.start(pair.block('check "upstream"'))
+    holder, other = pair.roles()
+
+    def resolve(name):
+        return pair.ask("busybox", "nslookup", "-type=a", name, VIP)
+
+    assert resolve("one.example.org").endswith(ADDRESSES[holder])
+    upstreams[holder].kill()
+    pair.cluster.wait_holder(other, VIP)
+    assert resolve("two.example.org").endswith(ADDRESSES[other])
+
+
 def start_patroni(pair, name):
     home = pair.cluster.directory / f"{name}-patroni"
     home.mkdir()
@@ -154,11 +178,23 @@ def start_patroni(pair, name):
     (home / "patroni.yml").write_text(json.dumps({
         **settings, "scope": "howto", "name": name, "etcd3": {"host": f"{CLIENT}:2379"},
         "bootstrap": {"dcs": {"loop_wait": 1}, "initdb": ["no-sync"]}}))
-    # As process 1, Patroni reaps PostgreSQL. It would wait for ever for a zombie to end.
+    # The shell reaps PostgreSQL, and runs Patroni again whenever there is no file `stopped`.
     pair.spawn(name, "unshare", "--pid", "--mount-proc", "--kill-child", "setpriv",
                "--reuid=postgres", "--regid=postgres", "--clear-groups", "env", "-C", home,
-               "PATH=/usr/bin", "patroni", "patroni.yml")
+               "PATH=/usr/bin", "bash", "-c",
+               "while sleep 0.2; do [ -e stopped ] || patroni patroni.yml; done")
     return home / "patroni.yml"
+
+
+def stop_patroni(pair, name, number=signal.SIGTERM):
+    """Returns the file whose removal starts it again."""
+    stopped = pair.cluster.directory / f"{name}-patroni/stopped"
+    stopped.touch()
+    for pid in netns.run("ip", "netns", "pids", pair.hosts[name].ns.name).split():
+        with contextlib.suppress(OSError):
+            if pathlib.Path(f"/proc/{pid}/comm").read_text() == "patroni\n":
+                os.kill(int(pid), number)
+    return stopped
 
 
 def test_postgresql_with_patroni(site):
@@ -200,6 +236,26 @@ def test_postgresql_with_patroni(site):
         pooled.execute("insert into orders values (1)")
     connect(VIP).execute("insert into orders values (1)")
     assert is_replica(REPLICA)
+
+    # Patroni is upgraded as its manual says. No VIP moves, and a session lives on.
+    primary, replica = replica, primary
+    session, changes = connect(VIP), pair.cluster.changes()
+    assert "Success" in pair.ask("patronictl", "-c", files[0], "pause", "--wait")
+    for name in (primary, replica):
+        stopped = stop_patroni(pair, name)
+        pair.wait_status("warning", name)
+        time.sleep(2)
+        stopped.unlink()
+        pair.wait_status("ok")
+    assert "Success" in pair.ask("patronictl", "-c", files[0], "resume", "--wait")
+    session.execute("insert into orders values (2)")
+    assert pair.cluster.changes() == changes
+
+    # The successor of a stopped Patroni does not wait for the end of the grace period.
+    stop_patroni(pair, primary)
+    pair.wait(lambda: not is_replica(ADDRESSES[replica]), "the replica is promoted")
+    pair.cluster.wait_holder(replica, VIP, 4)
+    connect(VIP).execute("insert into orders values (3)")
 
 
 def make_k3s_authorities(tls):

@@ -76,10 +76,15 @@ static void report_error(const struct options *options, const char *text)
 static int run(const struct options *options, struct ipc_setup *setup, struct launch_title title)
 {
     struct conf *conf = &setup->conf;
+    const char *obstacle = launch_obstacle();
     struct conf_error error;
     const char *file;
     char key[256];
 
+    if (obstacle != NULL) {
+        report_error(options, obstacle);
+        return START_EXIT_FAILED;
+    }
     if (choose_source(options, &file) < 0)
         return START_EXIT_CONF;
     if (options->action == OPTIONS_GROUPS && file != NULL)

@@ -56,6 +56,22 @@ int launch_open(const char *name, char *path, size_t size)
     return file < 0 ? -errno : file;
 }
 
+const char *launch_obstacle(void)
+{
+    const int pidfd = pidfd_open(getpid(), 0);
+
+    if (pidfd >= 0) {
+        (void)close(pidfd);
+        return NULL;
+    }
+    if (errno == ENOSYS)
+        return "the kernel is too old: vipgossip needs Linux 5.3 or later, for pidfd_open";
+    if (errno == EPERM)
+        return "a seccomp filter denies pidfd_open, which vipgossip needs; in a container, "
+               "upgrade the container engine";
+    return NULL;
+}
+
 int launch_fork(struct launch_process *ret)
 {
     const pid_t pid = fork();

@@ -179,8 +179,11 @@ int reader_begin(struct reader *reader, const struct reader_job *job, struct con
     (void)close(ends[1]);
     if (result > 0)
         return 0;
-    (void)snprintf(error->text, sizeof(error->text), "%s: cannot start a process to read it: %s",
-                   job->what, strerror(-result));
+    if (launch_obstacle() != NULL)
+        (void)snprintf(error->text, sizeof(error->text), "%s", launch_obstacle());
+    else
+        (void)snprintf(error->text, sizeof(error->text),
+                       "%s: cannot start a process to read it: %s", job->what, strerror(-result));
     let_go(reader);
     return -1;
 }

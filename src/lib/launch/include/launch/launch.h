@@ -25,6 +25,9 @@ void launch_find(const char *name, char *path, size_t size);
  * Returns the descriptor (close-on-exec), or -errno. */
 int launch_open(const char *name, char *path, size_t size);
 
+/* Returns a sentence if this host cannot supervise processes, or else NULL. */
+const char *launch_obstacle(void);
+
 /* Forks. Returns 0 in the child; 1 in the parent, and fills `ret`; or -errno. */
 int launch_fork(struct launch_process *ret);
 

@@ -4,6 +4,7 @@
  */
 #include "conf/key.h"
 #include "doctor.h"
+#include "launch/launch.h"
 #include "status/advice.h"
 
 #include <errno.h>
@@ -51,6 +52,11 @@ void doctor_configuration(const struct doctor *doctor, struct doctor_line *line)
                    conf->cluster, (unsigned)conf->node_count, doctor_plural(conf->node_count),
                    (unsigned)conf->vip_count, doctor_plural(conf->vip_count));
         look_as_unit(doctor, doctor->file != NULL ? doctor->file : "", line);
+        return;
+    }
+    if (launch_obstacle() != NULL) {
+        doctor_say(line, DOCTOR_FAIL, "%s", launch_obstacle());
+        doctor_remedy(line, "Upgrade this host; the configuration has not been read");
         return;
     }
     doctor_say(line, DOCTOR_FAIL, "%s", doctor->conf_error.text);

@@ -93,7 +93,7 @@ def tasks_path(kind, value):
 
 
 def test_a_manager_names_the_nodes_where_the_stack_does_not_run(make_open, request):  # noqa: F811
-    cluster = make_open(2)
+    cluster = make_open(2, interval="200ms")
     engines = {}
     for name, role in (("n1", "manager"), ("n2", "worker")):
         path = cluster[name].directory / "docker.sock"
@@ -121,9 +121,9 @@ def test_a_manager_names_the_nodes_where_the_stack_does_not_run(make_open, reque
         swarm_task("noimage", "daemon", "ready"), swarm_task("unplaced", "daemon", "shutdown")])
     cluster.start().settle("n1")
     began = time.monotonic()
-    wait_codes(cluster, "n1", "swarm_node_missing")
+    cluster.wait_until(lambda: "swarm_node_missing" in codes(cluster["n1"]), "n1 warns", SECONDS)
     assert missing() == [("host-noimage", True)]
-    assert "host-noimage" in cluster["n1"].status()["problems"][0]
+    assert "host-noimage" in cluster["n1"].tool("status").stdout
     time.sleep(max(0.0, began + 11.5 - time.monotonic()))
     assert cluster["n2"].vip()["standbys"] == 0
     assert codes(cluster["n2"]) == [], "a node without the role is no problem"

@@ -58,6 +58,7 @@ def test_five_commands_and_two_minutes_give_a_vip_that_fails_over(swarm, capsys)
             [node["state"] for node in view["nodes"]] == ["alive"] * 3
 
     clock.wait(is_complete, "status OK with three nodes")
+    assert all(host.registries_asked() == {"localhost:0"} for host in swarm.all)
     [holder] = [host for host in swarm.all if host.name == served_by(swarm)]
 
     def fail():

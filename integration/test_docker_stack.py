@@ -252,6 +252,7 @@ def test_an_update_of_vipgossip_itself(stack, measure):
     before = tasks()
     assert measure(update_all) <= 0.3
     assert len(tasks() - before) == len(before) == 2 * len(stack)
+    assert all(host.registries_asked() == {"localhost:0"} for host in stack)
 
 
 def test_the_key_is_rotated_as_the_manual_says(stack, measure):

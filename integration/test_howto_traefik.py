@@ -8,20 +8,22 @@ import subprocess
 
 import pytest
 
-from lab import docker_hosts, http_client, pages, paths
+from lab import artifacts, docker_hosts, http_client, pages
 from lab.docker_hosts import VIP, until
 
 pytestmark = pytest.mark.long
 PAGE = "docs/howto/traefik.md"
+IMAGE = "localhost:0/traefik"  # in place of Docker Hub's
 TASK = "$(docker ps -q -f name=vipgossip_vipgossip)"
 # A site behind Traefik, which replies with the client's address as Traefik passes it on.
 SITE = r"""mkdir -p site/bin site/www/cgi-bin; cp /bin/busybox site/bin
 printf '%s\n' '#!/bin/busybox sh' 'printf "\r\n$HTTP_X_REAL_IP"' >site/www/cgi-bin/index.cgi
-chmod +x site/www/cgi-bin/index.cgi; tar -C site -c . | docker import - site"""
+chmod +x site/www/cgi-bin/index.cgi; tar -C site -c . | docker import - localhost:0/site"""
 DEPLOY_SITE = """docker service create -q --no-resolve-image --name site --network proxy_default \
     --endpoint-mode dnsrr --no-healthcheck -l traefik.enable=true \
     -l 'traefik.http.routers.site.rule=Host(`www.example.org`)' \
-    -l traefik.http.services.site.loadbalancer.server.port=80 site /bin/busybox httpd -f -h /www"""
+    -l traefik.http.services.site.loadbalancer.server.port=80 \
+    localhost:0/site /bin/busybox httpd -f -h /www"""
 
 
 def traefik_archive(program):
@@ -43,7 +45,7 @@ def swarm():
         hosts.boot()
         archive = traefik_archive(program)
         for host in hosts.all:
-            host.sh("""docker import -c 'ENTRYPOINT ["traefik"]' - traefik:v3""", archive)
+            host.sh(f"""docker import -c 'ENTRYPOINT ["traefik"]' - {IMAGE}""", archive)
             host.sh(SITE)
             hosts.join(host)
         yield hosts
@@ -53,11 +55,11 @@ def swarm():
 
 def deploy(swarm, proxy, stack):
     first = swarm.all[0]
-    first.sh("cat >proxy.yml", proxy.encode())
-    first.sh("mkdir -p scripts/container; cat >scripts/container/stack.yml", stack.encode())
+    first.sh("cat >proxy.yml", proxy.replace("traefik:v3", IMAGE).encode())
+    first.sh("cat >stack.yml", stack.encode())
     for line in pages.block(PAGE, "docker stack deploy").splitlines():
         if "secret create" not in line or not first.sh("docker secret ls -q"):
-            first.sh(line.replace(" deploy ", " deploy --resolve-image never "))
+            first.sh(line)
     if not first.sh("docker service ls -q -f name=site"):
         first.sh(DEPLOY_SITE)
     settle(swarm)
@@ -80,14 +82,14 @@ def settle(swarm):
 
 
 def test_with_host_ports_traefik_sees_the_client_and_is_updated_unnoticed(swarm, capsys):
-    deploy(swarm, pages.block(PAGE, "# proxy.yml"),
-           (paths.ROOT / "scripts/container/stack.yml").read_text())
+    deploy(swarm, pages.block(PAGE, "# proxy.yml"), artifacts.stack().read_text())
     assert fetch(swarm, VIP) == docker_hosts.CLIENT_ADDRESS
     seconds = http_client.longest_outage(swarm.client, VIP, lambda: swarm.all[0].sh(
         "docker service update -q --no-resolve-image --force proxy_traefik"))
     with capsys.disabled():
         print(f"\nrolling update of Traefik: longest outage {seconds * 1000:.0f} ms")
     assert seconds <= 0.3
+    assert all(host.registries_asked() == {"localhost:0"} for host in swarm.all)
 
 
 def test_with_the_routing_mesh_the_vip_needs_no_task_beside_it(swarm):
@@ -95,7 +97,7 @@ def test_with_the_routing_mesh_the_vip_needs_no_task_beside_it(swarm):
         pytest.skip("this kernel has no IPVS")
     proxy = re.sub(r"- \{target.*", "- 80:80", pages.block(PAGE, "# proxy.yml"))
     stack = re.sub(r" *VIPGOSSIP_FOLLOW:.*\n", pages.block(PAGE, "VIPGOSSIP_CHECK_TCP"),
-                   (paths.ROOT / "scripts/container/stack.yml").read_text())
+                   artifacts.stack().read_text())
     holder = swarm.holder()
     deploy(swarm, proxy.replace("node.role == manager", f"node.hostname != {holder.name}"), stack)
     until(lambda: "CHECK_TCP" in holder.sh(f"docker inspect {TASK}", check=False), "it is updated")

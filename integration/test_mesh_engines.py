@@ -13,6 +13,7 @@ from lab import mesh, moves, netns, network
 
 pytestmark = pytest.mark.mesh
 PATIENCE = 120
+IMAGE = "localhost:0/answer"  # named as in stack.yml, so that no registry is asked
 TASKS = {"n2", "n3"}
 # The program in the image: says to each line on which node it runs.
 ANSWER = """#!/bin/sh
@@ -51,7 +52,7 @@ class Lab:
         with concurrent.futures.ThreadPoolExecutor() as at_once:
             list(at_once.map(lambda one: one.start(publishes=True), self.engines.values()))
         for name in TASKS:
-            self.engines[name].import_root(root, "answer")
+            self.engines[name].import_root(root, IMAGE)
         self.swarm = lab_engine.Swarm(self.engines, ["n2"])
         self.publish()
 
@@ -62,7 +63,7 @@ class Lab:
             "service", "create", "--detach", "--name=web", f"--publish={port}:{port}",
             f"--replicas={len(TASKS)}", "--replicas-max-per-node=1",
             "--constraint=node.hostname!=n1", "--hostname={{.Node.Hostname}}", "--no-resolve-image",
-            "answer", "/bin/busybox", "nc", "-ll", "-p", port, "-e", "/answer")
+            IMAGE, "/bin/busybox", "nc", "-ll", "-p", port, "-e", "/answer")
         for name, engine in self.engines.items():
             self.cluster.wait_until(lambda at=engine: forwards(at), f"{name} has a mesh", PATIENCE)
             self.cluster.wait_until(lambda at=engine.host.v4: self.reached(at) == TASKS,

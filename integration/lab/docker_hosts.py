@@ -4,6 +4,7 @@ namespaces of a laboratory network. node-N has the address 192.168.4.N of the do
 .3, which is their VIP."""
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
@@ -29,20 +30,19 @@ echo "127.0.0.1 localhost $name" >"$at/root/etc/hosts"
 : >"$at/root/etc/resolv.conf"
 : >"$at/root/etc/machine-id"
 rm -f "$at/root/var/lib/dbus/machine-id" "$at/root/etc/docker/key.json"
-echo DOCKER_SERVICE_PREFER_OFFLINE_IMAGE=1 >>"$at/root/etc/default/docker"
 exec systemd-nspawn -q -b -D "$at/root" -M "$net" --hostname="$name" --register=no --keep-unit \
     --network-namespace-path="/run/netns/$net" --capability=all --resolv-conf=off --console=pipe \
     --bind="$at/docker:/var/lib/docker" --system-call-filter="@keyring bpf \
 landlock_create_ruleset landlock_add_rule landlock_restrict_self"
 """
 # Answers with the name of its host. It needs a moment to listen, and ends at once: the worst case
-# for a VIP.
+# for a VIP. It is named as the image in stack.yml, so that no registry is asked.
 PROXY_IMAGE = """mkdir -p proxy/bin proxy/www; cp /bin/busybox proxy/bin
 hostname >proxy/www/index.html
 printf '%s\\n' '#!/bin/busybox sh' 'trap exit TERM' 'sleep 0.3; httpd -f -h /www & wait' >proxy/go
-chmod +x proxy/go; tar -C proxy -c . | docker import -c 'CMD ["/go"]' - proxy"""
+chmod +x proxy/go; tar -C proxy -c . | docker import -c 'CMD ["/go"]' - localhost:0/proxy"""
 PROXY = """docker service create -q --no-resolve-image --name {} --mode global \
-    --publish mode=host,published=80,target=80 proxy"""
+    --publish mode=host,published=80,target=80 localhost:0/proxy"""
 Result = TypeVar("Result")
 
 
@@ -108,6 +108,10 @@ class Host:
 
     def holds(self) -> bool:
         return self.process is not None and bool(self.host.ns.json("address", "show", "to", VIP))
+
+    def registries_asked(self) -> set[str]:
+        """These hosts can reach none, so dockerd logs each attempt to pull."""
+        return set(re.findall(r"https?://([^/ ]+)/v2/", self.sh("journalctl -u docker")))
 
     def dockerd_seconds(self) -> float:
         """The processor time that dockerd has used."""

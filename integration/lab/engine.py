@@ -14,8 +14,6 @@ from lab import netns, network
 # Debian's own: a newer command line does not speak to an older engine in every case.
 DOCKERD, DOCKER = "/usr/sbin/dockerd", "/usr/bin/docker"
 START_SECONDS = 60
-# Images are imported. Without this, the tasks of a swarm would ask a registry for newer ones.
-ENVIRONMENT = {**os.environ, "DOCKER_SERVICE_PREFER_OFFLINE_IMAGE": "1"}
 
 
 class Unable(Exception):
@@ -50,7 +48,7 @@ class Engine:
                  "-c", 'hostname "$0"; exec "$@"', self.host.name, DOCKERD, "--data-root",
                  at / "data", "--exec-root", at / "exec", "-p", at / "pid", "-H",
                  f"unix://{self.socket}", "--live-restore=false", *alone],
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=ENVIRONMENT)
+                stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         deadline = time.monotonic() + START_SECONDS
         while self.docker("version", check=False).returncode != 0:
             if self.process.poll() is not None or time.monotonic() > deadline:

@@ -17,6 +17,7 @@ from typing import Any
 from bundle import debian, files
 
 CONTAINER = pathlib.Path(__file__).resolve().parents[1] / "container"
+SWARM_NAME = "localhost:0/vipgossip"  # stack.yml says why
 SIZE_MAX = 30_000_000
 # The notify scripts of keepalived's images are mostly written for bash.
 TOOLS = ("bin/bash", "bin/busybox", "bin/curl")
@@ -147,7 +148,8 @@ def write(tree: pathlib.Path, system: debian.System, version: str,
         files.write(saved / name, description)
         files.write(saved / "manifest.json", json.dumps([{
             "Config": name, "Layers": ["layer.tar"],
-            "RepoTags": [f"vipgossip:{version}", "vipgossip:latest"]}]).encode())
+            "RepoTags": [f"{repository}:{tag}" for repository in ("vipgossip", SWARM_NAME)
+                         for tag in (version, "latest")]}]).encode())
         files.tar_gz(saved, folder / f"vipgossip-{version}-image-{system.architecture}.tar.gz")
     return bundled
 

@@ -1,11 +1,14 @@
 # SPDX-License-Identifier: MIT
-# Set the VIP and the service below. Then, on a manager, once the image is on every node:
+# Set the VIP and the service below, and open UDP port 7112 between the nodes. Then, on a manager,
+# once the release's image is loaded on every node:
 #   docker run --rm vipgossip vipgossip keygen | docker secret create vipgossip.key -
 #   docker stack deploy --resolve-image never -c stack.yml vipgossip
 version: "3.8"
 services:
   vipgossip:
-    image: vipgossip
+    # A swarm tries to pull before it starts a task. Nothing can listen on port 0, so with this name
+    # it gives up at once and uses the loaded image. The name "vipgossip" would wait for Docker Hub.
+    image: localhost:0/vipgossip
     networks: [host]
     cap_drop: [ALL]
     cap_add: [NET_ADMIN, NET_RAW]
@@ -39,7 +42,7 @@ services:
         delay: 10s
   # http://127.0.0.1:9712/ on each node: the status page, /status, /metrics and /events.
   serve:
-    image: vipgossip
+    image: localhost:0/vipgossip
     command: [vipgossip, serve, --listen, "127.0.0.1:9712"]
     networks: [host]
     cap_drop: [ALL]

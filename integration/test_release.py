@@ -209,6 +209,13 @@ def test_the_folder_has_each_artifact_its_checksum_and_the_licences(folder):
     licences = (folder / "THIRD-PARTY-LICENSES.txt").read_text()
     for package in ("libc6", "libsodium23", "libssl3", "busybox-static", "ca-certificates"):
         assert f"\n{package}, from the source " in licences
+    with tarfile.open(folder / "THIRD-PARTY-SOURCES.tar") as archive:
+        shipped = {pathlib.PurePath(name).name for name in archive.getnames()}
+    marker = folder / "DO-NOT-PUBLISH.txt"
+    admitted = marker.read_text().splitlines() if marker.exists() else []
+    for source, number in re.findall(r", from the source (\S+)=(\S+)$", licences, re.M):
+        assert (f"{source}_{number.rpartition(':')[2]}.dsc" in shipped) != \
+            (f"{source}={number}" in admitted)
 
 
 def test_the_workflow_passes_actionlint():
@@ -234,6 +241,7 @@ def test_the_ansible_role_installs_from_the_folder(folder, shell_rpm, way):
         host = fleet.hosts["n1"]
         shutil.copy(shell_rpm, host.path("root/shell.rpm"))
         assert host.call("env", "HOME=/root", "rpm", "-i", "/root/shell.rpm").returncode == 0
+        assert host.call("sh", "-c", ways.ENFORCE_SIGNATURES).returncode == 0
         fleet.inventory = fleet.vary(vipgossip_install=way, vipgossip_release=str(folder))
         for arguments in (("deploy", "--check"), ("deploy",)):
             done = fleet.play(*arguments)
@@ -382,7 +390,7 @@ def test_the_tarball_outlives_the_purge_of_a_deb_that_it_has_replaced(boot, pack
 
 
 @pytest.mark.parametrize(("way", "command"), [(ways.Deb, "dpkg -i /mnt/vipgossip_*.deb"),
-                                              (ways.Rpm, "rpm -U /mnt/vipgossip-*.rpm")],
+                                              (ways.Rpm, "rpm -U --nosignature /mnt/vip*.rpm")],
                          ids=["deb", "rpm"])
 def test_a_package_that_the_tarball_hides_says_how_to_run_it(boot, way, command):
     site = boot(hosts.Debian, way)

@@ -47,6 +47,8 @@ jobs:
       - name: Check that the tag names the version
         run: grep -F "project(vipgossip VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
       - run: scripts/release build-release
+      - name: Check that the source code of the bundled packages is complete
+        run: test ! -e build-release/DO-NOT-PUBLISH.txt
       - uses: actions/upload-artifact@v4
         with:
           name: release

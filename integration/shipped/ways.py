@@ -7,6 +7,8 @@ from shipped import hosts, release
 PAGE = "0.0.0.0:9712"
 PEER = "10.77.0.2 peer.test"
 # What the system itself writes, whatever is installed.
+# As RPM 6 does by default.
+ENFORCE_SIGNATURES = "mkdir -p /etc/rpm; echo '%_pkgverify_level all' >/etc/rpm/macros.verify"
 NOT_OURS = (r"^/(tmp|root)/|^/var/(log|cache|tmp)/|^/var/lib/(dpkg|apt|systemd|rpm|private)"
             r"|^/etc/([a-z]*-|\.pwd\.lock|\.updated|ld\.so\.cache)$")
 NETWORK = "ip -o link | cut -d: -f2; ip -o -4 address | awk '{ print $2, $4 }'; ip route"
@@ -133,10 +135,10 @@ class TarballWithoutSystemd(Tarball):
 class Rpm(Way):
     def prepare(self) -> None:
         super().prepare()
-        self.host.sh(f"rpm -i {self.shared}/shell.rpm")
+        self.host.sh(f"{ENFORCE_SIGNATURES}; rpm -i --nosignature {self.shared}/shell.rpm")
 
     def install(self) -> None:
-        self.host.sh(f"rpm -U {self.shared}/vipgossip-*.rpm; rpm --verify vipgossip")
+        self.host.sh(f"rpm -U --nosignature {self.shared}/vipgossip-*.rpm; rpm --verify vipgossip")
 
     def upgrade_earlier(self) -> None:
         self.host.sh("""systemctl disable --now vipgossipd vipgossip-serve
@@ -147,7 +149,7 @@ class Rpm(Way):
         self.start()
 
     def reinstall(self) -> None:
-        self.host.sh(f"rpm --reinstall {self.shared}/vipgossip-*.rpm")
+        self.host.sh(f"rpm --reinstall --nosignature {self.shared}/vipgossip-*.rpm")
 
     def purge(self) -> None:
         self.host.sh("/usr/libexec/vipgossip/setup purge && rpm -e vipgossip")

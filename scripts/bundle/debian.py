@@ -10,16 +10,19 @@ from collections.abc import Iterable
 from bundle import files
 
 LICENCES = "THIRD-PARTY-LICENSES.txt"
-PREFACE = """The tarballs, the .rpm files and the container images of vipgossip contain unmodified
+SOURCES = "THIRD-PARTY-SOURCES.tar"
+PREFACE = f"""The tarballs, the .rpm files and the container images of vipgossip contain unmodified
 files of the Debian packages below. The .deb files contain none of them.
 
-`apt-get source SOURCE=VERSION` on Debian fetches the source code of a package. Versions that Debian
-has replaced are kept at snapshot.debian.org.
+Their complete source code, with Debian's patches and build scripts, is in the file
+{SOURCES} of the same release of vipgossip. `dpkg-source -x SOURCE_VERSION.dsc` unpacks
+a package. If you pass these programs on, pass that file on with them.
 """
 COMMON_LICENCES = pathlib.Path("/usr/share/common-licenses")
-# The fields that vulnerability scanners read.
+# The fields that vulnerability scanners read. Built-Using names what is linked in statically.
 FIELDS = ("Package: ${Package}\nStatus: install ok installed\nArchitecture: ${Architecture}\n"
-          "Source: ${source:Package} (${source:Version})\nVersion: ${Version}\n")
+          "Source: ${source:Package} (${source:Version})\nVersion: ${Version}\n"
+          "Built-Using: ${Built-Using}\n")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -47,6 +50,15 @@ class Package:
     name: str
     control: str  # FIELDS
     copyright: str
+
+    def sources(self) -> list[tuple[str, str]]:
+        """Returns the name and version of its source package, then of those that are linked in."""
+        fields = " ".join(re.findall(r"^(?:Source|Built-Using): (.*)$", self.control, re.M))
+        return re.findall(r"(\S+) \((?:= )?([^)]+)\)", fields)
+
+
+def sources(packages: Iterable[Package]) -> list[tuple[str, str]]:
+    return sorted({source for package in packages for source in package.sources()})
 
 
 def output(*command: str | pathlib.Path, cwd: pathlib.Path | None = None) -> str:
@@ -80,7 +92,7 @@ def installed(name: str) -> Package:
 def describe(control: str, root: pathlib.Path) -> Package:
     name = control.split()[1]
     text = (root / "usr/share/doc" / name / "copyright").read_text("utf-8", "replace")
-    return Package(name, control, text)
+    return Package(name, control.replace("Built-Using: \n", ""), text)
 
 
 class System:
@@ -160,7 +172,7 @@ def licences(packages: Iterable[Package]) -> str:
     """Returns the versions and copyright files of the packages, and the licences that they cite."""
     sections: dict[str, str] = {}
     for package in sorted(packages):
-        source, version = re.findall(r"^Source: (\S+) \((.*)\)$", package.control, re.M)[0]
+        source, version = package.sources()[0]
         sections[f"{package.name}, from the source {source}={version}"] = package.copyright
     for path in files.below(COMMON_LICENCES):
         if not path.is_symlink():

@@ -16,6 +16,9 @@ GLIBC_PARTS = ("libanl.so.1", "libdl.so.2", "libm.so.6", "libnss_compat.so.2", "
 RENAMED = {"share/zsh/vendor-completions": "share/zsh/site-functions"}
 # The .rpm also owns the directories of shells that may not be installed.
 OWNED_DIRECTORY = re.compile(r"vipgossip|^/usr/share/(bash-completion|fish|zsh)")
+# Debian's source packages that have another name upstream and on RPM systems.
+UPSTREAM_NAMES = {"cyrus-sasl2": "cyrus-sasl", "gcc-12": "gcc", "gnutls28": "gnutls",
+                  "libtasn1-6": "libtasn1", "libuv1": "libuv", "libzstd": "zstd"}
 RPM_MACROS = {
     "_buildhost": "vipgossip",
     "use_source_date_epoch_as_buildtime": "1",
@@ -90,6 +93,13 @@ def write_tarball(tree: pathlib.Path, system: debian.System, version: str,
     return bundled
 
 
+def rpm_provides(bundled: set[debian.Package]) -> str:
+    """Declares the bundled libraries as Fedora does, by upstream version, for scanners."""
+    upstream = {(UPSTREAM_NAMES.get(name, name), re.sub(r"^\d+:|(\.dfsg|[-+]).*", "", version))
+                for name, version in debian.sources(bundled)}
+    return ", ".join(f"bundled({name}) = {version}" for name, version in sorted(upstream))
+
+
 def write_rpm(tree: pathlib.Path, system: debian.System, version: str,
               folder: pathlib.Path) -> set[debian.Package]:
     with tempfile.TemporaryDirectory() as name:
@@ -101,7 +111,8 @@ def write_rpm(tree: pathlib.Path, system: debian.System, version: str,
             f"%dir {path}\n" if is_directory else f"{path}\n" for path, is_directory in paths
             if not is_directory or OWNED_DIRECTORY.search(path)))
         macros = {**RPM_MACROS, "_topdir": name, "_dbpath": f"{name}/db", "_rpmdir": str(folder),
-                  "vg_version": version, "vg_files": f"{name}/files"}
+                  "vg_version": version, "vg_files": f"{name}/files",
+                  "vg_bundled": rpm_provides(bundled)}
         machine = debian.PROCESSORS[system.architecture].rpm
         debian.output("rpmbuild", "--quiet", "-bb", "--target", f"{machine}-linux",
                       "--buildroot", root, *(f"--define={key} {macros[key]}" for key in macros),

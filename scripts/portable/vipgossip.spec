@@ -7,11 +7,16 @@ Summary: Virtual IP address failover for small clusters
 License: MIT, and the licences in THIRD-PARTY-LICENSES.txt
 # The libraries are private: the package neither needs nor offers any.
 AutoReqProv: no
+Provides: %{vg_bundled}
+# No dependency names the kernel: rpm would judge the installed kernels, not the running one, and
+# distributions name their packages differently. The scriptlet warns instead.
 
 %description
 vipgossip keeps a virtual IP address on a live node of a small cluster. It
 replaces keepalived. This package bundles its own libraries, so it does not
 depend on those of the distribution.
+
+It needs Linux 5.3 or later, for pidfd_open. RHEL 8 has Linux 4.18.
 
 %files -f %{vg_files}
 %defattr(-,root,root,-)

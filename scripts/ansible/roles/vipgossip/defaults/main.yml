@@ -55,6 +55,8 @@ vipgossip_key_path: "{{ inventory_dir }}/vipgossip-{{ vipgossip_cluster }}.key"
 vipgossip_install: deb
 # A release folder on the controller. Each host gets the file for its architecture.
 # vipgossip_release: ...
+# The .rpm of a release is not signed. If you have signed it, true lets rpm check that.
+vipgossip_rpm_signed: false
 # vipgossip_archive: ...
 vipgossip_source: "{{ playbook_dir | dirname | dirname }}"
 # The default is the newest package that scripts/package has built in vipgossip_source.

@@ -47,7 +47,8 @@
       vars:
         __vipgossip_script: |
           if [ "$1" = rpm ]; then
-              rpm --upgrade --oldpackage --replacepkgs --replacefiles new.rpm
+              rpm --upgrade --oldpackage --replacepkgs --replacefiles \
+                  {{ '' if vipgossip_rpm_signed | bool else '--nosignature' }} new.rpm
           else
               trap 'rm -rf unpacked' EXIT
               mkdir -p unpacked

@@ -275,6 +275,24 @@ def test_the_key_is_rotated_as_the_manual_says(stack, measure):
         assert "conflict" not in {json.loads(line)["kind"] for line in events}
 
 
+def test_a_node_without_the_image_is_named_unless_a_constraint_excludes_it(swarm, stack):
+    first, fourth = stack[0], swarm.all[3]
+    update = "docker service update -d --no-resolve-image vipgossip_vipgossip --constraint-"
+    fourth.sh("docker rmi localhost:0/vipgossip")
+    swarm.join(fourth, "worker")
+    until(lambda: status(first)["problem_codes"] == ["swarm_node_missing"], "a manager warns")
+    assert [(one["name"], one["has_task"]) for one in status(first)["swarm_missing"]] == [
+        (fourth.name, True)]
+    command = status(first)["problem_remedies"][0].split("'")[1]
+    assert "No such image" in first.sh(command)
+    first.sh(f"{update}add node.role==manager")
+    settle(stack)
+    first.sh(f"{update}rm node.role==manager")
+    fourth.sh("docker swarm leave; docker tag vipgossip localhost:0/vipgossip")
+    first.sh(f"docker node rm --force {fourth.name}")
+    settle(stack)
+
+
 def test_a_node_joins_and_a_standby_leaves(swarm, stack, measure):
     fourth = swarm.all[3]
     assert measure(lambda: (swarm.join(fourth, "worker"), settle(swarm.all))) == 0

@@ -41,7 +41,8 @@ def test_a_forgotten_standby_is_still_missed(make_open):  # noqa: F811
     events = [json.loads(line) for line in holder.tool("events", "--json").stdout.splitlines()]
     assert [(one["node"], one["from"]) for one in events if one["to"] == "forgotten"] == [
         ("n2", "dead")]
-    cluster.wait_until(lambda: about_nodes(hook) == [("node_lost", "n2")], "the hook is told")
+    cluster.wait_until(lambda: about_nodes(hook) == [("node_lost", "n2")], "the hook is told",
+                       SECONDS)
     variables, data = hook.calls()[-1]
     assert variables["VIPGOSSIP_PEER"] == "n2" and variables["VIPGOSSIP_TEXT"] == data["text"]
     holder.write_config({**cluster.config, "hook": str(hook.program), "min_nodes": 1})

@@ -460,11 +460,15 @@ static void test_ok_needs_a_served_vip_and_enough_nodes(void **state)
         enum status status;
         const char *code; /* the only one */
     } rows[] = {
-        {OPEN_WITH("'too_few_nodes_ms':9999,", ",'no_standby_ms':9999", ""), STATUS_OK, NULL},
-        {OPEN_WITH("'too_few_nodes_ms':10000,", ",'no_standby_ms':10000", ""), STATUS_WARNING,
+        {OPEN_WITH("'uptime_ms':9999,", ",'no_standby_ms':9999", ""), STATUS_OK, NULL},
+        {OPEN_WITH("'uptime_ms':10000,", ",'no_standby_ms':10000", ""), STATUS_WARNING,
          "too_few_nodes"},
-        {OPEN_WITH("'too_few_nodes_ms':10000,", "", ",{'name':'b','state':'left'}"), STATUS_WARNING,
+        {OPEN_WITH("'uptime_ms':5000,'counters':{'deaths':1},", "", ""), STATUS_WARNING,
          "too_few_nodes"},
+        {OPEN_WITH("'uptime_ms':99999,", "", ",{'name':'b','state':'left','last_heard_ms':9999}"),
+         STATUS_OK, NULL},
+        {OPEN_WITH("'uptime_ms':99999,", "", ",{'name':'b','state':'left','last_heard_ms':10000}"),
+         STATUS_WARNING, "too_few_nodes"},
         {OPEN_WITH("", ",'no_standby_ms':10000", "," ALIVE), STATUS_WARNING, "no_standby"},
         {OPEN_WITH("'swarm_missing':[{'name':'c','since_ms':9999}],", "", "," ALIVE), STATUS_OK,
          NULL},

@@ -26,7 +26,7 @@ static struct advice_text declare_single(const struct view *view)
 }
 
 /* Says how to get one more node. */
-static void remedy_shortage(const struct view *view, const char *otherwise)
+static void remedy_shortage(const struct view *view, bool lacks_member, const char *otherwise)
 {
     const struct snapshot *facts = view->facts;
 
@@ -37,7 +37,7 @@ static void remedy_shortage(const struct view *view, const char *otherwise)
             return;
         }
     }
-    if (facts->open && facts->too_few_nodes_ms >= 0)
+    if (lacks_member)
         problems_remedy(
             view,
             "start vipgossip on another host; if it runs there, compare the key and the "
@@ -66,7 +66,7 @@ static void report_too_few(const struct view *view, int live)
         problems_add(view, WARNING("too_few_nodes"), "only %d nodes are alive (min_nodes is %d)",
                      live, wanted);
     }
-    remedy_shortage(view, otherwise);
+    remedy_shortage(view, true, otherwise);
 }
 
 static void report_no_standby(const struct view *view, const struct snapshot_vip *vip)
@@ -77,7 +77,7 @@ static void report_no_standby(const struct view *view, const struct snapshot_vip
                  "VIP %s has no standby: no node could take it from %s", vip->name, vip->holder);
     (void)snprintf(otherwise, sizeof(otherwise), "if that is intended, %s",
                    declare_single(view).text);
-    remedy_shortage(view, otherwise);
+    remedy_shortage(view, false, otherwise);
 }
 
 static void find_missing_in_swarm(const struct view *view)
@@ -110,15 +110,19 @@ void problems_find_redundancy(const struct view *view)
 {
     const struct snapshot *facts = view->facts;
     const bool has_other_problem = view->problems->status != STATUS_OK;
+    const bool is_new =
+        facts->starting || (facts->uptime_ms < GRACE_MS && facts->counters.deaths <= 0);
     int live = 0;
-    int reported = 0;
+    int missed = 0; /* reported by another rule, or restarting */
 
     EACH_NODE (node, facts) {
-        live += peer_is_live(node);
-        reported += !peer_is_live(node) && peer_state(node) != PEER_LEFT;
+        if (peer_is_live(node))
+            live++;
+        else if (peer_state(node) != PEER_LEFT || node->last_heard_ms < GRACE_MS)
+            missed++;
     }
     find_missing_in_swarm(view);
-    if (facts->too_few_nodes_ms >= GRACE_MS && live + reported < facts->min_nodes) {
+    if (!is_new && live + missed < facts->min_nodes) {
         report_too_few(view, live);
         return;
     }

@@ -241,6 +241,7 @@ static const struct field outcome_fields[] = {
 #define OWNER struct snapshot_counters
 static const struct field counters_fields[] = {
     FIELD(takeovers),
+    FIELD(deaths),
     FIELD(beacons_dropped),
     END,
 };
@@ -267,7 +268,7 @@ static const struct field top_fields[] = {
     FIELD(stalls_lately),
     FIELD(swarm_split),
     FIELD(min_nodes),
-    FIELD(too_few_nodes_ms),
+
     ARRAY(swarm_missing, missing_fields),
     OBJECT(reload, outcome_fields),
     OBJECT(drain, outcome_fields),

@@ -203,8 +203,8 @@ static void on_nodes(void *arg, const struct fetch_answer *answer)
     struct task_docker *docker = &task->docker;
 
     take_nodes(docker, answer);
-    if (docker->was_info && docker->swarm.knows != 0 && task->tell != NULL && task->conf->is_open)
-        stack_refresh(task);
+    if (docker->swarm.knows != 0 && task->tell != NULL && task->conf->is_open)
+        stack_look(task);
     /* Keys have two bits that are 0: neither of these is one. */
     docker->seen = answer->error != NULL ? 2 : answer->status == 200 ? 1 : nodes_key(answer->body);
     if (docker->was_info || docker->seen == docker->sign)

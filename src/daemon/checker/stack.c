@@ -120,13 +120,19 @@ static void on_own_tasks(void *arg, const struct fetch_answer *answer)
         stack->count = 0;
 }
 
-void stack_refresh(struct task *task)
+/* A node that has just joined has no task yet, so a change is followed one run later. */
+void stack_look(struct task *task)
 {
     struct stack *stack = &task->docker.stack;
+    const bool is_due = task->docker.was_info || (stack->is_outdated && stack->request == NULL);
 
-    stack_stop(stack);
-    if (is_id(stack->node))
+    stack->is_outdated =
+        (stack->is_outdated && !is_due) || stack->index != task->docker.swarm.index;
+    stack->index = task->docker.swarm.index;
+    if (is_due && is_id(stack->node)) {
+        stack_stop(stack);
         ask(task, "node", stack->node, on_own_tasks);
+    }
 }
 
 void stack_stop(struct stack *stack)

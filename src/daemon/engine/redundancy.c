@@ -34,18 +34,6 @@ static enum member_state state_of(const struct core *core, uint8_t node, struct 
     return view.state;
 }
 
-static unsigned count_live(const struct conf *conf, const struct core *core, struct mono now)
-{
-    unsigned count = 0;
-
-    for (uint64_t left = conf_nodes(conf); left != 0; left &= left - 1) {
-        const enum member_state state = state_of(core, (uint8_t)__builtin_ctzll(left), now);
-
-        count += state == MEMBER_ALIVE || state == MEMBER_SUSPECT ? 1 : 0;
-    }
-    return count;
-}
-
 /* A VIP that only one node may ever hold is meant to have no standby. */
 static bool lacks_standby(const struct conf *conf, const struct core *core, uint8_t index)
 {
@@ -96,7 +84,6 @@ void redundancy_look(struct redundancy *redundancy, const struct conf *conf,
 {
     const struct core *core = discovery->core;
 
-    track(&redundancy->too_few_since, count_live(conf, core, now) < min_nodes(conf), now);
     for (uint64_t left = conf_vips(conf); left != 0; left &= left - 1) {
         const uint8_t vip = (uint8_t)__builtin_ctzll(left);
         const uint32_t id = name_id(conf->vips[vip].name);
@@ -126,7 +113,6 @@ void redundancy_pack(const struct redundancy *redundancy, const struct conf *con
                      struct pack *pack)
 {
     pack_key_uint(pack, "min_nodes", min_nodes(conf));
-    pack_since(pack, "too_few_nodes_ms", redundancy->too_few_since, now);
     pack_key_array(pack, "swarm_missing");
     for (unsigned i = 0; i < redundancy->stack.count; i++) {
         if (redundancy->missing_since[i].ns != 0) {

@@ -278,6 +278,7 @@ struct snapshot_outcome {
 struct snapshot_counters {
     bool is_known;
     int64_t takeovers;
+    int64_t deaths;
     int64_t beacons_dropped;
 };
 
@@ -303,7 +304,6 @@ struct snapshot {
     int64_t stalls_lately;
     struct snapshot_list swarm_split;
     int64_t min_nodes;
-    int64_t too_few_nodes_ms;
     size_t swarm_missing_count;
     struct snapshot_missing swarm_missing[CONF_NODES_MAX];
     struct snapshot_outcome reload;

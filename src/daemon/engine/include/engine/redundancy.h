@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * redundancy: since when the cluster has lacked what the next failover needs: enough nodes, a
- * standby for each VIP, and a daemon on each node of its swarm stack. Status decides how long is
- * too long.
+ * redundancy: since when the cluster has lacked what the next failover needs: a standby for each
+ * VIP, and a daemon on each node of its swarm stack. Status decides how long is too long.
  */
 #ifndef ENGINE_REDUNDANCY_H
 #define ENGINE_REDUNDANCY_H
@@ -14,7 +13,6 @@
 
 /* All zero at the start. A time of 0 means that nothing is lacking. */
 struct redundancy {
-    struct mono too_few_since;
     struct {
         uint32_t id;
         struct mono since;

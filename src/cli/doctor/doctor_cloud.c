@@ -51,14 +51,9 @@ static const struct cloud clouds[] = {
 /* Has a standby reached a VIP on its holder? Then the cloud lets it pass. */
 static bool is_reached(const struct doctor *doctor)
 {
-    const json_t *vip;
-    size_t i;
-
-    json_array_foreach(json_object_get(doctor->facts, "vips"), i, vip)
-    {
-        if (json_array_size(json_object_get(vip, "verified_by")) > 0)
+    EACH_VIP (vip, doctor->status)
+        if (vip->verified_by.count > 0)
             return true;
-    }
     return false;
 }
 

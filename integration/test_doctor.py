@@ -102,7 +102,8 @@ def test_before_the_first_start_only_the_daemon_is_missing(make_cluster):
     assert not named(found, "fail"), [found[name] for name in named(found, "fail")]
     assert found["result"] == "warn"
     assert named(found, "warn") == {"daemon"}
-    assert_line(found["daemon"], "warn", "is not running", "run 'vipgossipd'")
+    assert_line(found["daemon"], "warn", "is not running",
+                f"run 'vipgossipd -c {cluster['n1'].file}'")
     assert_line(found["reachable"], "ok", "n2", "refuses port 7112")
     assert_line(found["node"], "ok", "n1")
     assert {"peers", "agreement"} <= named(found, "skip")
@@ -273,7 +274,7 @@ def test_address_of_unknown_origin_fails_before_and_while_the_daemon_runs(make_c
     cluster.wait_until(lambda: (cluster["n1"].vip() or {}).get("state") == "fault", "fault")
     found = doctor(cluster["n1"])
     assert_line(found["address"], "fail", VIP, remedy)
-    assert_line(found["daemon"], "fail", "so no node claims it", "vipgossip status")
+    assert_line(found["daemon"], "fail", "so no node claims it", "unused address")
 
 
 @pytest.mark.skipif(not shutil.which("keepalived"), reason="keepalived is not installed")
@@ -364,7 +365,7 @@ def test_port_of_another_program_fails_with_its_name(make_cluster):
     with cluster.net.hosts["n1"].ns.inside(), \
             socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as rival:
         rival.bind(("10.77.0.1", 7112))
-        assert_line(doctor(cluster["n1"])["port"], "fail", str(os.getpid()), "kill")
+        assert_line(doctor(cluster["n1"])["port"], "fail", str(os.getpid()), "another port")
 
 
 # The network.
@@ -410,11 +411,11 @@ def test_one_direction_that_is_cut_is_named_from_both_ends(three):
     three.wait_until(lambda: (three["n1"].sees("n2")["path"] or "").startswith("relayed") and
                      three["n2"].sees("n1")["hears_me"] is False, "the cut is seen")
     found = doctor(three["n1"])
-    assert_line(found["peers"], "fail", "n2 hears this node, but is not heard directly",
-                "blocked from 10.77.0.2 to here", "inbound here")
+    assert found["result"] == three["n1"].status()["status"][:4] == "warn"
+    assert_line(found["peers"], "warn", "n2 is heard by n1 only through n3", "7112 from n2 to n1,")
+    assert "doctor" not in found["peers"]["remedy"]
     found = doctor(three["n2"])
-    assert_line(found["peers"], "fail", "n1 does not hear this node directly",
-                "blocked from here to 10.77.0.1")
+    assert_line(found["peers"], "warn", "n1 does not hear n2 directly", "7112 from n2 to n1,")
 
 
 def test_dead_peer_and_wrong_key_are_told_apart(make_cluster):
@@ -424,7 +425,7 @@ def test_dead_peer_and_wrong_key_are_told_apart(make_cluster):
     cluster.wait_alive("n1", "n2")
     cluster.wait_until(lambda: cluster["n1"].sees("n3")["mac_failures"] > 0, "n3 is refused")
     found = doctor(cluster["n1"])
-    assert_line(found["peers"], "fail", "n3", "different cluster key", "the same key")
+    assert_line(found["peers"], "warn", "n3", "different cluster key", "scp")
     cluster.net.isolate("n2")
     cluster["n3"].kill()
     cluster.wait_alive("n1", "n2", state="dead")
@@ -438,7 +439,7 @@ def test_address_that_two_machines_answer_for_fails_on_holder_and_standby(two):
     two.net.hosts["client"].add_address(f"{VIP}/32")
     mac = two.net.hosts["client"].mac
     for name in ("n1", "n2"):
-        assert_line(doctor(two[name])["duplicate"], "fail", VIP, mac, f"ip addr del {VIP}/32")
+        assert_line(doctor(two[name])["duplicate"], "fail", VIP, mac, "unused address")
 
 
 def test_address_that_a_stranger_uses_is_seen_before_the_first_start(make_cluster):
@@ -455,5 +456,5 @@ def test_configuration_that_differs_or_changed_since_is_a_warning(two):
     two.wait_until(lambda: two["n1"].sees("n2")["config"] == "differs", "n2 differs")
     assert_line(doctor(two["n1"])["agreement"], "warn", "n2", "vipgossip reload")
     two["n1"].write_config(config.merge(two.config, {"vip": {"web": {"address": ["10.77.0.102"]}}}))
-    assert_line(doctor(two["n1"])["agreement"], "warn", "differs from the configuration that",
+    assert_line(doctor(two["n1"])["agreement"], "warn", "has changed",
                 "vipgossip reload")

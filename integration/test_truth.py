@@ -37,14 +37,21 @@ def restart(node):
     node.start()
 
 
+def correct_by_hand(cluster, person, name):
+    """No remedy overwrites a configuration."""
+    if person:
+        person.hands["correct the differences"] = lambda: cluster[name].write_config(cluster.config)
+
+
 def rewrite(name, restarts=True, **changes):
-    def inject(cluster, _person):
+    def inject(cluster, person):
         node = cluster[name]
         node.write_config(config.merge(cluster.config, changes))
         if restarts:
             restart(node)
         else:
             assert node.tool("reload").returncode == 0
+        correct_by_hand(cluster, person, name)
     return inject
 
 
@@ -53,7 +60,8 @@ def another_key(cluster, _person):
     restart(cluster["n3"])
 
 
-def missing_node(cluster, _person):
+def missing_node(cluster, person):
+    correct_by_hand(cluster, person, "n1")
     nodes = {name: node for name, node in cluster.config["node"].items() if name != "n3"}
     cluster["n1"].write_config({**cluster.config, "node": nodes})
     assert cluster["n1"].tool("reload").returncode == 0
@@ -111,6 +119,7 @@ def stranger(cluster, person):
     host = cluster.net.hosts["client"]
     host.ns.ip(f"addr add {VIP}/32 dev eth0")
     person.others[host.mac] = daemon.Vipgossip(host, cluster.directory / "stranger")
+    person.hands["remove it there"] = lambda: host.ns.ip(f"addr del {VIP}/32 dev eth0")
 
 
 def forgotten_drain(cluster, _person):
@@ -400,7 +409,8 @@ def test_drain_of_one_vip_says_since_when_and_by_whom_also_after_a_restart(make_
     node = cluster["n1"]
     assert node.tool("drain", "--vip", "mail").returncode == 0
     assert any(re.match(r"Note: n1 is drained for VIP mail, for [\d.]+ m?s, by root\. Fix: .*"
-                        r"'vipgossip undrain --vip mail' on n1", line) for line in notes(node))
+                        r"'vipgossip undrain --vip mail --socket \S+' on n1", line)
+               for line in notes(node))
     cluster.wait_until(lambda: any("n1 is drained for VIP mail, for at least" in line
                                    for line in notes(cluster["n2"])), "n2 tells of it")
     assert "drained  requested by root" in node.tool("events").stdout
@@ -448,7 +458,7 @@ def test_host_with_proxy_arp_is_told_from_one_that_has_the_vip(three):
     client.ns.sysctl(net__ipv4__ip_forward=1, net__ipv4__conf__eth0__proxy_arp=1)
     three.wait_until(lambda: "used by a host outside the cluster" in first_problem(three["n2"])[1],
                      "n2 says so", 30)
-    assert "'vipgossip doctor' on n2" in first_problem(three["n2"])[1]
+    assert f"doctor -c {three['n2'].file}' on n2" in first_problem(three["n2"])[1]
     line = next(line for line in remedy.doctor(three["n2"]) if line["name"] == "duplicate")
     assert f"{client.mac} answers for VIP web" in line["detail"] and "proxy ARP" in line["detail"]
     person = remedy.Person(three)

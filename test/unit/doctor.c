@@ -128,8 +128,16 @@ static void test_address_is_ours_by_its_mark_and_else_somebody_is_named(void **s
     vip->mark = 0;
     expect(patient, doctor_address, DOCTOR_FAIL, "unknown program",
            "ip addr del 10.0.0.100/32 dev eth0");
+    vip->address.prefix = 24;
+    expect(patient, doctor_address, DOCTOR_FAIL, "unknown program", "ip addr del 10.0.0.100/24");
+    patient->addresses[0] = *vip; /* the primary address, with a second one behind it */
+    vip->address = ipv4("10.0.0.1");
+    expect(patient, doctor_address, DOCTOR_FAIL, "this host's own address", "an unused address");
+    *vip = patient->addresses[0];
+    patient->addresses[0].address = ipv4("10.0.0.1");
     lay(patient, "/etc/network/interfaces", "iface eth0:1\n  address 10.0.0.100/24\n");
-    expect(patient, doctor_address, DOCTOR_FAIL, "/etc/network/interfaces", "Remove it from");
+    expect(patient, doctor_address, DOCTOR_FAIL, "/etc/network/interfaces",
+           "otherwise remove it from");
     lay(patient, "/proc/812/comm", "keepalived\n");
     lay(patient, "/proc/813/comm", "keepalived\n");
     expect(patient, doctor_address, DOCTOR_FAIL, "keepalived (pid 812)",

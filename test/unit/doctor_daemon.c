@@ -83,7 +83,7 @@ static void test_key_that_the_unit_cannot_read_fails_though_root_can(void **stat
     (void)snprintf(conf->state_dir, sizeof(conf->state_dir), "%s/etc", patient->root);
     expect(patient, doctor_state_dir, DOCTOR_WARN, "is not writable by the user", "chown");
     (void)snprintf(conf->state_dir, sizeof(conf->state_dir), "%s/key", patient->root);
-    expect(patient, doctor_state_dir, DOCTOR_FAIL, "is not a directory", "mv ");
+    expect(patient, doctor_state_dir, DOCTOR_FAIL, "is not a directory", "Set state_dir");
 }
 
 static void test_this_host_is_one_node_or_is_told_why_not(void **state)
@@ -120,7 +120,7 @@ static void test_port_is_free_or_has_an_owner(void **state)
     lay(patient, "/proc/55/fd/x", "");
     (void)snprintf(path, sizeof(path), "%s/proc/55/fd/3", patient->root);
     assert_int_equal(symlink("socket:[777]", path), 0);
-    expect(patient, doctor_port, DOCTOR_FAIL, "used by nc (pid 55)", "kill 55");
+    expect(patient, doctor_port, DOCTOR_FAIL, "used by nc (pid 55)", "another port");
     lay(patient, "/proc/55/comm", "vipgossip-engin\n");
     expect(patient, doctor_port, DOCTOR_OK, "by vipgossipd", "");
 }
@@ -139,9 +139,8 @@ static void test_daemon_that_does_not_answer_is_told_from_one_that_does_not_run(
     expect(patient, doctor_daemon, DOCTOR_FAIL, "(pid 66), but does not answer", "--socket");
     answer(patient, "{\"version\": \"0.1.0\", \"uptime_ms\": 5000}");
     expect(patient, doctor_daemon, DOCTOR_OK, "running for 5.0 s, status OK", "");
-    answer(patient, "{\"nodes\": [{\"name\": \"two\", \"config\": \"differs\"}], \"vips\": []}");
-    expect(patient, doctor_agreement, DOCTOR_WARN, "two has a different configuration",
-           "vipgossip reload");
+    answer(patient, "{\"nodes\": [], \"vips\": []}");
+    expect(patient, doctor_agreement, DOCTOR_WARN, "has changed", "vipgossip reload");
     answer(patient,
            "{\"nodes\": [{\"name\": \"one\", \"self\": true}, {\"name\": \"two\", \"config\": "
            "\"same\"}], \"vips\": [{\"name\": \"web\", \"addresses\": [\"10.0.0.100/32\"]}]}");
@@ -186,38 +185,40 @@ static void test_file_of_a_daemon_is_found_in_its_arguments(void **state)
 
 #define TWO(rest) "{\"nodes\": [{\"name\": \"two\", " rest "}]}"
 
-static void test_peers_are_told_which_direction_fails(void **state)
+/* As the command runs these checks. */
+static void peers(const struct doctor *doctor, struct doctor_line *line)
+{
+    doctor_say_problems(doctor, "peers", line);
+    doctor_peers(doctor, line);
+}
+
+static void daemon_line(const struct doctor *doctor, struct doctor_line *line)
+{
+    doctor_say_problems(doctor, "daemon", line);
+    doctor_daemon(doctor, line);
+}
+
+static void test_problems_are_those_of_the_status_with_their_severity(void **state)
 {
     struct patient *patient = *state;
 
+    lay(patient, "/run/systemd/system/x", "");
     answer(patient, TWO("\"state\": \"alive\", \"path\": \"direct\", \"hears_me\": true"));
-    expect(patient, doctor_peers, DOCTOR_OK, "both ways with two", "");
+    expect(patient, peers, DOCTOR_OK, "both ways with two", "");
     expect(patient, doctor_reachable, DOCTOR_OK, "hears 1 peer directly", "");
     answer(patient, TWO("\"state\": \"alive\", \"path\": \"direct\", \"hears_me\": false"));
-    expect(patient, doctor_peers, DOCTOR_FAIL, "blocked from here to 10.0.0.2", "inbound on two");
-    answer(patient, TWO("\"state\": \"alive\", \"path\": \"none\", \"hears_me\": true"));
-    expect(patient, doctor_peers, DOCTOR_FAIL, "blocked from 10.0.0.2 to here", "inbound here");
-    answer(patient, TWO("\"state\": \"alive\", \"path\": \"none\", \"hears_me\": false"));
-    expect(patient, doctor_peers, DOCTOR_FAIL, "in both directions", "on both hosts");
-    answer(patient, TWO("\"state\": \"dead\", \"last_heard_ms\": 5000"));
-    expect(patient, doctor_peers, DOCTOR_WARN, "last heard 5.0 s ago", "vipgossip doctor");
-    answer(patient, TWO("\"state\": \"unknown\""));
-    expect(patient, doctor_peers, DOCTOR_WARN, "not been heard yet", "UDP port 7112");
+    expect(patient, peers, DOCTOR_WARN, "two does not hear", "from this node to two, allow it");
+    expect(patient, daemon_line, DOCTOR_WARN, "the status is warning", "See the other findings");
     answer(patient, TWO("\"state\": \"unknown\", \"mac_failures\": 3"));
-    expect(patient, doctor_peers, DOCTOR_FAIL, "different cluster key", "the same key");
-    answer(patient, TWO("\"state\": \"dead\", \"last_heard_ms\": 5000, \"mac_failures\": 3, "
-                        "\"wrong_key_ms\": 9000"));
-    expect(patient, doctor_peers, DOCTOR_WARN, "last heard 5.0 s ago", "vipgossip doctor");
-    answer(patient, TWO("\"state\": \"left\", \"last_heard_ms\": 5000, \"wrong_key_ms\": 90"));
-    expect(patient, doctor_peers, DOCTOR_FAIL, "different cluster key", "the same key");
-    answer(patient, TWO("\"state\": \"unknown\", \"other_cluster_ms\": 90"));
-    expect(patient, doctor_peers, DOCTOR_FAIL, "different cluster name", "vipgossip status");
+    expect(patient, peers, DOCTOR_WARN, "different cluster key", "scp two:");
     answer(patient, TWO("\"state\": \"left\""));
-    expect(patient, doctor_peers, DOCTOR_OK, "shut down cleanly", "");
+    expect(patient, peers, DOCTOR_OK, "shut down cleanly", "");
     answer(patient, TWO("\"state\": \"left\", \"crashed\": true"));
-    expect(patient, doctor_peers, DOCTOR_WARN, "crashed on two", "journalctl");
-    answer(patient, TWO("\"state\": \"alive\", \"path\": \"direct\", \"loss_percent\": 20.0"));
-    expect(patient, doctor_peers, DOCTOR_WARN, "20 % of the packets from two", "ip -s link");
+    expect(patient, peers, DOCTOR_WARN, "crashed on node two", "journalctl");
+    answer(patient, "{\"node\": \"one\", \"swarm_split\": [\"one\", \"two\"], \"vips\": "
+                    "[{\"state\": \"fault\"}]}");
+    expect(patient, daemon_line, DOCTOR_FAIL, "held by nobody; warning: one and two",
+           "See the other findings; compare");
 }
 
 static void test_probe_says_no_more_than_it_can(void **state)
@@ -293,12 +294,13 @@ static void test_who_answers_for_a_vip_is_judged_by_who_should(void **state)
     expect(patient, doctor_duplicate, DOCTOR_WARN, "VRRP or CARP router 51", "ip link");
     patient->addresses[1] = (struct kernel_address){.address = ipv4("10.0.0.100"), .ifindex = 2};
     patient->doctor.host.address_count = 2;
-    expect(patient, doctor_duplicate, DOCTOR_FAIL, "both this host and 00:00:5e", "ip addr del");
+    expect(patient, doctor_duplicate, DOCTOR_FAIL, "both this host and 00:00:5e",
+           "an unused address");
     patient->doctor.host.address_count = 1;
     wire->answers[wire->answer_count++] = (struct doctor_answer){.mac = {2, 0, 0, 0, 0, 1}};
-    expect(patient, doctor_duplicate, DOCTOR_FAIL, "02:00:00:00:00:01", "ip addr del 10.0.0.100");
+    expect(patient, doctor_duplicate, DOCTOR_FAIL, "02:00:00:00:00:01", "an unused address");
     answer(patient, "{\"vips\": [{\"name\": \"web\", \"conflict\": {}, \"answered_by\": null}]}");
-    expect(patient, doctor_duplicate, DOCTOR_FAIL, "02:00:00:00:00:01", "ip addr del 10.0.0.100");
+    expect(patient, doctor_duplicate, DOCTOR_FAIL, "02:00:00:00:00:01", "an unused address");
     answer(patient, "{\"vips\": [{\"name\": \"web\", \"conflict\": null, \"answered_by\": null}]}");
     expect(patient, doctor_duplicate, DOCTOR_OK, "only nodes answer for 10.0.0.100", "");
     wire->speakers[wire->speaker_count++] =
@@ -426,8 +428,6 @@ static void test_failed_checks_are_those_that_the_daemon_names(void **state)
     answer(patient, "{\"checks\": [{\"name\": \"a\", \"ok\": true, \"detail\": "
                     "\"fine\"},{\"name\": \"b\", \"ok\": null, \"detail\": null}]}");
     expect(patient, doctor_checks, DOCTOR_OK, "1 of 2 passing", "");
-    answer(patient, "{\"checks\": [{\"name\": \"a\", \"ok\": false, \"detail\": \"status 500\"}]}");
-    expect(patient, doctor_checks, DOCTOR_WARN, "check a failed: status 500", "Repair the checked");
     set_check(patient, CONF_CHECK_PROCESS, "");
     (void)strcpy(patient->doctor.conf.words, "worker");
     lay(patient, "/proc/77/comm", "worker\n");
@@ -477,7 +477,7 @@ int main(void)
         CHECKED(test_port_is_free_or_has_an_owner),
         CHECKED(test_daemon_that_does_not_answer_is_told_from_one_that_does_not_run),
         CHECKED(test_file_of_a_daemon_is_found_in_its_arguments),
-        CHECKED(test_peers_are_told_which_direction_fails),
+        CHECKED(test_problems_are_those_of_the_status_with_their_severity),
         CHECKED(test_probe_says_no_more_than_it_can),
         CHECKED(test_who_answers_for_what_nobody_has_is_told_to_stop_that),
         CHECKED(test_who_answers_for_a_vip_is_judged_by_who_should),

@@ -78,6 +78,7 @@ int patient_tear_down(void **state)
     struct patient *patient = *state;
 
     assert_int_equal(nftw(patient->root, remove_one, 8, FTW_DEPTH | FTW_PHYS), 0);
+    problems_deinit(&patient->doctor.problems);
     snapshot_free(patient->doctor.status);
     free(patient);
     return 0;
@@ -108,7 +109,8 @@ void answer(struct patient *patient, const char *json)
     assert_non_null(facts);
     snapshot_free(patient->doctor.status);
     patient->doctor.status = snapshot_parse(facts);
-    patient->doctor.facts = patient->doctor.status->json;
+    problems_deinit(&patient->doctor.problems);
+    problems_judge(patient->doctor.status, &patient->doctor.problems);
     json_decref(facts);
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* What status advises where the wrong advice would do harm. This node is "a". */
+#include "status/advice.h"
 #include "status/problems.h"
 #include "status/refusal.h"
 
@@ -8,6 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <cmocka.h>
@@ -93,16 +95,17 @@ static void test_without_a_majority_nobody_is_told_to_copy_a_key(void **state)
     assert_advice(cases, sizeof(cases) / sizeof(cases[0]));
 }
 
-static void test_files_go_from_the_many_to_the_few_and_leave_a_copy(void **state)
+static void test_only_a_key_is_copied_from_the_many_to_the_few(void **state)
 {
     static const struct advice cases[] = {
         {HELD, {ALIVE, OTHER_KEY}, "/k /k.old && scp a:/k /k", "' on a"},
         {HELD, {ALIVE, ALIVE, OTHER_KEY, OTHER_KEY}, "scp a:/k", "' on a"},
         {HELD, {ALIVE, OTHER_KEY, OTHER_KEY, OTHER_KEY}, "scp c:/k", "scp a:"},
-        {HELD, {OTHER_NAME, OTHER_NAME}, "vipgossip.conf.old && scp b:", "scp a:"},
-        {HELD, {SECOND_FILE, THIRD_FILE, THIRD_FILE}, "scp c:", "scp b:"},
-        {HELD, {SECOND_FILE, THIRD_FILE}, "'vipgossipd -t -v' on both", "scp"},
-        {HELD, {ALIVE, SECOND_FILE}, "priorities, checks or a hook of its own", "' on a"},
+        {HELD, {OTHER_NAME, OTHER_NAME}, "give a the same cluster name as b", "scp"},
+        {HELD, {ALIVE, OTHER_NAME}, "in the configuration of c, then", "scp"},
+        {HELD, {SECOND_FILE, THIRD_FILE, THIRD_FILE}, "with the same on c", "scp"},
+        {HELD, {SECOND_FILE, THIRD_FILE}, "'vipgossipd -t -v' on a", "scp"},
+        {HELD, {ALIVE, SECOND_FILE}, "'vipgossip reload' on each node", "scp"},
     };
 
     (void)state;
@@ -120,7 +123,7 @@ static void test_only_the_file_of_a_closed_cluster_lacks_a_node(void **state)
         assert_int_equal(json_object_set_new(facts, "open", json_boolean(is_open)), 0);
         problems_find(facts, &problems);
         problems_write(&problems, facts);
-        assert_true(says(facts, "scp b:"));
+        assert_true(says(facts, "configuration of a differs"));
         assert_int_equal(says(facts, "lacks a node"), !is_open);
         problems_deinit(&problems);
         json_decref(facts);
@@ -140,25 +143,65 @@ static void test_the_last_survivor_names_what_fails_on_it(void **state)
     assert_advice(cases, sizeof(cases) / sizeof(cases[0]));
 }
 
-static void test_a_stranger_is_to_give_up_every_address(void **state)
+static void test_no_host_is_told_to_flush_an_address(void **state)
 {
     static const struct advice cases[] = {
-        {"'conflict':{},'addresses':['10.0.0.9/24','fd00::9/64']",
-         {ALIVE},
-         "'ip address flush to 10.0.0.9; ip address flush to fd00::9' there",
-         "other addresses"},
-        {"'conflict':{},'addresses':['::1','::2','::3','::4','::5']",
-         {ALIVE},
-         "::4' there, and the same for the other addresses",
-         "::5"},
+        {"'conflict':{},'addresses':['10.0.0.9/24']", {ALIVE}, "unused address", "'ip "},
         {"'conflict':{'gateway':true},'addresses':['10.0.0.9/24']",
          {ALIVE},
          "unused address",
-         "flush"},
+         "'ip "},
+        {"'conflict':{}", {DEAD}, "a node that is not heard", "remove"},
+        {"'answered_by':'m'", {DEAD}, "in the firewalls of both hosts", "remove"},
+        {"'conflict':{}", {NULL}, "used by a host outside the cluster", "not heard"},
+        {HELD ",'taken_on':['b']", {ALIVE}, "unused address", "remove"},
     };
 
     (void)state;
     assert_advice(cases, sizeof(cases) / sizeof(cases[0]));
+}
+
+#define DOCKER                                                                       \
+    "docker exec $(docker ps -qf label=org.opencontainers.image.title=vipgossip -f " \
+    "health=healthy -f health=starting) "
+
+static void test_commands_are_printed_as_the_host_can_run_them(void **state)
+{
+    static const struct {
+        bool container;
+        const char *file;
+        const char *socket;
+        const char *text;
+        const char *adapted; /* NULL: the same */
+    } cases[] = {
+        {false, CONF_FILE_DEFAULT, "/run/vipgossip/control.sock", "run 'vipgossip doctor'", NULL},
+        {false, "/x", "/s", "a node's 'ip link', 'vipgossip keygen' and 'vipgossip doctor -c F",
+         NULL},
+        {false, "/x", "/s", "run 'vipgossip doctor' on n2", "run 'vipgossip doctor -c /x' on n2"},
+        {false, "/x y", "/s", "its 'vipgossipd -t -v'", "its 'vipgossipd -t -v -c \"/x y\"'"},
+        {false, "/x", "/s", "'a && vipgossip reload'", "'a && vipgossip reload --socket /s'"},
+        {false, NULL, "/s", "'sudo vipgossip doctor'", "'sudo vipgossip doctor --socket /s'"},
+        {false, NULL, "/n1/s", "'vipgossip drain' on n1.",
+         "'vipgossip drain --socket /n1/s' on n1."},
+        {false, NULL, "/n1/s", "'vipgossip drain' on n1-b, 'vipgossip reload' there", NULL},
+        {true, NULL, NULL, "run 'vipgossip doctor' on n2",
+         "run '" DOCKER "vipgossip doctor' on n2"},
+        {true, NULL, NULL, "run 'ip link set eth0 up'", NULL},
+    };
+    struct snapshot *facts = snapshot_parse(NULL);
+
+    (void)state;
+    facts->node = "n1";
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        facts->container = cases[i].container;
+        facts->config_file = cases[i].file;
+        facts->socket = cases[i].socket;
+        char *adapted = advice_adapt(facts, cases[i].text);
+
+        assert_string_equal(adapted, snapshot_or(cases[i].adapted, cases[i].text));
+        free(adapted);
+    }
+    snapshot_free(facts);
 }
 
 #define WAITS(tier) HELD ",'holders':['a'],'next':'b','tier':" #tier
@@ -246,9 +289,10 @@ static void test_an_unlisted_container_is_told_the_variable(void **state)
     struct snapshot *facts = snapshot_parse(json);
 
     (void)state;
-    assert_string_equal(refusal_of_other(facts, &facts->refuses[0]).remedy,
-                        "add 10.0.0.4=100 to VIPGOSSIP_PEERS on every node, and recreate the "
-                        "vipgossip container on each");
+    assert_string_equal(
+        refusal_of_other(facts, &facts->refuses[0]).remedy,
+        "add 10.0.0.4=100 to VIPGOSSIP_PEERS on every node that lacks it, and recreate the "
+        "vipgossip container on each");
     snapshot_free(facts);
     json_decref(json);
 }
@@ -292,10 +336,11 @@ int main(void)
         cmocka_unit_test(test_an_unlisted_container_is_told_the_variable),
         cmocka_unit_test(test_a_container_is_not_told_of_systemd_or_a_file),
         cmocka_unit_test(test_without_a_majority_nobody_is_told_to_copy_a_key),
-        cmocka_unit_test(test_files_go_from_the_many_to_the_few_and_leave_a_copy),
+        cmocka_unit_test(test_only_a_key_is_copied_from_the_many_to_the_few),
         cmocka_unit_test(test_only_the_file_of_a_closed_cluster_lacks_a_node),
         cmocka_unit_test(test_the_last_survivor_names_what_fails_on_it),
-        cmocka_unit_test(test_a_stranger_is_to_give_up_every_address),
+        cmocka_unit_test(test_no_host_is_told_to_flush_an_address),
+        cmocka_unit_test(test_commands_are_printed_as_the_host_can_run_them),
         cmocka_unit_test(test_a_better_node_that_waits_is_not_called_missing),
         cmocka_unit_test(test_a_keepalived_that_serves_is_stopped_last),
         cmocka_unit_test(test_a_mute_node_names_that_before_the_second_holder),

@@ -187,6 +187,21 @@ static const struct problems_case cases[] = {
      NODES,
      STATUS_CRITICAL,
      {"vip_fault"}},
+    {"the interface is down while a failover is under way",
+     "{'name':'v','holder':null,'next':'b','since_ms':300,'interface':'eth0','link':'down'}",
+     NODES,
+     STATUS_WARNING,
+     {"interface_down"}},
+    {"in fault while a failover is under way",
+     "{'name':'v','holder':null,'next':'a','faults':['b'],'since_ms':300}",
+     NODES,
+     STATUS_WARNING,
+     {"vip_fault"}},
+    {"in fault, and the failover does not end",
+     "{'name':'v','holder':null,'next':'a','faults':['b'],'since_ms':2001}",
+     NODES,
+     STATUS_CRITICAL,
+     {"vip_fault"}},
     {"in fault on another node and held",
      "{'name':'v','state':'holding','holder':'a','faults':['b'],'since_ms':5}",
      NODES,
@@ -630,7 +645,7 @@ static void assert_said(const char *facts_text, enum status status, const char *
     json_decref(facts);
 }
 
-static void test_the_odd_one_out_is_told_to_take_the_file_of_the_others(void **state)
+static void test_the_odd_one_out_is_named(void **state)
 {
     (void)state;
     assert_said(
@@ -638,15 +653,15 @@ static void test_the_odd_one_out_is_told_to_take_the_file_of_the_others(void **s
             "b", "'config':'same','config_hash':'1'") "," FILE_OF("c",
                                                                   "'config':'differs','config_hash'"
                                                                   ":'2','config_vips':['v']") "]}",
-        STATUS_WARNING, "the configuration of c differs from that of a and b (VIP v): run 'cp -p ");
+        STATUS_WARNING, "the configuration of c differs from that of a and b (VIP v): if a change");
     assert_said(
         "{'node':'a','nodes':[" FILE_OF("a", "'self':true,'config_hash':'2'") "," FILE_OF(
             "b", "'config':'differs','config_hash':'1'") "," FILE_OF("c", "'config':'differs','"
                                                                           "config_hash':'1'") "]}",
-        STATUS_WARNING, "&& vipgossip reload' on a");
+        STATUS_WARNING, "the configuration of a differs from that of b and c");
     assert_said("{'node':'a','nodes':[" FILE_OF("a", "'self':true,'config_hash':'2'") "," FILE_OF(
                     "b", "'config':'differs','config_hash':'1'") "]}",
-                STATUS_WARNING, "'vipgossipd -t -v' on both");
+                STATUS_WARNING, "'vipgossipd -t -v' on a with the same on b");
 }
 
 /* The strange host and the moves that follow from it are not named too. */
@@ -669,8 +684,7 @@ static void test_a_node_of_the_environment_is_to_get_the_same_variables(void **s
                 "],'config_hash':'1'},{'name':'10.0.0.2','state':'alive','addresses':['10.0.0.2'],'"
                 "config_hash':'1'},{'name':'10.0.0.3','state':'alive','addresses':['10.0.0.3'],'"
                 "config_hash':'2','config':'differs'}]}",
-                STATUS_WARNING,
-                "give 10.0.0.3 the same VIPGOSSIP_ variables as 10.0.0.1, then recreate");
+                STATUS_WARNING, "differences in the VIPGOSSIP_ variables. Then recreate");
 }
 
 /* One sentence, on the node that has to change, and nothing of what follows from it. */
@@ -683,8 +697,8 @@ static void test_a_node_with_another_key_than_all_others_says_so_of_itself(void 
         "state':'fault'}],'nodes':[{'name':'b','state':'unknown','addresses':['10.0.0.2'],'wrong_"
         "key_ms':90},{'name':'c','state':'unknown','addresses':['10.0.0.3'],'wrong_key_ms':10}]}",
         STATUS_CRITICAL,
-        "a has a different cluster key than b and c: run 'cp -p --backup=numbered /k /k.old && scp "
-        "10.0.0.2:/k /k && systemctl restart vipgossipd' on a");
+        "otherwise run 'cp -p --backup=numbered /k /k.old && scp "
+        "10.0.0.2:/k /k && vipgossip reload' on a");
 }
 
 static void test_silence_of_all_others_points_at_this_host(void **state)
@@ -724,7 +738,7 @@ static void test_a_silent_host_is_told_from_a_daemon_that_is_down(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_the_odd_one_out_is_told_to_take_the_file_of_the_others),
+        cmocka_unit_test(test_the_odd_one_out_is_named),
         cmocka_unit_test(test_a_node_with_another_key_than_all_others_says_so_of_itself),
         cmocka_unit_test(test_silence_of_all_others_points_at_this_host),
         cmocka_unit_test(test_a_node_that_is_there_twice_is_one_problem),

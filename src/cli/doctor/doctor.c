@@ -30,6 +30,9 @@ enum needs {
     NEEDS_SELF = 1U << 2,
     NEEDS_DAEMON = 1U << 3,
     NEEDS_HOLDER = 1U << 4, /* means nothing on a witness */
+    /* Finds causes of what `status` reports. While a daemon runs, its status decides the severity.
+     */
+    EXPLAINS = 1U << 5,
 };
 #define NEEDS_LINK (NEEDS_CONF | NEEDS_HOST | NEEDS_HOLDER)
 
@@ -42,14 +45,15 @@ static const struct {
     {"configuration", doctor_configuration, 0,
      "the configuration is valid, as with 'vipgossipd -t'"},
     {"key", doctor_key, NEEDS_CONF, "the key exists, is valid and is private"},
-    {"node", doctor_node, NEEDS_CONF | NEEDS_HOST, "this host's addresses identify one node"},
+    {"node", doctor_node, NEEDS_CONF | NEEDS_HOST | EXPLAINS,
+     "this host's addresses identify one node"},
     {"state_dir", doctor_state_dir, NEEDS_CONF, "the drain state can be stored"},
     {"programs", doctor_programs, NEEDS_CONF,
      "the daemon can use the checks' programs and sockets, and the hook"},
     {"groups", doctor_groups, NEEDS_CONF, "the daemon's user is in no group that it does not need"},
     {"units", doctor_units, NEEDS_CONF,
      "the VIPs' services are installed, and the daemon may start them"},
-    {"checks", doctor_checks, NEEDS_DAEMON, "this node's health checks pass"},
+    {"checks", doctor_checks, NEEDS_DAEMON | EXPLAINS, "this node's health checks pass"},
     {"capabilities", doctor_capabilities, NEEDS_CONF,
      "CAP_NET_ADMIN and CAP_NET_RAW are available"},
     {"limits", doctor_limits, NEEDS_CONF, "resource limits suffice (locked memory, open files)"},
@@ -58,8 +62,8 @@ static const struct {
     {"daemon", doctor_daemon, 0, "the daemon is running, and its status is OK"},
     {"agreement", doctor_agreement, NEEDS_CONF | NEEDS_DAEMON,
      "all nodes and the file match the running configuration"},
-    {"port", doctor_port, NEEDS_CONF, "no other program uses the UDP port"},
-    {"interface", doctor_interface, NEEDS_LINK,
+    {"port", doctor_port, NEEDS_CONF | EXPLAINS, "no other program uses the UDP port"},
+    {"interface", doctor_interface, NEEDS_LINK | EXPLAINS,
      "each VIP's interface exists, is up and has a carrier"},
     {"route", doctor_route, NEEDS_LINK, "each VIP is in a connected network"},
     {"mtu", doctor_mtu, NEEDS_CONF | NEEDS_HOST | NEEDS_SELF, "heartbeats are not fragmented"},
@@ -82,12 +86,14 @@ static const struct {
     {"connections", doctor_connections, NEEDS_LINK,
      "connections can be kept across a planned move"},
     {"conntrack", doctor_conntrack, 0, "the connection tracking table is not full"},
-    {"firewall", doctor_firewall, NEEDS_CONF, "this host's firewall allows heartbeats in and out"},
+    {"firewall", doctor_firewall, NEEDS_CONF | EXPLAINS,
+     "this host's firewall allows heartbeats in and out"},
     {"members", doctor_members, NEEDS_CONF | NEEDS_DAEMON,
      "other nodes are discovered, and none with the key is refused"},
     {"peers", doctor_peers, NEEDS_CONF | NEEDS_DAEMON,
      "heartbeats pass both ways between this node and each peer"},
-    {"reachable", doctor_reachable, NEEDS_CONF | NEEDS_HOST, "each peer's UDP port is reachable"},
+    {"reachable", doctor_reachable, NEEDS_CONF | NEEDS_HOST | EXPLAINS,
+     "each peer's UDP port is reachable"},
     {"duplicate", doctor_duplicate, NEEDS_LINK,
      "only the holder replies to ARP requests for a VIP"},
     {"vrrp", doctor_vrrp, NEEDS_CONF | NEEDS_HOST, "no VRRP or CARP router advertises a VIP"},
@@ -207,9 +213,10 @@ static void ask_daemon(struct doctor *doctor)
     json_decref(json);
     if (status == NULL)
         return;
+    status->socket = doctor->socket;
+    snapshot_check_file(status);
     snapshot_free(doctor->status);
     doctor->status = status;
-    doctor->facts = status->json;
 }
 
 static int find_self(const struct doctor *doctor)
@@ -279,6 +286,9 @@ static void judge(const struct doctor *doctor, struct doctor_line lines[static C
     for (size_t i = 0; i < CHECK_COUNT; i++) {
         const char *reason = obstacle(doctor, checks[i].needs);
 
+        lines[i].is_capped = (checks[i].needs & EXPLAINS) != 0 && doctor->status->is_known &&
+                             doctor->problems.status != STATUS_CRITICAL;
+        doctor_say_problems(doctor, checks[i].name, &lines[i]);
         if (reason == NULL)
             checks[i].run(doctor, &lines[i]);
         else
@@ -304,11 +314,13 @@ static void print_json(const struct doctor *doctor, const struct doctor_line *li
     json_t *whole;
 
     for (size_t i = 0; i < CHECK_COUNT; i++) {
-        const char *remedy = lines[i].remedy[0] != '\0' ? lines[i].remedy : NULL;
+        char *remedy =
+            lines[i].remedy[0] != '\0' ? advice_adapt(doctor->status, lines[i].remedy) : NULL;
 
         (void)json_array_append_new(list, json_pack("{s:s, s:s, s:s, s:s?}", "name", checks[i].name,
                                                     "result", results[lines[i].result].word,
                                                     "detail", lines[i].detail, "remedy", remedy));
+        free(remedy);
     }
     whole = json_pack("{s:s, s:s?, s:s, s:o}", "version", VG_VERSION, "node", own_name(doctor),
                       "result", results[worst].word, "checks", list);
@@ -317,8 +329,21 @@ static void print_json(const struct doctor *doctor, const struct doctor_line *li
     json_decref(whole);
 }
 
+static void print_remedy(const struct doctor *doctor, const char *text, size_t length, FILE *out)
+{
+    char *plain = strndup(text, length);
+    char *adapted = plain != NULL ? advice_adapt(doctor->status, plain) : NULL;
+
+    if (adapted != NULL)
+        (void)fprintf(out, "%*sFix: %c%s.\n", RESULT_WIDTH, "", toupper((unsigned char)adapted[0]),
+                      adapted + 1);
+    free(adapted);
+    free(plain);
+}
+
 /* Prints each finding on a line of its own, followed by its remedy. */
-static void print_findings(const char *name, const struct doctor_line *line, FILE *out)
+static void print_findings(const struct doctor *doctor, const char *name,
+                           const struct doctor_line *line, FILE *out)
 {
     const int indent = RESULT_WIDTH - (int)strlen(results[line->result].word);
 
@@ -330,18 +355,26 @@ static void print_findings(const char *name, const struct doctor_line *line, FIL
                       i == 0 ? name : "", (int)(detail.end - detail.start),
                       line->detail + detail.start);
         if (line->remedy[0] != '\0' && remedy.start < remedy.end)
-            (void)fprintf(out, "%*sFix: %c%.*s.\n", RESULT_WIDTH, "",
-                          toupper((unsigned char)line->remedy[remedy.start]),
-                          (int)(remedy.end - remedy.start - 1), line->remedy + remedy.start + 1);
+            print_remedy(doctor, line->remedy + remedy.start, remedy.end - remedy.start, out);
     }
     if (line->finding_count == 0)
         (void)fprintf(out, "%*s%s\n", indent, "", name);
 }
 
+static enum doctor_result worst_of(const struct doctor_line *lines)
+{
+    enum doctor_result worst = DOCTOR_OK;
+
+    for (size_t i = 0; i < CHECK_COUNT; i++)
+        worst = lines[i].result > worst ? lines[i].result : worst;
+    return worst;
+}
+
 /* A skipped check is shown if it has a remedy: the user can make it run. */
-static void print_text(const struct doctor_line *lines, enum doctor_result worst, bool verbose,
+static void print_text(const struct doctor *doctor, const struct doctor_line *lines, bool verbose,
                        FILE *out)
 {
+    const enum doctor_result worst = worst_of(lines);
     const bool coloured = colour_is_wanted(out);
     unsigned counts[DOCTOR_RESULT_COUNT] = {0};
     bool any = false;
@@ -355,7 +388,7 @@ static void print_text(const struct doctor_line *lines, enum doctor_result worst
             continue;
         any = true;
         colour_print(out, coloured, results[line->result].colour, word);
-        print_findings(checks[i].name, line, out);
+        print_findings(doctor, checks[i].name, line, out);
     }
     if (any)
         (void)fputc('\n', out);
@@ -370,7 +403,6 @@ int doctor_command(const struct invocation *invocation)
     struct doctor *doctor = calloc(1, sizeof(*doctor));
     struct doctor_line *lines = calloc(CHECK_COUNT, sizeof(*lines));
     struct snapshot *status = snapshot_parse(NULL);
-    enum doctor_result worst = DOCTOR_OK;
 
     if (doctor == NULL || lines == NULL || status == NULL || sodium_init() < 0) {
         (void)fprintf(invocation->streams.err, "vipgossip: out of memory\n");
@@ -382,13 +414,15 @@ int doctor_command(const struct invocation *invocation)
     doctor->root = "";
     doctor->status = status;
     gather(doctor, invocation);
+    problems_judge(doctor->status, &doctor->problems);
     judge(doctor, lines);
-    for (size_t i = 0; i < CHECK_COUNT; i++)
-        worst = lines[i].result > worst ? lines[i].result : worst;
+    const enum doctor_result worst = worst_of(lines);
+
     if ((invocation->flags & FLAG_JSON) != 0)
         print_json(doctor, lines, worst, invocation->streams.out);
     else
-        print_text(lines, worst, (invocation->flags & FLAG_VERBOSE) != 0, invocation->streams.out);
+        print_text(doctor, lines, (invocation->flags & FLAG_VERBOSE) != 0, invocation->streams.out);
+    problems_deinit(&doctor->problems);
     snapshot_free(doctor->status);
     host_deinit(&doctor->host);
     sodium_memzero(doctor, sizeof(*doctor)); /* VIPGOSSIP_KEY may be in it */

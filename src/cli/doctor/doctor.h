@@ -4,6 +4,9 @@
  * function of this view; it changes nothing on the host. doctor.c has the table of them: a new one
  * is a function and a line there.
  *
+ * What the daemon's status means is decided by status/problems.h alone; a check adds what it finds
+ * on this host.
+ *
  * Each check fills one line: the worst of its findings, and for that a sentence that says what to
  * type. Files are read below `root`, so that a test can lay out a /proc, /sys and /etc of its own.
  */
@@ -14,6 +17,7 @@
 #include "doctor_frame.h"
 #include "host/host.h"
 #include "status/advice.h"
+#include "status/problems.h"
 
 #include <jansson.h>
 #include <pwd.h>
@@ -42,9 +46,10 @@ struct doctor_finding {
 
 struct doctor_line {
     enum doctor_result result;
-    bool is_heard; /* the finding said last is part of the line, so its remedy counts */
-    char detail[1024];
-    char remedy[768]; /* empty: nothing to do */
+    bool is_heard;  /* the finding said last is part of the line, so its remedy counts */
+    bool is_capped; /* no finding is worse than a warning */
+    char detail[4096];
+    char remedy[8192]; /* empty: nothing to do */
     unsigned finding_count;
     struct doctor_finding findings[DOCTOR_FINDINGS_MAX];
 };
@@ -120,11 +125,11 @@ struct doctor {
     struct host host;
     int self; /* index of conf.nodes, -1: not known */
     struct snapshot
-        *status;         /* of the running daemon; without one, only the deployment is guessed */
-    const json_t *facts; /* the same, unparsed */
-    int socket_error;    /* why none answers: errno of connecting to it */
+        *status;      /* of the running daemon; without one, only the deployment is guessed */
+    int socket_error; /* why none answers: errno of connecting to it */
     struct doctor_wire wire;
     struct doctor_passing passing;
+    struct problems problems; /* of `status` */
 };
 
 /* --- findings, doctor_line.c --- */
@@ -239,6 +244,8 @@ void doctor_each_interface(const struct doctor *doctor, int family, struct docto
 bool doctor_has_family(const struct doctor *doctor, uint8_t family);
 /* Has the host an IPv4 address of its own there? Without one a VIP gets scope host. */
 bool doctor_has_own_ipv4(const struct doctor *doctor, const char *interface);
+/* Is this an address of a VIP that the host may need for itself? Then it must not be removed. */
+bool doctor_is_own_address(const struct doctor *doctor, const struct kernel_address *address);
 /* VIP that has the address, or NULL. */
 const struct conf_vip *doctor_find_vip(const struct doctor *doctor,
                                        const struct conf_address *address);
@@ -277,6 +284,9 @@ doctor_check doctor_arp_ignore, doctor_arp_announce, doctor_rp_filter, doctor_no
     doctor_promote_secondaries, doctor_ipv6, doctor_ip_vs, doctor_connections, doctor_conntrack;
 doctor_check doctor_firewall, doctor_peers, doctor_reachable, doctor_duplicate, doctor_vrrp;
 doctor_check doctor_udp_source, doctor_mac, doctor_cloud, doctor_clock;
+
+/* Adds the problems of the daemon's status that belong to the check of that name. */
+void doctor_say_problems(const struct doctor *doctor, const char *check, struct doctor_line *line);
 
 /* doctor_members.c */
 /* Completes an open cluster's configuration with the daemon's nodes, or else with this host. */

@@ -12,6 +12,8 @@ void doctor_guess_deployment(struct doctor *doctor)
 {
     struct snapshot *ret = doctor->status;
 
+    ret->socket = doctor->socket;
+    ret->config_file = doctor->file;
     ret->environment = doctor->file == NULL;
     ret->container = !doctor_exists(doctor, "/run/systemd/system") &&
                      (ret->environment || getenv("container") != NULL ||

@@ -204,19 +204,22 @@ static unsigned common_prefix(const struct doctor *doctor)
     return prefix;
 }
 
-/* The daemon has met it, and it does not answer for an address of this host. */
-static void say_twin(const struct doctor *doctor, const struct conf_node *node,
-                     struct doctor_line *line)
+/* A running daemon has said so itself. */
+static void say_no_address(const struct doctor *doctor, struct doctor_line *line)
 {
-    char list[LIST_BYTES];
-
-    local_list_addresses(node->addresses, node->address_count, list, sizeof(list));
-    doctor_say(line, DOCTOR_FAIL,
-               "another host was just running as node %s, by one of its addresses (%s), "
-               "VIPGOSSIP_NODE or -n",
-               node->name, list);
-    doctor_remedy(line, "To fix this, %s, then give it an address and a name of its own",
-                  advice_disable(doctor->status, "that host").text);
+    if (doctor->status->waits_for != NULL) {
+        doctor_say(line, DOCTOR_SKIP, "this node has no usable address yet");
+        return;
+    }
+    for (size_t i = 0; i < doctor->host.address_count; i++) {
+        if (doctor_is_own_address(doctor, &doctor->host.addresses[i])) {
+            doctor_say(line, DOCTOR_FAIL, "this host's only address in the network is a VIP");
+            doctor_remedy(line, "Give the VIP an unused address");
+            return;
+        }
+    }
+    doctor_say(line, DOCTOR_FAIL, "this host has no address in a VIP's network");
+    doctor_remedy(line, "Add such an address, correct the VIP's address, or set join");
 }
 
 void doctor_node(const struct doctor *doctor, struct doctor_line *line)
@@ -234,8 +237,7 @@ void doctor_node(const struct doctor *doctor, struct doctor_line *line)
     }
     node = &doctor->conf.nodes[doctor->self];
     if (node->address_count == 0) {
-        doctor_say(line, DOCTOR_FAIL, "this host has no address in a VIP's network");
-        doctor_remedy(line, "Add such an address, correct the VIP's address, or set join");
+        say_no_address(doctor, line);
         return;
     }
     local_list_addresses(node->addresses, node->address_count, list, sizeof(list));
@@ -251,10 +253,6 @@ void doctor_node(const struct doctor *doctor, struct doctor_line *line)
         (void)snprintf(host, sizeof(host), "the host with MAC address %s", mac);
         doctor_remedy(line, "To fix this, %s, then give it an address and a name of its own",
                       advice_disable(doctor->status, host).text);
-        return;
-    }
-    if (is_here && doctor->status->retry_ms >= 0) {
-        say_twin(doctor, node, line);
         return;
     }
     if (is_here) {
@@ -302,14 +300,18 @@ void doctor_state_dir(const struct doctor *doctor, struct doctor_line *line)
     if (!S_ISDIR(status.st_mode)) {
         doctor_say(line, DOCTOR_FAIL,
                    "%s is not a directory, so a drain would not survive a restart", path);
-        doctor_remedy(line, "Run 'mv %s %s.old'", path, path);
+        doctor_remedy(line,
+                      "Set state_dir to a directory, or move that file away if nothing needs it");
     } else if (strcmp(path, CONF_STATE_DIR) != 0 && /* that one the unit gives to its user */
                doctor_unit_user(doctor, &user) && !doctor_may(&status, &user, 2)) {
         doctor_say(line, DOCTOR_WARN,
                    "%s is not writable by the user of vipgossipd.service, so a drain would not "
                    "survive a restart",
                    path);
-        doctor_remedy(line, "Run 'chown -R " DOCTOR_UNIT_USER ": %s'", path);
+        doctor_remedy(line,
+                      "If nothing else uses that directory, run 'chown -R " DOCTOR_UNIT_USER
+                      ": %s'; otherwise set state_dir to a directory of its own",
+                      path);
     } else if (geteuid() == 0 && access(path, W_OK) < 0) {
         doctor_say(line, DOCTOR_FAIL, "%s is not writable: %s", path, strerror(errno));
         doctor_remedy(

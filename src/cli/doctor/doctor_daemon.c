@@ -55,41 +55,103 @@ static void say_no_daemon(const struct doctor *doctor, struct doctor_line *line)
     } else {
         doctor_say(line, DOCTOR_WARN, DAEMON " is not running: nothing listens at %s",
                    doctor->socket);
-        doctor_remedy(line, "After fixing any other problems, %s",
-                      doctor_advise_start(doctor).text);
+        doctor_remedy(line, "After fixing any other problems, %s; if it does not stay up, %s",
+                      doctor_advise_start(doctor).text,
+                      advice_log(doctor->status, "this host").text);
     }
 }
 
-/* The status that `vipgossip status` shows, and its first problem. */
+/* The checks that show problems with these codes. All other problems appear under "daemon". */
+static const struct {
+    const char *check;
+    const char *codes; /* each between spaces */
+} topics[] = {
+    {"checks", " check_failed check_no_result check_stale "},
+    {"agreement", " config_mismatch reload_failed "},
+    {"members", " join_refused too_few_nodes swarm_node_missing "},
+    {"peers", " node_suspect node_dead host_down daemon_down node_firewalled node_crashed "
+              "node_isolated isolated no_peer_listens cannot_send path_relayed path_one_way "
+              "interval_too_short key_mismatch cluster_name_mismatch "},
+};
+
+static const enum doctor_result results[STATUS_COUNT] = {
+    [STATUS_OK] = DOCTOR_OK,
+    [STATUS_WARNING] = DOCTOR_WARN,
+    [STATUS_CRITICAL] = DOCTOR_FAIL,
+    [STATUS_UNKNOWN] = DOCTOR_SKIP,
+};
+
+static const char *check_of(const char *code)
+{
+    char spaced[64];
+
+    (void)snprintf(spaced, sizeof(spaced), " %s ", code);
+    for (size_t i = 0; i < sizeof(topics) / sizeof(topics[0]); i++)
+        if (strstr(topics[i].codes, spaced) != NULL)
+            return topics[i].check;
+    return "daemon";
+}
+
+/* Returns the length of a remedy without a last clause that asks to run this very doctor. */
+static int useful_length(const char *remedy, const char *node)
+{
+    static const char run[] = "run 'vipgossip doctor' on ";
+    const char *found = strstr(remedy, run);
+    int length = 0;
+
+    if (found == NULL || !advice_names_node(found + strlen(run), snapshot_or(node, "this host")))
+        return (int)strlen(remedy);
+    for (const char *at = remedy; at < found; at++)
+        if ((strchr(";:.", at[0]) != NULL && at[1] == ' ') || strncmp(at, ", and ", 6) == 0)
+            length = (int)(at - remedy);
+    return length;
+}
+
+/* A line has one result, so a warning beside a critical problem is marked as such. */
+static void say_list(const struct doctor *doctor, const char *check, enum status status,
+                     struct doctor_line *line)
+{
+    const json_t *list =
+        status == STATUS_CRITICAL ? doctor->problems.critical : doctor->problems.warnings;
+    const bool is_lesser = line->result > results[status];
+
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *problem = json_array_get(list, i);
+        const char *remedy = facts_text_or(problem, "remedy", "");
+        const int length = useful_length(remedy, doctor->status->node);
+
+        if (strcmp(check_of(facts_text_or(problem, "code", "")), check) != 0)
+            continue;
+        doctor_say(line, is_lesser ? line->result : results[status], "%s%s",
+                   is_lesser ? "warning: " : "", facts_text_or(problem, "text", "?"));
+        if (length > 0)
+            doctor_remedy(line, "%.*s", length, remedy);
+        else
+            doctor_remedy(line, "See the other findings");
+    }
+}
+
+void doctor_say_problems(const struct doctor *doctor, const char *check, struct doctor_line *line)
+{
+    say_list(doctor, check, STATUS_CRITICAL, line);
+    say_list(doctor, check, STATUS_WARNING, line);
+}
+
+/* At least as bad as the status, whichever check shows the problems. */
 void doctor_daemon(const struct doctor *doctor, struct doctor_line *line)
 {
-    static const enum doctor_result results[STATUS_COUNT] = {
-        [STATUS_OK] = DOCTOR_OK,
-        [STATUS_WARNING] = DOCTOR_WARN,
-        [STATUS_CRITICAL] = DOCTOR_FAIL,
-        [STATUS_UNKNOWN] = DOCTOR_SKIP,
-    };
-    struct problems problems;
-    const json_t *sentences;
+    const enum status status = doctor->problems.status;
 
     if (!doctor->status->is_known) {
         say_no_daemon(doctor, line);
-        return;
-    }
-    problems_judge(doctor->status, &problems);
-    sentences = problems.status == STATUS_CRITICAL ? problems.critical : problems.warnings;
-    if (problems.status == STATUS_OK) {
+    } else if (status == STATUS_OK) {
         doctor_say(line, DOCTOR_OK, DAEMON " %s has been running for %s, status OK",
                    snapshot_or(doctor->status->version, "?"),
                    duration_from_ms(doctor->status->uptime_ms).text);
-    } else {
-        const char *sentence = facts_text(json_array_get(sentences, 0), "text");
-
-        doctor_say(line, results[problems.status], "%s", sentence != NULL ? sentence : "?");
-        doctor_remedy(
-            line, "Run 'vipgossip status' for the remedy, and 'vipgossip events' for the history");
+    } else if (line->result < results[status]) {
+        doctor_say(line, results[status], "the status is %s", problems_status_name(status));
+        doctor_remedy(line, "See the other findings");
     }
-    problems_deinit(&problems);
 }
 
 /* Has the daemon this VIP with these addresses? */
@@ -125,18 +187,13 @@ void doctor_agreement(const struct doctor *doctor, struct doctor_line *line)
     const char *version = snapshot_or(doctor->status->version, VG_VERSION);
     unsigned same = 0;
 
-    EACH_NODE (node, doctor->status) {
+    EACH_NODE (node, doctor->status)
         same += node->config == CONFIG_IS_SAME && !node->self;
-        if (node->config != CONFIG_IS_DIFFERS)
-            continue;
-        doctor_say(line, DOCTOR_WARN, "%s has a different configuration", node->name);
-        doctor_remedy(
-            line, "Compare 'vipgossipd -t -v' on both, correct %s where it is wrong, and %s",
-            advice_configuration(doctor->status), advice_apply(doctor->status, "that node").text);
-    }
-    if (!file_is_what_runs(doctor)) {
+    if (doctor->status->is_file_newer || !file_is_what_runs(doctor)) {
         doctor_say(line, DOCTOR_WARN,
-                   "%s differs from the configuration that " DAEMON " is running", doctor->source);
+                   "%s has changed, and may differ from the configuration that " DAEMON
+                   " is running",
+                   doctor->source);
         doctor_remedy(line, "To apply it, %s", doctor_advise_apply(doctor).text);
     }
     if (strcmp(version, VG_VERSION) != 0) {

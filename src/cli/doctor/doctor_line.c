@@ -35,6 +35,9 @@ void doctor_say(struct doctor_line *line, enum doctor_result result, const char 
     char text[sizeof(line->detail)];
     va_list arguments;
 
+    if (line->is_capped && result > DOCTOR_WARN)
+        result = DOCTOR_WARN;
+
     line->is_heard = is_fine || result >= line->result;
     if (!line->is_heard)
         return;

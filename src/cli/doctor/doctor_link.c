@@ -264,6 +264,8 @@ static bool find_origin(const struct doctor *doctor, const char *address,
     return false;
 }
 
+#define KEEP_IF_NEEDED "If this host needs the address, give the VIP an unused address; otherwise "
+
 /* Addresses of a VIP that are on this host, and that vipgossip did not put there. */
 static void say_foreign(const struct doctor *doctor, const struct kernel_address *address,
                         struct doctor_line *line)
@@ -275,6 +277,7 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
     char origin[DOCTOR_PATH_MAX];
     long pid;
     const char *rival = doctor_find_rival(doctor, &pid);
+    const bool is_own = doctor_is_own_address(doctor, address);
 
     (void)conf_address_text(&address->address, false, text);
     (void)conf_address_text(&address->address, true, whole);
@@ -288,21 +291,28 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
                       "net.ipv4.conf.all.arp_announce=2' (kube-proxy: strictARP), or 'ip addr del "
                       "%s dev %s' if the address is not needed there",
                       whole, interface);
+    } else if (is_own && rival == NULL) {
+        doctor_say(line, DOCTOR_FAIL,
+                   "%s is a VIP, but appears to be this host's own address on %s", text, interface);
+        doctor_remedy(line,
+                      "Give the VIP an unused address in %s on every node, then %s; remove the "
+                      "address only if the host does not need it",
+                      advice_configuration(doctor->status), doctor_advise_restart(doctor).text);
     } else if (rival != NULL) {
         doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s (pid %ld)", text,
                    interface, rival, pid);
         doctor_remedy(line,
-                      "Stop %s on all other hosts first, or one of them takes over; then %s here "
-                      "and, if the address remains, run 'ip addr del %s dev %s'",
-                      rival, doctor_advise_disable(doctor, rival).text, whole, interface);
+                      "Stop %s on all other hosts first, or one of them takes over; then %s here, "
+                      "and run 'vipgossip doctor' again",
+                      rival, doctor_advise_disable(doctor, rival).text);
     } else if (find_origin(doctor, text, origin)) {
         doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s", text, interface, origin);
-        doctor_remedy(line, "Remove it from %s, then run 'ip addr del %s dev %s'", origin, whole,
-                      interface);
+        doctor_remedy(line, KEEP_IF_NEEDED "remove it from %s, then run 'ip addr del %s dev %s'",
+                      origin, whole, interface);
     } else {
         doctor_say(line, DOCTOR_FAIL, "%s is on %s, added by hand or by an unknown program", text,
                    interface);
-        doctor_remedy(line, "Run 'ip addr del %s dev %s'", whole, interface);
+        doctor_remedy(line, KEEP_IF_NEEDED "run 'ip addr del %s dev %s'", whole, interface);
     }
 }
 

@@ -4,7 +4,6 @@
 
 #include "conf/members.h"
 #include "host/identity.h"
-#include "status/refusal.h"
 
 #include <string.h>
 
@@ -37,39 +36,19 @@ void doctor_add_members(struct doctor *doctor)
         doctor->has_conf = identity_find(conf, NULL, &doctor->conf_error) >= 0;
 }
 
-static void say_refusal(struct refusal_text text, enum doctor_result result,
-                        struct doctor_line *line)
-{
-    doctor_say(line, result, "%s", text.problem);
-    doctor_remedy(line, "To correct it, %s", text.remedy);
-}
-
 void doctor_members(const struct doctor *doctor, struct doctor_line *line)
 {
-    const size_t count = doctor->status->nodes_count;
+    const struct snapshot *status = doctor->status;
 
-    if (doctor->status->refused_by.is_known)
-        say_refusal(refusal_of_self(doctor->status), DOCTOR_FAIL, line);
-    SNAPSHOT_EACH (struct snapshot_refusal, refusal, doctor->status->refuses,
-                   doctor->status->refuses_count) {
-        say_refusal(refusal_of_other(doctor->status, refusal), DOCTOR_WARN, line);
-    }
-    if (line->detail[0] != '\0')
-        return;
-    if (!doctor->status->open) {
+    if (!status->open)
         doctor_say(line, DOCTOR_OK,
                    "the cluster is closed, and no unlisted host has tried to join");
-    } else if (count > 1) {
-        doctor_say(line, DOCTOR_OK, "the cluster is open, and has %zu nodes", count);
-    } else {
-        doctor_say(line, DOCTOR_WARN, "the cluster is open, and no other node has been found%s",
-                   doctor->status->counters.beacons_dropped > 0
+    else if (status->nodes_count > 1)
+        doctor_say(line, DOCTOR_OK, "the cluster is open, and has %zu nodes", status->nodes_count);
+    else
+        doctor_say(line, status->min_nodes == 1 ? DOCTOR_OK : DOCTOR_SKIP,
+                   "the cluster is open, and no other node has been found%s",
+                   status->counters.beacons_dropped > 0
                        ? "; hosts with a different key or cluster name were heard"
                        : "");
-        doctor_remedy(
-            line,
-            "Start another node with the same key and cluster name, and allow UDP port %u from the "
-            "whole network; if broadcasts are blocked, set join to another node's address",
-            doctor->conf.port);
-    }
 }

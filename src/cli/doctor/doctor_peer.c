@@ -4,7 +4,6 @@
  * other users of the VIPs.
  */
 #include "doctor.h"
-#include "shared/duration.h"
 #include "shared/facts.h"
 #include "status/advice.h"
 #include "status/peer.h"
@@ -13,110 +12,24 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#define LOSS_WORTH_A_WORD 5.0 /* percent */
-#define NAMES_BYTES       256
+#define NAMES_BYTES 256
 
-static void first_address(const struct doctor *doctor, const char *name,
-                          char text[static CONF_ADDRESS_TEXT])
-{
-    const int index = conf_node_index(&doctor->conf, name);
-
-    (void)snprintf(text, CONF_ADDRESS_TEXT, "%s", name);
-    if (index >= 0)
-        (void)conf_address_text(&doctor->conf.nodes[index].addresses[0], false, text);
-}
-
-static void say_dead(const struct doctor *doctor, const struct snapshot_node *node,
-                     struct doctor_line *line)
-{
-    const char *name = node->name;
-    const int64_t heard_ms = node->last_heard_ms;
-    char address[CONF_ADDRESS_TEXT];
-
-    first_address(doctor, name, address);
-    if (heard_ms < 0)
-        doctor_say(line, DOCTOR_WARN, "%s has not been heard yet", name);
-    else
-        doctor_say(line, DOCTOR_WARN, "%s was last heard %s ago", name,
-                   duration_from_ms(heard_ms).text);
-    doctor_remedy(
-        line,
-        "If the host is up, run 'vipgossip doctor' on %s, and allow UDP port %u to and from %s",
-        name, (unsigned)doctor->conf.port, address);
-}
-
-static void say_half_heard(const struct doctor *doctor, const struct snapshot_node *node,
-                           enum peer_path path, struct doctor_line *line)
-{
-    const char *name = node->name;
-    const unsigned port = doctor->conf.port;
-    char address[CONF_ADDRESS_TEXT];
-
-    first_address(doctor, name, address);
-    if (path == PEER_PATH_INBOUND) {
-        doctor_say(line, DOCTOR_FAIL,
-                   "%s does not hear this node directly: UDP port %u is blocked from here to %s",
-                   name, port, address);
-        doctor_remedy(line,
-                      "Allow UDP port %u inbound on %s and outbound here (check 'nft list ruleset' "
-                      "and security groups)",
-                      port, name);
-    } else if (path == PEER_PATH_OUTBOUND) {
-        doctor_say(
-            line, DOCTOR_FAIL,
-            "%s hears this node, but is not heard directly: UDP port %u is blocked from %s to here",
-            name, port, address);
-        doctor_remedy(line,
-                      "Allow UDP port %u inbound here and outbound on %s (check 'nft list ruleset' "
-                      "and security groups)",
-                      port, name);
-    } else {
-        doctor_say(
-            line, DOCTOR_FAIL,
-            "%s is heard only through other nodes: UDP port %u is blocked in both directions", name,
-            port);
-        doctor_remedy(line, "Allow UDP port %u on both hosts and on the network between them",
-                      port);
-    }
-}
-
-static void look_at_peer(const struct doctor *doctor, const struct snapshot_node *node,
-                         struct doctor_line *line)
-{
-    const char *name = node->name;
-    const enum peer_state state = peer_state(node);
-
-    if (state == PEER_OTHER_KEY) {
-        doctor_say(line, DOCTOR_FAIL, "%s has a different cluster key", name);
-        doctor_remedy(line, "Give both nodes the same key; 'vipgossip status' shows how");
-    } else if (state == PEER_OTHER_CLUSTER) {
-        doctor_say(line, DOCTOR_FAIL, "%s has a different cluster name", name);
-        doctor_remedy(line, "Give both nodes the same cluster name; 'vipgossip status' shows how");
-    } else if (state == PEER_CRASHED) {
-        doctor_say(line, DOCTOR_WARN, "vipgossipd crashed on %s", name);
-        doctor_remedy(line, "To find the cause, %s", advice_log(doctor->status, name).text);
-    } else if (state == PEER_LEFT) {
-        doctor_say(line, DOCTOR_OK, "%s was shut down cleanly", name);
-    } else if (state != PEER_ALIVE) {
-        say_dead(doctor, node, line);
-    } else if (peer_path(node) != PEER_PATH_BOTH) {
-        say_half_heard(doctor, node, peer_path(node), line);
-    } else if (node->loss_percent > LOSS_WORTH_A_WORD) {
-        doctor_say(line, DOCTOR_WARN, "%.0f %% of the packets from %s are lost", node->loss_percent,
-                   name);
-        doctor_remedy(
-            line, "Check the link with 'ip -s link' on both nodes, and with 'ping -f -c 1000 %s'",
-            name);
-    } else {
-        doctor_say(line, DOCTOR_OK, "heartbeats pass both ways with %s", name);
-    }
-}
-
+/* What is wrong with a peer is a problem of the status. */
 void doctor_peers(const struct doctor *doctor, struct doctor_line *line)
 {
+    if (doctor->status->waits_for != NULL) {
+        doctor_say(line, DOCTOR_SKIP, "vipgossipd sends no heartbeats yet");
+        return;
+    }
     EACH_NODE (node, doctor->status) {
-        if (!node->self)
-            look_at_peer(doctor, node, line);
+        if (node->self)
+            continue;
+        if (peer_state(node) == PEER_LEFT)
+            doctor_say(line, DOCTOR_OK, "%s was shut down cleanly", node->name);
+        else if (peer_state(node) == PEER_ALIVE && peer_path(node) == PEER_PATH_BOTH)
+            doctor_say(line, DOCTOR_OK, "heartbeats pass both ways with %s", node->name);
+        else
+            doctor_say(line, DOCTOR_SKIP, "heartbeats do not pass both ways with %s", node->name);
     }
     if (line->detail[0] == '\0')
         doctor_say(line, DOCTOR_OK, "there are no other nodes");
@@ -308,15 +221,11 @@ static void find_answers(const struct doctor_wire *wire, uint16_t address,
             ret[count++] = &wire->answers[i];
 }
 
-static void say_duplicate(const char *address, const char *one, const char *other,
-                          struct doctor_line *line)
-{
-    doctor_say(line, DOCTOR_FAIL, "%s is in use on both %s and %s", address, other, one);
-    doctor_remedy(line,
-                  "Find the host that is not the holder by its MAC address, and run 'ip addr del "
-                  "%s/32 dev INTERFACE' there",
-                  address);
-}
+/* Which of the two has the address by right is not known here. */
+#define COMPARE_MAC                                                                               \
+    "Compare the MAC address with 'ip link' on the nodes. If the host is a node, make sure that " \
+    "it hears the others; if it needs the address, give the VIP an unused address; only a "       \
+    "leftover should be removed"
 
 static bool is_mac_of_vip(const struct doctor *doctor, const struct conf_address *address,
                           const uint8_t *mac)
@@ -344,13 +253,13 @@ static void judge_answers(const struct doctor *doctor, uint16_t address, struct 
     if ((answers[1] != NULL || is_here(doctor, asked)) && are_all_of_nodes(doctor, asked)) {
         doctor_say(line, DOCTOR_OK, "only nodes answer for %s", text);
     } else if (answers[1] != NULL || is_here(doctor, asked)) {
-        say_duplicate(text, one, other, line);
+        doctor_say(line, DOCTOR_FAIL, "%s is in use on both %s and %s", text, other, one);
+        doctor_remedy(line, COMPARE_MAC);
     } else if (is_mac_of_vip(doctor, asked, answers[0]->mac)) {
         doctor_say(line, DOCTOR_OK, "%s replies from its virtual MAC address", text);
     } else if (node_of_mac(doctor, answers[0]->mac) == NULL) {
         doctor_say(line, DOCTOR_WARN, "%s is in use on %s", text, one);
-        doctor_remedy(line, "Compare that MAC address with 'ip link' on the holder; if it is not a "
-                            "node's, remove the address from that host");
+        doctor_remedy(line, COMPARE_MAC);
     } else {
         doctor_say(line, DOCTOR_OK, "%s answers for %s", one, text);
     }
@@ -404,7 +313,10 @@ static void judge_speaker(const struct doctor *doctor, const struct frame_speake
                    "%s runs %s (id %u), and its virtual MAC address answers for %s", from,
                    speaker->is_carp ? "CARP" : "VRRP", (unsigned)speaker->id,
                    conf_address_text(&doctor->conf.addresses[answer->address], false, text));
-        doctor_remedy(line, "Remove %s from the configuration of %s", text, from);
+        doctor_remedy(line,
+                      "Give the VIP an unused address, or, if this cluster is to replace that "
+                      "router, remove %s from the configuration of %s",
+                      text, from);
         return;
     }
     doctor_say(line, DOCTOR_OK, "%s runs %s (id %u), but for no VIP of this cluster", from,

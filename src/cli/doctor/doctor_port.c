@@ -131,6 +131,6 @@ void doctor_port(const struct doctor *doctor, struct doctor_line *line)
     }
     doctor_say(line, DOCTOR_FAIL, "UDP port %u is used by %s (pid %ld)", port,
                pid != 0 ? name : "another process", pid);
-    doctor_remedy(line, "Stop that process ('kill %ld'), or choose another port on every node",
-                  pid);
+    doctor_remedy(line, "Choose another port on every node, or stop that program if it is not "
+                        "needed ('ss -ulpn' shows it)");
 }

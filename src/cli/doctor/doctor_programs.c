@@ -194,6 +194,7 @@ static const char *signalled(const struct doctor *doctor, const struct conf_chec
     return words->count > 2 ? conf_word(&doctor->conf, words, words->count - 1U) : "NAME";
 }
 
+/* Adds a cause that only this host shows. The failure itself is a problem of the status. */
 static void say_failed(const struct doctor *doctor, const struct snapshot_check *item,
                        struct doctor_line *line)
 {
@@ -225,9 +226,6 @@ static void say_failed(const struct doctor *doctor, const struct snapshot_check 
                           "Remove ProtectProc= from the drop-ins that 'systemctl cat vipgossipd' "
                           "shows, then %s",
                           doctor_advise_restart(doctor).text);
-    } else {
-        doctor_say(line, DOCTOR_WARN, "%s failed: %s", subject, detail);
-        doctor_remedy(line, "Repair the checked service; the check recovers by itself");
     }
 }
 

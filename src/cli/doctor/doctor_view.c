@@ -60,6 +60,26 @@ bool doctor_has_own_ipv4(const struct doctor *doctor, const char *interface)
     return false;
 }
 
+/* An extra address comes after the one by which the host is reached, or has a host prefix. */
+bool doctor_is_own_address(const struct doctor *doctor, const struct kernel_address *address)
+{
+    const struct host_link *link = host_find_link(&doctor->host, address->ifindex);
+    const bool is_ipv4 = address->address.family == AF_INET;
+
+    if (doctor_find_vip(doctor, &address->address) == NULL || (link != NULL && link->isolated))
+        return false;
+    for (size_t i = 0; i < doctor->host.address_count; i++) {
+        const struct kernel_address *other = &doctor->host.addresses[i];
+
+        if (other->ifindex == address->ifindex &&
+            other->address.family == address->address.family && other->scope == RT_SCOPE_UNIVERSE &&
+            doctor_find_vip(doctor, &other->address) == NULL &&
+            (address->address.prefix == (is_ipv4 ? 32 : 128) || (is_ipv4 && other < address)))
+            return false;
+    }
+    return true;
+}
+
 bool doctor_has_family(const struct doctor *doctor, uint8_t family)
 {
     for (unsigned i = 0; i < doctor->conf.vip_count; i++)

@@ -42,7 +42,7 @@ static void on_facts(void *arg, json_t *facts)
     struct problems problems;
 
     forget_facts(board);
-    problems_find(facts, &problems);
+    problems_find_at(facts, board->socket, &problems);
     problems_write(&problems, facts);
     problems_deinit(&problems);
     board->facts = facts_in_order(facts);

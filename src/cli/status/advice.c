@@ -1,7 +1,18 @@
 // SPDX-License-Identifier: MIT
 #include "status/advice.h"
 
+#include "ipc/control.h"
+
+#include <ctype.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* Finds the daemon's container on any node, whatever its name: it is the one of this image that has
+ * a health check. */
+#define DOCKER_EXEC                                                                  \
+    "docker exec $(docker ps -qf label=org.opencontainers.image.title=vipgossip -f " \
+    "health=healthy -f health=starting) "
 
 struct wording {
     const char *host;
@@ -44,8 +55,9 @@ struct advice_text advice_disable(const struct snapshot *facts, const char *node
 
 struct advice_text advice_log(const struct snapshot *facts, const char *node)
 {
-    const struct wording wording = {"read 'journalctl -u vipgossipd'",
-                                    "read the container's log ('docker logs')"};
+    const struct wording wording = {
+        "read 'journalctl -u vipgossipd'",
+        "read the container's log (docker logs, or docker service logs)"};
 
     return phrase(facts, wording, node);
 }
@@ -61,11 +73,95 @@ struct advice_text advice_apply(const struct snapshot *facts, const char *node)
 
 const char *advice_configuration(const struct snapshot *facts)
 {
-    return facts->environment ? "the VIPGOSSIP_ variables" : "vipgossip.conf";
+    if (facts->environment)
+        return "the VIPGOSSIP_ variables";
+    return snapshot_is(facts->config_file, CONF_FILE_DEFAULT)
+               ? "vipgossip.conf"
+               : snapshot_or(facts->config_file, "vipgossip.conf");
 }
 
 const char *advice_for_stalls(const struct snapshot *facts)
 {
     return facts->environment ? "consider a longer VIPGOSSIP_INTERVAL"
                               : "consider `realtime = true` or a longer `interval`";
+}
+
+static bool begins(const char *text, const char *start)
+{
+    return strncmp(text, start, strlen(start)) == 0;
+}
+
+bool advice_names_node(const char *text, const char *node)
+{
+    if (node == NULL || !begins(text, node))
+        return false;
+    text += strlen(node);
+    return !isalnum((unsigned char)text[strspn(text, ".-_")]);
+}
+
+/* `after` is the text behind the command. Peers have the same paths, unless a path has this node's
+ * name in it. */
+static bool is_needed(const struct snapshot *facts, const char *path, const char *usual,
+                      const char *after)
+{
+    if (path == NULL || strcmp(path, usual) == 0)
+        return false;
+    if (facts->node == NULL || strstr(path, facts->node) == NULL)
+        return true;
+    if (begins(after, " on "))
+        return begins(after + 4, "this host") || advice_names_node(after + 4, facts->node);
+    return !begins(after, " there");
+}
+
+static void print_option(const char *option, const char *path, FILE *out)
+{
+    const char *quote = strchr(path, ' ') != NULL ? "\"" : "";
+
+    (void)fprintf(out, " %s %s%s%s", option, quote, path, quote);
+}
+
+/* Of several commands joined by &&, only the last is ours. */
+static void print_command(const struct snapshot *facts, const char *command, const char *after,
+                          FILE *out)
+{
+    const char *last = strrchr(command, '&') != NULL ? strrchr(command, '&') + 1 : command;
+    const char *ours = last + strspn(last, " ");
+
+    ours += begins(ours, "sudo ") ? strlen("sudo ") : 0;
+    const bool is_tool = begins(ours, "vipgossip ") && !begins(ours, "vipgossip keygen");
+    const bool is_daemon = begins(ours, "vipgossipd -t") || strcmp(ours, "vipgossipd") == 0;
+    const bool takes_file = is_daemon || begins(ours, "vipgossip doctor");
+
+    (void)fprintf(out, "%.*s%s%s", (int)(ours - command), command,
+                  facts->container && (is_tool || is_daemon) ? DOCKER_EXEC : "", ours);
+    if (strstr(ours, " -c ") != NULL)
+        return;
+    if (takes_file && is_needed(facts, facts->config_file, CONF_FILE_DEFAULT, after))
+        print_option("-c", facts->config_file, out);
+    else if (is_tool && is_needed(facts, facts->socket, CONTROL_SOCKET_DEFAULT, after))
+        print_option("--socket", facts->socket, out);
+}
+
+char *advice_adapt(const struct snapshot *facts, const char *text)
+{
+    char *ret = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&ret, &size);
+
+    for (const char *at = text; out != NULL && *at != '\0'; at++) {
+        const bool opens = *at == '\'' && (at == text || !isalnum((unsigned char)at[-1]));
+        const char *end = opens ? strchr(at + 1, '\'') : NULL;
+        char *command = end != NULL ? strndup(at + 1, (size_t)(end - at - 1)) : NULL;
+
+        if (command != NULL) {
+            (void)fputc('\'', out);
+            print_command(facts, command, end + 1, out);
+            at = end;
+        }
+        (void)fputc(*at, out);
+        free(command);
+    }
+    if (out != NULL)
+        (void)fclose(out);
+    return ret;
 }

@@ -9,6 +9,7 @@
 #include <assert.h>
 #include <inttypes.h>
 #include <stdbool.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* A check without a result for that long beyond its interval and timeout is not run any more. A
@@ -38,12 +39,37 @@ const char *problems_status_name(enum status status)
 
 void problems_find(const json_t *json, struct problems *ret)
 {
+    problems_find_at(json, NULL, ret);
+}
+
+void problems_find_at(const json_t *json, const char *socket, struct problems *ret)
+{
     struct snapshot *facts = snapshot_parse(json);
 
     *ret = (struct problems){.status = STATUS_UNKNOWN};
-    if (facts != NULL)
-        problems_judge(facts, ret);
+    if (facts == NULL)
+        return;
+    facts->socket = socket;
+    problems_judge(facts, ret);
+    problems_adapt(ret, facts);
     snapshot_free(facts);
+}
+
+static void adapt_all(json_t *list, const struct snapshot *facts)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        json_t *remedy = json_object_get(json_array_get(list, i), "remedy");
+        char *text = advice_adapt(facts, snapshot_or(json_string_value(remedy), ""));
+
+        (void)json_string_set(remedy, text);
+        free(text);
+    }
+}
+
+void problems_adapt(struct problems *problems, const struct snapshot *facts)
+{
+    adapt_all(problems->critical, facts);
+    adapt_all(problems->warnings, facts);
 }
 
 void problems_judge(const struct snapshot *facts, struct problems *ret)
@@ -116,7 +142,11 @@ static bool judge_waiting(const struct view *view)
 
         problems_add(view, PROBLEM(status, "waiting_for_address"), "%s waits for %s",
                      node != NULL ? node : "this host", waits_for);
-        if (node != NULL)
+        if (strstr(waits_for, "own address is a VIP") != NULL)
+            problems_remedy(view, "give the VIP an unused address in %s on every node, and %s",
+                            advice_configuration(view->facts),
+                            advice_restart(view->facts, "this host").text);
+        else if (node != NULL)
             problems_remedy(view, "give this host that address ('ip address'), or stop the process "
                                   "that uses the port ('ss -ulpn')");
         else

@@ -42,10 +42,8 @@ static void blame_files(struct view *view, const struct silence *silence)
 {
     const bool is_key = silence->wrong_key.count > silence->other_cluster.count;
     const struct snapshot_list *names = is_key ? &silence->wrong_key : &silence->other_cluster;
-    const struct copy copy = {.from = names->items[0],
-                              .to = view->self,
-                              .is_key = is_key,
-                              .then = "systemctl restart vipgossipd"};
+    const struct mismatch mismatch = {
+        .right = names->items[0], .wrong = view->self, .is_key = is_key, .is_certain = true};
     struct cut_off *ret = &view->cut_off;
 
     if (!problems_is_majority(view, names->count))
@@ -53,7 +51,8 @@ static void blame_files(struct view *view, const struct silence *silence)
     ret->kind = is_key ? WARNING("key_mismatch") : WARNING("cluster_name_mismatch");
     (void)snprintf(ret->text, sizeof(ret->text), "%s has a different cluster %s than %s",
                    view->self, is_key ? "key" : "name", problems_join(names).text);
-    (void)snprintf(ret->remedy, sizeof(ret->remedy), "%s", problems_copy(view, &copy).text);
+    (void)snprintf(ret->remedy, sizeof(ret->remedy), "%s",
+                   problems_advise_mismatch(view, mismatch).text);
 }
 
 /* All others are silent at once: that points at this host. */
@@ -107,7 +106,7 @@ void problems_find_cause(struct view *view)
 static bool has_victim(const struct view *view)
 {
     EACH_VIP (vip, view->facts) {
-        if (vip->answered_by != NULL || vip->holder == NULL || vip->conflict.is_known)
+        if (vip->answered_by != NULL || problems_is_unserved(view, vip) || vip->conflict.is_known)
             return true;
     }
     return false;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * problems_conflict: a second host that answers for a VIP. It may be a node that this one does not
- * hear, and then it must not be told to drop the address: it may be the one that serves.
+ * hear, or a host whose own address that is. So no remedy here removes an address.
  */
 #include "problems_view.h"
 #include "shared/duration.h"
@@ -9,9 +9,6 @@
 
 #include <stdio.h>
 #include <string.h>
-
-/* Commands for more addresses than these would bury the remedy. */
-#define FLUSHED_MAX 4
 
 /* A standby probes an address about every ten seconds, and a host that has it replies. */
 #define PROBED_WITHIN_MS 15000
@@ -90,41 +87,60 @@ static void say_mismatched(const struct view *view, const struct snapshot_vip *v
                           "address by hand, because that node may be serving it");
 }
 
-/* The commands that remove the VIP from a host. Which of its addresses that has is not known. */
-static struct names flush_advice(const struct snapshot_vip *vip)
+/* The host may have the address for a good reason. */
+#define FOREIGN_REMEDY                                                                          \
+    "if it runs keepalived, stop keepalived everywhere else first and there last; if it needs " \
+    "the address, give the VIP an unused address in %s on every node"
+
+/* Could there be a peer, although none is heard? */
+static bool is_alone(const struct view *view)
 {
-    const struct snapshot_list *addresses = &vip->addresses;
-    const size_t count = addresses->count;
-    char commands[400] = "";
-    struct names ret;
+    EACH_NODE (node, view->facts)
+        if (!node->self && peer_is_live(node))
+            return false;
+    return view->facts->open || view->facts->nodes_count > 1;
+}
 
-    for (size_t i = 0; i < count && i < FLUSHED_MAX; i++) {
-        const char *address = addresses->items[i];
-        const size_t used = strlen(commands);
+void problems_suspect_peer(const struct view *view)
+{
+    const struct snapshot *facts = view->facts;
+    const int port = (int)facts->port;
+    char cause[192];
 
-        /* With its prefix, all addresses of that network would go. */
-        if (address != NULL)
-            (void)snprintf(commands + used, sizeof(commands) - used, "%sip address flush to %.*s",
-                           used > 0 ? "; " : "", (int)strcspn(address, "/"), address);
-    }
-    (void)snprintf(ret.text, sizeof(ret.text), "run '%s' there%s", commands,
-                   count > FLUSHED_MAX ? ", and the same for the other addresses of the VIP" : "");
-    return ret;
+    if (facts->counters.beacons_dropped > 0)
+        (void)snprintf(cause, sizeof(cause),
+                       "give all nodes the same cluster key and name (a host with another key or "
+                       "name was heard), and allow UDP port %d",
+                       port);
+    else
+        (void)snprintf(cause, sizeof(cause),
+                       "allow UDP port %d in the firewalls of both hosts, and compare their "
+                       "cluster key and name",
+                       port);
+    problems_remedy(
+        view,
+        "if that host is a node, leave the address on it: %s. Otherwise, " FOREIGN_REMEDY
+        "; run 'vipgossip doctor' on %s for more",
+        cause, advice_configuration(facts), view->self);
 }
 
 static void say_foreign(const struct view *view, const struct snapshot_vip *vip)
 {
-    const struct snapshot_conflict *conflict = &vip->conflict;
+    const bool may_be_peer = is_alone(view);
 
     problems_add(view, CRITICAL("address_conflict"),
-                 "VIP %s is %sused by a host outside the cluster (%s, last seen %s ago)", vip->name,
-                 vip->holder != NULL ? "also " : "", conflict->mac,
-                 duration_from_ms(conflict->last_ms).text);
-    problems_remedy(view,
-                    "find the host by its MAC address. If it runs keepalived, stop keepalived "
-                    "everywhere else first and there last; otherwise %s. If that does not help, "
-                    "run 'vipgossip doctor' on %s",
-                    flush_advice(vip).text, view->self);
+                 "VIP %s is %sused by %sa host outside the cluster (%s, last seen %s ago)",
+                 vip->name, vip->holder != NULL ? "also " : "",
+                 may_be_peer ? "a node that is not heard, or by " : "", vip->conflict.mac,
+                 duration_from_ms(vip->conflict.last_ms).text);
+    if (may_be_peer)
+        problems_suspect_peer(view);
+    else
+        problems_remedy(view,
+                        "find the host by its MAC address: " FOREIGN_REMEDY
+                        "; if the address is a leftover, remove it there. If that does not help, "
+                        "run 'vipgossip doctor' on %s",
+                        advice_configuration(view->facts), view->self);
 }
 
 /* Removing the address there would cut the network off. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * problems_files: nodes with another key, cluster or configuration than the rest. The one that
- * differs from the majority is the odd one, and is told to take the files of the others. Where
- * there is no majority nobody is told to: the wrong file would be as good as the right one.
+ * problems_files: nodes with another key, cluster name or configuration than the rest. The one that
+ * differs from a majority is named. Its configuration is never overwritten: it may be the first of
+ * a rollout, and it may have settings for its own host.
  */
 #include "problems_view.h"
 #include "shared/facts.h"
@@ -52,28 +52,25 @@ static struct names difference(const struct snapshot_node *node)
     return ret;
 }
 
-/* `odd` is to take the file of the others. */
+/* Says that `odd` differs from `others`. Another node may have a file that it has not read yet. */
 static void say_odd(const struct view *view, const char *odd, const struct snapshot_list *others,
                     const char *where)
 {
-    const struct copy copy = {.from = others->items[0], .to = odd, .then = "vipgossip reload"};
+    const struct snapshot *facts = view->facts;
 
     problems_add(view, WARNING("config_mismatch"),
                  "the configuration of %s differs from that of %s%s", odd,
                  problems_join(others).text, where);
-    problems_remedy(view, "%s", problems_copy(view, &copy).text);
-}
-
-/* One file against another one: who is right is for a person to say. */
-static void say_tie(const struct view *view, const struct snapshot_node *node)
-{
-    problems_add(view, WARNING("config_mismatch"),
-                 "the configuration of %s differs from that of %s%s", node->name, view->self,
-                 difference(node).text);
-    problems_remedy(
-        view,
-        "compare the output of 'vipgossipd -t -v' on both, correct %s where it is wrong, and %s",
-        advice_configuration(view->facts), advice_apply(view->facts, "that node").text);
+    if (facts->is_file_newer)
+        problems_remedy(view, "%s has changed since vipgossipd read it: %s", facts->config_file,
+                        advice_apply(facts, view->self).text);
+    else
+        problems_remedy(view,
+                        "if a change is being rolled out, complete it on all nodes; otherwise "
+                        "compare 'vipgossipd -t -v' on %s with "
+                        "the same on %s, and correct the differences in %s. Then %s",
+                        view->self, strcmp(odd, view->self) != 0 ? odd : others->items[0],
+                        advice_configuration(facts), advice_apply(facts, "each node").text);
 }
 
 /* Heartbeats of a node that the file does not name: it is the file that lacks something. In an
@@ -100,7 +97,8 @@ void problems_find_files(const struct view *view)
         if (node->self || !peer_is_live(node) || node->config != CONFIG_IS_DIFFERS)
             continue;
         if (best.count == 0) {
-            say_tie(view, node);
+            say_odd(view, node->name, &(struct snapshot_list){.count = 1, .items = {view->self}},
+                    difference(node).text);
         } else if (is_best) {
             say_odd(view, node->name, &best, difference(node).text);
         } else {
@@ -109,4 +107,51 @@ void problems_find_files(const struct view *view)
             return;
         }
     }
+}
+
+/* The former key stays as a backup. */
+static void advise_key_copy(const struct view *view, struct mismatch mismatch, const char *path,
+                            struct mismatch_text *ret)
+{
+    const char *host =
+        snapshot_or(snapshot_node(view->facts, mismatch.right)->addresses.items[0], mismatch.right);
+    const bool is_ipv6 = strchr(host, ':') != NULL;
+
+    (void)snprintf(ret->text, sizeof(ret->text),
+                   "if %s has a new key on purpose, give it to the other nodes and reload them; "
+                   "otherwise run 'cp -p --backup=numbered %s %s.old && scp %s%s%s:%s %s && "
+                   "vipgossip reload' on %s",
+                   mismatch.wrong, path, path, is_ipv6 ? "[" : "", host, is_ipv6 ? "]" : "", path,
+                   path, mismatch.wrong);
+}
+
+struct mismatch_text problems_advise_mismatch(const struct view *view, struct mismatch mismatch)
+{
+    const struct snapshot *facts = view->facts;
+    const char *path = snapshot_or(facts->key_file, "/etc/vipgossip/cluster.key");
+    const char *node = mismatch.is_certain ? mismatch.wrong : "that node";
+    const struct advice_text restart =
+        facts->environment ? advice_apply(facts, node) : advice_restart(facts, node);
+    const char *what = mismatch.is_key ? "key" : "name";
+    struct mismatch_text ret;
+
+    if (mismatch.is_certain && mismatch.is_key && !facts->container && !facts->environment)
+        advise_key_copy(view, mismatch, path, &ret);
+    else if (mismatch.is_certain && !mismatch.is_key && !facts->environment &&
+             strcmp(mismatch.right, view->self) == 0)
+        (void)snprintf(ret.text, sizeof(ret.text),
+                       "set cluster = \"%s\" in the configuration of %s, then %s",
+                       snapshot_or(facts->cluster, "?"), node, restart.text);
+    else if (mismatch.is_certain)
+        (void)snprintf(ret.text, sizeof(ret.text), "give %s the same cluster %s as %s, then %s",
+                       node, what, mismatch.right, restart.text);
+    else if (mismatch.is_key && !facts->container && !facts->environment)
+        (void)snprintf(ret.text, sizeof(ret.text),
+                       "compare 'sha256sum %s' on both, replace the wrong key, and %s", path,
+                       restart.text);
+    else
+        (void)snprintf(ret.text, sizeof(ret.text),
+                       "compare the cluster %s on both, correct the wrong one, and %s", what,
+                       restart.text);
+    return ret;
 }

@@ -26,23 +26,15 @@ static void judge_mismatch(const struct view *view, const struct snapshot_node *
 {
     const char *name = node->name;
     const bool is_key = peer_state(node) == PEER_OTHER_KEY;
-    const struct copy copy = {
-        .from = view->self, .to = name, .is_key = is_key, .then = "systemctl restart vipgossipd"};
-    const struct advice_text restart = view->facts->environment
-                                           ? advice_apply(view->facts, "that node")
-                                           : advice_restart(view->facts, "that node");
+    const struct mismatch mismatch = {.right = view->self,
+                                      .wrong = name,
+                                      .is_key = is_key,
+                                      .is_certain = problems_is_majority(view, count_live(view))};
 
     problems_add(view, is_key ? WARNING("key_mismatch") : WARNING("cluster_name_mismatch"),
                  "node %s has a different cluster %s than %s", name, is_key ? "key" : "name",
                  view->self);
-    if (problems_is_majority(view, count_live(view)))
-        problems_remedy(view, "%s", problems_copy(view, &copy).text);
-    else if (is_key && !view->facts->environment)
-        problems_remedy(view, "compare 'sha256sum %s' on both, replace the wrong key, and %s",
-                        problems_key_file(view), restart.text);
-    else
-        problems_remedy(view, "compare the cluster %s in %s on both, correct the wrong one, and %s",
-                        is_key ? "key" : "name", advice_configuration(view->facts), restart.text);
+    problems_remedy(view, "%s", problems_advise_mismatch(view, mismatch).text);
 }
 
 /* What came back in place of a reply says where to look. A host without the daemon reports the
@@ -153,6 +145,16 @@ static bool hears_nobody(const struct view *view, const struct snapshot_node *no
     return count > 1 && unheard->count >= count;
 }
 
+/* A firewall is the usual cause, but not the only one. */
+static void advise_path(const struct view *view, const char *from, const char *to,
+                        bool is_both_ways)
+{
+    problems_remedy(view,
+                    "if a firewall drops UDP port %d from %s to %s%s, allow it on both hosts and "
+                    "on the network between them; run 'vipgossip doctor' on %s to find the cause",
+                    (int)view->facts->port, from, to, is_both_ways ? " and back" : "", to);
+}
+
 /* A path has two directions: this node hears the other one, and the other one says that it hears
  * this one. */
 static void judge_path(const struct view *view, const struct snapshot_node *node)
@@ -167,13 +169,12 @@ static void judge_path(const struct view *view, const struct snapshot_node *node
     } else if (strncmp(path, relayed, sizeof(relayed) - 1) == 0) {
         problems_add(view, WARNING("path_relayed"), "node %s is heard by %s only through %s", name,
                      view->self, path + sizeof(relayed) - 1);
-        problems_remedy(view, "run 'vipgossip doctor' on %s to find where UDP is dropped",
-                        view->self);
+        advise_path(view, name, view->self, node->hears_me != TRUTH_YES);
     } else if (peer_path(node) == PEER_PATH_INBOUND && !view->facts->starting &&
                !view->facts->mute) {
         problems_add(view, WARNING("path_one_way"), "node %s does not hear %s directly", name,
                      view->self);
-        problems_remedy(view, "run 'vipgossip doctor' on %s to find where UDP is dropped", name);
+        advise_path(view, view->self, name, false);
     }
 }
 
@@ -195,8 +196,8 @@ static void judge_distance(const struct view *view, const struct snapshot_node *
             problems_remedy(view, "set VIPGOSSIP_INTERVAL=%ds on every node, and %s", seconds,
                             apply.text);
         else
-            problems_remedy(view, "set interval = \"%ds\" in vipgossip.conf on every node, and %s",
-                            seconds, apply.text);
+            problems_remedy(view, "set interval = \"%ds\" in %s on every node, and %s", seconds,
+                            advice_configuration(view->facts), apply.text);
     }
 }
 

@@ -17,6 +17,8 @@
 /* So often a node has to have lost the VIP for that. */
 #define FALLS_MANY 3
 
+#define OWN_ADDRESS "if %s needs that address for itself, give the VIP an unused address; "
+
 bool problems_find_taken(const struct view *view, const struct snapshot_vip *vip)
 {
     const struct snapshot_list *nodes = &vip->taken_on;
@@ -32,16 +34,17 @@ bool problems_find_taken(const struct view *view, const struct snapshot_vip *vip
                 "VIP %s is on %s too, added by another program or by hand; the holder is %s", name,
                 where, holder);
             problems_remedy(
-                view, "run 'vipgossip doctor' on %s to see what added it and how to remove it",
-                where);
+                view, OWN_ADDRESS "otherwise run 'vipgossip doctor' on %s to see what added it",
+                where, where);
         } else {
             problems_add(view, CRITICAL("address_added_locally"),
                          "VIP %s is on %s, added by keepalived or by hand, so no node claims it",
                          name, where);
-            problems_remedy(view,
-                            "to migrate, stop keepalived on all other hosts first and on %s last; "
-                            "otherwise run 'vipgossip doctor' on %s to see what added it",
-                            where, where);
+            problems_remedy(
+                view,
+                "to migrate, stop keepalived on all other hosts first and on %s last; " OWN_ADDRESS
+                "otherwise run 'vipgossip doctor' on %s to see what added it",
+                where, where, where);
         }
     }
     return nodes->count > 0 && holder == NULL;

@@ -55,37 +55,8 @@ bool problems_is_majority(const struct view *view, size_t count)
     return 2 * count > view->facts->nodes_count;
 }
 
-const char *problems_key_file(const struct view *view)
+bool problems_is_unserved(const struct view *view, const struct snapshot_vip *vip)
 {
-    return snapshot_or(view->facts->key_file, "/etc/vipgossip/cluster.key");
-}
-
-struct copy_text problems_copy(const struct view *view, const struct copy *copy)
-{
-    const struct snapshot_node *node = snapshot_node(view->facts, copy->from);
-    const char *address = node->addresses.items[0];
-    const char *from = copy->from != NULL ? copy->from : "?";
-    const char *host = address != NULL ? address : from;
-    const bool is_ipv6 = strchr(host, ':') != NULL;
-    const char *path = copy->is_key ? problems_key_file(view) : PROBLEMS_CONFIG_FILE;
-    /* These may differ on purpose, and no node knows whether they do. */
-    const char *own = copy->is_key ? ""
-                                   : "; if it had priorities, checks or a hook of its own, copy "
-                                     "them back from vipgossip.conf.old";
-    struct copy_text ret;
-
-    if (view->facts->container || view->facts->environment)
-        (void)snprintf(ret.text, sizeof(ret.text), "give %s the same %s as %s, then %s", copy->to,
-                       copy->is_key               ? "key"
-                       : view->facts->environment ? "VIPGOSSIP_ variables"
-                                                  : "vipgossip.conf",
-                       from,
-                       view->facts->environment ? advice_apply(view->facts, copy->to).text
-                                                : advice_restart(view->facts, copy->to).text);
-    else
-        (void)snprintf(ret.text, sizeof(ret.text),
-                       "run 'cp -p --backup=numbered %s %s.old && scp %s%s%s:%s %s && %s' on %s%s",
-                       path, path, is_ipv6 ? "[" : "", host, is_ipv6 ? "]" : "", path, path,
-                       copy->then, copy->to, own);
-    return ret;
+    return vip->holder == NULL &&
+           (vip->next == NULL || problems_is_vacant_too_long(view, vip->since_ms));
 }

@@ -12,8 +12,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define PROBLEMS_CONFIG_FILE "/etc/vipgossip/vipgossip.conf"
-
 /* Severity and stable code of a problem. docs/STATUS.md lists every code. */
 struct problem_kind {
     enum status status;
@@ -56,20 +54,22 @@ void problems_remedy(const struct view *view, const char *format, ...)
  */
 bool problems_is_majority(const struct view *view, size_t count);
 
-const char *problems_key_file(const struct view *view);
-
-/* What to run so that `to` has the file of `from`, and a copy of its former one. A node that has
- * its configuration from the environment has no file. */
-struct copy {
-    const char *from;
-    const char *to;
-    bool is_key;      /* else the configuration */
-    const char *then; /* the command that has the daemon read it */
+/* Two nodes with different keys or cluster names; one of them is this node. */
+struct mismatch {
+    const char *right; /* the one that agrees with a majority, if `is_certain` */
+    const char *wrong;
+    bool is_key;
+    bool is_certain;
 };
-struct copy_text {
+struct mismatch_text {
     char text[1600];
 };
-struct copy_text problems_copy(const struct view *view, const struct copy *copy);
+struct mismatch_text problems_advise_mismatch(const struct view *view, struct mismatch mismatch);
+
+/* Returns whether a VIP has no holder, other than for the moment that a failover takes. */
+bool problems_is_unserved(const struct view *view, const struct snapshot_vip *vip);
+/* Sets the remedy of a node that hears no peer, although a host answers for a VIP. */
+void problems_suspect_peer(const struct view *view);
 
 void problems_find_vip(const struct view *view, const struct snapshot_vip *vip);
 /* Another host answers for the VIP. True if nobody holds it for that reason. */

@@ -79,7 +79,7 @@ static void say_link(const struct view *view, const struct snapshot_vip *vip, en
 /* This node's interface cannot carry the VIP. True if nobody holds the VIP for that reason. */
 static bool judge_link(const struct view *view, const struct snapshot_vip *vip)
 {
-    const enum status status = vip->holder != NULL ? STATUS_WARNING : STATUS_CRITICAL;
+    const enum status status = problems_is_unserved(view, vip) ? STATUS_CRITICAL : STATUS_WARNING;
 
     const bool has_place = vip->interface != NULL || vip->link == LINK_IS_NO_NETWORK;
 
@@ -95,7 +95,7 @@ static bool judge_faults(const struct view *view, const struct snapshot_vip *vip
     const char *name = vip->name;
     const char *holder = vip->holder;
     const char *detail = vip->error;
-    const enum status status = holder != NULL ? STATUS_WARNING : STATUS_CRITICAL;
+    const enum status status = problems_is_unserved(view, vip) ? STATUS_CRITICAL : STATUS_WARNING;
     bool found = false;
 
     if (vip->state == VIP_IS_FAULT) {
@@ -372,7 +372,8 @@ static void judge_reach(const struct view *view, const struct snapshot_vip *vip)
         view,
         "allow the address on every node's port (OpenStack: allowed-address-pairs; AWS, Google "
         "Cloud, Azure: a cloud hook, or no source/destination check; switch or hypervisor: port "
-        "security, MAC and ARP filters), and run 'vipgossip doctor' on %s",
+        "security, MAC and ARP filters); if a router or provider routes the address to the holder, "
+        "set the VIP's interface to \"lo\"; otherwise run 'vipgossip doctor' on %s",
         holder);
 }
 
@@ -423,9 +424,12 @@ void problems_find_vip(const struct view *view, const struct snapshot_vip *vip)
         problems_add(view, CRITICAL("address_answered"),
                      "%s does not claim VIP %s: it hears no peer, and %s answers for the address",
                      view->self, name, answered_by);
-        problems_remedy(view, "run 'vipgossip doctor' on %s to find %s", view->self,
-                        view->facts->mute ? "why it cannot send heartbeats"
-                                          : "a wrong key or a firewall");
+        if (view->facts->mute)
+            problems_remedy(view,
+                            "run 'vipgossip doctor' on %s to find why it cannot send heartbeats",
+                            view->self);
+        else
+            problems_suspect_peer(view);
     } else if (!explained)
         explained = problems_find_conflict(view, vip);
     explained = (!explained && judge_faults(view, vip)) || explained;

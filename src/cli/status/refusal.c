@@ -8,8 +8,10 @@
 #define MAKE_ROOM "run 'vipgossip forget NODE' on %s for a node that is gone"
 #define RENAME    "give %s a host name of its own, or set VIPGOSSIP_NODE, and restart it"
 
-/* The section that lists `host`, which has a name, addresses and a priority. */
-static void say_section(const struct snapshot_refusal *host, struct refusal_text *ret)
+/* The section that lists `host`. A second section of that name would keep the daemon from starting.
+ */
+static void say_section(const struct snapshot *facts, const struct snapshot_refusal *host,
+                        struct refusal_text *ret)
 {
     const size_t count = host->addresses.count;
     char addresses[256] = "";
@@ -19,10 +21,11 @@ static void say_section(const struct snapshot_refusal *host, struct refusal_text
         length += (size_t)snprintf(addresses + length, sizeof(addresses) - length, "%s\"%s\"",
                                    i > 0 ? ", " : "", host->addresses.items[i]);
     (void)snprintf(ret->remedy, sizeof(ret->remedy),
-                   "add this to vipgossip.conf on every node and run 'vipgossip reload' there: "
+                   "add this to %.255s on every node that lacks it, in place of any other section "
+                   "for %.63s, and run 'vipgossip reload' there: "
                    "node \"%.63s\" { address = %s%s%s priority = %d }",
-                   host->name, count > 1 ? "{" : "", addresses, count > 1 ? "}" : "",
-                   (int)host->priority);
+                   advice_configuration(facts), host->name, host->name, count > 1 ? "{" : "",
+                   addresses, count > 1 ? "}" : "", (int)host->priority);
 }
 
 static void say_listing(const struct snapshot *facts, const struct snapshot_refusal *host,
@@ -30,11 +33,11 @@ static void say_listing(const struct snapshot *facts, const struct snapshot_refu
 {
     if (facts->environment)
         (void)snprintf(ret->remedy, sizeof(ret->remedy),
-                       "add %.63s=%d to VIPGOSSIP_PEERS on every node, and %.100s",
+                       "add %.63s=%d to VIPGOSSIP_PEERS on every node that lacks it, and %.100s",
                        snapshot_first(&host->addresses), (int)host->priority,
                        advice_apply(facts, "each").text);
     else
-        say_section(host, ret);
+        say_section(facts, host, ret);
 }
 
 struct refusal_text refusal_of_self(const struct snapshot *facts)
@@ -77,7 +80,12 @@ struct refusal_text refusal_of_other(const struct snapshot *facts,
         (void)snprintf(ret.problem, sizeof(ret.problem),
                        "%s at %s has the cluster key, but is not listed on %s", other, address,
                        self);
-        say_listing(facts, refusal, &ret);
+        if (facts->is_file_newer)
+            (void)snprintf(ret.remedy, sizeof(ret.remedy),
+                           "%.255s has changed since vipgossipd read it: %s", facts->config_file,
+                           advice_apply(facts, self).text);
+        else
+            say_listing(facts, refusal, &ret);
     } else if (refusal->why == REFUSED_IS_FULL) {
         (void)snprintf(ret.problem, sizeof(ret.problem),
                        "%s at %s cannot join: the cluster is full, with 64 nodes", other, address);

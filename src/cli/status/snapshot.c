@@ -5,6 +5,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
 enum kind {
     KIND_TEXT,
@@ -256,6 +257,8 @@ static const struct field top_fields[] = {
     FIELD(environment),
     FIELD(container),
     FIELD(key_file),
+    FIELD(config_file),
+    FIELD(config_mtime_ms),
     FIELD(port),
     FIELD(interval_ms),
     FIELD(uptime_ms),
@@ -423,6 +426,18 @@ void snapshot_free(struct snapshot *snapshot)
     if (snapshot != NULL)
         json_decref(snapshot->json);
     free(snapshot);
+}
+
+/* Any other time counts: the clock may have been set, and a copy may keep an older one. */
+void snapshot_check_file(struct snapshot *snapshot)
+{
+    struct stat status;
+
+    snapshot->is_file_newer =
+        snapshot->reload.error == NULL && snapshot->config_file != NULL &&
+        stat(snapshot->config_file, &status) == 0 &&
+        (int64_t)status.st_mtim.tv_sec * 1000 + status.st_mtim.tv_nsec / 1000000 !=
+            snapshot->config_mtime_ms;
 }
 
 const struct snapshot_vip *snapshot_vip(const struct snapshot *snapshot, const char *name)

@@ -105,7 +105,10 @@ static int show(const char *socket, const struct style *style, FILE *err)
         print_headline(style, STATUS_UNKNOWN, error.text);
         return code;
     }
+    facts->socket = socket;
+    snapshot_check_file(facts);
     problems_judge(facts, &problems);
+    problems_adapt(&problems, facts);
     problems_write(&problems, facts->json);
     code = (int)problems.status;
     if (style->json)

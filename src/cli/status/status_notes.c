@@ -118,15 +118,16 @@ static void print_left(const struct snapshot *facts, const struct snapshot_node 
 
     if (peer_state(node) != PEER_LEFT || since_ms < LEFT_MS)
         return;
-    (void)fprintf(out, "Note: %s was shut down %s ago%s.\n", name, duration_from_ms(since_ms).text,
-                  is_host_down ? ", and its host is unreachable" : "");
+    (void)fprintf(out, "Note: %s was shut down %s ago, and %s.\n", name,
+                  duration_from_ms(since_ms).text,
+                  is_host_down ? "its host is unreachable" : "has not been heard since");
     if (is_host_down)
         status_print_remedy(out, "power on the host, or check its cable and IP address");
     else
-        status_print_remedy(
-            out,
-            "if its host is up, %s; if the daemon is running already, run 'vipgossip doctor' on %s",
-            advice_start(facts, name).text, name);
+        status_print_remedy(out,
+                            "if its host is up, %s; if the daemon runs already or fails to start, "
+                            "run 'vipgossip doctor' on %s",
+                            advice_start(facts, name).text, name);
 }
 
 static bool is_live_peer(const struct snapshot *facts, const char *name)
@@ -280,8 +281,12 @@ static void print_kept(const struct snapshot *facts, const struct snapshot_vip *
             print_obstacle(facts, vip, node->name, node->text, out);
 }
 
-void status_print_notes(const struct snapshot *facts, FILE *out)
+static void print_notes(const struct snapshot *facts, FILE *out)
 {
+    if (facts->is_file_newer) {
+        (void)fprintf(out, "Note: %s has changed since vipgossipd read it.\n", facts->config_file);
+        status_print_remedy(out, "to apply it, run 'vipgossip reload'");
+    }
     if (facts->starting)
         (void)fprintf(out, "Note: %s is starting and claims nothing yet.\n",
                       snapshot_or(facts->node, "this node"));
@@ -316,4 +321,20 @@ void status_print_notes(const struct snapshot *facts, FILE *out)
         print_cut(facts, node, out);
         print_loss(facts, node, out);
     }
+}
+
+void status_print_notes(const struct snapshot *facts, FILE *out)
+{
+    char *text = NULL;
+    size_t size = 0;
+    FILE *notes = open_memstream(&text, &size);
+
+    if (notes == NULL)
+        return;
+    print_notes(facts, notes);
+    char *adapted = fclose(notes) == 0 ? advice_adapt(facts, text) : NULL;
+
+    (void)fputs(snapshot_or(adapted, ""), out);
+    free(adapted);
+    free(text);
 }

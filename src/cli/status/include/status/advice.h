@@ -23,9 +23,16 @@ struct advice_text advice_disable(const struct snapshot *facts, const char *node
 struct advice_text advice_log(const struct snapshot *facts, const char *node);
 /* Puts a changed configuration into effect. */
 struct advice_text advice_apply(const struct snapshot *facts, const char *node);
-/* "vipgossip.conf", "the VIPGOSSIP_ variables" */
+/* "vipgossip.conf", the path given with -c, or "the VIPGOSSIP_ variables" */
 const char *advice_configuration(const struct snapshot *facts);
 /* What helps a node whose host stalls; no variable sets `realtime`. */
 const char *advice_for_stalls(const struct snapshot *facts);
+
+/* Rewrites the 'vipgossip ...' and 'vipgossipd ...' commands in `text`, so that they can be pasted
+ * into a shell on the host: with the socket and the file in use, and through `docker exec`. The
+ * caller frees the result. NULL without memory. */
+char *advice_adapt(const struct snapshot *facts, const char *text);
+/* Returns whether `text` begins with the whole name of `node`, which may be NULL. */
+bool advice_names_node(const char *text, const char *node);
 
 #endif

@@ -33,7 +33,10 @@ struct problems {
 /* Looks for problems. A fact that is not known is no problem. `ret` is to be given to
  * problems_deinit(). */
 void problems_judge(const struct snapshot *facts, struct problems *ret);
-/* The same for a status that has not been parsed. */
+/* Makes the commands in the remedies fit the deployment: see advice_adapt(). */
+void problems_adapt(struct problems *problems, const struct snapshot *facts);
+/* Both, for a status that has not been parsed. `socket` is where it came from, or NULL. */
+void problems_find_at(const json_t *json, const char *socket, struct problems *ret);
 void problems_find(const json_t *json, struct problems *ret);
 
 /* Adds `status`, `problems` (the worst first), `problem_codes` and `problem_remedies` to `facts`.

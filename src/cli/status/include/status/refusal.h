@@ -7,7 +7,7 @@
 
 struct refusal_text {
     char problem[256];
-    char remedy[512];
+    char remedy[1024];
 };
 
 /* For `refused_by` of the facts, which must be an object. */

@@ -284,7 +284,9 @@ struct snapshot_counters {
 
 struct snapshot {
     bool is_known;
-    json_t *json; /* owns the strings */
+    json_t *json;       /* owns the strings */
+    const char *socket; /* from which it came, if the caller has said so */
+    bool is_file_newer; /* see snapshot_check_file() */
     const char *version;
     const char *cluster;
     const char *node;
@@ -292,6 +294,8 @@ struct snapshot {
     bool environment;
     bool container;
     const char *key_file;
+    const char *config_file;
+    int64_t config_mtime_ms;
     int64_t port;
     int64_t interval_ms;
     int64_t uptime_ms;
@@ -339,6 +343,9 @@ extern const char *const snapshot_node_states[NODE_STATES];
 /* Copies `json`. If that is NULL, nothing is known. Returns NULL without memory. */
 struct snapshot *snapshot_parse(const json_t *json);
 void snapshot_free(struct snapshot *snapshot);
+/* Finds out whether the configuration file has changed since the daemon read it. A file that a
+ * reload has refused is a problem of its own. */
+void snapshot_check_file(struct snapshot *snapshot);
 
 /* These never return NULL: of what is not found, nothing is known. `name` may be NULL. */
 const struct snapshot_vip *snapshot_vip(const struct snapshot *snapshot, const char *name);

@@ -168,14 +168,14 @@ static bool daemon_has_vip(const struct doctor *doctor, const struct conf_vip *v
     return same;
 }
 
-/* The file may have been changed since the daemon read it. */
+/* For a daemon that does not say which file it read, or that read another one. */
 static bool file_is_what_runs(const struct doctor *doctor)
 {
     const struct conf *conf = &doctor->conf;
-    bool same = doctor->status->nodes_count == conf->node_count &&
-                doctor->status->vips_count == conf->vip_count;
+    bool same = doctor->status->vips_count == conf->vip_count &&
+                (conf->is_open || doctor->status->nodes_count == conf->node_count);
 
-    for (unsigned i = 0; same && i < conf->node_count; i++)
+    for (unsigned i = 0; same && !conf->is_open && i < conf->node_count; i++)
         same = snapshot_node(doctor->status, conf->nodes[i].name)->is_known;
     for (unsigned i = 0; same && i < conf->vip_count; i++)
         same = daemon_has_vip(doctor, &conf->vips[i]);

@@ -111,7 +111,7 @@ void doctor_port(const struct doctor *doctor, struct doctor_line *line)
     judge_strays(doctor, line);
     if (inode == 0)
         inode = find_port_in(doctor, "/proc/net/udp6");
-    if (inode == 0 && !doctor->status->is_known) {
+    if (inode == 0 && (!doctor->status->is_known || doctor->status->waits_for != NULL)) {
         doctor_say(line, DOCTOR_OK, "UDP port %u is free", port);
         return;
     }

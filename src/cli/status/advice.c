@@ -68,6 +68,8 @@ struct advice_text advice_apply(const struct snapshot *facts, const char *node)
     const struct wording restart = {"run 'systemctl restart vipgossipd'",
                                     "recreate the vipgossip container"};
 
+    if (facts->waits_for != NULL && !facts->environment) /* it cannot reload yet */
+        return advice_restart(facts, node);
     return phrase(facts, facts->environment ? restart : reload, node);
 }
 

@@ -285,9 +285,9 @@ static void print_notes(const struct snapshot *facts, FILE *out)
 {
     if (facts->is_file_newer) {
         (void)fprintf(out, "Note: %s has changed since vipgossipd read it.\n", facts->config_file);
-        status_print_remedy(out, "to apply it, run 'vipgossip reload'");
+        status_print_remedy(out, "to apply it, %s", advice_apply(facts, "this host").text);
     }
-    if (facts->starting)
+    if (facts->starting && facts->waits_for == NULL)
         (void)fprintf(out, "Note: %s is starting and claims nothing yet.\n",
                       snapshot_or(facts->node, "this node"));
     if (facts->abstains_ms > 0)

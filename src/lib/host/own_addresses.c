@@ -1,0 +1,273 @@
+// SPDX-License-Identifier: MIT
+#include "host/own_addresses.h"
+
+#include "conf/endpoint.h"
+
+#include <linux/if_addr.h>
+#include <linux/rtnetlink.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* What makes an address better than another one on its interface; the higher bit counts first. */
+enum merit {
+    MERIT_USABLE = 1U << 0,
+    MERIT_IN_USE = 1U << 1,  /* by this node, so that an equal one displaces nothing */
+    MERIT_NETWORK = 1U << 2, /* its network contains the address that it is chosen for */
+    MERIT_LASTING = 1U << 3, /* not secondary, temporary or deprecated */
+    MERIT_PREFIX = 1U << 4,  /* a /32 or /128 may be the VIP of another program */
+    MERIT_READY = 1U << 5,   /* duplicate address detection is over */
+    MERIT_FAMILY = 1U << 6,
+};
+
+struct choice {
+    const struct own_view *view;
+    const struct conf_node *former;
+    struct conf_node found;
+};
+
+static bool has_address(const struct conf_node *node, const struct conf_address *address)
+{
+    return local_has_node(node, address, 1);
+}
+
+/* Returns the merits of `candidate` for a node that has to reach `target`; 0: it is unusable. */
+static unsigned grade(const struct choice *choice, const struct kernel_address *candidate,
+                      const struct conf_address *target)
+{
+    const struct conf_address *address = &candidate->address;
+    const struct local_route network = {.network = *address};
+
+    if (candidate->scope >= RT_SCOPE_LINK || candidate->mark == KERNEL_MARK ||
+        (candidate->flags & IFA_F_DADFAILED) != 0 ||
+        conf_has_vip_address(choice->view->conf, address))
+        return 0;
+    return MERIT_USABLE | (has_address(choice->former, address) ? MERIT_IN_USE : 0U) |
+           (local_find_route(target, &network, 1) != NULL ? MERIT_NETWORK : 0U) |
+           ((candidate->flags & (IFA_F_SECONDARY | IFA_F_DEPRECATED)) == 0 ? MERIT_LASTING : 0U) |
+           (address->prefix < (address->family == AF_INET ? 32 : 128) ? MERIT_PREFIX : 0U) |
+           ((candidate->flags & IFA_F_TENTATIVE) == 0 ? MERIT_READY : 0U) |
+           (address->family == target->family ? MERIT_FAMILY : 0U);
+}
+
+/* Has an address been found on that interface, of that family or, with AF_UNSPEC, of any? */
+static bool is_on(const struct choice *choice, unsigned ifindex, uint8_t family)
+{
+    const struct conf_node *node = &choice->found;
+
+    for (unsigned i = 0; i < node->address_count; i++)
+        if (host_link_of(choice->view->host, &node->addresses[i]) == ifindex &&
+            (family == AF_UNSPEC || node->addresses[i].family == family))
+            return true;
+    return false;
+}
+
+/* Adds the best address of that interface, if there is room. Returns its merits; 0: none added. */
+static unsigned add_best(struct choice *choice, unsigned ifindex, const struct conf_address *target)
+{
+    const struct host *host = choice->view->host;
+    struct conf_node *node = &choice->found;
+    unsigned best = 0;
+
+    if (node->address_count == CONF_PATHS_MAX)
+        return 0;
+    for (size_t i = 0; i < host->address_count; i++) {
+        const struct kernel_address *candidate = &host->addresses[i];
+        struct conf_address *slot = &node->addresses[node->address_count];
+
+        if (candidate->ifindex != ifindex || grade(choice, candidate, target) <= best)
+            continue;
+        best = grade(choice, candidate, target);
+        *slot = candidate->address;
+        slot->prefix = slot->family == AF_INET ? 32 : 128;
+    }
+    if (best != 0)
+        node->address_count++;
+    return best;
+}
+
+/* --- the links of the VIPs --- */
+
+static unsigned link_of_vip(const struct own_view *view, const struct conf_vip *vip)
+{
+    if (vip->interface[0] == '\0')
+        return local_find_interface(&view->conf->addresses[vip->address_first], view->host->routes,
+                                    view->host->route_count);
+    const struct host_link *named = host_find_link_named(view->host, vip->interface);
+
+    return named != NULL ? named->ifindex : 0;
+}
+
+/* Adds an address on each link of the VIPs of that family, unless the node has one there. Returns
+ * whether each that it looked for was there, and of that family. */
+static bool add_on_links(struct choice *choice, uint8_t family)
+{
+    const struct conf *conf = choice->view->conf;
+    bool is_complete = true;
+
+    for (unsigned i = 0; i < conf->vip_count; i++) {
+        const struct conf_vip *vip = &conf->vips[i];
+        const struct conf_address *address = &conf->addresses[vip->address_first];
+
+        if (vip->address_count == 0 || address->family != family)
+            continue;
+        const unsigned ifindex = link_of_vip(choice->view, vip);
+        if (ifindex == 0 || ifindex == KERNEL_LOOPBACK || is_on(choice, ifindex, AF_UNSPEC) ||
+            choice->found.address_count == CONF_PATHS_MAX)
+            continue;
+        is_complete &= (add_best(choice, ifindex, address) & MERIT_FAMILY) != 0;
+    }
+    return is_complete;
+}
+
+/* --- a host without an address there --- */
+
+/* Otherwise the link is still to come, and another network would hide the cluster. */
+static bool may_be_elsewhere(const struct choice *choice)
+{
+    const struct conf *conf = choice->view->conf;
+
+    for (unsigned i = 0; i < conf->vip_count; i++)
+        if (conf->vips[i].interface[0] != '\0' && link_of_vip(choice->view, &conf->vips[i]) != 0)
+            return true;
+    return conf->join.count > 0 || choice->former->witness;
+}
+
+/* Adds the address that reaches the first literal address in `join`, or that of the default route.
+ */
+static void add_elsewhere(struct choice *choice)
+{
+    const struct conf *conf = choice->view->conf;
+    const struct host *host = choice->view->host;
+
+    for (unsigned i = 0; i < conf->join.count && choice->found.address_count == 0; i++) {
+        struct conf_address seed;
+        struct conf_address source;
+
+        if (conf_address_parse(conf_word(conf, &conf->join, i), &seed) &&
+            choice->view->find_source(&seed, &source))
+            (void)add_best(choice, host_link_of(host, &source), &source);
+    }
+    if (choice->found.address_count == 0)
+        (void)add_best(choice, host->default_ifindex_ipv4,
+                       &(struct conf_address){.family = AF_INET});
+    if (choice->found.address_count == 0)
+        (void)add_best(choice, host->default_ifindex_ipv6,
+                       &(struct conf_address){.family = AF_INET6});
+}
+
+/* --- further paths --- */
+
+/* Adds the address that reaches `peer`, unless the node has one of that family on its interface, or
+ * `peer` is this host. */
+static void add_way_to(struct choice *choice, const struct conf_address *peer, bool by_default)
+{
+    const struct host *host = choice->view->host;
+    const unsigned default_ifindex =
+        peer->family == AF_INET ? host->default_ifindex_ipv4 : host->default_ifindex_ipv6;
+    struct conf_address source;
+
+    if (host_link_of(host, peer) != 0 || !choice->view->find_source(peer, &source))
+        return;
+    const unsigned ifindex = host_link_of(host, &source);
+    if (ifindex == KERNEL_LOOPBACK || is_on(choice, ifindex, peer->family) ||
+        conf_has_vip_address(choice->view->conf, &source))
+        return;
+    if (by_default || ifindex != default_ifindex ||
+        local_find_route(peer, host->routes, host->route_count) != NULL)
+        (void)add_best(choice, ifindex, &source);
+}
+
+static void add_ways_to_seeds(struct choice *choice)
+{
+    const struct own_view *view = choice->view;
+
+    for (unsigned i = 0; i < view->conf->join.count; i++) {
+        struct conf_address seed;
+
+        if (conf_address_parse(conf_word(view->conf, &view->conf->join, i), &seed))
+            add_way_to(choice, &seed, true);
+    }
+    for (unsigned i = 0; i < view->seeds.count; i++)
+        add_way_to(choice, &view->seeds.addresses[i], true);
+}
+
+/* The first node of a cluster needs no `join`, but the same path as those that have it. The first
+ * of several addresses is left out, so that paths are in the same order on both sides. */
+static void add_ways_to_members(struct choice *choice)
+{
+    const struct conf *conf = choice->view->conf;
+
+    for (unsigned n = 0; n < conf->node_count; n++) {
+        const struct conf_node *member = &conf->nodes[n];
+
+        if (!member->joined || member == choice->former)
+            continue;
+        for (unsigned i = member->address_count > 1 ? 1 : 0; i < member->address_count; i++)
+            add_way_to(choice, &member->addresses[i], false);
+    }
+}
+
+/* Keeps these former addresses while the host has them, and no better one on their interface. */
+static void add_former(struct choice *choice, unsigned first, unsigned end)
+{
+    struct conf_node *node = &choice->found;
+
+    for (unsigned i = first; i < end && node->address_count < CONF_PATHS_MAX; i++) {
+        const struct conf_address *address = &choice->former->addresses[i];
+        const unsigned ifindex = host_link_of(choice->view->host, address);
+
+        if (ifindex != 0 && !is_on(choice, ifindex, address->family))
+            node->addresses[node->address_count++] = *address;
+    }
+}
+
+/* --- the order --- */
+
+static int compare_addresses(const void *a, const void *b)
+{
+    return memcmp(a, b, sizeof(struct conf_address));
+}
+
+/* Paths lead from the first address to the first, so all nodes need one order of networks. The
+ * further paths, found from `first` up to `end`, come last: the public addresses of two hosts may
+ * sort on different sides of their private ones. */
+static void arrange(const struct conf_node *found, unsigned first, unsigned end,
+                    struct conf_node *ret)
+{
+    const size_t size = sizeof(ret->addresses[0]);
+    const unsigned further = end - first;
+    const unsigned others = found->address_count - further;
+
+    memset(ret->addresses, 0, sizeof(ret->addresses));
+    memcpy(ret->addresses, found->addresses, first * size);
+    memcpy(ret->addresses + first, found->addresses + end, (others - first) * size);
+    memcpy(ret->addresses + others, found->addresses + first, further * size);
+    qsort(ret->addresses, others, size, compare_addresses);
+    qsort(ret->addresses + others, further, size, compare_addresses);
+    ret->address_count = found->address_count;
+    ret->further_count = (uint8_t)further;
+}
+
+bool own_addresses_choose(const struct own_view *view, struct conf_node *self)
+{
+    const unsigned former_further = (unsigned)(self->address_count - self->further_count);
+    struct choice choice = {.view = view, .former = self};
+    /* By family, so that nodes agree on one whatever the order of the VIPs in their files. */
+    bool is_complete = add_on_links(&choice, AF_INET);
+
+    is_complete &= add_on_links(&choice, AF_INET6);
+    if (choice.found.address_count == 0 && may_be_elsewhere(&choice))
+        add_elsewhere(&choice);
+    if (choice.found.address_count == 0)
+        return false;
+    const unsigned first = choice.found.address_count;
+    add_ways_to_seeds(&choice);
+    add_ways_to_members(&choice);
+    if (!view->seeds.is_complete)
+        add_former(&choice, former_further, self->address_count);
+    const unsigned end = choice.found.address_count;
+    /* An address that stood in for a late one may be the only path to nodes that still wait. */
+    add_former(&choice, 0, former_further);
+    arrange(&choice.found, first, end, self);
+    return is_complete;
+}

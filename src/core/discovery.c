@@ -54,8 +54,8 @@ static bool is_live_address(const struct discovery *discovery, const struct ip_a
 static void call_seeds(struct discovery *discovery)
 {
     for (unsigned i = 0; i < discovery->seed_count; i++) {
-        if (!is_live_address(discovery, &discovery->seeds[i])) {
-            const struct contact seed = {.address_count = 1, .addresses = {discovery->seeds[i]}};
+        if (!is_live_address(discovery, &discovery->seeds[i].address)) {
+            const struct contact seed = {.address_count = 1, .addresses = {discovery->seeds[i].address}};
             (void)admission_send(discovery, &seed);
         }
     }
@@ -143,12 +143,12 @@ static void take_seeds(struct discovery *discovery, const struct ip_address *see
     for (unsigned i = 0; i < count; i++) {
         bool is_known = is_live_address(discovery, &seeds[i]);
         for (unsigned k = 0; k < discovery->seed_count; k++) {
-            is_known |= contact_address_is_same(&seeds[i], &discovery->seeds[k]);
+            is_known |= contact_address_is_same(&seeds[i], &discovery->seeds[k].address);
         }
         is_news |= !is_known;
     }
     for (unsigned i = 0; i < count; i++) {
-        discovery->seeds[i] = seeds[i];
+        discovery->seeds[i].address = seeds[i];
     }
     discovery->seed_count = count;
     discovery->awaits_seeds &= count == 0;

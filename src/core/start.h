@@ -6,6 +6,8 @@
 
 void start_hello(struct core *core);
 void start_ask(struct core *core, uint8_t vip);
+/* Asks these new nodes until they are heard, and leaves the others alone. */
+void start_greet(struct core *core, uint64_t nodes);
 /* The hello of a node that could send nothing until now. */
 void start_unmuted(struct core *core);
 /* Must this VIP not be claimed yet? */

@@ -97,6 +97,13 @@ struct asking {
     struct mono until;
 };
 
+/* The rounds of a hello for new members alone, which delay no claim [SPEC J16]. */
+struct greeting {
+    uint64_t nodes; /* not heard yet */
+    uint8_t rounds;
+    struct mono next;
+};
+
 /* From the loss of a link until the hello after its return is over [SPEC R40]. */
 struct rejoin {
     bool is_lost;
@@ -424,7 +431,8 @@ struct core {
     struct mono phase_next;
     struct mono phase_until;
     struct mono ask_next; /* the next round for those VIPs that ask alone */
-    uint64_t stop_vips;   /* bit per VIP that the shutdown released */
+    struct greeting greeting;
+    uint64_t stop_vips; /* bit per VIP that the shutdown released */
     /* Of those that do not live, and that live: where the names of a record begin, and ended. */
     uint8_t unheard_first[2];
     uint8_t unheard_next[2];

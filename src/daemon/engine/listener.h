@@ -16,6 +16,12 @@ socklen_t listener_everybody(const struct conf *conf, uint8_t family, uint32_t i
 /* Returns the descriptor, or -errno. Other sockets on the port must have SO_REUSEADDR meanwhile. */
 int listener_open(const struct conf *conf, uint8_t family, uint32_t ifindex);
 
+/* Finds the source address that the kernel chooses for a datagram to `to`. False: no route. */
+bool listener_find_source(const struct conf_address *to, struct conf_address *ret);
+
+/* Sends one datagram with a hop limit of 1. Errors are ignored. */
+void listener_send_on_link(int fd, union endpoint *to, socklen_t length, struct iovec *datagram);
+
 /* Is the address none of this host's any more? */
 bool listener_has_lost(const struct conf_address *address);
 

@@ -14,6 +14,9 @@ void members_reconfigure(struct engine *engine);
 /* Takes the datagram if it is a beacon. False: it is none. */
 bool members_receive(struct engine *engine, const uint8_t *bytes, size_t length);
 
+/* Takes a datagram that the keeper saw before the firewall. */
+void members_on_overheard(void *arg, const uint8_t *bytes, size_t length);
+
 /* Does what is due, before the loop waits. Returns when it has to be called again. */
 struct mono members_step(struct engine *engine);
 void members_second(struct engine *engine);

@@ -12,6 +12,7 @@
 #include "link.h"
 #include "listen.h"
 #include "metric.h"
+#include "overhear.h"
 #include "parent_link.h"
 #include "pinger.h"
 #include "placement.h"
@@ -58,6 +59,7 @@ struct keeper {
     struct updates updates;
     struct copies copies;
     struct listen listen;
+    struct overhear overhear;
     struct probes probes;
     struct metrics metrics;
     struct pinger pinger;

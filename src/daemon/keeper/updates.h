@@ -27,9 +27,10 @@ struct loss {
 struct updates {
     struct monitor monitor;
     struct loss losses[CONF_VIPS_MAX];
-    bool resync;           /* messages were lost: compare with a dump */
-    bool networks_changed; /* an address of the host itself has come or gone */
-    uint32_t remover;      /* of the message that is read: who caused it, as in struct loss */
+    bool resync;              /* messages were lost: compare with a dump */
+    uint32_t address_changes; /* announced by the kernel; a dump counts none */
+    bool networks_changed;    /* an address of the host itself has come or gone */
+    uint32_t remover;         /* of the message that is read: who caused it, as in struct loss */
 };
 
 /* Reads the kernel's messages into the keeper's state; acts on nothing. */

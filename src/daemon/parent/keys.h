@@ -17,6 +17,7 @@
 struct keys {
     struct conf_keys current;
     struct conf_keys next;        /* of the reload that is under way */
+    uint64_t inherits;            /* for the next keys_derive(): peers that the engine has */
     struct keyring_config config; /* during a derivation */
     struct keyring keyring;       /* from keys_derive() until keys_wipe_keyring() */
 };

@@ -60,6 +60,9 @@ struct members {
     bool looks_around;
     uint64_t look_ns; /* when the parent looks around unasked; first at its start */
     uint64_t eager_until_ns;
+    uint32_t address_changes; /* of the keeper's report, at the last look */
+    uint64_t settled_ns;      /* the routes of the last such change are there by then */
+    uint64_t rested_ns;       /* no look for such a change before */
     struct conf_members wanted;
 };
 
@@ -80,6 +83,7 @@ struct seeds {
     uint64_t round_ns; /* when all were last looked up; 0: never */
     struct seeds_answer answer;
     struct seeds_answer known[CONF_JOIN_MAX];
+    struct ipc_seeds all; /* as last sent to the engine */
 };
 
 struct parent {

@@ -31,6 +31,14 @@ const struct host_link *host_find_link(const struct host *host, unsigned ifindex
     return NULL;
 }
 
+unsigned host_link_of(const struct host *host, const struct conf_address *address)
+{
+    for (size_t i = 0; i < host->address_count; i++)
+        if (conf_address_equal(&host->addresses[i].address, address))
+            return host->addresses[i].ifindex;
+    return 0;
+}
+
 const struct host_link *host_find_link_named(const struct host *host, const char *name)
 {
     for (size_t i = 0; i < host->link_count; i++)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * A receiving socket is opened with protocol 0, so that nothing queues up before the filter is
- * there, and the filter is locked: whatever happens to the keeper, it sees ARP and neighbour
- * advertisements and nothing else of the network's traffic.
+ * there, and the filter is locked: whatever happens to the keeper, it sees ARP, neighbour
+ * advertisements and beacons, and nothing else of the network's traffic.
  */
 #include "host/packet.h"
 
@@ -130,6 +130,26 @@ static int set_filter(int fd, uint8_t family, bool by_target, const struct packe
     return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program));
 }
 
+/* Closes the socket, and returns -errno of the call that failed. */
+static int give_up(int fd)
+{
+    const int result = -errno;
+
+    (void)close(fd);
+    return result;
+}
+
+/* Starts to receive with the attached filter. Returns `fd`, or as give_up(). */
+static int lock_and_bind(int fd, const struct sockaddr_ll *on)
+{
+    const int lock = 1;
+
+    if (setsockopt(fd, SOL_SOCKET, SO_LOCK_FILTER, &lock, sizeof(lock)) < 0 ||
+        bind(fd, (const struct sockaddr *)on, sizeof(*on)) < 0)
+        return give_up(fd);
+    return fd;
+}
+
 static int listen_for(unsigned ifindex, uint8_t family, bool by_target,
                       const struct packet_wanted *wanted)
 {
@@ -138,19 +158,10 @@ static int listen_for(unsigned ifindex, uint8_t family, bool by_target,
                                        htons(family == AF_INET ? ETH_P_ARP : ETH_P_IPV6),
                                    .sll_ifindex = (int)ifindex};
     const int fd = packet_open();
-    const int lock = 1;
-    int result;
 
     if (fd < 0)
         return fd;
-    if (set_filter(fd, family, by_target, wanted) < 0 ||
-        setsockopt(fd, SOL_SOCKET, SO_LOCK_FILTER, &lock, sizeof(lock)) < 0 ||
-        bind(fd, (const struct sockaddr *)&on, sizeof(on)) < 0) {
-        result = -errno;
-        (void)close(fd);
-        return result;
-    }
-    return fd;
+    return set_filter(fd, family, by_target, wanted) < 0 ? give_up(fd) : lock_and_bind(fd, &on);
 }
 
 int packet_listen(unsigned ifindex, uint8_t family, const struct packet_wanted *wanted)
@@ -187,4 +198,74 @@ long packet_receive(int fd, unsigned ifindex, uint8_t *bytes, size_t size)
         return 0;
     /* Frames of this host, and those for others that a bridge or a tap shows, say nothing. */
     return from.sll_pkttype == PACKET_OUTGOING || from.sll_pkttype == PACKET_OTHERHOST ? 0 : length;
+}
+
+/* --- beacons --- */
+
+#define IPV4_BYTES 20U
+#define IPV6_BYTES 40U
+#define UDP_BYTES  8U
+/* The start of a beacon is its magic, and the cluster's id follows at offset 4 [SPEC J1]. */
+#define BEACON_MAGIC 0x7664
+/* Room for a few dozen, so that what is read after a flood is recent. */
+#define BEACON_BUFFER_BYTES 32768
+
+/* Ends the filter unless the field at `offset` has that value. */
+#define REQUIRE(size, offset, value)                                                               \
+    BPF_STMT(BPF_LD | (size) | BPF_ABS, offset), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 1, 0), \
+        BPF_STMT(BPF_RET | BPF_K, 0)
+
+static unsigned ip_header_bytes(uint8_t family)
+{
+    return family == AF_INET ? IPV4_BYTES : IPV6_BYTES;
+}
+
+/* The filter runs for every packet of the family, and most of them fail its first test. Beacons
+ * have no IP options or extension headers. In a packet that has some, the offsets are wrong, and
+ * what still matches fails the check of its MAC. */
+int packet_listen_for_beacons(uint8_t family, uint16_t port, uint32_t cluster)
+{
+    const uint32_t udp = ip_header_bytes(family);
+    struct sock_filter code[] = {
+        REQUIRE(BPF_B, family == AF_INET ? 9 : 6, IPPROTO_UDP),
+        REQUIRE(BPF_H, udp + 2, port),
+        REQUIRE(BPF_H, udp + UDP_BYTES, BEACON_MAGIC),
+        REQUIRE(BPF_W, udp + UDP_BYTES + 4, cluster),
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (uint32_t)(SKF_AD_OFF + SKF_AD_PKTTYPE)),
+        BPF_JUMP(BPF_JMP | BPF_JGT | BPF_K, PACKET_MULTICAST, 0, 1), /* for another host */
+        BPF_STMT(BPF_RET | BPF_K, 0),
+        BPF_STMT(BPF_RET | BPF_K, UINT16_MAX),
+    };
+    const struct sock_fprog program = {.len = sizeof(code) / sizeof(code[0]), .filter = code};
+    const struct sockaddr_ll on = {
+        .sll_family = AF_PACKET, .sll_protocol = htons(family == AF_INET ? ETH_P_IP : ETH_P_IPV6)};
+    /* SOCK_DGRAM starts at the IP header, whatever kind of link it came from [packet(7)]. */
+    const int fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    const int bytes = BEACON_BUFFER_BYTES;
+
+    if (fd < 0)
+        return -errno;
+    (void)setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes));
+    if (setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)) < 0)
+        return give_up(fd);
+    return lock_and_bind(fd, &on);
+}
+
+long packet_receive_beacon(int fd, uint8_t family, uint8_t *bytes, size_t size)
+{
+    uint8_t headers[IPV6_BYTES + UDP_BYTES];
+    const size_t skipped = ip_header_bytes(family) + UDP_BYTES;
+    struct iovec parts[] = {{headers, skipped}, {bytes, size}};
+    struct msghdr message = {.msg_iov = parts, .msg_iovlen = 2};
+    const ssize_t length = recvmsg(fd, &message, 0);
+
+    if (length < 0)
+        return -errno;
+    if ((size_t)length < skipped)
+        return 0;
+    /* The link may have appended bytes, so the length of the UDP header counts. */
+    const size_t udp_length = (size_t)headers[skipped - 4] << 8 | headers[skipped - 3];
+    if (udp_length < UDP_BYTES || udp_length - UDP_BYTES > (size_t)length - skipped)
+        return 0;
+    return (long)(udp_length - UDP_BYTES);
 }

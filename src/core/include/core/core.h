@@ -95,6 +95,7 @@ struct core_reload {
     uint64_t nodes;
     uint64_t vips;
     uint64_t checks;
+    bool of_members; /* discovery asked for it: only members or own addresses change */
 };
 
 /*

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * discovery: decides which nodes an open cluster has, and tells an unlisted node of a closed one so
- * [SPEC J1..J13]. A pure state machine beside the core, which it only reads. It changes no
+ * [SPEC J1..J16]. A pure state machine beside the core, which it only reads. It changes no
  * configuration: it asks for a list of members, and the caller applies that as a reload.
  */
 #ifndef CORE_DISCOVERY_H
@@ -13,8 +13,11 @@
 #define DISCOVERY_SEEDS_MAX    128
 #define DISCOVERY_REFUSED_MAX  4 /* hosts that this node refused, and shows to people */
 #define DISCOVERY_COUNTERS_MAX 128
-#define DISCOVERY_SENDS_MAX    (2 + DISCOVERY_SEEDS_MAX + NODES_MAX)
+#define DISCOVERY_SENDS_MAX    (2 + DISCOVERY_SEEDS_MAX + NODES_MAX + VIPS_MAX)
 #define DISCOVERY_NEWS_MAX     (2 * NODES_MAX)
+
+/* The bits of a nonce that say to which seed it was sent [SPEC J15]. */
+#define NONCE_TAG_BITS UINT64_C(0xfffe)
 
 /* The running configuration. */
 struct discovery_config {
@@ -25,12 +28,15 @@ struct discovery_config {
     uint8_t peer_count;
     uint64_t listed; /* bit per peer whose addresses the configuration gives */
     struct contact peers[NODES_MAX - 1];
+    struct ip_address vips[VIPS_MAX]; /* the first address of each */
 };
 
 /* One call or reply; discovery_beacon() makes its beacons. */
 struct discovery_send {
     uint8_t address_count; /* 0: to all hosts on this node's links */
     struct ip_address addresses[CONTACT_ADDRESSES_MAX];
+    bool stays_on_link; /* no router may forward it */
+    uint16_t tag;       /* for the nonce, within NONCE_TAG_BITS */
     uint64_t echo;
     bool asks;
     bool lists; /* with the live nodes and the tombstones */
@@ -98,7 +104,41 @@ struct discovery_counter {
     struct mono used;
 };
 
-/* The caller allocates it, and may read the two kinds of refusals. */
+/* The last call to a host whose beacon was overheard. */
+struct discovery_overheard {
+    uint64_t place; /* hash of its id and addresses */
+    uint64_t incarnation;
+    uint64_t counter;
+    struct mono next; /* no other call before */
+};
+
+enum seed_state {
+    SEED_SILENT,
+    SEED_SELF, /* an address of this host */
+    SEED_ANSWERED,
+};
+
+struct discovery_seed {
+    struct ip_address address;
+    uint16_t tag;
+    enum seed_state state;
+};
+
+struct discovery_join {
+    uint8_t count;      /* of the seeds, from the first on, that `join` gives */
+    uint8_t unresolved; /* names without an address */
+    bool is_silent;     /* it names other hosts, and none of them has answered */
+    struct mono silent_since;
+};
+
+struct discovery_seeds {
+    const struct ip_address *addresses;
+    uint8_t count;
+    uint8_t join_count; /* the rest are managers of the swarm */
+    uint8_t unresolved;
+};
+
+/* The caller allocates it, and may read the two kinds of refusals, `join` and the seeds. */
 struct discovery {
     struct discovery_refusal refusal; /* of this node */
     struct discovery_refusal refused[DISCOVERY_REFUSED_MAX];
@@ -110,7 +150,10 @@ struct discovery {
     struct discovery_peer peers[NODES_MAX - 1];
     struct discovery_grave graves[TOMBSTONES_MAX];
     uint8_t seed_count;
-    struct ip_address seeds[DISCOVERY_SEEDS_MAX];
+    struct discovery_seed seeds[DISCOVERY_SEEDS_MAX];
+    struct discovery_join join;
+    struct ip_address vips[VIPS_MAX];
+    struct discovery_overheard overheard[NODES_MAX];
     struct discovery_counter counters[DISCOVERY_COUNTERS_MAX];
     uint64_t counter;         /* of this node's last beacon */
     uint64_t key[2];          /* makes the nonces */
@@ -119,8 +162,11 @@ struct discovery {
     uint64_t span_ns;         /* until the round after the next */
     struct mono round_next;
     struct mono slow_next;
-    uint64_t configured;    /* hash of the members in the running configuration */
-    struct mono wants_next; /* not before */
+    struct mono searches_until; /* every round is broadcast until then */
+    uint8_t turn;               /* the peer with which the next sample of peers begins */
+    struct mono batch_until;    /* changes of the members are collected until then */
+    uint64_t configured;        /* hash of the members in the running configuration */
+    struct mono wants_next;     /* not before */
     bool awaits_seeds;
     bool waits;  /* as the core was told */
     bool barred; /* likewise */
@@ -132,8 +178,9 @@ struct discovery {
 enum discovery_event_type {
     DISCOVERY_TIMER,     /* at discovery_deadline(), and at least once a second */
     DISCOVERY_BEACON,    /* authentic and well formed */
+    DISCOVERY_OVERHEARD, /* such a beacon, seen before the host's firewall */
     DISCOVERY_CONFIGURE, /* after core_reconfigure() */
-    DISCOVERY_LINK,      /* a link came back, or an unknown host uses a VIP: look again */
+    DISCOVERY_LINK,      /* a link came back: look again */
     DISCOVERY_SEEDS,     /* all addresses to call */
     DISCOVERY_SWARM,     /* what this node's Docker engine says */
     DISCOVERY_FORGET,    /* a node for which discovery_may_forget() allows it */
@@ -147,10 +194,7 @@ struct discovery_event {
     union {
         const struct beacon *beacon;
         const struct discovery_config *config;
-        struct {
-            const struct ip_address *addresses;
-            uint8_t count;
-        } seeds;
+        struct discovery_seeds seeds;
         struct {
             uint64_t own;
             const uint64_t *keys; /* of all nodes of the swarm */

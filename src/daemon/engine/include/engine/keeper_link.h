@@ -23,6 +23,8 @@ struct keeper_link_handlers {
     void (*gone)(void *arg, const char *why);
     /* Makes the last will for one node, now that the keeper takes it. */
     void (*will)(void *arg, uint8_t node, struct ipc_will *ret);
+    /* Takes the datagram of an IPC_OVERHEARD. May be NULL. */
+    void (*overheard)(void *arg, const uint8_t *bytes, size_t length);
     void *arg;
 };
 

@@ -99,6 +99,8 @@ enum udp_sent udp_send(struct udp *udp, uint8_t peer, const struct datagram *dat
 void udp_send_beacon(struct udp *udp, const struct conf_address *to,
                      const struct datagram *datagram);
 void udp_broadcast(struct udp *udp, const struct datagram *datagram);
+/* Sends a beacon to one host, if that is on a link that udp_broadcast() sends to. */
+void udp_send_on_link(struct udp *udp, const struct conf_address *to, struct datagram *datagram);
 
 /* Has the host lost one of this node's addresses? */
 bool udp_has_lost_address(const struct udp *udp);

@@ -74,8 +74,9 @@ struct conf_node {
     char name[CONF_NAME_MAX + 1]; /* canonical: as in the file, or inet_ntop of the address */
     struct conf_address addresses[CONF_PATHS_MAX];
     uint8_t address_count;
-    uint8_t rank;     /* where it stands in the file, after a reload (conf/slots.h); else 0 */
-    uint8_t priority; /* 1..255 */
+    uint8_t further_count; /* own node: so many at the end only lead to seeds or members */
+    uint8_t rank;          /* where it stands in the file, after a reload (conf/slots.h); else 0 */
+    uint8_t priority;      /* 1..255 */
     bool witness;
     bool has_public_key;
     uint8_t public_key[CONF_KEY_BYTES];

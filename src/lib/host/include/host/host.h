@@ -45,6 +45,9 @@ void host_deinit(struct host *host);
 const struct host_link *host_find_link(const struct host *host, unsigned ifindex);
 const struct host_link *host_find_link_named(const struct host *host, const char *name);
 
+/* The index of the interface that has the address, or 0. */
+unsigned host_link_of(const struct host *host, const struct conf_address *address);
+
 /* Reads RTM_NEWROUTE. False: it is not a connected route of the main table, or a default one. */
 bool host_connected_parse(struct nlmsghdr *message, struct local_route *ret);
 

@@ -54,4 +54,12 @@ int packet_listen_for_requests(const struct packet_wanted *wanted);
  * no more). */
 int packet_receive_request(int fd);
 
+/* A socket that receives, on all interfaces and before netfilter, the datagrams to that port that
+ * begin like a beacon of that cluster. The descriptor (close-on-exec, non-blocking), or -errno. */
+int packet_listen_for_beacons(uint8_t family, uint16_t port, uint32_t cluster);
+
+/* Receives the payload of one of those. Its length, 0 if it is broken or longer than `size`, or
+ * -errno (-EAGAIN: there is no more). */
+long packet_receive_beacon(int fd, uint8_t family, uint8_t *bytes, size_t size);
+
 #endif

@@ -105,6 +105,7 @@ enum ipc_type {
     IPC_VIRTUAL_MAC, /* `reason`, enum ipc_mac_fault: what fails of the `mac` of `vip`, and `error`
                         why. Told as IPC_ROUTE is */
     IPC_SHORTENED,   /* the kernel has the usual lifetime again for all addresses of `vip` */
+    IPC_OVERHEARD,   /* struct ipc_overheard */
 };
 
 #define IPC_ALL_ADDRESSES UINT16_MAX
@@ -201,6 +202,20 @@ struct ipc_will {
 };
 
 _Static_assert(sizeof(struct ipc_will) == 256, "no padding is left to the compiler");
+
+/* A datagram that looks like a beacon, as it came to the host [SPEC J14]. The message ends with the
+ * datagram. Limited in number. */
+struct ipc_overheard {
+    uint16_t type; /* IPC_OVERHEARD */
+    uint8_t bytes[1400];
+};
+
+/* Any message of the keeper. */
+union ipc_report {
+    uint16_t type;
+    struct ipc_message message;
+    struct ipc_overheard overheard;
+};
 
 /* Any message of the engine. `type` is at the same place in all of them. */
 union ipc_request {

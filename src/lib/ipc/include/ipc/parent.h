@@ -67,6 +67,7 @@ struct ipc_failure {
 struct ipc_seeds {
     uint16_t type; /* IPC_PARENT_SEEDS */
     uint16_t count;
+    uint16_t unresolved; /* names that have no address yet */
     struct conf_address addresses[IPC_SEEDS_MAX];
 };
 
@@ -88,8 +89,9 @@ union ipc_parent_message {
 
 /* The keeper's state. It is sent when the keeper is ready, and then with each change. */
 struct ipc_places {
-    uint32_t generation; /* of the configuration in use */
-    uint32_t answered;   /* how many struct ipc_reload the engine has taken or refused */
+    uint32_t generation;      /* of the configuration in use */
+    uint32_t answered;        /* how many struct ipc_reload the engine has taken or refused */
+    uint32_t address_changes; /* counts those of the host's own addresses */
     char interfaces[CONF_VIPS_MAX][16]; /* where each VIP is now */
 };
 

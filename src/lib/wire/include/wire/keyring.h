@@ -34,6 +34,7 @@ struct keyring_config {
     bool has_node_key;
     uint8_t node_key[KEY_BYTES]; /* Ed25519 seed of this node's own key */
     struct keyring_node nodes[NODES_MAX];
+    uint64_t inherits; /* bit per peer whose keys are not derived, see keyring_inherit() */
 };
 
 struct keyring {
@@ -43,6 +44,7 @@ struct keyring {
     uint8_t key_id[KEYRING_GENERATIONS];
     uint32_t cluster;            /* id of the cluster's name */
     uint64_t own_keys;           /* bit per node: its key does not come from a cluster key */
+    uint64_t inherits;           /* bit per peer whose keys are missing */
     uint32_t node_id[NODES_MAX]; /* ID_NONE: the slot is empty */
     uint8_t secret[KEYRING_GENERATIONS][64]; /* Ed25519 secret key of this node */
     uint8_t public[KEYRING_GENERATIONS][NODES_MAX][KEY_BYTES];
@@ -86,6 +88,8 @@ struct keyring_mac {
  * libsodium does not start. `keyring` is wiped then.
  */
 int keyring_init(struct keyring *keyring, const struct keyring_config *config);
+/* Copies the missing keys from `former`, which has the same cluster keys and those peers. */
+void keyring_inherit(struct keyring *keyring, const struct keyring *former);
 void keyring_wipe(struct keyring *keyring);
 /* Exchanges the first generation and the second, which has to exist. */
 void keyring_swap(struct keyring *keyring);

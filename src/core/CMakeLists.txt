@@ -5,7 +5,7 @@ vg_library(core
           health.c holder.c incarnation.c kept.c lease.c linkprobe.c members.c names.c outbox.c
           own.c pace.c random.c receive.c rejoin.c reload.c renewal.c roster.c shared_failure.c
           sole.c split_brain.c standby.c start.c stop.c suspicion.c swarm.c tally.c timing.c
-          verify.c vetting.c view.c vip.c voter.c
+          verify.c vetting.c view.c vip.c voter.c join.c overheard.c
   LINK vg_common)
 
 # The core sees no header of the system: only the compiler's own (stdint, stdbool, stddef).

@@ -6,6 +6,8 @@
  * The modules of the core. Each calls only the layers below it, which test/layers.sh checks:
  *
  *   discovery    beside the core: when this node looks for other nodes
+ *   join         the seeds, and which of them have answered
+ *   overheard    beacons that the host's firewall may have dropped
  *   admission    one beacon: who may join
  *   roster       the nodes that an open cluster should have
  *   contact      names and addresses of nodes

@@ -27,6 +27,7 @@
  *   copies       addresses of a VIP that another program has on another interface
  *   order        the scope and position that an IPv4 address should have
  *   listen       hears other hosts that use a VIP
+ *   overhear     passes on beacons that the firewall may drop
  *   proxy        whether the gateway has a VIP, or only does proxy ARP
  *   probe        sends probes, and link probes between daemons
  *   pinger       verifies routed VIPs through the router

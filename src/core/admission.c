@@ -20,7 +20,7 @@
 
 static uint64_t nonce_of(const struct discovery *discovery, uint64_t period)
 {
-    return random_siphash(discovery->key, period) | 1;
+    return (random_siphash(discovery->key, period) & ~NONCE_TAG_BITS) | 1;
 }
 
 uint64_t admission_nonce(const struct discovery *discovery)
@@ -31,8 +31,8 @@ uint64_t admission_nonce(const struct discovery *discovery)
 static bool is_fresh(const struct discovery *discovery, const struct beacon *beacon)
 {
     uint64_t period = discovery->now.ns / NONCE_NS;
-    return beacon->echo == nonce_of(discovery, period) ||
-           beacon->echo == nonce_of(discovery, period - 1);
+    uint64_t echo = beacon->echo & ~NONCE_TAG_BITS;
+    return echo == nonce_of(discovery, period) || echo == nonce_of(discovery, period - 1);
 }
 
 /* Remembers the counter, in place of the one that rose longest ago if need be [SPEC J4]. */

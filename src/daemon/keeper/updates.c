@@ -106,8 +106,12 @@ static void note(void *arg, struct nlmsghdr *message)
     switch (message->nlmsg_type) {
     case RTM_NEWADDR:
     case RTM_DELADDR:
-        if (kernel_address_parse(message, &address))
-            note_address(keeper, &address, message->nlmsg_type == RTM_DELADDR);
+        if (!kernel_address_parse(message, &address))
+            break;
+        note_address(keeper, &address, message->nlmsg_type == RTM_DELADDR);
+        if ((message->nlmsg_flags & NLM_F_MULTI) == 0 && address.scope < RT_SCOPE_LINK &&
+            !conf_has_vip_address(&keeper->conf, &address.address))
+            keeper->updates.address_changes++;
         break;
     case RTM_NEWLINK:
     case RTM_DELLINK:

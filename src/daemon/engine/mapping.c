@@ -97,9 +97,8 @@ void mapping_core(const struct conf *conf, uint8_t self, struct core_config *ret
 
 void mapping_reload(const struct conf_change *change, struct core_reload *ret)
 {
-    ret->nodes = change->nodes;
-    ret->vips = change->vips;
-    ret->checks = change->checks;
+    *ret = (struct core_reload){
+        .nodes = change->nodes, .vips = change->vips, .checks = change->checks};
 }
 
 void mapping_links(const struct ipc_setup *setup, struct ipc_message ret[static CONF_VIPS_MAX])

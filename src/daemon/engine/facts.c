@@ -10,6 +10,7 @@
 #include "core/view.h"
 #include "engine/text.h"
 #include "ipc/connections.h"
+#include "joins.h"
 #include "overlap.h"
 #include "refusals.h"
 #include "signs.h"
@@ -107,6 +108,7 @@ void facts_pack(const struct facts *facts, struct pack *pack)
     pack_vips(facts, pack);
     pack_nodes(facts, pack);
     refusals_pack(facts->discovery, pack);
+    joins_pack(facts->discovery, pack);
     pack_checks(facts, pack);
     pack_key_bool(pack, "checker_lost", facts->checker_lost);
     pack_swarm(facts, pack);

@@ -75,6 +75,25 @@ static void parts_of(struct keyring_span parts[2])
     parts[1] = (struct keyring_span){(const uint8_t *)"and items", 9};
 }
 
+static void test_inherited_keys_are_those_of_a_full_derivation(void **state)
+{
+    static struct keyring former;
+    static struct keyring partial;
+    static struct keyring full;
+    uint8_t keys[3][KEY_BYTES];
+    struct keyring_config config = config_of(0, (const uint8_t(*)[KEY_BYTES])keys, 2);
+    (void)state;
+    fill_keys(keys);
+    assert_int_equal(keyring_init(&former, &config), 0);
+    config.nodes[config.node_count++].name = "swarm-4";
+    assert_int_equal(keyring_init(&full, &config), 0);
+    config.inherits = 0x6;
+    assert_int_equal(keyring_init(&partial, &config), 0);
+    assert_memory_not_equal(partial.pair[1][2], full.pair[1][2], KEY_BYTES);
+    keyring_inherit(&partial, &former);
+    assert_memory_equal(&partial, &full, sizeof(full));
+}
+
 static void test_keys_derived_from_the_cluster_key_are_the_known_ones(void **state)
 {
     (void)state;
@@ -450,6 +469,7 @@ static void test_a_wiped_keyring_holds_no_secret(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_inherited_keys_are_those_of_a_full_derivation),
         cmocka_unit_test(test_keys_derived_from_the_cluster_key_are_the_known_ones),
         cmocka_unit_test(test_signatures_and_macs_are_the_known_ones),
         cmocka_unit_test(test_the_public_key_of_a_seed_is_that_of_rfc_8032),

@@ -172,6 +172,7 @@ static void switch_core(struct engine *engine)
     config->epoch = epoch;
     if (engine->running) {
         mapping_reload(&engine->reload.next.change, &change);
+        change.of_members = engine->reload.next.of_members != 0;
         core_reconfigure(engine->core, config, &change);
     } else {
         core_init(engine->core, config, engine->now);
@@ -187,6 +188,7 @@ static void switch_over(struct engine *engine)
     engine->reload.phase = RELOAD_SWITCHING;
     keeper_link_switch(&engine->keeper, &setup->conf, &next->change);
     evidence_forget(&engine->evidence, &next->change);
+    keyring_inherit(&engine->parent.keyring, &engine->wire.keyring);
     wire_reconfigure(&engine->wire, &engine->parent.keyring, next->change.nodes);
     keyring_wipe(&engine->parent.keyring);
     engine->drain.vips &= ~next->change.vips;
@@ -197,7 +199,7 @@ static void switch_over(struct engine *engine)
     switch_core(engine);
     udp_reconfigure(&engine->udp, setup->self);
     log_set_level(setup->verbose != 0 ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
-    will_deposit(engine);
+    will_deposit_for(engine, next->of_members != 0 ? next->change.nodes : UINT64_MAX);
     members_reconfigure(engine);
     if (had_drain) {
         state_link_store_drained(&engine->state, &engine->conf, engine->drain.node,

@@ -96,6 +96,8 @@ int keys_derive(struct keys *keys, const struct conf_keys *source, const struct 
     int result;
 
     keys_describe(conf, source, self, &keys->config);
+    keys->config.inherits = keys->inherits;
+    keys->inherits = 0;
     result = keyring_init(&keys->keyring, &keys->config);
     sodium_memzero(&keys->config, sizeof(keys->config));
     sodium_stackzero(STACK_BYTES); /* a later fork inherits the stack */

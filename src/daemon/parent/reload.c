@@ -330,6 +330,10 @@ void reload_members(struct parent *parent, const struct conf *conf)
         offer->setup.conf = *conf;
         memcpy(offer->setup.interfaces, parent->places.interfaces, sizeof(offer->setup.interfaces));
         parent->keys->next = parent->keys->current;
+        /* A derivation takes three operations on the curve, so only new members get one. */
+        conf_change_find(&change, &offer->change);
+        parent->keys->inherits =
+            conf_nodes(conf) & ~offer->change.nodes & ~(UINT64_C(1) << parent->setup->self);
     }
     if (offer == NULL || derive_and_send(parent, &change, &error) < 0) {
         log_error("cannot update the list of nodes: %s", error.text);

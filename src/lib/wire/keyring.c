@@ -47,6 +47,7 @@ int keyring_init(struct keyring *keyring, const struct keyring_config *config)
 {
     CHECK(config->node_count >= 1 && config->node_count <= NODES_MAX);
     CHECK(config->self < config->node_count);
+    CHECK((config->inherits >> config->self & 1U) == 0);
     CHECK(config->key_count >= 1 && config->key_count <= KEYRING_GENERATIONS);
 
     memset(keyring, 0, sizeof(*keyring));
@@ -55,6 +56,7 @@ int keyring_init(struct keyring *keyring, const struct keyring_config *config)
     keyring->self = config->self;
     keyring->node_count = config->node_count;
     keyring->generations = config->key_count;
+    keyring->inherits = config->inherits;
     keyring->cluster = name_id(config->cluster);
     for (uint8_t n = 0; n < config->node_count; n++) {
         keyring->node_id[n] =
@@ -71,6 +73,19 @@ int keyring_init(struct keyring *keyring, const struct keyring_config *config)
         }
     }
     return 0;
+}
+
+void keyring_inherit(struct keyring *keyring, const struct keyring *former)
+{
+    for (; keyring->inherits != 0; keyring->inherits &= keyring->inherits - 1) {
+        const int n = __builtin_ctzll(keyring->inherits);
+        CHECK(keyring->node_id[n] == former->node_id[n]);
+        CHECK(memcmp(keyring->discovery, former->discovery, sizeof(keyring->discovery)) == 0);
+        for (uint8_t g = 0; g < keyring->generations; g++) {
+            memcpy(keyring->public[g][n], former -> public[g][n], KEY_BYTES);
+            memcpy(keyring->pair[g][n], former->pair[g][n], KEY_BYTES);
+        }
+    }
 }
 
 void keyring_wipe(struct keyring *keyring)
@@ -204,6 +219,11 @@ static bool has_own_key(const struct keyring *keyring, uint8_t node)
     return (keyring->own_keys >> node & 1U) != 0;
 }
 
+static bool is_derived(const struct keyring *keyring, uint8_t node)
+{
+    return keyring->node_id[node] != ID_NONE && (keyring->inherits >> node & 1U) == 0;
+}
+
 /* The key of such a pair does not depend on the cluster key. */
 static bool pair_is_own(const struct keyring *keyring, uint8_t peer)
 {
@@ -228,7 +248,7 @@ static int derive_public(struct keyring *keyring, const struct keyring_config *c
         uint8_t seed[KEY_BYTES];
         uint8_t secret[crypto_sign_SECRETKEYBYTES];
         bool own = has_own_key(keyring, n);
-        if (keyring->node_id[n] == ID_NONE)
+        if (!is_derived(keyring, n))
             continue;
         if (own && n != keyring->self) {
             memcpy(public, config->nodes[n].public_key, KEY_BYTES);
@@ -298,7 +318,7 @@ static int derive_pairs(struct keyring *keyring, uint8_t generation)
     int result = crypto_sign_ed25519_sk_to_curve25519(secret, keyring->secret[generation]);
     for (uint8_t n = 0; result == 0 && n < keyring->node_count; n++) {
         const uint8_t *peer = keyring->public[generation][n];
-        if (n == keyring->self || keyring->node_id[n] == ID_NONE)
+        if (n == keyring->self || !is_derived(keyring, n))
             continue;
         if (crypto_sign_ed25519_pk_to_curve25519(public, peer) != 0 ||
             crypto_scalarmult(shared, secret, public) != 0)
@@ -329,9 +349,8 @@ static bool public_keys_differ(const struct keyring *keyring, uint8_t generation
 {
     for (uint8_t a = 0; a < keyring->node_count; a++)
         for (uint8_t b = 0; b < a; b++)
-            if (keyring->node_id[a] != ID_NONE &&
-                memcmp(keyring->public[generation][a], keyring -> public[generation][b],
-                       KEY_BYTES) == 0)
+            if (is_derived(keyring, a) && memcmp(keyring->public[generation][a],
+                                                 keyring -> public[generation][b], KEY_BYTES) == 0)
                 return false;
     return true;
 }

@@ -13,7 +13,8 @@
 static void fill_places(const struct keeper *keeper, struct ipc_places *ret)
 {
     *ret = (struct ipc_places){.generation = keeper->reload.generation,
-                               .answered = keeper->reload.answered};
+                               .answered = keeper->reload.answered,
+                               .address_changes = keeper->updates.address_changes};
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (keeper->conf.vips[vip].address_count > 0)
             memcpy(ret->interfaces[vip], keeper->interfaces[keeper->interface_of[vip]].name,

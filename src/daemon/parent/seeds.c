@@ -39,17 +39,24 @@ static void look_up(void *arg, void *ret)
     freeaddrinfo(list);
 }
 
-static void send_seeds(const struct parent *parent)
+static void send_seeds(struct parent *parent)
 {
-    struct ipc_seeds message = {.type = IPC_PARENT_SEEDS};
+    const struct conf *conf = &parent->setup->conf;
+    struct ipc_seeds *message = &parent->seeds.all;
 
-    for (unsigned i = 0; i < parent->setup->conf.join.count; i++) {
+    /* Another interface may lead to the new seeds. */
+    if (conf->join.count > 0 || message->count > 0)
+        parent->members.look_ns = 0;
+    *message = (struct ipc_seeds){.type = IPC_PARENT_SEEDS};
+    for (unsigned i = 0; i < conf->join.count; i++) {
         const struct seeds_answer *answer = &parent->seeds.known[i];
 
-        for (unsigned k = 0; k < answer->count && message.count < IPC_SEEDS_MAX; k++)
-            message.addresses[message.count++] = answer->addresses[k];
+        if (answer->count == 0)
+            message->unresolved++;
+        for (unsigned k = 0; k < answer->count && message->count < IPC_SEEDS_MAX; k++)
+            message->addresses[message->count++] = answer->addresses[k];
     }
-    (void)ipc_packet_send(parent->children[CHILD_ENGINE].fd, &message, sizeof(message));
+    (void)ipc_packet_send(parent->children[CHILD_ENGINE].fd, message, sizeof(*message));
 }
 
 void seeds_end(struct parent *parent)

@@ -4,6 +4,8 @@
 
 #include "admission.h"
 #include "contact.h"
+#include "join.h"
+#include "overheard.h"
 #include "own.h"
 #include "roster.h"
 
@@ -18,8 +20,15 @@
 /* Before the first claim: for replies, and then for seeds and the reload [SPEC J10]. */
 #define WAIT_NS      (500 * NS_PER_MS)
 #define WAIT_MORE_NS (3 * NS_PER_S)
+/* How often that longer wait looks whether it is over. */
+#define WAIT_POLL_NS (25 * NS_PER_MS)
 /* Until the members are asked for again. */
 #define RETRY_NS (200 * NS_PER_MS)
+/* Between two reloads for members. The limit is well within a new node's wait [SPEC J16]. */
+#define BATCH_PER_PEER_NS (8 * NS_PER_MS)
+#define BATCH_MAX_NS      (250 * NS_PER_MS)
+/* Peers that one round calls although they may have nothing new to say [SPEC J5]. */
+#define SAMPLE_MAX 4
 
 /* --- rounds --- */
 
@@ -31,62 +40,98 @@ static void hurry(struct discovery *discovery, uint64_t delay_ns, uint64_t span_
     }
 }
 
+/* Makes this node known on its links. */
+static void announce(struct discovery *discovery)
+{
+    hurry(discovery, 0, ROUND_FIRST_NS);
+    discovery->searches_until = mono_add(discovery->now, WAIT_NS);
+}
+
 /* Other nodes may be within reach now. A node that knows none waits for their replies. */
 static void search(struct discovery *discovery)
 {
-    hurry(discovery, 0, ROUND_FIRST_NS);
+    announce(discovery);
     if (discovery->is_open && roster_is_alone(discovery)) {
         discovery->waits_until = mono_add(discovery->now, WAIT_NS);
     }
 }
 
-static bool is_live_address(const struct discovery *discovery, const struct ip_address *address)
-{
-    for (int i = 0; i < discovery->peer_count; i++) {
-        const struct contact *contact = &discovery->peers[i].contact;
-        if (contact_has_address(contact, address) && roster_is_live(discovery, contact->id)) {
-            return true;
-        }
-    }
-    return contact_has_address(&discovery->self, address);
-}
+enum need {
+    NEED_NONE,
+    NEED_SAMPLE, /* if it is among the first SAMPLE_MAX */
+    NEED_CALL,
+};
 
-static void call_seeds(struct discovery *discovery)
+static enum need need_of(const struct discovery *discovery, const struct discovery_peer *peer,
+                         bool calls_all)
 {
-    for (unsigned i = 0; i < discovery->seed_count; i++) {
-        if (!is_live_address(discovery, &discovery->seeds[i].address)) {
-            const struct contact seed = {.address_count = 1, .addresses = {discovery->seeds[i].address}};
-            (void)admission_send(discovery, &seed);
-        }
+    if (!discovery->is_open) {
+        enum member_state state = roster_state(discovery, peer->contact.id);
+        return calls_all && (state == MEMBER_DEAD || state == MEMBER_UNKNOWN) ? NEED_CALL
+                                                                              : NEED_NONE;
     }
-}
-
-static bool needs_call(const struct discovery *discovery, const struct discovery_peer *peer)
-{
+    /* A node that comes back without its state knows nobody, and may hear no broadcast. */
     if (!roster_is_live(discovery, peer->contact.id)) {
-        return roster_state(discovery, peer->contact.id) != MEMBER_LEFT;
+        if (calls_all) {
+            return NEED_CALL;
+        }
+        return own_holdings(discovery->core) != 0 ? NEED_SAMPLE : NEED_NONE;
     }
-    return discovery->is_open && (!peer->has_digest || peer->digest != discovery->digest);
+    if (calls_all && !peer->has_digest) {
+        return NEED_CALL;
+    }
+    /* A join changes every digest. If each node called all others, it would cost N^2 beacons. */
+    return calls_all && peer->digest != discovery->digest ? NEED_SAMPLE : NEED_NONE;
+}
+
+static void call_peers(struct discovery *discovery, bool calls_all)
+{
+    const unsigned first = discovery->turn;
+    unsigned sampled = 0;
+    for (unsigned i = 0; i < discovery->peer_count; i++) {
+        const unsigned at = (first + i) % discovery->peer_count;
+        const enum need need = need_of(discovery, &discovery->peers[at], calls_all);
+        const bool is_sampled = need == NEED_SAMPLE && sampled < SAMPLE_MAX;
+        if (is_sampled) {
+            sampled++;
+            discovery->turn = (uint8_t)(at + 1);
+        }
+        if (is_sampled || need == NEED_CALL) {
+            admission_send(discovery, &discovery->peers[at].contact)->asks = true;
+        }
+    }
+}
+
+/* The host that answers for a VIP may be a holder that broadcasts do not reach [SPEC J14]. */
+static void call_vips(struct discovery *discovery)
+{
+    const struct core *core = discovery->core;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        const struct arbiter *arbiter = &core->arbiters[vip];
+        if (arbiter->state == VIP_FAULT && (arbiter->reason == REASON_ADDRESS_ANSWERED ||
+                                            arbiter->reason == REASON_ADDRESS_USED)) {
+            const struct contact to = {.address_count = 1, .addresses = {discovery->vips[vip]}};
+            admission_send(discovery, &to)->stays_on_link = true;
+        }
+    }
 }
 
 static void send_round(struct discovery *discovery)
 {
     const struct discovery_refusal *refusal = &discovery->refusal;
-    bool calls_all = discovery->span_ns < ROUND_LAST_NS ||
-                     mono_reached(discovery->now, discovery->slow_next) ||
-                     (discovery->is_open && roster_is_alone(discovery));
+    bool is_wide = mono_reached(discovery->now, discovery->slow_next) ||
+                   (discovery->is_open && roster_is_alone(discovery));
+    bool calls_all = is_wide || discovery->span_ns < ROUND_LAST_NS;
     if (discovery->is_open) {
         /* Two groups that should merge each have a holder, so standbys can be quiet. */
-        if (calls_all || own_holdings(discovery->core) != 0) {
+        if (is_wide || mono_before(discovery->now, discovery->searches_until) ||
+            own_holdings(discovery->core) != 0) {
             (void)admission_send(discovery, NULL);
         }
-        call_seeds(discovery);
+        join_call_seeds(discovery);
+        call_vips(discovery);
     }
-    for (int i = 0; calls_all && i < discovery->peer_count; i++) {
-        if (needs_call(discovery, &discovery->peers[i])) {
-            admission_send(discovery, &discovery->peers[i].contact)->asks = true;
-        }
-    }
+    call_peers(discovery, calls_all);
     if (refusal->why != REFUSAL_NONE) {
         admission_send(discovery, &refusal->other)->asks = true;
     }
@@ -116,7 +161,7 @@ static void change_self(struct discovery *discovery, const struct contact *self)
     for (int i = 0; i < discovery->peer_count; i++) {
         discovery->peers[i].has_digest = false;
     }
-    hurry(discovery, 0, ROUND_FIRST_NS);
+    announce(discovery);
 }
 
 static void configure(struct discovery *discovery, const struct discovery_config *config)
@@ -127,7 +172,11 @@ static void configure(struct discovery *discovery, const struct discovery_config
     discovery->is_open = config->is_open;
     discovery->forget_after_ns = config->forget_after_ns;
     discovery->wants_next = discovery->now;
+    __builtin_memcpy(discovery->vips, config->vips, sizeof discovery->vips);
     roster_configure(discovery, config, false);
+    const uint64_t batch_ns = discovery->peer_count * BATCH_PER_PEER_NS;
+    discovery->batch_until =
+        mono_add(discovery->now, batch_ns < BATCH_MAX_NS ? batch_ns : BATCH_MAX_NS);
     change_self(discovery, &self);
     if (opens) {
         search(discovery);
@@ -136,23 +185,10 @@ static void configure(struct discovery *discovery, const struct discovery_config
     }
 }
 
-static void take_seeds(struct discovery *discovery, const struct ip_address *seeds, uint8_t count)
+static void take_seeds(struct discovery *discovery, const struct discovery_seeds *seeds)
 {
-    bool is_news = false;
-    ASSERT(count <= DISCOVERY_SEEDS_MAX);
-    for (unsigned i = 0; i < count; i++) {
-        bool is_known = is_live_address(discovery, &seeds[i]);
-        for (unsigned k = 0; k < discovery->seed_count; k++) {
-            is_known |= contact_address_is_same(&seeds[i], &discovery->seeds[k].address);
-        }
-        is_news |= !is_known;
-    }
-    for (unsigned i = 0; i < count; i++) {
-        discovery->seeds[i].address = seeds[i];
-    }
-    discovery->seed_count = count;
-    discovery->awaits_seeds &= count == 0;
-    if (is_news) {
+    discovery->awaits_seeds &= seeds->count == 0;
+    if (join_take_seeds(discovery, seeds)) {
         search(discovery);
     }
 }
@@ -174,9 +210,14 @@ static void take(struct discovery *discovery, const struct discovery_event *even
     case DISCOVERY_TIMER:
         roster_age(discovery);
         admission_age(discovery);
+        join_age(discovery);
         break;
     case DISCOVERY_BEACON:
         admission_take(discovery, event->beacon);
+        join_take_beacon(discovery, event->beacon);
+        break;
+    case DISCOVERY_OVERHEARD:
+        overheard_take(discovery, event->beacon);
         break;
     case DISCOVERY_CONFIGURE:
         configure(discovery, event->config);
@@ -185,7 +226,7 @@ static void take(struct discovery *discovery, const struct discovery_event *even
         search(discovery);
         break;
     case DISCOVERY_SEEDS:
-        take_seeds(discovery, event->seeds.addresses, event->seeds.count);
+        take_seeds(discovery, &event->seeds);
         break;
     case DISCOVERY_SWARM:
         take_swarm(discovery, event);
@@ -211,6 +252,18 @@ static bool is_barred(const struct discovery *discovery)
            (why == REFUSAL_NAME || (why != REFUSAL_NONE && roster_is_alone(discovery)));
 }
 
+/* A peer that this node has admitted may not have applied its own batch yet [SPEC J10]. */
+static bool awaits_peer(const struct discovery *discovery)
+{
+    for (int i = 0; i < discovery->peer_count; i++) {
+        const struct discovery_peer *peer = &discovery->peers[i];
+        if (roster_is_joining(discovery, peer) && !roster_is_live(discovery, peer->contact.id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void tell_core(struct discovery *discovery, bool is_configured)
 {
     bool barred = is_barred(discovery);
@@ -218,7 +271,8 @@ static void tell_core(struct discovery *discovery, bool is_configured)
         search(discovery); /* other nodes may refuse it too */
     }
     bool waits = mono_before(discovery->now, discovery->waits_until) ||
-                 (discovery->waits && (!is_configured || discovery->awaits_seeds) &&
+                 (discovery->waits &&
+                  (!is_configured || discovery->awaits_seeds || awaits_peer(discovery)) &&
                   mono_elapsed(discovery->now, discovery->waits_until) < WAIT_MORE_NS);
     discovery->awaits_seeds &= waits;
     discovery->actions->has_event = waits != discovery->waits || barred != discovery->barred;
@@ -226,6 +280,18 @@ static void tell_core(struct discovery *discovery, bool is_configured)
         (struct event){.type = EVENT_DISCOVERY, .discovery = {.waits = waits, .barred = barred}};
     discovery->waits = waits;
     discovery->barred = barred;
+}
+
+static void ask_for_members(struct discovery *discovery, bool is_configured)
+{
+    const struct mono due = mono_max(discovery->wants_next, discovery->batch_until);
+    const bool asks = !is_configured && mono_reached(discovery->now, due);
+    discovery->actions->wants_members = asks;
+    if (is_configured) {
+        discovery->wants_next = (struct mono){0};
+    } else {
+        discovery->wants_next = asks ? mono_add(discovery->now, RETRY_NS) : due;
+    }
 }
 
 void discovery_step(struct discovery *discovery, const struct discovery_event *event,
@@ -247,12 +313,7 @@ void discovery_step(struct discovery *discovery, const struct discovery_event *e
     if (event->type == DISCOVERY_TIMER && is_round_due(discovery)) {
         send_round(discovery);
     }
-    ret->wants_members = !is_configured && mono_reached(discovery->now, discovery->wants_next);
-    if (ret->wants_members) {
-        discovery->wants_next = mono_add(discovery->now, RETRY_NS);
-    } else if (is_configured) {
-        discovery->wants_next = (struct mono){0};
-    }
+    ask_for_members(discovery, is_configured);
     discovery->actions = NULL;
 }
 
@@ -269,6 +330,8 @@ void discovery_init(struct discovery *discovery, const struct core *core,
     discovery->awaits_seeds = config->awaits_seeds;
     discovery->forget_after_ns = config->forget_after_ns;
     discovery->self = config->self;
+    __builtin_memcpy(discovery->vips, config->vips, sizeof discovery->vips);
+    discovery->turn = (uint8_t)discovery->key[0]; /* or all nodes would sample the same peers */
     /* A closed cluster calls only those that have not answered the core. */
     discovery->round_next = mono_add(now, NS_PER_S);
     discovery->span_ns = ROUND_LAST_NS / 2;
@@ -285,8 +348,10 @@ struct mono discovery_deadline(const struct discovery *discovery)
     if (discovery->wants_next.ns != 0) {
         deadline = mono_min(deadline, discovery->wants_next);
     }
-    if (discovery->waits && mono_before(discovery->now, discovery->waits_until)) {
-        deadline = mono_min(deadline, discovery->waits_until);
+    if (discovery->waits) {
+        const bool is_longer = mono_reached(discovery->now, discovery->waits_until);
+        deadline = mono_min(deadline, is_longer ? mono_add(discovery->now, WAIT_POLL_NS)
+                                                : discovery->waits_until);
     }
     return deadline;
 }
@@ -335,7 +400,7 @@ bool discovery_beacon(struct discovery *discovery, const struct discovery_send *
     ret->sender = discovery->self;
     ret->incarnation = discovery->core->config.incarnation;
     ret->counter = ++discovery->counter;
-    ret->nonce = admission_nonce(discovery);
+    ret->nonce = admission_nonce(discovery) | send->tag;
     ret->echo = send->echo;
     ret->digest = discovery->digest;
     ret->flags = (uint8_t)((is_first && send->asks ? BEACON_ASKS : 0) |

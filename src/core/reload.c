@@ -6,6 +6,7 @@
 #include "reload.h"
 
 #include "conflict.h"
+#include "election.h"
 #include "electorate.h"
 #include "group.h"
 #include "health.h"
@@ -159,6 +160,27 @@ static bool is_something_new(const struct core *core, const struct core_reload *
     return (reload->nodes & core->nodes) != 0;
 }
 
+static bool all_vips_are_held(const struct core *core)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        if (core->config.vips[vip].id != ID_NONE && election_holder(core, vip) == NODE_NONE) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A hello per join would cost N^2 questions, and a burst of joins would put off every failover. It
+ * protects a claim, and none is due while each VIP has a holder [SPEC J16]. */
+static void meet_new_nodes(struct core *core, const struct core_reload *reload)
+{
+    if (reload->of_members && core->phase == PHASE_SERVING && all_vips_are_held(core)) {
+        start_greet(core, reload->nodes & core->nodes);
+    } else {
+        start_hello(core);
+    }
+}
+
 static uint32_t node_at(const struct core_config *config, uint8_t slot)
 {
     return slot < config->node_count ? config->nodes[slot].id : ID_NONE;
@@ -206,7 +228,7 @@ void core_reconfigure(struct core *core, const struct core_config *config,
     change_checks(core, reload);
     announce_changed(core, &former, is_gone);
     if (is_something_new(core, reload)) {
-        start_hello(core);
+        meet_new_nodes(core, reload);
     }
     core->dirty = true;
     own_compose(core);

@@ -14,6 +14,9 @@
 #include "timing.h"
 #include "vip.h"
 
+/* The pause doubles after each, so they cover more than a hello and cost half as much. */
+#define GREETING_ROUNDS 6
+
 /* The rounds of a hello are spread over all of it: a path that heals meanwhile is used [SPEC R40].
  */
 static uint64_t spacing_ns(const struct core *core)
@@ -70,6 +73,11 @@ void start_ask(struct core *core, uint8_t vip)
         .until = mono_add(core->now, timing_detection(core->config.interval_ns)),
     };
     core->dirty = true;
+}
+
+void start_greet(struct core *core, uint64_t nodes)
+{
+    core->greeting = (struct greeting){.nodes = core->greeting.nodes | nodes, .next = core->now};
 }
 
 void start_unmuted(struct core *core)
@@ -210,6 +218,26 @@ static void hello(struct core *core, bool timer)
         core->phase_rounds == ROUNDS ? core->phase_until : mono_add(core->now, spacing_ns(core));
 }
 
+static void greet(struct core *core, bool timer)
+{
+    struct greeting *greeting = &core->greeting;
+    if (greeting->nodes == 0 || !timer || !mono_reached(core->now, greeting->next)) {
+        return;
+    }
+    for (uint8_t node = 0; node < NODES_MAX; node++) {
+        if (!members_is_peer(core, node) || core->members[node].state != MEMBER_UNKNOWN) {
+            greeting->nodes &= ~BIT(node);
+        } else if ((greeting->nodes & BIT(node)) != 0) {
+            outbox_question(core, node, NODE_NONE);
+            incarnation_ask(core, node, node);
+        }
+    }
+    greeting->next = mono_add(core->now, spacing_ns(core) << greeting->rounds);
+    if (++greeting->rounds == GREETING_ROUNDS) {
+        greeting->nodes = 0;
+    }
+}
+
 void start_step(struct core *core, bool timer)
 {
     switch (core->phase) {
@@ -223,6 +251,7 @@ void start_step(struct core *core, bool timer)
         break;
     case PHASE_SERVING:
         ask(core, timer);
+        greet(core, timer);
         break;
     case PHASE_STOPPED:
         break;
@@ -236,6 +265,9 @@ struct mono start_deadline(const struct core *core)
     struct mono deadline = waits ? core->phase_next : MONO_NEVER;
     if (core->phase == PHASE_HELLO && core->phase_rounds == ROUNDS) {
         deadline = mono_max(core->phase_next, core->phase_until);
+    }
+    if (core->phase == PHASE_SERVING && core->greeting.nodes != 0) {
+        deadline = core->greeting.next;
     }
     return asks ? mono_min(deadline, core->ask_next) : deadline;
 }

@@ -223,6 +223,7 @@ static void reload(struct world *world, struct world_host *host)
     wire_reconfigure(&daemon->wire, &next.keyring, change.nodes);
     mapping_core(&daemon->conf, 0, &config);
     mapping_reload(&change, &slots);
+    slots.of_members = true;
     core_reconfigure(daemon->core, &config, &slots);
     conf_members_get(&daemon->conf, conf_members_joined(&daemon->conf, 0), &host->stored);
     contacts_configure(&daemon->conf, 0, &discovery);
@@ -308,8 +309,9 @@ void world_start(struct world *world, struct world_host *host)
     }
     step_discovery(world, host, (struct discovery_event){.type = DISCOVERY_TIMER});
     if (world->seed_address != 0) {
-        step_discovery(world, host,
-                       (struct discovery_event){.type = DISCOVERY_SEEDS, .seeds = {&seed, 1}});
+        step_discovery(
+            world, host,
+            (struct discovery_event){.type = DISCOVERY_SEEDS, .seeds = {&seed, 1, 1, 0}});
     }
     set_timer(host);
 }

@@ -45,6 +45,9 @@ void contacts_configure(const struct conf *conf, uint8_t self, struct discovery_
     ret->awaits_seeds = conf->join.count > 0;
     ret->forget_after_ns = conf->forget_after_ns;
     describe(&conf->nodes[self], &ret->self);
+    for (uint8_t vip = 0; vip < conf->vip_count; vip++) {
+        ret->vips[vip] = contacts_ip(&conf->addresses[conf->vips[vip].address_first]);
+    }
     for (uint8_t n = 0; n < conf->node_count; n++) {
         if (n != self && conf->nodes[n].name[0] != '\0') {
             ret->listed |= (uint64_t)!conf->nodes[n].joined << ret->peer_count;

@@ -32,6 +32,7 @@
  *   listener      the socket for broadcasts
  *   paths         from which own address to which address of a peer
  *   facts         the answer to `vipgossip status`
+ *   joins         what status is told about the seeds
  *   refusals      the part of it that says who cannot join
  *   redundancy    the part of it that says which nodes and standbys are lacking
  *   signs         the part of it that explains silence and unrest
@@ -350,8 +351,11 @@ static void on_second(struct engine *engine)
 
 static int open_sources(struct engine *engine, const struct engine_descriptors *descriptors)
 {
-    const struct keeper_link_handlers keeper = {
-        .message = driver_on_keeper, .gone = on_keeper_gone, .will = will_compose, .arg = engine};
+    const struct keeper_link_handlers keeper = {.message = driver_on_keeper,
+                                                .gone = on_keeper_gone,
+                                                .will = will_compose,
+                                                .overheard = members_on_overheard,
+                                                .arg = engine};
     const struct parent_link_handlers parent = {reload_on_configuration, reload_on_failure,
                                                 members_on_seeds, engine};
     const struct checker_link_handlers checker = {driver_on_result,  driver_on_swarm,

@@ -2,6 +2,7 @@
 #include "engine/keeper_link.h"
 
 #include "ipc/alive.h"
+#include "ipc/checker.h"
 
 #include <errno.h>
 #include <string.h>
@@ -347,11 +348,27 @@ static bool take_message(struct keeper_link *link, struct ipc_message *message, 
     return true;
 }
 
+static bool take_report(struct keeper_link *link, union ipc_report *report, size_t length)
+{
+    const size_t head = offsetof(struct ipc_overheard, bytes);
+
+    if (length <= head || report->type != IPC_OVERHEARD) {
+        return take_message(link, &report->message, length);
+    }
+    if (length > sizeof report->overheard) {
+        return false;
+    }
+    if (link->handlers.overheard != NULL) {
+        link->handlers.overheard(link->handlers.arg, report->overheard.bytes, length - head);
+    }
+    return true;
+}
+
 void keeper_link_read_all(struct keeper_link *link)
 {
     for (unsigned n = 0; n < DRAIN_MAX && !link->gone; n++) {
-        struct ipc_message message;
-        long length = ipc_receive(link->fd, &message);
+        union ipc_report report;
+        long length = ipc_packet_receive(link->fd, &report, sizeof report);
 
         if (length == -EAGAIN) {
             return;
@@ -361,7 +378,7 @@ void keeper_link_read_all(struct keeper_link *link)
             lose(link, "it has exited");
             return;
         }
-        if (!take_message(link, &message, (size_t)length)) {
+        if (!take_report(link, &report, (size_t)length)) {
             lose(link, "it sent an invalid message");
             return;
         }

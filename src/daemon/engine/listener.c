@@ -54,6 +54,44 @@ int listener_open(const struct conf *conf, uint8_t family, uint32_t ifindex)
     return error;
 }
 
+bool listener_find_source(const struct conf_address *to, struct conf_address *ret)
+{
+    const int fd = socket(to->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    union endpoint name;
+    socklen_t length = endpoint_fill(to, ANY_PORT, &name);
+    bool is_found;
+
+    if (fd < 0) {
+        return false;
+    }
+    is_found = connect(fd, &name.any, length) == 0 && getsockname(fd, &name.any, &length) == 0 &&
+               endpoint_read(&name.any, ret);
+    (void)close(fd);
+    return is_found;
+}
+
+void listener_send_on_link(int fd, union endpoint *to, socklen_t length, struct iovec *datagram)
+{
+    const bool is_ipv4 = to->any.sa_family == AF_INET;
+    const int hops = 1;
+    union {
+        struct cmsghdr header;
+        uint8_t bytes[CMSG_SPACE(sizeof hops)];
+    } control = {.bytes = {0}};
+    const struct msghdr message = {.msg_name = to,
+                                   .msg_namelen = length,
+                                   .msg_iov = datagram,
+                                   .msg_iovlen = 1,
+                                   .msg_control = &control,
+                                   .msg_controllen = sizeof control};
+
+    control.header.cmsg_len = CMSG_LEN(sizeof hops);
+    control.header.cmsg_level = is_ipv4 ? IPPROTO_IP : IPPROTO_IPV6;
+    control.header.cmsg_type = is_ipv4 ? IP_TTL : IPV6_HOPLIMIT;
+    memcpy(CMSG_DATA(&control.header), &hops, sizeof hops);
+    (void)sendmsg(fd, &message, MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
 /* With ip_nonlocal_bind the bind succeeds, but IPv4 then finds no route from that address. */
 bool listener_has_lost(const struct conf_address *address)
 {

@@ -128,7 +128,11 @@ static void send_beacons(struct engine *engine, const struct discovery_send *sen
         for (unsigned i = 0; i < send->address_count; i++) {
             const struct conf_address address = contacts_address(&send->addresses[i]);
 
-            udp_send_beacon(&engine->udp, &address, &datagram);
+            if (send->stays_on_link) {
+                udp_send_on_link(&engine->udp, &address, &datagram);
+            } else {
+                udp_send_beacon(&engine->udp, &address, &datagram);
+            }
         }
     }
 }
@@ -174,7 +178,9 @@ static void feed_seeds(struct engine *engine)
     for (unsigned i = 0; i < members->manager_count; i++) {
         seeds[count++] = contacts_ip(&members->managers[i]);
     }
-    feed(engine, (struct discovery_event){.type = DISCOVERY_SEEDS, .seeds = {seeds, count}});
+    feed(engine, (struct discovery_event){.type = DISCOVERY_SEEDS,
+                                          .seeds = {seeds, count, (uint8_t)members->seeds.count,
+                                                    (uint8_t)members->seeds.unresolved}});
 }
 
 /* Only the wall clock outlasts a reboot. If it is behind, a tombstone counts as new. */
@@ -271,6 +277,18 @@ bool members_receive(struct engine *engine, const uint8_t *bytes, size_t length)
         members->dropped++;
     }
     return true;
+}
+
+void members_on_overheard(void *arg, const uint8_t *bytes, size_t length)
+{
+    struct engine *engine = arg;
+    struct beacon beacon;
+
+    if (engine->running && wire_is_beacon(bytes, length) &&
+        wire_open_beacon(&engine->wire.keyring, (struct keyring_span){bytes, length}, &beacon) ==
+            DROP_NONE) {
+        feed(engine, (struct discovery_event){.type = DISCOVERY_OVERHEARD, .beacon = &beacon});
+    }
 }
 
 static bool finds_own_addresses(const struct engine *engine)

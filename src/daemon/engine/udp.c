@@ -498,7 +498,30 @@ static void send_once(int fd, const union endpoint *to, socklen_t length,
     }
 }
 
-/* From the listener, for which the kernel chooses the source address that suits the route. */
+/* The own addresses after these lead to a seed or a member, maybe over a public network. */
+static unsigned count_broadcasting(const struct udp *udp)
+{
+    return (unsigned)(udp->socket_count - udp->conf->nodes[udp->self].further_count);
+}
+
+/* Returns the index of the own address that the kernel sends from to `to`, or CONF_PATHS_MAX. */
+static unsigned find_source(const struct udp *udp, const struct conf_address *to)
+{
+    struct conf_address source;
+
+    if (listener_find_source(to, &source)) {
+        for (unsigned i = 0; i < udp->socket_count; i++) {
+            if (conf_address_equal(&udp->sockets[i].address, &source)) {
+                return i;
+            }
+        }
+    }
+    return CONF_PATHS_MAX;
+}
+
+/* From the listener, for which the kernel chooses the source address that suits the route. If that
+ * is none of this node's, such as a temporary IPv6 address, copies go from those too: peers send
+ * there, and stateful firewalls compare both addresses [SPEC J14]. */
 void udp_send_beacon(struct udp *udp, const struct conf_address *to,
                      const struct datagram *datagram)
 {
@@ -506,11 +529,31 @@ void udp_send_beacon(struct udp *udp, const struct conf_address *to,
     const socklen_t length = endpoint_fill(to, udp->conf->port, &target);
 
     send_once(listener_of(udp, to->family)->fd, &target, length, datagram);
+    if (!udp->is_open || find_source(udp, to) != CONF_PATHS_MAX) {
+        return;
+    }
+    for (unsigned i = 0; i < udp->socket_count; i++) {
+        if (udp->sockets[i].address.family == to->family) {
+            send_once(udp->sockets[i].fd, &target, length, datagram);
+        }
+    }
+}
+
+void udp_send_on_link(struct udp *udp, const struct conf_address *to, struct datagram *datagram)
+{
+    union endpoint target;
+    const socklen_t length = endpoint_fill(to, udp->conf->port, &target);
+    const unsigned from = find_source(udp, to);
+
+    if (from < count_broadcasting(udp) && udp->sockets[from].fd >= 0) {
+        listener_send_on_link(udp->sockets[from].fd, &target, length,
+                              &(struct iovec){datagram->bytes, datagram->length});
+    }
 }
 
 void udp_broadcast(struct udp *udp, const struct datagram *datagram)
 {
-    for (unsigned i = 0; i < udp->socket_count; i++) {
+    for (unsigned i = 0; i < count_broadcasting(udp); i++) {
         union endpoint target;
         const socklen_t length = listener_everybody(udp->conf, udp->sockets[i].address.family,
                                                     udp->conf->own_links[i], &target);

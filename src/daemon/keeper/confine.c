@@ -28,8 +28,9 @@
     }
 
 static const struct sandbox_call calls[] = {
-    SOCKET(AF_PACKET, SOCK_RAW), /* listens for other owners of a VIP */
-    SOCKET(AF_UNIX, SOCK_DGRAM), /* names of interfaces */
+    SOCKET(AF_PACKET, SOCK_RAW),   /* listens for other owners of a VIP */
+    SOCKET(AF_PACKET, SOCK_DGRAM), /* and for beacons */
+    SOCKET(AF_UNIX, SOCK_DGRAM),   /* names of interfaces */
     SOCKET(AF_INET, SOCK_DGRAM),
     SOCKET(AF_INET6, SOCK_DGRAM),
     {SCMP_SYS(bind), {{0}}},

@@ -45,7 +45,8 @@ enum source {
     SOURCE_MONITOR,
     SOURCE_CHECKER,
     SOURCE_SIBLINGS,
-    SOURCE_PINGER,
+    SOURCE_OVERHEAR,
+    SOURCE_PINGER = SOURCE_OVERHEAR + OVERHEAR_SOURCES,
     SOURCE_VRRP_WATCH = SOURCE_PINGER + PINGER_SOURCES,
     SOURCE_FRAMES = SOURCE_VRRP_WATCH + VRRP_WATCH_FAMILIES, /* and the rest */
 };
@@ -77,6 +78,7 @@ static uint64_t next_ns(const struct keeper *keeper)
     next = min_ns(next, min_ns(followers_next_ns(keeper), services_next_ns(keeper)));
     next = min_ns(next, min_ns(copies_next_ns(&keeper->copies), handover_next_ns(keeper)));
     next = min_ns(next, min_ns(sibling_next_ns(&keeper->siblings.socket), pinger_next_ns(keeper)));
+    next = min_ns(next, overhear_next_ns(&keeper->overhear));
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         const struct vip *state = &keeper->vips[vip];
 
@@ -159,6 +161,7 @@ static unsigned fill_sources(const struct keeper *keeper, struct pollfd *sources
         (struct pollfd){.fd = keeper->services.checker_fd,
                         .events = (short)(POLLIN | (keeper->services.is_unsent ? POLLOUT : 0))};
     sources[SOURCE_SIBLINGS] = sibling_source(&keeper->siblings.socket);
+    overhear_sources(&keeper->overhear, &sources[SOURCE_OVERHEAR]);
     pinger_sources(&keeper->pinger, &sources[SOURCE_PINGER]);
     vrrp_watch_sources(&keeper->vrrp_watch, &sources[SOURCE_VRRP_WATCH]);
     return SOURCE_FRAMES + listen_sources(keeper, sources + SOURCE_FRAMES);
@@ -171,6 +174,7 @@ static void turn(struct keeper *keeper)
     unsigned count;
 
     listen_open(keeper);
+    overhear_update(keeper);
     parent_link_report(keeper);
     count = fill_sources(keeper, sources);
     if (poll(sources, count, arm_timer(keeper)) < 0) {
@@ -217,6 +221,7 @@ static void turn(struct keeper *keeper)
         listen_read(keeper, sources + SOURCE_FRAMES, count - SOURCE_FRAMES);
     keeper->reload.renamed = false;
     pinger_read(keeper, &sources[SOURCE_PINGER]);
+    overhear_read(keeper, &sources[SOURCE_OVERHEAR]);
     if (!keeper->ended)
         run_sweeps(keeper);
 }
@@ -266,6 +271,7 @@ static int finish(struct keeper *keeper, bool removed)
     if (removed)
         followers_close(keeper);
     listen_close(keeper);
+    overhear_close(&keeper->overhear);
     vrrp_watch_close(&keeper->vrrp_watch);
     pinger_close(&keeper->pinger);
     free(keeper->reload.offer);

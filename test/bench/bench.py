@@ -16,6 +16,7 @@ import time
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "integration"), str(pathlib.Path(__file__).parent)]
 
+import forming  # noqa: E402
 import page  # noqa: E402
 import schedule  # noqa: E402
 from lab import netns, paths  # noqa: E402
@@ -27,6 +28,8 @@ def arguments():
     parser.add_argument("--rounds", type=int, default=5,
                         help="rounds per scenario; the slow ones run fewer [5]")
     parser.add_argument("--only", help="scenarios, separated by commas: " + ", ".join(names))
+    parser.add_argument("--nodes", type=int, default=forming.nodes,
+                        help="size of the cluster in the forming scenarios [%(default)s]")
     parser.add_argument("--minutes", type=float, default=60,
                         help="start no scenario after this time [60]")
     parser.add_argument("--json", type=pathlib.Path, default=paths.BUILD / "bench.json",
@@ -41,6 +44,9 @@ def arguments():
     options.only = options.only.split(",") if options.only else []
     if unknown := set(options.only) - set(names):
         parser.error(f"unknown scenario: {', '.join(sorted(unknown))}")
+    if not 2 <= options.nodes <= forming.nodes or (options.write and options.nodes < forming.nodes):
+        parser.error(f"--nodes must be 2 to {forming.nodes}, and {forming.nodes} with --write")
+    forming.nodes = options.nodes
     if options.rounds < 1:
         parser.error("--rounds must be at least 1")
     if (options.resume or options.saved) and not options.json.is_file():

@@ -105,6 +105,14 @@ SECTIONS = [
       for label, figure, unit in (("outage when the holder's host dies", "outage_ms", "ms"),
                                   ("CPU time of the holder", "cpu_holder_ms_per_s", "ms/s"))
       for nodes in (3, 64)]),
+    ("Forming a cluster",
+     "One node holds the VIP, and 63 more start on the same machine. The CPU time is that of all "
+     "daemons, from their start until 4 s after each has listed all nodes as alive.",
+     [(f"{how}, {kind}: {label}", scenario, f"{figure}_{kind}", unit)
+      for how, scenario in (("At once", "forming_at_once"), ("Every 200 ms", "forming_one_by_one"))
+      for label, figure, unit in (("time", "formed_s", "s"), ("CPU time", "cpu_all_ms", "ms"),
+                                  ("longest vacancy of the VIP", "vacant_ms", "ms"))
+      for kind in ("closed", "open")]),
     ("Forwarded connections",
      "After a planned move, the new holder [forwards existing TCP connections](CONNECTIONS.md) "
      "to the old one.",

@@ -14,6 +14,7 @@ import sys
 import threading
 import time
 
+import forming
 import subject
 from lab import moves, network, wire
 
@@ -129,6 +130,17 @@ def growth(subject_class, phase):
         figures.update({f"{name}_with_{nodes}": measured[name]
                         for name in ("outage_ms", "cpu_holder_ms_per_s", "cpu_second_ms_per_s")})
     return figures
+
+
+def forming_at_once(subject_class, _phase):
+    """63 nodes start at once beside a holder, as a closed and as an open cluster. Only vipgossip
+    does it."""
+    return forming.compare(subject_class, 0)
+
+
+def forming_one_by_one(subject_class, _phase):
+    """The same, with one start every 200 ms."""
+    return forming.compare(subject_class, forming.ONE_BY_ONE_SECONDS)
 
 
 def node_dies_quorum(subject_class, phase):

@@ -45,6 +45,8 @@ TABLE = [Entry(*row) for row in [
     ("idle_20", PAIR, 1, True),
     ("busy", PAIR, 1, True),
     ("growth", ALONE, 1, True),
+    ("forming_at_once", ALONE, 1, True),
+    ("forming_one_by_one", ALONE, 1, True),
     ("idle_5", PAIR, 3, False),
     ("same_outage_20", PAIR, 3, False),
     ("worker_killed_busy", ALONE, None, False),

@@ -23,6 +23,7 @@ struct choice {
     const struct own_view *view;
     const struct conf_node *former;
     struct conf_node found;
+    unsigned named_count; /* the first of those found, which are on a heartbeat_interface */
 };
 
 static bool has_address(const struct conf_node *node, const struct conf_address *address)
@@ -119,6 +120,25 @@ static bool add_on_links(struct choice *choice, uint8_t family)
     return is_complete;
 }
 
+/* Adds an address on each heartbeat_interface that this host has, preferably of IPv4. Returns
+ * whether each had one. */
+static bool add_on_named_links(struct choice *choice)
+{
+    const struct conf *conf = choice->view->conf;
+    bool is_complete = true;
+
+    for (unsigned i = 0; i < conf->heartbeat_interfaces.count; i++) {
+        const struct host_link *link = host_find_link_named(
+            choice->view->host, conf_word(conf, &conf->heartbeat_interfaces, i));
+
+        if (link != NULL && !is_on(choice, link->ifindex, AF_UNSPEC))
+            is_complete &=
+                add_best(choice, link->ifindex, &(struct conf_address){.family = AF_INET}) != 0;
+    }
+    choice->named_count = choice->found.address_count;
+    return is_complete;
+}
+
 /* --- a host without an address there --- */
 
 /* Otherwise the link is still to come, and another network would hide the cluster. */
@@ -126,6 +146,8 @@ static bool may_be_elsewhere(const struct choice *choice)
 {
     const struct conf *conf = choice->view->conf;
 
+    if (conf->heartbeat_interfaces.count > 0)
+        return conf->join.count > 0;
     for (unsigned i = 0; i < conf->vip_count; i++)
         if (conf->vips[i].interface[0] != '\0' && link_of_vip(choice->view, &conf->vips[i]) != 0)
             return true;
@@ -230,10 +252,13 @@ static int compare_addresses(const void *a, const void *b)
 
 /* Paths lead from the first address to the first, so all nodes need one order of networks. The
  * further paths, found from `first` up to `end`, come last: the public addresses of two hosts may
- * sort on different sides of their private ones. */
-static void arrange(const struct conf_node *found, unsigned first, unsigned end,
+ * sort on different sides of their private ones. For the same reason those on a
+ * heartbeat_interface come first. */
+static void arrange(const struct choice *choice, unsigned first, unsigned end,
                     struct conf_node *ret)
 {
+    const struct conf_node *found = &choice->found;
+    const unsigned named = choice->named_count;
     const size_t size = sizeof(ret->addresses[0]);
     const unsigned further = end - first;
     const unsigned others = found->address_count - further;
@@ -242,7 +267,8 @@ static void arrange(const struct conf_node *found, unsigned first, unsigned end,
     memcpy(ret->addresses, found->addresses, first * size);
     memcpy(ret->addresses + first, found->addresses + end, (others - first) * size);
     memcpy(ret->addresses + others, found->addresses + first, further * size);
-    qsort(ret->addresses, others, size, compare_addresses);
+    qsort(ret->addresses, named, size, compare_addresses);
+    qsort(ret->addresses + named, others - named, size, compare_addresses);
     qsort(ret->addresses + others, further, size, compare_addresses);
     ret->address_count = found->address_count;
     ret->further_count = (uint8_t)further;
@@ -252,9 +278,10 @@ bool own_addresses_choose(const struct own_view *view, struct conf_node *self)
 {
     const unsigned former_further = (unsigned)(self->address_count - self->further_count);
     struct choice choice = {.view = view, .former = self};
-    /* By family, so that nodes agree on one whatever the order of the VIPs in their files. */
-    bool is_complete = add_on_links(&choice, AF_INET);
+    bool is_complete = add_on_named_links(&choice);
 
+    /* By family, so that nodes agree on one whatever the order of the VIPs in their files. */
+    is_complete &= add_on_links(&choice, AF_INET);
     is_complete &= add_on_links(&choice, AF_INET6);
     if (choice.found.address_count == 0 && may_be_elsewhere(&choice))
         add_elsewhere(&choice);
@@ -268,6 +295,6 @@ bool own_addresses_choose(const struct own_view *view, struct conf_node *self)
     const unsigned end = choice.found.address_count;
     /* An address that stood in for a late one may be the only path to nodes that still wait. */
     add_former(&choice, 0, former_further);
-    arrange(&choice.found, first, end, self);
+    arrange(&choice, first, end, self);
     return is_complete;
 }

@@ -144,6 +144,18 @@ struct sole {
     struct mono ready_since;  /* this node itself; MONO_NEVER: it is not ready */
 };
 
+/* Whether this node has the cluster's addresses for a VIP [SPEC R39]. Addresses are hashes. */
+struct dissent {
+    bool is_so;         /* it has others, for this VIP or for one of its group */
+    bool stands_back;   /* and a node that has the cluster's can serve */
+    bool was_backed;    /* a peer has had the same as this node since it last dissented */
+    bool was_held;      /* `held` is known */
+    uint32_t held;      /* of the last holder that did not dissent */
+    uint64_t known;     /* bit per node that has an entry in `addresses` */
+    uint64_t differing; /* those of them that differ from this node */
+    uint32_t addresses[NODES_MAX]; /* as each node said last */
+};
+
 struct arbiter {
     enum vip_state state;
     enum reason reason;
@@ -159,6 +171,7 @@ struct arbiter {
     struct linkprobe linkprobe;
     struct counters counters;
     struct sole sole;
+    struct dissent dissent;
     bool deaf;           /* yields to a lower holder that does not hear this node */
     uint8_t elected;     /* at the last evaluation */
     uint8_t holder;      /* as this node sees it, for CHANGE_HOLDER */

@@ -108,3 +108,10 @@ void parent_link_look_around(const struct parent_link *link)
 
     (void)ipc_packet_send(link->fd, &order, sizeof order);
 }
+
+void parent_link_yield(const struct parent_link *link)
+{
+    const struct ipc_order order = {.type = IPC_PARENT_YIELD};
+
+    (void)ipc_packet_send(link->fd, &order, sizeof order);
+}

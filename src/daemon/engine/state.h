@@ -105,6 +105,7 @@ struct engine {
     } drain;
     struct reload reload;
     struct members members;
+    struct mono yield_next; /* the parent is told again from then on, see naming.c */
     struct keyprobe keyprobe;
     struct mono started;
     struct mono now;          /* of the last event: the core's time never runs backwards */

@@ -125,6 +125,17 @@ void state_link_store_members(struct state_link *link, const struct ipc_remember
     }
 }
 
+void state_link_store_identity(struct state_link *link, const struct conf_identity *identity)
+{
+    const bool is_stored = identity->standing == link->identity.standing &&
+                           strcmp(identity->name, link->identity.name) == 0;
+
+    if (!is_stored && link->drained_fd >= 0 &&
+        ipc_packet_send(link->drained_fd, identity, sizeof *identity) == 0) {
+        link->identity = *identity;
+    }
+}
+
 static void on_stored(uv_poll_t *poll, int status, int events)
 {
     struct state_link *link = poll->data;

@@ -66,6 +66,13 @@ struct members {
     struct conf_members wanted;
 };
 
+/* See naming.c. */
+struct naming {
+    bool yields;      /* the engine has said so since the last look */
+    uint64_t look_ns; /* when the host name is read next */
+    uint64_t follows_until_ns;
+};
+
 #define SEEDS_PER_NAME 8
 
 struct seeds_answer {
@@ -96,6 +103,7 @@ struct parent {
     struct keys *keys;
     struct reload reload;
     struct members members;
+    struct naming naming;
     struct seeds seeds;
     struct duplicate duplicate;
 

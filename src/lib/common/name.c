@@ -2,7 +2,9 @@
 #include "common/name.h"
 
 #include <sodium.h>
+#include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 uint32_t name_id(const char *name)
 {
@@ -12,4 +14,26 @@ uint32_t name_id(const char *name)
     const uint32_t id = (uint32_t)hash[0] << 24 | (uint32_t)hash[1] << 16 | (uint32_t)hash[2] << 8 |
                         (uint32_t)hash[3];
     return id != 0 ? id : 1;
+}
+
+enum name_match name_match(const char *a, const char *b)
+{
+    const size_t label = strcspn(a, ".");
+
+    if (label == 0 || strncasecmp(a, b, label) != 0 || strcspn(b, ".") != label)
+        return NAME_OTHER;
+    if (strcasecmp(a, b) == 0)
+        return strcmp(a, b) == 0 ? NAME_EXACT : NAME_CASE;
+    if (strspn(a, "0123456789") == label) /* an address has no short form */
+        return NAME_OTHER;
+    return a[label] == '\0' || b[label] == '\0' ? NAME_SHORT : NAME_OTHER;
+}
+
+void name_alias(const char *name, uint64_t machine, char *ret, size_t size)
+{
+    const size_t room = size - sizeof("-1a2b3c");
+    const size_t label = strcspn(name, ".");
+
+    (void)snprintf(ret, size, "%.*s-%06x%s", (int)(label < room ? label : room), name,
+                   (unsigned)(machine & 0xFFFFFF), strlen(name) <= room ? name + label : "");
 }

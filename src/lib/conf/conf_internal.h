@@ -307,4 +307,7 @@ int conf_keys_read_text(const struct conf_place *place, const char *text, struct
 extern const struct conf_keyword conf_keywords_notify[];
 int conf_notify_begin(struct conf_target *target, const struct conf_place *place, const char *name);
 
+/* Gives the node in that slot what the configuration says about its name. */
+void conf_names_apply(struct conf *conf, unsigned slot);
+
 #endif

@@ -22,26 +22,36 @@ static unsigned count_here(const struct host *host, const struct conf_node *node
     return count;
 }
 
-static int find_name(struct conf *conf, const struct host *host, struct conf_error *error)
+bool identity_host_name(char ret[static CONF_NAME_MAX + 1])
 {
     char name[HOST_NAME_MAX + 1] = "";
 
+    (void)gethostname(name, sizeof(name) - 1);
+    if (name[0] == '\0' || strcmp(name, "(none)") == 0) /* the kernel's default */
+        (void)snprintf(name, sizeof(name), IDENTITY_UNNAMED);
+    const size_t length = strlen(name);
+    if (length > CONF_NAME_MAX || strspn(name, NAME_CHARACTERS) != length)
+        return false;
+    memset(ret, 0, CONF_NAME_MAX + 1);
+    memcpy(ret, name, length + 1);
+    return true;
+}
+
+static int find_name(struct conf *conf, const struct host *host, struct conf_error *error)
+{
     for (unsigned i = 0; i < conf->node_count; i++) {
         if (count_here(host, &conf->nodes[i]) > 0) {
             memcpy(conf->self_name, conf->nodes[i].name, sizeof(conf->self_name));
             return 0;
         }
     }
-    (void)gethostname(name, sizeof(name) - 1);
-    const size_t length = strlen(name);
-    if (length == 0 || length > CONF_NAME_MAX || strspn(name, NAME_CHARACTERS) != length) {
+    if (!identity_host_name(conf->self_name)) {
         (void)snprintf(error->text, sizeof(error->text),
                        "the host name is not a valid node name (1 to %d letters, digits and . _ : "
                        "-); change it, or use -n NODE or VIPGOSSIP_NODE",
                        CONF_NAME_MAX);
         return -1;
     }
-    memcpy(conf->self_name, name, length + 1);
     return 0;
 }
 

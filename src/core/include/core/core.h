@@ -29,6 +29,7 @@ struct core_vip {
     enum vip_mode mode;
     enum fail_open fail_open;
     bool preempt;
+    bool is_disputed;     /* 1.0.0 does not take this node for a candidate [SPEC R61] */
     bool holder_wins_tie; /* against a candidate of equal priority */
     bool routed; /* it has no link: a router prefers the holder with the newest epoch [SPEC E1] */
     uint64_t preempt_delay_ns;
@@ -63,6 +64,7 @@ struct core_config {
     uint8_t node_count; /* slots, the empty ones among them */
     uint8_t vip_count;  /* likewise */
     bool fail_open;
+    bool is_open;          /* any host that has the key may join */
     uint64_t interval_ns;  /* T */
     uint32_t config;       /* hash of what has to be the same everywhere */
     uint64_t incarnation;  /* random, not 0 */

@@ -23,6 +23,9 @@
 struct discovery_config {
     bool is_open;
     bool awaits_seeds; /* names are being resolved; counts at the start only */
+    bool may_yield;    /* this node joins by itself, and may lose its name [SPEC J20] */
+    bool has_yielded;  /* in an earlier run; counts at the start only */
+    bool is_copy;      /* its stored state is another machine's */
     uint64_t forget_after_ns;
     struct contact self;
     uint8_t peer_count;
@@ -142,6 +145,9 @@ struct discovery_seeds {
 struct discovery {
     struct discovery_refusal refusal; /* of this node */
     struct discovery_refusal refused[DISCOVERY_REFUSED_MAX];
+    bool yields; /* the name is another host's; the caller may read this too [SPEC J20] */
+    bool may_yield;
+    bool is_copy;
     const struct core *core;
     bool is_open;
     uint64_t forget_after_ns;

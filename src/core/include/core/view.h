@@ -102,6 +102,9 @@ const struct core_counters *core_counters(const struct core *core);
 bool core_swarm_is_split(const struct core *core, struct mono now, uint8_t ret[static 2]);
 /* Live nodes on whose host another program has the VIP: bit each. */
 uint64_t core_view_taken(const struct core *core, uint8_t vip);
+/* Live nodes that hold the VIP only as a last resort, because its addresses differ there [SPEC
+ * R39]: bit each. A node that is one of them sees only itself. */
+uint64_t core_view_dissenters(const struct core *core, uint8_t vip);
 /* Has the clean shutdown begun? */
 bool core_is_stopping(const struct core *core);
 /* Still saying hello, no claim yet? */

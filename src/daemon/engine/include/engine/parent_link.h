@@ -46,5 +46,7 @@ void parent_link_ask_for_restart(const struct parent_link *link);
  * does not take is dropped: the caller repeats it. */
 void parent_link_send_members(const struct parent_link *link, const struct ipc_members *members);
 void parent_link_look_around(const struct parent_link *link);
+/* Says that this node has yielded its name. The answer is a reload, if it gets another one. */
+void parent_link_yield(const struct parent_link *link);
 
 #endif

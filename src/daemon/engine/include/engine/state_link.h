@@ -30,6 +30,7 @@ struct state_link {
     struct ipc_remembered members; /* the newest */
     bool has_members;              /* `members` is not sent yet */
     bool writes_members;           /* the list that was sent is not answered yet */
+    struct conf_identity identity; /* as it was sent last */
 };
 
 /* Takes the events of earlier runs as they come. The descriptors, `events` and `path` are set; the
@@ -47,6 +48,9 @@ void state_link_store_drained(struct state_link *link, const struct conf *conf, 
 
 /* Has the epoch stored, if it has changed [SPEC E1]. */
 void state_link_store_epoch(struct state_link *link, uint32_t epoch);
+
+/* Has the identity stored, if it has changed. Call again: a full socket is not waited for. */
+void state_link_store_identity(struct state_link *link, const struct conf_identity *identity);
 
 /* Has the members stored. A newer list replaces one that still waits. */
 void state_link_store_members(struct state_link *link, const struct ipc_remembered *members);

@@ -3,6 +3,7 @@
 #ifndef COMMON_NAME_H
 #define COMMON_NAME_H
 
+#include <stddef.h>
 #include <stdint.h>
 
 #define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._:-"
@@ -13,5 +14,19 @@
  * configuration have the same.
  */
 uint32_t name_id(const char *name);
+
+/* How well two names fit one host; the greater, the better. */
+enum name_match {
+    NAME_OTHER,
+    NAME_SHORT, /* one is the other without its domain, in any case */
+    NAME_CASE,  /* they differ only in case */
+    NAME_EXACT,
+};
+
+enum name_match name_match(const char *a, const char *b);
+
+/* Writes the name of a second host called `name`: "pi.example.org" becomes "pi-1a2b3c.example.org",
+ * with the last three bytes of `machine`. A long name is shortened to fit `size`, at least 16. */
+void name_alias(const char *name, uint64_t machine, char *ret, size_t size);
 
 #endif

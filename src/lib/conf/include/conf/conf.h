@@ -91,6 +91,24 @@ struct conf_settings {
     bool witness;
 };
 
+#define CONF_IDENTITY_FILE "identity" /* in state_dir */
+
+enum conf_name_standing {
+    CONF_NAME_OWN,
+    CONF_NAME_ALIAS,   /* another host has the name, and this one runs under an alias */
+    CONF_NAME_REFUSED, /* another host has the name, and this one stays out of the cluster */
+    CONF_NAME_STANDING_COUNT,
+};
+
+/* Who this host is, if it joins an open cluster by itself [SPEC J21]; else all zero. */
+struct conf_identity {
+    uint64_t machine;             /* one of its MAC addresses, or the hash of an address */
+    char name[CONF_NAME_MAX + 1]; /* that it asks for */
+    uint8_t standing;             /* enum conf_name_standing, at the start or the last rename */
+    bool is_host_name;            /* `name` does not come from -n or VIPGOSSIP_NODE */
+    bool is_copy;                 /* its state_dir was another machine's, under that name */
+};
+
 /* When a notify section is called. The first four are the states of keepalived. */
 enum conf_notify_when {
     CONF_NOTIFY_NONE,
@@ -210,6 +228,7 @@ struct conf {
     uint64_t forget_after_ns;
     uint8_t min_nodes;
     uint32_t own_links[CONF_PATHS_MAX]; /* ifindex of each address of this node; 0: not known */
+    struct conf_identity identity;
     uint8_t settings_count;
     struct conf_settings settings[CONF_NODES_MAX];
     uint64_t interval_ns;
@@ -355,6 +374,11 @@ uint32_t conf_checks(const struct conf *conf);
 
 /* Index of the node with that name, or -1. */
 int conf_node_index(const struct conf *conf, const char *name);
+
+/* The nodes that fit a name that a person gave best, by name_match(): bit each. */
+uint64_t conf_nodes_called(const struct conf *conf, const char *name);
+/* Index of the only such node, or -1. */
+int conf_node_called(const struct conf *conf, const char *name);
 
 /*
  * Do datagrams from the own address `from` (index) go to the peer's address `to`? Every address of

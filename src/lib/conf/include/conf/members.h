@@ -11,6 +11,9 @@
 /* The settings of the node with that name, as an index of conf->settings, or -1. */
 int conf_settings_index(const struct conf *conf, const char *name);
 
+/* Does conf->settings[named] fit several nodes equally well, or one that a rival name fits too? */
+bool conf_name_is_ambiguous(const struct conf *conf, unsigned named);
+
 /*
  * Puts `node` into the first free slot, with what the configuration says about its name. Returns
  * the slot, or -1 if there is none.
@@ -43,6 +46,13 @@ uint64_t conf_members_joined(const struct conf *conf, unsigned self);
  * are left out that have no room, or the id of this node or of a listed one.
  */
 void conf_members_set(struct conf *conf, unsigned self, const struct conf_members *members);
+
+/* Gives this node, which has joined, another name and the settings for it. A member of that name is
+ * removed. False: a listed node has the name, and nothing has changed. */
+bool conf_members_rename(struct conf *conf, unsigned self, const char *name);
+
+/* May this node join under an alias if another host has its name? [SPEC J21] */
+bool conf_may_take_alias(const struct conf *conf, unsigned self);
 
 /* Ranks the nodes by name, so that all nodes of an open cluster show them in one order. */
 void conf_members_sort(struct conf *conf);

@@ -9,6 +9,12 @@
 /* The link of a VIP has no address of the VIP's family yet: call again later. */
 #define IDENTITY_INCOMPLETE 1
 
+/* The name of a host that has none yet. */
+#define IDENTITY_UNNAMED "localhost"
+
+/* Reads the host name. False: it is not valid as the name of a node, and `ret` is untouched. */
+bool identity_host_name(char ret[static CONF_NAME_MAX + 1]);
+
 /*
  * Makes this host a node of an open cluster, unless it is listed, and gives it its addresses
  * (own_addresses.h). If it has none yet, the node keeps the addresses that it had, or has none. In

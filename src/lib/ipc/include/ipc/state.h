@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * state: how the engine has the files "drained", "epoch" and "members" written by the state
- * process, over a SOCK_SEQPACKET socketpair. Events take another socketpair, so that an order never
- * queues behind them; see ipc/archive.h.
+ * state: how the engine has the files "drained", "epoch", "members" and "identity" written by the
+ * state process, over a SOCK_SEQPACKET socketpair. Events take another socketpair, so that an order
+ * never queues behind them; see ipc/archive.h.
  */
 #ifndef IPC_STATE_H
 #define IPC_STATE_H
@@ -40,6 +40,9 @@ struct ipc_remembered {
     struct ipc_forgotten forgotten;
 };
 #define IPC_MEMBERS_SEQUENCE (UINT64_MAX - 1)
+
+/* A struct conf_identity is an order too, told by its size. The answer has this sequence. */
+#define IPC_IDENTITY_SEQUENCE (UINT64_MAX - 2)
 
 struct ipc_stored {
     uint64_t sequence; /* of the order */

@@ -5,6 +5,7 @@
 #include "admission.h"
 #include "contact.h"
 #include "join.h"
+#include "namesake.h"
 #include "overheard.h"
 #include "own.h"
 #include "roster.h"
@@ -167,6 +168,7 @@ static void change_self(struct discovery *discovery, const struct contact *self)
 static void configure(struct discovery *discovery, const struct discovery_config *config)
 {
     bool opens = config->is_open && !discovery->is_open;
+    bool is_renamed = namesake_configure(discovery, config);
     struct contact self = config->self;
     self.swarm_key = discovery->self.swarm_key;
     discovery->is_open = config->is_open;
@@ -178,7 +180,7 @@ static void configure(struct discovery *discovery, const struct discovery_config
     discovery->batch_until =
         mono_add(discovery->now, batch_ns < BATCH_MAX_NS ? batch_ns : BATCH_MAX_NS);
     change_self(discovery, &self);
-    if (opens) {
+    if (opens || is_renamed) {
         search(discovery);
     } else if (!config->is_open) {
         discovery->slow_next = mono_add(discovery->now, NS_PER_S); /* a node may be new */
@@ -336,6 +338,7 @@ void discovery_init(struct discovery *discovery, const struct core *core,
     discovery->round_next = mono_add(now, NS_PER_S);
     discovery->span_ns = ROUND_LAST_NS / 2;
     roster_configure(discovery, config, true);
+    namesake_init(discovery, config);
     search(discovery);
 }
 
@@ -404,7 +407,8 @@ bool discovery_beacon(struct discovery *discovery, const struct discovery_send *
     ret->echo = send->echo;
     ret->digest = discovery->digest;
     ret->flags = (uint8_t)((is_first && send->asks ? BEACON_ASKS : 0) |
-                           (admission_is_established(discovery) ? BEACON_ESTABLISHED : 0));
+                           (discovery->yields ? BEACON_YIELDS : 0) |
+                           (namesake_is_established(discovery) ? BEACON_ESTABLISHED : 0));
     ret->refusal = send->refusal;
     ret->name_user = send->name_user;
     ret->contact_count = ret->tombstone_count = 0;

@@ -114,6 +114,7 @@ static void change_vips(struct core *core, const struct core_reload *reload)
 
 static void change_record(struct core *core)
 {
+    core->record.node = core->config.nodes[core->config.self].id;
     core->record.vip_count = core->config.vip_count;
     core->record.config = core->config.config;
     core->record.interval_ms = (uint32_t)(core->config.interval_ns / NS_PER_MS);
@@ -199,7 +200,9 @@ static void check_reload(const struct core *core, const struct core_config *conf
     ASSERT(config->vip_count <= VIPS_MAX && config->check_count <= CHECKS_MAX);
     ASSERT(config->self == former->self && (reload->nodes & BIT(config->self)) == 0);
     for (uint8_t node = 0; node < NODES_MAX; node++) {
-        ASSERT((reload->nodes & BIT(node)) != 0 || node_at(config, node) == node_at(former, node));
+        bool is_replaced = node == config->self ? own_holdings(core) == 0 /* it may be renamed */
+                                                : (reload->nodes & BIT(node)) != 0;
+        ASSERT(is_replaced || node_at(config, node) == node_at(former, node));
     }
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
         bool stays = (reload->vips & BIT(vip)) == 0;

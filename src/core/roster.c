@@ -158,12 +158,14 @@ void roster_configure(struct discovery *discovery, const struct discovery_config
         struct discovery_peer *peer = &discovery->peers[i];
         int at = find_configured(config, peer->contact.id);
         bool is_listed = at >= 0 && (config->listed & BIT(at)) != 0;
-        if (is_listed || (at < 0 && (peer->is_listed || !config->is_open))) {
+        if (is_listed || peer->contact.id == config->self.id ||
+            (at < 0 && (peer->is_listed || !config->is_open))) {
             remove_peer(discovery, i);
         } else if (peer->is_listed) {
             *peer = (struct discovery_peer){.contact = config->peers[at], .seen = discovery->now};
         }
     }
+    clear_grave(discovery, config->self.id); /* this node may have been renamed */
     discovery->configured = 0;
     for (int at = 0; at < config->peer_count; at++) {
         bool is_listed = (config->listed & BIT(at)) != 0;

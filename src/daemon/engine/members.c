@@ -60,9 +60,7 @@ static void log_refused_other(const struct engine *engine, const struct discover
     } else if (news->refusal == REFUSAL_FULL) {
         log_warning("%s at %s cannot join: a cluster has at most %d nodes", name, at, NODES_MAX);
     } else {
-        log_warning("the host at %s cannot join as %s: another host has that name; change its host "
-                    "name, or set VIPGOSSIP_NODE there",
-                    at, name);
+        log_warning("the host at %s cannot join as %s: another host has that name", at, name);
     }
 }
 
@@ -81,8 +79,7 @@ static void log_refused_self(const struct engine *engine, const struct discovery
                     "'vipgossip forget NODE'",
                     news->contact.name, NODES_MAX);
     } else {
-        log_warning("cannot join as %s: the host at %s has that name; change this host's name or "
-                    "set VIPGOSSIP_NODE, then restart vipgossipd",
+        log_warning("cannot join as %s: the host at %s has that name (see 'vipgossip status')",
                     self, address_text(&discovery->refusal.name_user, at));
     }
 }

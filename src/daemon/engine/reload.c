@@ -120,6 +120,9 @@ void reload_on_configuration(void *arg, const struct ipc_reload *from)
     }
     reload->next = *from;
     reload->retired = from->change.vips & conf_vips(&engine->conf);
+    if (strcmp(from->setup.conf.self_name, engine->conf.self_name) != 0) {
+        reload->retired = conf_vips(&engine->conf); /* the peers know the holder by its name */
+    }
     reload->phase = RELOAD_RELEASING;
     reload->until = mono_add(clock_now(), RELEASE_PATIENCE_NS);
     /* Also if no VIP goes: the core must know the time, or it takes the reload for a stall. */

@@ -96,6 +96,7 @@ static int complete(const struct parent *parent, struct ipc_setup *setup, struct
     log_capture_errors(NULL, 0);
     if (result < 0)
         return -1;
+    setup->conf.identity = parent->setup->conf.identity;
     conf_set_self(&setup->conf, self);
     if (setup->conf.is_open)
         carry_members(parent->setup, &setup->conf, (unsigned)self);

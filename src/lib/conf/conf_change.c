@@ -51,6 +51,9 @@ void conf_change_find(const struct conf_reload *reload, struct conf_change *ret)
     for (unsigned i = 0; i < before->node_count && i < after->node_count; i++)
         if (strcmp(before->nodes[i].name, after->nodes[i].name) == 0)
             ret->nodes &= ~(UINT64_C(1) << i);
+    /* Under another name this node keeps its slot, and meets all others anew. */
+    if ((ret->nodes >> reload->self & 1) != 0 && before->nodes[reload->self].joined)
+        ret->nodes = (conf_nodes(before) | conf_nodes(after)) & ~(UINT64_C(1) << reload->self);
     for (unsigned i = 0; i < before->vip_count && i < after->vip_count; i++)
         if (conf_change_is_same_vip(reload, i, i))
             ret->vips &= ~(UINT32_C(1) << i);
@@ -346,7 +349,7 @@ bool conf_is_sound(const struct conf *conf)
 {
     if (!IS_ENDED(conf->cluster) || !IS_ENDED(conf->key_file) || !IS_ENDED(conf->node_key_file) ||
         !IS_ENDED(conf->control_socket) || !IS_ENDED(conf->state_dir) || !IS_ENDED(conf->file) ||
-        !IS_ENDED(conf->self_name) || !counts_are_sound(conf) ||
+        !IS_ENDED(conf->self_name) || !IS_ENDED(conf->identity.name) || !counts_are_sound(conf) ||
         !words_are_sound(conf, &conf->hook) || !words_are_sound(conf, &conf->join) ||
         !words_are_sound(conf, &conf->heartbeat_interfaces))
         return false;

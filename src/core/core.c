@@ -9,6 +9,7 @@
  *   join         the seeds, and which of them have answered
  *   overheard    beacons that the host's firewall may have dropped
  *   admission    one beacon: who may join
+ *   namesake     which of two hosts keeps a name
  *   roster       the nodes that an open cluster should have
  *   contact      names and addresses of nodes
  *   core         order of a step, deadlines
@@ -43,6 +44,7 @@
  *   verify       whether the holder answers on the wire
  *   epoch        the number by which a router prefers the newest holder
  *   own          what this node says of its VIPs
+ *   dissent      whether this node has the cluster's addresses for a VIP
  *   shared_failure  whether a check fails on every node, so that a move would gain nothing
  *   holder       reports who holds a VIP
  *   electorate   mode quorum: whose votes count, while the set of voters changes
@@ -63,6 +65,7 @@
 #include "candidate.h"
 #include "claim.h"
 #include "conflict.h"
+#include "dissent.h"
 #include "electorate.h"
 #include "health.h"
 #include "kept.h"
@@ -417,6 +420,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
     for (uint8_t pass = 0; core->dirty && pass < 2; pass++) {
         core->dirty = false;
         core->decided = core->now;
+        dissent_step(core);
         own_compose(core);
         for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
             arbiter_step(core, vip, timer && pass == 0);

@@ -5,6 +5,7 @@
  */
 #include "own.h"
 
+#include "dissent.h"
 #include "electorate.h"
 #include "fitness.h"
 #include "group.h"
@@ -58,7 +59,7 @@ static enum vip_ready ready(const struct core *core, uint8_t vip, const struct g
         (core->retired & BIT(vip)) != 0) {
         return VIP_READY_NO;
     }
-    if (arbiter->linkprobe.waits != REASON_NONE) {
+    if (arbiter->linkprobe.waits != REASON_NONE || dissent_stands_back(core, vip)) {
         return VIP_READY_NO;
     }
     bool is_fit = fitness_of_node(core) && group->is_healthy && !core->drained &&
@@ -154,7 +155,7 @@ static void compose_vip(struct core *core, uint8_t vip)
                             .addresses = config->addresses,
                             .lease_ms = (uint32_t)(config->lease_ns / NS_PER_MS),
                             .mode = (uint8_t)config->mode,
-                            .priority = group.priority,
+                            .priority = dissent_priority(core, vip, group.priority),
                             .unhealthy = group.is_healthy ? 0 : 1,
                             .drained = group.is_drained || in_swarm ? 1 : 0,
                             .ready = (uint8_t)ready(core, vip, &group),

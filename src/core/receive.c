@@ -42,10 +42,10 @@ static bool means_the_same(const struct record *a, const struct record *b)
     for (uint8_t i = 0; i < a->vip_count; i++) {
         const struct record_vip *x = &a->vips[i];
         const struct record_vip *y = &b->vips[i];
-        if (x->vip != y->vip || x->mode != y->mode || x->ready != y->ready ||
-            x->state != y->state || x->priority != y->priority || x->unhealthy != y->unhealthy ||
-            x->drained != y->drained || x->released_to != y->released_to ||
-            (x->kept > 0) != (y->kept > 0)) {
+        if (x->vip != y->vip || x->addresses != y->addresses || x->mode != y->mode ||
+            x->ready != y->ready || x->state != y->state || x->priority != y->priority ||
+            x->unhealthy != y->unhealthy || x->drained != y->drained ||
+            x->released_to != y->released_to || (x->kept > 0) != (y->kept > 0)) {
             return false;
         }
     }

@@ -6,7 +6,7 @@
 #include "admission.h"
 
 #include "contact.h"
-#include "own.h"
+#include "namesake.h"
 #include "random.h"
 #include "roster.h"
 
@@ -66,29 +66,6 @@ static bool pay_for_reply(struct discovery *discovery)
 
 /* --- who may join [SPEC J7] --- */
 
-/* Does a third node know another host by this node's name? */
-static bool is_disowned(const struct discovery *discovery)
-{
-    return discovery->refusal.why == REFUSAL_NAME &&
-           discovery->refusal.other.id != discovery->self.id;
-}
-
-bool admission_is_established(const struct discovery *discovery)
-{
-    return !is_disowned(discovery) &&
-           (own_holdings(discovery->core) != 0 || !roster_is_alone(discovery));
-}
-
-/* Of two hosts with one name the established one keeps it, else the greater incarnation. */
-static bool keeps_own_name(const struct discovery *discovery, const struct beacon *beacon)
-{
-    bool is_established = admission_is_established(discovery);
-    if (is_established != ((beacon->flags & BEACON_ESTABLISHED) != 0)) {
-        return is_established;
-    }
-    return discovery->core->config.incarnation > beacon->incarnation;
-}
-
 /* Does another host run under the sender's name? A restart at the same address is none. */
 static bool is_name_in_use(const struct discovery *discovery, const struct discovery_peer *peer,
                            const struct beacon *beacon)
@@ -112,7 +89,7 @@ static struct discovery_refusal judge(const struct discovery *discovery,
     struct discovery_refusal ret = {.other = beacon->sender, .incarnation = beacon->incarnation};
     int at = roster_find(discovery, beacon->sender.id);
     if (beacon->sender.id == discovery->self.id) {
-        if (!discovery->is_open || keeps_own_name(discovery, beacon)) {
+        if (!discovery->is_open || namesake_keeps_name(discovery, beacon)) {
             ret.why = REFUSAL_NAME;
             ret.name_user = discovery->self.addresses[0];
         }
@@ -166,7 +143,10 @@ static void note_refusal(struct discovery *discovery, const struct beacon *beaco
                                               .other = beacon->sender,
                                               .incarnation = beacon->incarnation,
                                               .name_user = beacon->name_user};
-    if (beacon->sender.id == discovery->self.id && is_disowned(discovery)) {
+    if (discovery->yields && refusal.why != REFUSAL_NAME) {
+        return;
+    }
+    if (beacon->sender.id == discovery->self.id && namesake_is_disowned(discovery)) {
         return; /* the word of a third node weighs more */
     }
     if (refusal.why != REFUSAL_NONE) {
@@ -193,7 +173,9 @@ static void age(const struct discovery *discovery, struct discovery_refusal *ref
 
 void admission_age(struct discovery *discovery)
 {
-    age(discovery, &discovery->refusal);
+    if (!discovery->yields) {
+        age(discovery, &discovery->refusal);
+    }
     for (unsigned i = 0; i < DISCOVERY_REFUSED_MAX; i++) {
         age(discovery, &discovery->refused[i]);
     }
@@ -201,13 +183,27 @@ void admission_age(struct discovery *discovery)
 
 /* --- one beacon --- */
 
+/* Only the host that is said to have the name can prove that it still runs [SPEC J20]. */
+static void call_name_user(struct discovery *discovery, const struct ip_address *address)
+{
+    if (discovery->may_yield && !discovery->yields && address->length != 0) {
+        const struct contact user = {.address_count = 1, .addresses = {*address}};
+        admission_send(discovery, &user)->asks = true;
+    }
+}
+
 static void take_fresh(struct discovery *discovery, const struct beacon *beacon,
                        const struct discovery_refusal *verdict)
 {
     note_refusal(discovery, beacon);
     note_refused(discovery, verdict);
+    namesake_take(discovery, beacon);
+    if (beacon->refusal == REFUSAL_NAME && beacon->sender.id != discovery->self.id) {
+        call_name_user(discovery, &beacon->name_user);
+    }
     if (!discovery->is_open || beacon->refusal != REFUSAL_NONE || verdict->why != REFUSAL_NONE ||
-        beacon->sender.id == discovery->self.id) {
+        beacon->sender.id == discovery->self.id || discovery->yields ||
+        (beacon->flags & BEACON_YIELDS) != 0) {
         return;
     }
     roster_admit(discovery, &beacon->sender, beacon->incarnation);
@@ -253,10 +249,17 @@ void admission_take(struct discovery *discovery, const struct beacon *beacon)
     if (beacon->incarnation == discovery->core->config.incarnation || !is_new(discovery, beacon)) {
         return;
     }
+    if (discovery->yields && (beacon->flags & BEACON_YIELDS) != 0) {
+        return; /* neither would ever send a fresh reply */
+    }
     const struct discovery_refusal verdict = judge(discovery, beacon);
     bool fresh = is_fresh(discovery, beacon);
     if (fresh) {
         take_fresh(discovery, beacon, &verdict);
+    }
+    /* 1.0.0 ignores BEACON_YIELDS, and would admit this node while its namesake is down. */
+    if (discovery->yields && fresh && beacon->refusal != REFUSAL_NAME) {
+        return;
     }
     bool asks = !is_known(discovery, beacon) && !fresh;
     if ((!asks && (beacon->flags & BEACON_ASKS) == 0) || (!fresh && !pay_for_reply(discovery))) {
@@ -264,7 +267,7 @@ void admission_take(struct discovery *discovery, const struct beacon *beacon)
     }
     /* To the addresses that the key vouches for, never to where the datagram came from. */
     struct discovery_send *reply = admission_send(discovery, &beacon->sender);
-    reply->echo = beacon->nonce;
+    reply->echo = discovery->yields && beacon->refusal != REFUSAL_NAME ? 0 : beacon->nonce;
     reply->asks = asks;
     reply->lists = verdict.why == REFUSAL_NONE && beacon->digest != roster_digest(discovery);
     reply->refusal = (uint8_t)verdict.why;

@@ -8,8 +8,6 @@
 uint64_t admission_nonce(const struct discovery *discovery);
 /* Appends a send to the addresses of `to`, or to the links if that is NULL. */
 struct discovery_send *admission_send(struct discovery *discovery, const struct contact *to);
-/* Does this node hold a VIP or have a live peer, under a name that no third node disputes? */
-bool admission_is_established(const struct discovery *discovery);
 void admission_take(struct discovery *discovery, const struct beacon *beacon);
 /* Ends the refusals that were not repeated. */
 void admission_age(struct discovery *discovery);

@@ -201,8 +201,7 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
         }
         if (claim_waits_for(core, vip) != NODE_NONE) {
             deadline = mono_min(deadline, arbiter->claim_next);
-            struct mono enough =
-                mono_add(arbiter->waits_since, claim_patience(core, arbiter->claimants));
+            struct mono enough = claim_rivals_deadline(core, vip);
             deadline = mono_reached(core->now, enough) ? deadline : mono_min(deadline, enough);
         } else if (claim_reads_first(core, vip)) {
             deadline = mono_min(deadline, core->now); /* the timer comes with empty sockets */

@@ -150,7 +150,7 @@ static void ask_holder(struct core *core, uint8_t vip, uint8_t holder)
 
 /* The longest that the address may stay on one of these nodes if it stops renewing it. The keeper
  * of each node counts with the interval in its own file [SPEC R3, R64]. */
-uint64_t claim_patience(const struct core *core, uint64_t nodes)
+static uint64_t claim_patience(const struct core *core, uint64_t nodes)
 {
     uint64_t interval_ns = core->config.interval_ns;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
@@ -187,6 +187,15 @@ static void follow_claimants(struct core *core, uint8_t vip)
     arbiter->was_held = is_held;
 }
 
+/* A claimant that does not take this node for a candidate will not yield, so it goes first. */
+struct mono claim_rivals_deadline(const struct core *core, uint8_t vip)
+{
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    uint64_t patience_ns = claim_patience(core, arbiter->claimants);
+    return mono_add(arbiter->waits_since,
+                    core->config.vips[vip].is_disputed ? 2 * patience_ns : patience_ns);
+}
+
 /*
  * The nodes that may have the address: a holder, or another claimant whose kernel may have added
  * it. A claimant says so, or yields, as soon as it is scheduled. If it is not, its keeper removes
@@ -194,9 +203,8 @@ static void follow_claimants(struct core *core, uint8_t vip)
  */
 uint8_t claim_waits_for(const struct core *core, uint8_t vip)
 {
-    const struct arbiter *arbiter = &core->arbiters[vip];
     uint8_t holder = election_holder(core, vip);
-    struct mono enough = mono_add(arbiter->waits_since, claim_patience(core, arbiter->claimants));
+    struct mono enough = claim_rivals_deadline(core, vip);
     if (holder != NODE_NONE || lease_is_needed(core, vip) || mono_reached(core->now, enough)) {
         return holder;
     }

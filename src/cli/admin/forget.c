@@ -11,48 +11,54 @@
 
 #define PATIENCE_MS 10000
 
+/* The nodes that fit a name best. */
+struct found {
+    enum name_match match;
+    unsigned count;
+    char name[CONF_NAME_MAX + 1]; /* of the last one */
+};
+
 /* Returns CLI_DONE, or an exit code after saying why. */
-static int is_listed(const struct invocation *invocation, bool *ret)
+static int find_node(const struct invocation *invocation, const char *name, struct found *ret)
 {
     json_t *facts = NULL;
     const int code = query_daemon(invocation, CONTROL_STATUS, &facts);
     const json_t *node;
     size_t i;
 
-    *ret = false;
+    *ret = (struct found){.match = NAME_SHORT};
     json_array_foreach(json_object_get(facts, "nodes"), i, node)
     {
-        *ret |= facts_is(node, "name", invocation->operand);
+        const char *listed = facts_text_or(node, "name", "");
+        const enum name_match match = name_match(listed, name);
+
+        if (match < ret->match)
+            continue;
+        ret->count = match > ret->match ? 1 : ret->count + 1;
+        ret->match = match;
+        (void)snprintf(ret->name, sizeof(ret->name), "%s", listed);
     }
     json_decref(facts);
     return code;
 }
 
-int forget_command(const struct invocation *invocation)
+static int forget_node(const struct invocation *invocation, const char *name)
 {
     const int64_t end_ms = query_now_ms() + PATIENCE_MS;
-    const char *name = invocation->operand != NULL ? invocation->operand : "";
-    const size_t length = strlen(name);
     char request[CONTROL_REQUEST_MAX];
+    struct found found = {.match = NAME_EXACT};
     json_t *answer = NULL;
-    bool listed = true;
 
-    if (length == 0 || length > CONF_NAME_MAX || strspn(name, NAME_CHARACTERS) != length) {
-        (void)fprintf(
-            invocation->streams.err,
-            "vipgossip: forget needs the name of a node, as 'vipgossip status' shows it\n");
-        return CLI_USAGE;
-    }
     (void)snprintf(request, sizeof(request), CONTROL_FORGET " %s", name);
     int code = query_daemon(invocation, request, &answer);
     json_decref(answer);
-    while (code == CLI_DONE && listed && query_now_ms() < end_ms) {
+    while (code == CLI_DONE && found.match == NAME_EXACT && query_now_ms() < end_ms) {
         query_pause_ms(QUERY_POLL_MS);
-        code = is_listed(invocation, &listed);
+        code = find_node(invocation, name, &found);
     }
     if (code != CLI_DONE)
         return code;
-    if (listed) {
+    if (found.match == NAME_EXACT) {
         (void)fprintf(invocation->streams.err,
                       "vipgossip: %s is still listed after %d s: see the daemon's log\n", name,
                       PATIENCE_MS / 1000);
@@ -61,4 +67,28 @@ int forget_command(const struct invocation *invocation)
     (void)fprintf(invocation->streams.out, "%s was removed from the cluster; it can join again\n",
                   name);
     return CLI_DONE;
+}
+
+int forget_command(const struct invocation *invocation)
+{
+    const char *name = invocation->operand != NULL ? invocation->operand : "";
+    const size_t length = strlen(name);
+    struct found found;
+
+    if (length == 0 || length > CONF_NAME_MAX || strspn(name, NAME_CHARACTERS) != length) {
+        (void)fprintf(
+            invocation->streams.err,
+            "vipgossip: forget needs the name of a node, as 'vipgossip status' shows it\n");
+        return CLI_USAGE;
+    }
+    const int code = find_node(invocation, name, &found);
+    if (code != CLI_DONE)
+        return code;
+    if (found.count > 1) {
+        (void)fprintf(invocation->streams.err,
+                      "vipgossip: %s matches %u nodes; give the full name, such as %s\n", name,
+                      found.count, found.name);
+        return CLI_REFUSED;
+    }
+    return forget_node(invocation, found.count == 1 ? found.name : name);
 }

@@ -9,6 +9,7 @@
  *   driver        turns what happens into events for the core
  *   reload        another configuration
  *   members       connects discovery to sockets, parent and log
+ *   naming        reports and stores what has become of this node's name
  *   orphan        the keeper has ended alone
  *   parcels       connects the connections process to the core, the keeper and its peers
  *   keyprobe      which cluster keys the peers accept and use
@@ -66,6 +67,7 @@
 #include "keyprobe.h"
 #include "log/log.h"
 #include "members.h"
+#include "naming.h"
 #include "orphan.h"
 #include "parcels.h"
 #include "reconcile.h"
@@ -195,6 +197,7 @@ static void on_prepare(uv_prepare_t *prepare)
     parcels_step(engine);
     reload_step(engine);
     next = members_step(engine);
+    naming_step(engine);
     next = mono_min(next, driver_deadline(engine));
     next = mono_min(next, connections_link_deadline(&engine->connections));
     clock_timer_set(&engine->timer, mono_min(next, mono_add(engine->second_due, SECOND_SLACK_NS)));

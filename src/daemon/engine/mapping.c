@@ -2,6 +2,7 @@
 #include "engine/mapping.h"
 
 #include "common/name.h"
+#include "conf/members.h"
 #include "conf/routed.h"
 
 #include <string.h>
@@ -13,6 +14,29 @@
 _Static_assert(CONF_NODES_MAX == NODES_MAX, "conf and core have the same bound of nodes");
 _Static_assert(CONF_VIPS_MAX == VIPS_MAX, "conf and core have the same bound of VIPs");
 _Static_assert(CONF_CHECKS_MAX == CHECKS_MAX, "conf and core have the same bound of checks");
+
+/* 1.0.0 applies a name only where it is exact, and its nodes act on that. So a peer that it takes
+ * for a candidate is one here too: the peer's own record says whether it is ready. */
+static void map_candidates(const struct conf *conf, uint8_t self, const struct conf_vip *vip,
+                           struct core_vip *ret)
+{
+    ret->candidates = vip->candidates;
+    for (uint8_t n = 0; n < conf->node_count; n++) {
+        const struct conf_node *node = &conf->nodes[n];
+
+        if (!node->joined || (n != self && !node->witness)) {
+            continue;
+        }
+        const int named = conf_settings_index(conf, node->name);
+        const bool was_candidate =
+            named >= 0 ? (vip->named_candidates >> named & 1) != 0 : !vip->is_restricted;
+        if (n == self) {
+            ret->is_disputed = !was_candidate;
+        } else if (was_candidate) {
+            ret->candidates |= UINT64_C(1) << n;
+        }
+    }
+}
 
 static void map_vip(const struct conf *conf, uint8_t self, uint8_t index, struct core_vip *ret)
 {
@@ -41,7 +65,7 @@ static void map_vip(const struct conf *conf, uint8_t self, uint8_t index, struct
     ret->keep_only_on_drain = vip->keep_only_on_drain;
     ret->tickle = vip->tickle;
     ret->priority = vip->priority[self];
-    ret->candidates = vip->candidates;
+    map_candidates(conf, self, vip, ret);
     ret->group = vip->group[0] == '\0' ? ID_NONE : name_id(vip->group);
 }
 
@@ -65,6 +89,7 @@ void mapping_core(const struct conf *conf, uint8_t self, struct core_config *ret
     ret->node_count = conf->node_count;
     ret->vip_count = conf->vip_count;
     ret->fail_open = conf->fail_open;
+    ret->is_open = conf->is_open;
     ret->interval_ns = conf->interval_ns;
     ret->config = conf_hash(conf);
     ret->lease_max_ns = CONF_LEASE_MAX_NS;

@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "conf/members.h"
 #include "conf/slots.h"
 #include "engine/text.h"
 #include "ipc/parent.h"
@@ -37,6 +38,30 @@ static void pack_age(const struct facts *facts, const char *key, struct mono the
     }
 }
 
+/* The names in the configuration that do not stand for exactly one node. */
+static void pack_names(const struct facts *facts, struct pack *pack)
+{
+    const struct conf *conf = facts->conf;
+    const unsigned count = facts->nameless ? 0 : conf->settings_count;
+
+    pack_key_text(pack, "alias_of",
+                  conf->identity.standing == CONF_NAME_ALIAS ? conf->identity.name : NULL);
+    pack_key_array(pack, "unmatched_names");
+    for (unsigned i = 0; i < count; i++) {
+        if (conf_nodes_called(conf, conf->settings[i].name) == 0) {
+            pack_text(pack, conf->settings[i].name);
+        }
+    }
+    pack_end(pack);
+    pack_key_array(pack, "ambiguous_names");
+    for (unsigned i = 0; i < count; i++) {
+        if (conf_name_is_ambiguous(conf, i)) {
+            pack_text(pack, conf->settings[i].name);
+        }
+    }
+    pack_end(pack);
+}
+
 void signs_pack_host(const struct facts *facts, struct pack *pack)
 {
     const struct evidence *evidence = evidence_of(facts);
@@ -50,6 +75,8 @@ void signs_pack_host(const struct facts *facts, struct pack *pack)
         pack_key_nil(pack, "config_file");
         pack_key_nil(pack, "config_mtime_ms");
     }
+    pack_key_text(pack, "state_dir", facts->conf->state_dir);
+    pack_names(facts, pack);
     pack_key_bool(pack, "environment", (facts->deployment & IPC_FROM_ENVIRONMENT) != 0);
     pack_key_bool(pack, "container", (facts->deployment & IPC_IN_CONTAINER) != 0);
     pack_age(facts, "stranger_ms", evidence->stranger, pack);
@@ -66,12 +93,9 @@ void signs_pack_reason(const struct facts *facts, uint8_t vip, enum reason reaso
     pack_key_text(pack, "reason_code", reason_code(cause != NULL ? cause->reason : reason));
 }
 
-/* The nodes on whose host another program has it. */
-static void pack_taken(const struct facts *facts, uint8_t vip, struct pack *pack)
+static void pack_nodes(const struct facts *facts, const char *key, uint64_t left, struct pack *pack)
 {
-    uint64_t left = core_view_taken(facts->core, vip);
-
-    pack_key_array(pack, "taken_on");
+    pack_key_array(pack, key);
     for (; left != 0; left &= left - 1) {
         pack_text(pack, facts->conf->nodes[__builtin_ctzll(left)].name);
     }
@@ -100,7 +124,8 @@ void signs_pack_vip(const struct facts *facts, uint8_t vip, struct pack *pack)
 {
     const struct spell moves = evidence_moves(evidence_of(facts), vip, facts->now);
 
-    pack_taken(facts, vip, pack);
+    pack_nodes(facts, "taken_on", core_view_taken(facts->core, vip), pack);
+    pack_nodes(facts, "other_addresses_on", core_view_dissenters(facts->core, vip), pack);
     pack_fall(facts, vip, pack);
     pack_key_uint(pack, "moves", moves.count);
     pack_key_uint(pack, "moves_ms", mono_elapsed(moves.last, moves.begun) / NS_PER_MS);

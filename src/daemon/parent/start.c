@@ -6,6 +6,7 @@
  *   wait            for an address of a node, or for the end of a duplicate node
  *   supervise       the loop: signals, children that end or freeze, the shutdown
  *   members         the nodes that join an open cluster
+ *   naming          this node's name in an open cluster
  *   reload          another configuration
  *   seeds           the addresses of `join`
  *   resolver        confines the child that looks them up
@@ -26,6 +27,7 @@
 #include "children.h"
 #include "control_socket.h"
 #include "members.h"
+#include "naming.h"
 #include "notify.h"
 #include "supervise.h"
 #include "wait.h"
@@ -100,6 +102,7 @@ static int find_self(struct parent *parent)
     struct conf *conf = &parent->setup->conf;
     int self;
 
+    conf->identity.is_host_name = conf->self_name[0] == '\0';
     if (conf->is_open && identify(conf) < 0)
         return START_EXIT_CONF;
     self = place_find_self(conf);
@@ -116,6 +119,7 @@ static int find_self(struct parent *parent)
     if (self < 0)
         return self == PLACE_FAILED ? START_EXIT_FAILED : START_EXIT_CONF;
     parent->setup->self = (uint8_t)self;
+    naming_start(parent);
     return GO_ON;
 }
 

@@ -4,6 +4,7 @@
 #include "children.h"
 #include "control_socket.h"
 #include "members.h"
+#include "naming.h"
 #include "notify.h"
 #include "reload.h"
 #include "seeds.h"
@@ -150,6 +151,9 @@ static bool take_from_engine(struct parent *parent, const union child_message *m
     case IPC_PARENT_LOOK_AROUND:
         parent->members.looks_around = true;
         return true;
+    case IPC_PARENT_YIELD:
+        parent->naming.yields = true;
+        return true;
     default:
         return false;
     }
@@ -269,7 +273,7 @@ static int wait_ms(const struct parent *parent)
     uint64_t next_ns = min_ns(parent->watchdog_ns, seeds_next_ns(parent));
 
     if (is_whole(parent) && !is_stopping(parent))
-        next_ns = min_ns(next_ns, parent->members.look_ns);
+        next_ns = min_ns(next_ns, min_ns(parent->members.look_ns, naming_next_ns(parent)));
     if (reader_ms >= 0)
         next_ns = min_ns(next_ns, now_ns + (uint64_t)reader_ms * NS_PER_MS);
     for (unsigned id = 0; id < CHILD_COUNT; id++) {
@@ -307,8 +311,10 @@ static void turn(struct parent *parent)
         kill_if_frozen(parent, id);
     }
     reload_step(parent);
-    if (is_whole(parent) && !is_stopping(parent))
+    if (is_whole(parent) && !is_stopping(parent)) {
+        naming_step(parent);
         members_apply(parent);
+    }
     seeds_step(parent);
     note_stop_wait(parent);
     for (unsigned id = 0; id < CHILD_COUNT; id++)

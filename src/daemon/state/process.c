@@ -3,6 +3,7 @@
 
 #include "state/drained.h"
 #include "state/epoch_file.h"
+#include "state/identity_file.h"
 #include "state/remembered.h"
 
 #include "ipc/alive.h"
@@ -107,6 +108,16 @@ static void store_members(struct state *state, const struct ipc_remembered *memb
     state->members_error = error;
 }
 
+static void store_identity(const struct state_setup *setup, const struct conf_identity *identity)
+{
+    const int error = identity_file_write(setup->directory, setup->cluster, identity);
+
+    if (error < 0 && identity->standing != CONF_NAME_OWN)
+        log_warning("%s: cannot save that another host has this name: %s; after a restart this "
+                    "host may take the name while the other one is down",
+                    setup->path, strerror(-error));
+}
+
 /* Carries out one order to store something. The order stays in the socket until it is answered, so
  * that the next process finds it if this one is killed. */
 static void carry_out_order(struct state *state)
@@ -115,6 +126,7 @@ static void carry_out_order(struct state *state)
         struct ipc_drained drained;
         struct ipc_epoch epoch;
         struct ipc_remembered members;
+        struct conf_identity identity;
     } order;
     struct ipc_stored answer = {.error = -EINVAL};
     const ssize_t length =
@@ -134,6 +146,9 @@ static void carry_out_order(struct state *state)
     } else if (length == (ssize_t)sizeof(order.members)) {
         store_members(state, &order.members);
         answer = (struct ipc_stored){.sequence = IPC_MEMBERS_SEQUENCE};
+    } else if (length == (ssize_t)sizeof(order.identity)) {
+        store_identity(state->setup, &order.identity);
+        answer = (struct ipc_stored){.sequence = IPC_IDENTITY_SEQUENCE};
     }
     (void)ipc_packet_send(state->drained_fd, &answer, sizeof(answer));
     (void)ipc_packet_receive(state->drained_fd, &order, sizeof(order));

@@ -130,7 +130,7 @@ static int self_set(struct conf_draft *draft, const struct conf_place *place, co
     /* In the environment a node is its address, which has more than one spelling in IPv6. */
     char canonical[INET6_ADDRSTRLEN];
     uint8_t bytes[16];
-    int index = conf_node_index(conf, name);
+    int index = conf->is_open ? conf_node_index(conf, name) : conf_node_called(conf, name);
     if (index < 0 && inet_pton(AF_INET6, name, bytes) == 1 &&
         inet_ntop(AF_INET6, bytes, canonical, sizeof(canonical)) != NULL)
         index = conf_node_index(conf, canonical);

@@ -1,47 +1,33 @@
 // SPDX-License-Identifier: MIT
 #include "conf/members.h"
 
+#include "conf_internal.h"
+
 #include "common/name.h"
 #include "conf/environment.h"
 
 #include <stdio.h>
 #include <string.h>
 
-int conf_settings_index(const struct conf *conf, const char *name)
+static int put_node(struct conf *conf, const struct conf_node *node)
 {
-    for (int i = 0; i < conf->settings_count; i++) {
-        if (strcmp(conf->settings[i].name, name) == 0)
-            return i;
-    }
-    return -1;
-}
-
-int conf_members_add(struct conf *conf, const struct conf_node *node)
-{
-    const int named = conf_settings_index(conf, node->name);
     const uint64_t taken = conf_nodes(conf);
     if (taken == UINT64_MAX)
         return -1;
     const int slot = __builtin_ctzll(~taken);
-    struct conf_node *added = &conf->nodes[slot];
-    uint8_t priority = node->priority;
 
-    *added = *node;
-    added->witness = named >= 0 && conf->settings[named].witness;
-    if (named >= 0 && conf->settings[named].priority != 0)
-        priority = conf->settings[named].priority;
-    for (unsigned i = 0; i < conf->vip_count; i++) {
-        struct conf_vip *vip = &conf->vips[i];
-        const bool is_candidate =
-            named >= 0 ? (vip->named_candidates >> named & 1) != 0 : !vip->is_restricted;
-        if (vip->name[0] == '\0')
-            continue;
-        vip->candidates |= (uint64_t)is_candidate << slot;
-        vip->priority[slot] =
-            named >= 0 && vip->named_priority[named] != 0 ? vip->named_priority[named] : priority;
-    }
+    conf->nodes[slot] = *node;
     if (slot >= conf->node_count)
         conf->node_count = (uint8_t)(slot + 1);
+    return slot;
+}
+
+int conf_members_add(struct conf *conf, const struct conf_node *node)
+{
+    const int slot = put_node(conf, node);
+
+    if (slot >= 0)
+        conf_names_apply(conf, (unsigned)slot);
     return slot;
 }
 
@@ -53,31 +39,6 @@ int conf_add_self(struct conf *conf, const struct conf_address *address)
 
     (void)snprintf(self.name, sizeof(self.name), "%s", conf_address_text(address, false, name));
     return conf_members_add(conf, &self);
-}
-
-/* The first of the two that is given. */
-static uint8_t either(uint8_t priority, uint8_t other)
-{
-    return priority != 0 ? priority : other;
-}
-
-void conf_set_self(struct conf *conf, int index)
-{
-    struct conf_node *self = &conf->nodes[index];
-    const int named = conf_settings_index(conf, self->name);
-    const uint8_t general =
-        either(named >= 0 ? conf->settings[named].priority : 0, conf->own_priority);
-
-    memcpy(conf->self_name, self->name, sizeof(conf->self_name));
-    self->priority = either(conf->self_priority, either(general, self->priority));
-    for (int i = 0; i < conf->vip_count; i++) {
-        struct conf_vip *vip = &conf->vips[i];
-        const uint8_t specific =
-            either(named >= 0 ? vip->named_priority[named] : 0, vip->own_priority);
-
-        vip->priority[index] =
-            either(either(conf->self_priority, specific), either(general, vip->priority[index]));
-    }
 }
 
 void conf_members_get(const struct conf *conf, uint64_t slots, struct conf_members *ret)
@@ -123,24 +84,39 @@ static bool has_name(const struct conf_members *members, const char *name)
     return false;
 }
 
-static bool has_id(const struct conf *conf, uint32_t id)
+static int find_id(const struct conf *conf, uint32_t id)
 {
     for (unsigned i = 0; i < conf->node_count; i++) {
         if (conf->nodes[i].name[0] != '\0' && name_id(conf->nodes[i].name) == id)
-            return true;
+            return (int)i;
     }
-    return false;
+    return -1;
 }
 
 static void describe(const struct conf_member *member, struct conf_node *ret)
 {
     *ret = (struct conf_node){.address_count = member->address_count,
                               .priority = member->priority,
-                              .witness = ret->witness,
                               .joined = true,
                               .swarm_key = member->swarm_key};
     memcpy(ret->name, member->name, strlen(member->name));
     memcpy(ret->addresses, member->addresses, member->address_count * sizeof(ret->addresses[0]));
+}
+
+/* Which node a name stands for depends on all members. */
+static void apply_names(struct conf *conf, unsigned self)
+{
+    const bool is_set = conf->self_name[0] != '\0' && conf->nodes[self].joined;
+
+    if (is_set)
+        conf->nodes[self].priority = CONF_PRIORITY_DEFAULT;
+    for (unsigned i = 0; i < conf->node_count; i++) {
+        if (conf->nodes[i].joined)
+            conf_names_apply(conf, i);
+    }
+    if (is_set)
+        conf_set_self(conf, (int)self);
+    conf_members_sort(conf);
 }
 
 void conf_members_set(struct conf *conf, unsigned self, const struct conf_members *members)
@@ -156,12 +132,35 @@ void conf_members_set(struct conf *conf, unsigned self, const struct conf_member
 
         if (slot >= 0 && conf->nodes[slot].joined && (unsigned)slot != self) {
             describe(member, &conf->nodes[slot]);
-        } else if (slot < 0 && !has_id(conf, name_id(member->name))) {
+        } else if (slot < 0 && find_id(conf, name_id(member->name)) < 0) {
             describe(member, &node);
-            (void)conf_members_add(conf, &node);
+            (void)put_node(conf, &node);
         }
     }
-    conf_members_sort(conf);
+    apply_names(conf, self);
+}
+
+bool conf_members_rename(struct conf *conf, unsigned self, const char *name)
+{
+    const int other = find_id(conf, name_id(name));
+
+    if (other >= 0 && !conf->nodes[other].joined)
+        return false;
+    if (other >= 0 && (unsigned)other != self)
+        remove_node(conf, (unsigned)other);
+    memset(conf->self_name, 0, sizeof(conf->self_name));
+    (void)snprintf(conf->self_name, sizeof(conf->self_name), "%s", name);
+    memcpy(conf->nodes[self].name, conf->self_name, sizeof(conf->self_name));
+    apply_names(conf, self);
+    return true;
+}
+
+bool conf_may_take_alias(const struct conf *conf, unsigned self)
+{
+    const struct conf_identity *identity = &conf->identity;
+
+    return identity->is_host_name && !identity->is_copy && identity->standing == CONF_NAME_OWN &&
+           !conf->nodes[self].witness;
 }
 
 void conf_members_sort(struct conf *conf)

@@ -149,7 +149,8 @@ int conf_node_end(struct conf_target *target, const struct conf_place *place)
 int conf_node_named(struct conf_draft *draft, const struct conf_place *place, const char *name)
 {
     struct conf *conf = &draft->conf;
-    int node = conf_node_index(conf, name);
+    int node =
+        conf_draft_is_open(draft) ? conf_node_index(conf, name) : conf_node_called(conf, name);
     if (node >= 0)
         return node;
     if (!conf_draft_is_open(draft))

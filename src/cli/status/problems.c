@@ -101,6 +101,7 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
         problems_add(&view, WARNING("join_refused"), "%s", text.problem);
         problems_remedy(&view, "%s", text.remedy);
     }
+    problems_find_identity(&view);
     problems_find_files(&view);
     EACH_CHECK (check, facts)
         judge_check(&view, check);

@@ -4,9 +4,11 @@
 #include "status/advice.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #define MAKE_ROOM "run 'vipgossip forget NODE' on %s for a node that is gone"
-#define RENAME    "give %s a host name of its own, or set VIPGOSSIP_NODE, and restart it"
+#define RENAME \
+    "if %.63s is a copy, give it a host name of its own, or set VIPGOSSIP_NODE, and restart it"
 
 /* The section that lists `host`. A second section of that name would keep the daemon from starting.
  */
@@ -40,6 +42,19 @@ static void say_listing(const struct snapshot *facts, const struct snapshot_refu
         say_section(facts, host, ret);
 }
 
+/* Only a person knows which of two hosts is the original. */
+static void say_renaming(const struct snapshot *facts, const char *host, const char *name,
+                         struct refusal_text *ret)
+{
+    const size_t length = (size_t)snprintf(ret->remedy, sizeof(ret->remedy), RENAME, host);
+
+    if (facts->open)
+        (void)snprintf(ret->remedy + length, sizeof(ret->remedy) - length,
+                       "; otherwise stop vipgossipd on the other host, and run 'vipgossip forget "
+                       "%.63s' on a third node",
+                       name);
+}
+
 struct refusal_text refusal_of_self(const struct snapshot *facts)
 {
     const struct snapshot_refusal *refusal = &facts->refused_by;
@@ -61,9 +76,15 @@ struct refusal_text refusal_of_self(const struct snapshot *facts)
         (void)snprintf(ret.remedy, sizeof(ret.remedy), MAKE_ROOM, other);
     } else {
         (void)snprintf(ret.problem, sizeof(ret.problem),
-                       "this host cannot join as %s: the host at %s has the same name", self,
-                       snapshot_or(refusal->name_used_at, "?"));
-        (void)snprintf(ret.remedy, sizeof(ret.remedy), RENAME, "one of the two");
+                       "this host cannot join as %s: %s%s has the same name", self,
+                       refusal->name_used_at != NULL ? "the host at " : "another host",
+                       snapshot_or(refusal->name_used_at, ""));
+        say_renaming(facts, "this host", self, &ret);
+        if (facts->open && facts->state_dir != NULL)
+            (void)snprintf(ret.remedy + strlen(ret.remedy), sizeof(ret.remedy) - strlen(ret.remedy),
+                           "; without a third node, delete %s/" CONF_IDENTITY_FILE
+                           " here and restart",
+                           facts->state_dir);
     }
     return ret;
 }
@@ -94,7 +115,7 @@ struct refusal_text refusal_of_other(const struct snapshot *facts,
         (void)snprintf(ret.problem, sizeof(ret.problem),
                        "the host at %s cannot join as %s: the host at %s has the same name",
                        address, other, snapshot_or(refusal->name_used_at, "?"));
-        (void)snprintf(ret.remedy, sizeof(ret.remedy), RENAME, address);
+        say_renaming(facts, address, other, &ret);
     }
     return ret;
 }

@@ -140,6 +140,7 @@ static const struct field vip_fields[] = {
     FIELD(holders),
     FIELD(faults),
     FIELD(taken_on),
+    FIELD(other_addresses_on),
     FIELD(since_ms),
     FIELD(tier),
     FIELD(standbys),
@@ -269,6 +270,10 @@ static const struct field top_fields[] = {
     FIELD(abstains_ms),
     FIELD(stranger_ms),
     FIELD(stalls_lately),
+    FIELD(state_dir),
+    FIELD(alias_of),
+    FIELD(unmatched_names),
+    FIELD(ambiguous_names),
     FIELD(swarm_split),
     FIELD(min_nodes),
 

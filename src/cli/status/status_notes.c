@@ -281,6 +281,18 @@ static void print_kept(const struct snapshot *facts, const struct snapshot_vip *
             print_obstacle(facts, vip, node->name, node->text, out);
 }
 
+static void print_names(const struct snapshot *facts, FILE *out)
+{
+    if (facts->alias_of != NULL)
+        (void)fprintf(out, "Note: another host is called %s too, so this one runs as %s.\n",
+                      facts->alias_of, snapshot_or(facts->node, "?"));
+    for (size_t i = 0; i < facts->unmatched_names.count; i++)
+        (void)fprintf(out, "Note: the name \"%s\" in the configuration matches no node.\n",
+                      facts->unmatched_names.items[i]);
+    if (facts->unmatched_names.count > 0)
+        status_print_remedy(out, "start that node, or write its name as it is listed above");
+}
+
 static void print_notes(const struct snapshot *facts, FILE *out)
 {
     if (facts->is_file_newer) {
@@ -295,6 +307,7 @@ static void print_notes(const struct snapshot *facts, FILE *out)
                       "Note: %s has restarted and does not vote for another %.1f s; wait that long "
                       "before you stop another node.\n",
                       snapshot_or(facts->node, "this node"), (double)facts->abstains_ms / 1e3);
+    print_names(facts, out);
     print_stalls(facts, out);
     EACH_VIP (vip, facts) {
         const int64_t removals = vip->foreign_removals;

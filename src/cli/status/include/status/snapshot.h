@@ -169,6 +169,7 @@ struct snapshot_vip {
     struct snapshot_list holders;
     struct snapshot_list faults;
     struct snapshot_list taken_on;
+    struct snapshot_list other_addresses_on;
     int64_t since_ms;
     int64_t tier;
     int64_t standbys;
@@ -306,6 +307,10 @@ struct snapshot {
     int64_t abstains_ms;
     int64_t stranger_ms;
     int64_t stalls_lately;
+    const char *state_dir;
+    const char *alias_of;
+    struct snapshot_list unmatched_names;
+    struct snapshot_list ambiguous_names;
     struct snapshot_list swarm_split;
     int64_t min_nodes;
     size_t swarm_missing_count;

@@ -2,7 +2,6 @@
 """Open clusters: a key and a VIP are the whole configuration."""
 import json
 import os
-import shutil
 import signal
 import time
 
@@ -154,22 +153,6 @@ def test_a_running_node_whose_address_changes_stays_the_same_node(make_open):
     cluster.settle("n1")
     assert cluster["n1"].stop() == 0
     cluster.settle("n2")
-
-
-def test_a_clone_holds_nothing_and_is_told_what_to_do(make_open):
-    cluster = make_open(3).start("n1", "n2")
-    cluster.settle("n1")
-    shutil.copytree(cluster["n1"].state, cluster["n3"].state)
-    name_host(cluster["n3"], "n1")
-    cluster.start("n3")
-    wait_problem(cluster, "n3", "the host at 10.77.0.1 has the same name; give one of the two a "
-                                "host name of its own, or set VIPGOSSIP_NODE")
-    wait_problem(cluster, "n2", "the host at 10.77.0.3 cannot join as n1")
-    cluster.quiet(1, lambda: cluster.holders() == {"n1"})
-    assert cluster["n3"].stop() == 0
-    name_host(cluster["n3"], "n3")
-    cluster.start("n3").settle("n1")
-    assert cluster.dual_ms() == 0
 
 
 def test_a_forgotten_node_is_revived_by_no_replay_and_may_join_again(make_open):

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: MIT
+/* Which host a name in the configuration stands for, and the settings of a host with an alias. */
+#include "conf_support.h"
+
+#include "common/name.h"
+#include "conf/members.h"
+#include "engine/mapping.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define VIP "cluster = \"web\"\nvip \"v\" { address = \"192.168.4.3\" "
+
+static struct conf conf;
+
+/* Reads `text` on the host `self`, which takes slot 0. */
+static void begin(const char *text, const char *self)
+{
+    struct conf_node node = {.priority = CONF_PRIORITY_DEFAULT, .joined = true};
+
+    read_good(text, &conf);
+    (void)snprintf(node.name, sizeof(node.name), "%s", self);
+    memcpy(conf.identity.name, node.name, sizeof(node.name));
+    conf.identity.is_host_name = true;
+    assert_int_equal(conf_members_add(&conf, &node), 0);
+    conf_set_self(&conf, 0);
+}
+
+/* The members are these, with those priorities. `second` may be NULL. */
+static void meet(const char *first, uint8_t priority, const char *second, uint8_t other)
+{
+    struct conf_members members = {.count = second != NULL ? 2 : 1,
+                                   .items = {{.priority = priority}, {.priority = other}}};
+
+    (void)snprintf(members.items[0].name, sizeof(members.items[0].name), "%s", first);
+    (void)snprintf(members.items[1].name, sizeof(members.items[1].name), "%s",
+                   second != NULL ? second : "");
+    conf_members_set(&conf, 0, &members);
+}
+
+static void names_match_in_any_case_and_without_their_domain(void **state)
+{
+    (void)state;
+    assert_int_equal(name_match("b", "b"), NAME_EXACT);
+    assert_int_equal(name_match("b.example.org", "B.Example.org"), NAME_CASE);
+    assert_int_equal(name_match("b", "B.example.org"), NAME_SHORT);
+    assert_int_equal(name_match("b.example.org", "B"), NAME_SHORT);
+    assert_int_equal(name_match("b.example.org", "b.example.com"), NAME_OTHER);
+    assert_int_equal(name_match("b", "b2.example.org"), NAME_OTHER);
+    assert_int_equal(name_match("b2", "b"), NAME_OTHER);
+    assert_int_equal(name_match("10", "10.0.0.1"), NAME_OTHER);
+    assert_int_equal(name_match("", ""), NAME_OTHER);
+}
+
+static void sections_and_lists_apply_to_a_host_with_a_domain(void **state)
+{
+    (void)state;
+    begin(VIP "nodes = {\"a\", \"b.example.org\"} }\nnode b { priority = 200 }\n"
+              "node w { witness = true }",
+          "B.example.org");
+    const uint32_t hash = conf_hash(&conf);
+    meet("a.example.org", 100, "W.example.org", 100);
+    assert_int_equal(conf.vips[0].priority[0], 200);
+    assert_int_equal(conf.vips[0].candidates, 3);
+    assert_true(conf.nodes[2].witness && !conf.nodes[0].witness);
+    assert_int_equal(conf_hash(&conf), hash);
+}
+
+static void an_exact_name_wins_and_an_ambiguous_one_gives_no_priority(void **state)
+{
+    (void)state;
+    begin(VIP "nodes = {\"b\"} }\nnode b { priority = 200 }", "b.one.org");
+    assert_int_equal(conf.vips[0].priority[0], 200);
+    meet("b", 200, NULL, 0);
+    assert_int_equal(conf.vips[0].priority[0], 100);
+    assert_int_equal(conf.vips[0].candidates, 2);
+    assert_false(conf_name_is_ambiguous(&conf, 0));
+    meet("b.two.org", 100, NULL, 0);
+    assert_true(conf_name_is_ambiguous(&conf, 0));
+    assert_int_equal(conf.nodes[0].priority, 100);
+    assert_int_equal(conf.vips[0].priority[1], 100);
+    assert_int_equal(conf.vips[0].candidates, 3);
+    meet("c", 100, NULL, 0);
+    assert_int_equal(conf.vips[0].priority[0], 200);
+
+    begin(VIP "}\nnode \"b.one.org\" { priority = 200 }\nnode \"b.two.org\" { priority = 50 }",
+          "b");
+    assert_int_equal(conf.vips[0].priority[0], 100);
+    assert_true(conf_name_is_ambiguous(&conf, 0));
+}
+
+static void a_closed_cluster_takes_a_short_name_for_one_listed_node_only(void **state)
+{
+    struct conf_error error;
+
+    (void)state;
+    read_good(VIP "nodes = {\"B\"} }\nnode a { address = 192.168.4.1 }\n"
+                  "node \"b.one.org\" { address = 192.168.4.2 }",
+              &conf);
+    assert_int_equal(conf.vips[0].candidates, 2);
+    read_bad(VIP "nodes = {\"b\"} }\nnode \"b.two.org\" { address = 192.168.4.1 }\n"
+                 "node \"b.one.org\" { address = 192.168.4.2 }",
+             &error);
+    assert_non_null(strstr(error.text, "b.two.org, b.one.org"));
+}
+
+static void the_election_allows_for_nodes_that_match_only_exact_names(void **state)
+{
+    static struct core_config config;
+
+    (void)state;
+    begin(VIP "}\nnode w { witness = true }", "a");
+    meet("w.example.org", 100, NULL, 0);
+    mapping_core(&conf, 0, &config);
+    assert_int_equal(config.vips[0].candidates, 3);
+    assert_false(config.vips[0].is_disputed);
+    begin(VIP "nodes = {\"b\"} }", "b.example.org");
+    mapping_core(&conf, 0, &config);
+    assert_true(config.vips[0].is_disputed);
+}
+
+static void an_alias_keeps_the_domain_and_fits(void **state)
+{
+    char name[CONF_NAME_MAX + 1] = "";
+    char alias[CONF_NAME_MAX + 1];
+
+    (void)state;
+    name_alias("pi.example.org", UINT64_C(0xb827eb0a2b3c), alias, sizeof(alias));
+    assert_string_equal(alias, "pi-0a2b3c.example.org");
+    memset(name, 'n', CONF_NAME_MAX);
+    name_alias(name, 1, alias, sizeof(alias));
+    assert_string_equal(alias + CONF_NAME_MAX - 8, "n-000001");
+}
+
+static void take_alias(const char *text)
+{
+    begin(text, "a");
+    assert_true(conf_may_take_alias(&conf, 0));
+    conf.identity.standing = CONF_NAME_ALIAS;
+    assert_true(conf_members_rename(&conf, 0, "a-000001"));
+    assert_false(conf_may_take_alias(&conf, 0));
+}
+
+static void a_host_with_an_alias_ranks_last_unless_it_has_its_own_priority(void **state)
+{
+    (void)state;
+    take_alias(VIP "}\npriority = 200");
+    meet("a", 200, "b", 50);
+    assert_int_equal(conf.vips[0].priority[0], 49);
+    meet("a", 100, "b", 50);
+    assert_int_equal(conf.vips[0].priority[0], 200);
+    take_alias(VIP "}\nnode a { priority = 200 }");
+    meet("a", 200, "b", 100);
+    assert_int_equal(conf.vips[0].priority[0], 99);
+    take_alias(VIP "}\nnode \"a-000001\" { priority = 150 }");
+    meet("a", 100, NULL, 0);
+    assert_int_equal(conf.vips[0].priority[0], 150);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(names_match_in_any_case_and_without_their_domain),
+        cmocka_unit_test(sections_and_lists_apply_to_a_host_with_a_domain),
+        cmocka_unit_test(an_exact_name_wins_and_an_ambiguous_one_gives_no_priority),
+        cmocka_unit_test(a_closed_cluster_takes_a_short_name_for_one_listed_node_only),
+        cmocka_unit_test(the_election_allows_for_nodes_that_match_only_exact_names),
+        cmocka_unit_test(an_alias_keeps_the_domain_and_fits),
+        cmocka_unit_test(a_host_with_an_alias_ranks_last_unless_it_has_its_own_priority),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

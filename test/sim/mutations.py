@@ -278,6 +278,13 @@ VOTERS = {
 
 # Each with the test of test/unit that catches it.
 UNITS = {
+    "core_dissent": {
+        "a copy is ready beside the cluster's nodes": {"core/dissent.c": [(
+            "stands_back = can_serve(core, vip, others);",
+            "stands_back = can_serve(core, vip, others) && false;")]},
+        "the majority alone decides the addresses": {"core/dissent.c": [(
+            "is_in_use = dissent->was_held &&", "is_in_use = false &&")]},
+    },
     "core_conflict": {
         "other interfaces of a node are strangers": {"core/conflict.c": [(
             "        remember(member, link->other);", "        remember(member, link->own);")]},

@@ -282,11 +282,23 @@ static bool lose(struct run *run)
     return false;
 }
 
+static void reboot_beside(struct run *run, struct world_host *original,
+                          const struct world_host *clone)
+{
+    world_crash(run->world, original);
+    pass(run, SETTLE_NS);
+    require(run, clone->daemon != NULL && clone->daemon->discovery.barred, RULE_REFUSED,
+            "a clone whose original is down");
+    world_start(run->world, original);
+    pass(run, SETTLE_NS);
+    judge_members(run);
+}
+
 /* A clone of a running host, or a 65th node, with the best priority. */
 static bool intrude(struct run *run)
 {
     struct world_host *intruder = &run->world->hosts[run->nodes];
-    const struct world_host *original = pick_running(run);
+    struct world_host *original = pick_running(run);
     const bool is_65th = count_running(run) == NODES_MAX && world_draw(run->world, 2) == 0;
     *intruder = (struct world_host){.name = "extra", .priority = 255, .address = ++run->addresses};
     if (!is_65th) {
@@ -301,6 +313,9 @@ static bool intrude(struct run *run)
                 intruder->daemon->discovery.refusal.why == (is_65th ? REFUSAL_FULL : REFUSAL_NAME),
             RULE_REFUSED, "what the intruder is told");
     require(run, run->world->moves == 0, RULE_STILL, "an intruder");
+    if (!is_65th && world_draw(run->world, 2) == 0) {
+        reboot_beside(run, original, intruder);
+    }
     world_crash(run->world, intruder);
     return true;
 }

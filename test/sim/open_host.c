@@ -251,6 +251,7 @@ static void write_conf(const struct world *world, struct world_host *host)
                                             .announce_refresh_ns = NS_PER_M};
     }
     memcpy(self.name, host->name, sizeof self.name);
+    memcpy(conf->identity.name, host->name, sizeof conf->identity.name);
     (void)conf_members_add(conf, &self);
     set_address(host);
     conf_members_set(conf, 0, &host->stored);

@@ -84,13 +84,14 @@ def test_a_lone_node_suspects_a_peer_with_another_key_and_leaves_it_the_vip(make
     person.read(told, "n2")
     cluster["n2"].write_key(cluster.key)
     assert cluster["n2"].tool("reload").returncode == 0
-    cluster.wait_alive("n1", "n2")
+    cluster.wait_until(lambda: len(cluster["n1"].status()["nodes"]) == 2, "the nodes meet")
     assert cluster["n1"].vip()["foreign_removals"] == 0
 
 
 def test_a_host_whose_own_address_is_the_vip_keeps_it(make_cluster):
     cluster = make_cluster(1)
     node = cluster["n1"]
+    node.host.ns.ip("addr flush dev eth0 to fd77::/16")
     node.write_config(open_config(cluster, node.host.v4))
     node.start("-n", "n1")
     assert "unused address" in remedy_for(cluster, "n1", "waiting_for_address")

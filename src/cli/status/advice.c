@@ -129,13 +129,15 @@ static void print_command(const struct snapshot *facts, const char *command, con
     const char *last = strrchr(command, '&') != NULL ? strrchr(command, '&') + 1 : command;
     const char *ours = last + strspn(last, " ");
 
-    ours += begins(ours, "sudo ") ? strlen("sudo ") : 0;
+    const bool is_sudo = begins(ours, "sudo "); /* repeats what was run, wherever that was */
+
+    ours += is_sudo ? strlen("sudo ") : 0;
     const bool is_tool = begins(ours, "vipgossip ") && !begins(ours, "vipgossip keygen");
     const bool is_daemon = begins(ours, "vipgossipd -t") || strcmp(ours, "vipgossipd") == 0;
     const bool takes_file = is_daemon || begins(ours, "vipgossip doctor");
 
     (void)fprintf(out, "%.*s%s%s", (int)(ours - command), command,
-                  facts->container && (is_tool || is_daemon) ? DOCKER_EXEC : "", ours);
+                  facts->container && !is_sudo && (is_tool || is_daemon) ? DOCKER_EXEC : "", ours);
     if (strstr(ours, " -c ") != NULL)
         return;
     if (takes_file && is_needed(facts, facts->config_file, CONF_FILE_DEFAULT, after))

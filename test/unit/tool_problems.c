@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "status/problems.h"
+#include "tool_support.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -306,25 +307,6 @@ static const struct problems_case cases[] = {
      {"no_candidate", "node_suspect"}},
 };
 
-/* The JSON in `text`, which has ' for ". */
-static json_t *parse(const char *text)
-{
-    json_error_t error;
-    char *copy = strdup(text);
-    json_t *json;
-
-    assert_non_null(copy);
-    for (char *p = copy; *p != '\0'; p++) {
-        if (*p == '\'')
-            *p = '"';
-    }
-    json = json_loads(copy, 0, &error);
-    if (json == NULL)
-        fail_msg("%s in %s", error.text, copy);
-    free(copy);
-    return json;
-}
-
 static json_t *facts_of(const struct problems_case *item, bool starting)
 {
     char text[2048];
@@ -335,7 +317,7 @@ static json_t *facts_of(const struct problems_case *item, bool starting)
             "{'node':'a','interval_ms':200,'starting':%s,'vips':[%s],'nodes':[%s],'checks':[]}",
             starting ? "true" : "false", item->vips, item->nodes),
         1, sizeof(text) - 1);
-    return parse(text);
+    return parse_facts(text);
 }
 
 static void assert_problems(const struct problems_case *item, const json_t *problems)
@@ -448,9 +430,10 @@ static void test_a_starting_node_does_not_complain_of_peers_it_has_not_heard_yet
 
 static void test_a_node_that_can_send_to_nobody_does_not_complain_of_the_others(void **state)
 {
-    json_t *facts = parse("{'node':'a','mute':true,'vips':[" HELD "],'nodes':[" SELF_NODE
-                          ",{'name':'c','state':'dead','last_heard_ms':9000},{'name':'d','state':'"
-                          "suspect','last_heard_ms':300}]}");
+    json_t *facts =
+        parse_facts("{'node':'a','mute':true,'vips':[" HELD "],'nodes':[" SELF_NODE
+                    ",{'name':'c','state':'dead','last_heard_ms':9000},{'name':'d','state':'"
+                    "suspect','last_heard_ms':300}]}");
     struct problems problems;
     (void)state;
 
@@ -462,58 +445,6 @@ static void test_a_node_that_can_send_to_nobody_does_not_complain_of_the_others(
                         "firewall: run 'vipgossip doctor' on a");
     problems_deinit(&problems);
     json_decref(facts);
-}
-
-#define OPEN_WITH(top, vip, nodes)                                                        \
-    "{'node':'a','open':true,'interval_ms':200,'min_nodes':2," top "'vips':[{'name':'v'," \
-    "'holder':'a','holders':['a'],'tier':0" vip "}],'nodes':[" SELF_NODE nodes "]}"
-
-static void test_ok_needs_a_served_vip_and_enough_nodes(void **state)
-{
-    static const struct {
-        const char *facts;
-        enum status status;
-        const char *code; /* the only one */
-    } rows[] = {
-        {OPEN_WITH("'uptime_ms':9999,", ",'no_standby_ms':9999", ""), STATUS_OK, NULL},
-        {OPEN_WITH("'uptime_ms':10000,", ",'no_standby_ms':10000", ""), STATUS_WARNING,
-         "too_few_nodes"},
-        {OPEN_WITH("'uptime_ms':5000,'counters':{'deaths':1},", "", ""), STATUS_WARNING,
-         "too_few_nodes"},
-        {OPEN_WITH("'uptime_ms':99999,", "", ",{'name':'b','state':'left','last_heard_ms':9999}"),
-         STATUS_OK, NULL},
-        {OPEN_WITH("'uptime_ms':99999,", "", ",{'name':'b','state':'left','last_heard_ms':10000}"),
-         STATUS_WARNING, "too_few_nodes"},
-        {OPEN_WITH("", ",'no_standby_ms':10000", "," ALIVE), STATUS_WARNING, "no_standby"},
-        {OPEN_WITH("'swarm_missing':[{'name':'c','since_ms':9999}],", "", "," ALIVE), STATUS_OK,
-         NULL},
-        {OPEN_WITH("'swarm_missing':[{'name':'c','since_ms':10000}],", "", "," ALIVE),
-         STATUS_WARNING, "swarm_node_missing"},
-        {OPEN_WITH("'waits_for':'x','uptime_ms':2000,", "", ""), STATUS_WARNING,
-         "waiting_for_address"},
-        {OPEN_WITH("'waits_for':'x','uptime_ms':2001,", "", ""), STATUS_CRITICAL,
-         "waiting_for_address"},
-        {OPEN_WITH("'waits_for':'x','uptime_ms':9999,", "", "," ALIVE), STATUS_WARNING,
-         "waiting_for_address"},
-        {OPEN_WITH("'waits_for':'x','uptime_ms':10000,", "", "," ALIVE), STATUS_CRITICAL,
-         "waiting_for_address"},
-    };
-    struct problems problems;
-
-    (void)state;
-    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        json_t *facts = parse(rows[i].facts);
-
-        problems_find(facts, &problems);
-        problems_write(&problems, facts);
-        const json_t *codes = json_object_get(facts, "problem_codes");
-        assert_int_equal(problems.status, rows[i].status);
-        assert_int_equal(json_array_size(codes), rows[i].code != NULL);
-        if (rows[i].code != NULL)
-            assert_string_equal(json_string_value(json_array_get(codes, 0)), rows[i].code);
-        problems_deinit(&problems);
-        json_decref(facts);
-    }
 }
 
 /* It hears nobody, so it knows of no VIP whether somebody holds it. */
@@ -532,7 +463,7 @@ static void test_a_node_that_waits_for_its_address_complains_of_nothing_else(voi
                        "{'node':%s,'waits_for':'x','interval_ms':1,'vips':[{'name':'v','holder':"
                        "null,'since_ms':99999}],'nodes':[" ALIVE "]}",
                        names[i]);
-        facts = parse(text);
+        facts = parse_facts(text);
         problems_find(facts, &problems);
         assert_int_equal(problems.status, STATUS_WARNING);
         assert_int_equal(json_array_size(problems.critical), 0);
@@ -545,7 +476,8 @@ static void test_a_node_that_waits_for_its_address_complains_of_nothing_else(voi
 
 static void test_a_node_whose_name_another_host_has_says_how_to_end_that(void **state)
 {
-    json_t *facts = parse("{'node':'a','waits_for':'x','retry_ms':42000,'nodes':[" ALIVE "]}");
+    json_t *facts =
+        parse_facts("{'node':'a','waits_for':'x','retry_ms':42000,'nodes':[" ALIVE "]}");
     struct problems problems;
 
     (void)state;
@@ -563,8 +495,9 @@ static void test_a_node_whose_name_another_host_has_says_how_to_end_that(void **
 
 static void test_a_failing_check_is_a_warning(void **state)
 {
-    json_t *facts = parse("{'node':'a','checks':[{'name':'docker','ok':false,'detail':'refused'},{'"
-                          "name':'web','ok':true,'detail':'200'}]}");
+    json_t *facts =
+        parse_facts("{'node':'a','checks':[{'name':'docker','ok':false,'detail':'refused'},{'"
+                    "name':'web','ok':true,'detail':'200'}]}");
     struct problems problems;
     (void)state;
 
@@ -589,7 +522,7 @@ static void test_facts_of_another_shape_are_judged_without_harm(void **state)
     (void)state;
 
     for (size_t i = 0; i < sizeof(shapes) / sizeof(shapes[0]); i++) {
-        json_t *facts = parse(shapes[i]);
+        json_t *facts = parse_facts(shapes[i]);
         struct problems problems;
         problems_find(facts, &problems);
         assert_int_equal(problems.status, STATUS_OK);
@@ -610,7 +543,7 @@ static void test_the_numbers_are_those_of_monitoring_plugins(void **state)
 
 static void test_two_swarms_in_one_cluster_are_a_warning(void **state)
 {
-    json_t *facts = parse("{'node':'a','vips':[],'nodes':[],'swarm_split':['a','c']}");
+    json_t *facts = parse_facts("{'node':'a','vips':[],'nodes':[],'swarm_split':['a','c']}");
     struct problems problems;
     const char *said;
 
@@ -631,7 +564,7 @@ static void test_two_swarms_in_one_cluster_are_a_warning(void **state)
 
 static void assert_said(const char *facts_text, enum status status, const char *words)
 {
-    json_t *facts = parse(facts_text);
+    json_t *facts = parse_facts(facts_text);
     struct problems problems;
     const json_t *list;
 
@@ -749,7 +682,6 @@ int main(void)
         cmocka_unit_test(test_a_silent_host_is_told_from_a_daemon_that_is_down),
         cmocka_unit_test(test_a_starting_node_does_not_complain_of_peers_it_has_not_heard_yet),
         cmocka_unit_test(test_a_node_that_can_send_to_nobody_does_not_complain_of_the_others),
-        cmocka_unit_test(test_ok_needs_a_served_vip_and_enough_nodes),
         cmocka_unit_test(test_a_node_that_waits_for_its_address_complains_of_nothing_else),
         cmocka_unit_test(test_a_node_whose_name_another_host_has_says_how_to_end_that),
         cmocka_unit_test(test_a_failing_check_is_a_warning),

@@ -161,3 +161,21 @@ struct path daemon_finish(struct daemon *daemon)
     (void)close(daemon->request);
     return ret;
 }
+
+json_t *parse_facts(const char *text)
+{
+    json_error_t error;
+    char *copy = strdup(text);
+    json_t *json;
+
+    assert_non_null(copy);
+    for (char *p = copy; *p != '\0'; p++) {
+        if (*p == '\'')
+            *p = '"';
+    }
+    json = json_loads(copy, 0, &error);
+    if (json == NULL)
+        fail_msg("%s in %s", error.text, copy);
+    free(copy);
+    return json;
+}

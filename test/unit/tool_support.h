@@ -5,6 +5,7 @@
 #ifndef TOOL_SUPPORT_H
 #define TOOL_SUPPORT_H
 
+#include <jansson.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <sys/types.h>
@@ -47,5 +48,8 @@ struct daemon daemon_start(const char *path, const void *answer, size_t length);
 struct daemon daemon_start_hasty(const char *path, const void *answer, size_t length);
 /* Waits for its end; the request that it got, without the newline. */
 struct path daemon_finish(struct daemon *daemon);
+
+/* Parses JSON that has ' in place of ". */
+json_t *parse_facts(const char *text);
 
 #endif

@@ -11,7 +11,7 @@ from test_members import listed, name_host, wait_listed, wait_problem
 
 VIP = lab_cluster.VIP
 STAGING = "10.77.0.101"
-RELEASE = "b1648183"
+RELEASE = "b1648183c2ce"
 
 
 @pytest.fixture
@@ -185,7 +185,7 @@ def test_a_staging_copy_takes_nothing_and_leaves_when_told_how(make_hosts):
         wait_problem(cluster, name, "VIP web has other addresses on staging than in the cluster")
     cluster["n1"].kill()
     cluster.wait_holder("n2")
-    assert cluster.changes(STAGING) == []
+    assert cluster.changes(STAGING) == 0
     wait_problem(cluster, "n3", "set another `cluster` in")
     assert cluster["n3"].stop() == 0
     cluster["n3"].write_config({**staging, "cluster": "staging"})

@@ -45,7 +45,9 @@ static void hurry(struct discovery *discovery, uint64_t delay_ns, uint64_t span_
 static void announce(struct discovery *discovery)
 {
     hurry(discovery, 0, ROUND_FIRST_NS);
-    discovery->searches_until = mono_add(discovery->now, WAIT_NS);
+    if (!roster_is_alone(discovery)) { /* a lone node broadcasts until it has met one */
+        discovery->searches_until = mono_add(discovery->now, WAIT_NS);
+    }
 }
 
 /* Other nodes may be within reach now. A node that knows none waits for their replies. */

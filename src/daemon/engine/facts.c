@@ -108,7 +108,7 @@ void facts_pack(const struct facts *facts, struct pack *pack)
     pack_vips(facts, pack);
     pack_nodes(facts, pack);
     refusals_pack(facts->discovery, pack);
-    joins_pack(facts->discovery, pack);
+    joins_pack(facts->discovery, facts->conf, pack);
     pack_checks(facts, pack);
     pack_key_bool(pack, "checker_lost", facts->checker_lost);
     pack_swarm(facts, pack);

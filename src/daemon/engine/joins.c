@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "joins.h"
 
+#include "conf/routed.h"
 #include "engine/contacts.h"
 
 static void pack_seeds(const struct discovery *discovery, const char *key, enum seed_state state,
@@ -18,7 +19,17 @@ static void pack_seeds(const struct discovery *discovery, const char *key, enum 
     pack_end(pack);
 }
 
-void joins_pack(const struct discovery *discovery, struct pack *pack)
+static const char *find_vip_that_needs_join(const struct conf *conf)
+{
+    for (unsigned i = 0; i < conf->vip_count; i++) {
+        if (conf_needs_join(conf, &conf->vips[i])) {
+            return conf->vips[i].name;
+        }
+    }
+    return NULL;
+}
+
+void joins_pack(const struct discovery *discovery, const struct conf *conf, struct pack *pack)
 {
     if (discovery == NULL || !discovery->is_open) {
         pack_key_nil(pack, "join");
@@ -32,7 +43,7 @@ void joins_pack(const struct discovery *discovery, struct pack *pack)
     pack_seeds(discovery, "silent", SEED_SILENT, pack);
     pack_seeds(discovery, "self", SEED_SELF, pack);
     pack_key_uint(pack, "unresolved", join->unresolved);
-    pack_key_uint(pack, "managers", discovery->seed_count - join->count);
+    pack_key_text(pack, "needed_for", find_vip_that_needs_join(conf));
     if (join->is_silent) {
         pack_key_uint(pack, "silent_ms",
                       mono_elapsed(discovery->now, join->silent_since) / NS_PER_MS);

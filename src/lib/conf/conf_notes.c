@@ -183,26 +183,12 @@ static void note_checks(const struct conf *conf, const struct notes *notes)
     }
 }
 
-/* Does an open cluster know where to find a node without a broadcast? */
-static bool has_seeds(const struct conf *conf)
-{
-    for (int i = 0; i < conf->node_count; i++) {
-        if (!conf->nodes[i].joined && conf->nodes[i].address_count > 0)
-            return true;
-    }
-    for (int i = 0; i < conf->check_count; i++) {
-        if (conf->checks[i].kind == CONF_CHECK_DOCKER)
-            return true;
-    }
-    return conf->join.count > 0;
-}
-
 static void note_vip(const struct conf *conf, const struct conf_vip *vip, const struct notes *notes)
 {
     const uint64_t candidates = conf->is_open ? vip->named_candidates : vip->candidates;
     if ((candidates & (candidates - 1)) == 0 && (!conf->is_open || vip->is_restricted))
         say(notes, "vip \"%s\" has only one candidate, so it cannot fail over", vip->name);
-    if (conf->is_open && conf_is_routed(vip->interface) && !has_seeds(conf))
+    if (conf_needs_join(conf, vip))
         say(notes,
             "vip \"%s\" is routed, but the nodes can find each other only by broadcast, which "
             "clouds and routers drop; each node would then hold the VIP; set join to the nodes' "

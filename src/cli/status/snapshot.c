@@ -233,6 +233,12 @@ static const struct field missing_fields[] = {
 };
 #undef OWNER
 
+#define OWNER struct snapshot_join
+static const struct field join_fields[] = {
+    FIELD(silent), FIELD(self), FIELD(silent_ms), FIELD(needed_for), END,
+};
+#undef OWNER
+
 #define OWNER struct snapshot_outcome
 static const struct field outcome_fields[] = {
     FIELD(error),
@@ -281,6 +287,7 @@ static const struct field top_fields[] = {
     OBJECT(reload, outcome_fields),
     OBJECT(drain, outcome_fields),
     OBJECT(counters, counters_fields),
+    OBJECT(join, join_fields),
     OBJECT(refused_by, refusal_fields),
     ARRAY(refuses, refusal_fields),
     ARRAY(vips, vip_fields),

@@ -308,6 +308,12 @@ static void print_notes(const struct snapshot *facts, FILE *out)
                       "before you stop another node.\n",
                       snapshot_or(facts->node, "this node"), (double)facts->abstains_ms / 1e3);
     print_names(facts, out);
+    if (facts->join.needed_for != NULL && facts->nodes_count > 1)
+        (void)fprintf(
+            out,
+            "Note: VIP %s is routed, and %s finds new nodes only by broadcast; set `join` "
+            "before you add one in another network.\n",
+            facts->join.needed_for, snapshot_or(facts->node, "this node"));
     print_stalls(facts, out);
     EACH_VIP (vip, facts) {
         const int64_t removals = vip->foreign_removals;

@@ -270,6 +270,14 @@ struct snapshot_missing {
     int64_t since_ms;
 };
 
+struct snapshot_join {
+    bool is_known;
+    struct snapshot_list silent;
+    struct snapshot_list self;
+    int64_t silent_ms;
+    const char *needed_for;
+};
+
 /* The last reload, or the saving of a drain order. */
 struct snapshot_outcome {
     bool is_known;
@@ -318,6 +326,7 @@ struct snapshot {
     struct snapshot_outcome reload;
     struct snapshot_outcome drain;
     struct snapshot_counters counters;
+    struct snapshot_join join;
     struct snapshot_refusal refused_by;
     size_t refuses_count;
     struct snapshot_refusal refuses[SNAPSHOT_REFUSALS_MAX];

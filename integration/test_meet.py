@@ -194,6 +194,25 @@ def test_a_burst_of_joins_leaves_the_holder_alone(make_open):  # noqa: F811
         cluster.wait_alive(name, "n1", "left")
 
 
+@pytest.mark.long
+def test_status_reports_a_silent_and_a_missing_join_until_the_remedy(make_open):  # noqa: F811
+    cluster = make_open(2, broadcasts=False, vip={"web": {"interface": "lo"}})
+    cluster.net.hosts["n1"].add_address("10.77.9.1/16")
+    cluster["n1"].write_config({**cluster.config, "join": ["10.77.9.1", "10.77.0.9"]})
+    cluster.start()
+    for name, code in (("n1", "join_unanswered"), ("n2", "join_missing")):
+        cluster.wait_until(lambda: code in (cluster[name].status() or {}).get("problem_codes", []),
+                           f"{name} reports {code}")
+    join = cluster["n1"].status()["join"]
+    assert (join["self"], join["silent"]) == (["10.77.9.1"], ["10.77.0.9"])
+    for node in cluster.nodes.values():
+        node.write_config({**cluster.config, "join": ["10.77.9.1", "10.77.0.2"]})
+        assert node.tool("reload").returncode == 0
+    cluster.wait_agreed("n1")
+    cluster.wait_until(lambda: not any(node.status()["problems"] for node in cluster.nodes.values()),
+                       "no problem is left")
+
+
 @pytest.mark.parametrize("changes, is_noted", [
     ({}, True), ({"join": ["10.77.0.2"]}, False),
     ({"node": {"n2": {"address": "10.77.0.2"}}}, False),

@@ -198,6 +198,7 @@ def test_a_burst_of_joins_leaves_the_holder_alone(make_open):  # noqa: F811
 def test_status_reports_a_silent_and_a_missing_join_until_the_remedy(make_open):  # noqa: F811
     cluster = make_open(2, broadcasts=False, vip={"web": {"interface": "lo"}})
     cluster.net.hosts["n1"].add_address("10.77.9.1/16")
+    cluster.net.hosts["n2"].ns.ip("route add default via 10.77.0.200")
     cluster["n1"].write_config({**cluster.config, "join": ["10.77.9.1", "10.77.0.9"]})
     cluster.start()
     for name, code in (("n1", "join_unanswered"), ("n2", "join_missing")):

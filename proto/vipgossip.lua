@@ -363,12 +363,8 @@ local function dissect_vip(cursor, tree, seen)
         state = dissect_conduct(cursor, subtree)
         local priority = add_integer(cursor, subtree, "vip.priority")
         add_all(cursor, subtree, "vip.", {"lease", "elects", "released_to"})
-        if elements > 7 then
-            add_integer(cursor, subtree, "vip.kept")
-        end
-        if elements > 8 then
-            add_integer(cursor, subtree, "vip.assigned")
-        end
+        if elements > 7 then add_integer(cursor, subtree, "vip.kept") end
+        if elements > 8 then add_integer(cursor, subtree, "vip.assigned") end
         return string.format(" %s: %s, priority %d", hex_id(vip), state, priority:tonumber()),
             math.min(elements - 7, 2)
     end)

@@ -36,8 +36,11 @@ static bool is_same(const struct plan_check *a, const struct plan_check *b)
 
 static bool wrap(struct plan *plan, struct plan_check *check, const char *line)
 {
-    if (strcmp(check->key, "interface") == 0)
-        check->interval_ms = TRACK_INTERVAL_MS; /* it now starts three processes */
+    /* It now starts three processes, so it runs less often. */
+    if (strcmp(check->key, "interface") == 0 && check->interval_ms < TRACK_INTERVAL_MS) {
+        check->rise = (int)(check->rise * check->interval_ms / TRACK_INTERVAL_MS);
+        check->interval_ms = TRACK_INTERVAL_MS;
+    }
     check->key = "exec";
     check->takes_any_status = false;
     check->is_insecure = false;

@@ -13,6 +13,7 @@
 #define TIMEOUT_MIN_MS  10
 #define TIMEOUT_MAX_MS  60000
 #define PATIENT_MS      10000 /* a timeout for what had none in keepalived */
+#define LISTEN_ADVERTS  3
 #define COUNT_MAX       100
 /* A file that is missing, or contains only a 0, passes. */
 #define FILE_IS_ZERO "! grep -qsv '^[[:blank:]]*0*[[:blank:]]*$' \"$1\""
@@ -185,9 +186,15 @@ static void convert_interface(struct plan *plan, const struct track *track, stru
     const char *name = value_plain(plan->pool, track->member.text);
 
     ret->key = "interface";
-    /* A node that loses the link of its heartbeats must know before it declares the others dead. */
-    if (track->is_primary)
+    /* A node that loses the link of its heartbeats must know before it declares the others dead.
+     * When the link is back it listens for them first, as keepalived does. */
+    if (track->is_primary) {
+        const int64_t listen_ms =
+            LISTEN_ADVERTS * value_within(plan->interval_ms, ADVERT_DEFAULT_MS, INTERVAL_MAX_MS);
+
         ret->interval_ms = INTERVAL_MIN_MS;
+        ret->rise = (int)value_within(listen_ms / INTERVAL_MIN_MS, 1, COUNT_MAX);
+    }
     ret->values = value_is_interface(plan->pool, name) ? plan_list(plan, LIST(name), NULL) : NULL;
     ret->exec = exec_for(plan, ret->key, name);
 }

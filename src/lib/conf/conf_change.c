@@ -218,9 +218,10 @@ static int move_is_allowed(const struct conf *before, const struct conf_vip *now
 static int addresses_are_allowed(const struct conf *before, const struct conf *after,
                                  struct conf_error *error)
 {
-    for (const struct conf_vip *vip = after->vips; vip < after->vips + after->vip_count; vip++)
-        for (unsigned i = 0; i < vip->address_count; i++)
-            if (move_is_allowed(before, vip, &after->addresses[vip->address_first + i], error) < 0)
+    for (unsigned i = 0; i < after->address_count; i++)
+        for (const struct conf_vip *vip = after->vips; vip < after->vips + after->vip_count; vip++)
+            if (i >= vip->address_first && i - vip->address_first < vip->address_count &&
+                move_is_allowed(before, vip, &after->addresses[i], error) < 0)
                 return -1;
     return 0;
 }

@@ -16,7 +16,7 @@ PEER = "unicast_peer { 10.66.0.2 }"
 
 def instance(address, interface="eth0", inside="", number=51):
     return (f"vrrp_instance v{number} {{\ninterface {interface}\nvirtual_router_id {number}\n"
-            f"advert_int 0.1\nvirtual_ipaddress {{\n{address}\n}}\n{inside}\n}}\n")
+            f"advert_int 0.2\nvirtual_ipaddress {{\n{address}\n}}\n{inside}\n}}\n")
 
 
 def convert(node, text, code=0):
@@ -84,10 +84,10 @@ def test_hosts_meet_on_the_interface_of_vrrp(make_cluster, device):
     start(cluster, *(instance(f"{VIP} dev {device}", "eth2", f"priority {priority}")
                      for priority in (150, 100)))
     cluster.wait_until(lambda: peers(cluster["n2"]) == {"n1": "same"}, "the hosts have met")
-    cluster.wait_holder("n1")
-    assert cluster["n1"].status()["problems"] == []
+    cluster.wait_until(lambda: parity.places(cluster.net, VIP) == {f"n1 {device}"}, "n1 holds")
+    cluster.wait_until(lambda: cluster["n1"].status()["problems"] == [], "n1 has no problem")
     cluster["n1"].stop()
-    cluster.wait_holder("n2")
+    cluster.wait_until(lambda: parity.places(cluster.net, VIP) == {f"n2 {device}"}, "n2 holds")
 
 
 def test_hosts_may_have_different_instances_and_other_pairs_are_not_listed(make_cluster):

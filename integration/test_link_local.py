@@ -46,6 +46,7 @@ def test_each_network_has_its_own_holder(make_cluster, settings):
     wait_places(cluster, "n2", "n2")
 
 
+@pytest.mark.long
 def test_a_foreign_host_on_one_network_blocks_only_that_vip(make_cluster):
     cluster = make_routers(make_cluster)
     wait_places(cluster, "n1", "n1")

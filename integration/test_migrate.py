@@ -6,7 +6,7 @@ import time
 import pytest
 
 from lab import cluster as lab_cluster
-from lab import systemd
+from lab import parity, systemd
 
 VIP = lab_cluster.VIP
 SECOND = "10.77.0.101"
@@ -90,7 +90,7 @@ def make_hosts(make_cluster):
             (hosts[-1].root / "root/cluster.key").write_text(cluster.key)
             hosts[-1].boot()
             hosts[-1].shell("systemctl enable --now keepalived")
-            cluster.wait_until(lambda: cluster.holders(VIP), "keepalived serves")
+            cluster.wait_until(lambda: parity.places(cluster.net, VIP), "keepalived serves")
         return cluster, hosts
 
     return make
@@ -171,14 +171,22 @@ def test_a_vip_stays_with_a_master_of_lower_priority(make_hosts, more):
 def test_a_backup_that_is_prepared_first_leaves_a_routed_vip_to_the_master(make_hosts):
     cluster, hosts = make_hosts(*(instance(VIP, priority).replace("/16", "/32 dev lo")
                                   for priority in (150, 100)))
+
+    def is_on(name):
+        return parity.places(cluster.net, VIP) == {f"{name} lo"}
+
     prepare(hosts[1:])
-    cluster.quiet(2, lambda: cluster.holders() == {"n1"})
+    cluster.quiet(2, lambda: is_on("n1"))
     go_back(hosts[1:])
-    assert not (hosts[1].root / "var/lib/vipgossip/drained").exists()
+    assert is_on("n1") and not (hosts[1].root / "var/lib/vipgossip/drained").exists()
     prepare(hosts[::-1])
-    finish(cluster, hosts[::-1], {VIP: "n1"})
+    for host in hosts[::-1]:
+        host.shell("vipgossip migrate finish")
+        assert is_on("n1")
+    cluster.wait_until(lambda: all(host.facts()["status"] == "ok" for host in hosts), "all is well")
+    assert not any(host.runs("keepalived") or host.runs("vipgossip-migrate") for host in hosts)
     hosts[0].shell("systemctl stop vipgossipd")
-    cluster.wait_holder("n2")
+    cluster.wait_until(lambda: is_on("n2"), "n2 takes over")
 
 
 @pytest.mark.long

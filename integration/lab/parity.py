@@ -162,7 +162,7 @@ class Side:
 
     def observe(self, starting: str) -> tuple[dict[str, set[str]], Calls]:
         seen = {address: self.watch.holders(address) for address in self.setup.addresses}
-        if self.setup.layout == "link-local":
+        if self.setup.layout in ("link-local", "loopback"):  # the watch leaves lo out
             seen = {address: places(self.net, address) for address in self.setup.addresses}
         elif self.setup.layout == "source":
             seen["sources"] = self.sources()

@@ -77,7 +77,8 @@ static void expect(const char *wanted, unsigned further_count)
 
 static int set_up(void **unused)
 {
-    static struct host_link link = {.ifindex = VIP_LINK, .name = "eth0"};
+    static struct host_link links[] = {{.ifindex = VIP_LINK, .name = "eth0"},
+                                       {.ifindex = PRIVATE_LINK, .name = "eth1"}};
     (void)unused;
     memset(&conf, 0, sizeof(conf));
     conf.node_count = conf.vip_count = 1;
@@ -85,8 +86,8 @@ static int set_up(void **unused)
     conf.addresses[0] = parse("203.0.113.9", 32);
     conf.vips[0] = (struct conf_vip){.interface = "eth0", .address_count = 1};
     self->joined = true;
-    host = (struct host){.link_count = 1,
-                         .links = &link,
+    host = (struct host){.link_count = 2,
+                         .links = links,
                          .addresses = addresses,
                          .routes = routes,
                          .default_ifindex_ipv4 = DEFAULT_LINK};
@@ -153,6 +154,20 @@ static void only_a_better_address_replaces_the_one_in_use(void **unused)
     expect("203.0.113.2", 0);
 }
 
+static void a_heartbeat_interface_comes_first_and_is_waited_for(void **unused)
+{
+    (void)unused;
+    memcpy(conf.words, "eth9\0eth1", sizeof("eth9\0eth1"));
+    conf.words_length = sizeof("eth9\0eth1");
+    conf.heartbeat_interfaces.count = 1;
+    assert_false(own_addresses_choose(&view, self));
+    assert_int_equal(self->address_count, 0);
+    conf.heartbeat_interfaces.count = 2;
+    expect("10.0.0.2", 0);
+    (void)add(VIP_LINK, "5.0.0.2");
+    expect("10.0.0.2, 5.0.0.2", 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -162,6 +177,7 @@ int main(void)
             the_further_path_of_a_member_is_taken_up_but_not_by_the_default_route, set_up),
         cmocka_unit_test_setup(the_order_does_not_depend_on_which_address_came_first, set_up),
         cmocka_unit_test_setup(only_a_better_address_replaces_the_one_in_use, set_up),
+        cmocka_unit_test_setup(a_heartbeat_interface_comes_first_and_is_waited_for, set_up),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -371,7 +371,7 @@ def test_drain_waits_for_the_provider_and_fails_if_it_refuses(in_cloud):
 
 @pytest.mark.skipif(earlier.missing(V1_0) is not None, reason="needs the commit of version 1.0.0")
 def test_drain_to_an_earlier_version_waits_until_a_ping_reaches_the_holder(in_cloud):
-    cluster, cloud = in_cloud(Hetzner, 2)
+    cluster, cloud = in_cloud(Hetzner, 2, interval="300ms")  # a stall would restart the probes
     cluster["n2"].programs = earlier.programs(V1_0)
     cluster.start()
     cluster.wait_agreed("n1")

@@ -67,8 +67,8 @@ static const struct {
     const char *codes; /* each between spaces */
 } topics[] = {
     {"checks", " check_failed check_no_result check_stale "},
-    {"agreement", " config_mismatch reload_failed "},
-    {"members", " join_refused too_few_nodes swarm_node_missing "},
+    {"agreement", " config_mismatch other_addresses reload_failed "},
+    {"members", " join_refused too_few_nodes swarm_node_missing ambiguous_name "},
     {"peers", " node_suspect node_dead host_down daemon_down node_firewalled node_crashed "
               "node_isolated isolated no_peer_listens cannot_send path_relayed path_one_way "
               "interval_too_short key_mismatch cluster_name_mismatch "},

@@ -38,7 +38,9 @@ static struct snapshot_list largest_camp(const struct view *view, const char *ex
         is_tie = camp.count == best.count && (is_tie || camp.items[0] != best.items[0]);
         best = camp;
     }
-    return is_tie ? (struct snapshot_list){0} : best;
+    if (is_tie)
+        best.count = 0;
+    return best;
 }
 
 /* " (VIP mail)": where they differ, as far as records tell. */

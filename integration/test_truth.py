@@ -119,7 +119,7 @@ def stranger(cluster, person):
     host = cluster.net.hosts["client"]
     host.ns.ip(f"addr add {VIP}/32 dev eth0")
     person.others[host.mac] = daemon.Vipgossip(host, cluster.directory / "stranger")
-    person.hands["remove it there"] = lambda: host.ns.ip(f"addr del {VIP}/32 dev eth0")
+    person.hands["remove it there"] = lambda: host.ns.ip(f"addr flush to {VIP}")
 
 
 def forgotten_drain(cluster, _person):

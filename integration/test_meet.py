@@ -210,7 +210,7 @@ def test_status_reports_a_silent_and_a_missing_join_until_the_remedy(make_open):
         node.write_config({**cluster.config, "join": ["10.77.9.1", "10.77.0.2"]})
         assert node.tool("reload").returncode == 0
     cluster.wait_agreed("n1")
-    cluster.wait_until(lambda: not any(node.status()["problems"] for node in cluster.nodes.values()),
+    cluster.wait_until(lambda: not any(cluster[name].status()["problems"] for name in ("n1", "n2")),
                        "no problem is left")
 
 

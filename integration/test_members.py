@@ -11,7 +11,7 @@ from lab import answering, cluster as lab_cluster, config, earlier, network, pat
 
 VIP = lab_cluster.VIP
 FAST = {"interval": "100ms", "timeout": "400ms", "rise": 1, "fall": 1}
-NO_BROADCASTS = f"ip daddr {{ 255.255.255.255, {VIP} }} udp dport 7112 drop"  # nor a call to the VIP
+NO_BROADCASTS = f"ip daddr {{ 255.255.255.255, {VIP} }} udp dport 7112 drop"  # nor VIP calls
 
 
 def name_host(node, name, hosts_file="/etc/hosts"):

@@ -68,7 +68,8 @@ static const struct {
 } topics[] = {
     {"checks", " check_failed check_no_result check_stale "},
     {"agreement", " config_mismatch other_addresses reload_failed "},
-    {"members", " join_refused too_few_nodes swarm_node_missing ambiguous_name "},
+    {"members", " join_refused join_unanswered join_missing too_few_nodes swarm_node_missing "
+                "ambiguous_name "},
     {"peers", " node_suspect node_dead host_down daemon_down node_firewalled node_crashed "
               "node_isolated isolated no_peer_listens cannot_send path_relayed path_one_way "
               "interval_too_short key_mismatch cluster_name_mismatch "},

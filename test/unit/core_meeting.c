@@ -85,7 +85,7 @@ static struct beacon beacon_of(uint8_t host)
 
 static struct beacon make(const struct discovery_send *send)
 {
-    struct beacon ret;
+    struct beacon ret = {.counter = 0};
     assert_true(discovery_beacon(&discovery, send, &(unsigned){0}, &ret));
     return ret;
 }

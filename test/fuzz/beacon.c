@@ -103,6 +103,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
                              &beacon) == DROP_NONE) {
             beacon.echo = (how & HOW_FRESH) != 0 ? nonce : beacon.echo;
             event.beacon = &beacon;
+            (void)step(DISCOVERY_OVERHEARD); /* the keeper's copy may come first */
             (void)step(DISCOVERY_BEACON);
         }
         bytes += 3 + size;

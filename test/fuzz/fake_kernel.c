@@ -456,6 +456,19 @@ int packet_listen_for_requests(const struct packet_wanted *wanted)
     return -EPERM;
 }
 
+int packet_listen_for_beacons(uint8_t family, uint16_t port, uint32_t cluster)
+{
+    (void)family, (void)port, (void)cluster;
+    return -EPERM;
+}
+
+/* NOLINTNEXTLINE(readability-non-const-parameter): the real one writes there */
+long packet_receive_beacon(int fd, uint8_t family, uint8_t *bytes, size_t size)
+{
+    (void)fd, (void)family, (void)bytes, (void)size;
+    return -EAGAIN;
+}
+
 int packet_receive_request(int fd)
 {
     (void)fd;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "host/frame.h"
+#include "host/packet.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -8,6 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
@@ -222,6 +224,31 @@ static void test_a_link_probe_is_an_arp_probe_that_survives_a_round_trip(void **
     assert_false(frame_parse_link(frame.bytes, frame.length, &got));
 }
 
+/* Whatever the length of the packet, and whatever its UDP header says. */
+static void test_an_overheard_beacon_is_only_what_came_and_fits(void **state)
+{
+    int fds[2];
+
+    (void)state;
+    assert_int_equal(socketpair(AF_UNIX, SOCK_DGRAM, 0, fds), 0);
+    for (size_t head = 28; head <= 48; head += 20)
+        for (size_t length = 0; length < 80; length++)
+            for (size_t claimed = 0; claimed < 40; claimed++) {
+                uint8_t packet[80] = {0};
+                uint8_t payload[16];
+                const bool is_whole =
+                    claimed >= 8 && claimed - 8 <= sizeof(payload) && head + claimed - 8 <= length;
+
+                packet[head - 3] = (uint8_t)claimed;
+                assert_int_equal(send(fds[0], packet, length, 0), length);
+                assert_int_equal(packet_receive_beacon(fds[1], head == 28 ? AF_INET : AF_INET6,
+                                                       payload, sizeof(payload)),
+                                 is_whole ? claimed - 8 : 0);
+            }
+    (void)close(fds[0]);
+    (void)close(fds[1]);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -237,6 +264,7 @@ int main(void)
         cmocka_unit_test(test_an_advertisement_claims_its_target_for_the_mac_in_its_option),
         cmocka_unit_test(test_a_frame_that_is_cut_claims_nothing),
         cmocka_unit_test(test_a_frame_of_another_kind_claims_nothing),
+        cmocka_unit_test(test_an_overheard_beacon_is_only_what_came_and_fits),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

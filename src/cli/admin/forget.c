@@ -15,6 +15,7 @@
 struct found {
     enum name_match match;
     unsigned count;
+    bool is_alive;                /* the last one */
     char name[CONF_NAME_MAX + 1]; /* of the last one */
 };
 
@@ -36,10 +37,17 @@ static int find_node(const struct invocation *invocation, const char *name, stru
             continue;
         ret->count = match > ret->match ? 1 : ret->count + 1;
         ret->match = match;
+        ret->is_alive = facts_is(node, "state", "alive");
         (void)snprintf(ret->name, sizeof(ret->name), "%s", listed);
     }
     json_decref(facts);
     return code;
+}
+
+/* A host that has waited for the name may join at once. */
+static bool is_left_over(const struct found *found)
+{
+    return found->match == NAME_EXACT && !found->is_alive;
 }
 
 static int forget_node(const struct invocation *invocation, const char *name)
@@ -52,13 +60,13 @@ static int forget_node(const struct invocation *invocation, const char *name)
     (void)snprintf(request, sizeof(request), CONTROL_FORGET " %s", name);
     int code = query_daemon(invocation, request, &answer);
     json_decref(answer);
-    while (code == CLI_DONE && found.match == NAME_EXACT && query_now_ms() < end_ms) {
+    while (code == CLI_DONE && is_left_over(&found) && query_now_ms() < end_ms) {
         query_pause_ms(QUERY_POLL_MS);
         code = find_node(invocation, name, &found);
     }
     if (code != CLI_DONE)
         return code;
-    if (found.match == NAME_EXACT) {
+    if (is_left_over(&found)) {
         (void)fprintf(invocation->streams.err,
                       "vipgossip: %s is still listed after %d s: see the daemon's log\n", name,
                       PATIENCE_MS / 1000);

@@ -19,7 +19,7 @@ static void judge_addresses(const struct view *view, const struct snapshot_vip *
                      vip->name, problems_join(others).text);
     problems_remedy(view,
                     "if the addresses are being changed, finish that on every node; if %s belongs "
-                    "to another cluster, such as staging, set another `cluster` in %s there and %s",
+                    "to another cluster, set another `cluster` in %s there and %s",
                     snapshot_first(others), advice_configuration(view->facts),
                     advice_restart(view->facts, snapshot_first(others)).text);
 }

@@ -161,6 +161,7 @@ def test_a_clone_replaces_the_original_when_the_operator_says_so(make_hosts, has
         cluster.start("n3")
     cluster.wait_holder("n3")
     wait_stored(cluster, "n3", "own")
+    assert "outside the cluster" not in cluster["n2"].log_text()
 
 
 @pytest.mark.long

@@ -211,6 +211,18 @@ static void take_assigned(struct core *core, uint8_t vip, enum assigned assigned
     }
 }
 
+/* A refused node knows no peer's MAC address, and so takes each holder for a foreign host. Once
+ * admitted, it must not report that [SPEC J9]. */
+static void take_discovery(struct core *core, const struct event *event)
+{
+    bool is_admitted = core->barred && !event->discovery.barred;
+    core->searching = event->discovery.waits;
+    core->barred = event->discovery.barred;
+    for (uint8_t vip = 0; is_admitted && vip < core->config.vip_count; vip++) {
+        conflict_freed(core, vip);
+    }
+}
+
 static void take(struct core *core, const struct event *event)
 {
     switch (event->type) {
@@ -268,8 +280,7 @@ static void take(struct core *core, const struct event *event)
         swarm_take(core, event->swarm.check, event->swarm.report);
         break;
     case EVENT_DISCOVERY:
-        core->searching = event->discovery.waits;
-        core->barred = event->discovery.barred;
+        take_discovery(core, event);
         break;
     case EVENT_RETIRE:
         reload_retire(core, event->retire.vips);

@@ -640,6 +640,21 @@ static void test_a_node_tells_that_another_program_of_its_host_has_the_vip(void 
     free(core);
 }
 
+static void test_a_node_that_is_admitted_forgets_whom_it_saw_while_refused(void **state)
+{
+    struct core *core = new_core();
+    (void)state;
+    step(core, 1000, (struct event){.type = EVENT_DISCOVERY, .discovery.barred = true});
+    for (unsigned i = 0; i < 3; i++) {
+        step(core, 1000, frame_of(STRANGER));
+        run(core, NS_PER_S);
+    }
+    assert_true(view_of(core).in_conflict);
+    step(core, 1000, (struct event){.type = EVENT_DISCOVERY});
+    assert_false(view_of(core).in_conflict);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -668,6 +683,7 @@ int main(void)
         cmocka_unit_test(test_only_what_is_about_a_host_has_its_mac),
         cmocka_unit_test(test_vips_take_turns_in_the_records),
         cmocka_unit_test(test_a_reload_keeps_what_is_known),
+        cmocka_unit_test(test_a_node_that_is_admitted_forgets_whom_it_saw_while_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

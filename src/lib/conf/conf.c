@@ -36,7 +36,8 @@
  *   conf_change             what a reload changes
  *   conf_hash               what has to be equal on all nodes, as a number
  *   conf_key                cluster keys and node keys
- *   conf_members            adding nodes, and this node's priority
+ *   conf_members            adding, removing and renaming nodes
+ *   conf_names              which node a name stands for, and its priorities
  *   conf_node               finding nodes, VIPs and checks
  *   conf_slip               values that would be misread
  *   conf_lifetime           how late the kernel may remove an address

@@ -187,13 +187,10 @@ static void follow_claimants(struct core *core, uint8_t vip)
     arbiter->was_held = is_held;
 }
 
-/* A claimant that does not take this node for a candidate will not yield, so it goes first. */
 struct mono claim_rivals_deadline(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
-    uint64_t patience_ns = claim_patience(core, arbiter->claimants);
-    return mono_add(arbiter->waits_since,
-                    core->config.vips[vip].is_disputed ? 2 * patience_ns : patience_ns);
+    return mono_add(arbiter->waits_since, claim_patience(core, arbiter->claimants));
 }
 
 /*

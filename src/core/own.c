@@ -46,6 +46,23 @@ static bool fails_open(const struct core_config *config, uint8_t vip)
     return own == FAIL_OPEN_DEFAULT ? config->fail_open : own == FAIL_OPEN_YES;
 }
 
+/* A node of 1.0.0 that does not take this one for a candidate would claim beside it [SPEC R51]. */
+static bool is_overruled(const struct core *core, uint8_t vip)
+{
+    if (!core->config.vips[vip].is_disputed) {
+        return false;
+    }
+    for (uint8_t node = 0; node < core->config.node_count; node++) {
+        const struct record_vip *entry = members_entry(core, node, vip);
+        uint8_t understands = core->members[node].record.understands;
+        if ((understands & (RECORD_RENEWAL | RECORD_WAITS)) == RECORD_RENEWAL && entry != NULL &&
+            entry->ready != VIP_READY_NO && members_is_live(core, node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Wherever the group of the VIP is. A node in its hello counts as ready, so that others do not
  * claim before it and hand over at once. */
 static enum vip_ready ready(const struct core *core, uint8_t vip, const struct group_fitness *group)
@@ -59,7 +76,8 @@ static enum vip_ready ready(const struct core *core, uint8_t vip, const struct g
         (core->retired & BIT(vip)) != 0) {
         return VIP_READY_NO;
     }
-    if (arbiter->linkprobe.waits != REASON_NONE || dissent_stands_back(core, vip)) {
+    if (arbiter->linkprobe.waits != REASON_NONE || dissent_stands_back(core, vip) ||
+        is_overruled(core, vip)) {
         return VIP_READY_NO;
     }
     bool is_fit = fitness_of_node(core) && group->is_healthy && !core->drained &&

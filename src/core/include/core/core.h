@@ -29,7 +29,7 @@ struct core_vip {
     enum vip_mode mode;
     enum fail_open fail_open;
     bool preempt;
-    bool is_disputed;     /* 1.0.0 does not take this node for a candidate [SPEC R61] */
+    bool is_disputed;     /* 1.0.0 does not take this node for a candidate [SPEC R51] */
     bool holder_wins_tie; /* against a candidate of equal priority */
     bool routed; /* it has no link: a router prefers the holder with the newest epoch [SPEC E1] */
     uint64_t preempt_delay_ns;

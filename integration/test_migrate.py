@@ -190,6 +190,22 @@ def test_a_backup_that_is_prepared_first_leaves_a_routed_vip_to_the_master(make_
 
 
 @pytest.mark.long
+def test_two_masters_of_routed_vips_stop_together(make_hosts):
+    cluster, hosts = make_hosts(*((instance(VIP, first) + instance(SECOND, second)).replace(
+        "/16", "/32 dev lo") for first, second in ((150, 100), (100, 150))))
+
+    def is_placed():
+        return [parity.places(cluster.net, one) for one in (VIP, SECOND)] == [{"n1 lo"}, {"n2 lo"}]
+
+    cluster.wait_until(is_placed, "each host is a master")
+    prepare(hosts)
+    assert is_placed()
+    hosts[0].shell("vipgossip migrate finish")
+    cluster.wait_until(lambda: not hosts[1].runs("keepalived"), "n2's keepalived has stopped")
+    assert is_placed()
+
+
+@pytest.mark.long
 @pytest.mark.parametrize("order", (1, -1))
 def test_the_way_back_works_with_a_connection_open(make_hosts, order):
     cluster, hosts = make_hosts(instance(VIP, 150), instance(VIP, 100))

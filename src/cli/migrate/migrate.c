@@ -7,8 +7,8 @@
  * releases a VIP, well within VRRP's skew time. Until then a node is drained for the VIPs of other
  * hosts, so that each VIP stays on its host and its connections survive.
  *
- * A routed VIP cannot be probed, so a backup would take it beside a master that is not prepared
- * yet. The daemon therefore starts drained for it, and stays so until the master has joined.
+ * Only its own host sees that keepalived has a routed VIP. A backup therefore starts drained for
+ * it, and stays so until a node of the cluster holds it.
  */
 #include "migrate/command.h"
 
@@ -258,15 +258,13 @@ static bool prepare(struct migration *self)
 static bool watch(struct migration *self)
 {
     json_t *before = NULL;
-    uint32_t unseen = UINT32_MAX;
 
     for (;;) {
         if (look(self) && standing_is_ready(self->facts)) {
-            unseen &= standing_unseen(self->facts);
             if (standing_has_released(before, self->facts))
                 (void)RUN(self, "systemctl", "stop", "--no-block", "keepalived");
             /* A node in fault retries now and then, and sees nothing foreign for that moment. */
-            if (unseen == 0 && !standing_is_taken(self->facts) &&
+            if (!standing_has_unseen(self->facts) && !standing_is_taken(self->facts) &&
                 !(await(self, is_placed, TAKEOVER_MS) && standing_is_taken(self->facts)))
                 break;
             json_decref(before);
@@ -294,7 +292,8 @@ static bool finish(struct migration *self)
     }
     if (!standing_allows_finish(self->facts, self->err))
         return false;
-    if (standing_is_taken(self->facts) && !standing_is_taken_here(self->facts, NULL)) {
+    if ((standing_is_taken(self->facts) || standing_has_unseen(self->facts)) &&
+        !standing_is_taken_here(self->facts, NULL)) {
         (void)fprintf(self->out, "This host is done. keepalived still serves on another host: run "
                                  "'vipgossip migrate finish' there.\n");
         return true;
@@ -302,7 +301,8 @@ static bool finish(struct migration *self)
     if (!RUN(self, "systemctl", "--quiet", "disable", "--now", "keepalived"))
         return false;
     (void)await(self, is_complete, TAKEOVER_MS);
-    order_for_others(self, CONTROL_UNDRAIN); /* a reboot may have ended the watcher */
+    if (!standing_has_unseen(self->facts))
+        order_for_others(self, CONTROL_UNDRAIN); /* a reboot may have ended the watcher */
     if (!await(self, is_complete, TAKEOVER_MS)) {
         (void)fprintf(self->err, "vipgossip: keepalived has stopped, but the cluster does not hold "
                                  "every VIP.\nSee 'vipgossip status'.\n");
@@ -328,8 +328,8 @@ static bool back(struct migration *self)
     const bool is_last =
         look(self) && !standing_has_peer(self->facts) && !standing_is_taken(self->facts);
     const bool is_watched = RUN(self, "systemctl", "--quiet", "is-active", WATCHER);
-    /* A master that was never prepared still has these VIPs. */
-    const bool stays_drained = is_watched && standing_unseen(self->facts) != 0;
+    /* keepalived on another host may still have a routed VIP. */
+    const bool stays_drained = is_watched && standing_has_unseen(self->facts);
     char path[PATH_MAX];
 
     if (is_watched)

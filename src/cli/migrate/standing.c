@@ -98,19 +98,22 @@ static bool is_drained_here(const json_t *facts, const json_t *vip)
     return false;
 }
 
-uint32_t standing_unseen(const json_t *facts)
+static bool is_unseen(const json_t *facts, const json_t *vip)
+{
+    return conf_is_routed(facts_text_or(vip, "interface", "")) && is_empty(vip, "taken_on") &&
+           facts_text(vip, "holder") == NULL && is_drained_here(facts, vip);
+}
+
+bool standing_has_unseen(const json_t *facts)
 {
     const json_t *vip;
-    uint32_t ret = 0, bit = 1;
 
     EACH(facts, "vips", vip)
     {
-        if (conf_is_routed(facts_text_or(vip, "interface", "")) && is_empty(vip, "taken_on") &&
-            facts_text(vip, "holder") == NULL && is_drained_here(facts, vip))
-            ret |= bit;
-        bit <<= 1;
+        if (is_unseen(facts, vip))
+            return true;
     }
-    return ret;
+    return false;
 }
 
 bool standing_has_peer(const json_t *facts)
@@ -125,16 +128,16 @@ bool standing_has_peer(const json_t *facts)
     return false;
 }
 
-static bool was_taken_on(const json_t *facts, const json_t *vip, const char *node)
+static const json_t *find_vip(const json_t *facts, const char *name)
 {
-    const json_t *one;
+    const json_t *vip;
 
-    EACH(facts, "vips", one)
+    EACH(facts, "vips", vip)
     {
-        if (facts_is(one, "name", facts_text_or(vip, "name", "")))
-            return has_text(one, "taken_on", node);
+        if (facts_is(vip, "name", name))
+            break;
     }
-    return false;
+    return vip;
 }
 
 bool standing_has_released(const json_t *before, const json_t *now)
@@ -143,11 +146,15 @@ bool standing_has_released(const json_t *before, const json_t *now)
 
     EACH(now, "vips", vip)
     {
+        const json_t *former = find_vip(before, facts_text_or(vip, "name", ""));
+
+        if (former != NULL && is_unseen(before, former) && facts_text(vip, "holder") != NULL)
+            return true;
         EACH(now, "nodes", node)
         {
             const char *name = facts_text_or(node, "name", "");
 
-            if (facts_is(node, "state", "alive") && was_taken_on(before, vip, name) &&
+            if (facts_is(node, "state", "alive") && has_text(former, "taken_on", name) &&
                 !has_text(vip, "taken_on", name))
                 return true;
         }

@@ -5,7 +5,6 @@
 
 #include <jansson.h>
 #include <stdbool.h>
-#include <stdint.h>
 #include <stdio.h>
 
 /* Returns true once the daemon has found its peers and every check has a result. */
@@ -20,8 +19,8 @@ bool standing_is_taken(const json_t *facts);
 /* Returns true if a node of the cluster holds each VIP. */
 bool standing_has_holders(const json_t *facts);
 
-/* Returns a bit for each routed VIP that no node has, and that this node is drained for. */
-uint32_t standing_unseen(const json_t *facts);
+/* Returns true if this node is drained for a routed VIP that keepalived may have elsewhere. */
+bool standing_has_unseen(const json_t *facts);
 
 bool standing_has_peer(const json_t *facts);
 

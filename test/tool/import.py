@@ -344,6 +344,7 @@ class Layouts(unittest.TestCase):
                      "subprocess.call(['systemctl', 'stop', 'keepalived'])",
                      'os.system("killall keepalived")', "docker stop lb-keepalived",
                      'echo "stopped: $(systemctl stop keepalived)"',
+                     'echo "### down"; killall -v keepalived', "r=$(service keepalived stop)",
                      "supervisorctl stop keepalived", "systemctl is-active keepalived"):
             with self.subTest(text):
                 self.assertIn("/check:2 stops, starts or looks for keepalived",

@@ -94,18 +94,20 @@ static bool is_missing(const char *path)
     return !S_ISREG(status.st_mode) || (status.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)) == 0;
 }
 
-bool local_lacks_program(struct pool *pool, const char *path)
+const char *local_find_program(struct pool *pool, const char *path)
 {
     static const char *const directories[] = {"/usr/local/sbin", "/usr/local/bin", "/usr/sbin",
                                               "/usr/bin",        "/sbin",          "/bin"};
 
     if (strchr(path, '/') != NULL)
-        return path[0] != '/' || is_missing(path);
+        return path[0] != '/' || is_missing(path) ? NULL : path;
     for (size_t i = 0; i < sizeof(directories) / sizeof(directories[0]); i++) {
-        if (!is_missing(pool_format(pool, "%s/%s", directories[i], path)))
-            return false;
+        const char *ret = pool_format(pool, "%s/%s", directories[i], path);
+
+        if (!is_missing(ret))
+            return ret;
     }
-    return true;
+    return NULL;
 }
 
 bool local_lacks_interpreter(const char *path)

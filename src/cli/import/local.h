@@ -24,8 +24,8 @@ bool local_has_interface(const char *name);
 /* Returns this host's addresses with their prefixes, without link-local ones. */
 const struct local_address *local_addresses(struct pool *pool);
 
-/* Returns true if no executable has that path, or that name in the daemon's PATH. */
-bool local_lacks_program(struct pool *pool, const char *path);
+/* Returns the executable that has that path, or that name in the daemon's PATH; or NULL. */
+const char *local_find_program(struct pool *pool, const char *path);
 
 /* Returns true for a script without #!. */
 bool local_lacks_interpreter(const char *path);

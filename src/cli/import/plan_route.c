@@ -285,7 +285,7 @@ static bool is_only_address(struct plan *plan, const struct plan_vip *vip)
 /* `source` gives every route the VIP's first address. Where that is wrong, each names its own. */
 static void choose_sources(struct plan *plan, struct plan_vip *vip, struct routes *routes)
 {
-    const struct value_address *sources[CONF_ROUTES_MAX];
+    const struct value_address *sources[CONF_ROUTES_MAX] = {NULL};
     const bool is_only = is_only_address(plan, vip);
     bool is_wanted = is_only, fits_all = true;
 

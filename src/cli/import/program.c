@@ -104,7 +104,8 @@ static void note_doubts(struct plan *plan, const struct program_site *site,
             path, words->all[i]);
         break;
     }
-    if (plan_is_local(plan, site->node) && path[0] != '<' && local_lacks_program(plan->pool, path))
+    if (plan_is_local(plan, site->node) && path[0] != '<' &&
+        local_find_program(plan->pool, path) == NULL)
         note_add(
             plan->notes, &what,
             "%.80s is not an executable on this host. keepalived ignores such a script, but in "

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "reliance.h"
 
+#include "local.h"
 #include "value.h"
 
 #include <ctype.h>
@@ -40,6 +41,7 @@ struct command {
     bool has_program;         /* in this stage of the pipeline */
     bool is_message;          /* likewise */
     unsigned depth;           /* of $() within a message */
+    bool has_grep;
     bool has_controller;
     bool has_keepalived;
 };
@@ -119,11 +121,15 @@ static void take_word(const struct search *search, struct command *command, cons
         (void)snprintf(command->assigns, sizeof(command->assigns), "%s", word);
     } else if (is_program && value_is_in(PRINTERS, name)) {
         command->is_message = true;
-    } else if (!command->is_message && strcmp(command->previous, "-v") != 0) {
+    } else if (!command->is_message &&
+               !(command->has_grep && strcmp(command->previous, "-v") == 0)) {
         const bool is_named = names_keepalived(search, word);
-        const bool is_object = is_named && command->assigns[0] == '\0' &&
-                               value_is_in("service stop restart ", base_of(command->previous));
+        const char *before = base_of(command->previous);
+        const bool is_object =
+            is_named && (strcmp(before, "service") == 0 ||
+                         (command->assigns[0] == '\0' && value_is_in("stop restart ", before)));
 
+        command->has_grep |= ends_with(name, "grep");
         command->has_keepalived |= is_named || runs_keepalived(word);
         command->has_controller |= value_is_in(CONTROLLERS, name) || is_object ||
                                    runs_keepalived(word) ||
@@ -154,8 +160,7 @@ static size_t word_length(const char *at)
 /* Returns the length of what separates words at `at`, and ends a command or a stage there. */
 static size_t take_separator(struct search *search, struct command *command, const char *at)
 {
-    if (strncmp(at, "\\\n", 2) == 0 || strncmp(at, "$#", 2) == 0 || strncmp(at, "{#", 2) == 0 ||
-        strncmp(at, ">&", 2) == 0 || strncmp(at, "&>", 2) == 0)
+    if (strncmp(at, "\\\n", 2) == 0 || strncmp(at, ">&", 2) == 0 || strncmp(at, "&>", 2) == 0)
         return 2;
     /* A message may contain a command. */
     if (strncmp(at, "$(", 2) == 0 && command->is_message) {
@@ -165,8 +170,6 @@ static size_t take_separator(struct search *search, struct command *command, con
         command->depth--;
         command->is_message = true;
     }
-    if (*at == '#')
-        return strcspn(at, "\n");
     if (strchr(";&\n", *at) != NULL || strncmp(at, "||", 2) == 0)
         end_command(search, command);
     else if (*at == '|')
@@ -185,6 +188,10 @@ static int search_text(struct search *search, const char *text, const char *file
         const size_t length = word_length(at);
         char word[WORD_BYTES];
 
+        if (*at == '#' && (at == text || isspace((unsigned char)at[-1]) != 0)) {
+            at += strcspn(at, "\n");
+            continue;
+        }
         if (length == 0) {
             at += take_separator(search, &command, at);
             line += at[-1] == '\n' ? 1 : 0;
@@ -222,12 +229,13 @@ struct reliance reliance_find(struct pool *pool, const struct words *command,
 {
     struct search search = {.pool = pool};
     struct reliance ret = {.is_found = false};
+    const char *program = local_find_program(pool, words_at(command, 0));
     const char *line = "";
 
     for (unsigned i = 0; i < command->count; i++)
         line = pool_format(pool, "%s %s", line, command->all[i]);
-    if (strchr(words_at(command, 0), '/') == NULL)
-        add_script(&search, pool_format(pool, "/usr/local/bin/%s", words_at(command, 0)), "/");
+    if (program != NULL)
+        add_path(&search, program);
     ret.is_found = search_text(&search, line, configuration) != 0;
     search.named_count = search.script_count;
 

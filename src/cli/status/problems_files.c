@@ -135,7 +135,7 @@ struct mismatch_text problems_advise_mismatch(const struct view *view, struct mi
     const struct advice_text restart =
         facts->environment ? advice_apply(facts, node) : advice_restart(facts, node);
     const char *what = mismatch.is_key ? "key" : "name";
-    struct mismatch_text ret;
+    struct mismatch_text ret = {""};
 
     if (mismatch.is_certain && mismatch.is_key && !facts->container && !facts->environment)
         advise_key_copy(view, mismatch, path, &ret);

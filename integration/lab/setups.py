@@ -114,7 +114,8 @@ class Generator:
 
     def addresses(self, number: int) -> list[str]:
         """Returns the lines of virtual_ipaddress."""
-        address = f"{self.network}.{100 + number}/16"
+        # Of two VIPs in a network without the hosts, keepalived sends from the one it added first.
+        address = f"{'10.77.0' if number else self.network}.{100 + number}/16"
         return {"private": [f"{address} dev eth0"], "unaddressed": [f"{address} dev eth0"],
                 "loopback": [f"10.99.0.{100 + number}/32 dev lo"], "link-local": ["fe80::1/64"],
                 "vmac": [address, f"10.77.0.{110 + number}/32 use_vmac"],

@@ -86,6 +86,8 @@ class Side:
         if self.setup.layout == "unaddressed":
             for host in self.hosts.values():
                 host.ns.ip("addr flush dev eth0 scope global")
+                # As systemd sets it. Otherwise keepalived's second VIP goes with its first.
+                host.ns.sysctl(net__ipv4__conf__all__promote_secondaries=1)
 
     def verify_scripts(self) -> None:
         """Two sides whose scripts never fail and never log would agree too."""

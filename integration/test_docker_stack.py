@@ -275,6 +275,15 @@ def test_the_key_is_rotated_as_the_manual_says(stack, measure):
         assert "conflict" not in {json.loads(line)["kind"] for line in events}
 
 
+def test_a_remedy_runs_on_the_host_as_printed(stack):
+    host = next(one for one in stack if not one.holds())
+    host.sh(f"docker exec {TASK} vipgossip drain")
+    [fix] = [line for line in host.sh(f"docker exec {TASK} vipgossip status").splitlines()
+             if "undrain" in line]
+    host.sh(fix.split("'")[1])
+    assert not status(host)["drain"]["node"]
+
+
 def test_a_node_without_the_image_is_named_unless_a_constraint_excludes_it(swarm, stack):
     first, fourth = stack[0], swarm.all[3]
     update = "docker service update -d --no-resolve-image vipgossip_vipgossip --constraint-"

@@ -339,11 +339,11 @@ def test_the_example_posts_each_change_to_a_webhook(make_cluster, api):
     assert receiver.asked[0][1]["Content-Type"] == "application/json"
 
 
-@pytest.mark.parametrize("path, is_json, template", [
-    ("/ntfy/alerts", False, None), ("/services/T0/B0/x", True, "{{.text}}"),
-    ("/ntfy/alerts?template=yes&message=own", True, None)])
-def test_the_example_gives_people_a_sentence(make_cluster, api, path, is_json, template):
-    cluster = make_cluster(1, hook=[example("webhook"), f"http://127.0.0.1:9100{path}"])
+@pytest.mark.parametrize("host, path, is_json, template", [
+    ("ntfy.localhost", "/alerts", False, None), ("127.0.0.1", "/hooks/to-ntfy", True, "{{.text}}"),
+    ("ntfy.localhost", "/alerts?template=yes&message=own", True, None)])
+def test_the_example_gives_people_a_sentence(make_cluster, api, host, path, is_json, template):
+    cluster = make_cluster(1, hook=[example("webhook"), f"http://{host}:9100{path}"])
     receiver = api(cluster, "n1", {path: (200, {}, b"")})
     cluster.start().wait_until(lambda: receiver.asked, "it was posted")
     body = receiver.bodies[0].decode()

@@ -266,12 +266,14 @@ static void test_bad_variables_are_refused_with_their_name(void **state)
          "VIPGOSSIP_KEY: too many keys; the limit is two"},
         {{BASE, KEY, {"COLOUR", "red"}},
          "VIPGOSSIP_COLOUR: unknown variable; valid names after VIPGOSSIP_: CONFIG, CLUSTER, KEY, "
-         "KEY_FILE, PORT, INTERVAL, LOG_LEVEL, PEERS, JOIN, PRIORITY, PRIORITIES, VIRTUAL_IPS, "
+         "KEY_FILE, PORT, INTERVAL, LOG_LEVEL, MIN_NODES, "
+         "PEERS, JOIN, PRIORITY, PRIORITIES, VIRTUAL_IPS, "
          "INTERFACE, MODE, KEEP_CONNECTIONS, TICKLE, PREEMPT, PREEMPT_DELAY, DOCKER, FOLLOW, "
          "CHECK_TCP, CHECK_HTTP, CHECK_DNS, NODE"},
         {{BASE, KEY, {"PRIO", "7"}},
          "VIPGOSSIP_PRIO: unknown variable; did you mean VIPGOSSIP_PRIORITY? Valid names after "
-         "VIPGOSSIP_: CONFIG, CLUSTER, KEY, KEY_FILE, PORT, INTERVAL, LOG_LEVEL, PEERS, JOIN, "
+         "VIPGOSSIP_: CONFIG, CLUSTER, KEY, KEY_FILE, PORT, INTERVAL, LOG_LEVEL, MIN_NODES, "
+         "PEERS, JOIN, "
          "PRIORITY, PRIORITIES, VIRTUAL_IPS, INTERFACE, MODE, KEEP_CONNECTIONS, TICKLE, PREEMPT, "
          "PREEMPT_DELAY, DOCKER, FOLLOW, CHECK_TCP, CHECK_HTTP, CHECK_DNS, NODE"},
         {{BASE, KEY, {"CLUSTER", "''"}}, "VIPGOSSIP_CLUSTER: empty; give it a value or unset it"},

@@ -51,7 +51,10 @@ static void test_a_forgotten_node_is_lost_only_if_it_died(void **unused)
     assert_false(absences_note(&absences, "b", MEMBER_LEFT, at(1)));
     assert_null(absences_take_lost(&absences, &without_b, at(11)));
     assert_false(absences_note(&absences, "b", MEMBER_DEAD, at(20)));
-    assert_non_null(absences_take_lost(&absences, &without_b, at(30)));
+    absences_note_renamed(&absences, "b");
+    assert_null(absences_take_lost(&absences, &without_b, at(30)));
+    assert_false(absences_note(&absences, "b", MEMBER_DEAD, at(40)));
+    assert_non_null(absences_take_lost(&absences, &without_b, at(50)));
 }
 
 static void test_the_oldest_absence_makes_room(void **unused)

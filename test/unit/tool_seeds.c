@@ -46,7 +46,7 @@ static void a_silent_list_is_a_warning_after_the_startup(void **state)
     const char *const silent = "{\"silent\": [\"10.0.0.9\"], \"silent_ms\": 10000}";
 
     (void)state;
-    expect((struct node){"{\"silent\": [\"10.0.0.9\"], \"silent_ms\": 9999}", 2, false}, NULL, "");
+    expect((struct node){"{\"silent\": [\"10.0.0.9\"], \"silent_ms\": 9999}", 2, true}, NULL, "");
     expect((struct node){silent, 2, true}, "join_unanswered", "10.0.0.9");
     expect((struct node){silent, 1, false}, "join_unanswered", "10.0.0.9");
     expect((struct node){"{\"silent_ms\": 10000}", 2, false}, "join_unanswered", "resolve");

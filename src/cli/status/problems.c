@@ -107,7 +107,6 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
         judge_check(&view, check);
     judge_swarm(&view, &facts->swarm_split);
     judge_reload(&view, &facts->reload);
-    problems_find_seeds(&view);
     problems_find_redundancy(&view);
 }
 

@@ -109,6 +109,7 @@ static void find_missing_in_swarm(const struct view *view)
 void problems_find_redundancy(const struct view *view)
 {
     const struct snapshot *facts = view->facts;
+    const bool cannot_meet = problems_find_seeds(view);
     const bool has_other_problem = view->problems->status != STATUS_OK;
     const bool is_new =
         facts->starting || (facts->uptime_ms < GRACE_MS && facts->counters.deaths <= 0);
@@ -122,7 +123,7 @@ void problems_find_redundancy(const struct view *view)
             missed++;
     }
     find_missing_in_swarm(view);
-    if (!is_new && live + missed < facts->min_nodes) {
+    if (!is_new && !cannot_meet && live + missed < facts->min_nodes) {
         report_too_few(view, live);
         return;
     }

@@ -13,7 +13,7 @@ static const char *join_key(const struct view *view)
     return view->facts->environment ? "VIPGOSSIP_JOIN" : "`join`";
 }
 
-static void find_unanswered(const struct view *view)
+static bool find_unanswered(const struct view *view)
 {
     const struct snapshot *facts = view->facts;
     const struct snapshot_join *join = &facts->join;
@@ -21,14 +21,14 @@ static void find_unanswered(const struct view *view)
     const bool is_intended = join->self.count > 0 && facts->min_nodes == 1;
 
     if (join->silent_ms < GRACE_MS || is_intended)
-        return;
+        return false;
     if (join->silent.count == 0) {
         problems_add(view, WARNING("join_unanswered"),
                      "%s cannot resolve the names of the other nodes in %s", view->self,
                      join_key(view));
         problems_remedy(view, "%s to see which; correct the name in DNS or in %s",
                         advice_log(facts, view->self).text, advice_configuration(facts));
-        return;
+        return true;
     }
     problems_add(view, WARNING("join_unanswered"), "no host in %s has answered %s: %s",
                  join_key(view), view->self, problems_join(&join->silent).text);
@@ -36,25 +36,26 @@ static void find_unanswered(const struct view *view)
                     "start vipgossip there; if it runs, compare the key and the cluster name, and "
                     "allow UDP port %d; if that host is gone, put a current node into %s, and %s",
                     (int)facts->port, join_key(view), advice_apply(facts, view->self).text);
+    return true;
 }
 
 /* Where broadcasts have found a peer, this is only a note. */
-static void find_missing(const struct view *view)
+static bool find_missing(const struct view *view)
 {
     const struct snapshot *facts = view->facts;
 
     if (facts->join.needed_for == NULL || facts->nodes_count > 1 || facts->min_nodes == 1 ||
         facts->uptime_ms < GRACE_MS)
-        return;
+        return false;
     problems_add(view, WARNING("join_missing"),
                  "VIP %s is routed, and %s has found no node by broadcast; others may hold it too",
                  facts->join.needed_for, view->self);
     problems_remedy(view, "set %s to the addresses of all nodes in %s, and %s", join_key(view),
                     advice_configuration(facts), advice_apply(facts, view->self).text);
+    return true;
 }
 
-void problems_find_seeds(const struct view *view)
+bool problems_find_seeds(const struct view *view)
 {
-    find_unanswered(view);
-    find_missing(view);
+    return find_unanswered(view) || find_missing(view);
 }

@@ -91,8 +91,8 @@ void problems_find_moves(const struct view *view, const struct snapshot_vip *vip
 void problems_find_files(const struct view *view);
 /* Ambiguous names, and nodes that have other addresses for a VIP. */
 void problems_find_identity(const struct view *view);
-/* Nobody in `join` answers, or it is missing. */
-void problems_find_seeds(const struct view *view);
+/* Nobody in `join` answers, or it is missing. Returns whether that was reported. */
+bool problems_find_seeds(const struct view *view);
 /* Too few nodes or standbys. Runs last, because most other problems explain that. */
 void problems_find_redundancy(const struct view *view);
 bool problems_is_vacant_too_long(const struct view *view, int64_t vacant_ms);

@@ -50,6 +50,15 @@ bool absences_note(struct absences *absences, const char *name, enum member_stat
     return false;
 }
 
+void absences_note_renamed(struct absences *absences, const char *name)
+{
+    struct absence *absence = find(absences, name_id(name));
+
+    if (absence != NULL) {
+        absence->state = MEMBER_LEFT;
+    }
+}
+
 const struct absence *absences_take_lost(struct absences *absences, const struct conf *conf,
                                          struct mono now)
 {

@@ -106,6 +106,9 @@ static void log_news(struct engine *engine, const struct discovery_news *news)
     } else if (news->kind == NEWS_REFUSED_SELF) {
         log_refused_self(engine, news);
     } else {
+        if (news->kind == NEWS_FORGOT_REPLACED) {
+            absences_note_renamed(&engine->absences, name);
+        }
         report_forgotten(engine, name, reasons[news->kind]);
     }
 }

@@ -29,6 +29,9 @@ struct absences {
 bool absences_note(struct absences *absences, const char *name, enum member_state state,
                    struct mono now);
 
+/* Notes that the host of an absent node is alive under another name. */
+void absences_note_renamed(struct absences *absences, const char *name);
+
 /* Returns the next node that has been absent for too long, once; NULL if there is none. A node that
  * was shut down and is no longer in `conf` was removed on purpose, and is not lost. */
 const struct absence *absences_take_lost(struct absences *absences, const struct conf *conf,

@@ -3,6 +3,7 @@
 #include "conf_support.h"
 
 #include "common/span.h"
+#include "conf/routed.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -229,6 +230,29 @@ static void test_the_hook_is_a_program_with_arguments_and_a_timeout(void **state
                         "shell or PATH, so list the full path first and then the arguments");
 }
 
+static void test_only_the_cloud_hook_puts_a_vip_into_a_cloud(void **state)
+{
+    static const struct {
+        const char *text;
+        bool is_in_cloud;
+    } cases[] = {
+        {GOOD, false},
+        {GOOD "hook = {\"/bin/true\", \"--vip\", \"v\"}\n", false},
+        {GOOD "hook = {\"/x/vipgossip-cloud\", \"aws\"}\n", true},
+        {GOOD "hook = {\"/x/vipgossip-cloud\", \"aws\", \"--vip\", \"w\"}\n", false},
+        {GOOD "hook = {\"/x/vipgossip-cloud\", \"aws\", \"--vip\"}\n", false},
+        {GOOD "hook = {\"/x/vipgossip-cloud\", \"--vip=w\", \"--vip\", \"v\"}\n", true},
+        {GOOD "hook = {\"/x/vipgossip-cloud\", \"--vip\", \"w\", \"--vip=v\"}\n", true},
+    };
+    struct conf conf;
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        read_good(cases[i].text, &conf);
+        assert_int_equal(conf_is_in_cloud(&conf, &conf.vips[0]), cases[i].is_in_cloud);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -239,6 +263,7 @@ int main(void)
         cmocka_unit_test(test_host_and_port_are_taken_apart),
         cmocka_unit_test(test_what_is_wrong_with_a_check_is_said),
         cmocka_unit_test(test_the_hook_is_a_program_with_arguments_and_a_timeout),
+        cmocka_unit_test(test_only_the_cloud_hook_puts_a_vip_into_a_cloud),
         cmocka_unit_test(test_checks_their_arguments_and_their_text_have_a_bound),
     };
     return cmocka_run_group_tests_name("conf_health", tests, directory_enter, directory_leave);

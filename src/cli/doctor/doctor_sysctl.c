@@ -50,7 +50,7 @@ bool doctor_is_silent(const struct doctor *doctor, const struct kernel_address *
                .set_up = there->up,
                .isolated = there->isolated,
                .is_routed = here != NULL && !here->ethernet,
-               .is_assigned = conf_is_routed(name) && doctor->conf.hook.count > 0,
+               .is_assigned = conf_is_routed(name) && conf_is_in_cloud(&doctor->conf, vip),
                .arp_ignore = read_conf(doctor, here != NULL ? here->name : "all", "arp_ignore")});
 }
 

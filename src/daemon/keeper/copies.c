@@ -53,16 +53,18 @@ static bool judge(struct keeper *keeper, const struct copy *copy)
         .set_up = there.set_up,
         .isolated = there.isolated,
         .is_routed = place->ifindex != 0 && !here.ethernet,
-        .is_assigned = conf_is_routed(place->name) && keeper->conf.hook.count > 0,
+        .is_assigned = conf_is_routed(place->name) &&
+                       conf_is_in_cloud(&keeper->conf, &keeper->conf.vips[copy->vip]),
         .arp_ignore = here.arp_ignore > all ? here.arp_ignore : all});
 }
 
-bool copies_is_silent(struct keeper *keeper, const struct kernel_address *found,
+bool copies_is_silent(struct keeper *keeper, const struct kernel_address *found, uint8_t vip,
                       const struct interface *place)
 {
     struct copies *copies = &keeper->copies;
     struct copy copy = {.ifindex = found->ifindex,
                         .place = (uint8_t)(place - keeper->interfaces),
+                        .vip = conf_is_routed(place->name) ? vip : 0,
                         .family = found->address.family,
                         .scope = found->scope};
 
@@ -70,7 +72,7 @@ bool copies_is_silent(struct keeper *keeper, const struct kernel_address *found,
         const struct copy *known = &copies->all[i];
 
         if (known->ifindex == copy.ifindex && known->place == copy.place &&
-            known->family == copy.family && known->scope == copy.scope)
+            known->vip == copy.vip && known->family == copy.family && known->scope == copy.scope)
             return known->is_silent;
     }
     if (copies->count == COPIES_MAX)

@@ -19,6 +19,7 @@ struct keeper;
 struct copy {
     unsigned ifindex;
     uint8_t place; /* the VIP's interface, an index of keeper.interfaces */
+    uint8_t vip;   /* its index if it is routed, as the hook may move only some VIPs; else 0 */
     uint8_t family;
     uint8_t scope;
     bool is_silent;
@@ -36,8 +37,8 @@ struct copies {
  * interfaces' own values count. */
 void copies_open(struct copies *copies);
 
-/* Judges an address of a VIP that belongs on `place` and was found on another interface. */
-bool copies_is_silent(struct keeper *keeper, const struct kernel_address *found,
+/* Judges an address of `vip` that belongs on `place` and was found on another interface. */
+bool copies_is_silent(struct keeper *keeper, const struct kernel_address *found, uint8_t vip,
                       const struct interface *place);
 
 /* Notes that a link has changed or lost an address of a VIP. */

@@ -69,7 +69,8 @@ static void note_vip_address(struct keeper *keeper, const struct lookup_entry *e
     }
     if (kernel_address_is_parked(found))
         return; /* for connections that are kept, see conns/parking.h */
-    if (found->ifindex != interface->ifindex && copies_is_silent(keeper, found, interface)) {
+    if (found->ifindex != interface->ifindex &&
+        copies_is_silent(keeper, found, entry->vip, interface)) {
         address->has_copy = true;
         return;
     }

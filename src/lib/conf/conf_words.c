@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The words of programs, checks and units. */
 #include "conf/conf.h"
+#include "conf/routed.h"
 
 #include <arpa/inet.h>
 #include <stdlib.h>
@@ -94,4 +95,22 @@ bool conf_needs_checker(const struct conf *conf)
     for (unsigned i = 0; i < conf->vip_count; i++)
         follows = follows || conf->vips[i].services.count > 0;
     return conf->check_count > 0 || conf->notify_count > 0 || conf->hook.count > 0 || follows;
+}
+
+bool conf_is_in_cloud(const struct conf *conf, const struct conf_vip *vip)
+{
+    bool names_vips = false;
+
+    for (unsigned i = 1; conf->hook_is_cloud && i < conf->hook.count; i++) {
+        const char *word = conf_word(conf, &conf->hook, i);
+        const char *equals = strchr(word, '=');
+        const char *next = i + 1 < conf->hook.count ? conf_word(conf, &conf->hook, i + 1) : "";
+
+        if (strncmp(word, "--v", 3) != 0) /* getopt_long() accepts abbreviations */
+            continue;
+        if (strcmp(equals != NULL ? equals + 1 : next, vip->name) == 0)
+            return true;
+        names_vips = true;
+    }
+    return conf->hook_is_cloud && !names_vips;
 }

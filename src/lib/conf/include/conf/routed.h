@@ -17,6 +17,9 @@ static inline bool conf_is_routed(const char *interface)
     return strcmp(interface, "lo") == 0;
 }
 
+/* Is the hook vipgossip-cloud, and do its --vip options, if any, name this VIP? */
+bool conf_is_in_cloud(const struct conf *conf, const struct conf_vip *vip);
+
 /* Is the VIP routed, while nothing says where other nodes are? Its network rarely has broadcasts.
  */
 static inline bool conf_needs_join(const struct conf *conf, const struct conf_vip *vip)

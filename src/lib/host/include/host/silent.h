@@ -22,7 +22,7 @@ struct silent_facts {
     bool isolated; /* see kernel_link_is_isolated() */
     /* The VIP's interface. */
     bool is_routed;   /* it is no Ethernet, so something other than ARP attracts the traffic */
-    bool is_assigned; /* it is lo and there is a hook, so a provider's API directs the traffic */
+    bool is_assigned; /* it is lo, and vipgossip-cloud has an API direct the traffic */
     long arp_ignore;  /* the larger of its own value and that of `all` */
 };
 

@@ -165,6 +165,7 @@ static void wait_for_room(struct hook *hook)
 static enum ipc_hook_found take_found(const char **line)
 {
     static const char *const marks[] = {[IPC_HOOK_FOUND_UNKNOWN] = IPC_HOOK_UNKNOWN,
+                                        [IPC_HOOK_FOUND_HERE] = IPC_HOOK_HERE,
                                         [IPC_HOOK_FOUND_ELSEWHERE] = IPC_HOOK_ELSEWHERE};
 
     for (unsigned i = IPC_HOOK_FOUND_UNKNOWN; i <= IPC_HOOK_FOUND_ELSEWHERE; i++) {

@@ -82,11 +82,13 @@ bool ipc_service_is_valid(const void *bytes, size_t length);
 #define IPC_HOOK_WAIT       "wait="
 #define IPC_HOOK_WAIT_MAX_S 3600
 #define IPC_HOOK_ELSEWHERE  "found=elsewhere "
+#define IPC_HOOK_HERE       "found=here "
 #define IPC_HOOK_UNKNOWN    "found=unknown "
 
 enum ipc_hook_found {
     IPC_HOOK_FOUND_UNSAID,
     IPC_HOOK_FOUND_UNKNOWN,   /* the lookup failed, so the addresses may well be here */
+    IPC_HOOK_FOUND_HERE,      /* every address was here already */
     IPC_HOOK_FOUND_ELSEWHERE, /* an address was not here when the call began */
 };
 

@@ -17,7 +17,9 @@ static const struct assignment_subject web = {.vip = 7, .addresses = 9, .hook = 
 
 static const struct ipc_hook_result done = {.end = IPC_HOOK_END_DONE};
 static const struct ipc_hook_result crashed = {.end = IPC_HOOK_END_FAILED};
-static const struct ipc_hook_result moved = {.end = IPC_HOOK_END_MOVED};
+static const struct ipc_hook_result moved = {.end = IPC_HOOK_END_MOVED,
+                                             .found = IPC_HOOK_FOUND_HERE};
+static const struct ipc_hook_result moved_blindly = {.end = IPC_HOOK_END_MOVED};
 static const struct ipc_hook_result refused = {.end = IPC_HOOK_END_NOT_MOVED};
 static const struct ipc_hook_result taken_back = {.end = IPC_HOOK_END_MOVED,
                                                   .found = IPC_HOOK_FOUND_ELSEWHERE};
@@ -108,10 +110,12 @@ static void test_a_failed_move_is_repeated_until_it_succeeds(void **state)
     (void)state;
     for (size_t i = 0; i < sizeof(pauses) / sizeof(pauses[0]); i++)
         assert_int_equal(pause_after(&holder, &refused), pauses[i]);
+    assert_false(assignment_is_needless(&holder.assignment));
     assert_int_equal(pause_after(&holder, &throttled), 600);
     assert_int_equal(pause_after(&holder, &crashed), 32);
     assert_non_null(assignment_move_error(&holder.assignment));
     assert_int_equal(pause_after(&holder, &done), NEVER_S);
+    assert_true(assignment_is_needless(&holder.assignment));
     assert_null(assignment_move_error(&holder.assignment));
 }
 
@@ -128,6 +132,52 @@ static void test_a_move_is_confirmed_for_ever_and_sooner_after_a_peer_changes(vo
         assignment_doubt(&holder.assignment, round == 0);
         assert_int_equal(next_call_s(&holder), 1);
     }
+}
+
+static void test_many_addresses_slow_the_lookups_but_not_the_retries_of_a_move(void **state)
+{
+    static const unsigned pauses[] = {1, 2, 4, 8, 16, 32, 32};
+    struct holder holder = settled_holder(2, 0);
+
+    (void)state;
+    holder.cluster.address_count = 60;
+    assert_int_equal(pause_after(&holder, &moved), 300);
+    for (size_t i = 0; i < sizeof(pauses) / sizeof(pauses[0]); i++)
+        assert_int_equal(pause_after(&holder, &misplaced), pauses[i]);
+    assert_int_equal(pause_after(&holder, &taken_back), 300);
+    assert_int_equal(pause_after(&holder, &blind), 30);
+}
+
+static void test_a_hook_that_does_not_say_what_it_found_gets_six_more_calls(void **state)
+{
+    static const unsigned pauses[] = {1, 2, 4, 8, 16, 32, NEVER_S};
+    struct holder holder = new_holder(1, 1);
+
+    (void)state;
+    holder.cluster.address_count = 60;
+    for (unsigned round = 0; round < 2; round++) {
+        for (size_t i = 0; i < sizeof(pauses) / sizeof(pauses[0]); i++)
+            assert_int_equal(pause_after(&holder, &moved_blindly), pauses[i]);
+        assignment_doubt(&holder.assignment, true);
+        assert_int_equal(next_call_s(&holder), NEVER_S);
+        assignment_contest(&holder.assignment, holder.now);
+    }
+    for (size_t i = 0; i < 6; i++)
+        (void)pause_after(&holder, &moved_blindly);
+    holder.now = mono_add(holder.now, 10 * NS_PER_S);
+    assert_int_equal(pause_after(&holder, &refused), 1);
+    assert_non_null(assignment_move_error(&holder.assignment));
+}
+
+static void test_a_hook_need_say_only_once_what_it_found(void **state)
+{
+    struct holder holder = new_holder(2, 0);
+
+    (void)state;
+    (void)pause_after(&holder, &moved_blindly);
+    (void)pause_after(&holder, &moved);
+    for (unsigned i = 0; i < 20; i++)
+        assert_in_range(pause_after(&holder, &moved_blindly), 4, 32);
 }
 
 static void test_a_reload_of_the_addresses_or_the_hook_is_followed(void **state)
@@ -298,6 +348,9 @@ int main(void)
         cmocka_unit_test(test_an_ordinary_hook_is_not_called_again_whatever_happens),
         cmocka_unit_test(test_a_failed_move_is_repeated_until_it_succeeds),
         cmocka_unit_test(test_a_move_is_confirmed_for_ever_and_sooner_after_a_peer_changes),
+        cmocka_unit_test(test_many_addresses_slow_the_lookups_but_not_the_retries_of_a_move),
+        cmocka_unit_test(test_a_hook_that_does_not_say_what_it_found_gets_six_more_calls),
+        cmocka_unit_test(test_a_hook_need_say_only_once_what_it_found),
         cmocka_unit_test(test_a_reload_of_the_addresses_or_the_hook_is_followed),
         cmocka_unit_test(test_a_call_whose_result_is_lost_is_repeated),
         cmocka_unit_test(test_a_failed_lookup_is_no_failed_move),

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-/* After a move, and between retries, the pauses double from 1 s up to the routine pause. */
+/* After a move, and between retries, the pauses double from 1 s to 32 s. */
 #define DOUBLINGS  5U
 #define ROUTINE_NS (NS_PER_S << DOUBLINGS)
 
@@ -44,9 +44,11 @@ static bool is_about(const struct assignment *assignment, struct assignment_subj
 /* Ends the tenure. */
 static void reset(struct assignment *assignment, struct assignment_subject subject)
 {
-    const bool hook_moves = assignment->hook_moves && is_about(assignment, subject);
+    const bool is_same = is_about(assignment, subject);
 
-    *assignment = (struct assignment){.subject = subject, .hook_moves = hook_moves};
+    *assignment = (struct assignment){.subject = subject,
+                                      .hook_moves = is_same && assignment->hook_moves,
+                                      .hook_looks = is_same && assignment->hook_looks};
 }
 
 /* Begins a tenure whose first call is due at once. */
@@ -109,10 +111,10 @@ static uint64_t routine_ns(const struct assignment_cluster *cluster)
     return longer(ROUTINE_NS, cluster->address_count * ROUTINE_PER_ADDRESS_NS);
 }
 
-/* Returns the next pause of a series, and counts it. */
-static uint64_t double_pause(uint8_t *count, const struct assignment_cluster *cluster)
+/* Returns the next pause of a series that ends in `last_ns`, and counts it. */
+static uint64_t double_pause(uint8_t *count, uint64_t last_ns)
 {
-    return *count < DOUBLINGS ? NS_PER_S << (*count)++ : routine_ns(cluster);
+    return *count < DOUBLINGS ? NS_PER_S << (*count)++ : last_ns;
 }
 
 /* In a partition either holder can serve, but each move interrupts the clients. So the side with
@@ -124,8 +126,9 @@ static bool yields(const struct assignment *assignment, const struct assignment_
            (cluster->heard == cluster->unheard && !assignment->is_incumbent);
 }
 
-static uint64_t note_success(struct assignment *assignment, const struct ipc_hook_result *result,
-                             const struct assignment_cluster *cluster, struct mono now)
+/* Returns when the next call is due. */
+static struct mono note_success(struct assignment *assignment, const struct ipc_hook_result *result,
+                                const struct assignment_cluster *cluster, struct mono now)
 {
     const unsigned tolerated = yields(assignment, cluster) ? 0 : STUBBORN_LOSSES;
 
@@ -138,22 +141,30 @@ static uint64_t note_success(struct assignment *assignment, const struct ipc_hoo
     }
     assignment->state = ASSIGNED_YES;
     assignment->failures = 0;
+    /* A hook that does not say what it found cannot be made to yield. So its confirmations end, or
+     * the holders in a partition would take the addresses from each other for ever. */
+    if (!assignment->hook_looks) {
+        return assignment->confirmations <= DOUBLINGS
+                   ? mono_add(now, NS_PER_S << assignment->confirmations++)
+                   : MONO_NEVER;
+    }
     if (assignment->losses > tolerated) {
         const unsigned excess = assignment->losses - tolerated;
 
         assignment->confirmations = DOUBLINGS;
-        return routine_ns(cluster) << (excess < YIELD_DOUBLINGS ? excess : YIELD_DOUBLINGS);
+        return mono_add(now, routine_ns(cluster)
+                                 << (excess < YIELD_DOUBLINGS ? excess : YIELD_DOUBLINGS));
     }
-    return double_pause(&assignment->confirmations, cluster);
+    return mono_add(now, double_pause(&assignment->confirmations, routine_ns(cluster)));
 }
 
-/* Does the failure mean that clients are not served? A hook that does not say what it found is
+/* Does the failure mean that clients are not served? A call that does not say what it found is
  * taken at its word while the move is being confirmed. */
 static bool is_misplaced(const struct assignment *assignment, const struct ipc_hook_result *result,
                          struct mono now)
 {
     return assignment->state != ASSIGNED_YES || !assignment->hook_moves ||
-           result->found == IPC_HOOK_FOUND_ELSEWHERE ||
+           !assignment->hook_looks || result->found == IPC_HOOK_FOUND_ELSEWHERE ||
            (result->found == IPC_HOOK_FOUND_UNSAID && mono_before(now, assignment->settled));
 }
 
@@ -161,10 +172,14 @@ static void set_pace(struct assignment *assignment, const struct ipc_hook_result
                      const struct assignment_cluster *cluster, struct mono now)
 {
     const uint64_t cost_ns = routine_ns(cluster) / 2;
-    const uint64_t least_ns =
-        longer(result->wait_s * NS_PER_S, cluster->address_count * LEAST_PER_ADDRESS_NS);
 
-    assignment->earliest = mono_add(now, least_ns);
+    assignment->earliest = mono_add(now, result->wait_s * NS_PER_S);
+    /* While clients are not served, only the provider may delay a retry. */
+    if (assignment->state != ASSIGNED_YES || !assignment->hook_looks) {
+        return;
+    }
+    assignment->earliest = mono_max(assignment->earliest,
+                                    mono_add(now, cluster->address_count * LEAST_PER_ADDRESS_NS));
     if (result->end == IPC_HOOK_END_MOVED) {
         assignment->spent = mono_add(mono_max(assignment->spent, now), cost_ns);
         assignment->earliest =
@@ -175,8 +190,6 @@ static void set_pace(struct assignment *assignment, const struct ipc_hook_result
 void assignment_note(struct assignment *assignment, const struct ipc_hook_result *result,
                      const struct assignment_cluster *cluster, struct mono now)
 {
-    uint64_t pause_ns;
-
     if (result->end == IPC_HOOK_END_DONE ||
         (result->end == IPC_HOOK_END_FAILED && !assignment->hook_moves)) {
         if (assignment->is_held) {
@@ -187,19 +200,21 @@ void assignment_note(struct assignment *assignment, const struct ipc_hook_result
         }
         return;
     }
+    assignment->hook_looks |= result->found != IPC_HOOK_FOUND_UNSAID;
     if (!assignment->is_held) {
         assignment->hook_moves = true;
         return;
     }
     if (result->end == IPC_HOOK_END_MOVED) {
-        pause_ns = note_success(assignment, result, cluster, now);
+        assignment->due = note_success(assignment, result, cluster, now);
+    } else if (is_misplaced(assignment, result, now)) {
+        assignment->state = ASSIGNED_NO;
+        assignment->due = mono_add(now, double_pause(&assignment->failures, ROUTINE_NS));
     } else {
-        assignment->state = is_misplaced(assignment, result, now) ? ASSIGNED_NO : ASSIGNED_YES;
-        pause_ns = double_pause(&assignment->failures, cluster);
+        assignment->due = mono_add(now, double_pause(&assignment->failures, routine_ns(cluster)));
     }
     assignment->hook_moves = true;
     assignment->is_called = false;
-    assignment->due = mono_add(now, pause_ns);
     set_pace(assignment, result, cluster, now);
     memcpy(assignment->detail, result->detail, sizeof assignment->detail);
 }
@@ -207,10 +222,18 @@ void assignment_note(struct assignment *assignment, const struct ipc_hook_result
 void assignment_doubt(struct assignment *assignment, bool has_died)
 {
     assignment->is_incumbent |= has_died && assignment->state == ASSIGNED_YES;
+    if (!assignment->hook_looks) {
+        return;
+    }
     assignment->confirmations = assignment->losses = 0;
     if (!assignment->is_called && assignment->state == ASSIGNED_YES) {
         assignment->due = (struct mono){0};
     }
+}
+
+bool assignment_is_needless(const struct assignment *assignment)
+{
+    return assignment->state == ASSIGNED_YES && !assignment->hook_moves;
 }
 
 struct mono assignment_due(const struct assignment *assignment)

@@ -13,6 +13,11 @@ static uint64_t survey(const struct engine *engine, struct assignment_cluster *r
     uint64_t incarnations = 0;
 
     *ret = (struct assignment_cluster){.address_count = engine->conf.address_count};
+    for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
+        if (assignment_is_needless(&engine->assignments[vip])) {
+            ret->address_count -= engine->conf.vips[vip].address_count;
+        }
+    }
     for (uint8_t node = 0; node < engine->core_config.node_count; node++) {
         struct node_view view;
 

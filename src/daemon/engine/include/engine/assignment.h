@@ -3,7 +3,7 @@
  * assignment: in a cloud, a held VIP gets traffic only after the hook has assigned its addresses to
  * this node. This tracks what the hook has reported for one VIP, and when to call it again. Only a
  * hook that has exited with IPC_HOOK_MOVED or IPC_HOOK_NOT_MOVED, or vipgossip-cloud, is called
- * again.
+ * again; and without end only one that has said what its lookup found.
  */
 #ifndef ENGINE_ASSIGNMENT_H
 #define ENGINE_ASSIGNMENT_H
@@ -21,7 +21,7 @@ struct assignment_subject {
 
 /* What sets the pace of the calls. */
 struct assignment_cluster {
-    uint32_t address_count; /* of all VIPs: they share the provider's rate limit */
+    uint32_t address_count; /* of all VIPs that may be looked up: they share one rate limit */
     uint8_t heard;          /* live nodes, this one included */
     uint8_t unheard;        /* other nodes that may be running */
 };
@@ -30,6 +30,7 @@ struct assignment_cluster {
 struct assignment {
     struct assignment_subject subject;
     bool hook_moves; /* the hook assigns this VIP; still known after this node has released it */
+    bool hook_looks; /* it has said what it found, so it gets routine calls; likewise still known */
     bool is_held;    /* what follows is about the present tenure */
     enum assigned state;
     bool is_called;        /* the result of a call is outstanding, until `due` */
@@ -65,6 +66,9 @@ void assignment_note(struct assignment *assignment, const struct ipc_hook_result
 /* Starts the confirmations anew: a peer has died, left or returned, and may have had the addresses
  * assigned while it was not heard. */
 void assignment_doubt(struct assignment *assignment, bool has_died);
+
+/* Is this node sure that no lookups are spent on the VIP? */
+bool assignment_is_needless(const struct assignment *assignment);
 
 /* Returns when the hook is to be called again, or MONO_NEVER. */
 struct mono assignment_due(const struct assignment *assignment);

@@ -88,6 +88,20 @@ def test_an_address_is_unassigned_first_where_the_api_wants_that(hook):
     cloud.wants_unassign, cloud.action_seconds = True, 0
     assert hook.call()[0] == MOVED
     assert [action.server for action in cloud.actions] == [None, N1]
+    assert [request.path.rpartition("/")[2] for request in cloud.requests[2:4]] == [
+        "assign", "unassign"]
+
+
+def test_a_slow_api_gets_the_address_moved_in_several_calls(hook):
+    """The first call unassigns late, and has no time left to assign."""
+    cloud = hook.open(Hetzner, {V4: DEAD})
+    cloud.wants_unassign, cloud.action_seconds = True, 0
+    cloud.intercept = lambda request: time.sleep(1) if request.path.endswith("/assign") else None
+    assert hook.call(HOOK_TIMEOUT_MS="2000")[0] == NOT_MOVED
+    assert cloud.owner(V4) is None
+    cloud.intercept = lambda request: None
+    assert hook.call(VIPGOSSIP_EVENT="reassert")[0] == MOVED
+    assert [action.server for action in cloud.actions] == [None, N1]
 
 
 def test_an_unassigned_address_goes_back_if_the_api_then_refuses(hook):
@@ -153,7 +167,7 @@ def test_a_repeated_call_says_what_it_has_found(hook, kind):
     assert reassert() == (NOT_MOVED, "found=elsewhere")
     cloud.intercept = lambda request: None
     assert reassert() == (MOVED, "found=elsewhere")
-    assert reassert() == (MOVED, "web")
+    assert reassert() == (MOVED, "found=here")
     cloud.requests.clear()
     cloud.intercept = lambda request: cloud.error(500, "server_error", "try again")
     assert reassert() == (NOT_MOVED, "found=unknown")
@@ -370,15 +384,17 @@ def test_drain_waits_for_the_provider_and_fails_if_it_refuses(in_cloud):
 
 
 @pytest.mark.skipif(earlier.missing(V1_0) is not None, reason="needs the commit of version 1.0.0")
-def test_drain_to_an_earlier_version_waits_until_a_ping_reaches_the_holder(in_cloud):
+def test_drain_to_an_earlier_version_waits_for_a_ping_or_says_that_there_is_no_proof(in_cloud):
     cluster, cloud = in_cloud(Hetzner, 2, interval="300ms")  # a stall would restart the probes
     cluster["n2"].programs = earlier.programs(V1_0)
     cluster.start()
     cluster.wait_agreed("n1")
     done = cluster["n1"].tool("drain", "--wait", "500ms")
-    assert done.returncode == 1 and "nor a ping confirms" in done.stdout
+    assert done.returncode == 0 and "nor a ping confirms" in done.stdout
+    assert "check that clients are served" in done.stderr
     cluster.net.hosts["n1"].ns.run("ip", "route", "add", V4, "via", cluster.net.hosts["n2"].v4)
-    assert cluster["n1"].tool("drain", "--wait", "4s").returncode == 0
+    done = cluster["n1"].tool("drain", "--wait", "4s")
+    assert (done.returncode, done.stderr) == (0, "")
 
 
 def test_the_copy_that_an_image_makes_of_the_address_is_no_conflict(in_cloud):
@@ -391,11 +407,20 @@ def test_the_copy_that_an_image_makes_of_the_address_is_no_conflict(in_cloud):
     cluster.wait_until(lambda: cloud.owner(V4) == N2, "n2 has taken over")
 
 
+def test_with_any_other_hook_such_a_copy_is_a_conflict(make_cluster):
+    cluster = make_cluster(1, vip=VIP, hook=["/bin/true"])
+    cluster.start()
+    cluster.wait_agreed("n1")
+    cluster.net.hosts["n1"].ns.run("ip", "address", "add", f"{V4}/32", "dev", "eth0")
+    cluster.wait_until(lambda: cluster["n1"].tool("status").returncode == 2, "it is CRITICAL")
+
+
 def test_a_shutdown_does_not_wait_for_the_provider(in_cloud):
     cluster, cloud = in_cloud(Hetzner, 1)
     cloud.action_seconds = 60
     cluster.start()
     cluster.wait_until(lambda: cloud.actions, "the move has begun")
+    cluster.net.hosts["n1"].ns.run("ip", "address", "add", f"{V4}/32", "dev", "eth0")  # an image's
     assert cluster["n1"].stop() == 0
     assert "no longer holds web" in cluster["n1"].log_text()
 

@@ -19,6 +19,9 @@
 #define KEPT_WAIT_MS 5000
 #define SLOW_POLL_MS 500 /* for connections to end */
 
+/* How long a ping may take to show a move that the new holder does not report. */
+#define PROOF_WAIT_MS 30000
+
 /* Connections outlast the wait by this margin, so that its result can say how many were left. */
 #define KEEP_MARGIN_MS 250
 #define KEEP_MAX_MS    (INT64_C(24) * 60 * 60 * 1000)
@@ -87,6 +90,15 @@ static bool has_moved(const json_t *facts, const json_t *vip)
            (facts_text(vip, "assignment") == NULL || facts_is(vip, "assignment", "done"));
 }
 
+/* An earlier release does not report its move, and no ping may ever show it: ICMP may be filtered,
+ * or this host may have a copy of the address. Silence is then no failure. */
+static bool may_have_moved(const json_t *facts, const json_t *vip)
+{
+    return has_moved(facts, vip) ||
+           (is_elsewhere(facts, vip) && facts_is(vip, "assignment", "unknown") &&
+            json_array_size(json_object_get(vip, "unverified_by")) == 0);
+}
+
 static bool is_not_refused(const json_t *facts, const json_t *vip)
 {
     return !is_elsewhere(facts, vip) || !facts_is(vip, "assignment", "failed");
@@ -109,7 +121,7 @@ static bool is_counting(const json_t *vip)
 /* Is nothing of that VIP left on this node? */
 static bool is_gone(const json_t *facts, const json_t *vip)
 {
-    return has_moved(facts, vip) && !is_counting(vip) && kept_connections(vip) == 0;
+    return may_have_moved(facts, vip) && !is_counting(vip) && kept_connections(vip) == 0;
 }
 
 /* Of all VIPs that the order is about. */
@@ -242,8 +254,10 @@ static bool is_over(const struct order *order, const json_t *facts)
     if (json_is_null(kept) && waited_ms < KEPT_WAIT_MS)
         return false;
     /* After a refusal no client is served, so the operator must learn of it at once. */
-    return wait_ms < 0 || waited_ms >= wait_ms || every_vip(order, facts, is_gone) ||
-           !every_vip(order, facts, is_not_refused);
+    if (wait_ms < 0 || waited_ms >= wait_ms || !every_vip(order, facts, is_not_refused))
+        return true;
+    return every_vip(order, facts, is_gone) &&
+           (waited_ms >= PROOF_WAIT_MS || every_vip(order, facts, has_moved));
 }
 
 static int conclude(const struct order *order, const json_t *facts)
@@ -268,11 +282,16 @@ static int conclude(const struct order *order, const json_t *facts)
                     "until you run 'vipgossip undrain'\n",
                     err);
         code = CLI_REFUSED;
-    } else if (order->invocation->wait_ms >= 0 && !every_vip(order, facts, has_moved)) {
+    } else if (order->invocation->wait_ms >= 0 && !every_vip(order, facts, may_have_moved)) {
         (void)fprintf(err,
                       "vipgossip: not every VIP has moved to another node after %" PRId64 " ms\n",
                       order->invocation->wait_ms);
         code = CLI_REFUSED;
+    } else if (order->invocation->wait_ms >= 0 && !every_vip(order, facts, has_moved)) {
+        (void)fputs(
+            "vipgossip: note: nothing shows whether the provider has moved every VIP; check "
+            "that clients are served\n",
+            err);
     }
     return code;
 }

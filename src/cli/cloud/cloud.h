@@ -38,6 +38,7 @@ struct call {
     const char *vip;
     const char *socket; /* the daemon's control socket */
     bool is_repeat;     /* the event is `reassert`, so the addresses may be here already */
+    bool is_routed;     /* the VIP was on lo when the call began */
 
     CURL *curl;
     int64_t deadline_ms;  /* by http_now_ms() */
@@ -74,6 +75,7 @@ struct move {
     int64_t owner;      /* id of the server that has the address, at PLACE_ELSEWHERE */
     int64_t taken_from; /* id of the server from which this call has unassigned it; 0: none */
     int64_t shown_ms;   /* the API has accepted the assignment, and should show it by then */
+    bool is_rejected;   /* the last request to assign it has failed */
     bool is_completed;  /* DigitalOcean: the last action has */
     bool is_located;    /* the last lookup has succeeded */
     bool was_elsewhere; /* at some lookup of this call */

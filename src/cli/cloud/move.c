@@ -15,6 +15,7 @@
 
 #include <ifaddrs.h>
 #include <inttypes.h>
+#include <net/if.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
@@ -32,8 +33,8 @@ enum hold {
     HOLD_UNKNOWN,
 };
 
-/* Does an interface of this host have the address? True if that cannot be found out. */
-static bool is_local(const struct move *move)
+/* Does an interface with these flags have the address? True if that cannot be found out. */
+static bool is_local(const struct move *move, unsigned flags)
 {
     struct ifaddrs *list = NULL;
     bool ret = getifaddrs(&list) != 0;
@@ -42,7 +43,8 @@ static bool is_local(const struct move *move)
         const struct sockaddr_in *v4 = (const void *)one->ifa_addr;
         const struct sockaddr_in6 *v6 = (const void *)one->ifa_addr;
 
-        if (one->ifa_addr == NULL || one->ifa_addr->sa_family != move->family)
+        if (one->ifa_addr == NULL || one->ifa_addr->sa_family != move->family ||
+            (one->ifa_flags & flags) != flags)
             continue;
         ret = move->family == AF_INET ? memcmp(&v4->sin_addr, move->bytes, 4) == 0
                                       : memcmp(&v6->sin6_addr, move->bytes, 16) == 0;
@@ -52,12 +54,13 @@ static bool is_local(const struct move *move)
     return ret;
 }
 
-/* A daemon that shuts down waits for this hook. Its socket is still open then, but nobody replies.
- */
-static bool has_stopped(const struct client *client, const struct move *move)
+/* A daemon that shuts down waits for this hook. Its socket is still open then, but nobody replies,
+ * and it has removed the address. The copy that an image makes of a routed VIP stays. */
+static bool has_stopped(const struct call *call, const struct client *client,
+                        const struct move *move)
 {
     return poll(&(struct pollfd){.fd = client->fd, .events = POLLIN}, 1, REPLY_MS) == 0 &&
-           !is_local(move);
+           !is_local(move, call->is_routed ? IFF_LOOPBACK : 0);
 }
 
 static enum hold ask_daemon(struct call *call, const struct move *move)
@@ -70,7 +73,7 @@ static enum hold ask_daemon(struct call *call, const struct move *move)
     size_t i;
 
     if (client_open(call->socket, CONTROL_STATUS, false, &client, &error) == 0) {
-        if (has_stopped(&client, move) || client_next(&client, &facts, &error) == 1)
+        if (has_stopped(call, &client, move) || client_next(&client, &facts, &error) == 1)
             hold = HOLD_NO;
         client_close(&client);
     }
@@ -94,12 +97,10 @@ static enum outcome change(struct call *call, struct move *move)
         return hold == HOLD_NO ? OUTCOME_AGAIN : OUTCOME_REFUSED; /* the next round ends the call */
     if (move->place != PLACE_ELSEWHERE)
         move->must_unassign = false;
-    if (move->must_unassign && call->deadline_ms - http_now_ms() < call->timeout_ms / 2)
-        return http_fail(call, OUTCOME_REFUSED,
-                         "too little of hook_timeout is left to unassign it safely");
     if (move->must_unassign)
         move->taken_from = move->owner; /* even if the reply is lost */
     outcome = call->provider->assign(call, move);
+    move->is_rejected = outcome != OUTCOME_DONE && !move->must_unassign;
     if (outcome != OUTCOME_DONE)
         return outcome;
     move->shown_ms = move->must_unassign ? 0 : http_now_ms() + SHOWN_MS;
@@ -111,6 +112,7 @@ static enum outcome change(struct call *call, struct move *move)
 static enum outcome advance(struct call *call, struct move *move)
 {
     const struct provider *provider = call->provider;
+    const bool is_first = !call->is_repeat && !move->was_elsewhere;
     enum outcome outcome = OUTCOME_DONE;
 
     if (move->target[0] == '\0')
@@ -132,15 +134,22 @@ static enum outcome advance(struct call *call, struct move *move)
     if (http_now_ms() < move->shown_ms)
         return http_fail(call, OUTCOME_AGAIN,
                          "assigned, but the API does not show it on this node yet");
-    return change(call, move);
+    outcome = change(call, move);
+    /* After an earlier request, "already assigned" may mean to this node: that needs a lookup. */
+    if (is_first && move->must_unassign && move->place == PLACE_ELSEWHERE)
+        return change(call, move);
+    return outcome;
 }
 
-/* Returns an address that this call has unassigned, and could not assign, to its former server. */
-static void put_back(struct call *call, const struct move *move)
+/* Returns an address that this call has unassigned in vain to its former server. If the call has
+ * only run out of time, the retry goes on from there: putting it back would undo every attempt. */
+static void put_back(struct call *call, const struct move *move, bool is_retried)
 {
     struct move back = *move;
 
     if (move->taken_from == 0 || move->outcome == OUTCOME_DONE)
+        return;
+    if (is_retried && move->outcome == OUTCOME_AGAIN && !move->is_rejected)
         return;
     back.must_unassign = false;
     (void)snprintf(back.target, sizeof(back.target), "%" PRId64, move->taken_from);
@@ -226,12 +235,14 @@ static int run_rounds(struct call *call, struct move *moves, size_t count, struc
 int move_all(struct call *call, struct move *moves, size_t count)
 {
     struct verdict verdict = {.outcome = OUTCOME_DONE};
-    const int code = run_rounds(call, moves, count, &verdict);
     int64_t wait_ms;
+    int code;
 
+    call->is_routed = is_local(moves, IFF_LOOPBACK);
+    code = run_rounds(call, moves, count, &verdict);
     call->deadline_ms += call->timeout_ms / 12; /* still before the alarm */
     for (size_t i = 0; i < count; i++)
-        put_back(call, &moves[i]);
+        put_back(call, &moves[i], code == IPC_HOOK_NOT_MOVED);
     if (code == 0) {
         (void)printf("this node no longer holds %s, so its addresses are left alone\n", call->vip);
         return code;
@@ -241,8 +252,8 @@ int move_all(struct call *call, struct move *moves, size_t count)
         (void)printf(IPC_HOOK_WAIT "%" PRId64 " ", (wait_ms + 999) / 1000);
     if (call->is_repeat && was_elsewhere(moves, count))
         (void)fputs(IPC_HOOK_ELSEWHERE, stdout);
-    else if (call->is_repeat && code == IPC_HOOK_NOT_MOVED)
-        (void)fputs(IPC_HOOK_UNKNOWN, stdout);
+    else if (call->is_repeat)
+        (void)fputs(code == IPC_HOOK_MOVED ? IPC_HOOK_HERE : IPC_HOOK_UNKNOWN, stdout);
     if (code == IPC_HOOK_MOVED)
         (void)printf("%s is assigned to %s%s\n", call->vip, moves[0].target, call->warning);
     else

@@ -88,6 +88,35 @@ static void test_every_address_of_a_peer_is_a_path(void **state)
     }
 }
 
+static void test_a_network_shared_with_a_discovered_peer_has_a_path(void **state)
+{
+    static const struct {
+        const char *peer;
+        bool joined;
+        const char *paths;
+    } cases[] = {
+        {"10.1.0.2 10.5.0.2", true, "10.1.0.1>10.1.0.2 10.5.0.1>10.5.0.2"},
+        {"10.5.0.2 203.0.113.2", true, "10.1.0.1>10.5.0.2 10.5.0.1>10.5.0.2 10.5.0.1>203.0.113.2"},
+        {"5.0.0.2 10.1.0.2", true, "10.1.0.1>5.0.0.2 10.1.0.1>10.1.0.2 10.5.0.1>10.1.0.2"},
+        /* the order in a file is the operator's */
+        {"10.5.0.2 203.0.113.2", false, "10.1.0.1>10.5.0.2 10.5.0.1>203.0.113.2"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct conf conf = {.port = 7112};
+        struct paths paths;
+        char text[TEXT_MAX];
+
+        add_node(&conf, "10.1.0.1 10.5.0.1");
+        add_node(&conf, cases[i].peer);
+        conf.nodes[1].joined = cases[i].joined;
+        paths_init(&paths, &conf, 0);
+        describe(&conf, &paths, text);
+        assert_string_equal(text, cases[i].paths);
+    }
+}
+
 static void test_a_peer_is_found_by_exactly_its_address_and_port(void **state)
 {
     struct conf conf = {.port = 7112};
@@ -154,6 +183,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_every_address_of_a_peer_is_a_path),
+        cmocka_unit_test(test_a_network_shared_with_a_discovered_peer_has_a_path),
         cmocka_unit_test(test_a_peer_is_found_by_exactly_its_address_and_port),
         cmocka_unit_test(test_no_two_paths_have_the_same_sender),
         cmocka_unit_test(test_most_addresses_on_both_sides_fit),

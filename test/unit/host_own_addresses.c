@@ -154,7 +154,7 @@ static void only_a_better_address_replaces_the_one_in_use(void **unused)
     expect("203.0.113.2", 0);
 }
 
-static void a_heartbeat_interface_comes_first_and_is_waited_for(void **unused)
+static void a_heartbeat_interface_is_waited_for_and_keeps_the_order(void **unused)
 {
     (void)unused;
     memcpy(conf.words, "eth9\0eth1", sizeof("eth9\0eth1"));
@@ -165,7 +165,7 @@ static void a_heartbeat_interface_comes_first_and_is_waited_for(void **unused)
     conf.heartbeat_interfaces.count = 2;
     expect("10.0.0.2", 0);
     (void)add(VIP_LINK, "5.0.0.2");
-    expect("10.0.0.2, 5.0.0.2", 0);
+    expect("5.0.0.2, 10.0.0.2", 0);
 }
 
 int main(void)
@@ -177,7 +177,7 @@ int main(void)
             the_further_path_of_a_member_is_taken_up_but_not_by_the_default_route, set_up),
         cmocka_unit_test_setup(the_order_does_not_depend_on_which_address_came_first, set_up),
         cmocka_unit_test_setup(only_a_better_address_replaces_the_one_in_use, set_up),
-        cmocka_unit_test_setup(a_heartbeat_interface_comes_first_and_is_waited_for, set_up),
+        cmocka_unit_test_setup(a_heartbeat_interface_is_waited_for_and_keeps_the_order, set_up),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -3,6 +3,7 @@
 #include "conf/conf.h"
 
 #include <string.h>
+#include <sys/socket.h>
 
 uint64_t conf_nodes(const struct conf *conf)
 {
@@ -50,6 +51,32 @@ static unsigned count_family(const struct conf_node *node, uint8_t family, unsig
     return found;
 }
 
+/* The length of the prefix that two addresses of one family have in common. */
+static unsigned common_bits(const struct conf_address *a, const struct conf_address *b)
+{
+    const unsigned bits = a->family == AF_INET ? 32 : 128;
+    unsigned count = 0;
+
+    while (count < bits &&
+           ((a->bytes[count / 8] ^ b->bytes[count / 8]) & (0x80U >> count % 8)) == 0)
+        count++;
+    return count;
+}
+
+/* Has address `index` of the node a longer prefix in common with `target` than its others? */
+static bool is_nearest(const struct conf_node *node, unsigned index,
+                       const struct conf_address *target)
+{
+    const unsigned bits = common_bits(&node->addresses[index], target);
+
+    for (unsigned i = 0; i < node->address_count; i++) {
+        if (i != index && node->addresses[i].family == target->family &&
+            common_bits(&node->addresses[i], target) >= bits)
+            return false;
+    }
+    return true;
+}
+
 bool conf_is_path(const struct conf_node *own, unsigned from, const struct conf_node *peer,
                   unsigned to)
 {
@@ -60,5 +87,10 @@ bool conf_is_path(const struct conf_node *own, unsigned from, const struct conf_
     if (count_family(own, family, own->address_count) !=
         count_family(peer, family, peer->address_count))
         return true;
-    return count_family(own, family, from) == count_family(peer, family, to);
+    if (count_family(own, family, from) == count_family(peer, family, to))
+        return true;
+    /* Nobody has lined up the addresses of a discovered node with ours. Two addresses in one subnet
+     * are nearest to each other, so this gives every shared network a path. */
+    return peer->joined && is_nearest(own, from, &peer->addresses[to]) &&
+           is_nearest(peer, to, &own->addresses[from]);
 }

@@ -23,7 +23,6 @@ struct choice {
     const struct own_view *view;
     const struct conf_node *former;
     struct conf_node found;
-    unsigned named_count; /* the first of those found, which are on a heartbeat_interface */
 };
 
 static bool has_address(const struct conf_node *node, const struct conf_address *address)
@@ -135,7 +134,6 @@ static bool add_on_named_links(struct choice *choice)
             is_complete &=
                 add_best(choice, link->ifindex, &(struct conf_address){.family = AF_INET}) != 0;
     }
-    choice->named_count = choice->found.address_count;
     return is_complete;
 }
 
@@ -252,13 +250,12 @@ static int compare_addresses(const void *a, const void *b)
 
 /* Paths lead from the first address to the first, so all nodes need one order of networks. The
  * further paths, found from `first` up to `end`, come last: the public addresses of two hosts may
- * sort on different sides of their private ones. For the same reason those on a
- * heartbeat_interface come first. */
+ * sort on different sides of their private ones. heartbeat_interface has no say, because only
+ * some of the nodes may set it. */
 static void arrange(const struct choice *choice, unsigned first, unsigned end,
                     struct conf_node *ret)
 {
     const struct conf_node *found = &choice->found;
-    const unsigned named = choice->named_count;
     const size_t size = sizeof(ret->addresses[0]);
     const unsigned further = end - first;
     const unsigned others = found->address_count - further;
@@ -267,8 +264,7 @@ static void arrange(const struct choice *choice, unsigned first, unsigned end,
     memcpy(ret->addresses, found->addresses, first * size);
     memcpy(ret->addresses + first, found->addresses + end, (others - first) * size);
     memcpy(ret->addresses + others, found->addresses + first, further * size);
-    qsort(ret->addresses, named, size, compare_addresses);
-    qsort(ret->addresses + named, others - named, size, compare_addresses);
+    qsort(ret->addresses, others, size, compare_addresses);
     qsort(ret->addresses + others, further, size, compare_addresses);
     ret->address_count = found->address_count;
     ret->further_count = (uint8_t)further;

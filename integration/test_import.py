@@ -90,6 +90,21 @@ def test_hosts_meet_on_the_interface_of_vrrp(make_cluster, device):
     cluster.wait_until(lambda: parity.places(cluster.net, VIP) == {f"n2 {device}"}, "n2 holds")
 
 
+@pytest.mark.parametrize("public", ("10.77.0.2/16", "5.0.0.2/24"))
+def test_paths_do_not_cross_if_one_host_has_a_vip_on_the_interface_of_vrrp(make_cluster, public):
+    cluster = make_cluster(2)
+    parity.add_second_switch(cluster.net)
+    cluster["n2"].host.ns.ip("addr flush dev eth0 scope global")
+    cluster["n2"].host.ns.ip(f"addr add {public} dev eth0")
+    for one in cluster.nodes.values():
+        with one.host.ns.inside(), open("/proc/sys/net/ipv4/conf/all/rp_filter", "w") as file:
+            file.write("1")
+    web = instance(f"{VIP}/16 dev eth0", "eth2")
+    start(cluster, web, web + instance("10.66.0.100/24", "eth2", number=52))
+    cluster.wait_until(lambda: [peers(one) for one in cluster.nodes.values()]
+                       == [{"n2": "same"}, {"n1": "same"}], "the hosts hear each other")
+
+
 def test_hosts_may_have_different_instances_and_other_pairs_are_not_listed(make_cluster):
     cluster = make_cluster(4)
     web, db = instance(VIP), instance(SECOND, number=52)

@@ -202,7 +202,9 @@ def install_vipgossip(side: Side) -> None:
     for name, host in side.hosts.items():
         one = side.daemons[name] = daemon.Vipgossip(host, side.directory / name)
         done = convert(side, name)
-        assert done.returncode == 0, done.stderr
+        # One file does not show whether the other hosts have fe80::1 on the same links.
+        asks = side.setup.layout == "link-local" and "on several interfaces" in done.stderr
+        assert done.returncode == int(asks), done.stderr
         own = f'key_file = "{one.key}"\ncontrol_socket = "{one.socket}"\nstate_dir = "{one.state}"'
         one.write_key(key)
         one.file.write_text(re.sub("^key_file = .*", own, done.stdout, flags=re.M))

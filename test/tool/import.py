@@ -317,6 +317,21 @@ class Layouts(unittest.TestCase):
             self.assertIn('heartbeat_interface = {"eth1", "ens4"}',
                           self.convert(0, text, text.replace("e eth1", "e ens4")))
 
+    def test_the_interface_of_vrrp_is_named_only_if_four_others_would_displace_it(self):
+        five = [f"10.{i + 1}.0.9/24 dev eth{i}" for i in range(5)]
+        peer = "unicast_peer { 10.9.0.2 }"
+        for addresses, interface, inside, is_named in (
+                (five, "eth4", "", True), (five, "eth3", "", False), (five[1:], "eth4", "", False),
+                (five[:4], "eth4", peer, True), (five[:3], "eth4", peer, False),
+                (five[1:], "eth0", "virtual_ipaddress_excluded { fd00::9 }", True)):
+            with self.subTest((addresses, interface, inside)):
+                said = self.convert(0, instance("\n".join(addresses), interface, inside=inside))
+                self.assertEqual(re.findall("^heartbeat_interface = (.*)", said, re.M),
+                                 [f'{{"{interface}"}}'] if is_named else [])
+        said = self.convert(0, "".join(instance(one, one[-4:]) for one in five))
+        self.assertNotIn("heartbeat_interface =", said)
+        self.assertIn("heartbeats use only eth0, eth1, eth2 and eth3", said)
+
     def test_a_file_that_1_0_0_converted_well_gets_no_new_key_and_no_other_name(self):
         for text in (instance("10.1.0.9"), instance("10.1.0.9\n10.2.0.9 dev eth1"),
                      instance("10.1.0.9 dev eth0", "eth1", inside="unicast_peer { 10.9.0.2 }")):
@@ -345,10 +360,20 @@ class Layouts(unittest.TestCase):
                      'os.system("killall keepalived")', "docker stop lb-keepalived",
                      'echo "stopped: $(systemctl stop keepalived)"',
                      'echo "### down"; killall -v keepalived', "r=$(service keepalived stop)",
+                     "readonly SVC=keepalived; systemctl stop $SVC", "A=1 killall keepalived",
+                     "declare -r SVC='keepalived'; B=$SVC; systemctl stop $B",
+                     'echo "### down" >>log; systemctl stop keepalived',
+                     'echo "a # b"; killall keepalived', "echo 'a # b' && killall keepalived",
+                     'echo "a \\" # b"; killall keepalived', "echo `killall keepalived`",
+                     'echo "`date`: `systemctl stop keepalived`"', "pkill $(echo keepalived)",
+                     "echo keepalived | xargs killall", "pgrep -v keepalived",
+                     'echo "systemctl stop keepalived" | tee -a log | at now',
+                     "sh -c 'echo down; killall keepalived'", "svc -d /etc/service/keepalived",
+                     'r=os.system("killall keepalived")', "halt_unit keepalived",
+                     'CMD="systemctl stop keepalived"; $CMD', "kill $(cat /run/keepalived/*.pid)",
                      "supervisorctl stop keepalived", "systemctl is-active keepalived"):
             with self.subTest(text):
-                self.assertIn("/check:2 stops, starts or looks for keepalived",
-                              self.script(1, text))
+                self.assertIn("/check:2 mentions keepalived", self.script(1, text))
 
     def test_a_script_that_only_mentions_keepalived_is_not(self):
         for text in ("# systemctl stop keepalived", "exit 1 # killall keepalived",
@@ -357,6 +382,9 @@ class Layouts(unittest.TestCase):
                      "ps ax | grep nginx | grep -v keepalived", "curl --no-keepalive localhost",
                      "systemctl status nginx | mail -s 'keepalived alert' root",
                      'TEXT="keepalived service stop"; systemctl start nginx; echo $TEXT',
+                     'echo "$(date) | `hostname`; keepalived is master" | tee -a keepalived.log',
+                     "echo keepalived || exit 1", "LOG=/var/log/keepalived.log; date >>$LOG",
+                     "readonly TAG=keepalived; logger -t $TAG down",
                      "kill -0 $(cat /etc/keepalived/nginx.pid)"):
             with self.subTest(text):
                 self.script(0, text)
@@ -367,7 +395,7 @@ class Layouts(unittest.TestCase):
                         "killall -0 keepalived", f"bash {self.directory}/stop.sh",
                         "/etc/keepalived/stop.sh"):
             self.assertIn("exit with status 1 instead", self.check(1, command))
-        self.assertIn("stop.sh:4 stops", self.script(1, '. "$(dirname "$0")/stop.sh"'))
+        self.assertIn("stop.sh:4 mentions", self.script(1, '. "$(dirname "$0")/stop.sh"'))
         self.assertIn("'vipgossip drain'", self.convert(
             1, instance("10.1.0.9", inside='notify_fault "systemctl stop keepalived" nobody')))
 
@@ -402,9 +430,11 @@ class Layouts(unittest.TestCase):
     def test_a_link_local_address_is_a_vip_on_each_interface_in_any_order(self):
         lan, guests = instance("fe80::1/64", "eth0", 5), instance("fe80::1/64", "eth1", 6)
         for text in (lan + guests, guests + lan):
-            self.assertEqual(vips_of(self.convert(0, text)),
+            self.assertEqual(vips_of(self.convert(1, text)),
                              {"fe80::1": "eth0", "fe80::1-6": "eth1"})
-        self.assertEqual(vips_of(self.convert(0, instance("fe80::1 dev eth1\nfe80::1"))),
+        self.assertIn("the same name on every host", self.convert(1, lan + guests))
+        self.assertEqual(vips_of(self.convert(0, guests)), {"fe80::1": "eth1"})
+        self.assertEqual(vips_of(self.convert(1, instance("fe80::1 dev eth1\nfe80::1"))),
                          {"fe80::1": "eth0", "fe80::1-eth1": "eth1"})
         self.assertEqual(vips_of(self.convert(0, lan + guests, guests + lan)),
                          {"v5eth0": "eth0", "v6eth1": "eth1"})

@@ -100,7 +100,11 @@ static const char *lowest_address(const struct plan_vip *vip)
     return ret;
 }
 
-/* VIPs on several links may have the same link-local address. No name depends on their order. */
+/*
+ * VIPs on several links may have the same link-local address. No name depends on their order. A
+ * host with only one of them names it after the address, as 1.0.0 did, and no file shows such a
+ * host.
+ */
 static const char *name_of_vip(struct plan *plan, const struct plan_vip *vip)
 {
     const char *address = lowest_address(vip);
@@ -117,14 +121,16 @@ static const char *name_of_vip(struct plan *plan, const struct plan_vip *vip)
     }
     if (is_first)
         return address;
-    if (!has_same_id)
-        return pool_format(plan->pool, "%s-%d", address, id);
     const char *ret =
-        plan_name(plan->pool, pool_format(plan->pool, "%s-%s", address, vip->devices[0]));
-    note_add(plan->notes, &(struct note){.weight = NOTE_INFO, .subject = vip},
-             "%s is named after its interface. If another host calls that interface differently, "
-             "give the VIP the same name on both.",
-             ret);
+        has_same_id
+            ? plan_name(plan->pool, pool_format(plan->pool, "%s-%s", address, vip->devices[0]))
+            : pool_format(plan->pool, "%s-%d", address, id);
+    note_add(
+        plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
+        "%s is a VIP on several interfaces, and the one on %.32s is named %s. Hosts match VIPs "
+        "by name, and a host with other instances or interfaces gets other names. Compare the "
+        "results, and give the VIP of each network the same name on every host.",
+        address, vip->devices[0], ret);
     return ret;
 }
 

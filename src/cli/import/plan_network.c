@@ -11,6 +11,12 @@
 
 #include <string.h>
 
+/* Names of interfaces, each once, in the order in which they were added. */
+struct links {
+    const char *names[CONF_PATHS_MAX + 2 * CONF_VIPS_MAX];
+    unsigned count;
+};
+
 /* Returns true if the instance has a peer that `join` can name. */
 static bool is_unicast(struct plan *plan, const struct statement *instance)
 {
@@ -34,8 +40,7 @@ static bool has_vip_on(const struct plan *plan, unsigned node, const char *inter
     return false;
 }
 
-static void add_heartbeat_interface(struct plan *plan, const struct statement *instance,
-                                    const char *interface)
+static void add_heartbeat_interface(struct plan *plan, const char *interface)
 {
     for (unsigned i = 0; i < plan->heartbeat_interface_count; i++) {
         if (strcmp(plan->heartbeat_interfaces[i], interface) == 0)
@@ -44,7 +49,7 @@ static void add_heartbeat_interface(struct plan *plan, const struct statement *i
     if (plan->heartbeat_interface_count < CONF_PATHS_MAX)
         plan->heartbeat_interfaces[plan->heartbeat_interface_count++] = interface;
     else
-        note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .place = instance->place},
+        note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW},
                  "interface %.32s: heartbeats use at most %d interfaces. Make sure that "
                  "heartbeat_interface names one that reaches every host.",
                  interface, CONF_PATHS_MAX);
@@ -68,13 +73,75 @@ static void find_meeting_place(struct plan *plan, const struct plan_vip *vip, un
         return;
     }
     if (!has_vip_on(plan, node, interface))
-        add_heartbeat_interface(plan, instance, interface);
+        add_heartbeat_interface(plan, interface);
     if (plan_sees(plan, node, interface) && !plan_has_own(plan, interface, AF_UNSPEC))
         note_add(plan->notes, &what,
                  "interface %.32s: this host has no address there, or only a link-local one, which "
                  "heartbeats cannot use. Give each host an address there, or set join to their "
                  "addresses in another network.",
                  interface);
+}
+
+/* Returns the position of an interface, or the count if it is not there. */
+static unsigned find_link(const struct links *links, const char *name)
+{
+    unsigned i = 0;
+
+    while (i < links->count && strcmp(links->names[i], name) != 0)
+        i++;
+    return i;
+}
+
+static void add_link(struct plan *plan, struct links *links, const char *name)
+{
+    if (name != NULL && value_is_interface(plan->pool, name) && !conf_is_routed(name) &&
+        find_link(links, name) == links->count)
+        links->names[links->count++] = name;
+}
+
+static void add_vip_links(struct plan *plan, struct links *links, unsigned node, int family)
+{
+    for (const struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++) {
+        if ((vip->addresses[0].value.family == AF_INET6) == (family == AF_INET6))
+            add_link(plan, links,
+                     vip->instances[node] != NULL ? vip->devices[node] : vip->interface);
+    }
+}
+
+/*
+ * The daemon uses the first CONF_PATHS_MAX of: heartbeat_interface, the links of IPv4 VIPs, those
+ * of IPv6 VIPs, the ways to `join`. Only VRRP's interfaces are known to reach the other hosts, so
+ * they are named if that would leave one out. They are not named otherwise: 1.0.0 refuses the key.
+ */
+static void keep_vrrp_links(struct plan *plan, unsigned node)
+{
+    struct links all = {.count = 0}, vrrp = {.count = 0};
+    unsigned used = 0;
+
+    for (unsigned i = 0; i < plan->heartbeat_interface_count; i++)
+        add_link(plan, &all, plan->heartbeat_interfaces[i]);
+    add_vip_links(plan, &all, node, AF_INET);
+    add_vip_links(plan, &all, node, AF_INET6);
+    for (const struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++) {
+        const struct statement *instance = vip->instances[node];
+
+        /* Unicast without `join` is a closed cluster, which lists its addresses. */
+        if (instance != NULL && (plan->join_count > 0 || !is_unicast(plan, instance)))
+            add_link(plan, &vrrp, plan_interface(plan, node, instance));
+    }
+    for (unsigned i = 0; i < vrrp.count; i++) {
+        add_link(plan, &all, vrrp.names[i]);
+        used += find_link(&all, vrrp.names[i]) < CONF_PATHS_MAX ? 1 : 0;
+    }
+    if (vrrp.count > CONF_PATHS_MAX && used > 0) {
+        note_add(plan->notes, &(struct note){.weight = NOTE_INFO},
+                 "heartbeats use only %s, %s, %s and %s. If a host is on none of these networks, "
+                 "set heartbeat_interface to interfaces that reach every host.",
+                 all.names[0], all.names[1], all.names[2], all.names[3]);
+        return;
+    }
+    for (unsigned i = 0; used < vrrp.count && i < vrrp.count; i++)
+        add_heartbeat_interface(plan, vrrp.names[i]);
 }
 
 /* Returns true if VRRP shows that the other hosts are on the link of the VIP. */
@@ -139,4 +206,6 @@ void plan_networks(struct plan *plan)
                 note_floating(plan, vip, node);
         }
     }
+    for (unsigned node = 0; node < plan->node_count; node++)
+        keep_vrrp_links(plan, node);
 }

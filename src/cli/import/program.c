@@ -119,17 +119,16 @@ static void note_reliance(struct plan *plan, const struct program_site *site,
     const struct note what = {.weight = NOTE_REVIEW, .place = site->statement->place};
     const struct reliance found = reliance_find(plan->pool, &program->words, what.place.file);
     const char *path = program->words.all[0];
-    const char *remedy =
-        site->is_check
-            ? "Remove that command. Where it stops keepalived, exit with status 1 instead: the "
-              "node then releases the VIP until the check passes again."
-            : "Remove that command. Where it stops keepalived to release the VIP, run 'vipgossip "
-              "drain' instead.";
+    const char *remedy = site->is_check
+                             ? "Where it stops keepalived, exit with status 1 instead: the "
+                               "node then releases the VIP until the check passes again."
+                             : "Where it stops keepalived to release the VIP, run 'vipgossip "
+                               "drain' instead.";
 
     if (found.is_found)
         note_add(plan->notes, &what,
-                 "%.200s stops, starts or looks for keepalived, which no longer runs after the "
-                 "migration. %s",
+                 "%.200s mentions keepalived, which no longer runs after the migration. Remove any "
+                 "command that stops, starts or looks for keepalived. %s",
                  found.place.file != NULL
                      ? pool_format(plan->pool, "%s:%d", found.place.file, found.place.line)
                      : site->statement->text,

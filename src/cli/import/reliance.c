@@ -17,13 +17,12 @@
 #define VARIABLES_MAX    16
 #define WORD_BYTES       256
 
-/* What may stand before the name of a program. */
-#define PREFIXES "if then elif else do while until sudo exec export local sh bash -c "
+/* What may stand before the name of a program, or before an assignment. */
+#define PREFIXES "if then elif else do while until sudo export local readonly declare typeset "
 /* Their arguments are messages. */
 #define PRINTERS "echo printf print logger log mail mailx sendmail wall curl wget tee "
-#define CONTROLLERS                                                                             \
-    "systemctl rc-service invoke-rc.d initctl start-stop-daemon supervisorctl monit sv s6-svc " \
-    "docker podman kill os.kill killall pkill killproc pgrep pidof ps "
+/* A directory of keepalived's in one of these is neither its program nor its service. */
+#define DATA_DIRECTORIES "etc log lib libexec share opt tmp "
 
 struct search {
     struct pool *pool;
@@ -34,16 +33,26 @@ struct search {
     unsigned variable_count;
 };
 
+/* What the next word is. */
+enum role {
+    ROLE_PROGRAM,
+    ROLE_ARGUMENT,
+    ROLE_MESSAGE, /* an argument of one of the PRINTERS */
+    ROLE_VALUE,   /* of an assignment */
+};
+
 /* One pipeline, as far as it has been read. */
 struct command {
+    enum role role;
+    enum role outer; /* the role around a command substitution */
+    unsigned depth;  /* of command substitutions */
+    bool in_backticks;
+    char quote;       /* that is open, or 0 */
+    bool is_text;     /* it was opened in a message or a value, so it hides separators */
+    bool has_mention; /* in a message, which a later stage might run */
+    bool is_grep;
     char previous[WORD_BYTES];
-    char assigns[WORD_BYTES]; /* the variable that it sets, or "" */
-    bool has_program;         /* in this stage of the pipeline */
-    bool is_message;          /* likewise */
-    unsigned depth;           /* of $() within a message */
-    bool has_grep;
-    bool has_controller;
-    bool has_keepalived;
+    char variable[WORD_BYTES]; /* that ROLE_VALUE sets */
 };
 
 static const char *base_of(const char *path)
@@ -85,66 +94,77 @@ static void add_script(struct search *search, const char *word, const char *name
         add_path(search, beside);
 }
 
-/* Returns true for its init script and its binary. */
-static bool runs_keepalived(const char *word)
+static bool has_name(const char *text)
 {
-    return ends_with(word, ".d/keepalived") || ends_with(word, "bin/keepalived");
+    return strstr(text, "eepalived") != NULL; /* grep [k]eepalived */
 }
 
-static bool names_keepalived(const struct search *search, const char *word)
+/* Returns true unless the path is a script, a log or the like that only has the name in it. */
+static bool is_handle(const char *path)
+{
+    const char *name = base_of(path);
+    const char *directory = name > path ? name - 1 : name;
+    char parent[WORD_BYTES];
+
+    if (ends_with(name, ".pid"))
+        return has_name(name) || strcmp(name, "vrrp.pid") == 0;
+    if (strstr(path, "run/keepalived/") != NULL || strstr(name, "keepalived.service") != NULL)
+        return true;
+    if (strcmp(name, "keepalived") != 0)
+        return false;
+    (void)snprintf(parent, sizeof(parent), "%.*s", (int)(directory - path), path);
+    return !value_is_in(DATA_DIRECTORIES, base_of(parent));
+}
+
+static bool is_mention(const struct search *search, const char *word)
 {
     for (unsigned i = 0; i < search->variable_count; i++) {
         if (strcmp(search->variables[i], word) == 0)
             return true;
     }
-    /* grep [k]eepalived */
-    return value_is_in("keepalive eepalived PPID keepalived.service ", word) ||
-           (strstr(word, "keepalived") != NULL && strpbrk(word, "/.") == NULL) ||
-           (ends_with(word, ".pid") && (strstr(base_of(word), "keepalived") != NULL ||
-                                        strcmp(base_of(word), "vrrp.pid") == 0));
+    if (strchr(word, '/') != NULL || ends_with(word, ".sh") || ends_with(word, ".log") ||
+        ends_with(word, ".conf"))
+        return is_handle(word);
+    return has_name(word) || value_is_in("keepalive PPID vrrp.pid ", word);
 }
 
-/* Returns true if the word is a command's verb, or the name of a function such as stop_service. */
-static bool is_verb(const char *word)
+/* Returns false if there is no room to follow the variable. */
+static bool add_variable(struct search *search, const char *name)
 {
-    return strstr(word, "stop") != NULL || strstr(word, "kill") != NULL ||
-           strstr(word, "start") != NULL;
+    if (search->variable_count == VARIABLES_MAX)
+        return false;
+    memcpy(search->variables[search->variable_count++], name, WORD_BYTES);
+    return true;
 }
 
-static void take_word(const struct search *search, struct command *command, const char *word,
-                      bool is_assigned)
+/* Returns true if the word mentions keepalived, or may run a message that does. */
+static bool take_word(struct search *search, struct command *command, const char *word, char next)
 {
-    const char *name = base_of(word);
-    const bool is_program = !command->has_program && !value_is_in(PREFIXES, name);
+    const bool is_named = is_mention(search, word);
 
-    if ((is_program && is_assigned) || value_is_in("for read ", command->previous)) {
-        (void)snprintf(command->assigns, sizeof(command->assigns), "%s", word);
-    } else if (is_program && value_is_in(PRINTERS, name)) {
-        command->is_message = true;
-    } else if (!command->is_message &&
-               !(command->has_grep && strcmp(command->previous, "-v") == 0)) {
-        const bool is_named = names_keepalived(search, word);
-        const char *before = base_of(command->previous);
-        const bool is_object =
-            is_named && (strcmp(before, "service") == 0 ||
-                         (command->assigns[0] == '\0' && value_is_in("stop restart ", before)));
-
-        command->has_grep |= ends_with(name, "grep");
-        command->has_keepalived |= is_named || runs_keepalived(word);
-        command->has_controller |= value_is_in(CONTROLLERS, name) || is_object ||
-                                   runs_keepalived(word) ||
-                                   (is_program && name == word && is_verb(word));
+    switch (command->role) {
+    case ROLE_MESSAGE:
+        command->has_mention |= is_named;
+        return false;
+    case ROLE_VALUE:
+        return is_named && !add_variable(search, command->variable);
+    case ROLE_ARGUMENT:
+        return is_named && !(command->is_grep && strcmp(command->previous, "-v") == 0);
+    case ROLE_PROGRAM:
+        break;
     }
-    command->has_program |= is_program;
-    (void)snprintf(command->previous, sizeof(command->previous), "%s", word);
-}
-
-static void end_command(struct search *search, struct command *command)
-{
-    if (command->has_keepalived && command->assigns[0] != '\0' &&
-        search->variable_count < VARIABLES_MAX)
-        memcpy(search->variables[search->variable_count++], command->assigns, WORD_BYTES);
-    *command = (struct command){.has_program = false};
+    if (value_is_in(PREFIXES, word) || word[0] == '-')
+        return is_named;
+    if (command->depth == 0 && next == '=') {
+        command->role = ROLE_VALUE;
+        (void)snprintf(command->variable, sizeof(command->variable), "%s", word);
+        return false;
+    }
+    command->is_grep = ends_with(word, "grep") && !ends_with(word, "pgrep");
+    /* What a substitution prints becomes part of another command. */
+    command->role =
+        command->depth == 0 && value_is_in(PRINTERS, base_of(word)) ? ROLE_MESSAGE : ROLE_ARGUMENT;
+    return command->role != ROLE_MESSAGE && (is_named || command->has_mention);
 }
 
 static size_t word_length(const char *at)
@@ -157,53 +177,99 @@ static size_t word_length(const char *at)
     return length;
 }
 
-/* Returns the length of what separates words at `at`, and ends a command or a stage there. */
-static size_t take_separator(struct search *search, struct command *command, const char *at)
+static void begin_substitution(struct command *command)
 {
-    if (strncmp(at, "\\\n", 2) == 0 || strncmp(at, ">&", 2) == 0 || strncmp(at, "&>", 2) == 0)
-        return 2;
-    /* A message may contain a command. */
-    if (strncmp(at, "$(", 2) == 0 && command->is_message) {
-        command->has_program = command->is_message = false;
-        command->depth++;
-    } else if (*at == ')' && command->depth > 0) {
-        command->depth--;
-        command->is_message = true;
+    if (command->depth++ == 0)
+        command->outer = command->role == ROLE_PROGRAM ? ROLE_ARGUMENT : command->role;
+    command->role = ROLE_PROGRAM;
+}
+
+static void end_substitution(struct command *command)
+{
+    if (command->depth > 0 && --command->depth == 0)
+        command->role = command->outer;
+}
+
+static void take_quote(struct command *command, char quote)
+{
+    if (command->quote == quote) {
+        command->quote = '\0';
+        command->is_text = false;
+    } else if (command->quote == '\0') {
+        command->quote = quote;
+        command->is_text = command->role == ROLE_MESSAGE || command->role == ROLE_VALUE;
     }
-    if (strchr(";&\n", *at) != NULL || strncmp(at, "||", 2) == 0)
-        end_command(search, command);
-    else if (*at == '|')
-        command->has_program = command->is_message = false;
+}
+
+/* Takes a character between words that is not part of a text. */
+static void take_syntax(struct command *command, const char *at)
+{
+    if (strchr(";&|", *at) != NULL) {
+        command->role = ROLE_PROGRAM;
+        command->has_mention &= *at == '|' && at[1] != '|';
+    } else if (command->role == ROLE_VALUE && *at == '(') {
+        command->role = ROLE_ARGUMENT; /* an array, or a call in another language */
+    } else if (command->role == ROLE_VALUE && isspace((unsigned char)*at) != 0) {
+        command->role = ROLE_PROGRAM;
+    }
+}
+
+/* Returns the length of what separates words at `at`. */
+static size_t take_separator(struct command *command, const char *at)
+{
+    if ((at[0] == '\\' && at[1] != '\0' && strchr("\n\"'\\", at[1]) != NULL) ||
+        strncmp(at, ">&", 2) == 0 || strncmp(at, "&>", 2) == 0 || strncmp(at, "|\n", 2) == 0) {
+        if (*at == '|')
+            take_syntax(command, at);
+        return 2;
+    }
+    if (strchr("$<>", at[0]) != NULL && at[1] == '(') {
+        begin_substitution(command);
+        return 2;
+    }
+    if (*at == '\n') /* also ends a quote, so that a stray one hides nothing */
+        *command = (struct command){.role = ROLE_PROGRAM};
+    else if (*at == '`' && !command->in_backticks)
+        begin_substitution(command);
+    else if (*at == '`' || *at == ')')
+        end_substitution(command);
+    else if (*at == '"' || *at == '\'')
+        take_quote(command, *at);
+    else if (!command->is_text || command->depth > 0)
+        take_syntax(command, at);
+    command->in_backticks ^= *at == '`';
     return 1;
 }
 
-/* Returns the line of the first command that relies on keepalived, or 0. */
+/* Returns the line of the first mention of keepalived that may matter, or 0. */
 static int search_text(struct search *search, const char *text, const char *file)
 {
-    struct command command = {.has_program = false};
-    const char *at = text;
+    struct command command = {.role = ROLE_PROGRAM};
     int line = 1;
 
-    while (*at != '\0' && !(command.has_controller && command.has_keepalived)) {
+    for (const char *at = text; *at != '\0';) {
         const size_t length = word_length(at);
         char word[WORD_BYTES];
 
-        if (*at == '#' && (at == text || isspace((unsigned char)at[-1]) != 0)) {
+        if (*at == '#' && command.quote == '\0' &&
+            (at == text || isspace((unsigned char)at[-1]) != 0)) {
             at += strcspn(at, "\n");
             continue;
         }
         if (length == 0) {
-            at += take_separator(search, &command, at);
+            at += take_separator(&command, at);
             line += at[-1] == '\n' ? 1 : 0;
             continue;
         }
         (void)snprintf(word, sizeof(word), "%.*s", (int)length, at);
         at += length;
-        take_word(search, &command, word, at[strspn(at, " ")] == '=');
-        if (!command.is_message)
+        if (take_word(search, &command, word, *at))
+            return line;
+        (void)snprintf(command.previous, sizeof(command.previous), "%s", word);
+        if (command.role != ROLE_MESSAGE)
             add_script(search, word, file);
     }
-    return command.has_controller && command.has_keepalived ? line : 0;
+    return 0;
 }
 
 /* Reads script number `index` into `text`. Returns false if it is a binary or a file of data. */

@@ -3,8 +3,9 @@
  * reliance: finds where a script controls or looks for keepalived itself. Many check scripts cause
  * a failover with `systemctl stop keepalived`, which does nothing after the migration.
  *
- * It reads words, not a language: a command counts if it has a program that handles processes or
- * services, and keepalived's name or a variable that was set from that name.
+ * It reads words, not a language, so it errs towards reporting. Every mention of keepalived counts,
+ * except in a comment, in a message, after `grep -v`, and in the path of a script or a log. A
+ * variable that was set from a mention is one itself.
  */
 #ifndef IMPORT_RELIANCE_H
 #define IMPORT_RELIANCE_H

@@ -206,6 +206,35 @@ def test_two_masters_of_routed_vips_stop_together(make_hosts):
 
 
 @pytest.mark.long
+def test_backups_cannot_finish_before_the_master_of_a_routed_vip_is_prepared(make_hosts):
+    cluster, hosts = make_hosts(*(instance(VIP, priority).replace("/16", "/32 dev lo")
+                                  for priority in (150, 100, 50)))
+    prepare(hosts[1:])
+    assert "on the master first" in hosts[1].shell("vipgossip migrate finish", (1,))
+    cluster.quiet(2, lambda: parity.places(cluster.net, VIP) == {"n1 lo"})
+
+
+@pytest.mark.long
+def test_masters_are_recognised_when_their_vips_move_from_the_uplink_to_lo(make_hosts):
+    cluster, hosts = make_hosts(instance(VIP, 150) + instance(SECOND, 100),
+                                instance(VIP, 100) + instance(SECOND, 150))
+
+    def is_on(device):
+        return [parity.places(cluster.net, one) for one in (VIP, SECOND)] == [
+            {f"n1 {device}"}, {f"n2 {device}"}]
+
+    cluster.wait_until(lambda: is_on("eth0"), "each host is a master")
+    for host in hosts:
+        host.shell("vipgossip import | sed 's/eth0/lo/; 1i heartbeat_interface = eth0\\n"
+                   "hook = /bin/true' >/etc/vipgossip/vipgossip.conf")
+        assert "still serves" in host.shell("vipgossip migrate prepare </root/cluster.key")
+    cluster.quiet(1, lambda: is_on("eth0"))
+    for host in hosts:
+        host.shell("vipgossip migrate finish")
+        assert is_on("lo") and not any(one.runs("keepalived") for one in hosts)
+
+
+@pytest.mark.long
 @pytest.mark.parametrize("order", (1, -1))
 def test_the_way_back_works_with_a_connection_open(make_hosts, order):
     cluster, hosts = make_hosts(instance(VIP, 150), instance(VIP, 100))

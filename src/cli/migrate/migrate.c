@@ -8,7 +8,8 @@
  * hosts, so that each VIP stays on its host and its connections survive.
  *
  * Only its own host sees that keepalived has a routed VIP. A backup therefore starts drained for
- * it, and stays so until a node of the cluster holds it.
+ * it, and stays so until a node of the cluster holds it. If a hook moves the VIP, not even the
+ * master's daemon minds keepalived's *copy* on the uplink, so it is drained until keepalived stops.
  */
 #include "migrate/command.h"
 
@@ -52,6 +53,8 @@ struct migration {
     FILE *err;
     json_t *facts; /* the newest status; NULL: the daemon did not answer */
     struct conf conf;
+    uint32_t absent; /* bit per routed VIP that this host lacks while keepalived runs */
+    uint32_t copies; /* and per VIP of which keepalived has a copy */
 };
 
 static bool run(const struct migration *self, const char *const *words)
@@ -158,13 +161,53 @@ static bool has_script_service(const struct migration *self)
     return false;
 }
 
-static bool is_on_host(const struct host *host, const struct conf_address *address)
+/* Fills in `absent` and `copies` from the addresses of this host. */
+static bool survey(struct migration *self)
 {
-    for (size_t i = 0; i < host->address_count; i++) {
-        if (conf_address_equal(&host->addresses[i].address, address))
-            return true;
+    struct host host;
+
+    self->absent = self->copies = 0;
+    if (!RUN(self, "systemctl", "--quiet", "is-active", "keepalived"))
+        return true;
+    const int result = host_read(&host);
+    if (result < 0) {
+        (void)fprintf(self->err, "vipgossip: cannot list this host's addresses: %s\n",
+                      strerror(-result));
+        return false;
     }
-    return false;
+    for (unsigned i = 0; i < self->conf.vip_count; i++) {
+        const struct conf_vip *vip = &self->conf.vips[i];
+
+        if (!conf_is_routed(vip->interface) || vip->address_count == 0)
+            continue;
+        const unsigned ifindex = host_link_of(&host, &self->conf.addresses[vip->address_first]);
+        if (ifindex == 0)
+            self->absent |= UINT32_C(1) << i;
+        else if (ifindex != KERNEL_LOOPBACK && self->conf.hook.count > 0)
+            self->copies |= UINT32_C(1) << i;
+    }
+    host_deinit(&host);
+    return true;
+}
+
+static bool is_master(const struct migration *self)
+{
+    return self->copies != 0 || standing_is_taken_here(self->facts, NULL);
+}
+
+/* Stops keepalived, and lets the daemon take the VIPs of which it had a copy. */
+static bool stop_keepalived(const struct migration *self)
+{
+    if (!RUN(self, "systemctl", "stop", "keepalived"))
+        return false;
+    for (unsigned i = 0; i < self->conf.vip_count; i++) {
+        char request[CONTROL_REQUEST_MAX];
+
+        (void)snprintf(request, sizeof(request), CONTROL_UNDRAIN " %s", self->conf.vips[i].name);
+        if ((self->copies >> i & 1) != 0)
+            json_decref(ask(self, request));
+    }
+    return true;
 }
 
 /* Adds a line to the daemon's saved drain state. Its directory is not root's, so follow no link. */
@@ -187,29 +230,19 @@ static bool save_drain(const struct migration *self, const char *vip)
     return ret;
 }
 
-/* Drains the routed VIPs for which keepalived is a backup here, before the daemon starts. */
+/* Before the daemon starts, drains the VIPs that keepalived may have without its noticing. */
 static bool hold_back(struct migration *self)
 {
-    struct host host;
-    bool ret = true;
-
-    if (look(self) || !RUN(self, "systemctl", "--quiet", "is-active", "keepalived"))
-        return true;
-    const int result = host_read(&host);
-    if (result < 0) {
-        (void)fprintf(self->err, "vipgossip: cannot list this host's addresses: %s\n",
-                      strerror(-result));
+    if (!survey(self))
         return false;
+    if (look(self))
+        return true;
+    for (unsigned i = 0; i < self->conf.vip_count; i++) {
+        if (((self->absent | self->copies) >> i & 1) != 0 &&
+            !save_drain(self, self->conf.vips[i].name))
+            return false;
     }
-    for (unsigned i = 0; ret && i < self->conf.vip_count; i++) {
-        const struct conf_vip *vip = &self->conf.vips[i];
-
-        if (conf_is_routed(vip->interface) &&
-            !is_on_host(&host, &self->conf.addresses[vip->address_first]))
-            ret = save_drain(self, vip->name);
-    }
-    host_deinit(&host);
-    return ret;
+    return true;
 }
 
 static bool start_watcher(const struct migration *self)
@@ -239,9 +272,8 @@ static bool prepare(struct migration *self)
         return false;
     }
     (void)await(self, is_placed, TAKEOVER_MS); /* a foreign address shows with the first probe */
-    const bool is_master = standing_is_taken_here(self->facts, NULL);
-    if (!RUN(self, "systemctl", "--quiet", "disable", "keepalived") ||
-        (!is_master && !RUN(self, "systemctl", "stop", "keepalived")))
+    if (!survey(self) || !RUN(self, "systemctl", "--quiet", "disable", "keepalived") ||
+        (!is_master(self) && !stop_keepalived(self)))
         return false;
     order_for_others(self, CONTROL_DRAIN);
     if (!start_watcher(self)) {
@@ -251,7 +283,8 @@ static bool prepare(struct migration *self)
     (void)fprintf(self->out,
                   "vipgossipd is running; keepalived %s.\n"
                   "When every host is prepared, run 'vipgossip migrate finish' on each.\n",
-                  is_master ? "still serves on this host" : "was a backup here and has stopped");
+                  is_master(self) ? "still serves on this host"
+                                  : "was a backup here and has stopped");
     return true;
 }
 
@@ -259,10 +292,14 @@ static bool watch(struct migration *self)
 {
     json_t *before = NULL;
 
+    (void)survey(self);
     for (;;) {
         if (look(self) && standing_is_ready(self->facts)) {
-            if (standing_has_released(before, self->facts))
-                (void)RUN(self, "systemctl", "stop", "--no-block", "keepalived");
+            if (standing_has_released(before, self->facts)) {
+                if (self->conf.hook.count > 0)
+                    (void)survey(self); /* keepalived may have moved a copy meanwhile */
+                (void)stop_keepalived(self);
+            }
             /* A node in fault retries now and then, and sees nothing foreign for that moment. */
             if (!standing_has_unseen(self->facts) && !standing_is_taken(self->facts) &&
                 !(await(self, is_placed, TAKEOVER_MS) && standing_is_taken(self->facts)))
@@ -270,7 +307,7 @@ static bool watch(struct migration *self)
             json_decref(before);
             before = json_incref(self->facts);
         }
-        (void)poll(NULL, 0, standing_is_taken_here(self->facts, NULL) ? LOOK_MS : IDLE_LOOK_MS);
+        (void)poll(NULL, 0, is_master(self) ? LOOK_MS : IDLE_LOOK_MS);
     }
     json_decref(before);
     (void)await(self, standing_has_holders, TAKEOVER_MS);
@@ -290,15 +327,23 @@ static bool finish(struct migration *self)
                                  "prepare' first.\n");
         return false;
     }
-    if (!standing_allows_finish(self->facts, self->err))
+    if (!standing_allows_finish(self->facts, self->err) || !survey(self))
         return false;
-    if ((standing_is_taken(self->facts) || standing_has_unseen(self->facts)) &&
-        !standing_is_taken_here(self->facts, NULL)) {
+    /* Hosts with copies cannot see each other's VIPs, and one of them has to begin. */
+    if (self->copies == 0 && !await(self, standing_has_masters, TAKEOVER_MS)) {
+        (void)fprintf(self->err,
+                      "vipgossip: every node is drained for a VIP that keepalived may still have.\n"
+                      "Run 'vipgossip migrate prepare' on every host, and 'vipgossip migrate "
+                      "finish' on the master first.\n"
+                      "If keepalived has stopped on every host, run 'vipgossip undrain'.\n");
+        return false;
+    }
+    if ((standing_is_taken(self->facts) || standing_has_unseen(self->facts)) && !is_master(self)) {
         (void)fprintf(self->out, "This host is done. keepalived still serves on another host: run "
                                  "'vipgossip migrate finish' there.\n");
         return true;
     }
-    if (!RUN(self, "systemctl", "--quiet", "disable", "--now", "keepalived"))
+    if (!RUN(self, "systemctl", "--quiet", "disable", "keepalived") || !stop_keepalived(self))
         return false;
     (void)await(self, is_complete, TAKEOVER_MS);
     if (!standing_has_unseen(self->facts))

@@ -116,6 +116,31 @@ bool standing_has_unseen(const json_t *facts)
     return false;
 }
 
+static bool has_undrained_node(const json_t *facts, const json_t *vip)
+{
+    const json_t *node;
+
+    EACH(facts, "nodes", node)
+    {
+        if (facts_is(node, "state", "alive") &&
+            !has_text(node, "drained_vips", facts_text_or(vip, "name", "")))
+            return true;
+    }
+    return false;
+}
+
+bool standing_has_masters(const json_t *facts)
+{
+    const json_t *vip;
+
+    EACH(facts, "vips", vip)
+    {
+        if (is_unseen(facts, vip) && !has_undrained_node(facts, vip))
+            return false;
+    }
+    return true;
+}
+
 bool standing_has_peer(const json_t *facts)
 {
     const json_t *node;

@@ -22,6 +22,9 @@ bool standing_has_holders(const json_t *facts);
 /* Returns true if this node is drained for a routed VIP that keepalived may have elsewhere. */
 bool standing_has_unseen(const json_t *facts);
 
+/* Returns true if each such VIP has a live node that is not drained for it: its master. */
+bool standing_has_masters(const json_t *facts);
+
 bool standing_has_peer(const json_t *facts);
 
 /* Returns true if keepalived on a live node has released a VIP between the two readings. */

@@ -39,6 +39,11 @@ def set_host_name(node, name):
                    check=True)
 
 
+def configure_name(node, name):
+    command = node.command
+    node.command = lambda: [*command(), "-n", name]
+
+
 def wait_stored(cluster, name, standing):
     file = cluster[name].state / "identity"
     cluster.wait_until(lambda: file.exists() and file.read_text().endswith(f" {standing}\n"),
@@ -46,11 +51,12 @@ def wait_stored(cluster, name, standing):
 
 
 def start_clone(cluster):
-    """n3 starts from the disk of n1, which is called a and holds the VIP."""
+    """n3 starts with `-n a` from the disk of n1, which is called a and holds the VIP."""
     cluster.start("n1").wait_holder("n1")
     wait_met(cluster.start("n2"))
     wait_stored(cluster, "n1", "own")
     shutil.copytree(cluster["n1"].state, cluster["n3"].state)
+    configure_name(cluster["n3"], "a")
     wait_stored(cluster.start("n3"), "n3", "refused")
 
 
@@ -105,9 +111,43 @@ def test_a_host_name_that_comes_before_or_after_the_address_is_used(make_hosts):
     assert cluster.dual_ms() < 5
 
 
-def test_two_hosts_with_one_name_are_two_nodes(make_hosts):
-    cluster = make_hosts("raspberrypi", "raspberrypi")
+def test_a_holder_keeps_its_name_and_a_standby_takes_one_that_has_settings(make_hosts):
+    cluster = make_hosts("a", "ubuntu", node={"a": {"priority": 200}, "b": {"priority": 150}})
     cluster.start("n1").wait_holder("n1")
+    wait_met(cluster.start("n2"))
+    set_host_name(cluster["n1"], "a.example.org")
+    set_host_name(cluster["n2"], "b")
+    cluster.wait_until(lambda: "b" in listed(cluster["n1"]), "b has joined")
+    cluster.quiet(1, lambda: cluster["n1"].status()["node"] == "a")
+    assert cluster.changes() == 1
+
+
+@pytest.mark.long
+def test_two_hosts_whose_default_name_is_replaced_are_two_nodes(make_hosts):
+    cluster = make_hosts("ubuntu", "ubuntu")
+    cluster.start("n1").wait_holder("n1")
+    wait_met(cluster.start("n2"))
+    set_host_name(cluster["n1"], "a")
+    set_host_name(cluster["n2"], "b")
+    cluster.wait_until(lambda: cluster["n2"].status()["node"] == "b", "the alias is replaced")
+    wait_met(cluster)
+    assert cluster.changes() == 1 and cluster["n1"].stop() == 0
+    cluster.wait_holder("n2")
+
+
+def test_a_host_is_no_witness_once_the_one_with_the_exact_name_joins(make_hosts):
+    cluster = make_hosts("db.site2.org", "db", node={"db": {"witness": True}})
+    cluster.start("n1")
+    cluster.quiet(1, lambda: not cluster.holders())
+    cluster.start("n2").wait_holder("n1")
+    assert cluster["n1"].tool("reload").returncode == 0
+
+
+def test_two_hosts_from_one_image_are_two_nodes(make_hosts):
+    cluster = make_hosts("raspberrypi", "raspberrypi", vip={"web": {"nodes": ["raspberrypi"]}})
+    cluster.start("n1").wait_holder("n1")
+    wait_stored(cluster, "n1", "own")
+    shutil.copytree(cluster["n1"].state, cluster["n2"].state)
     wait_met(cluster.start("n2"))
     alias = cluster["n2"].status()["node"]
     assert re.fullmatch("raspberrypi-[0-9a-f]{6}", alias)
@@ -165,6 +205,18 @@ def test_a_clone_replaces_the_original_when_the_operator_says_so(make_hosts, has
 
 
 @pytest.mark.long
+def test_a_clone_serves_while_the_cluster_is_away_and_gives_way_to_the_original(make_hosts):
+    cluster = make_hosts("a", "b", "a", node={"a": {"priority": 200}})
+    start_clone(cluster)
+    assert cluster["n2"].stop() == 0 and cluster["n1"].stop() == 0
+    cluster.wait_until(lambda: cluster.holders() == {"n3"}, "the clone serves", seconds=15)
+    wait_problem(cluster, "n3", "another host, which does not answer now")
+    cluster.start("n1").wait_holder("n1")
+    wait_problem(cluster, "n3", "the host at 10.77.0.1 has the same name")
+    assert cluster.dual_ms() < 5
+
+
+@pytest.mark.long
 def test_a_disk_that_moves_to_another_machine_keeps_its_name(make_hosts):
     cluster = make_hosts("a", "b", "a", node={"a": {"priority": 200}})
     wait_met(cluster.start("n1", "n2"))
@@ -182,8 +234,9 @@ def test_a_staging_copy_takes_nothing_and_leaves_when_told_how(make_hosts):
     cluster.start("n1").wait_holder("n1")
     wait_met(cluster.start("n2"))
     wait_met(cluster.start("n3"))
-    for name in ("n2", "n3"):
-        wait_problem(cluster, name, "VIP web has other addresses on staging than in the cluster")
+    wait_problem(cluster, "n2", "VIP web has other addresses on staging than in the cluster")
+    wait_problem(cluster, "n3", f"VIP web is not served as configured here ({STAGING}")
+    assert [cluster[name].tool("status").returncode for name in ("n2", "n3")] == [1, 2]
     cluster["n1"].kill()
     cluster.wait_holder("n2")
     assert cluster.changes(STAGING) == 0

@@ -146,7 +146,8 @@ static void note_refusal(struct discovery *discovery, const struct beacon *beaco
     if (discovery->yields && refusal.why != REFUSAL_NAME) {
         return;
     }
-    if (beacon->sender.id == discovery->self.id && namesake_is_disowned(discovery)) {
+    if (beacon->sender.id == discovery->self.id && !discovery->yields &&
+        namesake_is_disowned(discovery)) {
         return; /* the word of a third node weighs more */
     }
     if (refusal.why != REFUSAL_NONE) {
@@ -175,6 +176,8 @@ void admission_age(struct discovery *discovery)
 {
     if (!discovery->yields) {
         age(discovery, &discovery->refusal);
+    } else if (mono_elapsed(discovery->now, discovery->refusal.last) > REFUSAL_LIFE_NS) {
+        discovery->refusal.name_user = (struct ip_address){0}; /* it no longer answers */
     }
     for (unsigned i = 0; i < DISCOVERY_REFUSED_MAX; i++) {
         age(discovery, &discovery->refused[i]);
@@ -250,6 +253,7 @@ void admission_take(struct discovery *discovery, const struct beacon *beacon)
         return;
     }
     if (discovery->yields && (beacon->flags & BEACON_YIELDS) != 0) {
+        namesake_take_yielding(discovery, beacon);
         return; /* neither would ever send a fresh reply */
     }
     const struct discovery_refusal verdict = judge(discovery, beacon);

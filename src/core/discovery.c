@@ -252,7 +252,7 @@ static void take(struct discovery *discovery, const struct discovery_event *even
 static bool is_barred(const struct discovery *discovery)
 {
     enum refusal why = discovery->refusal.why;
-    return discovery->is_open &&
+    return discovery->is_open && !namesake_stands_in(discovery) &&
            (why == REFUSAL_NAME || (why != REFUSAL_NONE && roster_is_alone(discovery)));
 }
 

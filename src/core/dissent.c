@@ -10,10 +10,28 @@
 #include "dissent.h"
 
 #include "election.h"
+#include "group.h"
 #include "members.h"
 
 /* Tells the peers that its author dissents. */
 #define PRIORITY_DISSENT 1U
+
+/* The highest so far, so that neither dissent nor the weight of a check changes the ranking. */
+static void note_node(struct core *core, uint8_t vip, uint8_t node, const struct record_vip *entry)
+{
+    struct dissent *dissent = &core->arbiters[vip].dissent;
+    uint8_t priority = entry->priority == PRIORITY_DISSENT ? 0 : entry->priority;
+    if (node == core->config.self) {
+        priority = group_fitness(core, vip).priority;
+        priority = priority == PRIORITY_DISSENT ? priority + 1 : priority; /* as peers hear it */
+    }
+    if ((dissent->known & BIT(node)) == 0 || dissent->addresses[node] != entry->addresses ||
+        priority > dissent->priorities[node]) {
+        dissent->priorities[node] = priority;
+    }
+    dissent->known |= BIT(node);
+    dissent->addresses[node] = entry->addresses;
+}
 
 /* Nodes that are down count too: a failure must not change which addresses are the cluster's. */
 static void note_addresses(struct core *core, uint8_t vip)
@@ -24,8 +42,7 @@ static void note_addresses(struct core *core, uint8_t vip)
         const struct member *member = &core->members[node];
         const struct record_vip *entry = members_entry(core, node, vip);
         if (entry != NULL) {
-            dissent->known |= BIT(node);
-            dissent->addresses[node] = entry->addresses;
+            note_node(core, vip, node, entry);
         } else if (!member->has_record || member->record.vip_count > 0) {
             dissent->known &= ~BIT(node); /* a last will or a restart says nothing of the VIPs */
         }
@@ -35,33 +52,49 @@ static void note_addresses(struct core *core, uint8_t vip)
     }
 }
 
-static uint64_t supporters(const struct core *core, uint8_t vip, uint32_t addresses)
+/* The nodes that have one set of addresses. */
+struct camp {
+    unsigned count;
+    uint8_t priority; /* the highest */
+    bool is_in_use;
+};
+
+static struct camp find_camp(const struct dissent *dissent, uint32_t addresses)
 {
-    const struct dissent *dissent = &core->arbiters[vip].dissent;
-    uint64_t ret = 0;
-    for (uint8_t node = 0; node < core->config.node_count; node++) {
-        ret |= dissent->addresses[node] == addresses ? BIT(node) : 0;
+    struct camp ret = {.is_in_use = dissent->was_held && dissent->held == addresses};
+    for (uint64_t left = dissent->known; left != 0; left &= left - 1) {
+        uint8_t node = (uint8_t)__builtin_ctzll(left);
+        if (dissent->addresses[node] == addresses) {
+            uint8_t priority = dissent->priorities[node];
+            ret.count++;
+            ret.priority = priority > ret.priority ? priority : ret.priority;
+        }
     }
-    return ret & dissent->known;
+    return ret;
 }
 
-/* Two nodes outrank one. Beyond that the addresses in use win, however many copies join. */
-static unsigned rank(const struct core *core, uint8_t vip, uint32_t addresses)
+/* Who boots first is chance, so a camp with the preferred node wins unless it is the smaller. */
+static bool is_preferred(struct camp a, struct camp b)
 {
-    const struct dissent *dissent = &core->arbiters[vip].dissent;
-    unsigned count = 0;
-    for (uint64_t left = supporters(core, vip, addresses); left != 0; left &= left - 1) {
-        count++;
+    return a.count > 1 && a.count >= b.count && a.priority > b.priority;
+}
+
+static bool outranks(struct camp a, struct camp b)
+{
+    if ((a.count > 1) != (b.count > 1)) {
+        return a.count > 1;
     }
-    bool is_in_use = dissent->was_held && dissent->held == addresses;
-    return (count > 1 ? 4U * NODES_MAX : 0) + (is_in_use ? 2U * NODES_MAX : 0) + count;
+    if (is_preferred(a, b) || is_preferred(b, a)) {
+        return is_preferred(a, b);
+    }
+    return a.is_in_use != b.is_in_use ? a.is_in_use : a.count > b.count;
 }
 
 /* The nodes that have the cluster's addresses, if this node has others; else 0. */
 static uint64_t outranking(const struct core *core, uint8_t vip)
 {
     const struct dissent *dissent = &core->arbiters[vip].dissent;
-    unsigned own = rank(core, vip, core->config.vips[vip].addresses);
+    const struct camp own = find_camp(dissent, core->config.vips[vip].addresses);
     uint64_t ret = 0;
     /* A rollout that has reached all other nodes does not take the VIP from its holder. */
     if (dissent->was_backed && core->arbiters[vip].state == VIP_HOLDING) {
@@ -69,24 +102,55 @@ static uint64_t outranking(const struct core *core, uint8_t vip)
     }
     for (uint64_t left = dissent->differing; left != 0; left &= left - 1) {
         uint8_t node = (uint8_t)__builtin_ctzll(left);
-        ret |= rank(core, vip, dissent->addresses[node]) > own ? BIT(node) : 0;
+        ret |= outranks(find_camp(dissent, dissent->addresses[node]), own) ? BIT(node) : 0;
     }
     return ret;
 }
 
-/* A drain is an order to move the VIP, and a rollout may need it. Two nodes that both dissent must
- * not wait for each other. */
+/* Is one of `nodes` ready, and at least as fit as this one? A failed check and a drain must move
+ * the VIP during a rollout too. Two nodes that both dissent must not wait for each other. */
 static bool can_serve(const struct core *core, uint8_t vip, uint64_t nodes)
 {
+    uint8_t self = core->config.self;
+    uint8_t tier =
+        members_entry(core, self, vip) != NULL ? election_tier(core, vip, self) : TIER_DRAINED;
     for (uint64_t left = members_receiving(core, nodes); left != 0; left &= left - 1) {
         uint8_t node = (uint8_t)__builtin_ctzll(left);
         const struct record_vip *entry = members_entry(core, node, vip);
         if (entry != NULL && members_is_live(core, node) && entry->ready != VIP_READY_NO &&
-            entry->priority != PRIORITY_DISSENT && election_tier(core, vip, node) != TIER_DRAINED) {
+            entry->priority != PRIORITY_DISSENT && election_tier(core, vip, node) <= tier) {
             return true;
         }
     }
     return false;
+}
+
+/* Those of `nodes` that are live and say that they dissent. */
+static uint64_t dissenting(const struct core *core, uint8_t vip, uint64_t nodes)
+{
+    uint64_t ret = 0;
+    for (uint64_t left = nodes; left != 0; left &= left - 1) {
+        uint8_t node = (uint8_t)__builtin_ctzll(left);
+        const struct record_vip *entry = members_entry(core, node, vip);
+        if (entry != NULL && entry->priority == PRIORITY_DISSENT && members_is_live(core, node)) {
+            ret |= BIT(node);
+        }
+    }
+    return ret;
+}
+
+/* This node's arrival may end the dissent of a peer in its camp. Both would then claim, each by the
+ * other's old record, so this one gives the peer an interval to speak first. */
+static bool awaits_mate(struct core *core, uint8_t vip, uint64_t mates)
+{
+    struct dissent *dissent = &core->arbiters[vip].dissent;
+    bool mate_dissents = dissent->differing != 0 && dissenting(core, vip, mates) != 0;
+    if (mate_dissents && !dissent->mate_dissents && !dissent->is_so) {
+        dissent->awaits_mate = mono_add(core->now, core->config.interval_ns);
+    }
+    dissent->mate_dissents = mate_dissents;
+    return mate_dissents && core->arbiters[vip].state == VIP_STANDBY &&
+           mono_before(core->now, dissent->awaits_mate);
 }
 
 static void judge(struct core *core, uint8_t vip)
@@ -99,10 +163,11 @@ static void judge(struct core *core, uint8_t vip)
         dissent->held = dissent->addresses[holder];
     }
     uint64_t others = outranking(core, vip);
-    bool is_backed = (dissent->known & ~dissent->differing & ~BIT(core->config.self)) != 0;
+    uint64_t mates = dissent->known & ~dissent->differing & ~BIT(core->config.self);
+    bool awaits = awaits_mate(core, vip, mates);
     dissent->is_so = others != 0;
-    dissent->stands_back = can_serve(core, vip, others);
-    dissent->was_backed = !dissent->is_so && (dissent->was_backed || is_backed);
+    dissent->stands_back = can_serve(core, vip, others) || (awaits && !dissent->is_so);
+    dissent->was_backed = !dissent->is_so && (dissent->was_backed || mates != 0);
 }
 
 /* A group is on one node, so one VIP decides for all of it [SPEC R54]. */
@@ -112,7 +177,7 @@ static void share_with_group(struct core *core, uint8_t vip)
     uint32_t group = core->config.vips[vip].group;
     for (uint8_t other = 0; group != ID_NONE && other < core->config.vip_count; other++) {
         if (core->config.vips[other].group == group) {
-            core->arbiters[other].dissent.is_so = true;
+            core->arbiters[other].dissent.is_so |= dissent->is_so;
             core->arbiters[other].dissent.stands_back |= dissent->stands_back;
         }
     }
@@ -128,7 +193,7 @@ void dissent_step(struct core *core)
         }
     }
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        if (core->arbiters[vip].dissent.is_so) {
+        if (core->arbiters[vip].dissent.is_so || core->arbiters[vip].dissent.stands_back) {
             share_with_group(core, vip);
         }
     }
@@ -151,19 +216,11 @@ uint8_t dissent_priority(const struct core *core, uint8_t vip, uint8_t priority)
 uint64_t core_view_dissenters(const struct core *core, uint8_t vip)
 {
     const struct dissent *dissent = &core->arbiters[vip].dissent;
-    uint64_t ret = 0;
     if (dissent->differing == 0) {
         return 0;
     }
-    if (dissent->is_so) {
-        return BIT(core->config.self);
-    }
-    for (uint64_t left = dissent->differing; left != 0; left &= left - 1) {
-        uint8_t node = (uint8_t)__builtin_ctzll(left);
-        const struct record_vip *entry = members_entry(core, node, vip);
-        if (entry != NULL && entry->priority == PRIORITY_DISSENT && members_is_live(core, node)) {
-            ret |= BIT(node);
-        }
-    }
-    return ret;
+    uint8_t holder = election_holder(core, vip);
+    uint64_t ret = holder != NODE_NONE ? dissent->differing & BIT(holder) : 0;
+    return ret |
+           (dissent->is_so ? BIT(core->config.self) : dissenting(core, vip, dissent->differing));
 }

@@ -2,7 +2,8 @@
 /*
  * namesake: two running hosts with one name. One of them keeps it. The other yields, and does not
  * use the name again until the cluster has forgotten the first, so a reboot of the first changes
- * nothing. The caller may give a host that yields another name [SPEC J7, J20].
+ * nothing. It serves only while it hears no other host. The caller may give a host that yields
+ * another name [SPEC J7, J20].
  *
  * Only a beacon of the other host makes a node yield. A third node also refuses a host that has
  * moved to another address, until it misses the host at the old one.
@@ -15,6 +16,8 @@
 
 /* Two hosts may refuse each other while their beacons cross. */
 #define SETTLED_NS (250 * NS_PER_MS)
+/* Three calls in a row have had no reply. */
+#define DESERTED_NS (7 * NS_PER_S)
 
 bool namesake_is_disowned(const struct discovery *discovery)
 {
@@ -69,6 +72,7 @@ static void stop_yielding(struct discovery *discovery)
 
 void namesake_take(struct discovery *discovery, const struct beacon *beacon)
 {
+    discovery->accompanied = discovery->now;
     if (!discovery->yields) {
         discovery->yields = discovery->may_yield && has_lost(discovery, beacon);
     } else if (frees_name(discovery, beacon)) {
@@ -76,8 +80,22 @@ void namesake_take(struct discovery *discovery, const struct beacon *beacon)
     }
 }
 
+void namesake_take_yielding(struct discovery *discovery, const struct beacon *beacon)
+{
+    if (beacon->incarnation > discovery->core->config.incarnation) {
+        discovery->accompanied = discovery->now;
+    }
+}
+
+bool namesake_stands_in(const struct discovery *discovery)
+{
+    return discovery->yields && roster_is_alone(discovery) &&
+           mono_elapsed(discovery->now, discovery->accompanied) > DESERTED_NS;
+}
+
 void namesake_init(struct discovery *discovery, const struct discovery_config *config)
 {
+    discovery->accompanied = discovery->now;
     discovery->may_yield = config->may_yield;
     discovery->is_copy = config->is_copy;
     discovery->yields = config->may_yield && config->has_yielded;

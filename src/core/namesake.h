@@ -13,6 +13,12 @@ bool namesake_keeps_name(const struct discovery *discovery, const struct beacon 
 /* Gives the name up, or takes it back, after a fresh beacon whose refusal has been noted. */
 void namesake_take(struct discovery *discovery, const struct beacon *beacon);
 
+/* A beacon of a host that yields, at a node that yields too. */
+void namesake_take_yielding(struct discovery *discovery, const struct beacon *beacon);
+
+/* Does this node yield, and hear no host that could serve in its place? Then it serves alone. */
+bool namesake_stands_in(const struct discovery *discovery);
+
 void namesake_init(struct discovery *discovery, const struct discovery_config *config);
 /* Runs before `discovery->self` changes. Returns whether the node has another name now. */
 bool namesake_configure(struct discovery *discovery, const struct discovery_config *config);

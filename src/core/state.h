@@ -146,14 +146,17 @@ struct sole {
 
 /* Whether this node has the cluster's addresses for a VIP [SPEC R39]. Addresses are hashes. */
 struct dissent {
-    bool is_so;         /* it has others, for this VIP or for one of its group */
-    bool stands_back;   /* and a node that has the cluster's can serve */
-    bool was_backed;    /* a peer has had the same as this node since it last dissented */
-    bool was_held;      /* `held` is known */
-    uint32_t held;      /* of the last holder that did not dissent */
-    uint64_t known;     /* bit per node that has an entry in `addresses` */
-    uint64_t differing; /* those of them that differ from this node */
+    bool is_so;              /* it has others, for this VIP or for one of its group */
+    bool stands_back;        /* and a node that has the cluster's can serve */
+    bool was_backed;         /* a peer has had the same as this node since it last dissented */
+    bool was_held;           /* `held` is known */
+    uint32_t held;           /* of the last holder that did not dissent */
+    bool mate_dissents;      /* a live peer with this node's addresses says that it dissents */
+    struct mono awaits_mate; /* until then this node does not claim before that peer */
+    uint64_t known;          /* bit per node that has an entry in `addresses` */
+    uint64_t differing;      /* those of them that differ from this node */
     uint32_t addresses[NODES_MAX]; /* as each node said last */
+    uint8_t priorities[NODES_MAX]; /* the highest that each has had with them; 0: unknown */
 };
 
 struct arbiter {

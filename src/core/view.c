@@ -134,6 +134,11 @@ const struct core_counters *core_counters(const struct core *core)
     return &core->counters;
 }
 
+bool core_is_idle(const struct core *core)
+{
+    return own_holdings(core) == 0;
+}
+
 bool core_is_stopping(const struct core *core)
 {
     return core->phase > PHASE_SERVING;

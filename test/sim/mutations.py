@@ -280,10 +280,12 @@ VOTERS = {
 UNITS = {
     "core_dissent": {
         "a copy is ready beside the cluster's nodes": {"core/dissent.c": [(
-            "stands_back = can_serve(core, vip, others);",
-            "stands_back = can_serve(core, vip, others) && false;")]},
+            "stands_back = can_serve(core, vip, others) ||",
+            "stands_back = (can_serve(core, vip, others) && false) ||")]},
         "the majority alone decides the addresses": {"core/dissent.c": [(
             "is_in_use = dissent->was_held &&", "is_in_use = false &&")]},
+        "the addresses of who boots first stay": {"core/dissent.c": [(
+            "a.count >= b.count && a.priority", "a.count > NODES_MAX && a.priority")]},
     },
     "core_conflict": {
         "other interfaces of a node are strangers": {"core/conflict.c": [(

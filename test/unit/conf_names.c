@@ -135,6 +135,7 @@ static void an_alias_keeps_the_domain_and_fits(void **state)
 static void take_alias(const char *text)
 {
     begin(text, "a");
+    conf.identity.is_copy = true;
     assert_true(conf_may_take_alias(&conf, 0));
     conf.identity.standing = CONF_NAME_ALIAS;
     assert_true(conf_members_rename(&conf, 0, "a-000001"));
@@ -157,6 +158,60 @@ static void a_host_with_an_alias_ranks_last_unless_it_has_its_own_priority(void 
     assert_int_equal(conf.vips[0].priority[0], 150);
 }
 
+static void a_list_that_names_a_host_covers_its_alias(void **state)
+{
+    (void)state;
+    take_alias(VIP "nodes = {\"a\"} }");
+    meet("a", 100, "b", 100);
+    assert_int_equal(conf.vips[0].candidates, 3);
+    begin(VIP "nodes = {\"a\"} }", "a.example.org");
+    meet("a-00000f.example.org", 100, "a-00000g", 100);
+    assert_int_equal(conf.vips[0].candidates, 3);
+    begin(VIP "nodes = {\"a\"} }", "a-000001"); /* a host name */
+    meet("a", 100, NULL, 0);
+    assert_int_equal(conf.vips[0].candidates, 2);
+    assert_false(name_is_alias_of("a-000001.two.org", "a.one.org"));
+}
+
+static void a_host_is_no_witness_beside_the_one_with_the_exact_name(void **state)
+{
+    (void)state;
+    begin(VIP "}\nnode db { witness = true }", "db.site2.org");
+    assert_true(conf.nodes[0].witness && !conf_stays_witness(&conf, 0));
+    meet("db", 100, NULL, 0);
+    assert_true(!conf.nodes[0].witness && conf_stays_witness(&conf, 1));
+    assert_int_equal(conf.vips[0].candidates, 1);
+}
+
+static void a_new_host_name_is_taken_only_where_it_helps(void **state)
+{
+    static const struct {
+        const char *text, *before, *after;
+        bool is_better[3]; /* by enum conf_activity: holds, idle, refused */
+    } cases[] = {
+        {VIP "}", "localhost.localdomain", "a", {true, true, true}},
+        {VIP "}", "a", "localhost", {false, false, false}},
+        {VIP "}", "ubuntu", "a", {false, false, true}},
+        {VIP "}\nnode a { priority = 9 }", "a", "a.example.org", {false, false, true}},
+        {VIP "}\nnode a { priority = 9 }", "ubuntu", "a", {false, true, true}},
+        {VIP "}\nnode a { priority = 9 }\nnode b { priority = 8 }", "a", "b", {false, false, true}},
+        {VIP "nodes = {\"a\"} }", "ubuntu", "a", {false, true, true}},
+        {VIP "nodes = {\"a\"} }", "a", "ip-10-5-0-1", {false, false, false}},
+        {VIP "nodes = {\"localhost\"} }", "localhost", "a", {false, false, false}},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        begin(cases[i].text, cases[i].before);
+        for (enum conf_activity k = CONF_HOLDS; k <= CONF_REFUSED; k++)
+            assert_int_equal(conf_name_is_better(&conf, 0, cases[i].after, k),
+                             cases[i].is_better[k]);
+    }
+    take_alias(VIP "}");
+    assert_true(conf_name_is_better(&conf, 0, "b", CONF_IDLE));
+    assert_false(conf_name_is_better(&conf, 0, "b", CONF_HOLDS));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -167,6 +222,9 @@ int main(void)
         cmocka_unit_test(the_election_allows_for_nodes_that_match_only_exact_names),
         cmocka_unit_test(an_alias_keeps_the_domain_and_fits),
         cmocka_unit_test(a_host_with_an_alias_ranks_last_unless_it_has_its_own_priority),
+        cmocka_unit_test(a_list_that_names_a_host_covers_its_alias),
+        cmocka_unit_test(a_host_is_no_witness_beside_the_one_with_the_exact_name),
+        cmocka_unit_test(a_new_host_name_is_taken_only_where_it_helps),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -16,8 +17,9 @@
 #define BIT(node) (UINT64_C(1) << (node))
 
 static struct cluster *cluster;
-static uint64_t changed; /* nodes whose file has other addresses */
-static uint64_t earlier; /* nodes that do not know the rule */
+static uint64_t changed;          /* nodes whose file has other addresses */
+static uint64_t earlier;          /* nodes that do not know the rule */
+static uint8_t priorities[NODES]; /* 0: as in begin() */
 
 static void configure(void *arg, uint8_t self, struct core_config *config)
 {
@@ -25,6 +27,9 @@ static void configure(void *arg, uint8_t self, struct core_config *config)
     config->is_open = (earlier & BIT(self)) == 0;
     config->vips[0].group = config->vips[1].group = 7;
     config->vips[1].addresses += (changed & BIT(self)) != 0 ? 1 : 0;
+    if (priorities[self] != 0) {
+        config->vips[0].priority = config->vips[1].priority = priorities[self];
+    }
 }
 
 /* The lower its number, the higher is a node's priority. */
@@ -41,6 +46,7 @@ static void begin(uint64_t seed, uint64_t others)
                                           .configure = configure};
     changed = others;
     earlier = 0;
+    memset(priorities, 0, sizeof priorities);
     cluster = cluster_new(&config);
 }
 
@@ -84,11 +90,12 @@ static void a_copy_takes_nothing_at_once_or_at_a_failover(void **state)
         start(BIT(0));
         stays_on(1);
         assert_int_equal(core_view_dissenters(cluster_core(cluster, 4), 1), BIT(0));
-        assert_int_equal(core_view_dissenters(cluster_core(cluster, 0), 1), BIT(0));
+        assert_int_equal(core_view_dissenters(cluster_core(cluster, 0), 1), BIT(0) | BIT(1));
         cluster_crash(cluster, 1);
         settles_on(3);
         cluster_end_engine(cluster, 3);
         settles_on(4); /* whose own priority is the lowest */
+        cluster_condition(cluster, 0, false, false);
         cluster_condition(cluster, 4, false, false);
         stays_on(4);
         end();
@@ -100,6 +107,7 @@ static void more_copies_than_nodes_take_nothing(void **state)
     (void)state;
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         begin(seed, BIT(0) | BIT(1) | BIT(2));
+        priorities[3] = 250; /* as the best of the copies */
         start(BIT(3) | BIT(4));
         settles_on(3);
         start(changed);
@@ -138,6 +146,43 @@ static void a_copy_that_starts_first_gives_way_to_two_that_agree(void **state)
         cluster_run(cluster, seed * 100 * NS_PER_MS);
         start(BIT(1));
         settles_on(1);
+        end();
+    }
+}
+
+static void two_copies_that_start_first_give_way_to_nodes_of_higher_priority(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        begin(seed, BIT(3) | BIT(4));
+        start(changed);
+        settles_on(3);
+        start(BIT(0));
+        cluster_run(cluster, seed / 2 * 300 * NS_PER_MS);
+        start(seed % 2 == 0 ? BIT(1) : BIT(1) | BIT(2));
+        settles_on(0);
+        assert_int_equal(core_view_dissenters(cluster_core(cluster, 0), 1), changed);
+        assert_int_equal(core_view_dissenters(cluster_core(cluster, 3), 1), BIT(0) | BIT(3));
+        cluster_crash(cluster, 0);
+        settles_on(1);
+        end();
+    }
+}
+
+static void a_failed_check_moves_the_vip_during_a_rollout(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        begin(seed, 0);
+        start(BIT(0) | BIT(1));
+        settles_on(0);
+        changed = BIT(1);
+        assert_true(cluster_reload(cluster, 1));
+        stays_on(0);
+        cluster_condition(cluster, 0, false, false);
+        settles_on(1);
+        cluster_condition(cluster, 0, true, false);
+        settles_on(0);
         end();
     }
 }
@@ -222,6 +267,8 @@ int main(void)
         cmocka_unit_test(more_copies_than_nodes_take_nothing),
         cmocka_unit_test(a_copy_gives_way_when_the_only_other_node_returns),
         cmocka_unit_test(a_copy_that_starts_first_gives_way_to_two_that_agree),
+        cmocka_unit_test(two_copies_that_start_first_give_way_to_nodes_of_higher_priority),
+        cmocka_unit_test(a_failed_check_moves_the_vip_during_a_rollout),
         cmocka_unit_test(a_rollout_by_reload_moves_nothing_in_any_order),
         cmocka_unit_test(a_rollout_by_drain_and_restart_ends_on_the_preferred_node),
         cmocka_unit_test(any_mixture_of_addresses_and_releases_has_one_holder),

@@ -133,12 +133,39 @@ static void it_stays_out_after_a_restart_until_the_namesake_is_forgotten(void **
 {
     begin(*state, true);
     pass(NS_PER_M);
-    assert_true(discovery.barred);
     struct beacon beacon = reply_of("b", 2, REFUSAL_NONE);
+    receive(beacon);
+    assert_true(discovery.barred);
+    beacon.counter++;
     beacon.tombstones[beacon.tombstone_count++] = (struct tombstone){name_id("a"), 0};
     receive(beacon);
     assert_false(discovery.barred);
     assert_int_equal(discovery.peer_count, 1);
+}
+
+static void it_serves_while_it_hears_nobody_and_gives_way_at_once(void **state)
+{
+    begin(*state, true);
+    receive(reply_of("a", 9, REFUSAL_NAME));
+    pass(6 * NS_PER_S);
+    assert_true(discovery.barred && discovery.refusal.name_user.length == 4);
+    pass(2 * NS_PER_S);
+    assert_true(!discovery.barred && discovery.refusal.name_user.length == 0);
+    assert_int_equal(own_beacon().flags, BEACON_YIELDS);
+    receive(reply_of("a", 9, REFUSAL_NAME));
+    assert_true(discovery.barred && discovery.refusal.name_user.length == 4);
+}
+
+static void of_two_that_have_yielded_one_serves(void **state)
+{
+    begin(*state, true);
+    pass(NS_PER_M);
+    for (uint8_t incarnation = 49; incarnation <= 51; incarnation += 2) {
+        struct beacon beacon = reply_of("a", incarnation, REFUSAL_NONE);
+        beacon.flags = BEACON_YIELDS;
+        receive(beacon);
+        assert_int_equal(discovery.barred, incarnation == 51);
+    }
 }
 
 static void a_host_that_has_yielded_is_not_admitted_and_wins_no_name(void **state)
@@ -190,6 +217,8 @@ int main(void)
         TEST(a_host_that_has_moved_calls_its_old_address_and_gets_in),
         TEST(a_host_that_met_its_namesake_stays_out_while_that_is_down),
         TEST(it_stays_out_after_a_restart_until_the_namesake_is_forgotten),
+        TEST(it_serves_while_it_hears_nobody_and_gives_way_at_once),
+        TEST(of_two_that_have_yielded_one_serves),
         TEST(a_host_that_has_yielded_is_not_admitted_and_wins_no_name),
         TEST(a_refusal_by_a_host_that_should_lose_makes_no_node_yield),
         TEST(another_name_ends_the_refusal_and_outdates_those_under_way),

@@ -2,26 +2,31 @@
 /* problems_identity: names that fit several hosts, and nodes that mean another VIP by its name. */
 #include "problems_view.h"
 
+#include <string.h>
+
 static void judge_addresses(const struct view *view, const struct snapshot_vip *vip)
 {
     const struct snapshot_list *others = &vip->other_addresses_on;
 
     if (others->count == 0)
         return;
-    if (!snapshot_has(others, view->self) && snapshot_has(others, vip->holder))
+    if (snapshot_has(others, vip->holder) && strcmp(vip->holder, view->self) != 0)
         problems_add(view, CRITICAL("other_addresses"),
-                     "no node serves %s: %s holds VIP %s with other addresses",
-                     snapshot_first(&vip->addresses), vip->holder, vip->name);
+                     "VIP %s is not served as configured here (%s%s): %s holds it with other "
+                     "addresses",
+                     vip->name, snapshot_first(&vip->addresses),
+                     vip->addresses.count > 1 ? " and more" : "", vip->holder);
     else
         problems_add(view, WARNING("other_addresses"),
                      "VIP %s has other addresses on %s than in the cluster, and moves there only "
                      "as a last resort",
                      vip->name, problems_join(others).text);
+    /* Only a person knows which hosts are the copies. */
     problems_remedy(view,
-                    "if the addresses are being changed, finish that on every node; if %s belongs "
-                    "to another cluster, set another `cluster` in %s there and %s",
-                    snapshot_first(others), advice_configuration(view->facts),
-                    advice_restart(view->facts, snapshot_first(others)).text);
+                    "compare the VIP's addresses on all nodes; if they are being changed, finish "
+                    "that; on hosts that belong to another cluster, set another `cluster` in %s "
+                    "and %s",
+                    advice_configuration(view->facts), advice_restart(view->facts, "each").text);
 }
 
 void problems_find_identity(const struct view *view)

@@ -75,10 +75,15 @@ struct refusal_text refusal_of_self(const struct snapshot *facts)
                        "%s cannot join: the cluster is full, with 64 nodes", self);
         (void)snprintf(ret.remedy, sizeof(ret.remedy), MAKE_ROOM, other);
     } else {
-        (void)snprintf(ret.problem, sizeof(ret.problem),
-                       "this host cannot join as %s: %s%s has the same name", self,
-                       refusal->name_used_at != NULL ? "the host at " : "another host",
-                       snapshot_or(refusal->name_used_at, ""));
+        if (refusal->name_used_at != NULL)
+            (void)snprintf(ret.problem, sizeof(ret.problem),
+                           "this host cannot join as %s: the host at %s has the same name", self,
+                           refusal->name_used_at);
+        else
+            (void)snprintf(ret.problem, sizeof(ret.problem),
+                           "this host cannot join as %s: it gave that name up to another host, "
+                           "which does not answer now",
+                           self);
         say_renaming(facts, "this host", self, &ret);
         if (facts->open && facts->state_dir != NULL)
             (void)snprintf(ret.remedy + strlen(ret.remedy), sizeof(ret.remedy) - strlen(ret.remedy),

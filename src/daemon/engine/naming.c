@@ -16,6 +16,18 @@ static bool has_live_peer(const struct engine *engine)
     return view.state == MEMBER_ALIVE;
 }
 
+static void tell_activity(struct engine *engine)
+{
+    enum conf_activity activity = CONF_HOLDS;
+
+    if (core_is_idle(engine->core)) {
+        activity = engine->members.discovery.barred ? CONF_REFUSED : CONF_IDLE;
+    }
+    if (engine->told_activity != activity + 1U && parent_link_activity(&engine->parent, activity)) {
+        engine->told_activity = activity + 1U;
+    }
+}
+
 void naming_step(struct engine *engine)
 {
     const bool yields = engine->members.discovery.yields;
@@ -24,6 +36,7 @@ void naming_step(struct engine *engine)
     if (!engine->running || identity.name[0] == '\0') {
         return;
     }
+    tell_activity(engine);
     if (yields && engine->reload.phase == RELOAD_IDLE &&
         mono_reached(engine->now, engine->yield_next)) {
         engine->yield_next = mono_add(engine->now, NS_PER_S);

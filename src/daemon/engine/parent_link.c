@@ -115,3 +115,10 @@ void parent_link_yield(const struct parent_link *link)
 
     (void)ipc_packet_send(link->fd, &order, sizeof order);
 }
+
+bool parent_link_activity(const struct parent_link *link, uint32_t activity)
+{
+    const struct ipc_order order = {.type = IPC_PARENT_ACTIVITY, .sequence = activity};
+
+    return ipc_packet_send(link->fd, &order, sizeof order) >= 0;
+}

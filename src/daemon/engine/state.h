@@ -106,6 +106,7 @@ struct engine {
     struct reload reload;
     struct members members;
     struct mono yield_next; /* the parent is told again from then on, see naming.c */
+    unsigned told_activity; /* 1 + the enum conf_activity that the parent has; 0: none */
     struct keyprobe keyprobe;
     struct mono started;
     struct mono now;          /* of the last event: the core's time never runs backwards */

@@ -56,6 +56,7 @@
 #include "state.h"
 #include "withdraw.h"
 
+#include "conf/members.h"
 #include "host/clock.h"
 #include "host/packet.h"
 #include "log/log.h"
@@ -69,7 +70,7 @@
 /* A witness touches no address: it needs none. */
 static bool is_witness(const struct keeper *keeper)
 {
-    return keeper->conf.nodes[keeper->self].witness;
+    return conf_stays_witness(&keeper->conf, keeper->self);
 }
 
 static void keeper_init(struct keeper *keeper, const struct conf *conf)

@@ -3,6 +3,7 @@
 
 #include "realtime.h"
 
+#include "conf/members.h"
 #include "conns/connections.h"
 #include "gateway/process.h"
 #include "host/clock.h"
@@ -299,7 +300,7 @@ int children_start(struct parent *parent)
     int result = start_keeper(parent); /* first: it removes what an earlier run has left */
 
     parent->checker_file = launch_open(names[CHILD_CHECKER], path, sizeof(path));
-    if (result == 0 && !setup->conf.nodes[setup->self].witness)
+    if (result == 0 && !conf_stays_witness(&setup->conf, setup->self))
         result = start_conns(parent);
     for (unsigned id = CHILD_STATE; id < CHILD_COUNT && result == 0; id++)
         if (children_is_wanted(parent, (enum child_id)id))

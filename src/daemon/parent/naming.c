@@ -15,7 +15,7 @@
 #include <string.h>
 
 /* DHCP or cloud-init may name the host this long after the start. A later change waits for a
- * restart, because a rename moves the node's VIPs. */
+ * restart, unless the node has no usable name. */
 #define FOLLOW_NS (2 * NS_PER_M)
 #define LOOK_NS   NS_PER_S
 
@@ -48,17 +48,21 @@ static uint64_t find_machine(const struct conf *conf, unsigned self, uint64_t st
     return ret != 0 ? ret : name_id(conf_address_text(conf->nodes[self].addresses, false, text));
 }
 
-/* Takes the host name if that has changed, and is no listed node's. Returns whether it has. */
-static bool follow_host_name(struct conf *conf, unsigned self)
+static bool has_new_host_name(const struct conf *conf, char ret[static CONF_NAME_MAX + 1])
 {
-    char name[CONF_NAME_MAX + 1];
+    return conf->identity.is_host_name && identity_host_name(ret) &&
+           strcmp(ret, conf->identity.name) != 0;
+}
 
-    if (!conf->identity.is_host_name || !identity_host_name(name) ||
-        strcmp(name, conf->identity.name) == 0 || !conf_members_rename(conf, self, name))
-        return false;
-    memcpy(conf->identity.name, name, sizeof(name));
+/* False: a listed node has that name. */
+static bool take_host_name(struct conf *conf, unsigned self,
+                           const char name[static CONF_NAME_MAX + 1])
+{
     conf->identity.standing = CONF_NAME_OWN;
     conf->identity.is_copy = false;
+    if (!conf_members_rename(conf, self, name))
+        return false;
+    memcpy(conf->identity.name, name, sizeof(conf->identity.name));
     return true;
 }
 
@@ -67,10 +71,9 @@ static bool take_alias(struct conf *conf, unsigned self)
     char alias[CONF_NAME_MAX + 1];
 
     name_alias(conf->identity.name, conf->identity.machine, alias, sizeof(alias));
-    if (!conf_members_rename(conf, self, alias))
-        return false;
     conf->identity.standing = CONF_NAME_ALIAS;
-    return true;
+    conf->identity.is_copy = false;
+    return conf_members_rename(conf, self, alias);
 }
 
 static bool remembers_namesake(const struct conf *conf)
@@ -90,6 +93,7 @@ void naming_start(struct parent *parent)
     struct conf_identity *identity = &conf->identity;
     const unsigned self = parent->setup->self;
     struct conf_identity stored;
+    char name[CONF_NAME_MAX + 1];
 
     if (!conf->nodes[self].joined) {
         memset(identity, 0, sizeof(*identity));
@@ -97,7 +101,8 @@ void naming_start(struct parent *parent)
     }
     parent->naming.follows_until_ns = clock_now_ns() + FOLLOW_NS;
     memcpy(identity->name, conf->nodes[self].name, sizeof(identity->name));
-    (void)follow_host_name(conf, self);
+    if (has_new_host_name(conf, name) && !conf_name_loses(conf, self, name, CONF_IDLE))
+        (void)take_host_name(conf, self, name);
     identity_file_read(conf, &stored);
     identity->machine = find_machine(conf, self, stored.machine);
     if (strcmp(stored.name, identity->name) != 0)
@@ -105,25 +110,24 @@ void naming_start(struct parent *parent)
     if (stored.standing != CONF_NAME_ALIAS) {
         identity->standing = stored.standing;
         identity->is_copy = stored.machine != identity->machine;
-    } else if (identity->is_host_name && remembers_namesake(conf)) {
-        (void)take_alias(conf, self);
+    } else if (identity->is_host_name && remembers_namesake(conf) && !take_alias(conf, self)) {
+        identity->standing = CONF_NAME_OWN;
     }
 }
 
 /* A witness has not started the processes that it might need under another name. */
 static bool may_rename(const struct ipc_setup *setup)
 {
-    const struct conf_node *self = &setup->conf.nodes[setup->self];
-
-    return setup->conf.identity.is_host_name && self->joined && !self->witness;
+    return setup->conf.identity.is_host_name && setup->conf.nodes[setup->self].joined &&
+           !conf_stays_witness(&setup->conf, setup->self);
 }
 
 uint64_t naming_next_ns(const struct parent *parent)
 {
     const struct naming *naming = &parent->naming;
-    const bool follows =
-        naming->yields || naming->look_ns < naming->follows_until_ns ||
-        name_match(parent->setup->conf.identity.name, IDENTITY_UNNAMED) != NAME_OTHER;
+    const bool follows = naming->yields || naming->activity == CONF_REFUSED ||
+                         naming->look_ns < naming->follows_until_ns ||
+                         name_is_placeholder(parent->setup->conf.identity.name);
 
     return follows && may_rename(parent->setup) ? naming->look_ns : CLOCK_NEVER_NS;
 }
@@ -133,6 +137,7 @@ void naming_step(struct parent *parent)
     struct naming *naming = &parent->naming;
     const struct ipc_setup *setup = parent->setup;
     const bool yields = naming->yields;
+    char name[CONF_NAME_MAX + 1];
     struct conf *conf;
 
     if (!may_rename(setup) || (!yields && clock_now_ns() < naming_next_ns(parent)))
@@ -143,11 +148,14 @@ void naming_step(struct parent *parent)
     if (conf == NULL)
         return;
     *conf = setup->conf;
-    if (follow_host_name(conf, setup->self)) {
+    if (has_new_host_name(conf, name) &&
+        conf_name_is_better(conf, setup->self, name, (enum conf_activity)naming->activity) &&
+        take_host_name(conf, setup->self, name)) {
         log_notice("the host name has changed; node %s is now called %s", setup->conf.self_name,
                    conf->self_name);
         reload_members(parent, conf);
-    } else if (yields && conf_may_take_alias(conf, setup->self) && take_alias(conf, setup->self)) {
+    } else if (yields && conf_may_take_alias(&setup->conf, setup->self) &&
+               take_alias(conf, setup->self)) {
         log_notice("another host is called %s too; this host joins as %s", conf->identity.name,
                    conf->self_name);
         reload_members(parent, conf);

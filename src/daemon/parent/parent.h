@@ -68,8 +68,9 @@ struct members {
 
 /* See naming.c. */
 struct naming {
-    bool yields;      /* the engine has said so since the last look */
-    uint64_t look_ns; /* when the host name is read next */
+    bool yields;       /* the engine has said so since the last look */
+    uint32_t activity; /* enum conf_activity, as the engine said last */
+    uint64_t look_ns;  /* when the host name is read next */
     uint64_t follows_until_ns;
 };
 

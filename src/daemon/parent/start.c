@@ -32,6 +32,7 @@
 #include "supervise.h"
 #include "wait.h"
 
+#include "conf/members.h"
 #include "host/clock.h"
 #include "host/identity.h"
 #include "host/place.h"
@@ -148,7 +149,7 @@ static int check_capabilities(const struct ipc_setup *setup)
 {
     const char *missing = privilege_missing();
 
-    if (missing == NULL || setup->conf.nodes[setup->self].witness)
+    if (missing == NULL || conf_stays_witness(&setup->conf, setup->self))
         return 0;
     log_error("%s is missing: run vipgossipd as root; under systemd, set "
               "AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW; for a container, use "

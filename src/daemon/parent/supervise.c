@@ -154,6 +154,9 @@ static bool take_from_engine(struct parent *parent, const union child_message *m
     case IPC_PARENT_YIELD:
         parent->naming.yields = true;
         return true;
+    case IPC_PARENT_ACTIVITY:
+        parent->naming.activity = (uint32_t)order->sequence;
+        return order->sequence <= CONF_REFUSED;
     default:
         return false;
     }

@@ -37,3 +37,27 @@ void name_alias(const char *name, uint64_t machine, char *ret, size_t size)
     (void)snprintf(ret, size, "%.*s-%06x%s", (int)(label < room ? label : room), name,
                    (unsigned)(machine & 0xFFFFFF), strlen(name) <= room ? name + label : "");
 }
+
+bool name_is_alias_of(const char *alias, const char *name)
+{
+    const size_t digits = 6;
+    const size_t label = strcspn(name, ".");
+
+    if (strncasecmp(alias, name, label) != 0 || alias[label] != '-' ||
+        strspn(alias + label + 1, "0123456789abcdef") != digits)
+        return false;
+    const char *domain = alias + label + 1 + digits;
+    return *domain == '\0' ||
+           (*domain == '.' && (name[label] == '\0' || strcasecmp(domain, name + label) == 0));
+}
+
+bool name_is_placeholder(const char *name)
+{
+    static const char *const labels[] = {"localhost", "localhost4", "localhost6", "ip6-localhost"};
+
+    for (size_t i = 0; i < sizeof(labels) / sizeof(labels[0]); i++) {
+        if (name_match(name, labels[i]) != NAME_OTHER)
+            return true;
+    }
+    return false;
+}

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "conf/change.h"
 
+#include "conf/members.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -83,10 +85,13 @@ static bool paths_are_equal(const struct conf_node *a, const struct conf_node *b
     return true;
 }
 
-static int self_is_allowed(const struct conf_node *before, const struct conf_node *after,
+static int self_is_allowed(const struct conf_reload *reload, unsigned self,
                            struct conf_error *error)
 {
-    if (before->witness != after->witness)
+    const struct conf_node *before = &reload->before->nodes[reload->self];
+    const struct conf_node *after = &reload->after->nodes[self];
+
+    if (conf_stays_witness(reload->before, reload->self) != conf_stays_witness(reload->after, self))
         return refuse(error, "\"witness\" of this node has changed");
     if (before->has_public_key != after->has_public_key ||
         memcmp(before->public_key, after->public_key, sizeof(before->public_key)) != 0)
@@ -247,7 +252,7 @@ int conf_change_is_allowed(const struct conf_reload *reload, struct conf_error *
     if (!before->is_open && !after->is_open &&
         !paths_are_equal(&before->nodes[reload->self], &after->nodes[self]))
         return refuse(error, "the addresses of this node have changed");
-    if (self_is_allowed(&before->nodes[reload->self], &after->nodes[self], error) < 0)
+    if (self_is_allowed(reload, (unsigned)self, error) < 0)
         return -1;
     if (modes_are_allowed(before, after, error) < 0 || voters_are_allowed(reload, error) < 0)
         return -1;

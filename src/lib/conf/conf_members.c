@@ -159,7 +159,7 @@ bool conf_may_take_alias(const struct conf *conf, unsigned self)
 {
     const struct conf_identity *identity = &conf->identity;
 
-    return identity->is_host_name && !identity->is_copy && identity->standing == CONF_NAME_OWN &&
+    return identity->is_host_name && identity->standing != CONF_NAME_ALIAS &&
            !conf->nodes[self].witness;
 }
 

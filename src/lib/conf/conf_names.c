@@ -111,14 +111,14 @@ static uint8_t named_priority(const struct conf *conf, const struct naming *nami
     return ret;
 }
 
-/* Other nodes do not count: a running witness cannot become a candidate when one of them joins. */
-static bool is_witness(const struct conf *conf, const char *name)
+static bool is_witness(const struct conf *conf, const struct naming *naming)
 {
     enum name_match best = NAME_OTHER;
     bool ret = false;
 
-    for (unsigned i = 0; i < conf->settings_count; i++) {
-        const enum name_match match = name_match(conf->settings[i].name, name);
+    for (uint64_t left = naming->possible; left != 0; left &= left - 1) {
+        const int i = __builtin_ctzll(left);
+        const enum name_match match = name_match(conf->settings[i].name, naming->name);
 
         if (match > best) {
             ret = conf->settings[i].witness;
@@ -126,6 +126,64 @@ static bool is_witness(const struct conf *conf, const char *name)
         }
     }
     return ret;
+}
+
+bool conf_stays_witness(const struct conf *conf, unsigned slot)
+{
+    const struct conf_node *node = &conf->nodes[slot];
+
+    return node->witness && (!node->joined || conf_settings_index(conf, node->name) >= 0);
+}
+
+/* The settings for the host name behind an alias. A peer's alias is known only by its form, which a
+ * host name may have too; that peer's record then says that it is not ready. */
+static uint64_t behind_alias(const struct conf *conf, unsigned slot)
+{
+    const char *name = conf->nodes[slot].name;
+    const bool is_peer = conf->self_name[0] != '\0' && strcmp(name, conf->self_name) != 0;
+    uint64_t ret = 0;
+
+    if (!conf->nodes[slot].joined || (!is_peer && conf->identity.standing != CONF_NAME_ALIAS))
+        return 0;
+    for (unsigned i = 0; i < conf->settings_count; i++)
+        ret |= name_is_alias_of(name, conf->settings[i].name) ? BIT(i) : 0;
+    return ret;
+}
+
+static uint64_t settings_for(const struct conf *conf, const char *name)
+{
+    uint64_t ret = 0;
+
+    for (unsigned i = 0; i < conf->settings_count; i++)
+        ret |= name_match(conf->settings[i].name, name) != NAME_OTHER ? BIT(i) : 0;
+    return ret;
+}
+
+bool conf_name_loses(const struct conf *conf, unsigned self, const char *name,
+                     enum conf_activity activity)
+{
+    const uint64_t after = settings_for(conf, name);
+
+    for (unsigned i = 0; i < conf->vip_count; i++) {
+        const struct conf_vip *vip = &conf->vips[i];
+
+        if (vip->is_restricted && (vip->candidates & BIT(self)) != 0 &&
+            (vip->named_candidates & after) == 0)
+            return true;
+    }
+    /* The priorities of a name that is refused are another host's. */
+    return activity != CONF_REFUSED && (settings_for(conf, conf->nodes[self].name) & ~after) != 0;
+}
+
+bool conf_name_is_better(const struct conf *conf, unsigned self, const char *name,
+                         enum conf_activity activity)
+{
+    const uint64_t gained = settings_for(conf, name) & ~settings_for(conf, conf->nodes[self].name);
+
+    if (name_is_placeholder(name) || conf_name_loses(conf, self, name, activity))
+        return false;
+    return name_is_placeholder(conf->identity.name) || activity == CONF_REFUSED ||
+           (activity == CONF_IDLE && (gained != 0 || conf->identity.standing == CONF_NAME_ALIAS));
 }
 
 /* The first of the two that is given. */
@@ -139,14 +197,14 @@ void conf_names_apply(struct conf *conf, unsigned slot)
     struct conf_node *node = &conf->nodes[slot];
     const struct naming naming = find_naming(conf, slot);
     const uint8_t general = either(named_priority(conf, &naming, NULL), node->priority);
+    const uint64_t names = naming.possible | behind_alias(conf, slot);
 
-    node->witness = is_witness(conf, node->name);
+    node->witness = is_witness(conf, &naming);
     for (unsigned i = 0; i < conf->vip_count; i++) {
         struct conf_vip *vip = &conf->vips[i];
         /* An ambiguous name in `nodes` admits each host, or a join would leave the VIP vacant. */
         const bool is_candidate =
-            !node->witness &&
-            (!vip->is_restricted || (vip->named_candidates & naming.possible) != 0);
+            !node->witness && (!vip->is_restricted || (vip->named_candidates & names) != 0);
 
         if (vip->name[0] == '\0')
             continue;

@@ -3,6 +3,7 @@
 
 #include "host/host.h"
 
+#include "conf/members.h"
 #include "log/log.h"
 
 #include <net/if.h>
@@ -199,8 +200,9 @@ int place_find_interfaces(const struct conf *conf, int self, struct place_interf
     struct place_interfaces found = {0};
     struct host host;
     int result = read_host(&host);
+    const bool is_witness = conf_stays_witness(conf, (unsigned)self);
 
-    for (unsigned i = 0; result == 0 && i < conf->vip_count && !conf->nodes[self].witness; i++) {
+    for (unsigned i = 0; result == 0 && i < conf->vip_count && !is_witness; i++) {
         const struct conf_vip *vip = &conf->vips[i];
 
         if (vip->interface[0] != '\0')

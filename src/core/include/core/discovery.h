@@ -148,6 +148,7 @@ struct discovery {
     bool yields; /* the name is another host's; the caller may read this too [SPEC J20] */
     bool may_yield;
     bool is_copy;
+    struct mono accompanied; /* while it yields: when it last heard a host that goes before it */
     const struct core *core;
     bool is_open;
     uint64_t forget_after_ns;

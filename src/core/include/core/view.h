@@ -103,8 +103,11 @@ bool core_swarm_is_split(const struct core *core, struct mono now, uint8_t ret[s
 /* Live nodes on whose host another program has the VIP: bit each. */
 uint64_t core_view_taken(const struct core *core, uint8_t vip);
 /* Live nodes that hold the VIP only as a last resort, because its addresses differ there [SPEC
- * R39]: bit each. A node that is one of them sees only itself. */
+ * R39]: bit each. A node that is one of them sees no other. The holder counts if its addresses are
+ * not this node's. */
 uint64_t core_view_dissenters(const struct core *core, uint8_t vip);
+/* Does this node neither hold nor claim any VIP? */
+bool core_is_idle(const struct core *core);
 /* Has the clean shutdown begun? */
 bool core_is_stopping(const struct core *core);
 /* Still saying hello, no claim yet? */

@@ -48,5 +48,7 @@ void parent_link_send_members(const struct parent_link *link, const struct ipc_m
 void parent_link_look_around(const struct parent_link *link);
 /* Says that this node has yielded its name. The answer is a reload, if it gets another one. */
 void parent_link_yield(const struct parent_link *link);
+/* Reports an enum conf_activity. False: it was not sent. */
+bool parent_link_activity(const struct parent_link *link, uint32_t activity);
 
 #endif

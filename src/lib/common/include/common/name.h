@@ -3,6 +3,7 @@
 #ifndef COMMON_NAME_H
 #define COMMON_NAME_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -28,5 +29,11 @@ enum name_match name_match(const char *a, const char *b);
 /* Writes the name of a second host called `name`: "pi.example.org" becomes "pi-1a2b3c.example.org",
  * with the last three bytes of `machine`. A long name is shortened to fit `size`, at least 16. */
 void name_alias(const char *name, uint64_t machine, char *ret, size_t size);
+
+/* Has `alias` the form that name_alias() gives to a host that `name` matches? */
+bool name_is_alias_of(const char *alias, const char *name);
+
+/* Is this what a host is called before it has a name? */
+bool name_is_placeholder(const char *name);
 
 #endif

@@ -54,6 +54,24 @@ bool conf_members_rename(struct conf *conf, unsigned self, const char *name);
 /* May this node join under an alias if another host has its name? [SPEC J21] */
 bool conf_may_take_alias(const struct conf *conf, unsigned self);
 
+/* What a running node is doing when its host name changes. */
+enum conf_activity {
+    CONF_HOLDS,
+    CONF_IDLE,
+    CONF_REFUSED
+};
+
+/* Would this node lose a priority or a VIP that the configuration gives to its present name? */
+bool conf_name_loses(const struct conf *conf, unsigned self, const char *name,
+                     enum conf_activity activity);
+
+/* Should this running node take the new host name `name`, although that releases its VIPs? */
+bool conf_name_is_better(const struct conf *conf, unsigned self, const char *name,
+                         enum conf_activity activity);
+
+/* Is the node a witness whoever joins? Only then can it do without what a holder needs. */
+bool conf_stays_witness(const struct conf *conf, unsigned slot);
+
 /* Ranks the nodes by name, so that all nodes of an open cluster show them in one order. */
 void conf_members_sort(struct conf *conf);
 

@@ -7,7 +7,8 @@
  *   to the engine      its keyring, first of all; struct ipc_reload followed by the new keyring, in
  *                      one datagram; struct ipc_failure; struct ipc_seeds
  *   from the engine    struct ipc_order: IPC_PARENT_READ, IPC_PARENT_RESTART,
- *                      IPC_PARENT_LOOK_AROUND, IPC_PARENT_YIELD; struct ipc_members
+ *                      IPC_PARENT_LOOK_AROUND, IPC_PARENT_YIELD, IPC_PARENT_ACTIVITY;
+ *                      struct ipc_members
  *   to the keeper      the engine's pidfd, first of all; struct ipc_reload; struct ipc_order:
  *                      IPC_PARENT_STOP, IPC_PARENT_ABORT
  *   from the keeper    struct ipc_places
@@ -36,7 +37,8 @@ enum ipc_parent_type {
     IPC_PARENT_SEEDS,       /* struct ipc_seeds */
     IPC_PARENT_MEMBERS,     /* struct ipc_members. Answer: a reload */
     IPC_PARENT_LOOK_AROUND, /* this host may have other addresses. Answer: a reload, if so */
-    IPC_PARENT_YIELD, /* this node has yielded its name. Answer: a reload, if it gets another */
+    IPC_PARENT_YIELD,    /* this node has yielded its name. Answer: a reload, if it gets another */
+    IPC_PARENT_ACTIVITY, /* `sequence` is an enum conf_activity; sent with each change */
 };
 
 struct ipc_order {

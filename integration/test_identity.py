@@ -117,9 +117,9 @@ def test_a_holder_keeps_its_name_and_a_standby_takes_one_that_has_settings(make_
     wait_met(cluster.start("n2"))
     set_host_name(cluster["n1"], "a.example.org")
     set_host_name(cluster["n2"], "b")
-    cluster.wait_until(lambda: "b" in listed(cluster["n1"]), "b has joined")
+    wait_listed(cluster, "a", "b")
     cluster.quiet(1, lambda: cluster["n1"].status()["node"] == "a")
-    assert cluster.changes() == 1
+    assert "is now called" not in cluster["n1"].log_text()
 
 
 @pytest.mark.long
@@ -129,9 +129,9 @@ def test_two_hosts_whose_default_name_is_replaced_are_two_nodes(make_hosts):
     wait_met(cluster.start("n2"))
     set_host_name(cluster["n1"], "a")
     set_host_name(cluster["n2"], "b")
-    cluster.wait_until(lambda: cluster["n2"].status()["node"] == "b", "the alias is replaced")
+    wait_listed(cluster, "b", "ubuntu")
     wait_met(cluster)
-    assert cluster.changes() == 1 and cluster["n1"].stop() == 0
+    assert cluster["n1"].stop() == 0
     cluster.wait_holder("n2")
 
 

@@ -384,7 +384,8 @@ int conf_node_called(const struct conf *conf, const char *name);
  * Do datagrams from the own address `from` (index) go to the peer's address `to`? Every address of
  * a peer is a path. Where both have equally many addresses of the family, the first goes to the
  * first, the second to the second (two networks, each with its own subnet); else each goes from
- * every own one, so that one that is missing does not silence the rest.
+ * every own one, so that one that is missing does not silence the rest. For a discovered
+ * peer, two addresses that are nearest to each other by prefix are always a path.
  */
 bool conf_is_path(const struct conf_node *own, unsigned from, const struct conf_node *peer,
                   unsigned to);

@@ -132,6 +132,9 @@ void redundancy_pack_vip(const struct redundancy *redundancy, const struct core 
     const struct standby_view view = core_view_standbys(core, vip);
 
     pack_key_uint(pack, "standbys", (uint64_t)__builtin_popcountll(view.ready));
-    pack_since(pack, "no_standby_ms",
-               view.ready != 0 ? (struct mono){0} : redundancy->no_standby[vip].since, now);
+    if (view.ready != 0) { /* since the last look */
+        pack_key_nil(pack, "no_standby_ms");
+    } else {
+        pack_since(pack, "no_standby_ms", redundancy->no_standby[vip].since, now);
+    }
 }

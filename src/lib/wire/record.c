@@ -207,7 +207,7 @@ static int encode_vip(msgpack_packer *packer, const struct record_vip *vip)
     if (appended > 0)
         failed |= msgpack_pack_uint16(packer, vip->kept);
     if (appended > 1)
-        failed |= msgpack_pack_uint8(packer, vip->assigned);
+        failed |= msgpack_pack_uint32(packer, vip->assigned);
     return failed;
 }
 

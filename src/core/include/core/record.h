@@ -98,7 +98,7 @@ struct record_vip {
     uint8_t unhealthy;    /* 1: a check that is for this VIP alone fails on the author */
     uint8_t drained;      /* 1: the author is to hold this VIP last */
     uint16_t kept;        /* connections that the author serves, though it does not hold the VIP */
-    uint8_t assigned;     /* enum assigned */
+    uint32_t assigned;    /* enum assigned; this wide so that the struct has no padding */
 };
 
 /* A node that the author does not hear directly, and the relays through which it wants to hear of

@@ -11,9 +11,10 @@
 #include "roster.h"
 
 /* The time between two rounds doubles from the first to the last [SPEC J5]. */
-#define ROUND_FIRST_NS  (25 * NS_PER_MS)
-#define ROUND_CHANGE_NS (250 * NS_PER_MS)
-#define ROUND_LAST_NS   (2 * NS_PER_S)
+#define ROUND_FIRST_NS    (25 * NS_PER_MS)
+#define ROUND_CHANGE_NS   (250 * NS_PER_MS)
+#define ROUND_PER_PEER_NS (16 * NS_PER_MS) /* a longer list takes more beacons */
+#define ROUND_LAST_NS     (2 * NS_PER_S)
 /* A round that is not due before the next timer of each second waits for that one. */
 #define ROUND_EARLY_NS (100 * NS_PER_MS)
 #define SLOW_OPEN_NS   (30 * NS_PER_S)
@@ -26,8 +27,8 @@
 /* Until the members are asked for again. */
 #define RETRY_NS (200 * NS_PER_MS)
 /* Between two reloads for members. The limit is well within a new node's wait [SPEC J16]. */
-#define BATCH_PER_PEER_NS (8 * NS_PER_MS)
-#define BATCH_MAX_NS      (250 * NS_PER_MS)
+#define BATCH_PER_PEER_NS (24 * NS_PER_MS)
+#define BATCH_MAX_NS      (1000 * NS_PER_MS)
 /* Peers that one round calls although they may have nothing new to say [SPEC J5]. */
 #define SAMPLE_MAX 4
 
@@ -310,7 +311,9 @@ void discovery_step(struct discovery *discovery, const struct discovery_event *e
     uint32_t digest = roster_digest(discovery);
     bool is_configured = roster_is_configured(discovery);
     if (digest != discovery->digest || !is_configured) {
-        hurry(discovery, ROUND_CHANGE_NS, ROUND_CHANGE_NS);
+        const uint64_t by_size_ns = discovery->peer_count * ROUND_PER_PEER_NS;
+        const uint64_t span_ns = by_size_ns > ROUND_CHANGE_NS ? by_size_ns : ROUND_CHANGE_NS;
+        hurry(discovery, span_ns, span_ns);
     }
     discovery->digest = digest;
     tell_core(discovery, is_configured);

@@ -175,7 +175,8 @@ static bool all_vips_are_held(const struct core *core)
  * protects a claim, and none is due while each VIP has a holder [SPEC J16]. */
 static void meet_new_nodes(struct core *core, const struct core_reload *reload)
 {
-    if (reload->of_members && core->phase == PHASE_SERVING && all_vips_are_held(core)) {
+    core->has_joins |= reload->of_members;
+    if (reload->of_members && core->phase <= PHASE_SERVING && all_vips_are_held(core)) {
         start_greet(core, reload->nodes & core->nodes);
     } else {
         start_hello(core);

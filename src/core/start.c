@@ -17,6 +17,10 @@
 /* The pause doubles after each, so they cover more than a hello and cost half as much. */
 #define GREETING_ROUNDS 6
 
+/* Hellos to so many nodes that start together would overload them [SPEC J16]. */
+#define CROWD       16U
+#define CROWD_TURNS 4U
+
 /* The rounds of a hello are spread over all of it: a path that heals meanwhile is used [SPEC R40].
  */
 static uint64_t spacing_ns(const struct core *core)
@@ -116,12 +120,28 @@ static bool all_were_heard(const struct core *core, struct mono since)
     return true;
 }
 
-/* Asks all nodes that have not been heard since then; after the first round through others too. */
+/* Asks all nodes that have not been heard since then; after the first round through others too.
+ * Of a crowd of new members that were never heard, the later rounds ask a few in turn [SPEC J16].
+ */
 static void ask_everybody(struct core *core, struct mono since, bool again)
 {
-    for (uint8_t node = 0; node < core->config.node_count; node++) {
-        if (was_heard(core, node, since)) {
+    const uint8_t count = core->config.node_count;
+    const uint8_t first = core->crowd_turn;
+    unsigned unknown = 0;
+    for (uint8_t node = 0; core->has_joins && node < count; node++) {
+        unknown +=
+            core->members[node].state == MEMBER_UNKNOWN && members_is_peer(core, node) ? 1 : 0;
+    }
+    unsigned turns = again && unknown > CROWD ? CROWD_TURNS : NODES_MAX;
+    for (uint8_t i = 0; i < count; i++) {
+        const uint8_t node = unknown > CROWD ? (uint8_t)((first + i) % count) : i;
+        const bool is_unknown = core->members[node].state == MEMBER_UNKNOWN;
+        if (was_heard(core, node, since) || (is_unknown && turns == 0)) {
             continue;
+        }
+        if (is_unknown) {
+            turns--;
+            core->crowd_turn = (uint8_t)(node + 1);
         }
         outbox_question(core, node, NODE_NONE);
         if (again) {

@@ -448,6 +448,8 @@ struct core {
     struct mono phase_until;
     struct mono ask_next; /* the next round for those VIPs that ask alone */
     struct greeting greeting;
+    bool has_joins;     /* discovery has added members since the start */
+    uint8_t crowd_turn; /* the next of many new members that a hello asks again */
     uint64_t stop_vips; /* bit per VIP that the shutdown released */
     /* Of those that do not live, and that live: where the names of a record begin, and ended. */
     uint8_t unheard_first[2];

@@ -284,7 +284,7 @@ static void a_standby_tells_only_a_few_peers_of_a_join(void **unused)
     }
     calm_down();
     admit(HOST_NEW);
-    pass(250 * NS_PER_MS);
+    pass(NODES * (16 * NS_PER_MS));
     assert_non_null(call_to(HOST_NEW));
     assert_int_equal(calls.send_count, 1 + 4);
 }
@@ -305,7 +305,7 @@ static void joins_after_a_reload_are_collected_for_the_next(void **unused)
     while (!calls.wants_members) {
         pass(mono_elapsed(discovery_deadline(&discovery), now));
     }
-    assert_int_equal(mono_elapsed(now, applied), 250 * NS_PER_MS);
+    assert_int_equal(mono_elapsed(now, applied), 41 * (24 * NS_PER_MS));
 }
 
 static void a_new_node_waits_until_the_peer_that_it_met_is_alive(void **unused)
@@ -327,6 +327,25 @@ static void add_member(void)
     struct core_config more = default_config();
     more.nodes[more.node_count++].id = 1000U + NODES;
     core_reconfigure(core, &more, &(struct core_reload){.nodes = BIT(NODES), .of_members = true});
+}
+
+static void a_hello_asks_a_crowd_of_new_members_in_turn(void **unused)
+{
+    uint64_t asked_again = 0;
+    (void)unused;
+    add_member();
+    tick(core, 0);
+    assert_int_equal(__builtin_popcountll(actions.send), NODES);
+    while (core->phase == PHASE_HELLO) {
+        tick(core, mono_elapsed(core_deadline(core), core->now));
+        uint64_t asked = 0;
+        for (uint8_t node = 1; node <= NODES; node++) {
+            asked |= sends_to(node) && actions.out[node].ask_count > 0 ? BIT(node) : 0;
+        }
+        assert_in_range(__builtin_popcountll(asked), 0, 4);
+        asked_again |= asked;
+    }
+    assert_int_equal(__builtin_popcountll(asked_again), NODES);
 }
 
 static void a_join_does_not_put_off_a_failover(void **unused)
@@ -370,6 +389,7 @@ int main(void)
         TEST(a_standby_tells_only_a_few_peers_of_a_join),
         TEST(joins_after_a_reload_are_collected_for_the_next),
         TEST(a_new_node_waits_until_the_peer_that_it_met_is_alive),
+        TEST(a_hello_asks_a_crowd_of_new_members_in_turn),
         TEST(a_join_does_not_put_off_a_failover),
         TEST(a_join_while_a_vip_is_vacant_is_heard_before_a_claim),
     };

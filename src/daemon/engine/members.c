@@ -261,6 +261,24 @@ void members_reconfigure(struct engine *engine)
     }
 }
 
+/* A turn of the loop that has lasted this long shows that the host is overloaded. Discovery then
+ * rests for a multiple of that time, which leaves the processor to the heartbeats [SPEC J16]. */
+#define SLOW_TURN_NS (25 * NS_PER_MS)
+#define REST_FACTOR  4
+#define REST_MAX_NS  NS_PER_S
+
+static bool rests(struct engine *engine)
+{
+    const uint64_t turn_ns = uv_hrtime() - uv_now(&engine->loop) * NS_PER_MS;
+    const uint64_t rest_ns = REST_FACTOR * turn_ns;
+    const struct mono now = clock_now();
+
+    if (turn_ns >= SLOW_TURN_NS) {
+        engine->members.rests_until = mono_add(now, rest_ns < REST_MAX_NS ? rest_ns : REST_MAX_NS);
+    }
+    return mono_before(now, engine->members.rests_until);
+}
+
 bool members_receive(struct engine *engine, const uint8_t *bytes, size_t length)
 {
     struct members *members = &engine->members;
@@ -268,6 +286,9 @@ bool members_receive(struct engine *engine, const uint8_t *bytes, size_t length)
 
     if (!wire_is_beacon(bytes, length)) {
         return false;
+    }
+    if (rests(engine)) {
+        return true;
     }
     /* Not among the drops of the wire, which status explains: other clusters share the link. */
     if (wire_open_beacon(&engine->wire.keyring, (struct keyring_span){bytes, length}, &beacon) ==
@@ -284,7 +305,7 @@ void members_on_overheard(void *arg, const uint8_t *bytes, size_t length)
     struct engine *engine = arg;
     struct beacon beacon;
 
-    if (engine->running && wire_is_beacon(bytes, length) &&
+    if (engine->running && !rests(engine) && wire_is_beacon(bytes, length) &&
         wire_open_beacon(&engine->wire.keyring, (struct keyring_span){bytes, length}, &beacon) ==
             DROP_NONE) {
         feed(engine, (struct discovery_event){.type = DISCOVERY_OVERHEARD, .beacon = &beacon});

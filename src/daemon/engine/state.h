@@ -52,7 +52,8 @@ struct members {
     struct conf_address managers[IPC_MANAGERS_MAX];
     struct ipc_forgotten forgotten; /* as last read or stored */
     bool was_mute;
-    uint64_t dropped; /* beacons */
+    struct mono rests_until; /* beacons are ignored until then */
+    uint64_t dropped;        /* beacons */
 };
 
 /* See keyprobe.c. */

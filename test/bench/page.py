@@ -107,7 +107,9 @@ SECTIONS = [
       for nodes in (3, 64)]),
     ("Forming a cluster",
      "One node holds the VIP, and 63 more start on the same machine. The CPU time is that of all "
-     "daemons, from their start until 4 s after each has listed all nodes as alive.",
+     "daemons, from their start until 4 s after each has listed all nodes as alive. Starting "
+     "them at once saturates the machine, so in some runs the holder misses its deadline for a few "
+     "seconds, in either kind of cluster.",
      [(f"{how}, {kind}: {label}", scenario, f"{figure}_{kind}", unit)
       for how, scenario in (("At once", "forming_at_once"), ("Every 200 ms", "forming_one_by_one"))
       for label, figure, unit in (("time", "formed_s", "s"), ("CPU time", "cpu_all_ms", "ms"),

@@ -310,7 +310,8 @@ void discovery_step(struct discovery *discovery, const struct discovery_event *e
 
     uint32_t digest = roster_digest(discovery);
     bool is_configured = roster_is_configured(discovery);
-    if (digest != discovery->digest || !is_configured) {
+    /* A stand-in must meet the original within its first wait, even without broadcasts. */
+    if (digest != discovery->digest || !is_configured || namesake_stands_in(discovery)) {
         const uint64_t by_size_ns = discovery->peer_count * ROUND_PER_PEER_NS;
         const uint64_t span_ns = by_size_ns > ROUND_CHANGE_NS ? by_size_ns : ROUND_CHANGE_NS;
         hurry(discovery, span_ns, span_ns);

@@ -287,8 +287,11 @@ static void reboot_beside(struct run *run, struct world_host *original,
 {
     world_crash(run->world, original);
     pass(run, SETTLE_NS);
-    require(run, clone->daemon != NULL && clone->daemon->discovery.barred, RULE_REFUSED,
-            "a clone whose original is down");
+    /* A clone that is the last host may serve, but does not get the name [SPEC J20]. */
+    require(run,
+            clone->daemon != NULL && clone->daemon->discovery.yields &&
+                (clone->daemon->discovery.barred || count_running(run) == 0),
+            RULE_REFUSED, "a clone whose original is down");
     world_start(run->world, original);
     pass(run, SETTLE_NS);
     judge_members(run);

@@ -23,8 +23,10 @@
 #include "log/log.h"
 #include "step.h"
 
-/* The kernel removes an address up to this much later than its lifetime says. */
-#define KERNEL_LATE_NS NS_PER_S
+/* The kernel removes an address up to this much later than its lifetime says. Its timers are also
+ * late by up to an eighth of their length, which that covers only for short lifetimes. */
+#define KERNEL_LATE_NS    NS_PER_S
+#define SHORT_LIFETIME_NS (4 * NS_PER_S)
 
 /* A keeper without a message for that long is frozen: its addresses are gone by then, or it would
  * have renewed them. With a long lifetime there is no need to wait longer for VIPs that are not
@@ -105,7 +107,9 @@ void orphan_begin(struct engine *engine)
         uint64_t ns = engine->conf.vips[vip].kernel_lease_s * NS_PER_S;
 
         if (may_be_there(engine, vip)) {
-            lease_ns = ns + KERNEL_LATE_NS > lease_ns ? ns + KERNEL_LATE_NS : lease_ns;
+            uint64_t gone_ns = ns + KERNEL_LATE_NS + (ns > SHORT_LIFETIME_NS ? ns / 8 : 0);
+
+            lease_ns = gone_ns > lease_ns ? gone_ns : lease_ns;
             engine->orphan_endless = engine->orphan_endless || ns == 0;
         }
     }

@@ -15,7 +15,7 @@
 #include "host/kernel.h"
 #include "host/packet.h"
 #include "host/rtnetlink.h"
-#include "monitor.h"
+#include "updates.h"
 
 struct fake_kernel *fake_kernel;
 

@@ -25,7 +25,6 @@
 #include "keeper.h"
 #include "log/log.h"
 #include "state.h"
-#include "withdraw.h"
 
 #define VIPS      3U
 #define TURNS_MAX 200U
@@ -444,7 +443,7 @@ static bool start(struct lab *lab)
     const uint8_t count = input_below(&lab->input, 4);
     for (uint8_t i = 0; i < count; i++)
         meddle(lab);
-    if (withdraw_leftovers(&lab->keeper) < 0 || updates_compare(&lab->keeper) < 0)
+    if (addresses_remove_leftovers(&lab->keeper) < 0 || updates_compare(&lab->keeper) < 0)
         return false;
     for (unsigned i = 0; i < lab->kernel.address_count; i++)
         MUST(!lab->kernel.addresses[i].ours);

@@ -39,7 +39,7 @@ static void test_all_addresses_come_with_our_mark_and_go_again(void **state)
     assert_true(kernel_address_looks_ours(&last));
     assert_in_range(last.valid_s, 1, 2);
     assert_int_equal(keeper->vips[0].phase, VIP_HELD);
-    assert_int_equal(withdraw_vip(keeper, 0), 0);
+    assert_int_equal(addresses_remove_vip(keeper, 0), 0);
     assert_int_equal(in_kernel(fixture, NULL), 0);
     assert_int_equal(keeper->vips[0].phase, VIP_ABSENT);
 }
@@ -69,7 +69,7 @@ static void test_the_kernel_is_told_no_more_than_the_deadline_leaves(void **stat
     holding_renew(keeper, 0);
     assert_false(keeper->vips[0].renew.active);
     assert_true(keeper->vips[0].too_long);
-    assert_int_equal(withdraw_vip(keeper, 0), 0);
+    assert_int_equal(addresses_remove_vip(keeper, 0), 0);
 }
 
 static void test_own_doings_are_no_news_even_when_they_are_read_late(void **state)
@@ -78,7 +78,7 @@ static void test_own_doings_are_no_news_even_when_they_are_read_late(void **stat
     struct keeper *keeper = fixture->keeper;
 
     assert_int_equal(holding_add(keeper, 0, later()), 0);
-    assert_int_equal(withdraw_vip(keeper, 0), 0);
+    assert_int_equal(addresses_remove_vip(keeper, 0), 0);
     assert_int_equal(holding_add(keeper, 0, later()), 0);
     keeper->vips[0].renew.active = true;
     holding_renew(keeper, 0);
@@ -99,7 +99,7 @@ static void test_a_kernel_without_marks_takes_nothing_of_ours_for_foreign(void *
     assert_int_equal(updates_compare(keeper), 0);
     settle_all(keeper);
     expect_silence(fixture);
-    assert_int_equal(withdraw_vip(keeper, 0), 0);
+    assert_int_equal(addresses_remove_vip(keeper, 0), 0);
     assert_int_equal(in_kernel(fixture, NULL), 0);
 }
 
@@ -125,7 +125,7 @@ static void test_an_address_that_follows_a_new_scope_is_not_lost_even_without_ma
     assert_int_equal(in_kernel(fixture, &last), 1);
     assert_int_equal(last.scope, RT_SCOPE_UNIVERSE);
     assert_int_equal(last.address.prefix, 32);
-    assert_int_equal(withdraw_vip(keeper, 1), 0);
+    assert_int_equal(addresses_remove_vip(keeper, 1), 0);
     assert_int_equal(in_kernel(fixture, NULL), 0);
 }
 
@@ -165,9 +165,9 @@ static void test_an_address_of_another_program_is_neither_adopted_nor_removed(vo
     assert_int_equal(system("ip address add 10.9.0.2/32 dev lo"), 0);
     assert_int_equal(holding_add(keeper, 0, later()), -EEXIST);
     assert_int_equal(in_kernel(fixture, NULL), 1);
-    assert_int_equal(withdraw_vip(keeper, 0), 0);
+    assert_int_equal(addresses_remove_vip(keeper, 0), 0);
     assert_int_equal(in_kernel(fixture, NULL), 1);
-    assert_int_equal(withdraw_leftovers(keeper), 0);
+    assert_int_equal(addresses_remove_leftovers(keeper), 0);
     assert_int_equal(in_kernel(fixture, NULL), 1);
     assert_int_equal(system("ip address del 10.9.0.2/32 dev lo"), 0);
     updates_read(keeper);
@@ -186,7 +186,7 @@ static void test_another_program_that_takes_a_held_address_over_is_a_conflict(vo
     updates_read(keeper);
     settle_all(keeper);
     assert_int_equal(expect_told(fixture, IPC_LOST, 1), IPC_LOST_CONFLICT);
-    assert_int_equal(withdraw_vip(keeper, 0), 0);
+    assert_int_equal(addresses_remove_vip(keeper, 0), 0);
     assert_int_equal(in_kernel(fixture, NULL), 1);
 }
 
@@ -265,7 +265,7 @@ static void test_leftovers_of_an_earlier_run_go_before_anything_starts(void **st
     assert_int_equal(meddle(fixture, RTNETLINK_ADD, 0), 0);
     assert_int_equal(meddle(fixture, RTNETLINK_ADD, 2), 0);
     assert_int_equal(meddle(fixture, RTNETLINK_ADD, 3), 0);
-    assert_int_equal(withdraw_leftovers(fixture->keeper), 0);
+    assert_int_equal(addresses_remove_leftovers(fixture->keeper), 0);
     assert_int_equal(in_kernel(fixture, NULL), 0);
 }
 
@@ -277,10 +277,10 @@ static void test_the_deadline_of_one_vip_leaves_the_other_alone(void **state)
     assert_int_equal(holding_add(keeper, 0, later()), 0);
     assert_int_equal(holding_add(keeper, 1, later()), 0);
     vip_set_deadline(&keeper->vips[0], 1);
-    deadline_enforce(keeper);
+    holding_enforce_deadlines(keeper);
     assert_int_equal(expect_told(fixture, IPC_LOST, 0), IPC_LOST_DEADLINE);
     assert_int_equal(in_kernel(fixture, NULL), 1);
-    deadline_enforce(keeper);
+    holding_enforce_deadlines(keeper);
     expect_silence(fixture);
     withdraw_all(keeper);
     assert_int_equal(in_kernel(fixture, NULL), 0);
@@ -335,7 +335,7 @@ static void test_no_address_is_said_to_be_lost_while_the_kernel_keeps_it(void **
     vip_set_deadline(&keeper->vips[0], 1);
     keeper->engine.silent_end_ns = CLOCK_NEVER_NS;
     for (unsigned i = 0; i < 3; i++) {
-        deadline_enforce(keeper);
+        holding_enforce_deadlines(keeper);
         /* Whether or not the kernel is slow, the engine was late. */
         assert_int_not_equal(keeper->engine.silent_end_ns, CLOCK_NEVER_NS);
         assert_int_equal(keeper->vips[0].phase, VIP_LEAVING);
@@ -344,10 +344,10 @@ static void test_no_address_is_said_to_be_lost_while_the_kernel_keeps_it(void **
     }
     keeper->conf.addresses[2].family = AF_INET6;
     assert_int_equal(in_kernel(fixture, NULL), 1);
-    deadline_enforce(keeper);
+    holding_enforce_deadlines(keeper);
     assert_int_equal(in_kernel(fixture, NULL), 0);
     assert_int_equal(expect_told(fixture, IPC_LOST, 0), IPC_LOST_DEADLINE);
-    deadline_enforce(keeper);
+    holding_enforce_deadlines(keeper);
     expect_silence(fixture);
 }
 
@@ -361,7 +361,7 @@ static void test_an_interface_that_is_not_there_is_no_place_for_a_vip(void **sta
     assert_int_equal(updates_compare(keeper), 0);
     assert_int_equal(keeper->interfaces[0].ifindex, 0);
     assert_int_equal(holding_add(keeper, 0, later()), -ENODEV);
-    assert_int_equal(withdraw_vip(keeper, 0), 0);
+    assert_int_equal(addresses_remove_vip(keeper, 0), 0);
 }
 
 static void set_forwarding(const char *value)

@@ -104,11 +104,11 @@ static void test_a_renamed_interface_is_not_said_to_be_free_while_the_kernel_kee
     assert_int_equal(in_kernel(fixture, NULL),
                      2); /* the kernel takes IPv6 away when a link goes down */
     assert_int_equal(keeper->vips[0].phase, VIP_LEAVING);
-    assert_true(withdraw_vip(keeper, 0) < 0);
+    assert_true(addresses_remove_vip(keeper, 0) < 0);
     assert_true(settle_is_pending(keeper));
     nl_socket_free(keeper->netlink.requests);
     keeper->netlink.requests = batch;
-    assert_int_equal(withdraw_vip(keeper, 0), 0);
+    assert_int_equal(addresses_remove_vip(keeper, 0), 0);
     assert_int_equal(in_kernel(fixture, NULL), 0);
     assert_false(settle_is_pending(keeper));
 }
@@ -128,6 +128,15 @@ static void test_an_interface_that_the_route_chose_may_be_renamed_while_it_is_up
     expect_silence(fixture);
 }
 
+/* Runs one search for lost networks, as the loop does: a turn for each family. */
+static void seek(struct keeper *keeper)
+{
+    for (int turn = 0; turn < 2; turn++) {
+        assert_true(placement_due(keeper));
+        request_meet_deadlines(keeper);
+    }
+}
+
 static void test_a_port_of_a_bridge_carries_nothing_and_the_vip_follows_its_route(void **state)
 {
     struct fixture *fixture = on_cable(state);
@@ -140,18 +149,19 @@ static void test_a_port_of_a_bridge_carries_nothing_and_the_vip_follows_its_rout
     assert_int_equal(in_kernel(fixture, NULL), 0);
     expect_link(fixture, IPC_LINK_PORT, "va");
     forget_told(fixture);
-    seek_due(keeper); /* the network is where it was */
+    seek(keeper); /* the network is where it was */
     look(keeper);
     expect_silence(fixture);
     assert_int_equal(
         system("ip addr del 10.9.0.200/24 dev va && ip addr add 10.9.0.200/24 dev br0"), 0);
-    keeper->seek.due_ns = 0;
-    seek_due(keeper);
+    keeper->placement.seek_ns = 0;
+    seek(keeper);
     look(keeper);
     assert_string_equal(interfaces_of_vip(keeper, 0)->name, "br0");
     assert_string_equal(interfaces_of_vip(keeper, 1)->name, "br0");
     assert_int_equal(holding_add(keeper, 0, later()), 0);
-    assert_int_equal(seek_next_ns(keeper), UINT64_MAX);
+    placement_update(keeper);
+    assert_int_equal(placement_next_ns(keeper), UINT64_MAX);
 }
 
 static void test_a_vip_whose_interface_is_named_does_not_follow_the_route(void **state)
@@ -163,7 +173,7 @@ static void test_a_vip_whose_interface_is_named_does_not_follow_the_route(void *
     assert_int_equal(system("ip link del va"), 0);
     look(keeper);
     expect_link(fixture, IPC_LINK_GONE, "va");
-    assert_int_equal(seek_next_ns(keeper), UINT64_MAX);
+    assert_int_equal(placement_next_ns(keeper), UINT64_MAX);
 }
 
 static void test_a_reason_that_changes_is_told_and_the_same_one_is_not_told_twice(void **state)
@@ -245,7 +255,7 @@ static void test_an_address_goes_on_the_interface_of_its_own_network_once_the_ke
     struct keeper *keeper = fixture->keeper;
     struct nl_sock *batch = keeper->netlink.requests;
 
-    assert_int_equal(withdraw_vip(keeper, 0), 0);
+    assert_int_equal(addresses_remove_vip(keeper, 0), 0);
     keeper->conf.addresses[1].bytes[1] = 8; /* 10.8.0.2 */
     lookup_build(&keeper->conf, &keeper->lookup);
     placement_update(keeper);
@@ -259,7 +269,7 @@ static void test_an_address_goes_on_the_interface_of_its_own_network_once_the_ke
     assert_int_not_equal(placement_next_ns(keeper), UINT64_MAX);
     nl_socket_free(keeper->netlink.requests);
     keeper->netlink.requests = batch;
-    assert_int_equal(withdraw_vip(keeper, 0), 0);
+    assert_int_equal(addresses_remove_vip(keeper, 0), 0);
     placement_update(keeper);
     assert_string_equal(interfaces_of_address(keeper, 0, 1)->name, "vb");
     assert_string_equal(interfaces_of_address(keeper, 0, 2)->name, "va");
@@ -280,7 +290,7 @@ static void test_deadlines_are_looked_at_after_a_search_for_a_network(void **sta
     forget_told(fixture);
     vip_set_deadline(&keeper->vips[1], clock_now_ns());
     keeper->engine.silent_end_ns = CLOCK_NEVER_NS;
-    seek_due(keeper);
+    seek(keeper);
     assert_int_equal(in_kernel(fixture, NULL), 0);
     assert_int_equal(expect_told(fixture, IPC_LOST, 3), IPC_LOST_DEADLINE);
 }
@@ -297,7 +307,7 @@ static void test_networks_of_both_families_are_followed(void **state)
                "ip addr add 10.9.0.200/24 dev br0 && ip addr add fd09::200/64 dev br0") != 0)
         SKIP_BECAUSE("this kernel has no bridge, or no IPv6");
     look(keeper);
-    seek_due(keeper);
+    seek(keeper);
     assert_string_equal(interfaces_of_vip(keeper, 0)->name, "br0");
     assert_string_equal(interfaces_of_vip(keeper, 1)->name, "br0");
     assert_int_equal(entries_of(keeper, "br0"), 1);
@@ -330,7 +340,7 @@ static void reload_without_second_address(struct keeper *keeper, const char *int
         (void)snprintf(setup->interfaces[vip], sizeof(setup->interfaces[vip]), "%s", interface);
     }
     keeper->parent.fd = -1;
-    reload_answer(keeper, 0);
+    reconfigure_finish(keeper, 0);
 }
 
 static void test_an_address_that_a_reload_drops_does_not_stay_on_a_renamed_interface(void **state)

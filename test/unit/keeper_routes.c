@@ -59,7 +59,7 @@ static void test_the_routes_of_a_vip_come_and_go_with_it(void **state)
 
     assert_int_equal(holding_add(fixture->keeper, 0, later()), 0);
     assert_true(is_there("203.0.113.0/24") && is_there("2001:db8:9::/48"));
-    assert_int_equal(withdraw_vip(fixture->keeper, 0), 0);
+    assert_int_equal(addresses_remove_vip(fixture->keeper, 0), 0);
     assert_false(is_there("203.0.113.0/24") || is_there("2001:db8:9::/48"));
 }
 
@@ -71,8 +71,8 @@ static void test_a_route_of_another_program_is_neither_replaced_nor_removed(void
     assert_int_equal(holding_add(fixture->keeper, 0, later()), 0);
     assert_false(is_there("203.0.113.0/24"));
     assert_true(is_there("2001:db8:9::/48"));
-    assert_int_equal(withdraw_vip(fixture->keeper, 0), 0);
-    assert_int_equal(withdraw_leftovers(fixture->keeper), 0);
+    assert_int_equal(addresses_remove_vip(fixture->keeper, 0), 0);
+    assert_int_equal(addresses_remove_leftovers(fixture->keeper), 0);
     assert_int_equal(system("ip route show proto static | grep -q 203.0.113.0/24"), 0);
 }
 
@@ -84,7 +84,7 @@ static void test_what_an_earlier_run_left_goes_and_what_it_did_not_add_stays(voi
     assert_int_equal(system("ip -6 route add 2001:db8:9::/48 dev lo metric 7 proto 118"), 0);
     assert_int_equal(system("ip route add 192.0.2.0/24 dev lo proto 118"),
                      0); /* another daemon's */
-    assert_int_equal(withdraw_leftovers(fixture->keeper), 0);
+    assert_int_equal(addresses_remove_leftovers(fixture->keeper), 0);
     assert_false(is_there("203.0.113.0/24") || is_there("2001:db8:9::/48"));
     assert_true(is_there("192.0.2.0/24"));
 }
@@ -100,7 +100,7 @@ static void test_a_route_that_went_is_put_back_in_time(void **state)
     fixture->keeper->routes.due_ns = 0;
     routes_due(fixture->keeper);
     assert_true(is_there("203.0.113.0/24"));
-    assert_int_equal(withdraw_vip(fixture->keeper, 0), 0);
+    assert_int_equal(addresses_remove_vip(fixture->keeper, 0), 0);
 }
 
 static void test_a_vip_that_is_not_here_misses_no_route(void **state)
@@ -110,7 +110,7 @@ static void test_a_vip_that_is_not_here_misses_no_route(void **state)
     assert_int_equal(system("ip route add 203.0.113.0/24 dev lo proto static"), 0);
     assert_int_equal(holding_add(fixture->keeper, 0, later()), 0);
     assert_int_equal(expect_error(fixture, 0), -EEXIST);
-    assert_int_equal(withdraw_vip(fixture->keeper, 0), 0);
+    assert_int_equal(addresses_remove_vip(fixture->keeper, 0), 0);
     assert_int_equal(expect_error(fixture, 0), 0);
 }
 
@@ -128,7 +128,7 @@ static void test_the_engine_hears_which_route_is_missing_and_when_that_is_over(v
     fixture->keeper->routes.due_ns = 0;
     routes_due(fixture->keeper);
     assert_int_equal(expect_error(fixture, 1), 0);
-    assert_int_equal(withdraw_vip(fixture->keeper, 0), 0);
+    assert_int_equal(addresses_remove_vip(fixture->keeper, 0), 0);
 }
 
 int main(void)

@@ -6,9 +6,7 @@
 #ifndef KEEPER_SUPPORT_H
 #define KEEPER_SUPPORT_H
 
-#include "holding.h"
 #include "state.h"
-#include "withdraw.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The last advertisement of a router of VRRP, taken apart. */
-#include "vrrp_watch.h"
+#include "watch.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: MIT
-#include "addresses.h"
-
+/*
+ * addresses: what the kernel has of each configured address, and the batches that change it.
+ */
 #include "state.h"
+
+#include "host/clock.h"
+#include "log/log.h"
 
 #include <errno.h>
 #include <linux/rtnetlink.h>
+#include <string.h>
 
 /*
  * The request for an address of a VIP, which goes into the kernel alone, whatever prefix it was
@@ -81,12 +86,159 @@ int addresses_run(struct keeper *keeper, struct piece *piece)
     return result;
 }
 
-const struct address *addresses_foreign(const struct keeper *keeper, unsigned vip)
+/*
+ * withdraw: removes addresses from the kernel, and what follows them. Functions that return an int
+ * return 0 if the kernel has confirmed it, and else -errno.
+ */
+
+/* Leftovers are removed until there are none; if they come back more often than this, another
+ * program adds them. */
+#define LEFTOVER_ROUNDS_MAX 8
+
+int addresses_remove_vip(struct keeper *keeper, unsigned vip)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
+    struct vip *state = &keeper->vips[vip];
+    const bool again = state->phase == VIP_LEAVING;
+    struct piece piece = {.valid_s = VIP_FOR_EVER /* of no meaning here */,
+                          .before_ns = CLOCK_NEVER_NS};
+    int result = 0;
 
-    for (unsigned i = 0; i < section->address_count; i++)
-        if (keeper->addresses[section->address_first + i].foreign_ifindex != 0)
-            return &keeper->addresses[section->address_first + i];
-    return NULL;
+    vip_gone(state);
+    followers_remove(keeper, vip);
+    if (keeper->strays)
+        result = addresses_remove_strays(keeper);
+    for (unsigned next = 0; next < section->address_count;) {
+        int error;
+
+        next = addresses_fill(keeper, vip, next, JOB_REMOVE, &piece);
+        error = addresses_run(keeper, &piece);
+        if (error < 0 && result == 0)
+            result = error;
+    }
+    if (result < 0 && !again)
+        log_error("vip %s: cannot remove the addresses: %s; retrying", section->name,
+                  strerror(-result));
+    if (result < 0)
+        vip_leaving(state, clock_now_ns());
+    else
+        services_note(keeper, vip, false);
+    return result;
+}
+
+void addresses_remove_one(struct keeper *keeper, unsigned vip, unsigned index)
+{
+    struct piece piece = {.before_ns = CLOCK_NEVER_NS, .count = 1, .index = {(uint16_t)index}};
+    char text[CONF_ADDRESS_TEXT];
+    int error;
+
+    piece.items[0] = addresses_item(keeper, vip, index);
+    piece.items[0].verb = RTNETLINK_REMOVE;
+    error = piece.items[0].ifindex == 0 ? 0 : addresses_run(keeper, &piece);
+    if (error < 0)
+        log_error("vip %s: cannot remove %s, which is no longer configured: %s; remove it manually",
+                  keeper->conf.vips[vip].name,
+                  conf_address_text(&keeper->conf.addresses[index], true, text), strerror(-error));
+}
+
+int withdraw_all(struct keeper *keeper)
+{
+    int result = 0;
+
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
+        const int error =
+            keeper->vips[vip].phase != VIP_ABSENT ? addresses_remove_vip(keeper, vip) : 0;
+
+        if (error < 0)
+            result = error;
+    }
+    return result;
+}
+
+struct leftovers {
+    struct keeper *keeper;
+    bool strays_only; /* not those on the interface of their VIP */
+    size_t count;
+    struct kernel_address found[RTNETLINK_BATCH_IPV4];
+};
+
+static void collect_leftover(void *arg, struct nlmsghdr *message)
+{
+    struct leftovers *leftovers = arg;
+    struct keeper *keeper = leftovers->keeper;
+    struct kernel_address address;
+    bool ours;
+
+    if (leftovers->count == RTNETLINK_BATCH_IPV4 || !kernel_address_parse(message, &address))
+        return;
+    if (lookup_find(&keeper->lookup, &address.address) == NULL)
+        return;
+    ours = kernel_address_is_ours(&address, keeper->kernel_has_mark);
+    if (leftovers->strays_only) {
+        /* Without marks, addresses that this run added without a lifetime are recognised by their
+         * flags. */
+        ours = ours || (!keeper->kernel_has_mark && kernel_address_looks_ours(&address));
+        ours = ours && interfaces_find_address(keeper, address.ifindex, &address.address) == NULL;
+    }
+    if (!ours)
+        return;
+    leftovers->found[leftovers->count++] = address;
+}
+
+static void forget_leftovers(void *arg)
+{
+    ((struct leftovers *)arg)->count = 0;
+}
+
+/* How many were removed, or -errno. */
+static int remove_all(struct keeper *keeper, bool strays_only)
+{
+    size_t removed = 0;
+
+    for (int round = 0; round < LEFTOVER_ROUNDS_MAX; round++) {
+        struct rtnetlink_item items[RTNETLINK_BATCH_IPV4];
+        struct leftovers leftovers = {.keeper = keeper, .strays_only = strays_only};
+        const struct netlink_visitor visitor = {collect_leftover, &leftovers, forget_leftovers};
+        int result = rtnetlink_dump_addresses(&keeper->netlink, AF_UNSPEC, visitor);
+
+        if (result < 0)
+            return result;
+        if (leftovers.count == 0)
+            return (int)removed;
+        for (size_t i = 0; i < leftovers.count; i++)
+            items[i] = (struct rtnetlink_item){.verb = RTNETLINK_REMOVE,
+                                               .address = &leftovers.found[i].address,
+                                               .prefix = leftovers.found[i].address.prefix,
+                                               .ifindex = leftovers.found[i].ifindex};
+        result =
+            rtnetlink_change_addresses(&keeper->netlink, items, leftovers.count, CLOCK_NEVER_NS);
+        if (result < 0)
+            return result;
+        removed += leftovers.count;
+    }
+    return -EBUSY;
+}
+
+int addresses_remove_leftovers(struct keeper *keeper)
+{
+    int removed;
+
+    followers_remove_leftovers(keeper);
+    removed = remove_all(keeper, false);
+
+    if (removed > 0)
+        log_notice("removed %d address%s left by an earlier run", removed,
+                   removed == 1 ? "" : "es");
+    return removed < 0 ? removed : 0;
+}
+
+int addresses_remove_strays(struct keeper *keeper)
+{
+    const int removed = remove_all(keeper, true);
+
+    if (removed > 0)
+        log_notice("removed %d address%s from a renamed interface", removed,
+                   removed == 1 ? "" : "es");
+    keeper->strays = removed < 0;
+    return removed < 0 ? removed : 0;
 }

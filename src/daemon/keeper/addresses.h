@@ -1,23 +1,15 @@
 // SPDX-License-Identifier: MIT
-/*
- * addresses: what the kernel has of each configured address, and the batches that change it.
- */
+/* Adding, renewing and removing the addresses of VIPs. */
 #ifndef KEEPER_ADDRESSES_H
 #define KEEPER_ADDRESSES_H
 
+#include "common/span.h"
 #include "host/rtnetlink.h"
+#include "ipc/ipc.h"
 
 struct keeper;
 
-struct address {
-    bool ours;                /* in the kernel, with our mark, on the VIP's interface */
-    unsigned foreign_ifindex; /* in the kernel without our mark, there; 0: nowhere */
-    bool seen;                /* while a dump is compared: on the VIP's interface */
-    bool foreign_seen;        /* while a dump is compared: without our mark */
-    bool has_copy;            /* a silent one, on another interface; see copies.h */
-    uint8_t place; /* 0: it belongs on the VIP's interface; else on interfaces[place - 1], see
-                      placement.c */
-};
+/* --- addresses.c --- */
 
 /* Items for one batch, and which address each is about. */
 struct piece {
@@ -44,7 +36,48 @@ unsigned addresses_fill(struct keeper *keeper, unsigned vip, unsigned next, enum
 /* Carries a piece out and notes what the kernel confirmed. 0 or the first error. */
 int addresses_run(struct keeper *keeper, struct piece *piece);
 
-/* Returns the first address of the VIP that another program has on this host, or NULL. */
-const struct address *addresses_foreign(const struct keeper *keeper, unsigned vip);
+/* Removes the addresses of a VIP. After a failure it is tried again. */
+int addresses_remove_vip(struct keeper *keeper, unsigned vip);
+/* Removes one address of a VIP, which a reload takes away. */
+void addresses_remove_one(struct keeper *keeper, unsigned vip, unsigned index);
+int withdraw_all(struct keeper *keeper);
+
+/* Removes what an earlier run left, on any interface. */
+int addresses_remove_leftovers(struct keeper *keeper);
+/* Removes what is ours and not on the interface of its VIP. After a failure it is tried again. */
+int addresses_remove_strays(struct keeper *keeper);
+
+/* --- holding.c --- */
+
+/* Adds the addresses of a VIP. 0: all are in the kernel; else -errno, and none is. */
+int holding_add(struct keeper *keeper, unsigned vip, uint64_t deadline_ns);
+
+/* Renews a piece of the kernel's lifetimes. False: this process has stalled, and deadlines have to
+ * be looked at next. */
+bool holding_renew(struct keeper *keeper, unsigned vip);
+
+/* Follows IPC_SOLE or IPC_SOLE_END. The renewal that gives the new lifetime sends the answer. */
+void holding_set_sole(struct keeper *keeper, const struct ipc_message *request);
+
+/* An engine that has lost addresses for being late may be swapped out, or stuck for good. */
+#define DEADLINE_SILENCE_NS (2 * NS_PER_S)
+
+struct deadline {
+    int fd;          /* that of IPC_FD_DUE */
+    uint64_t due_ns; /* it expires then, as was read last; 0: it does not run */
+};
+
+/* Resets the timer after it has expired. */
+void deadline_clear(struct keeper *keeper);
+
+/* The engine moves the deadlines of mode available without waking this process: reads them. */
+void holding_refresh_deadlines(struct keeper *keeper);
+
+/* Returns when the VIP has to be looked at next, if nothing wakes this process before. */
+uint64_t deadline_next_ns(const struct keeper *keeper, unsigned vip, uint64_t now_ns);
+
+bool holding_is_overdue(struct keeper *keeper);
+/* Removes, or begins to renew, whatever is due. */
+void holding_enforce_deadlines(struct keeper *keeper);
 
 #endif

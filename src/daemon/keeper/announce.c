@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MIT
-#include "announce.h"
-
+/*
+ * announce: gratuitous ARP and neighbour advertisements for every address of a VIP or for one. They
+ * go to everybody, then to the default gateway alone. They are sent in pieces, each only while this
+ * node may hold the VIP: a late one would undo the announcement of the next holder.
+ */
 #include "state.h"
 
 #include "host/clock.h"
@@ -46,7 +49,7 @@ static const struct gateway *gateway_of(struct keeper *keeper, struct interface 
 {
     struct gateway *gateway = &interface->gateways[family == AF_INET ? 0 : 1];
 
-    gateway_refresh(gateway, &keeper->netlink, family, interface->ifindex);
+    neighbours_refresh_gateway(gateway, &keeper->netlink, family, interface->ifindex);
     return gateway->known ? gateway : NULL;
 }
 

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: MIT
-#include "followers.h"
-
-#include "network.h"
+/*
+ * followers: what follows a VIP in the kernel, such as its routes. A follower comes after the
+ * addresses and goes before them. It cannot fail the VIP: it logs what is missing and tries again.
+ * Each one is a file, and a row of the table in followers.c.
+ */
 #include "state.h"
 
 #include "host/clock.h"
@@ -30,7 +32,7 @@ static const struct follower followers[] = {
      .after_reload = virtual_mac_after_reload,
      .next_ns = virtual_mac_next_ns,
      .due = virtual_mac_due},
-    {.add = network_add},
+    {.add = routes_add_network},
     {.remove_leftovers = routes_remove_leftovers,
      .add = routes_add,
      .remove = routes_remove,

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: MIT
-/*
- * followers: what follows a VIP in the kernel, such as its routes. A follower comes after the
- * addresses and goes before them. It cannot fail the VIP: it logs what is missing and tries again.
- * Each one is a file, and a row of the table in followers.c.
- */
+/* Followers: kernel objects that move with a VIP, such as its routes. */
 #ifndef KEEPER_FOLLOWERS_H
 #define KEEPER_FOLLOWERS_H
 
+#include "mac_rules.h"
+
 #include "conf/conf.h"
+#include "ipc/ipc.h"
 
 struct keeper;
+
+/* --- followers.c --- */
 
 /* Opens what cannot be opened in the sandbox. */
 void followers_open(struct keeper *keeper);
@@ -33,5 +34,106 @@ void followers_after_reload(struct keeper *keeper);
 /* When followers_due() has work next. It is called in every turn of the loop. */
 uint64_t followers_next_ns(const struct keeper *keeper);
 void followers_due(struct keeper *keeper);
+
+/* --- routes.c --- */
+
+/* A route of the configuration. */
+struct route {
+    bool ours; /* it was there when it was last looked at */
+    int error; /* -errno: why it is missing */
+};
+
+struct routes {
+    struct route all[CONF_ROUTES_MAX];
+    uint64_t due_ns; /* when those of the VIPs that are held are looked at */
+};
+
+/* A follower, see followers.h. */
+void routes_remove_leftovers(struct keeper *keeper);
+void routes_add(struct keeper *keeper, unsigned vip);
+void routes_remove(struct keeper *keeper, unsigned vip);
+void routes_before_reload(struct keeper *keeper, const struct conf *after, uint32_t replaced);
+void routes_after_reload(struct keeper *keeper);
+uint64_t routes_next_ns(const struct keeper *keeper);
+void routes_due(struct keeper *keeper);
+
+/* A follower, see followers.h. */
+void routes_add_network(struct keeper *keeper, unsigned vip);
+
+struct metrics {
+    uint32_t of[CONF_VIPS_MAX]; /* of the present or last tenure; 0: the VIP is not routed */
+    int errors[CONF_VIPS_MAX];  /* -errno that the log has named */
+    uint32_t added;             /* bit per VIP whose routes may be in the kernel */
+    uint64_t next_ns;           /* when missing ones are put back */
+};
+
+/* Takes the epoch of IPC_ADD, before the addresses are added. */
+void routes_set_metric(struct keeper *keeper, unsigned vip, uint32_t epoch);
+
+void metric_remove_leftovers(struct keeper *keeper);
+void metric_add(struct keeper *keeper, unsigned vip);
+void metric_remove(struct keeper *keeper, unsigned vip);
+void metric_before_reload(struct keeper *keeper, const struct conf *after, uint32_t replaced);
+uint64_t metric_next_ns(const struct keeper *keeper);
+void metric_due(struct keeper *keeper);
+
+/* --- virtual_mac.c --- */
+
+enum virtual_mac_phase {
+    VIRTUAL_MAC_OFF,
+    VIRTUAL_MAC_HELD,
+    VIRTUAL_MAC_LINGERS, /* released a moment ago; frames are still accepted */
+};
+
+struct virtual_mac_fault {
+    enum ipc_mac_fault kind;
+    int error; /* -errno */
+};
+
+/* What the kernel has for one VIP. It outlives the configuration that it was made from. */
+struct virtual_mac {
+    uint32_t
+        fingerprint; /* of what the tables were made from, or failed to be; 0: none is wanted */
+    char table[MAC_RULES_NAME_BYTES]; /* empty: there is no link table */
+    char guard[MAC_RULES_NAME_BYTES]; /* empty: there is no guard table */
+    bool has_bridge_table;
+    bool guard_is_exposed; /* before Linux 6.9, `nft flush ruleset` deletes it */
+    struct virtual_mac_fault fault;
+    uint32_t id; /* of the VIP's name */
+    uint8_t mac[CONF_MAC_BYTES];
+    unsigned interface_count;
+    struct {
+        unsigned ifindex;
+        uint8_t mac[CONF_MAC_BYTES];
+    } interfaces[CONF_VIPS_MAX];
+    enum virtual_mac_phase phase;
+    enum mac_order order; /* the last one */
+    bool was_held_long;   /* since the tables were made */
+    uint64_t due_ns;      /* of the next frame "hold", or the end of the lingering */
+};
+
+struct virtual_macs {
+    struct netlink netfilter;
+    int error;         /* -errno: `netfilter` could not be opened */
+    uint64_t check_ns; /* the exposed guards are not looked for before */
+    struct virtual_mac vips[CONF_VIPS_MAX];
+    struct virtual_mac_fault told[CONF_VIPS_MAX]; /* what the engine knows */
+};
+
+/* A follower, see followers.h. */
+void virtual_mac_open(struct keeper *keeper);
+void virtual_mac_close(struct keeper *keeper);
+void virtual_mac_prepare(struct keeper *keeper, unsigned vip);
+void virtual_mac_add(struct keeper *keeper, unsigned vip);
+void virtual_mac_remove(struct keeper *keeper, unsigned vip);
+void virtual_mac_after_reload(struct keeper *keeper);
+uint64_t virtual_mac_next_ns(const struct keeper *keeper);
+void virtual_mac_due(struct keeper *keeper);
+
+/* Notes that a link has changed. It may be a new port of a bridge, which has to see "hold" soon. */
+void virtual_mac_note_link(struct keeper *keeper);
+
+/* Returns the MAC address with which this node answers for the VIP, or NULL: the interface's. */
+const uint8_t *virtual_mac_in_use(const struct keeper *keeper, unsigned vip);
 
 #endif

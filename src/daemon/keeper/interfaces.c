@@ -95,3 +95,13 @@ bool interfaces_is_waiting(const struct keeper *keeper, unsigned vip)
            keeper->interfaces[keeper->interface_of[vip]].name[0] == '\0' &&
            (keeper->conf.vips[vip].candidates >> keeper->self & 1) != 0;
 }
+
+const struct address *interfaces_foreign_address(const struct keeper *keeper, unsigned vip)
+{
+    const struct conf_vip *section = &keeper->conf.vips[vip];
+
+    for (unsigned i = 0; i < section->address_count; i++)
+        if (keeper->addresses[section->address_first + i].foreign_ifindex != 0)
+            return &keeper->addresses[section->address_first + i];
+    return NULL;
+}

@@ -6,12 +6,21 @@
 #ifndef KEEPER_INTERFACES_H
 #define KEEPER_INTERFACES_H
 
-#include "gateway.h"
 #include "neighbours.h"
 
 #include "keeper/lookup.h"
 
 struct keeper;
+
+struct address {
+    bool ours;                /* in the kernel, with our mark, on the VIP's interface */
+    unsigned foreign_ifindex; /* in the kernel without our mark, there; 0: nowhere */
+    bool seen;                /* while a dump is compared: on the VIP's interface */
+    bool foreign_seen;        /* while a dump is compared: without our mark */
+    bool has_copy;            /* a silent one, on another interface; see copies.h */
+    uint8_t place; /* 0: it belongs on the VIP's interface; else on interfaces[place - 1], see
+                      placement.c */
+};
 
 struct interface {
     char name[16];
@@ -59,5 +68,8 @@ bool interfaces_has_vip(struct keeper *keeper, unsigned vip, const struct interf
 /* Counts the VIPs on an interface. `ret_by_route`: the routes chose it for all of them. */
 unsigned interfaces_count_vips(struct keeper *keeper, const struct interface *interface,
                                bool *ret_by_route);
+
+/* Returns the first address of the VIP that another program has on this host, or NULL. */
+const struct address *interfaces_foreign_address(const struct keeper *keeper, unsigned vip);
 
 #endif

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: MIT
-#include "listen.h"
-
-#include "proxy.h"
+/*
+ * listen: finds other hosts that use an address of a VIP. There is a socket per interface and
+ * family, whose filter in the kernel passes only ARP packets and neighbour advertisements about
+ * addresses of VIPs there. The engine is told which host it was, not what the frame contained, and
+ * not too often. The ARP socket also passes link probes, whatever the family of the VIP (probe.c).
+ */
 #include "state.h"
 
 #include "common/fnv.h"
@@ -210,7 +213,7 @@ static void handle_binding(struct keeper *keeper, struct interface *interface,
     if (entry->index == keeper->conf.vips[entry->vip].address_first &&
         keeper->probes.asked_for[entry->vip] != 0)
         message.address = keeper->probes.asked_for[entry->vip];
-    message.reason = (uint16_t)proxy_classify(keeper, entry->vip, binding, mac);
+    message.reason = (uint16_t)neighbours_classify(keeper, entry->vip, binding, mac);
     memcpy(message.mac, mac, sizeof(message.mac));
     if (message.reason != IPC_FRAME_GATEWAY)
         vip_contest(&keeper->vips[entry->vip]);

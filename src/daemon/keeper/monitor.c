@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: MIT
-#include "monitor.h"
+/*
+ * monitor: the kernel's netlink messages about links and addresses.
+ */
+#include "updates.h"
 
 #include "host/kernel.h"
 

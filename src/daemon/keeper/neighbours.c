@@ -1,15 +1,77 @@
 // SPDX-License-Identifier: MIT
-#include "neighbours.h"
-
+/*
+ * neighbours: evidence that this host can receive on the link of a VIP [SPEC R75]. The keeper
+ * probes the gateway and a few other hosts, and any ARP packet or neighbour advertisement that
+ * arrives counts. The kernel collects these frames in small sockets that are read only on demand,
+ * so the traffic of a busy link never wakes the keeper.
+ */
 #include "state.h"
 
 #include "host/clock.h"
+#include "host/local.h"
 #include "host/packet.h"
 
 #include <errno.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
+
+/*
+ * gateway: the MAC address of the default gateway on an interface. Most traffic to a VIP comes from
+ * it, so it gets announcements of its own. It may answer for addresses of others (proxy ARP), and
+ * that is no conflict. A proxy is recognized by its replies to probes for a few sample addresses,
+ * which it is unlikely to have itself [SPEC R81].
+ */
+
+struct gateway_search {
+    unsigned ifindex;
+    struct conf_address address; /* family 0: none so far */
+};
+
+/* The first default route through the interface that has a gateway; the kernel lists the best
+ * metric first. */
+static void visit_default_route(void *arg, struct nlmsghdr *message)
+{
+    struct gateway_search *search = arg;
+    struct kernel_route route;
+
+    if (search->address.family == 0 && kernel_route_parse(message, &route) &&
+        route.network.prefix == 0 && route.ifindex == search->ifindex)
+        search->address = route.gateway;
+}
+
+void neighbours_refresh_gateway(struct gateway *gateway, struct netlink *netlink, uint8_t family,
+                                unsigned ifindex)
+{
+    struct gateway_search search = {.ifindex = ifindex};
+    struct kernel_neighbour neighbour = {0};
+    const uint64_t now_ns = clock_now_ns();
+
+    if (gateway->asked_ns != 0 && now_ns - gateway->asked_ns < NS_PER_S)
+        return;
+    gateway->asked_ns = now_ns;
+    (void)rtnetlink_dump_routes(netlink, family, ifindex,
+                                NETLINK_VISITOR(visit_default_route, &search));
+    gateway->exists = search.address.family != 0;
+    gateway->address = search.address;
+    if (gateway->exists)
+        (void)rtnetlink_get_neighbour(netlink, &search.address, ifindex, &neighbour);
+    gateway->known = neighbour.has_mac;
+    memcpy(gateway->mac, neighbour.mac, FRAME_MAC_BYTES);
+}
+
+/* Notes whether a received frame is the gateway's reply for a sample. */
+static void gateway_hear(struct gateway *gateway, const struct frame_binding *binding)
+{
+    struct gateway_proxy *proxy = &gateway->proxy;
+
+    if (memcmp(binding->mac, proxy->mac, FRAME_MAC_BYTES) != 0)
+        return;
+    for (unsigned i = 0; i < proxy->sample_count; i++)
+        proxy->is_proven |= conf_address_equal(&binding->address, &proxy->samples[i]);
+}
+
+/* --- neighbours --- */
 
 /* Room for some dozen frames; READS_MAX empties it. */
 #define BUFFER_BYTES 16384
@@ -159,8 +221,8 @@ static unsigned fill(struct keeper *keeper, struct interface *interface,
 
         if (neighbours->fds[family] < 0)
             continue;
-        gateway_refresh(gateway, &keeper->netlink, family == 0 ? AF_INET : AF_INET6,
-                        interface->ifindex);
+        neighbours_refresh_gateway(gateway, &keeper->netlink, family == 0 ? AF_INET : AF_INET6,
+                                   interface->ifindex);
         if (!gateway->exists || is_of_cluster(keeper, &gateway->address))
             continue;
         if (gateway->address.family == AF_INET)
@@ -202,4 +264,152 @@ void neighbours_ask(struct keeper *keeper, unsigned vip)
         return;
     neighbours->asked_ns = neighbours->read_ns;
     (void)packet_send(keeper->packet_fd, interface->ifindex, frames, count);
+}
+
+/*
+ * proxy: tells a gateway that has an address of a VIP, which is a conflict, from one that only does
+ * proxy ARP for it [SPEC R81]. When in doubt the gateway counts as a proxy, because a false
+ * conflict would keep the VIP from being served.
+ */
+
+/* A proxy has this long to reply for the samples, plus twice the time that it took for the VIP. The
+ * verdict must come before the last of a claim's probes, which are 50 ms apart [SPEC R66]. */
+#define PATIENCE_NS (25 * NS_PER_MS)
+
+/* The probes of the samples, or their replies, may have been lost. */
+#define REPEAT_NS (3 * NS_PER_S)
+
+struct network_search {
+    unsigned ifindex;
+    struct conf_address address;
+    struct local_route network; /* the longest connected route to it; prefix 0: none so far */
+};
+
+static void visit_connected_route(void *arg, struct nlmsghdr *message)
+{
+    struct network_search *search = arg;
+    struct kernel_route route;
+
+    if (!kernel_route_parse(message, &route) || !route.is_direct ||
+        route.ifindex != search->ifindex)
+        return;
+    const struct local_route found = {.network = route.network};
+
+    if (route.network.prefix > search->network.network.prefix &&
+        route.network.prefix < search->address.prefix &&
+        local_find_route(&search->address, &found, 1) != NULL)
+        search->network = found;
+}
+
+/* Returns the connected network of a host address, or else its 256 nearest addresses. */
+static struct local_route find_network(struct keeper *keeper, const struct interface *interface,
+                                       const struct conf_address *address)
+{
+    struct network_search search = {.ifindex = interface->ifindex, .address = *address};
+
+    (void)rtnetlink_dump_routes(&keeper->netlink, address->family, interface->ifindex,
+                                NETLINK_VISITOR(visit_connected_route, &search));
+    if (search.network.network.prefix == 0) {
+        search.network.network = *address;
+        search.network.network.prefix = (uint8_t)(address->prefix - 8);
+    }
+    return search.network;
+}
+
+/* A reply for this host's own address would look like a conflict to its DHCP client. */
+static void add_sample(const struct keeper *keeper, struct gateway *gateway,
+                       const struct local_route *network, const struct conf_address *address)
+{
+    struct gateway_proxy *proxy = &gateway->proxy;
+
+    if (proxy->sample_count < GATEWAY_SAMPLES_MAX &&
+        local_find_route(address, network, 1) != NULL && !local_is_edge(address, network) &&
+        !conf_address_equal(address, &gateway->address) &&
+        lookup_find(&keeper->lookup, address) == NULL &&
+        !local_has_node(&keeper->conf.nodes[keeper->self], address, 1))
+        proxy->samples[proxy->sample_count++] = *address;
+}
+
+/* Chooses one address of a peer, because some proxies reply only for hosts that exist. The others
+ * are as far from the VIP as the network allows: a router's own addresses tend to be adjacent. */
+static void choose_samples(const struct keeper *keeper, struct gateway *gateway,
+                           const struct local_route *network, const struct conf_address *vip)
+{
+    static const uint8_t distances[] = {0x80, 0x40, 0xc0, 0x20, 0x10, 0x08, 0x04, 0x02, 0x01};
+    struct gateway_proxy *proxy = &gateway->proxy;
+
+    proxy->sample_count = 0;
+    for (unsigned node = 0; node < keeper->conf.node_count; node++) {
+        const struct conf_node *peer = &keeper->conf.nodes[node];
+
+        for (unsigned i = 0; i < peer->address_count && proxy->sample_count == 0; i++)
+            add_sample(keeper, gateway, network, &peer->addresses[i]);
+    }
+    for (size_t i = 0; i < sizeof(distances); i++) {
+        struct conf_address sample = *vip;
+
+        sample.bytes[vip->family == AF_INET ? 3 : 15] ^= distances[i];
+        add_sample(keeper, gateway, network, &sample);
+    }
+}
+
+static void probe_samples(struct keeper *keeper, unsigned vip, struct gateway *gateway,
+                          const struct conf_address *address)
+{
+    const struct interface *interface = interfaces_of_vip(keeper, vip);
+    const uint64_t took_ns = clock_now_ns() - keeper->probes.began_ns[vip];
+    const struct local_route network = find_network(keeper, interface, address);
+    struct gateway_proxy *proxy = &gateway->proxy;
+    struct frame frames[GATEWAY_SAMPLES_MAX];
+
+    choose_samples(keeper, gateway, &network, address);
+    for (unsigned i = 0; i < proxy->sample_count; i++)
+        frame_probe(interface->mac, &proxy->samples[i], &frames[i]);
+    if (proxy->sample_count == 0 ||
+        packet_send(keeper->packet_fd, interface->ifindex, frames, proxy->sample_count) < 0)
+        return;
+    proxy->probed_ns = clock_now_ns();
+    if (proxy->due_ns == 0)
+        proxy->due_ns = proxy->probed_ns + PATIENCE_NS +
+                        2 * (took_ns < PROBE_REPLY_NS ? took_ns : PROBE_REPLY_NS);
+}
+
+/* True unless the gateway has ignored the samples. */
+static bool may_be_proxy(struct keeper *keeper, unsigned vip, const struct frame_binding *binding)
+{
+    const unsigned family = binding->address.family == AF_INET ? 0 : 1;
+    struct interface *interface = interfaces_of_vip(keeper, vip);
+    struct gateway *gateway = &interface->gateways[family];
+    struct gateway_proxy *proxy = &gateway->proxy;
+    const uint64_t now_ns = clock_now_ns();
+
+    /* Linux as a proxy ignores probes, so the samples say nothing about its other replies. */
+    if (binding->is_by_proxy || !binding->may_answer_probe || !interface->neighbours.is_open ||
+        interface->neighbours.fds[family] < 0)
+        return true;
+    if (memcmp(proxy->mac, gateway->mac, FRAME_MAC_BYTES) != 0) {
+        *proxy = (struct gateway_proxy){0};
+        memcpy(proxy->mac, gateway->mac, FRAME_MAC_BYTES);
+    }
+    neighbours_read(keeper, interface); /* finds the replies, and makes room for the next */
+    if (proxy->is_proven)
+        return true;
+    if (proxy->probed_ns == 0 || now_ns - proxy->probed_ns >= REPEAT_NS)
+        probe_samples(keeper, vip, gateway, &binding->address);
+    return proxy->due_ns == 0 || now_ns < proxy->due_ns;
+}
+
+enum ipc_frame neighbours_classify(struct keeper *keeper, unsigned vip,
+                                   const struct frame_binding *binding, const uint8_t *mac)
+{
+    struct interface *interface = interfaces_of_vip(keeper, vip);
+    struct gateway *gateway = &interface->gateways[binding->address.family == AF_INET ? 0 : 1];
+
+    neighbours_refresh_gateway(gateway, &keeper->netlink, binding->address.family,
+                               interface->ifindex);
+    if (gateway->exists && conf_address_equal(&gateway->address, &binding->address))
+        return IPC_FRAME_ROUTER;
+    if (!gateway->known || memcmp(gateway->mac, mac, FRAME_MAC_BYTES) != 0)
+        return IPC_FRAME_HOST;
+    return may_be_proxy(keeper, vip, binding) ? IPC_FRAME_GATEWAY : IPC_FRAME_ROUTER;
 }

@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: MIT
-/*
- * neighbours: evidence that this host can receive on the link of a VIP [SPEC R75]. The keeper
- * probes the gateway and a few other hosts, and any ARP packet or neighbour advertisement that
- * arrives counts. The kernel collects these frames in small sockets that are read only on demand,
- * so the traffic of a busy link never wakes the keeper.
- */
+/* The gateway and other hosts on the link of a VIP. */
 #ifndef KEEPER_NEIGHBOURS_H
 #define KEEPER_NEIGHBOURS_H
 
 #include "host/frame.h"
+#include "host/rtnetlink.h"
+#include "ipc/ipc.h"
 
 struct interface;
 struct keeper;
+
+/* --- neighbours.c --- */
 
 #define KEEPER_FAMILIES 2 /* index 0: IPv4, 1: IPv6 */
 
@@ -48,5 +47,35 @@ void neighbours_check(struct keeper *keeper, struct interface *interface);
 bool neighbours_exist(struct keeper *keeper, struct interface *interface);
 /* Tells the engine whether anything was received, and probes the neighbours [SPEC R75]. */
 void neighbours_ask(struct keeper *keeper, unsigned vip);
+
+#define GATEWAY_SAMPLES_MAX 4
+
+/* What is known about the proxy ARP of one MAC address. */
+struct gateway_proxy {
+    uint8_t mac[FRAME_MAC_BYTES];
+    bool is_proven;     /* it has replied for a sample */
+    uint64_t probed_ns; /* when the samples were probed last; 0: never */
+    uint64_t due_ns;    /* by then a proxy has replied to the first probes */
+    unsigned sample_count;
+    struct conf_address samples[GATEWAY_SAMPLES_MAX];
+};
+
+struct gateway {
+    bool exists;
+    bool known; /* its MAC address */
+    struct conf_address address;
+    uint64_t asked_ns; /* when the kernel was asked last; 0: never */
+    uint8_t mac[FRAME_MAC_BYTES];
+    struct gateway_proxy proxy;
+};
+
+/* Looks the gateway of `family` on `ifindex` up, unless that was done within the last second. */
+void neighbours_refresh_gateway(struct gateway *gateway, struct netlink *netlink, uint8_t family,
+                                unsigned ifindex);
+
+/* Classifies `mac`, the host that speaks for an address of the VIP in `binding`. May send probes,
+ * so that the gateway's next frame can be judged. */
+enum ipc_frame neighbours_classify(struct keeper *keeper, unsigned vip,
+                                   const struct frame_binding *binding, const uint8_t *mac);
 
 #endif

@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: MIT
-#include "order.h"
-
+/*
+ * order: the position and scope of a VIP among the IPv4 addresses of its interface.
+ *
+ * Linux sorts these by scope, the narrowest (host) first, and then by age. SIOCGIFADDR, REDIRECT
+ * and many programs take the first one for the host's address. Source selection takes the first one
+ * whose scope is wide enough (inet_select_addr). So a VIP has the widest scope of the host's own
+ * addresses on the interface and stands behind them. Where the host has none, scope host keeps the
+ * VIP from becoming a source address. When the host's addresses change, the VIP is added again.
+ *
+ * IPv6 needs none of this: a deprecated address is not chosen as source.
+ */
 #include "state.h"
 
 #include "host/local.h"

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
-#include "overhear.h"
-
+/*
+ * overhear: copies the beacons of an open cluster to the engine before the host's firewall judges
+ * them [SPEC J14]. The keeper only strips the IP and UDP headers; the engine checks the rest.
+ */
 #include "state.h"
 
 #include "common/name.h"

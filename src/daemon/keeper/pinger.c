@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MIT
-#include "pinger.h"
-
+/*
+ * pinger: verifies routed VIPs through the router [SPEC E2]. A standby pings the VIP and the
+ * holder, and tells its engine what comes back. A holder confirms each ping to its VIP, and sends
+ * that only to an address of the configuration.
+ */
 #include "state.h"
 
 #include "common/name.h"

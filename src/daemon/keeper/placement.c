@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: MIT
-#include "placement.h"
-
-#include "link_state.h"
+/*
+ * placement: a VIP whose addresses lie in several networks, an inside and an outside one say. Where
+ * the route decides, each address belongs on the interface of its own network; one that no
+ * connected network has goes along with the first. They move together all the same: where one of
+ * the interfaces carries nothing, the VIP cannot be held.
+ *
+ * Other hosts are told the MAC address of one interface for each VIP, so only what speaks for the
+ * addresses there is listened for.
+ */
 #include "state.h"
 
 #include "host/clock.h"
@@ -19,6 +25,12 @@ struct search {
     const struct keeper *keeper;
     struct local_route best[CONF_ADDRESSES_MAX]; /* to no network: none so far */
 };
+
+static void update_later(struct keeper *keeper)
+{
+    if (keeper->placement.due_ns == 0)
+        keeper->placement.due_ns = clock_now_ns() + REST_NS;
+}
 
 static bool may_spread(const struct keeper *keeper, unsigned vip)
 {
@@ -79,7 +91,7 @@ static uint8_t choose_place(struct keeper *keeper, unsigned vip, const struct lo
     if (route->ifindex == 0 || if_indextoname(route->ifindex, name) == NULL ||
         strcmp(name, first->name) == 0)
         return 0;
-    place = link_state_entry(keeper, name);
+    place = updates_watch_interface(keeper, name);
     if (place == NULL)
         log_warning("vip %s: too many interfaces; its addresses stay on %s",
                     keeper->conf.vips[vip].name, first->name);
@@ -92,10 +104,9 @@ static void put(struct keeper *keeper, unsigned vip, unsigned index, uint8_t pla
     char text[CONF_ADDRESS_TEXT];
 
     if (address->ours)
-        link_release(keeper, vip); /* it is claimed again on the right interface */
+        settle_release_vip(keeper, vip); /* it is claimed again on the right interface */
     if (address->ours) {
-        placement_update_later(
-            keeper); /* the kernel does not let go of it, and must not be left with it */
+        update_later(keeper); /* the kernel does not let go of it, and must not be left with it */
         return;
     }
     listen_close(keeper); /* what is to be heard changes */
@@ -130,7 +141,7 @@ void placement_update(struct keeper *keeper)
     if (!any)
         return;
     if (find_networks(keeper, &search) < 0) {
-        placement_update_later(keeper);
+        update_later(keeper);
         return;
     }
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
@@ -140,21 +151,160 @@ void placement_update(struct keeper *keeper)
         (void)updates_compare(keeper); /* of an interface that is new here nothing is known yet */
 }
 
-void placement_update_later(struct keeper *keeper)
+/* Finding the interface of a VIP by the routes. */
+
+/* How often the routes are asked where the network of a VIP is now; and no more than a part in so
+ * many of the time, because nothing else goes on meanwhile. */
+#define SEEK_EVERY_NS NS_PER_S
+#define SEEK_REST     20
+
+static const struct conf_address *address_of(const struct keeper *keeper, unsigned vip)
 {
-    if (keeper->placement.due_ns == 0)
-        keeper->placement.due_ns = clock_now_ns() + REST_NS;
+    return &keeper->conf.addresses[keeper->conf.vips[vip].address_first];
+}
+
+/* Does the route decide where it belongs, and is it of no use where it is? */
+static bool is_lost(const struct keeper *keeper, unsigned vip)
+{
+    const struct interface *interface = &keeper->interfaces[keeper->interface_of[vip]];
+    const bool is_there = interface->name[0] != '\0' && interface->state != IPC_LINK_GONE &&
+                          interface->state != IPC_LINK_PORT;
+
+    return interfaces_is_by_route(keeper, vip) && !is_there &&
+           (interface->name[0] != '\0' || interfaces_is_waiting(keeper, vip)) &&
+           keeper->vips[vip].phase == VIP_ABSENT && !keeper->strays;
+}
+
+struct lost_search {
+    const struct keeper *keeper;
+    struct local_route best[CONF_VIPS_MAX]; /* for each lost VIP; to no network: none so far */
+};
+
+static void visit_lost_route(void *arg, struct nlmsghdr *message)
+{
+    struct lost_search *search = arg;
+    struct local_route next;
+
+    if (!host_connected_parse(message, &next))
+        return;
+    for (unsigned vip = 0; vip < search->keeper->conf.vip_count; vip++) {
+        const struct local_route routes[] = {search->best[vip], next};
+        const struct local_route *best =
+            is_lost(search->keeper, vip)
+                ? local_find_route(address_of(search->keeper, vip), routes, 2)
+                : NULL;
+
+        if (best != NULL)
+            search->best[vip] = *best;
+    }
+}
+
+/* An entry for the interface of that name. If there is none yet: one that no other VIP is on. */
+static struct interface *place_for(struct keeper *keeper, unsigned vip, const char *name)
+{
+    struct interface *place = interfaces_find(keeper, name);
+
+    if (place != NULL)
+        return place;
+    for (unsigned i = 0; i < keeper->interface_count; i++) {
+        struct interface *interface = &keeper->interfaces[i];
+        bool by_route;
+
+        if (interfaces_count_vips(keeper, interface, &by_route) <=
+            (interfaces_of_vip(keeper, vip) == interface ? 1U : 0U))
+            place = interface;
+    }
+    if (place == NULL)
+        place = &keeper->interfaces[keeper->interface_count++];
+    interfaces_init(place, name);
+    return place;
+}
+
+static void move_vip(struct keeper *keeper, unsigned vip, const char *name)
+{
+    const char *former = interfaces_of_vip(keeper, vip)->name;
+
+    if (former[0] == '\0')
+        log_notice("vip %s: its network appeared on %s", keeper->conf.vips[vip].name, name);
+    else
+        log_notice("vip %s: its network moved to %s from %s; the VIP follows",
+                   keeper->conf.vips[vip].name, name, former);
+    listen_close(keeper); /* what is to be heard changes */
+    keeper->interface_of[vip] = (uint8_t)(place_for(keeper, vip, name) - keeper->interfaces);
+    keeper->updates.resync = true;
+    update_later(keeper);
+}
+
+static bool is_any_lost(const struct keeper *keeper, uint8_t family)
+{
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
+        if (is_lost(keeper, vip) && address_of(keeper, vip)->family == family)
+            return true;
+    return false;
+}
+
+/* All VIPs of that family in one dump: a router may have the routes of the world. */
+static void seek(struct keeper *keeper, uint8_t family)
+{
+    struct lost_search search = {.keeper = keeper};
+    char name[IF_NAMESIZE];
+
+    if (!is_any_lost(keeper, family) ||
+        rtnetlink_dump_routes(&keeper->netlink, family, 0,
+                              NETLINK_VISITOR(visit_lost_route, &search)) < 0)
+        return;
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
+        const unsigned ifindex = search.best[vip].ifindex;
+
+        if (ifindex != 0 && ifindex != interfaces_of_vip(keeper, vip)->ifindex &&
+            if_indextoname(ifindex, name) != NULL)
+            move_vip(keeper, vip, name);
+    }
+}
+
+static uint64_t seek_next_ns(const struct keeper *keeper)
+{
+    if (keeper->placement.seeks_ipv6)
+        return 0;
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
+        if (is_lost(keeper, vip))
+            return keeper->placement.seek_ns;
+    return CLOCK_NEVER_NS;
+}
+
+/* Reads the routes of one family per turn, so that deadlines are met between the two dumps. */
+static void seek_step(struct keeper *keeper)
+{
+    struct placement *placement = &keeper->placement;
+    const uint64_t start_ns = clock_now_ns();
+
+    seek(keeper, placement->seeks_ipv6 ? AF_INET6 : AF_INET);
+    placement->spent_ns += clock_now_ns() - start_ns;
+    placement->seeks_ipv6 = !placement->seeks_ipv6;
+    if (placement->seeks_ipv6)
+        return;
+    placement->seek_ns = clock_now_ns() + SEEK_EVERY_NS + placement->spent_ns * SEEK_REST;
+    placement->spent_ns = 0;
 }
 
 uint64_t placement_next_ns(const struct keeper *keeper)
 {
-    return keeper->placement.due_ns == 0 ? CLOCK_NEVER_NS : keeper->placement.due_ns;
+    const uint64_t due_ns = keeper->placement.due_ns;
+    const uint64_t seek_ns = seek_next_ns(keeper);
+
+    return due_ns != 0 && due_ns < seek_ns ? due_ns : seek_ns;
 }
 
 bool placement_due(struct keeper *keeper)
 {
-    if (clock_now_ns() < placement_next_ns(keeper))
+    if (keeper->updates.networks_changed)
+        update_later(keeper);
+    keeper->updates.networks_changed = false;
+    if (clock_now_ns() >= seek_next_ns(keeper))
+        seek_step(keeper);
+    else if (clock_now_ns() >= placement_next_ns(keeper))
+        placement_update(keeper);
+    else
         return false;
-    placement_update(keeper);
     return true;
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MIT
-#include "probe.h"
-
+/*
+ * probe: asks which host has each address of the VIP, or one of them; the replies are read like any
+ * other frame (listen.c). A link probe also asks the holder's daemon, which only replies while its
+ * engine runs [SPEC R74].
+ */
 #include "state.h"
 
 #include "common/name.h"
@@ -27,15 +30,6 @@ static bool can_ask(struct keeper *keeper, unsigned vip)
     log_debug("vip %s: %s has no MAC address, nothing to probe", keeper->conf.vips[vip].name,
               interface->name);
     return false;
-}
-
-void probe_fill(const struct interface *interface, const struct conf_address *address,
-                struct frame *ret)
-{
-    if (address->family == AF_INET)
-        frame_arp_probe(interface->mac, address->bytes, ret);
-    else
-        frame_solicitation(interface->mac, address->bytes, ret);
 }
 
 void probe_start(struct keeper *keeper, unsigned vip)
@@ -78,7 +72,7 @@ void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank)
         const struct interface *interface = interfaces_of_vip(keeper, vip);
         struct frame frame;
 
-        probe_fill(interface, address, &frame);
+        frame_probe(interface->mac, address, &frame);
         (void)packet_send(keeper->packet_fd, interface->ifindex, &frame, 1);
     }
     send_link(keeper, vip, link, NULL);
@@ -186,7 +180,7 @@ bool probe_virtual_mac(struct keeper *keeper, const struct lookup_entry *entry)
     if (clock_now_ns() >= keeper->probes.verify_end_ns[entry->vip])
         return false;
     keeper->probes.verify_end_ns[entry->vip] = 0;
-    probe_fill(interface, &entry->address, &frame);
+    frame_probe(interface->mac, &entry->address, &frame);
     frame_set_destination(&frame, keeper->conf.vips[entry->vip].mac);
     return packet_send(keeper->packet_fd, interface->ifindex, &frame, 1) == 0;
 }
@@ -204,8 +198,8 @@ void probe_step(struct keeper *keeper, unsigned vip)
 
     for (; count < PIECE_ADDRESSES && next < end; next++)
         if (keeper->addresses[section->address_first + next].place == 0)
-            probe_fill(interface, &keeper->conf.addresses[section->address_first + next],
-                       &frames[count++]);
+            frame_probe(interface->mac, &keeper->conf.addresses[section->address_first + next],
+                        &frames[count++]);
     if (clock_now_ns() - keeper->probes.began_ns[vip] >= PROBE_REPLY_NS)
         keeper->probes.began_ns[vip] = clock_now_ns();
     result = packet_send(keeper->packet_fd, interface->ifindex, frames, count);

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
-#include "request.h"
-
-#include "holding.h"
+/*
+ * request: the engine's messages, one after the other. Each is checked before use. An invalid one
+ * ends the daemon, because the engine is faulty or compromised.
+ */
 #include "state.h"
-#include "withdraw.h"
 
 #include "host/clock.h"
 #include "log/log.h"
@@ -31,15 +31,15 @@ static void handle(struct keeper *keeper, const struct ipc_message *message)
 
     switch (message->type) {
     case IPC_ADD:
-        metric_set(keeper, message->vip, message->epoch);
+        routes_set_metric(keeper, message->vip, message->epoch);
         result = holding_add(keeper, message->vip, message->deadline_ns);
         log_debug("vip %s: add: %s", name, strerror(-result));
         answer(keeper, message, IPC_ADDED, result);
         break;
     case IPC_REMOVE:
-        result = withdraw_vip(keeper, message->vip);
+        result = addresses_remove_vip(keeper, message->vip);
         log_debug("vip %s: remove: %s", name, strerror(-result));
-        if (result < 0 || !handover_defer(keeper, message))
+        if (result < 0 || !services_defer_reply(keeper, message))
             answer(keeper, message, IPC_REMOVED, result);
         break;
     case IPC_DEADLINE:
@@ -74,7 +74,7 @@ static void handle(struct keeper *keeper, const struct ipc_message *message)
         neighbours_ask(keeper, message->vip);
         break;
     case IPC_SWITCH:
-        reload_answer(keeper, message->error);
+        reconfigure_finish(keeper, message->error);
         break;
     case IPC_AWAKE:
         log_notice("the engine is responding again");
@@ -137,8 +137,8 @@ bool request_was_stopped(struct keeper *keeper)
 
 void request_meet_deadlines(struct keeper *keeper)
 {
-    if (deadline_has_passed(keeper))
+    if (holding_is_overdue(keeper))
         request_read(keeper);
     if (!keeper->ended)
-        deadline_enforce(keeper);
+        holding_enforce_deadlines(keeper);
 }

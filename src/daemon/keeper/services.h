@@ -1,18 +1,15 @@
 // SPDX-License-Identifier: MIT
-/*
- * services: which VIPs are here, for the checker, which starts and stops the systemd units that
- * follow them. It is told before an address is added and after it has gone.
- *
- * Two kinds of services run on for a while without their VIP, in case it comes: those that a crash
- * of the daemon has left, and those that serve an address which another program had on this host,
- * keepalived say. As long as that program has it, they are not ours to stop.
- */
+/* The keeper's side of the services that follow a VIP. */
 #ifndef KEEPER_SERVICES_H
 #define KEEPER_SERVICES_H
 
 #include "conf/conf.h"
+#include "ipc/held.h"
+#include "ipc/ipc.h"
 
 struct keeper;
+
+/* --- services.c --- */
 
 struct services {
     int checker_fd;               /* -1: no checker will come any more */
@@ -31,5 +28,28 @@ void services_tell(struct keeper *keeper);
 
 uint64_t services_next_ns(const struct keeper *keeper);
 void services_due(struct keeper *keeper);
+
+struct handover {
+    uint32_t serial;         /* of the newest list of held VIPs that the checker was sent */
+    struct ipc_stops report; /* its newest report */
+    struct {
+        uint64_t until_ns; /* the wait for the units ends then; 0: there is none */
+        bool is_owed;      /* the engine waits for IPC_REMOVED */
+        uint64_t sequence; /* of its newest request */
+    } vips[CONF_VIPS_MAX];
+};
+
+/* Takes over a request IPC_REMOVE that was carried out. False: the caller answers it at once. */
+bool services_defer_reply(struct keeper *keeper, const struct ipc_message *request);
+
+/* Reads the checker's reports. */
+void handover_read(struct keeper *keeper);
+
+/* The longest time for which this configuration may defer an answer. */
+uint64_t handover_patience_ns(const struct keeper *keeper);
+
+uint64_t handover_next_ns(const struct keeper *keeper);
+/* Sends the answers that wait no longer. */
+void handover_due(struct keeper *keeper);
 
 #endif

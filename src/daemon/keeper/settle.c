@@ -1,13 +1,265 @@
 // SPDX-License-Identifier: MIT
-#include "settle.h"
-
-#include "reorder.h"
+/*
+ * settle: acts on what updates.c has noted. A VIP that lost an address is removed as a whole where
+ * needed, and the engine is told.
+ */
 #include "state.h"
 
+#include "host/clock.h"
 #include "log/log.h"
 
+#include <errno.h>
 #include <net/if.h>
 #include <stdio.h>
+#include <string.h>
+
+/*
+ * link: acts on what link_state.c has noted. A VIP whose interface is not up is removed, and the
+ * engine is told of every change.
+ */
+
+static void tell_link(struct keeper *keeper, unsigned vip, const struct interface *interface,
+                      enum ipc_link state)
+{
+    const bool is_nowhere = state == IPC_LINK_GONE && interface->name[0] == '\0';
+    struct ipc_message message = {.type = IPC_LINK,
+                                  .vip = (uint16_t)vip,
+                                  .reason = (uint16_t)(is_nowhere ? IPC_LINK_NOWHERE : state)};
+
+    memcpy(message.interface, interface->name, sizeof(message.interface));
+    if (state == IPC_LINK_PORT && if_indextoname(interface->port_of, message.port_of) == NULL)
+        (void)snprintf(message.port_of, sizeof(message.port_of), "?");
+    if (memcmp(&message, &keeper->links.told[vip], sizeof(message)) == 0)
+        return;
+    keeper->links.told[vip] = message;
+    engine_link_send(keeper, &message);
+}
+
+/* Tells the engine what has changed of the interfaces; or everything. */
+static void link_tell(struct keeper *keeper)
+{
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
+        const struct interface *interface = interfaces_weakest(keeper, vip);
+
+        if (keeper->conf.vips[vip].address_count > 0)
+            tell_link(keeper, vip, interface, (enum ipc_link)interface->state);
+    }
+}
+
+void settle_report_links(struct keeper *keeper)
+{
+    memset(keeper->links.told, 0, sizeof(keeper->links.told));
+    link_tell(keeper);
+}
+
+/* Removes the rest of a VIP whose interface is down: when the link comes back, another node may
+ * hold it. */
+static void settle_down(struct keeper *keeper, unsigned vip, const struct interface *interface)
+{
+    const struct ipc_message lost = {.type = IPC_LOST,
+                                     .vip = (uint16_t)vip,
+                                     .address = keeper->conf.vips[vip].address_first,
+                                     .reason = IPC_LOST_LINK};
+
+    keeper->updates.losses[vip].reason = 0;
+    tell_link(keeper, vip, interface,
+              interface->up ? IPC_LINK_DOWN : (enum ipc_link)interface->state);
+    if (keeper->vips[vip].phase != VIP_HELD)
+        return;
+    (void)addresses_remove_vip(keeper, vip);
+    engine_link_send(keeper, &lost);
+}
+
+void settle_release_vip(struct keeper *keeper, unsigned vip)
+{
+    settle_down(keeper, vip, interfaces_of_vip(keeper, vip));
+}
+
+/* In words, for the log. */
+static const char *trouble(const struct interface *interface, char text[static 64])
+{
+    char master[IF_NAMESIZE] = "another device";
+
+    switch (interface->up ? IPC_LINK_DOWN : (enum ipc_link)interface->state) {
+    case IPC_LINK_NO_CARRIER:
+        return "has no carrier";
+    case IPC_LINK_GONE:
+        return "does not exist";
+    case IPC_LINK_PORT:
+        (void)if_indextoname(interface->port_of, master);
+        (void)snprintf(text, 64, "is a port of %s, so a VIP on it is unreachable", master);
+        return text;
+    case IPC_LINK_DOWN:
+    case IPC_LINK_UP:
+    case IPC_LINK_NOWHERE:
+    case IPC_LINK_COUNT:
+        break;
+    }
+    return "is down";
+}
+
+static void settle_interface(struct keeper *keeper, struct interface *interface)
+{
+    const bool went_down = interface->went_down;
+    const bool came_up = interface->came_up && interface->up;
+    char text[64];
+
+    interface->went_down = false;
+    interface->came_up = false;
+    if (went_down)
+        log_warning("interface %s %s", interface->name, trouble(interface, text));
+    if (came_up)
+        log_notice("interface %s is up", interface->name);
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
+        if (went_down && interfaces_has_vip(keeper, vip, interface))
+            settle_down(keeper, vip, interface);
+}
+
+static bool link_is_pending(const struct keeper *keeper)
+{
+    for (unsigned i = 0; i < keeper->interface_count; i++)
+        if (keeper->interfaces[i].went_down || keeper->interfaces[i].came_up)
+            return true;
+    return keeper->strays;
+}
+
+static void link_settle(struct keeper *keeper)
+{
+    if (keeper->strays)
+        (void)addresses_remove_strays(keeper);
+    for (unsigned i = 0; i < keeper->interface_count; i++)
+        settle_interface(keeper, &keeper->interfaces[i]);
+    link_tell(keeper);
+}
+
+void settle_begin_link(struct interface *interface)
+{
+    char text[64];
+
+    interface->came_up = false;
+    interface->went_down = false;
+    if (!interface->up && interface->name[0] != '\0')
+        log_warning("interface %s %s; waiting for it", interface->name, trouble(interface, text));
+}
+
+void settle_log_waiting(const struct keeper *keeper)
+{
+    char text[CONF_ADDRESS_TEXT];
+
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
+        if (interfaces_is_waiting(keeper, vip))
+            log_warning(
+                "vip %s: no connected network contains %s; waiting for one. If that is expected, "
+                "set the VIP's `interface`, or leave this node out of its `nodes`",
+                keeper->conf.vips[vip].name,
+                conf_address_text(&keeper->conf.addresses[keeper->conf.vips[vip].address_first],
+                                  false, text));
+}
+
+/*
+ * reorder: moves the addresses of held VIPs behind the host's own again, see order.h.
+ */
+
+/* The requests that move one address, see move(). */
+#define MOVE_STEPS 5
+
+/*
+ * Removes an address and adds it again, in one system call: the kernel changes neither scope nor
+ * position in place. A copy with prefix 31 bridges the gap. Without it packets would be lost, and
+ * the kernel would delete the routes that need the address. The final renewal tells programs that
+ * follow netlink without regard to prefixes that the address is still there.
+ *
+ * 0, -ETIME if it was too late to begin, or another -errno.
+ */
+static int move(struct keeper *keeper, const struct rtnetlink_item *wanted, uint64_t before_ns)
+{
+    static const struct {
+        enum rtnetlink_verb verb;
+        uint8_t prefix;
+    } steps[MOVE_STEPS] = {{RTNETLINK_ADD, 31},
+                           {RTNETLINK_REMOVE, 32},
+                           {RTNETLINK_ADD, 32},
+                           {RTNETLINK_REMOVE, 31},
+                           {RTNETLINK_RENEW, 32}};
+    struct rtnetlink_item items[MOVE_STEPS];
+
+    for (unsigned i = 0; i < MOVE_STEPS; i++) {
+        items[i] = *wanted;
+        items[i].verb = steps[i].verb;
+        items[i].prefix = steps[i].prefix;
+    }
+    (void)rtnetlink_change_addresses(&keeper->netlink, items, MOVE_STEPS, before_ns);
+    return items[MOVE_STEPS - 1].error;
+}
+
+/* Gives the address the lifetime of a renewal, by the same rules. 0 or -errno, as move(). */
+static int move_held(struct keeper *keeper, const struct lookup_entry *entry, uint8_t scope)
+{
+    struct vip *state = &keeper->vips[entry->vip];
+    const struct rtnetlink_item item = {
+        .address = &entry->address,
+        .ifindex = interfaces_of_address(keeper, entry->vip, entry->index)->ifindex,
+        .scope = scope,
+        .metric = keeper->metrics.of[entry->vip],
+        .source = keeper->conf.vips[entry->vip].source,
+        .valid_s = vip_lifetime_s(state, state->deadline_ns, clock_now_ns())};
+    uint64_t before_ns;
+    int result;
+
+    if (item.valid_s == 0 || !vip_may_claim(state, clock_now_ns()))
+        return -ETIME;
+    before_ns = vip_tell_before_ns(state, state->deadline_ns, item.valid_s);
+    vip_shortened(state, item.valid_s);
+    result = move(keeper, &item, before_ns);
+    if (clock_now_ns() >= before_ns)
+        vip_not_renewed(state); /* after a stall the lifetime may end too late */
+    return result;
+}
+
+static void settle_address(struct keeper *keeper, const struct lookup_entry *entry, uint8_t scope)
+{
+    const int result = move_held(keeper, entry, scope);
+    const char *name = keeper->conf.vips[entry->vip].name;
+    char text[CONF_ADDRESS_TEXT];
+
+    (void)conf_address_text(&entry->address, false, text);
+    if (result == 0) {
+        log_debug("vip %s: added %s again because the host's own addresses changed", name, text);
+    } else if (result == -ETIME) {
+        keeper->vips[entry->vip].check_order = true;
+    } else {
+        log_error("vip %s: cannot add %s again: %s", name, text, strerror(-result));
+        settle_release_vip(keeper, entry->vip);
+    }
+    holding_enforce_deadlines(keeper); /* deadlines do not wait for hundreds of addresses */
+}
+
+/* Moves the misplaced addresses, if a change was noted. */
+static void reorder_settle(struct keeper *keeper)
+{
+    struct order order;
+    bool is_due = order_is_stale(keeper);
+
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
+        is_due = is_due || keeper->vips[vip].check_order;
+        keeper->vips[vip].check_order = false;
+    }
+    if (!is_due)
+        return;
+    if (order_survey(keeper, &order) < 0) {
+        order_note_all(keeper); /* again in the next turn, within a second */
+        return;
+    }
+    for (unsigned i = 0; i < keeper->lookup.count; i++) {
+        const struct lookup_entry *entry = &keeper->lookup.entries[i];
+
+        if (order.misplaced[entry->index] && keeper->addresses[entry->index].ours &&
+            keeper->vips[entry->vip].phase == VIP_HELD)
+            settle_address(keeper, entry, order_scope(keeper, entry->vip, entry->index));
+    }
+}
+
+/* --- settle --- */
 
 /* Acting causes further messages. That ends quickly, and the rest waits for the next turn. */
 #define SETTLE_ROUNDS_MAX 4
@@ -76,9 +328,6 @@ void settle_all(struct keeper *keeper)
         for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
             settle_loss(keeper, vip);
     }
-    if (keeper->updates.networks_changed)
-        placement_update_later(keeper);
-    keeper->updates.networks_changed = false;
     reorder_settle(keeper);
     link_tell(keeper);
     listen_tell_macs(keeper);
@@ -90,7 +339,7 @@ void settle_all(struct keeper *keeper)
 void settle_log_owners(struct keeper *keeper)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
-        const struct address *address = addresses_foreign(keeper, vip);
+        const struct address *address = interfaces_foreign_address(keeper, vip);
         char interface[IF_NAMESIZE] = "an interface";
         char text[CONF_ADDRESS_TEXT];
 

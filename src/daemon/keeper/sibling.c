@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: MIT
-#include "sibling.h"
-
+/*
+ * sibling: other interfaces of this host in the network of a VIP, a wireless one beside a cable
+ * say. Linux answers for every address of the host on each of them (arp_ignore 0), so the engine
+ * tells the other nodes their MAC addresses too. A host of containers has hundreds of interfaces,
+ * so only three kinds count: those with an address in such a network, those that receive an ARP
+ * broadcast about a VIP, whatever addresses they have, and ports of a bond in mode balance-alb,
+ * which replies to ARP with their MAC addresses.
+ */
 #include "state.h"
 
 #include "common/fnv.h"

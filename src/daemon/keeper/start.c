@@ -2,46 +2,33 @@
 /*
  * The modules of the keeper. Each calls only the layers below it, which test/layers.sh checks:
  *
- *   start        opens what the sandbox would not allow, removes leftovers
- *   keeper       the loop, and its end
- *   seek         finds the interface of a VIP by the routes
- *   request      the engine's messages
- *   reload       switches to a new configuration
- *   parent_link  the parent's messages
- *   settle       acts on the kernel's messages
- *   placement    puts each address on the interface of its own network
- *   reorder      moves a VIP behind the host's own addresses
- *   link         removes a VIP whose interface is down
- *   holding      adds and renews addresses
- *   deadline     removes what is overdue
- *   withdraw     removes addresses
- *   followers    the table of what follows a VIP in the kernel
- *   metric       a follower: tells a routing daemon how new the holder of a routed VIP is
- *   routes       a follower: the configured routes
- *   network      a follower: the route to a VIP's own network
- *   announce     gratuitous ARP and neighbour advertisements
- *   services     tells the checker which VIPs are here
- *   handover     mode quorum: waits for a VIP's services to stop
- *   updates      notes the kernel's messages
- *   link_state   notes those about links
- *   copies       addresses of a VIP that another program has on another interface
- *   order        the scope and position that an IPv4 address should have
- *   listen       hears other hosts that use a VIP
- *   overhear     passes on beacons that the firewall may drop
- *   proxy        whether the gateway has a VIP, or only does proxy ARP
- *   probe        sends probes, and link probes between daemons
+ *   start        opens what the sandbox would forbid, and removes leftovers
+ *   keeper       the event loop and the shutdown
+ *   request      handles the engine's messages
+ *   reconfigure  switches to a new configuration
+ *   parent_link  handles the parent's messages
+ *   placement    chooses interfaces for addresses by the routes
+ *   settle       acts on changes of links and addresses
+ *   holding      adds and renews addresses, and enforces their deadlines
+ *   addresses    sends batches of address changes, and removes addresses
+ *   followers    the table of kernel objects that follow a VIP
+ *   routes       followers: the routes of a VIP
+ *   announce     sends gratuitous ARP and neighbour advertisements
+ *   services     tells the checker which VIPs are held, and waits for their services to stop
+ *   updates      records changes of links and addresses
+ *   order        computes the scope and position of an IPv4 address
+ *   listen       detects other hosts that use a VIP
+ *   overhear     forwards beacons that the firewall may drop
+ *   probe        probes addresses, and the daemons of other nodes
  *   pinger       verifies routed VIPs through the router
- *   neighbours   evidence that this host can receive
- *   sibling      other interfaces of this host on the link of a VIP
- *   vrrp_watch   hears keepalived release an address
+ *   neighbours   the gateway and other hosts on the link of a VIP
+ *   sibling      other interfaces of this host on that link
+ *   vrrp_watch   detects that keepalived releases an address
  *   virtual_mac  a follower: the MAC address that moves with a VIP
- *   mac_rules    its nftables tables
- *   mac_leftovers  removes the one that a killed keeper leaves
- *   addresses    the state of each address, and batches of changes
- *   interfaces   the state of each interface
- *   engine_link  sends to the engine
- *   gateway      the default gateway's MAC address
- *   monitor      the socket for the kernel's messages
+ *   mac_rules    the nftables tables for that MAC address
+ *   interfaces   the table of interfaces
+ *   engine_link  sends messages to the engine
+ *   monitor      the socket for netlink notifications
  *   vip          the deadlines and lifetimes of one VIP; pure
  *   lookup       finds the VIP of an address
  *   outbox       the queue of messages to the engine
@@ -51,10 +38,8 @@
 #include "keeper/process.h"
 
 #include "confine.h"
-#include "followers.h"
 #include "keeper.h"
 #include "state.h"
-#include "withdraw.h"
 
 #include "conf/members.h"
 #include "host/clock.h"
@@ -108,7 +93,7 @@ static int open_kernel(struct keeper *keeper)
     result = keeper->timer_fd < 0 ? -errno : netlink_open(&keeper->netlink, NETLINK_ROUTE);
     if (result == 0)
         result = monitor_open(&keeper->updates.monitor);
-    copies_open(&keeper->copies);
+    updates_open_sysctl(&keeper->copies);
     keeper->packet_fd = -1;
     keeper->vrrp_watch = (struct vrrp_watch){{-1, -1}};
     if (result == 0 && !is_witness(keeper)) {
@@ -129,7 +114,7 @@ static int open_kernel(struct keeper *keeper)
 /* Leftovers go, and then the keeper knows what is there. */
 static int look_around(struct keeper *keeper)
 {
-    int result = withdraw_leftovers(keeper);
+    int result = addresses_remove_leftovers(keeper);
 
     if (result < 0) {
         log_error("cannot clean up after an earlier run: %s", strerror(-result));
@@ -142,8 +127,8 @@ static int look_around(struct keeper *keeper)
     }
     placement_update(keeper);
     for (unsigned i = 0; i < keeper->interface_count; i++)
-        link_begin(&keeper->interfaces[i]);
-    link_log_waiting(keeper);
+        settle_begin_link(&keeper->interfaces[i]);
+    settle_log_waiting(keeper);
     keeper->strays = false; /* there are no leftovers */
     settle_log_owners(keeper);
     followers_due(keeper); /* loading kernel modules for them delays no deadline yet */
@@ -169,7 +154,7 @@ static int run(struct keeper *keeper, const struct keeper_setup *from)
     keeper->engine.pidfd = parent_link_begin(keeper);
     if (keeper->engine.pidfd < 0)
         return 1;
-    link_tell_anew(keeper);
+    settle_report_links(keeper);
     listen_tell_macs(keeper);
     return keeper_run(keeper);
 }
@@ -197,7 +182,7 @@ int keeper_clean_up(const struct conf *conf)
         keeper->services.checker_fd = -1;
         result = netlink_open(&keeper->netlink, NETLINK_ROUTE);
         if (result == 0)
-            result = withdraw_leftovers(keeper);
+            result = addresses_remove_leftovers(keeper);
         netlink_close(&keeper->netlink);
     }
     free(keeper);

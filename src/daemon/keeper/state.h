@@ -4,28 +4,16 @@
 #define KEEPER_STATE_H
 
 #include "addresses.h"
-#include "copies.h"
-#include "deadline.h"
 #include "engine_link.h"
-#include "handover.h"
+#include "followers.h"
 #include "interfaces.h"
-#include "link.h"
-#include "listen.h"
-#include "metric.h"
-#include "overhear.h"
+#include "neighbours.h"
+#include "onlink.h"
 #include "parent_link.h"
-#include "pinger.h"
-#include "placement.h"
-#include "probe.h"
-#include "reload.h"
-#include "routes.h"
-#include "seek.h"
+#include "request.h"
 #include "services.h"
-#include "settle.h"
-#include "sibling.h"
 #include "updates.h"
-#include "virtual_mac.h"
-#include "vrrp_watch.h"
+#include "watch.h"
 
 #include "keeper/lookup.h"
 #include "keeper/vip.h"
@@ -49,7 +37,6 @@ struct keeper {
     struct reload reload;
     struct parent_link parent;
     struct settle settle;
-    struct seek seek;
     struct placement placement;
     struct link_reports links;
     struct deadline deadline;

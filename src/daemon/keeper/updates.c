@@ -1,12 +1,300 @@
 // SPDX-License-Identifier: MIT
-#include "updates.h"
-
-#include "link_state.h"
-#include "order.h"
+/*
+ * updates: the kernel's netlink messages about links and addresses. They are first written down,
+ * however many there are; then settle.c acts on the result. So a thousand messages about
+ * one VIP become one removal and one message to the engine.
+ *
+ * The keeper's own changes come back as messages too, except renewals (monitor.c filters them).
+ * They change nothing here, because they were written down when the kernel confirmed them.
+ * holding_add() reads the messages before it adds, so that a removal before is never taken for one
+ * after.
+ */
 #include "state.h"
 
+#include "conf/routed.h"
+#include "host/clock.h"
+#include "host/silent.h"
+#include "log/log.h"
+
+#include <errno.h>
+#include <fcntl.h>
 #include <linux/rtnetlink.h>
 #include <net/if.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/*
+ * link_state: writes down what the kernel says about the interfaces of the VIPs; link.c acts on the
+ * result. An interface is known by its name, so one that is deleted and comes back is the same.
+ * Where the routes chose it, it may also be renamed.
+ */
+
+/* Notes that no interface has this entry's name any more. */
+static void link_state_lose(struct keeper *keeper, struct interface *interface)
+{
+    interface->went_down = interface->went_down || interface->up;
+    interface->up = false;
+    interface->state = IPC_LINK_GONE;
+    interface->ifindex = 0;
+    /* A renamed interface still has its addresses, a deleted one has not. */
+    keeper->strays = true;
+    for (unsigned i = 0; i < keeper->lookup.count; i++) {
+        const struct lookup_entry *entry = &keeper->lookup.entries[i];
+
+        if (interfaces_of_address(keeper, entry->vip, entry->index) == interface)
+            keeper->addresses[entry->index].ours = false;
+    }
+}
+
+static enum ipc_link state_of(const struct kernel_link *link)
+{
+    if (link->port_of != 0)
+        return IPC_LINK_PORT;
+    if (!link->set_up)
+        return IPC_LINK_DOWN;
+    return link->carrier ? IPC_LINK_UP : IPC_LINK_NO_CARRIER;
+}
+
+static void update_entry(struct keeper *keeper, struct interface *interface,
+                         const struct kernel_link *link)
+{
+    const enum ipc_link state = state_of(link);
+    const bool up = state == IPC_LINK_UP;
+
+    if (interface->ifindex != 0 && interface->ifindex != link->ifindex)
+        link_state_lose(keeper, interface);
+    interface->ifindex = link->ifindex;
+    interface->ethernet = link->ethernet;
+    memcpy(interface->mac, link->mac, sizeof(interface->mac));
+    interface->went_down = interface->went_down || (interface->up && !up);
+    interface->came_up = interface->came_up || (!interface->up && up);
+    interface->up = up;
+    interface->state = (uint16_t)state;
+    interface->port_of = link->port_of;
+}
+
+/* One that is waited for by an alternative name, which the link has now beside its own. */
+static struct interface *find_by_other_name(struct keeper *keeper, const struct kernel_link *link)
+{
+    char present[IF_NAMESIZE];
+
+    /* A message from before the rename says nothing about the present name. */
+    if (if_indextoname(link->ifindex, present) == NULL || strcmp(present, link->name) != 0)
+        return NULL;
+    for (unsigned i = 0; i < keeper->interface_count; i++) {
+        struct interface *interface = &keeper->interfaces[i];
+
+        if (interface->ifindex == 0 && interface->name[0] != '\0' &&
+            if_nametoindex(interface->name) == link->ifindex)
+            return interface;
+    }
+    return NULL;
+}
+
+/* The interface of `from` has the name of `to` now: one entry for all VIPs on it. */
+static void merge_entries(struct keeper *keeper, struct interface *from, struct interface *to)
+{
+    listen_close(keeper); /* what is to be heard changes */
+    to->went_down = to->went_down || from->went_down || (from->up && !to->up);
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
+        if (interfaces_of_vip(keeper, vip) == from)
+            keeper->interface_of[vip] = (uint8_t)(to - keeper->interfaces);
+    for (unsigned i = 0; i < keeper->conf.address_count; i++)
+        if (keeper->addresses[i].place == from - keeper->interfaces + 1)
+            keeper->addresses[i].place = (uint8_t)(to - keeper->interfaces + 1);
+    interfaces_init(from, "");
+}
+
+/* It has another name now, of which `there` is the entry if there is one. Where nobody chose it by
+ * its name it is the same. */
+static void renamed(struct keeper *keeper, struct interface *interface, struct interface *there,
+                    const struct kernel_link *link)
+{
+    bool by_route;
+
+    if (interfaces_count_vips(keeper, interface, &by_route) == 0 || !by_route) {
+        link_state_lose(keeper, interface);
+        return;
+    }
+    log_notice("interface %s was renamed to %s", interface->name, link->name);
+    if (there != NULL) {
+        merge_entries(keeper, interface, there);
+        return;
+    }
+    (void)snprintf(interface->name, sizeof(interface->name), "%s", link->name);
+    update_entry(keeper, interface, link);
+}
+
+/* The entry of the link; `there` is the one of its own name, or NULL. */
+static struct interface *take_other_name(struct keeper *keeper, struct interface *there,
+                                         const struct kernel_link *link)
+{
+    struct interface *waiting = find_by_other_name(keeper, link);
+
+    if (waiting == NULL || waiting == there)
+        return there;
+    log_info("interface %s is an alternative name of %s", waiting->name, link->name);
+    if (there != NULL) {
+        merge_entries(keeper, waiting, there);
+        return there;
+    }
+    (void)snprintf(waiting->name, sizeof(waiting->name), "%s", link->name);
+    return waiting;
+}
+
+/* Notes a message about a link. */
+static void link_state_note(struct keeper *keeper, const struct kernel_link *link, bool gone)
+{
+    struct interface *there = gone ? NULL : interfaces_find(keeper, link->name);
+
+    if (!gone)
+        there = take_other_name(keeper, there, link);
+    if (there != NULL)
+        update_entry(keeper, there, link);
+    for (unsigned i = 0; i < keeper->interface_count; i++) {
+        struct interface *interface = &keeper->interfaces[i];
+
+        if (interface == there || interface->ifindex != link->ifindex)
+            continue;
+        if (gone)
+            link_state_lose(keeper, interface);
+        else
+            renamed(keeper, interface, there, link);
+    }
+}
+
+struct interface *updates_watch_interface(struct keeper *keeper, const char *name)
+{
+    struct interface *place = interfaces_find(keeper, name);
+    bool by_route;
+
+    for (unsigned i = 0; i < keeper->interface_count && place == NULL; i++)
+        if (interfaces_count_vips(keeper, &keeper->interfaces[i], &by_route) == 0)
+            place = &keeper->interfaces[i];
+    if (place != NULL && strcmp(place->name, name) == 0)
+        return place;
+    if (place == NULL && keeper->interface_count < CONF_VIPS_MAX)
+        place = &keeper->interfaces[keeper->interface_count++];
+    if (place != NULL) {
+        listen_close(keeper); /* it may listen where it was before */
+        interfaces_init(place, name);
+    }
+    return place;
+}
+
+/*
+ * copies: addresses of a VIP that another program keeps on another interface of this host. A copy
+ * is a conflict unless it is silent (host/silent.h). That depends on arp_ignore, whose changes the
+ * kernel does not announce, so the verdicts are checked every second while there are any copies.
+ */
+
+#define CHECK_EVERY_NS NS_PER_S
+
+void updates_open_sysctl(struct copies *copies)
+{
+    copies->sysctl_fd = open("/proc/sys/net/ipv4/conf/all/arp_ignore", O_RDONLY | O_CLOEXEC);
+    copies->has_sysctl = copies->sysctl_fd >= 0;
+}
+
+static long read_sysctl(const struct copies *copies)
+{
+    char text[16] = "";
+
+    if (!copies->has_sysctl || lseek(copies->sysctl_fd, 0, SEEK_SET) < 0 ||
+        read(copies->sysctl_fd, text, sizeof(text) - 1) < 0)
+        return 0;
+    return strtol(text, NULL, 10);
+}
+
+/* Asks the kernel. If it does not answer, the former verdict stays. */
+static bool judge(struct keeper *keeper, const struct copy *copy)
+{
+    const struct interface *place = &keeper->interfaces[copy->place];
+    const long all = read_sysctl(&keeper->copies);
+    struct kernel_link there;
+    struct kernel_link here = {0};
+    int result = rtnetlink_get_link(&keeper->netlink, copy->ifindex, &there);
+
+    if (result == -ENODEV)
+        return true; /* the address has gone with its interface */
+    if (result == 0 && place->ifindex != 0)
+        result = rtnetlink_get_link(&keeper->netlink, place->ifindex, &here);
+    if (result < 0)
+        return copy->is_silent;
+    return silent_is(&(struct silent_facts){
+        .family = copy->family,
+        .scope = copy->scope,
+        .interface = there.name,
+        .kind = there.kind,
+        .set_up = there.set_up,
+        .isolated = there.isolated,
+        .is_routed = place->ifindex != 0 && !here.ethernet,
+        .is_assigned = conf_is_routed(place->name) &&
+                       conf_is_in_cloud(&keeper->conf, &keeper->conf.vips[copy->vip]),
+        .arp_ignore = here.arp_ignore > all ? here.arp_ignore : all});
+}
+
+/* Judges an address of `vip` that belongs on `place` and was found on another interface. */
+static bool copies_is_silent(struct keeper *keeper, const struct kernel_address *found, uint8_t vip,
+                             const struct interface *place)
+{
+    struct copies *copies = &keeper->copies;
+    struct copy copy = {.ifindex = found->ifindex,
+                        .place = (uint8_t)(place - keeper->interfaces),
+                        .vip = conf_is_routed(place->name) ? vip : 0,
+                        .family = found->address.family,
+                        .scope = found->scope};
+
+    for (unsigned i = 0; i < copies->count; i++) {
+        const struct copy *known = &copies->all[i];
+
+        if (known->ifindex == copy.ifindex && known->place == copy.place &&
+            known->vip == copy.vip && known->family == copy.family && known->scope == copy.scope)
+            return known->is_silent;
+    }
+    if (copies->count == COPIES_MAX)
+        return false;
+    copy.is_silent = judge(keeper, &copy);
+    if (copies->count == 0)
+        copies->due_ns = clock_now_ns() + CHECK_EVERY_NS;
+    copies->all[copies->count++] = copy;
+    return copy.is_silent;
+}
+
+/* Notes that a link has changed or lost an address of a VIP. */
+static void copies_note_change(struct keeper *keeper, unsigned ifindex)
+{
+    for (unsigned i = 0; i < keeper->copies.count; i++)
+        if (keeper->copies.all[i].ifindex == ifindex)
+            keeper->updates.resync = true;
+}
+
+/* Forgets the verdicts, before a dump of the addresses renews them. */
+static void copies_forget(struct copies *copies)
+{
+    copies->count = 0;
+}
+
+uint64_t copies_next_ns(const struct copies *copies)
+{
+    return copies->count == 0 ? CLOCK_NEVER_NS : copies->due_ns;
+}
+
+void copies_due(struct keeper *keeper)
+{
+    struct copies *copies = &keeper->copies;
+
+    if (clock_now_ns() < copies_next_ns(copies))
+        return;
+    for (unsigned i = 0; i < copies->count; i++)
+        if (judge(keeper, &copies->all[i]) != copies->all[i].is_silent)
+            keeper->updates.resync = true;
+    copies->due_ns = clock_now_ns() + CHECK_EVERY_NS;
+}
+
+/* --- updates --- */
 
 static void note_loss(struct keeper *keeper, unsigned vip, unsigned address, enum ipc_lost reason)
 {
@@ -97,7 +385,7 @@ static void note_address(struct keeper *keeper, const struct kernel_address *fou
             note_vip_address(keeper, entry, found, gone);
 }
 
-static void note(void *arg, struct nlmsghdr *message)
+static void note_message(void *arg, struct nlmsghdr *message)
 {
     struct keeper *keeper = arg;
     struct kernel_address address;
@@ -130,14 +418,15 @@ static void note(void *arg, struct nlmsghdr *message)
 
 void updates_read(struct keeper *keeper)
 {
-    if (monitor_read(&keeper->updates.monitor, note, keeper) < 0)
+    if (monitor_read(&keeper->updates.monitor, note_message, keeper) < 0)
         keeper->updates.resync = true;
 }
 
 /* Links that the dump did not name are gone. */
 static int compare_links(struct keeper *keeper)
 {
-    const int result = rtnetlink_dump_links(&keeper->netlink, NETLINK_VISITOR(note, keeper));
+    const int result =
+        rtnetlink_dump_links(&keeper->netlink, NETLINK_VISITOR(note_message, keeper));
 
     for (unsigned i = 0; result == 0 && i < keeper->interface_count; i++) {
         struct interface *interface = &keeper->interfaces[i];
@@ -157,7 +446,8 @@ static int compare_addresses(struct keeper *keeper)
         keeper->addresses[i].foreign_seen = false;
         keeper->addresses[i].has_copy = false;
     }
-    result = rtnetlink_dump_addresses(&keeper->netlink, AF_UNSPEC, NETLINK_VISITOR(note, keeper));
+    result = rtnetlink_dump_addresses(&keeper->netlink, AF_UNSPEC,
+                                      NETLINK_VISITOR(note_message, keeper));
     for (unsigned i = 0; result == 0 && i < keeper->lookup.count; i++) {
         const struct lookup_entry *entry = &keeper->lookup.entries[i];
         struct address *address = &keeper->addresses[entry->index];

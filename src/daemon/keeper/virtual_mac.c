@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: MIT
-#include "virtual_mac.h"
-
+/*
+ * virtual_mac: the MAC address that moves with a VIP (the key `mac`). The addresses stay on their
+ * interface, and nftables tables lend it the MAC address (mac_rules.h) [SPEC R89].
+ *
+ * Every candidate has the tables all the time, and frames switch them on and off. So a failover
+ * never waits for the lock of nftables, which another program may hold for seconds, and the MAC
+ * address expires if the keeper stalls. The frame "hold" also tells the switches where it is.
+ */
 #include "state.h"
 
 #include "common/fnv.h"

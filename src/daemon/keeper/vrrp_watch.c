@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MIT
-#include "vrrp_watch.h"
-
+/*
+ * vrrp_watch: hears that keepalived, or another VRRP router, releases an address of a VIP: its last
+ * advertisement has priority 0 [RFC 5798 5.2.4]. The engine is told at once, so that a migration
+ * from keepalived does not wait for probes.
+ */
 #include "state.h"
 
 #include "log/log.h"

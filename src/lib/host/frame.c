@@ -212,6 +212,15 @@ void frame_solicitation(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_t
     put_u16(ret->bytes + AT_ICMP_CHECKSUM, icmp_checksum(ret));
 }
 
+void frame_probe(const uint8_t mac[static FRAME_MAC_BYTES], const struct conf_address *address,
+                 struct frame *ret)
+{
+    if (address->family == AF_INET)
+        frame_arp_probe(mac, address->bytes, ret);
+    else
+        frame_solicitation(mac, address->bytes, ret);
+}
+
 void frame_set_destination(struct frame *frame, const uint8_t mac[static FRAME_MAC_BYTES])
 {
     memcpy(frame->bytes, mac, FRAME_MAC_BYTES);

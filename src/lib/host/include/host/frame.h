@@ -45,6 +45,10 @@ void frame_advertisement(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_
 void frame_solicitation(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_t vip[static 16],
                         struct frame *ret);
 
+/* Builds an ARP probe or a solicitation, depending on the family of `address`. */
+void frame_probe(const uint8_t mac[static FRAME_MAC_BYTES], const struct conf_address *address,
+                 struct frame *ret);
+
 /* Sends the frame to one host. For multicast IPv6 inside a unicast frame see RFC 6085. */
 void frame_set_destination(struct frame *frame, const uint8_t mac[static FRAME_MAC_BYTES]);
 void frame_set_source(struct frame *frame, const uint8_t mac[static FRAME_MAC_BYTES]);

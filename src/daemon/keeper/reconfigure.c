@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: MIT
-#include "reload.h"
-
-#include "deadline.h"
-#include "followers.h"
-#include "holding.h"
+/*
+ * reload: a new configuration while addresses are held. The parent offers it to keeper and engine.
+ * The engine releases what goes, and says when it uses the new one. Then this process takes it too,
+ * and only those addresses are touched that came or went.
+ */
 #include "state.h"
-#include "withdraw.h"
 
 #include "log/log.h"
 
@@ -137,7 +136,7 @@ static void remove_gone(struct keeper *keeper, const struct renamed *renamed)
             if (renamed->stays[index])
                 continue;
             if (keeper->addresses[index].ours)
-                withdraw_address(keeper, vip, index);
+                addresses_remove_one(keeper, vip, index);
             else if (keeper->strays)
                 warn_of_stray(keeper, vip, index);
         }
@@ -204,8 +203,8 @@ static void look_around(struct keeper *keeper, const struct renamed *renamed)
     placement_update(keeper);
     for (unsigned i = 0; i < keeper->interface_count; i++)
         if (renamed->is_new_link[i])
-            link_begin(&keeper->interfaces[i]);
-    link_log_waiting(keeper);
+            settle_begin_link(&keeper->interfaces[i]);
+    settle_log_waiting(keeper);
 }
 
 /* Addresses that came to a VIP that is held; all or none, as ever. */
@@ -237,7 +236,7 @@ static void settle(struct keeper *keeper, const struct renamed *renamed)
 
         vip_set_kernel_lease(state, section->kernel_lease_s, conf_vip_lateness_ns(section));
         state->is_lease_fixed = section->has_kernel_lease;
-        deadline_refresh(keeper);
+        holding_refresh_deadlines(keeper);
         if (state->phase == VIP_HELD && renamed->extended[vip])
             extend(keeper, vip);
         else if (state->phase == VIP_HELD)
@@ -252,10 +251,10 @@ static void switch_over(struct keeper *keeper, struct renamed *renamed)
 
     updates_read(keeper);
     if (keeper->strays) /* as long as it is known which addresses are ours */
-        (void)withdraw_strays(keeper);
+        (void)addresses_remove_strays(keeper);
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (keeper->vips[vip].phase != VIP_ABSENT && is_other(keeper, vip))
-            (void)withdraw_vip(keeper, vip); /* the engine should have */
+            (void)addresses_remove_vip(keeper, vip); /* the engine should have */
     for (unsigned vip = 0; vip < offer->setup.conf.vip_count; vip++)
         rename_vip(keeper, renamed, vip);
     rename_places(keeper, renamed);
@@ -267,7 +266,7 @@ static void switch_over(struct keeper *keeper, struct renamed *renamed)
     sibling_open(keeper);
     engine_link_send(keeper, &switched);
     look_around(keeper, renamed);
-    link_tell_anew(keeper);
+    settle_report_links(keeper);
     listen_tell_macs(keeper);
     followers_after_reload(keeper);
     settle(keeper, renamed);
@@ -290,7 +289,7 @@ static void take_offer(struct keeper *keeper)
     log_set_level(verbose ? LOG_LEVEL_DEBUG : (enum log_level)keeper->conf.log_level);
 }
 
-void reload_answer(struct keeper *keeper, int error)
+void reconfigure_finish(struct keeper *keeper, int error)
 {
     struct reload *reload = &keeper->reload;
 

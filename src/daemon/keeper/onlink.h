@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: MIT
+/* ARP and neighbour discovery for the addresses of VIPs. */
+#ifndef KEEPER_ONLINK_H
+#define KEEPER_ONLINK_H
+
+#include "interfaces.h"
+
+#include "host/frame.h"
+#include "host/kernel.h"
+#include "ipc/ipc.h"
+#include "keeper/lookup.h"
+
+#include <poll.h>
+
+struct keeper;
+
+/* --- announce.c --- */
+
+/* Sends a piece of a round of announcements. */
+void announce_step(struct keeper *keeper, unsigned vip);
+
+/* --- listen.c --- */
+
+/* A MAC address of which the engine was told, and when, and of which address. */
+struct heard {
+    uint8_t mac[FRAME_MAC_BYTES];
+    bool of_others; /* of a second address too, since then */
+    uint16_t index;
+    uint64_t told_ns; /* 0: never */
+};
+
+#define LISTEN_SLOTS 4
+
+struct listen {
+    struct heard heard[CONF_VIPS_MAX][LISTEN_SLOTS];
+    uint8_t macs_told[CONF_VIPS_MAX][FRAME_MAC_BYTES]; /* of the VIPs' interfaces, to the engine */
+};
+
+/* Opens the sockets that are missing and can be opened. */
+void listen_open(struct keeper *keeper);
+/* Closing a packet socket blocks for 10 ms or more. */
+void listen_close(struct keeper *keeper);
+void listen_close_interface(struct interface *interface);
+/* After a reload: closes the sockets whose filter is out of date, and forgets what the engine was
+ * told. */
+void listen_reconfigure(struct keeper *keeper);
+/* For poll(); KEEPER_FAMILIES per interface. Returns how many. */
+unsigned listen_sources(const struct keeper *keeper, struct pollfd *ret);
+/* When a socket that was left alone is read again. */
+uint64_t listen_next_ns(const struct keeper *keeper);
+/* Reads received frames, and tells the engine which other hosts use a VIP. */
+void listen_read(struct keeper *keeper, const struct pollfd *sources, unsigned count);
+/* Tells the engine the MAC addresses of the VIPs' interfaces that it does not know. */
+void listen_tell_macs(struct keeper *keeper);
+
+/* --- probe.c --- */
+
+/* A frame that comes later is not the reply to a probe. */
+#define PROBE_REPLY_NS (500 * NS_PER_MS)
+
+/* Link probes and replies that the engine was told of since `since_ns`. */
+struct link_budget {
+    uint64_t since_ns;
+    unsigned used;
+};
+
+struct probes {
+    struct link_budget budgets[CONF_VIPS_MAX];
+    /* The address that the engine asked about, where the VIP's first one was probed in its place;
+     * 0: none. */
+    uint16_t asked_for[CONF_VIPS_MAX];
+    uint64_t began_ns[CONF_VIPS_MAX];      /* the oldest probe that a reply may still belong to */
+    uint64_t verify_end_ns[CONF_VIPS_MAX]; /* a verification waits for its reply until then */
+};
+
+/* Starts a round of probes for all addresses of the VIP. */
+void probe_start(struct keeper *keeper, unsigned vip);
+/* Starts a verification: one probe for the VIP's `index`-th address, if it has so many. */
+void probe_start_of(struct keeper *keeper, unsigned vip, uint16_t index);
+/* Sends a piece of the round. */
+void probe_step(struct keeper *keeper, unsigned vip);
+
+/* Repeats a verification that was answered with the virtual MAC address, to that address alone: a
+ * network may pass the reply and drop frames to it. False: no verification was waiting. */
+bool probe_virtual_mac(struct keeper *keeper, const struct lookup_entry *entry);
+
+/* Sends a link probe for the VIP [SPEC R74]. */
+void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank);
+/* Replies to the link probe of `mac`, if this node may hold the VIP. */
+void probe_reply(struct keeper *keeper, unsigned vip, const uint8_t *mac);
+/* Handles a frame of another node's daemon. */
+void probe_take(struct keeper *keeper, struct interface *interface, const struct frame_link *link);
+
+/* --- sibling.c --- */
+
+/* Another interface of this host in the network of a VIP. */
+struct sibling {
+    unsigned ifindex;              /* 0: none */
+    uint8_t mac[FRAME_MAC_BYTES];  /* all zero: not known, or it has none */
+    uint8_t told[FRAME_MAC_BYTES]; /* to the engine */
+};
+
+#define SIBLINGS_MAX         (CONF_VIPS_MAX + 8) /* the interfaces of the VIPs are among them */
+#define SIBLINGS_VIRTUAL_MAX 2
+
+struct sibling_socket {
+    bool is_open;
+    int fd;
+    uint32_t fingerprint; /* of its filter */
+    uint64_t quiet_ns;    /* too many frames came: none is read before */
+};
+
+struct siblings {
+    struct sibling all[SIBLINGS_MAX];
+    struct sibling_socket socket;
+    uint8_t virtual_told[SIBLINGS_VIRTUAL_MAX][FRAME_MAC_BYTES];
+};
+
+/* Opens the socket for the configured IPv4 addresses, at start and after a reload. If that fails,
+ * siblings are found by their addresses only. */
+void sibling_open(struct keeper *keeper);
+
+/* For poll(). */
+struct pollfd sibling_source(const struct sibling_socket *socket);
+uint64_t sibling_next_ns(const struct sibling_socket *socket);
+
+/* Notes the interfaces that have received an ARP broadcast about a VIP. */
+void sibling_read(struct keeper *keeper);
+
+/* Notes an address that belongs to no VIP. */
+void sibling_note_address(struct keeper *keeper, const struct kernel_address *address);
+void sibling_note_link(struct keeper *keeper, const struct kernel_link *link, bool gone);
+bool sibling_has_mac(const struct keeper *keeper, const uint8_t *mac);
+/* Tells the engine the MAC addresses that it does not know. */
+void sibling_tell(struct keeper *keeper);
+
+#endif

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: MIT
+/* Sockets for traffic other than ARP and neighbour discovery: beacons, pings and VRRP. */
+#ifndef KEEPER_WATCH_H
+#define KEEPER_WATCH_H
+
+#include "ipc/ipc.h"
+
+#include <poll.h>
+
+struct keeper;
+
+/* --- overhear.c --- */
+
+#define OVERHEAR_SOURCES 2 /* index 0: IPv4, 1: IPv6 */
+
+struct overhear {
+    bool is_wanted[OVERHEAR_SOURCES];
+    int fds[OVERHEAR_SOURCES]; /* of those that are wanted; negative: it could not be opened */
+    unsigned reads;            /* in the window that ends at `window_end_ns` */
+    uint64_t window_end_ns;
+};
+
+/* Opens and closes sockets as the configuration needs them. */
+void overhear_update(struct keeper *keeper);
+void overhear_close(struct overhear *overhear);
+
+void overhear_sources(const struct overhear *overhear, struct pollfd ret[static OVERHEAR_SOURCES]);
+/* When the sources are to be watched again after a flood; CLOCK_NEVER_NS: they are watched. */
+uint64_t overhear_next_ns(const struct overhear *overhear);
+void overhear_read(struct keeper *keeper, const struct pollfd sources[static OVERHEAR_SOURCES]);
+
+/* --- pinger.c --- */
+
+#define PINGER_SOURCES 2 /* index 0: IPv4, 1: IPv6 */
+
+/* All zero: closed. */
+struct pinger {
+    bool is_open;
+    int fds[PINGER_SOURCES]; /* negative: this host lacks the family */
+    uint64_t quiet_ns;       /* nothing is read before */
+};
+
+/* Opens the sockets, routed VIP or not: a reload may add one, and the sandbox allows no new socket.
+ */
+void pinger_open(struct pinger *pinger);
+
+/* Carries out IPC_PING. */
+void pinger_send(struct keeper *keeper, const struct ipc_message *request);
+
+/* Fills PINGER_SOURCES entries for poll(). */
+void pinger_sources(const struct pinger *pinger, struct pollfd *ret);
+/* When sockets that are left alone are polled again. */
+uint64_t pinger_next_ns(const struct keeper *keeper);
+void pinger_read(struct keeper *keeper, const struct pollfd *sources);
+
+void pinger_close(struct pinger *pinger);
+
+/* --- vrrp_watch.c --- */
+
+#define VRRP_WATCH_FAMILIES 2 /* index 0: IPv4, 1: IPv6 */
+
+struct vrrp_watch {
+    int fds[VRRP_WATCH_FAMILIES]; /* -1: not listening */
+};
+
+/* Without the right or the protocol it hears nothing, and probes find out later. */
+void vrrp_watch_open(struct vrrp_watch *watch);
+void vrrp_watch_close(struct vrrp_watch *watch);
+
+/* Hears on this interface too what goes to all routers. */
+void vrrp_watch_join(const struct vrrp_watch *watch, unsigned ifindex);
+
+/* What to wait for, one per family. */
+void vrrp_watch_sources(const struct vrrp_watch *watch,
+                        struct pollfd ret[static VRRP_WATCH_FAMILIES]);
+/* Reads what has come, and tells the engine which VIPs it is about. */
+void vrrp_watch_read(struct keeper *keeper);
+
+/* The addresses of an advertisement that ends the service: how many, and the first of them. 0: it
+ * is none. `bytes` come from outside; those of IPv4 begin with the IP header. */
+size_t vrrp_watch_parse(const uint8_t *bytes, size_t length, uint8_t family, const uint8_t **ret);
+
+#endif

@@ -1,12 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "keeper.h"
 
-#include "announce.h"
-#include "followers.h"
-#include "holding.h"
-#include "request.h"
 #include "state.h"
-#include "withdraw.h"
 
 #include "host/clock.h"
 #include "keeper/process.h"
@@ -74,7 +69,7 @@ static uint64_t next_ns(const struct keeper *keeper)
     uint64_t next = min_ns(listen_next_ns(keeper), keeper->stop_end_ns);
 
     next = min_ns(next, min_ns(keeper->engine.silent_end_ns, keeper->engine.alive_ns));
-    next = min_ns(next, min_ns(seek_next_ns(keeper), placement_next_ns(keeper)));
+    next = min_ns(next, placement_next_ns(keeper));
     next = min_ns(next, min_ns(followers_next_ns(keeper), services_next_ns(keeper)));
     next = min_ns(next, min_ns(copies_next_ns(&keeper->copies), handover_next_ns(keeper)));
     next = min_ns(next, min_ns(sibling_next_ns(&keeper->siblings.socket), pinger_next_ns(keeper)));
@@ -126,7 +121,6 @@ static void run_timers(struct keeper *keeper)
     const uint64_t now_ns = clock_now_ns();
 
     engine_link_show_alive(keeper, now_ns); /* with whatever woke this process */
-    seek_due(keeper);
     if (placement_due(keeper))
         request_meet_deadlines(keeper);
     followers_due(keeper);

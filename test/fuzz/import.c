@@ -3,7 +3,7 @@
  * A keepalived.conf of any bytes: import says that it cannot make anything of it, or writes a
  * configuration that the daemon takes.
  */
-#include "import/import.h"
+#include "import/command.h"
 
 #include <string.h>
 #include <sys/mman.h>

@@ -4,7 +4,7 @@
  * whole files.
  */
 #include "expand.h"
-#include "native.h"
+#include "program.h"
 #include "value.h"
 
 #include <setjmp.h>

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* What `vipgossip rotate` does to a key file. integration/test_rotate.py has the daemons. */
 #include "keyfile.h"
-#include "keytext.h"
 #include "shared/invocation.h"
 #include "tool_support.h"
 

@@ -6,8 +6,7 @@
  *   move          the order of the requests, which is the same for every provider
  *   aws, digitalocean, hetzner   the requests
  *   rest          what the JSON APIs have in common: a bearer token, errors, actions
- *   token         the file with that token
- *   http          one request
+ * http          one request
  */
 #ifndef CLOUD_CLOUD_H
 #define CLOUD_CLOUD_H
@@ -15,6 +14,7 @@
 #include <curl/curl.h>
 #include <netinet/in.h>
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 #define CLOUD_ID_MAX     64
@@ -98,5 +98,9 @@ struct provider {
 extern const struct provider aws_provider;
 extern const struct provider digitalocean_provider;
 extern const struct provider hetzner_provider;
+
+/* Moves the addresses side by side, until call->deadline_ms at the latest. Prints one line and
+ * returns the hook's exit code. */
+int move_all(struct call *call, struct move *moves, size_t count);
 
 #endif

@@ -4,7 +4,6 @@
  * with IPC_HOOK_NOT_MOVED like any other failure, so that `vipgossip status` shows it.
  */
 #include "http.h"
-#include "move.h"
 
 #include "ipc/checker.h"
 

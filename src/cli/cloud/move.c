@@ -4,8 +4,6 @@
  * address back. It asks its daemon directly before each change. And for a request that was already
  * under way, the new holder's daemon repeats the call (IPC_HOOK_MOVED), which finds and undoes it.
  */
-#include "move.h"
-
 #include "http.h"
 
 #include "ipc/checker.h"

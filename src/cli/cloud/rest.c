@@ -1,11 +1,83 @@
 // SPDX-License-Identifier: MIT
 #include "rest.h"
 
-#include "token.h"
+#include "conf/key.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+
+static enum outcome refuse_token_file(struct call *call, const char *why)
+{
+    return http_fail(call, OUTCOME_REFUSED, "%s: %s", call->token_file, why);
+}
+
+/* Unlike a key file, an exposed token file is used: a refusal would show only in a failover, and
+ * leave the address on a dead node. */
+static void warn_if_exposed(struct call *call, FILE *file)
+{
+    struct stat status;
+
+    if (fstat(fileno(file), &status) == 0 && S_ISREG(status.st_mode) &&
+        conf_key_is_exposed(call->token_file, status.st_mode))
+        (void)snprintf(call->warning, sizeof(call->warning),
+                       "; warning: token file permissions %04o are too open",
+                       (unsigned)(status.st_mode & 07777));
+}
+
+/* "NAME=VALUE" is a line of an environment file; only the padding of a token has a "=". */
+static bool is_assignment(const char *word)
+{
+    const char *equals = word + strcspn(word, "=");
+
+    return equals[strspn(equals, "=")] != '\0';
+}
+
+static enum outcome parse_token(struct call *call, const char *text, size_t size)
+{
+    size_t length;
+    size_t more;
+    int line = 1;
+    const char *word;
+
+    if (conf_is_utf16(text, size))
+        return refuse_token_file(call, "encoded in UTF-16; save it as UTF-8");
+    word = conf_key_next(text, &length, &line);
+    (void)conf_key_next(word + length, &more, &line);
+    memcpy(call->token, word, length);
+    call->token[length] = '\0';
+    if (strlen(text) == size && more == 0 && http_is_word(call->token) &&
+        !is_assignment(call->token))
+        return OUTCOME_DONE;
+    call->token[0] = '\0'; /* or a message that happens to contain this word is hidden */
+    return http_fail(call, OUTCOME_REFUSED, "%s must contain the API token and nothing else",
+                     call->token_file);
+}
+
+/* Sets call->token, and call->warning if other users have access to the file. */
+static enum outcome read_token(struct call *call)
+{
+    char text[sizeof(call->token)];
+    FILE *file = fopen(call->token_file, "re");
+    enum outcome outcome;
+    size_t size;
+
+    if (file == NULL)
+        return refuse_token_file(call, strerror(errno));
+    size = fread(text, 1, sizeof(text) - 1, file);
+    text[size] = '\0';
+    if (ferror(file) != 0)
+        outcome = refuse_token_file(call, strerror(errno));
+    else if (size == sizeof(text) - 1)
+        outcome = refuse_token_file(call, "too large for a token file");
+    else
+        outcome = parse_token(call, text, size);
+    warn_if_exposed(call, file);
+    (void)fclose(file);
+    return outcome;
+}
 
 #define ID_DIGITS_MAX 18 /* fits in a json_int_t */
 
@@ -13,7 +85,7 @@ enum outcome rest_prepare(struct call *call, struct move *move, const char *path
 {
     char url[CLOUD_URL_MAX];
     char id[CLOUD_ID_MAX] = "";
-    enum outcome outcome = token_read(call);
+    enum outcome outcome = read_token(call);
 
     (void)snprintf(url, sizeof(url), "%s%s", call->metadata, path);
     if (call->instance != NULL)

@@ -1,10 +1,287 @@
 // SPDX-License-Identifier: MIT
 #include "expand.h"
 
-#include "include.h"
-#include "sequence.h"
-
+#include <ctype.h>
+#include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
+
+#define SEQUENCE_NAMES_MAX 8
+
+struct sequence {
+    const char *names[SEQUENCE_NAMES_MAX];
+    unsigned name_count;
+    const char *rest;   /* of the line */
+    const char *values; /* of a list: the next ones; NULL: numbers */
+    bool is_hexadecimal;
+    long next;
+    long step;
+    long last;
+};
+
+#define REPLACED_MAX 1000 /* in a line: a definition may name itself */
+
+/* $NAME, ${NAME} or ${NAME PARAMETERS} in a line. */
+struct reference {
+    const char *name;
+    size_t name_length;
+    const char *parameters;
+    size_t parameters_length;
+    size_t length; /* all of it, from $ on */
+};
+
+static bool is_name_byte(char byte)
+{
+    return isalnum((unsigned char)byte) != 0 || byte == '_';
+}
+
+static size_t name_length(const char *text)
+{
+    size_t length = 0;
+
+    while (isdigit((unsigned char)text[0]) == 0 && is_name_byte(text[length]))
+        length++;
+    return length;
+}
+
+static const struct definition *find_definition(const struct definitions *definitions,
+                                                const char *name, size_t length)
+{
+    for (unsigned i = 0; i < definitions->count; i++) {
+        const struct definition *one = &definitions->all[i];
+        if (strlen(one->name) == length && memcmp(one->name, name, length) == 0)
+            return one;
+    }
+    return NULL;
+}
+
+static void define_set(struct definitions *definitions, const char *name, const char *value)
+{
+    const struct definition *known = find_definition(definitions, name, strlen(name));
+
+    if (known != NULL)
+        definitions->all[known - definitions->all].value = value;
+    else if (definitions->count < DEFINITIONS_MAX)
+        definitions->all[definitions->count++] = (struct definition){name, value};
+}
+
+/* Is `line` a definition? Then it is taken. */
+static bool define_take(struct definitions *definitions, struct pool *pool, const char *line)
+{
+    const size_t length = line[0] == '$' ? name_length(line + 1) : 0;
+    const char *value = line + 1 + length;
+
+    if (length == 0)
+        return false;
+    value += strspn(value, " \t");
+    if (*value != '=')
+        return false;
+    value += 1 + strspn(value + 1, " \t");
+    define_set(definitions, pool_text(pool, line + 1, length),
+               pool_text(pool, value, strlen(value)));
+    return true;
+}
+
+/* Is there a reference at the $ that `at` points to? */
+static bool reference_at(const char *at, struct reference *ret)
+{
+    const bool has_braces = at[1] == '{';
+    const char *end;
+
+    ret->name = at + (has_braces ? 2 : 1);
+    ret->name_length = name_length(ret->name);
+    end = ret->name + ret->name_length;
+    ret->parameters = end + (has_braces ? strspn(end, " \t") : 0);
+    ret->parameters_length = 0;
+    if (has_braces) {
+        while (is_name_byte(ret->parameters[ret->parameters_length]) ||
+               ret->parameters[ret->parameters_length] == ' ')
+            ret->parameters_length++;
+        end = ret->parameters + ret->parameters_length;
+    }
+    ret->length = (size_t)(end - at) + (has_braces ? 1 : 0);
+    return ret->name_length > 0 && (!has_braces || *end == '}');
+}
+
+/* What stands for a reference; NULL: it stays. A variable of the environment stays a variable. */
+static const char *value_of(const struct definitions *definitions, struct pool *pool,
+                            const struct reference *reference)
+{
+    const struct definition *known =
+        find_definition(definitions, reference->name, reference->name_length);
+
+    if (reference->name_length == 4 && memcmp(reference->name, "_ENV", 4) == 0)
+        return pool_format(pool, "${%.*s}", (int)reference->parameters_length,
+                           reference->parameters);
+    return known != NULL ? known->value : NULL;
+}
+
+/* Puts `value` in the place of `length` bytes at `at`. False: the line would be too long. */
+static bool replace(char *line, size_t at, size_t length, const char *value)
+{
+    const size_t rest = strlen(line + at + length) + 1;
+    const size_t added = strlen(value);
+
+    if (at + added + rest > LINE_BYTES_MAX)
+        return false;
+    memmove(line + at + added, line + at + length, rest);
+    memcpy(line + at, value, added);
+    return true;
+}
+
+/*
+ * `line` with all that is defined replaced, as often as it takes, up to the end of its first line:
+ * what a definition of several lines adds is to be read line by line. `line` itself if nothing is.
+ */
+static const char *define_replace(const struct definitions *definitions, struct pool *pool,
+                                  const char *line)
+{
+    char text[LINE_BYTES_MAX];
+    const size_t length = strlen(line);
+    unsigned replaced = 0;
+
+    if (strchr(line, '$') == NULL || length >= sizeof(text))
+        return line;
+    memcpy(text, line, length + 1);
+    for (size_t at = strcspn(text, "$\n"); text[at] == '$'; at += strcspn(text + at, "$\n")) {
+        struct reference reference;
+        const char *value =
+            reference_at(text + at, &reference) ? value_of(definitions, pool, &reference) : NULL;
+        if (value == NULL || replaced == REPLACED_MAX ||
+            !replace(text, at, reference.length, value)) {
+            at++;
+            continue;
+        }
+        replaced++;
+        /* What is left of ${_ENV NAME} is no reference of this file. */
+        at += reference.parameters_length > 0 ? strlen(value) : 0;
+    }
+    return replaced > 0 ? pool_text(pool, text, strlen(text)) : line;
+}
+
+#define NUMBERS_MAX 3
+#define NUMBER_MAX  1000000000L /* two of them fit into a long everywhere */
+
+static const char *skip(const char *at)
+{
+    return at + strspn(at, " \t");
+}
+
+/* One word up to a comma or a closing bracket. */
+static const char *take_word(struct pool *pool, const char **at)
+{
+    const char *begin = skip(*at);
+    const size_t length = strcspn(begin, " \t,{})");
+
+    *at = skip(begin + length);
+    return pool_text(pool, begin, length);
+}
+
+/* One name, or several in braces. */
+static bool take_names(struct sequence *ret, struct pool *pool, const char **at)
+{
+    const bool has_braces = *skip(*at) == '{';
+
+    *at = skip(*at) + (has_braces ? 1 : 0);
+    do {
+        *at += ret->name_count > 0 ? 1 : 0;
+        ret->names[ret->name_count++] = take_word(pool, at);
+    } while (has_braces && **at == ',' && ret->name_count < SEQUENCE_NAMES_MAX);
+    if (has_braces && **at != '}')
+        return false;
+    *at = skip(*at + (has_braces ? 1 : 0));
+    return *(*at)++ == ',';
+}
+
+/* LAST, or FIRST and LAST, or FIRST, STEP and LAST. */
+static bool take_numbers(struct sequence *ret, const char *at)
+{
+    long numbers[NUMBERS_MAX] = {0};
+    unsigned count = 0;
+    char *end = NULL;
+
+    for (;; at = skip(end) + 1) {
+        numbers[count] = strtol(at, &end, 0);
+        if (numbers[count] > NUMBER_MAX || numbers[count] < -NUMBER_MAX)
+            return false;
+        count++;
+        if (end == at || *skip(end) != ',')
+            break;
+        if (count == NUMBERS_MAX)
+            return false;
+    }
+    ret->last = numbers[count - 1];
+    ret->next = count > 1 ? numbers[0] : ret->last < 0 ? -1 : 1;
+    ret->step = count == NUMBERS_MAX ? numbers[1] : ret->next <= ret->last ? 1 : -1;
+    return end != at && *skip(end) == ')' && ret->step != 0;
+}
+
+/* Takes the beginning of `line` apart. False: it is neither of the two, or not as they are. */
+static bool sequence_begin(struct sequence *ret, const struct definitions *definitions,
+                           struct pool *pool, const char *line)
+{
+    const bool is_list = strncmp(line, "~LST", 4) == 0;
+    const char *end = strchr(line, ')');
+    const char *at = line + 4;
+
+    *ret = (struct sequence){0};
+    if ((!is_list && strncmp(line, "~SEQ", 4) != 0) || end == NULL)
+        return false;
+    ret->is_hexadecimal = !is_list && *at == 'x';
+    at = skip(at + (ret->is_hexadecimal ? 1 : 0));
+    if (*at++ != '(' || !take_names(ret, pool, &at) || at > end)
+        return false;
+    at = define_replace(definitions, pool, pool_text(pool, at, (size_t)(end - at) + 1));
+    ret->rest = skip(end + 1);
+    ret->values = is_list ? at : NULL;
+    return is_list || take_numbers(ret, at);
+}
+
+static bool next_number(struct sequence *sequence, struct definitions *definitions,
+                        struct pool *pool)
+{
+    const long now = sequence->next;
+
+    if (sequence->step > 0 ? now > sequence->last : now < sequence->last)
+        return false;
+    define_set(definitions, sequence->names[0],
+               sequence->is_hexadecimal ? pool_format(pool, "%lx", (unsigned long)now)
+                                        : pool_format(pool, "%ld", now));
+    sequence->next += sequence->step;
+    return true;
+}
+
+/* A value for one name, or {VALUE, VALUE} for several; what is missing there is empty. */
+static bool next_values(struct sequence *sequence, struct definitions *definitions,
+                        struct pool *pool)
+{
+    const char *at = skip(sequence->values);
+    const bool has_braces = *at == '{';
+
+    if (*at == ')' || *at == '\0')
+        return false;
+    if (!has_braces) {
+        define_set(definitions, sequence->names[0], take_word(pool, &at));
+    } else {
+        for (unsigned i = 0; i < sequence->name_count; i++) {
+            const bool is_there = *at == '{' || *at == ',';
+            at += is_there ? 1 : 0;
+            define_set(definitions, sequence->names[i], is_there ? take_word(pool, &at) : "");
+        }
+        at += strcspn(at, "}");
+        at = skip(at + (*at == '}' ? 1 : 0));
+    }
+    sequence->values = *at == ',' ? at + 1 : "";
+    return true;
+}
+
+/* Defines the names for the next turn. False: there is none. */
+static bool sequence_next(struct sequence *sequence, struct definitions *definitions,
+                          struct pool *pool)
+{
+    return sequence->values != NULL ? next_values(sequence, definitions, pool)
+                                    : next_number(sequence, definitions, pool);
+}
 
 #define LINES_MAX       20000 /* that definitions and sequences make */
 #define DEPTH_MAX       24    /* of definitions within definitions, and of files within files */

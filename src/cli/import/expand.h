@@ -8,11 +8,21 @@
 #ifndef IMPORT_EXPAND_H
 #define IMPORT_EXPAND_H
 
-#include "define.h"
+#include "input.h"
 #include "note.h"
-#include "tree.h"
 
-#define IDS_MAX 64
+#define IDS_MAX         64
+#define DEFINITIONS_MAX 512
+
+struct definition {
+    const char *name;
+    const char *value; /* its lines are separated by newlines */
+};
+
+struct definitions {
+    unsigned count;
+    struct definition all[DEFINITIONS_MAX];
+};
 
 struct expand {
     struct notes *notes;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
-#include "keyword.h"
-
+/* How each keyword of keepalived is converted. A test compares docs/KEEPALIVED.md with the tables.
+ */
+#include "note.h"
 #include "value.h"
 
 #include <string.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * note: what import reports about its input. Each note is a comment in the result and a line on
- * standard error.
+ * note: what import reports about its input. Each note becomes a comment in the result and a line
+ * on standard error.
  */
 #ifndef IMPORT_NOTE_H
 #define IMPORT_NOTE_H
@@ -34,5 +34,11 @@ void note_add(struct notes *notes, const struct note *what, const char *format, 
 
 /* Is there one of this weight? */
 bool note_is_there(const struct notes *notes, enum note_weight weight);
+
+/* Adds a note for each section that has no counterpart. */
+void keyword_note_sections(struct notes *notes, const struct statement *root);
+
+/* The same for each keyword of a section; `subject` is what the result has in its place. */
+void keyword_note(struct notes *notes, const struct statement *section, const void *subject);
 
 #endif

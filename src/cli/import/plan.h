@@ -11,11 +11,10 @@
 #ifndef IMPORT_PLAN_H
 #define IMPORT_PLAN_H
 
-#include "include.h"
-#include "local.h"
+#include "input.h"
+#include "local_host.h"
 #include "note.h"
 #include "value.h"
-#include "words.h"
 
 #include "conf/conf.h"
 
@@ -127,6 +126,9 @@ void plan_networks(struct plan *plan);
 void plan_checks(struct plan *plan);
 void plan_priorities(struct plan *plan);
 void plan_notifies(struct plan *plan);
+
+/* Prints the plan as vipgossip.conf, with each note beside its subject. */
+void plan_write(const struct plan *plan, FILE *out);
 
 /* plan.c: what several steps need */
 

@@ -7,9 +7,94 @@
 #include "plan.h"
 
 #include "member.h"
-#include "naming.h"
 
 #include <string.h>
+
+/* What is left of a part of a path without the words that every host has in it. */
+static const char *own_part(struct plan *plan, const char *part, size_t length)
+{
+    static const char *const common[] = {"keepalived", "etc", "conf", "cfg", "-", "_", "."};
+    size_t before = 0;
+
+    while (before != length) {
+        before = length;
+        for (size_t i = 0; i < sizeof(common) / sizeof(common[0]); i++) {
+            const size_t size = strlen(common[i]);
+            if (length >= size && strncmp(part, common[i], size) == 0) {
+                part += size;
+                length -= size;
+            }
+            if (length >= size && memcmp(part + length - size, common[i], size) == 0)
+                length -= size;
+        }
+    }
+    return plan_name(plan->pool, pool_text(plan->pool, part, length));
+}
+
+/* The last part of a path by which people tell the files of their hosts apart. */
+static const char *name_of_file(struct plan *plan, const char *file)
+{
+    const char *ret = "";
+
+    if (strncmp(file, "/dev/", strlen("/dev/")) == 0) /* a pipe of the shell */
+        return ret;
+    for (size_t end = strlen(file); end > 0 && ret[0] == '\0';) {
+        size_t begin = end;
+        while (begin > 0 && file[begin - 1] != '/')
+            begin--;
+        ret = own_part(plan, file + begin, end - begin);
+        end = begin > 0 ? begin - 1 : 0;
+    }
+    return ret;
+}
+
+/* What the host calls itself, if that says anything: samples are copied with their names. */
+static const char *router_id_of(struct plan *plan, const struct host *host)
+{
+    const char *id = NULL;
+
+    for (unsigned i = 0; i < plan->host_count; i++) {
+        const struct host *one = &plan->hosts[i];
+        const struct statement *globals = NULL;
+        /* The instances may be in a file of their own. */
+        const bool is_ours = one == host || (one->node < 0 && plan->node_count == 1);
+        while (is_ours && (globals = plan_next_section(one, "global_defs", globals)) != NULL)
+            id = value_text(globals, "router_id") != NULL ? value_text(globals, "router_id") : id;
+    }
+    return id != NULL && strncmp(id, "LVS", 3) != 0 && !value_is_template(id)
+               ? plan_name(plan->pool, id)
+               : "";
+}
+
+/* Does the file say of one host only what it is? */
+static bool is_alone_in_file(const struct plan *plan, const struct host *host)
+{
+    for (unsigned i = 0; i < plan->host_count; i++) {
+        const struct host *other = &plan->hosts[i];
+        if (other != host && other->node != host->node && strcmp(other->file, host->file) == 0)
+            return false;
+    }
+    return true;
+}
+
+/* Name number `index` that the host may have, the best one first; "" if it has not that one. NULL:
+ * there are no more. */
+static const char *naming_next(struct plan *plan, const struct host *host, unsigned index)
+{
+    switch (index) {
+    case 0:
+        return plan_name(plan->pool, host->id);
+    case 1:
+        return router_id_of(plan, host);
+    case 2:
+        return host->is_local ? plan_name(plan->pool, local_name(plan->pool)) : "";
+    case 3:
+        return plan->node_count > 1 && is_alone_in_file(plan, host) ? name_of_file(plan, host->file)
+                                                                    : "";
+    default:
+        return NULL;
+    }
+}
 
 static bool node_has(const struct plan_node *node, const char *address)
 {

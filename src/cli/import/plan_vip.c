@@ -5,9 +5,7 @@
  */
 #include "plan.h"
 
-#include "keyword.h"
 #include "member.h"
-#include "naming.h"
 
 #include "conf/routed.h"
 
@@ -477,6 +475,58 @@ static void find_interval(struct plan *plan, const struct statement *instance)
 
     if (plan->interval_ms == 0 || ms < plan->interval_ms)
         plan->interval_ms = ms;
+}
+
+static const char *lowest_address(const struct plan_vip *vip)
+{
+    const char *ret = vip->addresses[0].value.text;
+
+    for (unsigned i = 1; i < vip->address_count; i++) {
+        if (strcmp(vip->addresses[i].value.text, ret) < 0)
+            ret = vip->addresses[i].value.text;
+    }
+    return ret;
+}
+
+/*
+ * VIPs on several links may have the same link-local address. No name depends on their order. A
+ * host with only one of them names it after the address, as 1.0.0 did, and no file shows such a
+ * host.
+ */
+static const char *name_of_vip(struct plan *plan, const struct plan_vip *vip)
+{
+    const char *address = lowest_address(vip);
+    const int id = plan_router_id(plan, vip->instances[0]);
+    bool is_first = true, has_same_id = false;
+
+    for (const struct plan_vip *other = plan->vips; other < plan->vips + plan->vip_count; other++) {
+        if (other == vip || strcmp(lowest_address(other), address) != 0)
+            continue;
+        const int other_id = plan_router_id(plan, other->instances[0]);
+        has_same_id |= other_id == id;
+        is_first &=
+            id < other_id || (id == other_id && strcmp(vip->devices[0], other->devices[0]) < 0);
+    }
+    if (is_first)
+        return address;
+    const char *ret =
+        has_same_id
+            ? plan_name(plan->pool, pool_format(plan->pool, "%s-%s", address, vip->devices[0]))
+            : pool_format(plan->pool, "%s-%d", address, id);
+    note_add(
+        plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
+        "%s is a VIP on several interfaces, and the one on %.32s is named %s. Hosts match VIPs "
+        "by name, and a host with other instances or interfaces gets other names. Compare the "
+        "results, and give the VIP of each network the same name on every host.",
+        address, vip->devices[0], ret);
+    return ret;
+}
+
+/* Names the VIPs of one host after their addresses, on which the files of all hosts agree. */
+static void naming_vips(struct plan *plan)
+{
+    for (struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++)
+        vip->name = name_of_vip(plan, vip);
 }
 
 void plan_vips(struct plan *plan)

@@ -1,9 +1,30 @@
 // SPDX-License-Identifier: MIT
-/* program: a script of keepalived, as the arguments and the user that keepalived ran it with. */
+/*
+ * program: keepalived's scripts. Splits a command as keepalived does, finds its user, and finds a
+ * built-in check that can replace it.
+ */
 #ifndef IMPORT_PROGRAM_H
 #define IMPORT_PROGRAM_H
 
 #include "plan.h"
+
+#include <stdint.h>
+
+#define WORDS_MAX 54 /* vipgossip.conf allows 64, and import may add some */
+
+struct words {
+    const char *all[WORDS_MAX + 1]; /* ends with NULL */
+    unsigned count;
+};
+
+/*
+ * Returns false if a quote is not closed, there are too many words, or a word has a control
+ * character, which vipgossip.conf cannot express.
+ */
+bool words_split(struct pool *pool, const char *line, struct words *ret);
+
+/* Returns word number `index`, or "" if there is none. */
+const char *words_at(const struct words *words, unsigned index);
 
 /* Where a script is named. */
 struct program_site {
@@ -27,5 +48,29 @@ void program_note_user(struct plan *plan, const struct program *program, const s
 
 /* Returns the name of the program without its directory. */
 const char *program_name(const struct words *words);
+
+struct native {
+    const char *key; /* "process", "tcp" or "http" */
+    const char *value;
+    bool takes_any_status; /* http: curl without --fail */
+    bool is_insecure;      /* http: curl --insecure */
+    int64_t timeout_ms;    /* the command's own limit; 0: none */
+};
+
+/* Returns false if no built-in check means the same. */
+bool native_find(struct pool *pool, const struct words *words, struct native *ret);
+
+struct reliance {
+    bool is_found;
+    struct place place; /* in a script; file NULL: in the command itself */
+    bool is_read;       /* a script that the command names could be read */
+};
+
+/*
+ * Searches the command, the scripts that it names, and the scripts that these call. Each is also
+ * looked for next to the file that names it; for the command that is `configuration`.
+ */
+struct reliance reliance_find(struct pool *pool, const struct words *command,
+                              const char *configuration);
 
 #endif

@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: MIT
-#include "reliance.h"
-
-#include "local.h"
-#include "value.h"
+/*
+ * reliance: finds where a script controls or looks for keepalived itself. Many check scripts cause
+ * a failover with `systemctl stop keepalived`, which does nothing after the migration.
+ *
+ * It reads words, not a language, so it errs towards reporting. Every mention of keepalived counts,
+ * except in a comment, in a message, after `grep -v`, and in the path of a script or a log. A
+ * variable that was set from a mention is one itself.
+ */
+#include "program.h"
 
 #include <ctype.h>
 #include <fcntl.h>

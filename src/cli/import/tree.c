@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "tree.h"
 
-#include "define.h"
-
 #include <string.h>
 
 #define WORDS_MAX 1024 /* of a line */

@@ -8,6 +8,8 @@
 
 #include "pool.h"
 
+#define LINE_BYTES_MAX 16384 /* after expansion; keepalived accepts 1024 */
+
 /* Where something stands. */
 struct place {
     const char *file;

@@ -13,7 +13,7 @@
  */
 #include "migrate/command.h"
 
-#include "standing.h"
+#include "progress.h"
 
 #include "conf/key.h"
 #include "conf/routed.h"
@@ -110,7 +110,7 @@ static void order_for_others(const struct migration *self, const char *order)
         char request[CONTROL_REQUEST_MAX];
 
         (void)snprintf(request, sizeof(request), "%s %s", order, facts_text_or(vip, "name", ""));
-        if (!standing_is_taken_here(self->facts, vip) &&
+        if (!progress_is_taken_here(self->facts, vip) &&
             (strcmp(order, CONTROL_UNDRAIN) == 0 || facts_text(vip, "holder") == NULL))
             json_decref(ask(self, request));
     }
@@ -192,7 +192,7 @@ static bool survey(struct migration *self)
 
 static bool is_master(const struct migration *self)
 {
-    return self->copies != 0 || standing_is_taken_here(self->facts, NULL);
+    return self->copies != 0 || progress_is_taken_here(self->facts, NULL);
 }
 
 /* Stops keepalived, and lets the daemon take the VIPs of which it had a copy. */
@@ -257,7 +257,7 @@ static bool start_watcher(const struct migration *self)
 
 static bool is_placed(const json_t *facts)
 {
-    return standing_is_taken(facts) || standing_has_holders(facts);
+    return progress_is_taken(facts) || progress_has_holders(facts);
 }
 
 static bool prepare(struct migration *self)
@@ -265,7 +265,7 @@ static bool prepare(struct migration *self)
     if (!has_script_service(self) || !install_key(self) || !hold_back(self) ||
         !RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd"))
         return false;
-    if (!await(self, standing_is_ready, READY_MS)) {
+    if (!await(self, progress_is_ready, READY_MS)) {
         (void)fprintf(self->err,
                       "vipgossip: vipgossipd is not ready, and keepalived is still running.\n"
                       "See 'vipgossip doctor'.\n");
@@ -294,15 +294,15 @@ static bool watch(struct migration *self)
 
     (void)survey(self);
     for (;;) {
-        if (look(self) && standing_is_ready(self->facts)) {
-            if (standing_has_released(before, self->facts)) {
+        if (look(self) && progress_is_ready(self->facts)) {
+            if (progress_has_released(before, self->facts)) {
                 if (self->conf.hook.count > 0)
                     (void)survey(self); /* keepalived may have moved a copy meanwhile */
                 (void)stop_keepalived(self);
             }
             /* A node in fault retries now and then, and sees nothing foreign for that moment. */
-            if (!standing_has_unseen(self->facts) && !standing_is_taken(self->facts) &&
-                !(await(self, is_placed, TAKEOVER_MS) && standing_is_taken(self->facts)))
+            if (!progress_has_unseen(self->facts) && !progress_is_taken(self->facts) &&
+                !(await(self, is_placed, TAKEOVER_MS) && progress_is_taken(self->facts)))
                 break;
             json_decref(before);
             before = json_incref(self->facts);
@@ -310,27 +310,27 @@ static bool watch(struct migration *self)
         (void)poll(NULL, 0, is_master(self) ? LOOK_MS : IDLE_LOOK_MS);
     }
     json_decref(before);
-    (void)await(self, standing_has_holders, TAKEOVER_MS);
+    (void)await(self, progress_has_holders, TAKEOVER_MS);
     order_for_others(self, CONTROL_UNDRAIN);
     return true;
 }
 
 static bool is_complete(const json_t *facts)
 {
-    return !standing_is_taken(facts) && standing_has_holders(facts);
+    return !progress_is_taken(facts) && progress_has_holders(facts);
 }
 
 static bool finish(struct migration *self)
 {
-    if (!look(self) || !standing_is_ready(self->facts)) {
+    if (!look(self) || !progress_is_ready(self->facts)) {
         (void)fprintf(self->err, "vipgossip: vipgossipd is not ready.\nRun 'vipgossip migrate "
                                  "prepare' first.\n");
         return false;
     }
-    if (!standing_allows_finish(self->facts, self->err) || !survey(self))
+    if (!progress_allows_finish(self->facts, self->err) || !survey(self))
         return false;
     /* Hosts with copies cannot see each other's VIPs, and one of them has to begin. */
-    if (self->copies == 0 && !await(self, standing_has_masters, TAKEOVER_MS)) {
+    if (self->copies == 0 && !await(self, progress_has_masters, TAKEOVER_MS)) {
         (void)fprintf(self->err,
                       "vipgossip: every node is drained for a VIP that keepalived may still have.\n"
                       "Run 'vipgossip migrate prepare' on every host, and 'vipgossip migrate "
@@ -338,7 +338,7 @@ static bool finish(struct migration *self)
                       "If keepalived has stopped on every host, run 'vipgossip undrain'.\n");
         return false;
     }
-    if ((standing_is_taken(self->facts) || standing_has_unseen(self->facts)) && !is_master(self)) {
+    if ((progress_is_taken(self->facts) || progress_has_unseen(self->facts)) && !is_master(self)) {
         (void)fprintf(self->out, "This host is done. keepalived still serves on another host: run "
                                  "'vipgossip migrate finish' there.\n");
         return true;
@@ -346,7 +346,7 @@ static bool finish(struct migration *self)
     if (!RUN(self, "systemctl", "--quiet", "disable", "keepalived") || !stop_keepalived(self))
         return false;
     (void)await(self, is_complete, TAKEOVER_MS);
-    if (!standing_has_unseen(self->facts))
+    if (!progress_has_unseen(self->facts))
         order_for_others(self, CONTROL_UNDRAIN); /* a reboot may have ended the watcher */
     if (!await(self, is_complete, TAKEOVER_MS)) {
         (void)fprintf(self->err, "vipgossip: keepalived has stopped, but the cluster does not hold "
@@ -371,10 +371,10 @@ static bool back(struct migration *self)
 {
     const int interval_ms = (int)(self->conf.interval_ns / (UINT64_C(1000) * MS_PER_S));
     const bool is_last =
-        look(self) && !standing_has_peer(self->facts) && !standing_is_taken(self->facts);
+        look(self) && !progress_has_peer(self->facts) && !progress_is_taken(self->facts);
     const bool is_watched = RUN(self, "systemctl", "--quiet", "is-active", WATCHER);
     /* keepalived on another host may still have a routed VIP. */
-    const bool stays_drained = is_watched && standing_has_unseen(self->facts);
+    const bool stays_drained = is_watched && progress_has_unseen(self->facts);
     char path[PATH_MAX];
 
     if (is_watched)

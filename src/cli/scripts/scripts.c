@@ -6,8 +6,7 @@
  */
 #include "scripts/command.h"
 
-#include "executed.h"
-#include "ownership.h"
+#include "protection.h"
 
 #include "launch/launch.h"
 #include "script/script.h"
@@ -41,7 +40,7 @@ static bool load(struct server *server)
     struct conf_error error;
     char part[PATH_MAX];
 
-    if (!ownership_protects(server->path, NULL, part)) {
+    if (!protection_covers_path(server->path, NULL, part)) {
         (void)fprintf(server->log,
                       "vipgossip: %s must exist and be writable by root only; run 'chown root %s; "
                       "chmod go-w %s'\n",
@@ -59,7 +58,7 @@ static bool is_protected(const struct script_request *request, FILE *log)
 {
     char part[PATH_MAX];
 
-    if (executed_is_protected(request->arguments, getpwnam(request->user), part))
+    if (protection_covers_command(request->arguments, getpwnam(request->user), part))
         return true;
     utf8_clean(part);
     (void)fprintf(log,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* local: what this host can tell about its own keepalived.conf. */
-#ifndef IMPORT_LOCAL_H
-#define IMPORT_LOCAL_H
+#ifndef IMPORT_LOCAL_HOST_H
+#define IMPORT_LOCAL_HOST_H
 
 #include "pool.h"
 #include "value.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "local.h"
+#include "local_host.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

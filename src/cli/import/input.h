@@ -1,9 +1,28 @@
 // SPDX-License-Identifier: MIT
-/* include: which files a configuration goes on in. */
-#ifndef IMPORT_INCLUDE_H
-#define IMPORT_INCLUDE_H
+/*
+ * input: reads files, finds included files, and translates the variables of keepalived containers
+ * into a keepalived.conf.
+ *
+ * Whatever editor wrote a file, the text that is returned is UTF-8 with Unix line ends and ASCII
+ * blanks, quotes and hyphens.
+ */
+#ifndef IMPORT_INPUT_H
+#define IMPORT_INPUT_H
 
-#include "source.h"
+#include "pool.h"
+
+#include <stdio.h>
+
+#define SOURCE_BYTES_MAX (1024U * 1024)
+
+/*
+ * Reads the file at `path`, or a pipe until it is closed. The text, or NULL and a sentence in
+ * `ret_error`. Both belong to the pool.
+ */
+const char *source_read(struct pool *pool, const char *path, const char **ret_error);
+
+/* The same of an open stream, which stays the caller's. */
+const char *source_read_stream(struct pool *pool, FILE *stream, const char **ret_error);
 
 #define INCLUDE_FILES_MAX 256
 
@@ -37,5 +56,17 @@ bool include_is_given(const char *pattern, const char *file, const char *const *
 
 /* Is `path` one of the files `given`? */
 bool include_is_same(const char *path, const char *const *given, size_t count);
+
+/* Is `text` such a file, and no keepalived.conf? */
+bool container_is(const char *text);
+
+/* Does it start a container with a keepalived.conf that is a file of its own? */
+bool container_mounts(const char *text);
+
+/*
+ * The configuration of the next container in `text`, from `at` on, which moves behind it; NULL:
+ * there is none.
+ */
+const char *container_next(struct pool *pool, const char **at);
 
 #endif

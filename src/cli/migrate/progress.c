@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "standing.h"
+#include "progress.h"
 
 #include "conf/routed.h"
 #include "shared/facts.h"
@@ -27,7 +27,7 @@ static bool is_empty(const json_t *map, const char *key)
     return json_array_size(json_object_get(map, key)) == 0;
 }
 
-bool standing_is_ready(const json_t *facts)
+bool progress_is_ready(const json_t *facts)
 {
     const json_t *check;
 
@@ -39,7 +39,7 @@ bool standing_is_ready(const json_t *facts)
     return facts_is_false(facts, "starting") && facts_text(facts, "waits_for") == NULL;
 }
 
-bool standing_is_taken_here(const json_t *facts, const json_t *vip)
+bool progress_is_taken_here(const json_t *facts, const json_t *vip)
 {
     const json_t *one;
 
@@ -62,7 +62,7 @@ static bool is_outside(const json_t *vip)
             (facts_is(vip, "state", "fault") && facts_text(vip, "error") == NULL));
 }
 
-bool standing_is_taken(const json_t *facts)
+bool progress_is_taken(const json_t *facts)
 {
     const json_t *vip;
 
@@ -74,7 +74,7 @@ bool standing_is_taken(const json_t *facts)
     return false;
 }
 
-bool standing_has_holders(const json_t *facts)
+bool progress_has_holders(const json_t *facts)
 {
     const json_t *vip;
 
@@ -104,7 +104,7 @@ static bool is_unseen(const json_t *facts, const json_t *vip)
            facts_text(vip, "holder") == NULL && is_drained_here(facts, vip);
 }
 
-bool standing_has_unseen(const json_t *facts)
+bool progress_has_unseen(const json_t *facts)
 {
     const json_t *vip;
 
@@ -129,7 +129,7 @@ static bool has_undrained_node(const json_t *facts, const json_t *vip)
     return false;
 }
 
-bool standing_has_masters(const json_t *facts)
+bool progress_has_masters(const json_t *facts)
 {
     const json_t *vip;
 
@@ -141,7 +141,7 @@ bool standing_has_masters(const json_t *facts)
     return true;
 }
 
-bool standing_has_peer(const json_t *facts)
+bool progress_has_peer(const json_t *facts)
 {
     const json_t *node;
 
@@ -165,7 +165,7 @@ static const json_t *find_vip(const json_t *facts, const char *name)
     return vip;
 }
 
-bool standing_has_released(const json_t *before, const json_t *now)
+bool progress_has_released(const json_t *before, const json_t *now)
 {
     const json_t *vip, *node;
 
@@ -209,7 +209,7 @@ static bool nodes_allow_finish(const json_t *facts, FILE *err)
             return false;
         }
     }
-    if (standing_has_peer(facts))
+    if (progress_has_peer(facts))
         return true;
     (void)fprintf(err, "vipgossip: no other node has joined.\nRun 'vipgossip migrate prepare' on "
                        "every host, or 'vipgossip doctor' if you have.\n");
@@ -230,13 +230,13 @@ static const json_t *failed_check(const json_t *facts, const json_t *vip)
     return NULL;
 }
 
-bool standing_allows_finish(const json_t *facts, FILE *err)
+bool progress_allows_finish(const json_t *facts, FILE *err)
 {
     const json_t *vip;
 
     EACH(facts, "vips", vip)
     {
-        const json_t *check = standing_is_taken_here(facts, vip) ? failed_check(facts, vip) : NULL;
+        const json_t *check = progress_is_taken_here(facts, vip) ? failed_check(facts, vip) : NULL;
 
         if (check != NULL) {
             (void)fprintf(err,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "write.h"
+#include "plan.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -264,7 +264,7 @@ static void write_top(const struct plan *plan, FILE *out)
             "hook_timeout = 10m  # notify scripts run one at a time, each at most this long\n");
 }
 
-void write_plan(const struct plan *plan, FILE *out)
+void plan_write(const struct plan *plan, FILE *out)
 {
     write_top(plan, out);
     for (unsigned i = 0; i < plan->node_count && !plan_is_per_host(plan); i++)

@@ -1,18 +1,153 @@
 // SPDX-License-Identifier: MIT
-#include "executed.h"
-
-#include "ownership.h"
+#include "protection.h"
 
 #include "script/script.h"
 
 #include <ctype.h>
+#include <endian.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
+
+#include <linux/posix_acl.h>
+#include <linux/posix_acl_xattr.h>
+
+#define LINKS_MAX       40 /* as in the kernel */
+#define ACL_ENTRIES_MAX 512
+
+struct walk {
+    const struct passwd *user;
+    char *done;          /* PATH_MAX bytes, without links; empty: the root directory */
+    char rest[PATH_MAX]; /* yet to be resolved */
+    unsigned links;
+};
+
+static bool is_trusted(uid_t uid, const struct passwd *user)
+{
+    return uid == 0 || uid == geteuid() || (user != NULL && uid == user->pw_uid);
+}
+
+/* An ACL that cannot be read counts as one that lets others write. */
+static bool acl_lets_others_write(const char *path, const struct passwd *user)
+{
+    struct {
+        struct posix_acl_xattr_header header;
+        struct posix_acl_xattr_entry entries[ACL_ENTRIES_MAX];
+    } acl;
+    const ssize_t size = getxattr(path, "system.posix_acl_access", &acl, sizeof(acl));
+
+    if (size < (ssize_t)sizeof(acl.header))
+        return size >= 0 || (errno != ENODATA && errno != ENOTSUP);
+    for (size_t i = 0; i < ((size_t)size - sizeof(acl.header)) / sizeof(acl.entries[0]); i++) {
+        const unsigned tag = le16toh(acl.entries[i].e_tag);
+        const uint32_t id = le32toh(acl.entries[i].e_id);
+
+        if ((le16toh(acl.entries[i].e_perm) & ACL_WRITE) != 0 &&
+            ((tag == ACL_USER && !is_trusted(id, user)) || (tag == ACL_GROUP && id != 0)))
+            return true;
+    }
+    return false;
+}
+
+static bool others_may_write(const char *path, const struct stat *status, const struct passwd *user)
+{
+    if ((status->st_mode & S_IWOTH) != 0)
+        return true;
+    /* With an ACL these bits are its mask, which limits every entry. */
+    return (status->st_mode & S_IWGRP) != 0 &&
+           (user == NULL || status->st_gid != 0 || acl_lets_others_write(path, user));
+}
+
+/* In a sticky directory only its owner can replace an entry, and the entry is looked at next. */
+static bool is_exposed(const char *path, const struct stat *status, const struct passwd *user)
+{
+    const bool is_sticky = S_ISDIR(status->st_mode) && (status->st_mode & S_ISVTX) != 0;
+
+    return !is_trusted(status->st_uid, user) ||
+           (!is_sticky && others_may_write(path, status, user));
+}
+
+static void leave_last(char *path)
+{
+    char *slash = strrchr(path, '/');
+
+    if (slash != NULL)
+        *slash = '\0';
+}
+
+/* Puts the target of the link that `done` ends with before the rest. The owner of a link can
+ * replace it only in a sticky directory. */
+static bool follow(struct walk *walk, uid_t owner)
+{
+    char next[PATH_MAX];
+    char directory[PATH_MAX];
+    struct stat status;
+    const ssize_t length = readlink(walk->done, next, sizeof(next));
+
+    (void)snprintf(directory, sizeof(directory), "%s", walk->done);
+    strrchr(directory, '/')[1] = '\0';
+    if (length <= 0 || (size_t)length + strlen(walk->rest) >= sizeof(next) ||
+        ++walk->links > LINKS_MAX || stat(directory, &status) < 0 ||
+        (!is_trusted(owner, walk->user) && others_may_write(directory, &status, walk->user)))
+        return false;
+    memcpy(next + length, walk->rest, strlen(walk->rest) + 1);
+    memcpy(walk->rest, next, sizeof(next));
+    leave_last(walk->done);
+    if (next[0] == '/')
+        walk->done[0] = '\0';
+    return true;
+}
+
+/* Moves one component from `rest` to `done`. Returns false if it is missing or exposed. */
+static bool step(struct walk *walk)
+{
+    const char *name = walk->rest + strspn(walk->rest, "/");
+    const size_t length = strcspn(name, "/");
+    const size_t used = strlen(walk->done);
+    const bool is_dots = length <= 2 && strspn(name, ".") == length;
+    struct stat status;
+
+    if (used + 1 + length >= PATH_MAX)
+        return false;
+    if (!is_dots)
+        (void)snprintf(walk->done + used, PATH_MAX - used, "/%.*s", (int)length, name);
+    else if (length == 2)
+        leave_last(walk->done);
+    memmove(walk->rest, name + length, strlen(name + length) + 1);
+    if (is_dots)
+        return true;
+    if (lstat(walk->done, &status) < 0)
+        return false;
+    return S_ISLNK(status.st_mode) ? follow(walk, status.st_uid)
+                                   : !is_exposed(walk->done, &status, walk->user);
+}
+
+bool protection_covers_path(const char *path, const struct passwd *user, char ret[static PATH_MAX])
+{
+    struct walk walk = {.user = user, .done = ret};
+    char directory[PATH_MAX] = "";
+    struct stat status;
+
+    (void)snprintf(ret, PATH_MAX, "%s", path);
+    if ((path[0] != '/' && getcwd(directory, sizeof(directory)) == NULL) ||
+        snprintf(walk.rest, sizeof(walk.rest), "%s/%s", directory, path) >= (int)sizeof(walk.rest))
+        return false;
+    (void)snprintf(ret, PATH_MAX, "/");
+    if (stat(ret, &status) < 0 || is_exposed(ret, &status, user))
+        return false;
+    ret[0] = '\0';
+    while (walk.rest[0] != '\0')
+        if (!step(&walk))
+            return false;
+    return true;
+}
 
 #define DEPTH_MAX      16  /* of programs that run each other */
 #define FIRST_LINE_MAX 256 /* as in the kernel */
@@ -187,7 +322,7 @@ static bool check_wrapped(struct search search, bool takes_file, const char *con
         if (find(word, program))
             return check_command(search, program, arguments + 1);
         if (is_missing(word))
-            return ownership_protects(word, search.user, search.exposed);
+            return protection_covers_path(word, search.user, search.exposed);
         if (strpbrk(word, BLANKS) != NULL) /* env -S, flock -c */
             return check_inline(search, word, (const char *const[]){NULL});
         if (before[0] != '-')
@@ -215,7 +350,7 @@ static bool check_script(struct search search, const struct runner *runner,
         if (matches(runner->code_option, word))
             return runner->role != ROLE_SHELL || check_shell_text(search, arguments + 1);
         if (word[0] == '/' && (is_file(word) || is_missing(word)))
-            return ownership_protects(word, search.user, search.exposed);
+            return protection_covers_path(word, search.user, search.exposed);
         if (!matches("[-+]*", word) && !matches("[-+]*", before))
             break;
     }
@@ -224,8 +359,8 @@ static bool check_script(struct search search, const struct runner *runner,
 
 static bool check_command(struct search search, const char *program, const char *const *arguments)
 {
-    if (!ownership_protects(program, search.user, search.exposed) || ++search.depth > DEPTH_MAX ||
-        !check_first_line(search, program))
+    if (!protection_covers_path(program, search.user, search.exposed) ||
+        ++search.depth > DEPTH_MAX || !check_first_line(search, program))
         return false;
     for (size_t i = 0; i < sizeof(runners) / sizeof(runners[0]); i++) {
         const struct runner *runner = &runners[i];
@@ -238,8 +373,8 @@ static bool check_command(struct search search, const char *program, const char 
     return true;
 }
 
-bool executed_is_protected(const char *const *arguments, const struct passwd *user,
-                           char ret[static PATH_MAX])
+bool protection_covers_command(const char *const *arguments, const struct passwd *user,
+                               char ret[static PATH_MAX])
 {
     return check_command((struct search){user, ret, 0}, arguments[0], arguments + 1);
 }

@@ -1,36 +1,36 @@
 // SPDX-License-Identifier: MIT
-/* standing: how far a migration has come, read from the daemon's status (docs/STATUS.md). */
-#ifndef MIGRATE_STANDING_H
-#define MIGRATE_STANDING_H
+/* progress: how far a migration has come, read from the daemon's status (docs/STATUS.md). */
+#ifndef MIGRATE_PROGRESS_H
+#define MIGRATE_PROGRESS_H
 
 #include <jansson.h>
 #include <stdbool.h>
 #include <stdio.h>
 
 /* Returns true once the daemon has found its peers and every check has a result. */
-bool standing_is_ready(const json_t *facts);
+bool progress_is_ready(const json_t *facts);
 
 /* Returns true if keepalived on this host has that VIP, or any VIP if `vip` is NULL. */
-bool standing_is_taken_here(const json_t *facts, const json_t *vip);
+bool progress_is_taken_here(const json_t *facts, const json_t *vip);
 
 /* Returns true if keepalived has a VIP on any host, prepared or not. */
-bool standing_is_taken(const json_t *facts);
+bool progress_is_taken(const json_t *facts);
 
 /* Returns true if a node of the cluster holds each VIP. */
-bool standing_has_holders(const json_t *facts);
+bool progress_has_holders(const json_t *facts);
 
 /* Returns true if this node is drained for a routed VIP that keepalived may have elsewhere. */
-bool standing_has_unseen(const json_t *facts);
+bool progress_has_unseen(const json_t *facts);
 
 /* Returns true if each such VIP has a live node that is not drained for it: its master. */
-bool standing_has_masters(const json_t *facts);
+bool progress_has_masters(const json_t *facts);
 
-bool standing_has_peer(const json_t *facts);
+bool progress_has_peer(const json_t *facts);
 
 /* Returns true if keepalived on a live node has released a VIP between the two readings. */
-bool standing_has_released(const json_t *before, const json_t *now);
+bool progress_has_released(const json_t *before, const json_t *now);
 
 /* Returns true if keepalived can stop. Otherwise prints the reason and the remedy to `err`. */
-bool standing_allows_finish(const json_t *facts, FILE *err);
+bool progress_allows_finish(const json_t *facts, FILE *err);
 
 #endif

@@ -4,8 +4,8 @@
  * `wg pubkey`. One kind of key for both purposes: 32 random bytes are a cluster key or the Ed25519
  * seed of a node's own key [RFC 8032 5.1.5].
  */
-#include "conf/key.h"
 #include "admin/command.h"
+#include "conf/key.h"
 
 #include <assert.h>
 #include <errno.h>

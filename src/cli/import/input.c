@@ -1,0 +1,391 @@
+// SPDX-License-Identifier: MIT
+#include "input.h"
+
+#include "conf/character.h"
+#include "conf/key.h"
+#include "text/utf8.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <glob.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define WRITER_MS 10000
+
+/* What word processors and web pages make of the characters of a configuration. */
+static char plain_character(uint32_t code)
+{
+    switch (code) {
+    case 0x201c:
+    case 0x201d:
+    case 0x201e:
+        return '"';
+    case 0x2018:
+    case 0x2019:
+    case 0x201a:
+        return '\'';
+    case 0x2010:
+    case 0x2011:
+    case 0x2012:
+    case 0x2013:
+    case 0x2014:
+    case 0x2212:
+        return '-';
+    default:
+        return conf_is_blank(code) && code > 0x7f ? ' ' : '\0';
+    }
+}
+
+/* Appends the character at `at`, and returns how many bytes it has there. */
+static size_t clean_character(const char *at, char **ret)
+{
+    uint32_t code;
+    const size_t length = utf8_decode(at, &code);
+
+    if (length == 0) { /* Latin-1, which UTF-8 writes in two bytes */
+        const unsigned char byte = (unsigned char)*at;
+        if (byte != 0xa0)
+            *(*ret)++ = (char)(0xc0 | byte >> 6);
+        *(*ret)++ = byte != 0xa0 ? (char)(0x80 | (byte & 0x3f)) : ' ';
+        return 1;
+    }
+    if (plain_character(code) != '\0') {
+        *(*ret)++ = plain_character(code);
+    } else if (!conf_is_invisible(code)) {
+        memcpy(*ret, at, length);
+        *ret += length;
+    }
+    return length;
+}
+
+static const char *clean_text(struct pool *pool, const char *bytes, size_t length)
+{
+    static const char mark[] = "\xef\xbb\xbf"; /* U+FEFF, the byte order mark */
+    const bool has_newline = strchr(bytes, '\n') != NULL;
+    char *ret = pool_take(pool, 2 * length + 1);
+    char *end = ret;
+
+    if (ret == NULL)
+        return NULL;
+    for (size_t at = strncmp(bytes, mark, strlen(mark)) == 0 ? strlen(mark) : 0; at < length;) {
+        const char byte = bytes[at];
+        if (byte == '\r' || (byte > '\0' && byte < ' ' && byte != '\n')) {
+            *end++ = byte == '\r' && !has_newline ? '\n' : ' ';
+            at++;
+        } else {
+            at += clean_character(bytes + at, &end);
+        }
+    }
+    *end = '\0';
+    return ret;
+}
+
+const char *source_read_stream(struct pool *pool, FILE *stream, const char **ret_error)
+{
+    char *bytes = calloc(1, SOURCE_BYTES_MAX + 2);
+    const char *ret = NULL;
+
+    *ret_error = "out of memory";
+    if (bytes == NULL)
+        return NULL;
+    const size_t length = fread(bytes, 1, SOURCE_BYTES_MAX + 1, stream);
+    if (ferror(stream) != 0)
+        *ret_error = pool_format(pool, "cannot read the file: %s", strerror(errno));
+    else if (length > SOURCE_BYTES_MAX)
+        *ret_error = "the file is larger than 1 MiB";
+    else if (conf_is_utf16(bytes, length))
+        *ret_error = "the file is in UTF-16; save it as UTF-8";
+    else if (memchr(bytes, '\0', length) != NULL)
+        *ret_error = "not a text file";
+    else
+        ret = clean_text(pool, bytes, length);
+    free(bytes);
+    return ret;
+}
+
+/* Whoever writes into a named pipe may only be starting: without a writer it reads as empty. */
+static void await_writer(int fd)
+{
+    struct pollfd pipe = {.fd = fd, .events = POLLIN};
+
+    (void)poll(&pipe, 1, WRITER_MS);
+}
+
+/* Opens what can be read to its end; -1 and a sentence in `ret_error`. */
+static int open_source(struct pool *pool, const char *path, const char **ret_error)
+{
+    struct stat status;
+    /* Without O_NONBLOCK open() would wait for ever on a pipe without a writer. */
+    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+
+    if (fd < 0) {
+        *ret_error = pool_format(pool, "cannot open the file: %s%s", strerror(errno),
+                                 errno == EACCES ? "; run as root" : "");
+        return -1;
+    }
+    *ret_error = NULL;
+    if (fstat(fd, &status) < 0)
+        *ret_error = pool_format(pool, "cannot stat the file: %s", strerror(errno));
+    else if (S_ISDIR(status.st_mode))
+        *ret_error = pool_format(pool,
+                                 "is a directory; pass a file, such as "
+                                 "%s/keepalived.conf",
+                                 path);
+    else if (!S_ISREG(status.st_mode) && !S_ISFIFO(status.st_mode))
+        *ret_error = "not a regular file or a pipe";
+    else if (S_ISFIFO(status.st_mode) && fcntl(fd, F_SETFL, O_RDONLY) < 0)
+        *ret_error = pool_format(pool, "cannot read the pipe: %s", strerror(errno));
+    if (*ret_error == NULL && S_ISFIFO(status.st_mode))
+        await_writer(fd);
+    if (*ret_error == NULL)
+        return fd;
+    (void)close(fd);
+    return -1;
+}
+
+const char *source_read(struct pool *pool, const char *path, const char **ret_error)
+{
+    const int fd = open_source(pool, path, ret_error);
+    FILE *stream = fd >= 0 ? fdopen(fd, "r") : NULL;
+
+    if (stream == NULL) {
+        if (fd >= 0)
+            (void)close(fd);
+        return NULL;
+    }
+    const char *ret = source_read_stream(pool, stream, ret_error);
+    (void)fclose(stream);
+    return ret;
+}
+
+static const char home[] = "/etc/keepalived/";
+
+const char *include_pattern(const char *line)
+{
+    static const char word[] = "include";
+    const char *at = line + strlen(word);
+
+    if (strncmp(line, word, strlen(word)) != 0)
+        return NULL;
+    at += *at != '\0' && strchr("rmwba", *at) != NULL ? 1 : 0;
+    if (strchr(" \t", *at) == NULL || *at == '\0')
+        return NULL;
+    return at + strspn(at, " \t");
+}
+
+const char *include_directory(struct pool *pool, const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    struct stat status;
+
+    if (stat(path, &status) < 0 || !S_ISREG(status.st_mode))
+        return NULL;
+    if (slash == NULL)
+        return ".";
+    return pool_text(pool, path, slash == path ? 1 : (size_t)(slash - path));
+}
+
+static void add_matches(struct pool *pool, const char *pattern, struct include_files *ret)
+{
+    glob_t found;
+
+    if (glob(pattern, GLOB_BRACE, NULL, &found) != 0)
+        return;
+    for (size_t i = 0; i < found.gl_pathc && ret->count < INCLUDE_FILES_MAX; i++)
+        ret->paths[ret->count++] = pool_text(pool, found.gl_pathv[i], strlen(found.gl_pathv[i]));
+    globfree(&found);
+}
+
+/* parts/a.conf, or parts-a.conf as people call it who collect the files of a host in one folder. */
+static void find_copy(struct pool *pool, const char *directory, const char *below,
+                      struct include_files *ret)
+{
+    char *flat = pool_take(pool, strlen(below) + 1);
+
+    add_matches(pool, pool_format(pool, "%s/%s", directory, below), ret);
+    if (ret->count > 0 || flat == NULL || strchr(below, '/') == NULL)
+        return;
+    for (size_t i = 0; below[i] != '\0'; i++)
+        flat[i] = below[i] == '/' ? '-' : below[i];
+    add_matches(pool, pool_format(pool, "%s/%s", directory, flat), ret);
+}
+
+void include_find(struct pool *pool, const char *directory, const char *pattern,
+                  struct include_files *ret)
+{
+    const size_t quotes = strspn(pattern, "\"'");
+    const char *path =
+        pool_text(pool, pattern + quotes, strcspn(pattern + quotes, quotes > 0 ? "\"'" : ""));
+
+    ret->count = 0;
+    if (directory == NULL)
+        return;
+    if (path[0] != '/')
+        find_copy(pool, directory, path, ret);
+    else if (strncmp(path, home, strlen(home)) == 0)
+        find_copy(pool, directory, path + strlen(home), ret);
+    if (ret->count == 0 && path[0] == '/')
+        add_matches(pool, path, ret);
+}
+
+static const char *base_of(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+
+    return slash != NULL ? slash + 1 : path;
+}
+
+bool include_is_given(const char *pattern, const char *file, const char *const *given, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (strcmp(given[i], file) != 0 && fnmatch(base_of(pattern), base_of(given[i]), 0) == 0)
+            return true;
+    }
+    return false;
+}
+
+bool include_is_same(const char *path, const char *const *given, size_t count)
+{
+    struct stat wanted, one;
+
+    for (size_t i = 0; i < count && stat(path, &wanted) == 0; i++) {
+        if (stat(given[i], &one) == 0 && one.st_dev == wanted.st_dev && one.st_ino == wanted.st_ino)
+            return true;
+    }
+    return false;
+}
+
+static const char prefix[] = "KEEPALIVED_";
+
+/* The variables that say something about the VIPs, and where that stands in a keepalived.conf. */
+static const struct {
+    const char *name; /* a number may follow */
+    const char *before;
+    const char *after;
+} variables[] = {
+    {"INTERFACE", "interface ", "\n"},
+    {"STATE", "state ", "\n"},
+    {"PRIORITY", "priority ", "\n"},
+    {"ROUTER_ID", "virtual_router_id ", "\n"},
+    {"VIRTUAL_ROUTER_ID", "virtual_router_id ", "\n"},
+    {"ADVERT_INT", "advert_int ", "\n"},
+    {"UNICAST_SRC_IP", "unicast_src_ip ", "\n"},
+    {"UNICAST_PEERS", "unicast_peer {\n", "\n}\n"},
+    {"UNICAST_PEER", "unicast_peer {\n", "\n}\n"},
+    {"VIRTUAL_IPS", "virtual_ipaddress {\n", "\n}\n"},
+    {"VIRTUAL_IP", "virtual_ipaddress {\n", "\n}\n"},
+    {"VIRTUAL_IPADDRESS", "virtual_ipaddress {\n", "\n}\n"},
+    {"VIRTUAL_IPADDRESS_EXCLUDED", "virtual_ipaddress {\n", "\n}\n"},
+    {"TRACK_INTERFACE", "track_interface {\n", "\n}\n"},
+    {"NOTIFY", "notify \"", "\"\n"},
+    {"NOTIFY_SCRIPT", "notify \"", "\"\n"},
+};
+#define VARIABLE_COUNT (sizeof(variables) / sizeof(variables[0]))
+
+bool container_is(const char *text)
+{
+    return strstr(text, "vrrp_instance") == NULL && strstr(text, "KEEPALIVED_VIRTUAL_IP") != NULL;
+}
+
+bool container_mounts(const char *text)
+{
+    return strstr(text, "vrrp_instance") == NULL && strstr(text, "keepalived.conf") != NULL &&
+           (strstr(text, "services:") != NULL || strstr(text, "docker run") != NULL ||
+            strstr(text, "podman run") != NULL);
+}
+
+static const char *skip_number(const char *at)
+{
+    const size_t digits = *at == '_' ? strspn(at + 1, "0123456789") : 0;
+
+    return digits > 0 ? at + 1 + digits : at;
+}
+
+/* The variable at `at`, which is behind the prefix; VARIABLE_COUNT: it says nothing here. */
+static size_t find_variable(const char *at)
+{
+    for (size_t i = 0; i < VARIABLE_COUNT; i++) {
+        const size_t length = strlen(variables[i].name);
+        if (strncmp(at, variables[i].name, length) == 0 &&
+            strchr("=:\"' \t", *skip_number(at + length)) != NULL)
+            return i;
+    }
+    return VARIABLE_COUNT;
+}
+
+/* Does the variable at `name` stand behind -e or --env, so that a blank ends its value? */
+static bool is_argument(const char *text, const char *name)
+{
+    while (name > text && strchr("\"' =", name[-1]) != NULL)
+        name--;
+    return name - text >= 2 && (memcmp(name - 2, "-e", 2) == 0 || memcmp(name - 2, "nv", 2) == 0);
+}
+
+/* A value: in quotes, in the brackets of a list, or up to the end of the line or argument. */
+static size_t value_length(const char *value, bool is_argument)
+{
+    const char *ends = is_argument ? " \t\n\"'" : "\n\"'";
+    const char quote = *value;
+
+    if (quote == '"' || quote == '\'')
+        return 1 + strcspn(value + 1, quote == '"' ? "\"\n" : "'\n");
+    if (value[strcspn(value, "[ \t\n")] == '[')
+        return strcspn(value, "]\n");
+    return strcspn(value, ends);
+}
+
+/* Without what lists have around their members: quotes, brackets, commas, #PYTHON2BASH: */
+static const char *clean_value(struct pool *pool, const char *value, size_t length)
+{
+    static const char mark[] = "#PYTHON2BASH:";
+    char *ret = pool_take(pool, length + 1);
+
+    if (ret == NULL)
+        return "";
+    memcpy(ret, value, length);
+    char *list = strstr(ret, mark);
+    if (list != NULL)
+        memset(list, ' ', strlen(mark));
+    for (char *at = ret; *at != '\0'; at++) {
+        if (strchr("\"'[],{}", *at) != NULL)
+            *at = ' ';
+    }
+    return ret + strspn(ret, " ");
+}
+
+/* Does the variable of that length at `name` stand in the text before it, too? */
+static bool is_repeated(const char *text, const char *name, size_t length)
+{
+    for (const char *at = strstr(text, prefix); at < name; at = strstr(at + 1, prefix)) {
+        if (strncmp(at, name, length) == 0 && strchr("=:\"' \t", at[length]) != NULL)
+            return true;
+    }
+    return false;
+}
+
+const char *container_next(struct pool *pool, const char **at)
+{
+    const char *text = *at;
+    const char *ret = "";
+    const char *name;
+
+    while ((name = strstr(*at, prefix)) != NULL) {
+        const size_t variable = find_variable(name + strlen(prefix));
+        const size_t length = strcspn(name, "=:\"' \t\n");
+        if (is_repeated(text, name, length))
+            break; /* that of another container */
+        *at = name + length;
+        *at += strspn(*at, "=: \t");
+        const size_t size = value_length(*at, is_argument(text, name));
+        if (variable < VARIABLE_COUNT)
+            ret = pool_format(pool, "%s%s%s%s", ret, variables[variable].before,
+                              clean_value(pool, *at, size), variables[variable].after);
+        *at += size;
+    }
+    return ret[0] != '\0' ? pool_format(pool, "vrrp_instance vip {\n%s}\n", ret) : NULL;
+}

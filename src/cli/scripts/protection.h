@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: MIT
+/*
+ * protection: checks that no untrusted user can replace a file, or any file that a command
+ * executes.
+ */
+#ifndef SCRIPTS_PROTECTION_H
+#define SCRIPTS_PROTECTION_H
+
+#include <limits.h>
+#include <pwd.h>
+#include <stdbool.h>
+
+/*
+ * Returns true if nobody can replace `path` but root, and, unless `user` is NULL, root's group and
+ * that user. Links and POSIX ACLs count.
+ * Otherwise `ret` is the part of the path that is writable or missing.
+ */
+bool protection_covers_path(const char *path, const struct passwd *user, char ret[static PATH_MAX]);
+
+/* Returns true if protection_covers_path() each of them. Otherwise `ret` is the path that is
+ * writable or missing. `arguments` ends with NULL. */
+bool protection_covers_command(const char *const *arguments, const struct passwd *user,
+                               char ret[static PATH_MAX]);
+
+#endif

@@ -2,7 +2,6 @@
 /* What status advises where the wrong advice would do harm. This node is "a". */
 #include "status/advice.h"
 #include "status/problems.h"
-#include "status/refusal.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -132,7 +132,7 @@ struct doctor {
     struct problems problems; /* of `status` */
 };
 
-/* --- findings, doctor_line.c --- */
+/* --- findings, doctor_finding.c --- */
 
 /* Adds a finding. A worse one takes the place of those before, one as bad stands beside them. */
 void doctor_say(struct doctor_line *line, enum doctor_result result, const char *format, ...)
@@ -144,7 +144,7 @@ void doctor_remedy(struct doctor_line *line, const char *format, ...)
 void doctor_say_error(struct doctor_line *line, enum doctor_result result, const char *text,
                       const char *fallback);
 
-/* --- remedies that depend on the deployment, doctor_advice.c --- */
+/* --- remedies that depend on the deployment, doctor_finding.c --- */
 
 /* A setting of a VIP, as a key of the file and as a variable. */
 struct doctor_setting {
@@ -165,7 +165,7 @@ struct advice_text doctor_advise_disable(const struct doctor *doctor, const char
 struct advice_text doctor_advise_setting(const struct doctor *doctor,
                                          struct doctor_setting setting);
 
-/* --- reading below the root, doctor_read.c --- */
+/* --- reading below the root, doctor_host.c --- */
 
 #define DOCTOR_FILE_MAX 16384 /* bytes that are looked at of a file */
 #define DOCTOR_PATH_MAX 512
@@ -215,17 +215,15 @@ bool doctor_may(const struct stat *status, const struct passwd *user, unsigned b
 const char *doctor_unseen(const struct doctor *doctor, const char *path,
                           char why[static DOCTOR_WHY_MAX]);
 
-/* --- hosts that answer for any address, doctor_proxy.c --- */
+/* --- hosts that answer for any address, doctor_conflict.c --- */
 
 /* If the daemon sees a host outside the cluster use a VIP: chooses the spares in the network of
  * that VIP, which has this IPv4 address. NULL: it sees none. */
 const struct conf_address *doctor_proxy_choose(struct doctor *doctor);
 void doctor_proxy_note(struct doctor_wire *wire, const struct conf_address *address,
                        const uint8_t mac[static KERNEL_MAC_BYTES]);
-/* Says it of the host outside the cluster, if it answers for several spares. */
-bool doctor_proxy_judge(const struct doctor *doctor, struct doctor_line *line);
 
-/* --- shorthands, doctor_view.c --- */
+/* --- shorthands, doctor_host.c --- */
 
 bool doctor_is_witness(const struct doctor *doctor);
 /* May this node hold the VIP? If not, its interface is not checked. */
@@ -288,7 +286,7 @@ doctor_check doctor_udp_source, doctor_mac, doctor_cloud, doctor_clock;
 /* Adds the problems of the daemon's status that belong to the check of that name. */
 void doctor_say_problems(const struct doctor *doctor, const char *check, struct doctor_line *line);
 
-/* doctor_members.c */
+/* doctor_peer.c */
 /* Completes an open cluster's configuration with the daemon's nodes, or else with this host. */
 void doctor_add_members(struct doctor *doctor);
 doctor_check doctor_members;

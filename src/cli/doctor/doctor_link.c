@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * Of the doctor: the interfaces of the VIPs, the addresses on them, and other programs that add
- * VIPs.
+ * Checks the VIPs' interfaces: their state, routes and MTU, and network managers that may remove a
+ * VIP.
  */
 #include "doctor.h"
 
 #include "conf/routed.h"
-#include <errno.h>
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -241,170 +241,6 @@ void doctor_route(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_SKIP, "no VIP's interface is known");
 }
 
-/* Files that may add an address at boot. */
-static bool find_origin(const struct doctor *doctor, const char *address,
-                        char found[static DOCTOR_PATH_MAX])
-{
-    static const char *const files[] = {"/etc/keepalived/keepalived.conf",
-                                        "/etc/network/interfaces", "/etc/rc.local"};
-    static const char *const directories[] = {
-        "/etc/keepalived",      "/etc/network/interfaces.d",
-        "/etc/netplan",         "/etc/systemd/network",
-        "/run/systemd/network", "/etc/NetworkManager/system-connections",
-    };
-
-    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
-        (void)snprintf(found, DOCTOR_PATH_MAX, "%s", files[i]);
-        if (doctor_file_mentions(doctor, files[i], address))
-            return true;
-    }
-    for (size_t i = 0; i < sizeof(directories) / sizeof(directories[0]); i++)
-        if (doctor_mentions(doctor, directories[i], address, found))
-            return true;
-    return false;
-}
-
-#define KEEP_IF_NEEDED "If this host needs the address, give the VIP an unused address; otherwise "
-
-/* Addresses of a VIP that are on this host, and that vipgossip did not put there. */
-static void say_foreign(const struct doctor *doctor, const struct kernel_address *address,
-                        struct doctor_line *line)
-{
-    const struct host_link *link = host_find_link(&doctor->host, address->ifindex);
-    const char *interface = link != NULL ? link->name : "?";
-    char text[CONF_ADDRESS_TEXT];
-    char whole[CONF_ADDRESS_TEXT];
-    char origin[DOCTOR_PATH_MAX];
-    long pid;
-    const char *rival = doctor_find_rival(doctor, &pid);
-    const bool is_own = doctor_is_own_address(doctor, address);
-
-    (void)conf_address_text(&address->address, false, text);
-    (void)conf_address_text(&address->address, true, whole);
-    if (link != NULL && link->isolated && address->address.family == AF_INET &&
-        (link->ifindex == KERNEL_LOOPBACK || strcmp(link->name, "kube-ipvs0") == 0)) {
-        doctor_say(line, DOCTOR_FAIL,
-                   "%s is on %s, so this host answers ARP for it even as a standby", text,
-                   interface);
-        doctor_remedy(line,
-                      "Run 'sysctl -w net.ipv4.conf.all.arp_ignore=1 "
-                      "net.ipv4.conf.all.arp_announce=2' (kube-proxy: strictARP), or 'ip addr del "
-                      "%s dev %s' if the address is not needed there",
-                      whole, interface);
-    } else if (is_own && rival == NULL) {
-        doctor_say(line, DOCTOR_FAIL,
-                   "%s is a VIP, but appears to be this host's own address on %s", text, interface);
-        doctor_remedy(line,
-                      "Give the VIP an unused address in %s on every node, then %s; remove the "
-                      "address only if the host does not need it",
-                      advice_configuration(doctor->status), doctor_advise_restart(doctor).text);
-    } else if (rival != NULL) {
-        doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s (pid %ld)", text,
-                   interface, rival, pid);
-        doctor_remedy(line,
-                      "Stop %s on all other hosts first, or one of them takes over; then %s here, "
-                      "and run 'vipgossip doctor' again",
-                      rival, doctor_advise_disable(doctor, rival).text);
-    } else if (find_origin(doctor, text, origin)) {
-        doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s", text, interface, origin);
-        doctor_remedy(line, KEEP_IF_NEEDED "remove it from %s, then run 'ip addr del %s dev %s'",
-                      origin, whole, interface);
-    } else {
-        doctor_say(line, DOCTOR_FAIL, "%s is on %s, added by hand or by an unknown program", text,
-                   interface);
-        doctor_remedy(line, KEEP_IF_NEEDED "run 'ip addr del %s dev %s'", whole, interface);
-    }
-}
-
-static void say_own(const struct doctor *doctor, const struct kernel_address *address,
-                    struct doctor_line *line)
-{
-    const struct host_link *link = host_find_link(&doctor->host, address->ifindex);
-    const char *interface = link != NULL ? link->name : "?";
-    char text[CONF_ADDRESS_TEXT];
-
-    (void)conf_address_text(&address->address, true, text);
-    if (doctor->status->is_known || doctor->socket_error == EACCES) {
-        doctor_say(line, DOCTOR_OK, "%s is on %s, held by vipgossipd", text, interface);
-    } else if (address->valid_s == UINT32_MAX) {
-        doctor_say(line, DOCTOR_WARN, "%s was left on %s by a vipgossipd that was killed", text,
-                   interface);
-        doctor_remedy(line, "To remove it, %s, or run 'ip addr del %s dev %s'",
-                      doctor_advise_start(doctor).text, text, interface);
-    } else {
-        doctor_say(line, DOCTOR_OK, "%s was left on %s by an earlier run, and expires in %u s",
-                   text, interface, (unsigned)address->valid_s);
-    }
-}
-
-static void say_silent(const struct doctor *doctor, const struct kernel_address *address,
-                       struct doctor_line *line)
-{
-    char text[CONF_ADDRESS_TEXT];
-
-    doctor_say(line, DOCTOR_OK,
-               "%s is on %s, but this host does not answer for it, so there is no conflict",
-               conf_address_text(&address->address, false, text),
-               host_find_link(&doctor->host, address->ifindex)->name);
-}
-
-void doctor_address(const struct doctor *doctor, struct doctor_line *line)
-{
-    char release[128];
-    bool has_mark;
-
-    (void)doctor_read(doctor, "/proc/sys/kernel/osrelease", release, sizeof(release));
-    has_mark = kernel_release_has_mark(release);
-    for (size_t i = 0; i < doctor->host.address_count; i++) {
-        const struct kernel_address *address = &doctor->host.addresses[i];
-
-        if (doctor_find_vip(doctor, &address->address) == NULL)
-            continue;
-        if (doctor_is_silent(doctor, address))
-            say_silent(doctor, address, line);
-        else if (kernel_address_is_ours(address, has_mark))
-            say_own(doctor, address, line);
-        else
-            say_foreign(doctor, address, line);
-    }
-    if (line->detail[0] == '\0')
-        doctor_say(line, DOCTOR_OK, "no VIP is on this host now");
-}
-
-void doctor_rivals(const struct doctor *doctor, struct doctor_line *line)
-{
-    const struct conf *conf = &doctor->conf;
-    char text[CONF_ADDRESS_TEXT];
-    char path[DOCTOR_PATH_MAX];
-    long pid;
-    const char *rival = doctor_find_rival(doctor, &pid);
-    bool mentions = false;
-
-    for (unsigned i = 0; i < conf->address_count && !mentions; i++) {
-        (void)conf_address_text(&conf->addresses[i], false, text);
-        mentions = doctor_mentions(doctor, "/etc/keepalived", text, path);
-    }
-    if (mentions && rival != NULL) {
-        doctor_say(line, DOCTOR_FAIL, "%s is running (pid %ld), and %s contains the VIP %s", rival,
-                   pid, path, text);
-        doctor_remedy(line,
-                      "To migrate, %s on all nodes but one; start vipgossipd on every node; then "
-                      "stop the last %s",
-                      doctor_advise_disable(doctor, rival).text, rival);
-    } else if (mentions) {
-        doctor_say(line, DOCTOR_WARN, "keepalived is not running, but %s still contains the VIP %s",
-                   path, text);
-        doctor_remedy(line, "To keep it from starting at boot, %s",
-                      doctor_advise_disable(doctor, "keepalived").text);
-    } else if (rival != NULL) {
-        doctor_say(line, DOCTOR_OK,
-                   "%s is running (pid %ld), but does not appear to manage a VIP of this cluster",
-                   rival, pid);
-    } else {
-        doctor_say(line, DOCTOR_OK, "no keepalived, ucarp or similar daemon is running");
-    }
-}
-
 void doctor_mtu(const struct doctor *doctor, struct doctor_line *line)
 {
     const struct conf_node *self = &doctor->conf.nodes[doctor->self];
@@ -427,4 +263,120 @@ void doctor_mtu(const struct doctor *doctor, struct doctor_line *line)
     }
     if (line->detail[0] == '\0')
         doctor_say(line, DOCTOR_SKIP, "this host has none of the node's addresses");
+}
+
+/* Does networkd keep foreign addresses on this link? The last setting counts, of the link's own
+ * file and its drop-ins. */
+static bool networkd_keeps(const struct doctor *doctor, const char *state, char *file, size_t size)
+{
+    char dropins[2048];
+    char all[2048 + DOCTOR_PATH_MAX];
+    char text[DOCTOR_FILE_MAX];
+    char value[32];
+    char kept[32] = "";
+    char *rest = NULL;
+
+    doctor_find_value(state, "NETWORK_FILE", file, size);
+    doctor_find_value(state, "NETWORK_FILE_DROPINS", dropins, sizeof(dropins));
+    (void)snprintf(all, sizeof(all), "%s %s", file, dropins);
+    for (char *path = strtok_r(all, " \"", &rest); path != NULL;
+         path = strtok_r(NULL, " \"", &rest)) {
+        (void)doctor_read(doctor, path, text, sizeof(text));
+        doctor_find_value(text, "KeepConfiguration", value, sizeof(value));
+        if (value[0] != '\0')
+            memcpy(kept, value, sizeof(kept));
+    }
+    return doctor_is_yes(kept);
+}
+
+/* True if networkd manages the link and that was said. */
+static bool look_for_networkd(const struct doctor *doctor, const struct host_link *link,
+                              struct doctor_line *line)
+{
+    char path[64];
+    char state[4096];
+    char value[32];
+    char file[256];
+    const char *name;
+
+    (void)snprintf(path, sizeof(path), "/run/systemd/netif/links/%u", link->ifindex);
+    if (!doctor_read(doctor, path, state, sizeof(state)))
+        return false;
+    doctor_find_value(state, "ADMIN_STATE", value, sizeof(value));
+    if (strcmp(value, "configured") != 0 && strcmp(value, "configuring") != 0)
+        return false;
+    if (networkd_keeps(doctor, state, file, sizeof(file))) {
+        doctor_say(line, DOCTOR_OK, "systemd-networkd manages %s and keeps foreign addresses",
+                   link->name);
+        return true;
+    }
+    name = strrchr(file, '/') != NULL ? strrchr(file, '/') + 1 : file;
+    doctor_say(line, DOCTOR_WARN,
+               "systemd-networkd manages %s, and 'networkctl reconfigure' briefly removes the VIPs",
+               link->name);
+    doctor_remedy(
+        line,
+        "Add '[Network]' and 'KeepConfiguration=yes' to /etc/systemd/network/%s.d/vipgossip.conf, "
+        "then run 'networkctl reload' (this also keeps expired DHCP addresses)",
+        name);
+    return true;
+}
+
+static bool look_for_manager(const struct doctor *doctor, const struct host_link *link,
+                             struct doctor_line *line)
+{
+    char path[64];
+    char state[4096];
+    char uuid[64];
+
+    (void)snprintf(path, sizeof(path), "/run/NetworkManager/devices/%u", link->ifindex);
+    if (!doctor_read(doctor, path, state, sizeof(state)))
+        return false;
+    doctor_find_value(state, "connection-uuid", uuid, sizeof(uuid));
+    if (uuid[0] == '\0')
+        return false;
+    doctor_say(line, DOCTOR_WARN,
+               "NetworkManager manages %s, and reapplying its connection briefly removes the VIPs",
+               link->name);
+    doctor_remedy(line,
+                  "Use 'vipgossip drain --wait 10s' before 'nmcli device reapply %s' or 'nmcli "
+                  "connection up'",
+                  link->name);
+    return true;
+}
+
+static void look_for_managers(const struct doctor *doctor, const char *name,
+                              struct doctor_line *line)
+{
+    const struct host_link *link = host_find_link_named(&doctor->host, name);
+    char state[4096];
+    bool found;
+
+    if (link == NULL)
+        return;
+    found = look_for_networkd(doctor, link, line);
+    found = look_for_manager(doctor, link, line) || found;
+    if (doctor_read(doctor, "/run/network/ifstate", state, sizeof(state))) {
+        char value[64];
+
+        doctor_find_value(state, name, value, sizeof(value));
+        if (value[0] != '\0') {
+            doctor_say(line, DOCTOR_OK, "ifupdown manages %s; 'ifdown %s' also removes the VIPs",
+                       name, name);
+            found = true;
+        }
+    }
+    if (doctor_find_process(doctor, "dhcpcd") != 0) {
+        doctor_say(line, DOCTOR_OK, "dhcpcd is running, and removes only its own addresses");
+        found = true;
+    }
+    if (!found)
+        doctor_say(line, DOCTOR_OK, "no network manager detected for %s", name);
+}
+
+void doctor_manager(const struct doctor *doctor, struct doctor_line *line)
+{
+    doctor_each_interface(doctor, 0, line, look_for_managers);
+    if (line->detail[0] == '\0')
+        doctor_say(line, DOCTOR_SKIP, "no VIP's interface is known");
 }

@@ -1,9 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
- * What the daemon can see: the doctor mostly runs as root, the daemon under systemd does not.
+ * Checks what the daemon's user may access. The doctor usually runs as root; under systemd the
+ * daemon does not.
+ *
+ * `vipgossipd --groups` adds the user to the groups of the checks' sockets, and nothing removes it
+ * when such a check is dropped. The check "groups" finds those leftovers.
  */
 #include "doctor.h"
 
+#include "launch/privilege.h"
+
+#include <grp.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -85,4 +92,147 @@ const char *doctor_unseen(const struct doctor *doctor, const char *path,
         }
     }
     return NULL;
+}
+
+/* In rising order. */
+enum need {
+    NEED_NONE,
+    NEED_UNKNOWN, /* a program may need it, or a socket that is missing now */
+    NEED_CERTAIN,
+};
+
+static enum need greater(enum need a, enum need b)
+{
+    return a > b ? a : b;
+}
+
+static bool is_docker(const struct group *group)
+{
+    return strcmp(group->gr_name, PRIVILEGE_DOCKER_GROUP) == 0;
+}
+
+/* The group docker is equivalent to root, so it never gets the benefit of the doubt. */
+static enum need doubt(const struct group *group)
+{
+    return is_docker(group) ? NEED_NONE : NEED_UNKNOWN;
+}
+
+static enum need need_of_file(const char *path, const struct group *group)
+{
+    struct stat status;
+
+    return stat(path, &status) == 0 && status.st_gid == group->gr_gid ? NEED_CERTAIN : NEED_NONE;
+}
+
+static enum need need_of_socket(const struct conf *conf, unsigned check, const struct group *group)
+{
+    const char *path = conf_check_socket(conf, check);
+    struct stat status;
+
+    if (path[0] == '\0')
+        return NEED_NONE;
+    if (stat(path, &status) == 0)
+        return privilege_needs_group(&status) ? need_of_file(path, group) : NEED_NONE;
+    if (privilege_is_for_docker(conf, check))
+        return is_docker(group) ? NEED_CERTAIN : NEED_NONE;
+    return doubt(group);
+}
+
+static enum need need_of_command(const struct conf *conf, const struct conf_words *command,
+                                 const struct group *group)
+{
+    const char *name = strrchr(conf_word(conf, command, 0), '/');
+
+    if (name == NULL)
+        return NEED_NONE;
+    return is_docker(group) && strcmp(name, "/docker") == 0 ? NEED_CERTAIN : doubt(group);
+}
+
+static enum need need_of_check(const struct conf *conf, unsigned index, const struct group *group)
+{
+    const struct conf_check *check = &conf->checks[index];
+    const struct conf_words *files[] = {&check->ca_file, &check->cert_file, &check->cert_key_file};
+    enum need need = need_of_socket(conf, index, group);
+
+    if (check->kind == CONF_CHECK_EXEC)
+        return need_of_command(conf, &check->target, group);
+    if (check->kind == CONF_CHECK_PROCESS && conf_word(conf, &check->target, 0)[0] == '/')
+        return doubt(group); /* for the directory of the PID file */
+    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+        need = greater(need, need_of_file(conf_word(conf, files[i], 0), group));
+    return need;
+}
+
+static enum need need_of(const struct doctor *doctor, const struct group *group)
+{
+    const struct conf *conf = &doctor->conf;
+    const char *const files[] = {doctor->file != NULL ? doctor->file : "", conf->key_file,
+                                 conf->node_key_file, conf->state_dir};
+    enum need need = need_of_command(conf, &conf->hook, group);
+
+    /* Most files belong to root's group, which says nothing. */
+    for (size_t i = 0; group->gr_gid != 0 && i < sizeof(files) / sizeof(files[0]); i++)
+        need = greater(need, need_of_file(files[i], group));
+    for (unsigned i = 0; i < conf->check_count; i++)
+        need = greater(need, need_of_check(conf, i, group));
+    for (unsigned i = 0; i < conf->notify_count; i++)
+        need = greater(need, need_of_command(conf, &conf->notifies[i].exec, group));
+    return need;
+}
+
+static bool runs_programs(const struct conf *conf)
+{
+    bool found = conf->hook.count > 0 || conf->notify_count > 0;
+
+    for (unsigned i = 0; i < conf->check_count; i++)
+        found = found || conf->checks[i].kind == CONF_CHECK_EXEC;
+    return found;
+}
+
+static bool lists_user(const struct group *group)
+{
+    for (char *const *member = group->gr_mem; *member != NULL; member++)
+        if (strcmp(*member, PRIVILEGE_USER) == 0)
+            return true;
+    return false;
+}
+
+static void say_group(const struct doctor *doctor, const struct group *group,
+                      struct doctor_line *line)
+{
+    const enum need need = need_of(doctor, group);
+
+    if (need != NEED_NONE) {
+        doctor_say(line, DOCTOR_OK, "user " PRIVILEGE_USER " %s group %s",
+                   need == NEED_CERTAIN ? "needs" : "may need", group->gr_name);
+        return;
+    }
+    doctor_say(line, DOCTOR_WARN,
+               "user " PRIVILEGE_USER " is in group %s, which the configuration does not need%s",
+               group->gr_name, is_docker(group) ? " and which is equivalent to root" : "");
+    doctor_remedy(line, "%s 'gpasswd -d " PRIVILEGE_USER " %s', then %s",
+                  runs_programs(&doctor->conf) ? "Unless one of your scripts uses Docker, run"
+                                               : "Run",
+                  group->gr_name, doctor_advise_restart(doctor).text);
+}
+
+void doctor_groups(const struct doctor *doctor, struct doctor_line *line)
+{
+    char path[DOCTOR_PATH_MAX];
+    const struct group *group;
+    unsigned count = 0;
+    FILE *file;
+
+    (void)snprintf(path, sizeof(path), "%s/etc/group", doctor->root);
+    file = fopen(path, "re");
+    while (file != NULL && (group = fgetgrent(file)) != NULL) {
+        if (lists_user(group) && strcmp(group->gr_name, PRIVILEGE_GROUP) != 0) {
+            say_group(doctor, group, line);
+            count++;
+        }
+    }
+    if (file != NULL)
+        (void)fclose(file);
+    if (count == 0)
+        doctor_say(line, DOCTOR_OK, "user " PRIVILEGE_USER " is in no other group");
 }

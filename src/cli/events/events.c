@@ -8,7 +8,6 @@
 #include "events/stored.h"
 #include "ipc/archive.h"
 #include "ipc/control.h"
-#include "newest.h"
 #include "shared/client.h"
 #include "shared/facts.h"
 #include "shared/table.h"
@@ -20,6 +19,8 @@
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
+
+#define NEWEST_COUNT 50 /* events shown on a terminal */
 
 struct local_time {
     char text[40];
@@ -35,142 +36,26 @@ struct view {
     bool json;
 };
 
-static int show_newest(const struct invocation *invocation, struct view *view);
-static int show_all(const struct invocation *invocation, struct view *view);
-static void show_kept(const struct invocation *invocation, struct view *view);
-static void show(void *arg, const json_t *event);
-static int64_t now_ms(void);
-static void print_event(const json_t *event, FILE *out);
-static struct local_time to_local_time(const char *rfc3339);
-
-int events_command(const struct invocation *invocation)
+/* "2026-11-22T14:03:11.123Z" as "2026-11-22 15:03:11.123" of the local zone; as it is, if it is
+ * something else. */
+static struct local_time to_local_time(const char *rfc3339)
 {
-    struct view view = {.out = invocation->streams.out,
-                        .json = (invocation->flags & FLAG_JSON) != 0};
+    struct local_time ret;
+    struct tm utc = {.tm_isdst = 0};
+    struct tm local;
+    const char *fraction = strptime(rfc3339, "%Y-%m-%dT%H:%M:%S", &utc);
+    const size_t digits = fraction != NULL ? strspn(fraction, ".0123456789") : 0;
+    const time_t seconds = timegm(&utc);
+    size_t used;
 
-    if (invocation->since != NULL)
-        view.since_ms = since_parse_ms(invocation->since, now_ms());
-    else if (!view.json && isatty(fileno(view.out)) == 1)
-        return show_newest(invocation, &view);
-    if (view.since_ms >= 0)
-        return show_all(invocation, &view);
-    (void)fprintf(invocation->streams.err,
-                  "vipgossip: --since '%.60s' is not a time: use " SINCE_FORMS "\n",
-                  invocation->since);
-    return CLI_USAGE;
-}
-
-/* For people: of some thousand lines the last ones, and how to get the others. */
-static int show_newest(const struct invocation *invocation, struct view *view)
-{
-    const bool follow = (invocation->flags & FLAG_FOLLOW) != 0;
-    int code = CLI_DONE;
-
-    view->newest_only = true;
-    view->skip = newest_skip(invocation);
-    if (!follow)
-        code = show_all(invocation, view);
-    if (view->skip > 0 && fflush(view->out) == 0)
-        (void)fprintf(invocation->streams.err,
-                      "vipgossip: %zu earlier events are not shown: use '--since 1d', or pipe to "
-                      "'less' for all\n",
-                      view->skip);
-    return follow ? show_all(invocation, view) : code;
-}
-
-static int show_all(const struct invocation *invocation, struct view *view)
-{
-    const bool follow = (invocation->flags & FLAG_FOLLOW) != 0;
-    struct client_error error = {.text = "vipgossipd closed the connection: it stopped or is "
-                                         "restarting, or this client read too slowly"};
-    struct client client;
-    json_t *event;
-    int result = client_open(invocation->socket, follow ? CONTROL_EVENTS_FOLLOW : CONTROL_EVENTS,
-                             follow, &client, &error);
-
-    if (result == 0) {
-        while ((result = client_next(&client, &event, &error)) == 1) {
-            show(view, event);
-            json_decref(event);
-            /* With --follow each line is written as it happens, also into a pipe. */
-            if (follow && fflush(view->out) != 0)
-                break;
-        }
-        client_close(&client);
-    } else if (!follow) {
-        show_kept(invocation, view);
-    }
-    if (result == 1 || (result == 0 && !follow))
-        return CLI_DONE;
-    (void)fprintf(invocation->streams.err, "vipgossip: %s\n", error.text);
-    return CLI_NO_DAEMON;
-}
-
-/* Of the daemon that should run on this host. False: --socket names another one. */
-static bool find_state_dir(const struct invocation *invocation, char ret[static CONF_PATH_MAX + 1])
-{
-    const char *file = invocation->config != NULL ? invocation->config : CONF_FILE_DEFAULT;
-    struct conf *conf = malloc(sizeof(*conf));
-    struct conf_error error;
-    struct stat status;
-    /* A pipe may never end. */
-    const bool is_read = conf != NULL && stat(file, &status) == 0 && S_ISREG(status.st_mode) &&
-                         conf_read_file(file, NULL, conf, &error) == 0;
-    const bool is_meant = !invocation->socket_is_given ||
-                          (is_read && strcmp(invocation->socket, conf->control_socket) == 0);
-
-    (void)snprintf(ret, CONF_PATH_MAX + 1, "%s", is_read ? conf->state_dir : CONF_STATE_DIR);
-    free(conf);
-    return is_meant;
-}
-
-static void pass_over(void *arg, const json_t *event)
-{
-    (void)arg;
-    (void)event;
-}
-
-static void show_kept(const struct invocation *invocation, struct view *view)
-{
-    const struct stored_reader reader = {.take = show, .arg = view};
-    char state_dir[CONF_PATH_MAX + 1];
-
-    if (!find_state_dir(invocation, state_dir))
-        return;
-    if (view->newest_only) {
-        const size_t count = stored_events(state_dir, &(struct stored_reader){.take = pass_over});
-
-        view->skip = count > NEWEST_COUNT ? count - NEWEST_COUNT : 0;
-    }
-    if (stored_events(state_dir, &reader) > 0 && fflush(view->out) == 0)
-        (void)fprintf(invocation->streams.err,
-                      "vipgossip: these events are from %s/" ARCHIVE_FILE "\n", state_dir);
-}
-
-/* An event without a time that this release knows is shown. */
-static void show(void *arg, const json_t *event)
-{
-    struct view *view = arg;
-    const int64_t event_ms = since_parse_ms(facts_text_or(event, "time", ""), 0);
-
-    if (view->seen++ < view->skip)
-        return;
-    if (event_ms >= 0 && event_ms < view->since_ms)
-        return;
-    if (!view->json) {
-        print_event(event, view->out);
-        return;
-    }
-    (void)json_dumpf(event, view->out, JSON_COMPACT | JSON_PRESERVE_ORDER);
-    (void)fputc('\n', view->out);
-}
-
-static int64_t now_ms(void)
-{
-    struct timespec now = {0};
-
-    (void)clock_gettime(CLOCK_REALTIME, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+    (void)snprintf(ret.text, sizeof(ret.text), "%s", rfc3339);
+    if (fraction == NULL || strcmp(fraction + digits, "Z") != 0)
+        return ret;
+    if (localtime_r(&seconds, &local) == NULL)
+        return ret;
+    used = strftime(ret.text, sizeof(ret.text), "%Y-%m-%d %H:%M:%S", &local);
+    (void)snprintf(ret.text + used, sizeof(ret.text) - used, "%.*s", (int)digits, fraction);
+    return ret;
 }
 
 /* What stands before "from -> to", by kind. */
@@ -220,24 +105,150 @@ static void print_event(const json_t *event, FILE *out)
     free(text);
 }
 
-/* "2026-11-22T14:03:11.123Z" as "2026-11-22 15:03:11.123" of the local zone; as it is, if it is
- * something else. */
-static struct local_time to_local_time(const char *rfc3339)
+/* An event without a time that this release knows is shown. */
+static void show(void *arg, const json_t *event)
 {
-    struct local_time ret;
-    struct tm utc = {.tm_isdst = 0};
-    struct tm local;
-    const char *fraction = strptime(rfc3339, "%Y-%m-%dT%H:%M:%S", &utc);
-    const size_t digits = fraction != NULL ? strspn(fraction, ".0123456789") : 0;
-    const time_t seconds = timegm(&utc);
-    size_t used;
+    struct view *view = arg;
+    const int64_t event_ms = since_parse_ms(facts_text_or(event, "time", ""), 0);
 
-    (void)snprintf(ret.text, sizeof(ret.text), "%s", rfc3339);
-    if (fraction == NULL || strcmp(fraction + digits, "Z") != 0)
-        return ret;
-    if (localtime_r(&seconds, &local) == NULL)
-        return ret;
-    used = strftime(ret.text, sizeof(ret.text), "%Y-%m-%d %H:%M:%S", &local);
-    (void)snprintf(ret.text + used, sizeof(ret.text) - used, "%.*s", (int)digits, fraction);
-    return ret;
+    if (view->seen++ < view->skip)
+        return;
+    if (event_ms >= 0 && event_ms < view->since_ms)
+        return;
+    if (!view->json) {
+        print_event(event, view->out);
+        return;
+    }
+    (void)json_dumpf(event, view->out, JSON_COMPACT | JSON_PRESERVE_ORDER);
+    (void)fputc('\n', view->out);
+}
+
+/* Of the daemon that should run on this host. False: --socket names another one. */
+static bool find_state_dir(const struct invocation *invocation, char ret[static CONF_PATH_MAX + 1])
+{
+    const char *file = invocation->config != NULL ? invocation->config : CONF_FILE_DEFAULT;
+    struct conf *conf = malloc(sizeof(*conf));
+    struct conf_error error;
+    struct stat status;
+    /* A pipe may never end. */
+    const bool is_read = conf != NULL && stat(file, &status) == 0 && S_ISREG(status.st_mode) &&
+                         conf_read_file(file, NULL, conf, &error) == 0;
+    const bool is_meant = !invocation->socket_is_given ||
+                          (is_read && strcmp(invocation->socket, conf->control_socket) == 0);
+
+    (void)snprintf(ret, CONF_PATH_MAX + 1, "%s", is_read ? conf->state_dir : CONF_STATE_DIR);
+    free(conf);
+    return is_meant;
+}
+
+static void pass_over(void *arg, const json_t *event)
+{
+    (void)arg;
+    (void)event;
+}
+
+static void show_kept(const struct invocation *invocation, struct view *view)
+{
+    const struct stored_reader reader = {.take = show, .arg = view};
+    char state_dir[CONF_PATH_MAX + 1];
+
+    if (!find_state_dir(invocation, state_dir))
+        return;
+    if (view->newest_only) {
+        const size_t count = stored_events(state_dir, &(struct stored_reader){.take = pass_over});
+
+        view->skip = count > NEWEST_COUNT ? count - NEWEST_COUNT : 0;
+    }
+    if (stored_events(state_dir, &reader) > 0 && fflush(view->out) == 0)
+        (void)fprintf(invocation->streams.err,
+                      "vipgossip: these events are from %s/" ARCHIVE_FILE "\n", state_dir);
+}
+
+static int show_all(const struct invocation *invocation, struct view *view)
+{
+    const bool follow = (invocation->flags & FLAG_FOLLOW) != 0;
+    struct client_error error = {.text = "vipgossipd closed the connection: it stopped or is "
+                                         "restarting, or this client read too slowly"};
+    struct client client;
+    json_t *event;
+    int result = client_open(invocation->socket, follow ? CONTROL_EVENTS_FOLLOW : CONTROL_EVENTS,
+                             follow, &client, &error);
+
+    if (result == 0) {
+        while ((result = client_next(&client, &event, &error)) == 1) {
+            show(view, event);
+            json_decref(event);
+            /* With --follow each line is written as it happens, also into a pipe. */
+            if (follow && fflush(view->out) != 0)
+                break;
+        }
+        client_close(&client);
+    } else if (!follow) {
+        show_kept(invocation, view);
+    }
+    if (result == 1 || (result == 0 && !follow))
+        return CLI_DONE;
+    (void)fprintf(invocation->streams.err, "vipgossip: %s\n", error.text);
+    return CLI_NO_DAEMON;
+}
+
+/* Returns how many events precede the newest ones; 0 without a daemon. */
+static size_t newest_skip(const struct invocation *invocation)
+{
+    size_t count = 0;
+    struct client_error error;
+    struct client client;
+    json_t *event;
+
+    if (client_open(invocation->socket, CONTROL_EVENTS, false, &client, &error) == 0) {
+        while (client_next(&client, &event, &error) == 1) {
+            count++;
+            json_decref(event);
+        }
+        client_close(&client);
+    }
+    return count > NEWEST_COUNT ? count - NEWEST_COUNT : 0;
+}
+
+/* For people: of some thousand lines the last ones, and how to get the others. */
+static int show_newest(const struct invocation *invocation, struct view *view)
+{
+    const bool follow = (invocation->flags & FLAG_FOLLOW) != 0;
+    int code = CLI_DONE;
+
+    view->newest_only = true;
+    view->skip = newest_skip(invocation);
+    if (!follow)
+        code = show_all(invocation, view);
+    if (view->skip > 0 && fflush(view->out) == 0)
+        (void)fprintf(invocation->streams.err,
+                      "vipgossip: %zu earlier events are not shown: use '--since 1d', or pipe to "
+                      "'less' for all\n",
+                      view->skip);
+    return follow ? show_all(invocation, view) : code;
+}
+
+static int64_t now_ms(void)
+{
+    struct timespec now = {0};
+
+    (void)clock_gettime(CLOCK_REALTIME, &now);
+    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+int events_command(const struct invocation *invocation)
+{
+    struct view view = {.out = invocation->streams.out,
+                        .json = (invocation->flags & FLAG_JSON) != 0};
+
+    if (invocation->since != NULL)
+        view.since_ms = since_parse_ms(invocation->since, now_ms());
+    else if (!view.json && isatty(fileno(view.out)) == 1)
+        return show_newest(invocation, &view);
+    if (view.since_ms >= 0)
+        return show_all(invocation, &view);
+    (void)fprintf(invocation->streams.err,
+                  "vipgossip: --since '%.60s' is not a time: use " SINCE_FORMS "\n",
+                  invocation->since);
+    return CLI_USAGE;
 }

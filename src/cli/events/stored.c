@@ -3,7 +3,7 @@
 
 #include "ipc/archive.h"
 #include "shared/convert.h"
-#include "shared/legacy.h"
+#include "shared/facts.h"
 
 #include <fcntl.h>
 #include <stdbool.h>

@@ -5,22 +5,9 @@
  */
 #include "cli/cli.h"
 
-#include "complete.h"
-#include "discreet.h"
-#include "table.h"
-
-#include "admin/command.h"
-#include "decode/command.h"
-#include "doctor/command.h"
-#include "events/command.h"
-#include "import/command.h"
+#include "commands.h"
 #include "ipc/control.h"
-#include "migrate/command.h"
-#include "report/command.h"
-#include "rotate/command.h"
-#include "scripts/command.h"
 #include "shared/duration.h"
-#include "status/command.h"
 #include "status/problems.h"
 #include "text/secret.h"
 
@@ -28,202 +15,15 @@
 #include <getopt.h>
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdlib.h>
 #include <string.h>
 
-static int help_command(const struct invocation *invocation);
+#define OPTIONS_MAX 32
 
-static const struct command commands[] = {
-    {
-        .name = "status",
-        .run = status_command,
-        .usage = "status [--json] [--watch] [--perfdata]",
-        .help = "show the holder of each VIP, the state of each node, and any problems;\n"
-                "exits with 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN (the daemon does not respond)",
-        .flags = FLAG_JSON | FLAG_WATCH | FLAG_PERFDATA,
-        .usage_exit = STATUS_UNKNOWN,
-    },
-    {
-        .name = "events",
-        .run = events_command,
-        .usage = "events [--follow] [--json] [--since TIME]",
-        .help = "list state changes and their reasons, including those before a restart",
-        .flags = FLAG_JSON | FLAG_FOLLOW | FLAG_SINCE,
-        .usage_exit = CLI_USAGE,
-    },
-    {
-        .name = "follow",
-        .run = follow_command,
-        .usage = "follow [--vip NAME] PROGRAM [ARGUMENT...]",
-        .help = "run PROGRAM whenever this node acquires or releases a VIP;\n"
-                "it runs as the calling user, starting with the current state, one run at a time.\n"
-                "Its environment has VIPGOSSIP_EVENT, VIPGOSSIP_VIP and the other hook variables",
-        .operand = "PROGRAM",
-        .takes_several = true,
-        .flags = FLAG_VIP,
-        .usage_exit = CLI_USAGE,
-    },
-    {
-        .name = "metrics",
-        .run = metrics_command,
-        .usage = "metrics [--format FORMAT]",
-        .help = "print metrics for Prometheus and similar collectors;\n"
-                "FORMAT is openmetrics (the default) or prometheus, the older text format\n"
-                "that node_exporter's textfile collector reads",
-        .flags = FLAG_FORMAT,
-        .usage_exit = CLI_USAGE,
-    },
-    {
-        .name = "serve",
-        .run = serve_command,
-        .usage = "serve [--listen ADDRESS:PORT] [--allow-host NAMES]",
-        .help = "serve a status page, status, metrics and events over HTTP;\n"
-                "the paths are /, /status, /metrics and /events, all read-only. There is no\n"
-                "authentication: anyone who can reach ADDRESS:PORT can read them",
-        .flags = FLAG_LISTEN | FLAG_ALLOW_HOST,
-        .usage_exit = CLI_USAGE,
-    },
-    {
-        .name = "drain",
-        .run = drain_command,
-        .usage = "drain [--vip NAME] [--wait DURATION] [--json]",
-        .help = "move this node's VIPs to other nodes, for maintenance;\n"
-                "the node takes no VIP while another candidate is up, even after a restart.\n"
-                "Open connections stay on this node for DURATION [30s], or for keep_connections.\n"
-                "--wait returns when the VIPs have moved and those connections have closed.\n"
-                "DURATION is a whole number followed by ms, s, m or h",
-        .flags = FLAG_VIP | FLAG_WAIT | FLAG_JSON,
-        .usage_exit = CLI_USAGE,
-    },
-    {
-        .name = "undrain",
-        .run = undrain_command,
-        .usage = "undrain [--vip NAME]",
-        .help = "let a drained node hold VIPs again",
-        .flags = FLAG_VIP,
-        .usage_exit = CLI_USAGE,
-    },
-    {
-        .name = "doctor",
-        .run = doctor_command,
-        .usage = "doctor [-c FILE] [--json] [--verbose]",
-        .help = "check the host, network and configuration for problems;\n"
-                "works with or without a running daemon, and changes nothing. Prints each problem\n"
-                "with its remedy, and counts the other checks. Exits with 0 ok, 1 warn, 2 fail",
-        .flags = FLAG_JSON | FLAG_CONFIG | FLAG_VERBOSE,
-        .usage_exit = CLI_USAGE,
-        .more = doctor_list_checks,
-    },
-    {
-        .name = "report",
-        .run = report_command,
-        .usage = "report [-c FILE] [FILE]",
-        .help = "collect diagnostics for a bug report;\n"
-                "writes status, doctor, events, versions and the configuration to standard output\n"
-                "or a new FILE. Keys, passwords and program arguments are left out",
-        .operand = "FILE",
-        .flags = FLAG_CONFIG,
-        .usage_exit = CLI_USAGE,
-    },
-    {
-        .name = "reload",
-        .run = reload_command,
-        .usage = "reload",
-        .help = "reload the daemon's configuration and keys, and print the result",
-        .usage_exit = CLI_USAGE,
-    },
-    {
-        .name = "forget",
-        .run = forget_command,
-        .usage = "forget NODE",
-        .help = "remove a dead node from an open cluster, on all nodes",
-        .operand = "NODE",
-        .usage_exit = CLI_USAGE,
-    },
-    {
-        .name = "keygen",
-        .run = keygen_command,
-        .usage = "keygen [FILE]",
-        .help = "generate a key;\n"
-                "writes it to standard output, or to a new FILE that only its owner can read",
-        .operand = "FILE",
-        .usage_exit = CLI_USAGE,
-    },
-    {
-        .name = "pubkey",
-        .run = pubkey_command,
-        .usage = "pubkey",
-        .help = "print the public key for the private key on standard input",
-        .usage_exit = CLI_USAGE,
-    },
-    {
-        .name = "rotate",
-        .run = rotate_command,
-        .usage = "rotate add|switch|remove [-c FILE] [--force]",
-        .help = "replace the cluster key of a running cluster;\n"
-                "run each phase on every node before the next phase:\n"
-                "  add     also accept the new key, which is read from standard input\n"
-                "  switch  use the new key\n"
-                "  remove  stop accepting the old key",
-        .operand = "PHASE",
-        .takes_several = true, /* to refuse a key without printing it */
-        .flags = FLAG_CONFIG | FLAG_FORCE,
-        .usage_exit = CLI_USAGE,
-    },
-    {
-        .name = "decode",
-        .run = decode_command,
-        .usage = "decode [--config FILE] [FILE]",
-        .help = "print captured packets as text;\n"
-                "reads pcap, pcapng or hex from FILE or standard input. Without the cluster key\n"
-                "from the configuration, only the headers are shown",
-        .operand = "FILE",
-        .flags = FLAG_CONFIG,
-        .usage_exit = CLI_USAGE,
-    },
-    {
-        .name = "import",
-        .run = import_command,
-        .usage = "import [FILE...]",
-        .help = "convert keepalived.conf to vipgossip.conf;\n"
-                "reads this host's keepalived.conf, or one FILE per node, and lists every\n"
-                "difference in behaviour on standard error.\n"
-                "Exits with 0 same behaviour, 1 differences to review, 2 no result",
-        .operand = "FILE",
-        .takes_several = true,
-        .usage_exit = CLI_USAGE,
-    },
-    {
-        .name = "migrate",
-        .run = migrate_command,
-        .usage = "migrate prepare|finish|back",
-        .help = "switch this host from keepalived to vipgossip, or back;\n"
-                "run prepare on every host, then finish on every host. If the host has no\n"
-                "cluster key yet, prepare reads it from standard input",
-        .operand = "STEP",
-        .usage_exit = CLI_USAGE,
-    },
-    {
-        .name = "scripts",
-        .run = scripts_command,
-        .usage = "scripts [-c FILE]",
-        .help = "run the checks and notify programs that set a user;\n"
-                "started by vipgossip-scripts.socket",
-        .flags = FLAG_CONFIG,
-        .usage_exit = CLI_USAGE,
-    },
-    {
-        .name = "help",
-        .run = help_command,
-        .usage = "help [COMMAND]",
-        .help = "show this help, or the help for one command",
-        .operand = "COMMAND",
-        .usage_exit = CLI_USAGE,
-    },
+enum {
+    OPTION_WORD = 1, /* getopt's number for what is no option, when the list begins with '-' */
+    OPTION_ROW = 256 /* that of the first row of the table */
 };
-#define COMMAND_COUNT (sizeof(commands) / sizeof(commands[0]))
-
-static const char about[] =
-    "vipgossip monitors and controls vipgossipd, the virtual IP (VIP) failover daemon.\n";
 
 /* What the arguments said. */
 struct request {
@@ -242,19 +42,45 @@ struct request {
     char mistake[160];        /* empty: none so far */
 };
 
-static void read_arguments(int argc, char *argv[], struct request *ret);
-static void take_option(const struct option_row *row, const char *value, struct request *request);
-static void take_mistake(int option, const char *word, struct request *request);
-static void take_wait(const char *text, struct request *request);
-static void take_hosts(const char *names, struct request *request);
-static void take_word(const char *word, struct request *request);
-static const struct command *find_command(const char *name);
-static int run_request(const struct request *request, const struct cli_streams *streams);
-static int refuse_unknown(const char *name, FILE *err);
-static bool fits(const struct command *command, const struct request *request, FILE *err);
-static int flush(int code, const struct command *command, const struct cli_streams *streams);
-static void print_overview(FILE *out);
-static void print_help(const struct command *command, FILE *out);
+/* A stream for messages that hides tokens among the arguments. Such an argument cannot be refused,
+ * because a file or a node may have a name that looks random. */
+struct redactor {
+    FILE *target;
+    int argc;
+    char **argv;
+};
+
+static ssize_t write_lines(void *arg, const char *bytes, size_t size)
+{
+    const struct redactor *redactor = arg;
+    char *text = strndup(bytes, size);
+
+    if (text == NULL)
+        return 0;
+    for (int i = 1; i < redactor->argc; i++)
+        secret_hide_quoted(text, redactor->argv[i]);
+    const bool is_written = fputs(text, redactor->target) >= 0;
+
+    free(text);
+    return is_written ? (ssize_t)size : 0;
+}
+
+/* Returns a stream to close while `discreet` lives, or its target if there is nothing to hide. */
+static FILE *open_redactor(struct redactor *redactor)
+{
+    bool has_secret = false;
+
+    for (int i = 1; i < redactor->argc; i++)
+        has_secret = has_secret || secret_is_in(redactor->argv[i]);
+    FILE *stream = has_secret
+                       ? fopencookie(redactor, "w", (cookie_io_functions_t){.write = write_lines})
+                       : NULL;
+
+    if (stream == NULL)
+        return redactor->target;
+    setlinebuf(stream); /* so that a token is written in one piece */
+    return stream;
+}
 
 /* A key is never a valid argument. Those of the program that `follow` runs are not ours. */
 static void refuse_keys(int argc, char *argv[], struct request *request)
@@ -270,30 +96,70 @@ static void refuse_keys(int argc, char *argv[], struct request *request)
     }
 }
 
-int cli_run(int argc, char *argv[], const struct cli_streams *streams)
+static void take_wait(const char *text, struct request *request)
 {
-    struct request request = {.wait_ms = -1};
-
-    if (argc > 1 && strcmp(argv[1], COMPLETE_OPTION) == 0)
-        return complete_print(&(struct commands){commands, COMMAND_COUNT}, argv + 2, streams->out);
-    read_arguments(argc, argv, &request);
-    refuse_keys(argc, argv, &request);
-    struct discreet discreet = {streams->err, argc, argv};
-    const struct cli_streams filtered = {
-        .in = streams->in, .out = streams->out, .err = discreet_open(&discreet)};
-    const int code = run_request(&request, &filtered);
-
-    if (filtered.err != streams->err)
-        (void)fclose(filtered.err);
-    return code;
+    request->wait_ms = duration_parse_ms(text);
+    if (request->wait_ms < 0 && request->mistake[0] == '\0')
+        (void)snprintf(
+            request->mistake, sizeof(request->mistake),
+            "--wait '%.40s' is not a duration: use a whole number followed by ms, s, m or h", text);
 }
 
-#define OPTIONS_MAX 32
+static void take_hosts(const char *names, struct request *request)
+{
+    const size_t used = strlen(request->allowed_hosts);
+    const size_t room = sizeof(request->allowed_hosts) - used;
 
-enum {
-    OPTION_WORD = 1, /* getopt's number for what is no option, when the list begins with '-' */
-    OPTION_ROW = 256 /* that of the first row of the table */
-};
+    if ((size_t)snprintf(request->allowed_hosts + used, room, ",%s", names) >= room)
+        (void)snprintf(request->mistake, sizeof(request->mistake), "--allow-host is too long");
+}
+
+static void take_option(const struct option_row *row, const char *value, struct request *request)
+{
+    request->flags |= row->flag;
+    if (row->flag == FLAG_SOCKET)
+        request->socket = value;
+    else if (row->flag == FLAG_VIP)
+        request->vip = value;
+    else if (row->flag == FLAG_SINCE)
+        request->since = value;
+    else if (row->flag == FLAG_WAIT)
+        take_wait(value, request);
+    else if (row->flag == FLAG_CONFIG)
+        request->config = value;
+    else if (row->flag == FLAG_FORMAT)
+        request->format = value;
+    else if (row->flag == FLAG_LISTEN)
+        request->listen = value;
+    else if (row->flag == FLAG_ALLOW_HOST)
+        take_hosts(value, request);
+}
+
+/* Remembers the first one. */
+static void take_mistake(int option, const char *word, struct request *request)
+{
+    char *text = request->mistake;
+    const size_t size = sizeof(request->mistake);
+
+    if (text[0] != '\0')
+        return;
+    if (option == ':')
+        (void)snprintf(text, size, "option '%s' needs a value", word);
+    else if (optopt > 0 && optopt < OPTION_ROW)
+        (void)snprintf(text, size, "unknown option '-%c'", optopt);
+    else if (optopt != 0)
+        (void)snprintf(text, size, "option '%s' takes no value", word);
+    else
+        (void)snprintf(text, size, "unknown option '%s'", word);
+}
+
+static void take_word(const char *word, struct request *request)
+{
+    if (request->command_name == NULL)
+        request->command_name = word;
+    else if (request->operand_count <= OPERANDS_MAX)
+        request->operands[request->operand_count++] = word;
+}
 
 /* Fills what getopt_long() wants to know. */
 static void list_options(struct option longs[static OPTIONS_MAX],
@@ -337,137 +203,6 @@ static void read_arguments(int argc, char *argv[], struct request *ret)
         take_word(argv[optind], ret);
 }
 
-static void take_option(const struct option_row *row, const char *value, struct request *request)
-{
-    request->flags |= row->flag;
-    if (row->flag == FLAG_SOCKET)
-        request->socket = value;
-    else if (row->flag == FLAG_VIP)
-        request->vip = value;
-    else if (row->flag == FLAG_SINCE)
-        request->since = value;
-    else if (row->flag == FLAG_WAIT)
-        take_wait(value, request);
-    else if (row->flag == FLAG_CONFIG)
-        request->config = value;
-    else if (row->flag == FLAG_FORMAT)
-        request->format = value;
-    else if (row->flag == FLAG_LISTEN)
-        request->listen = value;
-    else if (row->flag == FLAG_ALLOW_HOST)
-        take_hosts(value, request);
-}
-
-/* Remembers the first one. */
-static void take_mistake(int option, const char *word, struct request *request)
-{
-    char *text = request->mistake;
-    const size_t size = sizeof(request->mistake);
-
-    if (text[0] != '\0')
-        return;
-    if (option == ':')
-        (void)snprintf(text, size, "option '%s' needs a value", word);
-    else if (optopt > 0 && optopt < OPTION_ROW)
-        (void)snprintf(text, size, "unknown option '-%c'", optopt);
-    else if (optopt != 0)
-        (void)snprintf(text, size, "option '%s' takes no value", word);
-    else
-        (void)snprintf(text, size, "unknown option '%s'", word);
-}
-
-static void take_wait(const char *text, struct request *request)
-{
-    request->wait_ms = duration_parse_ms(text);
-    if (request->wait_ms < 0 && request->mistake[0] == '\0')
-        (void)snprintf(
-            request->mistake, sizeof(request->mistake),
-            "--wait '%.40s' is not a duration: use a whole number followed by ms, s, m or h", text);
-}
-
-static void take_hosts(const char *names, struct request *request)
-{
-    const size_t used = strlen(request->allowed_hosts);
-    const size_t room = sizeof(request->allowed_hosts) - used;
-
-    if ((size_t)snprintf(request->allowed_hosts + used, room, ",%s", names) >= room)
-        (void)snprintf(request->mistake, sizeof(request->mistake), "--allow-host is too long");
-}
-
-static void take_word(const char *word, struct request *request)
-{
-    if (request->command_name == NULL)
-        request->command_name = word;
-    else if (request->operand_count <= OPERANDS_MAX)
-        request->operands[request->operand_count++] = word;
-}
-
-static const struct command *find_command(const char *name)
-{
-    for (size_t i = 0; i < COMMAND_COUNT; i++) {
-        if (strcmp(commands[i].name, name) == 0)
-            return &commands[i];
-    }
-    return NULL;
-}
-
-static int run_request(const struct request *request, const struct cli_streams *streams)
-{
-    const struct command *command = NULL;
-
-    if (request->command_name != NULL) {
-        command = find_command(request->command_name);
-        if (command == NULL)
-            return refuse_unknown(request->command_name, streams->err);
-    }
-    if (request->mistake[0] != '\0') {
-        (void)fprintf(streams->err, "vipgossip: %s; see 'vipgossip --help'\n", request->mistake);
-        return command != NULL ? command->usage_exit : CLI_USAGE;
-    }
-    if ((request->flags & FLAG_VERSION) != 0) {
-        (void)fprintf(streams->out, "vipgossip %s\n", VG_VERSION);
-        return flush(CLI_DONE, command, streams);
-    }
-    if ((request->flags & FLAG_HELP) != 0) {
-        print_help(command, streams->out);
-        return flush(CLI_DONE, command, streams);
-    }
-    if (command == NULL) {
-        print_overview(streams->err);
-        return CLI_USAGE;
-    }
-    if (!fits(command, request, streams->err))
-        return command->usage_exit;
-    const struct invocation invocation = {
-        .socket = request->socket != NULL ? request->socket : CONTROL_SOCKET_DEFAULT,
-        .socket_is_given = request->socket != NULL,
-        .operand = request->operands[0],
-        .operands = request->operands,
-        .operand_count = request->operand_count,
-        .flags = request->flags,
-        .vip = request->vip,
-        .since = request->since,
-        .wait_ms = request->wait_ms,
-        .config = request->config,
-        .format = request->format,
-        .listen = request->listen,
-        .allowed_hosts = request->allowed_hosts,
-        .streams = *streams,
-    };
-    return flush(command->run(&invocation), command, streams);
-}
-
-static int refuse_unknown(const char *name, FILE *err)
-{
-    (void)fprintf(err, "vipgossip: unknown command '%s'; the commands are", name);
-    for (size_t i = 0; i < COMMAND_COUNT; i++) {
-        const char *before = i == 0 ? " " : i + 1 < COMMAND_COUNT ? ", " : " and ";
-        (void)fprintf(err, "%s%s", before, commands[i].name);
-    }
-    (void)fprintf(err, "\n");
-    return CLI_USAGE;
-}
-
 /* Does the command know these options and operands? If not, says so. */
 static bool fits(const struct command *command, const struct request *request, FILE *err)
 {
@@ -501,49 +236,66 @@ static int flush(int code, const struct command *command, const struct cli_strea
     return command != NULL && command->usage_exit == STATUS_UNKNOWN ? STATUS_UNKNOWN : CLI_REFUSED;
 }
 
-static int help_command(const struct invocation *invocation)
+static int run_request(const struct request *request, const struct cli_streams *streams)
 {
-    const struct command *command;
+    const struct command *command = NULL;
 
-    if (invocation->operand == NULL) {
-        print_overview(invocation->streams.out);
-        return CLI_DONE;
+    if (request->command_name != NULL) {
+        command = commands_find(request->command_name);
+        if (command == NULL)
+            return commands_refuse(request->command_name, streams->err);
     }
-    command = find_command(invocation->operand);
-    if (command == NULL)
-        return refuse_unknown(invocation->operand, invocation->streams.err);
-    print_help(command, invocation->streams.out);
-    return CLI_DONE;
-}
-
-static void print_overview(FILE *out)
-{
-    (void)fprintf(out, "%s\nUsage: vipgossip [--socket PATH] COMMAND [OPTION ...]\n\n", about);
-    for (size_t i = 0; i < COMMAND_COUNT; i++) {
-        const char *help = commands[i].help;
-        const char *gap = strlen(commands[i].usage) > 27 ? "\n                              " : " ";
-
-        (void)fprintf(out, "  %-27s%s%.*s\n", commands[i].usage, gap, options_summary(help), help);
+    if (request->mistake[0] != '\0') {
+        (void)fprintf(streams->err, "vipgossip: %s; see 'vipgossip --help'\n", request->mistake);
+        return command != NULL ? command->usage_exit : CLI_USAGE;
     }
-    (void)fprintf(out, "\n");
-    options_print(FLAGS_OF_EVERY, out);
-    (void)fprintf(out, "\n"
-                       "See vipgossip(8) for details.\n");
-}
-
-/* Of one command, or of all if `command` is NULL. */
-static void print_help(const struct command *command, FILE *out)
-{
+    if ((request->flags & FLAG_VERSION) != 0) {
+        (void)fprintf(streams->out, "vipgossip %s\n", VG_VERSION);
+        return flush(CLI_DONE, command, streams);
+    }
+    if ((request->flags & FLAG_HELP) != 0) {
+        commands_print_help(command, streams->out);
+        return flush(CLI_DONE, command, streams);
+    }
     if (command == NULL) {
-        print_overview(out);
-        return;
+        commands_print_help(NULL, streams->err);
+        return CLI_USAGE;
     }
-    (void)fprintf(out, "Usage: vipgossip %s [--socket PATH]\n\n%s\n", command->usage,
-                  command->help);
-    if (command->flags != 0) {
-        (void)fprintf(out, "\n");
-        options_print(command->flags, out);
-    }
-    if (command->more != NULL)
-        command->more(out);
+    if (!fits(command, request, streams->err))
+        return command->usage_exit;
+    const struct invocation invocation = {
+        .socket = request->socket != NULL ? request->socket : CONTROL_SOCKET_DEFAULT,
+        .socket_is_given = request->socket != NULL,
+        .operand = request->operands[0],
+        .operands = request->operands,
+        .operand_count = request->operand_count,
+        .flags = request->flags,
+        .vip = request->vip,
+        .since = request->since,
+        .wait_ms = request->wait_ms,
+        .config = request->config,
+        .format = request->format,
+        .listen = request->listen,
+        .allowed_hosts = request->allowed_hosts,
+        .streams = *streams,
+    };
+    return flush(command->run(&invocation), command, streams);
+}
+
+int cli_run(int argc, char *argv[], const struct cli_streams *streams)
+{
+    struct request request = {.wait_ms = -1};
+
+    if (argc > 1 && strcmp(argv[1], COMPLETE_OPTION) == 0)
+        return complete_print(argv + 2, streams->out);
+    read_arguments(argc, argv, &request);
+    refuse_keys(argc, argv, &request);
+    struct redactor redactor = {streams->err, argc, argv};
+    const struct cli_streams filtered = {
+        .in = streams->in, .out = streams->out, .err = open_redactor(&redactor)};
+    const int code = run_request(&request, &filtered);
+
+    if (filtered.err != streams->err)
+        (void)fclose(filtered.err);
+    return code;
 }

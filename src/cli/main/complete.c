@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: MIT
-#include "complete.h"
+/*
+ * Shell completion. The scripts in scripts/completion call `vipgossip --complete WORD...`, so they
+ * always know the same commands and options as the program.
+ */
+#include "commands.h"
 
 #include "ipc/control.h"
 #include "shared/client.h"
@@ -8,6 +12,8 @@
 #include "text/utf8.h"
 
 #include <string.h>
+
+#define COMPLETE_FILES ":files"
 
 /* What stands before the word that is completed. */
 struct line {
@@ -27,10 +33,10 @@ static void offer(const struct line *line, const char *word, const char *help, F
                       options_summary(help), help);
 }
 
-static void offer_commands(const struct line *line, const struct commands *commands, FILE *out)
+static void offer_commands(const struct line *line, FILE *out)
 {
-    for (size_t i = 0; i < commands->count; i++)
-        offer(line, commands->items[i].name, commands->items[i].help, out);
+    for (size_t i = 0; commands_at(i) != NULL; i++)
+        offer(line, commands_at(i)->name, commands_at(i)->help, out);
 }
 
 static void offer_options(const struct line *line, FILE *out)
@@ -101,13 +107,13 @@ static void offer_values(const struct line *line, FILE *out)
         (void)fprintf(out, COMPLETE_FILES "\n");
 }
 
-static void offer_operands(const struct line *line, const struct commands *commands, FILE *out)
+static void offer_operands(const struct line *line, FILE *out)
 {
     const struct command *command = line->command;
     char steps[80];
 
     if (strcmp(command->operand, "COMMAND") == 0)
-        offer_commands(line, commands, out);
+        offer_commands(line, out);
     else if (strcmp(command->operand, "NODE") == 0)
         offer_names(line, "nodes", "state", out);
     else if (sscanf(command->usage, "%*s %79[a-z|-]", steps) == 1) /* "migrate prepare|finish" */
@@ -116,7 +122,7 @@ static void offer_operands(const struct line *line, const struct commands *comma
         (void)fprintf(out, COMPLETE_FILES "\n");
 }
 
-static void take_word(struct line *line, const struct commands *commands, const char *word)
+static void take_word(struct line *line, const char *word)
 {
     if (line->row != NULL) {
         if (line->row->flag == FLAG_SOCKET)
@@ -128,9 +134,7 @@ static void take_word(struct line *line, const struct commands *commands, const 
         line->row = row != NULL && row->value != NULL ? row : NULL;
     } else if (!line->has_command) {
         line->has_command = true;
-        for (size_t i = 0; i < commands->count; i++)
-            if (strcmp(commands->items[i].name, word) == 0)
-                line->command = &commands->items[i];
+        line->command = commands_find(word);
     }
 }
 
@@ -155,22 +159,22 @@ static void take_last_word(struct line *line, const char *word)
     }
 }
 
-int complete_print(const struct commands *commands, char *const words[], FILE *out)
+int complete_print(char *const words[], FILE *out)
 {
     struct line line = {.socket = CONTROL_SOCKET_DEFAULT};
 
     if (words[0] == NULL)
         return CLI_USAGE;
     for (; words[1] != NULL; words++)
-        take_word(&line, commands, words[0]);
+        take_word(&line, words[0]);
     take_last_word(&line, words[0]);
     if (line.row != NULL)
         offer_values(&line, out);
     else if (line.word[0] == '-')
         offer_options(&line, out);
     else if (!line.has_command)
-        offer_commands(&line, commands, out);
+        offer_commands(&line, out);
     else if (line.command != NULL && line.command->operand != NULL)
-        offer_operands(&line, commands, out);
+        offer_operands(&line, out);
     return CLI_DONE;
 }

@@ -3,7 +3,8 @@
 
 #include "ipc/control.h"
 #include "shared/convert.h"
-#include "shared/legacy.h"
+#include "shared/facts.h"
+#include "shared/query.h"
 
 #include <errno.h>
 #include <grp.h>
@@ -15,81 +16,11 @@
 #include <sys/stat.h>
 #include <sys/time.h>
 #include <sys/un.h>
+#include <time.h>
 #include <unistd.h>
 
-static int fail(struct client_error *error, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-static int connect_to(const char *path, bool follow, struct client_error *error);
-static int send_request(int fd, const char *request);
-static int explain_connect(const char *path, int reason, struct client_error *error);
-static int explain_access(const char *path, struct client_error *error);
-static int receive(struct client *client, struct client_error *error);
-static int take_value(json_t *value, json_t **ret, struct client_error *error);
-
-int client_open(const char *path, const char *request, bool follow, struct client *ret,
-                struct client_error *error)
-{
-    const int fd = connect_to(path, follow, error);
-    char *buffer;
-
-    if (fd < 0)
-        return -1;
-    /* A daemon without a place for this client has answered so and closed: client_next() reads
-     * that. */
-    if (send_request(fd, request) != 0 && errno != EPIPE && errno != ECONNRESET) {
-        (void)fail(error, "cannot send the request to vipgossipd at %s (%s): see its log", path,
-                   strerror(errno));
-        (void)close(fd);
-        return -1;
-    }
-    buffer = malloc(CLIENT_VALUE_BYTES_MAX); /* the kernel gives only what is touched */
-    if (buffer == NULL) {
-        (void)fail(error, "out of memory");
-        (void)close(fd);
-        return -1;
-    }
-    *ret = (struct client){.fd = fd, .buffer = buffer};
-    return 0;
-}
-
-int client_next(struct client *client, json_t **ret, struct client_error *error)
-{
-    for (;;) {
-        size_t taken = 0;
-        int result = client_take(client->buffer + client->begin, client->end - client->begin,
-                                 &taken, ret, error);
-
-        client->begin += taken;
-        if (result != 0)
-            return result;
-        result = receive(client, error);
-        if (result <= 0)
-            return result;
-    }
-}
-
-int client_take(const char *bytes, size_t length, size_t *ret_taken, json_t **ret,
-                struct client_error *error)
-{
-    json_t *value = NULL;
-
-    if (convert_value(bytes, length, ret_taken, &value) != 0)
-        return take_value(value, ret, error);
-    if (length >= CLIENT_VALUE_BYTES_MAX)
-        return fail(error,
-                    "the reply is larger than %u bytes: the socket may not belong to vipgossipd",
-                    CLIENT_VALUE_BYTES_MAX);
-    return 0;
-}
-
-void client_close(struct client *client)
-{
-    free(client->buffer);
-    (void)close(client->fd);
-    *client = (struct client){.fd = -1};
-}
-
-static int fail(struct client_error *error, const char *format, ...)
+__attribute__((format(printf, 2, 3))) static int fail(struct client_error *error,
+                                                      const char *format, ...)
 {
     va_list arguments;
 
@@ -97,6 +28,41 @@ static int fail(struct client_error *error, const char *format, ...)
     (void)vsnprintf(error->text, sizeof(error->text), format, arguments);
     va_end(arguments);
     return -1;
+}
+
+/* Names the group that may use the socket, if this user can see it. */
+static int explain_access(const char *path, struct client_error *error)
+{
+    const struct group *group = NULL;
+    struct stat status;
+
+    if (stat(path, &status) == 0 && status.st_gid != 0)
+        group = getgrgid(status.st_gid);
+    if (group == NULL)
+        return fail(error, "no access to %s: run this as root, or as a member of its group", path);
+    return fail(error, "no access to %s: run this as root, or as a member of group %s", path,
+                group->gr_name);
+}
+
+static int explain_connect(const char *path, int reason, struct client_error *error)
+{
+    switch (reason) {
+    case EACCES:
+    case EPERM:
+        return explain_access(path, error);
+    case EAGAIN:
+        return fail(error,
+                    "vipgossipd does not answer at %s within %d s; it hangs or has too many "
+                    "clients: run 'vipgossip doctor'",
+                    path, CLIENT_WAIT_S);
+    case ENOTSOCK:
+        return fail(error, "%s is not a socket: pass the configured control_socket", path);
+    default:
+        return fail(error,
+                    "no daemon answers at %s (%s): is vipgossipd running? Run 'vipgossip doctor', "
+                    "or pass --socket PATH if it uses another control_socket",
+                    path, strerror(reason));
+    }
 }
 
 /* A connected socket, or -1 and `error`. */
@@ -137,39 +103,30 @@ static int send_request(int fd, const char *request)
     return sent == length ? 0 : -1;
 }
 
-static int explain_connect(const char *path, int reason, struct client_error *error)
+int client_open(const char *path, const char *request, bool follow, struct client *ret,
+                struct client_error *error)
 {
-    switch (reason) {
-    case EACCES:
-    case EPERM:
-        return explain_access(path, error);
-    case EAGAIN:
-        return fail(error,
-                    "vipgossipd does not answer at %s within %d s; it hangs or has too many "
-                    "clients: run 'vipgossip doctor'",
-                    path, CLIENT_WAIT_S);
-    case ENOTSOCK:
-        return fail(error, "%s is not a socket: pass the configured control_socket", path);
-    default:
-        return fail(error,
-                    "no daemon answers at %s (%s): is vipgossipd running? Run 'vipgossip doctor', "
-                    "or pass --socket PATH if it uses another control_socket",
-                    path, strerror(reason));
+    const int fd = connect_to(path, follow, error);
+    char *buffer;
+
+    if (fd < 0)
+        return -1;
+    /* A daemon without a place for this client has answered so and closed: client_next() reads
+     * that. */
+    if (send_request(fd, request) != 0 && errno != EPIPE && errno != ECONNRESET) {
+        (void)fail(error, "cannot send the request to vipgossipd at %s (%s): see its log", path,
+                   strerror(errno));
+        (void)close(fd);
+        return -1;
     }
-}
-
-/* Names the group that may use the socket, if this user can see it. */
-static int explain_access(const char *path, struct client_error *error)
-{
-    const struct group *group = NULL;
-    struct stat status;
-
-    if (stat(path, &status) == 0 && status.st_gid != 0)
-        group = getgrgid(status.st_gid);
-    if (group == NULL)
-        return fail(error, "no access to %s: run this as root, or as a member of its group", path);
-    return fail(error, "no access to %s: run this as root, or as a member of group %s", path,
-                group->gr_name);
+    buffer = malloc(CLIENT_VALUE_BYTES_MAX); /* the kernel gives only what is touched */
+    if (buffer == NULL) {
+        (void)fail(error, "out of memory");
+        (void)close(fd);
+        return -1;
+    }
+    *ret = (struct client){.fd = fd, .buffer = buffer};
+    return 0;
 }
 
 /* Reads some more. 1: there is more; 0: the end, after a whole value; -1 and `error`. */
@@ -197,6 +154,22 @@ static int receive(struct client *client, struct client_error *error)
     return got > 0 ? 1 : 0;
 }
 
+int client_next(struct client *client, json_t **ret, struct client_error *error)
+{
+    for (;;) {
+        size_t taken = 0;
+        int result = client_take(client->buffer + client->begin, client->end - client->begin,
+                                 &taken, ret, error);
+
+        client->begin += taken;
+        if (result != 0)
+            return result;
+        result = receive(client, error);
+        if (result <= 0)
+            return result;
+    }
+}
+
 /* Owns `value`, which is NULL if the bytes were none. */
 static int take_value(json_t *value, json_t **ret, struct client_error *error)
 {
@@ -220,4 +193,73 @@ static int take_value(json_t *value, json_t **ret, struct client_error *error)
     legacy_add_reason_codes(value);
     *ret = value;
     return 1;
+}
+
+int client_take(const char *bytes, size_t length, size_t *ret_taken, json_t **ret,
+                struct client_error *error)
+{
+    json_t *value = NULL;
+
+    if (convert_value(bytes, length, ret_taken, &value) != 0)
+        return take_value(value, ret, error);
+    if (length >= CLIENT_VALUE_BYTES_MAX)
+        return fail(error,
+                    "the reply is larger than %u bytes: the socket may not belong to vipgossipd",
+                    CLIENT_VALUE_BYTES_MAX);
+    return 0;
+}
+
+void client_close(struct client *client)
+{
+    free(client->buffer);
+    (void)close(client->fd);
+    *client = (struct client){.fd = -1};
+}
+
+int64_t query_now_ms(void)
+{
+    struct timespec now;
+
+    (void)clock_gettime(CLOCK_BOOTTIME, &now);
+    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+void query_pause_ms(long ms)
+{
+    const struct timespec span = {.tv_nsec = ms * 1000000};
+
+    (void)nanosleep(&span, NULL);
+}
+
+int client_query(const char *path, const char *request, json_t **ret, struct client_error *error)
+{
+    struct client client;
+    int result;
+
+    if (client_open(path, request, false, &client, error) != 0)
+        return CLI_NO_DAEMON;
+    result = client_next(&client, ret, error);
+    client_close(&client);
+    return result == 1 ? CLI_DONE : CLI_REFUSED;
+}
+
+int query_daemon_or(const struct invocation *invocation, const char *request, const char *fallback,
+                    json_t **ret)
+{
+    struct client_error error = {CLIENT_CLOSED};
+    int code = client_query(invocation->socket, request, ret, &error);
+
+    if (code == CLI_REFUSED && fallback != NULL &&
+        strstr(error.text, CONTROL_NO_SUCH_REQUEST) != NULL) {
+        error = (struct client_error){CLIENT_CLOSED};
+        code = client_query(invocation->socket, fallback, ret, &error);
+    }
+    if (code != CLI_DONE)
+        (void)fprintf(invocation->streams.err, "vipgossip: %s\n", error.text);
+    return code;
+}
+
+int query_daemon(const struct invocation *invocation, const char *request, json_t **ret)
+{
+    return query_daemon_or(invocation, request, NULL, ret);
 }

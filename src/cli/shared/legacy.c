@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "shared/legacy.h"
-
+/* Supplies the reason codes that release 0.1.0 neither reports nor stores. */
 #include "shared/facts.h"
 
 #include <stddef.h>

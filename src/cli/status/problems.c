@@ -1,16 +1,73 @@
 // SPDX-License-Identifier: MIT
+/* The order in which the rules run, what they share, and the rules about this node itself. */
 #include "status/problems.h"
 
-#include "problems_cause.h"
 #include "problems_view.h"
 #include "shared/duration.h"
-#include "status/refusal.h"
 
 #include <assert.h>
 #include <inttypes.h>
+#include <stdarg.h>
 #include <stdbool.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+#define NAMES_SHOWN_MAX 4
+
+struct names problems_join(const struct snapshot_list *list)
+{
+    struct names ret = {.text = ""};
+    const size_t count = list->count;
+    const size_t shown = count > NAMES_SHOWN_MAX ? NAMES_SHOWN_MAX - 1 : count;
+    size_t used = 0;
+
+    for (size_t i = 0; i < shown && used < sizeof(ret.text); i++) {
+
+        const char *before = i == 0 ? "" : i + 1 == count ? " and " : ", ";
+        used += (size_t)snprintf(ret.text + used, sizeof(ret.text) - used, "%s%s", before,
+                                 list->items[i]);
+    }
+    if (shown < count && used < sizeof(ret.text))
+        (void)snprintf(ret.text + used, sizeof(ret.text) - used, " and %zu more", count - shown);
+    return ret;
+}
+
+void problems_add(const struct view *view, struct problem_kind kind, const char *format, ...)
+{
+    struct problems *problems = view->problems;
+    json_t *list = kind.status == STATUS_CRITICAL ? problems->critical : problems->warnings;
+    va_list arguments;
+    json_t *problem;
+
+    va_start(arguments, format);
+    problem = json_pack("{s:s, s:o, s:s}", "code", kind.code, "text",
+                        json_vsprintf(format, arguments), "remedy", "");
+    va_end(arguments);
+    problems->newest = json_array_append_new(list, problem) == 0 ? problem : NULL;
+    if (kind.status > problems->status)
+        problems->status = kind.status;
+}
+
+void problems_remedy(const struct view *view, const char *format, ...)
+{
+    va_list arguments;
+
+    va_start(arguments, format);
+    (void)json_object_set_new(view->problems->newest, "remedy", json_vsprintf(format, arguments));
+    va_end(arguments);
+}
+
+bool problems_is_majority(const struct view *view, size_t count)
+{
+    return 2 * count > view->facts->nodes_count;
+}
+
+bool problems_is_unserved(const struct view *view, const struct snapshot_vip *vip)
+{
+    return vip->holder == NULL &&
+           (vip->next == NULL || problems_is_vacant_too_long(view, vip->since_ms));
+}
 
 /* A check without a result for that long beyond its interval and timeout is not run any more. A
  * checker that died is back after a second or two, which is not worth a warning. */
@@ -23,13 +80,6 @@ static const char *const status_names[] = {
     [STATUS_UNKNOWN] = "unknown",
 };
 static_assert(sizeof(status_names) / sizeof(status_names[0]) == STATUS_COUNT, "a name per status");
-
-static bool judge_waiting(const struct view *view);
-static void judge_twin(const struct view *view);
-static void judge_mute(const struct view *view);
-static void judge_check(const struct view *view, const struct snapshot_check *check);
-static void judge_swarm(const struct view *view, const struct snapshot_list *split);
-static void judge_reload(const struct view *view, const struct snapshot_outcome *reload);
 
 const char *problems_status_name(enum status status)
 {
@@ -72,6 +122,123 @@ void problems_adapt(struct problems *problems, const struct snapshot *facts)
     adapt_all(problems->warnings, facts);
 }
 
+/* Nobody hears this node, and it may not know who has a VIP. */
+static void judge_mute(const struct view *view)
+{
+    enum status status = STATUS_WARNING;
+
+    EACH_VIP (vip, view->facts) {
+        if (vip->answered_by != NULL || vip->conflict.is_known)
+            status = STATUS_CRITICAL;
+    }
+    if (view->facts->mute) {
+        problems_add(view, PROBLEM(status, "cannot_send"), "%s cannot send heartbeats to any node",
+                     view->self);
+        problems_remedy(view,
+                        "check its address, interface and firewall: run 'vipgossip doctor' on %s",
+                        view->self);
+    }
+}
+
+/* The other host serves, so nothing has to be done in haste. */
+static void judge_twin(const struct view *view)
+{
+    problems_add(view, WARNING("duplicate_of_this_node"),
+                 "another host runs as node %s too; this one stays idle and retries in %s",
+                 view->self, duration_from_ms(view->facts->retry_ms).text);
+    problems_remedy(view,
+                    "run 'vipgossip doctor' on this host to find the other one; give the clone its "
+                    "own address and name, then %s",
+                    advice_restart(view->facts, "this host").text);
+}
+
+/* After a failed reload the file and the running configuration differ. Variables cannot change
+ * under a process, so a refused reload leaves nothing to correct there. */
+static void judge_reload(const struct view *view, const struct snapshot_reload *reload)
+{
+    const char *error = reload->error;
+
+    if (error != NULL && !view->facts->environment) {
+        problems_add(view, WARNING("reload_failed"),
+                     "the last reload of %s failed; it still runs the previous configuration",
+                     view->self);
+        problems_remedy(view, "%s; correct it and run 'vipgossip reload'", error);
+    }
+}
+
+/* Does this node wait for an address of its own? */
+static bool judge_waiting(const struct view *view)
+{
+    const char *waits_for = view->facts->waits_for;
+    const char *node = view->facts->node;
+
+    if (waits_for == NULL)
+        return false;
+    if (view->facts->retry_ms >= 0) {
+        judge_twin(view);
+    } else {
+        const enum status status = problems_status_of_waiting(view);
+
+        problems_add(view, PROBLEM(status, "waiting_for_address"), "%s waits for %s",
+                     node != NULL ? node : "this host", waits_for);
+        if (strstr(waits_for, "own address is a VIP") != NULL)
+            problems_remedy(view, "give the VIP an unused address in %s on every node, and %s",
+                            advice_configuration(view->facts),
+                            advice_restart(view->facts, "this host").text);
+        else if (node != NULL)
+            problems_remedy(view, "give this host that address ('ip address'), or stop the process "
+                                  "that uses the port ('ss -ulpn')");
+        else
+            problems_remedy(
+                view, "give this host such an address ('ip address'), or correct %s in %s and %s",
+                view->facts->open ? "the VIP's address or `join`" : "the node's address",
+                advice_configuration(view->facts), advice_restart(view->facts, "this host").text);
+    }
+    judge_reload(view, &view->facts->reload);
+    return true;
+}
+
+static void judge_check(const struct view *view, const struct snapshot_check *check)
+{
+    const char *name = check->name;
+    const char *detail = check->detail;
+    const int64_t heard_ms = check->heard_ms;
+    const int64_t patience_ms = check->interval_ms + check->timeout_ms + STALE_MS;
+
+    if (check->ok == TRUTH_NO && detail == NULL) {
+        problems_add(view, WARNING("check_no_result"),
+                     "check %s has had no result on %s since the start and counts as failed", name,
+                     view->self);
+        problems_remedy(view, "%s", advice_log(view->facts, view->self).text);
+    } else if (check->ok == TRUTH_NO && !problems_is_idle_role(check)) {
+        problems_add(view, WARNING("check_failed"), "check %s failed on %s: %s", name, view->self,
+                     detail);
+        problems_remedy(view, "repair the checked service; the check recovers by itself");
+    }
+    if (heard_ms > patience_ms) {
+        problems_add(view, WARNING("check_stale"),
+                     "check %s has had no result on %s for %s; its last result still counts", name,
+                     view->self, duration_from_ms(heard_ms).text);
+        problems_remedy(view, "%s", advice_log(view->facts, view->self).text);
+    }
+}
+
+/* Managers of one swarm are compared by the index of its log; those of two swarms cannot be. */
+static void judge_swarm(const struct view *view, const struct snapshot_list *split)
+{
+    const char *one = split->items[0];
+    const char *other = split->items[1];
+
+    if (one != NULL && other != NULL) {
+        problems_add(view, WARNING("swarm_split"),
+                     "%s and %s are managers of different Docker Swarms, so a drain may be missed",
+                     one, other);
+        problems_remedy(
+            view,
+            "compare 'docker node ls' on both, and give each swarm its own vipgossip cluster");
+    }
+}
+
 void problems_judge(const struct snapshot *facts, struct problems *ret)
 {
     struct view view = {
@@ -110,68 +277,6 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
     problems_find_redundancy(&view);
 }
 
-/* Nobody hears this node, and it may not know who has a VIP. */
-static void judge_mute(const struct view *view)
-{
-    enum status status = STATUS_WARNING;
-
-    EACH_VIP (vip, view->facts) {
-        if (vip->answered_by != NULL || vip->conflict.is_known)
-            status = STATUS_CRITICAL;
-    }
-    if (view->facts->mute) {
-        problems_add(view, PROBLEM(status, "cannot_send"), "%s cannot send heartbeats to any node",
-                     view->self);
-        problems_remedy(view,
-                        "check its address, interface and firewall: run 'vipgossip doctor' on %s",
-                        view->self);
-    }
-}
-
-/* Does this node wait for an address of its own? */
-static bool judge_waiting(const struct view *view)
-{
-    const char *waits_for = view->facts->waits_for;
-    const char *node = view->facts->node;
-
-    if (waits_for == NULL)
-        return false;
-    if (view->facts->retry_ms >= 0) {
-        judge_twin(view);
-    } else {
-        const enum status status = problems_status_of_waiting(view);
-
-        problems_add(view, PROBLEM(status, "waiting_for_address"), "%s waits for %s",
-                     node != NULL ? node : "this host", waits_for);
-        if (strstr(waits_for, "own address is a VIP") != NULL)
-            problems_remedy(view, "give the VIP an unused address in %s on every node, and %s",
-                            advice_configuration(view->facts),
-                            advice_restart(view->facts, "this host").text);
-        else if (node != NULL)
-            problems_remedy(view, "give this host that address ('ip address'), or stop the process "
-                                  "that uses the port ('ss -ulpn')");
-        else
-            problems_remedy(
-                view, "give this host such an address ('ip address'), or correct %s in %s and %s",
-                view->facts->open ? "the VIP's address or `join`" : "the node's address",
-                advice_configuration(view->facts), advice_restart(view->facts, "this host").text);
-    }
-    judge_reload(view, &view->facts->reload);
-    return true;
-}
-
-/* The other host serves, so nothing has to be done in haste. */
-static void judge_twin(const struct view *view)
-{
-    problems_add(view, WARNING("duplicate_of_this_node"),
-                 "another host runs as node %s too; this one stays idle and retries in %s",
-                 view->self, duration_from_ms(view->facts->retry_ms).text);
-    problems_remedy(view,
-                    "run 'vipgossip doctor' on this host to find the other one; give the clone its "
-                    "own address and name, then %s",
-                    advice_restart(view->facts, "this host").text);
-}
-
 /* Lists one key of each problem, the worst first. */
 static json_t *column(const struct problems *problems, const char *key)
 {
@@ -197,59 +302,4 @@ void problems_deinit(struct problems *problems)
     json_decref(problems->critical);
     json_decref(problems->warnings);
     *problems = (struct problems){.status = STATUS_UNKNOWN};
-}
-
-static void judge_check(const struct view *view, const struct snapshot_check *check)
-{
-    const char *name = check->name;
-    const char *detail = check->detail;
-    const int64_t heard_ms = check->heard_ms;
-    const int64_t patience_ms = check->interval_ms + check->timeout_ms + STALE_MS;
-
-    if (check->ok == TRUTH_NO && detail == NULL) {
-        problems_add(view, WARNING("check_no_result"),
-                     "check %s has had no result on %s since the start and counts as failed", name,
-                     view->self);
-        problems_remedy(view, "%s", advice_log(view->facts, view->self).text);
-    } else if (check->ok == TRUTH_NO && !problems_is_idle_role(check)) {
-        problems_add(view, WARNING("check_failed"), "check %s failed on %s: %s", name, view->self,
-                     detail);
-        problems_remedy(view, "repair the checked service; the check recovers by itself");
-    }
-    if (heard_ms > patience_ms) {
-        problems_add(view, WARNING("check_stale"),
-                     "check %s has had no result on %s for %s; its last result still counts", name,
-                     view->self, duration_from_ms(heard_ms).text);
-        problems_remedy(view, "%s", advice_log(view->facts, view->self).text);
-    }
-}
-
-/* After a failed reload the file and the running configuration differ. Variables cannot change
- * under a process, so a refused reload leaves nothing to correct there. */
-static void judge_reload(const struct view *view, const struct snapshot_outcome *reload)
-{
-    const char *error = reload->error;
-
-    if (error != NULL && !view->facts->environment) {
-        problems_add(view, WARNING("reload_failed"),
-                     "the last reload of %s failed; it still runs the previous configuration",
-                     view->self);
-        problems_remedy(view, "%s; correct it and run 'vipgossip reload'", error);
-    }
-}
-
-/* Managers of one swarm are compared by the index of its log; those of two swarms cannot be. */
-static void judge_swarm(const struct view *view, const struct snapshot_list *split)
-{
-    const char *one = split->items[0];
-    const char *other = split->items[1];
-
-    if (one != NULL && other != NULL) {
-        problems_add(view, WARNING("swarm_split"),
-                     "%s and %s are managers of different Docker Swarms, so a drain may be missed",
-                     one, other);
-        problems_remedy(
-            view,
-            "compare 'docker node ls' on both, and give each swarm its own vipgossip cluster");
-    }
 }

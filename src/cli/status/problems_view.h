@@ -54,23 +54,15 @@ void problems_remedy(const struct view *view, const char *format, ...)
  */
 bool problems_is_majority(const struct view *view, size_t count);
 
-/* Two nodes with different keys or cluster names; one of them is this node. */
-struct mismatch {
-    const char *right; /* the one that agrees with a majority, if `is_certain` */
-    const char *wrong;
-    bool is_key;
-    bool is_certain;
-};
-struct mismatch_text {
-    char text[1600];
-};
-struct mismatch_text problems_advise_mismatch(const struct view *view, struct mismatch mismatch);
-
 /* Returns whether a VIP has no holder, other than for the moment that a failover takes. */
 bool problems_is_unserved(const struct view *view, const struct snapshot_vip *vip);
 /* Sets the remedy of a node that hears no peer, although a host answers for a VIP. */
 void problems_suspect_peer(const struct view *view);
 
+/* Sets view->cut_off if this node is cut off. Its other symptoms are then not reported. */
+void problems_find_cause(struct view *view);
+/* Reports view->cut_off, as critical if a VIP is affected. */
+void problems_say_cause(const struct view *view);
 void problems_find_vip(const struct view *view, const struct snapshot_vip *vip);
 /* Another host answers for the VIP. True if nobody holds it for that reason. */
 bool problems_find_conflict(const struct view *view, const struct snapshot_vip *vip);
@@ -78,21 +70,15 @@ bool problems_find_conflict(const struct view *view, const struct snapshot_vip *
 bool problems_has_mismatch(const struct view *view);
 /* Another program has the VIP, on a node. True if nobody holds it for that reason. */
 bool problems_find_taken(const struct view *view, const struct snapshot_vip *vip);
-/* Is a VIP without a holder because its role check passes nowhere? True if that was said. */
-bool problems_find_role(const struct view *view, const struct snapshot_vip *vip);
 /* A node under whose name two daemons run, or NULL; it explains strange hosts and moves. */
 const struct snapshot_node *problems_find_doubled(const struct view *view);
 void problems_say_doubled(const struct view *view);
-/* The hook cannot move or look up the VIP's addresses. */
-void problems_find_cloud(const struct view *view, const struct snapshot_vip *vip);
 /* A VIP that moves again and again. */
 void problems_find_moves(const struct view *view, const struct snapshot_vip *vip);
 /* Nodes whose files are others than those of the rest. */
 void problems_find_files(const struct view *view);
 /* Ambiguous names, and nodes that have other addresses for a VIP. */
 void problems_find_identity(const struct view *view);
-/* Nobody in `join` answers, or it is missing. Returns whether that was reported. */
-bool problems_find_seeds(const struct view *view);
 /* Too few nodes or standbys. Runs last, because most other problems explain that. */
 void problems_find_redundancy(const struct view *view);
 bool problems_is_vacant_too_long(const struct view *view, int64_t vacant_ms);

@@ -1,14 +1,79 @@
 // SPDX-License-Identifier: MIT
-/*
- * problems_vip: the problems of one VIP.
- */
-#include "conf/routed.h"
+/* The problems of one VIP: its interface, holder, quorum, service and reachability. */
 #include "problems_view.h"
+
+#include "conf/routed.h"
 #include "shared/duration.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+
+/* The hook cannot move or look up the VIP's addresses. */
+static void problems_find_cloud(const struct view *view, const struct snapshot_vip *vip)
+{
+    if (vip->move_error != NULL) {
+        problems_add(view, CRITICAL("move_failed"),
+                     "VIP %s is held by %s, but the hook has not moved its addresses there (%s)",
+                     vip->name, view->self, vip->move_error);
+        problems_remedy(view,
+                        "correct the error that the hook reports; vipgossipd retries by itself");
+    } else if (vip->holder != NULL && strcmp(snapshot_or(vip->assignment, ""), "failed") == 0) {
+        problems_add(view, CRITICAL("move_failed"),
+                     "VIP %s is held by %s, but the hook has not moved its addresses there",
+                     vip->name, vip->holder);
+        problems_remedy(view, "run 'vipgossip status' on %s to see the hook's error", vip->holder);
+    } else if (vip->lookup_error != NULL) {
+        problems_add(view, WARNING("lookup_failed"),
+                     "the hook on %s cannot look up VIP %s, so a failover may fail too (%s)",
+                     view->self, vip->name, vip->lookup_error);
+        problems_remedy(view, "check the credentials on every node, and the provider's API");
+    }
+}
+
+bool problems_is_idle_role(const struct snapshot_check *check)
+{
+    return check->role && check->ok == TRUTH_NO && check->detail != NULL && !check->error;
+}
+
+/* A check without a list of VIPs is for all of them. */
+static bool names(const struct snapshot_check *check, const char *vip)
+{
+    return check->vips.count == 0 || snapshot_has(&check->vips, vip);
+}
+
+/* A check of one VIP of a group counts for the others too. */
+static bool concerns(const struct view *view, const struct snapshot_check *check,
+                     const struct snapshot_vip *vip)
+{
+    const char *group = vip->group;
+
+    EACH_VIP (other, view->facts) {
+        if ((other == vip || (group != NULL && snapshot_is(other->group, group))) &&
+            names(check, other->name))
+            return true;
+    }
+    return false;
+}
+
+/* Is a VIP without a holder because its role check passes nowhere? True if that was said. */
+static bool problems_find_role(const struct view *view, const struct snapshot_vip *vip)
+{
+    if (view->facts->starting || vip->holder != NULL || vip->next != NULL)
+        return false;
+    EACH_CHECK (check, view->facts) {
+        if (!check->role || check->ok != TRUTH_NO || !concerns(view, check, vip))
+            continue;
+        problems_add(view, CRITICAL("role_nowhere"),
+                     "VIP %s has no holder: role check %s passes on no candidate", vip->name,
+                     check->name);
+        problems_remedy(view,
+                        "start or promote the service that the VIP follows (result on %s: %s)",
+                        view->self, snapshot_or(check->detail, "none"));
+        return true;
+    }
+    return false;
+}
 
 enum tier {
     TIER_UNHEALTHY = 1,

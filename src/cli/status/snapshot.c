@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "status/snapshot.h"
 
+#include "ipc/control.h"
 #include "shared/facts.h"
 
 #include <stdlib.h>
@@ -40,10 +41,13 @@ struct field {
 #define ROW(member)    .key = #member, .offset = offsetof(OWNER, member)
 
 /* The member's type decides how its key is read. */
-#define FIELD(member) {ROW(member), .kind = _Generic(MEMBER(member),                  \
+#define KIND(member) _Generic(MEMBER(member),                                            \
     const char *: KIND_TEXT, int64_t: KIND_NUMBER, int: KIND_SIGNED, double: KIND_REAL, \
-    bool: KIND_FLAG, enum truth: KIND_TRUTH, struct snapshot_list: KIND_LIST,          \
-    struct snapshot_map: KIND_MAP)}
+    bool: KIND_FLAG, enum truth: KIND_TRUTH, struct snapshot_list: KIND_LIST,           \
+    struct snapshot_map: KIND_MAP)
+#define FIELD(member)         {ROW(member), .kind = KIND(member)}
+#define ALIAS(member, name)   {.key = (name), .offset = offsetof(OWNER, member), \
+    .kind = KIND(member)}
 #define NAME(member)          {ROW(member), .kind = KIND_NAME}
 #define WORD(member, table)   {ROW(member), .kind = KIND_WORD, .words = (table), \
     .count = COUNT(table)}
@@ -112,7 +116,8 @@ static const struct field conflict_fields[] = {
 
 #define OWNER struct snapshot_kept
 static const struct field kept_fields[] = {
-    FIELD(here), FIELD(ends_ms), FIELD(error), FIELD(elsewhere), FIELD(obstacles), END,
+    FIELD(counting),  FIELD(here), FIELD(ends_ms), FIELD(error), FIELD(elsewhere),
+    FIELD(obstacles), END,
 };
 #undef OWNER
 
@@ -135,6 +140,7 @@ static const struct field vip_fields[] = {
     FIELD(group),
     FIELD(mode),
     WORD(state, snapshot_vip_states),
+    FIELD(in_kernel),
     FIELD(holder),
     FIELD(next),
     FIELD(holders),
@@ -239,11 +245,12 @@ static const struct field join_fields[] = {
 };
 #undef OWNER
 
-#define OWNER struct snapshot_outcome
-static const struct field outcome_fields[] = {
-    FIELD(error),
-    END,
-};
+#define OWNER struct snapshot_reload
+static const struct field reload_fields[] = {FIELD(number), FIELD(applied), FIELD(error), END};
+#undef OWNER
+
+#define OWNER struct snapshot_drain
+static const struct field drain_fields[] = {ALIAS(saved, "kept"), FIELD(error), END};
 #undef OWNER
 
 #define OWNER struct snapshot_counters
@@ -284,8 +291,8 @@ static const struct field top_fields[] = {
     FIELD(min_nodes),
 
     ARRAY(swarm_missing, missing_fields),
-    OBJECT(reload, outcome_fields),
-    OBJECT(drain, outcome_fields),
+    OBJECT(reload, reload_fields),
+    OBJECT(drain, drain_fields),
     OBJECT(counters, counters_fields),
     OBJECT(join, join_fields),
     OBJECT(refused_by, refusal_fields),
@@ -431,6 +438,41 @@ struct snapshot *snapshot_parse(const json_t *json)
     read_object(NULL, node_fields, &ret->no_node);
     complete(json, ret);
     return ret;
+}
+
+static int fetch(const char *socket, struct snapshot **ret, struct client_error *error)
+{
+    json_t *json = NULL;
+    const int code = client_query(socket, CONTROL_STATUS, &json, error);
+
+    *ret = code == CLI_DONE ? snapshot_parse(json) : NULL;
+    json_decref(json);
+    if (code != CLI_DONE)
+        return code;
+    if (*ret == NULL) {
+        *error = (struct client_error){"out of memory"};
+        return CLI_REFUSED;
+    }
+    (*ret)->socket = socket;
+    return CLI_DONE;
+}
+
+struct snapshot *snapshot_fetch(const char *socket, struct client_error *error)
+{
+    struct snapshot *ret;
+
+    (void)fetch(socket, &ret, error);
+    return ret;
+}
+
+int snapshot_query(const struct invocation *invocation, struct snapshot **ret)
+{
+    struct client_error error = {CLIENT_CLOSED};
+    const int code = fetch(invocation->socket, ret, &error);
+
+    if (code != CLI_DONE)
+        (void)fprintf(invocation->streams.err, "vipgossip: %s\n", error.text);
+    return code;
 }
 
 void snapshot_free(struct snapshot *snapshot)

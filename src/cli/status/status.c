@@ -3,12 +3,12 @@
  * `vipgossip status`: the problems, and tables of the VIPs and the nodes; or all of it as JSON.
  */
 #include "ipc/control.h"
-#include "perfdata.h"
 #include "shared/client.h"
 #include "shared/duration.h"
 #include "shared/facts.h"
 #include "shared/table.h"
 #include "status/command.h"
+#include "status/metrics.h"
 #include "status/problems.h"
 #include "status_notes.h"
 #include "text/secret.h"

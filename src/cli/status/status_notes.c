@@ -18,8 +18,7 @@
 
 #define LOSS_PERCENT 10.0
 #define STALLS_MANY  3
-#define LEFT_MS      10000 /* a restart takes less */
-#define FALL_LAG_MS  5000  /* between a cause of silence and the end of the silence */
+#define FALL_LAG_MS  5000 /* between a cause of silence and the end of the silence */
 
 void status_print_remedy(FILE *out, const char *format, ...)
 {
@@ -116,7 +115,7 @@ static void print_left(const struct snapshot *facts, const struct snapshot_node 
     const int64_t since_ms = node->last_heard_ms;
     const bool is_host_down = node->refusal == BOUNCE_IS_NO_HOST;
 
-    if (peer_state(node) != PEER_LEFT || since_ms < LEFT_MS)
+    if (peer_state(node) != PEER_LEFT || since_ms < GRACE_MS)
         return;
     (void)fprintf(out, "Note: %s was shut down %s ago, and %s.\n", name,
                   duration_from_ms(since_ms).text,

@@ -50,4 +50,10 @@ int client_take(const char *bytes, size_t length, size_t *ret_taken, json_t **re
 
 void client_close(struct client *client);
 
+#define CLIENT_CLOSED "vipgossipd closed the connection: see its log"
+
+/* Sends a request and reads its single reply. Returns CLI_DONE and a new reference, or another
+ * enum cli_exit and `error`. If the daemon closes without a reply, `error` is left as it was. */
+int client_query(const char *path, const char *request, json_t **ret, struct client_error *error);
+
 #endif

@@ -30,4 +30,7 @@ const char *facts_at_least(int64_t connections);
  * reference, or NULL without memory. */
 json_t *facts_in_order(json_t *facts);
 
+/* Adds `reason_code` to an event, or to each VIP of the facts, where only `reason` is there. */
+void legacy_add_reason_codes(json_t *value);
+
 #endif

@@ -11,6 +11,9 @@
 #include <jansson.h>
 #include <stdbool.h>
 
+/* A restart takes less than this, and hosts that boot together have all started by then. */
+#define GRACE_MS 10000
+
 /* The numbers are the exit codes of monitoring plugins. */
 enum status {
     STATUS_OK,

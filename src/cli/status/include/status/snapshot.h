@@ -10,6 +10,8 @@
 #define STATUS_SNAPSHOT_H
 
 #include "conf/conf.h"
+#include "shared/client.h"
+#include "shared/invocation.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -140,6 +142,7 @@ struct snapshot_conflict {
 
 struct snapshot_kept {
     bool is_known;
+    bool counting;
     int64_t here;
     int64_t ends_ms;
     const char *error;
@@ -164,6 +167,7 @@ struct snapshot_vip {
     const char *group;
     const char *mode;
     enum snapshot_vip_state state;
+    bool in_kernel;
     const char *holder;
     const char *next;
     struct snapshot_list holders;
@@ -278,9 +282,16 @@ struct snapshot_join {
     const char *needed_for;
 };
 
-/* The last reload, or the saving of a drain order. */
-struct snapshot_outcome {
+struct snapshot_reload {
     bool is_known;
+    int64_t number;
+    const char *applied;
+    const char *error;
+};
+
+struct snapshot_drain {
+    bool is_known;
+    enum truth saved; /* key "kept" */
     const char *error;
 };
 
@@ -323,8 +334,8 @@ struct snapshot {
     int64_t min_nodes;
     size_t swarm_missing_count;
     struct snapshot_missing swarm_missing[CONF_NODES_MAX];
-    struct snapshot_outcome reload;
-    struct snapshot_outcome drain;
+    struct snapshot_reload reload;
+    struct snapshot_drain drain;
     struct snapshot_counters counters;
     struct snapshot_join join;
     struct snapshot_refusal refused_by;
@@ -356,6 +367,12 @@ extern const char *const snapshot_node_states[NODE_STATES];
 
 /* Copies `json`. If that is NULL, nothing is known. Returns NULL without memory. */
 struct snapshot *snapshot_parse(const json_t *json);
+/* Fetches the status from the daemon at `socket`. Returns NULL on failure, with `error` as after
+ * client_query(). */
+struct snapshot *snapshot_fetch(const char *socket, struct client_error *error);
+/* Like query_daemon(): returns CLI_DONE and the status, or prints why not and returns an exit
+ * code and NULL. */
+int snapshot_query(const struct invocation *invocation, struct snapshot **ret);
 void snapshot_free(struct snapshot *snapshot);
 /* Finds out whether the configuration file has changed since the daemon read it. A file that a
  * reload has refused is a problem of its own. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Of the doctor: is this a cloud that drops addresses which it did not assign? DMI names the vendor
- * of the machine. And the clock, which needs no care.
+ * Checks whether a cloud or hypervisor may filter a VIP or its virtual MAC address. DMI names the
+ * vendor of the machine.
  */
 #include "doctor.h"
 
@@ -125,4 +125,122 @@ void doctor_clock(const struct doctor *doctor, struct doctor_line *line)
 {
     (void)doctor;
     doctor_say(line, DOCTOR_OK, "the nodes' clocks need not be synchronised");
+}
+
+/* By the beginning of DMI's sys_vendor. */
+static const struct {
+    const char *vendor;
+    const char *name;
+    const char *remedy;
+} hypervisors[] = {
+    {"VMware", "VMware",
+     "Allow forged transmits on the port group, and enable MAC learning or promiscuous mode"},
+    {"Microsoft", "Hyper-V", "Enable MAC address spoofing on the network adapter of every node"},
+    {"innotek", "VirtualBox", "Set the promiscuous mode of every node's adapter to Allow All"},
+    {"QEMU", "KVM",
+     "Turn off the MAC filter of every node (Proxmox: macfilter; libvirt: nwfilter)"},
+    {"Xen", "Xen", "Unlock the virtual interface of every node"},
+    {"OpenStack", "OpenStack", "Add the VIP and its MAC address to allowed-address-pairs"},
+};
+
+/* Has a standby reached the VIP? It probes the virtual MAC address. */
+static bool is_verified(const struct doctor *doctor, const struct conf_vip *vip)
+{
+    return snapshot_vip(doctor->status, vip->name)->verified_by.count > 0;
+}
+
+static void check_interface(const struct doctor *doctor, const struct conf_vip *vip,
+                            struct doctor_line *line)
+{
+    const struct host_link *link;
+    char name[16];
+
+    doctor_vip_interface(doctor, vip, name);
+    link = host_find_link_named(&doctor->host, name);
+    if (link == NULL)
+        return;
+    if (!link->ethernet) {
+        doctor_say(line, DOCTOR_WARN, "mac of VIP %s has no effect: %s is not Ethernet", vip->name,
+                   name);
+        doctor_remedy(line, "Remove mac from the VIP");
+    } else if (strcmp(link->kind, "macvlan") == 0 || strcmp(link->kind, "ipvlan") == 0) {
+        doctor_say(line, DOCTOR_FAIL,
+                   "%s of VIP %s is a %s device, which receives only its own MAC address", name,
+                   vip->name, link->kind);
+        doctor_remedy(line, "Put the VIP on the parent interface, or remove mac");
+    }
+}
+
+/* A holder whose kernel refuses the rules replies with the MAC address of its interface. */
+static void check_replies(const struct doctor *doctor, const struct conf_vip *vip,
+                          struct doctor_line *line)
+{
+    char mac[CONF_MAC_TEXT];
+
+    for (unsigned i = 0; i < doctor->wire.answer_count; i++) {
+        const struct doctor_answer *reply = &doctor->wire.answers[i];
+
+        if (doctor_find_vip(doctor, &doctor->conf.addresses[reply->address]) != vip ||
+            memcmp(reply->mac, vip->mac, sizeof(vip->mac)) == 0)
+            continue;
+        doctor_say(line, DOCTOR_WARN,
+                   "ARP replies for VIP %s come from %s, not from its virtual MAC address",
+                   vip->name, conf_mac_text(reply->mac, mac));
+        doctor_remedy(line, "Look for 'cannot use mac' in the holder's log, and check that its "
+                            "configuration has mac");
+        return;
+    }
+}
+
+static void check_hypervisor(const struct doctor *doctor, const struct conf_vip *vip,
+                             struct doctor_line *line)
+{
+    char vendor[128];
+    char mac[CONF_MAC_TEXT];
+
+    (void)doctor_read(doctor, "/sys/class/dmi/id/sys_vendor", vendor, sizeof(vendor));
+    for (size_t i = 0; i < sizeof(hypervisors) / sizeof(hypervisors[0]); i++) {
+        if (strncmp(vendor, hypervisors[i].vendor, strlen(hypervisors[i].vendor)) != 0)
+            continue;
+        doctor_say(line, DOCTOR_WARN,
+                   "the hypervisor (%s) may filter MAC addresses, and no standby has reached %s of "
+                   "VIP %s yet",
+                   hypervisors[i].name, conf_mac_text(vip->mac, mac), vip->name);
+        doctor_remedy(line, "%s", hypervisors[i].remedy);
+    }
+}
+
+void doctor_mac(const struct doctor *doctor, struct doctor_line *line)
+{
+    const struct conf_vip *unverified = NULL;
+    char release[128];
+    bool any = false;
+
+    for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
+        const struct conf_vip *vip = &doctor->conf.vips[i];
+
+        if (!vip->has_mac || !doctor_is_candidate(doctor, vip))
+            continue;
+        any = true;
+        check_interface(doctor, vip, line);
+        check_replies(doctor, vip, line);
+        if (!is_verified(doctor, vip))
+            unverified = vip;
+    }
+    if (!any) {
+        doctor_say(line, DOCTOR_OK, "no VIP has a virtual MAC address");
+        return;
+    }
+    if (doctor_read(doctor, "/proc/sys/kernel/osrelease", release, sizeof(release)) &&
+        !kernel_release_is_from(release, 5, 16)) {
+        doctor_say(line, DOCTOR_WARN,
+                   "mac needs Linux 5.16: on %s the VIP may have the interface's own MAC address",
+                   release);
+        doctor_remedy(line, "Upgrade the kernel if the log says 'cannot use mac'");
+    }
+    if (unverified != NULL)
+        check_hypervisor(doctor, unverified, line);
+    doctor_say(line, DOCTOR_OK,
+               "a hypervisor or switch port that filters MAC addresses must allow the virtual one "
+               "on every node");
 }

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: MIT
+/* Collects the findings of a check, and words the remedies that depend on the deployment. */
 #include "doctor.h"
+
 #include "text/utf8.h"
 
 #include <ctype.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* Appends `text` to what `whole` has, "; " between; what does not fit ends in "...". Returns where
@@ -95,4 +98,58 @@ void doctor_say_error(struct doctor_line *line, enum doctor_result result, const
     (void)snprintf(sentence, sizeof(sentence), "%s", remedy + 2);
     sentence[0] = (char)toupper((unsigned char)sentence[0]);
     doctor_remedy(line, "%s", sentence);
+}
+
+void doctor_guess_deployment(struct doctor *doctor)
+{
+    struct snapshot *ret = doctor->status;
+
+    ret->socket = doctor->socket;
+    ret->config_file = doctor->file;
+    ret->environment = doctor->file == NULL;
+    ret->container = !doctor_exists(doctor, "/run/systemd/system") &&
+                     (ret->environment || getenv("container") != NULL ||
+                      doctor_find_process(doctor, "vipgossipd") == 1);
+}
+
+struct advice_text doctor_advise_start(const struct doctor *doctor)
+{
+    char unit[DOCTOR_FILE_MAX];
+
+    if (doctor->status->container || doctor_read_unit(doctor, unit, sizeof(unit)))
+        return advice_start(doctor->status, "this host");
+    return (struct advice_text){"run 'vipgossipd'"};
+}
+
+struct advice_text doctor_advise_restart(const struct doctor *doctor)
+{
+    return advice_restart(doctor->status, "this host");
+}
+
+struct advice_text doctor_advise_apply(const struct doctor *doctor)
+{
+    return advice_apply(doctor->status, "this host");
+}
+
+struct advice_text doctor_advise_disable(const struct doctor *doctor, const char *program)
+{
+    struct advice_text ret;
+
+    if (doctor->status->container)
+        (void)snprintf(ret.text, sizeof(ret.text), "stop and disable %s", program);
+    else
+        (void)snprintf(ret.text, sizeof(ret.text), "run 'systemctl disable --now %s'", program);
+    return ret;
+}
+
+struct advice_text doctor_advise_setting(const struct doctor *doctor, struct doctor_setting setting)
+{
+    struct advice_text ret;
+
+    if (doctor->status->environment)
+        (void)snprintf(ret.text, sizeof(ret.text), "%s=%s", setting.variable, setting.value);
+    else
+        (void)snprintf(ret.text, sizeof(ret.text), "%s = \"%s\" in the vip section", setting.key,
+                       setting.value);
+    return ret;
 }

@@ -3,8 +3,8 @@
  * table: what a command and an option are. Help, the check of the arguments and the completions of
  * the shells all come from the two tables, `commands` in cli.c and the one in options.c.
  */
-#ifndef CLI_TABLE_H
-#define CLI_TABLE_H
+#ifndef CLI_COMMANDS_H
+#define CLI_COMMANDS_H
 
 #include "shared/invocation.h"
 
@@ -21,11 +21,6 @@ struct command {
     unsigned flags;      /* that it knows */
     int usage_exit;
     void (*more)(FILE *out); /* prints what its help says beside that, NULL: nothing */
-};
-
-struct commands {
-    const struct command *items;
-    size_t count;
 };
 
 /* Flags that every command knows; the others are in shared/invocation.h. */
@@ -53,7 +48,21 @@ int options_summary(const char *help);
 /* Prints a line for each option that is in `flags`. */
 void options_print(unsigned flags, FILE *out);
 
-/* Replaces this process by vipgossip-serve; returns an exit code only if that fails. */
-int serve_command(const struct invocation *invocation);
+/* Returns the command at `index`, or NULL past the end. */
+const struct command *commands_at(size_t index);
+const struct command *commands_find(const char *name);
+/* Lists the known commands, and returns CLI_USAGE. */
+int commands_refuse(const char *name, FILE *err);
+/* Prints the help for `command`, or the overview if it is NULL. */
+void commands_print_help(const struct command *command, FILE *out);
+
+#define COMPLETE_OPTION "--complete"
+
+/*
+ * `words` end in NULL: those behind the name of the program, the last one is to be completed, and
+ * may be empty. Prints a line for each word that can stand there: the word, a tab, what it means.
+ * One line ":files" means that the shell offers files. Returns an exit code.
+ */
+int complete_print(char *const words[], FILE *out);
 
 #endif

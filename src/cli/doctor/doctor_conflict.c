@@ -1,0 +1,487 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Checks for other users of the VIPs: programs on this host, hosts that reply to ARP, and VRRP
+ * routers. A host with proxy ARP is recognized by its replies for addresses that nobody has.
+ */
+#include "doctor.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+
+/* Files that may add an address at boot. */
+static bool find_origin(const struct doctor *doctor, const char *address,
+                        char found[static DOCTOR_PATH_MAX])
+{
+    static const char *const files[] = {"/etc/keepalived/keepalived.conf",
+                                        "/etc/network/interfaces", "/etc/rc.local"};
+    static const char *const directories[] = {
+        "/etc/keepalived",      "/etc/network/interfaces.d",
+        "/etc/netplan",         "/etc/systemd/network",
+        "/run/systemd/network", "/etc/NetworkManager/system-connections",
+    };
+
+    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
+        (void)snprintf(found, DOCTOR_PATH_MAX, "%s", files[i]);
+        if (doctor_file_mentions(doctor, files[i], address))
+            return true;
+    }
+    for (size_t i = 0; i < sizeof(directories) / sizeof(directories[0]); i++)
+        if (doctor_mentions(doctor, directories[i], address, found))
+            return true;
+    return false;
+}
+
+#define KEEP_IF_NEEDED "If this host needs the address, give the VIP an unused address; otherwise "
+
+/* Addresses of a VIP that are on this host, and that vipgossip did not put there. */
+static void say_foreign(const struct doctor *doctor, const struct kernel_address *address,
+                        struct doctor_line *line)
+{
+    const struct host_link *link = host_find_link(&doctor->host, address->ifindex);
+    const char *interface = link != NULL ? link->name : "?";
+    char text[CONF_ADDRESS_TEXT];
+    char whole[CONF_ADDRESS_TEXT];
+    char origin[DOCTOR_PATH_MAX];
+    long pid;
+    const char *rival = doctor_find_rival(doctor, &pid);
+    const bool is_own = doctor_is_own_address(doctor, address);
+
+    (void)conf_address_text(&address->address, false, text);
+    (void)conf_address_text(&address->address, true, whole);
+    if (link != NULL && link->isolated && address->address.family == AF_INET &&
+        (link->ifindex == KERNEL_LOOPBACK || strcmp(link->name, "kube-ipvs0") == 0)) {
+        doctor_say(line, DOCTOR_FAIL,
+                   "%s is on %s, so this host answers ARP for it even as a standby", text,
+                   interface);
+        doctor_remedy(line,
+                      "Run 'sysctl -w net.ipv4.conf.all.arp_ignore=1 "
+                      "net.ipv4.conf.all.arp_announce=2' (kube-proxy: strictARP), or 'ip addr del "
+                      "%s dev %s' if the address is not needed there",
+                      whole, interface);
+    } else if (is_own && rival == NULL) {
+        doctor_say(line, DOCTOR_FAIL,
+                   "%s is a VIP, but appears to be this host's own address on %s", text, interface);
+        doctor_remedy(line,
+                      "Give the VIP an unused address in %s on every node, then %s; remove the "
+                      "address only if the host does not need it",
+                      advice_configuration(doctor->status), doctor_advise_restart(doctor).text);
+    } else if (rival != NULL) {
+        doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s (pid %ld)", text,
+                   interface, rival, pid);
+        doctor_remedy(line,
+                      "Stop %s on all other hosts first, or one of them takes over; then %s here, "
+                      "and run 'vipgossip doctor' again",
+                      rival, doctor_advise_disable(doctor, rival).text);
+    } else if (find_origin(doctor, text, origin)) {
+        doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s", text, interface, origin);
+        doctor_remedy(line, KEEP_IF_NEEDED "remove it from %s, then run 'ip addr del %s dev %s'",
+                      origin, whole, interface);
+    } else {
+        doctor_say(line, DOCTOR_FAIL, "%s is on %s, added by hand or by an unknown program", text,
+                   interface);
+        doctor_remedy(line, KEEP_IF_NEEDED "run 'ip addr del %s dev %s'", whole, interface);
+    }
+}
+
+static void say_own(const struct doctor *doctor, const struct kernel_address *address,
+                    struct doctor_line *line)
+{
+    const struct host_link *link = host_find_link(&doctor->host, address->ifindex);
+    const char *interface = link != NULL ? link->name : "?";
+    char text[CONF_ADDRESS_TEXT];
+
+    (void)conf_address_text(&address->address, true, text);
+    if (doctor->status->is_known || doctor->socket_error == EACCES) {
+        doctor_say(line, DOCTOR_OK, "%s is on %s, held by vipgossipd", text, interface);
+    } else if (address->valid_s == UINT32_MAX) {
+        doctor_say(line, DOCTOR_WARN, "%s was left on %s by a vipgossipd that was killed", text,
+                   interface);
+        doctor_remedy(line, "To remove it, %s, or run 'ip addr del %s dev %s'",
+                      doctor_advise_start(doctor).text, text, interface);
+    } else {
+        doctor_say(line, DOCTOR_OK, "%s was left on %s by an earlier run, and expires in %u s",
+                   text, interface, (unsigned)address->valid_s);
+    }
+}
+
+static void say_silent(const struct doctor *doctor, const struct kernel_address *address,
+                       struct doctor_line *line)
+{
+    char text[CONF_ADDRESS_TEXT];
+
+    doctor_say(line, DOCTOR_OK,
+               "%s is on %s, but this host does not answer for it, so there is no conflict",
+               conf_address_text(&address->address, false, text),
+               host_find_link(&doctor->host, address->ifindex)->name);
+}
+
+void doctor_address(const struct doctor *doctor, struct doctor_line *line)
+{
+    char release[128];
+    bool has_mark;
+
+    (void)doctor_read(doctor, "/proc/sys/kernel/osrelease", release, sizeof(release));
+    has_mark = kernel_release_has_mark(release);
+    for (size_t i = 0; i < doctor->host.address_count; i++) {
+        const struct kernel_address *address = &doctor->host.addresses[i];
+
+        if (doctor_find_vip(doctor, &address->address) == NULL)
+            continue;
+        if (doctor_is_silent(doctor, address))
+            say_silent(doctor, address, line);
+        else if (kernel_address_is_ours(address, has_mark))
+            say_own(doctor, address, line);
+        else
+            say_foreign(doctor, address, line);
+    }
+    if (line->detail[0] == '\0')
+        doctor_say(line, DOCTOR_OK, "no VIP is on this host now");
+}
+
+void doctor_rivals(const struct doctor *doctor, struct doctor_line *line)
+{
+    const struct conf *conf = &doctor->conf;
+    char text[CONF_ADDRESS_TEXT];
+    char path[DOCTOR_PATH_MAX];
+    long pid;
+    const char *rival = doctor_find_rival(doctor, &pid);
+    bool mentions = false;
+
+    for (unsigned i = 0; i < conf->address_count && !mentions; i++) {
+        (void)conf_address_text(&conf->addresses[i], false, text);
+        mentions = doctor_mentions(doctor, "/etc/keepalived", text, path);
+    }
+    if (mentions && rival != NULL) {
+        doctor_say(line, DOCTOR_FAIL, "%s is running (pid %ld), and %s contains the VIP %s", rival,
+                   pid, path, text);
+        doctor_remedy(line,
+                      "To migrate, %s on all nodes but one; start vipgossipd on every node; then "
+                      "stop the last %s",
+                      doctor_advise_disable(doctor, rival).text, rival);
+    } else if (mentions) {
+        doctor_say(line, DOCTOR_WARN, "keepalived is not running, but %s still contains the VIP %s",
+                   path, text);
+        doctor_remedy(line, "To keep it from starting at boot, %s",
+                      doctor_advise_disable(doctor, "keepalived").text);
+    } else if (rival != NULL) {
+        doctor_say(line, DOCTOR_OK,
+                   "%s is running (pid %ld), but does not appear to manage a VIP of this cluster",
+                   rival, pid);
+    } else {
+        doctor_say(line, DOCTOR_OK, "no keepalived, ucarp or similar daemon is running");
+    }
+}
+
+/* So many it has to answer for: one may be an address of its own. */
+#define ANSWERED_MIN 2
+
+static bool is_known(const struct doctor *doctor, const struct conf_address *address)
+{
+    const struct conf *conf = &doctor->conf;
+    bool known = false;
+
+    for (size_t i = 0; i < doctor->host.address_count; i++)
+        known = known || conf_address_equal(&doctor->host.addresses[i].address, address);
+    for (unsigned i = 0; i < conf->address_count; i++)
+        known = known || conf_address_equal(&conf->addresses[i], address);
+    for (unsigned i = 0; i < conf->node_count; i++)
+        known = known || local_has_node(&conf->nodes[i], address, 1);
+    return known;
+}
+
+/* The address, with these bits of its last byte turned. */
+static struct conf_address turn(const struct conf_address *address, uint8_t bits)
+{
+    struct conf_address ret = *address;
+
+    ret.bytes[3] ^= bits;
+    return ret;
+}
+
+static void choose(struct doctor *doctor, const struct conf_address *vip)
+{
+    /* Not beside the VIP, where the other addresses of one host would be. */
+    static const uint8_t distances[] = {0x80, 0x40, 0xc0, 0x20, 0xa0, 0x10};
+    const struct host *host = &doctor->host;
+    const struct local_route *route = local_find_route(vip, host->routes, host->route_count);
+    struct doctor_wire *wire = &doctor->wire;
+
+    wire->spare_count = 0;
+    for (size_t i = 0; route != NULL && i < sizeof(distances) / sizeof(distances[0]); i++) {
+        const struct conf_address spare = turn(vip, distances[i]);
+
+        if (local_find_route(&spare, route, 1) != NULL && !local_is_edge(&spare, route) &&
+            !is_known(doctor, &spare) && wire->spare_count < DOCTOR_SPARES_MAX)
+            wire->spares[wire->spare_count++] = (struct doctor_spare){.address = spare};
+    }
+}
+
+/* The MAC address of the host outside the cluster that uses it, or NULL. */
+static const char *stranger(const struct doctor *doctor, const struct conf_vip *vip)
+{
+    const struct snapshot_conflict *conflict = &snapshot_vip(doctor->status, vip->name)->conflict;
+
+    return conflict->is_known && conflict->node == NULL ? conflict->mac : NULL;
+}
+
+const struct conf_address *doctor_proxy_choose(struct doctor *doctor)
+{
+    const struct conf *conf = &doctor->conf;
+
+    for (unsigned i = 0; i < conf->vip_count; i++) {
+        const struct conf_vip *vip = &conf->vips[i];
+
+        for (unsigned j = 0; stranger(doctor, vip) != NULL && j < vip->address_count; j++) {
+            const struct conf_address *address = &conf->addresses[vip->address_first + j];
+
+            if (address->family != AF_INET)
+                continue;
+            choose(doctor, address);
+            return address;
+        }
+    }
+    return NULL;
+}
+
+void doctor_proxy_note(struct doctor_wire *wire, const struct conf_address *address,
+                       const uint8_t mac[static KERNEL_MAC_BYTES])
+{
+    for (unsigned i = 0; i < wire->spare_count; i++)
+        if (conf_address_equal(&wire->spares[i].address, address))
+            memcpy(wire->spares[i].mac, mac, KERNEL_MAC_BYTES);
+}
+
+static bool is_proxy(const struct doctor_wire *wire, const char *mac)
+{
+    char text[DOCTOR_MAC_TEXT];
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < wire->spare_count; i++) {
+        doctor_mac_text(wire->spares[i].mac, text);
+        count += strcmp(text, mac) == 0;
+    }
+    return count >= ANSWERED_MIN;
+}
+
+/* Says it of the host outside the cluster, if it answers for several spares. */
+static bool doctor_proxy_judge(const struct doctor *doctor, struct doctor_line *line)
+{
+    const struct conf *conf = &doctor->conf;
+
+    for (unsigned i = 0; i < conf->vip_count; i++) {
+        const char *mac = stranger(doctor, &conf->vips[i]);
+
+        if (mac == NULL || !is_proxy(&doctor->wire, mac))
+            continue;
+        doctor_say(line, DOCTOR_FAIL,
+                   "%s answers for VIP %s and for unused addresses, so it has proxy ARP enabled",
+                   mac, conf->vips[i].name);
+        doctor_remedy(line,
+                      "Run 'sysctl net.ipv4.conf.all.proxy_arp=0 net.ipv4.conf.eth0.proxy_arp=0' "
+                      "on the host with MAC address %s (replace eth0 with its interface)",
+                      mac);
+        return true;
+    }
+    return false;
+}
+
+#define NAMES_BYTES 256
+
+/* The node that has this MAC at one of its addresses, or NULL. */
+static const char *node_of_mac(const struct doctor *doctor, const uint8_t *mac)
+{
+    const struct conf *conf = &doctor->conf;
+    uint8_t found[KERNEL_MAC_BYTES];
+    bool failed;
+
+    for (unsigned i = 0; i < conf->node_count; i++)
+        for (unsigned j = 0; j < conf->nodes[i].address_count; j++)
+            if (host_find_neighbour(&conf->nodes[i].addresses[j], found, &failed) &&
+                memcmp(found, mac, sizeof(found)) == 0)
+                return conf->nodes[i].name;
+    return NULL;
+}
+
+/* Does this host answer for the address, whoever added it? */
+static bool is_here(const struct doctor *doctor, const struct conf_address *address)
+{
+    for (size_t i = 0; i < doctor->host.address_count; i++)
+        if (conf_address_equal(&doctor->host.addresses[i].address, address) &&
+            !doctor_is_silent(doctor, &doctor->host.addresses[i]))
+            return true;
+    return false;
+}
+
+/* 00:00:5e:00:01:ID is the MAC of a virtual router of VRRP, and of CARP. */
+static bool is_virtual_mac(const uint8_t *mac)
+{
+    static const uint8_t prefix[] = {0x00, 0x00, 0x5e, 0x00, 0x01};
+
+    return memcmp(mac, prefix, sizeof(prefix)) == 0;
+}
+
+/* The interface of this host that has this MAC, or NULL. */
+static const char *own_interface(const struct host *host, const uint8_t *mac)
+{
+    for (size_t i = 0; i < host->link_count; i++)
+        if (host->links[i].ethernet && memcmp(host->links[i].mac, mac, KERNEL_MAC_BYTES) == 0)
+            return host->links[i].name;
+    return NULL;
+}
+
+static void name_answerer(const struct doctor *doctor, const uint8_t *mac, char *text, size_t size)
+{
+    const char *interface = own_interface(&doctor->host, mac);
+    const char *node = node_of_mac(doctor, mac);
+    char mac_text[DOCTOR_MAC_TEXT];
+
+    doctor_mac_text(mac, mac_text);
+    if (interface != NULL)
+        (void)snprintf(text, size, "%s of this host (%s)", interface, mac_text);
+    else if (node != NULL)
+        (void)snprintf(text, size, "%s (%s)", node, mac_text);
+    else if (is_virtual_mac(mac))
+        (void)snprintf(text, size, "%s (VRRP or CARP router %u)", mac_text,
+                       (unsigned)mac[KERNEL_MAC_BYTES - 1]);
+    else
+        (void)snprintf(text, size, "%s (not a known node)", mac_text);
+}
+
+/* A host may answer on several interfaces, as Linux does in one network. The nodes tell each other
+ * the MACs of theirs, so that a daemon names any other one. */
+static bool are_all_of_nodes(const struct doctor *doctor, const struct conf_address *address)
+{
+    const struct conf_vip *vip = doctor_find_vip(doctor, address);
+    const struct snapshot_vip *seen = snapshot_vip(doctor->status, vip != NULL ? vip->name : NULL);
+
+    return seen->is_known && !seen->conflict.is_known && seen->answered_by == NULL;
+}
+
+/* Two who answer for an address; fewer: NULL. */
+static void find_answers(const struct doctor_wire *wire, uint16_t address,
+                         const struct doctor_answer *ret[static 2])
+{
+    unsigned count = 0;
+
+    ret[0] = ret[1] = NULL;
+    for (unsigned i = 0; i < wire->answer_count && count < 2; i++)
+        if (wire->answers[i].address == address)
+            ret[count++] = &wire->answers[i];
+}
+
+/* Which of the two has the address by right is not known here. */
+#define COMPARE_MAC                                                                               \
+    "Compare the MAC address with 'ip link' on the nodes. If the host is a node, make sure that " \
+    "it hears the others; if it needs the address, give the VIP an unused address; only a "       \
+    "leftover should be removed"
+
+static bool is_mac_of_vip(const struct doctor *doctor, const struct conf_address *address,
+                          const uint8_t *mac)
+{
+    const struct conf_vip *vip = doctor_find_vip(doctor, address);
+
+    return vip != NULL && vip->has_mac && memcmp(vip->mac, mac, sizeof(vip->mac)) == 0;
+}
+
+static void judge_answers(const struct doctor *doctor, uint16_t address, struct doctor_line *line)
+{
+    const struct conf_address *asked = &doctor->conf.addresses[address];
+    const struct doctor_answer *answers[2];
+    char text[CONF_ADDRESS_TEXT];
+    char one[NAMES_BYTES];
+    char other[NAMES_BYTES] = "this host";
+
+    find_answers(&doctor->wire, address, answers);
+    if (answers[0] == NULL)
+        return;
+    (void)conf_address_text(asked, false, text);
+    name_answerer(doctor, answers[0]->mac, one, sizeof(one));
+    if (answers[1] != NULL)
+        name_answerer(doctor, answers[1]->mac, other, sizeof(other));
+    if ((answers[1] != NULL || is_here(doctor, asked)) && are_all_of_nodes(doctor, asked)) {
+        doctor_say(line, DOCTOR_OK, "only nodes answer for %s", text);
+    } else if (answers[1] != NULL || is_here(doctor, asked)) {
+        doctor_say(line, DOCTOR_FAIL, "%s is in use on both %s and %s", text, other, one);
+        doctor_remedy(line, COMPARE_MAC);
+    } else if (is_mac_of_vip(doctor, asked, answers[0]->mac)) {
+        doctor_say(line, DOCTOR_OK, "%s replies from its virtual MAC address", text);
+    } else if (node_of_mac(doctor, answers[0]->mac) == NULL) {
+        doctor_say(line, DOCTOR_WARN, "%s is in use on %s", text, one);
+        doctor_remedy(line, COMPARE_MAC);
+    } else {
+        doctor_say(line, DOCTOR_OK, "%s answers for %s", one, text);
+    }
+}
+
+void doctor_duplicate(const struct doctor *doctor, struct doctor_line *line)
+{
+    if (!doctor->wire.listened) {
+        doctor_say(line, DOCTOR_SKIP, "ARP probes need CAP_NET_RAW");
+        doctor_remedy(line, "Run 'sudo vipgossip doctor'");
+        return;
+    }
+    if (doctor_proxy_judge(doctor, line))
+        return;
+    for (uint16_t i = 0; i < doctor->conf.address_count; i++)
+        judge_answers(doctor, i, line);
+    if (line->detail[0] == '\0' && doctor->wire.asked_count == 0)
+        doctor_say(line, DOCTOR_SKIP, "there is no IPv4 VIP to probe with ARP");
+    else if (line->detail[0] == '\0')
+        doctor_say(line, DOCTOR_OK, "no other host answers for the VIPs");
+}
+
+static void judge_speaker(const struct doctor *doctor, const struct frame_speaker *speaker,
+                          struct doctor_line *line)
+{
+    char from[CONF_ADDRESS_TEXT];
+    char text[CONF_ADDRESS_TEXT];
+
+    (void)conf_address_text(&speaker->from, false, from);
+    for (unsigned i = 0; i < speaker->address_count; i++) {
+        const struct conf_vip *vip = doctor_find_vip(doctor, &speaker->addresses[i]);
+
+        if (vip == NULL)
+            continue;
+        doctor_say(line, DOCTOR_FAIL,
+                   "%s advertises %s (VIP %s) by VRRP, with router id %u and priority %u", from,
+                   conf_address_text(&speaker->addresses[i], false, text), vip->name,
+                   (unsigned)speaker->id, (unsigned)speaker->priority);
+        doctor_remedy(
+            line,
+            "Stop keepalived on all other hosts first, or one of them takes over; then %s on %s",
+            doctor_advise_disable(doctor, "keepalived").text, from);
+        return;
+    }
+    for (unsigned i = 0; i < doctor->wire.answer_count; i++) {
+        const struct doctor_answer *answer = &doctor->wire.answers[i];
+
+        if (!is_virtual_mac(answer->mac) || answer->mac[KERNEL_MAC_BYTES - 1] != speaker->id)
+            continue;
+        doctor_say(line, DOCTOR_FAIL,
+                   "%s runs %s (id %u), and its virtual MAC address answers for %s", from,
+                   speaker->is_carp ? "CARP" : "VRRP", (unsigned)speaker->id,
+                   conf_address_text(&doctor->conf.addresses[answer->address], false, text));
+        doctor_remedy(line,
+                      "Give the VIP an unused address, or, if this cluster is to replace that "
+                      "router, remove %s from the configuration of %s",
+                      text, from);
+        return;
+    }
+    doctor_say(line, DOCTOR_OK, "%s runs %s (id %u), but for no VIP of this cluster", from,
+               speaker->is_carp ? "CARP" : "VRRP", (unsigned)speaker->id);
+}
+
+void doctor_vrrp(const struct doctor *doctor, struct doctor_line *line)
+{
+    if (!doctor->wire.listened) {
+        doctor_say(line, DOCTOR_SKIP, "listening for VRRP and CARP needs CAP_NET_RAW");
+        doctor_remedy(line, "Run 'sudo vipgossip doctor'");
+        return;
+    }
+    for (unsigned i = 0; i < doctor->wire.speaker_count; i++)
+        judge_speaker(doctor, &doctor->wire.speakers[i], line);
+    if (line->detail[0] == '\0')
+        doctor_say(line, DOCTOR_OK, "no VRRP or CARP advertisements seen in 2 s");
+}

@@ -1,0 +1,370 @@
+// SPDX-License-Identifier: MIT
+/* The tables of subcommands and options, and the help that is printed from them. */
+#include "commands.h"
+
+#include "admin/command.h"
+#include "conf/conf.h"
+#include "decode/command.h"
+#include "doctor/command.h"
+#include "events/command.h"
+#include "events/since.h"
+#include "import/command.h"
+#include "ipc/control.h"
+#include "launch/launch.h"
+#include "migrate/command.h"
+#include "report/command.h"
+#include "rotate/command.h"
+#include "scripts/command.h"
+#include "status/command.h"
+#include "status/problems.h"
+
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+static const struct option_row rows[] = {
+    {FLAG_JSON, "json", 0, NULL, NULL, "print JSON"},
+    {FLAG_WATCH, "watch", 0, NULL, NULL, "refresh every second, until Ctrl-C"},
+    {FLAG_PERFDATA, "perfdata", 0, NULL, NULL, "append performance data for Icinga and Nagios"},
+    {FLAG_FOLLOW, "follow", 0, NULL, NULL, "keep printing new events, until Ctrl-C"},
+    {FLAG_SINCE, "since", 0, "TIME", "10m 1h 1d 03:00", "start at TIME: " SINCE_FORMS},
+    {FLAG_VIP, "vip", 0, "NAME", NULL, "apply to this VIP only"},
+    {FLAG_WAIT, "wait", 0, "DURATION", "10s 30s 1m 5m", "maximum time to wait"},
+    {FLAG_CONFIG, "config", 'c', "FILE", NULL, "configuration file [" CONF_FILE_DEFAULT "]"},
+    {FLAG_FORMAT, "format", 0, "FORMAT", "openmetrics prometheus", "output format [openmetrics]"},
+    {FLAG_LISTEN, "listen", 0, "ADDRESS:PORT", "127.0.0.1:9712 0.0.0.0:9712",
+     "address to listen on [127.0.0.1:9712]"},
+    {FLAG_ALLOW_HOST, "allow-host", 0, "NAMES", NULL,
+     "additional host names to accept, separated by commas"},
+    {FLAG_VERBOSE, "verbose", 0, NULL, NULL, "also list the checks that passed or were skipped"},
+    {FLAG_FORCE, "force", 0, NULL, NULL, "skip the check that all other nodes are ready"},
+    {FLAG_SOCKET, "socket", 0, "PATH", NULL,
+     "the daemon's control socket [" CONTROL_SOCKET_DEFAULT "]"},
+    {FLAG_HELP, "help", 'h', NULL, NULL, "show this help, or the help for a command"},
+    {FLAG_VERSION, "version", 'V', NULL, NULL, "print the version"},
+};
+#define ROW_COUNT (sizeof(rows) / sizeof(rows[0]))
+
+const struct option_row *options_at(size_t index)
+{
+    return index < ROW_COUNT ? &rows[index] : NULL;
+}
+
+const struct option_row *options_find(const char *word)
+{
+    for (size_t i = 0; i < ROW_COUNT; i++) {
+        const char letter[] = {'-', rows[i].letter, '\0'};
+
+        if ((strncmp(word, "--", 2) == 0 && strcmp(word + 2, rows[i].name) == 0) ||
+            (letter[1] != '\0' && strcmp(word, letter) == 0))
+            return &rows[i];
+    }
+    return NULL;
+}
+
+int options_summary(const char *help)
+{
+    const size_t length = strcspn(help, ";\n");
+
+    return (int)length - (length > 0 && help[length - 1] == ',' ? 1 : 0);
+}
+
+void options_print(unsigned flags, FILE *out)
+{
+    for (const struct option_row *row = rows; row < rows + ROW_COUNT; row++) {
+        const char letter[] = {'-', row->letter, ',', ' ', '\0'};
+        char words[40];
+
+        if ((flags & row->flag) == 0)
+            continue;
+        (void)snprintf(words, sizeof(words), "%s--%s%s%s", row->letter != 0 ? letter : "",
+                       row->name, row->value != NULL ? " " : "",
+                       row->value != NULL ? row->value : "");
+        (void)fprintf(out, "  %-27s %s\n", words, row->help);
+    }
+}
+
+#define SERVE_PROGRAM "vipgossip-serve"
+#define SERVE_LISTEN  "127.0.0.1:9712"
+
+/* Replaces this process with vipgossip-serve; returns only if that fails. */
+static int serve_command(const struct invocation *invocation)
+{
+    const char *listen = invocation->listen != NULL ? invocation->listen : SERVE_LISTEN;
+    const char *hosts = invocation->allowed_hosts != NULL ? invocation->allowed_hosts : "";
+    char path[4096];
+
+    launch_find(SERVE_PROGRAM, path, sizeof(path));
+    (void)execl(path, SERVE_PROGRAM, listen, invocation->socket, hosts, (char *)NULL);
+    (void)fprintf(invocation->streams.err,
+                  "vipgossip: cannot start %s: %s; check that vipgossip is fully installed\n", path,
+                  strerror(errno));
+    return CLI_REFUSED;
+}
+
+static int help_command(const struct invocation *invocation);
+
+static const struct command commands[] = {
+    {
+        .name = "status",
+        .run = status_command,
+        .usage = "status [--json] [--watch] [--perfdata]",
+        .help = "show the holder of each VIP, the state of each node, and any problems;\n"
+                "exits with 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN (the daemon does not respond)",
+        .flags = FLAG_JSON | FLAG_WATCH | FLAG_PERFDATA,
+        .usage_exit = STATUS_UNKNOWN,
+    },
+    {
+        .name = "events",
+        .run = events_command,
+        .usage = "events [--follow] [--json] [--since TIME]",
+        .help = "list state changes and their reasons, including those before a restart",
+        .flags = FLAG_JSON | FLAG_FOLLOW | FLAG_SINCE,
+        .usage_exit = CLI_USAGE,
+    },
+    {
+        .name = "follow",
+        .run = follow_command,
+        .usage = "follow [--vip NAME] PROGRAM [ARGUMENT...]",
+        .help = "run PROGRAM whenever this node acquires or releases a VIP;\n"
+                "it runs as the calling user, starting with the current state, one run at a time.\n"
+                "Its environment has VIPGOSSIP_EVENT, VIPGOSSIP_VIP and the other hook variables",
+        .operand = "PROGRAM",
+        .takes_several = true,
+        .flags = FLAG_VIP,
+        .usage_exit = CLI_USAGE,
+    },
+    {
+        .name = "metrics",
+        .run = metrics_command,
+        .usage = "metrics [--format FORMAT]",
+        .help = "print metrics for Prometheus and similar collectors;\n"
+                "FORMAT is openmetrics (the default) or prometheus, the older text format\n"
+                "that node_exporter's textfile collector reads",
+        .flags = FLAG_FORMAT,
+        .usage_exit = CLI_USAGE,
+    },
+    {
+        .name = "serve",
+        .run = serve_command,
+        .usage = "serve [--listen ADDRESS:PORT] [--allow-host NAMES]",
+        .help = "serve a status page, status, metrics and events over HTTP;\n"
+                "the paths are /, /status, /metrics and /events, all read-only. There is no\n"
+                "authentication: anyone who can reach ADDRESS:PORT can read them",
+        .flags = FLAG_LISTEN | FLAG_ALLOW_HOST,
+        .usage_exit = CLI_USAGE,
+    },
+    {
+        .name = "drain",
+        .run = drain_command,
+        .usage = "drain [--vip NAME] [--wait DURATION] [--json]",
+        .help = "move this node's VIPs to other nodes, for maintenance;\n"
+                "the node takes no VIP while another candidate is up, even after a restart.\n"
+                "Open connections stay on this node for DURATION [30s], or for keep_connections.\n"
+                "--wait returns when the VIPs have moved and those connections have closed.\n"
+                "DURATION is a whole number followed by ms, s, m or h",
+        .flags = FLAG_VIP | FLAG_WAIT | FLAG_JSON,
+        .usage_exit = CLI_USAGE,
+    },
+    {
+        .name = "undrain",
+        .run = undrain_command,
+        .usage = "undrain [--vip NAME]",
+        .help = "let a drained node hold VIPs again",
+        .flags = FLAG_VIP,
+        .usage_exit = CLI_USAGE,
+    },
+    {
+        .name = "doctor",
+        .run = doctor_command,
+        .usage = "doctor [-c FILE] [--json] [--verbose]",
+        .help = "check the host, network and configuration for problems;\n"
+                "works with or without a running daemon, and changes nothing. Prints each problem\n"
+                "with its remedy, and counts the other checks. Exits with 0 ok, 1 warn, 2 fail",
+        .flags = FLAG_JSON | FLAG_CONFIG | FLAG_VERBOSE,
+        .usage_exit = CLI_USAGE,
+        .more = doctor_list_checks,
+    },
+    {
+        .name = "report",
+        .run = report_command,
+        .usage = "report [-c FILE] [FILE]",
+        .help = "collect diagnostics for a bug report;\n"
+                "writes status, doctor, events, versions and the configuration to standard output\n"
+                "or a new FILE. Keys, passwords and program arguments are left out",
+        .operand = "FILE",
+        .flags = FLAG_CONFIG,
+        .usage_exit = CLI_USAGE,
+    },
+    {
+        .name = "reload",
+        .run = reload_command,
+        .usage = "reload",
+        .help = "reload the daemon's configuration and keys, and print the result",
+        .usage_exit = CLI_USAGE,
+    },
+    {
+        .name = "forget",
+        .run = forget_command,
+        .usage = "forget NODE",
+        .help = "remove a dead node from an open cluster, on all nodes",
+        .operand = "NODE",
+        .usage_exit = CLI_USAGE,
+    },
+    {
+        .name = "keygen",
+        .run = keygen_command,
+        .usage = "keygen [FILE]",
+        .help = "generate a key;\n"
+                "writes it to standard output, or to a new FILE that only its owner can read",
+        .operand = "FILE",
+        .usage_exit = CLI_USAGE,
+    },
+    {
+        .name = "pubkey",
+        .run = pubkey_command,
+        .usage = "pubkey",
+        .help = "print the public key for the private key on standard input",
+        .usage_exit = CLI_USAGE,
+    },
+    {
+        .name = "rotate",
+        .run = rotate_command,
+        .usage = "rotate add|switch|remove [-c FILE] [--force]",
+        .help = "replace the cluster key of a running cluster;\n"
+                "run each phase on every node before the next phase:\n"
+                "  add     also accept the new key, which is read from standard input\n"
+                "  switch  use the new key\n"
+                "  remove  stop accepting the old key",
+        .operand = "PHASE",
+        .takes_several = true, /* to refuse a key without printing it */
+        .flags = FLAG_CONFIG | FLAG_FORCE,
+        .usage_exit = CLI_USAGE,
+    },
+    {
+        .name = "decode",
+        .run = decode_command,
+        .usage = "decode [--config FILE] [FILE]",
+        .help = "print captured packets as text;\n"
+                "reads pcap, pcapng or hex from FILE or standard input. Without the cluster key\n"
+                "from the configuration, only the headers are shown",
+        .operand = "FILE",
+        .flags = FLAG_CONFIG,
+        .usage_exit = CLI_USAGE,
+    },
+    {
+        .name = "import",
+        .run = import_command,
+        .usage = "import [FILE...]",
+        .help = "convert keepalived.conf to vipgossip.conf;\n"
+                "reads this host's keepalived.conf, or one FILE per node, and lists every\n"
+                "difference in behaviour on standard error.\n"
+                "Exits with 0 same behaviour, 1 differences to review, 2 no result",
+        .operand = "FILE",
+        .takes_several = true,
+        .usage_exit = CLI_USAGE,
+    },
+    {
+        .name = "migrate",
+        .run = migrate_command,
+        .usage = "migrate prepare|finish|back",
+        .help = "switch this host from keepalived to vipgossip, or back;\n"
+                "run prepare on every host, then finish on every host. If the host has no\n"
+                "cluster key yet, prepare reads it from standard input",
+        .operand = "STEP",
+        .usage_exit = CLI_USAGE,
+    },
+    {
+        .name = "scripts",
+        .run = scripts_command,
+        .usage = "scripts [-c FILE]",
+        .help = "run the checks and notify programs that set a user;\n"
+                "started by vipgossip-scripts.socket",
+        .flags = FLAG_CONFIG,
+        .usage_exit = CLI_USAGE,
+    },
+    {
+        .name = "help",
+        .run = help_command,
+        .usage = "help [COMMAND]",
+        .help = "show this help, or the help for one command",
+        .operand = "COMMAND",
+        .usage_exit = CLI_USAGE,
+    },
+};
+#define COMMAND_COUNT (sizeof(commands) / sizeof(commands[0]))
+
+static const char about[] =
+    "vipgossip monitors and controls vipgossipd, the virtual IP (VIP) failover daemon.\n";
+
+const struct command *commands_at(size_t index)
+{
+    return index < COMMAND_COUNT ? &commands[index] : NULL;
+}
+
+const struct command *commands_find(const char *name)
+{
+    for (size_t i = 0; i < COMMAND_COUNT; i++) {
+        if (strcmp(commands[i].name, name) == 0)
+            return &commands[i];
+    }
+    return NULL;
+}
+
+int commands_refuse(const char *name, FILE *err)
+{
+    (void)fprintf(err, "vipgossip: unknown command '%s'; the commands are", name);
+    for (size_t i = 0; i < COMMAND_COUNT; i++) {
+        const char *before = i == 0 ? " " : i + 1 < COMMAND_COUNT ? ", " : " and ";
+        (void)fprintf(err, "%s%s", before, commands[i].name);
+    }
+    (void)fprintf(err, "\n");
+    return CLI_USAGE;
+}
+
+static void print_overview(FILE *out)
+{
+    (void)fprintf(out, "%s\nUsage: vipgossip [--socket PATH] COMMAND [OPTION ...]\n\n", about);
+    for (size_t i = 0; i < COMMAND_COUNT; i++) {
+        const char *help = commands[i].help;
+        const char *gap = strlen(commands[i].usage) > 27 ? "\n                              " : " ";
+
+        (void)fprintf(out, "  %-27s%s%.*s\n", commands[i].usage, gap, options_summary(help), help);
+    }
+    (void)fprintf(out, "\n");
+    options_print(FLAGS_OF_EVERY, out);
+    (void)fprintf(out, "\n"
+                       "See vipgossip(8) for details.\n");
+}
+
+/* Of one command, or of all if `command` is NULL. */
+void commands_print_help(const struct command *command, FILE *out)
+{
+    if (command == NULL) {
+        print_overview(out);
+        return;
+    }
+    (void)fprintf(out, "Usage: vipgossip %s [--socket PATH]\n\n%s\n", command->usage,
+                  command->help);
+    if (command->flags != 0) {
+        (void)fprintf(out, "\n");
+        options_print(command->flags, out);
+    }
+    if (command->more != NULL)
+        command->more(out);
+}
+
+static int help_command(const struct invocation *invocation)
+{
+    const struct command *command;
+
+    if (invocation->operand == NULL) {
+        print_overview(invocation->streams.out);
+        return CLI_DONE;
+    }
+    command = commands_find(invocation->operand);
+    if (command == NULL)
+        return commands_refuse(invocation->operand, invocation->streams.err);
+    commands_print_help(command, invocation->streams.out);
+    return CLI_DONE;
+}

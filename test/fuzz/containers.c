@@ -4,7 +4,7 @@
  * event and as the details of a container. An ID is fit for a URL, and no event makes a service
  * pass: only a list does.
  */
-#include "containers.h"
+#include "docker_containers.h"
 #include "input.h"
 
 #include "common/span.h"

@@ -11,7 +11,7 @@ add_custom_command(OUTPUT ${PAGE_BYTES}
   DEPENDS page/index.html page/style.css ${SCRIPTS} embed.cmake VERBATIM)
 
 vg_library(serve
-  SOURCES answer.c ask.c board.c confine.c listen.c page.c request.c server.c stream.c ${PAGE_BYTES}
+  SOURCES answer.c listen.c request.c server.c upstream.c ${PAGE_BYTES}
   LINK vg_conf vg_ipc vg_launch vg_log vg_sandbox vg_status PkgConfig::UV PkgConfig::MICROHTTPD
        PkgConfig::JANSSON PkgConfig::SODIUM PkgConfig::SECCOMP)
 

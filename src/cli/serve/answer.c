@@ -3,15 +3,119 @@
  * The daemon is asked when somebody asks here. Until it has answered, the request is put aside, and
  * libmicrohttpd calls answer_request() for it anew.
  */
-#include "answer.h"
+#include "server.h"
 
-#include "guest.h"
-#include "page.h"
-#include "stream.h"
-
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* --- the page --- */
+
+#define PAGE_POLICY_MAX 512
+#define HASH_TEXT \
+    sodium_base64_ENCODED_LEN(crypto_hash_sha256_BYTES, sodium_base64_VARIANT_ORIGINAL)
+
+/* The hash of what stands between the tags, as the policy wants it. */
+static void hash_between(const char *open, const char *close, char text[static HASH_TEXT])
+{
+    const unsigned char *end = page_bytes + page_length;
+    const unsigned char *from = memmem(page_bytes, page_length, open, strlen(open));
+    const unsigned char *to;
+    unsigned char hash[crypto_hash_sha256_BYTES];
+
+    text[0] = '\0';
+    if (from == NULL)
+        return;
+    from += strlen(open);
+    to = memmem(from, (size_t)(end - from), close, strlen(close));
+    if (to == NULL)
+        return;
+    (void)crypto_hash_sha256(hash, from, (unsigned long long)(to - from));
+    (void)sodium_bin2base64(text, HASH_TEXT, hash, sizeof(hash), sodium_base64_VARIANT_ORIGINAL);
+}
+
+/*
+ * The Content-Security-Policy: this script and this style by their hashes, questions to this
+ * server, and nothing else. `size` is at least PAGE_POLICY_MAX.
+ */
+static void page_policy(char *policy, size_t size)
+{
+    char script[HASH_TEXT];
+    char style[HASH_TEXT];
+
+    hash_between("<script>", "</script>", script);
+    hash_between("<style>", "</style>", style);
+    (void)snprintf(policy, size,
+                   "default-src 'none'; script-src 'sha256-%s'; style-src 'sha256-%s'; "
+                   "connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; "
+                   "frame-ancestors 'none'; require-trusted-types-for 'script'",
+                   script, style);
+}
+
+/* --- server-sent events --- */
+
+#define BLOCK_BYTES     16384
+#define EVENT_BYTES_MAX (BOARD_EVENT_BYTES + 16)
+#define BEFORE          "data: "
+#define AFTER           "\n\n"
+/* A comment: browsers say "open" when something has come, and a connection that is gone is seen
+ * when something is sent. After its end a browser comes back in a second. */
+#define SIGN "retry: 1000\n:\n\n"
+
+/* Copies as much of the guest's next line as fits. */
+static void copy_event(struct guest *guest, size_t *used, char *buffer, size_t size)
+{
+    char text[EVENT_BYTES_MAX];
+    const int length = snprintf(text, sizeof(text), BEFORE "%s" AFTER,
+                                board_event(&guest->server->board, guest->event));
+    const size_t rest = (size_t)length - guest->offset;
+    const size_t count = rest < size - *used ? rest : size - *used;
+
+    memcpy(buffer + *used, text + guest->offset, count);
+    *used += count;
+    guest->offset += count;
+    if (count == rest) {
+        guest->event++;
+        guest->offset = 0;
+    }
+}
+
+static ssize_t read_events(void *arg, uint64_t position, char *buffer, size_t size)
+{
+    struct guest *guest = arg;
+    const struct board *board = &guest->server->board;
+    const uint64_t now_ms = uv_now(guest->server->loop);
+    size_t used = 0;
+
+    (void)position;
+    /* One that reads too slowly may begin anew. */
+    if (guest->leaves || guest->event < board_first_event(board))
+        return MHD_CONTENT_READER_END_OF_STREAM;
+    if (guest->offset == 0 && now_ms - guest->sign_ms >= SIGN_OF_LIFE_MS) {
+        memcpy(buffer, SIGN, strlen(SIGN));
+        used = strlen(SIGN);
+    }
+    while (used < size && board_event(board, guest->event) != NULL)
+        copy_event(guest, &used, buffer, size);
+    if (used == 0)
+        guest_suspend(guest);
+    else
+        guest->sign_ms = now_ms;
+    return (ssize_t)used;
+}
+
+/* From the oldest event that is kept, and then each new one, until the guest goes. */
+static struct MHD_Response *stream_events(struct guest *guest)
+{
+    guest->follows = true;
+    guest->sign_ms = uv_now(guest->server->loop) - SIGN_OF_LIFE_MS; /* the first is due */
+    guest->event = board_first_event(&guest->server->board);
+    return MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, BLOCK_BYTES, read_events, guest,
+                                             NULL);
+}
+
+/* --- routes --- */
 
 #define JSON_TYPE "application/json"
 #define TEXT_TYPE "text/plain; charset=utf-8"

@@ -14,6 +14,6 @@ foreach(NAME STYLE SCRIPT)
 endforeach()
 string(REGEX REPLACE "(..)" "0x\\1," PAGE ${PAGE})
 string(REGEX REPLACE "(0x..,0x..,0x..,0x..,0x..,0x..,0x..,0x..,)" "\\1\n" PAGE ${PAGE})
-file(WRITE ${TO} "#include \"page.h\"\n
+file(WRITE ${TO} "#include \"server.h\"\n
 const unsigned char page_bytes[] = {\n${PAGE}};
 const size_t page_length = sizeof(page_bytes);\n")

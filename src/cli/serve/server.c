@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
-#include "serve/server.h"
+#include "server.h"
 
-#include "answer.h"
-#include "guest.h"
 #include "log/log.h"
 
 #include <errno.h>

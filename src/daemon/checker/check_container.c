@@ -9,8 +9,8 @@
  * merely slow still gets to answer. While the stream vouches for the last list, no run waits for
  * the periodic one. Under Podman a run also inspects the containers that have a health check.
  */
-#include "containers.h"
 #include "docker.h"
+#include "docker_containers.h"
 #include "task.h"
 
 #include "common/span.h"

@@ -16,7 +16,6 @@
  * request hangs; /info says why.
  */
 #include "docker.h"
-#include "nodes.h"
 #include "task.h"
 
 #include "common/span.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* exec: a program that ends with exit code 0. The first line that it prints is the detail. */
-#include "delegate.h"
+#include "spawn.h"
 #include "task.h"
 
 #include <stdio.h>

@@ -4,7 +4,7 @@
 #include "fetch.h"
 #include "hook.h"
 #include "services.h"
-#include "tasks.h"
+#include "task.h"
 
 #include "ipc/alive.h"
 #include "log/log.h"

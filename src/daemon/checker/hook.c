@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "hook.h"
 
-#include "delegate.h"
+#include "spawn.h"
 
 #include "common/span.h"
 #include "log/log.h"

@@ -8,6 +8,7 @@
 #define CHECKER_SPAWN_H
 
 #include "ipc/checker.h"
+#include "script/script.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -47,5 +48,17 @@ int spawn_start(uv_loop_t *loop, const struct spawn_plan *plan, struct spawn **r
 
 /* Kills it with everything that it started, and does not wait; `ended` is not called any more. */
 void spawn_kill(struct spawn *spawn);
+
+/* What to add to a failure of a program that should have had another user. */
+#define DELEGATE_HINT " (ran without privileges: vipgossip-scripts.socket is not enabled)"
+
+/* Returns true if the administrator has enabled the service. */
+bool delegate_is_enabled(void);
+
+/*
+ * Makes `plan` run the request: through the service if it names a user and the service is enabled,
+ * else directly. `request` must live until spawn_start() returns.
+ */
+void delegate_plan(const struct script_request *request, struct spawn_plan *plan);
 
 #endif

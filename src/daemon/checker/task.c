@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: MIT
 #include "task.h"
 
-#include "common/span.h"
+#include "gateway.h"
 
+#include "common/span.h"
+#include "conf/change.h"
+
+#include <errno.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
 /* libuv runs its timers before it reads. A process that was not scheduled for a while sees the
  * timeout before an answer that came in time. So it looks once more. */
@@ -148,7 +154,9 @@ static void on_due(uv_timer_t *timer)
     task->kind->start(task);
 }
 
-void task_begin(struct task *task)
+/* Starts it, and again every interval. loop, conf, check, node, fetcher, gateway, report and arg
+ * are set. */
+static void task_begin(struct task *task)
 {
     task->kind = kinds[task->check->kind];
     (void)uv_timer_init(task->loop, &task->due);
@@ -173,7 +181,9 @@ void task_run_within(struct task *task, uint64_t wait_ns)
         start_in(task, wait_ms);
 }
 
-void task_go_on(struct task *task)
+/* The same check stands in another configuration, to which conf, check and node refer now. What
+ * runs runs on; the next start is due as this configuration says. */
+static void task_go_on(struct task *task)
 {
     /* The checker compares the addresses that a swarm names with those of the VIPs. */
     task->docker.looks = 0;
@@ -189,7 +199,8 @@ static void on_closed(uv_handle_t *timer)
     task->open_timers--;
 }
 
-void task_end(struct task *task)
+/* Gives up what runs, and starts nothing more. */
+static void task_end(struct task *task)
 {
     if (task->running)
         task->kind->stop(task);
@@ -200,7 +211,132 @@ void task_end(struct task *task)
     uv_close((uv_handle_t *)&task->limit, on_closed);
 }
 
-bool task_is_in_use(const struct task *task)
+/* Is an ended task, or a program of it, still in use by the loop? */
+static bool task_is_in_use(const struct task *task)
 {
     return task->open_timers > 0 || task->lingering > 0;
+}
+
+/* --- all tasks --- */
+
+/* The task that runs the same check already, which is taken out of `running`; or NULL. */
+static struct task *take_out(struct tasks *tasks, const struct conf *conf, unsigned check)
+{
+    struct conf_reload reload = {.after = conf};
+
+    for (unsigned i = 0; i < CONF_CHECKS_MAX; i++) {
+        struct task *task = tasks->running[i];
+
+        if (task == NULL)
+            continue;
+        reload.before = task->conf;
+        if (conf_change_is_same_check(&reload, i, check)) {
+            tasks->running[i] = NULL;
+            return task;
+        }
+    }
+    return NULL;
+}
+
+void tasks_free(struct tasks *tasks)
+{
+    struct task **at = &tasks->ended;
+
+    while (*at != NULL) {
+        struct task *task = *at;
+
+        if (task_is_in_use(task)) {
+            at = &task->next;
+        } else {
+            *at = task->next;
+            free(task);
+        }
+    }
+}
+
+void tasks_end(struct tasks *tasks)
+{
+    for (unsigned i = 0; i < CONF_CHECKS_MAX; i++) {
+        struct task *task = tasks->running[i];
+
+        if (task == NULL)
+            continue;
+        task_end(task);
+        task->next = tasks->ended;
+        tasks->ended = task;
+        tasks->running[i] = NULL;
+    }
+}
+
+/* What a task uses of its surroundings. */
+static void place(const struct tasks *tasks, struct task *task,
+                  const struct ipc_checker_setup *setup, unsigned check)
+{
+    task->loop = tasks->loop;
+    task->conf = &setup->conf;
+    task->check = &setup->conf.checks[check];
+    task->node = setup->conf.nodes[setup->self].name;
+    task->fetcher = tasks->fetcher;
+    task->gateway = tasks->gateway;
+    task->report = tasks->report;
+    task->arg = tasks->arg;
+}
+
+/* The node is in the swarm of the first Docker engine, so that one alone tells of it. */
+static void choose_teller(const struct tasks *tasks)
+{
+    bool is_first = true;
+
+    for (unsigned i = 0; i < CONF_CHECKS_MAX; i++) {
+        struct task *task = tasks->running[i];
+
+        if (task == NULL || task->check->kind != CONF_CHECK_DOCKER)
+            continue;
+        task->tell = is_first ? tasks->tell : NULL;
+        is_first = false;
+    }
+}
+
+int tasks_take(struct tasks *tasks, const struct ipc_checker_setup *setup)
+{
+    struct task *stay[CONF_CHECKS_MAX] = {NULL};
+    int result = 0;
+
+    tasks_free(tasks);
+    for (unsigned i = 0; i < setup->conf.check_count; i++)
+        stay[i] = take_out(tasks, &setup->conf, i);
+    tasks_end(tasks);
+    for (unsigned i = 0; i < setup->conf.check_count; i++) {
+        struct task *task;
+
+        if (setup->conf.checks[i].kind == CONF_CHECK_NONE)
+            continue; /* an empty slot, after a reload */
+        task = stay[i] != NULL ? stay[i] : calloc(1, sizeof(*task));
+        tasks->running[i] = task;
+        if (task == NULL) {
+            result = -ENOMEM;
+            continue;
+        }
+        place(tasks, task, setup, i);
+        if (stay[i] != NULL)
+            task_go_on(task);
+        else
+            task_begin(task);
+    }
+    choose_teller(tasks);
+    return result;
+}
+
+void tasks_run_now(struct tasks *tasks, const char *name)
+{
+    for (unsigned i = 0; i < CONF_CHECKS_MAX; i++)
+        if (tasks->running[i] != NULL && strcmp(tasks->running[i]->check->name, name) == 0)
+            task_run_now(tasks->running[i]);
+}
+
+void tasks_hear(struct tasks *tasks, const struct ipc_neighbour *answer)
+{
+    for (unsigned i = 0; i < CONF_CHECKS_MAX; i++)
+        if (tasks->running[i] != NULL)
+            gateway_answer(tasks->running[i], answer);
 }

@@ -8,7 +8,7 @@
 #define CHECKER_TASK_H
 
 #include "docker.h"
-#include "stack.h"
+#include "docker_swarm.h"
 
 #include "conf/conf.h"
 #include "ipc/checker.h"
@@ -80,21 +80,10 @@ struct task {
     struct task *next; /* of those that have ended */
 };
 
-/* Starts it, and again every interval. loop, conf, check, node, fetcher, gateway, report and arg
- * are set. */
-void task_begin(struct task *task);
-/* The same check stands in another configuration, to which conf, check and node refer now. What
- * runs runs on; the next start is due as this configuration says. */
-void task_go_on(struct task *task);
-
 /* Starts a run now, unless one is under way. */
 void task_run_now(struct task *task);
 /* After task_done(): starts the next run in `wait_ns`, unless it is due sooner. */
 void task_run_within(struct task *task, uint64_t wait_ns);
-/* Gives up what runs, and starts nothing more. */
-void task_end(struct task *task);
-/* Is an ended task, or a program of it, still in use by the loop? */
-bool task_is_in_use(const struct task *task);
 
 /* The outcome of the running start. `detail` is for people. */
 void task_done(struct task *task, enum ipc_outcome outcome, const char *detail, ...)
@@ -113,5 +102,34 @@ void task_expect(struct task *task, enum ipc_outcome outcome, const char *detail
 /* Each in the file of its name. */
 extern const struct task_kind check_container, check_dns, check_docker, check_exec, check_gateway,
     check_http, check_interface, check_process, check_tcp;
+
+/* --- all tasks --- */
+
+struct tasks {
+    uv_loop_t *loop;
+    struct fetcher *fetcher;
+    int gateway; /* socket */
+    void (*report)(void *arg, const struct ipc_result *result);
+    void (*tell)(void *arg, const struct ipc_swarm *swarm);
+    void *arg;
+    struct task *running[CONF_CHECKS_MAX]; /* as the checks of the configuration */
+    struct task *ended;                    /* a list: something may still refer to them */
+};
+
+/* Ends the tasks of checks that are not in `setup`, and begins those of new ones. `setup` must live
+ * until the next one is taken, and the former one until this returns. 0 or -ENOMEM: some of the
+ * checks do not run. */
+int tasks_take(struct tasks *tasks, const struct ipc_checker_setup *setup);
+
+/* The gateway process has something to say about a gateway. */
+void tasks_hear(struct tasks *tasks, const struct ipc_neighbour *answer);
+
+/* Starts the check of that name now, unless it is running. */
+void tasks_run_now(struct tasks *tasks, const char *name);
+
+void tasks_end(struct tasks *tasks);
+/* Frees the memory of those that have ended, and to which nothing refers any more: all of them once
+ * the loop has nothing left to do. */
+void tasks_free(struct tasks *tasks);
 
 #endif

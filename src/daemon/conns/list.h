@@ -12,6 +12,10 @@
 
 #include "flows.h"
 
+#include "conns/message.h"
+
+#include <stdint.h>
+
 #define LIST_BYTES_MAX (3 + 18 * CONF_NODES_MAX + 38 * FLOWS_MAX)
 
 enum list_kind {
@@ -44,5 +48,54 @@ uint8_t *list_encode(const struct list *list, size_t *ret_length);
 
 /* False: malformed or too large, and `ret` has nothing to free. */
 bool list_decode(const uint8_t *bytes, size_t length, struct list *ret);
+
+/* --- transfer --- */
+
+struct transfer_out {
+    uint8_t *bytes; /* NULL: nothing is being sent */
+    size_t length;
+    size_t sent;
+    size_t acked;
+    uint8_t node;
+    uint32_t serial;
+    uint64_t resend_ns;
+    uint64_t give_up_ns;
+};
+
+struct transfer_in {
+    uint8_t *bytes; /* NULL: nothing is being received */
+    size_t length;
+    size_t received;
+    uint8_t node;
+    uint32_t serial;
+    uint64_t give_up_ns;
+};
+
+/* Restarts the timers; to be called once `bytes` is set. */
+void transfer_out_touch(struct transfer_out *out, uint64_t now_ns);
+/* Fills the next chunk, but for its VIP. False: none may be sent now. */
+bool transfer_out_next(struct transfer_out *out, uint64_t now_ns, struct message *ret);
+/* True: the whole list has arrived. */
+bool transfer_out_ack(struct transfer_out *out, const struct message *ack, uint64_t now_ns);
+void transfer_out_end(struct transfer_out *out);
+
+/* Takes a chunk from `node`. True: it has completed the list. `received` is to be acknowledged. */
+bool transfer_in_take(struct transfer_in *in, uint8_t node, const struct message *chunk,
+                      uint64_t now_ns);
+/* Frees the bytes. Chunks of the list that come again are still recognised. */
+void transfer_in_end(struct transfer_in *in);
+
+/* --- big-endian numbers --- */
+
+static inline void bytes_put32(uint8_t *at, uint32_t number)
+{
+    for (unsigned i = 0; i < 4; i++)
+        at[i] = (uint8_t)(number >> (24 - 8 * i));
+}
+
+static inline uint32_t bytes_get32(const uint8_t *at)
+{
+    return (uint32_t)at[0] << 24 | (uint32_t)at[1] << 16 | (uint32_t)at[2] << 8 | at[3];
+}
 
 #endif

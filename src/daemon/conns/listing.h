@@ -18,26 +18,6 @@ struct listing {
     struct flows flows[CONF_VIPS_MAX];
 };
 
-/*
- * Returns the list of the connection's VIP, or NULL if that VIP is not wanted. A flow names no
- * interface, so one to a link-local address that several VIPs have belongs to none.
- */
-static inline struct flows *listing_find(struct listing *listing, const struct flow *flow)
-{
-    for (uint32_t left = listing->vips; left != 0; left &= left - 1) {
-        const unsigned vip = (unsigned)__builtin_ctz(left);
-        const struct conf *conf = listing->conf;
-        const int index = flow_find_address(conf, vip, flow->family, flow->vip);
-
-        if (index < 0)
-            continue;
-        const struct conf_address *address =
-            &conf->addresses[conf->vips[vip].address_first + index];
-        return conf_address_is_ambiguous(conf, address) ? NULL : &listing->flows[vip];
-    }
-    return NULL;
-}
-
 /* Returns 0 or -errno. */
 int sockets_list(struct netlink *diag, struct listing *listing);
 /* Aborts the socket of a connection, where the kernel can (CONFIG_INET_DIAG_DESTROY). */

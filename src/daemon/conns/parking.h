@@ -13,7 +13,7 @@
 #ifndef CONNECTIONS_PARKING_H
 #define CONNECTIONS_PARKING_H
 
-#include "place.h"
+#include "topology.h"
 
 struct parking {
     bool has[CONF_ADDRESSES_MAX]; /* which addresses of the VIP, from 0 */
@@ -36,5 +36,8 @@ void parking_remove(struct channels *kernel, uint32_t tag);
 /* Removes the devices and rules of any VIP, configured or not, whose addresses have expired; with
  * `all`, the others too. Returns how many are left, or -errno. */
 int parking_sweep(struct channels *kernel, bool all);
+
+/* Removes the tables; and of the addresses those of `conf`, which may be NULL. */
+void legacy_remove(struct channels *kernel, const struct conf *conf);
 
 #endif

@@ -1,0 +1,335 @@
+// SPDX-License-Identifier: MIT
+#include "docker_containers.h"
+
+#include "common/span.h"
+
+#include <jansson.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define SWARM_SERVICE   "com.docker.swarm.service.name"
+#define COMPOSE_SERVICE "com.docker.compose.service"
+#define COMPOSE_ONE_OFF "com.docker.compose.oneoff"
+
+#define SETTLE_NS          NS_PER_S
+#define STOP_TIMEOUT_NS    (10 * NS_PER_S) /* Docker's default */
+#define STOP_TIMEOUT_MAX_S 86400
+/* A container that outlives its stop timeout by this much was only sent a signal. */
+#define STOP_MARGIN_NS  (10 * NS_PER_S)
+#define DOCKER_SIGRTMIN 34
+
+static const char *text_at(const json_t *object, const char *key)
+{
+    const char *text = json_string_value(json_object_get(object, key));
+
+    return text != NULL ? text : "";
+}
+
+static bool text_is(const json_t *object, const char *key, const char *text)
+{
+    return strcmp(text_at(object, key), text) == 0;
+}
+
+/* What `docker compose run` starts has the label of the service, but does not serve. */
+static bool has_label(const json_t *labels, const char *name)
+{
+    return text_is(labels, SWARM_SERVICE, name) ||
+           (text_is(labels, COMPOSE_SERVICE, name) && !text_is(labels, COMPOSE_ONE_OFF, "True"));
+}
+
+static bool has_name(const json_t *item, const char *name)
+{
+    const json_t *each;
+    size_t i;
+
+    json_array_foreach(json_object_get(item, "Names"), i, each)
+    {
+        const char *text = json_string_value(each);
+
+        if (text != NULL && text[0] == '/' && strcmp(text + 1, name) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* An ID becomes part of a URL. */
+static bool is_id(const char *text)
+{
+    const size_t length =
+        strspn(text, "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_-");
+
+    return length > 0 && length < CONTAINER_ID_SIZE && text[length] == '\0';
+}
+
+static struct container *find(struct containers *containers, const char *id)
+{
+    for (unsigned i = 0; i < containers->count; i++)
+        if (strcmp(containers->all[i].id, id) == 0)
+            return &containers->all[i];
+    return NULL;
+}
+
+/* Returns CONTAINER_RUNNING for no health. Podman says "reset" after a pause. */
+static enum container_state named_health(const char *status)
+{
+    if (strcmp(status, "healthy") == 0)
+        return CONTAINER_HEALTHY;
+    if (strcmp(status, "unhealthy") == 0)
+        return CONTAINER_UNHEALTHY;
+    if (strcmp(status, "starting") == 0 || strcmp(status, "reset") == 0)
+        return CONTAINER_STARTING;
+    return CONTAINER_RUNNING;
+}
+
+/* Older engines tell the health only in the text for people: "Up 2 hours (healthy)". */
+static enum container_state listed_state(const json_t *item)
+{
+    const char *status = text_at(item, "Status");
+
+    if (text_is(item, "State", "paused"))
+        return CONTAINER_PAUSED;
+    if (!text_is(item, "State", "running"))
+        return CONTAINER_STOPPING;
+    if (strstr(status, "(unhealthy)") != NULL)
+        return CONTAINER_UNHEALTHY;
+    if (strstr(status, "(health: starting)") != NULL)
+        return CONTAINER_STARTING;
+    if (strstr(status, "(healthy)") != NULL)
+        return CONTAINER_HEALTHY;
+    return named_health(text_at(json_object_get(item, "Health"), "Status"));
+}
+
+static struct container listed(struct containers *before, const json_t *item, uint64_t now_ns)
+{
+    const struct container *known = find(before, text_at(item, "Id"));
+    struct container ret = {.health = CONTAINER_RUNNING, .stop_timeout_ns = STOP_TIMEOUT_NS};
+
+    if (known != NULL) {
+        ret = *known;
+    } else {
+        (void)snprintf(ret.id, sizeof(ret.id), "%s", text_at(item, "Id"));
+        if (before->is_listed || strstr(text_at(item, "Status"), "Less than a second") != NULL)
+            ret.serves_at_ns = now_ns + SETTLE_NS;
+    }
+    ret.state = now_ns < ret.stops_until_ns ? CONTAINER_STOPPING : listed_state(item);
+    if (ret.state == CONTAINER_RUNNING)
+        ret.is_inspected = false; /* it may have a health check all the same */
+    return ret;
+}
+
+/* {"label":["KEY=NAME"]} and {"name":["REGEX"]}. A name has no character that a URL must escape.
+ * The tasks of a service are named after it. */
+void containers_path(enum containers_query query, const char *name,
+                     char ret[static CONTAINERS_PATH_SIZE])
+{
+    static const struct {
+        const char *filter;
+        const char *before;
+        const char *after;
+    } queries[] = {
+        [CONTAINERS_OF_SWARM] = {"label", SWARM_SERVICE "%3D", ""},
+        [CONTAINERS_OF_COMPOSE] = {"label", COMPOSE_SERVICE "%3D", ""},
+        [CONTAINERS_BY_NAME] = {"name", "%5E%2F%3F", "%24"}, /* ^/?NAME$ */
+        [CONTAINERS_SIMILAR] = {"name", "", ""},
+    };
+
+    (void)snprintf(ret, CONTAINERS_PATH_SIZE,
+                   "/containers/json?filters=%%7B%%22%s%%22:%%5B%%22%s%.400s%s%%22%%5D%%7D",
+                   queries[query].filter, queries[query].before, name, queries[query].after);
+}
+
+/* The filters only save work: a dot in a name matches any character, and a proxy may drop them. */
+bool containers_add_list(struct containers *next, struct containers *before,
+                         const struct containers_input *input)
+{
+    json_t *list = json_loadb(input->json, input->length, 0, NULL);
+    const bool is_list = json_is_array(list);
+    const json_t *item;
+    size_t i;
+
+    json_array_foreach(list, i, item)
+    {
+        const char *id = text_at(item, "Id");
+
+        if ((has_label(json_object_get(item, "Labels"), input->name) ||
+             has_name(item, input->name)) &&
+            next->count < CONTAINERS_MAX && is_id(id) && find(next, id) == NULL)
+            next->all[next->count++] = listed(before, item, input->now_ns);
+    }
+    json_decref(list);
+    next->is_listed = true;
+    return is_list;
+}
+
+void containers_take_similar(struct containers *containers, const struct containers_input *input)
+{
+    json_t *list = json_loadb(input->json, input->length, 0, NULL);
+    const json_t *item;
+    size_t i;
+
+    containers->similar[0] = '\0';
+    json_array_foreach(list, i, item)
+    {
+        const char *service = text_at(json_object_get(item, "Labels"), SWARM_SERVICE);
+
+        if (strstr(service, input->name) != NULL && strcmp(service, input->name) != 0)
+            (void)snprintf(containers->similar, sizeof(containers->similar), "%s", service);
+    }
+    json_decref(list);
+}
+
+/* Other signals ask for a reload or for new log files. */
+static bool stops(const struct container *container, const char *signal)
+{
+    const long number = strtol(signal, NULL, 10);
+
+    return number == SIGTERM || number == SIGKILL || number == container->stop_signal;
+}
+
+/* An event is only believed if it makes things worse. The next list tells the rest. */
+static void apply(struct container *container, const json_t *event, uint64_t now_ns)
+{
+    const json_t *attributes = json_object_get(json_object_get(event, "Actor"), "Attributes");
+    const char *action = text_at(event, "Action");
+    enum container_state state = container->state;
+
+    if (strcmp(action, "die") == 0 ||
+        (strcmp(action, "kill") == 0 && stops(container, text_at(attributes, "signal")))) {
+        state = CONTAINER_STOPPING;
+        container->stops_until_ns = now_ns + container->stop_timeout_ns + STOP_MARGIN_NS;
+    } else if (strcmp(action, "start") == 0) {
+        container->stops_until_ns = 0;
+        container->serves_at_ns = now_ns + SETTLE_NS;
+    } else if (strcmp(action, "pause") == 0) {
+        state = CONTAINER_PAUSED;
+    } else if (strcmp(action, "health_status: unhealthy") == 0) {
+        state = CONTAINER_UNHEALTHY;
+    } else if (text_is(event, "HealthStatus", "unhealthy")) { /* Podman */
+        container->health = CONTAINER_UNHEALTHY;
+    }
+    container->state = state > container->state ? state : container->state;
+}
+
+bool containers_take_event(struct containers *containers, const struct containers_input *input)
+{
+    json_t *event = json_loadb(input->json, input->length, 0, NULL);
+    const json_t *actor = json_object_get(event, "Actor");
+    const json_t *attributes = json_object_get(actor, "Attributes");
+    struct container *container = find(containers, text_at(actor, "ID"));
+    const bool concerns = text_is(event, "Type", "container") &&
+                          (container != NULL || has_label(attributes, input->name) ||
+                           text_is(attributes, "name", input->name));
+
+    if (concerns && container != NULL)
+        apply(container, event, input->now_ns);
+    json_decref(event);
+    return concerns;
+}
+
+struct container *containers_uninspected(struct containers *containers)
+{
+    for (unsigned i = 0; i < containers->count; i++)
+        if (!containers->all[i].is_inspected && containers->all[i].state != CONTAINER_STOPPING)
+            return &containers->all[i];
+    return NULL;
+}
+
+void containers_expire_health(struct containers *containers)
+{
+    if (containers_uninspected(containers) != NULL)
+        return; /* or a slow engine would never get to the last ones */
+    for (unsigned i = 0; i < containers->count; i++) {
+        struct container *container = &containers->all[i];
+
+        if (container->state == CONTAINER_RUNNING && container->health != CONTAINER_RUNNING)
+            container->is_inspected = false;
+    }
+}
+
+/* Podman 4 calls a container whose health check is disabled "starting" for ever. */
+static enum container_state detailed_health(const json_t *details)
+{
+    const json_t *check = json_object_get(json_object_get(details, "Config"), "Healthcheck");
+    const char *kind = json_string_value(json_array_get(json_object_get(check, "Test"), 0));
+    const json_t *health = json_object_get(json_object_get(details, "State"), "Health");
+
+    if (kind != NULL && strcmp(kind, "NONE") == 0)
+        return CONTAINER_RUNNING;
+    return named_health(text_at(health, "Status"));
+}
+
+/* Reads "SIGQUIT", "quit", "3" or "SIGRTMIN+3". Returns 0 for anything else. */
+static int signal_number(const char *text)
+{
+    static const struct {
+        const char *name;
+        int number;
+    } signals[] = {{"HUP", SIGHUP},   {"INT", SIGINT},   {"QUIT", SIGQUIT},   {"ABRT", SIGABRT},
+                   {"USR1", SIGUSR1}, {"USR2", SIGUSR2}, {"WINCH", SIGWINCH}, {"PWR", SIGPWR}};
+    const char *name = strncasecmp(text, "SIG", 3) == 0 ? text + 3 : text;
+    const bool is_realtime = strncasecmp(name, "RTMIN", 5) == 0;
+    const long number = strtol(is_realtime ? name + 5 : name, NULL, 10);
+
+    for (size_t i = 0; i < sizeof(signals) / sizeof(signals[0]); i++)
+        if (strcasecmp(name, signals[i].name) == 0)
+            return signals[i].number;
+    if (number < 0 || number >= NSIG)
+        return 0;
+    return (int)number + (is_realtime ? DOCKER_SIGRTMIN : 0);
+}
+
+void containers_take_details(struct container *container, const char *json, size_t length)
+{
+    json_t *details = json_loadb(json, length, 0, NULL);
+    const json_t *config = json_object_get(details, "Config");
+    const json_t *timeout = json_object_get(config, "StopTimeout");
+    const json_int_t seconds = json_integer_value(timeout);
+
+    container->is_inspected = true;
+    if (config != NULL || json_object_get(details, "State") != NULL) {
+        container->stop_signal = signal_number(text_at(config, "StopSignal"));
+        container->health = detailed_health(details);
+    }
+    if (json_is_integer(timeout)) /* a negative one is for ever */
+        container->stop_timeout_ns =
+            (uint64_t)(seconds < 0 || seconds > STOP_TIMEOUT_MAX_S ? STOP_TIMEOUT_MAX_S : seconds) *
+            NS_PER_S;
+    json_decref(details);
+}
+
+struct containers_verdict containers_judge(const struct containers *containers, const char *name,
+                                           uint64_t now_ns)
+{
+    static const char *const words[] = {
+        [CONTAINER_HEALTHY] = "is healthy",   [CONTAINER_RUNNING] = "is running",
+        [CONTAINER_STARTING] = "is starting", [CONTAINER_UNHEALTHY] = "is unhealthy",
+        [CONTAINER_PAUSED] = "is paused",     [CONTAINER_STOPPING] = "is stopping or has exited",
+    };
+    struct containers_verdict ret = {.serves = false};
+    enum container_state best = CONTAINER_STOPPING;
+
+    for (unsigned i = 0; i < containers->count; i++) {
+        const struct container *container = &containers->all[i];
+        enum container_state state =
+            container->state == CONTAINER_RUNNING ? container->health : container->state;
+
+        if (state == CONTAINER_RUNNING && now_ns < container->serves_at_ns) {
+            state = CONTAINER_STARTING;
+            ret.wait_ns = container->serves_at_ns - now_ns;
+        }
+        best = state < best ? state : best;
+    }
+    ret.serves = best <= CONTAINER_RUNNING;
+    if (containers->count > 0)
+        (void)snprintf(ret.detail, sizeof(ret.detail), "a container of %s %s", name, words[best]);
+    else if (containers->similar[0] != '\0')
+        (void)snprintf(ret.detail, sizeof(ret.detail),
+                       "no service or container named %s runs here; did you mean %s?", name,
+                       containers->similar);
+    else
+        (void)snprintf(ret.detail, sizeof(ret.detail), "no service or container named %s runs here",
+                       name);
+    return ret;
+}

@@ -1,0 +1,614 @@
+// SPDX-License-Identifier: MIT
+/*
+ * The node that releases a VIP [SPEC C4, C7]. It parks the addresses, offers the VIP to the
+ * successor, sends its list once the addresses are gone, and serves until the last connection ends.
+ * In a plain move it only relays the packets that are in flight [SPEC C8].
+ */
+#include "keep.h"
+
+#include "listing.h"
+#include "topology.h"
+
+#include "common/name.h"
+#include "log/log.h"
+
+#include <errno.h>
+#include <string.h>
+
+/* --- which connections are kept --- */
+
+/* For all VIPs of one listing together, because `now_ns` stays the same meanwhile. */
+#define ROUTING_MAX_NS (50 * NS_PER_MS)
+
+/* The packets of a client on the successor never leave that host. */
+static bool is_on_successor(const struct keep *keep, const struct flow *flow)
+{
+    const struct conf_node *node = &keep->process->conf.nodes[keep->former.peer];
+
+    for (unsigned i = 0; i < node->address_count; i++)
+        if (node->addresses[i].family == flow->family &&
+            memcmp(node->addresses[i].bytes, flow->client, flow_bytes(flow->family)) == 0)
+            return true;
+    return false;
+}
+
+static bool may_serve(const struct keep *keep, const struct flow *flow)
+{
+    const int index = flow_find_address(keep->vip.conf, keep->vip.index, flow->family, flow->vip);
+
+    return flow_is_served(flow) && index >= 0 && keep->former.parking.has[index] &&
+           !place_is_local(&keep->place, keep->vip, flow) && !is_on_successor(keep, flow);
+}
+
+/* Notes in `former.flows` those of the connections that this host can go on serving, and in
+ * `former.openings` the sockets that wait on the VIP. `found` is sorted. */
+static void handover_select(struct keep *keep, const struct flows *found)
+{
+    struct former *former = &keep->former;
+    struct routing_check check = {.route = &keep->process->kernel.route,
+                                  .place = &keep->place,
+                                  .vip = keep->vip,
+                                  .end_ns = keep->process->now_ns + ROUTING_MAX_NS};
+    size_t unroutable = 0;
+
+    for (size_t i = 0; i < found->count && former->keeps; i++) {
+        const struct flow *flow = &found->items[i];
+
+        if (flow->kind == FLOW_OPENING)
+            (void)flows_add(&former->openings, flow);
+        else if (may_serve(keep, flow) && routing_works(&check, flow))
+            (void)flows_add(&former->flows, flow);
+        else
+            unroutable += may_serve(keep, flow);
+    }
+    if (unroutable > 0)
+        log_notice("vip %s: connections not kept: %zu; without the VIP this host has no route to "
+                   "their clients, or a routing rule diverts their packets",
+                   keep->vip.conf->vips[keep->vip.index].name, unroutable);
+}
+
+static uint8_t add_owner(struct keep *keep, struct list *list, unsigned node, uint64_t until_ns)
+{
+    const uint64_t now_ns = keep->process->now_ns;
+
+    list->owners[list->owner_count] = (struct list_owner){
+        .id = name_id(keep->process->conf.nodes[node].name),
+        .left_ms = until_ns > now_ns ? (uint32_t)((until_ns - now_ns) / NS_PER_MS) : 0,
+        .host = node == keep->process->self ? keep->place.host : keep->holder.hosts[node]};
+    return list->owner_count++;
+}
+
+/* Adds the connections of earlier holders, but for tuples that this host has used since. */
+static void hand_on(struct keep *keep, const struct flows *own, struct list *list)
+{
+    const struct holder *holder = &keep->holder;
+    uint8_t indexes[CONF_NODES_MAX];
+
+    memset(indexes, FLOW_RESET, sizeof(indexes));
+    for (uint64_t left = keep->former.keeps ? holder->active : 0; left != 0; left &= left - 1) {
+        const unsigned node = (unsigned)__builtin_ctzll(left);
+
+        indexes[node] = add_owner(keep, list, node, holder->owners[node].until_ns);
+    }
+    for (size_t i = 0; i < holder->flows.count; i++) {
+        struct flow flow = holder->flows.items[i];
+        const bool is_successors = flow.owner == keep->former.peer;
+
+        flow.owner = indexes[flow.owner];
+        if (!is_successors && !flows_contain(own, &flow))
+            (void)flows_add(&list->flows, &flow);
+    }
+}
+
+/* A further drain may extend the time, and the list is sent only once. The holder learns of the end
+ * from this node's record, because such connections never outlive the daemon. */
+static uint64_t promised_until_ns(const struct keep *keep)
+{
+    const struct conf_vip *vip = &keep->vip.conf->vips[keep->vip.index];
+
+    return vip->keep_only_on_drain ? keep->process->now_ns + vip->keep_connections_ns
+                                   : keep->former.until_ns;
+}
+
+/* Fills the list with the selected connections, those to reset, and those of earlier holders.
+ * Aborts connections between two programs of this host. */
+static void handover_list(struct keep *keep, const struct flows *found, struct list *ret)
+{
+    if (keep->former.keeps)
+        (void)add_owner(keep, ret, keep->process->self, promised_until_ns(keep));
+    for (size_t i = 0; i < found->count; i++) {
+        struct flow flow = found->items[i];
+
+        if (!flow_is_served(&flow))
+            continue;
+        /* No packet between two programs of this host would ever reach the successor's stack. */
+        if (place_is_local(&keep->place, keep->vip, &flow)) {
+            sockets_abort(&keep->process->kernel.diag, &flow);
+            continue;
+        }
+        flow.owner = flows_contain(&keep->former.flows, &flow) ? 0 : FLOW_RESET;
+        (void)flows_add(&ret->flows, &flow);
+    }
+    hand_on(keep, found, ret);
+}
+
+/* True if a service has begun to connect from the VIP, or to listen on it, since the selection.
+ * That cannot work here any more, so the clients of the service would only get errors. */
+static bool handover_needs_vip(const struct keep *keep, const struct flows *found)
+{
+    for (size_t i = 0; i < found->count; i++)
+        if (found->items[i].kind == FLOW_OPENING &&
+            !flows_contain(&keep->former.openings, &found->items[i]))
+            return true;
+    return false;
+}
+
+/* --- the phases of a move --- */
+
+#define OFFER_AGAIN_NS (20 * NS_PER_MS)
+#define OFFER_MAX_NS   NS_PER_S
+#define REPLIES_MAX    3 /* each follows a foreign frame */
+
+/* Handshakes that were in flight at the release complete in this time. */
+#define LIST_AFTER_NS  (50 * NS_PER_MS)
+#define REMOVAL_MAX_NS (2 * NS_PER_S)
+
+/* Packets still arrive until every neighbour has heard of the move. A daemon that stops waits less.
+ */
+#define SETTLE_NS      (2 * NS_PER_S)
+#define SETTLE_STOP_NS (100 * NS_PER_MS)
+#define RELAY_NS       (500 * NS_PER_MS)
+
+#define RENEW_NS     (2 * NS_PER_S)
+#define LIFE_NS      (10 * NS_PER_S)
+#define CONFIRMED_NS (5 * NS_PER_S)
+
+/* Counting takes at most one part in so many of a processor. */
+#define COUNT_EVERY_NS (500 * NS_PER_MS)
+#define COUNT_SHARE    20
+
+bool former_outlives(const struct keep *keep)
+{
+    return keep->order.is_last != 0 && keep->former.keeps && keep->former.count != 0;
+}
+
+static int renew(struct keep *keep)
+{
+    struct former *former = &keep->former;
+    const uint64_t now_ns = keep->process->now_ns;
+    const uint64_t left_ns = former->until_ns > now_ns ? former->until_ns - now_ns : 0;
+    const uint64_t life_ns = former_outlives(keep) || left_ns < LIFE_NS ? left_ns : LIFE_NS;
+
+    former->renew_ns = now_ns + RENEW_NS;
+    memcpy(former->parking.interface, keep->place.link.name, sizeof(former->parking.interface));
+    former->parking.ifindex = keep->place.link.ifindex;
+    return parking_set(&keep->process->kernel, keep->vip, &former->parking,
+                       (uint32_t)(life_ns / NS_PER_S) + 1);
+}
+
+static void stop_keeping(struct former *former)
+{
+    former->keeps = false;
+    former->is_adopted = false;
+    former->count = 0;
+    flows_clear(&former->flows);
+    flows_clear(&former->openings);
+}
+
+/* A list that is still to be sent goes all the same, so that the successor resets the clients. */
+static void unpark(struct keep *keep)
+{
+    struct former *former = &keep->former;
+
+    stop_keeping(former);
+    former->unpark_ns = 0;
+    if (former->phase == FORMER_SERVING) {
+        former->phase = FORMER_IDLE;
+        keep->list_ns = CLOCK_NEVER_NS;
+    }
+    if (!former->is_parked)
+        return;
+    former->is_parked = false;
+    parking_remove(&keep->process->kernel, former->tag);
+    (void)keep_write_table(keep);
+}
+
+/* Sends what arrives after the release on to the next holder, until `end_ns` (0: not at all). A
+ * kernel that cannot do this loses those few packets, which is not worth a warning. */
+static void relay_until(struct keep *keep, uint64_t end_ns)
+{
+    const bool changes = (keep->former.relay_ns == 0) != (end_ns == 0);
+
+    keep->former.relay_ns = end_ns;
+    if (changes && keep_write_table(keep) < 0)
+        keep->former.relay_ns = 0;
+}
+
+void former_end(struct keep *keep)
+{
+    relay_until(keep, 0);
+    unpark(keep);
+    keep->former.phase = FORMER_IDLE;
+}
+
+/* Keeps nothing, but stays parked for the packets that are in flight. */
+static void settle(struct keep *keep)
+{
+    stop_keeping(&keep->former);
+    keep->former.unpark_ns = keep->process->now_ns + SETTLE_NS;
+}
+
+static void enter(struct keep *keep, enum former_phase phase, uint64_t patience_ns)
+{
+    keep->former.phase = phase;
+    keep->former.phase_ns = keep->process->now_ns + patience_ns;
+}
+
+static int park(struct keep *keep)
+{
+    struct former *former = &keep->former;
+    int result;
+
+    former->is_parked = true;
+    former->tag = parking_tag(keep->vip);
+    result = renew(keep);
+    if (result == 0)
+        result = keep_write_table(keep);
+    return result < 0 ? result : table_empty(&keep->process->kernel, &keep->table, RULES_RELAYED);
+}
+
+static void begin_offer(struct keep *keep)
+{
+    struct former *former = &keep->former;
+
+    keep->error = 0;
+    keep->list_ns = keep->process->now_ns;
+    former->keeps = true;
+    former->count = IPC_COUNT_UNKNOWN;
+    former->serial = ++keep->process->serial;
+    former->replies = 0;
+    former->arrived = 0;
+    former->offer_ns = 0;
+    enter(keep, FORMER_OFFERING, OFFER_MAX_NS);
+}
+
+static void begin_move(struct keep *keep)
+{
+    struct former *former = &keep->former;
+    const bool has_successor = keep->order.successor != IPC_NODE_NONE;
+    int result = keep_look(keep);
+    /* If the addresses are gone already, this process was too late. */
+    const bool is_able = result == 0 && keep->place.has[0] && keep->process->kernel_error >= 0;
+
+    stop_keeping(former);
+    transfer_out_end(&keep->out);
+    keep->list_ns = CLOCK_NEVER_NS;
+    former->peer = keep->order.successor;
+    former->found_none = false;
+    former->needs_vip = false;
+    former->released_ns = 0;
+    former->unpark_ns = 0;
+    former->until_ns = keep->order.until_ns;
+    enter(keep, has_successor ? FORMER_LISTING : FORMER_IDLE, REMOVAL_MAX_NS);
+    if (is_able)
+        routing_forget_holder(&keep->process->kernel, &keep->place, keep->vip);
+    relay_until(keep, is_able && keep->order.relays != 0 ? former->phase_ns : 0);
+    if (!is_able || keep->order.serves == 0) {
+        unpark(keep);
+        return;
+    }
+    memcpy(former->parking.has, keep->place.has, sizeof(former->parking.has));
+    /* With a copy the VIP stays local here, and only a holder may forward (rules.h). */
+    result = keep->place.has_copy ? -EEXIST : 0;
+    if (result == 0 && has_successor)
+        result = keep_open_probes(keep);
+    if (result == 0)
+        result = park(keep);
+    if (result < 0) {
+        keep_fail(keep, result);
+        unpark(keep);
+    } else if (!has_successor) {
+        settle(keep);
+    } else {
+        begin_offer(keep);
+    }
+}
+
+static void adopt(struct keep *keep)
+{
+    struct former *former = &keep->former;
+    const uint64_t now_ns = keep->process->now_ns;
+    const uint32_t left_s = parking_find(&keep->process->kernel, keep->vip, &former->parking);
+
+    if (left_s == 0)
+        return;
+    former->until_ns = now_ns + left_s * NS_PER_S;
+    former->keeps = true;
+    former->is_adopted = true;
+    former->count = IPC_COUNT_UNKNOWN;
+    former->peer = (uint8_t)keep->process->self;
+    former->confirmed_ns = now_ns;
+    former->phase = FORMER_SERVING;
+    keep->list_ns = now_ns;
+    if (keep_look(keep) < 0 || park(keep) < 0)
+        unpark(keep);
+}
+
+void former_order(struct keep *keep)
+{
+    const struct ipc_keep_order *order = &keep->order;
+    struct former *former = &keep->former;
+
+    if (order->move != former->move) {
+        former->move = order->move;
+        begin_move(keep);
+    } else if (order->adopts != 0 && !former->is_parked) {
+        adopt(keep);
+    } else if (order->serves == 0 && order->holds == 0) {
+        unpark(keep);
+    } else if (order->serves == 0 && former->is_parked && former->unpark_ns == 0) {
+        /* The VIP is back, or a check has failed during the release; then the list is still due. */
+        settle(keep);
+        if (former->released_ns != 0)
+            former->phase = FORMER_IDLE;
+        else if (former->phase == FORMER_OFFERING)
+            enter(keep, FORMER_LISTING, REMOVAL_MAX_NS);
+    }
+    if (order->serves != 0 && order->adopts == 0 && order->until_ns != former->until_ns) {
+        former->until_ns = order->until_ns;
+        former->renew_ns = 0;
+    }
+    if (order->holds == 0 && former->released_ns == 0) {
+        former->released_ns = keep->process->now_ns;
+        if (former->relay_ns != 0)
+            relay_until(keep, former->released_ns + RELAY_NS);
+    }
+    if (order->is_last != 0)
+        former->renew_ns = 0;
+}
+
+static bool has_arrived(const struct keep *keep, uint8_t family, enum probe_kind kind)
+{
+    const struct conf *conf = keep->vip.conf;
+
+    return !conf_vip_has_family(conf, &conf->vips[keep->vip.index], family) ||
+           (keep->former.arrived >> kind & 1) != 0;
+}
+
+static void end_offer(struct keep *keep, enum ipc_obstacle obstacle)
+{
+    keep_hinder(keep, keep->former.peer, obstacle);
+    keep->list_ns = CLOCK_NEVER_NS;
+    if (obstacle != IPC_OBSTACLE_NONE)
+        settle(keep);
+    enter(keep, FORMER_LISTING, REMOVAL_MAX_NS);
+}
+
+static bool is_path_proven(const struct keep *keep)
+{
+    return has_arrived(keep, AF_INET, PROBE_FOREIGN_IPV4) &&
+           has_arrived(keep, AF_INET6, PROBE_FOREIGN_IPV6);
+}
+
+void former_message(struct keep *keep, uint8_t node, const struct message *message)
+{
+    struct former *former = &keep->former;
+
+    if (message->type == MESSAGE_FORWARDING && former->phase == FORMER_SERVING) {
+        former->confirmed_ns = keep->process->now_ns;
+        former->peer = node;
+    }
+    if (message->type != MESSAGE_READY || former->phase != FORMER_OFFERING ||
+        node != former->peer || message->serial != former->serial)
+        return;
+    if (message->number != 0)
+        end_offer(keep, IPC_OBSTACLE_REFUSED);
+    else if (former->replies < REPLIES_MAX)
+        former->replies++;
+}
+
+static void step_offer(struct keep *keep)
+{
+    struct former *former = &keep->former;
+
+    if (former->replies > 0 && is_path_proven(keep)) {
+        end_offer(keep, IPC_OBSTACLE_NONE);
+    } else if (keep_is_due(keep, former->phase_ns)) {
+        end_offer(keep, former->replies > 0 ? IPC_OBSTACLE_FILTERED : IPC_OBSTACLE_NO_REPLY);
+    } else if (keep_is_due(keep, former->offer_ns)) {
+        if (former->replies == REPLIES_MAX) {
+            end_offer(keep, IPC_OBSTACLE_FILTERED);
+            return;
+        }
+        keep_send(keep, former->peer,
+                  (struct message){.type = MESSAGE_OFFER,
+                                   .serial = former->serial,
+                                   .total = keep->place.link.mtu,
+                                   .body = (const uint8_t *)&keep->place.host,
+                                   .length = MESSAGE_OFFER_BYTES});
+        former->offer_ns = clock_now_ns() + OFFER_AGAIN_NS;
+        (void)keep_is_due(keep, former->offer_ns);
+    }
+}
+
+static void set_count(struct former *former, size_t count)
+{
+    former->count = count < IPC_COUNT_UNKNOWN ? (uint16_t)count : IPC_COUNT_UNKNOWN - 1;
+}
+
+static void send_list(struct keep *keep, const struct flows *found)
+{
+    struct former *former = &keep->former;
+    struct list list = {.kind = LIST_HANDOVER};
+
+    if (keep->obstacle == IPC_OBSTACLE_FILTERED && former->replies == REPLIES_MAX)
+        list.obstacle = IPC_OBSTACLE_FILTERED;
+    handover_select(keep, found);
+    handover_list(keep, found, &list);
+    set_count(former, former->flows.count);
+    former->phase = FORMER_SENDING;
+    if (!keep_send_list(keep, former->peer, &list))
+        former_sent(keep, false);
+    flows_clear(&list.flows);
+}
+
+static void count_later(struct keep *keep)
+{
+    const uint64_t rest_ns = COUNT_SHARE * keep->process->list_cost_ns;
+
+    keep->list_ns = keep->process->now_ns + (rest_ns > COUNT_EVERY_NS ? rest_ns : COUNT_EVERY_NS);
+}
+
+void former_sent(struct keep *keep, bool has_arrived)
+{
+    struct former *former = &keep->former;
+
+    if (former->keeps && !has_arrived)
+        keep_hinder(keep, former->peer, IPC_OBSTACLE_NO_REPLY);
+    if (!former->keeps || !has_arrived || former->count == 0) {
+        settle(keep);
+        former->phase = FORMER_IDLE;
+        return;
+    }
+    former->phase = FORMER_SERVING;
+    former->confirmed_ns = keep->process->now_ns;
+    former->renew_ns = keep->order.is_last != 0 ? 0 : former->renew_ns;
+    count_later(keep);
+}
+
+/* A dump may skip an entry while the kernel's table changes. So a connection that one listing lacks
+ * is not forgotten, and it takes two to find none. */
+static bool needs_confirming(struct keep *keep, size_t count)
+{
+    const bool is_first = count == 0 && !keep->former.found_none;
+
+    keep->former.found_none = count == 0;
+    if (is_first)
+        keep->list_ns = keep->process->now_ns;
+    return is_first;
+}
+
+/* Forgets a connection that two listings in a row lack: its client may use the port again. */
+static void prune(struct flows *flows, const struct flows *found)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < flows->count; i++) {
+        struct flow flow = flows->items[i];
+        const bool was_missing = flow.owner == FLOW_RESET;
+
+        flow.owner = flows_contain(found, &flow) ? 0 : FLOW_RESET;
+        if (flow.owner == 0 || !was_missing)
+            flows->items[count++] = flow;
+    }
+    flows->count = count;
+}
+
+static void recount(struct keep *keep, const struct flows *found)
+{
+    struct former *former = &keep->former;
+    size_t count = 0;
+
+    if (former->is_adopted)
+        handover_select(keep, found);
+    if (handover_needs_vip(keep, found)) {
+        former->needs_vip = true;
+        unpark(keep);
+        return;
+    }
+    for (size_t i = 0; i < found->count; i++)
+        count += flows_contain(&former->flows, &found->items[i]);
+    prune(&former->flows, found);
+    if (needs_confirming(keep, count))
+        return;
+    former->is_adopted = false;
+    set_count(former, count);
+    count_later(keep);
+    if (count > 0)
+        return;
+    keep_send(keep, former->peer, (struct message){.type = MESSAGE_DONE});
+    former->phase = FORMER_IDLE;
+    keep->list_ns = CLOCK_NEVER_NS;
+    settle(keep);
+}
+
+/* Until it has the list, the successor forwards every connection that it did not see opened. It has
+ * to get the routed ones back: NAT breaks a connection whose two directions pass different hosts.
+ */
+static void return_routed(struct keep *keep, const struct flows *found)
+{
+    struct flows routed = {0};
+
+    for (size_t i = 0; i < found->count; i++)
+        if (found->items[i].kind == FLOW_ROUTED)
+            (void)flows_add(&routed, &found->items[i]);
+    (void)table_insert(&keep->process->kernel, &keep->table, &routed,
+                       (struct table_set){.set = RULES_RELAYED});
+    flows_clear(&routed);
+}
+
+void former_listed(struct keep *keep, const struct flows *found)
+{
+    if (keep->former.phase == FORMER_OFFERING)
+        return_routed(keep, found);
+    else if (keep->former.phase == FORMER_SERVING)
+        recount(keep, found);
+    else if (keep->former.phase == FORMER_LISTING && !needs_confirming(keep, found->count))
+        send_list(keep, found);
+}
+
+/* The list has to include those of earlier holders, which may still be on their way here. */
+static void step_listing(struct keep *keep)
+{
+    struct former *former = &keep->former;
+
+    if (former->released_ns == 0) {
+        if (keep_is_due(keep, former->phase_ns))
+            former_end(keep);
+    } else if (keep->list_ns == CLOCK_NEVER_NS && keep->holder.offer_ns == 0) {
+        keep->list_ns = former->released_ns + (former->keeps ? LIST_AFTER_NS : 0);
+    }
+}
+
+void former_step(struct keep *keep)
+{
+    struct former *former = &keep->former;
+
+    if (former->relay_ns != 0 && keep_is_due(keep, former->relay_ns))
+        relay_until(keep, 0);
+    if (former->phase == FORMER_OFFERING)
+        step_offer(keep);
+    if (former->phase == FORMER_LISTING)
+        step_listing(keep);
+    if (former->phase == FORMER_SERVING && keep_is_due(keep, former->confirmed_ns + CONFIRMED_NS)) {
+        keep_hinder(keep, former->peer, IPC_OBSTACLE_NO_REPLY);
+        /* No holder has the list, so only this host can tell the clients that wait. */
+        for (size_t i = 0; i < former->flows.count; i++)
+            sockets_abort(&keep->process->kernel.diag, &former->flows.items[i]);
+        unpark(keep);
+    }
+    if (!former->is_parked)
+        return;
+    if (former->unpark_ns != 0) {
+        if (keep_is_due(keep, former->unpark_ns))
+            unpark(keep);
+    } else if (keep_is_due(keep, former->renew_ns)) {
+        const int result = renew(keep);
+
+        (void)keep_is_due(keep, former->renew_ns);
+        if (result < 0) {
+            keep_fail(keep, result);
+            unpark(keep);
+        }
+    }
+}
+
+bool former_is_busy(struct keep *keep)
+{
+    const struct former *former = &keep->former;
+
+    if (former->phase != FORMER_IDLE && former->phase != FORMER_SERVING)
+        return true;
+    return (former->relay_ns != 0 || (former->is_parked && keep->order.serves != 0)) &&
+           (former->released_ns == 0 || !keep_is_due(keep, former->released_ns + SETTLE_STOP_NS));
+}

@@ -1,0 +1,438 @@
+// SPDX-License-Identifier: MIT
+/*
+ * The node that takes a VIP [SPEC C4, C5, C6]. It forwards the listed connections to their owners
+ * for as long as the owners reply to probes, and resets the clients of all other connections.
+ */
+#include "keep.h"
+
+#include "common/fnv.h"
+#include "common/name.h"
+
+#include <errno.h>
+#include <string.h>
+
+#define NODE_BIT(node) (UINT64_C(1) << (node))
+
+/* Without a chunk of the list for so long, the window closes. */
+#define WINDOW_NS (2 * NS_PER_S)
+
+/* ARP goes out in every round. Pings go slower, because firewalls often limit their rate. */
+#define PROBE_EVERY_NS (100 * NS_PER_MS)
+#define ECHO_ROUNDS    3
+#define CONFIRM_ROUNDS 10
+#define MISSES_MAX     6
+
+/* The record of a new owner may arrive after its offer. */
+#define RECORD_GRACE_NS (500 * NS_PER_MS)
+
+/* How long a node without the VIP remembers a handover, and a holder's list. */
+#define IDLE_NS    (4 * NS_PER_S)
+#define STANDBY_NS (30 * NS_PER_S)
+#define REFRESH_NS (10 * NS_PER_S)
+
+/* Listing for the standby takes at most one part in so many of a processor. */
+#define LIST_EVERY_NS NS_PER_S
+#define LIST_SHARE    50
+
+static void reset_later(struct keep *keep, const struct flow *flow)
+{
+    struct holder *holder = &keep->holder;
+
+    (void)flows_add(&holder->tickle.flows, flow);
+    tickle_restart(&holder->tickle);
+    holder->tickle_ns = keep->process->now_ns + IDLE_NS;
+}
+
+static void forget(struct keep *keep, uint64_t nodes, bool resets)
+{
+    struct holder *holder = &keep->holder;
+    size_t count = 0;
+
+    for (size_t i = 0; i < holder->flows.count; i++) {
+        const struct flow *flow = &holder->flows.items[i];
+
+        if ((nodes & NODE_BIT(flow->owner)) == 0)
+            holder->flows.items[count++] = *flow;
+        else if (resets)
+            reset_later(keep, flow);
+    }
+    holder->flows.count = count;
+    if (count == 0)
+        flows_clear(&holder->flows);
+    holder->active &= ~nodes;
+    if ((nodes & NODE_BIT(holder->offer_node)) != 0) {
+        holder->has_window = false;
+        holder->offer_ns = 0;
+    }
+}
+
+/* Forwarding that the kernel refuses ends, so that the clients are reset. */
+static int check(struct keep *keep, int result)
+{
+    if (result < 0) {
+        keep_fail(keep, result);
+        forget(keep, UINT64_MAX, true);
+        (void)keep_write_table(keep);
+    }
+    return result;
+}
+
+static void drop(struct keep *keep, uint64_t nodes, bool resets)
+{
+    if ((keep->holder.active & nodes) == 0)
+        return;
+    forget(keep, nodes, resets);
+    (void)check(keep, keep_write_table(keep));
+}
+
+void holder_drop(struct keep *keep, uint64_t nodes)
+{
+    drop(keep, nodes, true);
+}
+
+static void add_owner(struct keep *keep, uint8_t node, const struct list_host *host)
+{
+    struct holder *holder = &keep->holder;
+
+    if ((holder->active & NODE_BIT(node)) == 0)
+        holder->owners[node] =
+            (struct owner){.since_ns = keep->process->now_ns, .until_ns = CLOCK_NEVER_NS};
+    holder->active |= NODE_BIT(node);
+    holder->hosts[node] = *host;
+    holder->idle_ns = keep->process->now_ns + IDLE_NS;
+}
+
+/* A node that has the VIP already has connections that it did not see opened: it gets no window. */
+static int prepare(struct keep *keep, uint8_t node, const struct list_host *host)
+{
+    struct holder *holder = &keep->holder;
+    struct channels *kernel = &keep->process->kernel;
+    int result = keep->process->kernel_error < 0 ? keep->process->kernel_error : keep_look(keep);
+
+    if (result < 0 || !keep->place.link.ethernet || keep->place.has_copy ||
+        keep->vip.conf->vips[keep->vip.index].keep_connections_ns == 0)
+        return -EOPNOTSUPP;
+    forget(keep, UINT64_MAX, false);
+    flows_clear(&holder->tickle.flows);
+    add_owner(keep, node, host);
+    holder->offer_node = node;
+    holder->offer_ns = keep->process->now_ns + WINDOW_NS;
+    result = keep_open_probes(keep);
+    if (result == 0 && keep->table.name[0] != '\0')
+        result = table_empty(kernel, &keep->table, RULES_MINE);
+    if (result == 0 && keep->table.name[0] != '\0')
+        result = table_empty(kernel, &keep->table, RULES_KEPT);
+    if (result == 0 && keep->table.name[0] != '\0')
+        result = table_insert(kernel, &keep->table, &keep->former.flows,
+                              (struct table_set){.set = RULES_MINE});
+    /* Loading many connections takes time, in which the VIP may have come. */
+    if (result == 0 && keep->former.flows.count > 0)
+        result = keep_look(keep);
+    holder->has_window = !keep->place.has[0];
+    return check(keep, result < 0 ? result : keep_write_table(keep));
+}
+
+static void take_offer(struct keep *keep, uint8_t node, const struct message *offer)
+{
+    struct holder *holder = &keep->holder;
+    struct list_host host;
+
+    /* The VIP returns before this host has listed its own connections. The offer is repeated. */
+    if (keep->former.keeps && keep->former.phase == FORMER_LISTING)
+        return;
+    memcpy(&host, offer->body, sizeof(host));
+    if (node != holder->offer_node || offer->serial != holder->offer_serial) {
+        holder->offer_result = prepare(keep, node, &host);
+        holder->offer_node = node;
+        holder->offer_serial = offer->serial;
+    }
+    /* The first ping reaches the sender while it still has the VIP. If that one gets a reply, no
+     * firewall is in the way, and later ones must get one too. */
+    if (holder->offer_result == 0 && keep->probe_fd >= 0) {
+        probe_send_foreign(keep->probe_fd, &keep->place, keep->vip,
+                           (struct probe_path){&host, offer->total});
+        probe_send_echo(keep->probe_fd, &keep->place, keep->vip, &host);
+        probe_send_arp(keep->probe_fd, &keep->place, &host);
+    }
+    keep_send(keep, node,
+              (struct message){.type = MESSAGE_READY,
+                               .serial = offer->serial,
+                               .number = holder->offer_result != 0});
+}
+
+/* Returns the node of an owner in a list, or FLOW_RESET. */
+static uint8_t take_owner(struct keep *keep, const struct list_owner *owner)
+{
+    const struct conf *conf = keep->vip.conf;
+    const uint64_t span_ns = conf->vips[keep->vip.index].keep_connections_ns;
+    const uint64_t left_ns = owner->left_ms * NS_PER_MS;
+
+    for (uint8_t node = 0; node < conf->node_count; node++) {
+        if (node == keep->process->self || (conf_nodes(conf) & NODE_BIT(node)) == 0 ||
+            name_id(conf->nodes[node].name) != owner->id)
+            continue;
+        add_owner(keep, node, &owner->host);
+        keep->holder.owners[node].until_ns =
+            keep->process->now_ns + (left_ns < span_ns ? left_ns : span_ns);
+        return node;
+    }
+    return FLOW_RESET;
+}
+
+static void take_handover(struct keep *keep, uint8_t node, struct list *list)
+{
+    struct holder *holder = &keep->holder;
+    const bool is_expected = holder->offer_ns != 0 && node == holder->offer_node;
+    uint8_t nodes[CONF_NODES_MAX] = {0};
+    uint64_t used = 0;
+    int result;
+
+    flows_clear(&holder->tickle.flows);
+    for (unsigned i = 0; i < list->owner_count; i++)
+        nodes[i] = is_expected ? take_owner(keep, &list->owners[i]) : FLOW_RESET;
+    flows_sort(&list->flows);
+    for (size_t i = 0; i < list->flows.count; i++) {
+        struct flow flow = list->flows.items[i];
+
+        flow.owner = flow.owner == FLOW_RESET ? FLOW_RESET : nodes[flow.owner];
+        if (flow.owner == FLOW_RESET || place_is_local(&keep->place, keep->vip, &flow) ||
+            !flows_add(&holder->flows, &flow)) {
+            reset_later(keep, &flow);
+            continue;
+        }
+        holder->owners[flow.owner].count++;
+        used |= NODE_BIT(flow.owner);
+    }
+    if (!is_expected)
+        return;
+    keep_hinder(keep, node, (enum ipc_obstacle)list->obstacle);
+    holder->has_window = false;
+    holder->offer_ns = 0;
+    holder->active = used;
+    result = table_insert(&keep->process->kernel, &keep->table, &holder->flows,
+                          (struct table_set){RULES_KEPT, holder->hosts});
+    if (check(keep, result < 0 ? result : keep_write_table(keep)) == 0 && used != 0)
+        keep->error = 0;
+}
+
+/* A peer gets no packets sent for any address but this VIP's. */
+static void keep_own_flows(const struct keep *keep, struct flows *flows)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < flows->count; i++)
+        if (flow_find_address(keep->vip.conf, keep->vip.index, flows->items[i].family,
+                              flows->items[i].vip) >= 0)
+            flows->items[count++] = flows->items[i];
+    flows->count = count;
+}
+
+static void take_list(struct keep *keep, uint8_t node)
+{
+    struct holder *holder = &keep->holder;
+    struct list list;
+
+    if (!list_decode(keep->in.bytes, keep->in.length, &list))
+        return;
+    keep_own_flows(keep, &list.flows);
+    if (list.kind == LIST_HANDOVER) {
+        take_handover(keep, node, &list);
+    } else if (keep->order.holds == 0 && holder->offer_ns == 0) {
+        flows_clear(&holder->tickle.flows);
+        holder->tickle.flows = list.flows;
+        list.flows = (struct flows){0};
+        tickle_restart(&holder->tickle);
+        holder->tickle_ns = keep->process->now_ns + STANDBY_NS;
+    }
+    flows_clear(&list.flows);
+}
+
+static void take_chunk(struct keep *keep, uint8_t node, const struct message *chunk)
+{
+    if (keep->holder.offer_ns != 0 && node == keep->holder.offer_node)
+        keep->holder.offer_ns = keep->process->now_ns + WINDOW_NS;
+    if (transfer_in_take(&keep->in, node, chunk, keep->process->now_ns)) {
+        take_list(keep, node);
+        transfer_in_end(&keep->in);
+    }
+    keep_send(keep, node,
+              (struct message){.type = MESSAGE_ACK,
+                               .serial = chunk->serial,
+                               .number = (uint32_t)keep->in.received});
+}
+
+void holder_message(struct keep *keep, uint8_t node, const struct message *message)
+{
+    if (message->type == MESSAGE_OFFER)
+        take_offer(keep, node, message);
+    else if (message->type == MESSAGE_CHUNK)
+        take_chunk(keep, node, message);
+    else
+        drop(keep, NODE_BIT(node), false);
+}
+
+void holder_replied(struct keep *keep, const uint8_t *mac, enum probe_kind kind)
+{
+    struct holder *holder = &keep->holder;
+
+    for (uint64_t left = holder->active; left != 0; left &= left - 1) {
+        const int node = __builtin_ctzll(left);
+
+        if (memcmp(holder->hosts[node].mac, mac, KERNEL_MAC_BYTES) == 0) {
+            holder->owners[node].has_replied[kind] = true;
+            holder->owners[node].misses[kind] = 0;
+        }
+    }
+}
+
+/* True if a kind of probe has stopped getting replies, or none ever got one. */
+static bool has_failed(const struct owner *owner)
+{
+    unsigned silent = 0;
+    bool failed = false;
+
+    for (unsigned kind = 0; kind < PROBE_REPLY_KINDS; kind++) {
+        if (owner->misses[kind] > MISSES_MAX) {
+            silent++;
+            failed |= owner->has_replied[kind];
+        }
+    }
+    return failed || silent == PROBE_REPLY_KINDS;
+}
+
+/* Counts the probe that is about to go out as missed; its reply clears the count. */
+static void count_probe(struct owner *owner, enum probe_kind kind)
+{
+    if (owner->misses[kind] <= MISSES_MAX)
+        owner->misses[kind]++;
+}
+
+static void probe_owners(struct keep *keep)
+{
+    struct holder *holder = &keep->holder;
+    const bool pings = holder->round % ECHO_ROUNDS == 0;
+    const bool confirms = holder->round++ % CONFIRM_ROUNDS == 0;
+    struct kernel_link link;
+
+    holder->probe_ns = keep->process->now_ns + PROBE_EVERY_NS;
+    /* A bond changes its MAC address when it fails over. */
+    if (confirms &&
+        rtnetlink_get_link_named(&keep->process->kernel.route, keep->order.interface, &link) == 0 &&
+        memcmp(link.mac, keep->place.host.mac, sizeof(link.mac)) != 0 && keep_look(keep) == 0)
+        (void)check(keep, keep_write_table(keep));
+    for (uint64_t left = holder->active; left != 0; left &= left - 1) {
+        const uint8_t node = (uint8_t)__builtin_ctzll(left);
+
+        count_probe(&holder->owners[node], PROBE_ARP);
+        if (pings)
+            count_probe(&holder->owners[node], PROBE_ECHO);
+        if (has_failed(&holder->owners[node])) {
+            keep_hinder(keep, node, IPC_OBSTACLE_UNREACHABLE);
+            holder_drop(keep, NODE_BIT(node));
+            continue;
+        }
+        probe_send_arp(keep->probe_fd, &keep->place, &holder->hosts[node]);
+        if (pings)
+            probe_send_echo(keep->probe_fd, &keep->place, keep->vip, &holder->hosts[node]);
+        if (confirms)
+            keep_send(keep, node, (struct message){.type = MESSAGE_FORWARDING});
+    }
+}
+
+static void watch_owners(struct keep *keep)
+{
+    struct holder *holder = &keep->holder;
+    uint64_t over = 0;
+
+    holder->idle_ns = keep->process->now_ns + IDLE_NS;
+    for (uint64_t left = holder->active; left != 0; left &= left - 1) {
+        const int node = __builtin_ctzll(left);
+        const struct owner *owner = &holder->owners[node];
+        const bool is_awaited = holder->offer_ns != 0 && node == holder->offer_node;
+
+        if (keep_is_due(keep, owner->until_ns) ||
+            ((keep->order.others & NODE_BIT(node)) == 0 && !is_awaited &&
+             keep_is_due(keep, owner->since_ns + RECORD_GRACE_NS)))
+            over |= NODE_BIT(node);
+    }
+    holder_drop(keep, over);
+    if (holder->active != 0 && keep_is_due(keep, holder->probe_ns)) {
+        probe_owners(keep);
+        (void)keep_is_due(keep, holder->probe_ns);
+    }
+}
+
+static void step_tickles(struct keep *keep)
+{
+    struct holder *holder = &keep->holder;
+    struct tickle *tickle = &holder->tickle;
+
+    if (keep->order.holds == 0) {
+        if (keep_is_due(keep, holder->tickle_ns))
+            flows_clear(&tickle->flows);
+    } else if (keep_is_due(keep, tickle->due_ns)) {
+        if (tickle->next == 0 && (keep_look(keep) < 0 || !keep->place.has[0]))
+            flows_clear(&tickle->flows);
+        else
+            tickle_step(tickle, &keep->place, keep->vip, keep->process->now_ns);
+        keep->process->wake_ns = keep->process->now_ns;
+    }
+}
+
+void holder_step(struct keep *keep)
+{
+    struct holder *holder = &keep->holder;
+
+    if (holder->offer_ns != 0 && keep_is_due(keep, holder->offer_ns)) {
+        keep_hinder(keep, holder->offer_node, IPC_OBSTACLE_NO_REPLY);
+        holder_drop(keep, NODE_BIT(holder->offer_node));
+    }
+    if (holder->active != 0 && keep->order.holds != 0)
+        watch_owners(keep);
+    else if (holder->active != 0 && keep->former.phase != FORMER_SENDING &&
+             keep_is_due(keep, holder->idle_ns))
+        drop(keep, UINT64_MAX, false);
+    if (holder->tickle.flows.count > 0)
+        step_tickles(keep);
+    if (keep->order.standby != IPC_NODE_NONE && keep->former.phase == FORMER_IDLE &&
+        keep->list_ns == CLOCK_NEVER_NS) {
+        const uint64_t rest_ns = LIST_SHARE * keep->process->list_cost_ns;
+
+        keep->list_ns = keep->process->now_ns + (rest_ns > LIST_EVERY_NS ? rest_ns : LIST_EVERY_NS);
+    }
+}
+
+static uint32_t hash_of(const struct flows *flows, uint32_t seed)
+{
+    return fnv_add(FNV_START ^ seed, flows->items, flows->count * sizeof(*flows->items));
+}
+
+static void add_for_reset(struct flows *to, const struct flows *from)
+{
+    for (size_t i = 0; i < from->count; i++) {
+        struct flow flow = from->items[i];
+
+        flow.owner = FLOW_RESET;
+        if (flow_is_served(&flow))
+            (void)flows_add(to, &flow);
+    }
+}
+
+void holder_listed(struct keep *keep, const struct flows *found)
+{
+    struct holder *holder = &keep->holder;
+    struct list list = {.kind = LIST_STANDBY};
+    uint32_t hash;
+
+    if (keep->order.standby == IPC_NODE_NONE || keep->out.bytes != NULL)
+        return;
+    add_for_reset(&list.flows, found);
+    add_for_reset(&list.flows, &holder->flows);
+    hash = hash_of(&list.flows, keep->order.sequence);
+    if (hash != holder->sent_hash || keep->process->now_ns >= holder->refresh_ns) {
+        holder->sent_hash = hash;
+        holder->refresh_ns = keep->process->now_ns + REFRESH_NS;
+        (void)keep_send_list(keep, keep->order.standby, &list);
+    }
+    flows_clear(&list.flows);
+}

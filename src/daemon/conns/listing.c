@@ -1,0 +1,319 @@
+// SPDX-License-Identifier: MIT
+#include "listing.h"
+
+#include "topology.h"
+
+#include <errno.h>
+#include <linux/inet_diag.h>
+#include <linux/netfilter/nf_conntrack_common.h>
+#include <linux/netfilter/nf_conntrack_tcp.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <linux/netfilter/nfnetlink_conntrack.h>
+#include <linux/sock_diag.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <stdlib.h>
+#include <string.h>
+
+/*
+ * Returns the list of the connection's VIP, or NULL if that VIP is not wanted. A flow names no
+ * interface, so one to a link-local address that several VIPs have belongs to none.
+ */
+static struct flows *listing_find(struct listing *listing, const struct flow *flow)
+{
+    for (uint32_t left = listing->vips; left != 0; left &= left - 1) {
+        const unsigned vip = (unsigned)__builtin_ctz(left);
+        const struct conf *conf = listing->conf;
+        const int index = flow_find_address(conf, vip, flow->family, flow->vip);
+
+        if (index < 0)
+            continue;
+        const struct conf_address *address =
+            &conf->addresses[conf->vips[vip].address_first + index];
+        return conf_address_is_ambiguous(conf, address) ? NULL : &listing->flows[vip];
+    }
+    return NULL;
+}
+
+/* --- sockets --- */
+
+#define BIT(state) (1U << (state))
+
+/* The last of them is for a handshake under way; the kernel's headers keep its name. */
+#define STATES_ALL (0x1fffU & ~(BIT(TCP_CLOSE) | BIT(TCP_TIME_WAIT)))
+
+/* The kernel compares with each address in turn. This is one piece of that program: "if it is this
+ * address, go to the end; else on with the next piece". */
+struct condition {
+    struct inet_diag_bc_op compare;
+    uint8_t family; /* from here on as struct inet_diag_hostcond */
+    uint8_t prefix;
+    uint16_t unused;
+    int32_t port;
+    uint8_t address[16];
+    struct inet_diag_bc_op accept;
+};
+_Static_assert(sizeof(struct condition) == 32 &&
+                   offsetof(struct condition, address) ==
+                       sizeof(struct inet_diag_bc_op) + sizeof(struct inet_diag_hostcond),
+               "as the kernel reads it");
+
+/* What fits into one attribute. */
+#define CONDITIONS_MAX 1000
+_Static_assert(CONDITIONS_MAX >= CONF_ADDRESSES_MAX, "the VIPs have no more addresses");
+
+static struct condition condition_of(const struct conf_address *address, size_t after)
+{
+    struct condition one = {
+        .compare = {INET_DIAG_BC_S_COND, offsetof(struct condition, accept), sizeof(one)},
+        .family = address->family,
+        .prefix = address->family == AF_INET ? 32 : 128,
+        .port = -1,
+        .accept = {INET_DIAG_BC_JMP, sizeof(struct inet_diag_bc_op), 0},
+    };
+
+    memcpy(one.address, address->bytes, sizeof(one.address));
+    /* A jump to just behind the program accepts, one beyond that does not. */
+    one.accept.no = (uint16_t)(sizeof(one.accept) + after * sizeof(one));
+    if (after == 0)
+        one.compare.no = (uint16_t)(sizeof(one) + sizeof(struct inet_diag_bc_op));
+    return one;
+}
+
+static bool is_mapped(const uint32_t *address)
+{
+    return address[0] == 0 && address[1] == 0 && address[2] == htonl(0xffff);
+}
+
+static void visit_socket(void *arg, struct nlmsghdr *answer)
+{
+    const struct inet_diag_msg *socket = nlmsg_data(answer);
+    /* A program that listens for both families has its IPv4 connections in sockets of IPv6. */
+    const bool mapped = socket->idiag_family == AF_INET6 && is_mapped(socket->id.idiag_src);
+    const bool opens = socket->idiag_state == TCP_LISTEN || socket->idiag_state == TCP_SYN_SENT;
+    struct flow flow = {.family = mapped ? AF_INET : socket->idiag_family,
+                        .client_port = socket->id.idiag_dport,
+                        .vip_port = socket->id.idiag_sport,
+                        .kind = opens ? FLOW_OPENING : FLOW_SOCKET};
+    struct flows *flows;
+
+    memcpy(flow.client, socket->id.idiag_dst + (mapped ? 3 : 0), flow_bytes(flow.family));
+    memcpy(flow.vip, socket->id.idiag_src + (mapped ? 3 : 0), flow_bytes(flow.family));
+    flows = listing_find(arg, &flow);
+    if (flows != NULL)
+        (void)flows_add(flows, &flow);
+}
+
+/* Returns how many conditions there are: one for each address of the VIPs. */
+static size_t write_filter(const struct listing *listing, struct condition *ret)
+{
+    const struct conf *conf = listing->conf;
+    size_t count = 0;
+    size_t done = 0;
+
+    for (uint32_t left = listing->vips; left != 0; left &= left - 1)
+        count += conf->vips[__builtin_ctz(left)].address_count;
+    for (uint32_t left = listing->vips; left != 0; left &= left - 1) {
+        const struct conf_vip *vip = &conf->vips[__builtin_ctz(left)];
+
+        for (unsigned i = 0; i < vip->address_count; i++, done++)
+            ret[done] = condition_of(&conf->addresses[vip->address_first + i], count - 1 - done);
+    }
+    return count;
+}
+
+static int list_family(struct netlink *diag, struct listing *listing, uint8_t family)
+{
+    const struct inet_diag_req_v2 header = {
+        .sdiag_family = family, .sdiag_protocol = IPPROTO_TCP, .idiag_states = STATES_ALL};
+    struct condition conditions[CONF_ADDRESSES_MAX];
+    struct nl_msg *request =
+        netlink_request(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, &header, sizeof(header));
+    const size_t count = write_filter(listing, conditions);
+
+    netlink_put(request, INET_DIAG_REQ_BYTECODE, conditions, count * sizeof(*conditions));
+    return netlink_query(diag, request, NETLINK_VISITOR(visit_socket, listing));
+}
+
+int sockets_list(struct netlink *diag, struct listing *listing)
+{
+    int result = list_family(diag, listing, AF_INET);
+
+    if (result < 0)
+        return result;
+    result = list_family(diag, listing, AF_INET6);
+    return result == -ENOENT ? 0 : result; /* a kernel without IPv6 */
+}
+
+static void note_cookie(void *arg, struct nlmsghdr *answer)
+{
+    const struct inet_diag_msg *socket = nlmsg_data(answer);
+    struct inet_diag_req_v2 *request = arg;
+
+    if (socket->idiag_state != TCP_LISTEN)
+        memcpy(request->id.idiag_cookie, socket->id.idiag_cookie, sizeof(socket->id.idiag_cookie));
+}
+
+void sockets_abort(struct netlink *diag, const struct flow *flow)
+{
+    struct inet_diag_req_v2 header = {
+        .sdiag_family = flow->family,
+        .sdiag_protocol = IPPROTO_TCP,
+        .id = {.idiag_sport = flow->vip_port,
+               .idiag_dport = flow->client_port,
+               .idiag_cookie = {INET_DIAG_NOCOOKIE, INET_DIAG_NOCOOKIE}}};
+
+    memcpy(header.id.idiag_src, flow->vip, sizeof(flow->vip));
+    memcpy(header.id.idiag_dst, flow->client, sizeof(flow->client));
+    /* The kernel would fall back to the listener if the connection had gone. It never matches the
+     * cookie of a connection, so the cookie is asked for first. */
+    if (netlink_query(diag, netlink_request(SOCK_DIAG_BY_FAMILY, 0, &header, sizeof(header)),
+                      NETLINK_VISITOR(note_cookie, &header)) == 0 &&
+        header.id.idiag_cookie[0] != INET_DIAG_NOCOOKIE)
+        (void)netlink_command(diag, netlink_request(SOCK_DESTROY, 0, &header, sizeof(header)));
+}
+
+/* --- conntrack --- */
+
+/* CTA_STATUS_MASK of Linux 5.15; an older kernel lists everything. The filter by address is not
+ * used, because many kernels invert it for IPv6. */
+#define ATTRIBUTE_STATUS_MASK 26
+
+/* A release waits for the preview, which therefore skips larger tables. */
+#define PREVIEW_ENTRIES_MAX 20000
+
+static bool is_open(struct nlattr *info)
+{
+    const struct netlink_attributes protocol = netlink_parse_nested(info);
+    const struct netlink_attributes tcp = netlink_parse_nested(protocol.of[CTA_PROTOINFO_TCP]);
+    const struct nlattr *state = tcp.of[CTA_PROTOINFO_TCP_STATE];
+
+    if (state == NULL)
+        return false;
+    switch (nla_get_u8(state)) {
+    case TCP_CONNTRACK_SYN_SENT:
+    case TCP_CONNTRACK_SYN_RECV:
+    case TCP_CONNTRACK_ESTABLISHED:
+    case TCP_CONNTRACK_FIN_WAIT:
+    case TCP_CONNTRACK_CLOSE_WAIT:
+    case TCP_CONNTRACK_LAST_ACK:
+        return true;
+    default:
+        return false;
+    }
+}
+
+struct search {
+    struct listing *listing;
+    struct routing_targets targets;
+};
+
+/* One direction of a tracked connection. */
+struct tuple {
+    struct conf_address source;
+    struct conf_address destination;
+    uint16_t source_port;
+    uint16_t destination_port;
+};
+
+static bool read_tuple(struct nlattr *attribute, uint8_t family, struct tuple *ret)
+{
+    const struct netlink_attributes tuple = netlink_parse_nested(attribute);
+    const struct netlink_attributes addresses = netlink_parse_nested(tuple.of[CTA_TUPLE_IP]);
+    const struct netlink_attributes ports = netlink_parse_nested(tuple.of[CTA_TUPLE_PROTO]);
+    const bool ipv4 = family == AF_INET;
+    const size_t bytes = flow_bytes(family);
+
+    *ret = (struct tuple){.source.family = family, .destination.family = family};
+    return netlink_get(addresses.of[ipv4 ? CTA_IP_V4_SRC : CTA_IP_V6_SRC], ret->source.bytes,
+                       bytes) &&
+           netlink_get(addresses.of[ipv4 ? CTA_IP_V4_DST : CTA_IP_V6_DST], ret->destination.bytes,
+                       bytes) &&
+           netlink_get(ports.of[CTA_PROTO_SRC_PORT], &ret->source_port, sizeof(uint16_t)) &&
+           netlink_get(ports.of[CTA_PROTO_DST_PORT], &ret->destination_port, sizeof(uint16_t));
+}
+
+/* A server on the link of a VIP may have the VIP as its gateway. Its replies are sure to come here
+ * only after SNAT to this host's own address. */
+static enum flow_kind kind_of(struct search *search, const struct tuple *request,
+                              const struct tuple *reply)
+{
+    const bool replies_here = !conf_address_equal(&reply->destination, &request->source) &&
+                              !conf_has_vip_address(search->listing->conf, &reply->destination);
+    enum routing_target target;
+
+    if (conf_address_equal(&reply->source, &request->destination))
+        return FLOW_TRANSLATED; /* to another port of the VIP */
+    target = routing_find_target(&search->targets, &reply->source);
+    return target == ROUTING_HERE || (target == ROUTING_VIP_LINK && replies_here) ? FLOW_TRANSLATED
+                                                                                  : FLOW_ROUTED;
+}
+
+/* Returns the connection as it arrives at the VIP, in that direction. */
+static struct flow flow_of(const struct tuple *tuple)
+{
+    struct flow ret = {.family = tuple->source.family,
+                       .vip_port = tuple->destination_port,
+                       .client_port = tuple->source_port,
+                       .kind = FLOW_ROUTED};
+
+    memcpy(ret.vip, tuple->destination.bytes, sizeof(ret.vip));
+    memcpy(ret.client, tuple->source.bytes, sizeof(ret.client));
+    return ret;
+}
+
+static void visit_tracked(void *arg, struct nlmsghdr *answer)
+{
+    struct search *search = arg;
+    const struct nfgenmsg *header = nlmsg_data(answer);
+    const struct netlink_attributes all = netlink_parse(answer, sizeof(*header));
+    const uint32_t status = ntohl(netlink_get_u32(all.of[CTA_STATUS]));
+    struct tuple request;
+    struct tuple reply;
+    struct flows *flows;
+    struct flow flow;
+
+    if ((status & IPS_NAT_MASK) == 0 || !is_open(all.of[CTA_PROTOINFO]) ||
+        !read_tuple(all.of[CTA_TUPLE_ORIG], header->nfgen_family, &request) ||
+        !read_tuple(all.of[CTA_TUPLE_REPLY], header->nfgen_family, &reply))
+        return;
+    flow = flow_of(&request);
+    flows = (status & IPS_DST_NAT) != 0 ? listing_find(search->listing, &flow) : NULL;
+    if (flows != NULL) {
+        flow.kind = (uint16_t)kind_of(search, &request, &reply);
+        (void)flows_add(flows, &flow);
+    }
+    flow = flow_of(&reply);
+    flows = (status & IPS_SRC_NAT) != 0 ? listing_find(search->listing, &flow) : NULL;
+    if (flows != NULL && search->listing->is_preview)
+        (void)flows_add(flows, &flow);
+}
+
+static void note_entries(void *arg, struct nlmsghdr *answer)
+{
+    const struct netlink_attributes all = netlink_parse(answer, sizeof(struct nfgenmsg));
+
+    (void)netlink_get(all.of[CTA_STATS_GLOBAL_ENTRIES], arg, sizeof(uint32_t));
+}
+
+void tracked_list(struct channels *kernel, struct listing *listing)
+{
+    struct netlink *netfilter = &kernel->netfilter;
+    struct search search = {listing, {.route = &kernel->route, .conf = listing->conf}};
+    const struct nfgenmsg header = {.nfgen_family = AF_UNSPEC, .version = NFNETLINK_V0};
+    const int subsystem = NFNL_SUBSYS_CTNETLINK << 8;
+    struct nl_msg *request =
+        netlink_request(subsystem | IPCTNL_MSG_CT_GET_STATS, 0, &header, sizeof(header));
+    uint32_t entries = htonl(1);
+
+    /* A dump walks all buckets, even of an empty table. */
+    if (netlink_query(netfilter, request, NETLINK_VISITOR(note_entries, &entries)) < 0 ||
+        entries == 0 || (listing->is_preview && ntohl(entries) > PREVIEW_ENTRIES_MAX))
+        return;
+    request = netlink_request(subsystem | IPCTNL_MSG_CT_GET, NLM_F_DUMP, &header, sizeof(header));
+    if (!listing->is_preview) {
+        netlink_put_u32(request, CTA_STATUS, htonl(IPS_DST_NAT));
+        netlink_put_u32(request, ATTRIBUTE_STATUS_MASK, htonl(IPS_DST_NAT));
+    }
+    (void)netlink_query(netfilter, request, NETLINK_VISITOR(visit_tracked, &search));
+}

@@ -1,0 +1,373 @@
+// SPDX-License-Identifier: MIT
+#include "packets.h"
+
+#include "common/span.h"
+#include "host/frame.h"
+#include "host/packet.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <linux/filter.h>
+#include <linux/if_ether.h>
+#include <linux/if_packet.h>
+#include <netinet/icmp6.h>
+#include <netinet/in.h>
+#include <netinet/ip_icmp.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+/* --- IP packets --- */
+
+#define SEGMENT_BYTES_MAX 60
+
+#define SEGMENT_SYN 0x02
+#define SEGMENT_RST 0x04
+#define SEGMENT_ACK 0x10
+
+struct segment_ends {
+    uint8_t family;
+    const uint8_t *source;
+    const uint8_t *destination;
+    uint16_t source_port; /* network order */
+    uint16_t destination_port;
+    uint16_t length; /* of a TCP packet that is padded with data; 0: no data */
+};
+
+#define TCP_BYTES  20
+#define ECHO_BYTES 8
+#define HOP_LIMIT  64
+
+static uint32_t sum_of(const uint8_t *bytes, size_t length)
+{
+    uint32_t sum = 0;
+
+    for (size_t i = 0; i < length; i += 2)
+        sum += (uint32_t)bytes[i] << 8 | bytes[i + 1];
+    return sum;
+}
+
+static void put_checksum(uint8_t *at, uint32_t sum)
+{
+    while (sum > UINT16_MAX)
+        sum = (sum & UINT16_MAX) + (sum >> 16);
+    at[0] = (uint8_t)(~sum >> 8);
+    at[1] = (uint8_t)~sum;
+}
+
+static uint32_t pseudo_header(const struct segment_ends *ends, uint8_t protocol, uint16_t length)
+{
+    const size_t bytes = flow_bytes(ends->family);
+
+    return sum_of(ends->source, bytes) + sum_of(ends->destination, bytes) + protocol + length;
+}
+
+/* Returns where the payload begins, which is zeroed. */
+static uint8_t *put_header(const struct segment_ends *ends, uint8_t protocol, uint16_t length,
+                           uint8_t *ret)
+{
+    memset(ret, 0, SEGMENT_BYTES_MAX);
+    if (ends->family == AF_INET6) {
+        ret[0] = 0x60;
+        ret[4] = (uint8_t)(length >> 8);
+        ret[5] = (uint8_t)length;
+        ret[6] = protocol;
+        ret[7] = HOP_LIMIT;
+        memcpy(ret + 8, ends->source, 16);
+        memcpy(ret + 24, ends->destination, 16);
+        return ret + 40;
+    }
+    ret[0] = 0x45;
+    ret[2] = (uint8_t)((20 + length) >> 8);
+    ret[3] = (uint8_t)(20 + length);
+    ret[8] = HOP_LIMIT;
+    ret[9] = protocol;
+    memcpy(ret + 12, ends->source, 4);
+    memcpy(ret + 16, ends->destination, 4);
+    put_checksum(ret + 10, sum_of(ret, 20));
+    return ret + 20;
+}
+
+/* Writes the headers of a TCP segment whose sequence numbers are 0, and returns their length. The
+ * caller appends zeros up to `ends->length`. */
+static size_t segment_tcp(const struct segment_ends *ends, uint8_t flags, uint8_t *ret)
+{
+    const int room = ends->length - (ends->family == AF_INET ? 20 : 40);
+    const uint16_t length = (uint16_t)(room > TCP_BYTES ? room : TCP_BYTES);
+    uint8_t *tcp = put_header(ends, IPPROTO_TCP, length, ret);
+
+    memcpy(tcp, &ends->source_port, 2);
+    memcpy(tcp + 2, &ends->destination_port, 2);
+    tcp[12] = TCP_BYTES / 4 << 4;
+    tcp[13] = flags;
+    tcp[14] = 4; /* a window of 1024 */
+    put_checksum(tcp + 16, pseudo_header(ends, IPPROTO_TCP, length) + sum_of(tcp, TCP_BYTES));
+    return (size_t)(tcp - ret) + TCP_BYTES;
+}
+
+/* Writes an ICMP echo request whose identifier is the source port. Returns its length. */
+static size_t segment_echo(const struct segment_ends *ends, uint8_t *ret)
+{
+    const bool ipv4 = ends->family == AF_INET;
+    uint8_t *echo = put_header(ends, ipv4 ? IPPROTO_ICMP : IPPROTO_ICMPV6, ECHO_BYTES, ret);
+
+    echo[0] = ipv4 ? ICMP_ECHO : ICMP6_ECHO_REQUEST;
+    memcpy(echo + 4, &ends->source_port, 2);
+    put_checksum(echo + 2, (ipv4 ? 0 : pseudo_header(ends, IPPROTO_ICMPV6, ECHO_BYTES)) +
+                               sum_of(echo, ECHO_BYTES));
+    return (size_t)(echo - ret) + ECHO_BYTES;
+}
+
+/* --- probes --- */
+
+#define DISCARD_PORT 9
+#define CAPTURE      96
+
+/* Offsets in a frame. */
+#define TYPE_AT        12
+#define ARP_OP_AT      20
+#define IPV4_PROTO_AT  23
+#define IPV4_SOURCE_AT 26
+#define IPV4_ICMP_AT   34
+#define IPV6_PROTO_AT  20
+#define IPV6_SOURCE_AT 22
+#define IPV6_ICMP_AT   54
+#define ICMP_ID_AT     4
+
+/* No host has these: the dummy address of RFC 7600, and one of the discard prefix of RFC 6666. */
+static const uint8_t foreign_ipv4[4] = {192, 0, 0, 8};
+static const uint8_t foreign_ipv6[16] = {0x01, 0x00, [15] = 1};
+
+#define LOAD(size, at)             BPF_STMT(BPF_LD | (size) | BPF_ABS, at)
+#define EQUAL(value, then, differ) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, then, differ)
+
+/* Lets through ARP replies, frames from the foreign addresses, and ICMP with our identifier. */
+static const struct sock_filter filter[] = {
+    LOAD(BPF_H, TYPE_AT),
+    EQUAL(ETH_P_ARP, 0, 2),
+    LOAD(BPF_H, ARP_OP_AT),
+    EQUAL(2, 14, 15),
+    EQUAL(ETH_P_IP, 0, 6),
+    LOAD(BPF_W, IPV4_SOURCE_AT),
+    EQUAL(0xc0000008, 11, 0),
+    LOAD(BPF_B, IPV4_PROTO_AT),
+    EQUAL(IPPROTO_ICMP, 0, 10),
+    LOAD(BPF_H, IPV4_ICMP_AT + ICMP_ID_AT),
+    EQUAL(PROBE_ECHO_ID, 7, 8),
+    EQUAL(ETH_P_IPV6, 0, 7),
+    LOAD(BPF_W, IPV6_SOURCE_AT),
+    EQUAL(0x01000000, 4, 0),
+    LOAD(BPF_B, IPV6_PROTO_AT),
+    EQUAL(IPPROTO_ICMPV6, 0, 3),
+    LOAD(BPF_H, IPV6_ICMP_AT + ICMP_ID_AT),
+    EQUAL(PROBE_ECHO_ID, 0, 1),
+    BPF_STMT(BPF_RET | BPF_K, CAPTURE),
+    BPF_STMT(BPF_RET | BPF_K, 0),
+};
+
+/* Only a socket for all protocols sees a frame before the ingress chain does. */
+int probe_open(uint32_t ifindex)
+{
+    const struct sock_fprog program = {sizeof(filter) / sizeof(filter[0]),
+                                       (struct sock_filter *)(uintptr_t)filter};
+    const struct sockaddr_ll link = {
+        .sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL), .sll_ifindex = (int)ifindex};
+    const int on = 1;
+    const int fd = packet_open();
+    int error;
+
+    if (fd < 0)
+        return fd;
+    (void)setsockopt(fd, SOL_PACKET, PACKET_IGNORE_OUTGOING, &on, sizeof(on));
+    if (setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)) == 0 &&
+        bind(fd, (const struct sockaddr *)&link, sizeof(link)) == 0)
+        return fd;
+    error = errno;
+    (void)close(fd);
+    return -error;
+}
+
+/* The kernel refuses a packet that exceeds this host's own MTU, so that probe fails too. */
+static void send_packet(int fd, const struct place *place, const struct list_host *to,
+                        const struct segment_ends *ends)
+{
+    const uint16_t type = htons(ends->family == AF_INET ? ETH_P_IP : ETH_P_IPV6);
+    uint8_t *frame = calloc(1, ETH_HLEN + SEGMENT_BYTES_MAX + (size_t)ends->length);
+    size_t length;
+
+    if (frame == NULL)
+        return;
+    /* A reset draws no reply from any host. */
+    length = ends->destination_port == 0 ? segment_echo(ends, frame + ETH_HLEN)
+                                         : segment_tcp(ends, SEGMENT_RST, frame + ETH_HLEN);
+    memcpy(frame, to->mac, ETH_ALEN);
+    memcpy(frame + ETH_ALEN, place->host.mac, ETH_ALEN);
+    memcpy(frame + TYPE_AT, &type, sizeof(type));
+    (void)send(fd, frame, ETH_HLEN + (length > ends->length ? length : ends->length), MSG_DONTWAIT);
+    free(frame);
+}
+
+void probe_send_foreign(int fd, const struct place *place, struct vip_ref vip,
+                        struct probe_path path)
+{
+    const uint16_t length = path.mtu < UINT16_MAX ? (uint16_t)path.mtu : UINT16_MAX;
+    bool is_sent[2] = {false, false};
+
+    for (unsigned i = 0; i < vip_ref_count(vip); i++) {
+        const struct conf_address *address = vip_ref_address(vip, i);
+        const bool ipv4 = address->family == AF_INET;
+        const struct segment_ends ends = {address->family,     ipv4 ? foreign_ipv4 : foreign_ipv6,
+                                          address->bytes,      htons(DISCARD_PORT),
+                                          htons(DISCARD_PORT), length};
+
+        if (!is_sent[ipv4])
+            send_packet(fd, place, path.to, &ends);
+        is_sent[ipv4] = true;
+    }
+}
+
+void probe_send_echo(int fd, const struct place *place, struct vip_ref vip,
+                     const struct list_host *to)
+{
+    const struct segment_ends ends = {place->source.family,
+                                      place->source.bytes,
+                                      vip_ref_address(vip, 0)->bytes,
+                                      htons(PROBE_ECHO_ID),
+                                      0,
+                                      0};
+
+    if (place->source.family != 0)
+        send_packet(fd, place, to, &ends);
+}
+
+void probe_send_arp(int fd, const struct place *place, const struct list_host *to)
+{
+    static const uint8_t none[4];
+    struct frame frame;
+
+    if (memcmp(to->ipv4, none, sizeof(none)) == 0)
+        return;
+    frame_arp_probe(place->host.mac, to->ipv4, &frame);
+    frame_set_destination(&frame, to->mac);
+    (void)packet_send(fd, place->link.ifindex, &frame, 1);
+}
+
+static int classify(const uint8_t *frame, struct vip_ref vip, uint8_t family)
+{
+    const bool ipv4 = family == AF_INET;
+    const size_t bytes = flow_bytes(family);
+    const uint8_t *source = frame + (ipv4 ? IPV4_SOURCE_AT : IPV6_SOURCE_AT);
+
+    if (flow_find_address(vip.conf, vip.index, family, source) >= 0)
+        return PROBE_ECHO;
+    if (memcmp(source, ipv4 ? foreign_ipv4 : foreign_ipv6, bytes) != 0 ||
+        flow_find_address(vip.conf, vip.index, family, source + bytes) < 0)
+        return PROBE_NONE;
+    return ipv4 ? PROBE_FOREIGN_IPV4 : PROBE_FOREIGN_IPV6;
+}
+
+int probe_receive(int fd, struct vip_ref vip, uint8_t ret_mac[static KERNEL_MAC_BYTES])
+{
+    uint8_t frame[CAPTURE] = {0};
+    struct sockaddr_ll from = {0};
+    socklen_t size = sizeof(from);
+    unsigned type;
+
+    if (recvfrom(fd, frame, sizeof(frame), MSG_DONTWAIT, (struct sockaddr *)&from, &size) < 0)
+        return -errno;
+    if (from.sll_pkttype != PACKET_HOST)
+        return PROBE_NONE;
+    memcpy(ret_mac, frame + ETH_ALEN, ETH_ALEN);
+    type = (unsigned)frame[TYPE_AT] << 8 | frame[TYPE_AT + 1];
+    return type == ETH_P_ARP ? PROBE_ARP
+                             : classify(frame, vip, type == ETH_P_IP ? AF_INET : AF_INET6);
+}
+
+/* --- tickles --- */
+
+/* Clients in one step, so that probes and parcels get their turn. */
+#define STEP_FLOWS 1024
+
+/* Linux replies to one such segment per socket in 500 ms. */
+#define ROUNDS   3
+#define PAUSE_NS (700 * NS_PER_MS)
+
+/* Segments wait there while the kernel resolves their neighbours. */
+#define SEND_BUFFER_BYTES (4 * 1024 * 1024)
+
+void tickle_restart(struct tickle *tickle)
+{
+    tickle->next = 0;
+    tickle->round = 0;
+    tickle->due_ns = 0;
+}
+
+/* The keeper announces the VIP too, but a tickle that overtook it would be answered to the former
+ * holder. Its advertisement for IPv6 carries the router flag, which is not known here, so for IPv6
+ * the later rounds make up for that. */
+static void announce(int fd, const struct place *place, struct vip_ref vip)
+{
+    for (unsigned i = 0; i < vip_ref_count(vip); i++) {
+        struct frame frame;
+
+        if (!place->has[i] || vip_ref_address(vip, i)->family != AF_INET)
+            continue;
+        frame_arp_request(place->host.mac, vip_ref_address(vip, i)->bytes, &frame);
+        (void)packet_send(fd, place->link.ifindex, &frame, 1);
+    }
+}
+
+static int open_raw(uint8_t family)
+{
+    const int bytes = SEND_BUFFER_BYTES;
+    const int fd = socket(family, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_RAW);
+
+    if (fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_SNDBUFFORCE, &bytes, sizeof(bytes)) < 0)
+        (void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &bytes, sizeof(bytes));
+    return fd;
+}
+
+static void send_both(int fd, const struct flow *flow)
+{
+    const uint8_t flags[] = {SEGMENT_ACK, SEGMENT_SYN | SEGMENT_ACK};
+    const struct segment_ends ends = {flow->family,   flow->vip,         flow->client,
+                                      flow->vip_port, flow->client_port, 0};
+    union {
+        struct sockaddr any;
+        struct sockaddr_in ipv4;
+        struct sockaddr_in6 ipv6;
+    } to = {.ipv6 = {.sin6_family = flow->family}};
+    uint8_t packet[SEGMENT_BYTES_MAX];
+
+    if (flow->family == AF_INET)
+        memcpy(&to.ipv4.sin_addr, flow->client, sizeof(to.ipv4.sin_addr));
+    else
+        memcpy(&to.ipv6.sin6_addr, flow->client, sizeof(to.ipv6.sin6_addr));
+    for (size_t i = 0; i < sizeof(flags); i++)
+        (void)sendto(fd, packet, segment_tcp(&ends, flags[i], packet), 0, &to.any, sizeof(to));
+}
+
+void tickle_step(struct tickle *tickle, const struct place *place, struct vip_ref vip,
+                 uint64_t now_ns)
+{
+    /* Closing a packet socket takes many milliseconds, so all are closed at the end. */
+    const int fds[] = {open_raw(AF_INET), open_raw(AF_INET6),
+                       tickle->next == 0 && place->link.ethernet ? packet_open() : -1};
+
+    if (fds[2] >= 0)
+        announce(fds[2], place, vip);
+    for (unsigned n = 0; n < STEP_FLOWS && tickle->next < tickle->flows.count; n++) {
+        const struct flow *flow = &tickle->flows.items[tickle->next++];
+
+        send_both(fds[flow->family == AF_INET6], flow);
+    }
+    for (size_t i = 0; i < sizeof(fds) / sizeof(fds[0]); i++)
+        if (fds[i] >= 0)
+            (void)close(fds[i]);
+    if (tickle->next < tickle->flows.count)
+        return;
+    tickle->next = 0;
+    tickle->due_ns = now_ns + PAUSE_NS;
+    if (++tickle->round == ROUNDS)
+        flows_clear(&tickle->flows);
+}

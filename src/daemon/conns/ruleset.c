@@ -1,0 +1,583 @@
+// SPDX-License-Identifier: MIT
+#include "ruleset.h"
+
+#include "packets.h"
+
+#include "conns/trial.h"
+#include "nftables/expression.h"
+
+#include <arpa/inet.h>
+#include <linux/if_ether.h>
+#include <linux/if_packet.h>
+#include <linux/rtnetlink.h>
+#include <netinet/icmp6.h>
+#include <netinet/ip_icmp.h>
+#include <string.h>
+
+#define TCP_FLAGS_AT    13
+#define TCP_SEQ_AT      4
+#define TCP_FIN         0x01
+#define TCP_SYN         0x02
+#define TCP_PSH         0x08
+#define TCP_ACK         0x10
+#define TCP_HEADERS_MAX 100 /* bytes of an IPv6 packet without data */
+
+/* Replies bypass this host, so loss on the client's own path looks the same. Linux sends a segment
+ * for the seventh time after 6 to 13 s, and survives 3 s of such loss with the sixth. */
+#define SENDS_MAX     6
+#define SAMPLES_PER_S 8
+#define SAMPLES_BURST 10
+
+#define RULES_CHAIN_INGRESS "ingress"
+#define RULES_CHAIN_FORWARD "forward"
+#define RULES_CHAIN_ICMP    "icmp"
+
+/* What differs between IPv4 and IPv6. */
+struct rules_family {
+    uint8_t af;
+    uint16_t ethertype;
+    uint8_t source; /* offsets in the header */
+    uint8_t destination;
+    uint8_t icmp;         /* protocol */
+    uint8_t icmp_too_big; /* type */
+    uint32_t set_type;    /* of an address, as nft shows it */
+    const char *set_vip;
+    const char *sets[RULES_SETS];
+    const char *chain_tcp;
+    const char *chain_open;
+    const char *chain_watch;
+};
+
+#define RULES_FAMILIES 2
+
+static const struct rules_family rules_families[RULES_FAMILIES] = {
+    {AF_INET,
+     ETH_P_IP,
+     12,
+     16,
+     IPPROTO_ICMP,
+     ICMP_DEST_UNREACH,
+     TRANSACTION_TYPE_IPV4,
+     TRANSACTION_SET_IPV4,
+     {"mine4", "kept4", "relayed4", "sampled4", "seen4"},
+     "tcp4",
+     "open4",
+     "watch4"},
+    {AF_INET6,
+     ETH_P_IPV6,
+     8,
+     24,
+     IPPROTO_ICMPV6,
+     ICMP6_PACKET_TOO_BIG,
+     TRANSACTION_TYPE_IPV6,
+     TRANSACTION_SET_IPV6,
+     {"mine6", "kept6", "relayed6", "sampled6", "seen6"},
+     "tcp6",
+     "open6",
+     "watch6"},
+};
+
+/* --- statements --- */
+
+/* The register becomes (register & mask) ^ flip. */
+static void change_bits(struct nftnl_rule *rule, const void *mask, const void *flip, uint32_t bytes)
+{
+    struct nftnl_expr *one = expression_add(rule, "bitwise");
+
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_SREG, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_DREG, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_LEN, bytes);
+    nftnl_expr_set(one, NFTNL_EXPR_BITWISE_MASK, mask, bytes);
+    nftnl_expr_set(one, NFTNL_EXPR_BITWISE_XOR, flip, bytes);
+}
+
+static void match_not_local(struct nftnl_rule *rule)
+{
+    const uint32_t local = RTN_LOCAL;
+    struct nftnl_expr *one = expression_add(rule, "fib");
+
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_DREG, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_RESULT, NFT_FIB_RESULT_ADDRTYPE);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_FLAGS, NFTA_FIB_F_DADDR);
+    expression_compare(rule, NFT_CMP_NEQ, &local, sizeof(local));
+}
+
+/* `at`: the offset of the address that has to be the VIP's. */
+static void match_vip(struct nftnl_rule *rule, const struct rules_family *family, uint8_t at)
+{
+    const uint8_t host = PACKET_HOST;
+
+    expression_match_ethertype(rule, family->ethertype);
+    expression_load(rule, FIELD_NETWORK(at, (uint32_t)flow_bytes(family->af)), NFT_REG_1);
+    (void)expression_look_up(rule, family->set_vip);
+    expression_load_meta(rule, NFT_META_PKTTYPE);
+    expression_compare(rule, NFT_CMP_EQ, &host, sizeof(host));
+}
+
+/* Matches if exactly `set` of the flags in `mask` are set. */
+static void match_flags(struct nftnl_rule *rule, uint8_t mask, uint8_t set)
+{
+    const uint8_t zero = 0;
+
+    expression_match_protocol(rule, IPPROTO_TCP);
+    expression_load(rule, FIELD_TRANSPORT(TCP_FLAGS_AT, 1), NFT_REG_1);
+    change_bits(rule, &mask, &zero, sizeof(mask));
+    expression_compare(rule, NFT_CMP_EQ, &set, sizeof(set));
+}
+
+static void match_short(struct nftnl_rule *rule, uint32_t bytes_max)
+{
+    const uint32_t limit = htonl(bytes_max);
+    struct nftnl_expr *one;
+
+    /* A comparison reads bytes in network order. */
+    expression_load_meta(rule, NFT_META_LEN);
+    one = expression_add(rule, "byteorder");
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_SREG, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_DREG, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_OP, NFT_BYTEORDER_HTON);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_LEN, sizeof(limit));
+    nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_SIZE, sizeof(limit));
+    expression_compare(rule, NFT_CMP_LTE, &limit, sizeof(limit));
+}
+
+/* The matches are redundant, but nft needs them to list the rule by name. */
+static void load_tuple(struct nftnl_rule *rule, const struct rules_family *family)
+{
+    const uint32_t bytes = (uint32_t)flow_bytes(family->af);
+    const uint32_t words = bytes / 4;
+
+    expression_match_ethertype(rule, family->ethertype);
+    expression_match_protocol(rule, IPPROTO_TCP);
+    expression_load(rule, FIELD_NETWORK(family->source, bytes), NFT_REG32_00);
+    expression_load(rule, FIELD_NETWORK(family->destination, bytes), NFT_REG32_00 + words);
+    expression_load(rule, FIELD_TRANSPORT(0, 2), NFT_REG32_00 + 2 * words);
+    expression_load(rule, FIELD_TRANSPORT(2, 2), NFT_REG32_00 + 2 * words + 1);
+}
+
+/* Ends the rule unless the connection is listed. */
+static void address_to_owner(struct nftnl_rule *rule, const struct rules_family *family)
+{
+    load_tuple(rule, family);
+    nftnl_expr_set_u32(expression_look_up(rule, family->sets[RULES_KEPT]), NFTNL_EXPR_LOOKUP_DREG,
+                       NFT_REG_1);
+    (void)expression_store(rule, FIELD_MAC_DESTINATION);
+}
+
+static void send_out(struct nftnl_rule *rule, const struct rules *rules, bool is_copy)
+{
+    (void)expression_set(rule, FIELD_MAC_SOURCE, rules->own);
+    expression_load_value(rule, &rules->ifindex, sizeof(rules->ifindex));
+    if (is_copy)
+        nftnl_expr_set_u32(expression_add(rule, "dup"), NFTNL_EXPR_DUP_SREG_DEV, NFT_REG_1);
+    else
+        nftnl_expr_set_u32(expression_add(rule, "fwd"), NFTNL_EXPR_FWD_SREG_DEV, NFT_REG_1);
+}
+
+/* Sends the packet to the holder, unless that is this host. */
+static void relay(struct nftnl_rule *rule, const struct rules *rules,
+                  const struct rules_family *family)
+{
+    struct nftnl_expr *one;
+
+    match_not_local(rule);
+    expression_load_value(rule, &rules->ifindex, sizeof(rules->ifindex));
+    expression_load(rule, FIELD_NETWORK(family->destination, (uint32_t)flow_bytes(family->af)),
+                    NFT_REG_2);
+    one = expression_add(rule, "fwd");
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FWD_SREG_DEV, NFT_REG_1);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FWD_SREG_ADDR, NFT_REG_2);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_FWD_NFPROTO,
+                       family->af == AF_INET ? NFPROTO_IPV4 : NFPROTO_IPV6);
+}
+
+struct limit {
+    uint64_t packets;
+    uint64_t seconds;
+    uint32_t burst;
+    uint32_t flags; /* NFT_LIMIT_F_INV: matches once the limit is exceeded */
+};
+
+/* Applies a limit of its own to each value of the loaded key. Ends the rule if the set is full. */
+static void match_limit(struct nftnl_rule *rule, const char *set, struct limit limit)
+{
+    struct nftnl_expr *one = nftnl_expr_alloc("limit");
+
+    nftnl_expr_set_u64(one, NFTNL_EXPR_LIMIT_RATE, limit.packets);
+    nftnl_expr_set_u64(one, NFTNL_EXPR_LIMIT_UNIT, limit.seconds);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_LIMIT_BURST, limit.burst);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_LIMIT_TYPE, NFT_LIMIT_PKTS);
+    nftnl_expr_set_u32(one, NFTNL_EXPR_LIMIT_FLAGS, limit.flags);
+    nftnl_expr_set(expression_insert(rule, NFT_DYNSET_OP_UPDATE, set), NFTNL_EXPR_DYNSET_EXPR, one,
+                   0);
+}
+
+/* --- chains --- */
+
+static struct nftnl_rule *next(const struct rules *rules, const char *chain)
+{
+    return transaction_add_rule(rules->work, chain);
+}
+
+static void write_forward(const struct rules *rules)
+{
+    struct nftnl_rule *rule = next(rules, RULES_CHAIN_FORWARD);
+
+    match_not_local(rule);
+    expression_decide(rule, NF_DROP, NULL);
+    for (unsigned i = 0; i < rules->owner_count; i++) {
+        rule = next(rules, RULES_CHAIN_FORWARD);
+        expression_match(rule, FIELD_MAC_DESTINATION, NFT_CMP_EQ, rules->owners[i]);
+        expression_match(rule, FIELD_MAC_SOURCE, NFT_CMP_NEQ, rules->owners[i]);
+        send_out(rule, rules, false);
+    }
+    /* The rest stays, and this host's stack resets it. */
+    (void)expression_set(next(rules, RULES_CHAIN_FORWARD), FIELD_MAC_DESTINATION, rules->own);
+}
+
+/* Every owner gets a copy of "too big", which may be about any of their connections. */
+static void write_icmp(const struct rules *rules)
+{
+    struct nftnl_rule *rule = next(rules, RULES_CHAIN_ICMP);
+
+    match_not_local(rule);
+    expression_decide(rule, NF_ACCEPT, NULL);
+    for (unsigned i = 0; i < rules->owner_count; i++) {
+        rule = next(rules, RULES_CHAIN_ICMP);
+        expression_match(rule, FIELD_MAC_SOURCE, NFT_CMP_EQ, rules->owners[i]);
+        expression_decide(rule, NF_ACCEPT, NULL);
+    }
+    for (unsigned i = 0; i < rules->owner_count; i++) {
+        rule = next(rules, RULES_CHAIN_ICMP);
+        (void)expression_set(rule, FIELD_MAC_DESTINATION, rules->owners[i]);
+        send_out(rule, rules, true);
+    }
+    (void)expression_set(next(rules, RULES_CHAIN_ICMP), FIELD_MAC_DESTINATION, rules->own);
+}
+
+static void rules_write_shared(const struct rules *rules)
+{
+    write_forward(rules);
+    write_icmp(rules);
+}
+
+static void write_ingress(const struct rules *rules, const struct rules_family *family)
+{
+    const uint8_t reply = ICMP_ECHOREPLY;
+    const uint16_t id = htons(PROBE_ECHO_ID);
+    struct nftnl_rule *rule;
+
+    if (rules->relays) {
+        rule = next(rules, RULES_CHAIN_INGRESS);
+        match_vip(rule, family, family->destination);
+        relay(rule, rules, family);
+    }
+    rule = next(rules, RULES_CHAIN_INGRESS);
+    match_vip(rule, family, family->destination);
+    expression_match_protocol(rule, IPPROTO_TCP);
+    expression_decide(rule, NFT_GOTO, family->chain_tcp);
+
+    rule = next(rules, RULES_CHAIN_INGRESS);
+    match_vip(rule, family, family->destination);
+    expression_match_protocol(rule, family->icmp);
+    expression_match(rule, FIELD_TRANSPORT(0, 1), NFT_CMP_EQ, &family->icmp_too_big);
+    expression_decide(rule, NFT_GOTO, RULES_CHAIN_ICMP);
+    if (family->af != AF_INET)
+        return;
+
+    rule = next(rules, RULES_CHAIN_INGRESS);
+    match_vip(rule, family, family->source);
+    expression_match_protocol(rule, family->icmp);
+    expression_match(rule, FIELD_TRANSPORT(0, 1), NFT_CMP_EQ, &reply);
+    expression_match(rule, FIELD_TRANSPORT(4, 2), NFT_CMP_EQ, &id);
+    expression_decide(rule, NF_DROP, NULL);
+}
+
+static void write_tcp(const struct rules *rules, const struct rules_family *family)
+{
+    struct nftnl_rule *rule = next(rules, family->chain_tcp);
+
+    match_flags(rule, TCP_SYN, TCP_SYN);
+    expression_decide(rule, NFT_GOTO, family->chain_open);
+    if (rules->is_parked) {
+        rule = next(rules, family->chain_tcp);
+        load_tuple(rule, family);
+        (void)expression_look_up(rule, family->sets[RULES_RELAYED]);
+        relay(rule, rules, family);
+    }
+    if (rules->owner_count == 0)
+        return;
+
+    rule = next(rules, family->chain_tcp);
+    load_tuple(rule, family);
+    (void)expression_look_up(rule, family->sets[RULES_MINE]);
+    expression_decide(rule, NF_ACCEPT, NULL);
+
+    rule = next(rules, family->chain_tcp);
+    address_to_owner(rule, family);
+    expression_decide(rule, NFT_GOTO, family->chain_watch);
+    if (rules->window == NULL)
+        return;
+
+    rule = next(rules, family->chain_tcp);
+    (void)expression_set(rule, FIELD_MAC_DESTINATION, rules->window);
+    expression_decide(rule, NFT_GOTO, RULES_CHAIN_FORWARD);
+}
+
+static void write_open(const struct rules *rules, const struct rules_family *family)
+{
+    struct nftnl_rule *rule;
+
+    /* A neighbour that has missed the announcement sends its new connections here. */
+    if (rules->is_parked) {
+        rule = next(rules, family->chain_open);
+        match_flags(rule, TCP_SYN | TCP_ACK, TCP_SYN);
+        match_not_local(rule);
+        load_tuple(rule, family);
+        (void)expression_insert(rule, NFT_DYNSET_OP_ADD, family->sets[RULES_RELAYED]);
+        relay(rule, rules, family);
+    }
+    rule = next(rules, family->chain_open);
+    match_flags(rule, TCP_SYN | TCP_ACK, TCP_SYN);
+    match_not_local(rule);
+    expression_decide(rule, NF_DROP, NULL);
+    if (rules->owner_count == 0)
+        return;
+
+    rule = next(rules, family->chain_open);
+    if (rules->window == NULL) {
+        address_to_owner(rule, family);
+        (void)expression_set(rule, FIELD_MAC_DESTINATION, rules->own);
+    }
+    load_tuple(rule, family);
+    (void)expression_insert(rule, NFT_DYNSET_OP_ADD, family->sets[RULES_MINE]);
+}
+
+/* Acknowledgements, keep-alives and window probes repeat a sequence number even while all is well.
+ * They carry no data, which shows in their flags and their length. */
+static void write_watch(const struct rules *rules, const struct rules_family *family)
+{
+    const uint32_t words = (uint32_t)flow_bytes(family->af) / 4;
+    struct nftnl_rule *rule = next(rules, family->chain_watch);
+
+    match_flags(rule, TCP_PSH | TCP_FIN, 0);
+    match_short(rule, TCP_HEADERS_MAX);
+    expression_decide(rule, NFT_GOTO, RULES_CHAIN_FORWARD);
+
+    rule = next(rules, family->chain_watch);
+    load_tuple(rule, family);
+    match_limit(rule, family->sets[RULES_SAMPLED],
+                (struct limit){.packets = SAMPLES_PER_S, .seconds = 1, .burst = SAMPLES_BURST});
+    load_tuple(rule, family);
+    expression_load(rule, FIELD_TRANSPORT(TCP_SEQ_AT, 4), NFT_REG32_00 + 2 * words + 2);
+    match_limit(rule, family->sets[RULES_SEEN],
+                (struct limit){
+                    .packets = 1, .seconds = 3600, .burst = SENDS_MAX, .flags = NFT_LIMIT_F_INV});
+    load_tuple(rule, family);
+    (void)expression_insert(rule, NFT_DYNSET_OP_ADD, family->sets[RULES_MINE]);
+    (void)expression_set(rule, FIELD_MAC_DESTINATION, rules->own);
+    expression_decide(rule, NF_ACCEPT, NULL);
+
+    expression_decide(next(rules, family->chain_watch), NFT_GOTO, RULES_CHAIN_FORWARD);
+}
+
+static void rules_write_family(const struct rules *rules, const struct rules_family *family)
+{
+    write_ingress(rules, family);
+    write_tcp(rules, family);
+    write_open(rules, family);
+    if (rules->owner_count > 0)
+        write_watch(rules, family);
+}
+
+/* --- the table --- */
+
+#define INGRESS_PRIORITY (-500)
+
+/* Elements in one message, and in one batch; the largest has 68 bytes. */
+#define ELEMENTS_MAX 900U
+
+/* Between two copies of a segment; enough for a retransmission timeout that starts at 500 ms. */
+#define WATCHED_MS  17000
+#define WATCHED_MAX (256U * 1024U)
+
+/* The type as which nft shows a sequence number; it has none for plain numbers in such a key. */
+#define TYPE_MARK 19U
+
+bool table_name_is_ours(const char *name)
+{
+    const size_t prefix = strlen(TABLE_PREFIX);
+
+    return strncmp(name, TABLE_PREFIX, prefix) == 0 && strlen(name) < TABLE_NAME_MAX &&
+           strpbrk(name + prefix, "._") != NULL &&
+           name[prefix + strspn(name + prefix, "0123456789abcdef._")] == '\0';
+}
+
+/* Creates a set or map of connections. */
+static void put_set(struct transaction *work, const struct rules_family *family,
+                    enum rules_set which)
+{
+    const bool expires = which == RULES_SAMPLED || which == RULES_SEEN;
+    struct nftnl_set *set = transaction_set(work, family->sets[which]);
+    uint32_t length = 2 * (uint32_t)flow_bytes(family->af) + 8;
+    uint32_t type = family->set_type << 18 | family->set_type << 12 |
+                    TRANSACTION_TYPE_SERVICE << 6 | TRANSACTION_TYPE_SERVICE;
+
+    if (which == RULES_SEEN) {
+        length += 4;
+        type = type << 6 | TYPE_MARK;
+    }
+    nftnl_set_set_u32(set, NFTNL_SET_KEY_TYPE, type);
+    nftnl_set_set_u32(set, NFTNL_SET_KEY_LEN, length);
+    if (which == RULES_KEPT) {
+        nftnl_set_set_u32(set, NFTNL_SET_FLAGS, NFT_SET_MAP);
+        nftnl_set_set_u32(set, NFTNL_SET_DATA_TYPE, TRANSACTION_TYPE_MAC);
+        nftnl_set_set_u32(set, NFTNL_SET_DATA_LEN, KERNEL_MAC_BYTES);
+    } else {
+        nftnl_set_set_u32(set, NFTNL_SET_FLAGS, NFT_SET_EVAL | (expires ? NFT_SET_TIMEOUT : 0));
+        nftnl_set_set_u32(set, NFTNL_SET_DESC_SIZE, expires ? WATCHED_MAX : 2 * FLOWS_MAX);
+    }
+    if (expires)
+        nftnl_set_set_u64(set, NFTNL_SET_TIMEOUT, WATCHED_MS);
+    transaction_add_set(work, set);
+}
+
+static void create(struct transaction *work, struct vip_ref vip, const char *interface)
+{
+    const struct transaction_hook hook = {NF_NETDEV_INGRESS, INGRESS_PRIORITY, interface};
+
+    transaction_add_table(work);
+    transaction_add_addresses(work, vip.conf, vip.index);
+    transaction_add_chain(work, RULES_CHAIN_INGRESS, &hook);
+    transaction_add_chain(work, RULES_CHAIN_FORWARD, NULL);
+    transaction_add_chain(work, RULES_CHAIN_ICMP, NULL);
+    for (unsigned i = 0; i < RULES_FAMILIES; i++) {
+        const struct rules_family *family = &rules_families[i];
+
+        transaction_add_chain(work, family->chain_tcp, NULL);
+        transaction_add_chain(work, family->chain_open, NULL);
+        transaction_add_chain(work, family->chain_watch, NULL);
+        for (unsigned set = 0; set < RULES_SETS; set++)
+            put_set(work, family, (enum rules_set)set);
+    }
+}
+
+int table_create(struct channels *kernel, struct vip_ref vip, const char *interface,
+                 struct table *ret)
+{
+    struct transaction work = transaction_begin(kernel->batch.bytes, ret->name);
+    int result;
+
+    (void)snprintf(ret->name, sizeof(ret->name), TABLE_PREFIX "%s",
+                   transaction_suffix_of(vip.conf, vip.index).text);
+    create(&work, vip, interface);
+    result = transaction_commit(&work, &kernel->netfilter);
+    if (result < 0)
+        ret->name[0] = '\0';
+    return result;
+}
+
+static void put_rules(struct transaction *work, const struct rules *wanted)
+{
+    struct rules rules = *wanted;
+
+    rules.work = work;
+    rules_write_shared(&rules);
+    for (unsigned i = 0; i < RULES_FAMILIES; i++)
+        rules_write_family(&rules, &rules_families[i]);
+}
+
+int table_write(struct channels *kernel, const struct table *table, const struct rules *rules)
+{
+    struct transaction work = transaction_begin(kernel->batch.bytes, table->name);
+
+    transaction_delete_rules(&work);
+    put_rules(&work, rules);
+    return transaction_commit(&work, &kernel->netfilter);
+}
+
+/* Each part of a key fills whole words. */
+static void add_flow(struct nftnl_set *set, const struct flow *flow, const struct list_host *hosts)
+{
+    const size_t bytes = flow_bytes(flow->family);
+    struct nftnl_set_elem *element;
+    uint8_t key[40] = {0};
+
+    memcpy(key, flow->client, bytes);
+    memcpy(key + bytes, flow->vip, bytes);
+    memcpy(key + 2 * bytes, &flow->client_port, sizeof(flow->client_port));
+    memcpy(key + 2 * bytes + 4, &flow->vip_port, sizeof(flow->vip_port));
+    element = transaction_element(set, key, 2 * bytes + 8);
+    if (hosts != NULL)
+        nftnl_set_elem_set(element, NFTNL_SET_ELEM_DATA, hosts[flow->owner].mac, KERNEL_MAC_BYTES);
+}
+
+int table_insert(struct channels *kernel, const struct table *table, const struct flows *flows,
+                 struct table_set to)
+{
+    int result = 0;
+
+    for (size_t first = 0; first < flows->count && result == 0; first += ELEMENTS_MAX) {
+        struct transaction work = transaction_begin(kernel->batch.bytes, table->name);
+
+        for (unsigned f = 0; f < RULES_FAMILIES; f++) {
+            const struct rules_family *family = &rules_families[f];
+            struct nftnl_set *set = NULL;
+
+            for (size_t i = first; i < flows->count && i < first + ELEMENTS_MAX; i++) {
+                if (flows->items[i].family != family->af)
+                    continue;
+                if (set == NULL)
+                    set = transaction_set(&work, family->sets[to.set]);
+                add_flow(set, &flows->items[i], to.hosts);
+            }
+            if (set != NULL)
+                transaction_add_elements(&work, set);
+        }
+        result = transaction_commit(&work, &kernel->netfilter);
+    }
+    return result;
+}
+
+int table_empty(struct channels *kernel, const struct table *table, enum rules_set set)
+{
+    struct transaction work = transaction_begin(kernel->batch.bytes, table->name);
+
+    for (unsigned i = 0; i < RULES_FAMILIES; i++)
+        transaction_empty_set(&work, transaction_set(&work, rules_families[i].sets[set]));
+    return transaction_commit(&work, &kernel->netfilter);
+}
+
+int table_remove_named(struct channels *kernel, uint8_t family, const char *name)
+{
+    struct transaction work = transaction_begin(kernel->batch.bytes, name);
+
+    transaction_delete_table(&work, family);
+    return transaction_commit(&work, &kernel->netfilter);
+}
+
+int table_try(struct channels *kernel, struct vip_ref vip)
+{
+    static const uint8_t mac[KERNEL_MAC_BYTES];
+    const struct rules rules = {.ifindex = KERNEL_LOOPBACK,
+                                .own = mac,
+                                .is_parked = true,
+                                .owner_count = 1,
+                                .owners = {mac}};
+    struct transaction work = transaction_begin(kernel->batch.bytes, TABLE_PREFIX "trial");
+
+    create(&work, vip, "lo");
+    put_rules(&work, &rules);
+    return transaction_try(&work, &kernel->netfilter);
+}
+
+int trial_run(const struct conf *conf, unsigned vip)
+{
+    struct channels kernel;
+    int result = channels_open(&kernel);
+
+    if (result == 0)
+        result = table_try(&kernel, (struct vip_ref){conf, vip});
+    channels_close(&kernel);
+    return result;
+}

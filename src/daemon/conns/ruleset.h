@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: MIT
+/*
+ * rules: the nftables rules of one VIP, in a netdev table that sees packets before conntrack and
+ * the firewall do. With T for "ip saddr . ip daddr . tcp sport . tcp dport", and likewise for IPv6:
+ *
+ *   chain ingress  pkttype host, ip daddr @vip4:  RELAY                  only in a plain move
+ *                                                 tcp goto tcp4;  "too big" goto icmp
+ *                  drop the replies to the holder's pings, which have a local source address
+ *   chain tcp4     syn goto open4
+ *                  T @relayed4  RELAY                                    only while parked
+ *                  T @mine4 accept
+ *                  ether daddr set T map @kept4  goto watch4
+ *                  ether daddr set FORMER  goto forward                  only in the window
+ *   chain open4    syn without ack, not local:  add @relayed4 { T }  RELAY    if parked, else drop
+ *                  add @mine4 { T }                                 in the window, or if T is
+ * listed chain watch4   no data  goto forward T is sampled, and T . seq keeps coming:  add @mine4 {
+ * T }  accept goto forward chain forward  not local  drop ether daddr OWNER  ether saddr != OWNER
+ * ether saddr set OWN  fwd to "eth0"
+ *
+ * "Not local" is `fib daddr type != local`: this host does not hold the VIP. RELAY is "not local,
+ * fwd ip to ip daddr": as on a router, the kernel queues the packet until a holder has announced
+ * itself, and sends it there [SPEC C8].
+ *
+ * A client that keeps retransmitting does not hear the former holder, whatever the cause. Its
+ * connection becomes the holder's, whose stack resets it [SPEC C7].
+ *
+ * Only a node that has the address forwards, never back to the sender, and a former holder relays
+ * only to a node that has the address: no loop can form.
+ */
+#ifndef CONNECTIONS_RULESET_H
+#define CONNECTIONS_RULESET_H
+
+#include "list.h"
+#include "topology.h"
+
+#include "nftables/transaction.h"
+
+/* The sets of connections in each family. */
+enum rules_set {
+    RULES_MINE,    /* this host's stack gets them */
+    RULES_KEPT,    /* a map to the MAC address of the former holder that serves them */
+    RULES_RELAYED, /* a former holder sends them to the holder */
+    RULES_SAMPLED, /* limits how many segments of each one are watched */
+    RULES_SEEN,    /* counts the watched segments, by connection and sequence number */
+    RULES_SETS,
+};
+
+struct rules {
+    uint32_t ifindex;
+    const uint8_t *own;    /* MAC addresses */
+    const uint8_t *window; /* gets all that is not this host's; NULL: the window is closed */
+    bool is_parked;
+    bool relays; /* everything that arrives for the VIP after its release */
+    unsigned owner_count;
+    const uint8_t *owners[CONF_NODES_MAX];
+    struct transaction *work;
+};
+
+#define TABLE_PREFIX   "vipgossip-"
+#define TABLE_NAME_MAX (sizeof(TABLE_PREFIX) + sizeof(struct transaction_suffix))
+
+struct table {
+    char name[TABLE_NAME_MAX]; /* empty: there is no table */
+};
+
+/* True for the prefix, followed by an address. */
+bool table_name_is_ours(const char *name);
+
+/* Makes the table on that interface, with empty chains. */
+int table_create(struct channels *kernel, struct vip_ref vip, const char *interface,
+                 struct table *ret);
+/* Replaces all rules at once. `work` of the rules need not be set. */
+int table_write(struct channels *kernel, const struct table *table, const struct rules *rules);
+
+struct table_set {
+    enum rules_set set;
+    const struct list_host *hosts; /* for RULES_KEPT, by the owner of a connection */
+};
+
+/* Adds connections to a set. */
+int table_insert(struct channels *kernel, const struct table *table, const struct flows *flows,
+                 struct table_set to);
+int table_empty(struct channels *kernel, const struct table *table, enum rules_set set);
+int table_remove_named(struct channels *kernel, uint8_t family, const char *name);
+
+/* Has the kernel check a table with every kind of rule, and keep nothing. */
+int table_try(struct channels *kernel, struct vip_ref vip);
+
+#endif

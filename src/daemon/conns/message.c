@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "conns/message.h"
 
-#include "bytes.h"
 #include "list.h"
 
 #include <string.h>

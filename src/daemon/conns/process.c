@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: MIT
 /* The life of the connections process. Each file calls only those below it:
  *
- *   process          start, confinement, the loop
- *   keep             one VIP: orders, parcels, reports
- *   former, holder   the two roles
- *   handover         which connections a former holder keeps
- *   state            what both share
- *   the rest         the kernel (parking, table, listing, routing, probe, tickle) and the formats
+ *   process                    start, confinement, the loop
+ *   keep_dispatch              one VIP: orders, parcels, reports
+ *   keep_former, keep_holder   the two roles
+ *   keep_common                what both roles need
+ *   the rest                   the kernel (parking, ruleset, listing, topology, packets), formats
  */
 #include "conns/connections.h"
 
 #include "keep.h"
-#include "legacy.h"
 
 #include "ipc/alive.h"
 #include "ipc/checker.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The note of how long a vote may still be promised [SPEC R99]. */
-#include "abstain.h"
+#include "run_dir.h"
 
 #include "host/clock.h"
 

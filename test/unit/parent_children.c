@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Which reloads need a checker with other rights. */
-#include "children.h"
+#include "parent.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

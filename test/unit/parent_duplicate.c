@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The note of a run that has ended because another host has the name of its node. */
-#include "duplicate.h"
+#include "run_dir.h"
 
 #include "host/clock.h"
 
@@ -46,7 +46,7 @@ static uint64_t run_once(bool meets_twin)
     assert_true(duplicate.fd >= 0);
     if (meets_twin)
         duplicate_record(&duplicate);
-    duplicate_close(&duplicate, control_socket);
+    duplicate_close(&duplicate);
     assert_int_equal(access(path, F_OK) == 0, meets_twin);
     return pause_ns / NS_PER_S;
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /* What the keeper does with processes and sockets that need no privilege. */
-#include "control_socket.h"
 #include "keeper/outbox.h"
 #include "launch/reader.h"
-#include "notify.h"
+#include "run_dir.h"
+#include "systemd.h"
 
 #include <errno.h>
 #include <fcntl.h>

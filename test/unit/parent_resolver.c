@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* What the child that looks up the names of `join` can do, and what it cannot. */
-#include "resolver.h"
+#include "parent.h"
 
 #include "sandbox/sandbox.h"
 

@@ -16,7 +16,7 @@
 #include <cmocka.h>
 
 #include "ipc/state.h"
-#include "state/drained.h"
+#include "state/state.h"
 
 struct place {
     char root[64];

@@ -19,7 +19,7 @@
 #include "ipc/archive.h"
 #include "launch/launch.h"
 #include "log/log.h"
-#include "state/process.h"
+#include "state/state.h"
 
 #include "skip.h"
 

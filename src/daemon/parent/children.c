@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
-#include "children.h"
-
-#include "realtime.h"
+/* children: starts each child with its descriptors and privileges. The engine and the checker are
+ * separate programs; the others are plain forks, which share the parent's pages. */
+#include "parent.h"
 
 #include "conf/members.h"
 #include "conns/connections.h"
@@ -12,15 +12,20 @@
 #include "keeper/process.h"
 #include "log/log.h"
 #include "sandbox/sandbox.h"
-#include "state/process.h"
+#include "state/state.h"
 
 #include <errno.h>
 #include <limits.h>
+#include <sched.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #define EXIT_NOT_EXECUTED 127
+
+/* SCHED_RR priorities, with `realtime`. */
+#define KEEPER_PRIORITY 3
+#define ENGINE_PRIORITY 2
 
 /* The place of a descriptor in the list of a program. */
 #define AT(fd) [(fd)-LAUNCH_FD_FIRST]
@@ -293,6 +298,28 @@ static void close_fixed_ends(struct parent *parent)
     close_fd(&parent->due_fd);
 }
 
+static int set_priority(pid_t pid, int priority)
+{
+    const struct sched_param param = {.sched_priority = priority};
+
+    return sched_setscheduler(pid, SCHED_RR | SCHED_RESET_ON_FORK, &param) < 0 ? -errno : 0;
+}
+
+/* The keeper outranks the engine, so that it can remove the addresses of an engine that spins, even
+ * on a single CPU. */
+static void enable_realtime(pid_t keeper, pid_t engine)
+{
+    int error = set_priority(keeper, KEEPER_PRIORITY);
+
+    if (error == 0)
+        error = set_priority(engine, ENGINE_PRIORITY);
+    if (error != 0)
+        log_warning("realtime: cannot set real-time priority: %s; running at normal priority. This "
+                    "needs CAP_SYS_NICE or an rtprio limit of 10 (LimitRTPRIO=, --ulimit rtprio=); "
+                    "see 'vipgossip doctor'",
+                    strerror(-error));
+}
+
 int children_start(struct parent *parent)
 {
     const struct ipc_setup *setup = parent->setup;
@@ -311,8 +338,8 @@ int children_start(struct parent *parent)
     if (result < 0)
         return -1;
     if (setup->conf.realtime)
-        realtime_begin(parent->children[CHILD_KEEPER].process.pid,
-                       parent->children[CHILD_ENGINE].process.pid);
+        enable_realtime(parent->children[CHILD_KEEPER].process.pid,
+                        parent->children[CHILD_ENGINE].process.pid);
     result = privilege_drop_parent(&parent->user);
     if (result < 0)
         log_error("the parent process cannot drop its privileges: %s", strerror(-result));

@@ -2,9 +2,8 @@
 /*
  * vipgossipd: reads the command line and the configuration, and runs the daemon.
  */
-#include "groups.h"
 #include "options.h"
-#include "start.h"
+#include "parent.h"
 
 #include "conf/alike.h"
 #include "conf/environment.h"

@@ -9,12 +9,17 @@
 #define PARENT_PARENT_H
 
 #include "child.h"
-#include "duplicate.h"
 #include "keys.h"
+#include "run_dir.h"
+#include "systemd.h"
 
 #include "ipc/parent.h"
 #include "launch/privilege.h"
 #include "launch/reader.h"
+
+#define START_EXIT_OK     0
+#define START_EXIT_FAILED 1 /* runtime error */
+#define START_EXIT_CONF   2 /* usage or configuration error */
 
 enum child_id {
     /* If one of these ends, the daemon ends. */
@@ -42,7 +47,6 @@ enum channel {
     CHANNEL_COUNT,
 };
 
-/* See reload.c. */
 struct reload {
     struct reader reader;
     struct reload_report *report; /* while the reader reads; else NULL */
@@ -54,7 +58,6 @@ struct reload {
     uint32_t offered;             /* how many were sent */
 };
 
-/* What the engine has asked for, see members.c. */
 struct members {
     bool is_wanted;
     bool looks_around;
@@ -66,7 +69,6 @@ struct members {
     struct conf_members wanted;
 };
 
-/* See naming.c. */
 struct naming {
     bool yields;       /* the engine has said so since the last look */
     uint32_t activity; /* enum conf_activity, as the engine said last */
@@ -82,7 +84,6 @@ struct seeds_answer {
     struct conf_address addresses[SEEDS_PER_NAME];
 };
 
-/* See seeds.c. */
 struct seeds {
     struct reader reader;
     bool is_asking;
@@ -124,5 +125,66 @@ struct parent {
     uint64_t signalled_ns; /* of the first signal to stop; 0: there was none */
     bool has_failed;
 };
+
+/* Runs the daemon and returns its exit code. Only `conf` and `verbose` are set in `setup`. `file`
+ * is read again on reload; NULL means that the configuration came from the environment. */
+int start_daemon(struct ipc_setup *setup, const char *file, struct launch_title title);
+
+/* Runs until the keeper and the engine have exited. Returns true after a clean shutdown that was
+ * requested by a signal. */
+bool supervise_run(struct parent *parent);
+/* Stops all remaining children, also after a failed start. */
+void supervise_finish(struct parent *parent);
+
+/* Adds the members saved by the previous run to the initial configuration. */
+void members_recall(struct ipc_setup *setup);
+/* Stores the engine's list of members for members_apply(). Returns false if it is invalid. */
+bool members_take(struct parent *parent, const struct ipc_members *message, size_t length);
+/* Applies new members and new own addresses, unless a reload is in progress. */
+void members_apply(struct parent *parent);
+
+/* Chooses the node's name. Call it once the node has an address and conf.identity.is_host_name is
+ * set, and before members_recall(). */
+void naming_start(struct parent *parent);
+/* Renames the running node if the host name has changed, or if the node has yielded its name. */
+void naming_step(struct parent *parent);
+uint64_t naming_next_ns(const struct parent *parent);
+
+/* Rereads the configuration and the keys, after any reload in progress. */
+void reload_begin(struct parent *parent);
+/* Applies `conf`, the running configuration with other members or own addresses, using the keys in
+ * memory. No reload may be in progress. */
+void reload_members(struct parent *parent, const struct conf *conf);
+bool reload_is_under_way(const struct parent *parent);
+void reload_step(struct parent *parent);
+void reload_close(struct parent *parent);
+
+/* Restarts the lookups with the running configuration. */
+void seeds_begin(struct parent *parent);
+struct pollfd seeds_source(const struct parent *parent);
+uint64_t seeds_next_ns(const struct parent *parent);
+void seeds_step(struct parent *parent);
+void seeds_end(struct parent *parent);
+/* Confines the child that parses DNS replies to what getaddrinfo() needs. Above all, it can no
+ * longer read the key file or run programs. Returns 0 or -errno. */
+int resolver_confine(const struct privilege_user *user);
+
+/* Prepares the table of children and the sockets between them. Returns 0 or -errno. */
+int children_init(struct parent *parent);
+/* Starts the children that the configuration needs, then drops the parent's privileges. Like the
+ * next two functions, it returns 0, or logs the reason and returns -1. */
+int children_start(struct parent *parent);
+/* Starts only the engine, without keys, for a setup with `waits`. */
+int children_start_engine(struct parent *parent);
+/* Starts a restartable child. */
+int children_replace(struct parent *parent, enum child_id id);
+/* Returns true for a restartable child that the configuration needs. */
+bool children_is_wanted(const struct parent *parent, enum child_id id);
+/* Sends the running configuration to all children but the keeper and the engine. The checker is
+ * restarted unless `checker_fits`. */
+void children_reconfigure(struct parent *parent, bool checker_fits);
+/* Returns true if a checker started for `conf` has exactly the groups that `other` needs. */
+bool children_checker_fits(const struct privilege_user *user, const struct conf *conf,
+                           const struct conf *other);
 
 #endif

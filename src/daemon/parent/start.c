@@ -2,46 +2,33 @@
 /*
  * The modules of the parent. Each calls only the layers below it, which test/layers.sh checks:
  *
- *   start           from a configuration to running children
- *   wait            for an address of a node, or for the end of a duplicate node
- *   supervise       the loop: signals, children that end or freeze, the shutdown
- *   members         the nodes that join an open cluster
- *   naming          this node's name in an open cluster
- *   reload          another configuration
- *   seeds           the addresses of `join`
- *   resolver        confines the child that looks them up
- *   children        starts each child, with its descriptors and its rights
- *   child           one supervised process
- *   keys            the cluster key, and the engine's keyring
- *   abstain         how long the votes of an earlier run may still be promised
- *   duplicate       the pause after another host had this node's name
- *   control_socket  its path, owner and mode
- *   notify          sd_notify(3)
- *   realtime        priorities of keeper and engine
- *   groups          --groups
- *   options         the command line
+ *   start         startup, including the wait for an address or for a duplicate node to go away
+ *   supervise     the event loop: signals, children that exit or freeze, shutdown
+ *   open_cluster  the members of an open cluster, and this node's name and addresses in it
+ *   reloader      reads a new configuration and hands it to the children
+ *   seeds         resolves the names in `join`
+ *   children      starts each child with its descriptors and privileges
+ *   child         one supervised process
+ *   keys          the cluster key, and the engine's keyring
+ *   run_dir       the control socket, and the notes for the next run beside it
+ *   systemd       sd_notify(3), and the unit's --groups step
+ *   options       the command line
  */
-#include "start.h"
-
-#include "abstain.h"
-#include "children.h"
-#include "control_socket.h"
-#include "members.h"
-#include "naming.h"
-#include "notify.h"
-#include "supervise.h"
-#include "wait.h"
+#include "parent.h"
 
 #include "conf/members.h"
+#include "host/adapt.h"
 #include "host/clock.h"
 #include "host/identity.h"
 #include "host/place.h"
+#include "ipc/alive.h"
+#include "ipc/ipc.h"
 #include "keeper/process.h"
 #include "log/log.h"
-#include "state/drained.h"
-#include "state/epoch_file.h"
+#include "state/state.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -50,8 +37,100 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-/* What a step of the start returns when it does not return an exit code. */
+/* How long an engine that has nothing to do may take to end. */
+#define STOP_PATIENCE_NS NS_PER_S
+
+/* Returned by a step of the startup in place of an exit code. */
 #define GO_ON (-1)
+
+/* Starts an engine that only answers `vipgossip status` while the daemon waits. */
+static int start_idle_engine(struct parent *parent)
+{
+    parent->setup->waits = 1;
+    return children_start_engine(parent);
+}
+
+/* Was the daemon asked to stop? */
+static bool stop_was_signalled(int signal_fd)
+{
+    struct signalfd_siginfo info;
+    bool stops = false;
+
+    while (read(signal_fd, &info, sizeof(info)) == sizeof(info)) {
+        stops = stops || info.ssi_signo != SIGHUP;
+        if (info.ssi_signo == SIGHUP)
+            log_warning("reload: not possible while this node is waiting to join the cluster; "
+                        "restart vipgossipd instead");
+    }
+    return stops;
+}
+
+/* Waits for a second, in the keeper's place. */
+static int wait_a_second(const struct parent *parent)
+{
+    struct pollfd sources[] = {
+        {.fd = parent->signal_fd, .events = POLLIN},
+        {.fd = parent->children[CHILD_ENGINE].process.pidfd, .events = POLLIN}};
+
+    notify_send("WATCHDOG=1");
+    ipc_alive_give(parent->children[CHILD_KEEPER].alive_fd, IPC_ALIVE_S);
+    if (poll(sources, 2, IPC_ALIVE_S * 1000) > 0 && sources[1].revents != 0) {
+        log_error("the engine exited unexpectedly");
+        return START_EXIT_FAILED;
+    }
+    return stop_was_signalled(parent->signal_fd) ? START_EXIT_OK : GO_ON;
+}
+
+static int stop_idle_engine(struct parent *parent, int end)
+{
+    const struct ipc_message stop = {.type = IPC_STOP};
+    struct child *engine = &parent->children[CHILD_ENGINE];
+
+    (void)ipc_send(engine->fd, &stop);
+    child_stop(engine, STOP_PATIENCE_NS);
+    parent->setup->waits = 0;
+    parent->setup->has_vip = 0;
+    parent->setup->retry_ns = 0;
+    if (end == START_EXIT_OK)
+        log_notice("stopped");
+    return engine->lingering.pid != 0 ? START_EXIT_FAILED : end; /* it has the control socket */
+}
+
+/* Waits until this host has a node's address: DHCP, a switch after a power cut or a tunnel may be
+ * slower than the daemon. `ret_self` is the result of place_find_self(). */
+static int wait_for_self(struct parent *parent, int *ret_self)
+{
+    struct conf *conf = &parent->setup->conf;
+    int end;
+
+    parent->setup->has_vip = conf->is_open && place_has_vip_address(conf);
+    if (start_idle_engine(parent) < 0)
+        return START_EXIT_FAILED;
+    notify_send("READY=1\nSTATUS=waiting for this host to get a node address");
+    do {
+        end = wait_a_second(parent);
+        if (parent->file == NULL)
+            adapt_to_host(conf);
+        if (conf->is_open)
+            (void)identity_find(conf, NULL, &(struct conf_error){""});
+        *ret_self = end == GO_ON ? place_find_self(conf) : LOCAL_SELF_NONE;
+    } while (end == GO_ON && *ret_self == LOCAL_SELF_NONE);
+    return stop_idle_engine(parent, end);
+}
+
+/* Stays inactive until `retry_ns`, because another host uses this node's name. */
+static int wait_for_name(struct parent *parent, uint64_t retry_ns)
+{
+    int end = GO_ON;
+
+    parent->setup->retry_ns = retry_ns;
+    if (start_idle_engine(parent) < 0)
+        return START_EXIT_FAILED;
+    notify_send("READY=1\nSTATUS=inactive: another host uses this node's name");
+    while (end == GO_ON && clock_now_ns() < retry_ns)
+        end = wait_a_second(parent);
+    return stop_idle_engine(parent, end);
+}
 
 /* The signals wait for the loop from here on; a log line to a closed pipe is no reason to die. */
 static int open_descriptors(struct parent *parent)
@@ -77,13 +156,6 @@ static int open_control(struct parent *parent)
     if (parent->control_fd < 0)
         parent->control_fd = control_socket_open(parent->setup->conf.control_socket);
     return parent->control_fd < 0 ? -1 : 0;
-}
-
-static int after_wait(enum wait_end end)
-{
-    if (end == WAIT_OVER)
-        return GO_ON;
-    return end == WAIT_STOPPED ? START_EXIT_OK : START_EXIT_FAILED;
 }
 
 static int identify(struct conf *conf)
@@ -113,7 +185,7 @@ static int find_self(struct parent *parent)
         if (open_control(parent) < 0 || keeper_clean_up(conf) < 0)
             return START_EXIT_FAILED;
         place_log_none(conf);
-        result = after_wait(wait_for_self(parent, &self));
+        result = wait_for_self(parent, &self);
         if (result != GO_ON)
             return result;
     }
@@ -141,7 +213,7 @@ static int wait_for_duplicate(struct parent *parent)
                 conf->nodes[parent->setup->self].name, (unsigned)(pause_ns / NS_PER_S));
     if (keeper_clean_up(conf) < 0)
         return START_EXIT_FAILED;
-    return after_wait(wait_for_name(parent, clock_now_ns() + pause_ns));
+    return wait_for_name(parent, clock_now_ns() + pause_ns);
 }
 
 /* A witness touches no address: it needs none. */
@@ -274,7 +346,7 @@ int start_daemon(struct ipc_setup *setup, const char *file, struct launch_title 
     setup->build = ipc_build();
     setup->deployment = find_deployment(parent.file);
     result = run(&parent);
-    duplicate_close(&parent.duplicate, setup->conf.control_socket);
+    duplicate_close(&parent.duplicate);
     if (parent.control_fd >= 0)
         control_socket_close(parent.control_fd, setup->conf.control_socket);
     keys_free(parent.keys);

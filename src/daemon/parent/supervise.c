@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MIT
-#include "supervise.h"
-
-#include "children.h"
-#include "control_socket.h"
-#include "members.h"
-#include "naming.h"
-#include "notify.h"
-#include "reload.h"
-#include "seeds.h"
+/*
+ * supervise: the parent's event loop. When a child dies or freezes, it is restarted or the daemon
+ * exits with an error. The daemon never carries on half working.
+ *
+ *   keeper, engine   each shuts down without the other, leaving no two holders; the parent waits
+ *   conns            restarting it would need CAP_NET_ADMIN, so the daemon shuts down cleanly
+ *   the others       are restarted without their peers noticing
+ */
+#include "parent.h"
 
 #include "host/clock.h"
 #include "ipc/checker.h"

@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: MIT
-#include "state/process.h"
-
-#include "state/drained.h"
-#include "state/epoch_file.h"
-#include "state/identity_file.h"
-#include "state/remembered.h"
+/* writer: the event loop of vipgossip-state. */
+#include "state/state.h"
 
 #include "ipc/alive.h"
 #include "ipc/archive.h"
 #include "ipc/checker.h"
-#include "ipc/state.h"
 #include "log/log.h"
 #include "sandbox/sandbox.h"
 
@@ -99,7 +94,7 @@ static int confine(struct state *state)
 static void store_members(struct state *state, const struct ipc_remembered *members)
 {
     const struct state_setup *setup = state->setup;
-    const int error = remembered_write(setup->directory, setup->cluster, members);
+    const int error = members_file_write(setup->directory, setup->cluster, members);
 
     if (error < 0 && error != state->members_error)
         log_warning(

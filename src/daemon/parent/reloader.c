@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: MIT
-#include "reload.h"
-
-#include "children.h"
-#include "notify.h"
-#include "seeds.h"
+/*
+ * reloader: applies a new configuration. A short-lived child reads it, because a disk may hang. The
+ * parent validates it, assigns a slot to every node, VIP and check, derives the keyring, and offers
+ * the result to the keeper and the engine. Once the keeper reports that both have switched, the
+ * other children get it too. Only one reload runs at a time.
+ */
+#include "parent.h"
 
 #include "conf/slots.h"
 #include "host/clock.h"

@@ -1,0 +1,322 @@
+// SPDX-License-Identifier: MIT
+/*
+ * open_cluster: the parent's part in an open cluster. The engine discovers nodes and sends their
+ * list; the parent validates it, derives their keys and applies it as a reload. The parent also
+ * chooses this node's addresses and its name [SPEC J21].
+ */
+#include "parent.h"
+
+#include "common/name.h"
+#include "host/clock.h"
+#include "host/host.h"
+#include "host/identity.h"
+#include "host/source.h"
+#include "log/log.h"
+#include "state/state.h"
+
+#include <linux/sockios.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+
+/* While a VIP's link lacks its address: DHCP may be quick, and a look reads all routes. */
+#define LOOK_EAGER_NS (2 * NS_PER_M)
+#define LOOK_FAST_NS  NS_PER_S
+#define LOOK_SLOW_NS  (30 * NS_PER_S)
+/* After a change of an address, until its routes are there. */
+#define SETTLE_NS NS_PER_S
+/* Looks for such changes take at most one part in so many of the time. */
+#define REST_FACTOR 20
+
+void members_recall(struct ipc_setup *setup)
+{
+    struct ipc_remembered remembered;
+
+    if (!setup->conf.is_open)
+        return;
+    members_file_read(&setup->conf, &remembered);
+    conf_members_set(&setup->conf, setup->self, &remembered.members);
+    setup->forgotten = remembered.forgotten;
+}
+
+/* Does an interface without an address of this node lead to a new address of that member? */
+static bool needs_path(const struct ipc_setup *setup, const struct conf_member *member)
+{
+    const struct conf *conf = &setup->conf;
+    const int slot = conf_node_index(conf, member->name);
+
+    for (unsigned i = 0; i < member->address_count; i++) {
+        struct conf_address source;
+
+        if ((slot < 0 || !local_has_node(&conf->nodes[slot], &member->addresses[i], 1)) &&
+            source_find(&member->addresses[i], &source) &&
+            !local_has_node(&conf->nodes[setup->self], &source, 1))
+            return true;
+    }
+    return false;
+}
+
+bool members_take(struct parent *parent, const struct ipc_members *message, size_t length)
+{
+    if (length != sizeof(*message) || !conf_members_are_valid(&message->members))
+        return false;
+    parent->members.wanted = message->members;
+    parent->members.is_wanted = true;
+    for (unsigned i = 0; i < message->members.count && !parent->members.looks_around; i++)
+        parent->members.looks_around = needs_path(parent->setup, &message->members.items[i]);
+    return true;
+}
+
+static void plan_look(struct members *members, bool is_needed)
+{
+    const uint64_t now_ns = clock_now_ns();
+
+    if (!is_needed) {
+        members->look_ns = CLOCK_NEVER_NS;
+        members->eager_until_ns = 0;
+        return;
+    }
+    if (members->eager_until_ns == 0)
+        members->eager_until_ns = now_ns + LOOK_EAGER_NS;
+    members->look_ns = now_ns + (now_ns < members->eager_until_ns ? LOOK_FAST_NS : LOOK_SLOW_NS);
+}
+
+static void look_by(struct members *members, uint64_t at_ns)
+{
+    if (at_ns < members->rested_ns)
+        at_ns = members->rested_ns;
+    if (at_ns < members->look_ns)
+        members->look_ns = at_ns;
+}
+
+/* A new address of the host may be better than one in use, and one in use may be gone. */
+static void follow_addresses(struct parent *parent)
+{
+    struct members *members = &parent->members;
+
+    if (members->address_changes == parent->places.address_changes)
+        return;
+    members->address_changes = parent->places.address_changes;
+    if (parent->setup->conf.nodes[parent->setup->self].joined) {
+        members->settled_ns = clock_now_ns() + SETTLE_NS;
+        look_by(members, 0);
+    }
+}
+
+/* Chooses this node's addresses again. Returns whether they have changed. */
+static bool look_around(struct parent *parent, struct conf *conf)
+{
+    const struct conf *running = &parent->setup->conf;
+    const unsigned self = parent->setup->self;
+    const struct conf_node *node = &conf->nodes[self];
+    const struct ipc_seeds *seeds = &parent->seeds.all;
+    struct members *members = &parent->members;
+    struct conf_error error;
+    char text[CONF_PATHS_MAX * (CONF_ADDRESS_TEXT + 2)];
+    const uint64_t began_ns = clock_now_ns();
+    const int result = identity_update(
+        conf, (struct own_seeds){seeds->addresses, seeds->count, seeds->unresolved == 0}, &error);
+
+    if (result < 0)
+        log_warning("%s", error.text);
+    members->rested_ns = began_ns + REST_FACTOR * (clock_now_ns() - began_ns);
+    plan_look(members, result != 0);
+    if (began_ns < members->settled_ns)
+        look_by(members, members->settled_ns);
+    if (memcmp(node->addresses, running->nodes[self].addresses, sizeof(node->addresses)) == 0)
+        return node->further_count != running->nodes[self].further_count ||
+               memcmp(conf->own_links, running->own_links, sizeof(conf->own_links)) != 0;
+    local_list_addresses(node->addresses, node->address_count, text, sizeof(text));
+    log_notice("this node is now at %s", text);
+    return true;
+}
+
+/* A child whose socket is full of configurations is killed, and nodes join faster than people
+ * reload. So joins wait for a busy child, and leave room for a reload. */
+static bool lags(const struct child *child)
+{
+    int bytes = 0;
+
+    return child->fd >= 0 && ioctl(child->fd, SIOCOUTQ, &bytes) == 0 &&
+           (size_t)bytes >= 2 * sizeof(struct ipc_setup);
+}
+
+void members_apply(struct parent *parent)
+{
+    const struct ipc_setup *setup = parent->setup;
+    struct members *members = &parent->members;
+    bool has_changed = members->is_wanted;
+    struct conf *conf;
+
+    follow_addresses(parent);
+    if (clock_now_ns() >= members->look_ns) {
+        members->looks_around = true;
+        plan_look(members, setup->conf.is_open);
+    }
+    if ((!members->is_wanted && !members->looks_around) || reload_is_under_way(parent) ||
+        lags(&parent->children[CHILD_CONNS]) || lags(&parent->children[CHILD_GATEWAY]))
+        return;
+    /* The engine asks again if nothing comes of it. */
+    conf = setup->conf.is_open ? malloc(sizeof(*conf)) : NULL;
+    if (conf != NULL) {
+        *conf = setup->conf;
+        if (members->is_wanted)
+            conf_members_set(conf, setup->self, &members->wanted);
+        if (members->looks_around && look_around(parent, conf))
+            has_changed = true;
+        if (has_changed)
+            reload_members(parent, conf);
+    }
+    members->is_wanted = members->looks_around = false;
+    free(conf);
+}
+
+/* DHCP or cloud-init may name the host this long after the start. A later change waits for a
+ * restart, unless the node has no usable name. */
+#define NAME_FOLLOW_NS (2 * NS_PER_M)
+#define NAME_POLL_NS   NS_PER_S
+
+static uint64_t mac_number(const struct host_link *link)
+{
+    uint64_t ret = 0;
+
+    for (unsigned i = 0; link->ethernet && i < KERNEL_MAC_BYTES; i++)
+        ret = ret << 8 | link->mac[i];
+    return ret;
+}
+
+/* Hosts from one image share /etc/machine-id, but no MAC address. Returns `stored` while any
+ * interface has it. */
+static uint64_t find_machine(const struct conf *conf, unsigned self, uint64_t stored)
+{
+    char text[CONF_ADDRESS_TEXT];
+    struct host host;
+    uint64_t ret = 0;
+
+    if (host_read(&host) == 0) {
+        for (size_t i = 0; i < host.link_count && (ret == 0 || ret != stored); i++) {
+            const uint64_t mac = mac_number(&host.links[i]);
+
+            if (mac != 0 && (mac == stored || host.links[i].ifindex == conf->own_links[0]))
+                ret = mac;
+        }
+        host_deinit(&host);
+    }
+    return ret != 0 ? ret : name_id(conf_address_text(conf->nodes[self].addresses, false, text));
+}
+
+static bool has_new_host_name(const struct conf *conf, char ret[static CONF_NAME_MAX + 1])
+{
+    return conf->identity.is_host_name && identity_host_name(ret) &&
+           strcmp(ret, conf->identity.name) != 0;
+}
+
+/* False: a listed node has that name. */
+static bool take_host_name(struct conf *conf, unsigned self,
+                           const char name[static CONF_NAME_MAX + 1])
+{
+    conf->identity.standing = CONF_NAME_OWN;
+    conf->identity.is_copy = false;
+    if (!conf_members_rename(conf, self, name))
+        return false;
+    memcpy(conf->identity.name, name, sizeof(conf->identity.name));
+    return true;
+}
+
+static bool take_alias(struct conf *conf, unsigned self)
+{
+    char alias[CONF_NAME_MAX + 1];
+
+    name_alias(conf->identity.name, conf->identity.machine, alias, sizeof(alias));
+    conf->identity.standing = CONF_NAME_ALIAS;
+    conf->identity.is_copy = false;
+    return conf_members_rename(conf, self, alias);
+}
+
+static bool has_saved_member_of_own_name(const struct conf *conf)
+{
+    struct ipc_remembered remembered;
+
+    members_file_read(conf, &remembered);
+    for (unsigned i = 0; i < remembered.members.count; i++)
+        if (strcmp(remembered.members.items[i].name, conf->identity.name) == 0)
+            return true;
+    return false;
+}
+
+void naming_start(struct parent *parent)
+{
+    struct conf *conf = &parent->setup->conf;
+    struct conf_identity *identity = &conf->identity;
+    const unsigned self = parent->setup->self;
+    struct conf_identity stored;
+    char name[CONF_NAME_MAX + 1];
+
+    if (!conf->nodes[self].joined) {
+        memset(identity, 0, sizeof(*identity));
+        return;
+    }
+    parent->naming.follows_until_ns = clock_now_ns() + NAME_FOLLOW_NS;
+    memcpy(identity->name, conf->nodes[self].name, sizeof(identity->name));
+    if (has_new_host_name(conf, name) && !conf_name_loses(conf, self, name, CONF_IDLE))
+        (void)take_host_name(conf, self, name);
+    identity_file_read(conf, &stored);
+    identity->machine = find_machine(conf, self, stored.machine);
+    if (strcmp(stored.name, identity->name) != 0)
+        return;
+    if (stored.standing != CONF_NAME_ALIAS) {
+        identity->standing = stored.standing;
+        identity->is_copy = stored.machine != identity->machine;
+    } else if (identity->is_host_name && has_saved_member_of_own_name(conf) &&
+               !take_alias(conf, self)) {
+        identity->standing = CONF_NAME_OWN;
+    }
+}
+
+/* A witness has not started the processes that it might need under another name. */
+static bool may_rename(const struct ipc_setup *setup)
+{
+    return setup->conf.identity.is_host_name && setup->conf.nodes[setup->self].joined &&
+           !conf_stays_witness(&setup->conf, setup->self);
+}
+
+uint64_t naming_next_ns(const struct parent *parent)
+{
+    const struct naming *naming = &parent->naming;
+    const bool follows = naming->yields || naming->activity == CONF_REFUSED ||
+                         naming->look_ns < naming->follows_until_ns ||
+                         name_is_placeholder(parent->setup->conf.identity.name);
+
+    return follows && may_rename(parent->setup) ? naming->look_ns : CLOCK_NEVER_NS;
+}
+
+void naming_step(struct parent *parent)
+{
+    struct naming *naming = &parent->naming;
+    const struct ipc_setup *setup = parent->setup;
+    const bool yields = naming->yields;
+    char name[CONF_NAME_MAX + 1];
+    struct conf *conf;
+
+    if (!may_rename(setup) || (!yields && clock_now_ns() < naming_next_ns(parent)))
+        return;
+    naming->yields = false; /* the engine says it again */
+    naming->look_ns = clock_now_ns() + NAME_POLL_NS;
+    conf = reload_is_under_way(parent) ? NULL : malloc(sizeof(*conf));
+    if (conf == NULL)
+        return;
+    *conf = setup->conf;
+    if (has_new_host_name(conf, name) &&
+        conf_name_is_better(conf, setup->self, name, (enum conf_activity)naming->activity) &&
+        take_host_name(conf, setup->self, name)) {
+        log_notice("the host name has changed; node %s is now called %s", setup->conf.self_name,
+                   conf->self_name);
+        reload_members(parent, conf);
+    } else if (yields && conf_may_take_alias(&setup->conf, setup->self) &&
+               take_alias(conf, setup->self)) {
+        log_notice("another host is called %s too; this host joins as %s", conf->identity.name,
+                   conf->self_name);
+        reload_members(parent, conf);
+    }
+    free(conf);
+}

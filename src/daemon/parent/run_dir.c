@@ -1,0 +1,370 @@
+// SPDX-License-Identifier: MIT
+#include "run_dir.h"
+
+#include "conf/conf.h"
+#include "host/clock.h"
+#include "ipc/control.h"
+#include "launch/privilege.h"
+#include "log/log.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <grp.h>
+#include <inttypes.h>
+#include <libgen.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+/* After a daemon was killed, its engine may still be ending with the socket open: wait for that
+ * before reporting that another daemon runs. */
+#define IN_USE_CHECKS  20
+#define IN_USE_WAIT_US 50000
+
+/* Opens the directory of `path`, which is made if it is missing. The descriptor or -errno. */
+static int open_directory(const char *path)
+{
+    char copy[sizeof(((struct sockaddr_un *)0)->sun_path)];
+    const char *directory;
+    int fd;
+
+    (void)snprintf(copy, sizeof(copy), "%s", path);
+    directory = dirname(copy);
+    if (mkdir(directory, 0755) < 0 && errno != EEXIST)
+        return -errno;
+    fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    return fd < 0 ? -errno : fd;
+}
+
+static bool is_listened_on(const struct sockaddr_un *address)
+{
+    const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    const bool refused = fd >= 0 &&
+                         connect(fd, (const struct sockaddr *)address, sizeof(*address)) < 0 &&
+                         errno == ECONNREFUSED;
+
+    if (fd >= 0)
+        (void)close(fd);
+    return !refused;
+}
+
+/* Removes a socket without a listener. 0, or -errno: -EADDRINUSE if there is one. */
+static int remove_stale(const struct sockaddr_un *address)
+{
+    struct stat status;
+    int checks = 0;
+
+    if (lstat(address->sun_path, &status) < 0)
+        return errno == ENOENT ? 0 : -errno;
+    if (!S_ISSOCK(status.st_mode))
+        return -EEXIST;
+    while (is_listened_on(address)) {
+        if (++checks == IN_USE_CHECKS)
+            return -EADDRINUSE;
+        (void)usleep(IN_USE_WAIT_US);
+    }
+    return unlink(address->sun_path) < 0 ? -errno : 0;
+}
+
+/* True where the parent has the group itself, as under systemd: then nothing is to be done. */
+static bool has_group(const char *path, gid_t group)
+{
+    struct stat status;
+
+    return lstat(path, &status) == 0 && status.st_gid == group;
+}
+
+/* The socket never has more rights than in the end: it is created with mode 0660, and belongs to
+ * root's group until it gets its own. */
+static int bind_with_mode(int fd, const struct sockaddr_un *address)
+{
+    const struct group *group = getgrnam(PRIVILEGE_GROUP);
+    const mode_t mask = umask(0117);
+    const int result = bind(fd, (const struct sockaddr *)address, sizeof(*address));
+    const int error = errno;
+
+    (void)umask(mask);
+    if (result < 0)
+        return -error;
+    if (group != NULL && !has_group(address->sun_path, group->gr_gid) &&
+        lchown(address->sun_path, (uid_t)-1, group->gr_gid) < 0)
+        log_warning("cannot change the group of %s to %s: %s", address->sun_path, PRIVILEGE_GROUP,
+                    strerror(errno));
+    return listen(fd, CONTROL_PLACES_MAX) < 0 ? -errno : 0;
+}
+
+/* Two daemons that start at once take turns: the directory is locked meanwhile. */
+static int open_locked(const struct sockaddr_un *address, int *ret_fd)
+{
+    const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    int result = fd < 0 ? -errno : remove_stale(address);
+
+    if (result == 0)
+        result = bind_with_mode(fd, address);
+    if (result < 0 && fd >= 0)
+        (void)close(fd);
+    *ret_fd = fd;
+    return result;
+}
+
+int control_socket_open(const char *path)
+{
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    const int directory = open_directory(path);
+    int result = directory;
+    int fd = -1;
+
+    (void)snprintf(address.sun_path, sizeof(address.sun_path), "%s", path);
+    if (directory >= 0) {
+        result = flock(directory, LOCK_EX) < 0 ? -errno : open_locked(&address, &fd);
+        (void)close(directory);
+    }
+    if (result == -EADDRINUSE)
+        log_error("another vipgossipd is listening on %s; a second instance needs its own "
+                  "control_socket and state_dir",
+                  path);
+    else if (result == -EEXIST)
+        log_error("%s exists and is not a socket; remove it, or set control_socket", path);
+    else if (result < 0)
+        log_error("cannot create the control socket %s: %s", path, strerror(-result));
+    return result < 0 ? -1 : fd;
+}
+
+void control_socket_close(int fd, const char *path)
+{
+    (void)unlink(path);
+    (void)close(fd);
+}
+
+#define BOOT_ID      "/proc/sys/kernel/random/boot_id"
+#define VOTED_SUFFIX ".voted"
+#define LEASE_MAX_MS (CONF_LEASE_MAX_NS / NS_PER_MS)
+#define NOTE_MAX     160
+#define VOTED_HEAD   "vipgossip-voted 1 "
+
+uint64_t abstain_duration_ms(const struct abstain_note *note, const char *boot_id, uint64_t now_ms)
+{
+    if (note == NULL || strcmp(note->boot_id, boot_id) != 0)
+        return LEASE_MAX_MS;
+    const uint64_t former_ms = note->former_ms > now_ms ? note->former_ms - now_ms : 0;
+    const uint64_t abstain_ms = note->lease_ms > former_ms ? note->lease_ms : former_ms;
+
+    return abstain_ms < LEASE_MAX_MS ? abstain_ms : LEASE_MAX_MS;
+}
+
+/* The first line of a file, without its end. */
+static int read_line(const char *path, char *text, size_t size)
+{
+    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+    ssize_t length;
+
+    if (fd < 0)
+        return -errno;
+    length = read(fd, text, size - 1);
+    (void)close(fd);
+    if (length < 0)
+        return -EIO;
+    text[length] = '\0';
+    text[strcspn(text, "\n")] = '\0';
+    return 0;
+}
+
+/* A number in decimal digits and nothing else. */
+static bool parse_ms(const char *word, uint64_t *ret)
+{
+    char *end = NULL;
+
+    if (word == NULL || word[0] < '0' || word[0] > '9')
+        return false;
+    errno = 0;
+    *ret = strtoull(word, &end, 10);
+    return errno == 0 && *end == '\0';
+}
+
+static bool read_voted_note(const char *path, struct abstain_note *ret)
+{
+    char text[NOTE_MAX];
+    char *rest = text + strlen(VOTED_HEAD);
+    const char *boot_id;
+
+    if (read_line(path, text, sizeof(text)) < 0 ||
+        strncmp(text, VOTED_HEAD, strlen(VOTED_HEAD)) != 0)
+        return false;
+    boot_id = strtok_r(rest, " ", &rest);
+    if (boot_id == NULL || strlen(boot_id) >= sizeof(ret->boot_id))
+        return false;
+    (void)snprintf(ret->boot_id, sizeof(ret->boot_id), "%s", boot_id);
+    return parse_ms(strtok_r(NULL, " ", &rest), &ret->lease_ms) &&
+           parse_ms(strtok_r(NULL, " ", &rest), &ret->former_ms) &&
+           strtok_r(NULL, " ", &rest) == NULL;
+}
+
+/* As a whole or not at all. */
+static int write_voted_note(const char *path, const struct abstain_note *note)
+{
+    char temporary[CONF_PATH_MAX + 32];
+    char text[NOTE_MAX];
+    int fd;
+    int result;
+
+    (void)snprintf(temporary, sizeof(temporary), "%s.new", path);
+    (void)snprintf(text, sizeof(text), VOTED_HEAD "%s %" PRIu64 " %" PRIu64 "\n", note->boot_id,
+                   note->lease_ms, note->former_ms);
+    (void)unlink(temporary);
+    fd = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0644);
+    if (fd < 0)
+        return -errno;
+    result = write(fd, text, strlen(text)) == (ssize_t)strlen(text) ? 0 : -EIO;
+    (void)close(fd);
+    if (result == 0 && rename(temporary, path) < 0)
+        result = -errno;
+    if (result < 0)
+        (void)unlink(temporary);
+    return result;
+}
+
+/* Without a note the next run abstains for the longest lease that has_note is, which is safe as
+ * well. `reason` says why has_note is none. */
+static int drop_voted_note(const char *path, const char *reason, int error)
+{
+    log_warning("%s: %s; after a restart this node will not vote for %u s", reason,
+                strerror(-error), (unsigned)(LEASE_MAX_MS / 1000));
+    return unlink(path) < 0 && errno != ENOENT ? -errno : 0;
+}
+
+uint64_t abstain_begin(const char *control_socket, uint64_t lease_ns, int *ret_error)
+{
+    const uint64_t now_ms = clock_now_ns() / NS_PER_MS;
+    char path[CONF_PATH_MAX + 16];
+    char reason[CONF_PATH_MAX + 32];
+    struct abstain_note note = {.lease_ms = LEASE_MAX_MS};
+    char boot_id[sizeof(note.boot_id)] = "";
+    bool has_note;
+    uint64_t abstain_ms;
+    int result;
+
+    (void)snprintf(path, sizeof(path), "%s" VOTED_SUFFIX, control_socket);
+    result = read_line(BOOT_ID, boot_id, sizeof(boot_id));
+    has_note = result == 0 && boot_id[0] != '\0' && read_voted_note(path, &note);
+    abstain_ms = abstain_duration_ms(has_note ? &note : NULL, boot_id, now_ms);
+    /* CLOCK_BOOTTIME may be slewed: an eighth more than it says. */
+    note = (struct abstain_note){.lease_ms = lease_ns / NS_PER_MS,
+                                 .former_ms = now_ms + abstain_ms + abstain_ms / 8};
+    (void)snprintf(note.boot_id, sizeof(note.boot_id), "%s", boot_id);
+    if (result < 0) {
+        *ret_error = drop_voted_note(
+            path, "cannot read " BOOT_ID " (ProcSubset=pid in a unit hides it)", result);
+        return abstain_ms * NS_PER_MS;
+    }
+    (void)snprintf(reason, sizeof(reason), "cannot write %s", path);
+    result = write_voted_note(path, &note);
+    *ret_error = result < 0 ? drop_voted_note(path, reason, result) : 0;
+    return abstain_ms * NS_PER_MS;
+}
+
+#define DUPLICATE_SUFFIX ".twin"
+#define DUPLICATE_HEAD   "vipgossip-twin 1 "
+
+/* The pause is the longest one long before. */
+#define TIMES_MAX 100
+
+#define PAUSE_MIN_NS (10 * NS_PER_S)
+#define PAUSE_MAX_NS (300 * NS_PER_S)
+
+/* Whatever starts a daemon again by itself does so within this time; after it, a person did. */
+#define RESTARTED_MS 120000
+/* A run that has lasted for so long had the name for itself. */
+#define ALONE_MS 900000
+
+uint64_t duplicate_pause_ns(const struct duplicate_note *note, uint64_t now_ms)
+{
+    uint64_t pause_ns = PAUSE_MIN_NS;
+
+    if (note == NULL || note->times == 0 || now_ms < note->ended_ms ||
+        now_ms - note->ended_ms > RESTARTED_MS)
+        return 0;
+    for (uint32_t i = 1; i < note->times && pause_ns < PAUSE_MAX_NS; i++)
+        pause_ns *= 2;
+    return pause_ns < PAUSE_MAX_NS ? pause_ns : PAUSE_MAX_NS;
+}
+
+/* Digits and the character behind them, which is skipped. */
+static bool take_number(char **text, char end, uint64_t *ret)
+{
+    if (**text < '0' || **text > '9')
+        return false;
+    errno = 0;
+    *ret = strtoull(*text, text, 10);
+    return errno == 0 && *(*text)++ == end;
+}
+
+static bool read_duplicate_note(int fd, struct duplicate_note *ret)
+{
+    char text[NOTE_MAX];
+    char *rest = text + strlen(DUPLICATE_HEAD);
+    const ssize_t length = read(fd, text, sizeof(text) - 1);
+    uint64_t times;
+
+    if (length <= 0)
+        return false;
+    text[length] = '\0';
+    if (strncmp(text, DUPLICATE_HEAD, strlen(DUPLICATE_HEAD)) != 0 ||
+        !take_number(&rest, ' ', &ret->ended_ms) || !take_number(&rest, '\n', &times) ||
+        *rest != '\0' || times > TIMES_MAX)
+        return false;
+    ret->times = (uint32_t)times;
+    return true;
+}
+
+uint64_t duplicate_begin(struct duplicate *duplicate, const char *control_socket)
+{
+    const char *path = duplicate->path;
+    struct duplicate_note note;
+    bool has_note;
+
+    *duplicate = (struct duplicate){.begun_ms = clock_now_ns() / NS_PER_MS};
+    (void)snprintf(duplicate->path, sizeof(duplicate->path), "%s" DUPLICATE_SUFFIX, control_socket);
+    duplicate->fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0644);
+    if (duplicate->fd < 0) {
+        log_warning("cannot write %s: %s; if another host uses this node's name, the two will take "
+                    "the VIPs from each other at every restart",
+                    path, strerror(errno));
+        return 0;
+    }
+    has_note = read_duplicate_note(duplicate->fd, &note);
+    if (ftruncate(duplicate->fd, 0) < 0 || lseek(duplicate->fd, 0, SEEK_SET) < 0)
+        log_warning("cannot truncate %s: %s", path, strerror(errno));
+    duplicate->times =
+        has_note && duplicate_pause_ns(&note, duplicate->begun_ms) > 0 ? note.times : 0;
+    return has_note ? duplicate_pause_ns(&note, duplicate->begun_ms) : 0;
+}
+
+void duplicate_record(struct duplicate *duplicate)
+{
+    const uint64_t now_ms = clock_now_ns() / NS_PER_MS;
+    const uint32_t former = now_ms - duplicate->begun_ms < ALONE_MS ? duplicate->times : 0;
+    char text[NOTE_MAX];
+    int length;
+
+    length = snprintf(text, sizeof(text), DUPLICATE_HEAD "%" PRIu64 " %" PRIu32 "\n", now_ms,
+                      former < TIMES_MAX ? former + 1 : former);
+    duplicate->is_recorded = true;
+    if (duplicate->fd >= 0 && write(duplicate->fd, text, (size_t)length) != length)
+        log_warning("cannot record that another host uses this node's name: %s", strerror(errno));
+}
+
+void duplicate_close(struct duplicate *duplicate)
+{
+    if (duplicate->fd < 0)
+        return;
+    if (!duplicate->is_recorded)
+        (void)unlink(duplicate->path);
+    (void)close(duplicate->fd);
+    duplicate->fd = -1;
+}

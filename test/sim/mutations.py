@@ -479,9 +479,9 @@ UNITS = {
             "vip, IN_STATE(VIP_HOLDING)")]},
     },
     "parent_abstain": {
-        "a slewed clock ends an abstention": {"daemon/parent/abstain.c": [(
+        "a slewed clock ends an abstention": {"daemon/parent/run_dir.c": [(
             "abstain_ms + abstain_ms / 8", "abstain_ms")]},
-        "a note of the last run but one stays": {"daemon/parent/abstain.c": [(
+        "a note of the last run but one stays": {"daemon/parent/run_dir.c": [(
             "    return unlink(path) < 0 && errno != ENOENT ? -errno : 0;", "    return 0;")]},
     },
     "keeper_vip": {

@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: MIT
 vg_library(core
   SOURCES address.c admission.c arbiter.c beat.c candidate.c claim.c conflict.c conflict_probe.c
-          contact.c core.c discovery.c dissent.c election.c electorate.c epoch.c fitness.c gossip.c
-          group.c health.c holder.c incarnation.c join.c kept.c lease.c linkprobe.c members.c
-          names.c namesake.c outbox.c overheard.c own.c pace.c random.c receive.c rejoin.c reload.c
-          renewal.c roster.c shared_failure.c sole.c split_brain.c standby.c start.c stop.c
-          suspicion.c swarm.c tally.c timing.c verify.c vetting.c view.c vip.c voter.c
+          core.c discovery.c dissent.c election.c electorate.c gossip.c group.c health.c
+          incarnation.c join.c kept.c lease.c linkprobe.c members.c names.c outbox.c own.c random.c
+          receive.c reconfigure.c roster.c shared_failure.c sole.c split_brain.c start.c stop.c
+          suspicion.c swarm.c tally.c timing.c verify.c view.c vip.c voter.c
   LINK vg_common)
 
 # The core sees no header of the system: only the compiler's own (stdint, stdbool, stddef).

@@ -3,17 +3,14 @@
  * address: what the keeper reports about the addresses of a VIP. The state follows the fact, never
  * the wish: holding begins and ends when the kernel has confirmed it [SPEC R64].
  */
-#include "address.h"
+#include "arbiter.h"
 
-#include "candidate.h"
-#include "lease.h"
 #include "outbox.h"
 #include "split_brain.h"
 #include "start.h"
-#include "tally.h"
 #include "timing.h"
 #include "vip.h"
-#include "voter.h"
+#include "voting.h"
 
 #define ERRNO_EXISTS 17 /* EEXIST: the core includes no header of the system */
 #define ERRNO_TIME   62 /* ETIME: the deadline was reached before it was there */

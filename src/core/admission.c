@@ -3,12 +3,124 @@
  * admission: one beacon. A beacon changes the roster only if it repeats a recent nonce of this
  * node, which a replay cannot; any other at most gets a reply that asks for such a beacon.
  */
-#include "admission.h"
+#include "discovery_private.h"
 
-#include "contact.h"
-#include "namesake.h"
+#include "own.h"
 #include "random.h"
-#include "roster.h"
+
+/*
+ * Two running hosts with one name. One of them keeps it. The other yields, and does not
+ * use the name again until the cluster has forgotten the first, so a reboot of the first changes
+ * nothing. It serves only while it hears no other host. The caller may give a host that yields
+ * another name [SPEC J7, J20].
+ *
+ * Only a beacon of the other host makes a node yield. A third node also refuses a host that has
+ * moved to another address, until it misses the host at the old one.
+ */
+
+/* Two hosts may refuse each other while their beacons cross. */
+#define SETTLED_NS (250 * NS_PER_MS)
+/* Three calls in a row have had no reply. */
+#define DESERTED_NS (7 * NS_PER_S)
+
+/* Does a third node know another host by this node's name? */
+static bool is_name_disputed(const struct discovery *discovery)
+{
+    return discovery->refusal.why == REFUSAL_NAME &&
+           discovery->refusal.other.id != discovery->self.id;
+}
+
+bool admission_is_established(const struct discovery *discovery)
+{
+    return !discovery->yields && !is_name_disputed(discovery) &&
+           ((own_holdings(discovery->core) != 0 && !discovery->is_copy) ||
+            !roster_is_alone(discovery));
+}
+
+/* Does this node keep its name against the sender, which has the same? */
+static bool keeps_name(const struct discovery *discovery, const struct beacon *beacon)
+{
+    bool is_established = admission_is_established(discovery);
+    if (discovery->yields || (beacon->flags & BEACON_YIELDS) != 0) {
+        return !discovery->yields;
+    }
+    if (is_established != ((beacon->flags & BEACON_ESTABLISHED) != 0)) {
+        return is_established;
+    }
+    return discovery->core->config.incarnation > beacon->incarnation;
+}
+
+static bool has_lost(const struct discovery *discovery, const struct beacon *beacon)
+{
+    const struct discovery_refusal *refusal = &discovery->refusal;
+    return beacon->sender.id == discovery->self.id && beacon->refusal == REFUSAL_NAME &&
+           !contact_shares_address(&beacon->sender, &discovery->self) &&
+           !keeps_name(discovery, beacon) &&
+           (roster_is_alone(discovery) || is_name_disputed(discovery)) &&
+           mono_elapsed(discovery->now, refusal->since) >= SETTLED_NS;
+}
+
+static bool frees_name(const struct discovery *discovery, const struct beacon *beacon)
+{
+    for (unsigned i = 0; i < beacon->tombstone_count; i++) {
+        if (beacon->tombstones[i].id == discovery->self.id) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void stop_yielding(struct discovery *discovery)
+{
+    discovery->yields = false;
+    discovery->refusal.why = REFUSAL_NONE;
+}
+
+/* Gives the name up, or takes it back, after a fresh beacon whose refusal has been noted. */
+static void update_yielding(struct discovery *discovery, const struct beacon *beacon)
+{
+    discovery->accompanied = discovery->now;
+    if (!discovery->yields) {
+        discovery->yields = discovery->may_yield && has_lost(discovery, beacon);
+    } else if (frees_name(discovery, beacon)) {
+        stop_yielding(discovery);
+    }
+}
+
+/* A beacon of a host that yields, at a node that yields too. */
+static void note_yielding_peer(struct discovery *discovery, const struct beacon *beacon)
+{
+    if (beacon->incarnation > discovery->core->config.incarnation) {
+        discovery->accompanied = discovery->now;
+    }
+}
+
+bool admission_stands_in(const struct discovery *discovery)
+{
+    return discovery->yields && roster_is_alone(discovery) &&
+           mono_elapsed(discovery->now, discovery->accompanied) > DESERTED_NS;
+}
+
+void admission_init(struct discovery *discovery, const struct discovery_config *config)
+{
+    discovery->accompanied = discovery->now;
+    discovery->may_yield = config->may_yield;
+    discovery->is_copy = config->is_copy;
+    discovery->yields = config->may_yield && config->has_yielded;
+    discovery->refusal.why = discovery->yields ? REFUSAL_NAME : REFUSAL_NONE;
+}
+
+bool admission_configure(struct discovery *discovery, const struct discovery_config *config)
+{
+    bool is_renamed = config->self.id != discovery->self.id;
+    discovery->may_yield = config->may_yield;
+    discovery->is_copy = config->is_copy;
+    if (is_renamed || (discovery->yields && !config->may_yield)) {
+        stop_yielding(discovery);
+        discovery->key[0]++; /* refusals of the former name that are under way are not fresh */
+    }
+    return is_renamed;
+}
 
 /* A nonce is sent for that long, and accepted for as long again. */
 #define NONCE_NS NS_PER_S
@@ -89,7 +201,7 @@ static struct discovery_refusal judge(const struct discovery *discovery,
     struct discovery_refusal ret = {.other = beacon->sender, .incarnation = beacon->incarnation};
     int at = roster_find(discovery, beacon->sender.id);
     if (beacon->sender.id == discovery->self.id) {
-        if (!discovery->is_open || namesake_keeps_name(discovery, beacon)) {
+        if (!discovery->is_open || keeps_name(discovery, beacon)) {
             ret.why = REFUSAL_NAME;
             ret.name_user = discovery->self.addresses[0];
         }
@@ -147,7 +259,7 @@ static void note_refusal(struct discovery *discovery, const struct beacon *beaco
         return;
     }
     if (beacon->sender.id == discovery->self.id && !discovery->yields &&
-        namesake_is_disowned(discovery)) {
+        is_name_disputed(discovery)) {
         return; /* the word of a third node weighs more */
     }
     if (refusal.why != REFUSAL_NONE) {
@@ -200,7 +312,7 @@ static void take_fresh(struct discovery *discovery, const struct beacon *beacon,
 {
     note_refusal(discovery, beacon);
     note_refused(discovery, verdict);
-    namesake_take(discovery, beacon);
+    update_yielding(discovery, beacon);
     if (beacon->refusal == REFUSAL_NAME && beacon->sender.id != discovery->self.id) {
         call_name_user(discovery, &beacon->name_user);
     }
@@ -253,7 +365,7 @@ void admission_take(struct discovery *discovery, const struct beacon *beacon)
         return;
     }
     if (discovery->yields && (beacon->flags & BEACON_YIELDS) != 0) {
-        namesake_take_yielding(discovery, beacon);
+        note_yielding_peer(discovery, beacon);
         return; /* neither would ever send a fresh reply */
     }
     const struct discovery_refusal verdict = judge(discovery, beacon);
@@ -276,4 +388,67 @@ void admission_take(struct discovery *discovery, const struct beacon *beacon)
     reply->lists = verdict.why == REFUSAL_NONE && beacon->digest != roster_digest(discovery);
     reply->refusal = (uint8_t)verdict.why;
     reply->name_user = verdict.name_user;
+}
+
+/*
+ * Beacons that reached the host, but maybe not its sockets [SPEC J14]. A stateful
+ * firewall lets a peer in once this node has sent to it, which listed nodes do unasked. An
+ * overheard beacon tells an open node where to send, and has no other effect: whether the two meet
+ * is still up to the firewall.
+ */
+
+/* Between two calls to one host. Two hosts that drop each other's calls overhear them too, and
+ * would call each other for ever without this pause. */
+#define PAUSE_NS (250 * NS_PER_MS)
+
+static bool was_received(const struct discovery *discovery, const struct beacon *beacon)
+{
+    for (unsigned i = 0; i < DISCOVERY_COUNTERS_MAX; i++) {
+        const struct discovery_counter *counter = &discovery->counters[i];
+        if (counter->incarnation == beacon->incarnation) {
+            return beacon->counter <= counter->counter;
+        }
+    }
+    return false;
+}
+
+/* Heartbeats keep the firewall open for such a sender. */
+static bool is_live_peer(const struct discovery *discovery, const struct beacon *beacon)
+{
+    int at = roster_find(discovery, beacon->sender.id);
+    return at >= 0 && roster_runs(discovery, beacon->sender.id, beacon->incarnation) &&
+           (discovery->peers[at].is_listed ||
+            contact_has_same_addresses(&discovery->peers[at].contact, &beacon->sender));
+}
+
+/* Returns the entry of that place, or else the one that was called longest ago. */
+static struct discovery_overheard *find_slot(struct discovery *discovery, uint64_t place)
+{
+    struct discovery_overheard *oldest = &discovery->overheard[0];
+    for (unsigned i = 0; i < NODES_MAX; i++) {
+        struct discovery_overheard *slot = &discovery->overheard[i];
+        if (slot->place == place) {
+            return slot;
+        }
+        oldest = mono_before(slot->next, oldest->next) ? slot : oldest;
+    }
+    return oldest;
+}
+
+void admission_take_overheard(struct discovery *discovery, const struct beacon *beacon)
+{
+    if (!discovery->is_open || beacon->incarnation == discovery->core->config.incarnation ||
+        was_received(discovery, beacon) || is_live_peer(discovery, beacon)) {
+        return;
+    }
+    const uint64_t place = contact_place_hash(&beacon->sender);
+    struct discovery_overheard *slot = find_slot(discovery, place);
+    const bool is_replay =
+        slot->incarnation == beacon->incarnation && beacon->counter <= slot->counter;
+    if (is_replay || !mono_reached(discovery->now, slot->next)) {
+        return;
+    }
+    *slot = (struct discovery_overheard){place, beacon->incarnation, beacon->counter,
+                                         mono_add(discovery->now, PAUSE_NS)};
+    admission_send(discovery, &beacon->sender)->asks = true;
 }

@@ -6,6 +6,7 @@
 
 /* How many slow spans pass until a heartbeat asks for answers, to know the round trips. */
 #define BEAT_SPANS_PER_MEASURE 8U
+
 void beat_compose(struct core *core);
 /* Until the next deadline, time alone changes nothing of what this node says of its VIPs. */
 bool beat_is_steady(const struct core *core);

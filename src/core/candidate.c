@@ -4,19 +4,15 @@
  * when the claim was sent, whenever the answers come. The address lives until the oldest vote of
  * the newest majority runs out, and the keeper knows that moment [SPEC R95..R98].
  */
-#include "candidate.h"
+#include "voting.h"
 
 #include "election.h"
-#include "electorate.h"
 #include "gossip.h"
-#include "lease.h"
 #include "members.h"
 #include "outbox.h"
 #include "own.h"
-#include "tally.h"
 #include "timing.h"
 #include "vip.h"
-#include "voter.h"
 
 /* How often a voter is shown the same release: datagrams may be lost. */
 #define SHOWN_MAX 3U
@@ -113,7 +109,8 @@ void candidate_begin(struct core *core, uint8_t vip)
     core->leases[vip].ask_next = core->now;
 }
 
-void candidate_withdraw(struct core *core, uint8_t vip, enum reason reason)
+/* Lets other nodes claim for two leases. Nothing of the VIP is in the kernel. */
+static void withdraw(struct core *core, uint8_t vip, enum reason reason)
 {
     uint64_t out_ns = 2 * core->config.vips[vip].lease_ns;
     core->leases[vip].out_until = mono_add(core->now, out_ns);
@@ -129,7 +126,7 @@ void candidate_is_late(struct core *core, uint8_t vip)
     if (core->arbiters[vip].state != VIP_CLAIMING) {
         vip_set_state(core, vip, VIP_RELEASING, REASON_MAJORITY_LOST);
     } else if (lease->rounds == ROUNDS) {
-        candidate_withdraw(core, vip, REASON_MAJORITY_LOST);
+        withdraw(core, vip, REASON_MAJORITY_LOST);
     } else {
         lease->rounds++;
     }
@@ -152,14 +149,14 @@ void candidate_seek(struct core *core, uint8_t vip)
 {
     struct lease *lease = &core->leases[vip];
     if (is_hopeless(core, vip)) {
-        candidate_withdraw(core, vip, REASON_LEASE_REFUSED);
+        withdraw(core, vip, REASON_LEASE_REFUSED);
         return;
     }
     if (!mono_reached(core->now, lease->ask_next)) {
         return;
     }
     if (lease->rounds == ROUNDS) {
-        candidate_withdraw(core, vip, REASON_NO_MAJORITY);
+        withdraw(core, vip, REASON_NO_MAJORITY);
         return;
     }
     lease->rounds++;

@@ -4,21 +4,18 @@
  * If it sees no holder, it adds the address; if it hears no other node at all, it probes the
  * address first [SPEC R60..R66].
  */
-#include "claim.h"
+#include "arbiter.h"
 
-#include "candidate.h"
+#include "conflict.h"
 #include "election.h"
-#include "epoch.h"
-#include "group.h"
-#include "lease.h"
+#include "health.h"
 #include "members.h"
 #include "outbox.h"
 #include "sole.h"
 #include "start.h"
-#include "tally.h"
 #include "timing.h"
-#include "vetting.h"
 #include "vip.h"
+#include "voting.h"
 
 #define PROBE_ROUNDS 3U
 
@@ -36,7 +33,7 @@ static void add(struct core *core, uint8_t vip)
     arbiter->kernel_asked = core->now;
     arbiter->released_to = NODE_NONE;
     arbiter->told_to = ID_NONE;
-    epoch_begin(core, vip);
+    vip_epoch_begin(core, vip);
     vip_order(core, vip, ACTION_ADDRESS_ADD);
 }
 
@@ -65,7 +62,7 @@ static bool is_taken(const struct core *core, uint8_t vip)
 static bool has_to_ask(const struct core *core, uint8_t vip)
 {
     return is_cut_off(core) || !core->arbiters[vip].ever_held || vip_is_being_freed(core, vip) ||
-           is_taken(core, vip) || sole_may_linger(core, vip) || vetting_has_doubts(core, vip);
+           is_taken(core, vip) || sole_may_linger(core, vip) || conflict_vet_needs_probe(core, vip);
 }
 
 static uint64_t probe_spacing(const struct core *core, uint8_t vip)
@@ -345,7 +342,7 @@ static uint64_t checks_to_confirm(const struct core *core, uint8_t vip)
         return 0;
     }
     /* A falling check has a result from after a shared cause already. */
-    const struct fitness_trend trend = group_fitness(core, vip).checks;
+    const struct health_trend trend = group_fitness(core, vip).checks;
     uint64_t checks = trend.passing | trend.failing | trend.rising;
     for (uint8_t check = 0; check < core->config.check_count; check++) {
         bool matters = core->config.checks[check].weight != 0 ||

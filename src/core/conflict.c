@@ -9,13 +9,11 @@
  */
 #include "conflict.h"
 
-#include "conflict_probe.h"
 #include "members.h"
 #include "outbox.h"
 #include "swarm.h"
 #include "timing.h"
 #include "verify.h"
-#include "vetting.h"
 #include "vip.h"
 
 /* A node announces the VIP at the same moment as it sends the record with its MAC. */
@@ -317,7 +315,7 @@ void conflict_frame(struct core *core, const struct event *event)
     }
     if (event->frame.is_router) {
         conflict->router = number;
-        vetting_hear_router(core, vip);
+        conflict_vet_router(core, vip);
     }
     if (number == conflict->mac) {
         conflict->seen = core->now;
@@ -510,7 +508,7 @@ void conflict_step(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         struct conflict *conflict = &core->conflicts[vip];
-        vetting_step(core, vip);
+        conflict_vet_step(core, vip);
         judge_stranger(core, vip);
         if (conflict->is_disputed) {
             defend(core, vip, false);
@@ -547,7 +545,7 @@ struct mono conflict_deadline(const struct core *core)
             deadline = mono_min(deadline, mono_add(conflict->last, GONE_AFTER_NS));
         }
         deadline = mono_min(deadline, conflict_probe_deadline(core, vip));
-        deadline = mono_min(deadline, vetting_deadline(core, vip));
+        deadline = mono_min(deadline, conflict_vet_deadline(core, vip));
     }
     return deadline;
 }

@@ -1,8 +1,29 @@
 // SPDX-License-Identifier: MIT
+/* Address conflicts with hosts outside the cluster. */
 #ifndef CORE_CONFLICT_H
 #define CORE_CONFLICT_H
 
 #include "state.h"
+
+/* --- conflict_probe.c --- */
+
+/* Starts to probe the host that has just been named. */
+void conflict_probe_start(struct core *core, uint8_t vip);
+/* Notes a frame of that host. */
+void conflict_probe_frame(struct core *core, const struct event *event);
+/* Sends the probe that is due. Returns whether the host has given up the address. */
+bool conflict_probe_step(struct core *core, uint8_t vip);
+struct mono conflict_probe_deadline(const struct core *core, uint8_t vip);
+/* Starts to probe a VIP whose addresses a reload has changed. Returns when to announce them. */
+struct mono conflict_vet_start(struct core *core, uint8_t vip);
+/* Notes that the default gateway, which is no node, has an address of the VIP. */
+void conflict_vet_router(struct core *core, uint8_t vip);
+/* Must this node probe the VIP before it claims it? */
+bool conflict_vet_needs_probe(const struct core *core, uint8_t vip);
+void conflict_vet_step(struct core *core, uint8_t vip);
+struct mono conflict_vet_deadline(const struct core *core, uint8_t vip);
+
+/* --- conflict.c --- */
 
 /* A frame says that address of the VIP belongs to that MAC. */
 void conflict_frame(struct core *core, const struct event *event);

@@ -5,86 +5,65 @@
  *
  * The modules of the core. Each calls only the layers below it, which test/layers.sh checks:
  *
- *   discovery    beside the core: when this node looks for other nodes
- *   join         the seeds, and which of them have answered
- *   overheard    beacons that the host's firewall may have dropped
- *   admission    one beacon: who may join
- *   namesake     which of two hosts keeps a name
- *   roster       the nodes that an open cluster should have
- *   contact      names and addresses of nodes
- *   core         order of a step, deadlines
- *   beat         the end of a step: heartbeats, and which record goes with them
- *   arbiter      what to do about one VIP now: claim, hold, release, try again
- *   claim        from standby to the order to add the address
- *   address      what the keeper and the kernel did about an address
- *   receive      one datagram
- *   reload       another configuration
- *   view         what people are shown
- *   standby      which nodes could take a VIP now
- *   start        hello rounds at the start and after a stall
- *   rejoin       whether silence after the return of a link may hide a holder
- *   stop         the clean shutdown
- *   incarnation  which start of a node runs: asks and echoes, clones
- *   renewal      heartbeats that repeat what was said
- *   pace         who gets only some of the heartbeats
- *   conflict     hosts outside the cluster that use an address
- *   conflict_probe  whether such a host still uses it
- *   vetting      whether the router has an address that a reload gave to a VIP
- *   linkprobe    whether a silent holder is dead, or this node is cut off
- *   sole         deadlines and retries of a node that no other node can replace
- *   split_brain  nodes that hold a VIP beside this one
- *   candidate    mode quorum: asks for the votes that this node needs
- *   suspicion    rounds of questions, deaths, vacancy
- *   vip          all that can be done to one VIP
- *   voter        mode quorum: to whom this node promises its vote
- *   tally        mode quorum: until when the votes of this node are good
- *   health       results of the checks
- *   swarm        what the managers of a Docker Swarm say of its nodes
- *   kept         connections that outlive a planned move
- *   verify       whether the holder answers on the wire
- *   epoch        the number by which a router prefers the newest holder
- *   own          what this node says of its VIPs
- *   dissent      whether this node has the cluster's addresses for a VIP
- *   shared_failure  whether a check fails on every node, so that a move would gain nothing
- *   holder       reports who holds a VIP
- *   electorate   mode quorum: whose votes count, while the set of voters changes
- *   group        VIPs that are to be on one node
- *   election     who shall hold a VIP: the total order
- *   gossip       records that are passed on
- *   members      the table of nodes: who lives, and what it says
- *   fitness      what checks and swarm make of this node
- *   lease        mode quorum: what a promise and a grant are worth
- *   outbox       what a step gives back: orders, changes, datagrams
- *   timing       every span of the protocol
- *   random       the generator of this node
- *   names        of states and reasons, for people
+ *   discovery       beside the core: when this node looks for other nodes
+ *   join            the seeds, and which of them have replied
+ *   admission       handles a beacon: who may join, and which duplicate node keeps its name
+ *   roster          the nodes that an open cluster should have
+ *   core            the order of a step, and its deadlines
+ *   beat            the end of a step: heartbeats, and the record that they carry
+ *   arbiter         the next action for one VIP: claim, hold, release or retry
+ *   claim           from standby to the request to add the addresses
+ *   address         handles the keeper's reports on addresses
+ *   receive         handles a datagram
+ *   reconfigure     applies a new configuration
+ *   view            the data for status
+ *   start           hello rounds after startup, a stall or the return of a link
+ *   stop            clean shutdown, and the release of VIPs that a reload removes
+ *   incarnation     confirms which incarnation of a node runs; detects duplicate nodes
+ *   conflict        foreign hosts that use the address of a VIP
+ *   conflict_probe  probes for such hosts
+ *   linkprobe       tells a dead holder from a cut-off standby
+ *   sole            deadlines and retries of a node that no other node can replace
+ *   split_brain     detects and resolves two holders
+ *   candidate       mode quorum: requests votes
+ *   suspicion       failure detection: probe rounds and deaths
+ *   vip             operations on one VIP
+ *   voter           mode quorum: promises this node's vote
+ *   tally           mode quorum: until when the collected votes are valid
+ *   swarm           this node's availability in its Docker Swarm
+ *   kept            connections that outlive a switchover
+ *   verify          checks that the VIP is reachable on its holder
+ *   own             composes this node's record
+ *   dissent         whether this node has the same addresses for a VIP as the cluster
+ *   shared_failure  avoids a move when a check fails on every node
+ *   electorate      mode quorum: whose votes count while the set of voters changes
+ *   group           VIPs that belong on one node
+ *   election        ranks the candidates for a VIP
+ *   gossip          relays the records of other nodes
+ *   members         the table of nodes: state and newest record
+ *   health          check results, and their effect on health and priority
+ *   lease           mode quorum: the arithmetic of promises and grants
+ *   outbox          collects the output of a step
+ *   timing          all durations of the protocol
+ *   random          the pseudo-random generator
+ *   names           the names of states and reasons
  */
-#include "address.h"
 #include "arbiter.h"
 #include "beat.h"
-#include "candidate.h"
-#include "claim.h"
 #include "conflict.h"
 #include "dissent.h"
-#include "electorate.h"
+#include "gossip.h"
 #include "health.h"
 #include "kept.h"
 #include "linkprobe.h"
 #include "members.h"
 #include "own.h"
-#include "receive.h"
-#include "rejoin.h"
-#include "reload.h"
-#include "renewal.h"
-#include "shared_failure.h"
 #include "start.h"
-#include "stop.h"
-#include "suspicion.h"
 #include "swarm.h"
 #include "timing.h"
 #include "verify.h"
 #include "vip.h"
-#include "voter.h"
+#include "voting.h"
 
 unsigned long core_size(void)
 {
@@ -174,7 +153,7 @@ static void take_link(struct core *core, uint8_t vip, bool up)
     if (up) {
         start_ask(core, vip); /* others may have taken over unseen */
     } else {
-        rejoin_lose(core, vip);
+        start_lose_link(core, vip);
     }
 }
 
@@ -187,7 +166,7 @@ static void take_mute(struct core *core, bool mute)
     }
     vip_retain_former_deadlines(core);
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        rejoin_lose(core, vip);
+        start_lose_link(core, vip);
     }
 }
 
@@ -283,7 +262,7 @@ static void take(struct core *core, const struct event *event)
         take_discovery(core, event);
         break;
     case EVENT_RETIRE:
-        reload_retire(core, event->retire.vips);
+        stop_retire(core, event->retire.vips);
         break;
     case EVENT_ASSIGNED:
         take_assigned(core, event->assigned.vip, event->assigned.state);
@@ -344,7 +323,7 @@ static bool rests_before(const struct core *core, struct mono deadline)
 static bool take_alone(struct core *core, const struct event *event)
 {
     if (event->type != EVENT_MESSAGE || !rests_before(core, core->due) ||
-        !renewal_take_alone(core, event->message)) {
+        !receive_bare_renewal(core, event->message)) {
         return false;
     }
     core->due_silence = suspicion_deadline(core);

@@ -2,13 +2,8 @@
 /* discovery: when this node calls whom, and whether it may claim a VIP meanwhile. */
 #include "core/discovery.h"
 
-#include "admission.h"
-#include "contact.h"
-#include "join.h"
-#include "namesake.h"
-#include "overheard.h"
+#include "discovery_private.h"
 #include "own.h"
-#include "roster.h"
 
 /* The time between two rounds doubles from the first to the last [SPEC J5]. */
 #define ROUND_FIRST_NS    (25 * NS_PER_MS)
@@ -171,7 +166,7 @@ static void change_self(struct discovery *discovery, const struct contact *self)
 static void configure(struct discovery *discovery, const struct discovery_config *config)
 {
     bool opens = config->is_open && !discovery->is_open;
-    bool is_renamed = namesake_configure(discovery, config);
+    bool is_renamed = admission_configure(discovery, config);
     struct contact self = config->self;
     self.swarm_key = discovery->self.swarm_key;
     discovery->is_open = config->is_open;
@@ -222,7 +217,7 @@ static void take(struct discovery *discovery, const struct discovery_event *even
         join_take_beacon(discovery, event->beacon);
         break;
     case DISCOVERY_OVERHEARD:
-        overheard_take(discovery, event->beacon);
+        admission_take_overheard(discovery, event->beacon);
         break;
     case DISCOVERY_CONFIGURE:
         configure(discovery, event->config);
@@ -253,7 +248,7 @@ static void take(struct discovery *discovery, const struct discovery_event *even
 static bool is_barred(const struct discovery *discovery)
 {
     enum refusal why = discovery->refusal.why;
-    return discovery->is_open && !namesake_stands_in(discovery) &&
+    return discovery->is_open && !admission_stands_in(discovery) &&
            (why == REFUSAL_NAME || (why != REFUSAL_NONE && roster_is_alone(discovery)));
 }
 
@@ -311,7 +306,7 @@ void discovery_step(struct discovery *discovery, const struct discovery_event *e
     uint32_t digest = roster_digest(discovery);
     bool is_configured = roster_is_configured(discovery);
     /* A stand-in must meet the original within its first wait, even without broadcasts. */
-    if (digest != discovery->digest || !is_configured || namesake_stands_in(discovery)) {
+    if (digest != discovery->digest || !is_configured || admission_stands_in(discovery)) {
         const uint64_t by_size_ns = discovery->peer_count * ROUND_PER_PEER_NS;
         const uint64_t span_ns = by_size_ns > ROUND_CHANGE_NS ? by_size_ns : ROUND_CHANGE_NS;
         hurry(discovery, span_ns, span_ns);
@@ -344,7 +339,7 @@ void discovery_init(struct discovery *discovery, const struct core *core,
     discovery->round_next = mono_add(now, NS_PER_S);
     discovery->span_ns = ROUND_LAST_NS / 2;
     roster_configure(discovery, config, true);
-    namesake_init(discovery, config);
+    admission_init(discovery, config);
     search(discovery);
 }
 
@@ -414,7 +409,7 @@ bool discovery_beacon(struct discovery *discovery, const struct discovery_send *
     ret->digest = discovery->digest;
     ret->flags = (uint8_t)((is_first && send->asks ? BEACON_ASKS : 0) |
                            (discovery->yields ? BEACON_YIELDS : 0) |
-                           (namesake_is_established(discovery) ? BEACON_ESTABLISHED : 0));
+                           (admission_is_established(discovery) ? BEACON_ESTABLISHED : 0));
     ret->refusal = send->refusal;
     ret->name_user = send->name_user;
     ret->contact_count = ret->tombstone_count = 0;

@@ -10,7 +10,7 @@
 #include "dissent.h"
 
 #include "election.h"
-#include "group.h"
+#include "health.h"
 #include "members.h"
 
 /* Tells the peers that its author dissents. */

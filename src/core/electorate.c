@@ -5,10 +5,9 @@
  * new file; only then may it go on to a third set. So any two majorities of sets in use have a
  * voter in common [SPEC R100..R104].
  */
-#include "electorate.h"
+#include "voting.h"
 
 #include "election.h"
-#include "lease.h"
 #include "members.h"
 #include "outbox.h"
 

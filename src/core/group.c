@@ -8,7 +8,7 @@
  * All of that is in what a node says of itself. The election does not know groups, so nodes whose
  * files differ in them agree on every holder.
  */
-#include "group.h"
+#include "health.h"
 
 #include "election.h"
 #include "members.h"
@@ -43,7 +43,7 @@ uint8_t group_priority(const struct core *core, uint8_t vip, uint64_t failed)
 {
     uint8_t lowest = UINT8_MAX;
     for (uint64_t left = vips_of(core, vip); left != 0; left &= left - 1) {
-        uint8_t priority = fitness_priority(core, (uint8_t)__builtin_ctzll(left), failed);
+        uint8_t priority = health_priority(core, (uint8_t)__builtin_ctzll(left), failed);
         lowest = priority < lowest ? priority : lowest;
     }
     return lowest;
@@ -51,11 +51,11 @@ uint8_t group_priority(const struct core *core, uint8_t vip, uint64_t failed)
 
 static void add(const struct core *core, uint8_t vip, struct group_fitness *sum)
 {
-    sum->is_pending |= fitness_is_pending(core, vip);
-    sum->is_healthy &= fitness_of_vip(core, vip);
-    sum->lacks_role |= fitness_lacks_role(core, vip);
+    sum->is_pending |= health_is_pending(core, vip);
+    sum->is_healthy &= health_of_vip(core, vip);
+    sum->lacks_role |= health_lacks_role(core, vip);
     sum->is_drained |= (core->drained_vips & BIT(vip)) != 0;
-    sum->is_drained_in_swarm |= fitness_swarm_is(core, vip, AVAILABILITY_DRAINED);
+    sum->is_drained_in_swarm |= health_swarm_is(core, vip, AVAILABILITY_DRAINED);
     sum->is_delayed |= !mono_reached(core->now, core->arbiters[vip].ready_at);
 }
 
@@ -67,10 +67,10 @@ struct group_fitness group_fitness(const struct core *core, uint8_t vip)
         uint8_t other = (uint8_t)__builtin_ctzll(left);
         add(core, other, &sum);
         sum.is_complete &= other == vip || is_possible(core, other);
-        checks |= fitness_checks(core, other);
+        checks |= health_checks(core, other);
     }
     sum.is_healthy &= sum.is_complete;
-    sum.checks = fitness_trend(core, checks);
+    sum.checks = health_trend(core, checks);
     uint64_t failed = sum.checks.failing | sum.checks.rising;
     sum.has_failed = failed != 0;
     sum.is_falling = sum.checks.falling != 0;

@@ -4,14 +4,12 @@
  * confirmed one only causes an ask. Only an echo of a fresh challenge, signed by the node, confirms
  * an incarnation [SPEC R20..R24].
  */
-#include "incarnation.h"
-
 #include "gossip.h"
+
 #include "members.h"
 #include "outbox.h"
 #include "random.h"
 #include "split_brain.h"
-#include "suspicion.h"
 #include "timing.h"
 #include "verify.h"
 

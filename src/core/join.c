@@ -3,12 +3,9 @@
  * join: the seeds, and which of them have answered [SPEC J15]. A seed may be any address of a host,
  * so a reply's contact does not tell which seed it is from. The tag in the call's nonce does.
  */
-#include "join.h"
+#include "discovery_private.h"
 
-#include "admission.h"
-#include "contact.h"
 #include "random.h"
-#include "roster.h"
 
 /* Never 0, which is the tag of all other beacons. */
 static uint16_t tag_of(const struct discovery *discovery, const struct ip_address *address)

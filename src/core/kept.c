@@ -7,7 +7,7 @@
 #include "kept.h"
 
 #include "election.h"
-#include "group.h"
+#include "health.h"
 #include "members.h"
 #include "outbox.h"
 

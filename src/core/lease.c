@@ -5,7 +5,7 @@
  * from the moment when it sent the claim, which was earlier, and for less time. Two majorities have
  * a voter in common, and that one keeps its promise [SPEC R92, R95].
  */
-#include "lease.h"
+#include "voting.h"
 
 /* Two clocks that are both wrong by 1 % in the worst way: 0.99 / 1.01. */
 #define DRIFT_NUMERATOR   99U

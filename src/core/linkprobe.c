@@ -9,13 +9,13 @@
 #include "linkprobe.h"
 
 #include "election.h"
-#include "lease.h"
 #include "members.h"
 #include "outbox.h"
 #include "sole.h"
 #include "split_brain.h"
 #include "timing.h"
 #include "vip.h"
+#include "voting.h"
 
 /* A single lost heartbeat is settled by the first round, and causes no link probe. */
 #define FIRST_ROUND 2U

@@ -6,13 +6,10 @@
 #include "own.h"
 
 #include "dissent.h"
-#include "electorate.h"
-#include "fitness.h"
-#include "group.h"
-#include "lease.h"
+#include "health.h"
 #include "members.h"
-#include "shared_failure.h"
 #include "timing.h"
+#include "voting.h"
 
 /* The addresses are in the kernel, or may be [SPEC R64]. */
 bool own_may_hold(const struct core *core, uint8_t vip)
@@ -80,7 +77,7 @@ static enum vip_ready ready(const struct core *core, uint8_t vip, const struct g
         is_overruled(core, vip)) {
         return VIP_READY_NO;
     }
-    bool is_fit = fitness_of_node(core) && group->is_healthy && !core->drained &&
+    bool is_fit = health_of_node(core) && group->is_healthy && !core->drained &&
                   !group->is_drained && !group->is_drained_in_swarm;
     if (group->lacks_role || (!is_fit && !fails_open(config, vip))) {
         return VIP_READY_NO;
@@ -167,7 +164,7 @@ static void compose_vip(struct core *core, uint8_t vip)
 {
     const struct core_vip *config = &core->config.vips[vip];
     const struct group_fitness group = group_fitness(core, vip);
-    bool in_swarm = group.is_drained_in_swarm && !fitness_swarm_drains(core);
+    bool in_swarm = group.is_drained_in_swarm && !health_swarm_drains(core);
     core->draft.vips[vip] =
         (struct record_vip){.vip = config->id,
                             .addresses = config->addresses,
@@ -191,8 +188,8 @@ void own_compose(struct core *core)
     struct record *draft = &core->draft;
     bool beats_fast = false;
 
-    draft->flags = (uint8_t)((fitness_of_node(core) ? RECORD_HEALTHY : 0U) |
-                             (core->drained || fitness_swarm_drains(core) ? RECORD_DRAINED : 0U) |
+    draft->flags = (uint8_t)((health_of_node(core) ? RECORD_HEALTHY : 0U) |
+                             (core->drained || health_swarm_drains(core) ? RECORD_DRAINED : 0U) |
                              (config->nodes[config->self].witness ? RECORD_WITNESS : 0U) |
                              (core->phase >= PHASE_LEAVING ? RECORD_LEAVING : 0U) |
                              (own_sees_majority(core) ? RECORD_SEES_MAJORITY : 0U));

@@ -6,7 +6,7 @@
  * Waiting for a check can take a long interval, so a node waits only if the check could explain the
  * holder's failure and its next results could change the election.
  */
-#include "shared_failure.h"
+#include "health.h"
 
 #include "election.h"
 #include "members.h"
@@ -32,7 +32,7 @@ static bool fails_alone(const struct core *core, uint8_t vip, uint8_t holder)
     for (uint8_t check = 0; check < core->config.check_count; check++) {
         if (record->failed_check != ID_NONE &&
             record->failed_check == core->config.checks[check].id) {
-            return fitness_trend(core, BIT(check)).passing != 0;
+            return health_trend(core, BIT(check)).passing != 0;
         }
     }
     return false;
@@ -48,7 +48,7 @@ static bool have_weights(const struct core *core, uint64_t checks)
 
 /* Would this node rank before the holder even after its falling checks have failed? */
 static bool wins_anyway(const struct core *core, uint8_t vip, uint8_t holder,
-                        const struct fitness_trend *checks)
+                        const struct health_trend *checks)
 {
     uint8_t tier = election_tier(core, vip, holder);
     if (tier == TIER_DRAINED) {

@@ -11,12 +11,12 @@
 
 #include "common/sole.h"
 #include "election.h"
-#include "fitness.h"
-#include "lease.h"
+#include "health.h"
 #include "members.h"
 #include "outbox.h"
 #include "own.h"
 #include "timing.h"
+#include "voting.h"
 
 /* Between two tries after a fault: none, then this, doubled each time up to the limit. */
 #define RETRY_FIRST_NS (125 * NS_PER_MS)
@@ -50,7 +50,7 @@ static bool follows_role(const struct core *core, uint8_t vip)
 {
     uint64_t checks = 0;
     for (uint64_t left = with_group(core, vip); left != 0; left &= left - 1) {
-        checks |= fitness_checks(core, (uint8_t)__builtin_ctzll(left));
+        checks |= health_checks(core, (uint8_t)__builtin_ctzll(left));
     }
     return (checks & core->config.roles) != 0;
 }

@@ -7,10 +7,10 @@
 
 #include "election.h"
 #include "gossip.h"
-#include "lease.h"
 #include "members.h"
 #include "outbox.h"
 #include "vip.h"
+#include "voting.h"
 
 /* Does the node hear none of the live nodes, while one of them hears this node? */
 static bool is_outvoted(const struct core *core, uint8_t node)

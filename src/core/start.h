@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: MIT
+/* Startup and clean shutdown of a node. */
 #ifndef CORE_START_H
 #define CORE_START_H
 
 #include "state.h"
+
+/* --- start.c --- */
 
 void start_hello(struct core *core);
 void start_ask(struct core *core, uint8_t vip);
@@ -14,5 +17,14 @@ void start_unmuted(struct core *core);
 bool start_is_asking(const struct core *core, uint8_t vip);
 void start_step(struct core *core, bool timer);
 struct mono start_deadline(const struct core *core);
+/* The interface of the VIP is down, or no heartbeat can be sent. */
+void start_lose_link(struct core *core, uint8_t vip);
+
+/* --- stop.c --- */
+
+void stop_begin(struct core *core);
+/* Goes on with it, in the phases stopping and leaving. */
+void stop_step(struct core *core, bool timer);
+void stop_retire(struct core *core, uint64_t vips);
 
 #endif

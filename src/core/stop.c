@@ -3,10 +3,10 @@
  * stop: the clean shutdown of a node. Everything is released first; the peers are told when the
  * kernel has confirmed it [SPEC R43].
  */
-#include "stop.h"
+#include "start.h"
 
 #include "election.h"
-#include "group.h"
+#include "health.h"
 #include "members.h"
 #include "outbox.h"
 #include "own.h"
@@ -65,6 +65,18 @@ void stop_step(struct core *core, bool timer)
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         if (members_is_peer(core, node)) {
             (void)outbox_to(core, node);
+        }
+    }
+}
+
+void stop_retire(struct core *core, uint64_t vips)
+{
+    core->retired = vips;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        struct arbiter *arbiter = &core->arbiters[vip];
+        if ((vips & BIT(vip)) != 0 && (arbiter->in_kernel || arbiter->adding) &&
+            arbiter->state != VIP_RELEASING) {
+            vip_release(core, vip, group_best(core, vip, BIT(core->config.self)), REASON_RETIRED);
         }
     }
 }

@@ -5,7 +5,7 @@
  * really been sent, the last had time to be answered, and no newer record came by any way [SPEC
  * R30..R36].
  */
-#include "suspicion.h"
+#include "gossip.h"
 
 #include "election.h"
 #include "members.h"

@@ -3,10 +3,7 @@
  * tally: until when this node may hold a VIP in mode quorum, by the votes that it has [SPEC R95,
  * R96].
  */
-#include "tally.h"
-
-#include "electorate.h"
-#include "lease.h"
+#include "voting.h"
 
 /* A grant is worth less than this when a kernel is still to be asked. */
 #define ADD_NS (2 * NS_PER_MS)

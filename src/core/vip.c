@@ -7,12 +7,10 @@
 
 #include "common/sole.h"
 #include "kept.h"
-#include "lease.h"
 #include "outbox.h"
 #include "own.h"
-#include "tally.h"
 #include "timing.h"
-#include "voter.h"
+#include "voting.h"
 
 void vip_init(struct core *core, uint8_t vip)
 {
@@ -218,4 +216,31 @@ void vip_announce_again(struct core *core, uint8_t vip)
     }
     arbiter->vip_announce = 0;
     vip_announce(core, vip);
+}
+
+/*
+ * A logical clock that each new holder of a routed VIP advances [SPEC E1]. A dead holder's
+ * route stays at the router until its BGP session times out, so the new route has to be better.
+ */
+
+void vip_epoch_heard(struct core *core, uint8_t node)
+{
+    uint32_t told = core->members[node].record.epoch;
+    if (told > core->epoch) {
+        core->epoch = told;
+    }
+}
+
+void vip_epoch_begin(struct core *core, uint8_t vip)
+{
+    bool routed = core->config.vips[vip].routed;
+    if (routed && core->epoch < UINT32_MAX) {
+        core->epoch++;
+    }
+    core->arbiters[vip].epoch = routed ? core->epoch : 0;
+}
+
+uint32_t core_epoch(const struct core *core)
+{
+    return core->epoch;
 }

@@ -20,5 +20,9 @@ void vip_release(struct core *core, uint8_t vip, uint8_t to, enum reason reason)
 void vip_fault(struct core *core, uint8_t vip, enum reason reason, int32_t error);
 void vip_announce(struct core *core, uint8_t vip);
 void vip_announce_again(struct core *core, uint8_t vip);
+/* Learns from a newer record of that node. */
+void vip_epoch_heard(struct core *core, uint8_t node);
+/* Sets the epoch of the tenure that begins now. */
+void vip_epoch_begin(struct core *core, uint8_t vip);
 
 #endif

@@ -3,11 +3,9 @@
  * voter: the promises of this node's vote for VIPs in mode quorum, and its answers. A node that
  * claims or holds a VIP asks with its heartbeats: its newest record is the claim [SPEC R91..R94].
  */
-#include "voter.h"
+#include "voting.h"
 
 #include "election.h"
-#include "electorate.h"
-#include "lease.h"
 #include "members.h"
 #include "outbox.h"
 #include "own.h"
@@ -139,7 +137,7 @@ void voter_grant_own(struct core *core, uint8_t vip)
 }
 
 /* A node has released the VIP: what the voters said about it is out of date. */
-void voter_ask_anew(struct core *core, uint8_t vip)
+static void retry_request(struct core *core, uint8_t vip)
 {
     struct lease *lease = &core->leases[vip];
     if (core->arbiters[vip].state == VIP_CLAIMING) {
@@ -154,7 +152,7 @@ void voter_ask_anew(struct core *core, uint8_t vip)
 static void pass_on(struct core *core, uint8_t vip)
 {
     uint8_t next = election_best(core, vip, 0);
-    voter_ask_anew(core, vip);
+    retry_request(core, vip);
     core->dirty = true;
     if (next == NODE_NONE || next == core->config.self || !is_claimed_by(core, vip, next)) {
         return;
@@ -199,7 +197,7 @@ void voter_heard(struct core *core, uint8_t node, uint32_t busy_before)
         if (lease_free(&core->leases[vip].promise, &release)) {
             pass_on(core, vip);
         } else if ((busy_before & 1U << vip) != 0) {
-            voter_ask_anew(core, vip);
+            retry_request(core, vip);
         }
     }
 }

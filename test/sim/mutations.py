@@ -29,7 +29,7 @@ MUTANTS = {
         "    if (suspicion->rounds == ROUNDS) {\n        suspicion->kind",
         "    bool hint = suspicion->kind == SUSPICION_HINT;\n"
         "    if (suspicion->rounds == (hint ? 4 : ROUNDS)) {\n        suspicion->kind")]},
-    "a reload forgets who is there": {"core/reload.c": [(
+    "a reload forgets who is there": {"core/reconfigure.c": [(
         "        if ((reload->nodes & BIT(node)) != 0) {\n            members_init_node",
         "        if (node != core->config.self) {\n            members_init_node")]},
     "only the suspect itself is asked": {"core/suspicion.c": [(
@@ -90,7 +90,7 @@ MUTANTS = {
         ": mono_add(core->now, timing_detection(core->config.interval_ns));")]},
     "a node of an earlier release is hurried": {"core/timing.c": [(
         "(struct haste){16, 75}", "(struct haste){29, 45}")]},
-    "a node of an earlier release is sent renewals": {"core/renewal.c": [(
+    "a node of an earlier release is sent renewals": {"core/receive.c": [(
         "(record->understands & RECORD_RENEWAL) == 0", "false")]},
     "a change is told with the next beat only": {"core/beat.c": [(
         "    if (before->flags != now->flags || before->next_ms != now->next_ms) {\n"
@@ -258,7 +258,7 @@ QUORUM = {
     "nobody asks again": {"core/candidate.c": [(
         "    if (!tally_is_answered(core, vip) && mono_reached(",
         "    if (false && mono_reached(")]},
-    "a promise ends when its node leaves the file": {"core/reload.c": [(
+    "a promise ends when its node leaves the file": {"core/reconfigure.c": [(
         "            forget_in_lease(&core->leases[vip], reload);\n",
         "            forget_in_lease(&core->leases[vip], reload);\n"
         "            if (core_node_index(core, core->leases[vip].promise.holder) == NODE_NONE) {\n"
@@ -321,7 +321,7 @@ UNITS = {
             "        arbiter->fault_count--;\n", "")]},
     },
     "core_reload": {
-        "a holder that went and may run on is taken for gone": {"core/reload.c": [(
+        "a holder that went and may run on is taken for gone": {"core/reconfigure.c": [(
             "    arbiter->ever_held &= reload->nodes == 0;\n", "")]},
     },
     "wire_reload": {
@@ -381,7 +381,7 @@ UNITS = {
             "    core->beat_sent = core->claim_now;")]},
         "a release changes nothing for a claimant": {"core/voter.c": [(
             "        } else if ((busy_before & 1U << vip) != 0) {\n"
-            "            voter_ask_anew(core, vip);\n", "")]},
+            "            retry_request(core, vip);\n", "")]},
         "an older refusal counts": {"core/candidate.c": [(
             "    if (mono_before(ballot->sent, lease_granted(lease, voter))) {",
             "    if (ballot->sent.ns == 0) {")]},
@@ -389,7 +389,7 @@ UNITS = {
             "seq != 0 && core->sent[seq % SENT_MAX].seq == seq", "seq != 0")]},
         "what a former set granted counts after a release": {"core/lease.c": [(
             "    __builtin_memset(lease->of_former, 0, sizeof lease->of_former);\n", "")]},
-        "a shorter lease begins when the longer one ends": {"core/reload.c": [(
+        "a shorter lease begins when the longer one ends": {"core/reconfigure.c": [(
             "    lease->until = (struct mono){0}; /*", "    /*")]},
         "who is not heard claims": {"core/own.c": [(
             " && core->members[node].hears_me", "")]},
@@ -401,27 +401,27 @@ UNITS = {
             "electorate_is_majority(core, seen)")]},
     },
     "core_slots": {
-        "rivals that went are rivals": {"core/reload.c": [(
+        "rivals that went are rivals": {"core/reconfigure.c": [(
             "    arbiter->rivals &= ~reload->nodes;\n", "")]},
-        "whoever has the slot is the holder": {"core/reload.c": [(
+        "whoever has the slot is the holder": {"core/reconfigure.c": [(
             "    arbiter->holder = staying(reload, arbiter->holder);\n", "")]},
-        "a VIP was released to whoever has the slot": {"core/reload.c": [(
+        "a VIP was released to whoever has the slot": {"core/reconfigure.c": [(
             "    arbiter->released_to = staying(reload, arbiter->released_to);\n", "")]},
-        "whoever has the slot is a relay": {"core/reload.c": [(
+        "whoever has the slot is a relay": {"core/reconfigure.c": [(
             "        member->relays[i] = staying(reload, member->relays[i]);\n", "")]},
         "whoever has the slot was a voter": {"core/electorate.c": [(
             "    voters->former = staying;\n", "    voters->former = core->nodes;\n")]},
-        "whoever has the slot has voted": {"core/reload.c": [(
+        "whoever has the slot has voted": {"core/reconfigure.c": [(
             "    for (uint8_t node = 0; node < NODES_MAX; node++) {\n"
             "        if ((reload->nodes & BIT(node)) != 0) {\n            lease->",
             "    for (uint8_t node = 0; node < NODES_MAX; node++) {\n"
             "        if (node == NODE_NONE) {\n            lease->")]},
-        "a promise goes with another VIP": {"core/reload.c": [(
+        "a promise goes with another VIP": {"core/reconfigure.c": [(
             "            core->leases[vip] = (struct lease){.promise = {.holder = ID_NONE}};\n",
             "")]},
-        "who takes the slot of a VIP that goes is ready for nothing": {"core/reload.c": [(
+        "who takes the slot of a VIP that goes is ready for nothing": {"core/reconfigure.c": [(
             "    core->retired = 0;\n", "")]},
-        "a node that is new is not asked": {"core/reload.c": [(
+        "a node that is new is not asked": {"core/reconfigure.c": [(
             "    return (reload->nodes & core->nodes) != 0;", "    return false;")]},
         "an empty slot is waited for": {"core/start.c": [(
             "!members_is_peer(core, node) || member->state == MEMBER_LEFT",
@@ -520,34 +520,34 @@ UNITS = {
         "the questions of a hello come all at its beginning": {"core/start.c": [(
             "    return timing_detection(core->config.interval_ns) / ROUNDS;",
             "    return timing_spacing(core->config.interval_ns);")]},
-        "a holder that is heard and cannot be asked is not missed": {"core/rejoin.c": [(
+        "a holder that is heard and cannot be asked is not missed": {"core/start.c": [(
             "< timing_detection(members_interval(member));", "== UINT64_MAX;")]},
         "an answer that leaves a node dead ends a hello": {"core/start.c": [(
             "members_is_live(core, node) && member->record.seq", "member->record.seq")]},
     },
     "core_rejoin": {
-        "a node that died with the link is not missed": {"core/rejoin.c": [(
+        "a node that died with the link is not missed": {"core/start.c": [(
             "member->died) < NOTICE_NS;", "member->died) == NOTICE_NS;")]},
-        "no node starts during a long outage": {"core/rejoin.c": [(
+        "no node starts during a long outage": {"core/start.c": [(
             "(was_long && !hears)", "(was_long && !hears && misses)")]},
-        "a link that flaps waits for ever": {"core/rejoin.c": [(
+        "a link that flaps waits for ever": {"core/start.c": [(
             "down_ns < timing_detection(core->config.interval_ns)", "down_ns == UINT64_MAX")]},
-        "a second outage begins no new wait": {"core/rejoin.c": [(
+        "a second outage begins no new wait": {"core/start.c": [(
             "down_ns < timing_detection(core->config.interval_ns)", "down_ns != UINT64_MAX")]},
         "no node that has left starts during a long outage": {"core/start.c": [(
             " && !rejoin_waits(core, vip))) {", ")) {")]},
-        "a standby that is heard and cannot be asked is not missed": {"core/rejoin.c": [(
+        "a standby that is heard and cannot be asked is not missed": {"core/start.c": [(
             "&& !is_reached(core, node, arbiter))",
             "&& !is_reached(core, node, arbiter) && node == NODE_NONE)")]},
-        "a witness is waited for": {"core/rejoin.c": [(
+        "a witness is waited for": {"core/start.c": [(
             "core->config.vips[vip].candidates & ~arbiter", "~arbiter")]},
-        "any node that answers is a relay": {"core/rejoin.c": [(
+        "any node that answers is a relay": {"core/start.c": [(
             "(other == node || !members_may_miss(", "(other != NODE_NONE || !members_may_miss(")]},
-        "no node that answers is a relay": {"core/rejoin.c": [(
+        "no node that answers is a relay": {"core/start.c": [(
             "(other == node || !members_may_miss(", "(other == node && !members_may_miss(")]},
-        "a standby that was deaf before is waited for": {"core/rejoin.c": [(
+        "a standby that was deaf before is waited for": {"core/start.c": [(
             "unreached = members_not_hearing(", "unreached &= members_not_hearing(")]},
-        "a node without peers waits for them": {"core/rejoin.c": [("core->size > 1 && ", "")]},
+        "a node without peers waits for them": {"core/start.c": [("core->size > 1 && ", "")]},
         "a node that can send again does not wait for its kernel": {"core/core.c": [(
             "start_unmuted(core);", "start_hello(core);")]},
     },
@@ -589,7 +589,7 @@ UNITS = {
             "core->phase < PHASE_LEAVING && ", "")]},
         "a copy that only renews is not noticed": {"core/receive.c": [(
             "doubt(core, peer, peer);", "")]},
-        "those who are not heard need not understand it": {"core/renewal.c": [(
+        "those who are not heard need not understand it": {"core/receive.c": [(
             "        if (members_is_peer(core, node) &&",
             "        if (members_is_peer(core, node) && members_is_live(core, node) &&")]},
         "a record that was missed is not asked for": {"core/receive.c": [(
@@ -597,16 +597,16 @@ UNITS = {
             "        if (!member->hears_me) {")]},
         "who asks for the whole record gets its renewal": {"core/gossip.c": [(
             "->whole = true;", "->whole = false;")]},
-        "a renewal is for nobody else": {"core/renewal.c": [(
+        "a renewal is for nobody else": {"core/receive.c": [(
             "        is_awaited(core, node) || ", "        ")]},
     },
     "core_pace": {
-        "who is next may get one of four": {"core/pace.c": [(
+        "who is next may get one of four": {"core/beat.c": [(
             "#define NEAR      7U", "#define NEAR      6U")]},
-        "who did not take a VIP is far": {"core/pace.c": [(
+        "who did not take a VIP is far": {"core/beat.c": [(
             "ret |= excluded | (refused != NODE_NONE ? BIT(refused) : 0);",
             "ret |= excluded | (refused != NODE_NONE ? 0 : 0);")]},
-        "a change is told once": {"core/pace.c": [(
+        "a change is told once": {"core/beat.c": [(
             "core->steady_beats < NEWS_BEATS ||", "false ||")]},
     },
     "renewal": {

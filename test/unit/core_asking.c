@@ -4,7 +4,7 @@
  * date [SPEC R95..R98].
  */
 #include "core_quorum.h"
-#include "lease.h"
+#include "voting.h"
 
 static bool is_asked(uint8_t node)
 {

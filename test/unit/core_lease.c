@@ -4,9 +4,8 @@
  * clock [SPEC R90..R99].
  */
 #include "core_quorum.h"
-#include "lease.h"
 #include "own.h"
-#include "tally.h"
+#include "voting.h"
 
 #define USABLE_NS lease_usable(LEASE_NS)
 

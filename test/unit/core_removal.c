@@ -4,7 +4,7 @@
  * they are until the kernel has confirmed a removal [SPEC R92, R96].
  */
 #include "core_quorum.h"
-#include "lease.h"
+#include "voting.h"
 
 /* The keeper needs so much of a lease to tell the kernel of a lifetime that ends before it. */
 static struct core *bounded_core(uint64_t least_ns)

@@ -4,9 +4,8 @@
  * whoever has its slot now, and an empty slot counts for nothing [SPEC R47, R102].
  */
 #include "core_support.h"
-#include "electorate.h"
-#include "lease.h"
 #include "members.h"
+#include "voting.h"
 
 #define FOUR 4U
 

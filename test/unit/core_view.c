@@ -2,7 +2,7 @@
 /* What status is told about a VIP and about a node. */
 #include "core_support.h"
 #include "election.h"
-#include "tally.h"
+#include "voting.h"
 
 #include "core/view.h"
 

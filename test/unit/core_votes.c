@@ -3,11 +3,9 @@
  * Mode quorum, the corners: sets of one node, votes that nobody asked for, orders that came too
  * late [SPEC R91..R102].
  */
-#include "candidate.h"
 #include "core_support.h"
-#include "electorate.h"
-#include "lease.h"
 #include "timing.h"
+#include "voting.h"
 
 #define LEASE_NS (400 * NS_PER_MS)
 #define LATE     62 /* ETIME, as the keeper says it */

@@ -3,12 +3,8 @@
  * reload: another configuration for a node that runs on. What is in both keeps its slot and its
  * state; what is new begins as at a start; what goes must have been given up before [SPEC R47].
  */
-#include "reload.h"
-
 #include "conflict.h"
 #include "election.h"
-#include "electorate.h"
-#include "group.h"
 #include "health.h"
 #include "kept.h"
 #include "members.h"
@@ -16,9 +12,8 @@
 #include "start.h"
 #include "swarm.h"
 #include "verify.h"
-#include "vetting.h"
 #include "vip.h"
-#include "voter.h"
+#include "voting.h"
 
 /* The node of a slot, or NODE_NONE if it has gone. */
 static uint8_t staying(const struct core_reload *reload, uint8_t node)
@@ -142,7 +137,7 @@ static void announce_changed(struct core *core, const struct core_config *former
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         struct arbiter *arbiter = &core->arbiters[vip];
         bool is_changed = core->config.vips[vip].addresses != former->vips[vip].addresses;
-        struct mono vetted = is_changed ? vetting_start(core, vip) : core->now;
+        struct mono vetted = is_changed ? conflict_vet_start(core, vip) : core->now;
         if (arbiter->state == VIP_HOLDING && (is_gone || is_changed)) {
             arbiter->vip_announce = 0;
             arbiter->announce_next = is_gone ? core->now : vetted;
@@ -238,18 +233,6 @@ void core_reconfigure(struct core *core, const struct core_config *config,
     own_compose(core);
     core->beat_next = core->beat_early = core->now;
     core->due = core->now;
-}
-
-void reload_retire(struct core *core, uint64_t vips)
-{
-    core->retired = vips;
-    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        struct arbiter *arbiter = &core->arbiters[vip];
-        if ((vips & BIT(vip)) != 0 && (arbiter->in_kernel || arbiter->adding) &&
-            arbiter->state != VIP_RELEASING) {
-            vip_release(core, vip, group_best(core, vip, BIT(core->config.self)), REASON_RETIRED);
-        }
-    }
 }
 
 bool core_is_free_of(const struct core *core, uint64_t vips)

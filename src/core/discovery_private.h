@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: MIT
+/* What the files behind core/discovery.h share. */
+#ifndef CORE_DISCOVERY_PRIVATE_H
+#define CORE_DISCOVERY_PRIVATE_H
+
+#include "core/discovery.h"
+#include "state.h"
+
+/* --- roster.c --- */
+
+bool contact_address_is_same(const struct ip_address *a, const struct ip_address *b);
+bool contact_has_address(const struct contact *contact, const struct ip_address *address);
+bool contact_shares_address(const struct contact *a, const struct contact *b);
+bool contact_has_same_addresses(const struct contact *a, const struct contact *b);
+bool contact_has_same_name(const struct contact *a, const struct contact *b);
+/* Of id and addresses [SPEC J2]. */
+uint64_t contact_place_hash(const struct contact *contact);
+/* Of all that the contact says. */
+uint64_t contact_hash(const struct contact *contact);
+#define TOMBSTONE_LIFE_S 86400U
+
+struct discovery_news *roster_tell(struct discovery *discovery, enum discovery_news_kind kind,
+                                   const struct contact *contact);
+
+/* The index of the peer with that id, or -1. */
+int roster_find(const struct discovery *discovery, uint32_t id);
+/* As the core sees it; MEMBER_UNKNOWN until the node is configured. */
+enum member_state roster_state(const struct discovery *discovery, uint32_t id);
+bool roster_is_live(const struct discovery *discovery, uint32_t id);
+/* Is it live as that incarnation? */
+bool roster_runs(const struct discovery *discovery, uint32_t id, uint64_t incarnation);
+/* Was the peer admitted a moment ago, so that the core cannot know yet whether it lives? */
+bool roster_is_joining(const struct discovery *discovery, const struct discovery_peer *peer);
+bool roster_is_alone(const struct discovery *discovery);
+bool roster_is_full(const struct discovery *discovery);
+uint32_t roster_digest(const struct discovery *discovery);
+/* Does the running configuration have the members that it should? */
+bool roster_is_configured(const struct discovery *discovery);
+
+void roster_configure(struct discovery *discovery, const struct discovery_config *config,
+                      bool is_first);
+/* Adds or updates a peer. There must be room. */
+void roster_admit(struct discovery *discovery, const struct contact *contact, uint64_t incarnation);
+/* Takes what a peer says about a third node. False: this node knows otherwise, and only that node
+ * itself can settle it [SPEC J8]. */
+bool roster_take_contact(struct discovery *discovery, const struct contact *contact);
+void roster_take_tombstone(struct discovery *discovery, const struct tombstone *tombstone);
+void roster_forget(struct discovery *discovery, int peer, enum discovery_news_kind why);
+/* Forgets who is not among the `count` keys of the swarm. */
+void roster_take_swarm(struct discovery *discovery, const uint64_t *keys, unsigned count);
+/* Notes who lives, and forgets who has been gone for long enough. */
+void roster_age(struct discovery *discovery);
+
+/* --- admission.c --- */
+
+/* The nonce that this node's beacons carry now. */
+uint64_t admission_nonce(const struct discovery *discovery);
+/* Appends a send to the addresses of `to`, or to the links if that is NULL. */
+struct discovery_send *admission_send(struct discovery *discovery, const struct contact *to);
+void admission_take(struct discovery *discovery, const struct beacon *beacon);
+/* Ends the refusals that were not repeated. */
+void admission_age(struct discovery *discovery);
+/* Does this node hold a VIP or have a live peer, under a name that no third node disputes? */
+bool admission_is_established(const struct discovery *discovery);
+
+/* Does this node yield, and hear no host that could serve in its place? Then it serves alone. */
+bool admission_stands_in(const struct discovery *discovery);
+
+void admission_init(struct discovery *discovery, const struct discovery_config *config);
+/* Runs before `discovery->self` changes. Returns whether the node has another name now. */
+bool admission_configure(struct discovery *discovery, const struct discovery_config *config);
+/* Calls the sender of a beacon that this host's firewall may have dropped. */
+void admission_take_overheard(struct discovery *discovery, const struct beacon *beacon);
+
+/* --- join.c --- */
+
+/* Replaces the seeds. Returns whether a new one is not the address of a live node. */
+bool join_take_seeds(struct discovery *discovery, const struct discovery_seeds *seeds);
+/* Appends a call to each seed that is not the address of a live node. */
+void join_call_seeds(struct discovery *discovery);
+/* Notes which seed a beacon came from, or came back from. After admission_take(). */
+void join_take_beacon(struct discovery *discovery, const struct beacon *beacon);
+/* Notes which seeds are addresses of nodes, and since when `join` has no answer. */
+void join_age(struct discovery *discovery);
+
+#endif

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: MIT
+/* Mode quorum: leases, voters and votes [SPEC R90..R105]. */
+#ifndef CORE_VOTING_H
+#define CORE_VOTING_H
+
+#include "state.h"
+
+/* --- lease.c --- */
+
+#define LEASE_MAJORITY(voters) ((uint8_t)((voters) / 2 + 1))
+bool lease_is_promised(const struct promise *promise, struct mono vote_now);
+uint64_t lease_rest(const struct promise *promise, struct mono vote_now);
+/* Promises the vote to the claim, if it is free or already this claimant's. */
+bool lease_promise(struct promise *promise, const struct claim *claim, struct mono vote_now);
+/* A record says that the VIP was released. True if that ends the promise. */
+bool lease_free(struct promise *promise, const struct claim *release);
+/* The part of a lease that is reserved for a late keeper and a slow kernel. */
+uint64_t lease_removal(uint64_t lease_ns);
+uint64_t lease_usable(uint64_t lease_ns);
+void lease_begin(struct lease *lease, uint64_t first_seq);
+void lease_grant(struct lease *lease, uint8_t voter, struct mono sent);
+/* When the newest claim that a majority of so many voters has granted was sent; 0: none. */
+struct mono lease_sent(const struct lease *lease, uint8_t voters);
+/* The same for `needed` nodes of a set (bit each), also by voters of the former set. */
+struct mono lease_sent_of(const struct lease *lease, uint64_t set, uint8_t needed);
+/* When this voter granted the newest claim, in whichever set it counts; 0: never. */
+struct mono lease_granted(const struct lease *lease, uint8_t voter);
+/* By a clock that is 1 % fast: as long as a lease by one that is 1 % slow. */
+uint64_t lease_real(uint64_t lease_ns);
+/* Until when such a majority allows to hold the VIP, by the claimant's clock; 0: not at all. */
+struct mono lease_end(struct mono sent, uint64_t lease_ns);
+bool lease_is_used(const struct core *core);
+bool lease_is_needed(const struct core *core, uint8_t vip);
+
+/* --- electorate.c --- */
+
+void electorate_init(struct core *core);
+/* `next` will take the place of core->config. */
+void electorate_reload(struct core *core, const struct core_config *next,
+                       const struct core_reload *reload);
+void electorate_heard(struct core *core, uint8_t node);
+void electorate_step(struct core *core);
+struct mono electorate_deadline(const struct core *core);
+/* Hash of the set in which this node's vote counts for a claim of `peer` [SPEC R102]. */
+uint32_t electorate_told(const struct core *core, uint8_t peer);
+bool electorate_is_known(const struct core *core, uint32_t hash);
+void electorate_grant(const struct core *core, struct lease *lease, const struct ballot *ballot);
+/* When the newest claim was sent that enough voters have granted [SPEC R101]; 0: none. */
+struct mono electorate_sent(const struct core *core, const struct lease *lease);
+/* The voters before a change that is not done, and the majority of them that is needed; none, 0. */
+uint64_t electorate_former(const struct core *core);
+uint8_t electorate_former_needed(const struct core *core);
+/* How many votes are needed: of the larger set, while it changes. */
+uint8_t electorate_needed(const struct core *core);
+/* Would the votes of these nodes be enough? */
+bool electorate_is_majority(const struct core *core, uint64_t nodes);
+/* Would a majority refuse the lease that `node` claims for the VIP? Judged by the leases in the
+ * records of the live voters [SPEC R93]. */
+bool electorate_would_refuse(const struct core *core, uint8_t vip, uint8_t node);
+/* Might `claimant` be unable to count a majority, because the others vote in another set of voters
+ * than its own? Judged by the votes for this node, which holds a VIP [SPEC R105]. */
+bool electorate_is_divided(const struct core *core, uint8_t claimant);
+
+/* --- tally.c --- */
+
+/* A node releases that long before its keeper would have to. */
+uint64_t tally_early_ns(const struct core *core, uint8_t vip);
+/* The end of the lease, by the claimant's clock. */
+struct mono tally_end(const struct core *core, uint8_t vip);
+/* Has a majority answered the last heartbeat? */
+bool tally_is_answered(const struct core *core, uint8_t vip);
+uint8_t tally_needed(const struct core *core, uint8_t vip);
+uint8_t tally_granted(const struct core *core, uint8_t vip);
+bool tally_is_sure(const struct core *core, uint8_t vip);
+struct mono tally_until(const struct core *core, uint8_t vip);
+bool tally_is_ending(const struct core *core, uint8_t vip);
+
+/* --- voter.c --- */
+
+void voter_init(struct core *core);
+/* Takes note of the leases of a new configuration. */
+void voter_configure(struct core *core);
+void voter_answer(struct core *core, uint8_t peer);
+bool voter_is_free(const struct record_vip *entry);
+uint32_t voter_busy(const struct core *core, uint8_t node);
+void voter_heard(struct core *core, uint8_t node, uint32_t busy_before);
+void voter_left(struct core *core, uint8_t node);
+void voter_released(struct core *core, uint8_t vip);
+void voter_grant_own(struct core *core, uint8_t vip);
+
+/* --- candidate.c --- */
+
+bool candidate_is_claimed(const struct core *core);
+struct mono candidate_deadline(const struct core *core, uint8_t vip);
+void candidate_begin(struct core *core, uint8_t vip);
+void candidate_seek(struct core *core, uint8_t vip);
+void candidate_is_late(struct core *core, uint8_t vip);
+void candidate_renew(struct core *core, uint8_t vip);
+void candidate_take(struct core *core, const struct message_in *message);
+void candidate_published(struct core *core, bool beat);
+void candidate_finish(struct core *core);
+
+#endif

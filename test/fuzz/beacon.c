@@ -7,7 +7,7 @@
 #include "wire/beacon.h"
 #include "common/name.h"
 #include "datagram.h"
-#include "engine/contacts.h"
+#include "engine/mapping.h"
 #include "input.h"
 
 #include <stdlib.h>

@@ -56,6 +56,9 @@ static void on_status(void *arg, struct pack *pack)
     static const struct assignment assignments[CONF_VIPS_MAX];
     static const struct redundancy redundancy;
     const struct mono now = {2 * NS_PER_S};
+    static const struct mac_note macs[CONF_VIPS_MAX];
+    static const struct cause causes[CONF_VIPS_MAX];
+    static const struct evidence evidence;
     const struct facts facts = {.conf = &lab->conf,
                                 .links = lab->links,
                                 .core_config = &lab->config,
@@ -64,6 +67,9 @@ static void on_status(void *arg, struct pack *pack)
                                 .udp = &lab->udp,
                                 .checks = lab->notes,
                                 .assignments = assignments,
+                                .macs = macs,
+                                .causes = causes,
+                                .evidence = &evidence,
                                 .redundancy = &redundancy,
                                 .started = {NS_PER_S},
                                 .now = now};

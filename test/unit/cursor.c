@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "buffer.h"
+#include "datagram.h"
 #include "wire_fixture.h"
 
 static const struct cursor_range any = {0, UINT64_MAX};

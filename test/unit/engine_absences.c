@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* When a node counts as lost, and as back. */
-#include "engine/absences.h"
+#include "engine/news.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -183,6 +183,9 @@ static void pack_of(struct cluster *cluster, int node, struct pack *pack)
     static const int32_t routes[CONF_ROUTES_MAX] = {0, -ENETDOWN};
     static const struct assignment assignments[CONF_VIPS_MAX];
     static const struct redundancy redundancy;
+    static const struct mac_note macs[CONF_VIPS_MAX];
+    static const struct cause causes[CONF_VIPS_MAX];
+    static const struct evidence evidence;
     const struct facts facts = {
         .conf = &cluster->conf,
         .links = links,
@@ -193,6 +196,9 @@ static void pack_of(struct cluster *cluster, int node, struct pack *pack)
         .checks = notes,
         .assignments = assignments,
         .routes = routes,
+        .macs = macs,
+        .causes = causes,
+        .evidence = &evidence,
         .redundancy = &redundancy,
         .started = {NS_PER_S},
         .now = cluster->now,

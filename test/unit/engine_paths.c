@@ -9,7 +9,7 @@
 
 #include <arpa/inet.h>
 
-#include "engine/paths.h"
+#include "engine/udp.h"
 
 #define TEXT_MAX 256
 

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "engine/request.h"
+#include "engine/control.h"
 #include "ipc/control.h"
 
 static void test_a_line_is_the_request_it_spells(void **state)

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "wire/keyprobe.h"
+#include "wire/wire.h"
 #include "wire_fixture.h"
 
 enum {

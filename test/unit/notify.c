@@ -2,7 +2,7 @@
 /* Notify sections: how they are written, and which states they are told. */
 #include "conf_support.h"
 
-#include "engine/vrrp_state.h"
+#include "engine/notifier.h"
 
 #include <string.h>
 

@@ -13,6 +13,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <sys/types.h>
 
 #define CAPTURE_PACKET_MAX 262144 /* the largest that tcpdump writes */
 #define CAPTURE_TEXT_MAX   160
@@ -77,8 +78,6 @@ int capture_next(struct capture *capture, struct captured *ret);
 
 /* Text: looks whether it is a dump. 0, or -1 and `capture->error`. */
 int capture_text_open(struct capture *capture);
-/* The next character of the text, or EOF. */
-int capture_character(struct capture *capture);
 int capture_dump_next(struct capture *capture, struct captured *ret);
 int capture_hex_next(struct capture *capture, struct captured *ret);
 int capture_pcap_open(struct capture *capture);
@@ -90,5 +89,16 @@ bool capture_datagram(uint32_t link_type, const uint8_t *packet, size_t length,
                       struct captured *ret);
 /* The same for a packet whose link type is not known. */
 bool capture_datagram_of_any(const uint8_t *packet, size_t length, struct captured *ret);
+
+/* A decompressor, such as zcat. */
+struct unpack {
+    FILE *file; /* what the program writes */
+    pid_t pid;
+};
+
+/* Starts `program` with the whole of `packed` as its input, which has to be a file and no pipe. 0,
+ * or -errno. */
+int unpack_start(struct unpack *unpack, const char *program, FILE *packed);
+void unpack_stop(struct unpack *unpack);
 
 #endif

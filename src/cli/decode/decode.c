@@ -4,20 +4,95 @@
  * MAC proves that; without a key that can prove it, only the header is shown, and why.
  */
 #include "common/name.h"
-#include "conf/conf.h"
-#include "conf/environment.h"
-#include "conf/key.h"
-#include "decode/command.h"
-#include "decode_beacon.h"
-#include "decode_text.h"
-#include "unpack.h"
-#include "wire/beacon.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
+#include <inttypes.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+
+#include "conf/conf.h"
+#include "conf/environment.h"
+#include "conf/key.h"
+#include "conf/members.h"
+#include "decode/command.h"
+#include "decode_text.h"
+#include "wire/beacon.h"
+
+static void show_contact(const struct decode_text *text, const char *label, struct conf *conf,
+                         const struct contact *contact)
+{
+    struct conf_node node = {.priority = contact->priority, .joined = true};
+    char addresses[CONTACT_ADDRESSES_MAX * (INET6_ADDRSTRLEN + 1)] = "";
+
+    for (unsigned i = 0; i < contact->address_count; i++) {
+        const struct ip_address *address = &contact->addresses[i];
+        char *end = addresses + strlen(addresses);
+
+        *end = ' ';
+        (void)inet_ntop(address->length == 4 ? AF_INET : AF_INET6, address->bytes, end + 1,
+                        INET6_ADDRSTRLEN);
+    }
+    decode_text_line(text, label, "%s, priority %u, at%s", contact->name, contact->priority,
+                     addresses);
+    memcpy(node.name, contact->name, sizeof(node.name));
+    if (conf->is_open && decode_text_node(conf, contact->id) < 0)
+        (void)conf_members_add(conf, &node);
+}
+
+static enum drop open_beacon(const struct conf *conf, const struct conf_keys *keys,
+                             struct keyring_span datagram, struct beacon *ret)
+{
+    /* The discovery key is the same for a node of any name. */
+    const struct keyring_config config = {.cluster = conf->cluster,
+                                          .node_count = 1,
+                                          .key_count = keys->cluster_count,
+                                          .keys = keys->cluster,
+                                          .nodes = {{.name = "decode"}}};
+    struct keyring keyring;
+    const enum drop drop =
+        keyring_init(&keyring, &config) == 0 ? wire_open_beacon(&keyring, datagram, ret) : DROP_MAC;
+
+    keyring_wipe(&keyring);
+    return drop;
+}
+
+/*
+ * Prints the beacon if `keys` (may be NULL) prove it. In an open cluster the nodes that it names
+ * are added to `conf`, so that their other datagrams can be proved. False: the beacon is bad.
+ */
+static bool decode_beacon(const struct decode_text *text, struct conf *conf,
+                          const struct conf_keys *keys, struct keyring_span datagram)
+{
+    struct beacon beacon;
+
+    if (keys == NULL) {
+        decode_text_line(text, "beacon", "cannot verify the sender without the key");
+        return true;
+    }
+    const enum drop drop = open_beacon(conf, keys, datagram, &beacon);
+    if (drop != DROP_NONE) {
+        decode_text_line(text, "beacon", "a node of this cluster drops it: %s", drop_name(drop));
+        return drop == DROP_CLUSTER;
+    }
+    decode_text_line(text, "beacon",
+                     "%s%s, incarnation %016" PRIx64 ", counter %" PRIu64 ", digest %08" PRIx32,
+                     beacon.echo != 0 ? "reply" : "call",
+                     (beacon.flags & BEACON_ASKS) != 0 ? " (reply requested)" : "",
+                     beacon.incarnation, beacon.counter, beacon.digest);
+    decode_text_line(text, "MAC", "good");
+    show_contact(text, "from", conf, &beacon.sender);
+    if (beacon.refusal != REFUSAL_NONE)
+        decode_text_line(text, "refuses", "%s", refusal_name(beacon.refusal));
+    for (unsigned i = 0; i < beacon.contact_count; i++)
+        show_contact(text, "alive", conf, &beacon.contacts[i]);
+    for (unsigned i = 0; i < beacon.tombstone_count; i++)
+        decode_text_line(text, "forgotten", "node %08" PRIx32 ", %" PRIu32 " s ago",
+                         beacon.tombstones[i].id, beacon.tombstones[i].age_s);
+    return true;
+}
 
 #define PORT_DEFAULT 7112
 #define NO_SELF      (-1)
@@ -36,44 +111,14 @@ struct decoder {
     bool any_bad; /* a datagram that its receiver would have dropped */
 };
 
-static bool read_configuration(struct decoder *decoder, const char *path);
-static void read_keys(struct decoder *decoder);
-static int decode_all(struct decoder *decoder, const char *path);
-static uint64_t decode_file(struct decoder *decoder, FILE *file, uint16_t port, int *ret_result);
-static uint64_t decode_each(struct decoder *decoder, int *ret_result);
-static void decode_one(struct decoder *decoder, const struct captured *captured);
-static bool show_header(struct decoder *decoder, const struct captured *captured,
-                        struct inspect_header *ret);
-static const char *drop_text(enum drop drop);
-static bool is_proved(struct decoder *decoder, const struct captured *captured,
-                      const struct inspect_header *header);
-static int choose_self(const struct decoder *decoder, int sender, int receiver);
-static bool is_well_formed(struct decoder *decoder, const struct captured *captured,
-                           const struct inspect_header *header);
-static bool make_keyring(struct decoder *decoder, int self);
-static void bad(struct decoder *decoder, const char *label, const char *what);
-
-int decode_command(const struct invocation *invocation)
+static void read_keys(struct decoder *decoder)
 {
-    struct decoder *decoder = calloc(1, sizeof(*decoder));
-    int code = CLI_REFUSED;
+    struct conf_error error;
 
-    if (decoder == NULL || sodium_init() < 0) {
-        (void)fprintf(invocation->streams.err, "vipgossip: out of memory\n");
-        free(decoder);
-        return CLI_REFUSED;
-    }
-    decoder->streams = &invocation->streams;
-    decoder->text.out = invocation->streams.out;
-    decoder->self = NO_SELF;
-    if (read_configuration(decoder, invocation->config))
-        code = decode_all(decoder, invocation->operand);
-    sodium_memzero(decoder, sizeof(*decoder));
-    free(decoder);
-    return code;
+    decoder->has_keys = conf_keys_read(&decoder->conf, &decoder->keys, &error) == 0;
+    if (!decoder->has_keys)
+        (void)strcpy(decoder->without_keys, error.text);
 }
-
-/* --- nodes and keys --- */
 
 /* False if a file that was asked for cannot be used. Nothing else is an error: the headers are
  * there in any case. */
@@ -104,104 +149,21 @@ static bool read_configuration(struct decoder *decoder, const char *path)
     return path == NULL;
 }
 
-static void read_keys(struct decoder *decoder)
+static void bad(struct decoder *decoder, const char *label, const char *what)
 {
-    struct conf_error error;
-
-    decoder->has_keys = conf_keys_read(&decoder->conf, &decoder->keys, &error) == 0;
-    if (!decoder->has_keys)
-        (void)strcpy(decoder->without_keys, error.text);
+    decoder->any_bad = true;
+    decode_text_line(&decoder->text, label, "%s", what);
 }
 
-/* --- the capture --- */
-
-static int decode_all(struct decoder *decoder, const char *path)
+static const char *drop_text(enum drop drop)
 {
-    FILE *file = path == NULL || strcmp(path, "-") == 0 ? decoder->streams->in : fopen(path, "re");
-    const char *name = file == decoder->streams->in ? "standard input" : path;
-    uint64_t count;
-    int result;
-
-    if (file == NULL) {
-        (void)fprintf(decoder->streams->err, "vipgossip: %s: %s\n", path, strerror(errno));
-        return CLI_REFUSED;
-    }
-    const uint16_t port = decoder->text.conf != NULL ? decoder->conf.port : PORT_DEFAULT;
-    count = decode_file(decoder, file, port, &result);
-    if (file != decoder->streams->in)
-        (void)fclose(file);
-    if (result < 0) {
-        (void)fprintf(decoder->streams->err, "vipgossip: %s: %s\n", name, decoder->capture.error);
-        return CLI_REFUSED;
-    }
-    if (count == 0) {
-        (void)fprintf(decoder->streams->err,
-                      "vipgossip: %s: no datagram from or to port %u; pass a capture (tcpdump -w "
-                      "FILE udp port %u) or hex digits\n",
-                      name, (unsigned)port, (unsigned)port);
-        return CLI_REFUSED;
-    }
-    return decoder->any_bad ? CLI_REFUSED : CLI_DONE;
-}
-
-/* A compressed one as the program for it reads it; where it cannot, the error says what to type. */
-static uint64_t decode_file(struct decoder *decoder, FILE *file, uint16_t port, int *ret_result)
-{
-    struct capture *capture = &decoder->capture;
-    struct unpack unpack = {0};
-    uint64_t count = 0;
-
-    *ret_result = capture_open(capture, file, port);
-    if (capture->unpacker != NULL && unpack_start(&unpack, capture->unpacker, file) == 0)
-        *ret_result = capture_open(capture, unpack.file, port);
-    if (*ret_result == 0)
-        count = decode_each(decoder, ret_result);
-    if (unpack.file != NULL)
-        unpack_stop(&unpack);
-    return count;
-}
-
-static uint64_t decode_each(struct decoder *decoder, int *ret_result)
-{
-    struct captured captured;
-    uint64_t count = 0;
-
-    while ((*ret_result = capture_next(&decoder->capture, &captured)) == 1) {
-        if (count > 0)
-            (void)fputc('\n', decoder->text.out);
-        decode_text_captured(&decoder->text, ++count, &captured);
-        decode_one(decoder, &captured);
-    }
-    if (count > 0 && decoder->capture.skipped > 0)
-        (void)fprintf(decoder->text.out, "\n%llu other packets\n",
-                      (unsigned long long)decoder->capture.skipped);
-    return count;
-}
-
-static void decode_one(struct decoder *decoder, const struct captured *captured)
-{
-    struct inspect_header header;
-
-    if (wire_is_beacon(captured->bytes, captured->length) && !captured->cut) {
-        decoder->any_bad |= !decode_beacon(
-            &decoder->text, &decoder->conf, decoder->has_keys ? &decoder->keys : NULL,
-            (struct keyring_span){captured->bytes, captured->length});
-        decoder->self = NO_SELF; /* there may be more nodes now */
-        return;
-    }
-    if (!show_header(decoder, captured, &header) || !is_proved(decoder, captured, &header))
-        return;
-    decode_text_line(&decoder->text, "MAC", "good");
-    if (header.is_parcel) {
-        const struct inspect_parcel parcel = inspect_parcel(captured->bytes, captured->length);
-        decode_text_parcel(&decoder->text, &parcel);
-        return;
-    }
-    if (!is_well_formed(decoder, captured, &header)) {
-        bad(decoder, "malformed", "a receiver drops the whole datagram (SPEC D7)");
-        return;
-    }
-    decode_text_items(&decoder->text, header.sender, &decoder->items, &decoder->keyring);
+    if (drop == DROP_TOO_SHORT)
+        return "too short for a header (48 bytes, SPEC D1; 56 in a parcel, C1)";
+    if (drop == DROP_TOO_LONG)
+        return "longer than the maximum datagram size (1400 bytes)";
+    if (drop == DROP_VERSION)
+        return "unsupported protocol version";
+    return "not a vipgossip datagram: it does not begin with 76 67, 76 63 or 76 64";
 }
 
 static bool show_header(struct decoder *decoder, const struct captured *captured,
@@ -218,52 +180,6 @@ static bool show_header(struct decoder *decoder, const struct captured *captured
         return false;
     }
     bad(decoder, "dropped", drop_text(drop));
-    return false;
-}
-
-static const char *drop_text(enum drop drop)
-{
-    if (drop == DROP_TOO_SHORT)
-        return "too short for a header (48 bytes, SPEC D1; 56 in a parcel, C1)";
-    if (drop == DROP_TOO_LONG)
-        return "longer than the maximum datagram size (1400 bytes)";
-    if (drop == DROP_VERSION)
-        return "unsupported protocol version";
-    return "not a vipgossip datagram: it does not begin with 76 67, 76 63 or 76 64";
-}
-
-/* Did its sender write it for its receiver? If not, or if no key here can prove it, says why. */
-static bool is_proved(struct decoder *decoder, const struct captured *captured,
-                      const struct inspect_header *header)
-{
-    const struct decode_text *text = &decoder->text;
-    const struct conf *conf = &decoder->conf;
-
-    if (!decoder->has_keys) {
-        decode_text_line(text, "undecoded", "cannot verify the sender without the key: %s",
-                         decoder->without_keys);
-        return false;
-    }
-    const int sender = decode_text_node(conf, header->sender);
-    const int receiver = decode_text_node(conf, header->receiver);
-    if (header->cluster != name_id(conf->cluster) || sender < 0 || receiver < 0 ||
-        sender == receiver) {
-        decode_text_line(text, "undecoded", "not between two nodes of cluster %s%s", conf->cluster,
-                         conf->is_open ? " that are known from earlier beacons" : "");
-        return false;
-    }
-    const int self = choose_self(decoder, sender, receiver);
-    if (self == NO_SELF || !make_keyring(decoder, self)) {
-        decode_text_line(
-            text, "undecoded",
-            "both nodes have their own keys; decoding needs the node_key_file of %s or %s",
-            conf->nodes[sender].name, conf->nodes[receiver].name);
-        return false;
-    }
-    const uint8_t peer = (uint8_t)(self == sender ? receiver : sender);
-    if (inspect_mac_is_good(&decoder->keyring, peer, captured->bytes, captured->length))
-        return true;
-    bad(decoder, "MAC WRONG", "sent with a different key, or modified in transit");
     return false;
 }
 
@@ -316,6 +232,41 @@ static bool make_keyring(struct decoder *decoder, int self)
     return decoder->self == self;
 }
 
+/* Did its sender write it for its receiver? If not, or if no key here can prove it, says why. */
+static bool is_proved(struct decoder *decoder, const struct captured *captured,
+                      const struct inspect_header *header)
+{
+    const struct decode_text *text = &decoder->text;
+    const struct conf *conf = &decoder->conf;
+
+    if (!decoder->has_keys) {
+        decode_text_line(text, "undecoded", "cannot verify the sender without the key: %s",
+                         decoder->without_keys);
+        return false;
+    }
+    const int sender = decode_text_node(conf, header->sender);
+    const int receiver = decode_text_node(conf, header->receiver);
+    if (header->cluster != name_id(conf->cluster) || sender < 0 || receiver < 0 ||
+        sender == receiver) {
+        decode_text_line(text, "undecoded", "not between two nodes of cluster %s%s", conf->cluster,
+                         conf->is_open ? " that are known from earlier beacons" : "");
+        return false;
+    }
+    const int self = choose_self(decoder, sender, receiver);
+    if (self == NO_SELF || !make_keyring(decoder, self)) {
+        decode_text_line(
+            text, "undecoded",
+            "both nodes have their own keys; decoding needs the node_key_file of %s or %s",
+            conf->nodes[sender].name, conf->nodes[receiver].name);
+        return false;
+    }
+    const uint8_t peer = (uint8_t)(self == sender ? receiver : sender);
+    if (inspect_mac_is_good(&decoder->keyring, peer, captured->bytes, captured->length))
+        return true;
+    bad(decoder, "MAC WRONG", "sent with a different key, or modified in transit");
+    return false;
+}
+
 /* As a receiver sees it [SPEC D4, D7]. */
 static bool is_well_formed(struct decoder *decoder, const struct captured *captured,
                            const struct inspect_header *header)
@@ -333,8 +284,113 @@ static bool is_well_formed(struct decoder *decoder, const struct captured *captu
     return true;
 }
 
-static void bad(struct decoder *decoder, const char *label, const char *what)
+static void decode_one(struct decoder *decoder, const struct captured *captured)
 {
-    decoder->any_bad = true;
-    decode_text_line(&decoder->text, label, "%s", what);
+    struct inspect_header header;
+
+    if (wire_is_beacon(captured->bytes, captured->length) && !captured->cut) {
+        decoder->any_bad |= !decode_beacon(
+            &decoder->text, &decoder->conf, decoder->has_keys ? &decoder->keys : NULL,
+            (struct keyring_span){captured->bytes, captured->length});
+        decoder->self = NO_SELF; /* there may be more nodes now */
+        return;
+    }
+    if (!show_header(decoder, captured, &header) || !is_proved(decoder, captured, &header))
+        return;
+    decode_text_line(&decoder->text, "MAC", "good");
+    if (header.is_parcel) {
+        const struct inspect_parcel parcel = inspect_parcel(captured->bytes, captured->length);
+        decode_text_parcel(&decoder->text, &parcel);
+        return;
+    }
+    if (!is_well_formed(decoder, captured, &header)) {
+        bad(decoder, "malformed", "a receiver drops the whole datagram (SPEC D7)");
+        return;
+    }
+    decode_text_items(&decoder->text, header.sender, &decoder->items, &decoder->keyring);
 }
+
+static uint64_t decode_each(struct decoder *decoder, int *ret_result)
+{
+    struct captured captured;
+    uint64_t count = 0;
+
+    while ((*ret_result = capture_next(&decoder->capture, &captured)) == 1) {
+        if (count > 0)
+            (void)fputc('\n', decoder->text.out);
+        decode_text_captured(&decoder->text, ++count, &captured);
+        decode_one(decoder, &captured);
+    }
+    if (count > 0 && decoder->capture.skipped > 0)
+        (void)fprintf(decoder->text.out, "\n%llu other packets\n",
+                      (unsigned long long)decoder->capture.skipped);
+    return count;
+}
+
+/* A compressed one as the program for it reads it; where it cannot, the error says what to type. */
+static uint64_t decode_file(struct decoder *decoder, FILE *file, uint16_t port, int *ret_result)
+{
+    struct capture *capture = &decoder->capture;
+    struct unpack unpack = {0};
+    uint64_t count = 0;
+
+    *ret_result = capture_open(capture, file, port);
+    if (capture->unpacker != NULL && unpack_start(&unpack, capture->unpacker, file) == 0)
+        *ret_result = capture_open(capture, unpack.file, port);
+    if (*ret_result == 0)
+        count = decode_each(decoder, ret_result);
+    if (unpack.file != NULL)
+        unpack_stop(&unpack);
+    return count;
+}
+
+static int decode_all(struct decoder *decoder, const char *path)
+{
+    FILE *file = path == NULL || strcmp(path, "-") == 0 ? decoder->streams->in : fopen(path, "re");
+    const char *name = file == decoder->streams->in ? "standard input" : path;
+    uint64_t count;
+    int result;
+
+    if (file == NULL) {
+        (void)fprintf(decoder->streams->err, "vipgossip: %s: %s\n", path, strerror(errno));
+        return CLI_REFUSED;
+    }
+    const uint16_t port = decoder->text.conf != NULL ? decoder->conf.port : PORT_DEFAULT;
+    count = decode_file(decoder, file, port, &result);
+    if (file != decoder->streams->in)
+        (void)fclose(file);
+    if (result < 0) {
+        (void)fprintf(decoder->streams->err, "vipgossip: %s: %s\n", name, decoder->capture.error);
+        return CLI_REFUSED;
+    }
+    if (count == 0) {
+        (void)fprintf(decoder->streams->err,
+                      "vipgossip: %s: no datagram from or to port %u; pass a capture (tcpdump -w "
+                      "FILE udp port %u) or hex digits\n",
+                      name, (unsigned)port, (unsigned)port);
+        return CLI_REFUSED;
+    }
+    return decoder->any_bad ? CLI_REFUSED : CLI_DONE;
+}
+
+int decode_command(const struct invocation *invocation)
+{
+    struct decoder *decoder = calloc(1, sizeof(*decoder));
+    int code = CLI_REFUSED;
+
+    if (decoder == NULL || sodium_init() < 0) {
+        (void)fprintf(invocation->streams.err, "vipgossip: out of memory\n");
+        free(decoder);
+        return CLI_REFUSED;
+    }
+    decoder->streams = &invocation->streams;
+    decoder->text.out = invocation->streams.out;
+    decoder->self = NO_SELF;
+    if (read_configuration(decoder, invocation->config))
+        code = decode_all(decoder, invocation->operand);
+    sodium_memzero(decoder, sizeof(*decoder));
+    free(decoder);
+    return code;
+}
+
+/* --- the capture --- */

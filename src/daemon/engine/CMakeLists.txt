@@ -1,11 +1,9 @@
 # SPDX-License-Identifier: MIT
 vg_library(engine
-  SOURCES absences.c assignment.c cause.c checker_link.c clock.c confine.c connections_link.c
-          contacts.c control.c drain.c driver.c engine.c events.c evidence.c facts.c keeper_link.c
-          keyprobe.c listener.c mapping.c members.c news.c notifier.c orphan.c overlap.c pack.c
-          naming.c
-          parcels.c parent_link.c paths.c reconcile.c redundancy.c refusals.c reload.c report.c
-          request.c signs.c state_link.c step.c text.c udp.c vrrp_state.c will.c joins.c
+  SOURCES assignment.c clock.c confine.c control.c drain.c driver.c engine.c engine_reload.c
+          events.c evidence.c facts.c facts_nodes.c facts_vips.c mapping.c news.c notifier.c
+          orphan.c pack.c peering.c reconcile.c report.c sideband.c step.c text.c udp.c udp_beacon.c
+          checker_link.c connections_link.c keeper_link.c parent_link.c state_link.c
   LINK vg_core vg_wire vg_conf vg_ipc vg_log vg_sandbox PkgConfig::UV vg_msgpack
        PkgConfig::SODIUM)
 target_compile_definitions(vg_engine PRIVATE VG_VERSION="${PROJECT_VERSION}")

@@ -3,7 +3,7 @@
  * drain: the VIPs that this node holds last, as an operator has ordered. The order counts at once,
  * and the state process stores it for the next start.
  */
-#include "drain.h"
+#include "internal.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -11,8 +11,6 @@
 
 #include "engine/clock.h"
 #include "log/log.h"
-#include "report.h"
-#include "step.h"
 
 static void tell_core(struct engine *engine, uint64_t ordered, uint64_t keep_ms)
 {

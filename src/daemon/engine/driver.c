@@ -1,18 +1,9 @@
 // SPDX-License-Identifier: MIT
-#include "driver.h"
+#include "internal.h"
 
 #include <string.h>
 
 #include "common/name.h"
-#include "drain.h"
-#include "keyprobe.h"
-#include "members.h"
-#include "notifier.h"
-#include "orphan.h"
-#include "parcels.h"
-#include "reload.h"
-#include "report.h"
-#include "step.h"
 
 /* Datagrams that are read at most before silence is judged. A full receive buffer holds less. */
 #define READ_MAX 4096U
@@ -30,7 +21,7 @@ void driver_start(struct engine *engine)
     engine->now = clock_now();
     core_init(engine->core, &engine->core_config, engine->now);
     engine->running = true;
-    members_start(engine);
+    peering_start(engine);
     for (uint8_t vip = 0; vip < engine->core_config.vip_count; vip++) {
         struct event event = {.type = EVENT_LINK, .link = {.vip = vip, .up = false}};
         struct ipc_message *link = &engine->links[vip];
@@ -112,7 +103,7 @@ void driver_on_datagram(void *arg, const uint8_t *bytes, size_t length)
     struct event event = {.type = EVENT_MESSAGE, .message = &engine->message};
 
     beat_in_time(engine);
-    if (!members_receive(engine, bytes, length) && !parcels_receive(engine, bytes, length) &&
+    if (!peering_receive(engine, bytes, length) && !parcels_receive(engine, bytes, length) &&
         engine->running && !engine->ending &&
         wire_ingress(&engine->wire, engine->core, bytes, length, &engine->message) == DROP_NONE) {
         keyprobe_receive(engine, bytes, length);
@@ -191,7 +182,7 @@ void driver_on_swarm(void *arg, const struct ipc_swarm *swarm)
                                           .count = (uint16_t)swarm->count};
     memcpy(engine->swarm.exceptions, swarm->exceptions, sizeof engine->swarm.exceptions);
     feed_swarm(engine);
-    members_on_swarm(engine, swarm);
+    peering_on_swarm(engine, swarm);
     redundancy_take_stack(&engine->redundancy, &swarm->stack);
 }
 
@@ -292,7 +283,7 @@ void driver_on_keeper(void *arg, const struct ipc_message *message)
             return; /* another name, or another reason why it is down */
         }
         if (event.link.up) {
-            members_on_link(engine);
+            peering_on_link(engine);
         }
     }
     if (event.type == EVENT_FRAME && event.frame.here != FRAME_ELSEWHERE) {

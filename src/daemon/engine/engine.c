@@ -1,55 +1,40 @@
 // SPDX-License-Identifier: MIT
 /*
- * engine: the life of the process. It opens everything, gives up what it does not need, and runs
- * the loop of libuv.
+ * engine: opens the descriptors, confines the process and runs the libuv loop.
  *
  * The modules of the engine. Each calls only the layers below it, which test/layers.sh checks:
  *
- *   engine        start and end, what comes each second, what `vipgossip status` is told
- *   driver        turns what happens into events for the core
- *   reload        another configuration
- *   members       connects discovery to sockets, parent and log
- *   naming        reports and stores what has become of this node's name
- *   orphan        the keeper has ended alone
- *   parcels       connects the connections process to the core, the keeper and its peers
- *   keyprobe      which cluster keys the peers accept and use
- *   drain         which VIPs this node is to hold last
- *   reconcile     keeps a cloud's addresses on the holder, through the hook
- *   step          one event through the core, and what it wants done
- *   notifier      runs the scripts of a section notify
- *   vrrp_state    the state that keepalived would tell them
- *   report        tells people of a change: log, hook, events
- *   notifier      has the programs of the notify sections called
- *   vrrp_state    the state that keepalived would report for a VIP
- *   will          the last will for each other node
- *   control       clients of the control socket
- *   request       what such a client asks
- *   state_link    has events and drains stored
- *   parent_link   keys and configurations
- *   keeper_link   messages of the keeper
- *   connections_link  messages of the connections process
- *   checker_link  messages of the checker
- *   udp           sockets of the own addresses
- *   listener      the socket for broadcasts
- *   paths         from which own address to which address of a peer
- *   facts         the answer to `vipgossip status`
- *   joins         what status is told about the seeds
- *   refusals      the part of it that says who cannot join
- *   redundancy    the part of it that says which nodes and standbys are lacking
- *   signs         the part of it that explains silence and unrest
- *   overlap       which VIPs a peer has in common with this node
- *   events        the last changes, for `vipgossip events`
- *   cause         why a VIP moved, in the same words on every node
- *   evidence      what explains silence and unrest
- *   news          which changes the hook is told of
- *   absences      when the hook is told that a node is lost or back
- *   assignment    whether the hook has moved a VIP in its cloud, and when to call it again
- *   contacts      the nodes in the terms of discovery, and back
- *   mapping       the configuration in the terms of the core
- *   text          changes in words
- *   pack          msgpack for the control socket
- *   clock         the clocks, and the timer of the core
- *   confine       what the process gives up
+ *   engine            startup, shutdown and periodic work
+ *   driver            turns datagrams, timers and messages into events for the core
+ *   engine_reload     applies a new configuration
+ *   peering           connects discovery to the sockets, the parent and the log
+ *   orphan            shuts down after the keeper has died or stalled
+ *   sideband          datagrams that bypass the core: parcels, key probes and last wills
+ *   drain             drain and undrain requests
+ *   reconcile         keeps cloud addresses on the holder, through the hook
+ *   step              passes one event to the core and carries out its actions
+ *   notifier          schedules the scripts of the notify sections
+ *   report            reports changes to the log, the hook and the event history
+ *   control           the control socket
+ *   state_link        messages to and from the state process
+ *   parent_link       messages to and from the parent
+ *   keeper_link       messages to and from the keeper
+ *   connections_link  messages to and from the conns process
+ *   checker_link      messages to and from the checker
+ *   udp               sockets for heartbeats
+ *   udp_beacon        sockets for beacons
+ *   facts             the reply to `vipgossip status`
+ *   facts_vips        the VIPs in that reply
+ *   facts_nodes       the nodes in that reply
+ *   events            the history for `vipgossip events`
+ *   evidence          history that lets status explain silence, flapping and missing standbys
+ *   news              events for the hook
+ *   assignment        whether the hook has moved a cloud VIP, and when to call it again
+ *   mapping           converts the configuration for the core and for discovery
+ *   text              describes changes and their causes
+ *   pack              writes msgpack for the control socket
+ *   clock             the clocks and the core's timer
+ *   confine           the seccomp filter
  */
 #include "engine/engine.h"
 
@@ -60,22 +45,11 @@
 
 #include "confine.h"
 #include "core/view.h"
-#include "drain.h"
-#include "driver.h"
 #include "engine/facts.h"
 #include "engine/mapping.h"
-#include "keyprobe.h"
+#include "internal.h"
 #include "log/log.h"
-#include "members.h"
-#include "naming.h"
-#include "orphan.h"
-#include "parcels.h"
-#include "reconcile.h"
-#include "reload.h"
-#include "report.h"
 #include "sandbox/sandbox.h"
-#include "step.h"
-#include "will.h"
 
 /* The work of each second waits so long for something else to wake this process. */
 #define SECOND_SLACK_NS (NS_PER_S / 4)
@@ -83,11 +57,6 @@
 #define BIND_MS 100U
 /* A peer that was not heard for that long since the start, although datagrams come that name it. */
 #define HINT_AFTER_NS (3 * NS_PER_S)
-
-static int open_all(struct engine *engine, const struct engine_descriptors *descriptors);
-static void close_all(struct engine *engine);
-static void on_bind(uv_timer_t *timer);
-static void on_second(struct engine *engine);
 
 /* The keys are never swapped out and are in no core file, where the system allows it. */
 static void lock_keys(struct engine *engine)
@@ -139,72 +108,6 @@ static int take_setup(struct engine *engine, const struct ipc_setup *setup, int 
     }
     keyring_wipe(&engine->parent.keyring);
     return error;
-}
-
-int engine_run(const struct ipc_setup *setup, const struct engine_descriptors *descriptors)
-{
-    struct engine *engine;
-    int exit_code = 1;
-    int error;
-
-    if (sodium_init() < 0) {
-        log_error("cannot initialise libsodium: no source of random numbers");
-        return 1;
-    }
-    engine = calloc(1, sizeof *engine);
-    if (engine == NULL || (engine->core = calloc(1, core_size())) == NULL) {
-        log_error("out of memory");
-        exit(1);
-    }
-    engine->started = clock_now();
-    engine->alive_fd = descriptors->own_alive;
-    if (take_setup(engine, setup, descriptors->parent) == 0) {
-        error = open_all(engine, descriptors);
-        if (error == 0) {
-            error = confine_engine();
-        }
-        if (error != 0) {
-            log_error("cannot start the engine: %s", uv_strerror(error));
-        } else {
-            if (!engine->nameless) {
-                report_daemon(engine, REASON_STARTED, "version " VG_VERSION);
-            }
-            on_second(engine);
-            (void)uv_run(&engine->loop, UV_RUN_DEFAULT);
-            exit_code = engine->exit_code;
-            close_all(engine);
-        }
-    }
-    wire_wipe(&engine->wire);
-    keyring_wipe(&engine->parent.keyring);
-    free(engine->core);
-    free(engine);
-    return exit_code;
-}
-
-/* Runs each time before the loop waits: the one place that sets the timer, and that leaves. */
-static void on_prepare(uv_prepare_t *prepare)
-{
-    struct engine *engine = prepare->data;
-    struct mono next;
-
-    if (mono_reached(clock_now(), engine->second_due)) {
-        on_second(engine);
-    }
-    if (engine->keeper.ended && !engine->orphaned && !engine->ending) {
-        orphan_begin(engine);
-    }
-    parcels_step(engine);
-    reload_step(engine);
-    next = members_step(engine);
-    naming_step(engine);
-    next = mono_min(next, driver_deadline(engine));
-    next = mono_min(next, connections_link_deadline(&engine->connections));
-    clock_timer_set(&engine->timer, mono_min(next, mono_add(engine->second_due, SECOND_SLACK_NS)));
-    if (engine->ending && (engine->keeper.gone || keeper_link_is_flushed(&engine->keeper)) &&
-        !connections_link_is_busy(&engine->connections, clock_now())) {
-        uv_stop(&engine->loop);
-    }
 }
 
 static void on_keeper_gone(void *arg, const char *why)
@@ -280,87 +183,15 @@ static void on_events(void *arg, struct pack *pack)
     events_pack(&engine->events, pack);
 }
 
-/* Datagrams with a wrong MAC or cluster are never logged one by one, but a peer that is not heard
- * for that reason gets one warning. */
-static void hint_at_keys(struct engine *engine)
-{
-    struct node_view view;
-    bool unheard = false;
-
-    for (uint8_t n = 0; n < engine->conf.node_count; n++) {
-        if (n == engine->core_config.self || (conf_nodes(&engine->conf) >> n & 1) == 0) {
-            continue;
-        }
-        core_view_node(engine->core, n, engine->now, &view);
-        if (view.state != MEMBER_UNKNOWN) {
-            continue;
-        }
-        unheard = true;
-        if (engine->wire.peers[n].mac_failures > 0 && (engine->mac_hinted >> n & 1) == 0) {
-            engine->mac_hinted |= UINT64_C(1) << n;
-            log_warning("packets from %s fail authentication; check that it has the same cluster "
-                        "key and cluster name",
-                        engine->conf.nodes[n].name);
-        }
-    }
-    if (unheard && !engine->cluster_hinted && engine->wire.drops[DROP_CLUSTER] > 0) {
-        engine->cluster_hinted = true;
-        log_warning("packets from another cluster are arriving on port %u; check that the cluster "
-                    "name is the same on every node",
-                    engine->conf.port);
-    }
-}
-
-static void bind_addresses(struct engine *engine)
-{
-    if (!engine->nameless && udp_bind(&engine->udp) > 0 && !engine->running) {
-        driver_start(engine);
-    }
-}
-
-static void on_bind(uv_timer_t *timer)
-{
-    struct engine *engine = timer->data;
-
-    if (engine->running || engine->ending) {
-        (void)uv_timer_stop(timer); /* from now on once per second, for addresses that come late */
-    } else {
-        bind_addresses(engine);
-    }
-}
-
-static void on_second(struct engine *engine)
-{
-    engine->second_due = mono_add(clock_now(), NS_PER_S);
-    step_show_alive(engine);
-    if (engine->ending) {
-        return;
-    }
-    state_link_send_events(&engine->state);
-    orphan_watch(engine);
-    reconcile_step(engine);
-    bind_addresses(engine);
-    members_second(engine);
-    evidence_look(&engine->evidence, &engine->wire, engine->core, clock_now());
-    if (engine->running) {
-        redundancy_look(&engine->redundancy, &engine->conf, &engine->members.discovery,
-                        clock_now());
-        report_absences(engine);
-    }
-    if (engine->running && mono_elapsed(clock_now(), engine->started) >= HINT_AFTER_NS) {
-        hint_at_keys(engine);
-    }
-}
-
 static int open_sources(struct engine *engine, const struct engine_descriptors *descriptors)
 {
     const struct keeper_link_handlers keeper = {.message = driver_on_keeper,
                                                 .gone = on_keeper_gone,
                                                 .will = will_compose,
-                                                .overheard = members_on_overheard,
+                                                .overheard = peering_on_overheard,
                                                 .arg = engine};
     const struct parent_link_handlers parent = {reload_on_configuration, reload_on_failure,
-                                                members_on_seeds, engine};
+                                                peering_on_seeds, engine};
     const struct checker_link_handlers checker = {driver_on_result,  driver_on_swarm,
                                                   driver_on_service, reconcile_on_hook,
                                                   on_checker_gone,   engine};
@@ -368,7 +199,7 @@ static int open_sources(struct engine *engine, const struct engine_descriptors *
                                            .events = on_events,
                                            .drain = drain_set,
                                            .reload = reload_request,
-                                           .forget = members_forget,
+                                           .forget = peering_forget,
                                            .keys = keyprobe_request,
                                            .arg = engine};
     int error;
@@ -410,6 +241,103 @@ static int open_sources(struct engine *engine, const struct engine_descriptors *
         return error;
     }
     return clock_timer_open(&engine->timer, &engine->loop, driver_on_timer, engine);
+}
+
+static void bind_addresses(struct engine *engine)
+{
+    if (!engine->nameless && udp_bind(&engine->udp) > 0 && !engine->running) {
+        driver_start(engine);
+    }
+}
+
+/* Datagrams with a wrong MAC or cluster are never logged one by one, but a peer that is not heard
+ * for that reason gets one warning. */
+static void hint_at_keys(struct engine *engine)
+{
+    struct node_view view;
+    bool unheard = false;
+
+    for (uint8_t n = 0; n < engine->conf.node_count; n++) {
+        if (n == engine->core_config.self || (conf_nodes(&engine->conf) >> n & 1) == 0) {
+            continue;
+        }
+        core_view_node(engine->core, n, engine->now, &view);
+        if (view.state != MEMBER_UNKNOWN) {
+            continue;
+        }
+        unheard = true;
+        if (engine->wire.peers[n].mac_failures > 0 && (engine->mac_hinted >> n & 1) == 0) {
+            engine->mac_hinted |= UINT64_C(1) << n;
+            log_warning("packets from %s fail authentication; check that it has the same cluster "
+                        "key and cluster name",
+                        engine->conf.nodes[n].name);
+        }
+    }
+    if (unheard && !engine->cluster_hinted && engine->wire.drops[DROP_CLUSTER] > 0) {
+        engine->cluster_hinted = true;
+        log_warning("packets from another cluster are arriving on port %u; check that the cluster "
+                    "name is the same on every node",
+                    engine->conf.port);
+    }
+}
+
+static void on_second(struct engine *engine)
+{
+    engine->second_due = mono_add(clock_now(), NS_PER_S);
+    step_show_alive(engine);
+    if (engine->ending) {
+        return;
+    }
+    state_link_send_events(&engine->state);
+    orphan_watch(engine);
+    reconcile_step(engine);
+    bind_addresses(engine);
+    peering_second(engine);
+    evidence_look(&engine->evidence, &engine->wire, engine->core, clock_now());
+    if (engine->running) {
+        redundancy_look(&engine->redundancy, &engine->conf, &engine->members.discovery,
+                        clock_now());
+        report_absences(engine);
+    }
+    if (engine->running && mono_elapsed(clock_now(), engine->started) >= HINT_AFTER_NS) {
+        hint_at_keys(engine);
+    }
+}
+
+/* Runs each time before the loop waits: the one place that sets the timer, and that leaves. */
+static void on_prepare(uv_prepare_t *prepare)
+{
+    struct engine *engine = prepare->data;
+    struct mono next;
+
+    if (mono_reached(clock_now(), engine->second_due)) {
+        on_second(engine);
+    }
+    if (engine->keeper.ended && !engine->orphaned && !engine->ending) {
+        orphan_begin(engine);
+    }
+    parcels_step(engine);
+    reload_step(engine);
+    next = peering_step(engine);
+    peering_step_name(engine);
+    next = mono_min(next, driver_deadline(engine));
+    next = mono_min(next, connections_link_deadline(&engine->connections));
+    clock_timer_set(&engine->timer, mono_min(next, mono_add(engine->second_due, SECOND_SLACK_NS)));
+    if (engine->ending && (engine->keeper.gone || keeper_link_is_flushed(&engine->keeper)) &&
+        !connections_link_is_busy(&engine->connections, clock_now())) {
+        uv_stop(&engine->loop);
+    }
+}
+
+static void on_bind(uv_timer_t *timer)
+{
+    struct engine *engine = timer->data;
+
+    if (engine->running || engine->ending) {
+        (void)uv_timer_stop(timer); /* from now on once per second, for addresses that come late */
+    } else {
+        bind_addresses(engine);
+    }
 }
 
 /* 0 or a libuv error, which is -errno. After an error the process ends: nothing is taken back. */
@@ -459,7 +387,7 @@ static void close_all(struct engine *engine)
         checker_link_close(&engine->checker);
     }
     connections_link_close(&engine->connections);
-    members_store_tombstones(engine);
+    peering_store_tombstones(engine);
     state_link_close(&engine->state);
     parent_link_close(&engine->parent);
     udp_close(&engine->udp);
@@ -470,4 +398,45 @@ static void close_all(struct engine *engine)
     /* One turn, so that the callbacks of closing free the clients. */
     (void)uv_run(&engine->loop, UV_RUN_NOWAIT);
     (void)uv_loop_close(&engine->loop);
+}
+
+int engine_run(const struct ipc_setup *setup, const struct engine_descriptors *descriptors)
+{
+    struct engine *engine;
+    int exit_code = 1;
+    int error;
+
+    if (sodium_init() < 0) {
+        log_error("cannot initialise libsodium: no source of random numbers");
+        return 1;
+    }
+    engine = calloc(1, sizeof *engine);
+    if (engine == NULL || (engine->core = calloc(1, core_size())) == NULL) {
+        log_error("out of memory");
+        exit(1);
+    }
+    engine->started = clock_now();
+    engine->alive_fd = descriptors->own_alive;
+    if (take_setup(engine, setup, descriptors->parent) == 0) {
+        error = open_all(engine, descriptors);
+        if (error == 0) {
+            error = confine_engine();
+        }
+        if (error != 0) {
+            log_error("cannot start the engine: %s", uv_strerror(error));
+        } else {
+            if (!engine->nameless) {
+                report_daemon(engine, REASON_STARTED, "version " VG_VERSION);
+            }
+            on_second(engine);
+            (void)uv_run(&engine->loop, UV_RUN_DEFAULT);
+            exit_code = engine->exit_code;
+            close_all(engine);
+        }
+    }
+    wire_wipe(&engine->wire);
+    keyring_wipe(&engine->parent.keyring);
+    free(engine->core);
+    free(engine);
+    return exit_code;
 }

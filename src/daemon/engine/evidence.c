@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: MIT
 #include "engine/evidence.h"
 
+#include <strings.h>
+
+#include "common/name.h"
+#include "conf/slots.h"
+#include "core/view.h"
+
 /* A spell is over when that many times its usual pause has passed; after a few events alone the
  * usual pause is not known. */
 #define PAUSES       6U
@@ -220,5 +226,90 @@ void evidence_forget(struct evidence *evidence, const struct conf_change *reload
             evidence->unrest[vip] = (struct unrest){.spells = 0};
             evidence->falls[vip] = (struct fall){.node = 0};
         }
+    }
+}
+
+static void track(struct mono *since, bool is_lacking, struct mono now)
+{
+    if (!is_lacking) {
+        *since = (struct mono){0};
+    } else if (since->ns == 0) {
+        *since = now;
+    }
+}
+
+static enum member_state state_of(const struct core *core, uint8_t node, struct mono now)
+{
+    struct node_view view = {.state = MEMBER_UNKNOWN};
+
+    if (node != NODE_NONE) {
+        core_view_node(core, node, now, &view);
+    }
+    return view.state;
+}
+
+/* A VIP that only one node may ever hold is meant to have no standby. */
+static bool lacks_standby(const struct conf *conf, const struct core *core, uint8_t index)
+{
+    const struct conf_vip *vip = &conf->vips[index];
+    const uint64_t named = conf->is_open ? vip->named_candidates : vip->candidates;
+    const bool has_several = (conf->is_open && !vip->is_restricted) || (named & (named - 1)) != 0;
+    const struct standby_view view = core_view_standbys(core, index);
+
+    return conf->min_nodes > 1 && has_several && (view.ready | view.excused) == 0;
+}
+
+/* A dead member counts, because status reports it as such. A member is also found by its name,
+ * since it knows its NodeID only once its own Docker check has passed. */
+static bool has_daemon(const struct discovery *discovery, const struct ipc_stack_node *node,
+                       struct mono now)
+{
+    for (unsigned i = 0; i < discovery->peer_count; i++) {
+        const struct contact *peer = &discovery->peers[i].contact;
+        const enum member_state state =
+            state_of(discovery->core, core_node_index(discovery->core, peer->id), now);
+
+        if (state != MEMBER_LEFT &&
+            (peer->swarm_key != 0 ? peer->swarm_key == node->key
+                                  : strcasecmp(peer->name, node->name) == 0)) {
+            return true;
+        }
+    }
+    return node->key == discovery->self.swarm_key;
+}
+
+void redundancy_take_stack(struct redundancy *redundancy, const struct ipc_stack *stack)
+{
+    const struct redundancy before = *redundancy;
+
+    redundancy->stack = *stack;
+    for (unsigned i = 0; i < stack->count; i++) {
+        redundancy->missing_since[i] = (struct mono){0};
+        for (unsigned old = 0; old < before.stack.count; old++) {
+            if (before.stack.nodes[old].key == stack->nodes[i].key) {
+                redundancy->missing_since[i] = before.missing_since[old];
+            }
+        }
+    }
+}
+
+void redundancy_look(struct redundancy *redundancy, const struct conf *conf,
+                     const struct discovery *discovery, struct mono now)
+{
+    const struct core *core = discovery->core;
+
+    for (uint64_t left = conf_vips(conf); left != 0; left &= left - 1) {
+        const uint8_t vip = (uint8_t)__builtin_ctzll(left);
+        const uint32_t id = name_id(conf->vips[vip].name);
+
+        if (redundancy->no_standby[vip].id != id) {
+            redundancy->no_standby[vip].id = id;
+            redundancy->no_standby[vip].since = (struct mono){0};
+        }
+        track(&redundancy->no_standby[vip].since, lacks_standby(conf, core, vip), now);
+    }
+    for (unsigned i = 0; i < redundancy->stack.count; i++) {
+        track(&redundancy->missing_since[i],
+              conf->is_open && !has_daemon(discovery, &redundancy->stack.nodes[i], now), now);
     }
 }

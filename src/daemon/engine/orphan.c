@@ -14,14 +14,13 @@
  * addresses have a long lifetime: its last record warns the others, and the sooner it ends, the
  * sooner the daemon is restarted [SPEC R48].
  */
-#include "orphan.h"
+#include "internal.h"
 
 #include <errno.h>
 
 #include "common/sole.h"
 #include "core/view.h"
 #include "log/log.h"
-#include "step.h"
 
 /* The kernel removes an address up to this much later than its lifetime says. Its timers are also
  * late by up to an eighth of their length, which that covers only for short lifetimes. */

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/view.h"
+
 #define PACK_BYTES_FIRST 2048
 #define HEADER_BYTES_MAX 5 /* of a map or an array */
 
@@ -165,4 +167,30 @@ void pack_key_nil(struct pack *pack, const char *key)
 {
     pack_text(pack, key);
     pack_text(pack, NULL);
+}
+
+void pack_key_span(struct pack *pack, const char *key, uint64_t span_ns, uint64_t unit_ns)
+{
+    if (span_ns == VIEW_UNKNOWN_NS) {
+        pack_key_nil(pack, key);
+    } else {
+        pack_key_uint(pack, key, span_ns / unit_ns);
+    }
+}
+
+void pack_key_age(struct pack *pack, const char *key, struct mono then, struct mono now)
+{
+    pack_key_span(pack, key, then.ns == 0 ? VIEW_UNKNOWN_NS : mono_elapsed(now, then), NS_PER_MS);
+}
+
+void pack_key_addresses(struct pack *pack, const struct conf_address *addresses, unsigned count,
+                        bool with_prefix)
+{
+    char text[CONF_ADDRESS_TEXT];
+
+    pack_key_array(pack, "addresses");
+    for (unsigned i = 0; i < count; i++) {
+        pack_text(pack, conf_address_text(&addresses[i], with_prefix, text));
+    }
+    pack_end(pack);
 }

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
-#include "reconcile.h"
+#include "internal.h"
 
 #include "engine/news.h"
-#include "step.h"
 
 #include <string.h>
 

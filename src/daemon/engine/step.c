@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: MIT
-#include "step.h"
+#include "internal.h"
 
 #include "common/sole.h"
 #include "core/view.h"
 #include "ipc/alive.h"
 #include "log/log.h"
-#include "notifier.h"
-#include "report.h"
 
 #include <stdlib.h>
 #include <string.h>

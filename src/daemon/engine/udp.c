@@ -10,9 +10,55 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "listener.h"
 #include "log/log.h"
 #include "wire/beacon.h"
+
+void paths_init(struct paths *paths, const struct conf *conf, uint8_t self)
+{
+    const struct conf_node *own = &conf->nodes[self];
+
+    memset(paths, 0, sizeof *paths);
+    paths->node_count = conf->node_count;
+    for (uint8_t p = 0; p < conf->node_count; p++) {
+        const struct conf_node *peer = &conf->nodes[p];
+
+        for (uint8_t to = 0; p != self && to < peer->address_count; to++) {
+            for (uint8_t from = 0; from < own->address_count; from++) {
+                if (conf_is_path(own, from, peer, to)) {
+                    struct path *path = &paths->items[p][paths->count[p]++];
+
+                    path->from = from;
+                    path->sender = paths->from_count[from]++;
+                    path->to_length = endpoint_fill(&peer->addresses[to], conf->port, &path->to);
+                }
+            }
+        }
+    }
+}
+
+static bool same_endpoint(const union endpoint *a, const union endpoint *b)
+{
+    if (a->any.sa_family != b->any.sa_family) {
+        return false;
+    }
+    if (a->any.sa_family == AF_INET) {
+        return a->v4.sin_port == b->v4.sin_port && a->v4.sin_addr.s_addr == b->v4.sin_addr.s_addr;
+    }
+    return a->v6.sin6_port == b->v6.sin6_port &&
+           memcmp(&a->v6.sin6_addr, &b->v6.sin6_addr, sizeof a->v6.sin6_addr) == 0;
+}
+
+int paths_peer(const struct paths *paths, const union endpoint *address)
+{
+    for (int peer = 0; peer < paths->node_count; peer++) {
+        for (unsigned i = 0; i < paths->count[peer]; i++) {
+            if (same_endpoint(&paths->items[peer][i].to, address)) {
+                return peer;
+            }
+        }
+    }
+    return -1;
+}
 
 /* Room for what 64 nodes send within two seconds; the kernel gives less where net.core.rmem_max
  * says so. */
@@ -21,9 +67,6 @@
 #define TURN_MAX 256U
 /* Entries of one queue of errors that are read at a time; the kernel holds fewer. */
 #define ERRORS_MAX 256U
-
-static void on_socket(uv_poll_t *poll, int status, int events);
-static void open_senders(struct udp *udp, unsigned index);
 
 void udp_init(struct udp *udp, uv_loop_t *loop, const struct conf *conf, uint8_t self,
               const struct udp_handlers *handlers)
@@ -38,277 +81,6 @@ void udp_init(struct udp *udp, uv_loop_t *loop, const struct conf *conf, uint8_t
     }
     udp->listeners[0] = udp->listeners[1] = udp->sockets[0];
     udp_reconfigure(udp, self);
-}
-
-static void watch(struct udp_socket *self)
-{
-    if (self->fd < 0 || self->is_closing) {
-        return;
-    }
-    if (uv_poll_init(self->udp->loop, &self->poll, self->fd) != 0) {
-        (void)close(self->fd);
-        self->fd = -1;
-        return;
-    }
-    self->poll.data = self;
-    (void)uv_poll_start(&self->poll, UV_READABLE, on_socket);
-}
-
-/* Another descriptor may have taken the place of the closed one meanwhile. */
-static void on_closed(uv_handle_t *handle)
-{
-    struct udp_socket *self = handle->data;
-
-    self->is_closing = false;
-    watch(self);
-}
-
-static void close_socket(struct udp_socket *self)
-{
-    if (self->fd >= 0 && !self->is_closing) {
-        self->is_closing = true;
-        uv_close((uv_handle_t *)&self->poll, on_closed);
-    }
-    if (self->fd >= 0) {
-        (void)close(self->fd);
-    }
-    while (self->sender_count > 0) {
-        (void)close(self->senders[--self->sender_count]);
-    }
-    self->fd = -1;
-    self->warned = false;
-}
-
-/* Closes the sockets that do not fit the configuration any more. Returns whether there were any. */
-static bool close_outdated(struct udp *udp, const struct conf_node *own)
-{
-    bool any = udp->is_open != udp->conf->is_open && udp->socket_count > 0;
-
-    for (unsigned i = 0; i < CONF_PATHS_MAX; i++) {
-        if (!conf_address_equal(&udp->sockets[i].address, &own->addresses[i])) {
-            any |= udp->socket_count > 0;
-            close_socket(&udp->sockets[i]);
-            udp->sockets[i].address = own->addresses[i];
-        }
-    }
-    if (any) {
-        close_socket(&udp->listeners[0]);
-        close_socket(&udp->listeners[1]);
-    }
-    udp->socket_count = own->address_count;
-    udp->is_open = udp->conf->is_open;
-    return any;
-}
-
-void udp_reconfigure(struct udp *udp, uint8_t self)
-{
-    const struct conf *conf = udp->conf;
-    const bool rebinds = close_outdated(udp, &conf->nodes[self]);
-
-    udp->self = self;
-    paths_init(&udp->paths, conf, self);
-    for (uint8_t n = 0; n < conf->node_count; n++) {
-        if (n != self && conf->nodes[n].name[0] != '\0' && udp->paths.count[n] == 0) {
-            log_warning("cannot send heartbeats to node %s: no address family in common; give both "
-                        "nodes an IPv4 address, or both an IPv6 address",
-                        conf->nodes[n].name);
-        }
-    }
-    for (unsigned i = 0; i < udp->socket_count; i++) {
-        open_senders(udp, i);
-    }
-    if (rebinds) {
-        (void)udp_bind(udp);
-    }
-}
-
-static int set_option(int fd, int option, int value)
-{
-    return setsockopt(fd, SOL_SOCKET, option, &value, sizeof value);
-}
-
-static int set_family_options(int fd, int family)
-{
-    int one = 1;
-
-    if (family == AF_INET6 && setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &one, sizeof one) != 0) {
-        return -1;
-    }
-    /* Without it a closed port at the peer is silence, and a full queue a success [ip(7)]. */
-    return family == AF_INET6 ? setsockopt(fd, IPPROTO_IPV6, IPV6_RECVERR, &one, sizeof one)
-                              : setsockopt(fd, IPPROTO_IP, IP_RECVERR, &one, sizeof one);
-}
-
-static int bind_reader(int fd, const struct sockaddr *local, socklen_t length)
-{
-    (void)set_option(fd, SO_RCVBUF, RECEIVE_BUFFER_BYTES);
-    (void)set_option(fd, SO_BROADCAST, 1);
-    return bind(fd, local, length);
-}
-
-/* The listener of an open cluster has the port on every address already. */
-static int bind_reader_late(int fd, const struct sockaddr *local, socklen_t length)
-{
-    if (set_option(fd, SO_REUSEADDR, 1) != 0 || bind_reader(fd, local, length) != 0) {
-        return -1;
-    }
-    return set_option(fd, SO_REUSEADDR, 0);
-}
-
-static struct udp_socket *listener_of(struct udp *udp, uint8_t family)
-{
-    return &udp->listeners[family == AF_INET ? 0 : 1];
-}
-
-/*
- * Shares the port of the reading socket, and never receives. It is connected to its own address,
- * from where nothing comes, so the kernel gives the datagrams and ICMP errors of all peers to the
- * reading socket. One system call still tells whether there is anything to read.
- *
- * No other program can join: SO_REUSEPORT only lets in sockets of the same user. The reading socket
- * must not have SO_REUSEADDR, which would let senders overlook each other.
- */
-static int bind_sender(int fd, const struct sockaddr *local, socklen_t length)
-{
-    if (set_option(fd, SO_REUSEADDR, 1) != 0 || set_option(fd, SO_REUSEPORT, 1) != 0 ||
-        bind(fd, local, length) != 0 || connect(fd, local, length) != 0) {
-        return -1;
-    }
-    return set_option(fd, SO_REUSEPORT, 0);
-}
-
-typedef int bind_function(int fd, const struct sockaddr *local, socklen_t length);
-
-/* The descriptor, or -errno. */
-static int open_socket(const struct conf_address *address, uint16_t port, bind_function *bind_it)
-{
-    union endpoint local;
-    socklen_t length = endpoint_fill(address, port, &local);
-    int fd = socket(address->family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    int error;
-
-    if (fd < 0) {
-        return -errno;
-    }
-    if (set_family_options(fd, address->family) != 0 || bind_it(fd, &local.any, length) != 0) {
-        error = -errno;
-        (void)close(fd);
-        return error;
-    }
-    return fd;
-}
-
-static const char *remedy(int error)
-{
-    switch (error) {
-    case -EADDRNOTAVAIL:
-        return "this host does not have that address (yet)";
-    case -EADDRINUSE:
-        return "another program uses the port; a second vipgossipd needs its own port "
-               "(VIPGOSSIP_PORT)";
-    default:
-        return strerrordesc_np(-error);
-    }
-}
-
-/* Opens missing senders for paths from this address. A path without one uses the reading socket. */
-static void open_senders(struct udp *udp, unsigned index)
-{
-    struct udp_socket *self = &udp->sockets[index];
-    const struct conf_address *address = &udp->conf->nodes[udp->self].addresses[index];
-    uint8_t wanted = udp->paths.from_count[index];
-    int fd = 0;
-
-    if (self->fd < 0 || self->sender_count >= wanted) {
-        return;
-    }
-    (void)set_option(self->fd, SO_REUSEPORT, 1);
-    while (fd >= 0 && self->sender_count < wanted) {
-        fd = open_socket(address, udp->conf->port, bind_sender);
-        if (fd >= 0) {
-            self->senders[self->sender_count++] = fd;
-        }
-    }
-    (void)set_option(self->fd, SO_REUSEPORT, 0);
-    if (fd < 0 && !self->warned_senders) {
-        log_warning("cannot open a separate socket for each peer address: %s; unreachable nodes "
-                    "may delay heartbeats to the others",
-                    fd == -EMFILE ? "too many open files (raise ulimit -n or LimitNOFILE=)"
-                                  : strerrordesc_np(-fd));
-        self->warned_senders = true;
-    }
-}
-
-static void bind_socket(struct udp *udp, unsigned index)
-{
-    struct udp_socket *self = &udp->sockets[index];
-    const struct conf_address *address = &udp->conf->nodes[udp->self].addresses[index];
-    const bool is_late = udp->is_open && listener_of(udp, address->family)->fd >= 0;
-    int fd = open_socket(address, udp->conf->port, is_late ? bind_reader_late : bind_reader);
-    char text[CONF_ADDRESS_TEXT];
-
-    (void)conf_address_text(address, false, text);
-    if (fd < 0) {
-        if (!self->warned) {
-            log_warning("cannot listen on %s port %u: %s; retrying", text, udp->conf->port,
-                        remedy(fd));
-            self->warned = true;
-        }
-        return;
-    }
-    self->fd = fd;
-    watch(self);
-    if (self->warned) {
-        log_notice("now listening on %s port %u", text, udp->conf->port);
-    } else {
-        log_info("listening on %s port %u", text, udp->conf->port);
-    }
-}
-
-static void share_port(const struct udp *udp, int shares)
-{
-    for (unsigned i = 0; i < udp->socket_count && udp->is_open; i++) {
-        if (udp->sockets[i].fd >= 0) {
-            (void)set_option(udp->sockets[i].fd, SO_REUSEADDR, shares);
-        }
-    }
-}
-
-/* A closed cluster works without it, and tries only once. */
-static void bind_listener(struct udp *udp, unsigned index)
-{
-    const uint8_t family = udp->sockets[index].address.family;
-    struct udp_socket *self = listener_of(udp, family);
-    int fd;
-
-    if (udp->sockets[index].fd < 0 || self->fd >= 0 || (self->warned && !udp->is_open)) {
-        return;
-    }
-    share_port(udp, 1);
-    fd = listener_open(udp->conf, family, udp->conf->own_links[index]);
-    share_port(udp, 0);
-    if (fd < 0 && udp->is_open && !self->warned) {
-        log_warning("cannot listen for new nodes on port %u: %s; retrying", udp->conf->port,
-                    remedy(fd));
-    }
-    self->warned = fd < 0;
-    self->fd = fd < 0 ? -1 : fd;
-    watch(self);
-}
-
-unsigned udp_bind(struct udp *udp)
-{
-    unsigned open = 0;
-
-    for (unsigned i = 0; i < udp->socket_count; i++) {
-        if (udp->sockets[i].fd < 0) {
-            bind_socket(udp, i);
-        }
-        open_senders(udp, i);
-        bind_listener(udp, i);
-        open += udp->sockets[i].fd >= 0 ? 1 : 0;
-    }
-    return open;
 }
 
 /* Administratively prohibited: by the network, for the host, at all; for IPv6 also by policy. */
@@ -439,6 +211,272 @@ static void on_socket(uv_poll_t *poll, int status, int events)
     (void)empty_socket(self, TURN_MAX);
 }
 
+static void watch(struct udp_socket *self)
+{
+    if (self->fd < 0 || self->is_closing) {
+        return;
+    }
+    if (uv_poll_init(self->udp->loop, &self->poll, self->fd) != 0) {
+        (void)close(self->fd);
+        self->fd = -1;
+        return;
+    }
+    self->poll.data = self;
+    (void)uv_poll_start(&self->poll, UV_READABLE, on_socket);
+}
+
+/* Another descriptor may have taken the place of the closed one meanwhile. */
+static void on_closed(uv_handle_t *handle)
+{
+    struct udp_socket *self = handle->data;
+
+    self->is_closing = false;
+    watch(self);
+}
+
+static void close_socket(struct udp_socket *self)
+{
+    if (self->fd >= 0 && !self->is_closing) {
+        self->is_closing = true;
+        uv_close((uv_handle_t *)&self->poll, on_closed);
+    }
+    if (self->fd >= 0) {
+        (void)close(self->fd);
+    }
+    while (self->sender_count > 0) {
+        (void)close(self->senders[--self->sender_count]);
+    }
+    self->fd = -1;
+    self->warned = false;
+}
+
+/* Closes the sockets that do not fit the configuration any more. Returns whether there were any. */
+static bool close_outdated(struct udp *udp, const struct conf_node *own)
+{
+    bool any = udp->is_open != udp->conf->is_open && udp->socket_count > 0;
+
+    for (unsigned i = 0; i < CONF_PATHS_MAX; i++) {
+        if (!conf_address_equal(&udp->sockets[i].address, &own->addresses[i])) {
+            any |= udp->socket_count > 0;
+            close_socket(&udp->sockets[i]);
+            udp->sockets[i].address = own->addresses[i];
+        }
+    }
+    if (any) {
+        close_socket(&udp->listeners[0]);
+        close_socket(&udp->listeners[1]);
+    }
+    udp->socket_count = own->address_count;
+    udp->is_open = udp->conf->is_open;
+    return any;
+}
+
+static int set_option(int fd, int option, int value)
+{
+    return setsockopt(fd, SOL_SOCKET, option, &value, sizeof value);
+}
+
+static int set_family_options(int fd, int family)
+{
+    int one = 1;
+
+    if (family == AF_INET6 && setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &one, sizeof one) != 0) {
+        return -1;
+    }
+    /* Without it a closed port at the peer is silence, and a full queue a success [ip(7)]. */
+    return family == AF_INET6 ? setsockopt(fd, IPPROTO_IPV6, IPV6_RECVERR, &one, sizeof one)
+                              : setsockopt(fd, IPPROTO_IP, IP_RECVERR, &one, sizeof one);
+}
+
+typedef int bind_function(int fd, const struct sockaddr *local, socklen_t length);
+
+/* The descriptor, or -errno. */
+static int open_socket(const struct conf_address *address, uint16_t port, bind_function *bind_it)
+{
+    union endpoint local;
+    socklen_t length = endpoint_fill(address, port, &local);
+    int fd = socket(address->family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    int error;
+
+    if (fd < 0) {
+        return -errno;
+    }
+    if (set_family_options(fd, address->family) != 0 || bind_it(fd, &local.any, length) != 0) {
+        error = -errno;
+        (void)close(fd);
+        return error;
+    }
+    return fd;
+}
+
+/*
+ * Shares the port of the reading socket, and never receives. It is connected to its own address,
+ * from where nothing comes, so the kernel gives the datagrams and ICMP errors of all peers to the
+ * reading socket. One system call still tells whether there is anything to read.
+ *
+ * No other program can join: SO_REUSEPORT only lets in sockets of the same user. The reading socket
+ * must not have SO_REUSEADDR, which would let senders overlook each other.
+ */
+static int bind_sender(int fd, const struct sockaddr *local, socklen_t length)
+{
+    if (set_option(fd, SO_REUSEADDR, 1) != 0 || set_option(fd, SO_REUSEPORT, 1) != 0 ||
+        bind(fd, local, length) != 0 || connect(fd, local, length) != 0) {
+        return -1;
+    }
+    return set_option(fd, SO_REUSEPORT, 0);
+}
+
+/* Opens missing senders for paths from this address. A path without one uses the reading socket. */
+static void open_senders(struct udp *udp, unsigned index)
+{
+    struct udp_socket *self = &udp->sockets[index];
+    const struct conf_address *address = &udp->conf->nodes[udp->self].addresses[index];
+    uint8_t wanted = udp->paths.from_count[index];
+    int fd = 0;
+
+    if (self->fd < 0 || self->sender_count >= wanted) {
+        return;
+    }
+    (void)set_option(self->fd, SO_REUSEPORT, 1);
+    while (fd >= 0 && self->sender_count < wanted) {
+        fd = open_socket(address, udp->conf->port, bind_sender);
+        if (fd >= 0) {
+            self->senders[self->sender_count++] = fd;
+        }
+    }
+    (void)set_option(self->fd, SO_REUSEPORT, 0);
+    if (fd < 0 && !self->warned_senders) {
+        log_warning("cannot open a separate socket for each peer address: %s; unreachable nodes "
+                    "may delay heartbeats to the others",
+                    fd == -EMFILE ? "too many open files (raise ulimit -n or LimitNOFILE=)"
+                                  : strerrordesc_np(-fd));
+        self->warned_senders = true;
+    }
+}
+
+void udp_reconfigure(struct udp *udp, uint8_t self)
+{
+    const struct conf *conf = udp->conf;
+    const bool rebinds = close_outdated(udp, &conf->nodes[self]);
+
+    udp->self = self;
+    paths_init(&udp->paths, conf, self);
+    for (uint8_t n = 0; n < conf->node_count; n++) {
+        if (n != self && conf->nodes[n].name[0] != '\0' && udp->paths.count[n] == 0) {
+            log_warning("cannot send heartbeats to node %s: no address family in common; give both "
+                        "nodes an IPv4 address, or both an IPv6 address",
+                        conf->nodes[n].name);
+        }
+    }
+    for (unsigned i = 0; i < udp->socket_count; i++) {
+        open_senders(udp, i);
+    }
+    if (rebinds) {
+        (void)udp_bind(udp);
+    }
+}
+
+static int bind_reader(int fd, const struct sockaddr *local, socklen_t length)
+{
+    (void)set_option(fd, SO_RCVBUF, RECEIVE_BUFFER_BYTES);
+    (void)set_option(fd, SO_BROADCAST, 1);
+    return bind(fd, local, length);
+}
+
+/* The listener of an open cluster has the port on every address already. */
+static int bind_reader_late(int fd, const struct sockaddr *local, socklen_t length)
+{
+    if (set_option(fd, SO_REUSEADDR, 1) != 0 || bind_reader(fd, local, length) != 0) {
+        return -1;
+    }
+    return set_option(fd, SO_REUSEADDR, 0);
+}
+
+static const char *remedy(int error)
+{
+    switch (error) {
+    case -EADDRNOTAVAIL:
+        return "this host does not have that address (yet)";
+    case -EADDRINUSE:
+        return "another program uses the port; a second vipgossipd needs its own port "
+               "(VIPGOSSIP_PORT)";
+    default:
+        return strerrordesc_np(-error);
+    }
+}
+
+static void bind_socket(struct udp *udp, unsigned index)
+{
+    struct udp_socket *self = &udp->sockets[index];
+    const struct conf_address *address = &udp->conf->nodes[udp->self].addresses[index];
+    const bool is_late = udp->is_open && udp_listener(udp, address->family)->fd >= 0;
+    int fd = open_socket(address, udp->conf->port, is_late ? bind_reader_late : bind_reader);
+    char text[CONF_ADDRESS_TEXT];
+
+    (void)conf_address_text(address, false, text);
+    if (fd < 0) {
+        if (!self->warned) {
+            log_warning("cannot listen on %s port %u: %s; retrying", text, udp->conf->port,
+                        remedy(fd));
+            self->warned = true;
+        }
+        return;
+    }
+    self->fd = fd;
+    watch(self);
+    if (self->warned) {
+        log_notice("now listening on %s port %u", text, udp->conf->port);
+    } else {
+        log_info("listening on %s port %u", text, udp->conf->port);
+    }
+}
+
+static void share_port(const struct udp *udp, int shares)
+{
+    for (unsigned i = 0; i < udp->socket_count && udp->is_open; i++) {
+        if (udp->sockets[i].fd >= 0) {
+            (void)set_option(udp->sockets[i].fd, SO_REUSEADDR, shares);
+        }
+    }
+}
+
+/* A closed cluster works without it, and tries only once. */
+static void bind_listener(struct udp *udp, unsigned index)
+{
+    const uint8_t family = udp->sockets[index].address.family;
+    struct udp_socket *self = udp_listener(udp, family);
+    int fd;
+
+    if (udp->sockets[index].fd < 0 || self->fd >= 0 || (self->warned && !udp->is_open)) {
+        return;
+    }
+    share_port(udp, 1);
+    fd = udp_open_listener(udp->conf, family, udp->conf->own_links[index]);
+    share_port(udp, 0);
+    if (fd < 0 && udp->is_open && !self->warned) {
+        log_warning("cannot listen for new nodes on port %u: %s; retrying", udp->conf->port,
+                    remedy(fd));
+    }
+    self->warned = fd < 0;
+    self->fd = fd < 0 ? -1 : fd;
+    watch(self);
+}
+
+unsigned udp_bind(struct udp *udp)
+{
+    unsigned open = 0;
+
+    for (unsigned i = 0; i < udp->socket_count; i++) {
+        if (udp->sockets[i].fd < 0) {
+            bind_socket(udp, i);
+        }
+        open_senders(udp, i);
+        bind_listener(udp, i);
+        open += udp->sockets[i].fd >= 0 ? 1 : 0;
+    }
+    return open;
+}
+
 void udp_read_all(struct udp *udp, unsigned max)
 {
     for (unsigned i = 0; i < udp->socket_count; i++) {
@@ -489,83 +527,28 @@ enum udp_sent udp_send(struct udp *udp, uint8_t peer, const struct datagram *dat
     return best;
 }
 
-static void send_once(int fd, const union endpoint *to, socklen_t length,
-                      const struct datagram *datagram)
+/* With ip_nonlocal_bind the bind succeeds, but IPv4 then finds no route from that address. */
+static bool is_address_lost(const struct conf_address *address)
 {
-    if (fd >= 0) {
-        (void)sendto(fd, datagram->bytes, datagram->length, MSG_DONTWAIT | MSG_NOSIGNAL, &to->any,
-                     length);
+    const int fd = socket(address->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    union endpoint local;
+    union endpoint remote;
+    const socklen_t length = endpoint_fill(address, 0, &local);
+    bool is_lost;
+
+    if (fd < 0) {
+        return false;
     }
-}
-
-/* The own addresses after these lead to a seed or a member, maybe over a public network. */
-static unsigned count_broadcasting(const struct udp *udp)
-{
-    return (unsigned)(udp->socket_count - udp->conf->nodes[udp->self].further_count);
-}
-
-/* Returns the index of the own address that the kernel sends from to `to`, or CONF_PATHS_MAX. */
-static unsigned find_source(const struct udp *udp, const struct conf_address *to)
-{
-    struct conf_address source;
-
-    if (listener_find_source(to, &source)) {
-        for (unsigned i = 0; i < udp->socket_count; i++) {
-            if (conf_address_equal(&udp->sockets[i].address, &source)) {
-                return i;
-            }
-        }
-    }
-    return CONF_PATHS_MAX;
-}
-
-/* From the listener, for which the kernel chooses the source address that suits the route. If that
- * is none of this node's, such as a temporary IPv6 address, copies go from those too: peers send
- * there, and stateful firewalls compare both addresses [SPEC J14]. */
-void udp_send_beacon(struct udp *udp, const struct conf_address *to,
-                     const struct datagram *datagram)
-{
-    union endpoint target;
-    const socklen_t length = endpoint_fill(to, udp->conf->port, &target);
-
-    send_once(listener_of(udp, to->family)->fd, &target, length, datagram);
-    if (!udp->is_open || find_source(udp, to) != CONF_PATHS_MAX) {
-        return;
-    }
-    for (unsigned i = 0; i < udp->socket_count; i++) {
-        if (udp->sockets[i].address.family == to->family) {
-            send_once(udp->sockets[i].fd, &target, length, datagram);
-        }
-    }
-}
-
-void udp_send_on_link(struct udp *udp, const struct conf_address *to, struct datagram *datagram)
-{
-    union endpoint target;
-    const socklen_t length = endpoint_fill(to, udp->conf->port, &target);
-    const unsigned from = find_source(udp, to);
-
-    if (from < count_broadcasting(udp) && udp->sockets[from].fd >= 0) {
-        listener_send_on_link(udp->sockets[from].fd, &target, length,
-                              &(struct iovec){datagram->bytes, datagram->length});
-    }
-}
-
-void udp_broadcast(struct udp *udp, const struct datagram *datagram)
-{
-    for (unsigned i = 0; i < count_broadcasting(udp); i++) {
-        union endpoint target;
-        const socklen_t length = listener_everybody(udp->conf, udp->sockets[i].address.family,
-                                                    udp->conf->own_links[i], &target);
-
-        send_once(udp->sockets[i].fd, &target, length, datagram);
-    }
+    (void)endpoint_fill(address, UDP_ANY_PORT, &remote);
+    is_lost = bind(fd, &local.any, length) != 0 || connect(fd, &remote.any, length) != 0;
+    (void)close(fd);
+    return is_lost;
 }
 
 bool udp_has_lost_address(const struct udp *udp)
 {
     for (unsigned i = 0; i < udp->socket_count; i++) {
-        if (listener_has_lost(&udp->sockets[i].address)) {
+        if (is_address_lost(&udp->sockets[i].address)) {
             return true;
         }
     }

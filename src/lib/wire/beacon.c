@@ -3,8 +3,6 @@
 
 #include <string.h>
 
-#include "buffer.h"
-#include "check.h"
 #include "common/name.h"
 #include "cursor.h"
 #include "datagram.h"

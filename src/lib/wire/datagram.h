@@ -16,7 +16,16 @@
 #ifndef DATAGRAM_H
 #define DATAGRAM_H
 
+#include <msgpack/pack.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+
 #include "wire/wire.h"
+
+/* Asserts a condition that only a bug can violate. Enabled in every build: an engine with corrupt
+ * state must stop, and the keeper then removes its addresses. */
+#define CHECK(x) ((x) ? (void)0 : abort())
 
 #define DATAGRAM_VERSION       1 /* rises when older nodes could not take part [SPEC D8] */
 #define DATAGRAM_MAC_OFFSET    32
@@ -57,5 +66,16 @@ uint64_t datagram_get(const uint8_t *bytes, unsigned width);
 
 /* The two parts that the MAC covers [SPEC D3]. */
 void datagram_mac_parts(const uint8_t *bytes, size_t length, struct keyring_span ret[static 2]);
+
+/* A bounded buffer for msgpack-c. A failed write leaves partial output; the caller resets `length`.
+ */
+struct buffer {
+    uint8_t *bytes;
+    size_t length;
+    size_t capacity;
+};
+
+/* A packer whose bytes go to `buffer`; each of its functions is nonzero if they do not fit. */
+msgpack_packer buffer_packer(struct buffer *buffer);
 
 #endif

@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "chain.h"
-#include "check.h"
 #include "datagram.h"
 #include "item.h"
 #include "replay.h"

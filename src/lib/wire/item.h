@@ -6,7 +6,7 @@
 #ifndef ITEM_H
 #define ITEM_H
 
-#include "buffer.h"
+#include "datagram.h"
 #include "wire/wire.h"
 
 /* Only ever added to; an unknown one is stepped over [SPEC I1]. */

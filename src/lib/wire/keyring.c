@@ -11,8 +11,8 @@
 
 #include <sodium.h>
 
-#include "check.h"
 #include "core/record.h"
+#include "datagram.h"
 
 static const char domain_key_id[] = "vipgossip-1 key id";
 static const char domain_seed[] = "vipgossip-1 node seed";

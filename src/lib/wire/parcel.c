@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "check.h"
 #include "datagram.h"
 #include "replay.h"
 

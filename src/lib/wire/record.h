@@ -8,8 +8,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "buffer.h"
 #include "core/record.h"
+#include "datagram.h"
 
 /* Ranges that a record is held to, where the type alone does not say it. */
 #define RECORD_INTERVAL_MS_MIN 10U

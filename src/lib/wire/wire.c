@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "check.h"
+#include "datagram.h"
 #include "replay.h"
 
 static const char *const drop_names[] = {

@@ -7,11 +7,42 @@
 #ifndef ENGINE_CONTROL_H
 #define ENGINE_CONTROL_H
 
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
 #include <uv.h>
 
 #include "engine/pack.h"
-#include "engine/request.h"
 #include "ipc/control.h"
+
+enum request {
+    REQUEST_PARTIAL, /* no newline yet, and still room for one */
+    REQUEST_UNKNOWN, /* a line that is no request, or none within CONTROL_REQUEST_MAX bytes */
+    REQUEST_STATUS,
+    REQUEST_EVENTS,
+    REQUEST_EVENTS_FOLLOW,
+    REQUEST_DRAIN,
+    REQUEST_DRAIN_FOR,
+    REQUEST_UNDRAIN,
+    REQUEST_RELOAD,
+    REQUEST_FORGET,
+    REQUEST_KEYS,
+};
+
+/*
+ * What the first line of `bytes` asks for. What follows the line is ignored. `ret_name`, of
+ * CONTROL_REQUEST_MAX bytes, becomes the name that the request has, or empty.
+ */
+enum request request_parse(const char *bytes, size_t length, char *ret_name);
+
+struct drain_order {
+    bool drained;
+    const char *vip;  /* empty: the whole node */
+    uint64_t keep_ms; /* for connections, where keep_connections is not set */
+};
+
+/* Reads a drain or undrain request. `ret->vip` points into `name`. False: it is malformed. */
+bool request_read_drain(enum request request, const char *name, struct drain_order *ret);
 
 /* A client is closed if it has not sent its request, or not read its answer, after this long. */
 #define CONTROL_PATIENCE_MS 5000U

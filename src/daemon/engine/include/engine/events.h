@@ -10,8 +10,8 @@
 
 #include "conf/conf.h"
 #include "core/action.h"
-#include "engine/cause.h"
 #include "engine/pack.h"
+#include "engine/text.h"
 
 #define EVENTS_BYTES_MAX (512 * 1024) /* some thousand events */
 #define EVENTS_DETAIL    96

@@ -10,10 +10,13 @@
 #include <stdint.h>
 
 #include "conf/change.h"
+#include "conf/conf.h"
 #include "core/action.h"
 #include "core/core.h"
+#include "core/discovery.h"
 #include "core/view.h"
 #include "engine/udp.h"
+#include "ipc/checker.h"
 #include "wire/wire.h"
 
 /* Something that happens again and again: a spell lasts as long as it comes about as often as
@@ -83,5 +86,22 @@ void evidence_change(struct evidence *evidence, const struct change *change, str
 struct spell evidence_moves(const struct evidence *evidence, uint8_t vip, struct mono now);
 /* Forgets the nodes and VIPs that a reload has changed. */
 void evidence_forget(struct evidence *evidence, const struct conf_change *reload);
+
+/* All zero at the start. A time of 0 means that nothing is lacking. */
+struct redundancy {
+    struct {
+        uint32_t id;
+        struct mono since;
+    } no_standby[CONF_VIPS_MAX];
+    struct ipc_stack stack;
+    struct mono missing_since[CONF_NODES_MAX]; /* of each node of the stack */
+};
+
+/* Takes what a manager says about the stack. */
+void redundancy_take_stack(struct redundancy *redundancy, const struct ipc_stack *stack);
+
+/* Runs each second while the core runs. */
+void redundancy_look(struct redundancy *redundancy, const struct conf *conf,
+                     const struct discovery *discovery, struct mono now);
 
 #endif

@@ -10,11 +10,10 @@
 #include "core/core.h"
 #include "core/discovery.h"
 #include "engine/assignment.h"
-#include "engine/cause.h"
 #include "engine/checker_link.h"
 #include "engine/evidence.h"
 #include "engine/pack.h"
-#include "engine/redundancy.h"
+#include "engine/text.h"
 #include "engine/udp.h"
 #include "ipc/ipc.h"
 #include "wire/wire.h"
@@ -68,5 +67,12 @@ struct facts {
 
 /* Writes one map. */
 void facts_pack(const struct facts *facts, struct pack *pack);
+
+/* Parts of facts_pack(). */
+void facts_pack_vips(const struct facts *facts, struct pack *pack);
+void facts_pack_nodes(const struct facts *facts, struct pack *pack);
+/* Packs the names of a set of VIPs, in configuration order. */
+void facts_pack_vip_names(const struct facts *facts, struct pack *pack, const char *key,
+                          uint32_t vips);
 
 #endif

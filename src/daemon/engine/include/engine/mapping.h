@@ -7,7 +7,9 @@
 #define ENGINE_MAPPING_H
 
 #include "conf/change.h"
+#include "conf/members.h"
 #include "core/core.h"
+#include "core/discovery.h"
 #include "ipc/ipc.h"
 #include "ipc/setup.h"
 
@@ -19,5 +21,13 @@ void mapping_reload(const struct conf_change *change, struct core_reload *ret);
 
 /* The interface of each VIP as the keeper would tell it; nothing else is known of it yet. */
 void mapping_links(const struct ipc_setup *setup, struct ipc_message ret[static CONF_VIPS_MAX]);
+
+struct ip_address contacts_ip(const struct conf_address *address);
+struct conf_address contacts_address(const struct ip_address *address);
+
+void contacts_configure(const struct conf *conf, uint8_t self, struct discovery_config *ret);
+
+/* The members that `discovery` wants. */
+void contacts_members(const struct discovery *discovery, struct conf_members *ret);
 
 #endif

@@ -12,6 +12,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "conf/conf.h"
+#include "core/mono.h"
+
 /* More than 64 nodes, 32 VIPs and 1000 addresses with the longest names come to. */
 #define PACK_BYTES_MAX (1024 * 1024)
 
@@ -57,5 +60,13 @@ void pack_key_uint(struct pack *pack, const char *key, uint64_t value);
 void pack_key_bool(struct pack *pack, const char *key, bool value);
 void pack_key_double(struct pack *pack, const char *key, double value);
 void pack_key_nil(struct pack *pack, const char *key);
+
+/* Packs `span_ns` in units of `unit_ns`, or nil for VIEW_UNKNOWN_NS. */
+void pack_key_span(struct pack *pack, const char *key, uint64_t span_ns, uint64_t unit_ns);
+/* Packs the milliseconds since `then`, or nil if `then` is 0. */
+void pack_key_age(struct pack *pack, const char *key, struct mono then, struct mono now);
+/* Packs the key "addresses". */
+void pack_key_addresses(struct pack *pack, const struct conf_address *addresses, unsigned count,
+                        bool with_prefix);
 
 #endif

@@ -16,10 +16,37 @@
 
 #include <uv.h>
 
-#include "engine/paths.h"
+#include "conf/endpoint.h"
+#include "core/limits.h"
 #include "wire/wire.h"
 
-#define UDP_BATCH 16 /* datagrams per system call */
+#define PATHS_PER_PEER_MAX (CONF_PATHS_MAX * CONF_PATHS_MAX)
+/* From one own address at most one path leads to each address of a peer. */
+#define PATHS_FROM_MAX ((NODES_MAX - 1) * CONF_PATHS_MAX)
+
+struct path {
+    uint8_t from;   /* index of this node's addresses */
+    uint8_t sender; /* counts the paths from that address */
+    socklen_t to_length;
+    union endpoint to;
+};
+
+_Static_assert(PATHS_FROM_MAX <= UINT8_MAX, "a path's number fits");
+
+struct paths {
+    uint8_t node_count;
+    uint8_t from_count[CONF_PATHS_MAX]; /* paths from each own address */
+    uint8_t count[NODES_MAX];
+    struct path items[NODES_MAX][PATHS_PER_PEER_MAX];
+};
+
+void paths_init(struct paths *paths, const struct conf *conf, uint8_t self);
+
+/* Index of the peer that a path leads to at exactly this address and port, or -1. */
+int paths_peer(const struct paths *paths, const union endpoint *address);
+
+#define UDP_ANY_PORT 9  /* for a connect() that only looks up a route */
+#define UDP_BATCH    16 /* datagrams per system call */
 
 /* Why a datagram did not arrive, as ICMP says. */
 enum udp_refusal {
@@ -106,5 +133,11 @@ void udp_send_on_link(struct udp *udp, const struct conf_address *to, struct dat
 bool udp_has_lost_address(const struct udp *udp);
 
 void udp_close(struct udp *udp);
+
+struct udp_socket *udp_listener(struct udp *udp, uint8_t family);
+
+/* Returns a new listening socket, or -errno. During the call, other sockets on the port need
+ * SO_REUSEADDR. */
+int udp_open_listener(const struct conf *conf, uint8_t family, uint32_t ifindex);
 
 #endif

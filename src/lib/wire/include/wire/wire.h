@@ -174,4 +174,19 @@ void wire_will(const struct wire *wire, const struct record *record, uint8_t pee
  * too few came to say. */
 int wire_loss_permille(const struct wire *wire, uint8_t peer);
 
+/* A key probe finds out which cluster key a peer accepts and which it uses [SPEC K10]. It is an
+ * ordinary question item, so every release replies to it. */
+struct wire_key_probe {
+    uint8_t peer;
+    bool with_second; /* the MAC is made with the second key, which has to exist */
+    uint64_t id;      /* of the question, not 0 */
+};
+
+/* Makes the datagram. Only a peer that accepts the key answers it. */
+void wire_seal_key_probe(struct wire *wire, const struct wire_key_probe *probe,
+                         struct datagram *ret);
+
+/* Was this datagram from `peer`, which wire_ingress() has accepted, made with the first key? */
+bool wire_is_of_first_key(const struct wire *wire, uint8_t peer, struct keyring_span datagram);
+
 #endif

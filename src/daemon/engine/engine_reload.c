@@ -4,7 +4,7 @@
  * VIPs that go are released, while all nodes still know them; then everything takes the new
  * configuration at once, between two events.
  */
-#include "reload.h"
+#include "internal.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -12,9 +12,6 @@
 
 #include "engine/mapping.h"
 #include "log/log.h"
-#include "members.h"
-#include "step.h"
-#include "will.h"
 
 /* The kernel removes an address at once. If it refuses, the reload must not wait for ever. */
 #define RELEASE_PATIENCE_NS (5 * NS_PER_S)
@@ -203,7 +200,7 @@ static void switch_over(struct engine *engine)
     udp_reconfigure(&engine->udp, setup->self);
     log_set_level(setup->verbose != 0 ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
     will_deposit_for(engine, next->of_members != 0 ? next->change.nodes : UINT64_MAX);
-    members_reconfigure(engine);
+    peering_reconfigure(engine);
     if (had_drain) {
         state_link_store_drained(&engine->state, &engine->conf, engine->drain.node,
                                  engine->drain.vips);

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: MIT
-#include "members.h"
+#include "internal.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #include "common/name.h"
-#include "engine/contacts.h"
+#include "conf/members.h"
+#include "core/view.h"
+#include "engine/mapping.h"
 #include "engine/text.h"
 #include "log/log.h"
-#include "report.h"
-#include "step.h"
 #include "wire/beacon.h"
 
 #define ADDRESSES_EVERY_S 3
@@ -219,7 +219,7 @@ static bool has_other_tombstones(const struct engine *engine)
     return memcmp(present.ids, engine->members.forgotten.ids, sizeof present.ids) != 0;
 }
 
-void members_start(struct engine *engine)
+void peering_start(struct engine *engine)
 {
     struct discovery_config config;
 
@@ -242,14 +242,14 @@ static void store(struct engine *engine)
     state_link_store_members(&engine->state, &order);
 }
 
-void members_store_tombstones(struct engine *engine)
+void peering_store_tombstones(struct engine *engine)
 {
     if (engine->members.discovery.is_open && has_other_tombstones(engine)) {
         store(engine);
     }
 }
 
-void members_reconfigure(struct engine *engine)
+void peering_reconfigure(struct engine *engine)
 {
     const bool was_open = engine->members.discovery.is_open;
     struct discovery_config config;
@@ -279,7 +279,7 @@ static bool rests(struct engine *engine)
     return mono_before(now, engine->members.rests_until);
 }
 
-bool members_receive(struct engine *engine, const uint8_t *bytes, size_t length)
+bool peering_receive(struct engine *engine, const uint8_t *bytes, size_t length)
 {
     struct members *members = &engine->members;
     struct beacon beacon;
@@ -300,7 +300,7 @@ bool members_receive(struct engine *engine, const uint8_t *bytes, size_t length)
     return true;
 }
 
-void members_on_overheard(void *arg, const uint8_t *bytes, size_t length)
+void peering_on_overheard(void *arg, const uint8_t *bytes, size_t length)
 {
     struct engine *engine = arg;
     struct beacon beacon;
@@ -317,7 +317,7 @@ static bool finds_own_addresses(const struct engine *engine)
     return engine->conf.nodes[engine->core_config.self].joined && !engine->nameless;
 }
 
-struct mono members_step(struct engine *engine)
+struct mono peering_step(struct engine *engine)
 {
     struct members *members = &engine->members;
 
@@ -334,7 +334,7 @@ struct mono members_step(struct engine *engine)
     return discovery_deadline(&members->discovery);
 }
 
-void members_second(struct engine *engine)
+void peering_second(struct engine *engine)
 {
     /* A lost IPv4 address makes the node mute. An IPv6 one does not, and is found a little later.
      */
@@ -344,11 +344,11 @@ void members_second(struct engine *engine)
     if (looks && finds_own_addresses(engine) && udp_has_lost_address(&engine->udp)) {
         parent_link_look_around(&engine->parent);
     }
-    members_store_tombstones(engine);
+    peering_store_tombstones(engine);
     feed(engine, (struct discovery_event){.type = DISCOVERY_TIMER});
 }
 
-void members_on_link(struct engine *engine)
+void peering_on_link(struct engine *engine)
 {
     if (finds_own_addresses(engine)) {
         parent_link_look_around(&engine->parent);
@@ -356,7 +356,7 @@ void members_on_link(struct engine *engine)
     feed(engine, (struct discovery_event){.type = DISCOVERY_LINK});
 }
 
-void members_on_seeds(void *arg, const struct ipc_seeds *seeds)
+void peering_on_seeds(void *arg, const struct ipc_seeds *seeds)
 {
     struct engine *engine = arg;
 
@@ -364,7 +364,7 @@ void members_on_seeds(void *arg, const struct ipc_seeds *seeds)
     feed_seeds(engine);
 }
 
-void members_on_swarm(struct engine *engine, const struct ipc_swarm *swarm)
+void peering_on_swarm(struct engine *engine, const struct ipc_swarm *swarm)
 {
     struct members *members = &engine->members;
 
@@ -381,7 +381,7 @@ void members_on_swarm(struct engine *engine, const struct ipc_swarm *swarm)
                                           .swarm = {swarm->own, swarm->keys, swarm->key_count}});
 }
 
-const char *members_forget(void *arg, const char *name)
+const char *peering_forget(void *arg, const char *name)
 {
     static const char *const refusals[] = {
         [FORGET_CLOSED] = "this cluster has a fixed list of nodes: remove the node from the "
@@ -402,4 +402,55 @@ const char *members_forget(void *arg, const char *name)
         feed(engine, (struct discovery_event){.type = DISCOVERY_FORGET, .forget = name_id(name)});
     }
     return refusals[answer];
+}
+
+/* --- this node's name --- */
+
+static bool has_live_peer(const struct engine *engine)
+{
+    struct node_view view = {.state = MEMBER_UNKNOWN};
+
+    for (uint8_t n = 0; n < engine->conf.node_count && view.state != MEMBER_ALIVE; n++) {
+        if (n != engine->core_config.self) {
+            core_view_node(engine->core, n, engine->now, &view);
+        }
+    }
+    return view.state == MEMBER_ALIVE;
+}
+
+static void tell_activity(struct engine *engine)
+{
+    enum conf_activity activity = CONF_HOLDS;
+
+    if (core_is_idle(engine->core)) {
+        activity = engine->members.discovery.barred ? CONF_REFUSED : CONF_IDLE;
+    }
+    if (engine->told_activity != activity + 1U && parent_link_activity(&engine->parent, activity)) {
+        engine->told_activity = activity + 1U;
+    }
+}
+
+void peering_step_name(struct engine *engine)
+{
+    const bool yields = engine->members.discovery.yields;
+    struct conf_identity identity = engine->conf.identity;
+
+    if (!engine->running || identity.name[0] == '\0') {
+        return;
+    }
+    tell_activity(engine);
+    if (yields && engine->reload.phase == RELOAD_IDLE &&
+        mono_reached(engine->now, engine->yield_next)) {
+        engine->yield_next = mono_add(engine->now, NS_PER_S);
+        parent_link_yield(&engine->parent);
+    }
+    if (yields && !conf_may_take_alias(&engine->conf, engine->core_config.self)) {
+        identity.standing = CONF_NAME_REFUSED;
+    } else if (identity.standing == CONF_NAME_REFUSED) {
+        identity.standing = CONF_NAME_OWN;
+    }
+    /* The file names the other machine until the cluster has taken this one in its place. */
+    if (!identity.is_copy || yields || has_live_peer(engine)) {
+        state_link_store_identity(&engine->state, &identity);
+    }
 }

@@ -3,8 +3,8 @@
  * vrrp_state: the states that keepalived would report for a VIP, for its notify sections. The
  * functions are pure; notifier.c feeds them.
  */
-#ifndef ENGINE_VRRP_STATE_H
-#define ENGINE_VRRP_STATE_H
+#ifndef ENGINE_NOTIFIER_H
+#define ENGINE_NOTIFIER_H
 
 #include "conf/conf.h"
 #include "core/core.h"

@@ -1,0 +1,277 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Text: plain hexadecimal digits (capture_hex.c), or a dump in rows that begin with an offset, as
+ * tcpdump -x and -X, tshark -x, xxd and hexdump -C print them. A dump may be of a datagram, or of a
+ * packet with its headers.
+ */
+#include "capture.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define LINES_MAX       1000 /* that are neither, before the first one that is */
+#define ROW_BYTES_MAX   64
+#define OFFSET_MIN      4 /* digits */
+#define OFFSET_MAX      8
+#define HEXDUMP_HALFWAY 8 /* bytes, after which hexdump -C leaves two blanks */
+
+static const char hexadecimal[] = "0123456789abcdefABCDEF";
+
+struct row {
+    size_t offset;
+    size_t count;
+    uint8_t bytes[ROW_BYTES_MAX];
+};
+
+static int next_of_file(struct capture *capture)
+{
+    if (capture->head_used < capture->head_length)
+        return capture->head[capture->head_used++];
+    return getc(capture->file);
+}
+
+/* A line with its end, or as much of it as there is room for. False: there is no more. */
+static bool read_line(struct capture *capture)
+{
+    int character = 0;
+
+    capture->text_length = 0;
+    capture->text_used = 0;
+    while (character != '\n' && capture->text_length < sizeof(capture->text) - 1 &&
+           (character = next_of_file(capture)) != EOF)
+        capture->text[capture->text_length++] = (char)character;
+    capture->text[capture->text_length] = '\0';
+    return capture->text_length > 0;
+}
+
+/* The next byte of a row: it follows at once or after one blank; NULL: there is none. */
+static const char *next_byte(const char *text, bool is_halfway)
+{
+    const size_t blanks = strspn(text, " ");
+
+    return blanks <= 1 || (blanks == 2 && is_halfway) ? text + blanks : NULL;
+}
+
+/* "0x0010:  4500 018c  E...", "0010  45 00 01 8c   E...": an offset, bytes, and what they look
+ * like. */
+static bool read_row(const char *text, struct row *ret)
+{
+    text += strspn(text, " \t");
+    text += strncmp(text, "0x", 2) == 0 ? 2 : 0;
+    const size_t digits = strspn(text, hexadecimal);
+    const char *at = text + digits;
+    const bool has_colon = *at == ':';
+
+    if (digits < OFFSET_MIN || digits > OFFSET_MAX ||
+        (!has_colon && strncmp(at, "  ", 2) != 0 && *at != '\n' && *at != '\r' && *at != '\0'))
+        return false;
+    *ret = (struct row){.offset = strtoul(text, NULL, 16)};
+    at += has_colon ? 1 : 0;
+    at += strspn(at, " ");
+    while (at != NULL && ret->count < ROW_BYTES_MAX && strspn(at, hexadecimal) >= 2) {
+        const char byte[] = {at[0], at[1], '\0'};
+        ret->bytes[ret->count++] = (uint8_t)strtoul(byte, NULL, 16);
+        at = next_byte(at + 2, !has_colon && ret->count == HEXDUMP_HALFWAY);
+    }
+    return true;
+}
+
+static bool is_plain(const char *text)
+{
+    text += strspn(text, "0123456789abcdefABCDEF \t\r\n:-");
+    return *text == '\0' || *text == '#';
+}
+
+static void end_line(struct capture *capture)
+{
+    capture->line += capture->text[capture->text_length - 1] == '\n' ? 1 : 0;
+    capture->text_length = 0;
+}
+
+static int refuse(struct capture *capture, uint64_t line, const char *what)
+{
+    (void)snprintf(capture->error, sizeof(capture->error), "line %llu: %s",
+                   (unsigned long long)line, what);
+    return -1;
+}
+
+int capture_text_open(struct capture *capture)
+{
+    uint64_t unknown = 0; /* the first line that is neither */
+    struct row row;
+
+    for (unsigned i = 0; i < LINES_MAX && read_line(capture); i++) {
+        if (read_row(capture->text, &row) && row.offset == 0 && row.count > 0) {
+            capture->kind = CAPTURE_DUMP;
+            return 0;
+        }
+        if (capture->text[strspn(capture->text, " \t\r\n")] != '\0' || capture->text[0] == '\0') {
+            if (unknown == 0 && is_plain(capture->text))
+                return 0;
+            unknown = unknown == 0 ? capture->line : unknown;
+        }
+        end_line(capture);
+    }
+    if (unknown == 0)
+        return 0;
+    return refuse(
+        capture, unknown,
+        "unknown format; expected hex digits, a hex dump (tcpdump -X, xxd) or a pcap file");
+}
+
+static int capture_character(struct capture *capture)
+{
+    if (capture->text_used < capture->text_length)
+        return (unsigned char)capture->text[capture->text_used++];
+    return next_of_file(capture);
+}
+
+/* The bytes are a datagram, or a packet that contains one: finds the datagram. */
+static bool give(struct capture *capture, struct captured *ret)
+{
+    const size_t length = capture->filled;
+
+    capture->filled = 0;
+    /* The magic of a datagram, and of a parcel [SPEC D1, C1]. */
+    if (length >= 2 &&
+        (memcmp(capture->packet, "vg", 2) == 0 || memcmp(capture->packet, "vc", 2) == 0)) {
+        *ret = (struct captured){.bytes = capture->packet, .length = length};
+        return true;
+    }
+    if (capture_datagram_of_any(capture->packet, length, ret) &&
+        (ret->from.port == capture->port || ret->to.port == capture->port))
+        return true;
+    capture->skipped++;
+    return false;
+}
+
+int capture_dump_next(struct capture *capture, struct captured *ret)
+{
+    while (capture->text_length > 0 || read_line(capture)) {
+        struct row row;
+        const bool is_row = read_row(capture->text, &row);
+        /* The line stays for the next call. */
+        if ((!is_row || row.offset == 0) && capture->filled > 0 && give(capture, ret))
+            return 1;
+        if (is_row && row.offset != capture->filled)
+            return refuse(capture, capture->line, "the dump has missing rows before this line");
+        if (is_row && row.count > sizeof(capture->packet) - capture->filled)
+            return refuse(capture, capture->line, "the packet is too long");
+        if (is_row) {
+            memcpy(capture->packet + capture->filled, row.bytes, row.count);
+            capture->filled += row.count;
+        }
+        end_line(capture);
+    }
+    if (ferror(capture->file) != 0)
+        return refuse(capture, capture->line, strerror(errno));
+    return capture->filled > 0 && give(capture, ret) ? 1 : 0;
+}
+
+/* Plain hex digits. Blanks, colons and dashes may separate bytes, and '#' starts a comment. A
+ * datagram ends at an empty line, or before a line that starts with a datagram's magic. */
+
+#define DATAGRAM_BYTES_MAX 65535
+
+static const char separators[] = {' ', '\t', '\r', ':', '-'};
+/* Magic and version of a datagram, and of a parcel [SPEC D1, C1]. */
+static const uint8_t beginning[] = {0x76, 0x67, 0x01};
+static const uint8_t parcel_beginning[] = {0x76, 0x63, 0x01};
+
+/* Where in a line the reader is. */
+struct place {
+    size_t first;  /* the byte that the line began with */
+    bool has_half; /* half a byte was read */
+    uint8_t half;
+    bool in_comment;
+};
+
+static int end_hex_line(struct capture *capture, struct place *place, bool *ret_ended)
+{
+    const bool was_empty = capture->filled == place->first && !place->in_comment;
+
+    if (place->has_half)
+        return refuse(capture, capture->line, "odd number of hex digits");
+    *ret_ended = was_empty && capture->filled > 0;
+    *place = (struct place){.first = capture->filled};
+    capture->line++;
+    return 0;
+}
+
+static int digit_of(int character)
+{
+    if (character >= '0' && character <= '9')
+        return character - '0';
+    if (isxdigit(character) != 0)
+        return tolower(character) - 'a' + 10;
+    return -1;
+}
+
+static int take_digit(struct capture *capture, struct place *place, int character)
+{
+    const int digit = digit_of(character);
+
+    if (character == '#') {
+        place->in_comment = true;
+        return 0;
+    }
+    if (!place->has_half && memchr(separators, character, sizeof(separators)) != NULL)
+        return 0;
+    if (digit < 0)
+        return refuse(capture, capture->line, "invalid hex digit");
+    if (!place->has_half) {
+        place->has_half = true;
+        place->half = (uint8_t)(digit << 4);
+        return 0;
+    }
+    if (capture->filled == DATAGRAM_BYTES_MAX)
+        return refuse(capture, capture->line, "the datagram is too long");
+    capture->packet[capture->filled++] = (uint8_t)(place->half | digit);
+    place->has_half = false;
+    return 0;
+}
+
+static int give_hex(struct capture *capture, size_t length, struct captured *ret)
+{
+    *ret = (struct captured){.bytes = capture->packet, .length = length};
+    capture->given = length;
+    return 1;
+}
+
+static bool begins_anew(const struct capture *capture, const struct place *place)
+{
+    return place->first > 0 && capture->filled == place->first + sizeof(beginning) &&
+           (memcmp(capture->packet + place->first, beginning, sizeof(beginning)) == 0 ||
+            memcmp(capture->packet + place->first, parcel_beginning, sizeof(beginning)) == 0);
+}
+
+int capture_hex_next(struct capture *capture, struct captured *ret)
+{
+    struct place place = {0};
+    int character;
+
+    memmove(capture->packet, capture->packet + capture->given, capture->filled - capture->given);
+    capture->filled -= capture->given;
+    capture->given = 0;
+    while ((character = capture_character(capture)) != EOF) {
+        bool ended = false;
+        int result = 0;
+        if (character == '\n')
+            result = end_hex_line(capture, &place, &ended);
+        else if (!place.in_comment)
+            result = take_digit(capture, &place, character);
+        if (result < 0)
+            return -1;
+        if (ended)
+            return give_hex(capture, capture->filled, ret);
+        if (begins_anew(capture, &place))
+            return give_hex(capture, place.first, ret);
+    }
+    if (ferror(capture->file) != 0)
+        return refuse(capture, capture->line, strerror(errno));
+    if (place.has_half)
+        return refuse(capture, capture->line, "odd number of hex digits");
+    return capture->filled > 0 ? give_hex(capture, capture->filled, ret) : 0;
+}

@@ -1,0 +1,302 @@
+// SPDX-License-Identifier: MIT
+/* facts_vips: the array "vips" of the status. */
+#include "engine/facts.h"
+
+#include "common/name.h"
+#include "conf/slots.h"
+#include "core/view.h"
+#include "engine/text.h"
+#include "ipc/connections.h"
+
+/* How long status reports that a holder lost a VIP by falling silent. */
+#define FALL_NS (3600 * NS_PER_S)
+
+/* The names of a set of nodes. */
+static void pack_key_nodes(const struct facts *facts, struct pack *pack, const char *key,
+                           uint64_t set)
+{
+    uint8_t slots[CONF_NODES_MAX];
+    unsigned count = conf_slots_of_nodes(facts->conf, slots);
+
+    pack_key_array(pack, key);
+    for (unsigned i = 0; i < count; i++) {
+        if ((set >> slots[i] & 1) != 0) {
+            pack_text(pack, facts->conf->nodes[slots[i]].name);
+        }
+    }
+    pack_end(pack);
+}
+
+static void pack_votes(const struct facts *facts, const struct vip_view *view, struct pack *pack)
+{
+    pack_key_map(pack, "votes");
+    pack_key_uint(pack, "needed", view->votes_needed);
+    pack_key_uint(pack, "granted", view->votes_granted);
+    pack_key_uint(pack, "lease_ms", view->lease_ns / NS_PER_MS);
+    pack_key_nodes(facts, pack, "former", view->former_voters);
+    pack_key_uint(pack, "former_needed", view->former_needed);
+    pack_end(pack);
+}
+
+static void pack_conflict(const struct facts *facts, const struct vip_view *view, struct pack *pack)
+{
+    char mac[TEXT_MAC];
+
+    if (!view->in_conflict) {
+        pack_key_nil(pack, "conflict");
+        return;
+    }
+    pack_key_map(pack, "conflict");
+    pack_key_text(pack, "mac", text_mac(view->conflict_mac, mac));
+    pack_key_text(pack, "node", text_node(facts->conf, view->conflict_node));
+    pack_key_bool(pack, "gateway", view->conflict_is_router);
+    pack_key_uint(pack, "count", view->conflict_count);
+    pack_key_uint(pack, "last_ms", view->conflict_last_ns / NS_PER_MS);
+    pack_end(pack);
+}
+
+static const char *text_or_nil(const char *text)
+{
+    return text[0] != '\0' ? text : NULL;
+}
+
+/* The interface of a VIP, and its state unless this node never holds the VIP. */
+static void pack_interface(const struct facts *facts, uint8_t index, struct pack *pack)
+{
+    const struct ipc_message *link = &facts->links[index];
+    const bool is_candidate =
+        (facts->conf->vips[index].candidates >> facts->core_config->self & 1) != 0;
+
+    pack_key_text(pack, "interface", text_or_nil(link->interface));
+    pack_key_text(pack, "link", is_candidate ? text_link_state(link) : NULL);
+    pack_key_text(pack, "port_of", is_candidate ? text_or_nil(link->port_of) : NULL);
+}
+
+/* The nodes with which connections are not kept, and the cause for each. */
+static void pack_obstacles(const struct facts *facts, const struct vip_view *view,
+                           struct pack *pack)
+{
+    static const char *const names[OBSTACLE_COUNT] = {
+        [OBSTACLE_NO_REPLY] = "no_reply",       [OBSTACLE_REFUSED] = "refused",
+        [OBSTACLE_FILTERED] = "filtered",       [OBSTACLE_UNREACHABLE] = "unreachable",
+        [OBSTACLE_OLD_RELEASE] = "old_release",
+    };
+    uint64_t nodes = 0;
+
+    for (uint8_t n = 0; n < facts->conf->node_count; n++) {
+        nodes |= (uint64_t)(view->kept_obstacles[n] != OBSTACLE_NONE) << n;
+    }
+    pack_key_nodes(facts, pack, "not_with", nodes);
+    pack_key_map(pack, "obstacles");
+    for (; nodes != 0; nodes &= nodes - 1) {
+        const int n = __builtin_ctzll(nodes);
+
+        pack_key_text(pack, facts->conf->nodes[n].name, names[view->kept_obstacles[n]]);
+    }
+    pack_end(pack);
+}
+
+/* Connections that outlive a planned move: those of this node, and to whom the holder passes on the
+ * others. */
+static void pack_kept(const struct facts *facts, const struct vip_view *view, struct pack *pack)
+{
+    bool is_capped = view->kept == IPC_COUNT_CAPPED;
+
+    pack_key_map(pack, "kept_connections");
+    pack_key_uint(pack, "here", view->kept);
+    pack_key_bool(pack, "counting", view->kept_counting);
+    pack_key_uint(pack, "ends_ms", view->kept_ns / NS_PER_MS);
+    pack_key_map(pack, "elsewhere");
+    for (uint8_t n = 0; n < facts->conf->node_count; n++) {
+        if (view->kept_by[n] != 0) {
+            pack_key_uint(pack, facts->conf->nodes[n].name, view->kept_by[n]);
+        }
+        is_capped = is_capped || view->kept_by[n] == IPC_COUNT_CAPPED;
+    }
+    pack_end(pack);
+    pack_key_bool(pack, "capped", is_capped);
+    pack_key_text(pack, "error", view->kept_error != 0 ? text_error(view->kept_error) : NULL);
+    pack_obstacles(facts, view, pack);
+    pack_end(pack);
+}
+
+static void pack_service(const struct facts *facts, uint8_t index, struct pack *pack)
+{
+    static const char *const states[] = {
+        [IPC_SERVICE_UNKNOWN] = "unknown", [IPC_SERVICE_STARTING] = "starting",
+        [IPC_SERVICE_STARTED] = "started", [IPC_SERVICE_STOPPED] = "stopped",
+        [IPC_SERVICE_FAILED] = "failed",
+    };
+    const struct conf_vip *vip = &facts->conf->vips[index];
+    const struct service_note *note;
+    bool is_heard;
+
+    if (vip->services.count == 0) {
+        pack_key_nil(pack, "service");
+        return;
+    }
+    note = &facts->services[index];
+    is_heard = note->vip == name_id(vip->name);
+    pack_key_map(pack, "service");
+    pack_key_text(pack, "state", states[is_heard ? note->state : IPC_SERVICE_UNKNOWN]);
+    pack_key_text(pack, "detail", is_heard && note->detail[0] != '\0' ? note->detail : NULL);
+    pack_end(pack);
+}
+
+static void pack_assignment(const struct assignment *assignment, const struct vip_view *view,
+                            struct pack *pack)
+{
+    const bool holds = view->state == VIP_HOLDING;
+
+    pack_key_text(pack, "move_error", holds ? assignment_move_error(assignment) : NULL);
+    pack_key_text(pack, "lookup_error", holds ? assignment_lookup_error(assignment) : NULL);
+    pack_key_text(pack, "assignment", assignment_word(assignment, view));
+}
+
+static void pack_mac(const struct facts *facts, uint8_t index, struct pack *pack)
+{
+    static const char *const faults[IPC_MAC_FAULT_COUNT] = {[IPC_MAC_REFUSED] = "refused",
+                                                            [IPC_MAC_INTERFACE] = "interface",
+                                                            [IPC_MAC_FLOODED] = "flooded",
+                                                            [IPC_MAC_UNGUARDED] = "unguarded"};
+    const struct mac_note told = facts->macs[index];
+
+    pack_key_text(pack, "mac_fault", faults[told.fault]);
+    pack_key_text(pack, "mac_error", told.error != 0 ? text_error(-told.error) : NULL);
+}
+
+static void pack_routes(const struct facts *facts, const struct conf_vip *vip, struct pack *pack)
+{
+    char text[CONF_ROUTE_TEXT];
+
+    pack_key_array(pack, "routes");
+    for (unsigned i = 0; i < vip->route_count; i++) {
+        const unsigned index = vip->route_first + i;
+        const int32_t error = facts->routes[index];
+
+        pack_map(pack);
+        pack_key_text(pack, "route", conf_route_text(&facts->conf->routes[index], text));
+        pack_key_text(pack, "error", error != 0 ? ipc_route_error(error) : NULL);
+        pack_end(pack);
+    }
+    pack_end(pack);
+}
+
+static void pack_standbys(const struct redundancy *redundancy, const struct core *core, uint8_t vip,
+                          struct mono now, struct pack *pack)
+{
+    const struct standby_view view = core_view_standbys(core, vip);
+
+    pack_key_uint(pack, "standbys", (uint64_t)__builtin_popcountll(view.ready));
+    if (view.ready != 0) { /* since the last look */
+        pack_key_nil(pack, "no_standby_ms");
+    } else {
+        pack_key_age(pack, "no_standby_ms", redundancy->no_standby[vip].since, now);
+    }
+}
+
+static void pack_reason(const struct facts *facts, uint8_t vip, enum reason reason,
+                        struct pack *pack)
+{
+    const struct cause *cause = facts->causes[vip].reported == reason ? &facts->causes[vip] : NULL;
+
+    pack_key_text(pack, "reason", cause != NULL ? cause->text : reason_text(reason));
+    pack_key_text(pack, "reason_code", reason_code(cause != NULL ? cause->reason : reason));
+}
+
+static void pack_by_slot(const struct facts *facts, const char *key, uint64_t left,
+                         struct pack *pack)
+{
+    pack_key_array(pack, key);
+    for (; left != 0; left &= left - 1) {
+        pack_text(pack, facts->conf->nodes[__builtin_ctzll(left)].name);
+    }
+    pack_end(pack);
+}
+
+/* The holder that lost the VIP last because it fell silent, though it ran. */
+static void pack_fall(const struct facts *facts, uint8_t vip, struct pack *pack)
+{
+    const struct fall *fall = &facts->evidence->falls[vip];
+    uint64_t age_ns = mono_elapsed(facts->now, fall->spell.last);
+    uint8_t node = fall->node == NODE_NONE ? facts->core_config->self : fall->node;
+
+    if (fall->spell.count == 0 || age_ns > FALL_NS) {
+        pack_key_nil(pack, "fell_silent");
+        return;
+    }
+    pack_key_map(pack, "fell_silent");
+    pack_key_text(pack, "node", facts->conf->nodes[node].name);
+    pack_key_uint(pack, "count", spell_count(&fall->spell, facts->now));
+    pack_key_uint(pack, "last_ms", age_ns / NS_PER_MS);
+    pack_end(pack);
+}
+
+static void pack_vip_evidence(const struct facts *facts, uint8_t vip, struct pack *pack)
+{
+    const struct spell moves = evidence_moves(facts->evidence, vip, facts->now);
+
+    pack_by_slot(facts, "taken_on", core_view_taken(facts->core, vip), pack);
+    pack_by_slot(facts, "other_addresses_on", core_view_dissenters(facts->core, vip), pack);
+    pack_fall(facts, vip, pack);
+    pack_key_uint(pack, "moves", moves.count);
+    pack_key_uint(pack, "moves_ms", mono_elapsed(moves.last, moves.begun) / NS_PER_MS);
+}
+
+static void pack_vip(const struct facts *facts, uint8_t index, struct pack *pack)
+{
+    const struct conf *conf = facts->conf;
+    const struct conf_vip *vip = &conf->vips[index];
+    struct vip_view view;
+    char mac[TEXT_MAC];
+
+    core_view_vip(facts->core, index, facts->now, &view);
+    pack_map(pack);
+    pack_key_text(pack, "name", vip->name);
+    pack_key_addresses(pack, &conf->addresses[vip->address_first], vip->address_count, true);
+    pack_interface(facts, index, pack);
+    pack_service(facts, index, pack);
+    pack_routes(facts, vip, pack);
+    pack_assignment(&facts->assignments[index], &view, pack);
+    pack_mac(facts, index, pack);
+    pack_key_text(pack, "group", vip->group[0] != '\0' ? vip->group : NULL);
+    pack_key_text(pack, "mode", vip->mode == CONF_QUORUM ? "quorum" : "available");
+    pack_key_text(pack, "state", vip_state_name(view.state));
+    pack_key_text(pack, "holder", text_node(conf, view.holder));
+    pack_key_nodes(facts, pack, "holders", view.holders);
+    pack_key_nodes(facts, pack, "faults", view.faults);
+    pack_key_text(pack, "next", text_node(conf, view.next));
+    pack_standbys(facts->redundancy, facts->core, index, facts->now, pack);
+    pack_key_uint(pack, "since_ms", view.since_ns / NS_PER_MS);
+    pack_reason(facts, index, view.reason, pack);
+    pack_key_text(pack, "error", view.error != 0 ? text_error(view.error) : NULL);
+    pack_key_bool(pack, "in_kernel", view.in_kernel);
+    pack_votes(facts, &view, pack);
+    if (vip->mode == CONF_QUORUM) {
+        pack_key_bool(pack, "sees_majority", view.sees_majority);
+    } else {
+        pack_key_nil(pack, "sees_majority");
+    }
+    pack_key_uint(pack, "tier", view.tier);
+    pack_key_uint(pack, "foreign_removals", view.foreign_removals);
+    pack_key_text(pack, "answered_by", view.answered ? text_mac(view.answered_mac, mac) : NULL);
+    pack_key_nodes(facts, pack, "verified_by", view.verified);
+    pack_key_nodes(facts, pack, "unverified_by", view.unverified);
+    pack_key_span(pack, "verified_ms", view.verified_ns, NS_PER_MS);
+    pack_conflict(facts, &view, pack);
+    pack_kept(facts, &view, pack);
+    pack_vip_evidence(facts, index, pack);
+    pack_end(pack);
+}
+
+void facts_pack_vips(const struct facts *facts, struct pack *pack)
+{
+    uint8_t slots[CONF_VIPS_MAX];
+    unsigned count = conf_slots_of_vips(facts->conf, slots);
+
+    pack_key_array(pack, "vips");
+    for (unsigned i = 0; i < count; i++) {
+        pack_vip(facts, slots[i], pack);
+    }
+    pack_end(pack);
+}

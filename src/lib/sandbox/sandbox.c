@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: MIT
+#include "sandbox/sandbox.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include "log/log.h"
+
+void sandbox_hide(void)
+{
+    const struct rlimit none = {0, 0};
+
+    /* Neither is enough alone: a core_pattern with a pipe ignores the limit, and a program that is
+     * executed is dumpable again until it says otherwise. */
+    (void)setrlimit(RLIMIT_CORE, &none);
+    (void)prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
+}
+
+/* sodium_mlock() fails to exclude memory from core dumps unless it is page-aligned. */
+int sandbox_lock_secret(void *bytes, size_t length)
+{
+    const size_t page = (size_t)sysconf(_SC_PAGESIZE);
+    const size_t before = (size_t)((uintptr_t)bytes % page);
+    char *first = (char *)bytes - before;
+
+    (void)madvise(first, (before + length + page - 1) / page * page, MADV_DONTDUMP);
+    return mlock(bytes, length) < 0 ? -errno : 0;
+}
+
+void *sandbox_map_private(size_t size)
+{
+    void *bytes = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+
+    if (bytes == MAP_FAILED)
+        return NULL;
+    if (madvise(bytes, size, MADV_WIPEONFORK) == 0 && madvise(bytes, size, MADV_DONTDUMP) == 0)
+        return bytes;
+    (void)munmap(bytes, size);
+    return NULL;
+}
+
+void sandbox_unmap_private(void *bytes, size_t size)
+{
+    if (bytes == NULL)
+        return;
+    explicit_bzero(bytes, size);
+    (void)munmap(bytes, size);
+}
+
+void sandbox_shut_files(const char *directory, const char *process)
+{
+    const int result = sandbox_close_files(directory);
+
+    if (result == -ENOSYS || result == -EOPNOTSUPP)
+        log_debug("cannot restrict file access for the %s: the kernel has no Landlock", process);
+    else if (result < 0)
+        log_warning(
+            "cannot restrict file access for the %s (Landlock: %s), so only its seccomp filter "
+            "confines it; in a container, check that the seccomp profile allows Landlock",
+            process, strerrordesc_np(-result));
+}

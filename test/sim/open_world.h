@@ -7,7 +7,7 @@
 #ifndef SIM_OPEN_WORLD_H
 #define SIM_OPEN_WORLD_H
 
-#include "engine/contacts.h"
+#include "engine/mapping.h"
 #include "journal.h"
 #include "wire/wire.h"
 

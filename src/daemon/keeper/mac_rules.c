@@ -3,6 +3,7 @@
 
 #include "common/name.h"
 #include "common/sole.h"
+#include "host/clock.h"
 #include "host/frame.h"
 #include "host/rtnetlink.h"
 #include "keeper/process.h"
@@ -471,11 +472,12 @@ static void remove_if_guarded(void *arg, struct nlmsghdr *message)
         !kernel_address_is_ours(&address, found->has_mark) ||
         transaction_find_address(&found->netfilter, found->guard, &address.address) < 0)
         return;
-    (void)netlink_command(&found->route, rtnetlink_address_request(&(struct rtnetlink_item){
-                                             .verb = RTNETLINK_REMOVE,
-                                             .address = &address.address,
-                                             .prefix = address.address.prefix,
-                                             .ifindex = address.ifindex}));
+    (void)rtnetlink_change_addresses(&found->route,
+                                     &(struct rtnetlink_item){.verb = RTNETLINK_REMOVE,
+                                                              .address = &address.address,
+                                                              .prefix = address.address.prefix,
+                                                              .ifindex = address.ifindex},
+                                     1, CLOCK_NEVER_NS);
 }
 
 /* The addresses go first: without the guard, the host would answer for them. */

@@ -12,10 +12,10 @@
 #include <string.h>
 
 /*
- * The request for an address of a VIP, which goes into the kernel alone, whatever prefix it was
- * written with. With that of the host's own network it would be a secondary address, which Linux
- * removes or promotes when the host's address goes. Scope host is for a renewal that happens to add
- * the address again; add_once() sets the right one.
+ * Adds addresses as /32 or /128, whatever their configured prefix. With the prefix of the host's
+ * network a VIP would be a secondary address, which Linux removes or promotes along with the
+ * primary one. Host scope covers a renewal that recreates the address; add_once() sets the real
+ * scope.
  */
 struct rtnetlink_item addresses_item(struct keeper *keeper, unsigned vip, unsigned index)
 {
@@ -81,7 +81,7 @@ int addresses_run(struct keeper *keeper, struct piece *piece)
         if (item->error == 0)
             address->ours = item->verb != RTNETLINK_REMOVE;
         else if (item->error == -EEXIST)
-            address->foreign_ifindex = item->ifindex; /* as long as no dump says that it is ours */
+            address->foreign_ifindex = item->ifindex; /* until a dump shows that it is ours */
     }
     return result;
 }
@@ -100,8 +100,7 @@ int addresses_remove_vip(struct keeper *keeper, unsigned vip)
     const struct conf_vip *section = &keeper->conf.vips[vip];
     struct vip *state = &keeper->vips[vip];
     const bool again = state->phase == VIP_LEAVING;
-    struct piece piece = {.valid_s = VIP_FOR_EVER /* of no meaning here */,
-                          .before_ns = CLOCK_NEVER_NS};
+    struct piece piece = {.valid_s = VIP_FOR_EVER /* unused */, .before_ns = CLOCK_NEVER_NS};
     int result = 0;
 
     vip_gone(state);
@@ -157,7 +156,7 @@ int withdraw_all(struct keeper *keeper)
 
 struct leftovers {
     struct keeper *keeper;
-    bool strays_only; /* not those on the interface of their VIP */
+    bool strays_only; /* skip those on their VIP's interface */
     size_t count;
     struct kernel_address found[RTNETLINK_BATCH_IPV4];
 };

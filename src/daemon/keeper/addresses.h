@@ -11,17 +11,17 @@ struct keeper;
 
 /* --- addresses.c --- */
 
-/* Items for one batch, and which address each is about. */
+/* One batch of address changes. */
 struct piece {
-    uint32_t valid_s;   /* the kernel's lifetime; VIP_FOR_EVER is what netlink means by that, too */
-    uint64_t before_ns; /* from then on it would end too late */
+    uint32_t valid_s;   /* address lifetime, or VIP_FOR_EVER */
+    uint64_t before_ns; /* the batch must be sent before this time */
     size_t count;
     struct rtnetlink_item items[RTNETLINK_BATCH_IPV4];
-    uint16_t index[RTNETLINK_BATCH_IPV4]; /* of conf.addresses */
+    uint16_t index[RTNETLINK_BATCH_IPV4]; /* index into conf.addresses */
 };
 
 enum job {
-    JOB_ADD,    /* renews what is there already */
+    JOB_ADD,    /* renews addresses that already exist */
     JOB_RENEW,  /* skips missing addresses, which others have removed */
     JOB_REMOVE, /* skips addresses of other programs, and those that went with their interface */
 };
@@ -33,7 +33,7 @@ struct rtnetlink_item addresses_item(struct keeper *keeper, unsigned vip, unsign
  * Returns where the next piece begins. */
 unsigned addresses_fill(struct keeper *keeper, unsigned vip, unsigned next, enum job job,
                         struct piece *piece);
-/* Carries a piece out and notes what the kernel confirmed. 0 or the first error. */
+/* Sends the batch and records what the kernel confirmed. Returns 0 or the first error. */
 int addresses_run(struct keeper *keeper, struct piece *piece);
 
 /* Removes the addresses of a VIP. After a failure it is tried again. */
@@ -52,32 +52,32 @@ int addresses_remove_strays(struct keeper *keeper);
 /* Adds the addresses of a VIP. 0: all are in the kernel; else -errno, and none is. */
 int holding_add(struct keeper *keeper, unsigned vip, uint64_t deadline_ns);
 
-/* Renews a piece of the kernel's lifetimes. False: this process has stalled, and deadlines have to
- * be looked at next. */
+/* Renews the next batch of lifetimes. Returns false if the keeper stalled; the caller must then
+ * check the deadlines. */
 bool holding_renew(struct keeper *keeper, unsigned vip);
 
-/* Follows IPC_SOLE or IPC_SOLE_END. The renewal that gives the new lifetime sends the answer. */
+/* Handles IPC_SOLE and IPC_SOLE_END. The reply follows the renewal that sets the new lifetime. */
 void holding_set_sole(struct keeper *keeper, const struct ipc_message *request);
 
-/* An engine that has lost addresses for being late may be swapped out, or stuck for good. */
+/* How long an engine may stay silent after a missed deadline; it may just be swapped out. */
 #define DEADLINE_SILENCE_NS (2 * NS_PER_S)
 
 struct deadline {
-    int fd;          /* that of IPC_FD_DUE */
-    uint64_t due_ns; /* it expires then, as was read last; 0: it does not run */
+    int fd;          /* IPC_FD_DUE */
+    uint64_t due_ns; /* expiry as last read; 0: not armed */
 };
 
 /* Resets the timer after it has expired. */
 void deadline_clear(struct keeper *keeper);
 
-/* The engine moves the deadlines of mode available without waking this process: reads them. */
+/* Reads the deadline of mode available, which the engine moves without waking the keeper. */
 void holding_refresh_deadlines(struct keeper *keeper);
 
-/* Returns when the VIP has to be looked at next, if nothing wakes this process before. */
+/* Returns when the VIP next needs attention. */
 uint64_t deadline_next_ns(const struct keeper *keeper, unsigned vip, uint64_t now_ns);
 
 bool holding_is_overdue(struct keeper *keeper);
-/* Removes, or begins to renew, whatever is due. */
+/* Removes overdue VIPs and starts the renewals that are due. */
 void holding_enforce_deadlines(struct keeper *keeper);
 
 #endif

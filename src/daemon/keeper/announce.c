@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * announce: gratuitous ARP and neighbour advertisements for every address of a VIP or for one. They
- * go to everybody, then to the default gateway alone. They are sent in pieces, each only while this
- * node may hold the VIP: a late one would undo the announcement of the next holder.
+ * Gratuitous ARP and neighbour advertisements, first broadcast and then unicast to the default
+ * gateway. Each batch is sent only while this node may hold the VIP: a late one would undo the next
+ * holder's announcement.
  */
 #include "state.h"
 
@@ -18,7 +18,7 @@
 #define PIECE_ADDRESSES 16U
 _Static_assert(2 * PIECE_ADDRESSES <= PACKET_FRAMES_MAX, "a piece is sent at once");
 
-/* When the interface's queue is full: in that time it sends a few hundred frames. */
+/* Delay after a full transmit queue; enough for a few hundred frames to leave. */
 #define QUEUE_WAIT_NS NS_PER_MS
 
 struct batch {
@@ -53,7 +53,7 @@ static const struct gateway *gateway_of(struct keeper *keeper, struct interface 
     return gateway->known ? gateway : NULL;
 }
 
-/* The end of the next piece: addresses on one interface, and no more than PIECE. */
+/* Returns the end of the next batch: at most PIECE_ADDRESSES addresses on one interface. */
 static unsigned piece_end(struct keeper *keeper, unsigned vip, const struct interface *interface)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
@@ -67,7 +67,7 @@ static unsigned piece_end(struct keeper *keeper, unsigned vip, const struct inte
     return next;
 }
 
-/* Frames for the next addresses of the round, up to `end`. */
+/* Builds the frames for the next addresses, up to `end`. */
 static void fill(struct keeper *keeper, unsigned vip, unsigned end, struct batch *batch)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
@@ -100,7 +100,7 @@ static void fill(struct keeper *keeper, unsigned vip, unsigned end, struct batch
     }
 }
 
-/* Sends them. 0, or -EAGAIN: the queue is full. */
+/* Returns 0, or -EAGAIN if the transmit queue is full. */
 static int send_piece(struct keeper *keeper, unsigned vip, const struct interface *interface,
                       unsigned end)
 {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The keeper has CAP_NET_ADMIN for ever, so its list is short: netlink and packet sockets, the
- * socketpair, the end of the engine. No program is started from here on and no file is opened.
+ * The keeper retains CAP_NET_ADMIN, so its allowlist is short: netlink, packet and local sockets,
+ * and killing the engine. It cannot run a program or open a file.
  */
 #include "confine.h"
 

@@ -9,11 +9,11 @@
 #include <stdbool.h>
 
 struct confine {
-    bool is_witness; /* it needs no capability at all */
+    bool is_witness; /* a witness needs no capability */
     bool may_kill;   /* see privilege_drop_keeper() */
 };
 
-/* What the kernel cannot do is said in the log. 0; -1: something that it must do failed. */
+/* Logs any restriction that the kernel lacks. Returns 0, or -1 if a required one failed. */
 int confine_keeper(const struct confine *confine);
 
 #endif

@@ -8,7 +8,7 @@
 
 #include "host/clock.h"
 
-/* As the functions of followers.h. All but `add` may be NULL. */
+/* The hooks behind the followers_*() functions. All but `add` may be NULL. */
 struct follower {
     void (*open)(struct keeper *keeper);
     void (*close)(struct keeper *keeper);

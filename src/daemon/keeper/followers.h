@@ -24,14 +24,14 @@ void followers_prepare(struct keeper *keeper, unsigned vip);
 
 /* Adds what belongs to a VIP that is held. Called again after a reload. */
 void followers_add(struct keeper *keeper, unsigned vip);
-/* Removes it. Called also when it is not there. */
+/* Removes the VIP's followers, if there are any. */
 void followers_remove(struct keeper *keeper, unsigned vip);
 
 /* Removes what `after` does not have. `replaced`: a bit per VIP whose slot another one gets. */
 void followers_before_reload(struct keeper *keeper, const struct conf *after, uint32_t replaced);
 void followers_after_reload(struct keeper *keeper);
 
-/* When followers_due() has work next. It is called in every turn of the loop. */
+/* Returns when followers_due() next has work. */
 uint64_t followers_next_ns(const struct keeper *keeper);
 void followers_due(struct keeper *keeper);
 
@@ -39,16 +39,16 @@ void followers_due(struct keeper *keeper);
 
 /* A route of the configuration. */
 struct route {
-    bool ours; /* it was there when it was last looked at */
+    bool ours; /* present at the last check */
     int error; /* -errno: why it is missing */
 };
 
 struct routes {
     struct route all[CONF_ROUTES_MAX];
-    uint64_t due_ns; /* when those of the VIPs that are held are looked at */
+    uint64_t due_ns; /* next check of the routes of held VIPs */
 };
 
-/* A follower, see followers.h. */
+/* Follower hooks; see followers.c. */
 void routes_remove_leftovers(struct keeper *keeper);
 void routes_add(struct keeper *keeper, unsigned vip);
 void routes_remove(struct keeper *keeper, unsigned vip);
@@ -57,14 +57,14 @@ void routes_after_reload(struct keeper *keeper);
 uint64_t routes_next_ns(const struct keeper *keeper);
 void routes_due(struct keeper *keeper);
 
-/* A follower, see followers.h. */
+/* Follower hooks; see followers.c. */
 void routes_add_network(struct keeper *keeper, unsigned vip);
 
 struct metrics {
     uint32_t of[CONF_VIPS_MAX]; /* of the present or last tenure; 0: the VIP is not routed */
-    int errors[CONF_VIPS_MAX];  /* -errno that the log has named */
+    int errors[CONF_VIPS_MAX];  /* last logged -errno */
     uint32_t added;             /* bit per VIP whose routes may be in the kernel */
-    uint64_t next_ns;           /* when missing ones are put back */
+    uint64_t next_ns;           /* when to restore missing routes */
 };
 
 /* Takes the epoch of IPC_ADD, before the addresses are added. */
@@ -92,8 +92,7 @@ struct virtual_mac_fault {
 
 /* What the kernel has for one VIP. It outlives the configuration that it was made from. */
 struct virtual_mac {
-    uint32_t
-        fingerprint; /* of what the tables were made from, or failed to be; 0: none is wanted */
+    uint32_t fingerprint;             /* of the last attempt's inputs; 0: no tables wanted */
     char table[MAC_RULES_NAME_BYTES]; /* empty: there is no link table */
     char guard[MAC_RULES_NAME_BYTES]; /* empty: there is no guard table */
     bool has_bridge_table;
@@ -107,7 +106,7 @@ struct virtual_mac {
         uint8_t mac[CONF_MAC_BYTES];
     } interfaces[CONF_VIPS_MAX];
     enum virtual_mac_phase phase;
-    enum mac_order order; /* the last one */
+    enum mac_order order; /* last order sent */
     bool was_held_long;   /* since the tables were made */
     uint64_t due_ns;      /* of the next frame "hold", or the end of the lingering */
 };
@@ -115,12 +114,12 @@ struct virtual_mac {
 struct virtual_macs {
     struct netlink netfilter;
     int error;         /* -errno: `netfilter` could not be opened */
-    uint64_t check_ns; /* the exposed guards are not looked for before */
+    uint64_t check_ns; /* next check of the exposed guards */
     struct virtual_mac vips[CONF_VIPS_MAX];
     struct virtual_mac_fault told[CONF_VIPS_MAX]; /* what the engine knows */
 };
 
-/* A follower, see followers.h. */
+/* Follower hooks; see followers.c. */
 void virtual_mac_open(struct keeper *keeper);
 void virtual_mac_close(struct keeper *keeper);
 void virtual_mac_prepare(struct keeper *keeper, unsigned vip);

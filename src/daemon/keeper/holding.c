@@ -27,8 +27,7 @@ static bool is_covered(const struct keeper *keeper, unsigned vip)
            keeper->conf.vips[vip].mode == CONF_AVAILABLE;
 }
 
-/* A read could wait for ever: the engine may make the descriptor, which both have, a blocking one.
- */
+/* Avoids read(), which could hang: the engine shares the descriptor and may make it blocking. */
 void deadline_clear(struct keeper *keeper)
 {
     const struct itimerspec never = {0};
@@ -101,13 +100,13 @@ static void deadline_passed(struct keeper *keeper, unsigned vip)
     if (held)
         log_warning("vip %s: %s; %s", keeper->conf.vips[vip].name, reason,
                     result == 0 ? "removed the addresses" : "could not remove the addresses");
-    /* An engine that was late shows that it runs, however slow the kernel is. Killing it would also
-     * remove the VIPs that no other node could take [SPEC R48]. */
+    /* A late engine must now show that it is alive, unless killing it would also remove VIPs that
+     * no other node could take [SPEC R48]. */
     if (held && !holds_as_sole(keeper) && keeper->engine.silent_end_ns == CLOCK_NEVER_NS)
         keeper->engine.silent_end_ns = clock_now_ns() + DEADLINE_SILENCE_NS;
     state->loss_untold = untold && result < 0;
     if (!untold || result < 0)
-        return; /* they are not reported as gone while they are there */
+        return; /* never report a loss while the addresses remain */
     engine_link_send(keeper, &lost);
 }
 
@@ -117,13 +116,13 @@ static void renew(struct vip *vip)
     const uint32_t lifetime_s = vip_lifetime_s(vip, vip->deadline_ns, now_ns);
 
     if (lifetime_s == 0)
-        return; /* in this moment the last second was over */
+        return; /* the last second has just run out */
     vip_renewed(vip, now_ns, lifetime_s);
     sweep_start(&vip->renew);
 }
 
-/* A stalled engine cannot meet a second holder, such as one beyond a partition that has healed. So
- * this process looks for one, and listen.c hears the reply [SPEC R48]. */
+/* A stalled engine cannot detect a second holder, for example after a partition heals. The keeper
+ * probes instead, and listen.c receives the reply [SPEC R48]. */
 static void probe_if_due(struct keeper *keeper, unsigned vip)
 {
     const uint64_t now_ns = clock_now_ns();
@@ -184,7 +183,7 @@ static void log_refusal(struct keeper *keeper, unsigned vip, const struct piece 
     }
 }
 
-/* Chooses the lifetime that the kernel is told. False: not a second is left. */
+/* Chooses the address lifetime. Returns false if less than a second is left. */
 static bool piece_may_live(struct keeper *keeper, unsigned vip, uint64_t deadline_ns,
                            struct piece *piece)
 {
@@ -261,7 +260,7 @@ int holding_add(struct keeper *keeper, unsigned vip, uint64_t deadline_ns)
         followers_prepare(keeper, vip);
         result = add_once(keeper, vip, deadline_ns);
     }
-    /* Is it ours after all (a netlink message was lost), or another program's? */
+    /* The address may be ours after all, if a netlink notification was lost. */
     if (result == -EEXIST && updates_compare(keeper) == 0 &&
         interfaces_foreign_address(keeper, vip) == NULL)
         result = add_once(keeper, vip, deadline_ns);
@@ -324,7 +323,7 @@ bool holding_renew(struct keeper *keeper, unsigned vip)
         sweep_stop(sweep);
         return false;
     }
-    /* Failures are ignored here: a netlink message tells of an address that is gone. */
+    /* Errors are ignored: a netlink notification reports any address that is gone. */
     if (result < 0)
         log_debug("vip %s: could not renew the lifetime of every address", section->name);
     sweep->next = (uint16_t)next;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * interfaces: the table of the interfaces that carry VIPs, and which address belongs on which.
- * link_state.c keeps the entries up to date.
+ * updates.c keeps the entries up to date.
  */
 #ifndef KEEPER_INTERFACES_H
 #define KEEPER_INTERFACES_H
@@ -14,10 +14,10 @@ struct keeper;
 
 struct address {
     bool ours;                /* in the kernel, with our mark, on the VIP's interface */
-    unsigned foreign_ifindex; /* in the kernel without our mark, there; 0: nowhere */
-    bool seen;                /* while a dump is compared: on the VIP's interface */
-    bool foreign_seen;        /* while a dump is compared: without our mark */
-    bool has_copy;            /* a silent one, on another interface; see copies.h */
+    unsigned foreign_ifindex; /* where another program has it; 0: nowhere */
+    bool seen;                /* during a dump: seen on the VIP's interface */
+    bool foreign_seen;        /* during a dump: seen without our mark */
+    bool has_copy;            /* has a silent copy on another interface */
     uint8_t place; /* 0: it belongs on the VIP's interface; else on interfaces[place - 1], see
                       placement.c */
 };
@@ -28,20 +28,20 @@ struct interface {
     uint16_t state;   /* enum ipc_link, IPC_LINK_GONE at first */
     unsigned port_of; /* ifindex, in state IPC_LINK_PORT */
     bool up;          /* it is in state IPC_LINK_UP */
-    bool went_down;   /* since the engine was last told, even if it is up again */
+    bool went_down;   /* since the last report, even if it is up again */
     bool came_up;
     bool ethernet;
     uint8_t mac[FRAME_MAC_BYTES];
-    uint8_t widest_scope; /* of the host's own IPv4 addresses there, see order.h */
-    unsigned surveyed;    /* the ifindex for which that is known; 0: none */
+    uint8_t widest_scope; /* of the host's own IPv4 addresses; see order.c */
+    unsigned surveyed;    /* ifindex for which widest_scope is valid; 0: none */
     struct gateway gateways[KEEPER_FAMILIES];
     struct neighbours neighbours;
     int listen_fds[KEEPER_FAMILIES]; /* -1: not listening */
-    unsigned listen_ifindex;         /* on which they listen */
-    unsigned vrrp_ifindex;           /* on which VRRP advertisements are heard */
+    unsigned listen_ifindex;         /* where listen_fds are bound */
+    unsigned vrrp_ifindex;           /* where the VRRP groups were joined */
     uint32_t listen_fingerprint;     /* of their filters */
     uint64_t listen_retry_ns;
-    uint64_t quiet_ns[KEEPER_FAMILIES]; /* too much came: nothing is read before */
+    uint64_t quiet_ns[KEEPER_FAMILIES]; /* reading pauses until then after a flood */
 };
 
 /* Initialises an entry whose ifindex is not known yet. */

@@ -17,16 +17,15 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* Frames read in one turn; after that many the socket is left alone for a moment. A flood of them
- * holds nothing up, and does not keep the keeper busy. */
+/* After this many frames in one iteration the socket is paused, so a flood delays nothing. */
 #define READS_MAX 64
 #define QUIET_NS  (5 * NS_PER_MS)
 
-/* The engine is told of the same MAC no more often than that. The announcements of a series are
- * 50 ms apart at least, and a holder may have to counter each one [SPEC R78]. */
+/* Minimum interval between reports of one MAC address. Announcements are at least 50 ms apart, and
+ * a holder may have to counter each one [SPEC R78]. */
 #define TELL_EVERY_NS (30 * NS_PER_MS)
 
-/* After a socket could not be opened. */
+/* Delay after a socket could not be opened. */
 #define RETRY_NS NS_PER_S
 
 static uint8_t family_of(unsigned index)
@@ -43,7 +42,7 @@ static bool carries_vip(const struct keeper *keeper, const struct interface *int
     return false;
 }
 
-/* The addresses of that family on the interface, as its filter knows them. */
+/* Collects the interface's VIP addresses of one family for its socket filter. */
 static void collect(const struct keeper *keeper, const struct interface *interface, uint8_t family,
                     struct packet_wanted *ret)
 {
@@ -104,7 +103,7 @@ static void open_one(struct keeper *keeper, struct interface *interface, unsigne
 void listen_open(struct keeper *keeper)
 {
     if (keeper->packet_fd < 0)
-        return; /* a witness has neither the right nor a VIP */
+        return; /* a witness has no CAP_NET_RAW and no VIP */
     for (unsigned i = 0; i < keeper->interface_count; i++) {
         struct interface *interface = &keeper->interfaces[i];
         const bool can = interface->ethernet && interface->ifindex != 0 && interface->up;
@@ -136,7 +135,7 @@ void listen_close(struct keeper *keeper)
         listen_close_interface(&keeper->interfaces[i]);
 }
 
-/* One of this host's own MAC addresses, or a group's, which has no host. */
+/* True for a MAC address that is this host's, multicast or zero. */
 static bool is_nobody_else(const struct keeper *keeper, const uint8_t *mac)
 {
     static const uint8_t none[FRAME_MAC_BYTES];
@@ -149,8 +148,8 @@ static bool is_nobody_else(const struct keeper *keeper, const uint8_t *mac)
     return sibling_has_mac(keeper, mac);
 }
 
-/* Has the engine not heard of that MAC for a moment, or is there a slot for one more? That a MAC
- * uses more than one address it hears at once: it answers for one otherwise. */
+/* Rate-limits reports per MAC address. A second address from the same MAC is reported at once, or
+ * the engine would defend only the first. */
 static bool is_due(struct heard slots[static LISTEN_SLOTS], const uint8_t *mac, uint16_t index)
 {
     const uint64_t now_ns = clock_now_ns();
@@ -233,7 +232,7 @@ static void read_one(struct keeper *keeper, struct interface *interface, unsigne
         if (length == -EAGAIN)
             return;
         if (length < 0 && length != -EINTR) {
-            close_one(interface, family); /* the interface went down or away; listen_open() */
+            close_one(interface, family); /* link lost; listen_open() will retry */
             return;
         }
         if (length > 0 && frame_parse_link(bytes, (size_t)length, &link)) {
@@ -284,7 +283,7 @@ void listen_read(struct keeper *keeper, const struct pollfd *sources, unsigned c
             read_one(keeper, &keeper->interfaces[i / KEEPER_FAMILIES], i % KEEPER_FAMILIES);
 }
 
-/* The MAC that other nodes shall take for this node's; all zero: the interface has none. */
+/* Returns the MAC address by which peers know this node, or zeros if there is none. */
 static void own_mac(struct keeper *keeper, unsigned vip, uint8_t ret[static FRAME_MAC_BYTES])
 {
     const struct interface *interface = interfaces_of_vip(keeper, vip);
@@ -318,5 +317,5 @@ void listen_reconfigure(struct keeper *keeper)
     }
     memset(keeper->listen.heard, 0, sizeof(keeper->listen.heard));
     memset(keeper->listen.macs_told, 0xff,
-           sizeof(keeper->listen.macs_told)); /* each is told again */
+           sizeof(keeper->listen.macs_told)); /* forces a new report */
 }

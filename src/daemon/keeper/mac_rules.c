@@ -104,7 +104,7 @@ static struct nftnl_set *expiring_set(const struct transaction *work, const char
     return set;
 }
 
-/* Keeps the loaded key in the set for so long from now. 0 removes it. */
+/* Keeps the loaded key in the set for `time_ms`; 0 removes it. */
 static struct nftnl_expr *keep_for(struct nftnl_rule *rule, const char *set, uint64_t time_ms)
 {
     struct nftnl_expr *change =
@@ -115,7 +115,7 @@ static struct nftnl_expr *keep_for(struct nftnl_rule *rule, const char *set, uin
     return change;
 }
 
-/* Begins a rule for the RARP frames with that order. */
+/* Begins a rule that matches the RARP frames carrying `order`. */
 static struct nftnl_rule *add_order_rule(struct transaction *work, const struct mac_plan *plan,
                                          enum mac_order order)
 {
@@ -446,7 +446,7 @@ struct leftovers {
     _Alignas(struct nlmsghdr) char buffer[NETLINK_SEND_BYTES];
 };
 
-/* A running keeper has a link table beside each guard. */
+/* Finds a guard without a link table; a running keeper has both. */
 static void note_table(void *arg, struct nlmsghdr *message)
 {
     const size_t prefix = strlen(MAC_RULES_GUARD_PREFIX);

@@ -30,9 +30,9 @@
 #define VALUE_OFFSET      sizeof(struct nlattr)
 
 /*
- * Each renewal of an address comes back as RTM_NEWADDR with our mark, a thousand per second
- * perhaps. What the keeper added it knows by the kernel's answer, so the kernel may keep these to
- * itself: they do not even wake the process. Kernels without marks let all through.
+ * Every renewal comes back as RTM_NEWADDR with our mark, up to a thousand per second. The keeper
+ * already has the kernel's reply, so this filter drops them. On kernels without marks they all
+ * pass.
  */
 static int ignore_own_renewals(int fd)
 {
@@ -43,8 +43,8 @@ static int ignore_own_renewals(int fd)
         BPF_STMT(BPF_LDX | BPF_IMM, KERNEL_IFA_PROTO),
         BPF_STMT(BPF_LD | BPF_IMM, ATTRIBUTES_OFFSET),
         BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (uint32_t)(SKF_AD_OFF + SKF_AD_NLATTR)),
-        BPF_STMT(BPF_MISC | BPF_TAX, 0), /* where the mark is; 0: there is none, and byte 4 */
-        BPF_STMT(BPF_LD | BPF_B | BPF_IND, VALUE_OFFSET), /* is of the type, which is no mark */
+        BPF_STMT(BPF_MISC | BPF_TAX, 0),                  /* offset of the mark; without one, 0: */
+        BPF_STMT(BPF_LD | BPF_B | BPF_IND, VALUE_OFFSET), /* then this is the type, never a mark */
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, KERNEL_MARK, 1, 0),
         BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
         BPF_STMT(BPF_RET | BPF_K, 0),
@@ -67,7 +67,7 @@ int monitor_open(struct monitor *monitor)
         monitor_close(monitor);
         return -EIO;
     }
-    (void)ignore_own_renewals(monitor_fd(monitor)); /* else each is read and changes nothing */
+    (void)ignore_own_renewals(monitor_fd(monitor)); /* only an optimization */
     netlink_set_buffer(sock, BUFFER_BYTES);
     return 0;
 }
@@ -98,11 +98,11 @@ int monitor_read(struct monitor *monitor, netlink_visit *visit, void *arg)
         int left = (int)received;
 
         if (received < 0 && errno == ENOBUFS)
-            lost = true; /* once per loss; what has queued up since can be read */
+            lost = true; /* reported once; later messages are readable */
         else if (received <= 0 && errno != EINTR)
             break;
         if (received <= 0 || sender.nl_pid != 0)
-            continue; /* only the kernel is believed */
+            continue; /* trust only the kernel */
         for (; nlmsg_ok(message, left); message = nlmsg_next(message, &left))
             visit(arg, message);
     }

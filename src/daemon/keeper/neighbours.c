@@ -77,7 +77,7 @@ static void gateway_hear(struct gateway *gateway, const struct frame_binding *bi
 #define BUFFER_BYTES 16384
 #define READS_MAX    256
 
-/* The VIPs of one interface ask at the same moment, and share the probes. */
+/* VIPs on one interface request probes at the same moment, so they share them. */
 #define ASK_EVERY_NS (2 * NS_PER_MS)
 
 #define SILENT_NS  (30 * NS_PER_S)
@@ -316,7 +316,7 @@ static struct local_route find_network(struct keeper *keeper, const struct inter
     return search.network;
 }
 
-/* A reply for this host's own address would look like a conflict to its DHCP client. */
+/* Skips this host's own addresses: its DHCP client would take a reply for a conflict. */
 static void add_sample(const struct keeper *keeper, struct gateway *gateway,
                        const struct local_route *network, const struct conf_address *address)
 {

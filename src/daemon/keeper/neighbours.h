@@ -18,15 +18,15 @@ struct keeper;
 
 struct neighbour {
     struct frame_binding binding; /* IPv4 */
-    uint64_t check_ns;            /* it is probed then, unless it is heard before */
-    unsigned misses;              /* of those probes, in a row */
+    uint64_t check_ns;            /* when to probe it, unless heard earlier */
+    unsigned misses;              /* consecutive unanswered probes */
 };
 
 struct neighbours {
     bool is_open;
     int fds[KEEPER_FAMILIES]; /* collect all ARP and neighbour advertisements; never polled */
     uint64_t read_ns;         /* when they were emptied last */
-    uint64_t received_ns;     /* the newest frame arrived then or later; 0: there was none */
+    uint64_t received_ns;     /* lower bound of the last arrival; 0: none */
     uint64_t asked_ns;
     unsigned count;
     struct neighbour hosts[NEIGHBOURS_MAX]; /* the newest first */
@@ -53,18 +53,18 @@ void neighbours_ask(struct keeper *keeper, unsigned vip);
 /* What is known about the proxy ARP of one MAC address. */
 struct gateway_proxy {
     uint8_t mac[FRAME_MAC_BYTES];
-    bool is_proven;     /* it has replied for a sample */
+    bool is_proven;     /* it replied to a probe for a sample */
     uint64_t probed_ns; /* when the samples were probed last; 0: never */
-    uint64_t due_ns;    /* by then a proxy has replied to the first probes */
+    uint64_t due_ns;    /* a proxy would have replied by this time */
     unsigned sample_count;
     struct conf_address samples[GATEWAY_SAMPLES_MAX];
 };
 
 struct gateway {
     bool exists;
-    bool known; /* its MAC address */
+    bool known; /* `mac` is valid */
     struct conf_address address;
-    uint64_t asked_ns; /* when the kernel was asked last; 0: never */
+    uint64_t asked_ns; /* time of the last lookup; 0: never */
     uint8_t mac[FRAME_MAC_BYTES];
     struct gateway_proxy proxy;
 };

@@ -16,15 +16,15 @@ struct keeper;
 
 /* --- announce.c --- */
 
-/* Sends a piece of a round of announcements. */
+/* Sends the next batch of announcements. */
 void announce_step(struct keeper *keeper, unsigned vip);
 
 /* --- listen.c --- */
 
-/* A MAC address of which the engine was told, and when, and of which address. */
+/* The last conflict reported to the engine for one MAC address. */
 struct heard {
     uint8_t mac[FRAME_MAC_BYTES];
-    bool of_others; /* of a second address too, since then */
+    bool of_others; /* a second address was reported since */
     uint16_t index;
     uint64_t told_ns; /* 0: never */
 };
@@ -33,7 +33,7 @@ struct heard {
 
 struct listen {
     struct heard heard[CONF_VIPS_MAX][LISTEN_SLOTS];
-    uint8_t macs_told[CONF_VIPS_MAX][FRAME_MAC_BYTES]; /* of the VIPs' interfaces, to the engine */
+    uint8_t macs_told[CONF_VIPS_MAX][FRAME_MAC_BYTES]; /* interface MACs as last reported */
 };
 
 /* Opens the sockets that are missing and can be opened. */
@@ -46,7 +46,7 @@ void listen_close_interface(struct interface *interface);
 void listen_reconfigure(struct keeper *keeper);
 /* For poll(); KEEPER_FAMILIES per interface. Returns how many. */
 unsigned listen_sources(const struct keeper *keeper, struct pollfd *ret);
-/* When a socket that was left alone is read again. */
+/* Returns when a paused socket is read again. */
 uint64_t listen_next_ns(const struct keeper *keeper);
 /* Reads received frames, and tells the engine which other hosts use a VIP. */
 void listen_read(struct keeper *keeper, const struct pollfd *sources, unsigned count);
@@ -58,7 +58,7 @@ void listen_tell_macs(struct keeper *keeper);
 /* A frame that comes later is not the reply to a probe. */
 #define PROBE_REPLY_NS (500 * NS_PER_MS)
 
-/* Link probes and replies that the engine was told of since `since_ns`. */
+/* Counts the link probes and replies passed to the engine since `since_ns`. */
 struct link_budget {
     uint64_t since_ns;
     unsigned used;
@@ -97,7 +97,7 @@ void probe_take(struct keeper *keeper, struct interface *interface, const struct
 struct sibling {
     unsigned ifindex;              /* 0: none */
     uint8_t mac[FRAME_MAC_BYTES];  /* all zero: not known, or it has none */
-    uint8_t told[FRAME_MAC_BYTES]; /* to the engine */
+    uint8_t told[FRAME_MAC_BYTES]; /* as last reported to the engine */
 };
 
 #define SIBLINGS_MAX         (CONF_VIPS_MAX + 8) /* the interfaces of the VIPs are among them */
@@ -107,7 +107,7 @@ struct sibling_socket {
     bool is_open;
     int fd;
     uint32_t fingerprint; /* of its filter */
-    uint64_t quiet_ns;    /* too many frames came: none is read before */
+    uint64_t quiet_ns;    /* reading pauses until then after a flood */
 };
 
 struct siblings {
@@ -120,7 +120,6 @@ struct siblings {
  * siblings are found by their addresses only. */
 void sibling_open(struct keeper *keeper);
 
-/* For poll(). */
 struct pollfd sibling_source(const struct sibling_socket *socket);
 uint64_t sibling_next_ns(const struct sibling_socket *socket);
 

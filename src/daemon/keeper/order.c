@@ -26,7 +26,7 @@ struct survey {
     uint8_t found[CONF_ADDRESSES_MAX];  /* the scope that the address has */
 };
 
-/* The VIPs of another vipgossipd do not count, or two daemons would move theirs in turns. */
+/* Excludes the VIPs of another vipgossipd, or two daemons would keep reordering theirs. */
 static bool is_own(const struct keeper *keeper, const struct kernel_address *address)
 {
     if (address->address.family != AF_INET)

@@ -16,7 +16,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* A flood costs keeper and engine no more than this. Lost beacons are repeated. */
+/* Limits the cost of a flood to keeper and engine. Lost beacons are repeated. */
 #define READS_MAX 16U
 #define WINDOW_NS (50 * NS_PER_MS)
 

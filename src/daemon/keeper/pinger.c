@@ -72,7 +72,7 @@ void pinger_send(struct keeper *keeper, const struct ipc_message *request)
     ping.standby = name_id(conf->nodes[keeper->self].name);
     ping.holder = name_id(conf->nodes[request->node].name);
     address = &conf->addresses[vip->address_first + request->address];
-    /* If this host has no way to the VIP, the holder is not to blame. */
+    /* A local send error is not the holder's fault. */
     if (send_to(keeper, address, &ping) < 0)
         return;
     ping.kind = PING_TO_HOLDER;
@@ -98,7 +98,8 @@ static int find_vip(const struct conf *conf, uint32_t id)
     return -1;
 }
 
-/* It is an echo request: a stateful firewall would drop a reply that nobody has asked for. */
+/* Sends the confirmation as an echo request: a stateful firewall would drop an unsolicited
+ * reply. */
 static void confirm(const struct keeper *keeper, const struct conf_node *standby, uint8_t family,
                     struct ping ping)
 {

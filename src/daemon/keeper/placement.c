@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * placement: a VIP whose addresses lie in several networks, an inside and an outside one say. Where
- * the route decides, each address belongs on the interface of its own network; one that no
- * connected network has goes along with the first. They move together all the same: where one of
- * the interfaces carries nothing, the VIP cannot be held.
+ * A VIP may have addresses in several networks, such as an internal and an external one. Without a
+ * configured interface, each address goes on the interface of its own network, or else stays with
+ * the first address. They still move together: if one interface is down, the VIP cannot be held.
  *
- * Other hosts are told the MAC address of one interface for each VIP, so only what speaks for the
- * addresses there is listened for.
+ * Peers know one MAC address per VIP, so conflicts are detected only on the first interface.
  */
 #include "state.h"
 
@@ -18,12 +16,12 @@
 #include <string.h>
 #include <sys/socket.h>
 
-/* Between two looks at the networks, however often something changes. */
+/* Minimum interval between two scans of the networks. */
 #define REST_NS NS_PER_S
 
 struct search {
     const struct keeper *keeper;
-    struct local_route best[CONF_ADDRESSES_MAX]; /* to no network: none so far */
+    struct local_route best[CONF_ADDRESSES_MAX]; /* zeroed until a route is found */
 };
 
 static void update_later(struct keeper *keeper)
@@ -56,8 +54,8 @@ static void visit_route(void *arg, struct nlmsghdr *message)
         const unsigned first = conf->vips[vip].address_first;
         const unsigned count = may_spread(search->keeper, vip) ? conf->vips[vip].address_count : 0;
 
-        /* Of two interfaces in one network, a cable and a wireless one say, the first address has
-         * chosen already. */
+        /* If two interfaces share a network (wired and wireless), prefer that of the first
+         * address. */
         next.metric = next.ifindex == first_ifindex ? 0 : metric / 2 + 1;
         for (unsigned i = first; i < first + count; i++) {
             const struct local_route routes[] = {search->best[i], next};
@@ -81,7 +79,7 @@ static int find_networks(struct keeper *keeper, struct search *ret)
     return result;
 }
 
-/* Where the address is to be, as struct address has it. */
+/* Returns the value for `place` in struct address. */
 static uint8_t choose_place(struct keeper *keeper, unsigned vip, const struct local_route *route)
 {
     const struct interface *first = interfaces_of_vip(keeper, vip);
@@ -106,10 +104,10 @@ static void put(struct keeper *keeper, unsigned vip, unsigned index, uint8_t pla
     if (address->ours)
         settle_release_vip(keeper, vip); /* it is claimed again on the right interface */
     if (address->ours) {
-        update_later(keeper); /* the kernel does not let go of it, and must not be left with it */
+        update_later(keeper); /* removal failed, so retry later */
         return;
     }
-    listen_close(keeper); /* what is to be heard changes */
+    listen_close(keeper); /* the socket filters change */
     address->place = place;
     keeper->updates.resync = true;
     log_notice("vip %s: %s is placed on %s", keeper->conf.vips[vip].name,
@@ -148,13 +146,13 @@ void placement_update(struct keeper *keeper)
         if (may_spread(keeper, vip))
             place_vip(keeper, vip, &search);
     if (keeper->updates.resync)
-        (void)updates_compare(keeper); /* of an interface that is new here nothing is known yet */
+        (void)updates_compare(keeper); /* a new interface's state is still unknown */
 }
 
 /* Finding the interface of a VIP by the routes. */
 
-/* How often the routes are asked where the network of a VIP is now; and no more than a part in so
- * many of the time, because nothing else goes on meanwhile. */
+/* Minimum interval between searches. A search blocks the loop, so the pause also grows by SEEK_REST
+ * times its duration. */
 #define SEEK_EVERY_NS NS_PER_S
 #define SEEK_REST     20
 
@@ -163,7 +161,7 @@ static const struct conf_address *address_of(const struct keeper *keeper, unsign
     return &keeper->conf.addresses[keeper->conf.vips[vip].address_first];
 }
 
-/* Does the route decide where it belongs, and is it of no use where it is? */
+/* True if the routes choose the VIP's interface and the current one is unusable. */
 static bool is_lost(const struct keeper *keeper, unsigned vip)
 {
     const struct interface *interface = &keeper->interfaces[keeper->interface_of[vip]];
@@ -177,7 +175,7 @@ static bool is_lost(const struct keeper *keeper, unsigned vip)
 
 struct lost_search {
     const struct keeper *keeper;
-    struct local_route best[CONF_VIPS_MAX]; /* for each lost VIP; to no network: none so far */
+    struct local_route best[CONF_VIPS_MAX]; /* per lost VIP; zeroed until found */
 };
 
 static void visit_lost_route(void *arg, struct nlmsghdr *message)
@@ -199,7 +197,7 @@ static void visit_lost_route(void *arg, struct nlmsghdr *message)
     }
 }
 
-/* An entry for the interface of that name. If there is none yet: one that no other VIP is on. */
+/* Returns the entry for that interface name, reusing one that no other VIP needs. */
 static struct interface *place_for(struct keeper *keeper, unsigned vip, const char *name)
 {
     struct interface *place = interfaces_find(keeper, name);
@@ -229,7 +227,7 @@ static void move_vip(struct keeper *keeper, unsigned vip, const char *name)
     else
         log_notice("vip %s: its network moved to %s from %s; the VIP follows",
                    keeper->conf.vips[vip].name, name, former);
-    listen_close(keeper); /* what is to be heard changes */
+    listen_close(keeper); /* the socket filters change */
     keeper->interface_of[vip] = (uint8_t)(place_for(keeper, vip, name) - keeper->interfaces);
     keeper->updates.resync = true;
     update_later(keeper);
@@ -243,7 +241,7 @@ static bool is_any_lost(const struct keeper *keeper, uint8_t family)
     return false;
 }
 
-/* All VIPs of that family in one dump: a router may have the routes of the world. */
+/* Uses one dump for all VIPs of the family, since a router may have a full routing table. */
 static void seek(struct keeper *keeper, uint8_t family)
 {
     struct lost_search search = {.keeper = keeper};

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * probe: asks which host has each address of the VIP, or one of them; the replies are read like any
- * other frame (listen.c). A link probe also asks the holder's daemon, which only replies while its
- * engine runs [SPEC R74].
+ * Probes find out which host has the addresses of a VIP; listen.c reads the replies. A link probe
+ * also reaches the holder's daemon, which replies only while its engine runs [SPEC R74].
  */
 #include "state.h"
 
@@ -17,7 +16,7 @@
 
 #define PIECE_ADDRESSES PACKET_FRAMES_MAX
 
-/* Link probes and replies of one VIP that reach the engine at most, whatever floods the link. */
+/* Rate limit per VIP for link probes and replies passed to the engine. */
 #define BUDGET_FRAMES 64U
 #define BUDGET_NS     (50 * NS_PER_MS)
 
@@ -153,8 +152,8 @@ void probe_take(struct keeper *keeper, struct interface *interface, const struct
         tell_link(keeper, vip, link);
 }
 
-/* About an address in another network the first one answers: of the interface there no other node
- * knows the MAC address. */
+/* For an address in another network the first address is probed instead, because peers do not know
+ * the MAC address of that other interface. */
 void probe_start_of(struct keeper *keeper, unsigned vip, uint16_t index)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];

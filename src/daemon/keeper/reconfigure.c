@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * reload: a new configuration while addresses are held. The parent offers it to keeper and engine.
- * The engine releases what goes, and says when it uses the new one. Then this process takes it too,
- * and only those addresses are touched that came or went.
+ * Applies a new configuration while addresses are held. The parent offers it to keeper and engine.
+ * The engine releases the removed VIPs and reports its switch. The keeper then switches too, and
+ * touches only addresses that were added or removed.
  */
 #include "state.h"
 
@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The same address of the same VIP before, or -1. */
+/* Returns the address's index in the old configuration, or -1. */
 static int former_address(const struct keeper *keeper, const struct conf_address *wanted,
                           unsigned was)
 {
@@ -24,7 +24,7 @@ static int former_address(const struct keeper *keeper, const struct conf_address
     return -1;
 }
 
-/* What the new configuration makes of the interfaces and addresses of the old one. */
+/* The tables of interfaces and addresses, renumbered for the new configuration. */
 struct renamed {
     struct interface interfaces[CONF_VIPS_MAX];
     unsigned interface_count;
@@ -61,8 +61,8 @@ static uint8_t rename_interface(const struct keeper *keeper, struct renamed *ren
     return (uint8_t)i;
 }
 
-/* Of addresses in another network than the first one of their VIP, see placement.c; once every VIP
- * has its interface. */
+/* Renumbers the interfaces of addresses in other networks (placement.c). Runs after every VIP has
+ * its interface. */
 static void rename_places(const struct keeper *keeper, struct renamed *renamed)
 {
     for (unsigned i = 0; i < CONF_ADDRESSES_MAX; i++) {
@@ -75,7 +75,7 @@ static void rename_places(const struct keeper *keeper, struct renamed *renamed)
     }
 }
 
-/* Is it another VIP, or none, that has this slot from now on? */
+/* True if the reload replaces or removes the VIP in this slot. */
 static bool is_other(const struct keeper *keeper, unsigned vip)
 {
     return (keeper->reload.offer->change.vips >> vip & 1) != 0;
@@ -97,7 +97,7 @@ static void rename_vip(const struct keeper *keeper, struct renamed *renamed, uns
         const unsigned index = section->address_first + i;
         const int former = former_address(keeper, &after->addresses[index], vip);
 
-        /* What an address is for the host's own traffic it is from its beginning. */
+        /* An address has to be added again if `source` or its interface changes. */
         if (former < 0 || section->source != keeper->conf.vips[vip].source ||
             (keeper->addresses[former].place != 0 && section->interface[0] != '\0')) {
             renamed->extended[vip] = true;
@@ -110,7 +110,7 @@ static void rename_vip(const struct keeper *keeper, struct renamed *renamed, uns
     }
 }
 
-/* After the switch no index leads to it, so it has to be removed before. */
+/* Reports an address that could not be removed and is untracked after the reload. */
 static void warn_of_stray(const struct keeper *keeper, unsigned vip, unsigned index)
 {
     char text[CONF_ADDRESS_TEXT];
@@ -122,9 +122,8 @@ static void warn_of_stray(const struct keeper *keeper, unsigned vip, unsigned in
               keeper->interfaces[keeper->interface_of[vip]].name);
 }
 
-/* Takes out of the kernel what is ours and goes. What the kernel keeps it keeps until its lifetime
- * is over; nobody claims it any more. What went along with an interface's name has gone already, or
- * the kernel does not let go of it. */
+/* Removes our addresses that are no longer configured. If that fails they stay until their lifetime
+ * ends. Addresses on a renamed interface were tried before, and are only reported. */
 static void remove_gone(struct keeper *keeper, const struct renamed *renamed)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
@@ -143,7 +142,7 @@ static void remove_gone(struct keeper *keeper, const struct renamed *renamed)
     }
 }
 
-/* The interfaces that stay take their sockets along. */
+/* Closes the sockets of interfaces that are no longer used. */
 static void close_gone(struct keeper *keeper, const struct renamed *renamed)
 {
     for (unsigned i = 0; i < keeper->interface_count; i++)
@@ -207,7 +206,7 @@ static void look_around(struct keeper *keeper, const struct renamed *renamed)
     settle_log_waiting(keeper);
 }
 
-/* Addresses that came to a VIP that is held; all or none, as ever. */
+/* Adds new addresses to a held VIP, or releases the VIP if that fails. */
 static void extend(struct keeper *keeper, unsigned vip)
 {
     const int result = holding_add(keeper, vip, keeper->vips[vip].deadline_ns);
@@ -250,11 +249,11 @@ static void switch_over(struct keeper *keeper, struct renamed *renamed)
     const struct ipc_message switched = {.type = IPC_SWITCHED};
 
     updates_read(keeper);
-    if (keeper->strays) /* as long as it is known which addresses are ours */
+    if (keeper->strays) /* while the old configuration still identifies them */
         (void)addresses_remove_strays(keeper);
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (keeper->vips[vip].phase != VIP_ABSENT && is_other(keeper, vip))
-            (void)addresses_remove_vip(keeper, vip); /* the engine should have */
+            (void)addresses_remove_vip(keeper, vip); /* the engine should have released it */
     for (unsigned vip = 0; vip < offer->setup.conf.vip_count; vip++)
         rename_vip(keeper, renamed, vip);
     rename_places(keeper, renamed);
@@ -295,7 +294,7 @@ void reconfigure_finish(struct keeper *keeper, int error)
 
     parent_link_read(keeper); /* the offer was sent to this process before the engine got it */
     if (reload->offer == NULL)
-        return; /* an answer to nothing */
+        return; /* no offer is pending */
     if (error == 0)
         take_offer(keeper);
     free(reload->offer);

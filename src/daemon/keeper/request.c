@@ -11,7 +11,7 @@
 #include <errno.h>
 #include <string.h>
 
-/* Messages in one turn, so that time is looked at even if the engine never stops talking. */
+/* Limit per loop iteration, so that timers run even if the engine floods the keeper. */
 #define MESSAGES_MAX 256
 
 static void answer(struct keeper *keeper, const struct ipc_message *request, enum ipc_type type,
@@ -85,7 +85,7 @@ static void handle(struct keeper *keeper, const struct ipc_message *message)
     }
 }
 
-/* Last wills have a shape of their own. */
+/* Last wills have their own format. */
 static bool is_valid(const struct keeper *keeper, const union ipc_request *request, size_t length)
 {
     if (length >= sizeof(request->type) && request->type == IPC_WILL)

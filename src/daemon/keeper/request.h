@@ -21,14 +21,13 @@ void request_meet_deadlines(struct keeper *keeper);
 bool request_was_stopped(struct keeper *keeper);
 
 struct reload {
-    struct ipc_reload *offer; /* the engine has it too, and has not answered; NULL: there is none */
-    bool renamed;             /* in this turn: the interfaces have other indexes now */
+    struct ipc_reload *offer; /* awaits the engine's verdict; NULL: none */
+    bool renamed;             /* interface indexes changed in this iteration */
     uint32_t generation;      /* of the configuration: how many reloads were applied */
-    uint32_t answered;        /* how many the engine has taken or refused */
+    uint32_t answered;        /* offers that the engine accepted or refused */
 };
 
-/* Takes the engine's answer: 0, all its messages from here on mean the new configuration; or
- * -errno. */
+/* Handles the engine's verdict: 0 if its later messages use the new configuration, else -errno. */
 void reconfigure_finish(struct keeper *keeper, int error);
 
 #endif

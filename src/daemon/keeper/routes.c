@@ -1,17 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
- * routes: those of the configuration, which are there while their VIP is held. They come after its
- * addresses and go before them.
+ * The configured routes of a VIP, added after its addresses and removed before them.
  *
- * They carry vipgossip's mark, and the kernel removes none but one with it: a route of another
- * program to the same network stays, and the log says that it is in the way. A VIP is held without
- * its routes rather than not at all.
+ * Only routes with vipgossip's mark are ever removed. Another program's route to the same network
+ * stays and is logged as a conflict; the VIP is then held without its route.
  *
- * Twice in a lifetime of the addresses each is asked for again. So one that another program has
- * removed comes back, one that was impossible (its interface was down) comes when it can, and one
- * of IPv6 gets a new lifetime. If no process of vipgossip is left, the kernel removes an IPv6 route
- * when that is over, and an IPv4 route from the VIP along with the address. Another IPv4 route
- * stays until the next start.
+ * Each route is added again twice per address lifetime. That restores a deleted route, retries a
+ * failed one, and renews the lifetime of an IPv6 route. If the daemon is killed, an IPv6 route
+ * expires, and an IPv4 route with the VIP as source goes with the address. Other IPv4 routes stay
+ * until the next start.
  */
 #include "state.h"
 
@@ -27,10 +24,10 @@
 #include <string.h>
 #include <sys/socket.h>
 
-/* Without a lifetime of the addresses, routes are looked at this often. */
+/* Interval between checks of the routes. */
 #define LOOK_NS NS_PER_S
 
-/* Routes of IPv6 that differ in their gateway alone. */
+/* Maximum number of IPv6 routes that differ only in their gateway. */
 #define SAME_MAX 8
 
 static bool is_link_local(const struct conf_address *address)
@@ -39,7 +36,7 @@ static bool is_link_local(const struct conf_address *address)
            (address->bytes[1] & 0xc0) == 0x80;
 }
 
-/* 0: the kernel finds it by the gateway, or there is none of that name. */
+/* Returns 0 if the gateway determines the interface, or the named one does not exist. */
 static unsigned interface_of(struct keeper *keeper, unsigned vip, const struct conf_route *route)
 {
     if (route->interface[0] != '\0')
@@ -49,7 +46,7 @@ static unsigned interface_of(struct keeper *keeper, unsigned vip, const struct c
     return interfaces_of_vip(keeper, vip)->ifindex;
 }
 
-/* As long as the addresses live without a renewal; 0: for ever. */
+/* Returns the lifetime of the VIP's addresses; 0: unlimited. */
 static uint32_t lifetime_s(const struct keeper *keeper, unsigned vip)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
@@ -72,7 +69,7 @@ static int add(struct keeper *keeper, unsigned vip, unsigned index, bool renew)
     return rtnetlink_add_route(&keeper->netlink, &wanted);
 }
 
-/* The engine has it in its status. */
+/* Reports the route's state to the engine, for the status. */
 static void tell(struct keeper *keeper, unsigned vip, unsigned index)
 {
     const struct ipc_message message = {.type = IPC_ROUTE,
@@ -84,7 +81,7 @@ static void tell(struct keeper *keeper, unsigned vip, unsigned index)
     engine_link_send(keeper, &message);
 }
 
-/* Says each change once. */
+/* Records the result, and logs and reports it if it changed. */
 static void note(struct keeper *keeper, unsigned vip, unsigned index, int result)
 {
     struct route *state = &keeper->routes.all[index];
@@ -127,7 +124,7 @@ void routes_add(struct keeper *keeper, unsigned vip)
         look(keeper, vip, section->route_first + i);
 }
 
-/* How many went, or -errno. */
+/* Returns the number of routes removed, or -errno. */
 static int remove_route(struct keeper *keeper, const struct conf_route *route)
 {
     for (int count = 0; count < SAME_MAX; count++) {
@@ -263,12 +260,11 @@ void routes_due(struct keeper *keeper)
 }
 
 /*
- * network: a VIP in a network of its own, as where a provider gives few addresses and the nodes
- * have none of them. The prefix says who its neighbours are. Without a route to them, answers would
- * take another way. The kernel removes the route with the address.
+ * Adds a route to the network of a VIP in which the node has no address of its own; otherwise
+ * replies would take another path. The kernel removes the route with the address.
  *
- * Only where the interface is named (else a route to the network has chosen it), and for IPv4,
- * where the kernel ties a route to its source address.
+ * This applies only if the interface is configured (otherwise such a route exists), and only to
+ * IPv4, where the kernel ties a route to its source address.
  */
 
 struct search {
@@ -319,7 +315,7 @@ void routes_add_network(struct keeper *keeper, unsigned vip)
         any = any || may_need(&addresses[i]);
     if (!any)
         return;
-    /* A route too many, where this fails, does no harm: any other one there is better. */
+    /* If the dump fails, a redundant route is harmless: any other one takes precedence. */
     (void)rtnetlink_dump_routes(&keeper->netlink, AF_INET, interfaces_of_vip(keeper, vip)->ifindex,
                                 NETLINK_VISITOR(visit_route, &search));
     for (unsigned i = 0; i < section->address_count; i++)
@@ -343,7 +339,7 @@ void routes_add_network(struct keeper *keeper, unsigned vip)
 
 #define TABLE_IPV6 7112U /* docs/howto/routed.md names it */
 
-/* A route that another program has removed is put back this soon. */
+/* Interval for restoring routes that another program has removed. */
 #define METRIC_CHECK_NS NS_PER_S
 
 /* Routes to one address that earlier runs may have left, each with another metric. */

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * services: which VIPs are here, for the checker, which starts and stops the systemd units that
- * follow them. It is told before an address is added and after it has gone.
+ * Tells the checker which VIPs are held, so that it starts and stops their systemd units. It is
+ * told before an address is added and after it is removed.
  *
- * Two kinds of services run on for a while without their VIP, in case it comes: those that a crash
- * of the daemon has left, and those that serve an address which another program had on this host,
- * keepalived say. As long as that program has it, they are not ours to stop.
+ * Two kinds of services get a grace period without their VIP: those left by a crash of the daemon,
+ * and those that served an address of another program such as keepalived. They are never stopped
+ * while that program has the address.
  */
 #include "state.h"
 
@@ -18,13 +18,13 @@
 #include <string.h>
 
 /*
- * handover: in mode quorum the units of a VIP have to stop here before they start on the next
- * holder. The addresses go at once, but the engine's request to remove them is answered only when
- * the checker reports the units stopped, or after service_stop_timeout. Until then the node goes on
- * saying "releasing" and keeps its votes, so that no node that hears it takes the VIP.
+ * In mode quorum a VIP's units must stop here before they start on the next holder. The addresses
+ * are removed at once, but the reply to the engine waits until the checker reports the units
+ * stopped, or for service_stop_timeout. Meanwhile the node advertises "releasing" and keeps its
+ * votes, so no peer takes the VIP.
  */
 
-/* Reports in one turn: a flood delays no deadline. */
+/* Limit per loop iteration, so that a flood cannot delay a deadline. */
 #define READS_MAX 64
 
 /* Notes that the VIP is about to be added, or has gone. */
@@ -71,7 +71,7 @@ void handover_read(struct keeper *keeper)
         if (length == -EAGAIN || length == -EINTR)
             return;
         if (length <= 0)
-            keeper->services.checker_fd = -1; /* it has ended after the parent */
+            keeper->services.checker_fd = -1; /* the checker and the parent have exited */
         else if (length == sizeof(report) && report.serial == 0)
             keeper->services.is_unsent = true; /* a new checker */
         else if (length == sizeof(report))
@@ -183,7 +183,7 @@ static uint32_t entry_of(const struct keeper *keeper, unsigned vip)
     return is_held(keeper, vip) ? name_id(section->name) : IPC_AWAY(name_id(section->name));
 }
 
-/* What a full socket does not take is sent when the loop finds room. */
+/* If the socket is full, the loop retries when it becomes writable. */
 static void send_told(struct keeper *keeper)
 {
     struct ipc_held held = {.generation = keeper->reload.generation,

@@ -12,13 +12,13 @@ struct keeper;
 /* --- services.c --- */
 
 struct services {
-    int checker_fd;               /* -1: no checker will come any more */
-    uint32_t held;                /* bit per VIP: it is here, or about to be */
-    uint64_t settle_ns;           /* from then on a VIP that is not here has not just been away */
-    bool is_settled;              /* that was told */
-    uint32_t told[CONF_VIPS_MAX]; /* as `vips` of struct ipc_held */
-    bool is_unsent;               /* the checker has yet to get that */
-    uint64_t spared_ns[CONF_VIPS_MAX]; /* its services are another program's until then; 0: ours */
+    int checker_fd;                    /* -1: the checker is gone for good */
+    uint32_t held;                     /* bit per VIP: it is here, or about to be */
+    uint64_t settle_ns;                /* end of the grace period after the start */
+    bool is_settled;                   /* the grace period is over */
+    uint32_t told[CONF_VIPS_MAX];      /* as `vips` of struct ipc_held */
+    bool is_unsent;                    /* `told` is still to be sent */
+    uint64_t spared_ns[CONF_VIPS_MAX]; /* its services are left alone until then */
 };
 
 /* Notes that the VIP is about to be added, or has gone. */
@@ -30,26 +30,26 @@ uint64_t services_next_ns(const struct keeper *keeper);
 void services_due(struct keeper *keeper);
 
 struct handover {
-    uint32_t serial;         /* of the newest list of held VIPs that the checker was sent */
-    struct ipc_stops report; /* its newest report */
+    uint32_t serial;         /* of the last list sent to the checker */
+    struct ipc_stops report; /* the checker's latest report */
     struct {
-        uint64_t until_ns; /* the wait for the units ends then; 0: there is none */
+        uint64_t until_ns; /* end of the wait for the units; 0: not waiting */
         bool is_owed;      /* the engine waits for IPC_REMOVED */
-        uint64_t sequence; /* of its newest request */
+        uint64_t sequence; /* of the engine's latest request */
     } vips[CONF_VIPS_MAX];
 };
 
-/* Takes over a request IPC_REMOVE that was carried out. False: the caller answers it at once. */
+/* Defers the reply to a completed IPC_REMOVE. Returns false if the caller should reply now. */
 bool services_defer_reply(struct keeper *keeper, const struct ipc_message *request);
 
 /* Reads the checker's reports. */
 void handover_read(struct keeper *keeper);
 
-/* The longest time for which this configuration may defer an answer. */
+/* Returns the longest time for which a reply may be deferred. */
 uint64_t handover_patience_ns(const struct keeper *keeper);
 
 uint64_t handover_next_ns(const struct keeper *keeper);
-/* Sends the answers that wait no longer. */
+/* Sends the deferred replies that are due. */
 void handover_due(struct keeper *keeper);
 
 #endif

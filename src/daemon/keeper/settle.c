@@ -14,7 +14,7 @@
 #include <string.h>
 
 /*
- * link: acts on what link_state.c has noted. A VIP whose interface is not up is removed, and the
+ * link: acts on what updates.c has noted. A VIP whose interface is not up is removed, and the
  * engine is told of every change.
  */
 
@@ -35,7 +35,7 @@ static void tell_link(struct keeper *keeper, unsigned vip, const struct interfac
     engine_link_send(keeper, &message);
 }
 
-/* Tells the engine what has changed of the interfaces; or everything. */
+/* Reports the state of every VIP's interface to the engine. */
 static void link_tell(struct keeper *keeper)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
@@ -75,7 +75,7 @@ void settle_release_vip(struct keeper *keeper, unsigned vip)
     settle_down(keeper, vip, interfaces_of_vip(keeper, vip));
 }
 
-/* In words, for the log. */
+/* Describes for the log why the interface is unusable. */
 static const char *trouble(const struct interface *interface, char text[static 64])
 {
     char master[IF_NAMESIZE] = "another device";
@@ -157,7 +157,7 @@ void settle_log_waiting(const struct keeper *keeper)
 }
 
 /*
- * reorder: moves the addresses of held VIPs behind the host's own again, see order.h.
+ * reorder: moves the addresses of held VIPs behind the host's own again, see order.c.
  */
 
 /* The requests that move one address, see move(). */
@@ -261,7 +261,7 @@ static void reorder_settle(struct keeper *keeper)
 
 /* --- settle --- */
 
-/* Acting causes further messages. That ends quickly, and the rest waits for the next turn. */
+/* Each round may cause more notifications; any that remain wait for the next iteration. */
 #define SETTLE_ROUNDS_MAX 4
 
 bool settle_is_pending(const struct keeper *keeper)
@@ -272,8 +272,8 @@ bool settle_is_pending(const struct keeper *keeper)
     return keeper->updates.resync || link_is_pending(keeper);
 }
 
-/* The kernel passes on the netlink port of the program that caused a message. A program's first one
- * is its pid; libnl adds a number in the bits above. */
+/* A notification carries the netlink port of the program that caused it. The first port is the pid;
+ * libnl adds a counter in the higher bits. */
 #define PID_BITS     0x3fffffU
 #define REMOVER_TEXT 48
 

@@ -148,7 +148,7 @@ bool sibling_has_mac(const struct keeper *keeper, const uint8_t *mac)
     return false;
 }
 
-/* The interface of a VIP, of which the engine is told by IPC_MAC. */
+/* True for the MAC of a VIP's interface, which IPC_MAC already reports. */
 static bool is_of_vip(const struct keeper *keeper, const uint8_t *mac)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
@@ -157,8 +157,8 @@ static bool is_of_vip(const struct keeper *keeper, const uint8_t *mac)
     return false;
 }
 
-/* With these, every node takes a virtual MAC address for the cluster's own, also a node of a
- * release that does not know `mac`. Half of the record's room stays free for siblings. */
+/* Reports virtual MAC addresses as this host's, so that even releases without `mac` recognize them
+ * as the cluster's. Half of the record's slots stay free for siblings. */
 static void tell_virtual_macs(struct keeper *keeper)
 {
     unsigned count = 0;

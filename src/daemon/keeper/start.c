@@ -52,7 +52,7 @@
 #include <sys/timerfd.h>
 #include <sys/utsname.h>
 
-/* A witness touches no address: it needs none. */
+/* A witness changes no address, so it needs no privileges. */
 static bool is_witness(const struct keeper *keeper)
 {
     return conf_stays_witness(&keeper->conf, keeper->self);
@@ -111,7 +111,7 @@ static int open_kernel(struct keeper *keeper)
     return result;
 }
 
-/* Leftovers go, and then the keeper knows what is there. */
+/* Removes leftovers, then reads the current links and addresses. */
 static int look_around(struct keeper *keeper)
 {
     int result = addresses_remove_leftovers(keeper);
@@ -131,7 +131,7 @@ static int look_around(struct keeper *keeper)
     settle_log_waiting(keeper);
     keeper->strays = false; /* there are no leftovers */
     settle_log_owners(keeper);
-    followers_due(keeper); /* loading kernel modules for them delays no deadline yet */
+    followers_due(keeper); /* loads kernel modules before any deadline runs */
     return 0;
 }
 

@@ -32,7 +32,7 @@ struct keeper {
     struct interface interfaces[CONF_VIPS_MAX];
     unsigned interface_count;
     uint8_t interface_of[CONF_VIPS_MAX];
-    bool strays; /* an interface lost its name: addresses of ours may be where they do not belong */
+    bool strays; /* after a rename, our addresses may be on the wrong interface */
 
     struct reload reload;
     struct parent_link parent;
@@ -58,9 +58,9 @@ struct keeper {
 
     /* The loop. */
     int timer_fd;
-    bool stop_wanted; /* the parent has said so, or has ended */
+    bool stop_wanted; /* the parent ordered a stop, or exited */
     bool stopping;
-    uint64_t stop_end_ns; /* patience ends; CLOCK_NEVER_NS: not stopping */
+    uint64_t stop_end_ns; /* shutdown deadline; CLOCK_NEVER_NS: not stopping */
     bool ended;
 };
 

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * updates: the kernel's netlink messages about links and addresses. They are first written down,
- * however many there are; then settle.c acts on the result. So a thousand messages about
- * one VIP become one removal and one message to the engine.
+ * Netlink notifications about links and addresses are only recorded here; settle.c acts on the
+ * result. A thousand messages about one VIP thus cause one removal and one report.
  *
- * The keeper's own changes come back as messages too, except renewals (monitor.c filters them).
- * They change nothing here, because they were written down when the kernel confirmed them.
- * holding_add() reads the messages before it adds, so that a removal before is never taken for one
- * after.
+ * The keeper's own changes come back too, except renewals (monitor.c), but were already recorded
+ * when the kernel confirmed them. holding_add() drains the notifications first, so that an earlier
+ * removal is not mistaken for a later one.
  */
 #include "state.h"
 
@@ -26,7 +24,7 @@
 #include <unistd.h>
 
 /*
- * link_state: writes down what the kernel says about the interfaces of the VIPs; link.c acts on the
+ * link_state: writes down what the kernel says about the interfaces of the VIPs; settle.c acts on the
  * result. An interface is known by its name, so one that is deleted and comes back is the same.
  * Where the routes chose it, it may also be renamed.
  */
@@ -75,7 +73,7 @@ static void update_entry(struct keeper *keeper, struct interface *interface,
     interface->port_of = link->port_of;
 }
 
-/* One that is waited for by an alternative name, which the link has now beside its own. */
+/* Finds an entry that is waiting for one of the link's alternative names. */
 static struct interface *find_by_other_name(struct keeper *keeper, const struct kernel_link *link)
 {
     char present[IF_NAMESIZE];
@@ -93,10 +91,10 @@ static struct interface *find_by_other_name(struct keeper *keeper, const struct 
     return NULL;
 }
 
-/* The interface of `from` has the name of `to` now: one entry for all VIPs on it. */
+/* Merges `from` into `to`, since both entries now refer to the same interface. */
 static void merge_entries(struct keeper *keeper, struct interface *from, struct interface *to)
 {
-    listen_close(keeper); /* what is to be heard changes */
+    listen_close(keeper); /* the socket filters change */
     to->went_down = to->went_down || from->went_down || (from->up && !to->up);
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (interfaces_of_vip(keeper, vip) == from)
@@ -107,8 +105,8 @@ static void merge_entries(struct keeper *keeper, struct interface *from, struct 
     interfaces_init(from, "");
 }
 
-/* It has another name now, of which `there` is the entry if there is one. Where nobody chose it by
- * its name it is the same. */
+/* Handles a rename; `there` is the entry for the new name, or NULL. VIPs follow the interface
+ * unless the configuration names it. */
 static void renamed(struct keeper *keeper, struct interface *interface, struct interface *there,
                     const struct kernel_link *link)
 {
@@ -127,7 +125,8 @@ static void renamed(struct keeper *keeper, struct interface *interface, struct i
     update_entry(keeper, interface, link);
 }
 
-/* The entry of the link; `there` is the one of its own name, or NULL. */
+/* Returns the link's entry, resolving alternative names. `there` matches its primary name, or is
+ * NULL. */
 static struct interface *take_other_name(struct keeper *keeper, struct interface *there,
                                          const struct kernel_link *link)
 {
@@ -178,7 +177,7 @@ struct interface *updates_watch_interface(struct keeper *keeper, const char *nam
     if (place == NULL && keeper->interface_count < CONF_VIPS_MAX)
         place = &keeper->interfaces[keeper->interface_count++];
     if (place != NULL) {
-        listen_close(keeper); /* it may listen where it was before */
+        listen_close(keeper); /* a reused entry may still have sockets */
         interfaces_init(place, name);
     }
     return place;
@@ -208,7 +207,7 @@ static long read_sysctl(const struct copies *copies)
     return strtol(text, NULL, 10);
 }
 
-/* Asks the kernel. If it does not answer, the former verdict stays. */
+/* Queries the kernel, and keeps the previous verdict if that fails. */
 static bool judge(struct keeper *keeper, const struct copy *copy)
 {
     const struct interface *place = &keeper->interfaces[copy->place];
@@ -338,14 +337,14 @@ static void note_vip_address(struct keeper *keeper, const struct lookup_entry *e
 
     if (address->ours && found->ifindex == interface->ifindex && keeper->updates.remover != 0 &&
         keeper->updates.remover == keeper->netlink.port)
-        return; /* reorder.c has removed it and added it again */
+        return; /* settle.c removed it and added it again */
     if (gone) {
         note_address_gone(keeper, entry, found->ifindex);
         copies_note_change(keeper, found->ifindex);
         return;
     }
     if (found->ifindex == interface->ifindex) {
-        /* Without marks, what we added without a lifetime is known by having been added. */
+        /* Without marks, only our own record identifies an address that has no lifetime. */
         address->ours =
             kernel_address_is_ours(found, keeper->kernel_has_mark) ||
             (!keeper->kernel_has_mark && address->ours && kernel_address_looks_ours(found));

@@ -31,7 +31,7 @@ int monitor_read(struct monitor *monitor, netlink_visit *visit, void *arg);
 
 /* --- updates.c --- */
 
-/* News of one VIP that the engine has to hear. */
+/* A lost address, still to be reported to the engine. */
 struct loss {
     uint16_t reason;  /* enum ipc_lost; 0: none */
     uint16_t address; /* index of conf.addresses */
@@ -45,7 +45,7 @@ struct updates {
     bool resync;              /* messages were lost: compare with a dump */
     uint32_t address_changes; /* announced by the kernel; a dump counts none */
     bool networks_changed;    /* an address of the host itself has come or gone */
-    uint32_t remover;         /* of the message that is read: who caused it, as in struct loss */
+    uint32_t remover;         /* netlink port behind the current message */
 };
 
 /* Reads the kernel's messages into the keeper's state; acts on nothing. */
@@ -63,8 +63,8 @@ struct interface *updates_watch_interface(struct keeper *keeper, const char *nam
 /* One verdict for all addresses that have these values in common. */
 struct copy {
     unsigned ifindex;
-    uint8_t place; /* the VIP's interface, an index of keeper.interfaces */
-    uint8_t vip;   /* its index if it is routed, as the hook may move only some VIPs; else 0 */
+    uint8_t place; /* the VIP's interface in keeper.interfaces */
+    uint8_t vip;   /* index of a routed VIP, since the hook may move only some; else 0 */
     uint8_t family;
     uint8_t scope;
     bool is_silent;
@@ -73,7 +73,7 @@ struct copy {
 struct copies {
     bool has_sysctl;
     int sysctl_fd;   /* net.ipv4.conf.all.arp_ignore, which netlink does not report */
-    uint64_t due_ns; /* of the next check */
+    uint64_t due_ns; /* time of the next check */
     unsigned count;
     struct copy all[COPIES_MAX];
 };
@@ -113,8 +113,8 @@ void order_note_all(struct keeper *keeper);
 /* --- settle.c --- */
 
 struct settle {
-    bool owner_named[CONF_VIPS_MAX]; /* the log has said that another program owns an address */
-    bool taken_told[CONF_VIPS_MAX];  /* the engine knows of that */
+    bool owner_named[CONF_VIPS_MAX]; /* another program's address was logged */
+    bool taken_told[CONF_VIPS_MAX];  /* and reported to the engine */
 };
 
 bool settle_is_pending(const struct keeper *keeper);
@@ -127,7 +127,7 @@ struct link_reports {
     struct ipc_message told[CONF_VIPS_MAX]; /* the last IPC_LINK of each VIP */
 };
 
-/* Begins to watch an interface after a start or reload: what is down now was never up. */
+/* Starts watching an interface after a start or reload, and warns if it is down. */
 void settle_begin_link(struct interface *interface);
 
 /* Logs the VIPs that have no interface, because their network is not there. */

@@ -139,7 +139,7 @@ void vip_not_renewed(struct vip *vip)
     vip->too_long = true; /* some of them may have been renewed for less */
 }
 
-/* From here on the addresses must not be there any more. */
+/* Returns the time by which the addresses must be gone. */
 static uint64_t end_ns(const struct vip *vip)
 {
     const uint64_t lease_end_ns = vip->renewed_ns + vip->lifetime_ns;
@@ -150,10 +150,8 @@ static uint64_t end_ns(const struct vip *vip)
     return lease_end_ns < deadline_ns ? lease_end_ns : deadline_ns;
 }
 
-/*
- * The first moment from `from_ns` on at which a renewal makes the addresses live longer, with this
- * deadline: the later it is, the fewer seconds are left.
- */
+/* Returns the first time from `from_ns` on at which a renewal would extend the addresses' life. The
+ * lifetime shrinks as the deadline approaches. */
 static uint64_t longer_ns(const struct vip *vip, uint64_t from_ns)
 {
     const uint64_t end = vip->renewed_ns + vip->lifetime_ns;

@@ -85,7 +85,7 @@ static void name_table(const struct keeper *keeper, unsigned vip, const char *pr
                    transaction_suffix_of(&keeper->conf, vip).text);
 }
 
-/* What the frames for a VIP pass on their way to its interfaces. */
+/* Properties of the devices below the VIP's interfaces. */
 struct below {
     bool bridge;
     bool only_own_mac; /* see struct kernel_link */

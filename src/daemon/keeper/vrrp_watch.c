@@ -22,11 +22,11 @@
 #define TYPE_ADVERTISEMENT 1
 #define PRIORITY_STOPS     0
 
-/* Read in one turn; a flood holds nothing up. */
+/* Limit per loop iteration, so that a flood delays nothing. */
 #define READS_MAX 16
 
-/* Passes priority 0 alone: the other advertisements, one a second, wake nobody. The bytes of an
- * IPv4 socket begin with the IP header, those of an IPv6 socket behind it. */
+/* Passes only priority 0, so that regular advertisements do not wake the keeper. IPv4 raw sockets
+ * include the IP header; IPv6 ones do not. */
 static int set_filter(int fd, uint8_t family)
 {
     struct sock_filter code[] = {
@@ -70,7 +70,7 @@ void vrrp_watch_close(struct vrrp_watch *watch)
     }
 }
 
-/* That it has joined already is no error. */
+/* Errors are ignored: the socket may already be a member. */
 void vrrp_watch_join(const struct vrrp_watch *watch, unsigned ifindex)
 {
     const struct ip_mreqn ipv4 = {.imr_multiaddr.s_addr = htonl(0xe0000012), /* 224.0.0.18 */
@@ -107,7 +107,7 @@ size_t vrrp_watch_parse(const uint8_t *bytes, size_t length, uint8_t family, con
     return vrrp[3] < room ? vrrp[3] : room;
 }
 
-/* Bit per VIP that an address of it is of. */
+/* Returns a bit mask of the VIPs that own any of the addresses. */
 static uint32_t find_vips(const struct keeper *keeper, const uint8_t *addresses, size_t count,
                           uint8_t family)
 {

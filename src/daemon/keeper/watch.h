@@ -15,7 +15,7 @@ struct keeper;
 
 struct overhear {
     bool is_wanted[OVERHEAR_SOURCES];
-    int fds[OVERHEAR_SOURCES]; /* of those that are wanted; negative: it could not be opened */
+    int fds[OVERHEAR_SOURCES]; /* valid if wanted; negative: open failed */
     unsigned reads;            /* in the window that ends at `window_end_ns` */
     uint64_t window_end_ns;
 };
@@ -37,7 +37,7 @@ void overhear_read(struct keeper *keeper, const struct pollfd sources[static OVE
 struct pinger {
     bool is_open;
     int fds[PINGER_SOURCES]; /* negative: this host lacks the family */
-    uint64_t quiet_ns;       /* nothing is read before */
+    uint64_t quiet_ns;       /* reading pauses until then */
 };
 
 /* Opens the sockets, routed VIP or not: a reload may add one, and the sandbox allows no new socket.
@@ -49,7 +49,7 @@ void pinger_send(struct keeper *keeper, const struct ipc_message *request);
 
 /* Fills PINGER_SOURCES entries for poll(). */
 void pinger_sources(const struct pinger *pinger, struct pollfd *ret);
-/* When sockets that are left alone are polled again. */
+/* Returns when the paused sockets are polled again. */
 uint64_t pinger_next_ns(const struct keeper *keeper);
 void pinger_read(struct keeper *keeper, const struct pollfd *sources);
 
@@ -63,21 +63,20 @@ struct vrrp_watch {
     int fds[VRRP_WATCH_FAMILIES]; /* -1: not listening */
 };
 
-/* Without the right or the protocol it hears nothing, and probes find out later. */
+/* A failure is not fatal: probes detect the release later. */
 void vrrp_watch_open(struct vrrp_watch *watch);
 void vrrp_watch_close(struct vrrp_watch *watch);
 
-/* Hears on this interface too what goes to all routers. */
+/* Joins the VRRP multicast groups on the interface. */
 void vrrp_watch_join(const struct vrrp_watch *watch, unsigned ifindex);
 
-/* What to wait for, one per family. */
 void vrrp_watch_sources(const struct vrrp_watch *watch,
                         struct pollfd ret[static VRRP_WATCH_FAMILIES]);
-/* Reads what has come, and tells the engine which VIPs it is about. */
+/* Reads pending advertisements, and reports the released VIPs to the engine. */
 void vrrp_watch_read(struct keeper *keeper);
 
-/* The addresses of an advertisement that ends the service: how many, and the first of them. 0: it
- * is none. `bytes` come from outside; those of IPv4 begin with the IP header. */
+/* Returns the number of addresses in an advertisement with priority 0, and points `ret` to the
+ * first; 0 for any other packet. `bytes` is untrusted, and for IPv4 starts with the IP header. */
 size_t vrrp_watch_parse(const uint8_t *bytes, size_t length, uint8_t family, const uint8_t **ret);
 
 #endif

@@ -11,7 +11,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* One lost datagram costs the peers a detection time; three lost ones are a dead network. */
+/* A lost will costs the peers a detection time. Three losses mean that the network is down. */
 #define ROUNDS 3
 
 /* Between two rounds: T/8, but at most this, because this process has to end soon and be
@@ -23,7 +23,7 @@
 #define ROOM_BYTES   1024
 #define BUFFER_BYTES (ROUNDS * CONF_NODES_MAX * CONF_PATHS_MAX * ROOM_BYTES)
 
-/* Without CAP_NET_ADMIN, as a witness is, up to net.core.wmem_max. */
+/* Without CAP_NET_ADMIN, as on a witness, net.core.wmem_max limits the size. */
 static void make_room(int fd)
 {
     const int bytes = BUFFER_BYTES;
@@ -86,7 +86,7 @@ static void bind_sockets(const struct will *will)
     }
 }
 
-/* To one node, over every path. Returns whether the kernel took it on one of them. */
+/* Sends the node's will over every path. Returns true if any send succeeded. */
 static bool send_to(const struct will *will, unsigned node)
 {
     const struct conf_node *own = &will->conf->nodes[will->self];

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * lookup: which VIP an address belongs to. That is asked for every address of the host, and after
- * each renewal, so it has to be fast.
+ * lookup: maps an address to its VIP. Runs for every host address and after each renewal, so it has
+ * to be fast.
  */
 #ifndef KEEPER_LOOKUP_H
 #define KEEPER_LOOKUP_H
@@ -10,7 +10,7 @@
 
 struct lookup_entry {
     struct conf_address address;
-    uint16_t index; /* of conf.addresses */
+    uint16_t index; /* index into conf.addresses */
     uint8_t vip;
 };
 

@@ -31,8 +31,8 @@ int keeper_main(const struct keeper_setup *setup);
 /* Only removes what an earlier run has left. 0, or -errno with the reason in the log. */
 int keeper_clean_up(const struct conf *conf);
 
-/* Removes the nftables tables that killed keepers have left for `mac`, and the addresses that those
- * keep silent. Needs no configuration, and leaves a running keeper's alone. 0 or -errno. */
+/* Removes the guard tables that killed keepers left for `mac`, and the addresses that they cover.
+ * Needs no configuration, and spares the tables of a running keeper. Returns 0 or -errno. */
 int keeper_remove_guards(void);
 
 #endif

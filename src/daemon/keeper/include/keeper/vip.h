@@ -23,7 +23,7 @@
 enum vip_phase {
     VIP_ABSENT,  /* none of its addresses is ours in the kernel */
     VIP_HELD,    /* the engine asked for them and the kernel has them */
-    VIP_LEAVING, /* they have to go, but the kernel refused to remove them: tried again */
+    VIP_LEAVING, /* removal failed and will be retried */
 };
 
 enum vip_due {
@@ -32,30 +32,30 @@ enum vip_due {
     VIP_DUE_RENEW,
 };
 
-/* A round of work over the addresses of a VIP, in pieces so that no deadline waits for its end. */
+/* A pass over the addresses of a VIP, split into batches so that it delays no deadline. */
 struct sweep {
     bool active;
     bool to_gateway;        /* announcements: the second pass, to the default gateway alone */
     uint16_t next;          /* address of the VIP, counted from 0 */
     uint16_t end;           /* announcements: the address after the last one; 0: to the end */
-    uint64_t not_before_ns; /* the packet queue was full: go on then */
+    uint64_t not_before_ns; /* resume time after a full transmit queue */
 };
 
 struct vip {
     enum vip_phase phase;
     uint64_t deadline_ns;     /* VIP_LEAVING: when to try again */
     uint64_t renewed_ns;      /* start of the last renewal of the kernel's lifetime */
-    uint64_t lifetime_ns;     /* that the kernel was told then; for ever: 0 */
+    uint64_t lifetime_ns;     /* lifetime set by that renewal; 0: unlimited */
     uint64_t kernel_lease_ns; /* 0: the kernel keeps the addresses for ever */
-    uint64_t lateness_ns;     /* of the kernel, if its lifetime has to end before the deadline */
+    uint64_t lateness_ns;     /* how late the kernel may expire an address; 0: ignored */
     uint64_t sole_end;        /* sequence of an IPC_SOLE_END that is not answered; 0: none */
-    uint64_t contested_ns;    /* the deadline at the time when another host last used it */
-    uint64_t probed_ns;       /* the last look for such a host after the deadline */
+    uint64_t contested_ns;    /* the deadline when a conflict was last seen */
+    uint64_t probed_ns;       /* last conflict probe after the deadline */
     bool is_sole;             /* no other node could take it [SPEC R48] */
-    bool is_lease_fixed;      /* by the configuration: only the deadline is extended then */
-    bool too_long;            /* the kernel was told more than it would be told now */
-    bool loss_untold;         /* VIP_LEAVING: the engine is told when it is over */
-    bool check_order;         /* the host's own addresses may have changed, see order.h */
+    bool is_lease_fixed;      /* kernel_lease is set: extend only the deadline */
+    bool too_long;            /* the lifetime is outdated: renew at once */
+    bool loss_untold;         /* VIP_LEAVING: report the loss once removed */
+    bool check_order;         /* the host's addresses may have changed */
     struct {
         uint64_t renewed_ns;
         uint64_t lifetime_ns;
@@ -65,7 +65,7 @@ struct vip {
     struct sweep probe;
 };
 
-/* How long to wait before the kernel is asked again to remove what it refused to remove. */
+/* Delay before a failed removal is retried. */
 #define VIP_RETRY_NS UINT64_C(100000000)
 
 #define VIP_FOR_EVER UINT32_MAX
@@ -73,21 +73,21 @@ struct vip {
 /* `lateness_ns` is conf_vip_lateness_ns(). */
 void vip_init(struct vip *vip, uint32_t kernel_lease_s, uint64_t lateness_ns);
 
-/* The same, of a VIP that may be held: a reload. */
+/* Changes these values on a reload, when the VIP may be held. */
 void vip_set_kernel_lease(struct vip *vip, uint32_t kernel_lease_s, uint64_t lateness_ns);
 
-/* The lifetime, in seconds, that the kernel may be told at `now_ns`, with that deadline; 0: none,
- * because not a second is left. VIP_FOR_EVER: without an end. */
+/* Returns the lifetime in seconds to give the addresses at `now_ns`: 0 if less than a second is
+ * left, VIP_FOR_EVER if unlimited. */
 uint32_t vip_lifetime_s(const struct vip *vip, uint64_t deadline_ns, uint64_t now_ns);
 
-/* From then on that lifetime, which was right with that deadline, would end too late. */
+/* Returns the time before which the kernel must receive `lifetime_s`. Set any later, the lifetime
+ * would outlast the deadline. */
 uint64_t vip_tell_before_ns(const struct vip *vip, uint64_t deadline_ns, uint32_t lifetime_s);
 
-/* The kernel has all addresses since `now_ns`. */
+/* Records that all addresses were added at `now_ns`. */
 void vip_held(struct vip *vip, uint64_t now_ns, uint64_t deadline_ns);
 
-/* The engine moves the deadline. For a VIP that is not held the message came too late, and changes
- * nothing. */
+/* Moves the deadline. Has no effect unless the VIP is held. */
 void vip_set_deadline(struct vip *vip, uint64_t deadline_ns);
 
 /* Extends the timers of a VIP that is held, or ends that. A renewal is due at once. */
@@ -97,8 +97,8 @@ void vip_set_sole(struct vip *vip, bool is_sole);
 void vip_contest(struct vip *vip);
 bool vip_is_contested(const struct vip *vip);
 
-/* When to probe for such a host next, which is done every `spacing_ns` while the deadline is being
- * extended; UINT64_MAX: never. */
+/* Returns the time of the next conflict probe, or UINT64_MAX. Probes are `spacing_ns` apart while
+ * the deadline is being extended. */
 uint64_t vip_probe_ns(const struct vip *vip, uint64_t spacing_ns);
 
 /* None of the addresses is in the kernel; every sweep ends. */
@@ -107,16 +107,16 @@ void vip_gone(struct vip *vip);
 /* The kernel refused to remove: try again after VIP_RETRY_NS. */
 void vip_leaving(struct vip *vip, uint64_t now_ns);
 
-/* A renewal starts; some of its addresses may be told less than `lifetime_s`. */
+/* Records the start of a renewal. vip_shortened() records a batch with a shorter lifetime. */
 void vip_renewed(struct vip *vip, uint64_t now_ns, uint32_t lifetime_s);
 void vip_shortened(struct vip *vip, uint32_t lifetime_s);
-/* The renewal has ended before every address was renewed: the former one still counts. */
+/* Reverts to the previous renewal after an incomplete one. */
 void vip_not_renewed(struct vip *vip);
 
-/* What has to be done at `now_ns`; removal goes before renewal. */
+/* Returns the action due at `now_ns`; removal takes precedence over renewal. */
 enum vip_due vip_due(const struct vip *vip, uint64_t now_ns);
 
-/* When vip_due() will next say something, from `now_ns` on; UINT64_MAX: never by itself. */
+/* Returns when vip_due() next has an action, or UINT64_MAX. */
 uint64_t vip_next_ns(const struct vip *vip, uint64_t now_ns);
 
 /* May announcements be sent at `now_ns`? */
@@ -124,8 +124,8 @@ bool vip_may_claim(const struct vip *vip, uint64_t now_ns);
 
 /* Starts a round from the first address; one that is under way starts over. */
 void sweep_start(struct sweep *sweep);
-/* A round of one address alone. One of all that is under way goes on; two of one address each
- * become one of all. */
+/* Starts a sweep of one address. A running full sweep continues; sweeps of two different addresses
+ * become a full one. */
 void sweep_start_of(struct sweep *sweep, uint16_t index);
 /* The second pass of the same round. */
 void sweep_start_to_gateway(struct sweep *sweep);

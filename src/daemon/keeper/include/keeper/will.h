@@ -22,17 +22,17 @@ struct will {
 
 /* Opens the sockets, not bound yet. `conf` must outlive `will`. 0 or -errno. */
 int will_open(struct will *will, const struct conf *conf, unsigned self);
-/* Also of one that is all zero. */
+/* Also safe on a zeroed struct. */
 void will_close(struct will *will);
 
 /* Keeps a last will that ipc_valid_will() has accepted, in place of an earlier one. */
 void will_deposit(struct will *will, const struct ipc_will *one);
 
-/* These nodes (bit per slot) have gone or are new: their former wills are for nobody. */
+/* Drops the wills for the node slots in the bit mask, whose nodes have changed. */
 void will_forget(struct will *will, uint64_t nodes);
 
-/* Sends every deposited will, three times, over every path; takes up to 200 ms. Returns how many
- * nodes there were that the kernel took one for. */
+/* Sends each will three times over every path, which takes up to 200 ms. Returns the number of
+ * nodes for which a send succeeded. */
 unsigned will_send(const struct will *will);
 
 #endif

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The last advertisement of a router of VRRP, taken apart. */
-#include "watch.h"
+#include "host/vrrp.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -21,28 +21,33 @@ static const uint8_t said[] = {
 static void test_its_addresses_are_found(void **state)
 {
     (void)state;
-    const uint8_t *addresses = NULL;
-    assert_int_equal(vrrp_watch_parse(said, sizeof(said), AF_INET, &addresses), 2);
-    assert_ptr_equal(addresses, said + ADDRESSES);
+    struct vrrp_advert advert;
+    assert_true(vrrp_parse_raw(said, sizeof(said), AF_INET, &advert));
+    assert_int_equal(advert.priority, 0);
+    assert_int_equal(advert.address_count, 2);
+    assert_memory_equal(advert.addresses[0].bytes, said + ADDRESSES, 4);
 }
 
 static void test_without_an_ip_header_it_is_ipv6(void **state)
 {
     (void)state;
     uint8_t bytes[8 + 16] = {0x31, 51, 0, 1, 0, 100};
-    const uint8_t *addresses = NULL;
-    assert_int_equal(vrrp_watch_parse(bytes, sizeof(bytes), AF_INET6, &addresses), 1);
-    assert_ptr_equal(addresses, bytes + 8);
+    struct vrrp_advert advert;
+    bytes[8] = 0xfd;
+    assert_true(vrrp_parse_raw(bytes, sizeof(bytes), AF_INET6, &advert));
+    assert_int_equal(advert.address_count, 1);
+    assert_memory_equal(advert.addresses[0].bytes, bytes + 8, 16);
 }
 
-static void test_a_router_that_goes_on_says_nothing(void **state)
+static void test_a_router_that_goes_on_has_a_priority(void **state)
 {
     (void)state;
     uint8_t bytes[sizeof(said)];
-    const uint8_t *addresses = NULL;
+    struct vrrp_advert advert;
     memcpy(bytes, said, sizeof(said));
     bytes[PRIORITY] = 100;
-    assert_int_equal(vrrp_watch_parse(bytes, sizeof(bytes), AF_INET, &addresses), 0);
+    assert_true(vrrp_parse_raw(bytes, sizeof(bytes), AF_INET, &advert));
+    assert_int_equal(advert.priority, 100);
 }
 
 /* In memory of that size exactly, for the sanitizers. */
@@ -51,11 +56,12 @@ static void test_what_is_cut_off_or_lies_about_its_size_is_not_read_past_its_end
     (void)state;
     for (size_t length = 0; length <= sizeof(said); length++) {
         uint8_t *bytes = test_malloc(length + 1);
-        const uint8_t *addresses = NULL;
+        struct vrrp_advert advert;
         memcpy(bytes, said, length);
         if (length > COUNT)
             bytes[COUNT] = 255;
-        const size_t count = vrrp_watch_parse(bytes, length, AF_INET, &addresses);
+        const size_t count =
+            vrrp_parse_raw(bytes, length, AF_INET, &advert) ? advert.address_count : 0;
         assert_int_equal(count, length < ADDRESSES ? 0 : (length - ADDRESSES) / 4);
         test_free(bytes);
     }
@@ -66,7 +72,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_its_addresses_are_found),
         cmocka_unit_test(test_without_an_ip_header_it_is_ipv6),
-        cmocka_unit_test(test_a_router_that_goes_on_says_nothing),
+        cmocka_unit_test(test_a_router_that_goes_on_has_a_priority),
         cmocka_unit_test(test_what_is_cut_off_or_lies_about_its_size_is_not_read_past_its_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -5,7 +5,8 @@
  */
 #include "doctor.h"
 
-#include <ctype.h>
+#include "host/proc.h"
+
 #include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
@@ -14,9 +15,6 @@
 #include <unistd.h>
 
 #define LINK_BYTES 64
-
-/* Says whether to go on. */
-typedef bool visit_process(const struct doctor *doctor, long pid, void *arg);
 
 static bool read_link(const struct doctor *doctor, const char *path, char text[static LINK_BYTES])
 {
@@ -29,8 +27,8 @@ static bool read_link(const struct doctor *doctor, const char *path, char text[s
     return length > 0;
 }
 
-/* If this user may not look, it counts as one of this namespace. One that is ending has none any
- * more, while its name is still there. */
+/* A process that this user may not inspect counts as local. An exiting one has a name but no
+ * namespace. */
 static bool shares_network(const struct doctor *doctor, long pid)
 {
     char path[DOCTOR_PATH_MAX];
@@ -58,27 +56,6 @@ static bool is_dead(const struct doctor *doctor, long pid)
     return state != NULL && strchr("ZX", state[strlen("State:\t")]) != NULL;
 }
 
-static void each_process(const struct doctor *doctor, visit_process *visit, void *arg)
-{
-    char path[DOCTOR_PATH_MAX];
-    const struct dirent *entry;
-    DIR *listing;
-    bool goes_on = true;
-
-    (void)snprintf(path, sizeof(path), "%s/proc", doctor->root);
-    listing = opendir(path);
-    if (listing == NULL)
-        return;
-    while (goes_on && (entry = readdir(listing)) != NULL) {
-        const long pid =
-            isdigit((unsigned char)entry->d_name[0]) ? strtol(entry->d_name, NULL, 10) : 0;
-
-        if (pid > 0 && !is_dead(doctor, pid))
-            goes_on = visit(doctor, pid, arg);
-    }
-    (void)closedir(listing);
-}
-
 static void read_name(const struct doctor *doctor, long pid, char name[static 16])
 {
     char path[DOCTOR_PATH_MAX];
@@ -87,8 +64,7 @@ static void read_name(const struct doctor *doctor, long pid, char name[static 16
     (void)doctor_read(doctor, path, name, 16);
 }
 
-/* The value of -c in one word ("-cFILE", "--config=FILE") or, if `next` is the word after it, in
- * two; NULL: it is none. */
+/* Returns the value of -c or --config, taken from `word` or `next`; NULL for any other word. */
 static const char *option_value(const char *word, const char *next)
 {
     static const char long_option[] = "--config";
@@ -103,7 +79,7 @@ static const char *option_value(const char *word, const char *next)
 
 static bool find_argument(const struct doctor *doctor, long pid, char *path, size_t size)
 {
-    char line[4096] = ""; /* words that end in NUL, and a NUL more than are read */
+    char line[4096] = ""; /* NUL-separated, plus a final NUL */
     char name[64];
 
     (void)snprintf(name, sizeof(name), "/proc/%ld/cmdline", pid);
@@ -135,56 +111,53 @@ bool doctor_find_file(const struct doctor *doctor, long pid, char *path, size_t 
 }
 
 struct search {
-    const char *name;
+    const struct doctor *doctor;
+    const char *const *names; /* NULL-terminated */
     unsigned long inode;
-    long pid; /* the lowest: a daemon is older than its children */
+    long pid; /* the lowest match: a daemon is older than its children */
     const char *found;
-    char socket_owner[16];
 };
 
-static bool note_named(const struct doctor *doctor, long pid, void *arg)
+static struct search walk(struct search search, proc_visit *visit)
+{
+    char path[DOCTOR_PATH_MAX];
+
+    (void)snprintf(path, sizeof(path), "%s/proc", search.doctor->root);
+    (void)proc_walk(path, visit, &search);
+    return search;
+}
+
+static bool note_named(void *arg, const char *number)
 {
     struct search *search = arg;
+    const long pid = strtol(number, NULL, 10);
     char name[16];
 
-    read_name(doctor, pid, name);
-    if (strcmp(name, search->name) == 0 && (search->pid == 0 || pid < search->pid) &&
-        shares_network(doctor, pid))
-        search->pid = pid;
+    read_name(search->doctor, pid, name);
+    for (const char *const *wanted = search->names; *wanted != NULL; wanted++)
+        if (strcmp(name, *wanted) == 0 && (search->pid == 0 || pid < search->pid) &&
+            !is_dead(search->doctor, pid) && shares_network(search->doctor, pid)) {
+            search->pid = pid;
+            search->found = *wanted;
+        }
     return true;
 }
 
 long doctor_find_process(const struct doctor *doctor, const char *name)
 {
-    struct search search = {.name = name};
+    const char *const names[] = {name, NULL};
 
-    each_process(doctor, note_named, &search);
-    return search.pid;
-}
-
-static bool note_rival(const struct doctor *doctor, long pid, void *arg)
-{
-    static const char *const rivals[] = {"keepalived", "ucarp",      "vrrpd",    "uvrrpd",
-                                         "carpd",      "pacemakerd", "kube-vip", "vip-manager",
-                                         "wackamole",  "ctdbd"};
-    struct search *search = arg;
-    char name[16];
-
-    read_name(doctor, pid, name);
-    for (size_t i = 0; i < sizeof(rivals) / sizeof(rivals[0]); i++)
-        if (strcmp(name, rivals[i]) == 0 && (search->pid == 0 || pid < search->pid) &&
-            shares_network(doctor, pid)) {
-            search->pid = pid;
-            search->found = rivals[i];
-        }
-    return true;
+    return walk((struct search){.doctor = doctor, .names = names}, note_named).pid;
 }
 
 const char *doctor_find_rival(const struct doctor *doctor, long *ret_pid)
 {
-    struct search search = {0};
+    static const char *const names[] = {"keepalived", "ucarp",      "vrrpd",    "uvrrpd",
+                                        "carpd",      "pacemakerd", "kube-vip", "vip-manager",
+                                        "wackamole",  "ctdbd",      NULL};
+    const struct search search =
+        walk((struct search){.doctor = doctor, .names = names}, note_named);
 
-    each_process(doctor, note_rival, &search);
     *ret_pid = search.pid;
     return search.found;
 }
@@ -212,22 +185,22 @@ int doctor_find_descriptor(const struct doctor *doctor, long pid, unsigned long 
     return found;
 }
 
-static bool note_owner(const struct doctor *doctor, long pid, void *arg)
+static bool note_owner(void *arg, const char *number)
 {
     struct search *search = arg;
+    const long pid = strtol(number, NULL, 10);
 
-    if (doctor_find_descriptor(doctor, pid, search->inode) < 0)
-        return true;
-    search->pid = pid;
-    read_name(doctor, pid, search->socket_owner);
-    return false;
+    if (doctor_find_descriptor(search->doctor, pid, search->inode) >= 0)
+        search->pid = pid;
+    return search->pid == 0;
 }
 
 long doctor_find_socket(const struct doctor *doctor, unsigned long inode, char name[static 16])
 {
-    struct search search = {.inode = inode};
+    const long pid = walk((struct search){.doctor = doctor, .inode = inode}, note_owner).pid;
 
-    each_process(doctor, note_owner, &search);
-    memcpy(name, search.socket_owner, sizeof(search.socket_owner));
-    return search.pid;
+    name[0] = '\0';
+    if (pid != 0)
+        read_name(doctor, pid, name);
+    return pid;
 }

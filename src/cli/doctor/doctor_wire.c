@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: MIT
 /*
- * Of the doctor: two seconds on the network. It sends an empty datagram to each peer's port and
- * looks for an ICMP refusal, sends an ARP probe for each VIP and an ARP request for each silent
- * peer, and listens for VRRP and CARP, whose speakers repeat themselves every second. Nothing that
- * is sent changes anything elsewhere: a peer counts the datagram as too short, and a probe has no
- * sender address.
+ * The doctor's network tests, which take about two seconds: an empty UDP packet to each peer's
+ * port, to detect ICMP errors; an ARP probe for each VIP; an ARP request for each silent peer; and
+ * listening for VRRP and CARP. None of this affects other hosts: a peer drops the packet as too
+ * short, and a probe has no sender address.
  */
 #include "doctor.h"
 
 #include "conf/endpoint.h"
+#include "host/clock.h"
+#include "host/packet.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -21,18 +22,16 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <time.h>
 #include <unistd.h>
 
-#define LISTEN_MS       2200 /* VRRP and CARP say something every second unless told otherwise */
+#define LISTEN_MS       2200 /* VRRP and CARP advertise every second by default */
 #define UNPRIVILEGED_MS 800  /* for ICMP alone */
 #define REPEAT_MS       400  /* the first datagram may have waited for ARP, or was lost */
-/* A host sends "port unreachable" to another one at most once a second, and the heartbeats of the
- * running daemon use that up too: so the doctor asks more often than the daemon. */
+/* A host sends "port unreachable" at most once a second per peer, and the daemon's heartbeats
+ * compete for that, so the doctor sends more often than the daemon. */
 #define REPEAT_BESIDE_DAEMON_MS 5
-#define PROBES_OFTEN_MAX        4 /* with more peers than these it asks less often */
+#define PROBES_OFTEN_MAX        4 /* with more peers the rate drops */
 #define PACKET_BYTES            2048
-#define ARP_SENDER              14 /* where its address is */
 
 /* ICMP that names a firewall: administratively prohibited, for the network, the host, at all. */
 #define ICMP_CODE_NET_PROHIBITED  9
@@ -64,15 +63,12 @@ struct session {
 
 static int64_t now_ms(void)
 {
-    struct timespec now;
-
-    (void)clock_gettime(CLOCK_BOOTTIME, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+    return (int64_t)(clock_now_ns() / NS_PER_MS);
 }
 
 /* --- probes of the peers' port --- */
 
-/* From the address that the daemon sends from; if it is not on this host, from any. */
+/* Binds to the daemon's source address, if this host has it. */
 static void bind_own(const struct doctor *doctor, int fd, const struct probe *probe)
 {
     const struct conf *conf = &doctor->conf;
@@ -205,15 +201,15 @@ static void look_for_neighbours(struct session *session)
     }
 }
 
-/* --- ears --- */
+/* --- listening --- */
 
-/* Lets pass what has `protocol` at `offset` of its IP header. */
+/* Opens a socket for VRRP; `offset` locates the protocol field in the IP header. */
 static int open_vrrp(uint16_t ethertype, uint32_t offset, const uint8_t group[static 6],
                      const struct doctor *doctor)
 {
     struct sock_filter code[] = {
         BPF_STMT(BPF_LD | BPF_B | BPF_ABS, offset),
-        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, FRAME_PROTOCOL_VRRP, 0, 1),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, VRRP_PROTOCOL, 0, 1),
         BPF_STMT(BPF_RET | BPF_K, PACKET_BYTES),
         BPF_STMT(BPF_RET | BPF_K, 0),
     };
@@ -270,9 +266,8 @@ static void open_ears(struct session *session)
     static const uint8_t group_ipv4[] = {0x01, 0x00, 0x5e, 0x00, 0x00, 0x12}; /* 224.0.0.18 */
     static const uint8_t group_ipv6[] = {0x33, 0x33, 0x00, 0x00, 0x00, 0x12}; /* ff02::12 */
     const struct doctor *doctor = session->doctor;
-    const int arp = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, htons(ETH_P_ARP));
     const int ears[EAR_COUNT] = {
-        [EAR_ARP] = arp,
+        [EAR_ARP] = packet_listen(0, AF_INET, NULL),
         [EAR_VRRP_IPV4] = open_vrrp(ETH_P_IP, 9, group_ipv4, doctor),
         [EAR_VRRP_IPV6] = open_vrrp(ETH_P_IPV6, 6, group_ipv6, doctor),
         [EAR_STRAY] = open_heartbeats(),
@@ -283,23 +278,18 @@ static void open_ears(struct session *session)
     session->doctor->wire.listened = ears[EAR_ARP] >= 0 && ears[EAR_VRRP_IPV4] >= 0;
 }
 
-/* `sender` NULL: a probe, which changes no neighbour's table. */
+/* Sends an ARP request from `sender`, or a probe if that is NULL. */
 static void ask_on(const struct session *session, const struct host_link *link,
                    const struct conf_address *address, const struct conf_address *sender)
 {
-    struct sockaddr_ll to = {.sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ARP)};
-    uint8_t packet[FRAME_ARP_BYTES];
+    struct frame frame;
 
     if (link == NULL || !link->ethernet || !link->up || session->fds[EAR_ARP].fd < 0)
         return;
-    to.sll_ifindex = (int)link->ifindex;
-    to.sll_halen = KERNEL_MAC_BYTES;
-    memset(to.sll_addr, 0xff, KERNEL_MAC_BYTES);
-    frame_write_probe(link->mac, address->bytes, packet);
+    frame_probe(link->mac, address, &frame);
     if (sender != NULL)
-        memcpy(packet + ARP_SENDER, sender->bytes, 4);
-    (void)sendto(session->fds[EAR_ARP].fd, packet, sizeof(packet), MSG_DONTWAIT,
-                 (const struct sockaddr *)&to, sizeof(to));
+        frame_set_arp_sender(&frame, sender->bytes);
+    (void)packet_send(session->fds[EAR_ARP].fd, link->ifindex, &frame, 1);
 }
 
 static void ask_for(const struct session *session, const struct conf_vip *vip,
@@ -311,7 +301,7 @@ static void ask_for(const struct session *session, const struct conf_vip *vip,
     ask_on(session, host_find_link_named(&session->doctor->host, name), address, NULL);
 }
 
-/* The IPv4 addresses of this node, which no other host should answer for. */
+/* Probes this node's IPv4 addresses, which no other host should have. */
 static void ask_for_self(const struct session *session)
 {
     const struct doctor *doctor = session->doctor;
@@ -359,7 +349,7 @@ static void ask_for_peers(struct session *session, bool is_first)
     }
 }
 
-/* The first IPv4 addresses of each VIP; a set moves together, so one of it says enough. */
+/* Probes the first IPv4 address of each VIP, or several if there is only one VIP. */
 static void ask_for_vips(struct session *session)
 {
     const struct conf *conf = &session->doctor->conf;
@@ -419,10 +409,11 @@ static void note_answer(struct doctor *doctor, const uint8_t ipv4[static 4],
     }
 }
 
-static void note_speaker(struct doctor_wire *wire, const struct frame_speaker *speaker)
+static void note_speaker(struct doctor_wire *wire, const struct vrrp_advert *speaker)
 {
     for (unsigned i = 0; i < wire->speaker_count; i++)
-        if (FRAME_SPEAKER_IS(&wire->speakers[i], speaker))
+        if (wire->speakers[i].id == speaker->id &&
+            conf_address_equal(&wire->speakers[i].from, &speaker->from))
             return;
     if (wire->speaker_count < DOCTOR_SPEAKERS_MAX)
         wire->speakers[wire->speaker_count++] = *speaker;
@@ -452,27 +443,26 @@ static void hear(struct session *session, enum ear ear)
     socklen_t size = sizeof(from);
     const ssize_t length = recvfrom(session->fds[ear].fd, packet, sizeof(packet), MSG_DONTWAIT,
                                     (struct sockaddr *)&from, &size);
-    struct frame_speaker speaker;
-    uint8_t address[4];
-    uint8_t mac[KERNEL_MAC_BYTES];
+    struct vrrp_advert speaker;
+    struct frame_binding binding;
 
     if (length <= 0 || from.sll_pkttype == PACKET_OUTGOING)
         return;
     if (ear == EAR_ARP) {
-        if (!frame_parse_arp(packet, (size_t)length, address, mac))
+        if (!frame_parse(packet, (size_t)length, &binding) || packet_word(&binding.address) == 0)
             return;
-        note_answer(session->doctor, address, mac);
+        note_answer(session->doctor, binding.address.bytes, binding.mac);
         for (unsigned i = 0; i < session->probe_count; i++)
-            if (memcmp(address_of(session, i)->bytes, address, sizeof(address)) == 0)
+            if (conf_address_equal(address_of(session, i), &binding.address))
                 session->probes[i].awaits_arp = false;
     } else if (ear == EAR_STRAY) {
         note_stray(session->doctor, packet, (size_t)length);
-    } else if (frame_parse_speaker(packet, (size_t)length, &speaker)) {
+    } else if (vrrp_parse(packet, (size_t)length, &speaker)) {
         note_speaker(&session->doctor->wire, &speaker);
     }
 }
 
-/* --- all of it --- */
+/* --- the session --- */
 
 static void open_probes(struct session *session)
 {
@@ -505,10 +495,10 @@ static void wait_until(struct session *session, int64_t end_ms)
     }
 }
 
-/* Linux lets an answer for others wait for up to 0.8 s. */
+/* Linux delays a proxy ARP reply by up to 0.8 s. */
 #define PROXY_MS 1000
 
-/* As a host asks that wants to send something: who answers for others does not answer a probe. */
+/* Sends ordinary ARP requests for unused addresses, because an ARP proxy ignores probes. */
 static void ask_for_spares(struct session *session)
 {
     struct doctor *doctor = session->doctor;

@@ -19,16 +19,15 @@ void gateway_answer(struct task *task, const struct ipc_neighbour *answer)
 {
     const struct conf_address address = address_of(task);
     const char *name = conf_word(task->conf, &task->check->target, 0);
-    const uint8_t *mac = answer->mac;
+    char mac[CONF_MAC_TEXT];
 
     if (task->kind != &check_gateway || !task->running ||
         !conf_address_equal(&address, &answer->address))
-        return; /* it was for another question, or comes too late */
+        return; /* for another check, or too late */
     if (answer->error != 0)
         task_done(task, IPC_OUTCOME_FAILED, "%s: %s", name, strerror(answer->error));
     else
-        task_done(task, IPC_OUTCOME_OK, "%s is at %02x:%02x:%02x:%02x:%02x:%02x", name, mac[0],
-                  mac[1], mac[2], mac[3], mac[4], mac[5]);
+        task_done(task, IPC_OUTCOME_OK, "%s is at %s", name, conf_mac_text(answer->mac, mac));
 }
 
 static void start(struct task *task)
@@ -40,7 +39,7 @@ static void start(struct task *task)
         task_done(task, IPC_OUTCOME_FAILED, "cannot send the probe: %s", strerror(-error));
 }
 
-/* An answer that comes now finds a task that does not run. */
+/* Nothing to cancel: a late reply is ignored. */
 static void stop(struct task *task)
 {
     (void)task;

@@ -11,7 +11,8 @@
 #include "spawn.h"
 #include "task.h"
 
-#include <dirent.h>
+#include "host/proc.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -63,7 +64,7 @@ static long read_file(const char *path, char *ret, size_t size)
     return length;
 }
 
-/* Of /proc/PID/NAME. False: it is gone, or hidden. */
+/* Reads /proc/PID/NAME. Returns false if the process is gone or hidden. */
 static bool read_proc(const char *pid, const char *name, char *ret, size_t size)
 {
     char path[PATH_TEXT];
@@ -107,34 +108,32 @@ static bool is_named(const char *pid, const char *comm, const char *wanted)
     return strcmp(slash != NULL ? slash + 1 : command, wanted) == 0;
 }
 
-static bool is_wanted(const char *pid, const char *wanted)
+struct search {
+    const char *wanted;
+    enum verdict verdict;
+};
+
+static bool visit(void *arg, const char *pid)
 {
+    struct search *search = arg;
     char comm[COMM_MAX + 1];
 
-    return pid[0] >= '0' && pid[0] <= '9' && is_running(pid, comm) && is_named(pid, comm, wanted);
+    if (is_running(pid, comm) && is_named(pid, comm, search->wanted))
+        search->verdict = SAY(RUNS, search->wanted, " is running as process ", pid);
+    return search->verdict != RUNS;
 }
 
 static enum verdict find_by_name(const char *wanted)
 {
-    _Alignas(struct dirent64) char entries[8192];
-    const int processes = open("/proc", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    ssize_t length = 0;
+    struct search search = {wanted, RUNS_NOT};
+    const int result = proc_walk("/proc", visit, &search);
 
-    if (processes < 0)
-        return SAY(RUNS_NOT, "/proc: ", strerrordesc_np(errno));
-    while ((length = getdents64(processes, entries, sizeof(entries))) > 0) {
-        for (ssize_t at = 0; at < length;) {
-            const struct dirent64 *entry = (const void *)(entries + at);
-
-            if (is_wanted(entry->d_name, wanted))
-                return SAY(RUNS, wanted, " is running as process ", entry->d_name);
-            at += entry->d_reclen;
-        }
-    }
-    return SAY(RUNS_NOT, "no process named ", wanted);
+    if (result < 0)
+        return SAY(RUNS_NOT, "/proc: ", strerrordesc_np(-result));
+    return search.verdict == RUNS ? RUNS : SAY(RUNS_NOT, "no process named ", wanted);
 }
 
-/* The number at the beginning of `text`, which is cut behind it; empty: there is none but 0. */
+/* Cuts `text` after its leading number and returns that number; empty if it is missing or 0. */
 static const char *find_number(char *text)
 {
     char *begin = text + strspn(text, " \t\n0");
@@ -162,7 +161,7 @@ static enum verdict find_by_file(const char *path)
     return SAY(RUNS_NOT, "process ", pid, " from ", path, " is not running");
 }
 
-/* In the child. */
+/* Runs in the child. */
 static int look(const void *arg)
 {
     const char *target = arg;

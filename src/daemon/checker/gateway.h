@@ -4,7 +4,7 @@
 
 #include "task.h"
 
-/* An answer of the gateway process: ends the task that waits for it. */
+/* Completes the task if it is waiting for this reply from the gateway process. */
 void gateway_answer(struct task *task, const struct ipc_neighbour *answer);
 
 #endif

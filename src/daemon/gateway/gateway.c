@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "gateway/process.h"
 
+#include "host/host.h"
 #include "host/packet.h"
-#include "host/place.h"
 
 #include "ipc/alive.h"
 #include "ipc/checker.h"
@@ -11,15 +11,12 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <net/if.h>
-#include <net/if_arp.h>
 #include <poll.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* Frames or requests in one turn: a flood holds nothing up. */
+/* Limit per loop iteration, so that a flood delays nothing. */
 #define READS_MAX 64
 
 struct prober {
@@ -38,40 +35,23 @@ bool gateway_is_needed(const struct conf *conf)
     return is_needed;
 }
 
-/* 0 and its MAC, or -errno. */
-static int look_up_mac(unsigned ifindex, uint8_t mac[static FRAME_MAC_BYTES])
-{
-    const int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-    struct ifreq request = {0};
-    int result = 0;
-
-    if (fd < 0)
-        return -errno;
-    if (if_indextoname(ifindex, request.ifr_name) == NULL || ioctl(fd, SIOCGIFHWADDR, &request) < 0)
-        result = -errno;
-    else if (request.ifr_hwaddr.sa_family != ARPHRD_ETHER)
-        result = -EAFNOSUPPORT;
-    else
-        memcpy(mac, request.ifr_hwaddr.sa_data, FRAME_MAC_BYTES);
-    (void)close(fd);
-    return result;
-}
-
 /* Sends one probe. 0 or -errno. */
 static int probe(const struct prober *prober, const struct conf_address *address)
 {
-    const unsigned ifindex = place_find_neighbour(address);
-    uint8_t mac[FRAME_MAC_BYTES];
-    struct frame frame = {0};
-    int result = ifindex == 0 ? -ENETUNREACH : look_up_mac(ifindex, mac);
+    struct host host;
+    struct frame frame;
+    int result = host_read(&host);
+    const struct host_link *link =
+        host_find_link(&host, local_find_interface(address, host.routes, host.route_count));
 
-    if (result < 0)
-        return result;
-    if (address->family == AF_INET)
-        frame_arp_probe(mac, address->bytes, &frame);
-    else
-        frame_solicitation(mac, address->bytes, &frame);
-    return packet_send(prober->send_fd, ifindex, &frame, 1);
+    if (link != NULL && link->ethernet) {
+        frame_probe(link->mac, address, &frame);
+        result = packet_send(prober->send_fd, link->ifindex, &frame, 1);
+    } else if (result == 0) {
+        result = link == NULL ? -ENETUNREACH : -EAFNOSUPPORT;
+    }
+    host_deinit(&host);
+    return result;
 }
 
 /* Is there a check for a gateway with this address? */

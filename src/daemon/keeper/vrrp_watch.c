@@ -6,6 +6,7 @@
  */
 #include "state.h"
 
+#include "host/vrrp.h"
 #include "log/log.h"
 
 #include <arpa/inet.h>
@@ -16,11 +17,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define PROTOCOL_VRRP      112
-#define IPV4_HEADER_MIN    20
-#define VRRP_HEADER        8
-#define TYPE_ADVERTISEMENT 1
-#define PRIORITY_STOPS     0
+#define PRIORITY_STOPS 0
 
 /* Limit per loop iteration, so that a flood delays nothing. */
 #define READS_MAX 16
@@ -45,7 +42,7 @@ static int set_filter(int fd, uint8_t family)
 
 static int open_one(uint8_t family)
 {
-    const int fd = socket(family, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, PROTOCOL_VRRP);
+    const int fd = socket(family, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, VRRP_PROTOCOL);
 
     if (fd >= 0 && set_filter(fd, family) == 0)
         return fd;
@@ -91,37 +88,15 @@ void vrrp_watch_sources(const struct vrrp_watch *watch,
         ret[i] = (struct pollfd){.fd = watch->fds[i], .events = POLLIN};
 }
 
-size_t vrrp_watch_parse(const uint8_t *bytes, size_t length, uint8_t family, const uint8_t **ret)
-{
-    const size_t size = family == AF_INET ? 4 : 16;
-    const size_t header = family == AF_INET && length > 0 ? (size_t)(bytes[0] & 0x0f) * 4 : 0;
-    const uint8_t *vrrp = bytes + header;
-    size_t room;
-
-    if ((family == AF_INET && header < IPV4_HEADER_MIN) || length < header + VRRP_HEADER)
-        return 0;
-    if ((vrrp[0] & 0x0f) != TYPE_ADVERTISEMENT || vrrp[2] != PRIORITY_STOPS)
-        return 0;
-    room = (length - header - VRRP_HEADER) / size;
-    *ret = vrrp + VRRP_HEADER;
-    return vrrp[3] < room ? vrrp[3] : room;
-}
-
 /* Returns a bit mask of the VIPs that own any of the addresses. */
-static uint32_t find_vips(const struct keeper *keeper, const uint8_t *addresses, size_t count,
-                          uint8_t family)
+static uint32_t find_vips(const struct keeper *keeper, const struct vrrp_advert *advert)
 {
-    const size_t size = family == AF_INET ? 4 : 16;
     uint32_t vips = 0;
 
-    for (size_t i = 0; i < count; i++) {
-        struct conf_address address = {.family = family};
-
-        memcpy(address.bytes, addresses + i * size, size);
-        for (const struct lookup_entry *entry = lookup_find(&keeper->lookup, &address);
+    for (unsigned i = 0; i < advert->address_count; i++)
+        for (const struct lookup_entry *entry = lookup_find(&keeper->lookup, &advert->addresses[i]);
              entry != NULL; entry = lookup_next(&keeper->lookup, entry))
             vips |= UINT32_C(1) << entry->vip;
-    }
     return vips;
 }
 
@@ -131,15 +106,14 @@ static void read_one(struct keeper *keeper, int fd, uint8_t family)
 
     for (int reads = 0; reads < READS_MAX; reads++) {
         const ssize_t length = recv(fd, bytes, sizeof(bytes), 0);
-        const uint8_t *addresses = NULL;
-        size_t count;
-        uint32_t vips;
+        struct vrrp_advert advert;
 
         if (length < 0)
             return;
-        count = vrrp_watch_parse(bytes, (size_t)length, family, &addresses);
-        vips = find_vips(keeper, addresses, count, family);
-        for (; vips != 0; vips &= vips - 1) {
+        if (!vrrp_parse_raw(bytes, (size_t)length, family, &advert) ||
+            advert.priority != PRIORITY_STOPS)
+            continue;
+        for (uint32_t vips = find_vips(keeper, &advert); vips != 0; vips &= vips - 1) {
             const struct ipc_message message = {.type = IPC_FREED,
                                                 .vip = (uint16_t)__builtin_ctz(vips)};
 

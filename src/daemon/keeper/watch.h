@@ -75,8 +75,4 @@ void vrrp_watch_sources(const struct vrrp_watch *watch,
 /* Reads pending advertisements, and reports the released VIPs to the engine. */
 void vrrp_watch_read(struct keeper *keeper);
 
-/* Returns the number of addresses in an advertisement with priority 0, and points `ret` to the
- * first; 0 for any other packet. `bytes` is untrusted, and for IPv4 starts with the IP header. */
-size_t vrrp_watch_parse(const uint8_t *bytes, size_t length, uint8_t family, const uint8_t **ret);
-
 #endif

@@ -231,6 +231,11 @@ void frame_set_source(struct frame *frame, const uint8_t mac[static FRAME_MAC_BY
     memcpy(frame->bytes + AT_SOURCE, mac, FRAME_MAC_BYTES);
 }
 
+void frame_set_arp_sender(struct frame *frame, const uint8_t address[static 4])
+{
+    memcpy(frame->bytes + AT_ARP_SENDER, address, 4);
+}
+
 static bool parse_arp(const uint8_t *bytes, size_t length, struct frame_binding *ret)
 {
     if (length < ARP_FRAME_BYTES || memcmp(bytes + AT_PAYLOAD, arp_head, sizeof(arp_head)) != 0)

@@ -12,7 +12,7 @@
 struct reading {
     struct host host;
     uint32_t metric_min; /* of the default routes of one family */
-    bool is_short;       /* of memory */
+    bool is_short;       /* out of memory */
 };
 
 void host_deinit(struct host *host)
@@ -47,8 +47,7 @@ const struct host_link *host_find_link_named(const struct host *host, const char
     return host_find_link(host, if_nametoindex(name)); /* an alternative name, or there is none */
 }
 
-/* Room for one item more in a list of `count`: its new place, or NULL. The room doubles at powers
- * of two. */
+/* Makes room for one more item, doubling at powers of two. Returns the list, or NULL. */
 static void *grow(void *list, size_t count, size_t size)
 {
     if (count != 0 && (count & (count - 1)) != 0)
@@ -161,7 +160,7 @@ static void take_route(void *arg, struct nlmsghdr *message)
     routes[host->route_count++] = found;
 }
 
-/* A list that never stops changing is taken as it is: the next moment has another one anyway. */
+/* Accepts a dump that changes kept interrupting; it would soon be outdated anyway. */
 static bool is_usable(int result)
 {
     return result == 0 || result == -EINTR;

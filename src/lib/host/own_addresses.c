@@ -11,7 +11,7 @@
 /* What makes an address better than another one on its interface; the higher bit counts first. */
 enum merit {
     MERIT_USABLE = 1U << 0,
-    MERIT_IN_USE = 1U << 1,  /* by this node, so that an equal one displaces nothing */
+    MERIT_IN_USE = 1U << 1,  /* already this node's, so ties cause no change */
     MERIT_NETWORK = 1U << 2, /* its network contains the address that it is chosen for */
     MERIT_LASTING = 1U << 3, /* not secondary, temporary or deprecated */
     MERIT_PREFIX = 1U << 4,  /* a /32 or /128 may be the VIP of another program */
@@ -139,7 +139,8 @@ static bool add_on_named_links(struct choice *choice)
 
 /* --- a host without an address there --- */
 
-/* Otherwise the link is still to come, and another network would hide the cluster. */
+/* True if an address off the VIPs' links may be used. Otherwise the node waits for the link, since
+ * another network would hide the cluster. */
 static bool may_be_elsewhere(const struct choice *choice)
 {
     const struct conf *conf = choice->view->conf;
@@ -211,8 +212,8 @@ static void add_ways_to_seeds(struct choice *choice)
         add_way_to(choice, &view->seeds.addresses[i], true);
 }
 
-/* The first node of a cluster needs no `join`, but the same path as those that have it. The first
- * of several addresses is left out, so that paths are in the same order on both sides. */
+/* Gives a node without `join` the same paths as the members that have one. Skips the first of
+ * several addresses, so that both sides order their paths alike. */
 static void add_ways_to_members(struct choice *choice)
 {
     const struct conf *conf = choice->view->conf;

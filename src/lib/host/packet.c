@@ -139,7 +139,7 @@ static int give_up(int fd)
     return result;
 }
 
-/* Starts to receive with the attached filter. Returns `fd`, or as give_up(). */
+/* Locks the filter and starts receiving. Returns `fd`, or closes it and returns -errno. */
 static int lock_and_bind(int fd, const struct sockaddr_ll *on)
 {
     const int lock = 1;
@@ -196,7 +196,7 @@ long packet_receive(int fd, unsigned ifindex, uint8_t *bytes, size_t size)
      * networks. */
     if (ifindex != 0 && from.sll_ifindex != (int)ifindex)
         return 0;
-    /* Frames of this host, and those for others that a bridge or a tap shows, say nothing. */
+    /* Ignore outgoing frames, and those for other hosts that a bridge or tap exposes. */
     return from.sll_pkttype == PACKET_OUTGOING || from.sll_pkttype == PACKET_OTHERHOST ? 0 : length;
 }
 

@@ -56,7 +56,7 @@ static void list_node_addresses(const struct conf *conf, char *text, size_t size
     local_list_addresses(all, count, text, size);
 }
 
-/* What is compared: both lists. */
+/* The configured and the local addresses, as text for the log. */
 struct lists {
     char configured[LIST_BYTES];
     char here[LIST_BYTES];
@@ -152,7 +152,7 @@ int place_find_self(const struct conf *conf)
     return self;
 }
 
-/* Empty where no connected network has the VIP's first address: it may come later. */
+/* Leaves `name` empty if no connected network contains the VIP's first address yet. */
 static void find_by_route(const struct conf *conf, const struct conf_vip *vip,
                           const struct host *host, char name[static IF_NAMESIZE])
 {
@@ -163,8 +163,8 @@ static void find_by_route(const struct conf *conf, const struct conf_vip *vip,
         name[0] = '\0';
 }
 
-/* An interface may have alternative names (ip-link(8): enp1s0 for eth0); the kernel's news have the
- * primary one. Where there is none of that name, it may come. */
+/* Resolves an alternative name (enp1s0 for eth0), since netlink reports the primary one. An unknown
+ * name is kept, because the interface may appear later. */
 static void find_by_name(const struct conf_vip *vip, char name[static IF_NAMESIZE])
 {
     const unsigned ifindex = if_nametoindex(vip->interface);
@@ -175,7 +175,7 @@ static void find_by_name(const struct conf_vip *vip, char name[static IF_NAMESIZ
         log_info("vip %s: %s is an alternative name of %s", vip->name, vip->interface, name);
 }
 
-/* It looks like any other address, but no host answers for it. */
+/* Warns of a VIP that is a network or broadcast address, which clients cannot reach. */
 static void warn_of_edges(const struct conf *conf, const struct conf_vip *vip,
                           const struct host *host)
 {
@@ -216,15 +216,4 @@ int place_find_interfaces(const struct conf *conf, int self, struct place_interf
         return -1;
     *ret = found;
     return 0;
-}
-
-unsigned place_find_neighbour(const struct conf_address *address)
-{
-    struct host host;
-    unsigned ifindex = 0;
-
-    if (read_host(&host) == 0)
-        ifindex = local_find_interface(address, host.routes, host.route_count);
-    host_deinit(&host);
-    return ifindex;
 }

@@ -232,10 +232,10 @@ int rtnetlink_dump_routes(struct netlink *netlink, uint8_t family, unsigned ifin
 
     put_number(request, RTA_OIF, ifindex);
     result = netlink_query(netlink, request, visitor);
-    return result == -ENOENT ? 0 : result; /* the table comes with its first route */
+    return result == -ENOENT ? 0 : result; /* an empty table does not exist */
 }
 
-/* Builds a request with what the kernel knows a route by. */
+/* Builds a request with the fields that identify a route. */
 static struct nl_msg *route_request(int type, int flags, const struct conf_route *route)
 {
     const bool is_on_link = route->network.family == AF_INET && route->gateway.family == 0;

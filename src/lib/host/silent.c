@@ -5,8 +5,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-/* Of the devices on which a former holder keeps a VIP for its connections, without a local route.
- */
+/* Name prefix of the devices on which a former holder parks a VIP, without a local route. */
 #define OWN_PREFIX "vipgossip"
 
 /* As arp_ignore() in net/ipv4/arp.c, for an address of another interface. */

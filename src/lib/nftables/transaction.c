@@ -206,7 +206,7 @@ void transaction_add_addresses(struct transaction *work, const struct conf *conf
     add_family(work, conf, vip, AF_INET6);
 }
 
-/* The kernel takes back a batch that has no end mark. */
+/* The kernel rolls back a batch without an end marker. */
 int transaction_try(struct transaction *work, struct netlink *netfilter)
 {
     finish_message(work);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * adapt: what a configuration from the variables of keepalived's images leaves to the host. They
- * may name the peers without this node, and an interface that is not here.
+ * adapt: completes a configuration made from the variables of keepalived's container images, which
+ * may omit this node or name a missing interface.
  */
 #ifndef HOST_ADAPT_H
 #define HOST_ADAPT_H
@@ -9,10 +9,9 @@
 #include "conf/conf.h"
 
 /*
- * Adds this host to the nodes if it is not among them: by the address with which it speaks to the
- * first peer that it can reach. Drops an interface that is not here or not in the network of the
- * VIP, with a warning; the route finds another. For a configuration from the environment only;
- * another one than from these variables stays as it is.
+ * Adds this host to the nodes if it is missing, with its source address towards the first routable
+ * peer. Drops, with a warning, an interface that is missing or not in the VIP's network. Other
+ * configurations are left unchanged.
  */
 void adapt_to_host(struct conf *conf);
 

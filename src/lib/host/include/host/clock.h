@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * clock: the keeper's only clock, CLOCK_BOOTTIME. It also runs while the machine is suspended, so
- * deadlines pass then, too.
+ * clock: the daemon's CLOCK_BOOTTIME, which keeps running during suspend, so deadlines pass then
+ * too.
  */
 #ifndef HOST_CLOCK_H
 #define HOST_CLOCK_H

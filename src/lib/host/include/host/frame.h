@@ -53,6 +53,9 @@ void frame_probe(const uint8_t mac[static FRAME_MAC_BYTES], const struct conf_ad
 void frame_set_destination(struct frame *frame, const uint8_t mac[static FRAME_MAC_BYTES]);
 void frame_set_source(struct frame *frame, const uint8_t mac[static FRAME_MAC_BYTES]);
 
+/* Turns an ARP probe into an ordinary request from `address`. */
+void frame_set_arp_sender(struct frame *frame, const uint8_t address[static 4]);
+
 /* A broadcast RARP request, which hosts ignore and from which switches learn where `mac` is, as
  * hypervisors send it. `tag` and the interface's `own` MAC address are in its padding, so many
  * bytes behind the Ethernet header. */
@@ -86,20 +89,17 @@ void frame_link(const struct frame_link *link, struct frame *ret);
 /* Parses such a frame. False: it is none, or of an unknown kind. */
 bool frame_parse_link(const uint8_t *bytes, size_t length, struct frame_link *ret);
 
-/* "This address belongs to this MAC". */
+/* The binding of an IP address to a MAC address. */
 struct frame_binding {
     struct conf_address address;
     uint8_t mac[FRAME_MAC_BYTES];
     uint8_t source[FRAME_MAC_BYTES]; /* of the Ethernet frame */
-    bool may_answer_probe;           /* it is addressed as the reply to a probe is */
+    bool may_answer_probe;           /* addressed like a reply to a probe */
     bool is_by_proxy;                /* IPv6: the override flag is clear [RFC 4861 7.2.8] */
 };
 
-/*
- * Which address belongs to which MAC by a received frame: in any ARP packet the sender's [RFC 5227
- * 2.1.1], in a neighbour advertisement the target's. False: the frame says nothing of that, or is
- * broken.
- */
+/* Extracts the sender of an ARP packet [RFC 5227 2.1.1] or the target of a neighbour advertisement.
+ * Returns false for other or malformed frames. */
 bool frame_parse(const uint8_t *bytes, size_t length, struct frame_binding *ret);
 
 #endif

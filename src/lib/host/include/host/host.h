@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * host: this host's links, addresses and connected networks, as the kernel tells them in one
- * moment. It only asks.
+ * host: a read-only snapshot of this host's links, addresses and connected networks.
  */
 #ifndef HOST_HOST_H
 #define HOST_HOST_H
@@ -19,7 +18,7 @@ struct host_link {
     uint32_t mtu;
     char name[16];
     char kind[16]; /* "bridge", "veth"...; empty for hardware */
-    bool up;       /* set up */
+    bool up;       /* administratively up */
     bool carrier;
     bool ethernet;
     bool isolated;                 /* see kernel_link_is_isolated() */
@@ -37,7 +36,7 @@ struct host {
     unsigned default_ifindex_ipv6;
 };
 
-/* 0, and `ret` is to be given to host_deinit(); or -errno, and it is empty. */
+/* Returns 0, or -errno with `ret` empty. Free `ret` with host_deinit(). */
 int host_read(struct host *ret);
 void host_deinit(struct host *host);
 

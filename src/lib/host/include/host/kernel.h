@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * kernel: what the kernel says over rtnetlink, as plain values, and the answer to one question:
- * did vipgossip put that address there?
+ * kernel: parses rtnetlink messages into plain values, and recognizes vipgossip's own addresses.
  */
 #ifndef HOST_KERNEL_H
 #define HOST_KERNEL_H
@@ -77,14 +76,14 @@ struct kernel_neighbour {
 /* Reads RTM_NEWROUTE. False: another table, type or family. */
 bool kernel_route_parse(struct nlmsghdr *message, struct kernel_route *ret);
 
-/* Reads RTM_NEWNEIGH. False: another family, or nothing that makes sense. */
+/* Parses RTM_NEWNEIGH. Returns false for another family or a malformed message. */
 bool kernel_neighbour_parse(struct nlmsghdr *message, struct kernel_neighbour *ret);
 
-/* Reads RTM_NEWADDR or RTM_DELADDR. False: another family, or nothing that makes sense. */
+/* Parses RTM_NEWADDR or RTM_DELADDR. Returns false for another family or a malformed message. */
 bool kernel_address_parse(struct nlmsghdr *message, struct kernel_address *ret);
 
-/* Reads RTM_NEWLINK or RTM_DELLINK. False: news about a bridge port, or nothing that makes sense.
- */
+/* Parses RTM_NEWLINK or RTM_DELLINK. Returns false for a bridge port event or a malformed
+ * message. */
 bool kernel_link_parse(struct nlmsghdr *message, struct kernel_link *ret);
 
 /* True for a master that takes the frames of its ports: IP does not work on them. A VRF does
@@ -105,8 +104,8 @@ bool kernel_forwarding_parse(struct nlmsghdr *message);
  */
 bool kernel_address_is_ours(const struct kernel_address *address, bool kernel_has_mark);
 
-/* Does it look like one of vipgossip? That has `noprefixroute`, or a metric on lo. It is no source
- * address (deprecated, and IPv4 with scope host or prefix 32), or is alone in its prefix. */
+/* True if the address looks like vipgossip's: it has `noprefixroute` or a metric on lo, and is
+ * either unusable as a source (deprecated; IPv4 also with host scope or /32) or a host address. */
 bool kernel_address_looks_ours(const struct kernel_address *address);
 
 bool kernel_name_is_parking(const char *name);
@@ -115,7 +114,7 @@ bool kernel_name_is_parking(const char *name);
  * that an earlier release left on lo, where nobody else has a deprecated one with a lifetime. */
 bool kernel_address_is_parked(const struct kernel_address *address);
 
-/* Is the release ("5.10.0-28-amd64") that version or a later one? One without a number is. */
+/* True if the release ("5.10.0-28-amd64") is at least that version, or has no number. */
 bool kernel_release_is_from(const char *release, unsigned major, unsigned minor);
 
 /* Does a kernel of this release keep IFA_PROTO? */

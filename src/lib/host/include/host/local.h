@@ -37,7 +37,7 @@ bool local_has_node(const struct conf_node *node, const struct conf_address *add
 const struct local_route *local_find_route(const struct conf_address *address,
                                            const struct local_route *routes, size_t count);
 
-/* Its interface index, 0: there is none. */
+/* Returns the interface index of that route, or 0. */
 unsigned local_find_interface(const struct conf_address *address, const struct local_route *routes,
                               size_t count);
 

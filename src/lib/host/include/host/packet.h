@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * packet: frames onto an interface, and the ARP and neighbour advertisements that come from it.
+ * packet: sends and receives frames on packet sockets.
  */
 #ifndef HOST_PACKET_H
 #define HOST_PACKET_H
@@ -42,24 +42,23 @@ static inline uint32_t packet_fingerprint(uint32_t hash, const struct packet_wan
  * likewise may pass). The descriptor (close-on-exec, non-blocking), or -errno. */
 int packet_listen(unsigned ifindex, uint8_t family, const struct packet_wanted *wanted);
 
-/* Receives one frame that came to this host by that interface (0: by any). Its length, 0 if it was
- * none of those, or -errno (-EAGAIN: there is no more). */
+/* Receives one frame. Returns its length, 0 if it is not for this host on that interface (0: any),
+ * or -errno (-EAGAIN: none left). */
 long packet_receive(int fd, unsigned ifindex, uint8_t *bytes, size_t size);
 
 /* A socket that receives, on all interfaces, ARP broadcasts whose target is one of these addresses:
  * requests, probes and announcements. The descriptor (close-on-exec, non-blocking), or -errno. */
 int packet_listen_for_requests(const struct packet_wanted *wanted);
 
-/* Receives one of those. The index of the interface that it came to, or -errno (-EAGAIN: there is
- * no more). */
+/* Receives one such broadcast. Returns its interface index, or -errno (-EAGAIN: none left). */
 int packet_receive_request(int fd);
 
 /* A socket that receives, on all interfaces and before netfilter, the datagrams to that port that
  * begin like a beacon of that cluster. The descriptor (close-on-exec, non-blocking), or -errno. */
 int packet_listen_for_beacons(uint8_t family, uint16_t port, uint32_t cluster);
 
-/* Receives the payload of one of those. Its length, 0 if it is broken or longer than `size`, or
- * -errno (-EAGAIN: there is no more). */
+/* Receives a beacon's payload. Returns its length, 0 if it is malformed or exceeds `size`, or
+ * -errno (-EAGAIN: none left). */
 long packet_receive_beacon(int fd, uint8_t family, uint8_t *bytes, size_t size);
 
 #endif

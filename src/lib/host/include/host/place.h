@@ -14,9 +14,9 @@ struct place_interfaces {
 };
 
 /*
- * Index of this host's node: conf->self_name if it is given, else by the local addresses.
- * LOCAL_SELF_NONE: no address of a node is here, which place_log_none() says. Another negative
- * number: the log says why, and lists what was compared.
+ * Finds this host's node by conf->self_name, or else by the local addresses. Returns its index;
+ * LOCAL_SELF_NONE, which the caller logs with place_log_none(); or another negative number after
+ * logging the reason.
  */
 #define PLACE_FAILED (-3) /* the kernel did not answer; beside those of local_find_self() */
 int place_find_self(const struct conf *conf);
@@ -27,8 +27,5 @@ bool place_has_vip_address(const struct conf *conf);
 /* The interface of each VIP, configured or by route; empty: a witness needs none, and a network may
  * not be there yet. 0, or -1 with the reason in the log. */
 int place_find_interfaces(const struct conf *conf, int self, struct place_interfaces *ret);
-
-/* Index of the interface of the connected network that has this address, 0: none has. */
-unsigned place_find_neighbour(const struct conf_address *address);
 
 #endif

@@ -26,7 +26,7 @@ struct rtnetlink_item {
     uint8_t prefix;
     uint8_t scope; /* RT_SCOPE_... of a new IPv4 address */
     unsigned ifindex;
-    bool source;      /* what the host sends may come from it */
+    bool source;      /* usable as a source address */
     uint32_t metric;  /* 0: none */
     uint32_t valid_s; /* UINT32_MAX: for ever */
     int error;        /* the kernel's reply: 0 or -errno */
@@ -73,7 +73,7 @@ struct rtnetlink_route {
     const struct conf_route *route;
     unsigned ifindex; /* 0: the kernel finds it by the gateway */
     uint32_t valid_s; /* IPv6 alone; 0: for ever */
-    bool renew;       /* IPv6: it is there, and gets this lifetime; -EEXIST says that it has it */
+    bool renew;       /* IPv6: renew the lifetime; -EEXIST is success */
 };
 /* -EEXIST: the kernel has a route to that network with that metric, ours or not. */
 int rtnetlink_add_route(struct netlink *netlink, const struct rtnetlink_route *route);

@@ -78,14 +78,14 @@ void transaction_add_addresses(struct transaction *work, const struct conf *conf
 
 /* Ends the transaction. 0, or the first error that the kernel found, as -errno. */
 int transaction_commit(struct transaction *work, struct netlink *netfilter);
-/* Has the kernel check the transaction and keep nothing of it. */
+/* Lets the kernel check the transaction without applying it. */
 int transaction_try(struct transaction *work, struct netlink *netfilter);
 
 /* Returns a query of the type NFT_MSG_... about the family netdev, for netlink_query(). */
 struct nl_msg *transaction_query(int type, int flags);
 /* Looks up a table of the family netdev, without taking the lock of nftables. 0 or -errno. */
 int transaction_find_table(struct netlink *netfilter, const char *table);
-/* Likewise, an address in the sets of transaction_add_addresses(). */
+/* Looks up an address in the sets of transaction_add_addresses(). Returns 0 or -errno. */
 int transaction_find_address(struct netlink *netfilter, const char *table,
                              const struct conf_address *address);
 

@@ -304,7 +304,7 @@ static void test_who_answers_for_a_vip_is_judged_by_who_should(void **state)
     answer(patient, "{\"vips\": [{\"name\": \"web\", \"conflict\": null, \"answered_by\": null}]}");
     expect(patient, doctor_duplicate, DOCTOR_OK, "only nodes answer for 10.0.0.100", "");
     wire->speakers[wire->speaker_count++] =
-        (struct frame_speaker){.from = ipv4("10.0.0.7"), .is_carp = true, .id = 51};
+        (struct vrrp_advert){.from = ipv4("10.0.0.7"), .is_carp = true, .id = 51};
     expect(patient, doctor_vrrp, DOCTOR_FAIL, "its virtual MAC address answers for 10.0.0.100",
            "10.0.0.7");
 }

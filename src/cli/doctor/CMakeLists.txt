@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 vg_library(doctor
   SOURCES doctor.c doctor_config.c doctor_conflict.c doctor_connections.c doctor_daemon.c
-          doctor_finding.c doctor_firewall.c doctor_frame.c doctor_host.c doctor_kernel.c
+          doctor_finding.c doctor_firewall.c doctor_host.c doctor_kernel.c
           doctor_link.c doctor_peer.c doctor_platform.c doctor_process.c doctor_programs.c
           doctor_sysctl.c doctor_udp.c doctor_units.c doctor_user.c doctor_wire.c ruleset.c
   LINK vg_conf vg_conns vg_host vg_ipc vg_shared vg_status PkgConfig::JANSSON)

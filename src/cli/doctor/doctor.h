@@ -14,8 +14,8 @@
 #define DOCTOR_H
 
 #include "conf/conf.h"
-#include "doctor_frame.h"
 #include "host/host.h"
+#include "host/vrrp.h"
 #include "status/advice.h"
 #include "status/problems.h"
 
@@ -95,7 +95,7 @@ struct doctor_wire {
     unsigned speaker_count;
     unsigned answer_count;
     unsigned asked_count; /* of conf.addresses, IPv4, from the first */
-    struct frame_speaker speakers[DOCTOR_SPEAKERS_MAX];
+    struct vrrp_advert speakers[DOCTOR_SPEAKERS_MAX];
     struct doctor_answer answers[DOCTOR_ANSWERS_MAX];
     enum doctor_reach reach[CONF_NODES_MAX][CONF_PATHS_MAX];
     bool has_twin; /* another host has the address of this node */

@@ -432,7 +432,7 @@ void doctor_duplicate(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_OK, "no other host answers for the VIPs");
 }
 
-static void judge_speaker(const struct doctor *doctor, const struct frame_speaker *speaker,
+static void judge_speaker(const struct doctor *doctor, const struct vrrp_advert *speaker,
                           struct doctor_line *line)
 {
     char from[CONF_ADDRESS_TEXT];

@@ -24,7 +24,8 @@
 #include <unistd.h>
 
 /*
- * link_state: writes down what the kernel says about the interfaces of the VIPs; settle.c acts on the
+ * link_state: writes down what the kernel says about the interfaces of the VIPs; settle.c
+ * acts on the
  * result. An interface is known by its name, so one that is deleted and comes back is the same.
  * Where the routes chose it, it may also be renamed.
  */

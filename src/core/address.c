@@ -60,7 +60,7 @@ static void removed(struct core *core, uint8_t vip)
     if (arbiter->state == VIP_RELEASING) {
         vip_set_state(core, vip, VIP_STANDBY, arbiter->reason);
     } else if (arbiter->state == VIP_FAULT) {
-        voter_released(core, vip);
+        voter_released(core, vip, core->config.self);
     }
 }
 
@@ -162,12 +162,9 @@ static void lost(struct core *core, uint8_t vip, enum address_change change)
     case ADDRESS_LOST_DEADLINE:
         if (is_lost_for_votes(core, vip)) {
             vip_release(core, vip, NODE_NONE, REASON_MAJORITY_LOST);
-            break;
+        } else {
+            overdue(core, vip);
         }
-        vip_release(core, vip, NODE_NONE, core->mute ? REASON_MUTE : REASON_STALLED);
-        /* This node does not know what happened meanwhile: it asks all nodes before it claims
-         * again. */
-        start_hello(core);
         break;
     case ADDRESS_LOST_FOREIGN:
         arbiter->foreign_removals++;

@@ -37,18 +37,8 @@ static enum reason holder_reason(const struct core *core, uint8_t vip)
     if (arbiter->holder == core->config.self) {
         return arbiter->reason;
     }
-    switch (core->members[arbiter->holder].state) {
-    case MEMBER_DEAD:
-        return REASON_HOLDER_DEAD;
-    case MEMBER_LEFT:
-        return members_has_willed(core, arbiter->holder) ? REASON_HOLDER_ENDED : REASON_HOLDER_LEFT;
-    case MEMBER_UNKNOWN:
-    case MEMBER_ALIVE:
-    case MEMBER_SUSPECT:
-    case MEMBER_STATE_COUNT:
-        break;
-    }
-    return REASON_HANDED_OVER;
+    enum reason gone = members_why_holder_is_gone(core, arbiter->holder);
+    return gone != REASON_NONE ? gone : REASON_HANDED_OVER;
 }
 
 /* Reports a change of the holder, and notes the start of a vacancy [SPEC R35]. */

@@ -7,12 +7,12 @@
 
 #include "conflict.h"
 #include "election.h"
-#include "health.h"
 #include "members.h"
 #include "outbox.h"
 #include "own.h"
 #include "random.h"
 #include "sole.h"
+#include "split_brain.h"
 #include "swarm.h"
 #include "timing.h"
 #include "vip.h"
@@ -32,18 +32,7 @@
 /* Others may need to hear of this node through those that hear it, as soon as possible. */
 static bool is_needed_by_relays(const struct core *core)
 {
-    for (uint8_t node = 0; node < core->config.node_count; node++) {
-        if (members_is_peer(core, node) && members_is_live(core, node) &&
-            !core->members[node].hears_me) {
-            return true;
-        }
-    }
-    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        if (core->arbiters[vip].state == VIP_HOLDING && core->arbiters[vip].rivals != 0) {
-            return true;
-        }
-    }
-    return false;
+    return members_not_hearing(core, core->nodes) != 0 || split_brain_exists(core);
 }
 
 /* Those that would take over next. One that did not take a VIP from this node may take it from
@@ -157,11 +146,9 @@ void beat_compose(struct core *core)
     core->draft.epoch = 0;
     core->draft.failed_check = ID_NONE;
     compose_unheard(core);
-    swarm_fit_kept(&core->draft);
+    own_trim_vips(&core->draft);
     conflict_compose(core, &core->draft);
-    swarm_fit_understands(&core->draft);
-    swarm_fit_epoch(&core->draft, core->epoch);
-    swarm_fit_failed_check(&core->draft, health_failed_check(core));
+    own_add_optional(core);
     if (core->deaf && core->draft.understands != 0) {
         core->draft.understands |= RECORD_DEAF;
     }

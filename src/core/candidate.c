@@ -136,11 +136,8 @@ void candidate_is_late(struct core *core, uint8_t vip)
 static bool is_hopeless(const struct core *core, uint8_t vip)
 {
     uint64_t rejected = core->leases[vip].rejected;
-    uint64_t willing = 0;
-    for (uint8_t node = 0; rejected != 0 && node < core->config.node_count; node++) {
-        willing |= members_is_live(core, node) ? BIT(node) & ~rejected : 0;
-    }
-    return rejected != 0 && !electorate_is_majority(core, willing);
+
+    return rejected != 0 && !electorate_is_majority(core, members_live(core) & ~rejected);
 }
 
 /* A claimant without a majority asks twelve times, then lets others claim for a while [SPEC
@@ -195,15 +192,6 @@ struct mono candidate_deadline(const struct core *core, uint8_t vip)
 
 /* --- counting --- */
 
-static uint8_t vip_index(const struct core *core, uint32_t id)
-{
-    uint8_t vip = 0;
-    while (vip < core->config.vip_count && core->config.vips[vip].id != id) {
-        vip++;
-    }
-    return vip;
-}
-
 /* A voter names a node that has released the VIP. It may have missed the release and gets it from
  * this node, but only a few times: the voter may know better, having promised again since [SPEC
  * R97]. */
@@ -211,7 +199,7 @@ static bool show_release(struct core *core, uint8_t vip, uint8_t voter, uint32_t
 {
     uint8_t node = core_node_index(core, holder);
     const struct record_vip *entry = node == NODE_NONE ? NULL : members_entry(core, node, vip);
-    if (entry == NULL || node == core->config.self || !voter_is_free(entry) ||
+    if (entry == NULL || node == core->config.self || entry_has_vip(entry) ||
         !members_is_live(core, node)) {
         return false;
     }
@@ -231,7 +219,7 @@ static bool show_release(struct core *core, uint8_t vip, uint8_t voter, uint32_t
 static void take_vote(struct core *core, const struct ballot *ballot, const struct vote *vote)
 {
     uint8_t voter = ballot->voter;
-    uint8_t vip = vip_index(core, vote->vip);
+    uint8_t vip = vip_by_id(core, vote->vip);
     struct lease *lease = &core->leases[vip];
     if (vote->verdict == VERDICT_GRANTED) {
         electorate_grant(core, lease, ballot);
@@ -267,7 +255,7 @@ void candidate_take(struct core *core, const struct message_in *message)
         return;
     }
     for (uint8_t i = 0; i < grant->vote_count; i++) {
-        uint8_t vip = vip_index(core, grant->votes[i].vip);
+        uint8_t vip = vip_by_id(core, grant->votes[i].vip);
         if (vip < core->config.vip_count && is_claimed(core, vip) &&
             grant->seq >= core->leases[vip].first_seq) {
             take_vote(core, &ballot, &grant->votes[i]);

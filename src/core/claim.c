@@ -232,17 +232,11 @@ static enum reason claim_reason(const struct core *core, uint8_t vip)
         return election_tier(core, vip, holder) == TIER_DRAINED ? REASON_HOLDER_DRAINED
                                                                 : REASON_HOLDER_UNHEALTHY;
     }
-    if (arbiter->holder != NODE_NONE && arbiter->holder != core->config.self) {
-        enum member_state state = core->members[arbiter->holder].state;
-        if (state == MEMBER_DEAD) {
-            return REASON_HOLDER_DEAD;
-        }
-        if (state == MEMBER_LEFT) {
-            return members_has_willed(core, arbiter->holder) ? REASON_HOLDER_ENDED
-                                                             : REASON_HOLDER_LEFT;
-        }
+    if (arbiter->holder == NODE_NONE) {
+        return REASON_VACANT;
     }
-    return REASON_VACANT;
+    enum reason gone = members_why_holder_is_gone(core, arbiter->holder);
+    return gone != REASON_NONE ? gone : REASON_VACANT;
 }
 
 void claim_step(struct core *core, uint8_t vip)

@@ -11,7 +11,7 @@
 
 #include "members.h"
 #include "outbox.h"
-#include "swarm.h"
+#include "own.h"
 #include "timing.h"
 #include "verify.h"
 #include "vip.h"
@@ -31,15 +31,6 @@
 /* More often than the ten seconds of RFC 5227: until then a misled neighbour does not reach the
  * holder. */
 #define DEFEND_EVERY_NS NS_PER_S
-
-static uint64_t number_of(const uint8_t mac[static 6])
-{
-    uint64_t number = 0;
-    for (uint8_t i = 0; i < 6; i++) {
-        number = number << 8 | mac[i];
-    }
-    return number;
-}
 
 /* Keeps the newest few: the one that was told least recently is replaced. */
 static void remember(struct member *member, uint64_t mac)
@@ -159,9 +150,7 @@ static void tell(struct core *core, uint8_t vip, bool is_there)
     }
     change.from = NODE_NONE;
     change.to = NODE_NONE;
-    for (uint8_t i = 0; i < 6; i++) {
-        change.mac[i] = (uint8_t)(mac >> (40 - 8 * i));
-    }
+    members_mac_bytes(mac, change.mac);
     outbox_change(core, &change);
 }
 
@@ -300,7 +289,7 @@ void conflict_frame(struct core *core, const struct event *event)
         return;
     }
     struct conflict *conflict = &core->conflicts[vip];
-    uint64_t number = number_of(event->frame.mac);
+    uint64_t number = members_mac_number(event->frame.mac);
     if (number == MAC_NONE || (number & MAC_GROUP) != 0 || number == conflict->own) {
         return;
     }
@@ -373,7 +362,7 @@ static bool was_given_up(const struct core *core, uint8_t vip, uint64_t mac)
 void conflict_own(struct core *core, uint8_t vip, const uint8_t mac[static 6])
 {
     ASSERT(vip < core->config.vip_count);
-    uint64_t number = number_of(mac);
+    uint64_t number = members_mac_number(mac);
     uint64_t before = core->conflicts[vip].own;
     if (before == number || (number & MAC_GROUP) != 0) {
         return;
@@ -385,7 +374,7 @@ void conflict_own(struct core *core, uint8_t vip, const uint8_t mac[static 6])
 
 void conflict_other(struct core *core, const uint8_t mac[static 6])
 {
-    uint64_t number = number_of(mac);
+    uint64_t number = members_mac_number(mac);
     if (number == MAC_NONE || (number & MAC_GROUP) != 0 || is_own(core, number)) {
         return;
     }
@@ -422,21 +411,17 @@ void conflict_heard(struct core *core, uint8_t node)
     if (link->other != MAC_NONE) {
         remember(member, link->other);
     }
-    if (link->vip == ID_NONE) {
+    uint8_t vip = vip_by_id(core, link->vip);
+    if (link->vip == ID_NONE || vip == core->config.vip_count) {
         return;
     }
-    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        if (link->vip != core->config.vips[vip].id) {
-            continue;
-        }
-        member->macs[vip] = link->own;
-        member->links_told |= BIT(vip);
-        verify_heard(core, node, vip);
-        if (!hear_taken(core, node, vip) && link->seen != MAC_NONE && !is_known(core, link->seen) &&
-            !may_be_untold(core, vip) && has_place(core, vip, link->seen) &&
-            !was_given_up(core, vip, link->seen)) {
-            note(core, vip, link->seen, 0);
-        }
+    member->macs[vip] = link->own;
+    member->links_told |= BIT(vip);
+    verify_heard(core, node, vip);
+    if (!hear_taken(core, node, vip) && link->seen != MAC_NONE && !is_known(core, link->seen) &&
+        !may_be_untold(core, vip) && has_place(core, vip, link->seen) &&
+        !was_given_up(core, vip, link->seen)) {
+        note(core, vip, link->seen, 0);
     }
 }
 
@@ -467,7 +452,7 @@ static uint8_t next_vip(const struct core *core)
 void conflict_compose(const struct core *core, struct record *draft)
 {
     draft->link = (struct record_link){.vip = ID_NONE};
-    if (core->config.vip_count == 0 || !swarm_leaves_room(draft)) {
+    if (core->config.vip_count == 0 || !own_has_room_for_link(draft)) {
         return;
     }
     uint8_t vip = next_vip(core);

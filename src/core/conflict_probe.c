@@ -8,6 +8,7 @@
 
 #include "members.h"
 #include "outbox.h"
+#include "own.h"
 #include "vip.h"
 
 /* Probes without a reply: of a host that has replied before, and of one that has not. */
@@ -45,7 +46,7 @@ void conflict_probe_start(struct core *core, uint8_t vip)
     conflict->probe = (struct conflict_probe){.address = is_seen ? conflict->strange_address : 0};
     /* A node that is not heard is left to the link probes. */
     if (conflict->node == NODE_NONE && conflict->own != MAC_NONE && !config->routed &&
-        (config->candidates & BIT(core->config.self)) != 0) {
+        own_is_candidate(core, vip)) {
         conflict->probe.next = mono_add(core->now, RETRY_NS);
     }
 }
@@ -128,8 +129,7 @@ struct mono conflict_probe_deadline(const struct core *core, uint8_t vip)
 struct mono conflict_vet_start(struct core *core, uint8_t vip)
 {
     struct vetting *vetting = &core->conflicts[vip].vetting;
-    if (core->conflicts[vip].own == MAC_NONE ||
-        (core->config.vips[vip].candidates & BIT(core->config.self)) == 0) {
+    if (core->conflicts[vip].own == MAC_NONE || !own_is_candidate(core, vip)) {
         return core->now;
     }
     vetting->probes_left = PROBES;

@@ -104,9 +104,15 @@ void core_init(struct core *core, const struct core_config *config, struct mono 
     /* The first heartbeat meets nobody who could answer, the second asks for the round trips. */
     uint64_t slow_ns = timing_slow(config->interval_ns, core->size);
     core->measured_at = mono_sub(now, (BEAT_SPANS_PER_MEASURE - 1) * slow_ns);
-    members_init(core);
-    vip_init_all(core);
-    health_init(core);
+    for (uint8_t node = 0; node < config->node_count; node++) {
+        members_init_node(core, node);
+    }
+    for (uint8_t vip = 0; vip < config->vip_count; vip++) {
+        vip_init(core, vip);
+    }
+    for (uint8_t check = 0; check < config->check_count; check++) {
+        health_begin(core, check);
+    }
     swarm_init(core);
     voter_init(core);
     electorate_init(core);

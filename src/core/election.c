@@ -25,12 +25,6 @@ uint8_t election_tier(const struct core *core, uint8_t vip, uint8_t node)
     return healthy ? TIER_HEALTHY : TIER_UNHEALTHY;
 }
 
-/* Holds the address, or is about to. */
-static bool possesses(enum vip_state state)
-{
-    return state == VIP_CLAIMING || state == VIP_HOLDING;
-}
-
 /* True if no live node outside of `excluded` claims, holds or is releasing the VIP. */
 bool election_is_vacant(const struct core *core, uint8_t vip, uint64_t excluded)
 {
@@ -61,7 +55,7 @@ static bool is_eligible(const struct core *core, uint8_t vip, uint8_t node, uint
     if (arbiter->refused == node && mono_before(core->now, arbiter->refused_until)) {
         return false;
     }
-    return entry->ready != VIP_READY_VACANT || possesses(entry->state) ||
+    return entry->ready != VIP_READY_VACANT || entry_claims_or_holds(entry) ||
            election_is_vacant(core, vip, excluded | BIT(node));
 }
 
@@ -91,8 +85,8 @@ bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b
     }
     /* 3. The holder, where the VIP must not move without need: preempt is off, or all are equally
      * unfit. */
-    bool has_a = possesses(entry_a->state);
-    bool has_b = possesses(entry_b->state);
+    bool has_a = entry_claims_or_holds(entry_a);
+    bool has_b = entry_claims_or_holds(entry_b);
     if ((!config->preempt || tier_a != TIER_HEALTHY) && has_a != has_b) {
         return has_a;
     }

@@ -316,7 +316,6 @@ static uint64_t longest_told_ns(const struct core *core, uint8_t voter)
 
 bool electorate_would_refuse(const struct core *core, uint8_t vip, uint8_t node)
 {
-    uint64_t live = 0;
     uint64_t willing = 0;
     if (!lease_is_needed(core, vip)) {
         return false;
@@ -324,11 +323,10 @@ bool electorate_would_refuse(const struct core *core, uint8_t vip, uint8_t node)
     uint64_t lease_ns = node == core->config.self
                             ? core->config.vips[vip].lease_ns
                             : members_entry(core, node, vip)->lease_ms * NS_PER_MS;
-    for (uint8_t voter = 0; voter < core->config.node_count; voter++) {
-        if (members_is_live(core, voter)) {
-            live |= BIT(voter);
-            willing |= longest_told_ns(core, voter) >= lease_ns ? BIT(voter) : 0;
-        }
+    uint64_t live = members_live(core);
+    for (uint64_t left = live; left != 0; left &= left - 1) {
+        uint8_t voter = (uint8_t)__builtin_ctzll(left);
+        willing |= longest_told_ns(core, voter) >= lease_ns ? BIT(voter) : 0;
     }
     return willing != live && !electorate_is_majority(core, willing);
 }

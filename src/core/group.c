@@ -13,12 +13,6 @@
 #include "election.h"
 #include "members.h"
 
-static bool are_together(const struct core *core, uint8_t a, uint8_t b)
-{
-    return core->config.vips[a].group != ID_NONE &&
-           core->config.vips[a].group == core->config.vips[b].group;
-}
-
 /* Could this node hold the VIP at once, whatever its checks say? */
 static bool is_possible(const struct core *core, uint8_t vip)
 {
@@ -26,17 +20,30 @@ static bool is_possible(const struct core *core, uint8_t vip)
     return !arbiter->link_down && arbiter->state != VIP_FAULT && !arbiter->asking.runs;
 }
 
-/* Bit per VIP of the group, or this VIP alone. One that goes with a reload takes no other along. */
+uint64_t group_vips(const struct core *core, uint8_t vip)
+{
+    uint32_t group = core->config.vips[vip].group;
+    uint64_t ret = BIT(vip);
+
+    for (uint8_t other = 0; group != ID_NONE && other < core->config.vip_count; other++) {
+        ret |= core->config.vips[other].group == group ? BIT(other) : 0;
+    }
+    return ret;
+}
+
+/* Like group_vips(), without the other VIPs that a reload is removing: they move no other VIP. */
 static uint64_t vips_of(const struct core *core, uint8_t vip)
 {
-    uint64_t ret = 0;
-    if (core->config.vips[vip].group == ID_NONE) {
-        return BIT(vip);
+    return (group_vips(core, vip) & ~core->retired) | BIT(vip);
+}
+
+bool group_follows_role(const struct core *core, uint8_t vip)
+{
+    uint64_t checks = 0;
+    for (uint64_t left = group_vips(core, vip); left != 0; left &= left - 1) {
+        checks |= health_checks(core, (uint8_t)__builtin_ctzll(left));
     }
-    for (uint8_t other = 0; other < core->config.vip_count; other++) {
-        ret |= are_together(core, vip, other) ? BIT(other) : 0;
-    }
-    return (ret & ~core->retired) | BIT(vip);
+    return (checks & core->config.roles) != 0;
 }
 
 uint8_t group_priority(const struct core *core, uint8_t vip, uint64_t failed)
@@ -85,7 +92,7 @@ static uint8_t next_of(const struct core *core, uint8_t group, uint8_t vip)
     uint8_t next = VIP_NONE;
     for (uint8_t other = 0; other < core->config.vip_count; other++) {
         uint32_t id = core->config.vips[other].id;
-        if (are_together(core, group, other) &&
+        if (core->config.vips[other].group == core->config.vips[group].group &&
             (vip == VIP_NONE || id > core->config.vips[vip].id) &&
             (next == VIP_NONE || id < core->config.vips[next].id)) {
             next = other;

@@ -175,13 +175,6 @@ void health_begin(struct core *core, uint8_t check)
         (struct health){.state = is_empty ? CHECK_OK : CHECK_UNKNOWN, .since = core->now};
 }
 
-void health_init(struct core *core)
-{
-    for (uint8_t check = 0; check < core->config.check_count; check++) {
-        health_begin(core, check);
-    }
-}
-
 static unsigned rise_of(const struct core *core, uint8_t check)
 {
     bool is_first = core->health[check].state == CHECK_UNKNOWN;

@@ -7,7 +7,6 @@
 
 /* --- health.c --- */
 
-void health_init(struct core *core);
 /* Nothing is known of the check yet; an empty slot passes. */
 void health_begin(struct core *core, uint8_t check);
 void health_result(struct core *core, uint8_t check, bool passed, bool is_final);
@@ -57,6 +56,10 @@ struct group_fitness {
     uint8_t priority;
     struct health_trend checks;
 };
+/* Returns a bit for the VIP, and one for each other VIP of its group. */
+uint64_t group_vips(const struct core *core, uint8_t vip);
+/* Does a role check apply to the VIP or to its group? */
+bool group_follows_role(const struct core *core, uint8_t vip);
 struct group_fitness group_fitness(const struct core *core, uint8_t vip);
 /* The priority of the group while the checks in `failed` (a bit each) have failed. */
 uint8_t group_priority(const struct core *core, uint8_t vip, uint64_t failed);

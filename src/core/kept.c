@@ -10,6 +10,7 @@
 #include "health.h"
 #include "members.h"
 #include "outbox.h"
+#include "own.h"
 
 /* The longest that a release waits for the successor to get ready. */
 #define PREPARE_MAX_NS (200 * NS_PER_MS)
@@ -104,8 +105,7 @@ static void give_order(struct core *core, const struct keep_order *order)
 
 void kept_init(struct core *core, uint8_t vip)
 {
-    bool may_serve = span_ns(core, vip) != 0 &&
-                     (core->config.vips[vip].candidates & BIT(core->config.self)) != 0;
+    bool may_serve = span_ns(core, vip) != 0 && own_is_candidate(core, vip);
     bool adopts = may_serve && !needs_drain(core, vip);
     core->kept[vip] = (struct kept){.serves = adopts,
                                     .adopts = adopts,
@@ -116,26 +116,13 @@ void kept_init(struct core *core, uint8_t vip)
                                     .told = no_order};
 }
 
-static bool moves_with(const struct core *core, uint8_t vip, uint64_t vips)
-{
-    uint32_t group = core->config.vips[vip].group;
-    for (uint8_t other = 0; other < core->config.vip_count; other++) {
-        bool is_tied =
-            other == vip || (group != ID_NONE && core->config.vips[other].group == group);
-        if (is_tied && (vips & BIT(other)) != 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 void kept_drain(struct core *core, uint64_t ordered, uint64_t keep_ns)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         struct kept *kept = &core->kept[vip];
-        if (!core->drained && !moves_with(core, vip, core->drained_vips)) {
+        if (!core->drained && (group_vips(core, vip) & core->drained_vips) == 0) {
             kept->asked = (struct mono){0};
-        } else if (needs_drain(core, vip) && moves_with(core, vip, ordered)) {
+        } else if (needs_drain(core, vip) && (group_vips(core, vip) & ordered) != 0) {
             uint64_t limit_ns = keep_ns < span_ns(core, vip) ? keep_ns : span_ns(core, vip);
             kept->asked = mono_max(kept->asked, mono_add(core->now, limit_ns));
             kept->until = mono_max(kept->until, kept->asked);

@@ -11,6 +11,7 @@
 #include "election.h"
 #include "members.h"
 #include "outbox.h"
+#include "own.h"
 #include "sole.h"
 #include "split_brain.h"
 #include "timing.h"
@@ -44,8 +45,8 @@
 static bool can_probe(const struct core *core, uint8_t vip)
 {
     return !lease_is_needed(core, vip) && core->phase <= PHASE_SERVING &&
-           (core->config.vips[vip].candidates & BIT(core->config.self)) != 0 &&
-           !core->arbiters[vip].link_down && core->conflicts[vip].own != MAC_NONE;
+           own_is_candidate(core, vip) && !core->arbiters[vip].link_down &&
+           core->conflicts[vip].own != MAC_NONE;
 }
 
 /* The priority with which this node holds the VIP; 0 if it does not, or should hand it over. */

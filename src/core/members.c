@@ -96,6 +96,23 @@ void members_replace(struct core *core, uint8_t node, uint64_t incarnation)
     member->incarnation = incarnation;
 }
 
+uint64_t members_mac_number(const uint8_t mac[static 6])
+{
+    uint64_t number = 0;
+
+    for (uint8_t i = 0; i < 6; i++) {
+        number = number << 8 | mac[i];
+    }
+    return number;
+}
+
+void members_mac_bytes(uint64_t number, uint8_t ret[static 6])
+{
+    for (uint8_t i = 0; i < 6; i++) {
+        ret[i] = (uint8_t)(number >> (40 - 8 * i));
+    }
+}
+
 bool members_has_mac(const struct core *core, uint8_t node, uint64_t mac)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -113,10 +130,8 @@ bool members_has_mac(const struct core *core, uint8_t node, uint64_t mac)
 
 uint8_t members_by_mac(const struct core *core, const uint8_t mac[static 6])
 {
-    uint64_t number = MAC_NONE;
-    for (uint8_t i = 0; i < 6; i++) {
-        number = number << 8 | mac[i];
-    }
+    uint64_t number = members_mac_number(mac);
+
     for (uint8_t node = 0; number != MAC_NONE && node < core->config.node_count; node++) {
         if (members_is_peer(core, node) && members_has_mac(core, node, number)) {
             return node;
@@ -167,13 +182,6 @@ void members_init_node(struct core *core, uint8_t node)
     }
 }
 
-void members_init(struct core *core)
-{
-    for (uint8_t node = 0; node < core->config.node_count; node++) {
-        members_init_node(core, node);
-    }
-}
-
 bool members_is_live(const struct core *core, uint8_t node)
 {
     if (node == core->config.self) {
@@ -189,13 +197,22 @@ bool members_has_willed(const struct core *core, uint8_t node)
     return core->members[node].record.seq == RECORD_SEQ_WILL;
 }
 
-bool members_miss_this(const struct core *core)
+uint64_t members_live(const struct core *core)
 {
-    bool somebody_lives = false;
+    uint64_t ret = 0;
+
     for (uint8_t node = 0; node < core->config.node_count; node++) {
-        somebody_lives |= node != core->config.self && members_is_live(core, node);
+        ret |= members_is_live(core, node) ? BIT(node) : 0;
     }
-    return core->mute && somebody_lives;
+    return ret;
+}
+
+enum reason members_why_holder_is_gone(const struct core *core, uint8_t node)
+{
+    if (core->members[node].state == MEMBER_LEFT) {
+        return members_has_willed(core, node) ? REASON_HOLDER_ENDED : REASON_HOLDER_LEFT;
+    }
+    return core->members[node].state == MEMBER_DEAD ? REASON_HOLDER_DEAD : REASON_NONE;
 }
 
 uint64_t members_interval(const struct member *member)

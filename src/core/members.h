@@ -4,7 +4,6 @@
 
 #include "state.h"
 
-void members_init(struct core *core);
 /* Counts the nodes of a new configuration, some of whose slots may be empty. */
 void members_count(struct core *core);
 /* Is it a node, and another one than this? */
@@ -18,8 +17,10 @@ void members_draw_relays(struct core *core, uint8_t node, uint8_t relays[static 
 uint64_t members_in(const struct core *core, uint8_t vip, unsigned states);
 /* Notes where each of this node's VIPs stands in the newest record. */
 void members_index_entries(struct core *core, struct member *member);
-/* No heartbeat can be sent, and another node misses it and will take over [SPEC R64]. */
-bool members_miss_this(const struct core *core);
+/* Returns the live nodes, including this one. */
+uint64_t members_live(const struct core *core);
+/* Returns why the VIPs of `node` are free, or REASON_NONE unless the node is dead or has left. */
+enum reason members_why_holder_is_gone(const struct core *core, uint8_t node);
 bool members_has_willed(const struct core *core, uint8_t node);
 bool members_is_live(const struct core *core, uint8_t node);
 /* Not heard directly within the time that it promised itself: unknown and dead nodes too [SPEC
@@ -36,6 +37,8 @@ const struct record_vip *members_entry(const struct core *core, uint8_t node, ui
 void members_bury(struct core *core, uint8_t node);
 /* Another incarnation is the confirmed one from now on [SPEC R23]. */
 void members_replace(struct core *core, uint8_t node, uint64_t incarnation);
+uint64_t members_mac_number(const uint8_t mac[static 6]);
+void members_mac_bytes(uint64_t number, uint8_t ret[static 6]);
 /* Has the node told this MAC, for any VIP? */
 bool members_has_mac(const struct core *core, uint8_t node, uint64_t mac);
 /* The peer that has told this MAC address, or NODE_NONE. */

@@ -18,6 +18,11 @@ bool own_may_hold(const struct core *core, uint8_t vip)
     return arbiter->in_kernel || arbiter->adding || arbiter->removing;
 }
 
+bool own_is_candidate(const struct core *core, uint8_t vip)
+{
+    return (core->config.vips[vip].candidates & BIT(core->config.self)) != 0;
+}
+
 uint64_t own_holdings(const struct core *core)
 {
     uint64_t ret = 0;
@@ -31,7 +36,7 @@ bool own_is_missed(const struct core *core)
 {
     for (uint8_t vip = 0; core->mute && vip < core->config.vip_count; vip++) {
         if (!core->arbiters[vip].sole.is_so) {
-            return members_miss_this(core);
+            return (members_live(core) & ~BIT(core->config.self)) != 0;
         }
     }
     return false;
@@ -66,8 +71,7 @@ static enum vip_ready ready(const struct core *core, uint8_t vip, const struct g
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
     const struct core_config *config = &core->config;
-    bool is_candidate = (config->vips[vip].candidates & BIT(config->self)) != 0;
-    if (!is_candidate || core->barred || core->phase > PHASE_SERVING ||
+    if (!own_is_candidate(core, vip) || core->barred || core->phase > PHASE_SERVING ||
         arbiter->state == VIP_FAULT || arbiter->link_down || own_is_missed(core) ||
         group->is_pending || !mono_reached(core->now, core->leases[vip].out_until) ||
         (core->retired & BIT(vip)) != 0) {
@@ -207,4 +211,96 @@ void own_compose(struct core *core)
     uint64_t next_ns =
         beats_fast ? config->interval_ns : timing_slow(config->interval_ns, core->size);
     draft->next_ms = (uint32_t)(next_ns / NS_PER_MS);
+}
+
+/* --- what fits into the record --- */
+
+/* The most that a record takes besides its exceptions, in bytes [SPEC F6]. */
+#define BYTES_RECORD    1214U
+#define BYTES_FIXED     38U /* array, node, incarnation, seq, T, X, configuration, flags */
+#define BYTES_LIST      3U
+#define BYTES_VIP       28U
+#define BYTES_KEPT      3U
+#define BYTES_ASSIGNED  2U /* with no kept connections before it */
+#define BYTES_UNHEARD   16U
+#define BYTES_SWARM     7U /* array, conduct, index */
+#define BYTES_EXCEPTION 9U
+#define BYTES_LINK      39U /* array, VIP, three MAC addresses, one id of two [SPEC F8] */
+#define BYTES_NO_LINK   4U  /* what stands in its place before something that comes later */
+#define BYTES_BITS      (2U + 2U + TOKEN_BYTES) /* what the author understands, and the anchor */
+#define BYTES_EPOCH     5U
+#define BYTES_CHECK     6U  /* with an epoch of 0 before it */
+#define SHORT_LIST      15U /* elements whose count takes one byte */
+
+static uint32_t taken_by_vips(const struct record *draft)
+{
+    uint32_t ret = 0;
+    for (uint8_t vip = 0; vip < draft->vip_count; vip++) {
+        ret += draft->vips[vip].vip != ID_NONE ? BYTES_VIP : 0;
+        ret += draft->vips[vip].kept > 0 ? BYTES_KEPT : 0;
+        ret += draft->vips[vip].assigned != ASSIGNED_UNKNOWN ? BYTES_ASSIGNED : 0;
+    }
+    return ret;
+}
+
+static uint32_t taken_by_understands(const struct record *draft)
+{
+    return BYTES_BITS + (draft->link.vip == ID_NONE ? BYTES_NO_LINK : 0);
+}
+
+/* By all but the exceptions, and their count. */
+static uint32_t taken_by(const struct record *draft)
+{
+    return taken_by_vips(draft) + BYTES_FIXED + 2 * BYTES_LIST +
+           BYTES_UNHEARD * draft->unheard_count + BYTES_SWARM +
+           (draft->link.vip != ID_NONE ? BYTES_LINK : 0) +
+           (draft->understands != 0 ? taken_by_understands(draft) : 0) +
+           (draft->epoch != 0 ? BYTES_EPOCH : 0) +
+           (draft->failed_check != ID_NONE ? BYTES_CHECK : 0);
+}
+
+void own_trim_vips(struct record *draft)
+{
+    /* Assignments only inform, so they leave room for all that is added later. */
+    const uint32_t later =
+        1 + BYTES_LINK + BYTES_BITS + BYTES_EPOCH + BYTES_CHECK + BYTES_EXCEPTION;
+    for (uint8_t vip = draft->vip_count; vip > 0 && taken_by(draft) + later > BYTES_RECORD; vip--) {
+        draft->vips[vip - 1].assigned = ASSIGNED_UNKNOWN;
+    }
+    for (uint8_t vip = draft->vip_count; vip > 0 && taken_by(draft) + 1 > BYTES_RECORD; vip--) {
+        draft->vips[vip - 1].kept = 0;
+    }
+}
+
+bool own_has_room_for_link(const struct record *draft)
+{
+    return taken_by(draft) + 1 + BYTES_LINK <= BYTES_RECORD;
+}
+
+/* Do `bytes` more fit, and still leave room for one exception of the swarm? */
+static bool fits(const struct record *draft, uint32_t bytes)
+{
+    return taken_by(draft) + 1 + BYTES_EXCEPTION + bytes <= BYTES_RECORD;
+}
+
+void own_add_optional(struct core *core)
+{
+    struct record *draft = &core->draft;
+
+    if (fits(draft, taken_by_understands(draft))) {
+        draft->understands = RECORD_UNDERSTANDS_ALL;
+        draft->epoch = fits(draft, BYTES_EPOCH) ? core->epoch : 0;
+        draft->failed_check = fits(draft, BYTES_CHECK) ? health_failed_check(core) : ID_NONE;
+    }
+}
+
+/* How many exceptions have room in a record with so many VIPs and nodes not heard. */
+uint16_t own_room_for_exceptions(const struct record *draft)
+{
+    uint32_t taken = taken_by(draft);
+    uint32_t count = (BYTES_RECORD - taken - 1) / BYTES_EXCEPTION;
+    if (count > SHORT_LIST) {
+        count = (BYTES_RECORD - taken - BYTES_LIST) / BYTES_EXCEPTION;
+    }
+    return (uint16_t)(count < EXCEPTIONS_MAX ? count : EXCEPTIONS_MAX);
 }

@@ -15,11 +15,19 @@ bool own_may_hold(const struct core *core, uint8_t vip);
 uint64_t own_holdings(const struct core *core);
 /* Can this node send no heartbeats, and will another node take over because of that? [SPEC R64] */
 bool own_is_missed(const struct core *core);
+bool own_is_candidate(const struct core *core, uint8_t vip);
 enum vip_state own_state(const struct core *core, uint8_t vip);
 bool own_sees_majority(const struct core *core);
 /* The VIP is claimed or held here now: its MAC goes with the record that says so. */
 void own_tell_link(struct core *core, uint8_t vip);
 /* When the own record with that seq was published, by the claimant's clock; 0: it is not known. */
 struct mono own_sent_at(const struct core *core, uint64_t seq);
+
+/* Drops assignments, then counts of kept connections, until the record fits. */
+void own_trim_vips(struct record *draft);
+bool own_has_room_for_link(const struct record *draft);
+/* Adds capabilities, epoch and failed check to a draft without them, as far as they fit. */
+void own_add_optional(struct core *core);
+uint16_t own_room_for_exceptions(const struct record *draft);
 
 #endif

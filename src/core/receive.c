@@ -56,7 +56,9 @@ static void leave(struct core *core, uint8_t node)
     }
     members_set_state(core, node, MEMBER_LEFT,
                       members_has_willed(core, node) ? REASON_ENDED : REASON_LEFT);
-    voter_left(core, node);
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        voter_released(core, vip, node);
+    }
 }
 
 static bool is_overdue(const struct core *core, const struct member *member)
@@ -319,16 +321,6 @@ static bool is_awaited(const struct core *core, uint8_t node)
     return false;
 }
 
-static bool holds_beside_others(const struct core *core)
-{
-    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        if (core->arbiters[vip].state == VIP_HOLDING && core->arbiters[vip].rivals != 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool receive_bare_renewal(struct core *core, const struct message_in *message)
 {
     uint8_t node = message->peer;
@@ -341,7 +333,7 @@ bool receive_bare_renewal(struct core *core, const struct message_in *message)
         /* What its record says of links and VIPs is looked at once per slow beat. */
         mono_elapsed(core->now, member->weighed) >=
             timing_slow(core->config.interval_ns, core->size) ||
-        is_awaited(core, node) || holds_beside_others(core)) {
+        is_awaited(core, node) || split_brain_exists(core)) {
         return false;
     }
     member->record.seq = member->seq = message->renewed;

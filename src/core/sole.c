@@ -22,37 +22,17 @@
 #define RETRY_FIRST_NS (125 * NS_PER_MS)
 #define RETRY_MAX_NS   (2 * NS_PER_S)
 
-/* Returns a bit for the VIP, and one for each other VIP of its group. */
-static uint64_t with_group(const struct core *core, uint8_t vip)
-{
-    uint32_t group = core->config.vips[vip].group;
-    uint64_t ret = BIT(vip);
-    for (uint8_t other = 0; group != ID_NONE && other < core->config.vip_count; other++) {
-        ret |= core->config.vips[other].group == group ? BIT(other) : 0;
-    }
-    return ret;
-}
-
 /* The node's own word counts, not this node's election: it acts on its own view. A standby is ready
  * only for the leading VIP of a group, but takes the others too [SPEC R54]. */
 static bool is_ready(const struct core *core, uint8_t vip, uint8_t node)
 {
-    for (uint64_t left = with_group(core, vip); left != 0; left &= left - 1) {
+    for (uint64_t left = group_vips(core, vip); left != 0; left &= left - 1) {
         const struct record_vip *entry = members_entry(core, node, (uint8_t)__builtin_ctzll(left));
         if (entry != NULL && entry->ready != VIP_READY_NO) {
             return members_is_live(core, node);
         }
     }
     return false;
-}
-
-static bool follows_role(const struct core *core, uint8_t vip)
-{
-    uint64_t checks = 0;
-    for (uint64_t left = with_group(core, vip); left != 0; left &= left - 1) {
-        checks |= health_checks(core, (uint8_t)__builtin_ctzll(left));
-    }
-    return (checks & core->config.roles) != 0;
 }
 
 /* Returns whether the node could not wait if it became ready during a stall: it runs an earlier
@@ -63,7 +43,7 @@ static bool would_not_wait(const struct core *core, uint8_t vip, uint8_t node)
     const struct core_vip *config = &core->config.vips[vip];
     return (config->candidates & BIT(node)) != 0 && members_is_live(core, node) &&
            ((core->members[node].record.understands & RECORD_WAITS) == 0 || config->routed ||
-            follows_role(core, vip));
+            group_follows_role(core, vip));
 }
 
 static bool is_sole(const struct core *core, uint8_t vip)
@@ -164,8 +144,7 @@ static bool was_sole(const struct core *core, uint8_t vip, uint8_t node)
     const struct member *member = &core->members[node];
     const struct record_vip *entry = members_entry(core, node, vip);
     uint64_t known_ns = mono_elapsed(member->heard, core->arbiters[vip].sole.ready_since);
-    return entry != NULL && entry->state != VIP_STANDBY && entry->state != VIP_FAULT &&
-           (member->record.understands & RECORD_SOLE) != 0 &&
+    return entry_has_vip(entry) && (member->record.understands & RECORD_SOLE) != 0 &&
            (!member->hears_me || known_ns < 2 * timing_slow(core->config.interval_ns, core->size));
 }
 
@@ -186,7 +165,7 @@ bool sole_may_linger(const struct core *core, uint8_t vip)
 /* A retry makes this node healthy for a moment, which must not draw a group from another node. */
 static bool is_unserved(const struct core *core, uint8_t vip)
 {
-    for (uint64_t left = with_group(core, vip); left != 0; left &= left - 1) {
+    for (uint64_t left = group_vips(core, vip); left != 0; left &= left - 1) {
         if (!election_is_vacant(core, (uint8_t)__builtin_ctzll(left), BIT(core->config.self))) {
             return false;
         }

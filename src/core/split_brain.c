@@ -179,11 +179,6 @@ void split_brain_skip(struct core *core, uint8_t node, uint64_t missed)
     }
 }
 
-static bool claims_or_holds(const struct record_vip *entry)
-{
-    return entry != NULL && (entry->state == VIP_CLAIMING || entry->state == VIP_HOLDING);
-}
-
 /* Two holders have met: does the other one rank first? */
 uint8_t split_brain_better(const struct core *core, uint8_t vip)
 {
@@ -225,7 +220,7 @@ uint64_t split_brain_of(const struct core *core, uint8_t node)
 {
     uint64_t ret = 0;
     for (uint8_t vip = 0; members_is_live(core, node) && vip < core->config.vip_count; vip++) {
-        if (lease_is_needed(core, vip) || !claims_or_holds(members_entry(core, node, vip))) {
+        if (lease_is_needed(core, vip) || !entry_claims_or_holds(members_entry(core, node, vip))) {
             continue;
         }
         ret |= members_in(core, vip, IN_STATE(VIP_CLAIMING) | IN_STATE(VIP_HOLDING));
@@ -259,4 +254,14 @@ void split_brain_introduce(struct core *core, uint8_t node, bool straight, bool 
         gossip_relay(core, other, node);
     }
     member->introduced |= rivals;
+}
+
+bool split_brain_exists(const struct core *core)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        if (core->arbiters[vip].state == VIP_HOLDING && core->arbiters[vip].rivals != 0) {
+            return true;
+        }
+    }
+    return false;
 }

@@ -4,6 +4,8 @@
 
 #include "state.h"
 
+/* Does another node hold or release a VIP that this node holds? */
+bool split_brain_exists(const struct core *core);
 void split_brain_look(struct core *core, uint8_t vip);
 uint8_t split_brain_better(const struct core *core, uint8_t vip);
 bool split_brain_is_deaf(const struct core *core, uint8_t node);

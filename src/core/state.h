@@ -89,6 +89,19 @@ struct member {
 };
 #define ENTRY_NONE ((uint8_t)255)
 
+/* Does the entry, which may be NULL, claim or hold its VIP? */
+static inline bool entry_claims_or_holds(const struct record_vip *entry)
+{
+    return entry != NULL && (entry->state == VIP_CLAIMING || entry->state == VIP_HOLDING);
+}
+
+/* May the author of the entry, which may be NULL, have the addresses? A node reports standby or
+ * fault only after its kernel has confirmed the removal [SPEC R62, R69]. */
+static inline bool entry_has_vip(const struct record_vip *entry)
+{
+    return entry != NULL && entry->state != VIP_STANDBY && entry->state != VIP_FAULT;
+}
+
 /* A hello for one VIP, whose interface came back [SPEC R40]. */
 struct asking {
     bool runs;

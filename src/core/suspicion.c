@@ -20,8 +20,7 @@
 static bool holds_something(const struct core *core, uint8_t node)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        const struct record_vip *entry = members_entry(core, node, vip);
-        if (entry != NULL && entry->state != VIP_STANDBY && entry->state != VIP_FAULT) {
+        if (entry_has_vip(members_entry(core, node, vip))) {
             return true;
         }
     }
@@ -34,8 +33,7 @@ static bool is_among_first(const struct core *core, uint8_t node, uint8_t suspec
 {
     bool any = !holds_something(core, suspect);
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        const struct record_vip *entry = members_entry(core, suspect, vip);
-        if (!any && (entry == NULL || entry->state == VIP_STANDBY || entry->state == VIP_FAULT)) {
+        if (!any && !entry_has_vip(members_entry(core, suspect, vip))) {
             continue;
         }
         uint64_t excluded = BIT(suspect);
@@ -119,8 +117,7 @@ static void begin(struct core *core, uint8_t node, enum suspicion_kind kind, uin
 static void link_standbys(struct core *core, uint8_t holder)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        const struct record_vip *entry = members_entry(core, holder, vip);
-        if (entry == NULL || entry->state == VIP_STANDBY || entry->state == VIP_FAULT) {
+        if (!entry_has_vip(members_entry(core, holder, vip))) {
             continue;
         }
         uint64_t excluded = BIT(holder) | BIT(core->config.self);
@@ -208,9 +205,7 @@ void suspicion_hint(struct core *core, uint8_t node)
     }
     member->hinted = core->now;
     begin(core, node, SUSPICION_HINT, NODE_NONE);
-    if (holds_something(core, node)) {
-        link_standbys(core, node);
-    }
+    link_standbys(core, node);
 }
 
 /*
@@ -419,9 +414,7 @@ static void watch(struct core *core, uint8_t node)
         return;
     }
     begin(core, node, SUSPICION_DUE, NODE_NONE);
-    if (holds_something(core, node)) {
-        link_standbys(core, node);
-    }
+    link_standbys(core, node);
 }
 
 /* Judges silence. Only on a timer, when every socket has been emptied [SPEC R31]. */

@@ -11,23 +11,6 @@
 #include "outbox.h"
 #include "own.h"
 
-/* The most that a record takes besides its exceptions, in bytes [SPEC F6]. */
-#define BYTES_RECORD    1214U
-#define BYTES_FIXED     38U /* array, node, incarnation, seq, T, X, configuration, flags */
-#define BYTES_LIST      3U
-#define BYTES_VIP       28U
-#define BYTES_KEPT      3U
-#define BYTES_ASSIGNED  2U /* with no kept connections before it */
-#define BYTES_UNHEARD   16U
-#define BYTES_SWARM     7U /* array, conduct, index */
-#define BYTES_EXCEPTION 9U
-#define BYTES_LINK      39U /* array, VIP, three MAC addresses, one id of two [SPEC F8] */
-#define BYTES_NO_LINK   4U  /* what stands in its place before something that comes later */
-#define BYTES_BITS      (2U + 2U + TOKEN_BYTES) /* what the author understands, and the anchor */
-#define BYTES_EPOCH     5U
-#define BYTES_CHECK     6U  /* with an epoch of 0 before it */
-#define SHORT_LIST      15U /* elements whose count takes one byte */
-
 /* A swarm has one log. Two managers that differ for this long, beyond two looks, while both stand
  * still, are in two swarms. */
 #define SPLIT_NS (60 * NS_PER_S)
@@ -220,87 +203,12 @@ void swarm_step(struct core *core)
     }
 }
 
-static uint32_t taken_by_vips(const struct record *draft)
-{
-    uint32_t ret = 0;
-    for (uint8_t vip = 0; vip < draft->vip_count; vip++) {
-        ret += draft->vips[vip].vip != ID_NONE ? BYTES_VIP : 0;
-        ret += draft->vips[vip].kept > 0 ? BYTES_KEPT : 0;
-        ret += draft->vips[vip].assigned != ASSIGNED_UNKNOWN ? BYTES_ASSIGNED : 0;
-    }
-    return ret;
-}
-
-static uint32_t taken_by_understands(const struct record *draft)
-{
-    return BYTES_BITS + (draft->link.vip == ID_NONE ? BYTES_NO_LINK : 0);
-}
-
-/* By all but the exceptions, and their count. */
-static uint32_t taken_by(const struct record *draft)
-{
-    return taken_by_vips(draft) + BYTES_FIXED + 2 * BYTES_LIST +
-           BYTES_UNHEARD * draft->unheard_count + BYTES_SWARM +
-           (draft->link.vip != ID_NONE ? BYTES_LINK : 0) +
-           (draft->understands != 0 ? taken_by_understands(draft) : 0) +
-           (draft->epoch != 0 ? BYTES_EPOCH : 0) +
-           (draft->failed_check != ID_NONE ? BYTES_CHECK : 0);
-}
-
-void swarm_fit_kept(struct record *draft)
-{
-    /* Assignments only inform, so they leave room for all that is added later. */
-    const uint32_t later =
-        1 + BYTES_LINK + BYTES_BITS + BYTES_EPOCH + BYTES_CHECK + BYTES_EXCEPTION;
-    for (uint8_t vip = draft->vip_count; vip > 0 && taken_by(draft) + later > BYTES_RECORD; vip--) {
-        draft->vips[vip - 1].assigned = ASSIGNED_UNKNOWN;
-    }
-    for (uint8_t vip = draft->vip_count; vip > 0 && taken_by(draft) + 1 > BYTES_RECORD; vip--) {
-        draft->vips[vip - 1].kept = 0;
-    }
-}
-
-bool swarm_leaves_room(const struct record *draft)
-{
-    return taken_by(draft) + 1 + BYTES_LINK <= BYTES_RECORD;
-}
-
-void swarm_fit_understands(struct record *draft)
-{
-    uint32_t others = taken_by(draft) + 1 + BYTES_EXCEPTION;
-    bool fits = others + taken_by_understands(draft) <= BYTES_RECORD;
-    draft->understands = fits ? RECORD_UNDERSTANDS_ALL : 0;
-}
-
-void swarm_fit_epoch(struct record *draft, uint32_t epoch)
-{
-    bool fits = taken_by(draft) + 1 + BYTES_EXCEPTION + BYTES_EPOCH <= BYTES_RECORD;
-    draft->epoch = fits && draft->understands != 0 ? epoch : 0;
-}
-
-void swarm_fit_failed_check(struct record *draft, uint32_t id)
-{
-    bool fits = taken_by(draft) + 1 + BYTES_EXCEPTION + BYTES_CHECK <= BYTES_RECORD;
-    draft->failed_check = fits && draft->understands != 0 ? id : ID_NONE;
-}
-
-/* How many exceptions have room in a record with so many VIPs and nodes not heard. */
-static uint16_t room(const struct record *draft)
-{
-    uint32_t taken = taken_by(draft);
-    uint32_t count = (BYTES_RECORD - taken - 1) / BYTES_EXCEPTION;
-    if (count > SHORT_LIST) {
-        count = (BYTES_RECORD - taken - BYTES_LIST) / BYTES_EXCEPTION;
-    }
-    return (uint16_t)(count < EXCEPTIONS_MAX ? count : EXCEPTIONS_MAX);
-}
-
 void swarm_compose(struct core *core, struct record *draft)
 {
     struct swarm *swarm = &core->swarm;
     const struct swarm_report *report = &swarm->report;
     struct record_swarm *said = &draft->swarm;
-    uint16_t most = room(draft);
+    uint16_t most = own_room_for_exceptions(draft);
     bool is_whole = report->count <= most;
     uint16_t count = is_whole ? report->count : most;
     said->availability = (uint8_t)swarm->availability;

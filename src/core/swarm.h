@@ -8,16 +8,6 @@ void swarm_init(struct core *core);
 void swarm_take(struct core *core, uint8_t check, const struct swarm_report *report);
 /* The availability of this node in its swarm, by the newest statement of a live manager. */
 void swarm_step(struct core *core);
-/* A record that has no room for them leaves out assignments, then kept connections. */
-void swarm_fit_kept(struct record *draft);
-/* Does a record with these VIPs and nodes not heard have room for what it tells of a link? */
-bool swarm_leaves_room(const struct record *draft);
-/* What this node understands is said where that leaves room for one exception. */
-void swarm_fit_understands(struct record *draft);
-/* Likewise the epoch, which comes after that. */
-void swarm_fit_epoch(struct record *draft, uint32_t epoch);
-/* Likewise the failed check, which comes last. */
-void swarm_fit_failed_check(struct record *draft, uint32_t id);
 /* Fills its part of the own record, which already has its VIPs and the nodes not heard. */
 void swarm_compose(struct core *core, struct record *draft);
 /* A heartbeat has gone: the next one names the next part. */

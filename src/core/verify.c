@@ -63,7 +63,7 @@ static uint32_t asked_for(const struct core *core, uint8_t vip)
     const struct arbiter *arbiter = &core->arbiters[vip];
     uint8_t holder = arbiter->holder;
     bool is_standby = core->phase == PHASE_SERVING && arbiter->state == VIP_STANDBY &&
-                      (core->config.vips[vip].candidates & BIT(core->config.self)) != 0;
+                      own_is_candidate(core, vip);
     bool can_ask = !arbiter->link_down &&
                    (core->config.vips[vip].routed || core->conflicts[vip].own != MAC_NONE);
     if (!is_standby || !can_ask || holder == NODE_NONE || holder == core->config.self) {

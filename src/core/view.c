@@ -29,9 +29,7 @@ static void view_conflict(const struct core *core, uint8_t vip, struct mono now,
     if (!ret->in_conflict) {
         return;
     }
-    for (uint8_t i = 0; i < 6; i++) {
-        ret->conflict_mac[i] = (uint8_t)(conflict->mac >> (40 - 8 * i));
-    }
+    members_mac_bytes(conflict->mac, ret->conflict_mac);
     ret->conflict_node = conflict->node;
     ret->conflict_is_router = conflict->mac == conflict->router;
     ret->conflict_count = conflict->count;
@@ -166,28 +164,11 @@ bool core_is_asking(const struct core *core, uint8_t vip)
  * election does not depend on it.
  */
 
-static uint64_t live_nodes(const struct core *core)
-{
-    uint64_t ret = 0;
-    for (uint8_t node = 0; node < core->config.node_count; node++) {
-        ret |= members_is_live(core, node) ? BIT(node) : 0;
-    }
-    return ret;
-}
-
-/* Returns whether a role check applies to the VIP or to its group. */
-static bool follows_role(const struct core *core, uint8_t vip)
-{
-    const struct health_trend checks = group_fitness(core, vip).checks;
-    uint64_t known = checks.passing | checks.falling | checks.failing | checks.rising;
-    return ((known | health_checks(core, vip)) & core->config.roles) != 0;
-}
-
 struct standby_view core_view_standbys(const struct core *core, uint8_t vip)
 {
     ASSERT(vip < core->config.vip_count);
     uint8_t holder = election_holder(core, vip);
-    uint64_t others = live_nodes(core) & ~(holder == NODE_NONE ? 0 : BIT(holder));
+    uint64_t others = members_live(core) & ~(holder == NODE_NONE ? 0 : BIT(holder));
     struct standby_view ret = {0};
     if (lease_is_needed(core, vip) && !electorate_is_majority(core, others)) {
         return ret;
@@ -201,7 +182,7 @@ struct standby_view core_view_standbys(const struct core *core, uint8_t vip)
         bool is_fit = election_tier(core, vip, node) == TIER_HEALTHY;
         if (is_fit && group_best(core, vip, ~BIT(node)) == node) {
             ret.ready |= BIT(node);
-        } else if (!is_fit || entry->state == VIP_FAULT || follows_role(core, vip)) {
+        } else if (!is_fit || entry->state == VIP_FAULT || group_follows_role(core, vip)) {
             ret.excused |= BIT(node);
         }
     }

@@ -31,11 +31,14 @@ void vip_init(struct core *core, uint8_t vip)
     kept_init(core, vip);
 }
 
-void vip_init_all(struct core *core)
+uint8_t vip_by_id(const struct core *core, uint32_t id)
 {
-    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        vip_init(core, vip);
+    uint8_t vip = 0;
+
+    while (vip < core->config.vip_count && core->config.vips[vip].id != id) {
+        vip++;
     }
+    return vip;
 }
 
 /* Who gives a VIP up outside the cluster says so before it removes the addresses, which may take a
@@ -82,7 +85,7 @@ void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum re
     core->dirty = true;
     own_compose(core);
     if (!own_may_hold(core, vip) && (state == VIP_STANDBY || state == VIP_FAULT)) {
-        voter_released(core, vip);
+        voter_released(core, vip, core->config.self);
     }
 }
 

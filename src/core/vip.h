@@ -4,7 +4,8 @@
 
 #include "state.h"
 
-void vip_init_all(struct core *core);
+/* Returns the slot of the VIP with that id, or vip_count. */
+uint8_t vip_by_id(const struct core *core, uint32_t id);
 bool vip_is_being_freed(const struct core *core, uint8_t vip);
 void vip_init(struct core *core, uint8_t vip);
 void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum reason reason);

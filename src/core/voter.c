@@ -45,8 +45,7 @@ static struct claim claim_of(const struct core *core, uint8_t vip, uint8_t node)
 
 static bool is_claimed_by(const struct core *core, uint8_t vip, uint8_t node)
 {
-    const struct record_vip *entry = members_entry(core, node, vip);
-    return entry != NULL && (entry->state == VIP_CLAIMING || entry->state == VIP_HOLDING);
+    return entry_claims_or_holds(members_entry(core, node, vip));
 }
 
 static struct vote vote_of(const struct core *core, uint8_t vip, enum verdict verdict,
@@ -163,20 +162,12 @@ static void pass_on(struct core *core, uint8_t vip)
     }
 }
 
-/* A node that says so has nothing of the VIP in its kernel, because that is confirmed first [SPEC
- * R62, R69]. */
-bool voter_is_free(const struct record_vip *entry)
-{
-    return entry->state == VIP_STANDBY || entry->state == VIP_FAULT;
-}
-
 /* The VIPs that are neither in standby nor in fault in a node's record. */
 uint32_t voter_busy(const struct core *core, uint8_t node)
 {
     uint32_t busy = 0;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        const struct record_vip *entry = members_entry(core, node, vip);
-        busy |= entry != NULL && !voter_is_free(entry) ? 1U << vip : 0;
+        busy |= entry_has_vip(members_entry(core, node, vip)) ? 1U << vip : 0;
     }
     return busy;
 }
@@ -190,7 +181,7 @@ void voter_heard(struct core *core, uint8_t node, uint32_t busy_before)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         const struct record_vip *entry = members_entry(core, node, vip);
-        if (!lease_is_needed(core, vip) || entry == NULL || !voter_is_free(entry)) {
+        if (!lease_is_needed(core, vip) || entry == NULL || entry_has_vip(entry)) {
             continue;
         }
         struct claim release = claim_of(core, vip, node);
@@ -202,23 +193,10 @@ void voter_heard(struct core *core, uint8_t node, uint32_t busy_before)
     }
 }
 
-/* An incarnation has shut down cleanly or by its last will: nothing of it is in a kernel. */
-void voter_left(struct core *core, uint8_t node)
+void voter_released(struct core *core, uint8_t vip, uint8_t node)
 {
-    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        struct claim release = claim_of(core, vip, node);
-        release.seq = UINT64_MAX;
-        if (lease_is_needed(core, vip) && lease_free(&core->leases[vip].promise, &release)) {
-            pass_on(core, vip);
-        }
-    }
-}
+    struct claim release = claim_of(core, vip, node);
 
-/* This node itself has released the VIP, or is in fault and has nothing of it: its vote goes in the
- * very datagram that says so. */
-void voter_released(struct core *core, uint8_t vip)
-{
-    struct claim release = claim_of(core, vip, core->config.self);
     release.seq = UINT64_MAX;
     if (lease_is_needed(core, vip) && lease_free(&core->leases[vip].promise, &release)) {
         pass_on(core, vip);

@@ -81,11 +81,11 @@ void voter_init(struct core *core);
 /* Takes note of the leases of a new configuration. */
 void voter_configure(struct core *core);
 void voter_answer(struct core *core, uint8_t peer);
-bool voter_is_free(const struct record_vip *entry);
 uint32_t voter_busy(const struct core *core, uint8_t node);
 void voter_heard(struct core *core, uint8_t node, uint32_t busy_before);
-void voter_left(struct core *core, uint8_t node);
-void voter_released(struct core *core, uint8_t vip);
+/* Ends any promise to the current incarnation of `node`, whose kernel no longer has the VIP. For
+ * this node itself, the vote then travels in the datagram that reports the release [SPEC R94]. */
+void voter_released(struct core *core, uint8_t vip, uint8_t node);
 void voter_grant_own(struct core *core, uint8_t vip);
 
 /* --- candidate.c --- */

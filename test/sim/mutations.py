@@ -311,7 +311,7 @@ UNITS = {
         "a standby that probes the link does not count": {"core/sole.c": [(
             "    if (!is_unfit) {", "    if (!is_unfit && false) {")]},
         "a group has a standby only for its leading VIP": {"core/sole.c": [(
-            "left = with_group(core, vip); left != 0; left &= left - 1) {\n        const",
+            "left = group_vips(core, vip); left != 0; left &= left - 1) {\n        const",
             "left = BIT(vip); left != 0; left &= left - 1) {\n        const")]},
         "a sole holder of one VIP is probed for all": {"core/sole.c": [(
             "(!member->hears_me || known_ns <", "(true || known_ns <")]},

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * address: what the keeper reports about the addresses of a VIP. The state follows the fact, never
- * the wish: holding begins and ends when the kernel has confirmed it [SPEC R64].
+ * address: handles the keeper's reports on a VIP's addresses. A node starts and stops holding only
+ * when the kernel has confirmed it [SPEC R64].
  */
 #include "arbiter.h"
 
@@ -15,8 +15,8 @@
 #define ERRNO_EXISTS 17 /* EEXIST: the core includes no header of the system */
 #define ERRNO_TIME   62 /* ETIME: the deadline was reached before it was there */
 
-/* This process was suspended for longer than its deadline. The peers consider it dead, and the
- * keeper has removed the address or does so now [SPEC R37]. */
+/* Handles a stall beyond the deadline. The peers consider this node dead, and the keeper is
+ * removing the address [SPEC R37]. */
 static void overdue(struct core *core, uint8_t vip)
 {
     vip_release(core, vip, NODE_NONE, core->mute ? REASON_MUTE : REASON_STALLED);
@@ -64,9 +64,7 @@ static void removed(struct core *core, uint8_t vip)
     }
 }
 
-/* The kernel has not removed the address: the VIP stays in "releasing" or fault, and is tried
- * again. The same for an addition that was not confirmed when the VIP was given up [SPEC R62, R69].
- * A claim ends by it. */
+/* The VIP stays in releasing or fault, and the removal is retried. A claim ends [SPEC R62, R69]. */
 static void remove_failed(struct core *core, uint8_t vip, int32_t error)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -81,8 +79,8 @@ static void remove_failed(struct core *core, uint8_t vip, int32_t error)
     }
 }
 
-/* A part of the addresses may be there. Until the kernel has confirmed their removal no vote is
- * free and no fault is reported [SPEC R69]. */
+/* Some addresses may have been added. Votes are returned and the fault is published only after
+ * their removal [SPEC R69]. */
 static void add_failed(struct core *core, uint8_t vip, int32_t error)
 {
     if (!core->arbiters[vip].adding) {
@@ -106,8 +104,7 @@ static void give_up(struct core *core, uint8_t vip, enum reason reason, int32_t 
     vip_fault(core, vip, reason, error);
 }
 
-/* It is put back as often as it is removed, but reported once a second at most: a program may
- * remove it in a loop. */
+/* Reports at most one removal per second, because a program may remove the address in a loop. */
 static void tell_removal(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -145,7 +142,7 @@ static void lost_to_another(struct core *core, uint8_t vip)
     }
     vip_put_back(core, vip);
     arbiter->adding = true;
-    arbiter->kernel_asked = core->now;
+    arbiter->requested_at = core->now;
     arbiter->reason = REASON_FOREIGN_REMOVAL;
     tell_removal(core, vip);
 }
@@ -235,16 +232,16 @@ void address_deadline(struct core *core, uint8_t vip)
 void address_timer(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    uint64_t waited_ns = mono_elapsed(core->now, arbiter->kernel_asked);
+    uint64_t waited_ns = mono_elapsed(core->now, arbiter->requested_at);
     if (waited_ns < timing_detection(core->config.interval_ns)) {
         return;
     }
     if (arbiter->adding && arbiter->sole.is_ordered) {
-        arbiter->kernel_asked = core->now; /* no other node is waiting for the VIP [SPEC R48] */
+        arbiter->requested_at = core->now; /* no other node is waiting for the VIP [SPEC R48] */
     } else if (arbiter->adding) {
         give_up(core, vip, REASON_KERNEL_SILENT, 0);
     } else if (arbiter->removing) {
-        arbiter->kernel_asked = core->now;
+        arbiter->requested_at = core->now;
         vip_order(core, vip, ACTION_ADDRESS_REMOVE);
     }
 }

@@ -178,7 +178,7 @@ static bool pay_for_reply(struct discovery *discovery)
 
 /* --- who may join [SPEC J7] --- */
 
-/* Does another host run under the sender's name? A restart at the same address is none. */
+/* Does another host use the sender's name? A restart at the same address does not count. */
 static bool is_name_in_use(const struct discovery *discovery, const struct discovery_peer *peer,
                            const struct beacon *beacon)
 {
@@ -260,7 +260,7 @@ static void note_refusal(struct discovery *discovery, const struct beacon *beaco
     }
     if (beacon->sender.id == discovery->self.id && !discovery->yields &&
         is_name_disputed(discovery)) {
-        return; /* the word of a third node weighs more */
+        return; /* a third node's refusal takes precedence */
     }
     if (refusal.why != REFUSAL_NONE) {
         note(discovery, &discovery->refusal, &refusal, NEWS_REFUSED_SELF);
@@ -366,14 +366,14 @@ void admission_take(struct discovery *discovery, const struct beacon *beacon)
     }
     if (discovery->yields && (beacon->flags & BEACON_YIELDS) != 0) {
         note_yielding_peer(discovery, beacon);
-        return; /* neither would ever send a fresh reply */
+        return; /* neither side would ever send a fresh reply */
     }
     const struct discovery_refusal verdict = judge(discovery, beacon);
     bool fresh = is_fresh(discovery, beacon);
     if (fresh) {
         take_fresh(discovery, beacon, &verdict);
     }
-    /* 1.0.0 ignores BEACON_YIELDS, and would admit this node while its namesake is down. */
+    /* 1.0.0 ignores BEACON_YIELDS, and would admit this node while the name's owner is down. */
     if (discovery->yields && fresh && beacon->refusal != REFUSAL_NAME) {
         return;
     }
@@ -381,7 +381,7 @@ void admission_take(struct discovery *discovery, const struct beacon *beacon)
     if ((!asks && (beacon->flags & BEACON_ASKS) == 0) || (!fresh && !pay_for_reply(discovery))) {
         return;
     }
-    /* To the addresses that the key vouches for, never to where the datagram came from. */
+    /* Reply to the authenticated addresses, never to the datagram's source. */
     struct discovery_send *reply = admission_send(discovery, &beacon->sender);
     reply->echo = discovery->yields && beacon->refusal != REFUSAL_NAME ? 0 : beacon->nonce;
     reply->asks = asks;

@@ -127,7 +127,7 @@ static void hold(struct core *core, uint8_t vip)
     if (entry->state != VIP_CLAIMING) {
         return;
     }
-    /* No holder is better than one without the role, whatever speaks against the claimant. */
+    /* A holder without the role always releases, however poor the claimant. */
     if (group_fitness(core, vip).lacks_role) {
         vip_release(core, vip, elected, REASON_ROLE_LOST);
     } else if (!is_better_kept(core, vip, elected)) {
@@ -149,9 +149,9 @@ static void release_again(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     if (arbiter->in_kernel && !arbiter->removing &&
-        mono_elapsed(core->now, arbiter->kernel_asked) >= core->config.interval_ns) {
+        mono_elapsed(core->now, arbiter->requested_at) >= core->config.interval_ns) {
         arbiter->removing = true;
-        arbiter->kernel_asked = core->now;
+        arbiter->requested_at = core->now;
         vip_order(core, vip, ACTION_ADDRESS_REMOVE);
     }
 }
@@ -184,7 +184,6 @@ static void timers(struct core *core, uint8_t vip)
     address_timer(core, vip);
 }
 
-/* One VIP: decides by what is known now, and acts. */
 void arbiter_step(struct core *core, uint8_t vip, bool timer)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -223,7 +222,7 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
     const uint64_t detection_ns = timing_detection(core->config.interval_ns);
     struct mono deadline = candidate_deadline(core, vip);
     if (arbiter->adding || arbiter->removing) {
-        deadline = mono_min(deadline, mono_add(arbiter->kernel_asked, detection_ns));
+        deadline = mono_min(deadline, mono_add(arbiter->requested_at, detection_ns));
     }
     if (arbiter->deaf_since.ns != MONO_NEVER.ns && arbiter->state == VIP_HOLDING) {
         deadline = mono_min(deadline, mono_add(arbiter->deaf_since, 4 * core->config.interval_ns));
@@ -252,7 +251,7 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
         }
         if (claim_waits_for(core, vip) != NODE_NONE) {
             deadline = mono_min(deadline, arbiter->claim_next);
-            struct mono enough = claim_rivals_deadline(core, vip);
+            struct mono enough = claim_contest_deadline(core, vip);
             deadline = mono_reached(core->now, enough) ? deadline : mono_min(deadline, enough);
         } else if (claim_reads_first(core, vip)) {
             deadline = mono_min(deadline, core->now); /* the timer comes with empty sockets */
@@ -269,7 +268,7 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
             return deadline;
         }
         return mono_min(deadline, arbiter->in_kernel
-                                      ? mono_add(arbiter->kernel_asked, core->config.interval_ns)
+                                      ? mono_add(arbiter->requested_at, core->config.interval_ns)
                                       : sole_retry_at(core, vip));
     case VIP_STATE_COUNT:
         break;

@@ -22,7 +22,7 @@ void claim_step(struct core *core, uint8_t vip);
 uint8_t claim_waits_for(const struct core *core, uint8_t vip);
 /* Must the sockets be emptied before this node adds the address? */
 bool claim_reads_first(const struct core *core, uint8_t vip);
-struct mono claim_rivals_deadline(const struct core *core, uint8_t vip);
+struct mono claim_contest_deadline(const struct core *core, uint8_t vip);
 /* Until when the node that this one released the VIP to may take it. */
 struct mono claim_successor_deadline(const struct core *core, uint8_t vip);
 void claim_freed(struct core *core, uint8_t vip);

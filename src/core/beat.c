@@ -26,7 +26,7 @@
 
 #define NEAR      7U
 #define FAR_BEATS 4U
-/* After a change everybody gets so many in a row: one may be lost. */
+/* Heartbeats that go to all peers after a change, in case one is lost. */
 #define NEWS_BEATS 3U
 
 /* Others may need to hear of this node through those that hear it, as soon as possible. */
@@ -35,8 +35,8 @@ static bool is_needed_by_relays(const struct core *core)
     return members_not_hearing(core, core->nodes) != 0 || split_brain_exists(core);
 }
 
-/* Those that would take over next. One that did not take a VIP from this node may take it from
- * others. */
+/* Returns the nodes next in rank, including a failed successor, which other nodes may still
+ * elect. */
 static uint64_t near(const struct core *core)
 {
     uint64_t ret = 0;
@@ -97,7 +97,7 @@ static bool pace_is_due(const struct core *core, uint8_t peer)
     return (core->far_told & BIT(peer)) == 0 || core->far_turn == 0;
 }
 
-static void name_unheard(struct core *core, uint8_t node)
+static void list_unheard_node(struct core *core, uint8_t node)
 {
     struct record *draft = &core->draft;
     struct record_unheard *unheard = &draft->unheard[draft->unheard_count++];
@@ -108,8 +108,8 @@ static void name_unheard(struct core *core, uint8_t node)
     }
 }
 
-/* Appends names of live nodes, or of the others, until the record has `most`. It starts where the
- * last heartbeat ended. */
+/* Lists unheard nodes, live or not, until the record has `most`. Resumes where the last heartbeat
+ * stopped. */
 static void name_some(struct core *core, bool live, uint8_t most)
 {
     uint8_t count = core->config.node_count;
@@ -118,7 +118,7 @@ static void name_some(struct core *core, bool live, uint8_t most)
     for (uint8_t i = 0; i < count && core->draft.unheard_count < most; i++) {
         uint8_t node = (uint8_t)((first + i) % count);
         if (members_is_live(core, node) == live && members_is_unheard(core, node, core->judged)) {
-            name_unheard(core, node);
+            list_unheard_node(core, node);
             core->unheard_next[live] = (uint8_t)((node + 1) % count);
         }
     }
@@ -139,7 +139,7 @@ static void compose_unheard(struct core *core)
     name_some(core, false, UNHEARD_MAX);
 }
 
-/* The parts of the own record that no election reads: nodes not heard, MAC addresses, the swarm. */
+/* Composes the parts of the record that the election does not read. */
 void beat_compose(struct core *core)
 {
     core->draft.understands = 0;
@@ -205,7 +205,7 @@ static bool hears_others(const struct record *before, const struct record *now)
     return false;
 }
 
-/* For unknown and dead nodes it names other relays each slow span, until one can introduce them. */
+/* Picks new relays for unknown and dead nodes once per slow beat, until one of them works. */
 static void draw_new_relays(struct core *core)
 {
     if (mono_elapsed(core->now, core->relays_drawn) <
@@ -236,7 +236,7 @@ static void beat(struct core *core)
         }
         bool few = core->members[peer].samples < TIMING_SAMPLES_FEW;
         if (claims || ((measure || few) && members_is_live(core, peer))) {
-            outbox_question(core, peer, NODE_NONE);
+            outbox_probe(core, peer, NODE_NONE);
         } else if (!pace_is_due(core, peer) && (core->actions->send & BIT(peer)) == 0) {
             continue;
         }
@@ -244,7 +244,7 @@ static void beat(struct core *core)
     }
     core->actions->beats = core->actions->send != 0;
     core->beat_next = mono_add(core->now, next_ns);
-    /* A slow beat has time for that: it costs no wake-up of its own. */
+    /* A slow heartbeat may go out early, to save a wake-up. */
     uint64_t early_ns = next_ns > core->config.interval_ns ? core->config.interval_ns : 0;
     core->beat_early = mono_sub(core->beat_next, early_ns);
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -266,14 +266,15 @@ struct mono beat_deadline(const struct core *core)
     return mono_min(core->beat_next, core->beat_early);
 }
 
-/* These things have no deadline of their own: a heartbeat notices when they change. */
+/* Is the VIP in a state that changes with time but has no timer, so that each heartbeat must check
+ * it? */
 static bool waits_for_beat(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
     bool holds = arbiter->state == VIP_HOLDING && !mono_reached(core->now, arbiter->until);
     return (!holds && arbiter->state != VIP_STANDBY) || lease_is_needed(core, vip) ||
            core->draft.vips[vip].released_to != ID_NONE || core->conflicts[vip].mac != MAC_NONE ||
-           core->conflicts[vip].strange != MAC_NONE;
+           core->conflicts[vip].unknown != MAC_NONE;
 }
 
 bool beat_is_steady(const struct core *core)
@@ -300,7 +301,6 @@ static bool begins_to_add(const struct core *core)
     return false;
 }
 
-/* The end of every step: is a heartbeat due, and which record goes with what is sent? */
 void beat_finish(struct core *core, bool beats)
 {
     if (core->phase == PHASE_STOPPED) {
@@ -309,7 +309,7 @@ void beat_finish(struct core *core, bool beats)
     beat_compose(core);
     struct record *published = &core->record;
     struct record *draft = &core->draft;
-    /* Only a heartbeat tells a mute node that it is heard again, so all that it sends is one. */
+    /* Only a sent heartbeat ends the mute state, so a mute node makes every message a heartbeat. */
     bool due = (beats && mono_reached(core->now, beat_deadline(core))) ||
                (core->mute && core->actions->send != 0);
     bool urgent = is_urgent(published, draft) || core->swarm.is_urgent ||
@@ -321,13 +321,13 @@ void beat_finish(struct core *core, bool beats)
         pace_choose(core, urgent);
         beat(core);
     } else if (changed) {
-        /* Only people look at this change: it is sent soon, but not by all nodes at one moment. */
+        /* Only status shows this change, so send it after a random delay. */
         uint64_t interval_ns = core->config.interval_ns;
         struct mono soon = mono_add(core->now, interval_ns / 2 + random_draw(core) % interval_ns);
         core->beat_next = mono_min(core->beat_next, soon);
     }
     if (core->actions->send == 0 && !due && !urgent) {
-        return; /* also without peers: its own vote is for what it has published */
+        return; /* a heartbeat is published even without peers, for this node's own vote */
     }
     uint64_t fresh_ns = core->config.interval_ns / 32;
     if (due || urgent || changed || hears_others(published, draft) ||

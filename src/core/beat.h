@@ -4,7 +4,7 @@
 
 #include "state.h"
 
-/* How many slow spans pass until a heartbeat asks for answers, to know the round trips. */
+/* Slow beats between two measurements of the round-trip times. */
 #define BEAT_SPANS_PER_MEASURE 8U
 
 void beat_compose(struct core *core);
@@ -12,7 +12,7 @@ void beat_compose(struct core *core);
 bool beat_is_steady(const struct core *core);
 /* After own_compose(), unless beat_is_steady(). */
 void beat_finish(struct core *core, bool beats);
-/* From when on the next heartbeat may go. */
+/* Returns the earliest time for the next heartbeat. */
 struct mono beat_deadline(const struct core *core);
 
 #endif

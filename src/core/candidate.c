@@ -58,7 +58,7 @@ static uint64_t spacing_ns(const struct core *core)
     return near_ns > least_ns ? near_ns : least_ns;
 }
 
-/* A dead voter's promises are unknown, but it cannot answer either. */
+/* Is the voter alive and free to vote at that time? */
 static bool may_answer(const struct core *core, uint8_t vip, uint8_t node, struct mono at)
 {
     return members_is_live(core, node) && mono_reached(at, core->leases[vip].refused[node]);
@@ -83,8 +83,7 @@ static struct mono able_at(const struct core *core, uint8_t vip)
     return able.ns == MONO_NEVER.ns ? core->now : able;
 }
 
-/* A question with a new seq to each voter that has not granted what was sent with the last
- * heartbeat [SPEC R97]. */
+/* Probes each voter that has not granted the last heartbeat, with a new seq [SPEC R97]. */
 static void ask(struct core *core, uint8_t vip)
 {
     struct lease *lease = &core->leases[vip];
@@ -97,7 +96,7 @@ static void ask(struct core *core, uint8_t vip)
             voter_grant_own(core, vip);
             core->dirty = true;
         } else if (members_is_peer(core, node)) {
-            outbox_question(core, node, NODE_NONE);
+            outbox_probe(core, node, NODE_NONE);
         }
     }
     lease->ask_next = mono_max(mono_add(core->now, spacing_ns(core)), able_at(core, vip));
@@ -212,7 +211,7 @@ static bool show_release(struct core *core, uint8_t vip, uint8_t voter, uint32_t
     }
     lease->shown_count[voter]++;
     gossip_relay(core, voter, node);
-    outbox_question(core, voter, NODE_NONE);
+    outbox_probe(core, voter, NODE_NONE);
     return true;
 }
 
@@ -226,7 +225,7 @@ static void take_vote(struct core *core, const struct ballot *ballot, const stru
         return;
     }
     if (mono_before(ballot->sent, lease_granted(lease, voter))) {
-        return; /* it has granted something newer since */
+        return; /* the voter has since granted a newer claim */
     }
     if (vote->verdict == VERDICT_PROMISED && show_release(core, vip, voter, vote->holder)) {
         return;

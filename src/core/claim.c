@@ -23,14 +23,14 @@
 
 #define PROBE_AGAIN_NS NS_PER_S
 
-/* For a known host, which has just released the address or may still have it: clients wait. */
+/* The spacing when a known host has just released the address, and clients are waiting. */
 #define PROBE_QUICKLY_NS (10 * NS_PER_MS)
 
 static void add(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     arbiter->adding = true;
-    arbiter->kernel_asked = core->now;
+    arbiter->requested_at = core->now;
     arbiter->released_to = NODE_NONE;
     arbiter->told_to = ID_NONE;
     vip_epoch_begin(core, vip);
@@ -57,9 +57,9 @@ static bool is_taken(const struct core *core, uint8_t vip)
     return core_view_taken(core, vip) != 0;
 }
 
-/* And where this node knows of nobody who has held the VIP, nobody misses it for a moment: before
- * such a claim the wire is asked [SPEC R66]. */
-static bool has_to_ask(const struct core *core, uint8_t vip)
+/* Must the address be probed before it is added? If the VIP was never held, the delay affects no
+ * client [SPEC R66]. */
+static bool must_probe(const struct core *core, uint8_t vip)
 {
     return is_cut_off(core) || !core->arbiters[vip].ever_held || vip_is_being_freed(core, vip) ||
            is_taken(core, vip) || sole_may_linger(core, vip) || conflict_vet_needs_probe(core, vip);
@@ -73,7 +73,7 @@ static uint64_t probe_spacing(const struct core *core, uint8_t vip)
 static enum probe probe(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    if (!has_to_ask(core, vip)) {
+    if (!must_probe(core, vip)) {
         return PROBE_CLEAN;
     }
     if (arbiter->answered && !vip_is_being_freed(core, vip)) {
@@ -88,7 +88,7 @@ static enum probe probe(struct core *core, uint8_t vip)
         return PROBE_RUNS;
     }
     if (arbiter->probe_rounds == PROBE_ROUNDS) {
-        /* What waits in the sockets may name a holder [SPEC R31]. */
+        /* A queued datagram may name a holder [SPEC R31]. */
         return mono_before(core->judged, core->now) ? PROBE_RUNS : PROBE_CLEAN;
     }
     arbiter->probe_rounds++;
@@ -97,7 +97,7 @@ static enum probe probe(struct core *core, uint8_t vip)
     return PROBE_RUNS;
 }
 
-/* A node that is in fault for that tries again now, and the claim asks the wire. */
+/* Notes that a foreign host has released the VIP. A node in fault because of it retries now. */
 void claim_freed(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -114,7 +114,7 @@ void claim_probe_again(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     /* Once the holder is known, its announcements are no reason to stay in fault. */
-    if (arbiter->answered && has_to_ask(core, vip)) {
+    if (arbiter->answered && must_probe(core, vip)) {
         arbiter->answered = false;
         arbiter->probe_rounds = 0;
         arbiter->retry_at = mono_add(core->now, PROBE_AGAIN_NS);
@@ -129,13 +129,13 @@ void claim_probe_again(struct core *core, uint8_t vip)
 
 /* The holder is asked every T/20 for twelve rounds, then every T, until it has released [SPEC R63].
  */
-static void ask_holder(struct core *core, uint8_t vip, uint8_t holder)
+static void probe_holder(struct core *core, uint8_t vip, uint8_t holder)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     if (!mono_reached(core->now, arbiter->claim_next)) {
         return;
     }
-    outbox_question(core, holder, NODE_NONE);
+    outbox_probe(core, holder, NODE_NONE);
     if (arbiter->claim_rounds < ROUNDS) {
         arbiter->claim_rounds++;
     }
@@ -162,7 +162,7 @@ static uint64_t claim_patience(const struct core *core, uint64_t nodes)
 
 /* Live nodes that claim the VIP too, except one that did not take what this node released: that one
  * has been waited for already. */
-static uint64_t rival_claimants(const struct core *core, uint8_t vip)
+static uint64_t other_claimants(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
     bool refused = arbiter->refused != NODE_NONE && mono_before(core->now, arbiter->refused_until);
@@ -175,7 +175,7 @@ static uint64_t rival_claimants(const struct core *core, uint8_t vip)
 static void follow_claimants(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    uint64_t claimants = rival_claimants(core, vip);
+    uint64_t claimants = other_claimants(core, vip);
     bool is_held = election_holder(core, vip) != NODE_NONE;
     if (is_held || arbiter->was_held || (claimants & ~arbiter->claimants) != 0) {
         arbiter->waits_since = core->now;
@@ -184,7 +184,7 @@ static void follow_claimants(struct core *core, uint8_t vip)
     arbiter->was_held = is_held;
 }
 
-struct mono claim_rivals_deadline(const struct core *core, uint8_t vip)
+struct mono claim_contest_deadline(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
     return mono_add(arbiter->waits_since, claim_patience(core, arbiter->claimants));
@@ -198,21 +198,20 @@ struct mono claim_rivals_deadline(const struct core *core, uint8_t vip)
 uint8_t claim_waits_for(const struct core *core, uint8_t vip)
 {
     uint8_t holder = election_holder(core, vip);
-    struct mono enough = claim_rivals_deadline(core, vip);
+    struct mono enough = claim_contest_deadline(core, vip);
     if (holder != NODE_NONE || lease_is_needed(core, vip) || mono_reached(core->now, enough)) {
         return holder;
     }
-    uint64_t claimants = rival_claimants(core, vip);
+    uint64_t claimants = other_claimants(core, vip);
     return claimants == 0 ? NODE_NONE : (uint8_t)__builtin_ctzll(claimants);
 }
 
-/* What waits in the sockets may name a holder. Votes would keep this node out [SPEC R31]. */
+/* A queued datagram may name a holder. In mode quorum the votes prevent a second one [SPEC R31]. */
 bool claim_reads_first(const struct core *core, uint8_t vip)
 {
     return core->behind && !lease_is_needed(core, vip);
 }
 
-/* Why does this node claim? */
 static enum reason claim_reason(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -245,7 +244,7 @@ void claim_step(struct core *core, uint8_t vip)
     if (arbiter->adding || arbiter->removing) {
         return; /* the kernel's answer comes first */
     }
-    if (start_is_asking(core, vip)) { /* it may have missed who holds it [SPEC R40] */
+    if (start_in_hello(core, vip)) { /* it may have missed who holds it [SPEC R40] */
         vip_set_state(core, vip, VIP_STANDBY, REASON_ASKS_AGAIN);
         return;
     }
@@ -256,7 +255,7 @@ void claim_step(struct core *core, uint8_t vip)
     follow_claimants(core, vip);
     uint8_t holder = claim_waits_for(core, vip);
     if (holder != NODE_NONE) {
-        ask_holder(core, vip, holder);
+        probe_holder(core, vip, holder);
         return;
     }
     if (claim_reads_first(core, vip)) {
@@ -279,7 +278,7 @@ void claim_step(struct core *core, uint8_t vip)
     add(core, vip);
 }
 
-/* The present holder did take the VIP, so it counts as a successor again [SPEC R65]. */
+/* Ends the back-off of a failed successor once it holds the VIP [SPEC R65]. */
 void claim_forgive(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -371,7 +370,7 @@ void claim_begin(struct core *core, uint8_t vip)
     struct arbiter *arbiter = &core->arbiters[vip];
     judge_successor(core, vip);
     if (arbiter->elected != core->config.self || core->phase != PHASE_SERVING ||
-        start_is_asking(core, vip)) {
+        start_in_hello(core, vip)) {
         arbiter->rechecked = (struct mono){0};
         return;
     }

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * conflict: hosts outside the cluster that use the address of a VIP, as ARP and neighbour
- * advertisements show them [SPEC R81..R85, RFC 5227]. Each node tells in its records the MAC
- * addresses of its own interfaces, one VIP at a time, and of others in the same network, where
- * Linux answers for the VIP as well. A MAC that no node has told is a stranger's, and so is that of
- * a node that is not heard any more. The stranger is named, told to the other nodes, and answered
- * by the holder.
+ * conflict: detects foreign hosts that use a VIP's address, from ARP and neighbour advertisements
+ * [SPEC R81..R85, RFC 5227]. Each node reports the MAC addresses of its interfaces in the VIP's
+ * network. A MAC that no live node has reported is foreign: it is logged and reported to the peers,
+ * and the holder defends the address.
  */
 #include "conflict.h"
 
@@ -19,13 +17,13 @@
 /* A node announces the VIP at the same moment as it sends the record with its MAC. */
 #define JUDGE_AFTER_NS (200 * NS_PER_MS)
 
-/* Patience with nodes that have not told theirs, and with one that was heard until a moment ago. */
+/* How long to wait for a node to report its MAC, and to trust the MAC of a silent node. */
 #define PATIENCE_NS (10 * NS_PER_S)
 
 /* Without a sign of the host for that long, it is gone. */
 #define GONE_AFTER_NS (60 * NS_PER_S)
 
-/* Other nodes are told until that long after the last sign here: several slow beats. */
+/* How long after its last frame a foreign host is reported to peers: several slow beats. */
 #define TELL_NS (20 * NS_PER_S)
 
 /* More often than the ten seconds of RFC 5227: until then a misled neighbour does not reach the
@@ -45,8 +43,7 @@ static void remember(struct member *member, uint64_t mac)
     member->others[0] = mac;
 }
 
-/* Does the MAC belong to a node that lives, or did until a moment ago? A dead one that still
- * answers is treated like a stranger, under its name. */
+/* Does the MAC belong to a node that is alive or was recently? Otherwise it counts as foreign. */
 static bool is_of_node(const struct core *core, uint8_t node, uint64_t mac)
 {
     return members_has_mac(core, node, mac) &&
@@ -68,7 +65,6 @@ static uint8_t owner_of(const struct core *core, uint64_t mac)
     return NODE_NONE;
 }
 
-/* Of this node itself. */
 static bool is_own(const struct core *core, uint64_t mac)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -130,8 +126,8 @@ static bool may_be_untold(struct core *core, uint8_t vip)
     return was_untold;
 }
 
-/* A node of this version tells its MAC addresses within a few beats. So a named MAC keeps its name
- * that long. */
+/* Like may_be_untold(), but only after the time in which this release would have reported its
+ * MAC. */
 static bool is_untold(struct core *core, uint8_t vip)
 {
     return may_be_untold(core, vip) &&
@@ -189,7 +185,7 @@ static void defend(struct core *core, uint8_t vip, bool begins)
     conflict->is_disputed = false;
 }
 
-/* A sign of that host: this many frames, or what another node tells. */
+/* Records a sign of a foreign host: `count` frames, or 0 for a peer's report. */
 static void note(struct core *core, uint8_t vip, uint64_t mac, uint32_t count)
 {
     struct conflict *conflict = &core->conflicts[vip];
@@ -210,8 +206,7 @@ static void note(struct core *core, uint8_t vip, uint64_t mac, uint32_t count)
     }
 }
 
-/* One stranger at a time is named: another one takes its place when it has been silent for a
- * while. */
+/* Only one foreign host is tracked per VIP. Another replaces it once it has gone silent. */
 static bool has_place(const struct core *core, uint8_t vip, uint64_t mac)
 {
     const struct conflict *conflict = &core->conflicts[vip];
@@ -220,29 +215,29 @@ static bool has_place(const struct core *core, uint8_t vip, uint64_t mac)
 }
 
 /* An unknown MAC used the address: its node's record may still be on its way. */
-static void judge_stranger(struct core *core, uint8_t vip)
+static void judge_unknown_mac(struct core *core, uint8_t vip)
 {
     struct conflict *conflict = &core->conflicts[vip];
-    uint64_t waited_ns = mono_elapsed(core->now, conflict->strange_since);
+    uint64_t waited_ns = mono_elapsed(core->now, conflict->unknown_since);
     if (may_be_untold(core, vip)) {
-        conflict->strange = MAC_NONE;
+        conflict->unknown = MAC_NONE;
         return;
     }
-    if (conflict->strange == MAC_NONE || waited_ns < JUDGE_AFTER_NS) {
+    if (conflict->unknown == MAC_NONE || waited_ns < JUDGE_AFTER_NS) {
         return;
     }
-    bool known = is_known(core, conflict->strange);
+    bool known = is_known(core, conflict->unknown);
     if (!known && waited_ns < PATIENCE_NS && !all_have_told(core, vip)) {
         return;
     }
-    if (!known && has_place(core, vip, conflict->strange)) {
+    if (!known && has_place(core, vip, conflict->unknown)) {
         conflict->seen = core->now;
-        note(core, vip, conflict->strange, conflict->strange_count);
+        note(core, vip, conflict->unknown, conflict->unknown_count);
     } else if (!known) {
-        dispute(conflict, conflict->strange_address);
-        defend(core, vip, false); /* without a name it misleads neighbours all the same */
+        dispute(conflict, conflict->unknown_address);
+        defend(core, vip, false); /* even an untracked host misleads the neighbours */
     }
-    conflict->strange = MAC_NONE;
+    conflict->unknown = MAC_NONE;
 }
 
 /* Another program of this host has the VIP, or has it no longer. The others have to know, because
@@ -265,7 +260,7 @@ uint64_t core_view_taken(const struct core *core, uint8_t vip)
     return ret;
 }
 
-/* A node names its own MAC address as a stranger's when another program of its host has the VIP. */
+/* A node reports its own MAC as foreign when another program on its host has the VIP. */
 static bool hear_taken(struct core *core, uint8_t node, uint8_t vip)
 {
     struct member *member = &core->members[node];
@@ -317,17 +312,17 @@ void conflict_frame(struct core *core, const struct event *event)
         return;
     }
     /* The first MAC is judged first: two that alternate would otherwise never get a name. */
-    if (conflict->strange == MAC_NONE) {
-        conflict->strange = number;
-        conflict->strange_since = core->now;
-        conflict->strange_count = 0;
+    if (conflict->unknown == MAC_NONE) {
+        conflict->unknown = number;
+        conflict->unknown_since = core->now;
+        conflict->unknown_count = 0;
     }
-    if (number == conflict->strange) {
-        conflict->strange_address =
-            merge(conflict->strange_count == 0, conflict->strange_address, address);
-        conflict->strange_count++;
+    if (number == conflict->unknown) {
+        conflict->unknown_address =
+            merge(conflict->unknown_count == 0, conflict->unknown_address, address);
+        conflict->unknown_count++;
     }
-    judge_stranger(core, vip);
+    judge_unknown_mac(core, vip);
 }
 
 static void forget(struct core *core, uint8_t vip)
@@ -343,14 +338,14 @@ static void forget(struct core *core, uint8_t vip)
 void conflict_freed(struct core *core, uint8_t vip)
 {
     struct conflict *conflict = &core->conflicts[vip];
-    conflict->given_up = conflict->mac != MAC_NONE ? conflict->mac : conflict->strange;
-    conflict->strange = MAC_NONE;
+    conflict->given_up = conflict->mac != MAC_NONE ? conflict->mac : conflict->unknown;
+    conflict->unknown = MAC_NONE;
     if (conflict->mac != MAC_NONE) {
         forget(core, vip);
     }
 }
 
-/* A node that has not heard of the end goes on telling what it saw before [SPEC R83]. */
+/* Is this a stale report of a host that has since released the VIP? [SPEC R83] */
 static bool was_given_up(const struct core *core, uint8_t vip, uint64_t mac)
 {
     struct mono freed = mono_max(core->arbiters[vip].freed, core->conflicts[vip].fell_silent);
@@ -382,13 +377,13 @@ void conflict_other(struct core *core, const uint8_t mac[static 6])
     core->other_turn = 0;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         if (core->conflicts[vip].own != MAC_NONE) {
-            core->link_urgent |= BIT(vip); /* whose record tells it */
+            core->link_urgent |= BIT(vip); /* this VIP's link report carries it */
             return;
         }
     }
 }
 
-/* Each in turn; those that are there stand first. */
+/* Returns the MACs of the other interfaces in rotation. */
 static uint64_t next_other(const struct core *core)
 {
     const uint64_t *others = core->members[core->config.self].others;
@@ -425,8 +420,8 @@ void conflict_heard(struct core *core, uint8_t node)
     }
 }
 
-/* Only what this node itself has seen lately: if nodes passed on what others tell, it would never
- * end. */
+/* Returns the foreign host that this node itself saw recently. Repeating peers' reports would keep
+ * them alive forever. */
 static uint64_t seen(const struct core *core, uint8_t vip)
 {
     const struct conflict *conflict = &core->conflicts[vip];
@@ -437,7 +432,7 @@ static uint64_t seen(const struct core *core, uint8_t vip)
     return lately ? conflict->mac : MAC_NONE;
 }
 
-/* News first, then each in turn. */
+/* Returns the VIP whose link is reported next: changed ones first, then in rotation. */
 static uint8_t next_vip(const struct core *core)
 {
     uint64_t first = core->link_urgent != 0 ? core->link_urgent : core->link_first;
@@ -494,7 +489,7 @@ void conflict_step(struct core *core)
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         struct conflict *conflict = &core->conflicts[vip];
         conflict_vet_step(core, vip);
-        judge_stranger(core, vip);
+        judge_unknown_mac(core, vip);
         if (conflict->is_disputed) {
             defend(core, vip, false);
         }
@@ -518,9 +513,9 @@ struct mono conflict_deadline(const struct core *core)
     struct mono deadline = has_more ? mono_add(core->now, NS_PER_MS) : MONO_NEVER;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         const struct conflict *conflict = &core->conflicts[vip];
-        if (conflict->strange != MAC_NONE) {
-            struct mono soon = mono_add(conflict->strange_since, JUDGE_AFTER_NS);
-            struct mono late = mono_add(conflict->strange_since, PATIENCE_NS);
+        if (conflict->unknown != MAC_NONE) {
+            struct mono soon = mono_add(conflict->unknown_since, JUDGE_AFTER_NS);
+            struct mono late = mono_add(conflict->unknown_since, PATIENCE_NS);
             deadline = mono_min(deadline, mono_reached(core->now, soon) ? late : soon);
         }
         if (conflict->is_disputed) {
@@ -557,7 +552,7 @@ void conflict_reload(struct core *core, const struct core_reload *reload)
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
         struct conflict *conflict = &core->conflicts[vip];
         conflict->disputed = ALL_ADDRESSES; /* they may be others now */
-        conflict->strange_address = ALL_ADDRESSES;
+        conflict->unknown_address = ALL_ADDRESSES;
         conflict->node = owner_of(core, conflict->mac);
         conflict_probe_start(core, vip);
     }

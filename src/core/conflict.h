@@ -27,7 +27,7 @@ struct mono conflict_vet_deadline(const struct core *core, uint8_t vip);
 
 /* A frame says that address of the VIP belongs to that MAC. */
 void conflict_frame(struct core *core, const struct event *event);
-/* Who had the VIP outside the cluster gives it up: nobody is named for it any more. */
+/* Forgets the foreign host, which has released the VIP. */
 void conflict_freed(struct core *core, uint8_t vip);
 /* The interface of the VIP has that MAC now; all zero: none. */
 void conflict_own(struct core *core, uint8_t vip, const uint8_t mac[static 6]);

@@ -15,7 +15,7 @@
 #define MISSES_MAX          3U
 #define MISSES_UNPROVEN_MAX 8U
 
-/* Other nodes that still see the host say so more often than this. */
+/* Peers that still see the host report it more often than this. */
 #define TOLD_NS (10 * NS_PER_S)
 
 #define RETRY_NS NS_PER_S
@@ -23,7 +23,8 @@
 /* A frame that comes later is taken for no reply. */
 #define REPLY_NS (500 * NS_PER_MS)
 
-/* After a reply. All nodes together send at most four probes a second. */
+/* Returns the delay after a reply, such that all nodes together send at most four probes a
+ * second. */
 static uint64_t spacing(const struct core *core)
 {
     const uint64_t all_ns = core->size * NS_PER_S / 4;
@@ -42,8 +43,8 @@ void conflict_probe_start(struct core *core, uint8_t vip)
 {
     struct conflict *conflict = &core->conflicts[vip];
     const struct core_vip *config = &core->config.vips[vip];
-    const bool is_seen = conflict->strange == conflict->mac;
-    conflict->probe = (struct conflict_probe){.address = is_seen ? conflict->strange_address : 0};
+    const bool is_seen = conflict->unknown == conflict->mac;
+    conflict->probe = (struct conflict_probe){.address = is_seen ? conflict->unknown_address : 0};
     /* A node that is not heard is left to the link probes. */
     if (conflict->node == NODE_NONE && conflict->own != MAC_NONE && !config->routed &&
         own_is_candidate(core, vip)) {

@@ -101,7 +101,7 @@ void core_init(struct core *core, const struct core_config *config, struct mono 
     core->record.vip_count = config->vip_count;
     core->draft = core->record;
     core->beat_next = core->beat_early = now;
-    /* The first heartbeat meets nobody who could answer, the second asks for the round trips. */
+    /* The first heartbeat goes to unconfirmed peers, so measure round trips with the second. */
     uint64_t slow_ns = timing_slow(config->interval_ns, core->size);
     core->measured_at = mono_sub(now, (BEAT_SPANS_PER_MEASURE - 1) * slow_ns);
     for (uint8_t node = 0; node < config->node_count; node++) {
@@ -282,7 +282,7 @@ static void take(struct core *core, const struct event *event)
 /* Between two timers: a deadline that a step leaves in the past must not make the loop spin. */
 #define TIMER_GAP_NS UINT64_C(100000)
 
-/* But for the own heartbeat and the silence of others. */
+/* Returns the next deadline other than for heartbeats and failure detection. */
 static struct mono rest_deadline(const struct core *core)
 {
     struct mono deadline = mono_min(start_deadline(core), health_deadline(core));
@@ -324,8 +324,7 @@ static bool rests_before(const struct core *core, struct mono deadline)
            !mono_reached(mono_add(core->now, TIMER_GAP_NS), deadline);
 }
 
-/* Most messages say that all is as it was. Before the next deadline nothing follows from that, but
- * a later one. */
+/* Fast path for a message that reports no change and only postpones a deadline. */
 static bool take_alone(struct core *core, const struct event *event)
 {
     if (event->type != EVENT_MESSAGE || !rests_before(core, core->due) ||
@@ -337,8 +336,8 @@ static bool take_alone(struct core *core, const struct event *event)
     return true;
 }
 
-/* Most heartbeats come before any other deadline: nothing is to be decided with them. The arbiters
- * still look at everything once per slow span. */
+/* Fast path for a heartbeat that is due before any other deadline. The arbiters still run once per
+ * slow beat. */
 static bool beat_alone(struct core *core, const struct event *event)
 {
     struct mono other = mono_min(core->due_rest, core->due_silence);

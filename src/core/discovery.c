@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* discovery: when this node calls whom, and whether it may claim a VIP meanwhile. */
+/* discovery: schedules beacons, and decides whether this node may claim VIPs meanwhile. */
 #include "core/discovery.h"
 
 #include "discovery_private.h"
@@ -19,7 +19,7 @@
 #define WAIT_MORE_NS (3 * NS_PER_S)
 /* How often that longer wait looks whether it is over. */
 #define WAIT_POLL_NS (25 * NS_PER_MS)
-/* Until the members are asked for again. */
+/* The delay before the request for a reload is repeated. */
 #define RETRY_NS (200 * NS_PER_MS)
 /* Between two reloads for members. The limit is well within a new node's wait [SPEC J16]. */
 #define BATCH_PER_PEER_NS (24 * NS_PER_MS)

@@ -73,7 +73,7 @@ static struct camp find_camp(const struct dissent *dissent, uint32_t addresses)
     return ret;
 }
 
-/* Who boots first is chance, so a camp with the preferred node wins unless it is the smaller. */
+/* Boot order is random, so the camp with the preferred node wins unless it is smaller. */
 static bool is_preferred(struct camp a, struct camp b)
 {
     return a.count > 1 && a.count >= b.count && a.priority > b.priority;

@@ -59,8 +59,8 @@ static bool is_eligible(const struct core *core, uint8_t vip, uint8_t node, uint
            election_is_vacant(core, vip, excluded | BIT(node));
 }
 
-/* Of VIP and node: spreads equal priorities over the VIPs, and moves few when a node comes or goes.
- */
+/* The finalizer of splitmix64. As a rendezvous hash it spreads VIPs over nodes of equal
+ * priority. */
 uint64_t election_mix(uint64_t hash)
 {
     hash = (hash ^ (hash >> 30)) * UINT64_C(0xBF58476D1CE4E5B9);

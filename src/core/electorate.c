@@ -52,7 +52,7 @@ static uint8_t count_of(uint64_t set)
     return count;
 }
 
-/* Which nodes were added, and which were removed. */
+/* Counts the added and the removed nodes. */
 static uint8_t count_changes(const struct core *core, const struct core_config *next,
                              const struct core_reload *reload)
 {
@@ -203,7 +203,7 @@ bool electorate_is_majority(const struct core *core, uint64_t nodes)
             count_of(nodes & voters->former) >= LEASE_MAJORITY(voters->former_count));
 }
 
-/* It has said since the change began that its configuration, so its set of voters, is the same. */
+/* Has the node confirmed, since the change began, that it has the same configuration? */
 static bool adopts(const struct core *core, uint8_t node)
 {
     const struct member *member = &core->members[node];
@@ -212,15 +212,14 @@ static bool adopts(const struct core *core, uint8_t node)
             !mono_before(member->answered, core->voters.began));
 }
 
-/* A node with the same file is asked whether it still has it: a datagram on its way proves
- * nothing. */
+/* Probes a node that reports the same configuration, because its datagram may be old. */
 void electorate_heard(struct core *core, uint8_t node)
 {
     const struct member *member = &core->members[node];
     if (core->voters.changing && (core->voters.adopted & BIT(node)) == 0 &&
         member->record.config == core->config.config &&
         mono_before(member->answered, core->voters.began)) {
-        outbox_question(core, node, NODE_NONE);
+        outbox_probe(core, node, NODE_NONE);
     }
 }
 

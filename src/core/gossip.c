@@ -108,7 +108,7 @@ void gossip_answer(struct core *core, uint8_t peer, const struct question *quest
     for (uint8_t i = 0; i < question->about_count; i++) {
         uint8_t node = core_node_index(core, question->about[i]);
         if (node == core->config.self) {
-            outbox_to(core, peer)->whole = true; /* it could not follow the renewals [SPEC R16] */
+            outbox_to(core, peer)->whole = true; /* the peer missed the renewed record [SPEC R16] */
         }
         if (node == NODE_NONE || node == peer || node == core->config.self) {
             continue;
@@ -128,7 +128,7 @@ void gossip_answer(struct core *core, uint8_t peer, const struct question *quest
         if (mono_elapsed(core->now, member->heard) > spacing_ns &&
             mono_elapsed(core->now, member->queried) > spacing_ns / 2) {
             member->queried = core->now;
-            outbox_question(core, node, NODE_NONE);
+            outbox_probe(core, node, NODE_NONE);
         }
     }
 }

@@ -121,7 +121,7 @@ bool group_is_elsewhere(const struct core *core, uint8_t vip)
     }
     uint8_t node = election_best(core, first, 0);
     bool has_it = members_entry(core, node, first)->state == VIP_HOLDING;
-    /* What this node holds it keeps until the other one has proved that it can. */
+    /* A holder stays until the other node holds the leading VIP. */
     return node != core->config.self && (has_it || core->arbiters[vip].state != VIP_HOLDING);
 }
 

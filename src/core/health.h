@@ -42,15 +42,15 @@ struct health_trend health_trend(const struct core *core, uint64_t checks);
 
 /* --- group.c --- */
 
-/* What the VIPs of a group make of this node, or a VIP that is in none. */
+/* This node's fitness for a group, or for a VIP without one. */
 struct group_fitness {
     bool is_pending;  /* a check has no result yet */
     bool is_falling;  /* a check is ok, but its newest result is a failure */
     bool is_complete; /* this node could hold the other VIPs too, whatever its checks say */
-    bool is_healthy;  /* but for the checks that are for every VIP */
+    bool is_healthy;  /* ignoring the checks that apply to every VIP */
     bool lacks_role;  /* a role check does not pass */
     bool has_failed;  /* any check, also one with a weight or a role */
-    bool is_drained;  /* by a person, but for a node that is drained for every VIP */
+    bool is_drained;  /* by an operator, for these VIPs specifically */
     bool is_drained_in_swarm;
     bool is_delayed; /* `preempt_delay` runs */
     uint8_t priority;

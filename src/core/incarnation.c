@@ -219,7 +219,7 @@ static void confirm(struct core *core, uint8_t node, const struct echo *proof, u
     member->votes_in = 0;
     core->peer_heard = true;
     if (peer == node) {
-        (void)outbox_to(core, node); /* its record of this node says that it is not heard */
+        (void)outbox_to(core, node); /* its record lists this node as unheard */
     }
     core->dirty = true;
     members_set_state(core, node, MEMBER_ALIVE, restarted ? REASON_RESTARTED : REASON_HEARD);

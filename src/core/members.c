@@ -221,7 +221,7 @@ uint64_t members_interval(const struct member *member)
     return member->record.interval_ms * NS_PER_MS;
 }
 
-/* What it sends straight to this node comes less often, if it said so. */
+/* Returns the time between direct heartbeats, which pacing may lengthen. */
 static uint64_t next_straight(const struct member *member)
 {
     uint64_t next_ns = member->record.next_ms * NS_PER_MS;

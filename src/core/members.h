@@ -6,12 +6,11 @@
 
 /* Counts the nodes of a new configuration, some of whose slots may be empty. */
 void members_count(struct core *core);
-/* Is it a node, and another one than this? */
+/* Is the slot in use by another node? */
 bool members_is_peer(const struct core *core, uint8_t node);
-/* A node of which nothing is known yet. */
 void members_init_node(struct core *core, uint8_t node);
 void members_draw_relays(struct core *core, uint8_t node, uint8_t relays[static RELAYS_MAX]);
-/* Of states of a VIP, one bit each. */
+/* Makes a bit mask of VIP states. */
 #define IN_STATE(state) (1U << (state))
 /* Live nodes, this one among them, whose newest record has the VIP in one of these states. */
 uint64_t members_in(const struct core *core, uint8_t vip, unsigned states);

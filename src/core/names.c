@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * names: the words that people read for what the core counts with.
+ * names: the printed names of states and reasons.
  */
 #include "state.h"
 

@@ -18,7 +18,6 @@ void outbox_change(struct core *core, const struct change *change)
     outbox_action(core, ACTION_CHANGE)->change = *change;
 }
 
-/* One that is not may have missed every record of this node. */
 static bool is_live(const struct member *member)
 {
     return member->state == MEMBER_ALIVE || member->state == MEMBER_SUSPECT;
@@ -50,7 +49,7 @@ struct message_out *outbox_to(struct core *core, uint8_t peer)
 
 /* Asks `peer` for a record of this moment, and for the newest that it has of `about` (or
  * NODE_NONE); about itself: for its whole record. */
-void outbox_question(struct core *core, uint8_t peer, uint8_t about)
+void outbox_probe(struct core *core, uint8_t peer, uint8_t about)
 {
     struct question *question = &outbox_to(core, peer)->question;
     question->id = core->now.ns;

@@ -9,6 +9,6 @@ void outbox_change(struct core *core, const struct change *change);
 /* Within so many ms the peer gets the next heartbeat; 0: as the record says. */
 uint32_t outbox_next_ms(const struct core *core, uint8_t peer);
 struct message_out *outbox_to(struct core *core, uint8_t peer);
-void outbox_question(struct core *core, uint8_t peer, uint8_t about);
+void outbox_probe(struct core *core, uint8_t peer, uint8_t about);
 
 #endif

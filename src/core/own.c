@@ -11,7 +11,7 @@
 #include "timing.h"
 #include "voting.h"
 
-/* The addresses are in the kernel, or may be [SPEC R64]. */
+/* May the addresses be in the kernel? [SPEC R64] */
 bool own_may_hold(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -65,8 +65,8 @@ static bool is_overruled(const struct core *core, uint8_t vip)
     return false;
 }
 
-/* Wherever the group of the VIP is. A node in its hello counts as ready, so that others do not
- * claim before it and hand over at once. */
+/* Returns the readiness, ignoring where the group is. A node counts as ready during its hello,
+ * which avoids a brief claim by another node. */
 static enum vip_ready ready(const struct core *core, uint8_t vip, const struct group_fitness *group)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -112,8 +112,8 @@ enum vip_state own_state(const struct core *core, uint8_t vip)
     return arbiter->in_kernel ? VIP_RELEASING : VIP_CLAIMING;
 }
 
-/* Two slow beats carry the successor's name, because a short rivalry may have gone unseen [SPEC
- * R65, R67]. */
+/* The successor is reported for two slow beats, because a short split brain may have gone unseen
+ * [SPEC R65, R67]. */
 static uint32_t successor(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -185,7 +185,6 @@ static void compose_vip(struct core *core, uint8_t vip)
                             .assigned = (uint8_t)core->arbiters[vip].assigned};
 }
 
-/* The election reads its own part of it. */
 void own_compose(struct core *core)
 {
     const struct core_config *config = &core->config;
@@ -202,7 +201,7 @@ void own_compose(struct core *core)
         enum vip_state state = draft->vips[vip].state;
         beats_fast |= state == VIP_CLAIMING || state == VIP_HOLDING || state == VIP_RELEASING;
     }
-    /* Where a group is says the election, which reads the rest. */
+    /* A second pass, because locating a group needs the entries composed above. */
     for (uint8_t vip = 0; vip < config->vip_count; vip++) {
         if (group_is_elsewhere(core, vip)) {
             draft->vips[vip].ready = VIP_READY_NO;
@@ -248,7 +247,7 @@ static uint32_t taken_by_understands(const struct record *draft)
     return BYTES_BITS + (draft->link.vip == ID_NONE ? BYTES_NO_LINK : 0);
 }
 
-/* By all but the exceptions, and their count. */
+/* Returns the size of the record without the exceptions and their count. */
 static uint32_t taken_by(const struct record *draft)
 {
     return taken_by_vips(draft) + BYTES_FIXED + 2 * BYTES_LIST +

@@ -7,11 +7,11 @@
 /* The record that this node would send now. core_step() composes it before it is read, and
  * vip_set_state() when a state has changed: no other caller has to. */
 void own_compose(struct core *core);
-/* Wherever the group of the VIP is [SPEC R54]. */
+/* Returns the readiness, ignoring where the VIP's group is [SPEC R54]. */
 enum vip_ready own_ready(const struct core *core, uint8_t vip);
-/* The addresses are in the kernel, or may be [SPEC R64]. */
+/* May the addresses be in the kernel? [SPEC R64] */
 bool own_may_hold(const struct core *core, uint8_t vip);
-/* Bit per VIP of which that is so. */
+/* Returns a bit for each VIP that this node may hold. */
 uint64_t own_holdings(const struct core *core);
 /* Can this node send no heartbeats, and will another node take over because of that? [SPEC R64] */
 bool own_is_missed(const struct core *core);

@@ -102,11 +102,11 @@ static void rise(struct core *core, uint8_t node, const struct message_in *messa
     } else if (node == message->peer && mono_elapsed(core->now, member->tested) >=
                                             timing_spacing(core->config.interval_ns) / 2) {
         member->tested = core->now;
-        outbox_question(core, node, NODE_NONE);
+        outbox_probe(core, node, NODE_NONE);
     }
 }
 
-/* A newer record of a node, or the same with a higher seq, is in its place. */
+/* A newer or renewed record that has just been stored. */
 struct news {
     uint8_t node;
     uint32_t busy;               /* bit per VIP that it claimed or held before [SPEC R94] */
@@ -114,7 +114,7 @@ struct news {
     struct mono said;
 };
 
-/* What follows from it for everybody else. */
+/* Applies a newer record, and notifies the other modules. */
 static void take_news(struct core *core, const struct message_in *message, const struct news *news)
 {
     uint8_t peer = message->peer;
@@ -203,8 +203,7 @@ static void take_record(struct core *core, const struct message_in *message,
                              .said = mono_sub(core->now, carried->age_ns)});
 }
 
-/* The record of the sender holds on. One that this node does not have has been lost: it asks for
- * the whole of it [SPEC R16]. */
+/* Handles a renewal. If the renewed record was lost, requests it in full [SPEC R16]. */
 static void take_renewal(struct core *core, const struct message_in *message)
 {
     uint8_t node = message->peer;
@@ -218,7 +217,7 @@ static void take_renewal(struct core *core, const struct message_in *message)
     } else if (!is_known && mono_elapsed(core->now, member->tested) >=
                                 timing_spacing(core->config.interval_ns) / 2) {
         member->tested = core->now;
-        outbox_question(core, node, node);
+        outbox_probe(core, node, node);
         if (!member->hears_me) {
             suspicion_ask_others(core, node); /* the question will not arrive */
         }

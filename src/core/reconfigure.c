@@ -21,7 +21,7 @@ static uint8_t staying(const struct core_reload *reload, uint8_t node)
     return node != NODE_NONE && (reload->nodes & BIT(node)) != 0 ? NODE_NONE : node;
 }
 
-/* What a node that stays has to do with those that go. */
+/* Removes a remaining node's references to removed nodes. */
 static void forget_in_member(struct member *member, const struct core_reload *reload)
 {
     struct suspicion *suspicion = &member->suspicion;
@@ -54,7 +54,7 @@ static void forget_in_arbiter(struct arbiter *arbiter, const struct core_reload 
         arbiter->linkprobe = (struct linkprobe){.runs = false};
     }
     arbiter->claimants &= ~reload->nodes;
-    arbiter->rivals &= ~reload->nodes;
+    arbiter->contenders &= ~reload->nodes;
     arbiter->released &= ~reload->nodes;
     arbiter->yielded &= ~reload->nodes;
     arbiter->seen &= ~reload->nodes;
@@ -88,7 +88,7 @@ static void change_members(struct core *core, const struct core_reload *reload)
     }
 }
 
-/* What this node has said of its VIPs stays, so that what changed is seen. */
+/* Resets the VIPs whose slots changed. The published entries of the others stay, for comparison. */
 static void change_vips(struct core *core, const struct core_reload *reload)
 {
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {

@@ -157,7 +157,7 @@ uint32_t roster_digest(const struct discovery *discovery)
         sum += roster_is_live(discovery, contact->id) ? contact_place_hash(contact) : 0;
     }
     for (unsigned i = 0; i < TOMBSTONES_MAX; i++) {
-        sum += election_mix((uint64_t)discovery->graves[i].id << 32); /* 0 for a free one */
+        sum += election_mix((uint64_t)discovery->graves[i].id << 32); /* 0 for a free slot */
     }
     return (uint32_t)sum;
 }

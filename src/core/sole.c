@@ -22,8 +22,8 @@
 #define RETRY_FIRST_NS (125 * NS_PER_MS)
 #define RETRY_MAX_NS   (2 * NS_PER_S)
 
-/* The node's own word counts, not this node's election: it acts on its own view. A standby is ready
- * only for the leading VIP of a group, but takes the others too [SPEC R54]. */
+/* Goes by the node's own record, since it acts on its own view. A standby is ready only for a
+ * group's leading VIP, but takes the others too [SPEC R54]. */
 static bool is_ready(const struct core *core, uint8_t vip, uint8_t node)
 {
     for (uint64_t left = group_vips(core, vip); left != 0; left &= left - 1) {

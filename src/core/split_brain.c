@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * split_brain: others that hold what this node holds. Two holders are the exception that ends as
- * soon as they hear each other; this is how [SPEC R67, R68].
+ * split_brain: detects other holders of a VIP, and resolves that as soon as the holders hear each
+ * other [SPEC R67, R68].
  */
 #include "split_brain.h"
 
@@ -57,13 +57,13 @@ void split_brain_judge_deafness(struct core *core, uint8_t vip)
     if (lease_is_needed(core, vip)) {
         return; /* leases alone decide */
     }
-    uint64_t rivals = serving(core, vip);
-    bool unheard = members_not_hearing(core, rivals) != 0;
+    uint64_t contenders = serving(core, vip);
+    bool unheard = members_not_hearing(core, contenders) != 0;
     if (!unheard && arbiter->deaf) {
         arbiter->deaf = false;
         core->dirty = true;
     }
-    if (rivals == 0 || arbiter->state != VIP_HOLDING) {
+    if (contenders == 0 || arbiter->state != VIP_HOLDING) {
         arbiter->deaf_since = MONO_NEVER;
         return;
     }
@@ -87,13 +87,9 @@ static void tell(struct core *core, uint8_t vip, uint8_t rival, enum reason reas
     arbiter->rival = is_there ? rival : NODE_NONE;
 }
 
-/*
- * Reports the beginning and the end of two holders, also to the hook. A rival that hears this node
- * first yields at once, so this node learns of it only afterwards: `yielded` has those that said so
- * since the last look, and one that lost the VIP in a partition says the same. A node that handed
- * the VIP over to this one had said so before.
- */
-static void tell_rivals(struct core *core, uint8_t vip, uint64_t holds, uint64_t yielded)
+/* Reports the start and end of a split brain. A second holder may yield before this node sees it;
+ * `yielded` has the nodes that have newly reported such a release. */
+static void report_split_brain(struct core *core, uint8_t vip, uint64_t holds, uint64_t yielded)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     if (holds != 0 && arbiter->rival == NODE_NONE) {
@@ -117,7 +113,7 @@ void split_brain_look(struct core *core, uint8_t vip)
     struct arbiter *arbiter = &core->arbiters[vip];
     uint64_t others = ~BIT(core->config.self);
     uint64_t holds = members_in(core, vip, IN_STATE(VIP_HOLDING)) & others;
-    uint64_t rivals = holds | (members_in(core, vip, IN_STATE(VIP_RELEASING)) & others);
+    uint64_t contenders = holds | (members_in(core, vip, IN_STATE(VIP_RELEASING)) & others);
     uint64_t seen = 0;
     uint64_t yielded = 0;
     uint64_t released = 0;
@@ -134,10 +130,10 @@ void split_brain_look(struct core *core, uint8_t vip)
         yielded |= entry->released_to == own_id ? BIT(node) : 0;
         released |= entry->released_to != ID_NONE ? BIT(node) : 0;
     }
-    tell_rivals(core, vip, holds, yielded & ~arbiter->yielded);
-    bool is_new =
-        rivals != arbiter->rivals || (seen & ~arbiter->seen) != 0 || released != arbiter->released;
-    arbiter->rivals = rivals;
+    report_split_brain(core, vip, holds, yielded & ~arbiter->yielded);
+    bool is_new = contenders != arbiter->contenders || (seen & ~arbiter->seen) != 0 ||
+                  released != arbiter->released;
+    arbiter->contenders = contenders;
     arbiter->seen = seen;
     arbiter->yielded = yielded;
     arbiter->released = released;
@@ -147,7 +143,7 @@ void split_brain_look(struct core *core, uint8_t vip)
         !lease_is_needed(core, vip) && members_not_hearing(core, serving(core, vip)) != 0;
     /* A holder whose reception has just returned listens until it has heard the other holder, and
      * announces the VIP when it stops [SPEC R78]. */
-    if ((rivals | yielded) != 0 && split_brain_better(core, vip) == NODE_NONE) {
+    if ((contenders | yielded) != 0 && split_brain_better(core, vip) == NODE_NONE) {
         arbiter->listens = (struct mono){0};
     }
     may_yield |= mono_before(core->now, arbiter->listens);
@@ -158,7 +154,7 @@ void split_brain_look(struct core *core, uint8_t vip)
     }
 }
 
-/* It has restarted: what it did before its first record is unknown. */
+/* Forgets a restarted node, whose actions before its first record are unknown. */
 void split_brain_forget(struct core *core, uint8_t node)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -184,7 +180,7 @@ uint8_t split_brain_better(const struct core *core, uint8_t vip)
 {
     uint8_t self = core->config.self;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
-        if ((core->arbiters[vip].rivals & BIT(node)) != 0 &&
+        if ((core->arbiters[vip].contenders & BIT(node)) != 0 &&
             members_entry(core, node, vip)->state == VIP_HOLDING &&
             election_prefers(core, vip, node, self) && !split_brain_is_deaf(core, node)) {
             return node;
@@ -240,26 +236,26 @@ void split_brain_introduce(struct core *core, uint8_t node, bool straight, bool 
     if (is_new) {
         introduce_again(core, node);
     }
-    uint64_t rivals = straight ? split_brain_of(core, node) : 0;
-    if (rivals == 0) {
+    uint64_t contenders = straight ? split_brain_of(core, node) : 0;
+    if (contenders == 0) {
         return;
     }
     if (mono_elapsed(core->now, member->introduced_at) >= members_interval(member) / 2) {
         member->introduced = 0;
         member->introduced_at = core->now;
     }
-    for (uint64_t left = rivals & ~member->introduced; left != 0; left &= left - 1) {
+    for (uint64_t left = contenders & ~member->introduced; left != 0; left &= left - 1) {
         uint8_t other = (uint8_t)__builtin_ctzll(left);
         gossip_relay(core, node, other);
         gossip_relay(core, other, node);
     }
-    member->introduced |= rivals;
+    member->introduced |= contenders;
 }
 
 bool split_brain_exists(const struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        if (core->arbiters[vip].state == VIP_HOLDING && core->arbiters[vip].rivals != 0) {
+        if (core->arbiters[vip].state == VIP_HOLDING && core->arbiters[vip].contenders != 0) {
             return true;
         }
     }

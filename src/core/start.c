@@ -93,9 +93,9 @@ static bool is_missed(const struct core *core, uint8_t vip, uint8_t node)
     const struct member *member = &core->members[node];
     if (members_is_live(core, node)) {
         /* A path that was broken before the link was lost is not worth waiting for. */
-        uint64_t rivals = core->config.vips[vip].candidates & ~arbiter->rejoin.unreached;
+        uint64_t contenders = core->config.vips[vip].candidates & ~arbiter->rejoin.unreached;
         return !has_spoken(member, arbiter) ||
-               ((rivals & BIT(node)) != 0 && !is_reached(core, node, arbiter));
+               ((contenders & BIT(node)) != 0 && !is_reached(core, node, arbiter));
     }
     if (member->state != MEMBER_DEAD) {
         return false;
@@ -155,7 +155,7 @@ void start_hello(struct core *core)
     core->phase_until = mono_add(core->now, timing_detection(core->config.interval_ns));
     core->dirty = true;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        /* What asks for all asks for each, but it does not wait for the kernel. */
+        /* The full hello replaces a VIP's own, unless that one is waiting for the kernel. */
         core->arbiters[vip].asking.runs &= rejoin_is_recent(core, vip);
     }
 }
@@ -204,7 +204,7 @@ void start_unmuted(struct core *core)
     start_hello(core);
 }
 
-bool start_is_asking(const struct core *core, uint8_t vip)
+bool start_in_hello(const struct core *core, uint8_t vip)
 {
     return core->phase == PHASE_HELLO || core->searching || core->arbiters[vip].asking.runs;
 }
@@ -233,7 +233,7 @@ static bool all_were_heard(const struct core *core, struct mono since)
 /* Asks all nodes that have not been heard since then; after the first round through others too.
  * Of a crowd of new members that were never heard, the later rounds ask a few in turn [SPEC J16].
  */
-static void ask_everybody(struct core *core, struct mono since, bool again)
+static void probe_all(struct core *core, struct mono since, bool again)
 {
     const uint8_t count = core->config.node_count;
     const uint8_t first = core->crowd_turn;
@@ -253,7 +253,7 @@ static void ask_everybody(struct core *core, struct mono since, bool again)
             turns--;
             core->crowd_turn = (uint8_t)(node + 1);
         }
-        outbox_question(core, node, NODE_NONE);
+        outbox_probe(core, node, NODE_NONE);
         if (again) {
             suspicion_ask_others(core, node);
         }
@@ -277,7 +277,7 @@ static void serve(struct core *core)
     core->phase = PHASE_SERVING;
     core->dirty = true;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        if (!core->arbiters[vip].asking.runs) { /* its own hello began later */
+        if (!core->arbiters[vip].asking.runs) { /* the VIP's own hello began later */
             serve_vip(core, vip);
         }
     }
@@ -322,7 +322,7 @@ static void ask(struct core *core, bool timer)
         }
     }
     if (newest.ns != 0) {
-        ask_everybody(core, newest, again);
+        probe_all(core, newest, again);
     }
     core->ask_next = due ? next : core->ask_next;
 }
@@ -342,7 +342,7 @@ static void hello(struct core *core, bool timer)
         }
         return;
     }
-    ask_everybody(core, core->phase_started, core->phase_rounds > 0);
+    probe_all(core, core->phase_started, core->phase_rounds > 0);
     core->phase_rounds++;
     core->phase_next =
         core->phase_rounds == ROUNDS ? core->phase_until : mono_add(core->now, spacing_ns(core));
@@ -358,7 +358,7 @@ static void greet(struct core *core, bool timer)
         if (!members_is_peer(core, node) || core->members[node].state != MEMBER_UNKNOWN) {
             greeting->nodes &= ~BIT(node);
         } else if ((greeting->nodes & BIT(node)) != 0) {
-            outbox_question(core, node, NODE_NONE);
+            outbox_probe(core, node, NODE_NONE);
             incarnation_ask(core, node, node);
         }
     }

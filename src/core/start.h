@@ -14,7 +14,7 @@ void start_greet(struct core *core, uint64_t nodes);
 /* The hello of a node that could send nothing until now. */
 void start_unmuted(struct core *core);
 /* Must this VIP not be claimed yet? */
-bool start_is_asking(const struct core *core, uint8_t vip);
+bool start_in_hello(const struct core *core, uint8_t vip);
 void start_step(struct core *core, bool timer);
 struct mono start_deadline(const struct core *core);
 /* The interface of the VIP is down, or no heartbeat can be sent. */

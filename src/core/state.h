@@ -27,9 +27,9 @@ enum suspicion_kind {
 struct suspicion {
     enum suspicion_kind kind;
     uint8_t rounds;     /* really sent */
-    uint8_t parts;      /* of the time between two rounds: after each the suspect is asked */
+    uint8_t parts;      /* probes of the suspect per round */
     uint8_t parts_left; /* before the next round */
-    uint8_t holder;     /* the suspect beside which it is asked, NODE_NONE: for itself alone */
+    uint8_t holder;     /* the suspected holder that it is probed with, or NODE_NONE */
     struct mono started;
     struct mono next; /* the next round; after the last one: the death */
 };
@@ -39,7 +39,7 @@ struct member {
     bool has_record; /* `record` is of `incarnation` */
     bool hears_me;   /* by its records; a full list that does not name this node says nothing */
     bool doubted;    /* another incarnation than the confirmed one caused the ask */
-    uint8_t samples; /* of the round trip; more than a few count as one few */
+    uint8_t samples; /* round-trip samples, capped at TIMING_SAMPLES_FEW */
     uint8_t via;     /* relay of the newest record, NODE_NONE: direct */
     uint8_t relays[RELAYS_MAX]; /* the relays through which this node wants to hear of it */
     uint8_t dead_count;
@@ -47,9 +47,9 @@ struct member {
     uint64_t incarnation;    /* confirmed last, may have ended: `dead`; 0: none yet */
     uint64_t seq;
     uint64_t dead[DEAD_INCARNATIONS_MAX];
-    uint64_t dead_said;      /* bit for each of these: it has said that it ends */
+    uint64_t dead_said;      /* bit per entry of `dead` that announced its end */
     struct mono weighed;     /* when its record was last taken in a whole step */
-    struct mono heard;       /* the newest record is at least as young as that */
+    struct mono heard;       /* when the newest record was sent, at the earliest */
     uint64_t next_ns;        /* this node gets its next heartbeat within so long; 0: as it says to
                                 all */
     struct mono direct;      /* last datagram straight from it */
@@ -73,14 +73,14 @@ struct member {
     struct mono shown;   /* when its newest record was last sent to a second daemon of its name */
     struct mono answered; /* newest question that it has answered, by this node's clock */
     uint32_t votes_in;    /* hash of the set of voters that its last vote named; 0: none yet */
-    uint64_t far_ns;      /* smoothed round trip, however long, for people alone */
+    uint64_t far_ns;      /* smoothed round trip, uncapped, for status only */
     uint64_t srtt_ns;
     uint64_t rttvar_ns;
     struct suspicion suspicion;
     struct record record;
-    uint64_t links_told;         /* bit per VIP of which it has told its MAC */
+    uint64_t links_told;         /* bit per VIP whose MAC it has reported */
     uint64_t taken;              /* bit per VIP that another program of its host has, as it says */
-    bool knows_taken;            /* it has been sent those of this node since it hears it */
+    bool knows_taken;            /* it has been sent this node's `taken` */
     uint64_t macs[VIPS_MAX];     /* of its interfaces, as it has told */
     uint64_t others[OTHER_MACS]; /* of other interfaces of it, as it has told; the newest first. Of
                                     this node: as the keeper says */
@@ -120,8 +120,8 @@ struct greeting {
 /* From the loss of a link until the hello after its return is over [SPEC R40]. */
 struct rejoin {
     bool is_lost;
-    struct mono lost;     /* first */
-    struct mono down;     /* since then it is down now; 0: it is not */
+    struct mono lost;     /* when the link was first lost */
+    struct mono down;     /* start of the current outage; 0: none */
     struct mono resolved; /* by then the kernel has found its neighbours */
     uint64_t unreached;   /* live peers that did not hear this node before the loss */
 };
@@ -191,12 +191,12 @@ struct arbiter {
     bool deaf;           /* yields to a lower holder that does not hear this node */
     uint8_t elected;     /* at the last evaluation */
     uint8_t holder;      /* as this node sees it, for CHANGE_HOLDER */
-    uint8_t released_to; /* until it has it */
+    uint8_t released_to; /* until that node holds the VIP */
     struct mono released_at;
     uint32_t told_to; /* successor named in our record, kept for two idle heartbeats after the
                          release; the own id: there is none */
     struct mono told_until;
-    struct mono kernel_asked;
+    struct mono requested_at;
     struct mono until;        /* the deadline that the keeper was given last */
     struct mono until_before; /* and the one before it */
     struct mono extended;     /* when it was replaced */
@@ -214,18 +214,18 @@ struct arbiter {
     bool answered;  /* another host answers the probes, or announces the address */
     uint8_t answered_mac[6];
     struct mono probe_next;
-    struct mono freed; /* who had it outside the cluster gave it up then; 0: nobody has */
+    struct mono freed; /* when a foreign host released the VIP; 0: never */
     uint8_t vip_announce;
     struct mono announce_next;
     uint32_t fault_count;
     struct mono faulted;
     struct mono retry_at;
-    uint64_t rivals;        /* live nodes that hold it beside this one, or are releasing it */
+    uint64_t contenders;    /* live nodes that hold it beside this one, or are releasing it */
     bool may_yield;         /* to one of them, which does not hear this node */
     struct mono listens;    /* it was deaf: until then it may not have heard the other holder */
     struct mono stalemate;  /* until then it leaves a holder on the link alone [SPEC R77] */
-    bool has_looked;        /* for rivals, since it holds */
-    uint8_t rival;          /* one that holds it, as was told; NODE_NONE */
+    bool has_looked;        /* for contenders, since it holds */
+    uint8_t rival;          /* the second holder last reported, or NODE_NONE */
     uint64_t yielded;       /* live nodes that say that they have released it to this one */
     uint64_t released;      /* live nodes that say that they have released it to anybody */
     uint64_t seen;          /* live nodes at the last look */
@@ -282,18 +282,18 @@ struct conflict {
     uint64_t router;  /* MAC of the default gateway, if that was seen to have the address */
     uint8_t node;     /* that has told this MAC, and does not live; NODE_NONE */
     uint32_t count;   /* of its frames, as far as this node saw them; at least 1 */
-    struct mono last; /* sign of it, by whomever */
+    struct mono last; /* last sign of the host, seen by any node */
     struct mono seen; /* by this node itself; 0: never */
     struct mono defended_until; /* no defence before */
     bool is_disputed;           /* by a frame since the last defence */
     uint16_t disputed;          /* the address, from 0, or ALL_ADDRESSES */
-    struct mono untold_since;   /* of that without a pause */
+    struct mono untold_since;   /* since when `untold` has applied continuously */
     struct mono untold;         /* a node that has told no MAC had the VIP then; 0: never */
-    uint64_t strange;           /* an unknown MAC that is not confirmed as a stranger's yet */
-    uint16_t strange_address;   /* that it used, or ALL_ADDRESSES */
-    uint32_t strange_count;
-    struct mono strange_since;
-    uint64_t given_up;       /* the MAC of who gave the VIP up last, see `freed` of the arbiter */
+    uint64_t unknown;           /* a MAC not yet confirmed as foreign */
+    uint16_t unknown_address;   /* that it used, or ALL_ADDRESSES */
+    uint32_t unknown_count;
+    struct mono unknown_since;
+    uint64_t given_up;       /* MAC of the host that last released the VIP */
     struct mono fell_silent; /* when probes showed that; 0: never */
     struct vetting vetting;
     struct conflict_probe probe;
@@ -303,10 +303,10 @@ struct conflict {
 struct verify {
     uint32_t holder; /* id of the node that it asks for; ID_NONE: it does not ask */
     enum verified result;
-    bool waits;      /* for an answer, until `next` */
+    bool waits;      /* for a reply, until `next` */
     bool is_proxied; /* a host has answered that may do so for others */
     uint8_t pings;   /* a routed VIP: bit per enum ping_news since the last probe */
-    uint8_t misses;  /* questions in a row without one */
+    uint8_t misses;  /* consecutive probes without a reply */
     uint16_t turn;   /* which of the addresses */
     struct mono next;
     uint64_t pingable;    /* a routed VIP: bit per `turn` (modulo 64) whose ping has ever arrived */
@@ -334,8 +334,8 @@ struct swarm {
     uint16_t first;                 /* of the exceptions that the own record names */
     uint16_t next;                  /* where the next part begins */
     bool is_urgent;                 /* others have to know at once */
-    uint8_t split[2];               /* managers whose words differ; NODE_NONE: there are none */
-    uint32_t split_index[2];        /* of these words */
+    uint8_t split[2];               /* managers whose reports differ, or NODE_NONE */
+    uint32_t split_index[2];        /* of those reports */
     struct mono split_since;        /* neither has moved since then */
 };
 #define CHECK_NONE ((uint8_t)255)
@@ -367,7 +367,7 @@ struct lease {
     uint64_t rejected;                /* bit per voter that grants no such lease at all */
     struct mono until; /* of the deadline that was given last; the claimant's clock */
     struct mono ask_next;
-    struct mono out_until;     /* it has claimed in vain: no candidate before */
+    struct mono out_until;     /* after a failed claim, not ready until then */
     uint64_t first_seq;        /* of the claim; what was granted to older records does not count */
     uint8_t rounds;            /* in which the voters were asked */
     uint64_t shown[NODES_MAX]; /* seq of the release that this voter was shown, and how often */
@@ -409,7 +409,7 @@ enum phase {
 struct core {
     struct core_config config;
     uint64_t nodes; /* bit per node that there is: a slot of the configuration may be empty */
-    uint8_t size;   /* so many they are */
+    uint8_t size;   /* the number of nodes */
     struct core_counters counters;
     struct member members[NODES_MAX];
     struct arbiter arbiters[VIPS_MAX];
@@ -421,7 +421,7 @@ struct core {
     struct kept kept[VIPS_MAX];
     uint64_t link_urgent;   /* bit per VIP of whose link others have to know at once */
     uint64_t link_first;    /* of whose link the next records tell */
-    uint8_t link_turn;      /* else it is this one's turn */
+    uint8_t link_turn;      /* otherwise the VIP whose turn it is */
     struct mono link_since; /* since then */
     uint8_t other_turn;     /* of the MAC addresses of this node's other interfaces */
     struct record record;   /* own, as last published */
@@ -432,14 +432,14 @@ struct core {
     uint64_t far_told;    /* of them, those that know it */
     uint32_t far_next_ms; /* they get the next one within that */
     uint8_t far_turn;
-    uint8_t steady_beats;     /* since something changed; more than a few count as a few */
+    uint8_t steady_beats;     /* since the last change, capped */
     struct mono relays_drawn; /* for nodes that do not live */
     struct mono beat_next;
-    struct mono beat_early;  /* from then on it goes with whatever wakes this node */
+    struct mono beat_early;  /* earliest time to send it with another wake-up */
     struct mono measured_at; /* last heartbeat that asked for answers */
     struct mono due;         /* core_deadline() after the last step */
     struct mono due_silence; /* its part for the silence of others */
-    struct mono due_rest;    /* and for all else but the heartbeat */
+    struct mono due_rest;    /* the part for everything but heartbeats */
     struct mono decided;     /* when the arbiters ran last */
     struct mono late_told;   /* lateness until here was measured already */
     enum phase phase;
@@ -464,7 +464,7 @@ struct core {
     bool has_joins;     /* discovery has added members since the start */
     uint8_t crowd_turn; /* the next of many new members that a hello asks again */
     uint64_t stop_vips; /* bit per VIP that the shutdown released */
-    /* Of those that do not live, and that live: where the names of a record begin, and ended. */
+    /* Start and end of the rotation of unheard nodes, indexed by "is alive". */
     uint8_t unheard_first[2];
     uint8_t unheard_next[2];
     struct voters voters;

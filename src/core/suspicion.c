@@ -224,7 +224,7 @@ static void ask_unheard(struct core *core, uint8_t node, uint8_t most)
     }
     for (uint8_t i = 0; i < most && count > 0; i++) {
         uint8_t pick = (uint8_t)(random_draw(core) % count);
-        outbox_question(core, pool[pick], node);
+        outbox_probe(core, pool[pick], node);
         pool[pick] = pool[--count];
     }
 }
@@ -247,7 +247,7 @@ void suspicion_ask_others(struct core *core, uint8_t node)
             member->relays[i] = relays[i];
         }
         if (relays[i] != NODE_NONE) {
-            outbox_question(core, relays[i], node);
+            outbox_probe(core, relays[i], node);
         } else {
             unheard++;
         }
@@ -255,12 +255,9 @@ void suspicion_ask_others(struct core *core, uint8_t node)
     ask_unheard(core, node, unheard);
 }
 
-/*
- * The only one that still hears both may be any of them, and one that is silent now counts as heard
- * until its slow beat is due. So each has its turn within the twelve rounds, in clusters of up to
- * 24 nodes.
- */
-static void ask_in_turn(struct core *core, uint8_t node)
+/* Probes every peer in rotation, because any one may be the only path to the suspect. Twelve rounds
+ * cover up to 24 nodes. */
+static void probe_in_turn(struct core *core, uint8_t node)
 {
     const struct suspicion *suspicion = &core->members[node].suspicion;
     uint8_t count = core->config.node_count;
@@ -269,23 +266,23 @@ static void ask_in_turn(struct core *core, uint8_t node)
     for (uint8_t i = 0; i < most; i++) {
         uint8_t other = (uint8_t)((first + i) % count);
         if (other != node && is_watched(core, other)) {
-            outbox_question(core, other, node);
+            outbox_probe(core, other, node);
         }
     }
 }
 
 /* One round of questions about a suspect: itself; from the second on two candidates and two others
  * too [SPEC R32]. */
-static void ask_round(struct core *core, uint8_t node)
+static void probe_round(struct core *core, uint8_t node)
 {
     struct member *member = &core->members[node];
-    outbox_question(core, node, node);
+    outbox_probe(core, node, node);
     member->suspicion.rounds++;
     if (member->suspicion.rounds == 1) {
         return;
     }
     suspicion_ask_others(core, node);
-    ask_in_turn(core, node);
+    probe_in_turn(core, node);
     bool is_first = true;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         const struct record_vip *entry = members_entry(core, node, vip);
@@ -301,7 +298,7 @@ static void ask_round(struct core *core, uint8_t node)
                 break;
             }
             excluded |= BIT(candidate);
-            outbox_question(core, candidate, node);
+            outbox_probe(core, candidate, node);
         }
     }
 }
@@ -331,16 +328,13 @@ static bool has_witness(const struct core *core, uint8_t node)
     return false;
 }
 
-/*
- * Under heavy loss twelve questions are too few: the suspect is asked once more between two rounds,
- * and twice where only it can answer [SPEC R32]. So many parts the time between them has.
- */
+/* Returns the number of probes per round. Under heavy loss twelve are too few, so the suspect gets
+ * one more, or two if only it can reply [SPEC R32]. */
 static uint8_t parts_of_round(const struct core *core, uint8_t node)
 {
     return has_witness(core, node) ? 2 : 3;
 }
 
-/* After a round, or a question between two. */
 static void wait_for_next(struct core *core, uint8_t node)
 {
     struct member *member = &core->members[node];
@@ -366,11 +360,11 @@ static void advance(struct core *core, uint8_t node)
         return;
     }
     if (suspicion->parts_left > 0) {
-        outbox_question(core, node, node);
+        outbox_probe(core, node, node);
         wait_for_next(core, node);
         return;
     }
-    ask_round(core, node);
+    probe_round(core, node);
     if (suspicion->rounds == ROUND_OF_BEAT && holds_something(core, node)) {
         /* The silence may be this node's own. Only a heartbeat that cannot be sent shows that, and
          * a slow one would come after the takeover [SPEC R66]. */

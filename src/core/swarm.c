@@ -50,7 +50,7 @@ void swarm_take(struct core *core, uint8_t check, const struct swarm_report *rep
 
 /* Returns true if the node has a report that counts, and its index in `ret`. A witness is trusted
  * with a vote, not with draining the candidates. */
-static bool gives_word(const struct core *core, uint8_t node, uint32_t *ret)
+static bool has_report(const struct core *core, uint8_t node, uint32_t *ret)
 {
     const struct record_swarm *said = &core->members[node].record.swarm;
     bool is_own = node == core->config.self;
@@ -66,10 +66,10 @@ static bool gives_word(const struct core *core, uint8_t node, uint32_t *ret)
 uint8_t swarm_speaker(const struct core *core)
 {
     uint32_t highest;
-    uint8_t best = gives_word(core, core->config.self, &highest) ? core->config.self : NODE_NONE;
+    uint8_t best = has_report(core, core->config.self, &highest) ? core->config.self : NODE_NONE;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         uint32_t index;
-        if (gives_word(core, node, &index) && (best == NODE_NONE || index > highest)) {
+        if (has_report(core, node, &index) && (best == NODE_NONE || index > highest)) {
             best = node;
             highest = index;
         }
@@ -153,14 +153,14 @@ static void become(struct core *core, enum availability availability, uint8_t sa
 }
 
 /* Finds two managers that differ, and for how long. */
-static void watch_words(struct core *core)
+static void compare_reports(struct core *core)
 {
     struct swarm *swarm = &core->swarm;
     uint8_t found[2] = {NODE_NONE, NODE_NONE};
     uint32_t index[2] = {0};
     for (uint8_t node = 0; node < core->config.node_count && found[1] == NODE_NONE; node++) {
         unsigned place = found[0] == NODE_NONE ? 0 : 1;
-        if (gives_word(core, node, &index[place]) && (place == 0 || index[1] != index[0])) {
+        if (has_report(core, node, &index[place]) && (place == 0 || index[1] != index[0])) {
             found[place] = node;
         }
     }
@@ -192,7 +192,7 @@ void swarm_step(struct core *core)
         become(core, AVAILABILITY_UNKNOWN, NODE_NONE);
         return;
     }
-    watch_words(core);
+    compare_reports(core);
     uint8_t speaker = swarm_speaker(core);
     if (speaker == NODE_NONE) {
         return;

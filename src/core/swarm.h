@@ -14,7 +14,7 @@ void swarm_compose(struct core *core, struct record *draft);
 void swarm_published(struct core *core);
 /* The manager whose statement counts, or NODE_NONE. */
 uint8_t swarm_speaker(const struct core *core);
-/* The check that asked may have gone, and the manager whose word counted. */
+/* Forgets a check or a manager that the reload removed. */
 void swarm_reload(struct core *core, const struct core_reload *reload);
 
 #endif

@@ -5,7 +5,7 @@
  */
 #include "voting.h"
 
-/* A grant is worth less than this when a kernel is still to be asked. */
+/* The time that the kernel needs to add an address. */
 #define ADD_NS (2 * NS_PER_MS)
 
 /*
@@ -15,7 +15,6 @@
 #define SLEW_NUMERATOR   89U
 #define SLEW_DENOMINATOR 100U
 
-/* The core releases that long before the keeper would have to. */
 uint64_t tally_early_ns(const struct core *core, uint8_t vip)
 {
     return lease_removal(core->config.vips[vip].lease_ns) / 2;
@@ -40,7 +39,6 @@ uint8_t tally_granted(const struct core *core, uint8_t vip)
     return count;
 }
 
-/* The end of the lease by the claimant's clock. */
 struct mono tally_end(const struct core *core, uint8_t vip)
 {
     struct mono sent = electorate_sent(core, &core->leases[vip]);

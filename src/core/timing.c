@@ -31,7 +31,7 @@ uint64_t timing_grace(uint64_t interval_ns, const struct member *member)
     return longest(longest(interval_ns / 4, 5 * NS_PER_MS), jitter_ns);
 }
 
-/* What a question is worth: nobody asks twice, or calls a record fresh, within it. */
+/* Returns the time within which a probe is not repeated, and a record counts as fresh. */
 uint64_t timing_spacing(uint64_t interval_ns)
 {
     return longest(interval_ns / 16, ROUND_MIN_NS);
@@ -39,7 +39,7 @@ uint64_t timing_spacing(uint64_t interval_ns)
 
 struct haste {
     uint8_t rounds_per_interval;
-    uint8_t percent; /* of T, for all rounds at least */
+    uint8_t percent; /* the minimum duration of all rounds, in percent of T */
 };
 
 /* The rounds about a node last until its addresses have ended, and its release decides when they do
@@ -78,7 +78,7 @@ uint64_t timing_lifetime(uint64_t interval_ns)
     return interval_ns + timing_grace(interval_ns, NULL) + timing_rounds(interval_ns, NULL);
 }
 
-/* The same of any node, also of an earlier release: 2 T. */
+/* Like timing_lifetime(), but valid for earlier releases too: 2 T. */
 uint64_t timing_detection(uint64_t interval_ns)
 {
     return interval_ns + timing_grace(interval_ns, NULL) + ROUNDS * timing_spacing(interval_ns);
@@ -113,8 +113,7 @@ uint64_t timing_backoff(uint32_t count)
     return shortest(backoff_ns, 300 * NS_PER_S);
 }
 
-/* The round trip that people are shown, which no T limits: one that is longer is what they have to
- * know. */
+/* Smooths the round-trip time for status, where it is not capped at T. */
 static uint64_t smooth(const struct member *member, uint64_t rtt_ns)
 {
     uint64_t before_ns = member->far_ns;

@@ -29,8 +29,7 @@
 /* How long a drained node waits for a routed VIP to reach its new holder. */
 #define AWAITED_NS (60 * NS_PER_S)
 
-/* Spreads moments that must not coincide on all nodes. It does not use the node's own generator,
- * whose numbers must stay unpredictable. */
+/* Returns a random delay, without consuming numbers of the generator for challenges. */
 static uint64_t spread(const struct core *core, uint8_t vip, uint64_t span_ns)
 {
     return random_siphash(core->random_key, core->now.ns ^ (uint64_t)vip << 56) % span_ns;
@@ -58,7 +57,7 @@ static uint64_t spacing(const struct core *core, uint8_t vip)
 
 /* The holder that this node asks for, or ID_NONE: it is no standby of this VIP, or has no interface
  * for it. */
-static uint32_t asked_for(const struct core *core, uint8_t vip)
+static uint32_t holder_to_verify(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
     uint8_t holder = arbiter->holder;
@@ -172,7 +171,7 @@ static void miss(struct core *core, uint8_t vip)
 static void step_vip(struct core *core, uint8_t vip)
 {
     struct verify *verify = &core->verifies[vip];
-    uint32_t holder = asked_for(core, vip);
+    uint32_t holder = holder_to_verify(core, vip);
     if (holder != verify->holder) {
         begin(core, vip, holder);
     }

@@ -156,7 +156,7 @@ uint64_t core_abstains_ns(const struct core *core)
 
 bool core_is_asking(const struct core *core, uint8_t vip)
 {
-    return start_is_asking(core, vip);
+    return start_in_hello(core, vip);
 }
 
 /*

@@ -41,8 +41,8 @@ uint8_t vip_by_id(const struct core *core, uint32_t id)
     return vip;
 }
 
-/* Who gives a VIP up outside the cluster says so before it removes the addresses, which may take a
- * moment where there are many. */
+/* A foreign host announces its release before it removes the addresses, which may take this
+ * long. */
 #define FREED_NS NS_PER_S
 
 bool vip_is_being_freed(const struct core *core, uint8_t vip)
@@ -166,7 +166,7 @@ void vip_take_away(struct core *core, uint8_t vip)
     arbiter->removing = true;
     arbiter->adding = false;
     arbiter->sole.is_ordered = false;
-    arbiter->kernel_asked = core->now;
+    arbiter->requested_at = core->now;
     arbiter->announce_next = MONO_NEVER;
     vip_order(core, vip, ACTION_ADDRESS_REMOVE);
 }

@@ -14,8 +14,8 @@ MUTANTS = {
     "a holder forwards to nobody": {"core/kept.c": [(
         "entry == NULL || entry->kept > 0 ?", "entry == NULL ?")]},
     "rounds counted by time instead of sent": {"core/suspicion.c": [(
-        "    ask_round(core, node);\n",
-        "    ask_round(core, node);\n    uint64_t interval_ns = members_interval(member);\n"
+        "    probe_round(core, node);\n",
+        "    probe_round(core, node);\n    uint64_t interval_ns = members_interval(member);\n"
         "    suspicion->rounds = (uint8_t)(1 + mono_elapsed(core->now, suspicion->started) /\n"
         "                                          timing_spacing(interval_ns));\n"
         "    suspicion->rounds = suspicion->rounds > ROUNDS ? ROUNDS : suspicion->rounds;\n")]},
@@ -100,7 +100,7 @@ MUTANTS = {
         "    if (all_were_heard(core, core->phase_started)) {\n        serve(core);",
         "    if (core->phase == PHASE_HELLO) {\n        serve(core);")]},
     "hello listens and asks nobody": {"core/start.c": [(
-        "        outbox_question(core, node, NODE_NONE);\n        if (again) {",
+        "        outbox_probe(core, node, NODE_NONE);\n        if (again) {",
         "        if (node != NODE_NONE) {\n            continue;\n        }\n"
         "        if (again) {")]},
     "hello ends after one round": {"core/start.c": [(
@@ -118,8 +118,8 @@ MUTANTS = {
         "    }\n"
         "    for (; left != 0; left &= left - 1) {")]},
     "the claimant does not wait": {"core/claim.c": [(
-        "    if (holder != NODE_NONE) {\n        ask_holder(core, vip, holder);\n        return;",
-        "    if (holder != NODE_NONE) {\n        ask_holder(core, vip, holder);")]},
+        "    if (holder != NODE_NONE) {\n        probe_holder(core, vip, holder);\n        return;",
+        "    if (holder != NODE_NONE) {\n        probe_holder(core, vip, holder);")]},
     "another claimant is not waited for": {"core/claim.c": [(
         "    return claimants == 0 ? NODE_NONE : (uint8_t)__builtin_ctzll(claimants);",
         "    return claimants == core->now.ns ? 0 : NODE_NONE;")]},
@@ -402,7 +402,7 @@ UNITS = {
     },
     "core_slots": {
         "rivals that went are rivals": {"core/reconfigure.c": [(
-            "    arbiter->rivals &= ~reload->nodes;\n", "")]},
+            "    arbiter->contenders &= ~reload->nodes;\n", "")]},
         "whoever has the slot is the holder": {"core/reconfigure.c": [(
             "    arbiter->holder = staying(reload, arbiter->holder);\n", "")]},
         "a VIP was released to whoever has the slot": {"core/reconfigure.c": [(
@@ -593,7 +593,7 @@ UNITS = {
             "        if (members_is_peer(core, node) &&",
             "        if (members_is_peer(core, node) && members_is_live(core, node) &&")]},
         "a record that was missed is not asked for": {"core/receive.c": [(
-            "        outbox_question(core, node, node);\n        if (!member->hears_me) {",
+            "        outbox_probe(core, node, node);\n        if (!member->hears_me) {",
             "        if (!member->hears_me) {")]},
         "who asks for the whole record gets its renewal": {"core/gossip.c": [(
             "->whole = true;", "->whole = false;")]},

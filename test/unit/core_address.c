@@ -151,7 +151,7 @@ static void test_a_kernel_that_does_not_answer_is_a_fault_and_is_asked_again(voi
 {
     (void)unused;
     struct core *core = adding_beside_a_standby();
-    tick(core, DETECTION_NS - 1 - mono_elapsed(core->now, core->arbiters[0].kernel_asked));
+    tick(core, DETECTION_NS - 1 - mono_elapsed(core->now, core->arbiters[0].requested_at));
     assert_int_equal(core->arbiters[0].state, VIP_CLAIMING);
     tick(core, 1);
     assert_int_equal(core->arbiters[0].state, VIP_FAULT);

@@ -378,7 +378,7 @@ static void test_who_loses_the_majority_stops_holding_by_itself(void **unused)
     run(core, LEASE_NS);
     assert_int_equal(core->arbiters[0].state, VIP_RELEASING);
     assert_int_equal(core->arbiters[0].reason, REASON_MAJORITY_LOST);
-    assert_true(mono_before(core->arbiters[0].kernel_asked, until));
+    assert_true(mono_before(core->arbiters[0].requested_at, until));
     free(core);
 }
 

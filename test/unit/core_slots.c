@@ -39,8 +39,8 @@ static void know_node_1(struct core *core)
     struct lease *lease = &core->leases[0];
     arbiter->holder = arbiter->elected = 1;
     arbiter->released_to = arbiter->refused = arbiter->rival = 1;
-    arbiter->claimants = arbiter->rivals = arbiter->released = arbiter->yielded = arbiter->seen =
-        BIT(1) | BIT(2);
+    arbiter->claimants = arbiter->contenders = arbiter->released = arbiter->yielded =
+        arbiter->seen = BIT(1) | BIT(2);
     member->relays[0] = 1;
     member->relays[1] = 3;
     member->passed = member->interest = member->introduced = BIT(1) | BIT(3);
@@ -56,7 +56,7 @@ static void assert_node_1_is_forgotten(const struct core *core)
     const struct arbiter *arbiter = &core->arbiters[0];
     const struct member *member = &core->members[2];
     const struct lease *lease = &core->leases[0];
-    const uint64_t sets[] = {arbiter->claimants, arbiter->rivals, arbiter->released,
+    const uint64_t sets[] = {arbiter->claimants, arbiter->contenders, arbiter->released,
                              arbiter->yielded, arbiter->seen};
     assert_int_equal(arbiter->holder, NODE_NONE);
     assert_int_equal(arbiter->elected, NODE_NONE);

@@ -34,7 +34,7 @@ struct core_vip {
     bool routed; /* it has no link: a router prefers the holder with the newest epoch [SPEC E1] */
     uint64_t preempt_delay_ns;
     uint64_t lease_ns;
-    uint64_t least_ns; /* so much of a lease has to be left for an addition; 0: anything */
+    uint64_t least_ns; /* lease that must remain to add an address; 0: any */
     uint64_t announce_refresh_ns;
     uint64_t keep_connections_ns; /* after a planned move; 0: not at all */
     bool keep_only_on_drain;      /* and only for as long as the drain says */
@@ -46,8 +46,8 @@ struct core_vip {
 
 /* A check of this node [SPEC R55]. */
 struct core_check {
-    uint8_t rise;    /* so many results in a row, and a failed check is ok again; at least 1 */
-    uint8_t fall;    /* so many, and it has failed; at least 1 */
+    uint8_t rise;    /* consecutive successes that make the check ok; at least 1 */
+    uint8_t fall;    /* consecutive failures that make it fail; at least 1 */
     int16_t weight;  /* added to the priority while it fails; 0: it makes the node unhealthy */
     bool is_general; /* for every VIP, and for the node as such */
     uint32_t vips;   /* else: bit per VIP that it is for */
@@ -62,7 +62,7 @@ struct core_check {
 struct core_config {
     uint8_t self;       /* slot of nodes */
     uint8_t node_count; /* slots, the empty ones among them */
-    uint8_t vip_count;  /* likewise */
+    uint8_t vip_count;  /* as above */
     bool fail_open;
     bool is_open;          /* any host that has the key may join */
     uint64_t interval_ns;  /* T */
@@ -79,7 +79,7 @@ struct core_config {
     struct core_check checks[CHECKS_MAX];
     uint64_t roles;         /* bit per check that says where its VIPs belong; it has no weight */
     uint64_t rise_at_once;  /* bit per check that one good result takes from unknown to ok */
-    uint64_t swarm_look_ns; /* a manager's word on its swarm is at most that old, on any node */
+    uint64_t swarm_look_ns; /* the maximum age of a manager's swarm report */
 };
 
 struct core; /* defined in state.h, which only the core includes */

@@ -89,9 +89,9 @@ struct discovery_refusal {
 struct discovery_peer {
     struct contact contact;
     bool is_listed;
-    bool is_joining;      /* admitted at `seen`, and not alive since */
-    bool has_digest;      /* of its newest beacon */
-    uint32_t digest;      /* see `has_digest` */
+    bool is_joining; /* admitted at `seen`, and not alive since */
+    bool has_digest; /* of its newest beacon */
+    uint32_t digest;
     uint64_t incarnation; /* that was admitted; 0: another node told of it */
     struct mono seen;     /* when it last lived */
 };
@@ -176,10 +176,10 @@ struct discovery {
     struct mono wants_next;     /* not before */
     bool awaits_seeds;
     bool waits;  /* as the core was told */
-    bool barred; /* likewise */
+    bool barred; /* as above */
     struct mono waits_until;
     struct mono now;                   /* of the running step */
-    struct discovery_actions *actions; /* likewise */
+    struct discovery_actions *actions; /* as above */
 };
 
 enum discovery_event_type {

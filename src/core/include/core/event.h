@@ -25,7 +25,7 @@ enum event_type {
     EVENT_UNREACHABLE, /* ICMP says that a peer's port is closed: a hint to ask, no proof */
     EVENT_LINK,        /* the interface of a VIP went down or came up */
     EVENT_MUTE,  /* not one datagram of a heartbeat could be sent to anybody, or one could again */
-    EVENT_DRAIN, /* this node is to hold other VIPs last than before */
+    EVENT_DRAIN, /* the set of drained VIPs has changed */
     EVENT_CHECK, /* a check of this node has a result */
     EVENT_SWARM, /* what this node's Docker engine says of its swarm */
     EVENT_DISCOVERY, /* from core/discovery.h */
@@ -134,7 +134,7 @@ struct event {
             bool mute;
         } mute;
         struct {
-            bool all;         /* VIPs */
+            bool all;         /* drained for all VIPs */
             uint64_t vips;    /* bit per VIP that it is drained for, whatever `all` says */
             uint64_t ordered; /* bit per VIP that an operator drains with this event */
             uint64_t keep_ns; /* how long their connections may be kept [SPEC R70] */

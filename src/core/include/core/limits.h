@@ -10,10 +10,10 @@
 #define VIPS_MAX              32
 #define CHECKS_MAX            32
 #define UNHEARD_MAX           16 /* names in "not heard directly", in turn [SPEC R14] */
-#define UNHEARD_REST          4  /* of them for nodes that do not live */
+#define UNHEARD_REST          4  /* of those, reserved for nodes that are not alive */
 #define RELAYS_MAX            2
 #define DEAD_INCARNATIONS_MAX 8
-#define MESSAGE_RECORDS_MAX   12 /* records in one datagram, the sender's own included */
+#define MESSAGE_RECORDS_MAX   12 /* records per datagram, including the sender's */
 #define MESSAGE_ABOUT_MAX     8  /* nodes that one question in a datagram is about */
 #define MESSAGE_ASKS_MAX      4
 #define MESSAGE_ECHOES_MAX    4

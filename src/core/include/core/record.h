@@ -138,7 +138,7 @@ struct record_swarm {
     uint8_t availability; /* enum availability: the author's own, as it believes */
     uint8_t word;         /* enum swarm_word */
     uint8_t exception_count;
-    uint32_t index;                      /* of the swarm's log: the higher, the newer is the word */
+    uint32_t index;                      /* of the swarm's log; higher is newer */
     uint64_t exceptions[EXCEPTIONS_MAX]; /* ascending, and round from the end to the beginning */
 };
 

@@ -12,7 +12,7 @@
 #define NS_PER_S  UINT64_C(1000000000)
 #define NS_PER_M  (60 * NS_PER_S)
 
-/* A process that was killed ends at once, unless a disk holds it. */
+/* A killed process exits at once, unless it is blocked on disk I/O. */
 #define KILLED_WAIT_MS 500
 
 #define SPAN_TOO_LONG INT64_MAX

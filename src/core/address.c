@@ -28,7 +28,7 @@ static void added(struct core *core, uint8_t vip)
     struct arbiter *arbiter = &core->arbiters[vip];
     bool first = arbiter->state == VIP_CLAIMING;
     if (!arbiter->adding) {
-        return; /* released or given up in between: the removal is on its way */
+        return; /* released meanwhile: the removal is pending */
     }
     arbiter->adding = false;
     arbiter->in_kernel = true;
@@ -87,7 +87,7 @@ static void add_failed(struct core *core, uint8_t vip, int32_t error)
         return;
     }
     vip_take_away(core, vip);
-    /* The address was to be put back: the VIP was held until now, and is being released. */
+    /* If the address was being restored, the VIP was held and now has to be released. */
     core->arbiters[vip].in_kernel = core->arbiters[vip].state == VIP_HOLDING;
     if (error == ERRNO_TIME && lease_is_needed(core, vip)) {
         candidate_is_late(core, vip);
@@ -121,8 +121,7 @@ static void tell_removal(struct core *core, uint8_t vip)
     vip_announce_again(core, vip);
 }
 
-/* Lost before its deadline, because the rest of the lease was too short to renew the kernel's
- * lifetime. Only more votes could have helped. */
+/* Was the address lost because too little of the lease was left to renew the kernel's lifetime? */
 static bool is_lost_for_votes(const struct core *core, uint8_t vip)
 {
     return lease_is_needed(core, vip) && core->config.vips[vip].least_ns != 0 &&
@@ -228,7 +227,7 @@ void address_deadline(struct core *core, uint8_t vip)
     }
 }
 
-/* The keeper has not answered within one detection time. */
+/* Handles a keeper that has not replied within one detection time. */
 void address_timer(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];

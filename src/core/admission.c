@@ -18,9 +18,9 @@
  * moved to another address, until it misses the host at the old one.
  */
 
-/* Two hosts may refuse each other while their beacons cross. */
+/* Two hosts may briefly refuse each other while their beacons cross. */
 #define SETTLED_NS (250 * NS_PER_MS)
-/* Three calls in a row have had no reply. */
+/* The time in which three consecutive beacons go unanswered. */
 #define DESERTED_NS (7 * NS_PER_S)
 
 /* Does a third node know another host by this node's name? */
@@ -87,7 +87,7 @@ static void update_yielding(struct discovery *discovery, const struct beacon *be
     }
 }
 
-/* A beacon of a host that yields, at a node that yields too. */
+/* Handles a beacon from a yielding host while this node yields too. */
 static void note_yielding_peer(struct discovery *discovery, const struct beacon *beacon)
 {
     if (beacon->incarnation > discovery->core->config.incarnation) {
@@ -117,17 +117,17 @@ bool admission_configure(struct discovery *discovery, const struct discovery_con
     discovery->is_copy = config->is_copy;
     if (is_renamed || (discovery->yields && !config->may_yield)) {
         stop_yielding(discovery);
-        discovery->key[0]++; /* refusals of the former name that are under way are not fresh */
+        discovery->key[0]++; /* invalidates pending refusals of the old name */
     }
     return is_renamed;
 }
 
-/* A nonce is sent for that long, and accepted for as long again. */
+/* A nonce is sent for this long, and accepted for as long again. */
 #define NONCE_NS NS_PER_S
 /* Replies to beacons that prove nothing: 500 a second, 250 at once [SPEC J6]. */
 #define REPLY_COST_NS  (2 * NS_PER_MS)
 #define REPLY_BURST_NS (500 * NS_PER_MS)
-/* A refused node calls every 2 s. */
+/* A refused node retries every 2 s. */
 #define REFUSAL_LIFE_NS (7 * NS_PER_S)
 
 static uint64_t nonce_of(const struct discovery *discovery, uint64_t period)
@@ -147,7 +147,8 @@ static bool is_fresh(const struct discovery *discovery, const struct beacon *bea
     return echo == nonce_of(discovery, period) || echo == nonce_of(discovery, period - 1);
 }
 
-/* Remembers the counter, in place of the one that rose longest ago if need be [SPEC J4]. */
+/* Records the beacon's counter, evicting the oldest entry if needed. False for a replay [SPEC
+ * J4]. */
 static bool is_new(struct discovery *discovery, const struct beacon *beacon)
 {
     struct discovery_counter *slot = &discovery->counters[0];
@@ -216,7 +217,7 @@ static struct discovery_refusal judge(const struct discovery *discovery,
     return ret;
 }
 
-/* --- refusals, for people --- */
+/* --- refusals, for status --- */
 
 static void note(struct discovery *discovery, struct discovery_refusal *slot,
                  const struct discovery_refusal *refusal, enum discovery_news_kind kind)
@@ -289,7 +290,7 @@ void admission_age(struct discovery *discovery)
     if (!discovery->yields) {
         age(discovery, &discovery->refusal);
     } else if (mono_elapsed(discovery->now, discovery->refusal.last) > REFUSAL_LIFE_NS) {
-        discovery->refusal.name_user = (struct ip_address){0}; /* it no longer answers */
+        discovery->refusal.name_user = (struct ip_address){0}; /* that host no longer replies */
     }
     for (unsigned i = 0; i < DISCOVERY_REFUSED_MAX; i++) {
         age(discovery, &discovery->refused[i]);
@@ -397,8 +398,8 @@ void admission_take(struct discovery *discovery, const struct beacon *beacon)
  * is still up to the firewall.
  */
 
-/* Between two calls to one host. Two hosts that drop each other's calls overhear them too, and
- * would call each other for ever without this pause. */
+/* The pause between beacons to one host. Without it, two hosts that drop each other's beacons would
+ * loop forever. */
 #define PAUSE_NS (250 * NS_PER_MS)
 
 static bool was_received(const struct discovery *discovery, const struct beacon *beacon)
@@ -412,7 +413,7 @@ static bool was_received(const struct discovery *discovery, const struct beacon 
     return false;
 }
 
-/* Heartbeats keep the firewall open for such a sender. */
+/* Is the sender a live peer? Heartbeats keep the firewall open for those. */
 static bool is_live_peer(const struct discovery *discovery, const struct beacon *beacon)
 {
     int at = roster_find(discovery, beacon->sender.id);

@@ -26,7 +26,6 @@
  * [SPEC R35].
  */
 
-/* The reason for a change of the holder. */
 static enum reason holder_reason(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -57,7 +56,7 @@ static void observe_holder(struct core *core, uint8_t vip)
     bool is_news = holder != NODE_NONE ||
                    mono_elapsed(core->now, arbiter->vacant_since) >= core->config.interval_ns;
     if (holder == arbiter->holder || is_claimed || !is_news) {
-        return; /* during a takeover there is nothing to report yet */
+        return; /* nothing to report yet during a failover */
     }
     enum reason reason = holder_reason(core, vip);
     struct change change = {.type = CHANGE_HOLDER,
@@ -254,9 +253,10 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
             struct mono enough = claim_contest_deadline(core, vip);
             deadline = mono_reached(core->now, enough) ? deadline : mono_min(deadline, enough);
         } else if (claim_reads_first(core, vip)) {
-            deadline = mono_min(deadline, core->now); /* the timer comes with empty sockets */
+            /* the timer fires once the sockets are empty */
+            deadline = mono_min(deadline, core->now);
         } else if (mono_before(core->now, arbiter->probe_next) ||
-                   mono_before(core->judged, core->now)) { /* the sockets are to be emptied */
+                   mono_before(core->judged, core->now)) { /* the sockets must be read first */
             deadline = mono_min(deadline, arbiter->probe_next);
         }
         return deadline;

@@ -29,7 +29,7 @@
 /* Heartbeats that go to all peers after a change, in case one is lost. */
 #define NEWS_BEATS 3U
 
-/* Others may need to hear of this node through those that hear it, as soon as possible. */
+/* Might some node depend on relays for this node's heartbeats? */
 static bool is_needed_by_relays(const struct core *core)
 {
     return members_not_hearing(core, core->nodes) != 0 || split_brain_exists(core);
@@ -63,7 +63,7 @@ static uint64_t far(const struct core *core)
     uint64_t ret = 0;
     uint64_t next = near(core);
     if (next == BIT(core->config.self)) {
-        return 0; /* nobody is more important than the others */
+        return 0; /* no other candidate: treat all peers alike */
     }
     for (uint64_t left = core->nodes & ~next; left != 0; left &= left - 1) {
         uint8_t peer = (uint8_t)__builtin_ctzll(left);
@@ -210,7 +210,7 @@ static void draw_new_relays(struct core *core)
 {
     if (mono_elapsed(core->now, core->relays_drawn) <
         timing_slow(core->config.interval_ns, core->size)) {
-        return; /* the record can be renewed meanwhile */
+        return; /* an unchanged record can be renewed */
     }
     core->relays_drawn = core->now;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
@@ -287,8 +287,8 @@ bool beat_is_steady(const struct core *core)
     return true;
 }
 
-/* The deadline of an address counts from the order to add it, but the others count from the last
- * heartbeat. So both must be one moment [SPEC R64]. */
+/* Does this step start to add an address? Its deadline counts from the request, while peers count
+ * from the last heartbeat, so a heartbeat must go out now [SPEC R64]. */
 static bool begins_to_add(const struct core *core)
 {
     for (uint32_t i = 0; i < core->actions->count; i++) {

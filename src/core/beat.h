@@ -8,9 +8,10 @@
 #define BEAT_SPANS_PER_MEASURE 8U
 
 void beat_compose(struct core *core);
-/* Until the next deadline, time alone changes nothing of what this node says of its VIPs. */
+/* Will this node's VIP entries stay unchanged until the next deadline? */
 bool beat_is_steady(const struct core *core);
-/* After own_compose(), unless beat_is_steady(). */
+/* Sends a heartbeat if one is due, and publishes the record. Call own_compose() first, unless
+ * beat_is_steady(). */
 void beat_finish(struct core *core, bool beats);
 /* Returns the earliest time for the next heartbeat. */
 struct mono beat_deadline(const struct core *core);

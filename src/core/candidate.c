@@ -14,7 +14,7 @@
 #include "timing.h"
 #include "vip.h"
 
-/* How often a voter is shown the same release: datagrams may be lost. */
+/* How often a release is forwarded to one voter, in case of loss. */
 #define SHOWN_MAX 3U
 
 static bool is_claimed(const struct core *core, uint8_t vip)
@@ -34,9 +34,9 @@ bool candidate_is_claimed(const struct core *core)
     return any;
 }
 
-/* --- asking --- */
+/* --- requesting votes --- */
 
-/* When to ask silent voters again: a majority must have had the time to answer. */
+/* Returns the retry delay for silent voters, long enough for a majority to reply. */
 static uint64_t spacing_ns(const struct core *core)
 {
     uint64_t trips_ns[NODES_MAX];
@@ -139,8 +139,7 @@ static bool is_hopeless(const struct core *core, uint8_t vip)
     return rejected != 0 && !electorate_is_majority(core, members_live(core) & ~rejected);
 }
 
-/* A claimant without a majority asks twelve times, then lets others claim for a while [SPEC
- * R98]. */
+/* Requests votes twelve times, then withdraws so that another node can claim [SPEC R98]. */
 void candidate_seek(struct core *core, uint8_t vip)
 {
     struct lease *lease = &core->leases[vip];
@@ -159,7 +158,7 @@ void candidate_seek(struct core *core, uint8_t vip)
     ask(core, vip);
 }
 
-/* A holder whose heartbeat a majority has not answered asks again until it has [SPEC R97]. */
+/* Repeats a holder's request until a majority has granted its last heartbeat [SPEC R97]. */
 void candidate_renew(struct core *core, uint8_t vip)
 {
     if (!tally_is_answered(core, vip) && mono_reached(core->now, core->leases[vip].ask_next)) {
@@ -191,9 +190,8 @@ struct mono candidate_deadline(const struct core *core, uint8_t vip)
 
 /* --- counting --- */
 
-/* A voter names a node that has released the VIP. It may have missed the release and gets it from
- * this node, but only a few times: the voter may know better, having promised again since [SPEC
- * R97]. */
+/* Forwards a release to a voter that seems to have missed it. Tries only a few times, because the
+ * voter may know of a newer claim [SPEC R97]. */
 static bool show_release(struct core *core, uint8_t vip, uint8_t voter, uint32_t holder)
 {
     uint8_t node = core_node_index(core, holder);
@@ -283,7 +281,7 @@ void candidate_published(struct core *core, bool beat)
     }
 }
 
-/* The end of a step: new grants move the deadline of the address. */
+/* Extends the addresses' deadlines by the grants received in this step. */
 void candidate_finish(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -294,7 +292,7 @@ void candidate_finish(struct core *core)
             continue;
         }
         struct mono end = tally_end(core, vip);
-        /* Grants that came too late move nothing. */
+        /* Late grants do not extend the deadline. */
         if (mono_before(lease->until, end) && mono_before(core->claim_now, end)) {
             lease->until = end;
             vip_extend_deadline(core, vip);

@@ -43,15 +43,15 @@ enum probe {
     PROBE_ANSWERED,
 };
 
-/* A node that has heard none of its peers may have the wrong key, and one whose heartbeats cannot
- * be sent may have lost its address: either may be the only one that knows of no holder. */
+/* Might this node alone be unaware of a holder? It may have the wrong key if it has heard no peer,
+ * or have lost its address if it cannot send. */
 static bool is_cut_off(const struct core *core)
 {
     return (!core->peer_heard && core->size > 1) || core->mute;
 }
 
-/* Another program of a node's host may have taken the VIP from the cluster: that host goes on
- * answering for it [SPEC R83]. */
+/* Has another program on some node's host taken the VIP? That host keeps answering for it [SPEC
+ * R83]. */
 static bool is_taken(const struct core *core, uint8_t vip)
 {
     return core_view_taken(core, vip) != 0;
@@ -79,7 +79,7 @@ static enum probe probe(struct core *core, uint8_t vip)
     if (arbiter->answered && !vip_is_being_freed(core, vip)) {
         return PROBE_ANSWERED;
     }
-    if (arbiter->answered) { /* it is still there: from the beginning */
+    if (arbiter->answered) { /* the host still has it: start over */
         arbiter->answered = false;
         arbiter->probe_rounds = 0;
         arbiter->probe_next = mono_add(core->now, PROBE_QUICKLY_NS);
@@ -242,9 +242,9 @@ void claim_step(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     if (arbiter->adding || arbiter->removing) {
-        return; /* the kernel's answer comes first */
+        return; /* wait for the kernel's reply */
     }
-    if (start_in_hello(core, vip)) { /* it may have missed who holds it [SPEC R40] */
+    if (start_in_hello(core, vip)) { /* a holder may be unknown yet [SPEC R40] */
         vip_set_state(core, vip, VIP_STANDBY, REASON_ASKS_AGAIN);
         return;
     }
@@ -302,8 +302,7 @@ struct mono claim_successor_deadline(const struct core *core, uint8_t vip)
     return mono_add(arbiter->released_at, patience_ns);
 }
 
-/* The successor has not taken the VIP within its detection time: leave it out for a while [SPEC
- * R65]. */
+/* Backs off from a successor that has not taken the VIP within its detection time [SPEC R65]. */
 static void judge_successor(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -314,7 +313,7 @@ static void judge_successor(struct core *core, uint8_t vip)
     uint8_t holder = election_holder(core, vip);
     if (arbiter->elected != successor || holder != NODE_NONE) {
         arbiter->refused_count = holder == successor ? 0 : arbiter->refused_count;
-        arbiter->released_to = NODE_NONE; /* another node has it, or is to have it */
+        arbiter->released_to = NODE_NONE; /* another node holds it or is elected */
         return;
     }
     if (!core->behind && mono_reached(core->now, claim_successor_deadline(core, vip))) {
@@ -334,7 +333,7 @@ static uint64_t checks_to_confirm(const struct core *core, uint8_t vip)
         election_tier(core, vip, holder) == TIER_DRAINED) {
         return 0;
     }
-    /* A falling check has a result from after a shared cause already. */
+    /* Falling checks already have a result that is newer than any shared cause. */
     const struct health_trend trend = group_fitness(core, vip).checks;
     uint64_t checks = trend.passing | trend.failing | trend.rising;
     for (uint8_t check = 0; check < core->config.check_count; check++) {
@@ -345,8 +344,8 @@ static uint64_t checks_to_confirm(const struct core *core, uint8_t vip)
     return checks;
 }
 
-/* What made the holder's check fail may fail this node's too: it runs its own again before it
- * claims [SPEC R79]. */
+/* Reruns this node's checks before a claim, because the holder's failure may be shared [SPEC
+ * R79]. */
 static bool is_health_confirmed(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];

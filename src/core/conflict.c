@@ -20,17 +20,17 @@
 /* How long to wait for a node to report its MAC, and to trust the MAC of a silent node. */
 #define PATIENCE_NS (10 * NS_PER_S)
 
-/* Without a sign of the host for that long, it is gone. */
+/* A host that is silent for this long is gone. */
 #define GONE_AFTER_NS (60 * NS_PER_S)
 
 /* How long after its last frame a foreign host is reported to peers: several slow beats. */
 #define TELL_NS (20 * NS_PER_S)
 
-/* More often than the ten seconds of RFC 5227: until then a misled neighbour does not reach the
- * holder. */
+/* Shorter than the 10 s of RFC 5227, because misled neighbours cannot reach the holder
+ * meanwhile. */
 #define DEFEND_EVERY_NS NS_PER_S
 
-/* Keeps the newest few: the one that was told least recently is replaced. */
+/* Moves the MAC to the front of the node's list, evicting the oldest. */
 static void remember(struct member *member, uint64_t mac)
 {
     uint8_t place = 0;
@@ -51,7 +51,7 @@ static bool is_of_node(const struct core *core, uint8_t node, uint64_t mac)
             mono_elapsed(core->now, core->members[node].heard) < PATIENCE_NS);
 }
 
-/* The node that told this MAC, if any: it is not heard, but its host still answers. */
+/* Returns the peer that has reported this MAC, or NODE_NONE. */
 static uint8_t owner_of(const struct core *core, uint64_t mac)
 {
     if (mac == MAC_NONE) {
@@ -88,7 +88,7 @@ static bool is_known(const struct core *core, uint64_t mac)
     return false;
 }
 
-/* Has every live node that may hold the VIP told its MAC? */
+/* Has every live candidate reported its MAC for the VIP? */
 static bool all_have_told(const struct core *core, uint8_t vip)
 {
     uint64_t candidates = core->config.vips[vip].candidates & ~BIT(core->config.self);
@@ -111,8 +111,8 @@ static bool untold_has(const struct core *core, uint8_t vip)
     return left != 0;
 }
 
-/* A node of a neighbouring version may never tell its MAC. If such a node has the VIP, or had it
- * until a moment ago, an unknown MAC may be its own [SPEC R82, D9]. */
+/* Does a node without a reported MAC have the VIP, or did it just now? An unknown MAC may then be
+ * that node's [SPEC R82, D9]. */
 static bool may_be_untold(struct core *core, uint8_t vip)
 {
     struct conflict *conflict = &core->conflicts[vip];
@@ -172,7 +172,7 @@ static void defend(struct core *core, uint8_t vip, bool begins)
         return;
     }
     if (mono_before(core->now, conflict->defended_until)) {
-        return; /* conflict_step() does when it may */
+        return; /* conflict_step() defends later */
     }
     conflict->defended_until = mono_add(core->now, DEFEND_EVERY_NS);
     if (begins) {
@@ -214,7 +214,7 @@ static bool has_place(const struct core *core, uint8_t vip, uint64_t mac)
            mono_elapsed(core->now, conflict->last) >= PATIENCE_NS;
 }
 
-/* An unknown MAC used the address: its node's record may still be on its way. */
+/* Decides whether an unknown MAC is foreign, after waiting for a record that might report it. */
 static void judge_unknown_mac(struct core *core, uint8_t vip)
 {
     struct conflict *conflict = &core->conflicts[vip];
@@ -240,8 +240,8 @@ static void judge_unknown_mac(struct core *core, uint8_t vip)
     conflict->unknown = MAC_NONE;
 }
 
-/* Another program of this host has the VIP, or has it no longer. The others have to know, because
- * the host answers for it [SPEC R83]. */
+/* Notes whether another program on this host has the VIP. Peers must know, because this host then
+ * answers for it [SPEC R83]. */
 static void note_taken(struct core *core, uint8_t vip, bool is_taken)
 {
     uint64_t *taken = &core->members[core->config.self].taken;
@@ -311,7 +311,7 @@ void conflict_frame(struct core *core, const struct event *event)
     if (may_be_untold(core, vip)) {
         return;
     }
-    /* The first MAC is judged first: two that alternate would otherwise never get a name. */
+    /* Stay with the first MAC, or two alternating hosts would never be reported. */
     if (conflict->unknown == MAC_NONE) {
         conflict->unknown = number;
         conflict->unknown_since = core->now;
@@ -507,7 +507,7 @@ void conflict_step(struct core *core)
 
 struct mono conflict_deadline(const struct core *core)
 {
-    /* A record reports one VIP, so the next that is taken needs a step of its own. */
+    /* A record reports only one VIP, so each further taken VIP needs another step. */
     bool has_more = conflict_is_urgent(core) &&
                     (core->link_urgent & core->members[core->config.self].taken) != 0;
     struct mono deadline = has_more ? mono_add(core->now, NS_PER_MS) : MONO_NEVER;
@@ -551,7 +551,7 @@ void conflict_reload(struct core *core, const struct core_reload *reload)
     }
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
         struct conflict *conflict = &core->conflicts[vip];
-        conflict->disputed = ALL_ADDRESSES; /* they may be others now */
+        conflict->disputed = ALL_ADDRESSES; /* the addresses may have changed */
         conflict->unknown_address = ALL_ADDRESSES;
         conflict->node = owner_of(core, conflict->mac);
         conflict_probe_start(core, vip);

@@ -33,13 +33,13 @@ void conflict_freed(struct core *core, uint8_t vip);
 void conflict_own(struct core *core, uint8_t vip, const uint8_t mac[static 6]);
 /* Another interface of this host has that MAC, in the network of a VIP. */
 void conflict_other(struct core *core, const uint8_t mac[static 6]);
-/* A newer record of that node came. */
+/* Handles a newer record of the node. */
 void conflict_heard(struct core *core, uint8_t node);
-/* Fills its part of the own record, which already has its VIPs and the nodes not heard. */
+/* Fills in this module's part of the draft, after its VIPs and unheard nodes. */
 void conflict_compose(const struct core *core, struct record *draft);
-/* Is there something to tell the others at once? */
+/* Must the link report be sent at once? */
 bool conflict_is_urgent(const struct core *core);
-/* A heartbeat has gone: the next one tells of the next VIP. */
+/* Advances to the next VIP after a heartbeat. */
 void conflict_published(struct core *core);
 void conflict_step(struct core *core);
 struct mono conflict_deadline(const struct core *core);

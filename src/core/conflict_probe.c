@@ -11,7 +11,7 @@
 #include "own.h"
 #include "vip.h"
 
-/* Probes without a reply: of a host that has replied before, and of one that has not. */
+/* Unanswered probes until a host is gone, if it has replied before and if it has not. */
 #define MISSES_MAX          3U
 #define MISSES_UNPROVEN_MAX 8U
 
@@ -20,7 +20,7 @@
 
 #define RETRY_NS NS_PER_S
 
-/* A frame that comes later is taken for no reply. */
+/* A later frame does not count as a reply. */
 #define REPLY_NS (500 * NS_PER_MS)
 
 /* Returns the delay after a reply, such that all nodes together send at most four probes a
@@ -45,7 +45,7 @@ void conflict_probe_start(struct core *core, uint8_t vip)
     const struct core_vip *config = &core->config.vips[vip];
     const bool is_seen = conflict->unknown == conflict->mac;
     conflict->probe = (struct conflict_probe){.address = is_seen ? conflict->unknown_address : 0};
-    /* A node that is not heard is left to the link probes. */
+    /* Link probes cover unreachable nodes. */
     if (conflict->node == NODE_NONE && conflict->own != MAC_NONE && !config->routed &&
         own_is_candidate(core, vip)) {
         conflict->probe.next = mono_add(core->now, RETRY_NS);

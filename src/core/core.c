@@ -77,7 +77,7 @@ void core_init(struct core *core, const struct core_config *config, struct mono 
     ASSERT(config->vip_count <= VIPS_MAX && config->self < config->node_count);
     ASSERT(config->incarnation != 0 && config->interval_ns >= 10 * NS_PER_MS);
     for (uint8_t vip = 0; vip < config->vip_count; vip++) {
-        ASSERT(config->vips[vip].lease_ns % NS_PER_MS == 0); /* as it is told to others */
+        ASSERT(config->vips[vip].lease_ns % NS_PER_MS == 0); /* records carry milliseconds */
         ASSERT(config->vips[vip].address_count > 0 || config->vips[vip].id == ID_NONE);
     }
 
@@ -279,7 +279,7 @@ static void take(struct core *core, const struct event *event)
     }
 }
 
-/* Between two timers: a deadline that a step leaves in the past must not make the loop spin. */
+/* The minimum time between timers, so that a deadline in the past cannot make the loop spin. */
 #define TIMER_GAP_NS UINT64_C(100000)
 
 /* Returns the next deadline other than for heartbeats and failure detection. */
@@ -317,7 +317,7 @@ static void set_deadline(struct core *core, bool timer)
     }
 }
 
-/* Nothing waits for a decision, and that deadline is still ahead. */
+/* Is no decision pending, and the deadline still ahead? */
 static bool rests_before(const struct core *core, struct mono deadline)
 {
     return !core->dirty && core->phase == PHASE_SERVING &&
@@ -348,7 +348,7 @@ static bool beat_alone(struct core *core, const struct event *event)
         return false;
     }
     measure_lateness(core);
-    conflict_step(core); /* notes until when a holder has told no MAC address */
+    conflict_step(core); /* tracks holders that have reported no MAC */
     beat_finish(core, true);
     core->due = next_deadline(core);
     return true;
@@ -390,8 +390,8 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
         core->actions = NULL;
         return;
     }
-    /* If a message comes when a deadline is reached, the arbiters run now: the timer after it might
-     * not know what it was for. */
+    /* Run the arbiters if a message arrives at a deadline, because this step recomputes the
+     * deadline. */
     core->dirty |=
         event->type != EVENT_MESSAGE || mono_reached(mono_add(event->now, TIMER_GAP_NS), core->due);
 

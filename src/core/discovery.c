@@ -10,14 +10,14 @@
 #define ROUND_CHANGE_NS   (250 * NS_PER_MS)
 #define ROUND_PER_PEER_NS (16 * NS_PER_MS) /* a longer list takes more beacons */
 #define ROUND_LAST_NS     (2 * NS_PER_S)
-/* A round that is not due before the next timer of each second waits for that one. */
+/* A round that is due within this time goes out with the current timer. */
 #define ROUND_EARLY_NS (100 * NS_PER_MS)
 #define SLOW_OPEN_NS   (30 * NS_PER_S)
 #define SLOW_CLOSED_NS (10 * NS_PER_S)
-/* Before the first claim: for replies, and then for seeds and the reload [SPEC J10]. */
+/* The wait before the first claim: for replies, then for seeds and the reload [SPEC J10]. */
 #define WAIT_NS      (500 * NS_PER_MS)
 #define WAIT_MORE_NS (3 * NS_PER_S)
-/* How often that longer wait looks whether it is over. */
+/* The polling interval during the longer wait. */
 #define WAIT_POLL_NS (25 * NS_PER_MS)
 /* The delay before the request for a reload is repeated. */
 #define RETRY_NS (200 * NS_PER_MS)
@@ -46,7 +46,8 @@ static void announce(struct discovery *discovery)
     }
 }
 
-/* Other nodes may be within reach now. A node that knows none waits for their replies. */
+/* Looks for nodes that may have become reachable. A lone node waits for replies before it
+ * claims. */
 static void search(struct discovery *discovery)
 {
     announce(discovery);
@@ -242,7 +243,7 @@ static void take(struct discovery *discovery, const struct discovery_event *even
     }
 }
 
-/* --- what follows from them --- */
+/* --- effects --- */
 
 /* A refused node would hold a VIP beside a holder that does not hear it [SPEC J9]. */
 static bool is_barred(const struct discovery *discovery)
@@ -334,7 +335,7 @@ void discovery_init(struct discovery *discovery, const struct core *core,
     discovery->forget_after_ns = config->forget_after_ns;
     discovery->self = config->self;
     __builtin_memcpy(discovery->vips, config->vips, sizeof discovery->vips);
-    discovery->turn = (uint8_t)discovery->key[0]; /* or all nodes would sample the same peers */
+    discovery->turn = (uint8_t)discovery->key[0]; /* so that nodes sample different peers */
     /* A closed cluster calls only those that have not answered the core. */
     discovery->round_next = mono_add(now, NS_PER_S);
     discovery->span_ns = ROUND_LAST_NS / 2;

@@ -13,9 +13,9 @@ bool contact_has_address(const struct contact *contact, const struct ip_address 
 bool contact_shares_address(const struct contact *a, const struct contact *b);
 bool contact_has_same_addresses(const struct contact *a, const struct contact *b);
 bool contact_has_same_name(const struct contact *a, const struct contact *b);
-/* Of id and addresses [SPEC J2]. */
+/* Hashes the id and the addresses [SPEC J2]. */
 uint64_t contact_place_hash(const struct contact *contact);
-/* Of all that the contact says. */
+/* Hashes the whole contact. */
 uint64_t contact_hash(const struct contact *contact);
 #define TOMBSTONE_LIFE_S 86400U
 
@@ -46,9 +46,9 @@ void roster_admit(struct discovery *discovery, const struct contact *contact, ui
 bool roster_take_contact(struct discovery *discovery, const struct contact *contact);
 void roster_take_tombstone(struct discovery *discovery, const struct tombstone *tombstone);
 void roster_forget(struct discovery *discovery, int peer, enum discovery_news_kind why);
-/* Forgets who is not among the `count` keys of the swarm. */
+/* Forgets members that are not among the swarm's `count` keys. */
 void roster_take_swarm(struct discovery *discovery, const uint64_t *keys, unsigned count);
-/* Notes who lives, and forgets who has been gone for long enough. */
+/* Notes which members are alive, and forgets those that have been gone long enough. */
 void roster_age(struct discovery *discovery);
 
 /* --- admission.c --- */

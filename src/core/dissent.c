@@ -16,14 +16,15 @@
 /* Tells the peers that its author dissents. */
 #define PRIORITY_DISSENT 1U
 
-/* The highest so far, so that neither dissent nor the weight of a check changes the ranking. */
+/* Records a node's addresses and its highest priority so far, so that dissent and check weights do
+ * not change the ranking. */
 static void note_node(struct core *core, uint8_t vip, uint8_t node, const struct record_vip *entry)
 {
     struct dissent *dissent = &core->arbiters[vip].dissent;
     uint8_t priority = entry->priority == PRIORITY_DISSENT ? 0 : entry->priority;
     if (node == core->config.self) {
         priority = group_fitness(core, vip).priority;
-        priority = priority == PRIORITY_DISSENT ? priority + 1 : priority; /* as peers hear it */
+        priority = priority == PRIORITY_DISSENT ? priority + 1 : priority; /* as peers see it */
     }
     if ((dissent->known & BIT(node)) == 0 || dissent->addresses[node] != entry->addresses ||
         priority > dissent->priorities[node]) {

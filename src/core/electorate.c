@@ -11,14 +11,14 @@
 #include "members.h"
 #include "outbox.h"
 
-/* How old a record can be with which a question is answered [SPEC R12]. */
+/* A record in a reply may be up to T/32 old [SPEC R12]. */
 #define RECORD_AGE_PART 32U
 
 static uint32_t hash_of(const struct core_config *config)
 {
     uint32_t hash = 0;
     for (uint8_t node = 0; node < config->node_count; node++) {
-        /* A sum: in whatever order. An empty slot adds nothing. */
+        /* A sum is independent of the order, and an empty slot adds 0. */
         hash += (uint32_t)election_mix(config->nodes[node].id);
     }
     return hash;
@@ -77,7 +77,7 @@ static void keep_grants(struct lease *lease, bool both)
     }
 }
 
-/* The voters of this configuration are the former ones from now on. */
+/* Starts a change: the current voters become the former set. */
 static void begin_change(struct core *core, const struct core_config *next, uint64_t staying)
 {
     struct voters *voters = &core->voters;
@@ -85,7 +85,7 @@ static void begin_change(struct core *core, const struct core_config *next, uint
         keep_grants(&core->leases[vip], voters->changing);
     }
     for (uint8_t node = 0; node < core->config.node_count; node++) {
-        core->members[node].votes_in = 0; /* a node behind a relay would never correct it */
+        core->members[node].votes_in = 0; /* a node behind a relay would never update it */
     }
     voters->back = voters->changing && !voters->back;
     voters->changing = true;
@@ -143,8 +143,8 @@ static bool are_majority_of(const struct core *core, uint64_t nodes, const struc
     return count >= LEASE_MAJORITY(size);
 }
 
-/* Nodes settle one after the other. With a third set this node cannot count the votes of those that
- * have not yet, and without them it might lose what it holds [SPEC R104]. */
+/* Would a third set of voters cost this holder its majority? It could no longer count voters that
+ * have not settled [SPEC R104]. */
 static bool needs_former_votes(const struct core *core, const struct core_config *next)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -297,7 +297,7 @@ struct mono electorate_sent(const struct core *core, const struct lease *lease)
     return voters->changing ? both : mono_max(own, both);
 }
 
-/* A voter may grant more than that if a reload has shortened its lease. */
+/* Returns the longest lease in the voter's record. The voter may grant more after a reload. */
 static uint64_t longest_told_ns(const struct core *core, uint8_t voter)
 {
     const struct record *record = &core->members[voter].record;

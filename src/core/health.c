@@ -122,7 +122,7 @@ bool health_of_vip(const struct core *core, uint8_t vip)
     return true;
 }
 
-/* Trust in a new check lets a node keep a VIP, but not take one. */
+/* A new, trusted check lets a node keep a VIP, but not take one. */
 bool health_lacks_role(const struct core *core, uint8_t vip)
 {
     for (uint8_t check = 0; check < core->config.check_count; check++) {
@@ -211,7 +211,7 @@ void health_result(struct core *core, uint8_t check, bool passed, bool is_final)
     }
 }
 
-/* A check that is unknown, and has had no result, or no further one, until then has failed. */
+/* Returns when an unknown check fails for lack of results. */
 static struct mono patience_end(const struct core *core, uint8_t check)
 {
     const struct health *health = &core->health[check];

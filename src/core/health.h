@@ -7,7 +7,7 @@
 
 /* --- health.c --- */
 
-/* Nothing is known of the check yet; an empty slot passes. */
+/* Resets a check to unknown. An empty slot counts as ok. */
 void health_begin(struct core *core, uint8_t check);
 void health_result(struct core *core, uint8_t check, bool passed, bool is_final);
 void health_timer(struct core *core);
@@ -17,7 +17,7 @@ struct mono health_deadline(const struct core *core);
 uint32_t health_failed_check(const struct core *core);
 /* Does a check of that VIP have no result yet? Until then the node is ready for nothing. */
 bool health_is_pending(const struct core *core, uint8_t vip);
-/* Healthy by the checks for every VIP and by those for this one. */
+/* Do the general checks pass? Do those that are specific to the VIP? */
 bool health_of_node(const struct core *core);
 bool health_of_vip(const struct core *core, uint8_t vip);
 /* Does a role check of that VIP say that it does not belong here? */
@@ -26,7 +26,7 @@ bool health_lacks_role(const struct core *core, uint8_t vip);
 uint8_t health_priority(const struct core *core, uint8_t vip, uint64_t failed);
 /* Is this node `availability` in its swarm, as far as that VIP is concerned? */
 bool health_swarm_is(const struct core *core, uint8_t vip, enum availability availability);
-/* Drained for every VIP? */
+/* Does the swarm drain this node for every VIP? */
 bool health_swarm_drains(const struct core *core);
 /* Bit per check that applies to the VIP. */
 uint64_t health_checks(const struct core *core, uint8_t vip);
@@ -63,8 +63,7 @@ bool group_follows_role(const struct core *core, uint8_t vip);
 struct group_fitness group_fitness(const struct core *core, uint8_t vip);
 /* The priority of the group while the checks in `failed` (a bit each) have failed. */
 uint8_t group_priority(const struct core *core, uint8_t vip, uint64_t failed);
-/* Is the group of this VIP on another node, or about to be? The draft is composed up to what this
- * says. */
+/* Is the VIP's group on another node, or about to be? Needs the draft's VIP entries. */
 bool group_is_elsewhere(const struct core *core, uint8_t vip);
 /* The node that gets this VIP if those in `excluded` did not exist, or NODE_NONE: where its group
  * goes. */

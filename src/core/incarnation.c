@@ -32,9 +32,8 @@ static uint8_t next_hop(const struct core *core, uint8_t node)
     return node;
 }
 
-/* The upper half of all challenges in asks of this node about itself. So it recognises its own ask
- * when it comes back late, and does not take it for one of a second daemon with its name [SPEC
- * R24]. */
+/* Returns the upper half of the challenges that this node sends about its own name. It lets the
+ * node tell its own late challenge from a duplicate node's [SPEC R24]. */
 static uint64_t own_mark(const struct core *core)
 {
     return core->config.incarnation * UINT64_C(0x9E3779B97F4A7C15) >> 32;
@@ -163,8 +162,8 @@ static void show(struct core *core, uint8_t node)
     }
 }
 
-/* A second daemon runs under this node's name. If it was told the same, the one with the greater
- * incarnation stays [SPEC R24]. */
+/* Handles a duplicate node. If both have proved themselves, the greater incarnation stays [SPEC
+ * R24]. */
 static void meet_own_name(struct core *core, uint64_t incarnation)
 {
     struct mono told = core->members[core->config.self].echoed;
@@ -175,7 +174,7 @@ static void meet_own_name(struct core *core, uint64_t incarnation)
     }
 }
 
-/* A good echo: that incarnation runs, and the former one counts no more [SPEC R23]. */
+/* Confirms an incarnation after a valid echo, replacing the previous one [SPEC R23]. */
 static void confirm(struct core *core, uint8_t node, const struct echo *proof, uint8_t peer)
 {
     struct member *member = &core->members[node];
@@ -253,7 +252,7 @@ void incarnation_take_echo(struct core *core, const struct echo *proof, uint8_t 
     gossip_relay(core, hop, node);
 }
 
-/* An incarnation that ended here still runs: another daemon answers under its name. */
+/* Handles a datagram from an incarnation that was replaced but still runs. */
 void incarnation_meet_ended(struct core *core, const struct message_in *message)
 {
     for (uint8_t i = 0; i < message->ask_count; i++) {

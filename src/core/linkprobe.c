@@ -28,7 +28,7 @@
  * keepalived fails over later than that. */
 #define PATIENCE_NS (2500 * NS_PER_MS)
 
-/* With no neighbour to ask, a real failover pays for the wait too, so it is shorter. */
+/* Without a neighbour to probe, real failovers wait too, so the wait is shorter. */
 #define PATIENCE_ALONE_NS        NS_PER_S
 #define PATIENCE_ALONE_INTERVALS 5U
 
@@ -402,7 +402,8 @@ struct mono linkprobe_deadline(const struct core *core)
         if (mono_before(core->now, core->arbiters[vip].listens)) {
             deadline = mono_min(deadline, core->arbiters[vip].listens);
         }
-        if (probe->waits != REASON_NONE || probe->replied.ns != 0) { /* else the rounds wake it */
+        /* otherwise the suspicion's timer suffices */
+        if (probe->waits != REASON_NONE || probe->replied.ns != 0) {
             deadline = mono_min(deadline, probe->next);
         }
         if (probe->waits == REASON_NO_RECEPTION) {

@@ -191,7 +191,7 @@ bool members_is_live(const struct core *core, uint8_t node)
     return member->has_record && (member->state == MEMBER_ALIVE || member->state == MEMBER_SUSPECT);
 }
 
-/* Has its incarnation ended without being stopped? Its last record says so [SPEC R44]. */
+/* Did the node crash? Its newest record is then its last will [SPEC R44]. */
 bool members_has_willed(const struct core *core, uint8_t node)
 {
     return core->members[node].record.seq == RECORD_SEQ_WILL;
@@ -241,7 +241,7 @@ bool members_is_unheard(const struct core *core, uint8_t node, struct mono now)
         return false;
     }
     if (!members_is_live(core, node)) {
-        return true; /* also one that has left: it may have come back where only others hear it */
+        return true; /* even one that has left may be back, heard only by others */
     }
     uint64_t patience_ns = next_straight(member) + timing_grace(members_interval(member), member);
     return mono_elapsed(now, member->direct) > patience_ns;

@@ -29,8 +29,7 @@ uint64_t members_interval(const struct member *member);
 uint64_t members_next(const struct member *member);
 void members_set_state(struct core *core, uint8_t node, enum member_state state,
                        enum reason reason);
-/* The entry of a VIP in the node's record, NULL if it has none; of this node itself, in the
- * draft. */
+/* Returns the node's entry for the VIP, or NULL. For this node it is the draft's. */
 const struct record_vip *members_entry(const struct core *core, uint8_t node, uint8_t vip);
 /* The confirmed incarnation has ended itself; nothing of it counts any more. */
 void members_bury(struct core *core, uint8_t node);

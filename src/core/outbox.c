@@ -47,8 +47,8 @@ struct message_out *outbox_to(struct core *core, uint8_t peer)
     return out;
 }
 
-/* Asks `peer` for a record of this moment, and for the newest that it has of `about` (or
- * NODE_NONE); about itself: for its whole record. */
+/* Probes `peer`, and requests its newest record of `about`, unless that is NODE_NONE. If `about` is
+ * the peer, it sends its full record. */
 void outbox_probe(struct core *core, uint8_t peer, uint8_t about)
 {
     struct question *question = &outbox_to(core, peer)->question;

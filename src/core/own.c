@@ -214,7 +214,7 @@ void own_compose(struct core *core)
 
 /* --- what fits into the record --- */
 
-/* The most that a record takes besides its exceptions, in bytes [SPEC F6]. */
+/* Encoded sizes of a record and its parts, in bytes [SPEC F6]. */
 #define BYTES_RECORD    1214U
 #define BYTES_FIXED     38U /* array, node, incarnation, seq, T, X, configuration, flags */
 #define BYTES_LIST      3U

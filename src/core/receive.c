@@ -219,7 +219,7 @@ static void take_renewal(struct core *core, const struct message_in *message)
         member->tested = core->now;
         outbox_probe(core, node, node);
         if (!member->hears_me) {
-            suspicion_ask_others(core, node); /* the question will not arrive */
+            suspicion_ask_others(core, node); /* a direct probe would not arrive */
         }
     }
 }
@@ -241,7 +241,7 @@ void receive_message(struct core *core, const struct message_in *message)
     bool confirmed = member->incarnation == message->incarnation;
     if (confirmed) {
         if (members_is_unheard(core, peer, core->judged)) {
-            (void)outbox_to(core, peer); /* as in confirm() */
+            (void)outbox_to(core, peer); /* its record lists this node as unheard */
         }
         member->direct = core->now;
     }
@@ -249,7 +249,7 @@ void receive_message(struct core *core, const struct message_in *message)
         take_renewal(core, message);
     }
     if (!confirmed && message->record_count == 0) {
-        doubt(core, peer, peer); /* it may send nothing but renewals for minutes */
+        doubt(core, peer, peer); /* it may send only renewals for minutes */
     }
     for (uint8_t i = 0; i < message->record_count; i++) {
         if (confirmed || message->records[i].record.node == core->config.nodes[peer].id) {
@@ -284,9 +284,9 @@ void receive_message(struct core *core, const struct message_in *message)
  * newer one that says the same [SPEC R16].
  */
 
-/* A node of an earlier release would see the old record again and again, and call this node dead.
- * So every one has to have said that it understands, also those that are not heard now; and all
- * have to have the same file, because others may know nodes that this one does not. */
+/* Renewals need support on every node, even an unreachable one: an earlier release would see only
+ * the old record and declare this node dead. The configurations must match too, or peers may know
+ * further nodes. */
 bool core_renews(const struct core *core)
 {
     for (uint8_t node = 0; node < core->config.node_count; node++) {
@@ -329,7 +329,7 @@ bool receive_bare_renewal(struct core *core, const struct message_in *message)
         member->incarnation != message->incarnation || member->state != MEMBER_ALIVE ||
         member->suspicion.kind != SUSPICION_NONE || members_is_unheard(core, node, core->judged) ||
         lease_is_used(core) ||
-        /* What its record says of links and VIPs is looked at once per slow beat. */
+        /* The record is evaluated in full once per slow beat. */
         mono_elapsed(core->now, member->weighed) >=
             timing_slow(core->config.interval_ns, core->size) ||
         is_awaited(core, node) || split_brain_exists(core)) {

@@ -65,7 +65,7 @@ static void forget_in_arbiter(struct arbiter *arbiter, const struct core_reload 
  * R102]. */
 static void forget_in_lease(struct lease *lease, const struct core_reload *reload)
 {
-    lease->until = (struct mono){0}; /* the lease may be another one: the keeper gets its end */
+    lease->until = (struct mono){0}; /* the lease may have changed: resend its end */
     lease->rejected = 0;
     __builtin_memset(lease->shown, 0, sizeof lease->shown);
     for (uint8_t node = 0; node < NODES_MAX; node++) {
@@ -114,7 +114,7 @@ static void change_record(struct core *core)
     core->record.config = core->config.config;
     core->record.interval_ms = (uint32_t)(core->config.interval_ns / NS_PER_MS);
     core->draft = core->record;
-    core->far = 0;                      /* nodes may have other places */
+    core->far = 0;                      /* slots may have changed */
     core->signed_at = (struct mono){0}; /* another record needs another seq [SPEC R11] */
 }
 

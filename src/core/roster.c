@@ -261,7 +261,7 @@ void roster_configure(struct discovery *discovery, const struct discovery_config
     }
 }
 
-/* --- coming --- */
+/* --- joining --- */
 
 void roster_admit(struct discovery *discovery, const struct contact *contact, uint64_t incarnation)
 {
@@ -320,7 +320,7 @@ bool roster_take_contact(struct discovery *discovery, const struct contact *cont
     return true;
 }
 
-/* --- going --- */
+/* --- leaving --- */
 
 static bool is_forgettable(const struct discovery *discovery, int peer)
 {
@@ -362,7 +362,7 @@ void roster_take_swarm(struct discovery *discovery, const uint64_t *keys, unsign
     }
 }
 
-/* Has the host another name now? */
+/* Does a live node, or this one, now have one of the contact's addresses? */
 static bool is_replaced(const struct discovery *discovery, const struct contact *contact)
 {
     for (int i = 0; i < discovery->peer_count; i++) {

@@ -92,7 +92,7 @@ bool shared_failure_defers_release(const struct core *core, uint8_t vip, uint8_t
     if (group.checks.rising == 0 || group.checks.failing != 0 || group.checks.falling != 0) {
         return false;
     }
-    /* Rising cures neither a drain nor an interface that is down, nor a lower priority. */
+    /* A rising check does not undo a drain, a link failure or a lower priority. */
     return election_tier(core, vip, core->config.self) != TIER_DRAINED && group.is_complete &&
            (!core->config.vips[vip].preempt ||
             group_priority(core, vip, 0) >= members_entry(core, claimant, vip)->priority);

@@ -96,7 +96,7 @@ static bool is_wanted(const struct core *core, uint8_t vip)
            !own_is_missed(core);
 }
 
-/* A deadline that has passed stays passed [SPEC R37]. */
+/* Must the keeper's extension be switched? An expired deadline is never extended [SPEC R37]. */
 static bool needs_order(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -162,7 +162,8 @@ bool sole_may_linger(const struct core *core, uint8_t vip)
     return false;
 }
 
-/* A retry makes this node healthy for a moment, which must not draw a group from another node. */
+/* Does no node serve the VIP or its group? A quick retry must not pull a group from another
+ * node. */
 static bool is_unserved(const struct core *core, uint8_t vip)
 {
     for (uint64_t left = group_vips(core, vip); left != 0; left &= left - 1) {

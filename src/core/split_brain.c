@@ -175,7 +175,7 @@ void split_brain_skip(struct core *core, uint8_t node, uint64_t missed)
     }
 }
 
-/* Two holders have met: does the other one rank first? */
+/* Returns another holder that outranks this node, or NODE_NONE. */
 uint8_t split_brain_better(const struct core *core, uint8_t vip)
 {
     uint8_t self = core->config.self;
@@ -203,7 +203,7 @@ void split_brain_answer(struct core *core, uint8_t node)
     }
 }
 
-/* The records that were exchanged for it are out of date. */
+/* Forgets that the node's record was relayed, because it has changed. */
 static void introduce_again(struct core *core, uint8_t node)
 {
     core->members[node].introduced = 0;

@@ -16,7 +16,6 @@ void split_brain_judge_deafness(struct core *core, uint8_t vip);
 /* Live nodes, beside this one, that claim or hold what that one claims or holds. */
 uint64_t split_brain_of(const struct core *core, uint8_t node);
 void split_brain_answer(struct core *core, uint8_t node);
-/* A newer record of a node came: straight? With anything new in it? */
 void split_brain_introduce(struct core *core, uint8_t node, bool straight, bool is_new);
 
 #endif

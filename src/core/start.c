@@ -19,7 +19,7 @@
  * [SPEC R40].
  */
 
-/* The next request may be a second away, the switch port may lose it, and the timer is coarse. */
+/* The next ARP request may be a second away, the switch may drop it, and the timer is coarse. */
 #define RESOLVE_NS (2200 * NS_PER_MS)
 
 /* A driver may poll the carrier once per second, and the kernel may tell of it a second later. */
@@ -38,7 +38,7 @@ void start_lose_link(struct core *core, uint8_t vip)
     }
 }
 
-/* That is over, and a hello of the VIP is about to begin. */
+/* Notes that the link is back, before the VIP's hello begins. */
 static void rejoin_begin(struct core *core, uint8_t vip)
 {
     struct rejoin *rejoin = &core->arbiters[vip].rejoin;
@@ -101,13 +101,13 @@ static bool is_missed(const struct core *core, uint8_t vip, uint8_t node)
         return false;
     }
     if (has_spoken(member, arbiter)) {
-        /* It beats as a holder does, but stays dead until it can be asked [SPEC R38]. */
+        /* The node sends heartbeats, but stays dead until a probe reaches it [SPEC R38]. */
         return mono_elapsed(core->now, member->heard) < timing_detection(members_interval(member));
     }
     return mono_elapsed(arbiter->rejoin.lost, member->died) < NOTICE_NS;
 }
 
-/* And may that hide a holder? */
+/* Might unresolved neighbours still hide a holder? */
 static bool rejoin_waits(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -124,7 +124,7 @@ static bool rejoin_waits(const struct core *core, uint8_t vip)
     return rejoin_is_recent(core, vip) && (misses || (was_long && !hears));
 }
 
-/* The pause doubles after each, so they cover more than a hello and cost half as much. */
+/* The pause doubles each round, so these outlast a hello at half the cost. */
 #define GREETING_ROUNDS 6
 
 /* Hellos to so many nodes that start together would overload them [SPEC J16]. */

@@ -17,7 +17,7 @@ void start_unmuted(struct core *core);
 bool start_in_hello(const struct core *core, uint8_t vip);
 void start_step(struct core *core, bool timer);
 struct mono start_deadline(const struct core *core);
-/* The interface of the VIP is down, or no heartbeat can be sent. */
+/* Notes that the VIP's interface is down, or that heartbeats cannot be sent. */
 void start_lose_link(struct core *core, uint8_t vip);
 
 /* --- stop.c --- */

@@ -14,7 +14,8 @@
 #include "timing.h"
 #include "verify.h"
 
-/* A suspect that lives has nearly always answered before it, and the takeover is still far. */
+/* A live suspect has nearly always replied by this round, and the failover is still some time
+ * off. */
 #define ROUND_OF_BEAT 8U
 
 static bool holds_something(const struct core *core, uint8_t node)
@@ -96,7 +97,7 @@ static struct mono member_due(const struct core *core, uint8_t node)
     return vacancy_due(core, node, mono_add(member->heard, silence_ns));
 }
 
-/* A node that has said that it leaves gets no answers any more, so it judges nobody [SPEC R43]. */
+/* Is the node monitored? A leaving node gets no replies, so it monitors no peer [SPEC R43]. */
 static bool is_watched(const struct core *core, uint8_t node)
 {
     return core->phase < PHASE_LEAVING && node != core->config.self && members_is_live(core, node);
@@ -131,7 +132,7 @@ static void link_standbys(struct core *core, uint8_t holder)
             if (suspicion->kind == SUSPICION_NONE) {
                 begin(core, standby, SUSPICION_LINKED, holder);
             } else if (suspicion->holder == NODE_NONE) {
-                suspicion->holder = holder; /* suspected already, for itself */
+                suspicion->holder = holder; /* already suspected in its own right */
             }
         }
     }
@@ -171,7 +172,7 @@ static void end_due(struct core *core, uint8_t node)
     }
 }
 
-/* A newer record of the node came. Does it end the suspicion? */
+/* Ends the suspicion if the node's newer record allows it. */
 void suspicion_heard(struct core *core, uint8_t node)
 {
     struct member *member = &core->members[node];
@@ -208,10 +209,8 @@ void suspicion_hint(struct core *core, uint8_t node)
     link_standbys(core, node);
 }
 
-/*
- * A path to a live node may have healed. This node only learns that with the next heartbeat over
- * it, and by then another path may have failed.
- */
+/* Probes `node` through peers that are not heard directly, since a path to them may have recovered
+ * unnoticed. */
 static void ask_unheard(struct core *core, uint8_t node, uint8_t most)
 {
     uint8_t pool[NODES_MAX];

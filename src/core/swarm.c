@@ -11,8 +11,8 @@
 #include "outbox.h"
 #include "own.h"
 
-/* A swarm has one log. Two managers that differ for this long, beyond two looks, while both stand
- * still, are in two swarms. */
+/* Two managers whose log indexes differ and stay unchanged for this long are in different
+ * swarms. */
 #define SPLIT_NS (60 * NS_PER_S)
 
 static uint64_t key_of(uint64_t exception)
@@ -243,7 +243,7 @@ void swarm_reload(struct core *core, const struct core_reload *reload)
     if (swarm->said_by != NODE_NONE && (reload->nodes & BIT(swarm->said_by)) != 0) {
         swarm->said_by = NODE_NONE;
     }
-    if (!is_asked) { /* nobody asks the engine any more */
+    if (!is_asked) { /* the Docker check was removed */
         *swarm = (struct swarm){.is_urgent = true};
         swarm_init(core);
     }

@@ -8,7 +8,7 @@ void swarm_init(struct core *core);
 void swarm_take(struct core *core, uint8_t check, const struct swarm_report *report);
 /* The availability of this node in its swarm, by the newest statement of a live manager. */
 void swarm_step(struct core *core);
-/* Fills its part of the own record, which already has its VIPs and the nodes not heard. */
+/* Fills in this module's part of the draft, after its VIPs and unheard nodes. */
 void swarm_compose(struct core *core, struct record *draft);
 /* A heartbeat has gone: the next one names the next part. */
 void swarm_published(struct core *core);

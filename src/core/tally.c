@@ -8,10 +8,8 @@
 /* The time that the kernel needs to add an address. */
 #define ADD_NS (2 * NS_PER_MS)
 
-/*
- * The keeper's clock may be slewed: by 10 % and 500 ppm at most, which is as far as adjtimex(2)
- * lets anybody go. What is left of a lease is given to it less by that.
- */
+/* adjtimex(2) can slew the keeper's clock by 10 % plus 500 ppm, so the remaining lease is scaled
+ * down. */
 #define SLEW_NUMERATOR   89U
 #define SLEW_DENOMINATOR 100U
 

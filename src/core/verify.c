@@ -20,10 +20,10 @@
 /* An answer takes no longer on one link, busy machines included. */
 #define ANSWER_NS NS_PER_S
 
-/* Questions about one address, in a row, that stayed without the holder's answer. */
+/* Consecutive unanswered probes until a holder is unverified. */
 #define MISSES_MAX 3U
 
-/* Between two answers; and a VIP is asked for about once a second by however many nodes. */
+/* The pause after a reply. Large clusters extend it, to about one probe a second per VIP. */
 #define SPACING_NS (10 * NS_PER_S)
 
 /* How long a drained node waits for a routed VIP to reach its new holder. */
@@ -80,7 +80,7 @@ static uint32_t holder_to_verify(const struct core *core, uint8_t vip)
     return holds ? core->config.nodes[holder].id : ID_NONE;
 }
 
-/* A standby verified this holder until now. For a former holder that does not matter. */
+/* Notes when a standby stopped verifying the current holder. */
 static void note_lost(struct core *core, uint8_t vip, uint32_t holder)
 {
     uint8_t present = core->arbiters[vip].holder;
@@ -131,7 +131,7 @@ static void begin(struct core *core, uint8_t vip, uint32_t holder)
     verify->next = mono_add(core->now, FIRST_NS + spread(core, vip, FIRST_NS));
 }
 
-/* This question has ended: asks for the next address after a while. */
+/* Records a result, and schedules the probe of the next address. */
 static void rest(struct core *core, uint8_t vip, enum verified result)
 {
     struct verify *verify = &core->verifies[vip];

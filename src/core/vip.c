@@ -125,8 +125,7 @@ void vip_extend_deadline(struct core *core, uint8_t vip)
     vip_order(core, vip, ACTION_DEADLINE);
 }
 
-/* The datagrams of the step before could not be sent: the keeper has not got its deadlines [SPEC
- * R64]. */
+/* Reverts the deadlines of the previous step, whose datagrams could not be sent [SPEC R64]. */
 void vip_retain_former_deadlines(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -210,7 +209,7 @@ void vip_announce(struct core *core, uint8_t vip)
     arbiter->announce_next = mono_add(core->now, wait_ns);
 }
 
-/* Neighbours may have learnt another MAC: the schedule starts again. */
+/* Restarts the announcements, because neighbours may have learnt another MAC. */
 void vip_announce_again(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];

@@ -135,7 +135,7 @@ void voter_grant_own(struct core *core, uint8_t vip)
     }
 }
 
-/* A node has released the VIP: what the voters said about it is out of date. */
+/* Discards the voters' refusals after a node has released the VIP. */
 static void retry_request(struct core *core, uint8_t vip)
 {
     struct lease *lease = &core->leases[vip];

@@ -47,7 +47,7 @@ bool electorate_is_known(const struct core *core, uint32_t hash);
 void electorate_grant(const struct core *core, struct lease *lease, const struct ballot *ballot);
 /* When the newest claim was sent that enough voters have granted [SPEC R101]; 0: none. */
 struct mono electorate_sent(const struct core *core, const struct lease *lease);
-/* The voters before a change that is not done, and the majority of them that is needed; none, 0. */
+/* Return the former voters of an unfinished change, and their majority; otherwise 0. */
 uint64_t electorate_former(const struct core *core);
 uint8_t electorate_former_needed(const struct core *core);
 /* How many votes are needed: of the larger set, while it changes. */

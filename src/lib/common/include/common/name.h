@@ -16,7 +16,7 @@
  */
 uint32_t name_id(const char *name);
 
-/* How well two names fit one host; the greater, the better. */
+/* How closely two names match; greater is closer. */
 enum name_match {
     NAME_OTHER,
     NAME_SHORT, /* one is the other without its domain, in any case */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * admission: one beacon. A beacon changes the roster only if it repeats a recent nonce of this
- * node, which a replay cannot; any other at most gets a reply that asks for such a beacon.
+ * admission: handles beacons. Only a beacon that echoes a recent nonce of this node changes the
+ * roster, which rules out replays.
  */
 #include "discovery_private.h"
 
@@ -9,10 +9,9 @@
 #include "random.h"
 
 /*
- * Two running hosts with one name. One of them keeps it. The other yields, and does not
- * use the name again until the cluster has forgotten the first, so a reboot of the first changes
- * nothing. It serves only while it hears no other host. The caller may give a host that yields
- * another name [SPEC J7, J20].
+ * Duplicate nodes: of two hosts with one name, one keeps it. The other yields until the cluster has
+ * forgotten the first, so that a reboot of the first changes nothing. A yielding host serves only
+ * while it hears no other host, and the caller may rename it [SPEC J7, J20].
  *
  * Only a beacon of the other host makes a node yield. A third node also refuses a host that has
  * moved to another address, until it misses the host at the old one.

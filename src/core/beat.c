@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * beat: the end of a step. Is a heartbeat due, and which record goes with what is sent [SPEC
- * R10..R14]?
+ * beat: decides at the end of a step whether a heartbeat is due, and which record to send [SPEC
+ * R10..R14].
  */
 #include "beat.h"
 

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * election: who shall hold a VIP, as a pure function of the records of the live nodes. The same
- * records give the same winner on every node, in whatever order they came [SPEC R50]. Nothing else
- * ranks nodes.
+ * election: chooses the holder of a VIP from the records of the live nodes. The same records give
+ * the same result on every node, in any order [SPEC R50].
  */
 #include "election.h"
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * gossip: what is sent to whom. Everything for one peer in one step goes into one message. A holder
- * or claimant beats every T to every configured node, dead or not; others beat slowly, and at once
- * when something changed that an election looks at [SPEC R10..R15].
+ * gossip: replies to probes, and relays the records of other nodes [SPEC R12, R13].
  */
 #include "gossip.h"
 

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * health: what the checks say about this node. A check that is for every VIP makes the node
- * unhealthy, one that is for some makes it unhealthy for these; one with a weight changes the
- * priority instead, and one with a role says where its VIPs belong. A check begins with neither: it
- * has to pass `rise` times in a row before the node claims anything, and has failed with the first
- * result that says so [SPEC R55..R57].
+ * health: tracks check results. A failed check makes the node unhealthy for the VIPs that it
+ * covers, unless it has a weight, which changes the priority, or a role, which decides where the
+ * VIPs belong. A new check must pass `rise` times before the node claims anything [SPEC R55..R57].
  */
 #include "health.h"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * own: what this node says of its VIPs. The election reads this node's part from here, as it reads
- * that of the others from their records.
+ * own: composes this node's record. The election reads the draft as it reads the records of other
+ * nodes.
  */
 #include "own.h"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * receive: one datagram. A record counts only for the confirmed incarnation of its node, and only
- * the newest one; which incarnation that is, incarnation.c finds out [SPEC R20].
+ * receive: handles one datagram. Only the newest record of a node's confirmed incarnation counts
+ * [SPEC R20].
  */
 #include "gossip.h"
 

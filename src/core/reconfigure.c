@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * reload: another configuration for a node that runs on. What is in both keeps its slot and its
- * state; what is new begins as at a start; what goes must have been given up before [SPEC R47].
+ * reconfigure: applies a new configuration to a running node. Unchanged nodes, VIPs and checks keep
+ * their state, new ones start afresh, and removed VIPs must have been released [SPEC R47].
  */
 #include "conflict.h"
 #include "election.h"

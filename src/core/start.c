@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * start: the hello of a node. No node claims before it has asked all others, at its start and after
- * a stall that cost it an address [SPEC R40..R42].
+ * start: the hello. A node claims nothing until it has probed all peers, after startup and after a
+ * stall [SPEC R40..R42].
  */
 #include "start.h"
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * state: what the core remembers from one step to the next. Each module of core.c works on its
- * part.
+ * state: everything that the core remembers between steps.
  */
 #ifndef CORE_STATE_H
 #define CORE_STATE_H
@@ -11,8 +10,8 @@
 #include "core/core.h"
 #include "core/view.h"
 
-/* On in every build: an engine with a broken invariant must end, and its keeper removes the
- * addresses. */
+/* Enabled in every build: an engine with a broken invariant must exit, so that its keeper removes
+ * the addresses. */
 #define ASSERT(condition) ((condition) ? (void)0 : __builtin_trap())
 
 #define BIT(index) (UINT64_C(1) << (index))
@@ -20,58 +19,55 @@
 enum suspicion_kind {
     SUSPICION_NONE,
     SUSPICION_DUE,    /* its heartbeat is overdue */
-    SUSPICION_HINT,   /* its port was said to be closed */
+    SUSPICION_HINT,   /* ICMP reported its port closed */
     SUSPICION_LINKED, /* it is one of the best standbys of a holder that is suspected */
 };
 
 struct suspicion {
     enum suspicion_kind kind;
-    uint8_t rounds;     /* really sent */
+    uint8_t rounds;     /* actually sent */
     uint8_t parts;      /* probes of the suspect per round */
     uint8_t parts_left; /* before the next round */
     uint8_t holder;     /* the suspected holder that it is probed with, or NODE_NONE */
     struct mono started;
-    struct mono next; /* the next round; after the last one: the death */
+    struct mono next; /* time of the next round, or of the death after the last */
 };
 
 struct member {
     enum member_state state;
-    bool has_record; /* `record` is of `incarnation` */
-    bool hears_me;   /* by its records; a full list that does not name this node says nothing */
-    bool doubted;    /* another incarnation than the confirmed one caused the ask */
-    uint8_t samples; /* round-trip samples, capped at TIMING_SAMPLES_FEW */
-    uint8_t via;     /* relay of the newest record, NODE_NONE: direct */
-    uint8_t relays[RELAYS_MAX]; /* the relays through which this node wants to hear of it */
+    bool has_record;            /* `record` belongs to `incarnation` */
+    bool hears_me;              /* its records do not list this node as unheard */
+    bool doubted;               /* another incarnation triggered the pending challenge */
+    uint8_t samples;            /* round-trip samples, capped at TIMING_SAMPLES_FEW */
+    uint8_t via;                /* relay of the newest record, NODE_NONE: direct */
+    uint8_t relays[RELAYS_MAX]; /* requested relays for its records */
     uint8_t dead_count;
-    uint8_t entry[VIPS_MAX]; /* where in record.vips this node's VIP is, or ENTRY_NONE */
-    uint64_t incarnation;    /* confirmed last, may have ended: `dead`; 0: none yet */
+    uint8_t entry[VIPS_MAX]; /* index in record.vips per local VIP, or ENTRY_NONE */
+    uint64_t incarnation;    /* last confirmed, possibly ended (see `dead`); 0: none */
     uint64_t seq;
     uint64_t dead[DEAD_INCARNATIONS_MAX];
     uint64_t dead_said;      /* bit per entry of `dead` that announced its end */
-    struct mono weighed;     /* when its record was last taken in a whole step */
+    struct mono weighed;     /* when its record was last evaluated in full */
     struct mono heard;       /* when the newest record was sent, at the earliest */
-    uint64_t next_ns;        /* this node gets its next heartbeat within so long; 0: as it says to
-                                all */
-    struct mono direct;      /* last datagram straight from it */
-    struct mono ask_after;   /* not among the first three in rank: suspect it only then */
+    uint64_t next_ns;        /* its paced heartbeat interval; 0: as in its record */
+    struct mono direct;      /* time of its last direct datagram */
+    struct mono ask_after;   /* nodes below the top three delay the suspicion until then */
     struct mono died;        /* when it was last declared dead */
-    struct mono beats_since; /* its records have come without a pause since then [SPEC R38] */
+    struct mono beats_since; /* start of its unbroken run of records [SPEC R38] */
     struct mono hinted;      /* last time a closed port started a suspicion */
-    uint64_t challenge;      /* of the running episode; 0: none */
-    struct mono asked[2];    /* last ask that this node sent about it: straight, through a relay */
-    uint64_t passed;         /* nodes whose ask was passed on to it and not answered yet */
-    struct mono echoed;      /* last echo that was sent to it while it was not confirmed; of this
-                                node: to another one of its name */
-    uint64_t interest;       /* nodes that asked about it and wait for something newer */
+    uint64_t challenge;      /* the outstanding challenge; 0: none */
+    struct mono asked[2];    /* last challenge sent to it: directly, and through a relay */
+    uint64_t passed;         /* nodes whose forwarded challenge it has yet to answer */
+    struct mono echoed;      /* last echo sent to it; for this node itself, to a duplicate */
+    uint64_t interest;       /* nodes that wait for its next record */
     struct mono interest_until;
-    struct mono passed_at; /* last ask that was passed on to it */
-    uint64_t introduced;   /* nodes that were told of it, and it of them, since `introduced_at` */
+    struct mono passed_at; /* when a challenge was last forwarded to it */
+    uint64_t introduced;   /* other holders that it was introduced to since `introduced_at` */
     struct mono introduced_at;
-    struct mono queried; /* last question on behalf of others */
-    struct mono tested;  /* last question whether it is back from the dead, or for a record that was
-                            missed */
-    struct mono shown;   /* when its newest record was last sent to a second daemon of its name */
-    struct mono answered; /* newest question that it has answered, by this node's clock */
+    struct mono queried;  /* last probe on behalf of other nodes */
+    struct mono tested;   /* last probe to revive it, or to fetch a missed record */
+    struct mono shown;    /* when its newest record was last sent to a second daemon of its name */
+    struct mono answered; /* send time of the newest probe that it replied to */
     uint32_t votes_in;    /* hash of the set of voters that its last vote named; 0: none yet */
     uint64_t far_ns;      /* smoothed round trip, uncapped, for status only */
     uint64_t srtt_ns;
@@ -79,13 +75,12 @@ struct member {
     struct suspicion suspicion;
     struct record record;
     uint64_t links_told;         /* bit per VIP whose MAC it has reported */
-    uint64_t taken;              /* bit per VIP that another program of its host has, as it says */
+    uint64_t taken;              /* bit per VIP that another program on its host has */
     bool knows_taken;            /* it has been sent this node's `taken` */
-    uint64_t macs[VIPS_MAX];     /* of its interfaces, as it has told */
-    uint64_t others[OTHER_MACS]; /* of other interfaces of it, as it has told; the newest first. Of
-                                    this node: as the keeper says */
-    uint32_t verifies[VIPS_MAX]; /* id of the holder that answers it, as it has told */
-    uint32_t misses[VIPS_MAX];   /* id of the one that does not; ID_NONE: neither */
+    uint64_t macs[VIPS_MAX];     /* reported MAC per VIP */
+    uint64_t others[OTHER_MACS]; /* MACs of its other interfaces, newest first */
+    uint32_t verifies[VIPS_MAX]; /* per VIP, id of the holder that it has verified */
+    uint32_t misses[VIPS_MAX];   /* likewise, of a holder that fails its probes */
 };
 #define ENTRY_NONE ((uint8_t)255)
 
@@ -110,7 +105,7 @@ struct asking {
     struct mono until;
 };
 
-/* The rounds of a hello for new members alone, which delay no claim [SPEC J16]. */
+/* Hello rounds that go only to new members, and delay no claim [SPEC J16]. */
 struct greeting {
     uint64_t nodes; /* not heard yet */
     uint8_t rounds;
@@ -122,25 +117,25 @@ struct rejoin {
     bool is_lost;
     struct mono lost;     /* when the link was first lost */
     struct mono down;     /* start of the current outage; 0: none */
-    struct mono resolved; /* by then the kernel has found its neighbours */
+    struct mono resolved; /* when the kernel will have resolved its neighbours */
     uint64_t unreached;   /* live peers that did not hear this node before the loss */
 };
 
 /* The link probes of a standby whose holder is silent [SPEC R74..R76]. */
 struct linkprobe {
     bool runs;
-    bool has_neighbours; /* the keeper had a neighbour to ask */
+    bool has_neighbours; /* the keeper had a neighbour to probe */
     uint8_t holder;
     uint8_t unanswered;   /* probes since the start, or since the holder's last reply */
     enum reason waits;    /* why this node does not take over; REASON_NONE: it may */
     struct mono since;    /* the first of these probes */
-    struct mono received; /* when it learnt of the first packet since then; 0: there was none */
+    struct mono received; /* first reception since then; 0: none */
     struct mono replied;  /* the holder's last reply; 0: there was none */
     struct mono sent;     /* the last probe, also as a holder */
     struct mono next;
 };
 
-/* A holder's announcements against those of another node [SPEC R78]. */
+/* Rate limit for announcements that counter another node's [SPEC R78]. */
 struct counters {
     uint8_t count; /* since `since` */
     struct mono since;
@@ -152,24 +147,24 @@ struct sole {
     bool is_so;
     bool is_ordered;          /* the keeper has been told to extend the deadlines */
     bool lingers;             /* the kernel may have the extended lifetime */
-    uint32_t retries;         /* of faults in a row, before their back-off was over */
-    struct mono probed_until; /* a node that probes the link counts as a standby */
-    struct mono ready_since;  /* this node itself; MONO_NEVER: it is not ready */
+    uint32_t retries;         /* consecutive early retries */
+    struct mono probed_until; /* a link probe counts as a standby until then */
+    struct mono ready_since;  /* since when this node is ready, or MONO_NEVER */
 };
 
 /* Whether this node has the cluster's addresses for a VIP [SPEC R39]. Addresses are hashes. */
 struct dissent {
-    bool is_so;              /* it has others, for this VIP or for one of its group */
-    bool stands_back;        /* and a node that has the cluster's can serve */
-    bool was_backed;         /* a peer has had the same as this node since it last dissented */
+    bool is_so;              /* its addresses differ, for this VIP or its group */
+    bool stands_back;        /* and a node with the cluster's addresses can serve */
+    bool was_backed;         /* a peer has shared its addresses since it last dissented */
     bool was_held;           /* `held` is known */
     uint32_t held;           /* of the last holder that did not dissent */
     bool mate_dissents;      /* a live peer with this node's addresses says that it dissents */
     struct mono awaits_mate; /* until then this node does not claim before that peer */
     uint64_t known;          /* bit per node that has an entry in `addresses` */
     uint64_t differing;      /* those of them that differ from this node */
-    uint32_t addresses[NODES_MAX]; /* as each node said last */
-    uint8_t priorities[NODES_MAX]; /* the highest that each has had with them; 0: unknown */
+    uint32_t addresses[NODES_MAX]; /* as last reported by each node */
+    uint8_t priorities[NODES_MAX]; /* each node's highest with those addresses; 0: unknown */
 };
 
 struct arbiter {
@@ -182,7 +177,7 @@ struct arbiter {
     bool adding;            /* ACTION_ADDRESS_ADD is not answered yet */
     bool removing;          /* ACTION_ADDRESS_REMOVE is not answered yet */
     bool link_down;
-    struct asking asking; /* beside the hello for all VIPs */
+    struct asking asking; /* this VIP's own hello */
     struct rejoin rejoin;
     struct linkprobe linkprobe;
     struct counters counters;
@@ -193,22 +188,21 @@ struct arbiter {
     uint8_t holder;      /* as this node sees it, for CHANGE_HOLDER */
     uint8_t released_to; /* until that node holds the VIP */
     struct mono released_at;
-    uint32_t told_to; /* successor named in our record, kept for two idle heartbeats after the
-                         release; the own id: there is none */
+    uint32_t told_to; /* successor in the record, for two slow beats; the own id if none */
     struct mono told_until;
     struct mono requested_at;
     struct mono until;        /* the deadline that the keeper was given last */
     struct mono until_before; /* and the one before it */
     struct mono extended;     /* when it was replaced */
     struct mono holder_since;
-    struct mono vacant_since; /* MONO_NEVER: somebody holds or claims it */
+    struct mono vacant_since; /* MONO_NEVER while held or claimed */
     struct mono ready_at;     /* preempt_delay ends */
-    struct mono rechecked;    /* its checks were run again before a claim; 0: they were not */
+    struct mono rechecked;    /* when checks were rerun for a claim; 0: not yet */
     uint8_t claim_rounds;
     struct mono claim_next;
-    struct mono waits_since; /* for other claimants; `claimants` are those that it knows of */
+    struct mono waits_since; /* start of the wait for the other `claimants` */
     uint64_t claimants;
-    bool was_held; /* at the last look of the claim */
+    bool was_held; /* at the claim's previous step */
     uint8_t probe_rounds;
     bool ever_held; /* by any node since this one started, as far as it knows */
     bool answered;  /* another host answers the probes, or announces the address */
@@ -220,21 +214,21 @@ struct arbiter {
     uint32_t fault_count;
     struct mono faulted;
     struct mono retry_at;
-    uint64_t contenders;    /* live nodes that hold it beside this one, or are releasing it */
-    bool may_yield;         /* to one of them, which does not hear this node */
-    struct mono listens;    /* it was deaf: until then it may not have heard the other holder */
-    struct mono stalemate;  /* until then it leaves a holder on the link alone [SPEC R77] */
-    bool has_looked;        /* for contenders, since it holds */
+    uint64_t contenders;    /* other live nodes that hold or release the VIP */
+    bool may_yield;         /* to a holder that does not hear this node */
+    struct mono listens;    /* after being deaf, announce nothing until then */
+    struct mono stalemate;  /* ignore a holder seen on the link until then [SPEC R77] */
+    bool has_looked;        /* for other holders, in this tenure */
     uint8_t rival;          /* the second holder last reported, or NODE_NONE */
-    uint64_t yielded;       /* live nodes that say that they have released it to this one */
-    uint64_t released;      /* live nodes that say that they have released it to anybody */
-    uint64_t seen;          /* live nodes at the last look */
+    uint64_t yielded;       /* live nodes that report a release to this node */
+    uint64_t released;      /* live nodes that report any release */
+    uint64_t seen;          /* live nodes at the previous check */
     struct mono deaf_since; /* since when another node holds it too */
-    uint8_t refused;        /* a node that did not take what was released to it */
+    uint8_t refused;        /* a successor that failed to take the VIP */
     uint32_t refused_count;
     struct mono refused_until;
     uint32_t foreign_removals;
-    struct mono removal_told; /* the next one is reported again from then on */
+    struct mono removal_told; /* no removal is reported before then */
 };
 
 /* Connections of a VIP that outlive a planned move. */
@@ -255,10 +249,10 @@ struct kept {
     uint8_t obstacle_node;
     uint16_t forwarded[NODES_MAX];
     struct keep_order told; /* the last order */
-    enum kept_role role;    /* as the last change has told */
+    enum kept_role role;    /* as last reported */
 };
 
-/* Probes of that host's address, which show when the conflict is over. */
+/* Probes of a foreign host, to detect the end of the conflict. */
 struct conflict_probe {
     struct mono next; /* 0: none is due */
     struct mono sent;
@@ -280,37 +274,37 @@ struct conflict {
     uint64_t own; /* MAC of this node's interface for the VIP */
     uint64_t mac;
     uint64_t router;  /* MAC of the default gateway, if that was seen to have the address */
-    uint8_t node;     /* that has told this MAC, and does not live; NODE_NONE */
+    uint8_t node;     /* the dead node that reported this MAC, or NODE_NONE */
     uint32_t count;   /* of its frames, as far as this node saw them; at least 1 */
     struct mono last; /* last sign of the host, seen by any node */
-    struct mono seen; /* by this node itself; 0: never */
-    struct mono defended_until; /* no defence before */
-    bool is_disputed;           /* by a frame since the last defence */
+    struct mono seen; /* last frame seen by this node; 0: never */
+    struct mono defended_until; /* earliest time of the next defence */
+    bool is_disputed;           /* a frame has arrived since the last defence */
     uint16_t disputed;          /* the address, from 0, or ALL_ADDRESSES */
     struct mono untold_since;   /* since when `untold` has applied continuously */
-    struct mono untold;         /* a node that has told no MAC had the VIP then; 0: never */
+    struct mono untold;         /* when a node without a reported MAC last had the VIP */
     uint64_t unknown;           /* a MAC not yet confirmed as foreign */
     uint16_t unknown_address;   /* that it used, or ALL_ADDRESSES */
     uint32_t unknown_count;
     struct mono unknown_since;
     uint64_t given_up;       /* MAC of the host that last released the VIP */
-    struct mono fell_silent; /* when probes showed that; 0: never */
+    struct mono fell_silent; /* when probes showed the host gone; 0: never */
     struct vetting vetting;
     struct conflict_probe probe;
 };
 
 /* What a standby knows from its probes of a held VIP. */
 struct verify {
-    uint32_t holder; /* id of the node that it asks for; ID_NONE: it does not ask */
+    uint32_t holder; /* id of the holder being verified, or ID_NONE */
     enum verified result;
     bool waits;      /* for a reply, until `next` */
-    bool is_proxied; /* a host has answered that may do so for others */
+    bool is_proxied; /* a possible proxy has replied */
     uint8_t pings;   /* a routed VIP: bit per enum ping_news since the last probe */
     uint8_t misses;  /* consecutive probes without a reply */
-    uint16_t turn;   /* which of the addresses */
+    uint16_t turn;   /* index of the address being probed */
     struct mono next;
     uint64_t pingable;    /* a routed VIP: bit per `turn` (modulo 64) whose ping has ever arrived */
-    uint32_t lost_holder; /* the holder that a standby verified until then; ID_NONE: none */
+    uint32_t lost_holder; /* the holder last verified, until `lost`; or ID_NONE */
     struct mono lost;
 };
 
@@ -319,7 +313,7 @@ struct health {
     enum check_state state;
     bool has_result;
     bool trusted;   /* added by a reload while this node held a VIP: passes until it fails */
-    uint8_t streak; /* results in a row that say otherwise */
+    uint8_t streak; /* consecutive results that contradict `state` */
     struct mono since;
     struct mono rechecked; /* the last ACTION_RECHECK */
     struct mono heard;     /* the last result, where there is one */
@@ -327,16 +321,16 @@ struct health {
 
 /* What is known of the Docker Swarm that this node is in. */
 struct swarm {
-    uint8_t check;                  /* the one that asks the engine; CHECK_NONE: none has yet */
+    uint8_t check;                  /* the Docker check; CHECK_NONE until it reports */
     struct swarm_report report;     /* of this node's own engine */
-    enum availability availability; /* of this node; the last that was known */
-    uint8_t said_by;                /* the manager that said so; NODE_NONE: none yet */
-    uint16_t first;                 /* of the exceptions that the own record names */
+    enum availability availability; /* last known availability of this node */
+    uint8_t said_by;                /* the manager that reported it, or NODE_NONE */
+    uint16_t first;                 /* first exception in this node's record */
     uint16_t next;                  /* where the next part begins */
-    bool is_urgent;                 /* others have to know at once */
+    bool is_urgent;                 /* the report must be sent at once */
     uint8_t split[2];               /* managers whose reports differ, or NODE_NONE */
     uint32_t split_index[2];        /* of those reports */
-    struct mono split_since;        /* neither has moved since then */
+    struct mono split_since;        /* both indexes are unchanged since then */
 };
 #define CHECK_NONE ((uint8_t)255)
 
@@ -363,14 +357,14 @@ struct lease {
     struct mono granted[NODES_MAX];   /* by the claimant's clock: when the newest claim that this
                                          voter granted was sent; 0: none was */
     struct mono of_former[NODES_MAX]; /* the same by voters that count in the former set alone */
-    struct mono refused[NODES_MAX];   /* this voter will not grant it before */
-    uint64_t rejected;                /* bit per voter that grants no such lease at all */
-    struct mono until; /* of the deadline that was given last; the claimant's clock */
+    struct mono refused[NODES_MAX];   /* when each voter will be free again */
+    uint64_t rejected;                /* bit per voter that rejects the lease itself */
+    struct mono until;                /* last deadline given, by the claimant's clock */
     struct mono ask_next;
     struct mono out_until;     /* after a failed claim, not ready until then */
     uint64_t first_seq;        /* of the claim; what was granted to older records does not count */
     uint8_t rounds;            /* in which the voters were asked */
-    uint64_t shown[NODES_MAX]; /* seq of the release that this voter was shown, and how often */
+    uint64_t shown[NODES_MAX]; /* seq of the release last forwarded to each voter */
     uint8_t shown_count[NODES_MAX];
 };
 
@@ -384,8 +378,8 @@ struct voters {
     uint32_t former_config; /* hash of the configuration that this node had with it */
     uint64_t former;        /* bit per node that was in it, of those that are still configured */
     uint64_t adopted;       /* bit per node that has had the new set since the change began */
-    struct mono began;      /* what was answered from then on counts; own clock */
-    struct mono settles;    /* the voter's clock; 0: it is not known yet that majorities have it */
+    struct mono began;      /* only replies to later probes count */
+    struct mono settles;    /* end of the change, by the voter's clock; 0: unknown */
     uint64_t longest_lease_ns;
 };
 
@@ -399,16 +393,16 @@ struct ballot {
 #define SENT_MAX 128U /* own records whose time is remembered: 4 T, and more */
 
 enum phase {
-    PHASE_HELLO, /* asking everybody; no claim yet */
+    PHASE_HELLO, /* probing all peers; no claims yet */
     PHASE_SERVING,
     PHASE_STOPPING, /* releasing everything */
-    PHASE_LEAVING,  /* all released; telling everybody */
+    PHASE_LEAVING,  /* all released; notifying the peers */
     PHASE_STOPPED,
 };
 
 struct core {
     struct core_config config;
-    uint64_t nodes; /* bit per node that there is: a slot of the configuration may be empty */
+    uint64_t nodes; /* bit per slot in use */
     uint8_t size;   /* the number of nodes */
     struct core_counters counters;
     struct member members[NODES_MAX];
@@ -419,36 +413,36 @@ struct core {
     struct conflict conflicts[VIPS_MAX];
     struct verify verifies[VIPS_MAX];
     struct kept kept[VIPS_MAX];
-    uint64_t link_urgent;   /* bit per VIP of whose link others have to know at once */
-    uint64_t link_first;    /* of whose link the next records tell */
+    uint64_t link_urgent;   /* bit per VIP whose link report is urgent */
+    uint64_t link_first;    /* bit per VIP whose link report goes next */
     uint8_t link_turn;      /* otherwise the VIP whose turn it is */
-    struct mono link_since; /* since then */
+    struct mono link_since; /* start of that turn */
     uint8_t other_turn;     /* of the MAC addresses of this node's other interfaces */
     struct record record;   /* own, as last published */
     struct record draft;    /* own, as it would be published now */
     struct mono started_at;
     struct mono signed_at;
-    uint64_t far;         /* nodes that get only some of the heartbeats [SPEC R17] */
-    uint64_t far_told;    /* of them, those that know it */
-    uint32_t far_next_ms; /* they get the next one within that */
+    uint64_t far;         /* peers that get only some heartbeats [SPEC R17] */
+    uint64_t far_told;    /* those that have been told so */
+    uint32_t far_next_ms; /* their heartbeat interval */
     uint8_t far_turn;
     uint8_t steady_beats;     /* since the last change, capped */
-    struct mono relays_drawn; /* for nodes that do not live */
+    struct mono relays_drawn; /* when relays for dead nodes were last chosen */
     struct mono beat_next;
     struct mono beat_early;  /* earliest time to send it with another wake-up */
-    struct mono measured_at; /* last heartbeat that asked for answers */
+    struct mono measured_at; /* last heartbeat that measured round trips */
     struct mono due;         /* core_deadline() after the last step */
-    struct mono due_silence; /* its part for the silence of others */
+    struct mono due_silence; /* the part for failure detection */
     struct mono due_rest;    /* the part for everything but heartbeats */
     struct mono decided;     /* when the arbiters ran last */
-    struct mono late_told;   /* lateness until here was measured already */
+    struct mono late_told;   /* lateness has been measured up to here */
     enum phase phase;
     bool drained;
     uint64_t drained_vips; /* bit per VIP, beside `drained` */
     uint64_t retired;      /* bit per VIP that goes with the next reload */
     uint32_t epoch;        /* the highest that this node has seen or used [SPEC E1] */
     bool peer_heard;       /* some peer was confirmed since this node started */
-    bool searching;        /* for other nodes: it claims nothing meanwhile [SPEC J10] */
+    bool searching;        /* discovery is under way: no claims [SPEC J10] */
     bool barred;           /* the cluster refuses this node: it holds nothing [SPEC J9] */
     bool mute;             /* not one datagram of the last heartbeat could be sent */
     bool deaf;             /* nothing at all was received since `deaf_since` [SPEC R78] */
@@ -459,10 +453,10 @@ struct core {
     struct mono phase_started;
     struct mono phase_next;
     struct mono phase_until;
-    struct mono ask_next; /* the next round for those VIPs that ask alone */
+    struct mono ask_next; /* next round of the hellos of single VIPs */
     struct greeting greeting;
     bool has_joins;     /* discovery has added members since the start */
-    uint8_t crowd_turn; /* the next of many new members that a hello asks again */
+    uint8_t crowd_turn; /* next new member for a hello to probe again */
     uint64_t stop_vips; /* bit per VIP that the shutdown released */
     /* Start and end of the rotation of unheard nodes, indexed by "is alive". */
     uint8_t unheard_first[2];
@@ -480,10 +474,10 @@ struct core {
     } sent[SENT_MAX];
     uint64_t random_key[2];
     uint64_t random_count;
-    struct mono now;         /* of the running step */
-    struct mono judged;      /* the silence of others counts until then: now, but no later than
-                                the deadline for which the sockets are still to be emptied [SPEC
-                                R31] */
+    struct mono now; /* of the running step */
+    /* silence counts up to here: now, or the deadline if the sockets have not been emptied since
+     * [SPEC R31] */
+    struct mono judged;
     struct actions *actions; /* of the running step, NULL between steps */
 };
 

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * suspicion: asks a silent node instead of waiting. A node whose heartbeat is overdue is asked
- * twelve times over every path, directly and through others. It is dead when the twelve rounds have
- * really been sent, the last had time to be answered, and no newer record came by any way [SPEC
- * R30..R36].
+ * suspicion: the failure detector. A node with an overdue heartbeat is probed in twelve rounds,
+ * directly and through other nodes. It is dead if all rounds were sent, the last has timed out, and
+ * no newer record has arrived [SPEC R30..R36].
  */
 #include "gossip.h"
 

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * swarm: the availability of this node in its Docker Swarm. A worker cannot ask for it, so each
- * manager tells in its record which nodes are not active, with the index of the swarm's log that it
- * has seen. The highest index of a live manager counts. If no manager knows, or its list does not
- * cover this node, the last known state stays [SPEC R59].
+ * swarm: tracks this node's availability in its Docker Swarm. Workers cannot query it, so managers
+ * report the inactive nodes in their records. The report with the highest log index counts; without
+ * one, the last known state stays [SPEC R59].
  */
 #include "swarm.h"
 

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * verify: checks that a VIP is reachable on its holder. Now and then a standby asks by ARP or
- * neighbour discovery who has one of its addresses, and tells in its records whether the holder has
- * answered [SPEC R86, R87]. Only this shows a network that passes heartbeats and drops the address,
- * as a cloud's port security does. A routed VIP has no link, and is pinged through the router
- * instead [SPEC E2]. It decides nothing, and is only reported.
+ * verify: checks that a VIP is reachable on its holder, for status only. Standbys probe it by ARP
+ * or neighbour discovery, or ping a routed VIP, and report the result [SPEC R86, R87, E2]. This
+ * reveals a network that passes heartbeats but drops the VIP's traffic, as a cloud's port security
+ * does.
  */
 #include "verify.h"
 

@@ -39,7 +39,7 @@ enum action_type {
     ACTION_CLONED,   /* another running daemon has proved to be this node: stop with a message */
 };
 
-/* Why something changed; each has a code, which never changes (docs/STATUS.md), and a sentence. */
+/* The reasons for changes, each with a stable code (docs/STATUS.md) and a text. */
 #define REASONS(X)                                                                                 \
     X(NONE, "none", "")                                                                            \
     X(STARTED, "started", "started")                                                               \
@@ -128,7 +128,7 @@ enum reason {
 const char *reason_text(enum reason reason);
 /* The stable word for scripts. */
 const char *reason_code(enum reason reason);
-/* Does `mac` of a change with that reason say something? */
+/* Is `mac` valid in a change with this reason? */
 bool reason_has_mac(enum reason reason);
 
 enum member_state {
@@ -144,7 +144,7 @@ enum member_state {
 const char *member_state_name(enum member_state state);
 
 enum check_state {
-    CHECK_UNKNOWN, /* no result since the start, or it rises */
+    CHECK_UNKNOWN, /* no result yet, or not risen since the start */
     CHECK_OK,
     CHECK_FAILED,
     CHECK_STATE_COUNT,
@@ -167,8 +167,8 @@ const char *verified_name(enum verified verified);
 /* What this node does for connections that outlive a planned move [SPEC R70, R71]. */
 enum kept_role {
     KEPT_NONE,
-    KEPT_SERVING, /* as their former holder */
-    KEPT_PASSING, /* as the holder, on to former ones */
+    KEPT_SERVING, /* serves them as the former holder */
+    KEPT_PASSING, /* forwards them to former holders */
     KEPT_ROLE_COUNT,
 };
 
@@ -238,7 +238,7 @@ struct actions {
     uint32_t count;
     struct action items[ACTIONS_MAX];
     uint64_t send; /* bit per node */
-    bool beats;    /* a heartbeat is among that: if none of it can be sent, the node is mute */
+    bool beats;    /* includes a heartbeat: if nothing can be sent, the node is mute */
     struct message_out out[NODES_MAX];
 };
 

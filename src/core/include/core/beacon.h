@@ -21,7 +21,7 @@ struct ip_address {
     uint8_t bytes[16];
 };
 
-/* Who a node is, and where. Unused bytes are zero. */
+/* A node's identity and addresses. Unused bytes are zero. */
 struct contact {
     uint64_t swarm_key; /* in its last Docker Swarm [SPEC F7]; 0: none */
     uint32_t id;        /* of the name; ID_NONE: nobody */
@@ -59,19 +59,19 @@ struct beacon {
     struct contact sender;
     uint64_t incarnation;
     uint64_t counter; /* one more for each beacon of this incarnation */
-    uint64_t nonce;   /* for the reply to repeat */
+    uint64_t nonce;   /* to be echoed in the reply */
     uint64_t echo;    /* the nonce of the beacon that this one replies to; 0: none */
     uint32_t digest;  /* of the sender's live nodes, their addresses, and its tombstones */
     uint8_t flags;    /* enum beacon_flag */
     uint8_t refusal;  /* enum refusal, of the receiver of a reply */
-    struct ip_address name_user; /* REFUSAL_NAME: where that name runs */
+    struct ip_address name_user; /* REFUSAL_NAME: address of the host with that name */
     uint8_t contact_count;
     uint8_t tombstone_count;
     struct contact contacts[BEACON_CONTACTS_MAX]; /* live nodes */
     struct tombstone tombstones[TOMBSTONES_MAX];
 };
 
-/* The most that `contact` takes in a datagram. */
+/* Returns the maximum encoded size of `contact`. */
 unsigned beacon_contact_bytes(const struct contact *contact);
 
 #endif

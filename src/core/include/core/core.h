@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * core: decides. One node of the protocol in proto/SPEC.md as a pure state machine: events in,
- * actions out. It has no clock, no memory but its own struct, no descriptor, no text, no global;
- * the daemon, the simulator and the tests drive the same code.
+ * core: one node of the protocol in proto/SPEC.md, as a pure state machine: events in, actions out.
+ * It reads no clock, allocates nothing, does no I/O and has no globals, so the daemon, the
+ * simulator and the tests drive the same code.
  */
 #ifndef CORE_CORE_H
 #define CORE_CORE_H
@@ -91,8 +91,7 @@ unsigned long core_size(void);
  * before [SPEC R40]. */
 void core_init(struct core *core, const struct core_config *config, struct mono now);
 
-/* What a reload changes. What stays keeps its slot; what was in one of these (bit per slot) has
- * gone, and something new may be there. */
+/* The slots (a bit each) that a reload empties or refills. Everything else keeps its slot. */
 struct core_reload {
     uint64_t nodes;
     uint64_t vips;
@@ -101,10 +100,9 @@ struct core_reload {
 };
 
 /*
- * Gives `core`, between two steps, another configuration: the incarnation goes on, and so does
- * every node, VIP and check that was there before [SPEC R47]. It may hold no VIP that goes, see
- * EVENT_RETIRE. The timer is due at once: the peers are told. Incarnation, seed and epoch of
- * `config` do not count.
+ * Applies a new configuration between two steps, keeping the incarnation and the state of unchanged
+ * slots [SPEC R47]. Removed VIPs must have been released (EVENT_RETIRE). The timer is then due at
+ * once. Incarnation, seed and epoch in `config` are ignored.
  */
 void core_reconfigure(struct core *core, const struct core_config *config,
                       const struct core_reload *reload);
@@ -129,11 +127,11 @@ bool core_is_free_of(const struct core *core, uint64_t vips);
  */
 void core_step(struct core *core, const struct event *event, struct actions *ret);
 
-/* When to deliver EVENT_TIMER next; MONO_NEVER if the node waits for the world only. */
+/* Returns when to deliver the next EVENT_TIMER, or MONO_NEVER. */
 struct mono core_deadline(const struct core *core);
 
-/* From when on the next heartbeat may go; core_deadline() is there when it has to. If a datagram
- * waits then, the caller delivers EVENT_BEAT before it; EVENT_TIMER is for when all are read. */
+/* Returns the earliest time for the next heartbeat. If datagrams are queued then, the caller
+ * delivers EVENT_BEAT first; EVENT_TIMER requires empty sockets. */
 struct mono core_beat_deadline(const struct core *core);
 
 /* The node's own record as it has to be signed now. Valid until the next step. */
@@ -143,10 +141,8 @@ uint32_t core_epoch(const struct core *core);
 /* Does every other node understand that a record is renewed? [SPEC R16] */
 bool core_renews(const struct core *core);
 
-/*
- * The last will of this incarnation: the record that ends it for ever, by whatever way it comes.
- * The keeper stores it and sends it when the engine has ended by itself [SPEC R44].
- */
+/* Makes the last will: the record that ends this incarnation. The keeper stores it, and sends it if
+ * the engine crashes [SPEC R44]. */
 void core_will(const struct core *core, struct record *ret);
 
 /* Confirmed incarnation of a node, 0 if none is [SPEC R20]; it may have ended since, see below. */

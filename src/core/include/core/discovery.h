@@ -11,7 +11,7 @@
 #include "core/core.h"
 
 #define DISCOVERY_SEEDS_MAX    128
-#define DISCOVERY_REFUSED_MAX  4 /* hosts that this node refused, and shows to people */
+#define DISCOVERY_REFUSED_MAX  4 /* refused hosts shown in status */
 #define DISCOVERY_COUNTERS_MAX 128
 #define DISCOVERY_SENDS_MAX    (2 + DISCOVERY_SEEDS_MAX + NODES_MAX + VIPS_MAX)
 #define DISCOVERY_NEWS_MAX     (2 * NODES_MAX)
@@ -34,7 +34,7 @@ struct discovery_config {
     struct ip_address vips[VIPS_MAX]; /* the first address of each */
 };
 
-/* One call or reply; discovery_beacon() makes its beacons. */
+/* A request or reply; discovery_beacon() turns it into beacons. */
 struct discovery_send {
     uint8_t address_count; /* 0: to all hosts on this node's links */
     struct ip_address addresses[CONTACT_ADDRESSES_MAX];
@@ -76,7 +76,7 @@ struct discovery_actions {
     struct discovery_news news[DISCOVERY_NEWS_MAX];
 };
 
-/* A refusal, by this node or of it. */
+/* A refusal, given or received. */
 struct discovery_refusal {
     enum refusal why;     /* REFUSAL_NONE: there is none */
     struct contact other; /* the host on the other side */
@@ -92,8 +92,8 @@ struct discovery_peer {
     bool is_joining; /* admitted at `seen`, and not alive since */
     bool has_digest; /* of its newest beacon */
     uint32_t digest;
-    uint64_t incarnation; /* that was admitted; 0: another node told of it */
-    struct mono seen;     /* when it last lived */
+    uint64_t incarnation; /* as admitted; 0: learnt from another node */
+    struct mono seen;     /* when it was last alive */
 };
 
 struct discovery_grave {
@@ -112,7 +112,7 @@ struct discovery_overheard {
     uint64_t place; /* hash of its id and addresses */
     uint64_t incarnation;
     uint64_t counter;
-    struct mono next; /* no other call before */
+    struct mono next; /* earliest time of the next beacon */
 };
 
 enum seed_state {
@@ -148,7 +148,7 @@ struct discovery {
     bool yields; /* the name is another host's; the caller may read this too [SPEC J20] */
     bool may_yield;
     bool is_copy;
-    struct mono accompanied; /* while it yields: when it last heard a host that goes before it */
+    struct mono accompanied; /* while yielding: when a preferred host was last heard */
     const struct core *core;
     bool is_open;
     uint64_t forget_after_ns;
@@ -164,7 +164,7 @@ struct discovery {
     struct discovery_counter counters[DISCOVERY_COUNTERS_MAX];
     uint64_t counter;         /* of this node's last beacon */
     uint64_t key[2];          /* makes the nonces */
-    struct mono replies_paid; /* the replies so far use up the rate until then */
+    struct mono replies_paid; /* token bucket for the rate of replies */
     uint32_t digest;          /* at the last step */
     uint64_t span_ns;         /* until the round after the next */
     struct mono round_next;
@@ -173,7 +173,7 @@ struct discovery {
     uint8_t turn;               /* the peer with which the next sample of peers begins */
     struct mono batch_until;    /* changes of the members are collected until then */
     uint64_t configured;        /* hash of the members in the running configuration */
-    struct mono wants_next;     /* not before */
+    struct mono wants_next;     /* earliest time to request a reload */
     bool awaits_seeds;
     bool waits;  /* as the core was told */
     bool barred; /* as above */
@@ -194,7 +194,7 @@ enum discovery_event_type {
     DISCOVERY_RECALL,    /* a tombstone of an earlier run, at the start */
 };
 
-/* What it points to belongs to the caller. */
+/* The caller owns the data that an event points to. */
 struct discovery_event {
     enum discovery_event_type type;
     struct mono now;
@@ -223,7 +223,7 @@ void discovery_init(struct discovery *discovery, const struct core *core,
 void discovery_step(struct discovery *discovery, const struct discovery_event *event,
                     struct discovery_actions *ret);
 
-/* MONO_NEVER: the timer of each second is enough. */
+/* Returns MONO_NEVER if the one-second timer is enough. */
 struct mono discovery_deadline(const struct discovery *discovery);
 
 /*

@@ -22,7 +22,7 @@ enum event_type {
     EVENT_MAC,         /* the MAC address of the interface of a VIP is known, or another one */
     EVENT_OTHER_MAC,   /* that of another interface of this host, in the network of a VIP: the
                           kernel answers for the VIP there too */
-    EVENT_UNREACHABLE, /* ICMP says that a peer's port is closed: a hint to ask, no proof */
+    EVENT_UNREACHABLE, /* ICMP reports a peer's port closed; only a hint */
     EVENT_LINK,        /* the interface of a VIP went down or came up */
     EVENT_MUTE,  /* not one datagram of a heartbeat could be sent to anybody, or one could again */
     EVENT_DRAIN, /* the set of drained VIPs has changed */
@@ -71,7 +71,7 @@ enum address_change {
 /* What this node's Docker engine says of its swarm [SPEC R59]. */
 struct swarm_report {
     uint64_t own;   /* key of this node in its swarm; 0: it is in none */
-    bool knows;     /* it is a manager, and the rest is the present state of the swarm */
+    bool knows;     /* the engine is a manager, and the fields below are current */
     uint32_t index; /* of the swarm's log */
     uint16_t count;
     uint64_t exceptions[SWARM_EXCEPTIONS_MAX]; /* as in struct record_swarm; all, ascending */
@@ -103,8 +103,7 @@ struct event {
         struct {
             uint8_t vip;
             uint16_t address; /* EVENT_FRAME: which one of the VIP's, from 0 */
-            bool is_gateway;  /* EVENT_FRAME: it is the default gateway's, which may answer for
-                                 others and is no stranger */
+            bool is_gateway;  /* EVENT_FRAME: from the default gateway, which may be a proxy */
             bool is_router;   /* EVENT_FRAME: the default gateway has the address itself */
             uint8_t here;     /* EVENT_FRAME: enum frame_here */
             uint8_t mac[6];   /* EVENT_MAC: all zero: there is no interface, or it has none */
@@ -153,7 +152,7 @@ struct event {
             bool barred; /* the cluster refuses this node: hold nothing */
         } discovery;
         struct {
-            uint64_t vips; /* bit per VIP; those that are not named stay, or stay after all */
+            uint64_t vips; /* bit per VIP; replaces the previous set */
         } retire;
         struct {
             uint8_t vip;

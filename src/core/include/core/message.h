@@ -46,8 +46,7 @@ struct echo {
         signature[SIGNATURE_BYTES]; /* opaque to the core; egress fills it in for its own echo */
 };
 
-/* A voter's answer to a claim of a VIP in mode quorum. Only ever added to: the numbers are part of
- * the protocol. */
+/* A voter's reply to a claim in mode quorum. The values are part of the protocol. */
 enum verdict {
     VERDICT_GRANTED,
     VERDICT_PROMISED,  /* to `holder`, for `rest_ms` */
@@ -73,20 +72,20 @@ struct grant {
     struct vote votes[VIPS_MAX];
 };
 
-/* Shows that a signed record holds with a higher seq, so many steps further. Opaque to the core. */
+/* Extends a signed record by `steps` sequence numbers. Opaque to the core. */
 struct renewal {
     uint8_t steps; /* 0: there is none */
     uint8_t token[TOKEN_BYTES];
 };
 
-/* A record as it came: how old the newest it can be, and by which way. */
+/* A received record, with its age. */
 struct message_record {
     struct record record; /* its seq is that of the renewal, if there is one */
     struct renewal renewal;
     uint64_t age_ns; /* time it spent at relays */
 };
 
-/* It renews a record that this node does not have. */
+/* Marks the renewal of a record that this node does not have. */
 #define RENEWED_UNKNOWN UINT64_MAX
 
 struct message_in {
@@ -97,8 +96,8 @@ struct message_in {
     uint8_t ask_count;
     uint8_t echo_count;
     uint64_t answer;        /* 0: none */
-    struct renewal renewal; /* of the sender's record, in place of that */
-    uint64_t renewed;       /* the seq with which it holds; 0: there is none, or RENEWED_UNKNOWN */
+    struct renewal renewal; /* sent in place of the sender's record */
+    uint64_t renewed;       /* the renewed seq; 0: none; or RENEWED_UNKNOWN */
     uint32_t next_ms;       /* 0: as the record says */
     struct question question;
     struct grant grant;
@@ -111,7 +110,7 @@ struct message_out {
     uint8_t relay_count;
     uint8_t ask_count;
     uint8_t echo_count;
-    bool whole; /* the own record goes as a whole, though the peer may know it */
+    bool whole; /* send the full record, not a renewal */
     uint32_t next_ms;
     uint64_t answer;
     struct question question;

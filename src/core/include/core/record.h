@@ -25,10 +25,9 @@ enum record_flag {
 };
 #define RECORD_FLAGS_ALL 0x1FU
 
-/* What a node understands beside the items that every release knows. The numbers are part of the
- * protocol, and none is used again. */
+/* Capabilities of a node. The bits are part of the protocol, and are never reused. */
 enum record_understands {
-    RECORD_RENEWAL = 1U << 0, /* a record that holds on without another signature [SPEC R16] */
+    RECORD_RENEWAL = 1U << 0, /* renewals without a new signature [SPEC R16] */
     RECORD_RETIRED = 1U << 1, /* ignored; an earlier release sends it with RECORD_FAST */
     RECORD_PACE = 1U << 2,    /* fewer heartbeats than the record promises [SPEC R17] */
     RECORD_FAST = 1U << 3,    /* its own addresses live for 1.7 T at most, not 2 T [SPEC R3] */
@@ -70,7 +69,7 @@ enum vip_state {
 /* "standby", "claiming", "holding", "releasing", "fault". */
 const char *vip_state_name(enum vip_state state);
 
-/* Has the holder's hook had the provider assign the addresses to the holder [SPEC E3]? The numbers
+/* Progress of the holder's hook in assigning the addresses at the provider [SPEC E3]. The values
  * are part of the protocol. */
 enum assigned {
     ASSIGNED_UNKNOWN, /* no holder, no hook, or an earlier release */
@@ -83,7 +82,7 @@ enum assigned {
 /* "unknown", "pending", "done", "failed". */
 const char *assigned_name(enum assigned assigned);
 
-#define KEPT_UNKNOWN UINT16_MAX /* some, which nobody has counted yet */
+#define KEPT_UNKNOWN UINT16_MAX /* some, not counted yet */
 
 struct record_vip {
     uint32_t vip;       /* id of its name; ID_NONE: nothing, in a node's own record only */
@@ -121,11 +120,11 @@ enum availability {
 /* In Docker's words: "unknown", "active", "pause", "drain". */
 const char *availability_name(enum availability availability);
 
-/* What the author, a manager, says of the nodes of its swarm. */
+/* How much of the swarm a manager's report covers. */
 enum swarm_word {
-    SWARM_WORD_NONE,  /* nothing: it is no manager, or does not know now */
-    SWARM_WORD_PART,  /* of those from the first to the last one that it names */
-    SWARM_WORD_WHOLE, /* of all nodes: those that are not named are active */
+    SWARM_WORD_NONE,  /* not a manager, or no current data */
+    SWARM_WORD_PART,  /* the keys from the first to the last exception */
+    SWARM_WORD_WHOLE, /* all nodes; those not listed are active */
     SWARM_WORD_COUNT,
 };
 
@@ -133,13 +132,13 @@ enum swarm_word {
  * enum availability in those. */
 #define EXCEPTION_AVAILABILITY UINT64_C(3)
 
-/* Of the swarm that the author is in [SPEC F7]. */
+/* The author's view of its swarm [SPEC F7]. */
 struct record_swarm {
     uint8_t availability; /* enum availability: the author's own, as it believes */
     uint8_t word;         /* enum swarm_word */
     uint8_t exception_count;
     uint32_t index;                      /* of the swarm's log; higher is newer */
-    uint64_t exceptions[EXCEPTIONS_MAX]; /* ascending, and round from the end to the beginning */
+    uint64_t exceptions[EXCEPTIONS_MAX]; /* ascending, wrapping around */
 };
 
 /* A MAC address is a number: its first byte in the highest of 48 bits. */
@@ -147,14 +146,14 @@ struct record_swarm {
 #define MAC_MAX   UINT64_C(0xFFFFFFFFFFFF)
 #define MAC_GROUP (UINT64_C(1) << 40) /* no host has one with this bit */
 
-/* So many other interfaces of a node are known to its peers [SPEC R82]. */
+/* How many other interfaces of a node its peers remember [SPEC R82]. */
 #define OTHER_MACS 4
 
-/* Of a VIP on the author's link; one per record, in turn [SPEC F8]. */
+/* The author's view of one VIP's link. The VIPs take turns [SPEC F8]. */
 struct record_link {
     uint32_t vip;      /* id of its name; ID_NONE: nothing is said */
-    uint64_t own;      /* of the author's interface for it, MAC_NONE: it has none */
-    uint64_t seen;     /* of a host outside the cluster that uses it, MAC_NONE: none */
+    uint64_t own;      /* MAC of the author's interface, or MAC_NONE */
+    uint64_t seen;     /* MAC of a foreign host that uses the VIP, or MAC_NONE */
     uint32_t verifies; /* id of the holder that answers the author for it, or ID_NONE */
     uint32_t misses;   /* id of the holder that does not, or ID_NONE [SPEC R87] */
     uint64_t other;    /* of another interface of the author's, MAC_NONE: none */

@@ -19,7 +19,7 @@ struct vip_view {
     enum reason reason;   /* of the last change of this node's state or of the holder */
     int32_t error;        /* errno behind a fault */
     bool in_kernel;       /* the kernel has confirmed the addresses on this node */
-    bool may_be_there;    /* or has been asked, and has not answered */
+    bool may_be_there;    /* or an addition or removal is pending */
     bool lingers;         /* they may outlive their deadlines by SOLE_NS [SPEC R48] */
     uint8_t votes_needed;
     uint8_t votes_granted;
@@ -44,10 +44,9 @@ struct vip_view {
     enum assigned assigned;    /* as the holder says */
     uint16_t kept;      /* connections that this node serves, though it does not hold the VIP */
     bool kept_counting; /* the first count is not there yet: `kept` is 0, and says nothing */
-    uint64_t kept_ns;   /* until it does so no longer */
-    uint16_t
-        kept_by[NODES_MAX]; /* the same of the other nodes, to which the holder passes them on */
-    int32_t kept_error;     /* errno: this host cannot do it */
+    uint64_t kept_ns;   /* time left for serving them */
+    uint16_t kept_by[NODES_MAX];       /* the same count for each other node */
+    int32_t kept_error;                /* errno: this host cannot do it */
     uint8_t kept_obstacles[NODES_MAX]; /* enum kept_obstacle */
     bool answered; /* start-up: another host answers for it while no peer is heard */
     uint8_t answered_mac[6];
@@ -77,9 +76,9 @@ struct node_view {
 struct check_view {
     enum check_state state;
     uint64_t since_ns; /* how long it has been so */
-    bool has_result;   /* since the start; without one a check has failed by patience alone */
-    uint8_t streak;    /* results in a row that say otherwise, fewer than rise or fall; of a check
-                        * that is unknown: that say it passes */
+    bool has_result;   /* since the start; if not, a failure is a timeout */
+    /* consecutive results that contradict the state; successes while it is unknown */
+    uint8_t streak;
 };
 
 struct core_counters {
@@ -98,7 +97,7 @@ void core_view_node(const struct core *core, uint8_t node, struct mono now, stru
 void core_view_check(const struct core *core, uint8_t check, struct mono now,
                      struct check_view *ret);
 const struct core_counters *core_counters(const struct core *core);
-/* Have two nodes been saying for a minute what cannot be of one Docker Swarm [SPEC R59]? These. */
+/* Have two managers reported different swarms for a minute? Returns them in `ret` [SPEC R59]. */
 bool core_swarm_is_split(const struct core *core, struct mono now, uint8_t ret[static 2]);
 /* Live nodes on whose host another program has the VIP: bit each. */
 uint64_t core_view_taken(const struct core *core, uint8_t vip);
@@ -115,9 +114,7 @@ bool core_is_starting(const struct core *core);
 /* How long this node, as a voter, still abstains after a restart [SPEC R99]; 0: it votes, or no VIP
  * is in mode quorum. */
 uint64_t core_abstains_ns(const struct core *core);
-/* The same as core_is_starting() of one VIP, which may also say hello alone because its interface
- * came back [SPEC R40].
- */
+/* Like core_is_starting(), but also true during the VIP's own hello [SPEC R40]. */
 bool core_is_asking(const struct core *core, uint8_t vip);
 
 #endif

@@ -97,7 +97,7 @@ static void add_failed(struct core *core, uint8_t vip, int32_t error)
     }
 }
 
-/* Removes all addresses of the VIP from the kernel, and waits before the next try. */
+/* Releases the VIP, and backs off before the next try. */
 static void give_up(struct core *core, uint8_t vip, enum reason reason, int32_t error)
 {
     vip_release(core, vip, NODE_NONE, reason);
@@ -128,8 +128,8 @@ static bool is_lost_for_votes(const struct core *core, uint8_t vip)
            mono_before(core->now, core->arbiters[vip].until) && !tally_is_sure(core, vip);
 }
 
-/* Puts the address back. If too little of the lease is left for that, it claims the VIP again,
- * which takes a round trip. */
+/* Restores an address that another program removed, or claims the VIP again if too little of the
+ * lease is left. */
 static void lost_to_another(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -212,10 +212,8 @@ void address_take(struct core *core, const struct event *event)
     }
 }
 
-/*
- * This node's own deadline has passed, so another node may hold the VIP already. This one must not
- * defend the address until it has read the keeper's message [SPEC R37].
- */
+/* Releases a VIP whose deadline has passed, without waiting for the keeper's report: another node
+ * may hold it already [SPEC R37]. */
 void address_deadline(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];

@@ -40,7 +40,7 @@ static enum reason holder_reason(const struct core *core, uint8_t vip)
     return gone != REASON_NONE ? gone : REASON_HANDED_OVER;
 }
 
-/* Reports a change of the holder, and notes the start of a vacancy [SPEC R35]. */
+/* Reports a new holder, and tracks vacancies [SPEC R35]. */
 static void observe_holder(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];

@@ -74,7 +74,7 @@ void admission_take_overheard(struct discovery *discovery, const struct beacon *
 
 /* --- join.c --- */
 
-/* Replaces the seeds. Returns whether a new one is not the address of a live node. */
+/* Replaces the seeds. Returns true if a new seed is not the address of a live node. */
 bool join_take_seeds(struct discovery *discovery, const struct discovery_seeds *seeds);
 /* Appends a call to each seed that is not the address of a live node. */
 void join_call_seeds(struct discovery *discovery);

@@ -140,8 +140,8 @@ static uint64_t dissenting(const struct core *core, uint8_t vip, uint64_t nodes)
     return ret;
 }
 
-/* This node's arrival may end the dissent of a peer in its camp. Both would then claim, each by the
- * other's old record, so this one gives the peer an interval to speak first. */
+/* Waits one interval for a dissenting peer with the same addresses. This node's arrival may end its
+ * dissent, and both would then claim at once. */
 static bool awaits_mate(struct core *core, uint8_t vip, uint64_t mates)
 {
     struct dissent *dissent = &core->arbiters[vip].dissent;

@@ -12,7 +12,6 @@ static uint8_t node_flags(const struct core *core, uint8_t node)
     return node == core->config.self ? core->draft.flags : core->members[node].record.flags;
 }
 
-/* The tier of a node that lists the VIP. */
 uint8_t election_tier(const struct core *core, uint8_t vip, uint8_t node)
 {
     uint8_t flags = node_flags(core, node);
@@ -116,7 +115,7 @@ bool election_wins_tie(const struct core *core, uint8_t vip, uint8_t a, uint8_t 
     return id_a > id_b;
 }
 
-/* The node that shall hold the VIP if those in `excluded` did not exist, or NODE_NONE. */
+/* Returns the elected node, ignoring those in `excluded`, or NODE_NONE. */
 uint8_t election_best(const struct core *core, uint8_t vip, uint64_t excluded)
 {
     uint8_t best = NODE_NONE;
@@ -131,8 +130,8 @@ uint8_t election_best(const struct core *core, uint8_t vip, uint64_t excluded)
     return best;
 }
 
-/* The holder by the records of the live nodes; if several say that they hold, the one that ranks
- * first. A peer that receives nothing serves no client, and does not count [SPEC R78]. */
+/* Returns the best-ranked live node that holds the VIP. Deaf peers serve no client, and are ignored
+ * [SPEC R78]. */
 uint8_t election_holder(const struct core *core, uint8_t vip)
 {
     uint8_t holder = NODE_NONE;

@@ -64,10 +64,8 @@ static uint8_t count_changes(const struct core *core, const struct core_config *
     return changes;
 }
 
-/*
- * Earlier grants still count: as votes of the former set if they came from its voters, also where a
- * change is taken back, because the two sets are the same [SPEC R101].
- */
+/* Keeps earlier grants as votes of the former set. A reverted change keeps `both` lists, since it
+ * has the same two sets [SPEC R101]. */
 static void keep_grants(struct lease *lease, bool both)
 {
     for (uint8_t node = 0; node < NODES_MAX; node++) {
@@ -118,7 +116,7 @@ void electorate_reload(struct core *core, const struct core_config *next,
     begin_change(core, next, core->nodes & ~reload->nodes);
 }
 
-/* The voters that have granted a claim of the last lease, by one of the two lists of grants. */
+/* Returns the voters whose grant in `sent` is younger than one lease. */
 static uint64_t granting(const struct core *core, uint8_t vip, const struct mono *sent)
 {
     uint64_t ret = 0;
@@ -330,7 +328,8 @@ bool electorate_would_refuse(const struct core *core, uint8_t vip, uint8_t node)
     return willing != live && !electorate_is_majority(core, willing);
 }
 
-/* Until a node has voted, its configuration tells whether it has this node's voters. 0: unknown. */
+/* Returns the set of voters that the node last voted in, or else the one that its configuration
+ * implies; 0: unknown. */
 static uint32_t votes_in(const struct core *core, uint8_t node)
 {
     const struct member *member = &core->members[node];

@@ -38,7 +38,6 @@ void gossip_show(struct core *core, uint8_t node)
     relay(core, node, node);
 }
 
-/* Does the record name this node as a relay for `node`? */
 static bool names_me_for(const struct core *core, const struct record *record, uint32_t node)
 {
     uint32_t self = core->config.nodes[core->config.self].id;
@@ -87,19 +86,16 @@ void gossip_named(struct core *core, uint8_t peer, const struct record *before)
     }
 }
 
-/* Repeats a leave message only briefly: a partitioned peer may have missed it, but to joining
- * nodes, which do not know that incarnation, it would only be a delay. */
+/* Should the node's departure still be relayed? A partitioned peer may have missed it, but later it
+ * would only delay joining nodes. */
 static bool is_news_that_it_left(const struct core *core, const struct member *member)
 {
     return member->state == MEMBER_LEFT &&
            mono_elapsed(core->now, member->heard) <= 2 * timing_detection(members_interval(member));
 }
 
-/*
- * Answers at once, with the own record, signed at most T/32 ago, and the newest record of each node
- * that is asked about. If that is not fresh, it is asked for and passed on when it comes, unless
- * the node has left [SPEC R12].
- */
+/* Replies to a probe with the newest record of each node that it names. A stale record is requested
+ * from its node, and forwarded on arrival [SPEC R12]. */
 void gossip_answer(struct core *core, uint8_t peer, const struct question *question)
 {
     outbox_to(core, peer)->answer = question->id;

@@ -24,7 +24,6 @@ struct mono suspicion_deadline(const struct core *core);
 
 /* --- incarnation.c --- */
 
-/* Challenges `node` through `peer`, at most once per half a spacing [SPEC R21]. */
 void incarnation_ask(struct core *core, uint8_t node, uint8_t peer);
 void incarnation_take_ask(struct core *core, const struct ask *asked,
                           const struct message_in *message);
@@ -35,8 +34,8 @@ void incarnation_meet_ended(struct core *core, const struct message_in *message)
 /* --- receive.c --- */
 
 void receive_message(struct core *core, const struct message_in *message);
-/* Is that all the message says, and does nothing follow from it? Then it is taken, in a fraction of
- * the time of a step. */
+/* Fast path for a datagram that only renews the sender's record. Returns false if a full step is
+ * needed. */
 bool receive_bare_renewal(struct core *core, const struct message_in *message);
 
 #endif

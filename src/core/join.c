@@ -28,7 +28,7 @@ static bool is_live_address(const struct discovery *discovery, const struct ip_a
     return contact_has_address(&discovery->self, address);
 }
 
-/* A member has answered once, even if that was before this node's start. */
+/* Is it the address of a node that has replied, possibly before this node started? */
 static bool is_met_address(const struct discovery *discovery, const struct ip_address *address)
 {
     for (int i = 0; i < discovery->peer_count; i++) {
@@ -86,8 +86,8 @@ void join_call_seeds(struct discovery *discovery)
     }
 }
 
-/* The seed's own addresses may be out of reach until it has admitted this node, and taken up the
- * same path. So what this node replies goes to the seed too [SPEC J6]. */
+/* Copies a reply to the seed's address, because the seed's own addresses may be unreachable until
+ * it has admitted this node [SPEC J6]. */
 static void copy_reply(struct discovery *discovery, const struct beacon *beacon,
                        const struct discovery_seed *seed)
 {

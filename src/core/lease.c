@@ -56,8 +56,7 @@ uint64_t lease_removal(uint64_t lease_ns)
     return lease_ns / 8 < REMOVAL_NS ? lease_ns / 8 : REMOVAL_NS;
 }
 
-/* How much of a lease a claimant may use: less by the drift of both clocks, and by the time that
- * the removal takes [SPEC R95]. */
+/* Returns the usable part of a lease, after clock drift and the time for the removal [SPEC R95]. */
 uint64_t lease_usable(uint64_t lease_ns)
 {
     return lease_ns / DRIFT_DENOMINATOR * DRIFT_NUMERATOR - lease_removal(lease_ns);
@@ -75,7 +74,7 @@ struct mono lease_granted(const struct lease *lease, uint8_t voter)
     return mono_max(lease->granted[voter], lease->of_former[voter]);
 }
 
-/* The newest point is of rank 1. Each voter has one, so no vote counts twice. */
+/* Returns the `rank`-th newest of the times, counting from 1. */
 static struct mono nth_newest(const struct mono *points, uint8_t count, uint8_t rank)
 {
     for (uint8_t i = 0; i < count; i++) {
@@ -126,7 +125,8 @@ struct mono lease_end(struct mono sent, uint64_t lease_ns)
     return sent.ns == 0 ? sent : mono_add(sent, lease_usable(lease_ns));
 }
 
-/* Earlier grants count no more, even if they come later [SPEC R95]. */
+/* Starts a new claim. Grants for older records no longer count, even if they arrive later [SPEC
+ * R95]. */
 void lease_begin(struct lease *lease, uint64_t first_seq)
 {
     __builtin_memset(lease->granted, 0, sizeof lease->granted);

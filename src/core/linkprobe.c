@@ -156,8 +156,8 @@ static bool may_counter(const struct core *core, struct counters *counters)
     return true;
 }
 
-/* A node that receives nothing goes on announcing the VIP. Each time, a healthy holder takes the
- * clients back at once. Its probe settles which of two unheard holders stays [SPEC R77, R78]. */
+/* Counters the announcements of a deaf node, so that clients return at once. A probe settles which
+ * of two holders that do not hear each other stays [SPEC R77, R78]. */
 void linkprobe_frame(struct core *core, uint8_t vip, const uint8_t mac[static 6])
 {
     const struct linkprobe *probe = &core->arbiters[vip].linkprobe;

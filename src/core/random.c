@@ -28,7 +28,7 @@ static void sip_rounds(uint64_t v[static 4], unsigned rounds)
     }
 }
 
-/* SipHash-2-4 of the eight bytes of `word`, little endian. */
+/* Returns SipHash-2-4 of `word`, as eight little-endian bytes. */
 uint64_t random_siphash(const uint64_t key[static 2], uint64_t word)
 {
     const uint64_t length = UINT64_C(8) << 56;

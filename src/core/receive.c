@@ -14,8 +14,8 @@
 #include "vip.h"
 #include "voting.h"
 
-/* Does the record say that its author hears this node directly? A full list takes turns [SPEC R14].
- */
+/* Does the record's author hear this node directly? A full list is inconclusive, so `before` stands
+ * [SPEC R14]. */
 static bool hears_me(const struct core *core, const struct record *record, bool before)
 {
     for (uint8_t i = 0; i < record->unheard_count; i++) {
@@ -224,7 +224,7 @@ static void take_renewal(struct core *core, const struct message_in *message)
     }
 }
 
-/* One datagram: echoes first, because they decide which records count. */
+/* Handles echoes first, because they decide which records count. */
 void receive_message(struct core *core, const struct message_in *message)
 {
     uint8_t peer = message->peer;

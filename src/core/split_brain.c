@@ -47,9 +47,9 @@ static uint64_t serving(const struct core *core, uint8_t vip)
 }
 
 /*
- * A lower holder that hears this node yields within 4 T. If it has not, it does not hear this node,
- * and this one yields. It is then not ready as long as the other's record says so; a record that
- * does not know this incarnation cannot say it [SPEC R68].
+ * Releases the VIP if a lower-ranked holder has not yielded within 4 T, because that holder
+ * evidently does not hear this node. This node then does not preempt while that holder lists it as
+ * unheard [SPEC R68].
  */
 void split_brain_judge_deafness(struct core *core, uint8_t vip)
 {
@@ -189,8 +189,7 @@ uint8_t split_brain_better(const struct core *core, uint8_t vip)
     return NODE_NONE;
 }
 
-/* A record came of a node that may hold the same VIP: it gets this node's record at once [SPEC
- * R67]. */
+/* Sends this node's record at once to a lower-ranked holder of the same VIP [SPEC R67]. */
 void split_brain_answer(struct core *core, uint8_t node)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {

@@ -9,7 +9,6 @@
 #include "members.h"
 #include "outbox.h"
 #include "timing.h"
-#include "vip.h"
 #include "voting.h"
 
 /*
@@ -209,9 +208,8 @@ bool start_in_hello(const struct core *core, uint8_t vip)
     return core->phase == PHASE_HELLO || core->searching || core->arbiters[vip].asking.runs;
 }
 
-/* Has the node proved that it runs, or answered a question, since the hello began? Older datagrams
- * in a socket prove nothing. Nor does a late answer that leaves the node dead: its record counts in
- * no election [SPEC R38]. */
+/* Has the node echoed or replied since the hello began? Queued datagrams do not count, nor does a
+ * late reply that leaves the node dead [SPEC R38]. */
 static bool was_heard(const struct core *core, uint8_t node, struct mono since)
 {
     const struct member *member = &core->members[node];
@@ -230,9 +228,8 @@ static bool all_were_heard(const struct core *core, struct mono since)
     return true;
 }
 
-/* Asks all nodes that have not been heard since then; after the first round through others too.
- * Of a crowd of new members that were never heard, the later rounds ask a few in turn [SPEC J16].
- */
+/* Probes all nodes not heard since `since`; with `again`, also through others. A crowd of unknown
+ * new members is probed a few at a time [SPEC J16]. */
 static void probe_all(struct core *core, struct mono since, bool again)
 {
     const uint8_t count = core->config.node_count;
@@ -283,8 +280,8 @@ static void serve(struct core *core)
     }
 }
 
-/* Counts a round that is sent now, and returns when the hello goes on. Questions that may not leave
- * the host count as its first round only, and are rare, because they fill the socket's buffer. */
+/* Counts a round, and returns when the next one is due. While the kernel may be queueing the
+ * probes, rounds are slow and count as the first. */
 static struct mono count_round(struct core *core, uint8_t vip)
 {
     struct asking *asking = &core->arbiters[vip].asking;

@@ -27,8 +27,8 @@ static bool holds_something(const struct core *core, uint8_t node)
     return false;
 }
 
-/* Is `node` to be among the best `RANK_ASKS_AT_ONCE` of a VIP that `suspect` holds (of any VIP, if
- * it holds none)? */
+/* Is `node` among the best candidates for a VIP of `suspect`, or for any VIP if the suspect has
+ * none? */
 static bool is_among_first(const struct core *core, uint8_t node, uint8_t suspect)
 {
     bool any = !holds_something(core, suspect);
@@ -137,8 +137,7 @@ static void link_standbys(struct core *core, uint8_t holder)
     }
 }
 
-/* Ends a suspicion without a death; nodes that were asked beside the suspect go back to their
- * former state. */
+/* Ends a suspicion without a death, along with those of the standbys linked to it. */
 void suspicion_clear(struct core *core, uint8_t node)
 {
     struct suspicion *suspicion = &core->members[node].suspicion;
@@ -155,11 +154,8 @@ void suspicion_clear(struct core *core, uint8_t node)
     }
 }
 
-/*
- * A newer record says that the node is not overdue. A node that is asked beside a holder is still
- * asked on: it may have died with the holder, and has to show a record younger than the beginning
- * [SPEC R34].
- */
+/* Ends the suspicion of a node that is no longer overdue. A standby linked to a suspected holder is
+ * still probed, because it may have died with the holder [SPEC R34]. */
 static void end_due(struct core *core, uint8_t node)
 {
     struct suspicion *suspicion = &core->members[node].suspicion;
@@ -269,8 +265,8 @@ static void probe_in_turn(struct core *core, uint8_t node)
     }
 }
 
-/* One round of questions about a suspect: itself; from the second on two candidates and two others
- * too [SPEC R32]. */
+/* Sends one round of probes: to the suspect and, from the second round on, through other nodes
+ * [SPEC R32]. */
 static void probe_round(struct core *core, uint8_t node)
 {
     struct member *member = &core->members[node];
@@ -409,7 +405,7 @@ static void watch(struct core *core, uint8_t node)
     link_standbys(core, node);
 }
 
-/* Judges silence. Only on a timer, when every socket has been emptied [SPEC R31]. */
+/* Runs the failure detector. Call it only on a timer, with all sockets empty [SPEC R31]. */
 void suspicion_timer(struct core *core)
 {
     for (uint8_t node = 0; node < core->config.node_count; node++) {

@@ -223,8 +223,7 @@ void swarm_compose(struct core *core, struct record *draft)
     for (uint16_t i = 0; i < count; i++) {
         said->exceptions[said->exception_count++] = report->exceptions[(first + i) % report->count];
     }
-    /* The next part begins with the last one of this part, so that nothing between them is left
-     * out. */
+    /* Parts overlap by one exception, so that they cover every key. */
     swarm->next = is_whole ? 0 : (uint16_t)((first + (count > 1 ? count - 1 : 1)) % report->count);
 }
 

@@ -6,11 +6,11 @@
 
 void swarm_init(struct core *core);
 void swarm_take(struct core *core, uint8_t check, const struct swarm_report *report);
-/* The availability of this node in its swarm, by the newest statement of a live manager. */
+/* Updates this node's availability from the newest report of a live manager. */
 void swarm_step(struct core *core);
 /* Fills in this module's part of the draft, after its VIPs and unheard nodes. */
 void swarm_compose(struct core *core, struct record *draft);
-/* A heartbeat has gone: the next one names the next part. */
+/* Advances to the next part of the report after a heartbeat. */
 void swarm_published(struct core *core);
 /* The manager whose statement counts, or NODE_NONE. */
 uint8_t swarm_speaker(const struct core *core);

@@ -43,7 +43,7 @@ struct mono tally_end(const struct core *core, uint8_t vip)
     return lease_end(sent, core->config.vips[vip].lease_ns);
 }
 
-/* The deadline for the keeper, by its clock. */
+/* Returns the lease's end by the keeper's clock. */
 struct mono tally_until(const struct core *core, uint8_t vip)
 {
     uint64_t left_ns = mono_elapsed(tally_end(core, vip), core->claim_now);

@@ -42,8 +42,8 @@ struct haste {
     uint8_t percent; /* the minimum duration of all rounds, in percent of T */
 };
 
-/* The rounds about a node last until its addresses have ended, and its release decides when they do
- * [SPEC D9]. NULL: this node. */
+/* Returns the timing of probe rounds for a node (NULL: this one). The rounds must outlast its
+ * addresses, whose lifetime depends on its release [SPEC D9]. */
 static struct haste haste_with(const struct member *member)
 {
     unsigned says = member == NULL ? RECORD_UNDERSTANDS_ALL : member->record.understands;
@@ -63,8 +63,7 @@ uint64_t timing_last_wait(uint64_t interval_ns, const struct member *member)
     return longest(timing_round(interval_ns, member), round_trips_ns);
 }
 
-/* All twelve rounds. Timers are always a little late: there is room for that, so that it costs no
- * time without a holder. */
+/* Returns the duration of all twelve rounds, with slack for late timers. */
 uint64_t timing_rounds(uint64_t interval_ns, const struct member *member)
 {
     uint64_t least_ns = interval_ns * haste_with(member).percent / 100;
@@ -130,9 +129,9 @@ static uint64_t smooth(const struct member *member, uint64_t rtt_ns)
 }
 
 /*
- * Smoothed round trip after RFC 6298. A stalled machine answers late without being far away: of the
- * first few samples the least counts, none counts for more than T, and later what is far above the
- * usual counts little, what is far below at once [SPEC R15].
+ * Updates the smoothed round-trip time (RFC 6298), so that a stall is not mistaken for distance:
+ * the smallest of the first samples counts, samples are capped at T, high outliers are damped and
+ * low ones apply at once [SPEC R15].
  */
 void timing_sample(struct member *member, uint64_t rtt_ns, uint64_t interval_ns)
 {

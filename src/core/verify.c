@@ -54,8 +54,7 @@ static uint64_t spacing(const struct core *core, uint8_t vip)
     return span_ns / 2 + spread(core, vip, span_ns);
 }
 
-/* The holder that this node asks for, or ID_NONE: it is no standby of this VIP, or has no interface
- * for it. */
+/* Returns the id of the holder to verify, or ID_NONE if this node is no standby or cannot probe. */
 static uint32_t holder_to_verify(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -148,8 +147,7 @@ static bool may_be_filtered(const struct verify *verify)
            (verify->pingable & BIT(verify->turn % 64U)) == 0;
 }
 
-/* The holder did not answer the last question: asks the same again, soon or after a while, unless
- * another host answered that may do so for the holder, or ICMP may be filtered. */
+/* Handles an unanswered probe by repeating it, unless a proxy replied or ICMP may be filtered. */
 static void miss(struct core *core, uint8_t vip)
 {
     struct verify *verify = &core->verifies[vip];

@@ -89,8 +89,8 @@ void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum re
     }
 }
 
-/* An order to the keeper; the address lives until others may have declared this node dead, or until
- * the lease ends. */
+/* Sends the keeper a request. Its deadline is the end of the lease, or the time at which peers may
+ * declare this node dead. */
 void vip_order(struct core *core, uint8_t vip, enum action_type type)
 {
     struct action *action = outbox_action(core, type);
@@ -112,8 +112,8 @@ bool vip_is_overdue(const struct core *core, uint8_t vip)
     return mono_reached(core->now, mono_add(arbiter->until, longer_ns));
 }
 
-/* A deadline that has passed stays. The keeper has removed the address or does so now, and a
- * claimant that has yet to read of its addition must not believe that it is there [SPEC R37]. */
+/* Never extends an expired deadline: the keeper is removing the address, and a claimant must not
+ * believe that it has it [SPEC R37]. */
 void vip_extend_deadline(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -136,8 +136,7 @@ void vip_retain_former_deadlines(struct core *core)
     }
 }
 
-/* Puts back what another program removed; no heartbeat goes with it, so the deadline stays the
- * same. */
+/* Keeps the previous deadline, because no heartbeat goes out with this request. */
 void vip_put_back(struct core *core, uint8_t vip)
 {
     struct action *action = outbox_action(core, ACTION_ADDRESS_ADD);
@@ -158,7 +157,6 @@ void vip_fault(struct core *core, uint8_t vip, enum reason reason, int32_t error
     vip_set_state(core, vip, VIP_FAULT, reason);
 }
 
-/* Orders the removal of all addresses of the VIP. */
 void vip_take_away(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -184,7 +182,7 @@ void vip_release(struct core *core, uint8_t vip, uint8_t to, enum reason reason)
     vip_set_state(core, vip, VIP_RELEASING, reason);
 }
 
-/* After a takeover, a conflict or a stall [SPEC R80]. */
+/* The schedule of announcements after a failover, a conflict or a stall [SPEC R80]. */
 static const uint64_t announce_ns[] = {0, 50 * NS_PER_MS, 200 * NS_PER_MS, NS_PER_S, 5 * NS_PER_S};
 
 #define ANNOUNCE_STEPS (sizeof announce_ns / sizeof announce_ns[0])

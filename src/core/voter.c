@@ -56,7 +56,7 @@ static struct vote vote_of(const struct core *core, uint8_t vip, enum verdict ve
                          .rest_ms = (uint32_t)((rest_ns + NS_PER_MS - 1) / NS_PER_MS)};
 }
 
-/* Promises the vote to the node if it can [SPEC R92], and says so, or why not. */
+/* Promises the vote to the node if possible, and returns the verdict [SPEC R92]. */
 static struct vote vote_for(struct core *core, uint8_t vip, uint8_t node)
 {
     struct promise *promise = &core->leases[vip].promise;
@@ -115,8 +115,8 @@ void voter_answer(struct core *core, uint8_t peer)
     }
 }
 
-/* The own vote, for the record that was published last, if that was of this claim. It needs no
- * datagram, so it cannot come later [SPEC R95]. */
+/* Grants this node's own vote to its last published record, if that belongs to the current claim
+ * [SPEC R95]. */
 void voter_grant_own(struct core *core, uint8_t vip)
 {
     struct lease *lease = &core->leases[vip];
@@ -147,7 +147,7 @@ static void retry_request(struct core *core, uint8_t vip)
     }
 }
 
-/* The vote is free: tells the elected claimant, so that it need not ask again [SPEC R94]. */
+/* Grants a freed vote to the elected claimant, which saves it a retry [SPEC R94]. */
 static void pass_on(struct core *core, uint8_t vip)
 {
     uint8_t next = election_best(core, vip, 0);
@@ -172,11 +172,8 @@ uint32_t voter_busy(const struct core *core, uint8_t node)
     return busy;
 }
 
-/*
- * A newer record of a node came. Standby and fault mean that the kernel has confirmed the removal;
- * any other state does not, and a new incarnation says nothing of what the former one still holds:
- * those promises end by themselves [SPEC R94].
- */
+/* Frees promises to a node whose newer record says standby or fault. Promises to its earlier
+ * incarnations only expire, because those may still have the address [SPEC R94]. */
 void voter_heard(struct core *core, uint8_t node, uint32_t busy_before)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {

@@ -21,13 +21,14 @@ void lease_begin(struct lease *lease, uint64_t first_seq);
 void lease_grant(struct lease *lease, uint8_t voter, struct mono sent);
 /* When the newest claim that a majority of so many voters has granted was sent; 0: none. */
 struct mono lease_sent(const struct lease *lease, uint8_t voters);
-/* The same for `needed` nodes of a set (bit each), also by voters of the former set. */
+/* Like lease_sent(), for `needed` voters of `set`, and counting grants in the former set too. */
 struct mono lease_sent_of(const struct lease *lease, uint64_t set, uint8_t needed);
 /* When this voter granted the newest claim, in whichever set it counts; 0: never. */
 struct mono lease_granted(const struct lease *lease, uint8_t voter);
-/* By a clock that is 1 % fast: as long as a lease by one that is 1 % slow. */
+/* Returns how long a clock that is 1 % fast must wait for a lease on a clock that is 1 % slow. */
 uint64_t lease_real(uint64_t lease_ns);
-/* Until when such a majority allows to hold the VIP, by the claimant's clock; 0: not at all. */
+/* Returns the end of a lease granted for a claim sent at `sent`, by the claimant's clock; 0:
+ * none. */
 struct mono lease_end(struct mono sent, uint64_t lease_ns);
 bool lease_is_used(const struct core *core);
 bool lease_is_needed(const struct core *core, uint8_t vip);
@@ -35,7 +36,7 @@ bool lease_is_needed(const struct core *core, uint8_t vip);
 /* --- electorate.c --- */
 
 void electorate_init(struct core *core);
-/* `next` will take the place of core->config. */
+/* Prepares for `next`, before it replaces core->config. */
 void electorate_reload(struct core *core, const struct core_config *next,
                        const struct core_reload *reload);
 void electorate_heard(struct core *core, uint8_t node);

@@ -101,9 +101,9 @@ static void hold(struct core *core, uint8_t vip)
     struct arbiter *arbiter = &core->arbiters[vip];
     split_brain_look(core, vip);
     /* In mode quorum only leases decide: a record that still says "holding" may be out of date. */
-    uint8_t rival = lease_is_needed(core, vip) ? NODE_NONE : split_brain_better(core, vip);
-    if (rival != NODE_NONE) {
-        vip_release(core, vip, rival, REASON_BETTER_HOLDS);
+    uint8_t contender = lease_is_needed(core, vip) ? NODE_NONE : split_brain_better(core, vip);
+    if (contender != NODE_NONE) {
+        vip_release(core, vip, contender, REASON_BETTER_HOLDS);
         return;
     }
     if (arbiter->link_down) {

@@ -49,7 +49,7 @@ static void forget_in_arbiter(struct arbiter *arbiter, const struct core_reload 
     arbiter->holder = staying(reload, arbiter->holder);
     arbiter->released_to = staying(reload, arbiter->released_to);
     arbiter->refused = staying(reload, arbiter->refused);
-    arbiter->rival = staying(reload, arbiter->rival);
+    arbiter->contender = staying(reload, arbiter->contender);
     if (staying(reload, arbiter->linkprobe.holder) == NODE_NONE) {
         arbiter->linkprobe = (struct linkprobe){.runs = false};
     }

@@ -74,17 +74,17 @@ void split_brain_judge_deafness(struct core *core, uint8_t vip)
     }
 }
 
-static void tell(struct core *core, uint8_t vip, uint8_t rival, enum reason reason)
+static void tell(struct core *core, uint8_t vip, uint8_t contender, enum reason reason)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     bool is_there = reason == REASON_RIVAL;
     outbox_change(core, &(struct change){.type = CHANGE_RIVAL,
                                          .vip = vip,
                                          .node = NODE_NONE,
-                                         .from = is_there ? NODE_NONE : rival,
-                                         .to = is_there ? rival : NODE_NONE,
+                                         .from = is_there ? NODE_NONE : contender,
+                                         .to = is_there ? contender : NODE_NONE,
                                          .reason = reason});
-    arbiter->rival = is_there ? rival : NODE_NONE;
+    arbiter->contender = is_there ? contender : NODE_NONE;
 }
 
 /* Reports the start and end of a split brain. A second holder may yield before this node sees it;
@@ -92,10 +92,10 @@ static void tell(struct core *core, uint8_t vip, uint8_t rival, enum reason reas
 static void report_split_brain(struct core *core, uint8_t vip, uint64_t holds, uint64_t yielded)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
-    if (holds != 0 && arbiter->rival == NODE_NONE) {
+    if (holds != 0 && arbiter->contender == NODE_NONE) {
         tell(core, vip, (uint8_t)__builtin_ctzll(holds), REASON_RIVAL);
-    } else if (holds == 0 && arbiter->rival != NODE_NONE) {
-        tell(core, vip, arbiter->rival, REASON_RIVAL_GONE);
+    } else if (holds == 0 && arbiter->contender != NODE_NONE) {
+        tell(core, vip, arbiter->contender, REASON_RIVAL_GONE);
     } else if (holds == 0 && yielded != 0 && arbiter->has_looked) {
         tell(core, vip, (uint8_t)__builtin_ctzll(yielded), REASON_RIVAL_YIELDED);
     }

@@ -219,7 +219,7 @@ struct arbiter {
     struct mono listens;    /* after being deaf, announce nothing until then */
     struct mono stalemate;  /* ignore a holder seen on the link until then [SPEC R77] */
     bool has_looked;        /* for other holders, in this tenure */
-    uint8_t rival;          /* the second holder last reported, or NODE_NONE */
+    uint8_t contender;      /* the second holder last reported, or NODE_NONE */
     uint64_t yielded;       /* live nodes that report a release to this node */
     uint64_t released;      /* live nodes that report any release */
     uint64_t seen;          /* live nodes at the previous check */

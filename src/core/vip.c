@@ -21,7 +21,7 @@ void vip_init(struct core *core, uint8_t vip)
     arbiter->released_to = NODE_NONE;
     arbiter->told_to = ID_NONE;
     arbiter->refused = NODE_NONE;
-    arbiter->rival = NODE_NONE;
+    arbiter->contender = NODE_NONE;
     arbiter->vacant_since = MONO_NEVER;
     arbiter->deaf_since = MONO_NEVER;
     arbiter->sole.ready_since = MONO_NEVER;
@@ -80,7 +80,7 @@ void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum re
     if (state == VIP_CLAIMING || state == VIP_HOLDING) {
         own_tell_link(core, vip);
     }
-    arbiter->rival = NODE_NONE;
+    arbiter->contender = NODE_NONE;
     arbiter->has_looked = false;
     core->dirty = true;
     own_compose(core);

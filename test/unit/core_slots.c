@@ -38,7 +38,7 @@ static void know_node_1(struct core *core)
     struct member *member = &core->members[2];
     struct lease *lease = &core->leases[0];
     arbiter->holder = arbiter->elected = 1;
-    arbiter->released_to = arbiter->refused = arbiter->rival = 1;
+    arbiter->released_to = arbiter->refused = arbiter->contender = 1;
     arbiter->claimants = arbiter->contenders = arbiter->released = arbiter->yielded =
         arbiter->seen = BIT(1) | BIT(2);
     member->relays[0] = 1;
@@ -62,7 +62,7 @@ static void assert_node_1_is_forgotten(const struct core *core)
     assert_int_equal(arbiter->elected, NODE_NONE);
     assert_int_equal(arbiter->released_to, NODE_NONE);
     assert_int_equal(arbiter->refused, NODE_NONE);
-    assert_int_equal(arbiter->rival, NODE_NONE);
+    assert_int_equal(arbiter->contender, NODE_NONE);
     for (unsigned i = 0; i < sizeof sets / sizeof sets[0]; i++) {
         assert_int_equal(sets[i], BIT(2));
     }

@@ -348,9 +348,11 @@ static void make_keys(struct cluster *cluster, uint8_t node)
     for (uint8_t n = 0; n < config.node_count; n++) {
         config.nodes[n].name = cluster->names[n];
     }
-    int result = wire_init(host->wire, &config, host->config.incarnation);
+    struct keyring derived;
+    int result = keyring_init(&derived, &config);
     assert(result == 0);
     (void)result;
+    wire_init_derived(host->wire, &derived, host->config.incarnation);
     if (!cluster->config.real_signatures) {
         cluster_cheapen(&host->wire->keyring);
     }

@@ -190,9 +190,11 @@ static void make_wire(const struct world *world, const struct conf *conf, uint64
     for (unsigned i = 0; i < conf->node_count; i++) {
         config.nodes[i].name = conf->nodes[i].name;
     }
-    if (wire_init(ret, &config, incarnation) != 0) {
+    struct keyring derived;
+    if (keyring_init(&derived, &config) != 0) {
         abort();
     }
+    wire_init_derived(ret, &derived, incarnation);
     if (!world->real_signatures) {
         cluster_cheapen(&ret->keyring);
     }

@@ -125,7 +125,9 @@ static void prepare(struct lab *lab)
     keys.cluster_count = 1;
     memset(keys.cluster, 1, sizeof(keys.cluster));
     keys_describe(conf, &keys, 0, &keyring);
-    MUST(wire_init(&lab->wire, &keyring, 1) == 0);
+    struct keyring derived;
+    MUST(keyring_init(&derived, &keyring) == 0);
+    wire_init_derived(&lab->wire, &derived, 1);
     lab->core = malloc(core_size());
     MUST(lab->core != NULL);
     core_init(lab->core, &lab->config, (struct mono){NS_PER_S});

@@ -203,7 +203,9 @@ static void open_wire(struct lab *lab, uint8_t node)
     config.keys = (const uint8_t(*)[KEY_BYTES])key;
     for (unsigned n = 0; n < SEALED_NODES; n++)
         config.nodes[n].name = names[n];
-    MUST(wire_init(&lab->wires[node], &config, SEALED_INCARNATION(node)) == 0);
+    struct keyring derived;
+    MUST(keyring_init(&derived, &config) == 0);
+    wire_init_derived(&lab->wires[node], &derived, SEALED_INCARNATION(node));
 }
 
 /* The proof that the node waits for, as an honest peer gives it. */

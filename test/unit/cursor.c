@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The decoder of msgpack, by itself and beside msgpack-c [SPEC D7]. */
-#include "cursor.h"
+#include "common/cursor.h"
 
 #include <stdarg.h>
 #include <string.h>
@@ -149,6 +149,40 @@ static void test_random_bytes_are_never_read_beyond_their_end(void **state)
     }
 }
 
+static void test_forms_outside_the_protocol_are_read_only_by_cursor_next(void **state)
+{
+    (void)state;
+    static const struct {
+        uint8_t length;
+        uint8_t bytes[9];
+        enum cursor_kind kind;
+        int64_t number;
+    } cases[] = {
+        {1, {0xE0}, CURSOR_INT, -32},
+        {2, {0xD0, 0x7F}, CURSOR_INT, 127},
+        {3, {0xD1, 0x80, 0x00}, CURSOR_INT, -32768},
+        {9, {0xD3, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF}, CURSOR_INT, -1},
+        {9, {0xCB, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF}, CURSOR_FLOAT, -1},
+        {2, {0xCC, 0x01}, CURSOR_UINT, 1},
+        {1, {0xBF}, CURSOR_STRING, 31},
+        {1, {0x8F}, CURSOR_MAP, 15},
+        {5, {0xDD, 0x00, 0x01, 0x00, 0x00}, CURSOR_ARRAY, 65536},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct cursor cursor = cursor_of(cases[i].bytes, cases[i].length);
+        const struct cursor_head head = cursor_next(&cursor);
+        assert_int_equal(head.kind, cases[i].kind);
+        assert_true(head.number == (uint64_t)cases[i].number);
+        assert_true(cursor_is_done(&cursor));
+        cursor = cursor_of(cases[i].bytes, cases[i].length);
+        cursor_skip(&cursor, 1);
+        assert_true(cursor.failed && !cursor.is_truncated);
+        cursor = cursor_of(cases[i].bytes, cases[i].length - 1U);
+        assert_int_equal(cursor_next(&cursor).kind, CURSOR_INVALID);
+        assert_true(cursor.is_truncated);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -159,6 +193,7 @@ int main(void)
         cmocka_unit_test(test_a_cursor_that_failed_reads_nothing_any_more),
         cmocka_unit_test(test_only_the_known_types_are_stepped_over),
         cmocka_unit_test(test_sec_counts_of_more_than_there_is_fail_at_once),
+        cmocka_unit_test(test_forms_outside_the_protocol_are_read_only_by_cursor_next),
         cmocka_unit_test(test_random_bytes_are_never_read_beyond_their_end),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -167,7 +167,9 @@ static void boot(struct bus *bus, uint8_t host, uint64_t incarnation)
     assert_true(node->core != NULL && node->wire != NULL);
     node->has_address = false;
     core_init(node->core, &config, bus->now);
-    assert_int_equal(wire_init(node->wire, &keys, incarnation), 0);
+    struct keyring derived;
+    assert_int_equal(keyring_init(&derived, &keys), 0);
+    wire_init_derived(node->wire, &derived, incarnation);
 }
 
 static int set_up(void **state)

@@ -65,7 +65,10 @@ int vector_judge_init(struct vector_judge *judge, const json_t *node)
     config.self = index_of(judge, text_of(node, "self"));
     vector_json_read_record(json_object_get(node, "record"), &judge->core.record);
     judge->core.incarnation[config.self] = judge->core.record.incarnation;
-    return wire_init(&judge->wire, &config, judge->core.record.incarnation);
+    struct keyring derived;
+    const int result = keyring_init(&derived, &config);
+    wire_init_derived(&judge->wire, &derived, judge->core.record.incarnation);
+    return result;
 }
 
 static void learn(struct vector_judge *judge, const char *name, const json_t *facts)

@@ -40,7 +40,9 @@ void fixture_rekey(struct fixture *fixture, enum fixture_node node,
     struct keyring_config config;
     fixture_config((uint8_t)node, keys, &config);
     config.key_count = key_count;
-    require(wire_init(&host->wire, &config, host->core.record.incarnation) == 0);
+    struct keyring derived;
+    require(keyring_init(&derived, &config) == 0);
+    wire_init_derived(&host->wire, &derived, host->core.record.incarnation);
 }
 
 struct fixture *fixture_new(void)

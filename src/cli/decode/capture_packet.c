@@ -36,12 +36,84 @@ struct packet {
     size_t length;
 };
 
-static bool skip_ethernet(struct packet *packet);
-static bool skip_header(struct packet *packet, size_t bytes);
-static bool read_ipv4(struct packet *packet, struct captured *ret);
-static bool read_ipv6(struct packet *packet, struct captured *ret);
-static bool read_udp(struct packet *packet, struct captured *ret);
-static uint16_t number(const uint8_t *at);
+static uint16_t number(const uint8_t *at)
+{
+    return (uint16_t)(at[0] << 8 | at[1]);
+}
+
+static bool skip_header(struct packet *packet, size_t bytes)
+{
+    if (packet->length < bytes)
+        return false;
+    packet->at += bytes;
+    packet->length -= bytes;
+    return true;
+}
+
+static bool skip_ethernet(struct packet *packet)
+{
+    unsigned vlans = 0;
+
+    if (packet->length < ETHERNET_BYTES)
+        return false;
+    uint16_t type = number(packet->at + 12);
+    (void)skip_header(packet, ETHERNET_BYTES);
+    while ((type == ETHERTYPE_VLAN || type == ETHERTYPE_QINQ) && vlans < VLANS_MAX) {
+        if (packet->length < VLAN_BYTES)
+            return false;
+        type = number(packet->at + 2);
+        (void)skip_header(packet, VLAN_BYTES);
+        vlans++;
+    }
+    return type == ETHERTYPE_IPV4 || type == ETHERTYPE_IPV6;
+}
+
+/* Of an IPv4 packet that is whole; what follows it in the frame is padding [RFC 791]. */
+static bool read_ipv4(struct packet *packet, struct captured *ret)
+{
+    const uint8_t *ip = packet->at;
+
+    if (packet->length < IPV4_BYTES)
+        return false;
+    const size_t header = (size_t)(ip[0] & 0x0FU) * 4;
+    const size_t total = number(ip + 2);
+    if (header < IPV4_BYTES || total < header || (number(ip + 6) & IPV4_FRAGMENT) != 0 ||
+        ip[9] != PROTOCOL_UDP)
+        return false;
+    (void)inet_ntop(AF_INET, ip + 12, ret->from.address, sizeof(ret->from.address));
+    (void)inet_ntop(AF_INET, ip + 16, ret->to.address, sizeof(ret->to.address));
+    return skip_header(packet, header);
+}
+
+static bool read_udp(struct packet *packet, struct captured *ret)
+{
+    const uint8_t *udp = packet->at;
+
+    if (packet->length < UDP_BYTES)
+        return false;
+    const size_t length = number(udp + 4);
+    if (length < UDP_BYTES)
+        return false;
+    ret->from.port = number(udp);
+    ret->to.port = number(udp + 2);
+    (void)skip_header(packet, UDP_BYTES);
+    ret->bytes = packet->at;
+    ret->cut = packet->length < length - UDP_BYTES;
+    ret->length = ret->cut ? packet->length : length - UDP_BYTES;
+    return true;
+}
+
+/* Without extension headers: no fragment, then [RFC 8200]. */
+static bool read_ipv6(struct packet *packet, struct captured *ret)
+{
+    const uint8_t *ip = packet->at;
+
+    if (packet->length < IPV6_BYTES || ip[6] != PROTOCOL_UDP)
+        return false;
+    (void)inet_ntop(AF_INET6, ip + 8, ret->from.address, sizeof(ret->from.address));
+    (void)inet_ntop(AF_INET6, ip + 24, ret->to.address, sizeof(ret->to.address));
+    return skip_header(packet, IPV6_BYTES);
+}
 
 bool capture_datagram(uint32_t link_type, const uint8_t *bytes, size_t length, struct captured *ret)
 {
@@ -94,83 +166,4 @@ bool capture_datagram_of_any(const uint8_t *bytes, size_t length, struct capture
             return true;
     }
     return false;
-}
-
-static bool skip_ethernet(struct packet *packet)
-{
-    unsigned vlans = 0;
-
-    if (packet->length < ETHERNET_BYTES)
-        return false;
-    uint16_t type = number(packet->at + 12);
-    (void)skip_header(packet, ETHERNET_BYTES);
-    while ((type == ETHERTYPE_VLAN || type == ETHERTYPE_QINQ) && vlans < VLANS_MAX) {
-        if (packet->length < VLAN_BYTES)
-            return false;
-        type = number(packet->at + 2);
-        (void)skip_header(packet, VLAN_BYTES);
-        vlans++;
-    }
-    return type == ETHERTYPE_IPV4 || type == ETHERTYPE_IPV6;
-}
-
-static bool skip_header(struct packet *packet, size_t bytes)
-{
-    if (packet->length < bytes)
-        return false;
-    packet->at += bytes;
-    packet->length -= bytes;
-    return true;
-}
-
-/* Of an IPv4 packet that is whole; what follows it in the frame is padding [RFC 791]. */
-static bool read_ipv4(struct packet *packet, struct captured *ret)
-{
-    const uint8_t *ip = packet->at;
-
-    if (packet->length < IPV4_BYTES)
-        return false;
-    const size_t header = (size_t)(ip[0] & 0x0FU) * 4;
-    const size_t total = number(ip + 2);
-    if (header < IPV4_BYTES || total < header || (number(ip + 6) & IPV4_FRAGMENT) != 0 ||
-        ip[9] != PROTOCOL_UDP)
-        return false;
-    (void)inet_ntop(AF_INET, ip + 12, ret->from.address, sizeof(ret->from.address));
-    (void)inet_ntop(AF_INET, ip + 16, ret->to.address, sizeof(ret->to.address));
-    return skip_header(packet, header);
-}
-
-/* Without extension headers: no fragment, then [RFC 8200]. */
-static bool read_ipv6(struct packet *packet, struct captured *ret)
-{
-    const uint8_t *ip = packet->at;
-
-    if (packet->length < IPV6_BYTES || ip[6] != PROTOCOL_UDP)
-        return false;
-    (void)inet_ntop(AF_INET6, ip + 8, ret->from.address, sizeof(ret->from.address));
-    (void)inet_ntop(AF_INET6, ip + 24, ret->to.address, sizeof(ret->to.address));
-    return skip_header(packet, IPV6_BYTES);
-}
-
-static bool read_udp(struct packet *packet, struct captured *ret)
-{
-    const uint8_t *udp = packet->at;
-
-    if (packet->length < UDP_BYTES)
-        return false;
-    const size_t length = number(udp + 4);
-    if (length < UDP_BYTES)
-        return false;
-    ret->from.port = number(udp);
-    ret->to.port = number(udp + 2);
-    (void)skip_header(packet, UDP_BYTES);
-    ret->bytes = packet->at;
-    ret->cut = packet->length < length - UDP_BYTES;
-    ret->length = ret->cut ? packet->length : length - UDP_BYTES;
-    return true;
-}
-
-static uint16_t number(const uint8_t *at)
-{
-    return (uint16_t)(at[0] << 8 | at[1]);
 }

@@ -34,19 +34,33 @@ struct block {
     size_t length; /* of the body, which is in capture->packet */
 };
 
-static int read_block(struct capture *capture, struct block *ret);
-static int read_order(struct capture *capture);
-static int skip_block(struct capture *capture, size_t length);
-static void add_link(struct capture *capture, size_t length);
-static uint64_t time_units(uint8_t resolution);
-static int take_packet(struct capture *capture, size_t length, struct captured *ret);
-static bool take_datagram(struct capture *capture, uint32_t link_type, size_t at, size_t length,
-                          struct captured *ret);
-static int read_exactly(struct capture *capture, void *bytes, size_t length);
-static uint32_t number(const struct capture *capture, const uint8_t *at, unsigned width);
-static int refuse(struct capture *capture, const char *what);
+/* 1, 0 where the file ends before the first byte, -1 where it ends later. */
+static int read_exactly(struct capture *capture, void *bytes, size_t length)
+{
+    const size_t got = fread(bytes, 1, length, capture->file);
 
-/* --- pcap --- */
+    if (got == length)
+        return 1;
+    return got == 0 && ferror(capture->file) == 0 ? 0 : -1;
+}
+
+static int refuse(struct capture *capture, const char *what)
+{
+    if (ferror(capture->file) != 0)
+        what = strerror(errno);
+    (void)snprintf(capture->error, sizeof(capture->error), "%s", what);
+    return -1;
+}
+
+/* In the order of the file, of 2 or 4 bytes. */
+static uint32_t number(const struct capture *capture, const uint8_t *at, unsigned width)
+{
+    uint32_t value = 0;
+
+    for (unsigned i = 0; i < width; i++)
+        value = value << 8 | at[capture->big_endian ? i : width - 1 - i];
+    return value;
+}
 
 int capture_pcap_open(struct capture *capture)
 {
@@ -61,6 +75,18 @@ int capture_pcap_open(struct capture *capture)
     capture->links[0].type = number(capture, rest + 16, 4) & 0xFFFFU;
     capture->links[0].units_second = nanoseconds ? 1000 * US_PER_S : US_PER_S;
     return 0;
+}
+
+/* The datagram in the packet at capture->packet + at, if it is one that is wanted. */
+static bool take_datagram(struct capture *capture, uint32_t link_type, size_t at, size_t length,
+                          struct captured *ret)
+{
+    memset(ret, 0, sizeof(*ret));
+    if (capture_datagram(link_type, capture->packet + at, length, ret) &&
+        (ret->from.port == capture->port || ret->to.port == capture->port))
+        return true;
+    capture->skipped++;
+    return false;
 }
 
 int capture_pcap_next(struct capture *capture, struct captured *ret)
@@ -85,20 +111,29 @@ int capture_pcap_next(struct capture *capture, struct captured *ret)
     return result == 0 ? 0 : refuse(capture, "the capture is truncated in a packet");
 }
 
-/* --- pcapng --- */
-
-int capture_pcapng_next(struct capture *capture, struct captured *ret)
+/* A section begins: its order of bytes, and interfaces of its own. */
+static int read_order(struct capture *capture)
 {
-    struct block block = {0};
-    int result;
+    uint8_t order[4];
 
-    while ((result = read_block(capture, &block)) == 1) {
-        if (block.type == BLOCK_INTERFACE)
-            add_link(capture, block.length);
-        if (block.type == BLOCK_PACKET && take_packet(capture, block.length, ret) == 1)
-            return 1;
+    if (read_exactly(capture, order, sizeof(order)) != 1)
+        return refuse(capture, "the capture is truncated in a block");
+    capture->big_endian = memcmp(order, ORDER_BIG, sizeof(order)) == 0;
+    capture->link_count = 0;
+    if (!capture->big_endian && memcmp(order, ORDER_LITTLE, sizeof(order)) != 0)
+        return refuse(capture, "the capture is corrupt: invalid byte-order magic");
+    return 0;
+}
+
+static int skip_block(struct capture *capture, size_t length)
+{
+    while (length > 0) {
+        const size_t part = length < sizeof(capture->packet) ? length : sizeof(capture->packet);
+        if (read_exactly(capture, capture->packet, part) != 1)
+            return refuse(capture, "the capture is truncated in a block");
+        length -= part;
     }
-    return result;
+    return 0;
 }
 
 /* The next block that is of use, whole. */
@@ -136,29 +171,18 @@ static int read_block(struct capture *capture, struct block *ret)
     }
 }
 
-/* A section begins: its order of bytes, and interfaces of its own. */
-static int read_order(struct capture *capture)
+/* 0: too fine to count with. */
+static uint64_t time_units(uint8_t resolution)
 {
-    uint8_t order[4];
+    uint64_t units = 1;
 
-    if (read_exactly(capture, order, sizeof(order)) != 1)
-        return refuse(capture, "the capture is truncated in a block");
-    capture->big_endian = memcmp(order, ORDER_BIG, sizeof(order)) == 0;
-    capture->link_count = 0;
-    if (!capture->big_endian && memcmp(order, ORDER_LITTLE, sizeof(order)) != 0)
-        return refuse(capture, "the capture is corrupt: invalid byte-order magic");
-    return 0;
-}
-
-static int skip_block(struct capture *capture, size_t length)
-{
-    while (length > 0) {
-        const size_t part = length < sizeof(capture->packet) ? length : sizeof(capture->packet);
-        if (read_exactly(capture, capture->packet, part) != 1)
-            return refuse(capture, "the capture is truncated in a block");
-        length -= part;
-    }
-    return 0;
+    if ((resolution & 0x80U) != 0)
+        return (resolution & 0x7FU) <= 40 ? UINT64_C(1) << (resolution & 0x7FU) : 0;
+    if (resolution > 12)
+        return 0;
+    for (unsigned i = 0; i < resolution; i++)
+        units *= 10;
+    return units;
 }
 
 /* One more interface. Packets of those beyond the bound are stepped over. */
@@ -180,20 +204,6 @@ static void add_link(struct capture *capture, size_t length)
         at += 4 + (bytes + 3U) / 4U * 4U;
     }
     capture->links[capture->link_count++] = link;
-}
-
-/* 0: too fine to count with. */
-static uint64_t time_units(uint8_t resolution)
-{
-    uint64_t units = 1;
-
-    if ((resolution & 0x80U) != 0)
-        return (resolution & 0x7FU) <= 40 ? UINT64_C(1) << (resolution & 0x7FU) : 0;
-    if (resolution > 12)
-        return 0;
-    for (unsigned i = 0; i < resolution; i++)
-        units *= 10;
-    return units;
 }
 
 static int take_packet(struct capture *capture, size_t length, struct captured *ret)
@@ -221,44 +231,16 @@ static int take_packet(struct capture *capture, size_t length, struct captured *
     return 1;
 }
 
-/* --- both --- */
-
-/* The datagram in the packet at capture->packet + at, if it is one that is wanted. */
-static bool take_datagram(struct capture *capture, uint32_t link_type, size_t at, size_t length,
-                          struct captured *ret)
+int capture_pcapng_next(struct capture *capture, struct captured *ret)
 {
-    memset(ret, 0, sizeof(*ret));
-    if (capture_datagram(link_type, capture->packet + at, length, ret) &&
-        (ret->from.port == capture->port || ret->to.port == capture->port))
-        return true;
-    capture->skipped++;
-    return false;
-}
+    struct block block = {0};
+    int result;
 
-/* 1, 0 where the file ends before the first byte, -1 where it ends later. */
-static int read_exactly(struct capture *capture, void *bytes, size_t length)
-{
-    const size_t got = fread(bytes, 1, length, capture->file);
-
-    if (got == length)
-        return 1;
-    return got == 0 && ferror(capture->file) == 0 ? 0 : -1;
-}
-
-/* In the order of the file, of 2 or 4 bytes. */
-static uint32_t number(const struct capture *capture, const uint8_t *at, unsigned width)
-{
-    uint32_t value = 0;
-
-    for (unsigned i = 0; i < width; i++)
-        value = value << 8 | at[capture->big_endian ? i : width - 1 - i];
-    return value;
-}
-
-static int refuse(struct capture *capture, const char *what)
-{
-    if (ferror(capture->file) != 0)
-        what = strerror(errno);
-    (void)snprintf(capture->error, sizeof(capture->error), "%s", what);
-    return -1;
+    while ((result = read_block(capture, &block)) == 1) {
+        if (block.type == BLOCK_INTERFACE)
+            add_link(capture, block.length);
+        if (block.type == BLOCK_PACKET && take_packet(capture, block.length, ret) == 1)
+            return 1;
+    }
+    return result;
 }

@@ -15,24 +15,6 @@ struct name {
     char text[CONF_NAME_MAX + 1];
 };
 
-static struct name node_name(const struct decode_text *text, uint32_t id);
-static struct name vip_name(const struct decode_text *text, uint32_t id);
-static struct name number_name(uint32_t id);
-static const char *signature_text(const struct decode_text *text, const struct keyring *keyring,
-                                  uint32_t node, const struct inspect_signed *record);
-static void print_record(const struct decode_text *text, const struct message_record *record,
-                         const char *signature, bool direct);
-static void print_flags(const struct decode_text *text, const struct record *record);
-static void print_vip(const struct decode_text *text, const struct record_vip *vip);
-static void print_unheard(const struct decode_text *text, const struct record_unheard *unheard);
-static void print_swarm(const struct decode_text *text, const struct record_swarm *swarm);
-static void print_link(const struct decode_text *text, const struct record_link *link);
-static void print_understands(const struct decode_text *text, unsigned understands);
-static void print_question(const struct decode_text *text, const struct question *question);
-static void print_echo(const struct decode_text *text, const struct echo *echo,
-                       const struct keyring *keyring);
-static void print_grant(const struct decode_text *text, const struct grant *grant);
-
 void decode_text_captured(const struct decode_text *text, uint64_t number,
                           const struct captured *captured)
 {
@@ -50,6 +32,27 @@ void decode_text_captured(const struct decode_text *text, uint64_t number,
         (void)fprintf(text->out, ", %s.%06" PRIu32, clock, captured->time_us);
     }
     (void)fputc('\n', text->out);
+}
+
+static struct name number_name(uint32_t id)
+{
+    struct name name;
+
+    if (id == ID_NONE)
+        (void)strcpy(name.text, "nobody");
+    else
+        (void)snprintf(name.text, sizeof(name.text), "%08" PRIx32, id);
+    return name;
+}
+
+static struct name node_name(const struct decode_text *text, uint32_t id)
+{
+    const int node = text->conf == NULL ? -1 : decode_text_node(text->conf, id);
+    struct name name = number_name(id);
+
+    if (node >= 0)
+        (void)strcpy(name.text, text->conf->nodes[node].name);
+    return name;
 }
 
 void decode_text_header(const struct decode_text *text, const struct inspect_header *header)
@@ -74,6 +77,17 @@ static bool read_message(struct keyring_span contents, struct ipc_keep_parcel *c
     copy->length = (uint16_t)contents.length;
     memcpy(copy->bytes, contents.bytes, contents.length);
     return message_decode(copy, ret);
+}
+
+static struct name vip_name(const struct decode_text *text, uint32_t id)
+{
+    struct name name = number_name(id);
+
+    for (int v = 0; text->conf != NULL && v < text->conf->vip_count; v++) {
+        if (name_id(text->conf->vips[v].name) == id)
+            (void)strcpy(name.text, text->conf->vips[v].name);
+    }
+    return name;
 }
 
 void decode_text_parcel(const struct decode_text *text, const struct inspect_parcel *parcel)
@@ -107,113 +121,6 @@ void decode_text_line(const struct decode_text *text, const char *label, const c
     (void)vfprintf(text->out, format, arguments);
     va_end(arguments);
     (void)fputc('\n', text->out);
-}
-
-void decode_text_items(const struct decode_text *text, uint32_t sender,
-                       const struct inspect_items *items, const struct keyring *keyring)
-{
-    const struct message_in *message = &items->message;
-
-    for (unsigned i = 0; i < message->record_count; i++) {
-        const uint32_t node = message->records[i].record.node;
-        print_record(text, &message->records[i],
-                     signature_text(text, keyring, node, &items->records[i]), node == sender);
-    }
-    if (message->answer != 0)
-        decode_text_line(text, "answer", "to question %" PRIu64, message->answer);
-    if (message->question.id != 0)
-        print_question(text, &message->question);
-    for (unsigned i = 0; i < message->ask_count; i++)
-        decode_text_line(text, "ask", "by %s to %s, challenge %016" PRIx64,
-                         node_name(text, message->asks[i].asker).text,
-                         node_name(text, message->asks[i].target).text, message->asks[i].challenge);
-    for (unsigned i = 0; i < message->echo_count; i++)
-        print_echo(text, &message->echoes[i], keyring);
-    if (message->grant.vote_count != 0)
-        print_grant(text, &message->grant);
-    if (message->next_ms != 0)
-        decode_text_line(text, "pace", "next heartbeat within %" PRIu32 " ms", message->next_ms);
-    if (message->renewal.steps != 0)
-        decode_text_line(text, "renewal", "record still valid, step %u", message->renewal.steps);
-}
-
-int decode_text_node(const struct conf *conf, uint32_t id)
-{
-    for (int n = 0; n < conf->node_count; n++) {
-        if (name_id(conf->nodes[n].name) == id)
-            return n;
-    }
-    return -1;
-}
-
-static struct name node_name(const struct decode_text *text, uint32_t id)
-{
-    const int node = text->conf == NULL ? -1 : decode_text_node(text->conf, id);
-    struct name name = number_name(id);
-
-    if (node >= 0)
-        (void)strcpy(name.text, text->conf->nodes[node].name);
-    return name;
-}
-
-static struct name vip_name(const struct decode_text *text, uint32_t id)
-{
-    struct name name = number_name(id);
-
-    for (int v = 0; text->conf != NULL && v < text->conf->vip_count; v++) {
-        if (name_id(text->conf->vips[v].name) == id)
-            (void)strcpy(name.text, text->conf->vips[v].name);
-    }
-    return name;
-}
-
-static struct name number_name(uint32_t id)
-{
-    struct name name;
-
-    if (id == ID_NONE)
-        (void)strcpy(name.text, "nobody");
-    else
-        (void)snprintf(name.text, sizeof(name.text), "%08" PRIx32, id);
-    return name;
-}
-
-static const char *signature_text(const struct decode_text *text, const struct keyring *keyring,
-                                  uint32_t node, const struct inspect_signed *record)
-{
-    const int index = text->conf == NULL ? -1 : decode_text_node(text->conf, node);
-
-    if (index < 0)
-        return "node not in the configuration";
-    return inspect_record_is_signed(keyring, (uint8_t)index, record) ? "signature good"
-                                                                     : "signature WRONG";
-}
-
-static void print_record(const struct decode_text *text, const struct message_record *message,
-                         const char *signature, bool direct)
-{
-    const struct record *record = &message->record;
-
-    decode_text_line(text, "record", "of %s, incarnation %016" PRIx64 ", seq %" PRIu64 "%s, %s, %s",
-                     node_name(text, record->node).text, record->incarnation, record->seq,
-                     record->seq == RECORD_SEQ_WILL ? " (last will)" : "",
-                     direct ? "direct" : "relayed", signature);
-    if (message->renewal.steps != 0)
-        decode_text_line(text, "", "renewed, step %u", message->renewal.steps);
-    if (message->age_ns != 0)
-        decode_text_line(text, "", "age at relays %" PRIu64 " us", message->age_ns / NS_PER_US);
-    print_flags(text, record);
-    for (unsigned v = 0; v < record->vip_count; v++)
-        print_vip(text, &record->vips[v]);
-    for (unsigned u = 0; u < record->unheard_count; u++)
-        print_unheard(text, &record->unheard[u]);
-    print_swarm(text, &record->swarm);
-    print_link(text, &record->link);
-    print_understands(text, record->understands);
-    if (record->epoch != 0)
-        decode_text_line(text, "", "epoch %" PRIu32, record->epoch);
-    if (record->failed_check != ID_NONE)
-        decode_text_line(text, "", "failed check %08" PRIx32, record->failed_check);
 }
 
 static void print_flags(const struct decode_text *text, const struct record *record)
@@ -318,6 +225,44 @@ static void print_understands(const struct decode_text *text, unsigned understan
             decode_text_line(text, "", "%s", parts[i].text);
 }
 
+static void print_record(const struct decode_text *text, const struct message_record *message,
+                         const char *signature, bool direct)
+{
+    const struct record *record = &message->record;
+
+    decode_text_line(text, "record", "of %s, incarnation %016" PRIx64 ", seq %" PRIu64 "%s, %s, %s",
+                     node_name(text, record->node).text, record->incarnation, record->seq,
+                     record->seq == RECORD_SEQ_WILL ? " (last will)" : "",
+                     direct ? "direct" : "relayed", signature);
+    if (message->renewal.steps != 0)
+        decode_text_line(text, "", "renewed, step %u", message->renewal.steps);
+    if (message->age_ns != 0)
+        decode_text_line(text, "", "age at relays %" PRIu64 " us", message->age_ns / NS_PER_US);
+    print_flags(text, record);
+    for (unsigned v = 0; v < record->vip_count; v++)
+        print_vip(text, &record->vips[v]);
+    for (unsigned u = 0; u < record->unheard_count; u++)
+        print_unheard(text, &record->unheard[u]);
+    print_swarm(text, &record->swarm);
+    print_link(text, &record->link);
+    print_understands(text, record->understands);
+    if (record->epoch != 0)
+        decode_text_line(text, "", "epoch %" PRIu32, record->epoch);
+    if (record->failed_check != ID_NONE)
+        decode_text_line(text, "", "failed check %08" PRIx32, record->failed_check);
+}
+
+static const char *signature_text(const struct decode_text *text, const struct keyring *keyring,
+                                  uint32_t node, const struct inspect_signed *record)
+{
+    const int index = text->conf == NULL ? -1 : decode_text_node(text->conf, node);
+
+    if (index < 0)
+        return "node not in the configuration";
+    return inspect_record_is_signed(keyring, (uint8_t)index, record) ? "signature good"
+                                                                     : "signature WRONG";
+}
+
 static void print_question(const struct decode_text *text, const struct question *question)
 {
     (void)fprintf(text->out, "  %-9s %" PRIu64 "%s", "question", question->id,
@@ -335,8 +280,8 @@ static void print_echo(const struct decode_text *text, const struct echo *echo,
     const char *signature = "node not in the configuration";
 
     if (node >= 0)
-        signature = inspect_echo_is_signed(keyring, (uint8_t)node, echo) ? "signature good"
-                                                                         : "signature WRONG";
+        signature = wire_echo_is_signed(keyring, (uint8_t)node, echo) ? "signature good"
+                                                                      : "signature WRONG";
     decode_text_line(text, "echo",
                      "of %s, incarnation %016" PRIx64 ", seq %" PRIu64
                      ", asked by %s, challenge %016" PRIx64 ", %s",
@@ -361,4 +306,41 @@ static void print_grant(const struct decode_text *text, const struct grant *gran
                          verdicts[vote->verdict], node_name(text, vote->holder).text,
                          vote->rest_ms);
     }
+}
+
+void decode_text_items(const struct decode_text *text, uint32_t sender,
+                       const struct inspect_items *items, const struct keyring *keyring)
+{
+    const struct message_in *message = &items->message;
+
+    for (unsigned i = 0; i < message->record_count; i++) {
+        const uint32_t node = message->records[i].record.node;
+        print_record(text, &message->records[i],
+                     signature_text(text, keyring, node, &items->records[i]), node == sender);
+    }
+    if (message->answer != 0)
+        decode_text_line(text, "answer", "to question %" PRIu64, message->answer);
+    if (message->question.id != 0)
+        print_question(text, &message->question);
+    for (unsigned i = 0; i < message->ask_count; i++)
+        decode_text_line(text, "ask", "by %s to %s, challenge %016" PRIx64,
+                         node_name(text, message->asks[i].asker).text,
+                         node_name(text, message->asks[i].target).text, message->asks[i].challenge);
+    for (unsigned i = 0; i < message->echo_count; i++)
+        print_echo(text, &message->echoes[i], keyring);
+    if (message->grant.vote_count != 0)
+        print_grant(text, &message->grant);
+    if (message->next_ms != 0)
+        decode_text_line(text, "pace", "next heartbeat within %" PRIu32 " ms", message->next_ms);
+    if (message->renewal.steps != 0)
+        decode_text_line(text, "renewal", "record still valid, step %u", message->renewal.steps);
+}
+
+int decode_text_node(const struct conf *conf, uint32_t id)
+{
+    for (int n = 0; n < conf->node_count; n++) {
+        if (name_id(conf->nodes[n].name) == id)
+            return n;
+    }
+    return -1;
 }

@@ -7,9 +7,9 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "engine/clock.h"
+#include "engine/mapping.h"
 #include "log/log.h"
 
 static void tell_core(struct engine *engine, uint64_t ordered, uint64_t keep_ms)
@@ -36,16 +36,6 @@ void drain_start(struct engine *engine)
     if (engine->drain.node || engine->drain.vips != 0) {
         tell_core(engine, 0, 0);
     }
-}
-
-static int find_vip(const struct engine *engine, const char *name)
-{
-    for (int vip = 0; vip < engine->conf.vip_count; vip++) {
-        if (strcmp(engine->conf.vips[vip].name, name) == 0) {
-            return vip;
-        }
-    }
-    return -1;
 }
 
 static void tell(struct engine *engine, bool drained, const char *vip, int64_t uid)
@@ -98,7 +88,7 @@ const char *drain_set(void *arg, const struct drain_order *order, int64_t uid)
     struct engine *engine = arg;
     const bool drained = order->drained;
     const char *name = order->vip;
-    int vip = name[0] != '\0' ? find_vip(engine, name) : -1;
+    int vip = name[0] != '\0' ? mapping_vip_index(&engine->conf, name) : -1;
     const char *refusal = refuse(engine, drained, name, vip);
 
     if (refusal != NULL) {

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/name.h"
+#include "engine/mapping.h"
 
 /* Datagrams that are read at most before silence is judged. A full receive buffer holds less. */
 #define READ_MAX 4096U
@@ -204,14 +205,11 @@ void driver_on_service(void *arg, const struct ipc_service *service)
 {
     struct engine *engine = arg;
     const uint32_t id = name_id(service->vip);
-    uint8_t vip = 0;
+    const int vip = mapping_vip_index(&engine->conf, service->vip);
     struct service_note *note;
     bool failed;
 
-    while (vip < engine->conf.vip_count && strcmp(engine->conf.vips[vip].name, service->vip) != 0) {
-        vip++;
-    }
-    if (vip == engine->conf.vip_count || !engine->running) {
+    if (vip < 0 || !engine->running) {
         return;
     }
     note = &engine->services[vip];
@@ -219,11 +217,11 @@ void driver_on_service(void *arg, const struct ipc_service *service)
     *note = (struct service_note){.vip = id, .state = service->state};
     memcpy(note->detail, service->detail, sizeof note->detail);
     if (service->state == IPC_SERVICE_FAILED && !failed) {
-        report_service(engine, vip, REASON_SERVICE_FAILED);
+        report_service(engine, (uint8_t)vip, REASON_SERVICE_FAILED);
     } else if (service->state == IPC_SERVICE_STARTING && failed) {
         note->state = IPC_SERVICE_FAILED; /* until it has succeeded */
     } else if (service->state == IPC_SERVICE_STARTED && failed) {
-        report_service(engine, vip, REASON_SERVICE_STARTED);
+        report_service(engine, (uint8_t)vip, REASON_SERVICE_STARTED);
     }
 }
 

@@ -364,7 +364,7 @@ static int open_all(struct engine *engine, const struct engine_descriptors *desc
         return error;
     }
     if (!engine->nameless) {
-        will_deposit(engine);
+        will_deposit(engine, UINT64_MAX);
     }
     (void)uv_prepare_init(&engine->loop, &engine->prepare);
     (void)uv_timer_init(&engine->loop, &engine->bind);

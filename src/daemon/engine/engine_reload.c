@@ -199,7 +199,7 @@ static void switch_over(struct engine *engine)
     switch_core(engine);
     udp_reconfigure(&engine->udp, setup->self);
     log_set_level(setup->verbose != 0 ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
-    will_deposit_for(engine, next->of_members != 0 ? next->change.nodes : UINT64_MAX);
+    will_deposit(engine, next->of_members != 0 ? next->change.nodes : UINT64_MAX);
     peering_reconfigure(engine);
     if (had_drain) {
         state_link_store_drained(&engine->state, &engine->conf, engine->drain.node,

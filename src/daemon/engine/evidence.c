@@ -76,12 +76,13 @@ static bool is_drained(const struct record *record)
     return drained;
 }
 
-static void note_drained(struct mono *drained, const struct record *record, struct mono now)
+/* Records since when a condition has applied; 0 while it does not. */
+static void track(struct mono *since, bool applies, struct mono now)
 {
-    if (record == NULL || !is_drained(record)) {
-        drained->ns = 0;
-    } else if (drained->ns == 0) {
-        *drained = now;
+    if (!applies) {
+        *since = (struct mono){0};
+    } else if (since->ns == 0) {
+        *since = now;
     }
 }
 
@@ -104,7 +105,7 @@ void evidence_look(struct evidence *evidence, const struct wire *wire, const str
         struct node_view view;
 
         core_view_node(core, n, now, &view);
-        note_drained(&evidence->nodes[n].drained, view.record, now);
+        track(&evidence->nodes[n].drained, view.record != NULL && is_drained(view.record), now);
     }
     note(&evidence->strangers, wire->drops[DROP_SENDER], &evidence->stranger, now);
     for (; evidence->stalls_counted < stalls; evidence->stalls_counted++) {
@@ -226,15 +227,6 @@ void evidence_forget(struct evidence *evidence, const struct conf_change *reload
             evidence->unrest[vip] = (struct unrest){.spells = 0};
             evidence->falls[vip] = (struct fall){.node = 0};
         }
-    }
-}
-
-static void track(struct mono *since, bool is_lacking, struct mono now)
-{
-    if (!is_lacking) {
-        *since = (struct mono){0};
-    } else if (since->ns == 0) {
-        *since = now;
     }
 }
 

@@ -86,11 +86,7 @@ static void pack_check(const struct facts *facts, uint8_t index, struct pack *pa
     pack_map(pack);
     pack_key_text(pack, "name", check->name);
     pack_key_text(pack, "kind", conf_check_kind_name((enum conf_check_kind)check->kind));
-    if (view.state == CHECK_UNKNOWN) {
-        pack_key_nil(pack, "ok");
-    } else {
-        pack_key_bool(pack, "ok", view.state == CHECK_OK);
-    }
+    pack_key_bool_if(pack, "ok", view.state != CHECK_UNKNOWN, view.state == CHECK_OK);
     pack_key_text(pack, "detail", note->heard ? note->detail : NULL);
     pack_key_uint(pack, "since_ms", view.since_ns / NS_PER_MS);
     pack_key_span(pack, "heard_ms",
@@ -131,11 +127,7 @@ static void pack_drain(const struct facts *facts, struct pack *pack)
     pack_key_map(pack, "drain");
     pack_key_bool(pack, "node", facts->drained);
     facts_pack_vip_names(facts, pack, "vips", facts->drained_vips);
-    if (facts->drain_pending) {
-        pack_key_nil(pack, "kept");
-    } else {
-        pack_key_bool(pack, "kept", !failed);
-    }
+    pack_key_bool_if(pack, "kept", !facts->drain_pending, !failed);
     pack_key_text(pack, "error", failed ? why_not_kept(facts->drain_error) : NULL);
     pack_end(pack);
 }
@@ -213,10 +205,9 @@ static void pack_host(const struct facts *facts, struct pack *pack)
 
 static void pack_address(const struct ip_address *ip, struct pack *pack)
 {
-    const struct conf_address address = contacts_address(ip);
     char text[CONF_ADDRESS_TEXT];
 
-    pack_text(pack, ip->length != 0 ? conf_address_text(&address, false, text) : NULL);
+    pack_text(pack, ip->length != 0 ? contacts_text(ip, text) : NULL);
 }
 
 static void pack_refusal(const struct discovery_refusal *refusal, struct pack *pack)
@@ -257,11 +248,10 @@ static void pack_seeds(const struct discovery *discovery, const char *key, enum 
 {
     pack_key_array(pack, key);
     for (unsigned i = 0; i < discovery->join.count; i++) {
-        const struct conf_address address = contacts_address(&discovery->seeds[i].address);
         char text[CONF_ADDRESS_TEXT];
 
         if (discovery->seeds[i].state == state) {
-            pack_text(pack, conf_address_text(&address, false, text));
+            pack_text(pack, contacts_text(&discovery->seeds[i].address, text));
         }
     }
     pack_end(pack);

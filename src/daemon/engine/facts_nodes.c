@@ -7,6 +7,7 @@
 
 #include "conf/slots.h"
 #include "core/view.h"
+#include "engine/mapping.h"
 #include "engine/text.h"
 
 /* What an incarnation said before it ended may come late, but not for so many seconds. */
@@ -26,25 +27,10 @@ enum overlap {
     OVERLAP_NONE,    /* the peer belongs to another pair, and is of no concern here */
 };
 
-/* What a node says of one VIP. */
-struct word {
-    uint8_t vip;
-    const struct record_vip *said;
-};
-
-static const struct record_vip *find_vip(const struct record *record, uint32_t id)
-{
-    for (unsigned i = 0; i < record->vip_count; i++) {
-        if (record->vips[i].vip == id) {
-            return &record->vips[i];
-        }
-    }
-    return NULL;
-}
-
+/* Returns true if the record has the VIP with the same addresses and settings. */
 static bool overlap_has_vip(const struct core_vip *vip, const struct record *record)
 {
-    const struct record_vip *theirs = find_vip(record, vip->id);
+    const struct record_vip *theirs = mapping_find_vip(record, vip->id);
 
     return theirs != NULL && theirs->addresses == vip->addresses &&
            theirs->mode == (uint8_t)vip->mode && theirs->lease_ms == vip->lease_ns / NS_PER_MS;
@@ -68,7 +54,7 @@ static enum overlap overlap_of(const struct conf *conf, const struct core_config
         own++;
         if (overlap_has_vip(vip, record)) {
             shared++;
-        } else if (find_vip(record, vip->id) != NULL) {
+        } else if (mapping_find_vip(record, vip->id) != NULL) {
             return OVERLAP_DIFFERS;
         }
     }
@@ -94,88 +80,57 @@ void facts_pack_vip_names(const struct facts *facts, struct pack *pack, const ch
     pack_end(pack);
 }
 
-/* Its words on the configured VIPs, in the order of the file: a node whose file differs may name
- * others. Returns how many. */
-static unsigned list_words(const struct facts *facts, const struct record *record,
-                           struct word ret[static CONF_VIPS_MAX])
+/* A node's entries for the configured VIPs. The sets have a bit per VIP slot. */
+struct entries {
+    unsigned count;
+    struct {
+        const char *name;
+        const struct record_vip *vip;
+    } items[CONF_VIPS_MAX]; /* in configuration order */
+    uint32_t drained;
+    uint32_t unhealthy;
+    uint32_t differing; /* missing or different in the node's configuration */
+};
+
+static struct entries list_entries(const struct facts *facts, const struct record *record)
 {
     uint8_t slots[CONF_VIPS_MAX];
-    unsigned vips = record != NULL ? conf_slots_of_vips(facts->conf, slots) : 0;
-    unsigned count = 0;
+    const unsigned count = record != NULL ? conf_slots_of_vips(facts->conf, slots) : 0;
+    struct entries ret = {.count = 0};
 
-    for (unsigned v = 0; v < vips; v++) {
-        for (unsigned i = 0; i < record->vip_count; i++) {
-            if (record->vips[i].vip == facts->core_config->vips[slots[v]].id) {
-                ret[count++] = (struct word){slots[v], &record->vips[i]};
-            }
+    for (unsigned i = 0; i < count; i++) {
+        const struct core_vip *own = &facts->core_config->vips[slots[i]];
+        const struct record_vip *vip = mapping_find_vip(record, own->id);
+
+        ret.differing |= (uint32_t)!overlap_has_vip(own, record) << slots[i];
+        if (vip != NULL) {
+            ret.items[ret.count].name = facts->conf->vips[slots[i]].name;
+            ret.items[ret.count++].vip = vip;
+            ret.drained |= (uint32_t)(vip->drained != 0) << slots[i];
+            ret.unhealthy |= (uint32_t)(vip->unhealthy != 0) << slots[i];
         }
     }
-    return count;
+    return ret;
 }
 
-static void pack_priorities(const struct facts *facts, const struct record *record,
-                            struct pack *pack)
+static void pack_priorities(const struct entries *entries, struct pack *pack)
 {
-    struct word words[CONF_VIPS_MAX];
-    unsigned count = list_words(facts, record, words);
-
     pack_key_map(pack, "effective_priority");
-    for (unsigned i = 0; i < count; i++) {
-        pack_key_uint(pack, facts->conf->vips[words[i].vip].name, words[i].said->priority);
+    for (unsigned i = 0; i < entries->count; i++) {
+        pack_key_uint(pack, entries->items[i].name, entries->items[i].vip->priority);
     }
     pack_end(pack);
 }
 
-static void pack_elects(const struct facts *facts, const struct record *record, struct pack *pack)
+static void pack_elects(const struct facts *facts, const struct entries *entries, struct pack *pack)
 {
-    struct word words[CONF_VIPS_MAX];
-    unsigned count = list_words(facts, record, words);
-
     pack_key_map(pack, "elects");
-    for (unsigned i = 0; i < count; i++) {
-        uint8_t elected = core_node_index(facts->core, words[i].said->elects);
+    for (unsigned i = 0; i < entries->count; i++) {
+        const uint8_t elected = core_node_index(facts->core, entries->items[i].vip->elects);
 
-        pack_key_text(pack, facts->conf->vips[words[i].vip].name, text_node(facts->conf, elected));
+        pack_key_text(pack, entries->items[i].name, text_node(facts->conf, elected));
     }
     pack_end(pack);
-}
-
-/* Names of the VIPs that a node is drained for, beside its flag for all of them. */
-static void pack_drained_vips(const struct facts *facts, const struct record *record,
-                              struct pack *pack)
-{
-    struct word words[CONF_VIPS_MAX];
-    unsigned count = list_words(facts, record, words);
-    uint32_t vips = 0;
-
-    for (unsigned i = 0; i < count; i++) {
-        vips |= (uint32_t)(words[i].said->drained != 0) << words[i].vip;
-    }
-    facts_pack_vip_names(facts, pack, "drained_vips", vips);
-}
-
-/* The VIPs for which that node is unhealthy although it is healthy as such. */
-static void pack_unhealthy_vips(const struct facts *facts, const struct record *record,
-                                struct pack *pack)
-{
-    struct word words[CONF_VIPS_MAX];
-    unsigned count = list_words(facts, record, words);
-    uint32_t vips = 0;
-
-    for (unsigned i = 0; i < count; i++) {
-        vips |= (uint32_t)(words[i].said->unhealthy != 0) << words[i].vip;
-    }
-    facts_pack_vip_names(facts, pack, "unhealthy_vips", vips);
-}
-
-static void pack_key_flag(struct pack *pack, const char *key, const struct record *record,
-                          enum record_flag flag)
-{
-    if (record == NULL) {
-        pack_key_nil(pack, key);
-        return;
-    }
-    pack_key_bool(pack, key, (record->flags & flag) != 0);
 }
 
 static void pack_path(const struct facts *facts, const struct node_view *view, struct pack *pack)
@@ -215,11 +170,7 @@ static void pack_link(const struct facts *facts, uint8_t index, const struct nod
         pack_key_double(pack, "loss_percent", loss_permille / 10.0);
     }
     pack_path(facts, view, pack);
-    if (view->record == NULL) {
-        pack_key_nil(pack, "hears_me");
-    } else {
-        pack_key_bool(pack, "hears_me", view->hears_me);
-    }
+    pack_key_bool_if(pack, "hears_me", view->record != NULL, view->hears_me);
 }
 
 static const char *config_text(const struct facts *facts, const struct node_view *view)
@@ -277,22 +228,6 @@ static void pack_unheard(const struct facts *facts, const struct record *record,
     pack_end(pack);
 }
 
-/* The VIPs of this node's file that are missing in that of the other one, or are others there. */
-static void pack_config_vips(const struct facts *facts, const struct record *record,
-                             struct pack *pack)
-{
-    uint8_t slots[CONF_VIPS_MAX];
-    unsigned slot_count = record != NULL ? conf_slots_of_vips(facts->conf, slots) : 0;
-
-    pack_key_array(pack, "config_vips");
-    for (unsigned i = 0; i < slot_count; i++) {
-        if (!overlap_has_vip(&facts->core_config->vips[slots[i]], record)) {
-            pack_text(pack, facts->conf->vips[slots[i]].name);
-        }
-    }
-    pack_end(pack);
-}
-
 /* Of itself a node knows it over restarts. */
 static void pack_drained(const struct facts *facts, uint8_t node, struct pack *pack)
 {
@@ -334,7 +269,6 @@ static void pack_node_evidence(const struct facts *facts, uint8_t node, const st
         (void)snprintf(hash, sizeof hash, "%08x", (unsigned)record->config);
         pack_key_text(pack, "config_hash", hash);
     }
-    pack_config_vips(facts, record, pack);
 }
 
 static void pack_node(const struct facts *facts, uint8_t index, struct pack *pack)
@@ -350,6 +284,9 @@ static void pack_node(const struct facts *facts, uint8_t index, struct pack *pac
         overlap_of(facts->conf, facts->core_config, view.record) == OVERLAP_NONE) {
         return;
     }
+    const struct entries entries = list_entries(facts, view.record);
+    const unsigned flags = view.record != NULL ? view.record->flags : 0;
+
     pack_map(pack);
     pack_key_text(pack, "name", node->name);
     pack_key_addresses(pack, node->addresses, node->address_count, false);
@@ -359,17 +296,18 @@ static void pack_node(const struct facts *facts, uint8_t index, struct pack *pac
     pack_key_text(pack, "state", member_state_name(facts->nameless ? MEMBER_UNKNOWN : view.state));
     pack_key_bool(pack, "crashed", view.crashed);
     pack_key_uint(pack, "priority", node->priority);
-    pack_priorities(facts, view.record, pack);
-    pack_key_flag(pack, "healthy", view.record, RECORD_HEALTHY);
-    pack_key_flag(pack, "drained", view.record, RECORD_DRAINED);
-    pack_drained_vips(facts, view.record, pack);
+    pack_priorities(&entries, pack);
+    pack_key_bool_if(pack, "healthy", view.record != NULL, (flags & RECORD_HEALTHY) != 0);
+    pack_key_bool_if(pack, "drained", view.record != NULL, (flags & RECORD_DRAINED) != 0);
+    facts_pack_vip_names(facts, pack, "drained_vips", entries.drained);
     pack_availability(facts, &view, pack);
     pack_link(facts, index, &view, pack);
     pack_key_text(pack, "config", config_text(facts, &view));
-    pack_elects(facts, view.record, pack);
+    pack_elects(facts, &entries, pack);
     pack_key_uint(pack, "mac_failures", facts->wire->peers[index].mac_failures);
-    pack_unhealthy_vips(facts, view.record, pack);
+    facts_pack_vip_names(facts, pack, "unhealthy_vips", entries.unhealthy);
     pack_node_evidence(facts, index, view.record, pack);
+    facts_pack_vip_names(facts, pack, "config_vips", entries.differing);
     pack_end(pack);
 }
 

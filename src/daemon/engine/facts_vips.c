@@ -272,11 +272,7 @@ static void pack_vip(const struct facts *facts, uint8_t index, struct pack *pack
     pack_key_text(pack, "error", view.error != 0 ? text_error(view.error) : NULL);
     pack_key_bool(pack, "in_kernel", view.in_kernel);
     pack_votes(facts, &view, pack);
-    if (vip->mode == CONF_QUORUM) {
-        pack_key_bool(pack, "sees_majority", view.sees_majority);
-    } else {
-        pack_key_nil(pack, "sees_majority");
-    }
+    pack_key_bool_if(pack, "sees_majority", vip->mode == CONF_QUORUM, view.sees_majority);
     pack_key_uint(pack, "tier", view.tier);
     pack_key_uint(pack, "foreign_removals", view.foreign_removals);
     pack_key_text(pack, "answered_by", view.answered ? text_mac(view.answered_mac, mac) : NULL);

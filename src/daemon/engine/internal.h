@@ -222,10 +222,8 @@ void keyprobe_request(void *arg, const char *which, struct pack *pack);
 /* Notes a reply in `engine->message`, which wire_ingress() has made of this datagram. */
 void keyprobe_receive(struct engine *engine, const uint8_t *bytes, size_t length);
 
-/* Deposits one for every other node with the keeper, in place of the former ones. */
-void will_deposit(struct engine *engine);
-/* The same for the peers among these slots (bit each). */
-void will_deposit_for(struct engine *engine, uint64_t nodes);
+/* Replaces the last wills [SPEC R44] that the keeper has for the peers in the set `nodes`. */
+void will_deposit(struct engine *engine, uint64_t nodes);
 /* See keeper_link_handlers.will; `arg` is the engine. */
 void will_compose(void *arg, uint8_t node, struct ipc_will *ret);
 

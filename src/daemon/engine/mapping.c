@@ -207,3 +207,30 @@ void contacts_members(const struct discovery *discovery, struct conf_members *re
         }
     }
 }
+
+const struct record_vip *mapping_find_vip(const struct record *record, uint32_t id)
+{
+    for (unsigned i = 0; record != NULL && i < record->vip_count; i++) {
+        if (record->vips[i].vip == id) {
+            return &record->vips[i];
+        }
+    }
+    return NULL;
+}
+
+const char *contacts_text(const struct ip_address *ip, char text[static CONF_ADDRESS_TEXT])
+{
+    const struct conf_address address = contacts_address(ip);
+
+    return conf_address_text(&address, false, text);
+}
+
+int mapping_vip_index(const struct conf *conf, const char *name)
+{
+    for (int vip = 0; vip < conf->vip_count; vip++) {
+        if (strcmp(conf->vips[vip].name, name) == 0) {
+            return vip;
+        }
+    }
+    return -1;
+}

@@ -194,3 +194,12 @@ void pack_key_addresses(struct pack *pack, const struct conf_address *addresses,
     }
     pack_end(pack);
 }
+
+void pack_key_bool_if(struct pack *pack, const char *key, bool is_known, bool value)
+{
+    if (is_known) {
+        pack_key_bool(pack, key, value);
+    } else {
+        pack_key_nil(pack, key);
+    }
+}

@@ -17,13 +17,6 @@
 _Static_assert(IPC_SEEDS_MAX + IPC_MANAGERS_MAX <= DISCOVERY_SEEDS_MAX, "all seeds have room");
 _Static_assert(IPC_FORGOTTEN_MAX == TOMBSTONES_MAX, "all tombstones are stored");
 
-static const char *address_text(const struct ip_address *ip, char text[static CONF_ADDRESS_TEXT])
-{
-    const struct conf_address address = contacts_address(ip);
-
-    return conf_address_text(&address, false, text);
-}
-
 /* --- the log --- */
 
 /* Says how to add a node to a closed cluster. An environment cannot be reloaded. */
@@ -32,7 +25,7 @@ static const char *how_to_list(const struct engine *engine, const struct contact
 {
     char at[CONF_ADDRESS_TEXT];
 
-    (void)address_text(&node->addresses[0], at);
+    (void)contacts_text(&node->addresses[0], at);
     if ((engine->deployment & IPC_FROM_ENVIRONMENT) != 0) {
         (void)snprintf(
             text, TEXT_MAX / 2,
@@ -53,7 +46,7 @@ static void log_refused_other(const struct engine *engine, const struct discover
     char at[CONF_ADDRESS_TEXT];
     char remedy[TEXT_MAX / 2];
 
-    (void)address_text(&news->contact.addresses[0], at);
+    (void)contacts_text(&news->contact.addresses[0], at);
     if (news->refusal == REFUSAL_UNLISTED) {
         log_warning("%s at %s has the cluster key, but is not listed here; to admit it, %s", name,
                     at, how_to_list(engine, &news->contact, remedy));
@@ -80,7 +73,7 @@ static void log_refused_self(const struct engine *engine, const struct discovery
                     news->contact.name, NODES_MAX);
     } else {
         log_warning("cannot join as %s: the host at %s has that name (see 'vipgossip status')",
-                    self, address_text(&discovery->refusal.name_user, at));
+                    self, contacts_text(&discovery->refusal.name_user, at));
     }
 }
 
@@ -96,7 +89,7 @@ static void log_news(struct engine *engine, const struct discovery_news *news)
     const char *name = news->contact.name;
     char at[CONF_ADDRESS_TEXT];
 
-    (void)address_text(&news->contact.addresses[0], at);
+    (void)contacts_text(&news->contact.addresses[0], at);
     if (news->kind == NEWS_JOINED) {
         log_notice("node %s joined at %s", name, at);
     } else if (news->kind == NEWS_MOVED) {
@@ -137,12 +130,17 @@ static void send_beacons(struct engine *engine, const struct discovery_send *sen
     }
 }
 
+static bool is_active(const struct engine *engine)
+{
+    return engine->running && !engine->ending && !core_is_stopping(engine->core);
+}
+
 static void feed(struct engine *engine, struct discovery_event event)
 {
     struct members *members = &engine->members;
     struct discovery_actions *actions = &members->actions;
 
-    if (!engine->running || engine->ending || core_is_stopping(engine->core)) {
+    if (!is_active(engine)) {
         return;
     }
     event.now = mono_max(members->discovery.now, clock_now());
@@ -321,7 +319,7 @@ struct mono peering_step(struct engine *engine)
 {
     struct members *members = &engine->members;
 
-    if (!engine->running || engine->ending || core_is_stopping(engine->core)) {
+    if (!is_active(engine)) {
         return MONO_NEVER;
     }
     if (engine->mute && !members->was_mute && finds_own_addresses(engine)) {
@@ -394,7 +392,7 @@ const char *peering_forget(void *arg, const char *name)
     struct engine *engine = arg;
     enum forget_answer answer;
 
-    if (!engine->running || engine->ending || core_is_stopping(engine->core)) {
+    if (!is_active(engine)) {
         return "this node is not active in the cluster: run the command on another node";
     }
     answer = discovery_may_forget(&engine->members.discovery, name_id(name));

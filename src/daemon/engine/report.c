@@ -7,6 +7,7 @@
 #include "common/name.h"
 #include "conf/slots.h"
 #include "core/view.h"
+#include "engine/mapping.h"
 #include "engine/news.h"
 #include "engine/text.h"
 #include "log/log.h"
@@ -175,29 +176,20 @@ static void write_log(const struct engine *engine, const struct change *change, 
                detail[0] != '\0' ? ": " : "", detail);
 }
 
-static bool is_drained_for(const struct record *record, uint32_t vip)
-{
-    for (uint8_t i = 0; i < record->vip_count; i++) {
-        if (record->vips[i].vip == vip && record->vips[i].drained != 0) {
-            return true;
-        }
-    }
-    return (record->flags & RECORD_DRAINED) != 0;
-}
-
 /* Has somebody moved the VIP? Drains and restarts, one node after the other, are no unrest. */
 static bool is_ordered(const struct engine *engine, const struct change *change)
 {
+    const struct record_vip *entry;
     struct node_view former;
 
     if (change->type != CHANGE_HOLDER || change->from == NODE_NONE) {
         return false;
     }
     core_view_node(engine->core, change->from, engine->now, &former);
-    return former.state == MEMBER_LEFT ||
+    entry = mapping_find_vip(former.record, engine->core_config.vips[change->vip].id);
+    return former.state == MEMBER_LEFT || (entry != NULL && entry->drained != 0) ||
            (former.record != NULL &&
-            ((former.record->flags & RECORD_LEAVING) != 0 ||
-             is_drained_for(former.record, engine->core_config.vips[change->vip].id)));
+            (former.record->flags & (RECORD_LEAVING | RECORD_DRAINED)) != 0);
 }
 
 static const char *at_least(uint16_t count)
@@ -285,6 +277,15 @@ void report_change(struct engine *engine, const struct change *change)
     keep_event(engine, &pack);
 }
 
+static void save_words(struct engine *engine, const struct events_words *words)
+{
+    struct pack pack;
+
+    pack_init(&pack);
+    events_pack_words(words, clock_wall_ms(), &pack);
+    keep_event(engine, &pack);
+}
+
 void report_daemon(struct engine *engine, enum reason reason, const char *text)
 {
     const struct events_words words = {.kind = "daemon",
@@ -292,18 +293,14 @@ void report_daemon(struct engine *engine, enum reason reason, const char *text)
                                        .to = reason == REASON_STARTED ? "started" : "stopped",
                                        .reason = text,
                                        .reason_code = reason_code(reason)};
-    struct pack pack;
 
-    pack_init(&pack);
-    events_pack_words(&words, clock_wall_ms(), &pack);
-    keep_event(engine, &pack);
+    save_words(engine, &words);
 }
 
 void report_forgotten(struct engine *engine, const char *node, const char *why)
 {
     const uint8_t index = core_node_index(engine->core, name_id(node));
     struct node_view view = {.state = MEMBER_UNKNOWN};
-    struct pack pack;
 
     if (index != NODE_NONE) {
         core_view_node(engine->core, index, engine->now, &view);
@@ -315,9 +312,7 @@ void report_forgotten(struct engine *engine, const char *node, const char *why)
                                        .reason = why,
                                        .reason_code = "forgotten"};
     log_notice("forgot node %s: %s", node, why);
-    pack_init(&pack);
-    events_pack_words(&words, clock_wall_ms(), &pack);
-    keep_event(engine, &pack);
+    save_words(engine, &words);
 }
 
 void report_drain(struct engine *engine, bool drained, const char *vip, const char *user)
@@ -329,10 +324,7 @@ void report_drain(struct engine *engine, bool drained, const char *vip, const ch
                                        .to = drained ? "drained" : "undrained",
                                        .reason = reason,
                                        .reason_code = "operator"};
-    struct pack pack;
 
     (void)snprintf(reason, sizeof reason, "requested by %s", user);
-    pack_init(&pack);
-    events_pack_words(&words, clock_wall_ms(), &pack);
-    keep_event(engine, &pack);
+    save_words(engine, &words);
 }

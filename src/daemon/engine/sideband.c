@@ -172,14 +172,7 @@ void will_compose(void *arg, uint8_t node, struct ipc_will *ret)
     memcpy(ret->bytes, datagram.bytes, datagram.length);
 }
 
-void will_deposit_for(struct engine *engine, uint64_t nodes)
+void will_deposit(struct engine *engine, uint64_t nodes)
 {
-    const uint64_t peers = conf_nodes(&engine->conf) & ~(UINT64_C(1) << engine->core_config.self);
-
-    keeper_link_deposit(&engine->keeper, nodes & peers);
-}
-
-void will_deposit(struct engine *engine)
-{
-    will_deposit_for(engine, UINT64_MAX);
+    keeper_link_deposit(&engine->keeper, nodes & peers_of(engine));
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/name.h"
+#include "engine/mapping.h"
 
 const char *text_mac(const uint8_t mac[static 6], char *text)
 {
@@ -242,18 +243,6 @@ const struct conf_check *cause_failed_check(const struct conf *conf, const struc
     return NULL;
 }
 
-static const struct record_vip *entry_of(const struct record *record, const struct conf_vip *vip)
-{
-    const uint32_t id = name_id(vip->name);
-
-    for (unsigned i = 0; record != NULL && i < record->vip_count; i++) {
-        if (record->vips[i].vip == id) {
-            return &record->vips[i];
-        }
-    }
-    return NULL;
-}
-
 /* A check of one VIP of a group counts for the others too. */
 static bool is_for(const struct conf *conf, const struct conf_check *check, uint8_t vip)
 {
@@ -284,8 +273,9 @@ static void explain_switchover(const struct conf *conf, uint8_t vip, const struc
                                struct cause *cause)
 {
     const struct record *record = move->from_record;
-    const struct record_vip *former = entry_of(record, &conf->vips[vip]);
-    const struct record_vip *next = entry_of(move->to_record, &conf->vips[vip]);
+    const struct record_vip *former = mapping_find_vip(record, name_id(conf->vips[vip].name));
+    const struct record_vip *next =
+        mapping_find_vip(move->to_record, name_id(conf->vips[vip].name));
     const struct conf_check *check = cause_failed_check(conf, record);
     const char *name = conf->nodes[move->from].name;
     const bool has_check = check != NULL && is_for(conf, check, vip);

@@ -113,19 +113,6 @@ static struct {
     size_t captured_size;
 } log_state = {"vipgossip", LOG_LEVEL_INFO, false, 0, -1, NULL, 0};
 
-static void log_line(enum log_level level, const char *format, va_list arguments)
-    __attribute__((format(printf, 2, 0)));
-static void log_text(enum log_level level, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-static void log_line_write(enum log_level level, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
-static void log_line_write_list(enum log_level level, const char *format, va_list arguments)
-    __attribute__((format(printf, 2, 0)));
-static bool has_room(void);
-static size_t line_begin(enum log_level level, char *line, size_t size);
-static size_t line_append(char *line, size_t length, size_t size, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
-
 void log_open(const char *program, enum log_level level)
 {
     log_state.program = program;
@@ -162,13 +149,108 @@ int log_level_parse(const char *text)
     return -1;
 }
 
-#define LOG_FUNCTION(name, level)           \
-    void name(const char *format, ...)      \
-    {                                       \
-        va_list arguments;                  \
-        va_start(arguments, format);        \
-        log_line(level, format, arguments); \
-        va_end(arguments);                  \
+/* Whether a line, or two, can be written without waiting. Where it cannot be said, write(2) says
+ * what is wrong. */
+static bool has_room(void)
+{
+    struct pollfd out = {.fd = STDERR_FILENO, .events = POLLOUT};
+
+    return poll(&out, 1, 0) != 0;
+}
+
+static size_t line_begin(enum log_level level, char *line, size_t size)
+{
+    const bool is_named = level <= LOG_LEVEL_WARNING || level == LOG_LEVEL_DEBUG;
+    struct timespec now = {0};
+    struct tm calendar = {0};
+    char date[32] = "";
+
+    if (log_state.journal) {
+        (void)snprintf(line, size, "<%d>", levels[level].syslog);
+        return strlen(line);
+    }
+    (void)clock_gettime(CLOCK_REALTIME, &now);
+    /* UTC, so that the logs of several nodes line up, and no time zone file is needed. */
+    (void)gmtime_r(&now.tv_sec, &calendar);
+    (void)strftime(date, sizeof(date), "%Y-%m-%dT%H:%M:%S", &calendar);
+    (void)snprintf(line, size, "%s.%03ldZ %s: %s%s", date, now.tv_nsec / 1000000, log_state.program,
+                   is_named ? levels[level].word : "", is_named ? ": " : "");
+    return strlen(line);
+}
+
+/* Uses a single write(2), so that the lines of processes that share the descriptor do not mix. */
+static void write_line(enum log_level level, const char *text)
+{
+    char line[LOG_LINE_MAX];
+    size_t length = line_begin(level, line, sizeof(line) - 1);
+    char *message = line + length;
+
+    *(char *)mempcpy(message, text, strnlen(text, sizeof(line) - 2 - length)) = '\0';
+    utf8_clean(message); /* untrusted text must not start a line or control a terminal */
+    length += strlen(message);
+    line[length++] = '\n';
+    ssize_t written = write(STDERR_FILENO, line, length);
+    (void)written; /* there is nowhere to report a failure */
+}
+
+/* A stuck reader must not block a process that may hold an address, so lines are dropped and
+ * counted while the pipe is full. */
+static void write_or_drop(enum log_level level, const char *text)
+{
+    char warning[80];
+
+    if (!has_room()) {
+        log_state.unwritten++;
+        return;
+    }
+    if (log_state.unwritten > 0) {
+        (void)snprintf(warning, sizeof(warning),
+                       "dropped %u log lines because the log was not being read",
+                       log_state.unwritten);
+        write_line(LOG_LEVEL_WARNING, warning);
+    }
+    log_state.unwritten = 0;
+    write_line(level, text);
+}
+
+/* Preserves errno, so that a caller may log before it tests it. `fields` may be NULL. */
+__attribute__((format(printf, 3, 0))) static void log_line(enum log_level level,
+                                                           const struct log_field *fields,
+                                                           const char *format, va_list arguments)
+{
+    const int errno_before = errno;
+    char text[LOG_LINE_MAX];
+
+    if (level > log_state.level)
+        return;
+    if (level == LOG_LEVEL_ERROR && log_state.captured != NULL) {
+        (void)vsnprintf(log_state.captured, log_state.captured_size, format, arguments);
+        return;
+    }
+    if (vsnprintf(text, sizeof(text), format, arguments) < 0)
+        text[0] = '\0';
+    if (fields == NULL || log_state.journal_fd < 0 ||
+        !journal_send(log_state.journal_fd, levels[level].syslog, text, fields))
+        write_or_drop(level, text);
+    errno = errno_before;
+}
+
+void log_fields(enum log_level level, const struct log_field *fields, const char *format, ...)
+{
+    va_list arguments;
+
+    va_start(arguments, format);
+    log_line(level, fields, format, arguments);
+    va_end(arguments);
+}
+
+#define LOG_FUNCTION(name, level)                 \
+    void name(const char *format, ...)            \
+    {                                             \
+        va_list arguments;                        \
+        va_start(arguments, format);              \
+        log_line(level, NULL, format, arguments); \
+        va_end(arguments);                        \
     }
 
 LOG_FUNCTION(log_error, LOG_LEVEL_ERROR)
@@ -195,119 +277,4 @@ void log_from_handler(const char *text)
     }
     ssize_t written = writev(STDERR_FILENO, parts, sizeof(begin) / sizeof(begin[0]));
     (void)written;
-}
-
-/*
- * errno is left alone: a caller may log before it looks at it. A reader that has stopped, and the
- * pipe to it is full, must not stop the process, which may hold an address: lines are left out
- * until it reads again, and are counted.
- */
-static void log_line(enum log_level level, const char *format, va_list arguments)
-{
-    if (level > log_state.level)
-        return;
-    if (level == LOG_LEVEL_ERROR && log_state.captured != NULL) {
-        (void)vsnprintf(log_state.captured, log_state.captured_size, format, arguments);
-        return;
-    }
-    int errno_before = errno;
-    if (!has_room()) {
-        log_state.unwritten++;
-    } else {
-        if (log_state.unwritten > 0)
-            log_line_write(LOG_LEVEL_WARNING,
-                           "dropped %u log lines because the log was not being read",
-                           log_state.unwritten);
-        log_state.unwritten = 0;
-        log_line_write_list(level, format, arguments);
-    }
-    errno = errno_before;
-}
-
-static void log_text(enum log_level level, const char *format, ...)
-{
-    va_list arguments;
-
-    va_start(arguments, format);
-    log_line(level, format, arguments);
-    va_end(arguments);
-}
-
-void log_fields(enum log_level level, const struct log_field *fields, const char *format, ...)
-{
-    const int errno_before = errno;
-    char text[LOG_LINE_MAX];
-    va_list arguments;
-
-    if (level > log_state.level)
-        return;
-    va_start(arguments, format);
-    (void)vsnprintf(text, sizeof(text), format, arguments);
-    va_end(arguments);
-    if (log_state.journal_fd < 0 ||
-        !journal_send(log_state.journal_fd, levels[level].syslog, text, fields))
-        log_text(level, "%s", text);
-    errno = errno_before;
-}
-
-/* Whether a line, or two, can be written without waiting. Where it cannot be said, write(2) says
- * what is wrong. */
-static bool has_room(void)
-{
-    struct pollfd out = {.fd = STDERR_FILENO, .events = POLLOUT};
-
-    return poll(&out, 1, 0) != 0;
-}
-
-static void log_line_write(enum log_level level, const char *format, ...)
-{
-    va_list arguments;
-
-    va_start(arguments, format);
-    log_line_write_list(level, format, arguments);
-    va_end(arguments);
-}
-
-/* One write(2) per line, so that lines of keeper and engine, which share the descriptor, do not
- * mix. */
-static void log_line_write_list(enum log_level level, const char *format, va_list arguments)
-{
-    char line[LOG_LINE_MAX];
-    size_t length = line_begin(level, line, sizeof(line) - 1);
-    char *message = line + length;
-    if (vsnprintf(message, sizeof(line) - 1 - length, format, arguments) < 0)
-        message[0] = '\0';
-    utf8_clean(message); /* text from outside must not begin a line or control a terminal */
-    length += strlen(message);
-    line[length++] = '\n';
-    ssize_t written = write(STDERR_FILENO, line, length);
-    (void)written; /* there is no place left to report it */
-}
-
-static size_t line_begin(enum log_level level, char *line, size_t size)
-{
-    if (log_state.journal)
-        return line_append(line, 0, size, "<%d>", levels[level].syslog);
-    struct timespec now = {0};
-    struct tm calendar = {0};
-    (void)clock_gettime(CLOCK_REALTIME, &now);
-    /* UTC: lines of several nodes are read side by side, and no file of time zones is needed. */
-    (void)gmtime_r(&now.tv_sec, &calendar);
-    size_t length = strftime(line, size, "%Y-%m-%dT%H:%M:%S", &calendar);
-    length =
-        line_append(line, length, size, ".%03ldZ %s: ", now.tv_nsec / 1000000, log_state.program);
-    if (level <= LOG_LEVEL_WARNING || level == LOG_LEVEL_DEBUG)
-        length = line_append(line, length, size, "%s: ", levels[level].word);
-    return length;
-}
-
-static size_t line_append(char *line, size_t length, size_t size, const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    int added = vsnprintf(line + length, size - length, format, arguments);
-    va_end(arguments);
-    if (added < 0)
-        return length;
-    return length + (size_t)added < size ? length + (size_t)added : size - 1;
 }

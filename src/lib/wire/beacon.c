@@ -3,18 +3,13 @@
 
 #include <string.h>
 
+#include "common/cursor.h"
 #include "common/name.h"
-#include "cursor.h"
 #include "datagram.h"
 
 #define BEACON_ELEMENTS    9
 #define CONTACT_ELEMENTS   4
 #define TOMBSTONE_ELEMENTS 2
-
-bool wire_is_beacon(const uint8_t *bytes, size_t length)
-{
-    return datagram_is_beacon(bytes, length);
-}
 
 /* --- sending --- */
 

@@ -3,6 +3,9 @@
 
 #include <string.h>
 
+#include "wire/beacon.h"
+#include "wire/parcel.h"
+
 enum offset {
     OFFSET_MAGIC = 0,
     OFFSET_VERSION = 2,
@@ -32,13 +35,13 @@ void datagram_put(uint8_t *bytes, unsigned width, uint64_t number)
         bytes[i] = (uint8_t)(number >> (8 * (width - 1 - i)) & 0xFFU);
 }
 
-bool datagram_is_parcel(const uint8_t *bytes, size_t length)
+bool wire_is_parcel(const uint8_t *bytes, size_t length)
 {
     return length >= sizeof(parcel_magic) &&
            memcmp(bytes + OFFSET_MAGIC, parcel_magic, sizeof(parcel_magic)) == 0;
 }
 
-bool datagram_is_beacon(const uint8_t *bytes, size_t length)
+bool wire_is_beacon(const uint8_t *bytes, size_t length)
 {
     return length >= sizeof(beacon_magic) &&
            memcmp(bytes + OFFSET_MAGIC, beacon_magic, sizeof(beacon_magic)) == 0;

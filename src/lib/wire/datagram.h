@@ -30,6 +30,7 @@
 #define DATAGRAM_VERSION       1 /* rises when older nodes could not take part [SPEC D8] */
 #define DATAGRAM_MAC_OFFSET    32
 #define DATAGRAM_PARCEL_HEADER (DATAGRAM_HEADER + 8) /* with the incarnation of the receiver */
+#define ELEMENTS_LIMIT         64 /* of an array that later versions may extend */
 #define DATAGRAM_ITEMS_MAX     (DATAGRAM_MAX - DATAGRAM_HEADER)
 _Static_assert(DATAGRAM_MAC_OFFSET + MAC_BYTES == DATAGRAM_HEADER, "the MAC ends the header");
 
@@ -47,11 +48,9 @@ struct header {
 enum drop datagram_read_header(const uint8_t *bytes, size_t length, struct header *ret);
 
 /* The same for a parcel. */
-bool datagram_is_parcel(const uint8_t *bytes, size_t length);
 enum drop datagram_read_parcel_header(const uint8_t *bytes, size_t length, struct header *ret);
 
 /* And for a beacon. */
-bool datagram_is_beacon(const uint8_t *bytes, size_t length);
 enum drop datagram_read_beacon_header(const uint8_t *bytes, size_t length, struct header *ret);
 void datagram_seal_beacon(struct datagram *datagram, const struct keyring *keyring,
                           const struct header *header);
@@ -77,5 +76,15 @@ struct buffer {
 
 /* A packer whose bytes go to `buffer`; each of its functions is nonzero if they do not fit. */
 msgpack_packer buffer_packer(struct buffer *buffer);
+
+/* Returns the header of a datagram from this node to `peer`. */
+static inline struct header datagram_header(const struct wire *wire, uint8_t peer, uint64_t counter)
+{
+    return (struct header){.cluster = wire->keyring.cluster,
+                           .sender = wire->keyring.node_id[wire->keyring.self],
+                           .receiver = wire->keyring.node_id[peer],
+                           .incarnation = wire->incarnation,
+                           .counter = counter};
+}
 
 #endif

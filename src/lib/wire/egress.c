@@ -23,22 +23,197 @@ struct packing {
     unsigned records;     /* of them */
 };
 
-static void sign_own_record(struct wire *wire, const struct core *core);
+static bool is_encoded_the_same(const struct wire *wire, const struct record *record)
+{
+    const struct signed_record *own = &wire->records[wire->keyring.self];
+    uint8_t bytes[RECORD_MAX];
+    struct buffer buffer = {bytes, 0, sizeof(bytes)};
+    struct record again = *record;
+    again.seq = own->seq - own->renewal.steps;
+    if (wire->is_chained)
+        memcpy(again.anchor, wire->chain.tokens[0], TOKEN_BYTES);
+    return record_encode(&again, &buffer) && buffer.length == own->length &&
+           memcmp(bytes, own->bytes, own->length) == 0;
+}
+
+/* Is the newest record, but for its seq, the one that was signed last? Equal memory proves that at
+ * less cost. Unequal memory proves nothing: it has padding and unused slots. */
+static bool says_the_same(struct wire *wire, const struct record *record)
+{
+    if (wire->records[wire->keyring.self].incarnation != record->incarnation)
+        return false;
+    wire->said.seq = record->seq;
+    if (memcmp((const uint8_t *)&wire->said, (const uint8_t *)record, sizeof(*record)) == 0)
+        return true;
+    if (!is_encoded_the_same(wire, record))
+        return false;
+    wire->said = *record;
+    return true;
+}
+
+/* The next token is worth a signature, as long as there is one. */
+static bool renew(struct wire *wire, uint64_t seq)
+{
+    struct signed_record *own = &wire->records[wire->keyring.self];
+    uint64_t steps = seq - (own->seq - own->renewal.steps);
+    if (!wire->is_chained || steps > CHAIN_STEPS)
+        return false;
+    own->seq = seq;
+    own->renewal.steps = (uint8_t)steps;
+    memcpy(own->renewal.token, wire->chain.tokens[steps], TOKEN_BYTES);
+    return true;
+}
+
 static void sign_record(const struct keyring *keyring, const struct record *record,
-                        struct signed_record *ret);
-static void sign_own_echo(const struct wire *wire, struct echo *echo);
-static void open_datagram(struct packing *packing);
-static void close_datagram(struct packing *packing);
+                        struct signed_record *ret)
+{
+    struct buffer buffer = {ret->bytes, 0, sizeof(ret->bytes)};
+    struct record check;
+    CHECK(record_encode(record, &buffer));
+    /* Every peer would drop a record that this node itself cannot read: better to stop here. */
+    CHECK(record_decode(ret->bytes, buffer.length, &check));
+    ret->length = (uint16_t)buffer.length;
+    ret->incarnation = record->incarnation;
+    ret->seq = record->seq;
+    ret->renewal.steps = 0;
+    const struct keyring_message message = {KEYRING_RECORD, {ret->bytes, ret->length}};
+    keyring_sign(keyring, &message, &ret->signature);
+}
+
+/*
+ * A signature costs 20 us: one per record, whatever the number of its receivers. What is relayed
+ * later are these very bytes [SPEC F2]. A record that says what the one before said gets a chain,
+ * which saves the next signatures [SPEC R16].
+ */
+static void sign_own_record(struct wire *wire, const struct core *core)
+{
+    struct signed_record *own = &wire->records[wire->keyring.self];
+    const struct record *newest = core_record(core);
+    if (own->incarnation == newest->incarnation && own->seq == newest->seq)
+        return;
+    bool lasts = core_renews(core) && (newest->understands & RECORD_RENEWAL) != 0 &&
+                 says_the_same(wire, newest);
+    if (lasts && renew(wire, newest->seq))
+        return;
+    struct record record = *newest;
+    wire->said = record;
+    wire->is_chained = lasts;
+    if (lasts) {
+        chain_make(&wire->keyring, &record, &wire->chain);
+        memcpy(record.anchor, wire->chain.tokens[0], TOKEN_BYTES);
+    }
+    sign_record(&wire->keyring, &record, own);
+}
+
+static void open_datagram(struct packing *packing)
+{
+    CHECK(packing->count < EGRESS_DATAGRAMS_MAX);
+    uint8_t *items = packing->datagrams[packing->count].bytes + DATAGRAM_HEADER;
+    packing->buffer = (struct buffer){items, 0, DATAGRAM_ITEMS_MAX};
+    packing->records = 0;
+}
+
+/* A small record may fit though the datagram already has as many as are allowed [SPEC I7]. */
+static bool put_record(struct packing *packing, const struct signed_record *record, uint64_t age_ns)
+{
+    bool fits =
+        packing->records < MESSAGE_RECORDS_MAX && item_put_record(&packing->buffer, record, age_ns);
+    packing->records += fits ? 1 : 0;
+    return fits;
+}
+
+/* The record was sent twice since it was signed: then its renewal is enough, in a third of the
+ * bytes. A node that has missed both asks for it [SPEC R16]. */
 static void pack_own_record(struct packing *packing, const struct core *core,
-                            const struct message_out *message);
-static void pack_question(struct packing *packing, const struct question *question, uint8_t first);
-static void pack_ask(struct packing *packing, const struct ask *ask);
-static void pack_echo(struct packing *packing, const struct echo *echo);
-static void pack_grant(struct packing *packing, const struct grant *grant);
-static bool put_record(struct packing *packing, const struct signed_record *record,
-                       uint64_t age_ns);
-static void pack_relay(struct packing *packing, const struct signed_record *record,
-                       uint64_t age_ns);
+                            const struct message_out *message)
+{
+    struct wire *wire = packing->wire;
+    struct wire_peer *peer = &wire->peers[packing->peer];
+    const struct signed_record *own = &wire->records[wire->keyring.self];
+    uint64_t signed_seq = own->seq - own->renewal.steps;
+    uint64_t incarnation = core_member_incarnation(core, packing->peer);
+    bool is_told = peer->told == signed_seq && peer->told_to == incarnation;
+    uint8_t times = is_told ? peer->told_times : 0;
+    if (own->renewal.steps > 0 && !message->whole && times >= TOLD_TIMES) {
+        CHECK(item_put_renewal(&packing->buffer, &own->renewal));
+        return;
+    }
+    CHECK(put_record(packing, own, 0));
+    peer->told = signed_seq;
+    peer->told_to = incarnation;
+    peer->told_times = (uint8_t)(times + (times < TOLD_TIMES ? 1 : 0));
+}
+
+static void close_datagram(struct packing *packing)
+{
+    struct wire *wire = packing->wire;
+    const struct keyring *keyring = &wire->keyring;
+    struct datagram *datagram = &packing->datagrams[packing->count++];
+    const struct header header =
+        datagram_header(wire, packing->peer, wire->peers[packing->peer].counter++);
+    datagram->length = (uint16_t)(DATAGRAM_HEADER + packing->buffer.length);
+    datagram_seal(datagram, keyring, packing->peer, &header);
+}
+
+static void next_datagram(struct packing *packing)
+{
+    close_datagram(packing);
+    open_datagram(packing);
+}
+
+/* The rest of a question that does not fit into one item; a datagram has one question [SPEC I7]. */
+static void pack_question(struct packing *packing, const struct question *question, uint8_t first)
+{
+    next_datagram(packing);
+    CHECK(item_put_question(&packing->buffer, question, first));
+}
+
+static void pack_ask(struct packing *packing, const struct ask *ask)
+{
+    if (item_put_ask(&packing->buffer, ask))
+        return;
+    next_datagram(packing);
+    CHECK(item_put_ask(&packing->buffer, ask));
+}
+
+static void sign_own_echo(const struct wire *wire, struct echo *echo)
+{
+    uint8_t bytes[ITEM_ECHO_SIGNED];
+    struct keyring_signature signature;
+    item_echo_signed(echo, bytes);
+    const struct keyring_message message = {KEYRING_ECHO, {bytes, sizeof(bytes)}};
+    keyring_sign(&wire->keyring, &message, &signature);
+    echo->key_id = signature.key_id;
+    memcpy(echo->signature, signature.bytes, SIGNATURE_BYTES);
+}
+
+static void pack_echo(struct packing *packing, const struct echo *echo)
+{
+    const struct keyring *keyring = &packing->wire->keyring;
+    struct echo made = *echo;
+    if (made.node == keyring->node_id[keyring->self])
+        sign_own_echo(packing->wire, &made);
+    if (item_put_echo(&packing->buffer, &made))
+        return;
+    next_datagram(packing);
+    CHECK(item_put_echo(&packing->buffer, &made));
+}
+
+static void pack_grant(struct packing *packing, const struct grant *grant)
+{
+    if (item_put_grant(&packing->buffer, grant))
+        return;
+    next_datagram(packing);
+    CHECK(item_put_grant(&packing->buffer, grant));
+}
+
+static void pack_relay(struct packing *packing, const struct signed_record *record, uint64_t age_ns)
+{
+    if (put_record(packing, record, age_ns))
+        return;
+    next_datagram(packing);
+    CHECK(put_record(packing, record, age_ns));
+}
 
 unsigned wire_egress(struct wire *wire, const struct core *core, uint8_t peer,
                      const struct message_out *message,
@@ -84,216 +259,13 @@ void wire_will(const struct wire *wire, const struct record *record, uint8_t pee
     const struct keyring *keyring = &wire->keyring;
     struct signed_record will = {.incarnation = record->incarnation, .seq = record->seq};
     struct buffer buffer = {ret->bytes + DATAGRAM_HEADER, 0, DATAGRAM_ITEMS_MAX};
-    const struct header header = {
-        .cluster = keyring->cluster,
-        .sender = keyring->node_id[keyring->self],
-        .receiver = keyring->node_id[peer],
-        .incarnation = wire->incarnation,
-        .counter = WIRE_COUNTER_WILL,
-    };
+    const struct header header = datagram_header(wire, peer, WIRE_COUNTER_WILL);
     CHECK(peer < keyring->node_count && peer != keyring->self);
     sign_record(keyring, record, &will);
     CHECK(item_put_record(&buffer, &will, 0));
     ret->length = (uint16_t)(DATAGRAM_HEADER + buffer.length);
     CHECK(ret->length <= WIRE_WILL_MAX);
     datagram_seal(ret, keyring, peer, &header);
-}
-
-static bool is_encoded_the_same(const struct wire *wire, const struct record *record)
-{
-    const struct signed_record *own = &wire->records[wire->keyring.self];
-    uint8_t bytes[RECORD_MAX];
-    struct buffer buffer = {bytes, 0, sizeof(bytes)};
-    struct record again = *record;
-    again.seq = own->seq - own->renewal.steps;
-    if (wire->is_chained)
-        memcpy(again.anchor, wire->chain.tokens[0], TOKEN_BYTES);
-    return record_encode(&again, &buffer) && buffer.length == own->length &&
-           memcmp(bytes, own->bytes, own->length) == 0;
-}
-
-/* Is the newest record, but for its seq, the one that was signed last? Equal memory proves that at
- * less cost. Unequal memory proves nothing: it has padding and unused slots. */
-static bool says_the_same(struct wire *wire, const struct record *record)
-{
-    if (wire->records[wire->keyring.self].incarnation != record->incarnation)
-        return false;
-    wire->said.seq = record->seq;
-    if (memcmp((const uint8_t *)&wire->said, (const uint8_t *)record, sizeof(*record)) == 0)
-        return true;
-    if (!is_encoded_the_same(wire, record))
-        return false;
-    wire->said = *record;
-    return true;
-}
-
-/* The next token is worth a signature, as long as there is one. */
-static bool renew(struct wire *wire, uint64_t seq)
-{
-    struct signed_record *own = &wire->records[wire->keyring.self];
-    uint64_t steps = seq - (own->seq - own->renewal.steps);
-    if (!wire->is_chained || steps > CHAIN_STEPS)
-        return false;
-    own->seq = seq;
-    own->renewal.steps = (uint8_t)steps;
-    memcpy(own->renewal.token, wire->chain.tokens[steps], TOKEN_BYTES);
-    return true;
-}
-
-/*
- * A signature costs 20 us: one per record, whatever the number of its receivers. What is relayed
- * later are these very bytes [SPEC F2]. A record that says what the one before said gets a chain,
- * which saves the next signatures [SPEC R16].
- */
-static void sign_own_record(struct wire *wire, const struct core *core)
-{
-    struct signed_record *own = &wire->records[wire->keyring.self];
-    const struct record *newest = core_record(core);
-    if (own->incarnation == newest->incarnation && own->seq == newest->seq)
-        return;
-    bool lasts = core_renews(core) && (newest->understands & RECORD_RENEWAL) != 0 &&
-                 says_the_same(wire, newest);
-    if (lasts && renew(wire, newest->seq))
-        return;
-    struct record record = *newest;
-    wire->said = record;
-    wire->is_chained = lasts;
-    if (lasts) {
-        chain_make(&wire->keyring, &record, &wire->chain);
-        memcpy(record.anchor, wire->chain.tokens[0], TOKEN_BYTES);
-    }
-    sign_record(&wire->keyring, &record, own);
-}
-
-static void sign_record(const struct keyring *keyring, const struct record *record,
-                        struct signed_record *ret)
-{
-    struct buffer buffer = {ret->bytes, 0, sizeof(ret->bytes)};
-    struct record check;
-    CHECK(record_encode(record, &buffer));
-    /* Every peer would drop a record that this node itself cannot read: better to stop here. */
-    CHECK(record_decode(ret->bytes, buffer.length, &check));
-    ret->length = (uint16_t)buffer.length;
-    ret->incarnation = record->incarnation;
-    ret->seq = record->seq;
-    ret->renewal.steps = 0;
-    const struct keyring_message message = {KEYRING_RECORD, {ret->bytes, ret->length}};
-    keyring_sign(keyring, &message, &ret->signature);
-}
-
-static void sign_own_echo(const struct wire *wire, struct echo *echo)
-{
-    uint8_t bytes[ITEM_ECHO_SIGNED];
-    struct keyring_signature signature;
-    item_echo_signed(echo, bytes);
-    const struct keyring_message message = {KEYRING_ECHO, {bytes, sizeof(bytes)}};
-    keyring_sign(&wire->keyring, &message, &signature);
-    echo->key_id = signature.key_id;
-    memcpy(echo->signature, signature.bytes, SIGNATURE_BYTES);
-}
-
-static void open_datagram(struct packing *packing)
-{
-    CHECK(packing->count < EGRESS_DATAGRAMS_MAX);
-    uint8_t *items = packing->datagrams[packing->count].bytes + DATAGRAM_HEADER;
-    packing->buffer = (struct buffer){items, 0, DATAGRAM_ITEMS_MAX};
-    packing->records = 0;
-}
-
-static void close_datagram(struct packing *packing)
-{
-    struct wire *wire = packing->wire;
-    const struct keyring *keyring = &wire->keyring;
-    struct datagram *datagram = &packing->datagrams[packing->count++];
-    const struct header header = {
-        .cluster = keyring->cluster,
-        .sender = keyring->node_id[keyring->self],
-        .receiver = keyring->node_id[packing->peer],
-        .incarnation = wire->incarnation,
-        .counter = wire->peers[packing->peer].counter++,
-    };
-    datagram->length = (uint16_t)(DATAGRAM_HEADER + packing->buffer.length);
-    datagram_seal(datagram, keyring, packing->peer, &header);
-}
-
-/* The record was sent twice since it was signed: then its renewal is enough, in a third of the
- * bytes. A node that has missed both asks for it [SPEC R16]. */
-static void pack_own_record(struct packing *packing, const struct core *core,
-                            const struct message_out *message)
-{
-    struct wire *wire = packing->wire;
-    struct wire_peer *peer = &wire->peers[packing->peer];
-    const struct signed_record *own = &wire->records[wire->keyring.self];
-    uint64_t signed_seq = own->seq - own->renewal.steps;
-    uint64_t incarnation = core_member_incarnation(core, packing->peer);
-    bool is_told = peer->told == signed_seq && peer->told_to == incarnation;
-    uint8_t times = is_told ? peer->told_times : 0;
-    if (own->renewal.steps > 0 && !message->whole && times >= TOLD_TIMES) {
-        CHECK(item_put_renewal(&packing->buffer, &own->renewal));
-        return;
-    }
-    CHECK(put_record(packing, own, 0));
-    peer->told = signed_seq;
-    peer->told_to = incarnation;
-    peer->told_times = (uint8_t)(times + (times < TOLD_TIMES ? 1 : 0));
-}
-
-static void next_datagram(struct packing *packing)
-{
-    close_datagram(packing);
-    open_datagram(packing);
-}
-
-/* The rest of a question that does not fit into one item; a datagram has one question [SPEC I7]. */
-static void pack_question(struct packing *packing, const struct question *question, uint8_t first)
-{
-    next_datagram(packing);
-    CHECK(item_put_question(&packing->buffer, question, first));
-}
-
-static void pack_ask(struct packing *packing, const struct ask *ask)
-{
-    if (item_put_ask(&packing->buffer, ask))
-        return;
-    next_datagram(packing);
-    CHECK(item_put_ask(&packing->buffer, ask));
-}
-
-static void pack_echo(struct packing *packing, const struct echo *echo)
-{
-    const struct keyring *keyring = &packing->wire->keyring;
-    struct echo made = *echo;
-    if (made.node == keyring->node_id[keyring->self])
-        sign_own_echo(packing->wire, &made);
-    if (item_put_echo(&packing->buffer, &made))
-        return;
-    next_datagram(packing);
-    CHECK(item_put_echo(&packing->buffer, &made));
-}
-
-static void pack_grant(struct packing *packing, const struct grant *grant)
-{
-    if (item_put_grant(&packing->buffer, grant))
-        return;
-    next_datagram(packing);
-    CHECK(item_put_grant(&packing->buffer, grant));
-}
-
-/* A small record may fit though the datagram already has as many as are allowed [SPEC I7]. */
-static bool put_record(struct packing *packing, const struct signed_record *record, uint64_t age_ns)
-{
-    bool fits =
-        packing->records < MESSAGE_RECORDS_MAX && item_put_record(&packing->buffer, record, age_ns);
-    packing->records += fits ? 1 : 0;
-    return fits;
-}
-
-static void pack_relay(struct packing *packing, const struct signed_record *record, uint64_t age_ns)
-{
-    if (put_record(packing, record, age_ns))
-        return;
-    next_datagram(packing);
-    CHECK(put_record(packing, record, age_ns));
 }
 
 void wire_seal_key_probe(struct wire *wire, const struct wire_key_probe *probe,
@@ -304,11 +276,8 @@ void wire_seal_key_probe(struct wire *wire, const struct wire_key_probe *probe,
 
     struct buffer buffer = {ret->bytes + DATAGRAM_HEADER, 0, DATAGRAM_ITEMS_MAX};
     const struct question question = {.id = probe->id};
-    const struct header header = {.cluster = keyring->cluster,
-                                  .sender = keyring->node_id[keyring->self],
-                                  .receiver = keyring->node_id[probe->peer],
-                                  .incarnation = wire->incarnation,
-                                  .counter = wire->peers[probe->peer].counter++};
+    const struct header header =
+        datagram_header(wire, probe->peer, wire->peers[probe->peer].counter++);
     CHECK(item_put_question(&buffer, &question, 0));
     ret->length = (uint16_t)(DATAGRAM_HEADER + buffer.length);
     if (probe->with_second)

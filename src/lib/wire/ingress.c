@@ -25,97 +25,6 @@ struct arrival {
     struct item_record raw[MESSAGE_RECORDS_MAX];
 };
 
-static enum drop admit(struct arrival *arrival, struct keyring_span datagram);
-static enum drop check_addressing(struct arrival *arrival);
-static enum drop check_mac(struct arrival *arrival, struct keyring_span datagram);
-static struct replay_windows follow_core(const struct arrival *arrival);
-static struct replay_window *find_window(const struct arrival *arrival,
-                                         struct replay_windows *windows);
-static enum drop decode(struct arrival *arrival, struct keyring_span items);
-static void keep_own_asks(const struct arrival *arrival);
-static void take_renewal(struct arrival *arrival);
-static void filter_records(struct arrival *arrival);
-static enum drop judge_record(struct arrival *arrival, uint8_t at);
-static bool has_as_new(const struct wire *wire, uint8_t node, const struct record *record);
-static enum drop judge_known(struct arrival *arrival, uint8_t node, uint8_t at);
-static bool is_proved(const struct arrival *arrival, uint8_t node, uint64_t incarnation);
-static bool is_authentic(struct arrival *arrival, uint8_t node, uint8_t at);
-static void store(struct arrival *arrival, uint8_t node, uint8_t at);
-static void filter_echoes(struct arrival *arrival);
-static enum drop judge_echo(struct arrival *arrival, const struct echo *echo);
-
-enum drop wire_ingress(struct wire *wire, const struct core *core, const uint8_t *bytes,
-                       size_t length, struct message_in *ret)
-{
-    struct arrival arrival;
-    arrival.wire = wire;
-    arrival.core = core;
-    arrival.message = ret;
-    wire->received++;
-    enum drop drop = admit(&arrival, (struct keyring_span){bytes, length});
-    if (drop != DROP_NONE) {
-        wire->drops[drop]++;
-        return drop;
-    }
-    ret->peer = arrival.sender;
-    ret->incarnation = arrival.header.incarnation;
-    ret->ended = arrival.ended;
-    if (arrival.ended) {
-        keep_own_asks(&arrival);
-        return DROP_NONE;
-    }
-    /* Echoes first: they decide which records count. */
-    filter_echoes(&arrival);
-    arrival.confirmed = arrival.confirmed || is_proved(&arrival, arrival.sender, ret->incarnation);
-    if (!arrival.confirmed) {
-        /* A node that is not proved to run may only introduce itself [SPEC D6]. */
-        ret->answer = 0;
-        ret->renewal.steps = 0;
-        ret->next_ms = 0;
-        ret->question.id = 0;
-        ret->question.about_count = 0;
-        ret->grant.vote_count = 0;
-        /* Another start of the node: it knows no record of this one. */
-        wire->peers[arrival.sender].told_times = 0;
-    }
-    take_renewal(&arrival);
-    filter_records(&arrival);
-    return DROP_NONE;
-}
-
-/* Everything that speaks against the datagram as a whole. */
-static enum drop admit(struct arrival *arrival, struct keyring_span datagram)
-{
-    enum drop drop = datagram_read_header(datagram.bytes, datagram.length, &arrival->header);
-    if (drop == DROP_NONE)
-        drop = check_addressing(arrival);
-    if (drop == DROP_NONE)
-        drop = check_mac(arrival, datagram);
-    if (drop != DROP_NONE)
-        return drop;
-
-    uint64_t incarnation = arrival->header.incarnation; /* 0 or ended: dropped [SPEC D4] */
-    if (incarnation == 0)
-        return DROP_MALFORMED;
-    struct replay_windows windows = follow_core(arrival);
-    arrival->confirmed = incarnation == core_member_incarnation(arrival->core, arrival->sender);
-    arrival->ended = core_incarnation_is_dead(arrival->core, arrival->sender, incarnation);
-    struct replay_window *window = find_window(arrival, &windows);
-    if (arrival->ended && (arrival->confirmed || window->incarnation != incarnation))
-        return DROP_DEAD_INCARNATION;
-    if (window->incarnation != incarnation)
-        *window = replay_empty(incarnation);
-    if (!replay_is_new(window, arrival->header.counter))
-        return arrival->ended ? DROP_DEAD_INCARNATION : DROP_REPLAYED;
-    drop = decode(arrival, (struct keyring_span){datagram.bytes + DATAGRAM_HEADER,
-                                                 datagram.length - DATAGRAM_HEADER});
-    if (drop != DROP_NONE)
-        return arrival->ended ? DROP_DEAD_INCARNATION : drop;
-    replay_accept(window, arrival->header.counter);
-    arrival->wire->peers[arrival->sender].windows = windows;
-    return DROP_NONE;
-}
-
 /* Is it from a configured node of this cluster, and for this node [SPEC D2]? */
 static enum drop check_addressing(struct arrival *arrival)
 {
@@ -180,6 +89,53 @@ static struct replay_window *find_window(const struct arrival *arrival,
     return arrival->ended || is_former ? &windows->ended : &windows->tentative;
 }
 
+static enum drop decode(struct arrival *arrival, struct keyring_span items)
+{
+    const struct message_in *message = arrival->message;
+    if (!item_decode_all(items, arrival->message, arrival->raw))
+        return DROP_MALFORMED;
+    for (uint8_t i = 0; i < message->record_count; i++) {
+        const struct record *record = &message->records[i].record;
+        if (record->node == arrival->header.sender &&
+            record->incarnation != arrival->header.incarnation)
+            return DROP_MALFORMED;
+    }
+    return DROP_NONE;
+}
+
+/* Everything that speaks against the datagram as a whole. */
+static enum drop admit(struct arrival *arrival, struct keyring_span datagram)
+{
+    enum drop drop = datagram_read_header(datagram.bytes, datagram.length, &arrival->header);
+    if (drop == DROP_NONE)
+        drop = check_addressing(arrival);
+    if (drop == DROP_NONE)
+        drop = check_mac(arrival, datagram);
+    if (drop != DROP_NONE)
+        return drop;
+
+    uint64_t incarnation = arrival->header.incarnation; /* 0 or ended: dropped [SPEC D4] */
+    if (incarnation == 0)
+        return DROP_MALFORMED;
+    struct replay_windows windows = follow_core(arrival);
+    arrival->confirmed = incarnation == core_member_incarnation(arrival->core, arrival->sender);
+    arrival->ended = core_incarnation_is_dead(arrival->core, arrival->sender, incarnation);
+    struct replay_window *window = find_window(arrival, &windows);
+    if (arrival->ended && (arrival->confirmed || window->incarnation != incarnation))
+        return DROP_DEAD_INCARNATION;
+    if (window->incarnation != incarnation)
+        *window = replay_empty(incarnation);
+    if (!replay_is_new(window, arrival->header.counter))
+        return arrival->ended ? DROP_DEAD_INCARNATION : DROP_REPLAYED;
+    drop = decode(arrival, (struct keyring_span){datagram.bytes + DATAGRAM_HEADER,
+                                                 datagram.length - DATAGRAM_HEADER});
+    if (drop != DROP_NONE)
+        return arrival->ended ? DROP_DEAD_INCARNATION : drop;
+    replay_accept(window, arrival->header.counter);
+    arrival->wire->peers[arrival->sender].windows = windows;
+    return DROP_NONE;
+}
+
 /* The others believe that this incarnation has ended. Its node may still ask which one is running,
  * and have this node prove itself, or it could not believe the answer; nothing else that it says
  * counts [SPEC R24]. */
@@ -206,18 +162,44 @@ static void keep_own_asks(const struct arrival *arrival)
     arrival->wire->peers[arrival->sender].ended++;
 }
 
-static enum drop decode(struct arrival *arrival, struct keyring_span items)
+/* An echo for another asker is relayed unchecked: only the asker knows whether it asked. */
+static enum drop judge_echo(struct arrival *arrival, const struct echo *echo)
 {
-    const struct message_in *message = arrival->message;
-    if (!item_decode_all(items, arrival->message, arrival->raw))
-        return DROP_MALFORMED;
-    for (uint8_t i = 0; i < message->record_count; i++) {
-        const struct record *record = &message->records[i].record;
-        if (record->node == arrival->header.sender &&
-            record->incarnation != arrival->header.incarnation)
-            return DROP_MALFORMED;
+    const struct keyring *keyring = &arrival->wire->keyring;
+    if (echo->asker != keyring->node_id[keyring->self])
+        return DROP_NONE;
+    uint8_t node = core_node_index(arrival->core, echo->node);
+    if (node == NODE_NONE || !core_expects_echo(arrival->core, echo))
+        return DROP_ECHO_UNASKED;
+    return wire_echo_is_signed(keyring, node, echo) ? DROP_NONE : DROP_ECHO_SIGNATURE;
+}
+
+static void filter_echoes(struct arrival *arrival)
+{
+    struct message_in *message = arrival->message;
+    uint8_t kept = 0;
+    for (uint8_t i = 0; i < message->echo_count; i++) {
+        enum drop drop = judge_echo(arrival, &message->echoes[i]);
+        if (drop != DROP_NONE)
+            arrival->wire->drops[drop]++;
+        else
+            message->echoes[kept++] = message->echoes[i];
     }
-    return DROP_NONE;
+    message->echo_count = kept;
+}
+
+/* Is there a verified echo in this very datagram that makes that incarnation the confirmed one as
+ * soon as the core sees it? */
+static bool is_proved(const struct arrival *arrival, uint8_t node, uint64_t incarnation)
+{
+    const struct keyring *keyring = &arrival->wire->keyring;
+    const struct message_in *message = arrival->message;
+    for (uint8_t i = 0; i < message->echo_count; i++)
+        if (message->echoes[i].asker == keyring->node_id[keyring->self] &&
+            message->echoes[i].node == keyring->node_id[node] &&
+            message->echoes[i].incarnation == incarnation)
+            return true;
+    return false;
 }
 
 /* The sender's record holds on, if this node has it [SPEC D6]. */
@@ -247,21 +229,85 @@ static void take_renewal(struct arrival *arrival)
     message->renewed = stored->seq;
 }
 
-static void filter_records(struct arrival *arrival)
+/* Are these bytes, with this signature, kept already? */
+static bool is_kept(const struct signed_record *stored, const struct item_record *raw)
 {
-    struct message_in *message = arrival->message;
-    uint8_t kept = 0;
-    for (uint8_t i = 0; i < message->record_count; i++) {
-        enum drop drop = judge_record(arrival, i);
-        if (drop != DROP_NONE) {
-            arrival->wire->drops[drop]++;
-            continue;
-        }
-        if (kept != i)
-            message->records[kept] = message->records[i];
-        kept++;
+    return stored->incarnation != 0 && stored->length == raw->span.length &&
+           stored->signature.key_id == raw->signature.key_id &&
+           memcmp(stored->signature.bytes, raw->signature.bytes, SIGNATURE_BYTES) == 0 &&
+           memcmp(stored->bytes, raw->span.bytes, stored->length) == 0;
+}
+
+static bool signature_is_good(struct arrival *arrival, uint8_t node, uint8_t at)
+{
+    const struct item_record *raw = &arrival->raw[at];
+    const struct keyring_message message = {KEYRING_RECORD, raw->span};
+    return is_kept(&arrival->wire->records[node], raw) ||
+           keyring_verify(&arrival->wire->keyring, node, &message, &raw->signature);
+}
+
+/* A renewal has to follow the newest one that is known, or the anchor that was signed. */
+static bool is_renewed(const struct arrival *arrival, uint8_t node, uint8_t at)
+{
+    const struct message_record *carried = &arrival->message->records[at];
+    const struct signed_record *stored = &arrival->wire->records[node];
+    const struct chain_author author = {carried->record.node, carried->record.incarnation};
+    struct renewal known = {.steps = 0};
+    if (carried->renewal.steps == 0)
+        return true;
+    memcpy(known.token, carried->record.anchor, TOKEN_BYTES);
+    if (is_kept(stored, &arrival->raw[at]) && stored->renewal.steps < carried->renewal.steps)
+        known = stored->renewal;
+    return chain_follows(&author, &known, &carried->renewal);
+}
+
+/* Did `node` itself say this? What comes straight from it is proved by the MAC, but for its
+ * renewal, which others may have to believe [SPEC D6]. */
+static bool is_authentic(struct arrival *arrival, uint8_t node, uint8_t at)
+{
+    return (node == arrival->sender || signature_is_good(arrival, node, at)) &&
+           is_renewed(arrival, node, at);
+}
+
+static void store(struct arrival *arrival, uint8_t node, uint8_t at)
+{
+    const struct record *record = &arrival->message->records[at].record;
+    const struct item_record *raw = &arrival->raw[at];
+    struct signed_record *stored = &arrival->wire->records[node];
+    stored->incarnation = record->incarnation;
+    stored->seq = record->seq;
+    stored->renewal = arrival->message->records[at].renewal;
+    if (stored->renewal.steps == 0)
+        memcpy(stored->renewal.token, record->anchor, TOKEN_BYTES);
+    stored->signature = raw->signature;
+    stored->length = (uint16_t)raw->span.length;
+    memcpy(stored->bytes, raw->span.bytes, raw->span.length);
+}
+
+/*
+ * The core knows the record, but its bytes may be missing here: it came before its incarnation was
+ * confirmed. Without them this node could not relay it.
+ */
+static enum drop judge_known(struct arrival *arrival, uint8_t node, uint8_t at)
+{
+    const struct record *record = &arrival->message->records[at].record;
+    const struct signed_record *stored = &arrival->wire->records[node];
+    CHECK(node != arrival->wire->keyring.self); /* the core knows no incarnation of itself */
+    if (record->seq == core_member_seq(arrival->core, node) &&
+        (stored->incarnation != record->incarnation || stored->seq != record->seq)) {
+        if (!is_authentic(arrival, node, at))
+            return DROP_RECORD_SIGNATURE;
+        store(arrival, node, at);
     }
-    message->record_count = kept;
+    return DROP_RECORD_OLD;
+}
+
+/* A datagram may hold several records of a node, in any order: the newest of them is kept, of
+ * equals the first. */
+static bool has_as_new(const struct wire *wire, uint8_t node, const struct record *record)
+{
+    const struct signed_record *stored = &wire->records[node];
+    return stored->incarnation == record->incarnation && stored->seq >= record->seq;
 }
 
 /* Why a record is left out of a datagram that passed, or DROP_NONE [SPEC D6]. */
@@ -290,128 +336,68 @@ static enum drop judge_record(struct arrival *arrival, uint8_t at)
     return DROP_NONE;
 }
 
-/* A datagram may hold several records of a node, in any order: the newest of them is kept, of
- * equals the first. */
-static bool has_as_new(const struct wire *wire, uint8_t node, const struct record *record)
-{
-    const struct signed_record *stored = &wire->records[node];
-    return stored->incarnation == record->incarnation && stored->seq >= record->seq;
-}
-
-/*
- * The core knows the record, but its bytes may be missing here: it came before its incarnation was
- * confirmed. Without them this node could not relay it.
- */
-static enum drop judge_known(struct arrival *arrival, uint8_t node, uint8_t at)
-{
-    const struct record *record = &arrival->message->records[at].record;
-    const struct signed_record *stored = &arrival->wire->records[node];
-    CHECK(node != arrival->wire->keyring.self); /* the core knows no incarnation of itself */
-    if (record->seq == core_member_seq(arrival->core, node) &&
-        (stored->incarnation != record->incarnation || stored->seq != record->seq)) {
-        if (!is_authentic(arrival, node, at))
-            return DROP_RECORD_SIGNATURE;
-        store(arrival, node, at);
-    }
-    return DROP_RECORD_OLD;
-}
-
-/* Is there a verified echo in this very datagram that makes that incarnation the confirmed one as
- * soon as the core sees it? */
-static bool is_proved(const struct arrival *arrival, uint8_t node, uint64_t incarnation)
-{
-    const struct keyring *keyring = &arrival->wire->keyring;
-    const struct message_in *message = arrival->message;
-    for (uint8_t i = 0; i < message->echo_count; i++)
-        if (message->echoes[i].asker == keyring->node_id[keyring->self] &&
-            message->echoes[i].node == keyring->node_id[node] &&
-            message->echoes[i].incarnation == incarnation)
-            return true;
-    return false;
-}
-
-/* Are these bytes, with this signature, kept already? */
-static bool is_kept(const struct signed_record *stored, const struct item_record *raw)
-{
-    return stored->incarnation != 0 && stored->length == raw->span.length &&
-           stored->signature.key_id == raw->signature.key_id &&
-           memcmp(stored->signature.bytes, raw->signature.bytes, SIGNATURE_BYTES) == 0 &&
-           memcmp(stored->bytes, raw->span.bytes, stored->length) == 0;
-}
-
-/* A renewal has to follow the newest one that is known, or the anchor that was signed. */
-static bool is_renewed(const struct arrival *arrival, uint8_t node, uint8_t at)
-{
-    const struct message_record *carried = &arrival->message->records[at];
-    const struct signed_record *stored = &arrival->wire->records[node];
-    const struct chain_author author = {carried->record.node, carried->record.incarnation};
-    struct renewal known = {.steps = 0};
-    if (carried->renewal.steps == 0)
-        return true;
-    memcpy(known.token, carried->record.anchor, TOKEN_BYTES);
-    if (is_kept(stored, &arrival->raw[at]) && stored->renewal.steps < carried->renewal.steps)
-        known = stored->renewal;
-    return chain_follows(&author, &known, &carried->renewal);
-}
-
-static bool signature_is_good(struct arrival *arrival, uint8_t node, uint8_t at)
-{
-    const struct item_record *raw = &arrival->raw[at];
-    const struct keyring_message message = {KEYRING_RECORD, raw->span};
-    return is_kept(&arrival->wire->records[node], raw) ||
-           keyring_verify(&arrival->wire->keyring, node, &message, &raw->signature);
-}
-
-/* Did `node` itself say this? What comes straight from it is proved by the MAC, but for its
- * renewal, which others may have to believe [SPEC D6]. */
-static bool is_authentic(struct arrival *arrival, uint8_t node, uint8_t at)
-{
-    return (node == arrival->sender || signature_is_good(arrival, node, at)) &&
-           is_renewed(arrival, node, at);
-}
-
-static void store(struct arrival *arrival, uint8_t node, uint8_t at)
-{
-    const struct record *record = &arrival->message->records[at].record;
-    const struct item_record *raw = &arrival->raw[at];
-    struct signed_record *stored = &arrival->wire->records[node];
-    stored->incarnation = record->incarnation;
-    stored->seq = record->seq;
-    stored->renewal = arrival->message->records[at].renewal;
-    if (stored->renewal.steps == 0)
-        memcpy(stored->renewal.token, record->anchor, TOKEN_BYTES);
-    stored->signature = raw->signature;
-    stored->length = (uint16_t)raw->span.length;
-    memcpy(stored->bytes, raw->span.bytes, raw->span.length);
-}
-
-static void filter_echoes(struct arrival *arrival)
+static void filter_records(struct arrival *arrival)
 {
     struct message_in *message = arrival->message;
     uint8_t kept = 0;
-    for (uint8_t i = 0; i < message->echo_count; i++) {
-        enum drop drop = judge_echo(arrival, &message->echoes[i]);
-        if (drop != DROP_NONE)
+    for (uint8_t i = 0; i < message->record_count; i++) {
+        enum drop drop = judge_record(arrival, i);
+        if (drop != DROP_NONE) {
             arrival->wire->drops[drop]++;
-        else
-            message->echoes[kept++] = message->echoes[i];
+            continue;
+        }
+        if (kept != i)
+            message->records[kept] = message->records[i];
+        kept++;
     }
-    message->echo_count = kept;
+    message->record_count = kept;
 }
 
-/* An echo for another asker is relayed unchecked: only the asker knows whether it asked. */
-static enum drop judge_echo(struct arrival *arrival, const struct echo *echo)
+enum drop wire_ingress(struct wire *wire, const struct core *core, const uint8_t *bytes,
+                       size_t length, struct message_in *ret)
 {
-    const struct keyring *keyring = &arrival->wire->keyring;
-    if (echo->asker != keyring->node_id[keyring->self])
+    struct arrival arrival;
+    arrival.wire = wire;
+    arrival.core = core;
+    arrival.message = ret;
+    wire->received++;
+    enum drop drop = admit(&arrival, (struct keyring_span){bytes, length});
+    if (drop != DROP_NONE) {
+        wire->drops[drop]++;
+        return drop;
+    }
+    ret->peer = arrival.sender;
+    ret->incarnation = arrival.header.incarnation;
+    ret->ended = arrival.ended;
+    if (arrival.ended) {
+        keep_own_asks(&arrival);
         return DROP_NONE;
-    uint8_t node = core_node_index(arrival->core, echo->node);
-    if (node == NODE_NONE || !core_expects_echo(arrival->core, echo))
-        return DROP_ECHO_UNASKED;
+    }
+    /* Echoes first: they decide which records count. */
+    filter_echoes(&arrival);
+    arrival.confirmed = arrival.confirmed || is_proved(&arrival, arrival.sender, ret->incarnation);
+    if (!arrival.confirmed) {
+        /* A node that is not proved to run may only introduce itself [SPEC D6]. */
+        ret->answer = 0;
+        ret->renewal.steps = 0;
+        ret->next_ms = 0;
+        ret->question.id = 0;
+        ret->question.about_count = 0;
+        ret->grant.vote_count = 0;
+        /* Another start of the node: it knows no record of this one. */
+        wire->peers[arrival.sender].told_times = 0;
+    }
+    take_renewal(&arrival);
+    filter_records(&arrival);
+    return DROP_NONE;
+}
+
+bool wire_echo_is_signed(const struct keyring *keyring, uint8_t node, const struct echo *echo)
+{
     uint8_t bytes[ITEM_ECHO_SIGNED];
     struct keyring_signature signature = {.key_id = echo->key_id};
     memcpy(signature.bytes, echo->signature, SIGNATURE_BYTES);
     item_echo_signed(echo, bytes);
     const struct keyring_message message = {KEYRING_ECHO, {bytes, sizeof(bytes)}};
-    return keyring_verify(keyring, node, &message, &signature) ? DROP_NONE : DROP_ECHO_SIGNATURE;
+    return keyring_verify(keyring, node, &message, &signature);
 }

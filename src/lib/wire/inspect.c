@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: MIT
 #include "wire/inspect.h"
 
-#include <string.h>
-
 #include "datagram.h"
 #include "item.h"
+#include "wire/parcel.h"
 
 static enum drop read_header(const uint8_t *bytes, size_t length, struct header *ret)
 {
-    return datagram_is_parcel(bytes, length) ? datagram_read_parcel_header(bytes, length, ret)
-                                             : datagram_read_header(bytes, length, ret);
+    return wire_is_parcel(bytes, length) ? datagram_read_parcel_header(bytes, length, ret)
+                                         : datagram_read_header(bytes, length, ret);
 }
 
 enum drop inspect_header(const uint8_t *bytes, size_t length, struct inspect_header *ret)
@@ -64,14 +63,4 @@ bool inspect_record_is_signed(const struct keyring *keyring, uint8_t node,
 {
     const struct keyring_message message = {KEYRING_RECORD, record->span};
     return keyring_verify(keyring, node, &message, &record->signature);
-}
-
-bool inspect_echo_is_signed(const struct keyring *keyring, uint8_t node, const struct echo *echo)
-{
-    uint8_t bytes[ITEM_ECHO_SIGNED];
-    struct keyring_signature signature = {.key_id = echo->key_id};
-    memcpy(signature.bytes, echo->signature, SIGNATURE_BYTES);
-    item_echo_signed(echo, bytes);
-    const struct keyring_message message = {KEYRING_ECHO, {bytes, sizeof(bytes)}};
-    return keyring_verify(keyring, node, &message, &signature);
 }

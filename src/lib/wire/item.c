@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "cursor.h"
+#include "common/cursor.h"
 #include "record.h"
 
 /* Elements of each item that this version knows, the type included; later ones append more. */
@@ -38,33 +38,6 @@ struct decoding {
     struct item_record *raw;
 };
 
-static void decode_item(struct decoding *decoding);
-static void decode_record(struct decoding *decoding);
-static void decode_question(struct decoding *decoding);
-static void decode_answer(struct decoding *decoding);
-static void decode_ask(struct decoding *decoding);
-static void decode_echo(struct decoding *decoding);
-static void decode_grant(struct decoding *decoding);
-static void decode_renewal(struct decoding *decoding);
-static void decode_pace(struct decoding *decoding);
-
-/* How an item is decoded and of how many elements, its type included, it consists at least:
- * [SPEC I2] to [SPEC I9]. */
-static const struct {
-    uint32_t elements;
-    void (*decode)(struct decoding *decoding);
-} items[] = {
-    [ITEM_RECORD] = {RECORD_ELEMENTS, decode_record},
-    [ITEM_QUESTION] = {QUESTION_ELEMENTS, decode_question},
-    [ITEM_ANSWER] = {ANSWER_ELEMENTS, decode_answer},
-    [ITEM_ASK] = {ASK_ELEMENTS, decode_ask},
-    [ITEM_ECHO] = {ECHO_ELEMENTS, decode_echo},
-    [ITEM_GRANT] = {GRANT_ELEMENTS, decode_grant},
-    [ITEM_RENEWAL] = {RENEWAL_ELEMENTS, decode_renewal},
-    [ITEM_PACE] = {PACE_ELEMENTS, decode_pace},
-};
-#define ITEM_TYPES (sizeof(items) / sizeof(items[0]))
-
 /* All or nothing: an item that did not fit is taken back. */
 static bool ended(struct buffer *buffer, size_t before, int failed)
 {
@@ -73,14 +46,9 @@ static bool ended(struct buffer *buffer, size_t before, int failed)
     return failed == 0;
 }
 
-static int pack_bytes(msgpack_packer *packer, const uint8_t *bytes, size_t length)
-{
-    return msgpack_pack_bin(packer, length) | msgpack_pack_bin_body(packer, bytes, length);
-}
-
 static int pack_renewal(msgpack_packer *packer, const struct renewal *renewal)
 {
-    return pack_bytes(packer, (const uint8_t *)renewal, RENEWAL_BYTES);
+    return msgpack_pack_bin_with_body(packer, (const uint8_t *)renewal, RENEWAL_BYTES);
 }
 
 bool item_put_record(struct buffer *buffer, const struct signed_record *record, uint64_t age_ns)
@@ -94,8 +62,8 @@ bool item_put_record(struct buffer *buffer, const struct signed_record *record, 
     failed |= msgpack_pack_uint8(&packer, ITEM_RECORD);
     failed |= msgpack_pack_uint64(&packer, age_us < ITEM_AGE_US_MAX ? age_us : ITEM_AGE_US_MAX);
     failed |= msgpack_pack_uint8(&packer, record->signature.key_id);
-    failed |= pack_bytes(&packer, record->signature.bytes, SIGNATURE_BYTES);
-    failed |= pack_bytes(&packer, record->bytes, record->length);
+    failed |= msgpack_pack_bin_with_body(&packer, record->signature.bytes, SIGNATURE_BYTES);
+    failed |= msgpack_pack_bin_with_body(&packer, record->bytes, record->length);
     if (is_renewed)
         failed |= pack_renewal(&packer, &record->renewal);
     return ended(buffer, before, failed);
@@ -150,7 +118,7 @@ bool item_put_echo(struct buffer *buffer, const struct echo *echo)
     failed |= msgpack_pack_uint32(&packer, echo->asker);
     failed |= msgpack_pack_uint64(&packer, echo->challenge);
     failed |= msgpack_pack_uint8(&packer, echo->key_id);
-    failed |= pack_bytes(&packer, echo->signature, SIGNATURE_BYTES);
+    failed |= msgpack_pack_bin_with_body(&packer, echo->signature, SIGNATURE_BYTES);
     return ended(buffer, before, failed);
 }
 
@@ -195,58 +163,13 @@ bool item_put_pace(struct buffer *buffer, uint32_t next_ms)
     return ended(buffer, before, failed);
 }
 
-bool item_decode_all(struct keyring_span span, struct message_in *ret,
-                     struct item_record raw[static MESSAGE_RECORDS_MAX])
-{
-    struct decoding decoding = {cursor_of(span.bytes, span.length), 0, ret, raw};
-    ret->record_count = 0;
-    ret->ask_count = 0;
-    ret->echo_count = 0;
-    ret->answer = 0;
-    ret->renewal.steps = 0;
-    ret->renewed = 0;
-    ret->next_ms = 0;
-    ret->question.id = 0;
-    ret->question.about_count = 0;
-    ret->grant.vote_count = 0;
-    while (!decoding.cursor.failed && !cursor_is_done(&decoding.cursor))
-        decode_item(&decoding);
-    return span.length > 0 && cursor_is_done(&decoding.cursor);
-}
-
 void item_echo_signed(const struct echo *echo, uint8_t ret[static ITEM_ECHO_SIGNED])
 {
-    const struct {
-        uint64_t number;
-        unsigned width;
-    } parts[] = {
-        {echo->node, 4},  {echo->incarnation, 8}, {echo->seq, 8},
-        {echo->asker, 4}, {echo->challenge, 8},
-    };
-    size_t at = 0;
-    for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++)
-        for (unsigned left = parts[i].width; left > 0; left--)
-            ret[at++] = (uint8_t)(parts[i].number >> (8 * (left - 1)) & 0xFFU);
-}
-
-static void decode_item(struct decoding *decoding)
-{
-    struct cursor *cursor = &decoding->cursor;
-    uint32_t elements = cursor_array(cursor, (struct cursor_range){1, ELEMENTS_LIMIT});
-    uint64_t type = cursor_uint(cursor, any_u64);
-    if (cursor->failed)
-        return;
-    decoding->rest = elements - 1;
-    if (type < ITEM_TYPES) {
-        if (elements < items[type].elements) {
-            cursor->failed = true;
-            return;
-        }
-        decoding->rest = elements - items[type].elements;
-        items[type].decode(decoding);
-    }
-    if (!cursor->failed)
-        cursor_skip(cursor, decoding->rest);
+    datagram_put(ret, 4, echo->node);
+    datagram_put(ret + 4, 8, echo->incarnation);
+    datagram_put(ret + 12, 8, echo->seq);
+    datagram_put(ret + 20, 4, echo->asker);
+    datagram_put(ret + 24, 8, echo->challenge);
 }
 
 static void read_renewal(struct cursor *cursor, struct renewal *ret)
@@ -380,8 +303,7 @@ static void decode_vote(struct cursor *cursor, struct vote *ret)
     ret->verdict = (uint8_t)cursor_uint(cursor, (struct cursor_range){0, VERDICT_COUNT - 1});
     ret->holder = (uint32_t)cursor_uint(cursor, any_id);
     ret->rest_ms = (uint32_t)cursor_uint(cursor, (struct cursor_range){0, ITEM_REST_MS_MAX});
-    if (!cursor->failed)
-        cursor_skip(cursor, elements - VOTE_ELEMENTS);
+    cursor_skip(cursor, elements - VOTE_ELEMENTS);
 }
 
 static void decode_grant(struct decoding *decoding)
@@ -400,4 +322,59 @@ static void decode_grant(struct decoding *decoding)
         for (uint8_t b = 0; b < a; b++)
             if (grant->votes[a].vip == grant->votes[b].vip)
                 cursor->failed = true; /* which of the two would count? */
+}
+
+/* How an item is decoded and of how many elements, its type included, it consists at least:
+ * [SPEC I2] to [SPEC I9]. */
+static const struct {
+    uint32_t elements;
+    void (*decode)(struct decoding *decoding);
+} items[] = {
+    [ITEM_RECORD] = {RECORD_ELEMENTS, decode_record},
+    [ITEM_QUESTION] = {QUESTION_ELEMENTS, decode_question},
+    [ITEM_ANSWER] = {ANSWER_ELEMENTS, decode_answer},
+    [ITEM_ASK] = {ASK_ELEMENTS, decode_ask},
+    [ITEM_ECHO] = {ECHO_ELEMENTS, decode_echo},
+    [ITEM_GRANT] = {GRANT_ELEMENTS, decode_grant},
+    [ITEM_RENEWAL] = {RENEWAL_ELEMENTS, decode_renewal},
+    [ITEM_PACE] = {PACE_ELEMENTS, decode_pace},
+};
+#define ITEM_TYPES (sizeof(items) / sizeof(items[0]))
+
+static void decode_item(struct decoding *decoding)
+{
+    struct cursor *cursor = &decoding->cursor;
+    uint32_t elements = cursor_array(cursor, (struct cursor_range){1, ELEMENTS_LIMIT});
+    uint64_t type = cursor_uint(cursor, any_u64);
+    if (cursor->failed)
+        return;
+    decoding->rest = elements - 1;
+    if (type < ITEM_TYPES) {
+        if (elements < items[type].elements) {
+            cursor->failed = true;
+            return;
+        }
+        decoding->rest = elements - items[type].elements;
+        items[type].decode(decoding);
+    }
+    cursor_skip(cursor, decoding->rest);
+}
+
+bool item_decode_all(struct keyring_span span, struct message_in *ret,
+                     struct item_record raw[static MESSAGE_RECORDS_MAX])
+{
+    struct decoding decoding = {cursor_of(span.bytes, span.length), 0, ret, raw};
+    ret->record_count = 0;
+    ret->ask_count = 0;
+    ret->echo_count = 0;
+    ret->answer = 0;
+    ret->renewal.steps = 0;
+    ret->renewed = 0;
+    ret->next_ms = 0;
+    ret->question.id = 0;
+    ret->question.about_count = 0;
+    ret->grant.vote_count = 0;
+    while (!decoding.cursor.failed && !cursor_is_done(&decoding.cursor))
+        decode_item(&decoding);
+    return span.length > 0 && cursor_is_done(&decoding.cursor);
 }

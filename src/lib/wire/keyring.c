@@ -28,20 +28,131 @@ _Static_assert(sizeof(domain_signature) / sizeof(domain_signature[0]) == KEYRING
 
 #define DOMAIN_MAX 32 /* bytes of a domain string */
 
-static int derive_public(struct keyring *keyring, const struct keyring_config *config,
-                         uint8_t generation);
-static void derive_seed(const struct keyring_config *config, uint8_t generation, uint8_t node,
-                        uint8_t ret_seed[static KEY_BYTES]);
+static void hash_name(crypto_generichash_state *state, const char *name)
+{
+    size_t length = strlen(name);
+    CHECK(length <= UINT16_MAX);
+    const uint8_t prefix[2] = {(uint8_t)(length >> 8), (uint8_t)(length & 0xFFU)};
+    (void)crypto_generichash_update(state, prefix, sizeof(prefix));
+    (void)crypto_generichash_update(state, (const uint8_t *)name, length);
+}
+
+/* [SPEC K9] No other key follows from it. */
 static void derive_discovery(const struct keyring_config *config, uint8_t generation,
-                             uint8_t ret[static KEY_BYTES]);
-static int derive_pairs(struct keyring *keyring, uint8_t generation);
+                             uint8_t ret[static KEY_BYTES])
+{
+    crypto_generichash_state state;
+    (void)crypto_generichash_init(&state, config->keys[generation], KEY_BYTES, KEY_BYTES);
+    (void)crypto_generichash_update(&state, (const uint8_t *)domain_discovery,
+                                    strlen(domain_discovery));
+    hash_name(&state, config->cluster);
+    (void)crypto_generichash_final(&state, ret, KEY_BYTES);
+    sodium_memzero(&state, sizeof(state));
+}
+
+static bool has_own_key(const struct keyring *keyring, uint8_t node)
+{
+    return (keyring->own_keys >> node & 1U) != 0;
+}
+
+static bool is_derived(const struct keyring *keyring, uint8_t node)
+{
+    return keyring->node_id[node] != ID_NONE && (keyring->inherits >> node & 1U) == 0;
+}
+
+/* A node's seed is a hash of the cluster key, the cluster and the node's name [SPEC K2]. */
+static void derive_seed(const struct keyring_config *config, uint8_t generation, uint8_t node,
+                        uint8_t ret_seed[static KEY_BYTES])
+{
+    crypto_generichash_state state;
+    (void)crypto_generichash_init(&state, config->keys[generation], KEY_BYTES, KEY_BYTES);
+    (void)crypto_generichash_update(&state, (const uint8_t *)domain_seed, strlen(domain_seed));
+    hash_name(&state, config->cluster);
+    hash_name(&state, config->nodes[node].name);
+    (void)crypto_generichash_final(&state, ret_seed, KEY_BYTES);
+    sodium_memzero(&state, sizeof(state));
+}
+
+/* Public keys of all nodes and the secret key of this one [SPEC K2] [SPEC K3]. */
+static int derive_public(struct keyring *keyring, const struct keyring_config *config,
+                         uint8_t generation)
+{
+    for (uint8_t n = 0; n < keyring->node_count; n++) {
+        uint8_t *public = keyring->public[generation][n];
+        uint8_t seed[KEY_BYTES];
+        uint8_t secret[crypto_sign_SECRETKEYBYTES];
+        bool own = has_own_key(keyring, n);
+        if (!is_derived(keyring, n))
+            continue;
+        if (own && n != keyring->self) {
+            memcpy(public, config->nodes[n].public_key, KEY_BYTES);
+            continue;
+        }
+        if (own)
+            memcpy(seed, config->node_key, KEY_BYTES);
+        else
+            derive_seed(config, generation, n, seed);
+        (void)crypto_sign_seed_keypair(public, secret, seed);
+        if (n == keyring->self)
+            memcpy(keyring->secret[generation], secret, sizeof(secret));
+        sodium_memzero(seed, sizeof(seed));
+        sodium_memzero(secret, sizeof(secret));
+        if (own && memcmp(public, config->nodes[n].public_key, KEY_BYTES) != 0)
+            return -1;
+    }
+    return 0;
+}
+
+/* Two nodes with one key could speak for each other. */
+static bool public_keys_differ(const struct keyring *keyring, uint8_t generation)
+{
+    for (uint8_t a = 0; a < keyring->node_count; a++)
+        for (uint8_t b = 0; b < a; b++)
+            if (is_derived(keyring, a) && memcmp(keyring->public[generation][a],
+                                                 keyring -> public[generation][b], KEY_BYTES) == 0)
+                return false;
+    return true;
+}
+
 static void derive_pair(const uint8_t shared[static KEY_BYTES], const uint8_t a[static KEY_BYTES],
-                        const uint8_t b[static KEY_BYTES], uint8_t ret_pair[static KEY_BYTES]);
-static bool public_keys_differ(const struct keyring *keyring, uint8_t generation);
-static size_t signed_bytes(const struct keyring *keyring, const struct keyring_message *message,
-                           uint8_t ret[static DOMAIN_MAX + 4 + KEYRING_MESSAGE_MAX]);
-static bool has_own_key(const struct keyring *keyring, uint8_t node);
-static bool pair_is_own(const struct keyring *keyring, uint8_t peer);
+                        const uint8_t b[static KEY_BYTES], uint8_t ret_pair[static KEY_BYTES])
+{
+    bool a_first = memcmp(a, b, KEY_BYTES) < 0;
+    crypto_generichash_state state;
+    (void)crypto_generichash_init(&state, shared, KEY_BYTES, KEY_BYTES);
+    (void)crypto_generichash_update(&state, (const uint8_t *)domain_pair, strlen(domain_pair));
+    (void)crypto_generichash_update(&state, a_first ? a : b, KEY_BYTES);
+    (void)crypto_generichash_update(&state, a_first ? b : a, KEY_BYTES);
+    (void)crypto_generichash_final(&state, ret_pair, KEY_BYTES);
+    sodium_memzero(&state, sizeof(state));
+}
+
+/*
+ * [SPEC K4] libsodium refuses what is no point, points of small order and points outside of the
+ * main subgroup; with any of them the pair key would be known to others. No number that is not
+ * canonical passes these checks.
+ */
+static int derive_pairs(struct keyring *keyring, uint8_t generation)
+{
+    uint8_t secret[crypto_scalarmult_SCALARBYTES];
+    uint8_t public[crypto_scalarmult_BYTES];
+    uint8_t shared[crypto_scalarmult_BYTES];
+    const uint8_t *own = keyring->public[generation][keyring->self];
+    int result = crypto_sign_ed25519_sk_to_curve25519(secret, keyring->secret[generation]);
+    for (uint8_t n = 0; result == 0 && n < keyring->node_count; n++) {
+        const uint8_t *peer = keyring->public[generation][n];
+        if (n == keyring->self || !is_derived(keyring, n))
+            continue;
+        if (crypto_sign_ed25519_pk_to_curve25519(public, peer) != 0 ||
+            crypto_scalarmult(shared, secret, public) != 0)
+            result = -1;
+        else
+            derive_pair(shared, own, peer, keyring->pair[generation][n]);
+    }
+    sodium_memzero(secret, sizeof(secret));
+    sodium_memzero(shared, sizeof(shared));
+    return result;
+}
 
 int keyring_init(struct keyring *keyring, const struct keyring_config *config)
 {
@@ -115,6 +226,20 @@ void keyring_swap(struct keyring *keyring)
     swap_halves(keyring->discovery, sizeof(keyring->discovery));
 }
 
+/* Domain string, cluster id, bytes; the length of it all [SPEC K6]. */
+static size_t signed_bytes(const struct keyring *keyring, const struct keyring_message *message,
+                           uint8_t ret[static DOMAIN_MAX + 4 + KEYRING_MESSAGE_MAX])
+{
+    const char *domain = domain_signature[message->purpose];
+    size_t prefix = strlen(domain);
+    CHECK(prefix <= DOMAIN_MAX);
+    CHECK(message->span.length <= KEYRING_MESSAGE_MAX);
+    memcpy(ret, domain, prefix);
+    datagram_put(ret + prefix, 4, keyring->cluster);
+    memcpy(ret + prefix + 4, message->span.bytes, message->span.length);
+    return prefix + 4 + message->span.length;
+}
+
 /* A signature covers its purpose, the cluster and the bytes [SPEC K6]. */
 void keyring_sign(const struct keyring *keyring, const struct keyring_message *message,
                   struct keyring_signature *ret)
@@ -142,6 +267,12 @@ bool keyring_verify(const struct keyring *keyring, uint8_t node,
             return true;
     }
     return false;
+}
+
+/* The key of such a pair does not depend on the cluster key. */
+static bool pair_is_own(const struct keyring *keyring, uint8_t peer)
+{
+    return has_own_key(keyring, keyring->self) && has_own_key(keyring, peer);
 }
 
 uint8_t keyring_mac_key_id(const struct keyring *keyring, uint8_t peer)
@@ -214,22 +345,6 @@ void keyring_public_of_seed(const uint8_t seed[static KEY_BYTES],
     sodium_memzero(secret, sizeof(secret));
 }
 
-static bool has_own_key(const struct keyring *keyring, uint8_t node)
-{
-    return (keyring->own_keys >> node & 1U) != 0;
-}
-
-static bool is_derived(const struct keyring *keyring, uint8_t node)
-{
-    return keyring->node_id[node] != ID_NONE && (keyring->inherits >> node & 1U) == 0;
-}
-
-/* The key of such a pair does not depend on the cluster key. */
-static bool pair_is_own(const struct keyring *keyring, uint8_t peer)
-{
-    return has_own_key(keyring, keyring->self) && has_own_key(keyring, peer);
-}
-
 /* The key id is a byte of the key's hash; KEY_ID_OWN is not among them [SPEC K5]. */
 uint8_t keyring_key_id(const uint8_t key[static KEY_BYTES])
 {
@@ -237,135 +352,4 @@ uint8_t keyring_key_id(const uint8_t key[static KEY_BYTES])
     (void)crypto_generichash(hash, sizeof(hash), (const uint8_t *)domain_key_id,
                              strlen(domain_key_id), key, KEY_BYTES);
     return hash[0] == KEY_ID_OWN ? 1 : hash[0];
-}
-
-/* Public keys of all nodes and the secret key of this one [SPEC K2] [SPEC K3]. */
-static int derive_public(struct keyring *keyring, const struct keyring_config *config,
-                         uint8_t generation)
-{
-    for (uint8_t n = 0; n < keyring->node_count; n++) {
-        uint8_t *public = keyring->public[generation][n];
-        uint8_t seed[KEY_BYTES];
-        uint8_t secret[crypto_sign_SECRETKEYBYTES];
-        bool own = has_own_key(keyring, n);
-        if (!is_derived(keyring, n))
-            continue;
-        if (own && n != keyring->self) {
-            memcpy(public, config->nodes[n].public_key, KEY_BYTES);
-            continue;
-        }
-        if (own)
-            memcpy(seed, config->node_key, KEY_BYTES);
-        else
-            derive_seed(config, generation, n, seed);
-        (void)crypto_sign_seed_keypair(public, secret, seed);
-        if (n == keyring->self)
-            memcpy(keyring->secret[generation], secret, sizeof(secret));
-        sodium_memzero(seed, sizeof(seed));
-        sodium_memzero(secret, sizeof(secret));
-        if (own && memcmp(public, config->nodes[n].public_key, KEY_BYTES) != 0)
-            return -1;
-    }
-    return 0;
-}
-
-static void hash_name(crypto_generichash_state *state, const char *name)
-{
-    size_t length = strlen(name);
-    CHECK(length <= UINT16_MAX);
-    const uint8_t prefix[2] = {(uint8_t)(length >> 8), (uint8_t)(length & 0xFFU)};
-    (void)crypto_generichash_update(state, prefix, sizeof(prefix));
-    (void)crypto_generichash_update(state, (const uint8_t *)name, length);
-}
-
-/* A node's seed is a hash of the cluster key, the cluster and the node's name [SPEC K2]. */
-static void derive_seed(const struct keyring_config *config, uint8_t generation, uint8_t node,
-                        uint8_t ret_seed[static KEY_BYTES])
-{
-    crypto_generichash_state state;
-    (void)crypto_generichash_init(&state, config->keys[generation], KEY_BYTES, KEY_BYTES);
-    (void)crypto_generichash_update(&state, (const uint8_t *)domain_seed, strlen(domain_seed));
-    hash_name(&state, config->cluster);
-    hash_name(&state, config->nodes[node].name);
-    (void)crypto_generichash_final(&state, ret_seed, KEY_BYTES);
-    sodium_memzero(&state, sizeof(state));
-}
-
-/* [SPEC K9] No other key follows from it. */
-static void derive_discovery(const struct keyring_config *config, uint8_t generation,
-                             uint8_t ret[static KEY_BYTES])
-{
-    crypto_generichash_state state;
-    (void)crypto_generichash_init(&state, config->keys[generation], KEY_BYTES, KEY_BYTES);
-    (void)crypto_generichash_update(&state, (const uint8_t *)domain_discovery,
-                                    strlen(domain_discovery));
-    hash_name(&state, config->cluster);
-    (void)crypto_generichash_final(&state, ret, KEY_BYTES);
-    sodium_memzero(&state, sizeof(state));
-}
-
-/*
- * [SPEC K4] libsodium refuses what is no point, points of small order and points outside of the
- * main subgroup; with any of them the pair key would be known to others. No number that is not
- * canonical passes these checks.
- */
-static int derive_pairs(struct keyring *keyring, uint8_t generation)
-{
-    uint8_t secret[crypto_scalarmult_SCALARBYTES];
-    uint8_t public[crypto_scalarmult_BYTES];
-    uint8_t shared[crypto_scalarmult_BYTES];
-    const uint8_t *own = keyring->public[generation][keyring->self];
-    int result = crypto_sign_ed25519_sk_to_curve25519(secret, keyring->secret[generation]);
-    for (uint8_t n = 0; result == 0 && n < keyring->node_count; n++) {
-        const uint8_t *peer = keyring->public[generation][n];
-        if (n == keyring->self || !is_derived(keyring, n))
-            continue;
-        if (crypto_sign_ed25519_pk_to_curve25519(public, peer) != 0 ||
-            crypto_scalarmult(shared, secret, public) != 0)
-            result = -1;
-        else
-            derive_pair(shared, own, peer, keyring->pair[generation][n]);
-    }
-    sodium_memzero(secret, sizeof(secret));
-    sodium_memzero(shared, sizeof(shared));
-    return result;
-}
-
-static void derive_pair(const uint8_t shared[static KEY_BYTES], const uint8_t a[static KEY_BYTES],
-                        const uint8_t b[static KEY_BYTES], uint8_t ret_pair[static KEY_BYTES])
-{
-    bool a_first = memcmp(a, b, KEY_BYTES) < 0;
-    crypto_generichash_state state;
-    (void)crypto_generichash_init(&state, shared, KEY_BYTES, KEY_BYTES);
-    (void)crypto_generichash_update(&state, (const uint8_t *)domain_pair, strlen(domain_pair));
-    (void)crypto_generichash_update(&state, a_first ? a : b, KEY_BYTES);
-    (void)crypto_generichash_update(&state, a_first ? b : a, KEY_BYTES);
-    (void)crypto_generichash_final(&state, ret_pair, KEY_BYTES);
-    sodium_memzero(&state, sizeof(state));
-}
-
-/* Two nodes with one key could speak for each other. */
-static bool public_keys_differ(const struct keyring *keyring, uint8_t generation)
-{
-    for (uint8_t a = 0; a < keyring->node_count; a++)
-        for (uint8_t b = 0; b < a; b++)
-            if (is_derived(keyring, a) && memcmp(keyring->public[generation][a],
-                                                 keyring -> public[generation][b], KEY_BYTES) == 0)
-                return false;
-    return true;
-}
-
-/* Domain string, cluster id, bytes; the length of it all [SPEC K6]. */
-static size_t signed_bytes(const struct keyring *keyring, const struct keyring_message *message,
-                           uint8_t ret[static DOMAIN_MAX + 4 + KEYRING_MESSAGE_MAX])
-{
-    const char *domain = domain_signature[message->purpose];
-    size_t prefix = strlen(domain);
-    CHECK(prefix <= DOMAIN_MAX);
-    CHECK(message->span.length <= KEYRING_MESSAGE_MAX);
-    memcpy(ret, domain, prefix);
-    for (unsigned i = 0; i < 4; i++)
-        ret[prefix + i] = (uint8_t)(keyring->cluster >> (24 - 8 * i) & 0xFFU);
-    memcpy(ret + prefix + 4, message->span.bytes, message->span.length);
-    return prefix + 4 + message->span.length;
 }

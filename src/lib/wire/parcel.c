@@ -9,11 +9,6 @@
 _Static_assert(DATAGRAM_PARCEL_HEADER + WIRE_PARCEL_MAX == DATAGRAM_MAX,
                "the contents are the rest");
 
-bool wire_is_parcel(const uint8_t *bytes, size_t length)
-{
-    return datagram_is_parcel(bytes, length);
-}
-
 bool wire_seal_parcel(struct wire *wire, const struct core *core, const struct wire_parcel *parcel,
                       struct datagram *ret)
 {
@@ -22,12 +17,8 @@ bool wire_seal_parcel(struct wire *wire, const struct core *core, const struct w
     if (parcel->peer >= keyring->node_count || core_member_incarnation(core, parcel->peer) == 0)
         return false;
 
-    const struct header header = {.cluster = keyring->cluster,
-                                  .sender = keyring->node_id[keyring->self],
-                                  .receiver = keyring->node_id[parcel->peer],
-                                  .incarnation = wire->incarnation,
-                                  .counter = ++wire->parcel_counter,
-                                  .is_parcel = true};
+    struct header header = datagram_header(wire, parcel->peer, ++wire->parcel_counter);
+    header.is_parcel = true;
     datagram_put(ret->bytes + DATAGRAM_HEADER, 8, core_member_incarnation(core, parcel->peer));
     memcpy(ret->bytes + DATAGRAM_PARCEL_HEADER, parcel->contents.bytes, parcel->contents.length);
     ret->length = (uint16_t)(DATAGRAM_PARCEL_HEADER + parcel->contents.length);

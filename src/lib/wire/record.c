@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "cursor.h"
+#include "common/cursor.h"
 
 /* Elements that this version knows; later ones append more [SPEC F6]. */
 #define RECORD_ELEMENTS  9
@@ -38,16 +38,6 @@ static const struct cursor_range any_id = {0, UINT32_MAX};
 static const struct cursor_range some_id = {1, UINT32_MAX};
 static const struct cursor_range some_u64 = {1, UINT64_MAX};
 static const struct cursor_range any_u32 = {0, UINT32_MAX};
-
-static int encode_unheard(msgpack_packer *packer, const struct record_unheard *unheard);
-static int encode_vip(msgpack_packer *packer, const struct record_vip *vip);
-static void decode_unheard(struct cursor *cursor, struct record_unheard *ret);
-static void decode_vip(struct cursor *cursor, struct record_vip *ret);
-static bool vips_differ(const struct record *record);
-static int encode_swarm(msgpack_packer *packer, const struct record_swarm *swarm);
-static void decode_swarm(struct cursor *cursor, struct record_swarm *ret);
-static int encode_link(msgpack_packer *packer, const struct record_link *link);
-static void decode_link(struct cursor *cursor, struct record_link *ret);
 
 /* Without a swarm this part is left out. */
 static bool has_swarm(const struct record *record)
@@ -87,6 +77,73 @@ static unsigned count_vips(const struct record *record)
     return count;
 }
 
+static int encode_unheard(msgpack_packer *packer, const struct record_unheard *unheard)
+{
+    int failed = msgpack_pack_array(packer, UNHEARD_ELEMENTS);
+    failed |= msgpack_pack_uint32(packer, unheard->node);
+    for (unsigned i = 0; i < RELAYS_MAX; i++)
+        failed |= msgpack_pack_uint32(packer, unheard->relays[i]);
+    return failed;
+}
+
+static int encode_vip(msgpack_packer *packer, const struct record_vip *vip)
+{
+    uint8_t conduct =
+        (uint8_t)((unsigned)vip->state | (unsigned)vip->ready << READY_SHIFT |
+                  (unsigned)vip->mode << MODE_SHIFT | (unsigned)vip->unhealthy << HEALTH_SHIFT |
+                  (unsigned)vip->drained << DRAIN_SHIFT);
+    unsigned appended = vip->assigned != ASSIGNED_UNKNOWN ? 2 : vip->kept > 0 ? 1 : 0;
+    int failed = msgpack_pack_array(packer, VIP_ELEMENTS + appended);
+    failed |= msgpack_pack_uint32(packer, vip->vip);
+    failed |= msgpack_pack_uint32(packer, vip->addresses);
+    failed |= msgpack_pack_uint8(packer, conduct);
+    failed |= msgpack_pack_uint8(packer, vip->priority);
+    failed |= msgpack_pack_uint32(packer, vip->lease_ms);
+    failed |= msgpack_pack_uint32(packer, vip->elects);
+    failed |= msgpack_pack_uint32(packer, vip->released_to);
+    if (appended > 0)
+        failed |= msgpack_pack_uint16(packer, vip->kept);
+    if (appended > 1)
+        failed |= msgpack_pack_uint32(packer, vip->assigned);
+    return failed;
+}
+
+static int encode_swarm(msgpack_packer *packer, const struct record_swarm *swarm)
+{
+    int failed = msgpack_pack_array(packer, SWARM_ELEMENTS);
+    failed |= msgpack_pack_uint8(
+        packer, (uint8_t)((unsigned)swarm->availability | (unsigned)swarm->word << WORD_SHIFT));
+    failed |= msgpack_pack_uint32(packer, swarm->index);
+    failed |= msgpack_pack_array(packer, swarm->exception_count);
+    for (uint8_t i = 0; i < swarm->exception_count; i++)
+        failed |= msgpack_pack_uint64(packer, swarm->exceptions[i]);
+    return failed;
+}
+
+/* Up to the last one that says something [SPEC F8]. */
+static unsigned appended_to_link(const struct record_link *link)
+{
+    if (link->other != MAC_NONE)
+        return 3;
+    return link->misses != ID_NONE ? 2 : link->verifies != ID_NONE ? 1 : 0;
+}
+
+static int encode_link(msgpack_packer *packer, const struct record_link *link)
+{
+    unsigned appended = appended_to_link(link);
+    int failed = msgpack_pack_array(packer, LINK_ELEMENTS + appended);
+    failed |= msgpack_pack_uint32(packer, link->vip);
+    failed |= msgpack_pack_uint64(packer, link->own);
+    failed |= msgpack_pack_uint64(packer, link->seen);
+    if (appended > 0)
+        failed |= msgpack_pack_uint32(packer, link->verifies);
+    if (appended > 1)
+        failed |= msgpack_pack_uint32(packer, link->misses);
+    if (appended > 2)
+        failed |= msgpack_pack_uint64(packer, link->other);
+    return failed;
+}
+
 bool record_encode(const struct record *record, struct buffer *buffer)
 {
     msgpack_packer packer = buffer_packer(buffer);
@@ -112,8 +169,7 @@ bool record_encode(const struct record *record, struct buffer *buffer)
     if (appended(record) > 2)
         failed |= msgpack_pack_uint8(&packer, record->understands);
     if (appended(record) > 3)
-        failed |= msgpack_pack_bin(&packer, TOKEN_BYTES) |
-                  msgpack_pack_bin_body(&packer, record->anchor, TOKEN_BYTES);
+        failed |= msgpack_pack_bin_with_body(&packer, record->anchor, TOKEN_BYTES);
     if (appended(record) > 4)
         failed |= msgpack_pack_uint32(&packer, record->epoch);
     if (appended(record) > 5)
@@ -128,6 +184,98 @@ static void decode_anchor(struct cursor *cursor, uint8_t ret[static TOKEN_BYTES]
         cursor_bytes(cursor, (struct cursor_range){TOKEN_BYTES, TOKEN_BYTES}, &length);
     if (bytes != NULL)
         memcpy(ret, bytes, TOKEN_BYTES);
+}
+
+static void decode_unheard(struct cursor *cursor, struct record_unheard *ret)
+{
+    uint32_t elements =
+        cursor_array(cursor, (struct cursor_range){UNHEARD_ELEMENTS, ELEMENTS_LIMIT});
+    ret->node = (uint32_t)cursor_uint(cursor, some_id);
+    for (unsigned i = 0; i < RELAYS_MAX; i++)
+        ret->relays[i] = (uint32_t)cursor_uint(cursor, any_id);
+    cursor_skip(cursor, elements - UNHEARD_ELEMENTS);
+}
+
+static void decode_vip(struct cursor *cursor, struct record_vip *ret)
+{
+    uint32_t elements = cursor_array(cursor, (struct cursor_range){VIP_ELEMENTS, ELEMENTS_LIMIT});
+    ret->vip = (uint32_t)cursor_uint(cursor, some_id);
+    ret->addresses = (uint32_t)cursor_uint(cursor, any_u32);
+    unsigned conduct = (unsigned)cursor_uint(cursor, (struct cursor_range){0, CONDUCT_MAX});
+    ret->state = (uint8_t)(conduct & STATE_MASK);
+    ret->ready = (uint8_t)(conduct >> READY_SHIFT & READY_MASK);
+    ret->mode = (uint8_t)(conduct >> MODE_SHIFT & MODE_MASK);
+    ret->unhealthy = (uint8_t)(conduct >> HEALTH_SHIFT & 1U);
+    ret->drained = (uint8_t)(conduct >> DRAIN_SHIFT);
+    ret->priority = (uint8_t)cursor_uint(cursor, (struct cursor_range){1, UINT8_MAX});
+    ret->lease_ms = (uint32_t)cursor_uint(cursor, (struct cursor_range){0, RECORD_LEASE_MS_MAX});
+    ret->elects = (uint32_t)cursor_uint(cursor, any_id);
+    ret->released_to = (uint32_t)cursor_uint(cursor, any_id);
+    ret->kept = 0;
+    if (elements > VIP_ELEMENTS)
+        ret->kept = (uint16_t)cursor_uint(cursor, (struct cursor_range){0, UINT16_MAX});
+    ret->assigned = ASSIGNED_UNKNOWN;
+    if (elements > VIP_ELEMENTS + 1)
+        ret->assigned = (uint8_t)cursor_uint(cursor, (struct cursor_range){0, ASSIGNED_COUNT - 1});
+    if (ret->state >= VIP_STATE_COUNT || ret->ready >= VIP_READY_COUNT)
+        cursor->failed = true;
+    if (elements > VIP_ELEMENTS + VIP_APPENDED)
+        cursor_skip(cursor, elements - VIP_ELEMENTS - VIP_APPENDED);
+}
+
+static void decode_swarm(struct cursor *cursor, struct record_swarm *ret)
+{
+    uint32_t elements = cursor_array(cursor, (struct cursor_range){SWARM_ELEMENTS, ELEMENTS_LIMIT});
+    unsigned conduct = (unsigned)cursor_uint(cursor, (struct cursor_range){0, SWARM_CONDUCT_MAX});
+    ret->availability = (uint8_t)(conduct & AVAILABILITY_MASK);
+    ret->word = (uint8_t)(conduct >> WORD_SHIFT);
+    ret->index = (uint32_t)cursor_uint(cursor, any_u32);
+    ret->exception_count = (uint8_t)cursor_array(cursor, (struct cursor_range){0, EXCEPTIONS_MAX});
+    for (uint8_t i = 0; i < ret->exception_count; i++) {
+        ret->exceptions[i] = cursor_uint(cursor, some_u64);
+        if ((ret->exceptions[i] & EXCEPTION_AVAILABILITY) < AVAILABILITY_PAUSED)
+            cursor->failed = true;
+    }
+    if (ret->word == SWARM_WORD_NONE && ret->exception_count > 0)
+        cursor->failed = true;
+    cursor_skip(cursor, elements - SWARM_ELEMENTS);
+}
+
+/* A MAC address of one host, or none. */
+static uint64_t decode_mac(struct cursor *cursor)
+{
+    uint64_t mac = cursor_uint(cursor, (struct cursor_range){MAC_NONE, MAC_MAX});
+    if ((mac & MAC_GROUP) != 0)
+        cursor->failed = true;
+    return mac;
+}
+
+static void decode_link(struct cursor *cursor, struct record_link *ret)
+{
+    uint32_t elements = cursor_array(cursor, (struct cursor_range){LINK_ELEMENTS, ELEMENTS_LIMIT});
+    ret->vip = (uint32_t)cursor_uint(cursor, any_id);
+    ret->own = decode_mac(cursor);
+    ret->seen = decode_mac(cursor);
+    if (elements > LINK_ELEMENTS)
+        ret->verifies = (uint32_t)cursor_uint(cursor, any_id);
+    if (elements > LINK_ELEMENTS + 1)
+        ret->misses = (uint32_t)cursor_uint(cursor, any_id);
+    if (elements > LINK_ELEMENTS + 2)
+        ret->other = decode_mac(cursor);
+    if (ret->vip == ID_NONE)
+        *ret = (struct record_link){.vip = ID_NONE}; /* of nothing */
+    if (elements > LINK_ELEMENTS + LINK_APPENDED)
+        cursor_skip(cursor, elements - LINK_ELEMENTS - LINK_APPENDED);
+}
+
+/* Two entries of one VIP are malformed: it is undefined which one would count [SPEC F5]. */
+static bool vips_differ(const struct record *record)
+{
+    for (uint8_t a = 0; a < record->vip_count; a++)
+        for (uint8_t b = 0; b < a; b++)
+            if (record->vips[a].vip == record->vips[b].vip)
+                return false;
+    return true;
 }
 
 bool record_decode(const uint8_t *bytes, size_t length, struct record *ret)
@@ -164,168 +312,7 @@ bool record_decode(const uint8_t *bytes, size_t length, struct record *ret)
     ret->epoch = elements > RECORD_ELEMENTS + 4 ? (uint32_t)cursor_uint(&cursor, any_u32) : 0;
     ret->failed_check =
         elements > RECORD_ELEMENTS + 5 ? (uint32_t)cursor_uint(&cursor, any_u32) : ID_NONE;
-    if (!cursor.failed && elements > RECORD_ELEMENTS + APPENDED)
+    if (elements > RECORD_ELEMENTS + APPENDED)
         cursor_skip(&cursor, elements - RECORD_ELEMENTS - APPENDED);
     return cursor_is_done(&cursor) && vips_differ(ret);
-}
-
-static int encode_unheard(msgpack_packer *packer, const struct record_unheard *unheard)
-{
-    int failed = msgpack_pack_array(packer, UNHEARD_ELEMENTS);
-    failed |= msgpack_pack_uint32(packer, unheard->node);
-    for (unsigned i = 0; i < RELAYS_MAX; i++)
-        failed |= msgpack_pack_uint32(packer, unheard->relays[i]);
-    return failed;
-}
-
-static void decode_unheard(struct cursor *cursor, struct record_unheard *ret)
-{
-    uint32_t elements =
-        cursor_array(cursor, (struct cursor_range){UNHEARD_ELEMENTS, ELEMENTS_LIMIT});
-    ret->node = (uint32_t)cursor_uint(cursor, some_id);
-    for (unsigned i = 0; i < RELAYS_MAX; i++)
-        ret->relays[i] = (uint32_t)cursor_uint(cursor, any_id);
-    if (!cursor->failed)
-        cursor_skip(cursor, elements - UNHEARD_ELEMENTS);
-}
-
-static int encode_vip(msgpack_packer *packer, const struct record_vip *vip)
-{
-    uint8_t conduct =
-        (uint8_t)((unsigned)vip->state | (unsigned)vip->ready << READY_SHIFT |
-                  (unsigned)vip->mode << MODE_SHIFT | (unsigned)vip->unhealthy << HEALTH_SHIFT |
-                  (unsigned)vip->drained << DRAIN_SHIFT);
-    unsigned appended = vip->assigned != ASSIGNED_UNKNOWN ? 2 : vip->kept > 0 ? 1 : 0;
-    int failed = msgpack_pack_array(packer, VIP_ELEMENTS + appended);
-    failed |= msgpack_pack_uint32(packer, vip->vip);
-    failed |= msgpack_pack_uint32(packer, vip->addresses);
-    failed |= msgpack_pack_uint8(packer, conduct);
-    failed |= msgpack_pack_uint8(packer, vip->priority);
-    failed |= msgpack_pack_uint32(packer, vip->lease_ms);
-    failed |= msgpack_pack_uint32(packer, vip->elects);
-    failed |= msgpack_pack_uint32(packer, vip->released_to);
-    if (appended > 0)
-        failed |= msgpack_pack_uint16(packer, vip->kept);
-    if (appended > 1)
-        failed |= msgpack_pack_uint32(packer, vip->assigned);
-    return failed;
-}
-
-static void decode_vip(struct cursor *cursor, struct record_vip *ret)
-{
-    uint32_t elements = cursor_array(cursor, (struct cursor_range){VIP_ELEMENTS, ELEMENTS_LIMIT});
-    ret->vip = (uint32_t)cursor_uint(cursor, some_id);
-    ret->addresses = (uint32_t)cursor_uint(cursor, any_u32);
-    unsigned conduct = (unsigned)cursor_uint(cursor, (struct cursor_range){0, CONDUCT_MAX});
-    ret->state = (uint8_t)(conduct & STATE_MASK);
-    ret->ready = (uint8_t)(conduct >> READY_SHIFT & READY_MASK);
-    ret->mode = (uint8_t)(conduct >> MODE_SHIFT & MODE_MASK);
-    ret->unhealthy = (uint8_t)(conduct >> HEALTH_SHIFT & 1U);
-    ret->drained = (uint8_t)(conduct >> DRAIN_SHIFT);
-    ret->priority = (uint8_t)cursor_uint(cursor, (struct cursor_range){1, UINT8_MAX});
-    ret->lease_ms = (uint32_t)cursor_uint(cursor, (struct cursor_range){0, RECORD_LEASE_MS_MAX});
-    ret->elects = (uint32_t)cursor_uint(cursor, any_id);
-    ret->released_to = (uint32_t)cursor_uint(cursor, any_id);
-    ret->kept = 0;
-    if (elements > VIP_ELEMENTS)
-        ret->kept = (uint16_t)cursor_uint(cursor, (struct cursor_range){0, UINT16_MAX});
-    ret->assigned = ASSIGNED_UNKNOWN;
-    if (elements > VIP_ELEMENTS + 1)
-        ret->assigned = (uint8_t)cursor_uint(cursor, (struct cursor_range){0, ASSIGNED_COUNT - 1});
-    if (ret->state >= VIP_STATE_COUNT || ret->ready >= VIP_READY_COUNT)
-        cursor->failed = true;
-    if (!cursor->failed && elements > VIP_ELEMENTS + VIP_APPENDED)
-        cursor_skip(cursor, elements - VIP_ELEMENTS - VIP_APPENDED);
-}
-
-static int encode_swarm(msgpack_packer *packer, const struct record_swarm *swarm)
-{
-    int failed = msgpack_pack_array(packer, SWARM_ELEMENTS);
-    failed |= msgpack_pack_uint8(
-        packer, (uint8_t)((unsigned)swarm->availability | (unsigned)swarm->word << WORD_SHIFT));
-    failed |= msgpack_pack_uint32(packer, swarm->index);
-    failed |= msgpack_pack_array(packer, swarm->exception_count);
-    for (uint8_t i = 0; i < swarm->exception_count; i++)
-        failed |= msgpack_pack_uint64(packer, swarm->exceptions[i]);
-    return failed;
-}
-
-static void decode_swarm(struct cursor *cursor, struct record_swarm *ret)
-{
-    uint32_t elements = cursor_array(cursor, (struct cursor_range){SWARM_ELEMENTS, ELEMENTS_LIMIT});
-    unsigned conduct = (unsigned)cursor_uint(cursor, (struct cursor_range){0, SWARM_CONDUCT_MAX});
-    ret->availability = (uint8_t)(conduct & AVAILABILITY_MASK);
-    ret->word = (uint8_t)(conduct >> WORD_SHIFT);
-    ret->index = (uint32_t)cursor_uint(cursor, any_u32);
-    ret->exception_count = (uint8_t)cursor_array(cursor, (struct cursor_range){0, EXCEPTIONS_MAX});
-    for (uint8_t i = 0; i < ret->exception_count; i++) {
-        ret->exceptions[i] = cursor_uint(cursor, some_u64);
-        if ((ret->exceptions[i] & EXCEPTION_AVAILABILITY) < AVAILABILITY_PAUSED)
-            cursor->failed = true;
-    }
-    if (ret->word == SWARM_WORD_NONE && ret->exception_count > 0)
-        cursor->failed = true;
-    if (!cursor->failed)
-        cursor_skip(cursor, elements - SWARM_ELEMENTS);
-}
-
-/* Up to the last one that says something [SPEC F8]. */
-static unsigned appended_to_link(const struct record_link *link)
-{
-    if (link->other != MAC_NONE)
-        return 3;
-    return link->misses != ID_NONE ? 2 : link->verifies != ID_NONE ? 1 : 0;
-}
-
-static int encode_link(msgpack_packer *packer, const struct record_link *link)
-{
-    unsigned appended = appended_to_link(link);
-    int failed = msgpack_pack_array(packer, LINK_ELEMENTS + appended);
-    failed |= msgpack_pack_uint32(packer, link->vip);
-    failed |= msgpack_pack_uint64(packer, link->own);
-    failed |= msgpack_pack_uint64(packer, link->seen);
-    if (appended > 0)
-        failed |= msgpack_pack_uint32(packer, link->verifies);
-    if (appended > 1)
-        failed |= msgpack_pack_uint32(packer, link->misses);
-    if (appended > 2)
-        failed |= msgpack_pack_uint64(packer, link->other);
-    return failed;
-}
-
-/* A MAC address of one host, or none. */
-static uint64_t decode_mac(struct cursor *cursor)
-{
-    uint64_t mac = cursor_uint(cursor, (struct cursor_range){MAC_NONE, MAC_MAX});
-    if ((mac & MAC_GROUP) != 0)
-        cursor->failed = true;
-    return mac;
-}
-
-static void decode_link(struct cursor *cursor, struct record_link *ret)
-{
-    uint32_t elements = cursor_array(cursor, (struct cursor_range){LINK_ELEMENTS, ELEMENTS_LIMIT});
-    ret->vip = (uint32_t)cursor_uint(cursor, any_id);
-    ret->own = decode_mac(cursor);
-    ret->seen = decode_mac(cursor);
-    if (elements > LINK_ELEMENTS)
-        ret->verifies = (uint32_t)cursor_uint(cursor, any_id);
-    if (elements > LINK_ELEMENTS + 1)
-        ret->misses = (uint32_t)cursor_uint(cursor, any_id);
-    if (elements > LINK_ELEMENTS + 2)
-        ret->other = decode_mac(cursor);
-    if (ret->vip == ID_NONE)
-        *ret = (struct record_link){.vip = ID_NONE}; /* of nothing */
-    if (!cursor->failed && elements > LINK_ELEMENTS + LINK_APPENDED)
-        cursor_skip(cursor, elements - LINK_ELEMENTS - LINK_APPENDED);
-}
-
-/* Two entries of one VIP are malformed: it is undefined which one would count [SPEC F5]. */
-static bool vips_differ(const struct record *record)
-{
-    for (uint8_t a = 0; a < record->vip_count; a++)
-        for (uint8_t b = 0; b < a; b++)
-            if (record->vips[a].vip == record->vips[b].vip)
-                return false;
-    return true;
 }

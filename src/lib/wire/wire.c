@@ -19,26 +19,15 @@ const char *drop_name(enum drop drop)
     return drop_names[drop];
 }
 
-static void reset(struct wire *wire, uint64_t incarnation)
+void wire_init_derived(struct wire *wire, const struct keyring *keyring, uint64_t incarnation)
 {
     CHECK(incarnation != 0);
     memset(wire, 0, sizeof(*wire));
+    wire->keyring = *keyring;
     wire->incarnation = incarnation;
     wire->first_counter = 1;
     for (unsigned n = 0; n < NODES_MAX; n++)
         wire->peers[n].counter = wire->first_counter;
-}
-
-int wire_init(struct wire *wire, const struct keyring_config *config, uint64_t incarnation)
-{
-    reset(wire, incarnation);
-    return keyring_init(&wire->keyring, config);
-}
-
-void wire_init_derived(struct wire *wire, const struct keyring *keyring, uint64_t incarnation)
-{
-    reset(wire, incarnation);
-    wire->keyring = *keyring;
 }
 
 void wire_reconfigure(struct wire *wire, const struct keyring *keyring, uint64_t nodes)

@@ -24,10 +24,17 @@ void mapping_links(const struct ipc_setup *setup, struct ipc_message ret[static 
 
 struct ip_address contacts_ip(const struct conf_address *address);
 struct conf_address contacts_address(const struct ip_address *address);
+const char *contacts_text(const struct ip_address *ip, char text[static CONF_ADDRESS_TEXT]);
 
 void contacts_configure(const struct conf *conf, uint8_t self, struct discovery_config *ret);
 
 /* The members that `discovery` wants. */
 void contacts_members(const struct discovery *discovery, struct conf_members *ret);
+
+/* Returns the entry of `record` for the VIP with that id. NULL: no entry, or `record` is NULL. */
+const struct record_vip *mapping_find_vip(const struct record *record, uint32_t id);
+
+/* Returns the slot of the VIP with that name, or -1. */
+int mapping_vip_index(const struct conf *conf, const char *name);
 
 #endif

@@ -53,6 +53,5 @@ bool inspect_items(const uint8_t *bytes, size_t length, struct inspect_items *re
 /* Are these signatures of `node`? [SPEC K6] */
 bool inspect_record_is_signed(const struct keyring *keyring, uint8_t node,
                               const struct inspect_signed *record);
-bool inspect_echo_is_signed(const struct keyring *keyring, uint8_t node, const struct echo *echo);
 
 #endif

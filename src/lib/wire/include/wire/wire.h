@@ -117,9 +117,7 @@ struct wire {
     uint64_t sent;     /* datagrams made */
 };
 
-/* Errors: as keyring_init(). `incarnation` is that of core_config; so is the order of the nodes. */
-int wire_init(struct wire *wire, const struct keyring_config *config, uint64_t incarnation);
-/* The same with keys that another process has derived. */
+/* Copies the keyring. The incarnation and the order of the nodes must match the core_config. */
 void wire_init_derived(struct wire *wire, const struct keyring *keyring, uint64_t incarnation);
 /*
  * Goes on with other keys, or other nodes: `keyring` takes the place of the former one. What is
@@ -188,5 +186,8 @@ void wire_seal_key_probe(struct wire *wire, const struct wire_key_probe *probe,
 
 /* Was this datagram from `peer`, which wire_ingress() has accepted, made with the first key? */
 bool wire_is_of_first_key(const struct wire *wire, uint8_t peer, struct keyring_span datagram);
+
+/* Returns true if `node` has signed the echo [SPEC K6]. */
+bool wire_echo_is_signed(const struct keyring *keyring, uint8_t node, const struct echo *echo);
 
 #endif

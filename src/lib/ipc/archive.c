@@ -6,45 +6,32 @@
 #include <sys/types.h>
 #include <unistd.h>
 
+#include "common/cursor.h"
+
 #define MAGIC "vgevent1"
 
-/* The bytes of the value that begins there, 0: it is none that an event may have, or not whole. */
-static size_t value_length(const unsigned char *at, size_t left, bool is_key)
+/* Skips one value. Returns false if an event may not contain it. */
+static bool skip_value(struct cursor *cursor, bool is_key)
 {
-    size_t length = 0;
+    const struct cursor_head head = cursor_next(cursor);
 
-    if (left == 0)
-        return 0;
-    if (*at >= 0xa0 && *at < 0xc0) /* a short string */
-        length = 1 + (*at & 0x1fU);
-    else if (*at == 0xd9 && left > 1)
-        length = 2 + (size_t)at[1];
-    else if (*at == 0xda && left > 2)
-        length = 3 + ((size_t)at[1] << 8U | at[2]);
-    else if (!is_key && (*at < 0x80 || *at == 0xc0 || *at == 0xc2 || *at == 0xc3))
-        length = 1; /* a small number, nil, a boolean */
-    else if (!is_key && *at >= 0xcc && *at <= 0xd3)
-        length = 1 + ((size_t)1 << (*at & 3U)); /* a number of 1, 2, 4 or 8 bytes */
-    return length <= left ? length : 0;
+    if (head.kind == CURSOR_STRING)
+        return head.width <= 2 && cursor_take(cursor, head.number) != NULL;
+    return !is_key && (head.kind == CURSOR_NIL || head.kind == CURSOR_BOOL ||
+                       head.kind == CURSOR_UINT || (head.kind == CURSOR_INT && head.width > 0));
 }
 
 bool archive_is_event(const char *bytes, size_t length)
 {
-    const unsigned char *at = (const unsigned char *)bytes;
-    const unsigned char *end = at + length;
-    size_t pairs;
+    struct cursor cursor = cursor_of((const uint8_t *)bytes, length);
+    const struct cursor_head map = cursor_next(&cursor);
 
-    if (length == 0 || length > ARCHIVE_EVENT_MAX || (*at & 0xf0U) != 0x80)
+    if (length > ARCHIVE_EVENT_MAX || map.kind != CURSOR_MAP || map.width > 0)
         return false;
-    pairs = *at++ & 0x0fU;
-    for (size_t i = 0; i < 2 * pairs; i++) {
-        const size_t used = value_length(at, (size_t)(end - at), i % 2 == 0);
-
-        if (used == 0)
+    for (uint64_t i = 0; i < 2 * map.number; i++)
+        if (!skip_value(&cursor, i % 2 == 0))
             return false;
-        at += used;
-    }
-    return at == end;
+    return cursor_is_done(&cursor);
 }
 
 /* FNV-1a: it has to tell a damaged slot, not a forged one. */

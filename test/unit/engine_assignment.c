@@ -330,16 +330,16 @@ static void test_a_former_holder_knows_that_the_vip_needs_an_assignment(void **s
     (void)state;
     assignment_update(&holder.assignment, web, false, holder.now);
     end_call(&holder, &done); /* the hook has noticed the release */
-    assert_string_equal(assignment_word(&holder.assignment, &view), "unknown");
-    assert_null(assignment_word(&in_cloud, &view));
+    assert_string_equal(assignment_status(&holder.assignment, &view), "unknown");
+    assert_null(assignment_status(&in_cloud, &view));
     view.verified = 1;
-    assert_string_equal(assignment_word(&holder.assignment, &view), "done");
+    assert_string_equal(assignment_status(&holder.assignment, &view), "done");
     view.assigned = ASSIGNED_PENDING;
-    assert_string_equal(assignment_word(&holder.assignment, &view), "pending");
-    assert_string_equal(assignment_word(&in_cloud, &view), "pending");
-    assert_null(assignment_word(&never_held, &view));
+    assert_string_equal(assignment_status(&holder.assignment, &view), "pending");
+    assert_string_equal(assignment_status(&in_cloud, &view), "pending");
+    assert_null(assignment_status(&never_held, &view));
     view.assigned = ASSIGNED_NO;
-    assert_string_equal(assignment_word(&never_held, &view), "failed");
+    assert_string_equal(assignment_status(&never_held, &view), "failed");
 }
 
 int main(void)

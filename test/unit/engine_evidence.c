@@ -14,30 +14,30 @@ static struct mono at(uint64_t seconds)
 
 static void test_a_spell_lasts_for_some_of_its_usual_pauses(void **state)
 {
-    struct spell spell = {.count = 0};
+    struct episode episode = {.count = 0};
 
     (void)state;
-    assert_int_equal(spell_count(&spell, at(1)), 0);
+    assert_int_equal(episode_count(&episode, at(1)), 0);
     for (uint64_t s = 100; s <= 200; s += 20) {
-        spell_add(&spell, at(s));
+        episode_add(&episode, at(s));
     }
-    assert_int_equal(spell_count(&spell, at(200)), 6);
-    assert_int_equal(spell_count(&spell, at(320)), 6);
-    assert_int_equal(spell_count(&spell, at(321)), 0);
-    spell_add(&spell, at(400));
-    assert_int_equal(spell_count(&spell, at(400)), 1);
+    assert_int_equal(episode_count(&episode, at(200)), 6);
+    assert_int_equal(episode_count(&episode, at(320)), 6);
+    assert_int_equal(episode_count(&episode, at(321)), 0);
+    episode_add(&episode, at(400));
+    assert_int_equal(episode_count(&episode, at(400)), 1);
 }
 
 static void test_a_quick_spell_is_over_after_ten_seconds(void **state)
 {
-    struct spell spell = {.count = 0};
+    struct episode episode = {.count = 0};
 
     (void)state;
     for (uint64_t ms = 0; ms < 2000; ms += 100) {
-        spell_add(&spell, (struct mono){at(100).ns + ms * NS_PER_MS});
+        episode_add(&episode, (struct mono){at(100).ns + ms * NS_PER_MS});
     }
-    assert_int_equal(spell_count(&spell, at(111)), 20);
-    assert_int_equal(spell_count(&spell, at(112)), 0);
+    assert_int_equal(episode_count(&episode, at(111)), 20);
+    assert_int_equal(episode_count(&episode, at(112)), 0);
 }
 
 static void test_moves_and_lapses_are_counted_and_forgotten_with_a_reload(void **state)
@@ -55,11 +55,11 @@ static void test_moves_and_lapses_are_counted_and_forgotten_with_a_reload(void *
     evidence_change(&evidence, &vacant, at(10));
     evidence_change(&evidence, &silent, at(10));
     evidence_change(&evidence, &back, at(10));
-    assert_int_equal(spell_count(&evidence.moves[2], at(11)), 1);
-    assert_int_equal(spell_count(&evidence.nodes[3].lapses, at(11)), 1);
+    assert_int_equal(episode_count(&evidence.moves[2], at(11)), 1);
+    assert_int_equal(episode_count(&evidence.nodes[3].lapses, at(11)), 1);
     evidence_forget(&evidence, &(struct conf_change){.nodes = 1U << 3, .vips = 1U << 2});
-    assert_int_equal(spell_count(&evidence.moves[2], at(11)), 0);
-    assert_int_equal(spell_count(&evidence.nodes[3].lapses, at(11)), 0);
+    assert_int_equal(episode_count(&evidence.moves[2], at(11)), 0);
+    assert_int_equal(episode_count(&evidence.nodes[3].lapses, at(11)), 0);
 }
 
 static void hear(struct evidence *evidence, enum member_state state, enum reason reason)
@@ -82,19 +82,19 @@ static void test_a_holder_that_ran_all_the_time_is_told_from_one_that_was_gone(v
     (void)state;
     evidence_change(&evidence, &lost, at(10)); /* it has handed it over */
     hear(&evidence, MEMBER_ALIVE, REASON_HEARD);
-    assert_int_equal(fall->spell.count, 0);
+    assert_int_equal(fall->episode.count, 0);
     hear(&evidence, MEMBER_DEAD, REASON_NO_ANSWER);
     evidence_change(&evidence, &lost, at(10));
     hear(&evidence, MEMBER_ALIVE, REASON_RESTARTED);
-    assert_int_equal(fall->spell.count, 0);
+    assert_int_equal(fall->episode.count, 0);
     hear(&evidence, MEMBER_DEAD, REASON_NO_ANSWER);
     evidence_change(&evidence, &lost, at(10));
-    assert_int_equal(fall->spell.count, 0);
+    assert_int_equal(fall->episode.count, 0);
     hear(&evidence, MEMBER_ALIVE, REASON_HEARD);
-    assert_int_equal(fall->spell.count, 1);
+    assert_int_equal(fall->episode.count, 1);
     assert_int_equal(fall->node, 3);
     evidence_change(&evidence, &stalled, at(11));
-    assert_int_equal(fall->spell.count, 1);
+    assert_int_equal(fall->episode.count, 1);
     assert_int_equal(fall->node, NODE_NONE);
 }
 

@@ -12,7 +12,7 @@
 
 #define PCAPNG_MAGIC "\x0a\x0d\x0d\x0a"
 
-/* Microseconds or nanoseconds, in either order of bytes. */
+/* Accepts microsecond and nanosecond captures, in either byte order. */
 static bool is_pcap(const uint8_t head[static 4])
 {
     static const char magics[][5] = {
@@ -110,7 +110,7 @@ int unpack_start(struct unpack *unpack, const char *program, FILE *packed)
     return result;
 }
 
-/* A program that has more to write ends as its pipe is closed. */
+/* Closing the pipe ends a decompressor that is still writing. */
 void unpack_stop(struct unpack *unpack)
 {
     (void)fclose(unpack->file);

@@ -22,7 +22,7 @@
 
 struct capture_link {
     uint32_t type;         /* LINKTYPE_ of the packets */
-    uint64_t units_second; /* of the time stamps */
+    uint64_t units_second; /* timestamp units per second */
 };
 
 struct capture_endpoint {
@@ -32,9 +32,9 @@ struct capture_endpoint {
 
 /* One datagram. */
 struct captured {
-    const uint8_t *bytes; /* until the next one is read */
+    const uint8_t *bytes; /* valid until the next read */
     size_t length;        /* of what was captured */
-    bool cut;             /* it was longer than that */
+    bool cut;             /* the capture truncated the datagram */
     struct capture_endpoint from;
     struct capture_endpoint to;
     bool has_time;
@@ -50,33 +50,33 @@ struct capture {
         CAPTURE_PCAP,
         CAPTURE_PCAPNG,
     } kind;
-    uint16_t port;    /* only datagrams from or to it; of hexadecimal digits all */
-    bool big_endian;  /* as the file's numbers are */
-    uint64_t skipped; /* packets that were something else, fragments too */
+    uint16_t port;    /* filters packets; does not apply to plain hex */
+    bool big_endian;  /* the file's byte order */
+    uint64_t skipped; /* other packets, including fragments */
     unsigned link_count;
     struct capture_link links[CAPTURE_LINKS_MAX];
-    uint8_t head[4]; /* of the file, read to see its kind */
+    uint8_t head[4]; /* the first bytes, read to detect the format */
     size_t head_length;
     size_t head_used;
-    uint64_t line; /* of text: where it is now */
+    uint64_t line; /* current line of a text file */
     size_t text_length;
     size_t text_used;
-    char text[CAPTURE_LINE_MAX + 1]; /* a line that was read to see what it is */
-    size_t filled; /* bytes in `packet`; of them the first `given` are the datagram given last */
+    char text[CAPTURE_LINE_MAX + 1]; /* a line of lookahead */
+    size_t filled;                   /* bytes in `packet`; the first `given` were returned last */
     size_t given;
     uint8_t packet[CAPTURE_PACKET_MAX];
     char error[CAPTURE_TEXT_MAX]; /* after -1 */
     const char *unpacker;         /* after -1: the program that reads such a file; NULL: none */
 };
 
-/* Looks what `file` is; it stays the caller's. 0, or -1 and `capture->error`. */
+/* Detects the format of `file`, which the caller still owns. Returns 0, or -1 and sets `error`. */
 int capture_open(struct capture *capture, FILE *file, uint16_t port);
-/* 1 and the next datagram, 0 at the end, -1 and `capture->error`. */
+/* Returns 1 and the next datagram, 0 at the end, or -1 and sets `error`. */
 int capture_next(struct capture *capture, struct captured *ret);
 
-/* --- of one kind each; called by the above --- */
+/* --- readers for each format --- */
 
-/* Text: looks whether it is a dump. 0, or -1 and `capture->error`. */
+/* Tells a dump from plain hex. Returns 0, or -1 and sets `error`. */
 int capture_text_open(struct capture *capture);
 int capture_dump_next(struct capture *capture, struct captured *ret);
 int capture_hex_next(struct capture *capture, struct captured *ret);
@@ -84,7 +84,7 @@ int capture_pcap_open(struct capture *capture);
 int capture_pcap_next(struct capture *capture, struct captured *ret);
 int capture_pcapng_next(struct capture *capture, struct captured *ret);
 
-/* The UDP datagram in a packet of that LINKTYPE_, if it has one; fills all but the time. */
+/* Extracts the UDP datagram from a packet of that LINKTYPE_. Fills all fields but the time. */
 bool capture_datagram(uint32_t link_type, const uint8_t *packet, size_t length,
                       struct captured *ret);
 /* The same for a packet whose link type is not known. */

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * From a packet as it was on a link to the UDP datagram in it.
+ * Extracts the UDP datagram from a link-layer frame.
  */
 #include "capture.h"
 
 #include <arpa/inet.h>
 #include <string.h>
 
-/* Of https://www.tcpdump.org/linktypes.html */
+/* See https://www.tcpdump.org/linktypes.html */
 #define LINKTYPE_NULL     0U
 #define LINKTYPE_ETHERNET 1U
 #define LINKTYPE_RAW      101U
@@ -68,7 +68,7 @@ static bool skip_ethernet(struct packet *packet)
     return type == ETHERTYPE_IPV4 || type == ETHERTYPE_IPV6;
 }
 
-/* Of an IPv4 packet that is whole; what follows it in the frame is padding [RFC 791]. */
+/* Reads the header of an unfragmented IPv4 packet [RFC 791]. */
 static bool read_ipv4(struct packet *packet, struct captured *ret)
 {
     const uint8_t *ip = packet->at;
@@ -103,7 +103,7 @@ static bool read_udp(struct packet *packet, struct captured *ret)
     return true;
 }
 
-/* Without extension headers: no fragment, then [RFC 8200]. */
+/* Rejects extension headers, and therefore fragments [RFC 8200]. */
 static bool read_ipv6(struct packet *packet, struct captured *ret)
 {
     const uint8_t *ip = packet->at;
@@ -144,7 +144,7 @@ bool capture_datagram(uint32_t link_type, const uint8_t *bytes, size_t length, s
     }
     if (!is_ip || packet.length == 0)
         return false;
-    /* Other packets (ARP over "any") begin with other four bits or break another rule. */
+    /* Non-IP packets, such as ARP on "any", fail this test or a later one. */
     switch (packet.at[0] >> 4) {
     case 4:
         return read_ipv4(&packet, ret) && read_udp(&packet, ret);

@@ -34,7 +34,7 @@ struct block {
     size_t length; /* of the body, which is in capture->packet */
 };
 
-/* 1, 0 where the file ends before the first byte, -1 where it ends later. */
+/* Returns 1, 0 at a clean end of file, or -1 after a short read. */
 static int read_exactly(struct capture *capture, void *bytes, size_t length)
 {
     const size_t got = fread(bytes, 1, length, capture->file);
@@ -52,7 +52,7 @@ static int refuse(struct capture *capture, const char *what)
     return -1;
 }
 
-/* In the order of the file, of 2 or 4 bytes. */
+/* Reads 2 or 4 bytes in the file's byte order. */
 static uint32_t number(const struct capture *capture, const uint8_t *at, unsigned width)
 {
     uint32_t value = 0;
@@ -77,7 +77,7 @@ int capture_pcap_open(struct capture *capture)
     return 0;
 }
 
-/* The datagram in the packet at capture->packet + at, if it is one that is wanted. */
+/* Extracts the datagram at capture->packet + at, if its port matches. */
 static bool take_datagram(struct capture *capture, uint32_t link_type, size_t at, size_t length,
                           struct captured *ret)
 {
@@ -111,7 +111,7 @@ int capture_pcap_next(struct capture *capture, struct captured *ret)
     return result == 0 ? 0 : refuse(capture, "the capture is truncated in a packet");
 }
 
-/* A section begins: its order of bytes, and interfaces of its own. */
+/* Starts a section, which has its own byte order and interfaces. */
 static int read_order(struct capture *capture)
 {
     uint8_t order[4];
@@ -136,7 +136,7 @@ static int skip_block(struct capture *capture, size_t length)
     return 0;
 }
 
-/* The next block that is of use, whole. */
+/* Reads the next interface or packet block. */
 static int read_block(struct capture *capture, struct block *ret)
 {
     uint8_t head[8];
@@ -171,7 +171,7 @@ static int read_block(struct capture *capture, struct block *ret)
     }
 }
 
-/* 0: too fine to count with. */
+/* Returns timestamp units per second, or 0 if the resolution is too fine. */
 static uint64_t time_units(uint8_t resolution)
 {
     uint64_t units = 1;
@@ -185,7 +185,7 @@ static uint64_t time_units(uint8_t resolution)
     return units;
 }
 
-/* One more interface. Packets of those beyond the bound are stepped over. */
+/* Adds an interface. Packets of interfaces beyond the limit are skipped. */
 static void add_link(struct capture *capture, size_t length)
 {
     const uint8_t *body = capture->packet;

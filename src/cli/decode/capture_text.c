@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LINES_MAX       1000 /* that are neither, before the first one that is */
+#define LINES_MAX       1000 /* unrecognized lines tolerated before the data */
 #define ROW_BYTES_MAX   64
 #define OFFSET_MIN      4 /* digits */
 #define OFFSET_MAX      8
@@ -32,7 +32,7 @@ static int next_of_file(struct capture *capture)
     return getc(capture->file);
 }
 
-/* A line with its end, or as much of it as there is room for. False: there is no more. */
+/* Reads a line with its newline, or as much as fits. Returns false at the end of the file. */
 static bool read_line(struct capture *capture)
 {
     int character = 0;
@@ -54,8 +54,7 @@ static const char *next_byte(const char *text, bool is_halfway)
     return blanks <= 1 || (blanks == 2 && is_halfway) ? text + blanks : NULL;
 }
 
-/* "0x0010:  4500 018c  E...", "0010  45 00 01 8c   E...": an offset, bytes, and what they look
- * like. */
+/* Parses a row such as "0x0010: 4500 018c E...": an offset, the bytes, and their ASCII form. */
 static bool read_row(const char *text, struct row *ret)
 {
     text += strspn(text, " \t");
@@ -99,7 +98,7 @@ static int refuse(struct capture *capture, uint64_t line, const char *what)
 
 int capture_text_open(struct capture *capture)
 {
-    uint64_t unknown = 0; /* the first line that is neither */
+    uint64_t unknown = 0; /* the first unrecognized line */
     struct row row;
 
     for (unsigned i = 0; i < LINES_MAX && read_line(capture); i++) {
@@ -180,7 +179,7 @@ static const char separators[] = {' ', '\t', '\r', ':', '-'};
 static const uint8_t beginning[] = {0x76, 0x67, 0x01};
 static const uint8_t parcel_beginning[] = {0x76, 0x63, 0x01};
 
-/* Where in a line the reader is. */
+/* The reader's position in a line. */
 struct place {
     size_t first;  /* the byte that the line began with */
     bool has_half; /* half a byte was read */

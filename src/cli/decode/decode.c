@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * `vipgossip decode`: captured datagrams as text. Contents are shown as said by a node only if a
- * MAC proves that; without a key that can prove it, only the header is shown, and why.
+ * `vipgossip decode`: prints captured datagrams. Contents are shown only if the MAC is valid;
+ * otherwise only the header is, with the reason.
  */
 #include "common/name.h"
 
@@ -103,8 +103,8 @@ struct decoder {
     struct conf conf;
     struct conf_keys keys;
     bool has_keys;
-    char without_keys[640]; /* why there are none */
-    int self;               /* whose keyring it is, NO_SELF: none yet */
+    char without_keys[640]; /* why there are no keys */
+    int self;               /* the node that `keyring` is for, or NO_SELF */
     struct keyring keyring;
     struct capture capture;
     struct inspect_items items;
@@ -120,8 +120,8 @@ static void read_keys(struct decoder *decoder)
         (void)strcpy(decoder->without_keys, error.text);
 }
 
-/* False if a file that was asked for cannot be used. Nothing else is an error: the headers are
- * there in any case. */
+/* Returns false only if an explicitly named file is unusable; headers can be decoded without
+ * one. */
 static bool read_configuration(struct decoder *decoder, const char *path)
 {
     struct conf_error error;
@@ -183,8 +183,7 @@ static bool show_header(struct decoder *decoder, const struct captured *captured
     return false;
 }
 
-/* The nodes whose keys are known here: those with a key from the cluster key, and the one of
- * node_key_file. */
+/* Picks an endpoint whose secret key is available, from the cluster key or from node_key_file. */
 static int choose_self(const struct decoder *decoder, int sender, int receiver)
 {
     const int pair[] = {receiver, sender};
@@ -232,7 +231,7 @@ static bool make_keyring(struct decoder *decoder, int self)
     return decoder->self == self;
 }
 
-/* Did its sender write it for its receiver? If not, or if no key here can prove it, says why. */
+/* Verifies the MAC. Prints the reason if it is wrong or cannot be checked. */
 static bool is_proved(struct decoder *decoder, const struct captured *captured,
                       const struct inspect_header *header)
 {
@@ -267,7 +266,7 @@ static bool is_proved(struct decoder *decoder, const struct captured *captured,
     return false;
 }
 
-/* As a receiver sees it [SPEC D4, D7]. */
+/* Applies a receiver's checks [SPEC D4, D7]. */
 static bool is_well_formed(struct decoder *decoder, const struct captured *captured,
                            const struct inspect_header *header)
 {
@@ -327,7 +326,7 @@ static uint64_t decode_each(struct decoder *decoder, int *ret_result)
     return count;
 }
 
-/* A compressed one as the program for it reads it; where it cannot, the error says what to type. */
+/* Decompresses the file if possible; otherwise the error message gives the command to run. */
 static uint64_t decode_file(struct decoder *decoder, FILE *file, uint16_t port, int *ret_result)
 {
     struct capture *capture = &decoder->capture;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * decode_text: what a datagram says, as text. Ids have their names where a configuration is given.
+ * decode_text: prints the contents of a datagram, with names for ids if there is a configuration.
  */
 #ifndef DECODE_TEXT_H
 #define DECODE_TEXT_H
@@ -21,11 +21,11 @@ void decode_text_captured(const struct decode_text *text, uint64_t number,
                           const struct captured *captured);
 void decode_text_header(const struct decode_text *text, const struct inspect_header *header);
 void decode_text_parcel(const struct decode_text *text, const struct inspect_parcel *parcel);
-/* One line with a word before it. */
+/* Prints one labelled line. */
 __attribute__((format(printf, 3, 4))) void decode_text_line(const struct decode_text *text,
                                                             const char *label, const char *format,
                                                             ...);
-/* Every item of a datagram of `sender`; `keyring` has the keys to look at the signatures with. */
+/* Prints all items of a datagram, and checks their signatures with `keyring`. */
 void decode_text_items(const struct decode_text *text, uint32_t sender,
                        const struct inspect_items *items, const struct keyring *keyring);
 

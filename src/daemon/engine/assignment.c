@@ -15,11 +15,11 @@
 #define ROUTINE_PER_ADDRESS_NS (5 * NS_PER_S)
 #define LEAST_PER_ADDRESS_NS   (NS_PER_S / 2)
 
-/* However often peers come and go: this many calls, and then two in each routine pause. */
+/* However often peers flap: a burst of this many calls, then two per routine pause. */
 #define BURST 16U
 
-/* A holder whose addresses are taken again and again doubles its routine pause up to three times.
- * One that has the better claim first takes them back this often. */
+/* A holder that keeps losing its addresses doubles its routine pause up to YIELD_DOUBLINGS times.
+ * The holder with the better claim first takes them back STUBBORN_LOSSES times. */
 #define STUBBORN_LOSSES 3U
 #define YIELD_DOUBLINGS 3U
 
@@ -158,8 +158,8 @@ static struct mono note_success(struct assignment *assignment, const struct ipc_
     return mono_add(now, double_pause(&assignment->confirmations, routine_ns(cluster)));
 }
 
-/* Does the failure mean that clients are not served? A call that does not say what it found is
- * taken at its word while the move is being confirmed. */
+/* Returns true if the failure means that clients are not served. A failure without a lookup result
+ * counts as such while the move is being confirmed. */
 static bool is_misplaced(const struct assignment *assignment, const struct ipc_hook_result *result,
                          struct mono now)
 {
@@ -268,7 +268,7 @@ const char *assignment_lookup_error(const struct assignment *assignment)
                : NULL;
 }
 
-const char *assignment_word(const struct assignment *assignment, const struct vip_view *view)
+const char *assignment_status(const struct assignment *assignment, const struct vip_view *view)
 {
     const enum assigned said = view->state == VIP_HOLDING ? assignment->state : view->assigned;
     const bool is_needed = assignment->hook_moves || said == ASSIGNED_NO ||
@@ -277,6 +277,6 @@ const char *assignment_word(const struct assignment *assignment, const struct vi
     if (view->holder == NODE_NONE || !is_needed) {
         return NULL;
     }
-    /* An earlier release says nothing, but a ping that reaches it proves the move. */
+    /* Earlier releases report no assignment, but a ping that reaches the holder proves the move. */
     return assigned_name(said == ASSIGNED_UNKNOWN && view->verified != 0 ? ASSIGNED_YES : said);
 }

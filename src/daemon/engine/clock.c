@@ -10,7 +10,7 @@ static uint64_t read_clock(clockid_t id)
 {
     struct timespec now;
 
-    (void)clock_gettime(id, &now); /* fails for a clock that does not exist only */
+    (void)clock_gettime(id, &now); /* fails only for an unknown clock */
     return (uint64_t)now.tv_sec * NS_PER_S + (uint64_t)now.tv_nsec;
 }
 
@@ -71,7 +71,7 @@ void clock_timer_set(struct clock_timer *timer, struct mono at)
     value.it_value.tv_sec = (time_t)(at.ns / NS_PER_S);
     value.it_value.tv_nsec = (long)(at.ns % NS_PER_S);
     if (at.ns == 0) {
-        value.it_value.tv_nsec = 1; /* all zero would stop it */
+        value.it_value.tv_nsec = 1; /* zero would disarm the timer */
     }
     (void)timerfd_settime(timer->fd, TFD_TIMER_ABSTIME, &value, NULL);
 }

@@ -17,7 +17,7 @@
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 
-/* An address of this node may come back while it runs: sockets are opened then. */
+/* Sockets are also opened at run time, when a node address appears. */
 #define UDP_SOCKET(family)                                                    \
     {                                                                         \
         SCMP_SYS(socket),                                                     \
@@ -33,8 +33,7 @@ static const struct sandbox_call calls[] = {
     UDP_SOCKET(AF_INET),
     UDP_SOCKET(AF_INET6),
     {SCMP_SYS(bind), {{0}}},
-    /* UDP, see udp.c. Nothing else here could use it: a Unix socket cannot be made, and those that
-     * are open have their other end. */
+    /* For UDP. Unix sockets cannot be created, and the open ones are already connected. */
     {SCMP_SYS(connect), {{2, SANDBOX_WHOLE, sizeof(struct sockaddr_in)}}},
     {SCMP_SYS(connect), {{2, SANDBOX_WHOLE, sizeof(struct sockaddr_in6)}}},
     {SCMP_SYS(setsockopt), {{0}}},

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * confine: the engine gives up what it does not need, after it has opened everything and before it
- * has read a byte that came from the network.
+ * confine: sandboxes the engine after it has opened everything, and before it reads from the
+ * network.
  */
 #ifndef ENGINE_CONFINE_H
 #define ENGINE_CONFINE_H
 
-/* Also closes the file system. What the kernel cannot do is said in the log, and the engine goes
- * on: it has no capability in any case. 0 or -errno. */
+/* Also closes the file system. Missing kernel support is logged and tolerated, since the engine has
+ * no capabilities anyway. Returns 0 or -errno. */
 int confine_engine(void);
 
 #endif

@@ -26,7 +26,7 @@ static const struct {
     {CONTROL_KEYS, REQUEST_KEYS, true},
 };
 
-/* Does the line begin with that word, alone or, if it `has_name`, with a name behind it? */
+/* Checks that the line ends after the command or, if `has_name`, continues with an argument. */
 static bool matches(const char *line, size_t length, size_t word_length, bool has_name)
 {
     return length == word_length ||
@@ -89,11 +89,11 @@ struct control_client {
     uv_timer_t patience;
     struct control *control;
     enum client_state state;
-    uint64_t since_ms; /* of the loop */
-    unsigned handles;  /* that are not closed yet */
+    uint64_t since_ms; /* in loop time */
+    unsigned handles;  /* not closed yet */
     size_t length;
     char request[CONTROL_REQUEST_MAX];
-    char rest[CONTROL_REQUEST_MAX]; /* what comes after the request, read for its end only */
+    char rest[CONTROL_REQUEST_MAX]; /* discards input after the request, to detect EOF */
 };
 
 struct control_write {
@@ -170,7 +170,7 @@ static void pack_error(struct pack *pack, const char *text)
     pack_end(pack);
 }
 
-/* The user that has connected, or -1. */
+/* Returns the uid of the client, or -1. */
 static int64_t find_user(const struct control_client *client)
 {
     struct ucred user;
@@ -199,8 +199,8 @@ static bool is_follower(const struct control_client *client)
     return client->state == CLIENT_FOLLOWING;
 }
 
-/* May this client be dropped for another one? A request is answered at once and read at once; for a
- * follower many events wait that did not fit into the socket. */
+/* Returns true if the client may be evicted: it is slow with its request, or it is a follower with
+ * a backlog of events. */
 static bool is_idle(const struct control_client *client)
 {
     const uint64_t age_ms = uv_now(client->pipe.loop) - client->since_ms;
@@ -211,7 +211,7 @@ static bool is_idle(const struct control_client *client)
     return age_ms >= CONTROL_HURRY_MS;
 }
 
-/* Is there a place for one more follower, or request? An idle client is dropped for it. */
+/* Returns true if a slot is free for a follower or a request, evicting an idle client if needed. */
 static bool make_place(struct control *control, bool follows)
 {
     struct control_client *idle = NULL;
@@ -366,7 +366,6 @@ static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
     }
 }
 
-/* A new client that is not connected yet, or NULL. */
 static struct control_client *new_client(struct control *control)
 {
     struct control_client *client = calloc(1, sizeof *client);
@@ -385,7 +384,7 @@ static struct control_client *new_client(struct control *control)
     return client;
 }
 
-/* After make_place(): then there is one. */
+/* Requires a successful make_place(). */
 static void seat(struct control *control, struct control_client *client)
 {
     unsigned i = 0;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * drain: the VIPs that this node holds last, as an operator has ordered. The order counts at once,
- * and the state process stores it for the next start.
+ * drain: handles an operator's drain and undrain requests. A request takes effect at once, and the
+ * state process saves it for the next start.
  */
 #include "internal.h"
 
@@ -52,7 +52,8 @@ static void tell(struct engine *engine, bool drained, const char *vip, int64_t u
     report_drain(engine, drained, vip, user);
 }
 
-/* Why that cannot be ordered, or NULL. `vip` is -1 for the whole node, and for an unknown name. */
+/* Returns why the request is refused, or NULL. `vip` is -1 for the whole node or an unknown
+ * name. */
 static const char *refuse(const struct engine *engine, bool drained, const char *name, int vip)
 {
     if (engine->nameless && engine->retry.ns != 0) {

@@ -6,12 +6,13 @@
 #include "common/name.h"
 #include "engine/mapping.h"
 
-/* Datagrams that are read at most before silence is judged. A full receive buffer holds less. */
+/* The most datagrams that are read before timeouts are processed; more than a receive buffer
+ * holds. */
 #define READ_MAX 4096U
-/* Deadlines that may be due at once; the rest comes with the next turn of the loop. */
+/* Timer events per loop iteration. */
 #define TIMERS_MAX 64U
 
-/* Until the keeper says otherwise it is up. */
+/* An interface counts as up until the keeper reports otherwise. */
 static bool is_up(const struct ipc_message *link)
 {
     return link->reason == 0 || link->reason == IPC_LINK_UP;
@@ -28,10 +29,11 @@ void driver_start(struct engine *engine)
         struct ipc_message *link = &engine->links[vip];
 
         if (link->reason == 0 && link->interface[0] == '\0') {
-            link->reason = IPC_LINK_NOWHERE; /* or it would be claimed already */
+            /* prevents a claim before the keeper has found an interface */
+            link->reason = IPC_LINK_NOWHERE;
         }
         if (!is_up(link)) {
-            step_feed(engine, &event); /* was reported before the core ran */
+            step_feed(engine, &event); /* reported before the core started */
         }
         event = (struct event){.type = EVENT_MAC, .frame = {.vip = vip}};
         memcpy(event.frame.mac, engine->macs[vip], sizeof event.frame.mac);
@@ -59,8 +61,8 @@ struct mono driver_deadline(const struct engine *engine)
                     mono_min(orphan_deadline(engine), notifier_deadline(engine)));
 }
 
-/* The own heartbeat goes before the next datagram, however many wait: a flood may delay what others
- * say, but not this node's heartbeat [SPEC R10]. */
+/* Sends a due heartbeat before the next datagram is processed, so that a flood cannot delay it
+ * [SPEC R10]. */
 static void beat_in_time(struct engine *engine)
 {
     struct event event = {.type = EVENT_BEAT};
@@ -70,11 +72,8 @@ static void beat_in_time(struct engine *engine)
     }
 }
 
-/*
- * Before silence is judged, every datagram that has come is read: the sockets are emptied after the
- * deadline was reached, and only deadlines that had been reached before are judged [SPEC R31]. The
- * own heartbeat does not wait for that, see driver_on_datagram().
- */
+/* Empties the sockets before any peer can time out, and processes only the deadlines that had
+ * passed before the read [SPEC R31]. This node's heartbeat does not wait for the read. */
 void driver_on_timer(void *arg)
 {
     struct engine *engine = arg;
@@ -82,7 +81,7 @@ void driver_on_timer(void *arg)
 
     beat_in_time(engine);
     if (!mono_reached(reached, driver_deadline(engine))) {
-        return; /* it was for the heartbeat or for the second, and nobody is judged */
+        return; /* woken only for the heartbeat or the periodic work */
     }
     keeper_link_read_all(&engine->keeper);
     udp_read_all(&engine->udp, READ_MAX);
@@ -123,8 +122,8 @@ void driver_on_unreachable(void *arg, uint8_t peer, enum udp_refusal why)
     }
 }
 
-/* Finds the check of a message. False: a reload has removed it, or replaced it by another one of
- * that name. */
+/* Finds the check that a message refers to. Returns false if a reload has removed or replaced
+ * it. */
 static bool find_check(const struct engine *engine, const char *name, uint32_t generation,
                        uint8_t *ret)
 {
@@ -187,7 +186,7 @@ void driver_on_swarm(void *arg, const struct ipc_swarm *swarm)
     redundancy_take_stack(&engine->redundancy, &swarm->stack);
 }
 
-/* No event of the core: nothing follows from it but what people are told. */
+/* A service change is only reported; the core does not act on it. */
 static void report_service(struct engine *engine, uint8_t vip, enum reason reason)
 {
     struct vip_view view;
@@ -251,7 +250,7 @@ void driver_on_keeper(void *arg, const struct ipc_message *message)
         keeper_link_awake(&engine->keeper);
     }
     if (!engine->running && message->type == IPC_STOP) {
-        keeper_link_stopped(&engine->keeper); /* never had an address: no peer to tell */
+        keeper_link_stopped(&engine->keeper); /* no address was held, so no peer needs notice */
         step_end(engine, 0);
         return;
     }
@@ -278,7 +277,7 @@ void driver_on_keeper(void *arg, const struct ipc_message *message)
         engine->links[event.link.vip] = *message;
         connections_link_relocate(&engine->connections, event.link.vip, message->interface);
         if (was_up == event.link.up) {
-            return; /* another name, or another reason why it is down */
+            return; /* only the name or the reason has changed */
         }
         if (event.link.up) {
             peering_on_link(engine);

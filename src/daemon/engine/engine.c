@@ -51,14 +51,14 @@
 #include "log/log.h"
 #include "sandbox/sandbox.h"
 
-/* The work of each second waits so long for something else to wake this process. */
+/* The periodic work may be this late, so that it can share a wakeup with other work. */
 #define SECOND_SLACK_NS (NS_PER_S / 4)
 /* Retry interval for bind(): the engine of a killed keeper may still own the port. */
 #define BIND_MS 100U
-/* A peer that was not heard for that long since the start, although datagrams come that name it. */
+/* Uptime after which hint_at_keys() warns about peers that were never heard. */
 #define HINT_AFTER_NS (3 * NS_PER_S)
 
-/* The keys are never swapped out and are in no core file, where the system allows it. */
+/* Keeps the keys out of swap and core dumps, where the system allows it. */
 static void lock_keys(struct engine *engine)
 {
     int error = sandbox_lock_secret(&engine->wire.keyring, sizeof engine->wire.keyring);
@@ -73,7 +73,7 @@ static void lock_keys(struct engine *engine)
     }
 }
 
-/* Takes what the setup says, and the keyring from the parent. */
+/* Applies the setup, and receives the keyring from the parent. */
 static int take_setup(struct engine *engine, const struct ipc_setup *setup, int parent_fd)
 {
     uint64_t incarnation = 0;
@@ -118,10 +118,10 @@ static void on_keeper_gone(void *arg, const char *why)
         log_error("lost the keeper: %s; the engine is exiting", why);
         step_end(engine, 1);
     }
-    /* Else on_prepare() does it, because this may be in the middle of a step. */
+    /* Otherwise on_prepare() handles it, because a step may be in progress. */
 }
 
-/* Until the daemon has ended, the last results of the checks count; `status` says so. */
+/* The last check results stay in force until the daemon exits; status shows `checker_lost`. */
 static void on_checker_gone(void *arg, const char *why)
 {
     struct engine *engine = arg;
@@ -304,7 +304,7 @@ static void on_second(struct engine *engine)
     }
 }
 
-/* Runs each time before the loop waits: the one place that sets the timer, and that leaves. */
+/* Runs before each wait. This is the only place that sets the timer or stops the loop. */
 static void on_prepare(uv_prepare_t *prepare)
 {
     struct engine *engine = prepare->data;
@@ -334,19 +334,19 @@ static void on_bind(uv_timer_t *timer)
     struct engine *engine = timer->data;
 
     if (engine->running || engine->ending) {
-        (void)uv_timer_stop(timer); /* from now on once per second, for addresses that come late */
+        (void)uv_timer_stop(timer); /* on_second() binds addresses that appear later */
     } else {
         bind_addresses(engine);
     }
 }
 
-/* 0 or a libuv error, which is -errno. After an error the process ends: nothing is taken back. */
+/* Returns 0 or -errno. Nothing is undone after an error, because the process exits. */
 static int open_all(struct engine *engine, const struct engine_descriptors *descriptors)
 {
     const struct udp_handlers udp = {driver_on_datagram, driver_on_unreachable, engine};
     int error;
 
-    /* libuv makes a ring with the loop where it can, and cannot be told not to. */
+    /* libuv sets up io_uring with the loop if it can, and has no option against that. */
     error = sandbox_refuse_rings();
     if (error != 0 && error != -ENOSYS) {
         return error;
@@ -355,7 +355,8 @@ static int open_all(struct engine *engine, const struct engine_descriptors *desc
     if (error != 0) {
         return error;
     }
-    /* A core that `status` can show while there is no own address; driver_start() starts over. */
+    /* Gives status a core to show until an address is bound. driver_start() initializes it
+     * again. */
     engine->now = engine->started;
     core_init(engine->core, &engine->core_config, engine->now);
     udp_init(&engine->udp, &engine->loop, &engine->conf, engine->core_config.self, &udp);
@@ -395,7 +396,7 @@ static void close_all(struct engine *engine)
     (void)shutdown(engine->keeper.fd, SHUT_RDWR);
     control_finish(&engine->control);
     control_close(&engine->control);
-    /* One turn, so that the callbacks of closing free the clients. */
+    /* Runs the close callbacks, which free the clients. */
     (void)uv_run(&engine->loop, UV_RUN_NOWAIT);
     (void)uv_loop_close(&engine->loop);
 }

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * reload: the running engine takes a new configuration, which the parent has checked. First the
- * VIPs that go are released, while all nodes still know them; then everything takes the new
- * configuration at once, between two events.
+ * engine_reload: applies a configuration that the parent has validated. Removed VIPs are released
+ * first, while all nodes still know them. Then all modules switch at once, between two events.
  */
 #include "internal.h"
 
@@ -13,7 +12,7 @@
 #include "engine/mapping.h"
 #include "log/log.h"
 
-/* The kernel removes an address at once. If it refuses, the reload must not wait for ever. */
+/* Bounds the wait in case the kernel refuses to remove an address. */
 #define RELEASE_PATIENCE_NS (5 * NS_PER_S)
 
 static void conclude(struct engine *engine, uint64_t number, bool failed, const char *text)
@@ -53,7 +52,7 @@ void reload_on_failure(void *arg, const struct ipc_failure *failure)
 {
     struct engine *engine = arg;
 
-    keeper_link_read_all(&engine->keeper); /* the end of the last reload may wait there */
+    keeper_link_read_all(&engine->keeper); /* the last reload's IPC_SWITCHED may be unread */
     if (engine->reload.phase == RELOAD_IDLE) {
         conclude(engine, failure->sequence, true, failure->text);
     }
@@ -75,7 +74,7 @@ static void feed_retire(struct engine *engine, uint64_t vips)
     step_feed(engine, &event);
 }
 
-/* The former change has to be done before the next one [SPEC R103]. NULL: it is. */
+/* Returns why the voters may not change yet [SPEC R103], or NULL. */
 static const char *find_obstacle(const struct engine *engine, const struct ipc_setup *setup)
 {
     struct core_config next;
@@ -104,7 +103,7 @@ void reload_on_configuration(void *arg, const struct ipc_reload *from)
     struct reload *reload = &engine->reload;
     const char *obstacle;
 
-    keeper_link_read_all(&engine->keeper); /* the end of the last reload may wait there */
+    keeper_link_read_all(&engine->keeper); /* the last reload's IPC_SWITCHED may be unread */
     if (engine->ending || reload->phase != RELOAD_IDLE) {
         keyring_wipe(&engine->parent.keyring);
         keeper_link_refuse(&engine->keeper, -EBUSY);
@@ -122,13 +121,13 @@ void reload_on_configuration(void *arg, const struct ipc_reload *from)
     }
     reload->phase = RELOAD_RELEASING;
     reload->until = mono_add(clock_now(), RELEASE_PATIENCE_NS);
-    /* Also if no VIP goes: the core must know the time, or it takes the reload for a stall. */
+    /* Needed even if no VIP is removed: the core must see the time, or it mistakes the reload for a
+     * stall. */
     feed_retire(engine, reload->retired);
     reload_step(engine);
 }
 
-/* What is known of the interface of a VIP that stays, which stays too; the keeper tells the rest.
- */
+/* Resets the interface state of the changed VIPs; the keeper reports it again. */
 static void change_links(struct engine *engine)
 {
     const struct ipc_reload *next = &engine->reload.next;
@@ -152,7 +151,7 @@ static void change_checks(struct engine *engine)
         }
     }
     if ((next->change.checks >> engine->swarm_check & 1) != 0) {
-        engine->swarm = (struct swarm_report){.knows = false}; /* nobody asks any more */
+        engine->swarm = (struct swarm_report){.knows = false}; /* its check is gone */
     }
 }
 
@@ -161,8 +160,8 @@ static void switch_core(struct engine *engine)
     struct core_config *config = &engine->core_config;
     uint64_t incarnation = config->incarnation;
     uint64_t seed = config->seed;
-    uint64_t abstain_ns = config->abstain_ns; /* of a core that does not run yet */
-    uint32_t epoch = config->epoch;           /* likewise */
+    uint64_t abstain_ns = config->abstain_ns; /* matters until the core runs */
+    uint32_t epoch = config->epoch;
     struct core_reload change;
 
     mapping_core(&engine->conf, engine->reload.next.setup.self, config);

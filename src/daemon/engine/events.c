@@ -8,9 +8,9 @@
 #include "engine/text.h"
 
 #define TIME_TEXT  48
-#define HEAD_BYTES 2 /* of a length */
+#define HEAD_BYTES 2 /* the length prefix */
 #define LENGTH_MAX UINT16_MAX
-/* So much room is made at once: what is left moves, and that shall be rare. */
+/* Freed at a time, so that the remaining events rarely have to move. */
 #define ROOM_BYTES (EVENTS_BYTES_MAX / 8)
 
 /* RFC 3339 in UTC with milliseconds: one notation on every host, whatever its time zone. */
@@ -45,7 +45,7 @@ struct events_words events_words(const struct change *change, const struct conf 
     };
 }
 
-/* What only some reasons have. */
+/* Fields that only some events have. */
 struct rest {
     const char *detail;
     const char *error;
@@ -124,7 +124,7 @@ static void make_room(struct events *events, size_t needed)
     events->told = less(events->told, dropped);
 }
 
-/* There is room for it. The bytes that it takes. */
+/* Inserts an event, for which there must be room. Returns the bytes used. */
 static size_t put(struct events *events, size_t at, const char *event, size_t length)
 {
     char *place = events->bytes + at;

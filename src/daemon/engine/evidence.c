@@ -7,46 +7,46 @@
 #include "conf/slots.h"
 #include "core/view.h"
 
-/* A spell is over when that many times its usual pause has passed; after a few events alone the
- * usual pause is not known. */
+/* An episode ends after a gap of PAUSES times its mean interval, or of FEW_NS while it has too few
+ * occurrences for a mean. */
 #define PAUSES       6U
 #define FEW          3U
 #define FEW_NS       (120 * NS_PER_S)
 #define PATIENCE_MIN (10 * NS_PER_S)
 #define PATIENCE_MAX (600 * NS_PER_S)
 
-/* So many spells of moves, each within that time of the one before, have one cause. Fewer are over
- * each by itself, so that a repair shows at once. */
-#define UNREST_SPELLS 3U
-#define UNREST_NS     (900 * NS_PER_S)
+/* This many episodes of moves, each within UNREST_NS of the last, count as one problem. Fewer
+ * expire separately, so that a fix shows at once. */
+#define UNREST_EPISODES 3U
+#define UNREST_NS       (900 * NS_PER_S)
 
-static uint64_t patience(const struct spell *spell)
+static uint64_t patience(const struct episode *episode)
 {
-    uint64_t span_ns = mono_elapsed(spell->last, spell->begun);
+    uint64_t span_ns = mono_elapsed(episode->last, episode->begun);
     uint64_t patience_ns;
 
-    if (spell->count < FEW) {
+    if (episode->count < FEW) {
         return FEW_NS;
     }
-    patience_ns = span_ns / (spell->count - 1) * PAUSES;
+    patience_ns = span_ns / (episode->count - 1) * PAUSES;
     if (patience_ns < PATIENCE_MIN) {
         return PATIENCE_MIN;
     }
     return patience_ns < PATIENCE_MAX ? patience_ns : PATIENCE_MAX;
 }
 
-uint32_t spell_count(const struct spell *spell, struct mono now)
+uint32_t episode_count(const struct episode *episode, struct mono now)
 {
-    return mono_elapsed(now, spell->last) <= patience(spell) ? spell->count : 0;
+    return mono_elapsed(now, episode->last) <= patience(episode) ? episode->count : 0;
 }
 
-void spell_add(struct spell *spell, struct mono now)
+void episode_add(struct episode *episode, struct mono now)
 {
-    if (spell_count(spell, now) == 0) {
-        *spell = (struct spell){.begun = now};
+    if (episode_count(episode, now) == 0) {
+        *episode = (struct episode){.begun = now};
     }
-    spell->last = now;
-    spell->count++;
+    episode->last = now;
+    episode->count++;
 }
 
 void evidence_refused(struct evidence *evidence, uint8_t node, enum udp_refusal why,
@@ -56,7 +56,7 @@ void evidence_refused(struct evidence *evidence, uint8_t node, enum udp_refusal 
     evidence->nodes[node].refused = now;
 }
 
-/* Has the counter risen? Then it was about now. */
+/* Sets `ret` to now if the counter has risen. */
 static void note(uint64_t *before, uint64_t count, struct mono *ret, struct mono now)
 {
     if (count > *before) {
@@ -65,7 +65,7 @@ static void note(uint64_t *before, uint64_t count, struct mono *ret, struct mono
     *before = count;
 }
 
-/* As a whole, or for a VIP. */
+/* Returns true if the node is drained, entirely or for any VIP. */
 static bool is_drained(const struct record *record)
 {
     bool drained = (record->flags & RECORD_DRAINED) != 0;
@@ -97,7 +97,7 @@ void evidence_look(struct evidence *evidence, const struct wire *wire, const str
         note(&node->mac_failures, wire->peers[n].mac_failures, &node->wrong_key, now);
         note(&node->cluster_failures, wire->peers[n].cluster_failures, &node->other_cluster, now);
         if (wire->peers[n].ended > node->ended) {
-            spell_add(&node->doubled, now);
+            episode_add(&node->duplicate, now);
         }
         node->ended = wire->peers[n].ended;
     }
@@ -107,16 +107,16 @@ void evidence_look(struct evidence *evidence, const struct wire *wire, const str
         core_view_node(core, n, now, &view);
         track(&evidence->nodes[n].drained, view.record != NULL && is_drained(view.record), now);
     }
-    note(&evidence->strangers, wire->drops[DROP_SENDER], &evidence->stranger, now);
+    note(&evidence->unknown_senders, wire->drops[DROP_SENDER], &evidence->unknown_sender, now);
     for (; evidence->stalls_counted < stalls; evidence->stalls_counted++) {
-        spell_add(&evidence->stalls, now);
+        episode_add(&evidence->stalls, now);
     }
 }
 
 static void fall(struct fall *fall, uint8_t node)
 {
     if (fall->node != node) {
-        fall->spell = (struct spell){.count = 0};
+        fall->episode = (struct episode){.count = 0};
     }
     fall->node = node;
     fall->is_open = true;
@@ -126,11 +126,11 @@ static void close_fall(struct fall *fall, bool is_sure, struct mono now)
 {
     fall->is_open = false;
     if (is_sure) {
-        spell_add(&fall->spell, now);
+        episode_add(&fall->episode, now);
     }
 }
 
-/* A node that is heard again without a restart has run all the time. */
+/* A node that returns without a restart was running while it was silent. */
 static void note_member(struct evidence *evidence, const struct change *change, struct mono now)
 {
     struct evidence_node *node = &evidence->nodes[change->node];
@@ -161,25 +161,25 @@ static void note_fall(struct evidence *evidence, const struct change *change, st
     }
 }
 
-static void add_unrest(struct unrest *unrest, bool begins_spell, struct mono now)
+static void add_unrest(struct unrest *unrest, bool begins_episode, struct mono now)
 {
     if (unrest->moves.count == 0 || mono_elapsed(now, unrest->moves.last) > UNREST_NS) {
         *unrest = (struct unrest){.moves.begun = now};
     }
     unrest->moves.last = now;
     unrest->moves.count++;
-    unrest->spells += begins_spell ? 1 : 0;
+    unrest->episodes += begins_episode ? 1 : 0;
 }
 
-/* Ordered moves are not seen here. So a VIP that goes where it was seen last comes back from one,
- * which is no unrest either, unless that node had crashed. */
+/* Planned moves are not recorded, so a move to the last recorded holder is the return from one. It
+ * does not count as flapping, unless that node had crashed. */
 static void note_unrest(struct evidence *evidence, const struct change *change, struct mono now)
 {
     if (change->type == CHANGE_HOLDER) {
         struct unrest *unrest = &evidence->unrest[change->vip];
 
         if (change->to != NODE_NONE && change->to != unrest->holder) {
-            add_unrest(unrest, spell_count(&evidence->moves[change->vip], now) == 0, now);
+            add_unrest(unrest, episode_count(&evidence->moves[change->vip], now) == 0, now);
         }
         unrest->holder = change->to;
     } else if (change->type == CHANGE_MEMBER && change->reason == REASON_ENDED) {
@@ -191,14 +191,14 @@ static void note_unrest(struct evidence *evidence, const struct change *change, 
     }
 }
 
-struct spell evidence_moves(const struct evidence *evidence, uint8_t vip, struct mono now)
+struct episode evidence_moves(const struct evidence *evidence, uint8_t vip, struct mono now)
 {
     const struct unrest *unrest = &evidence->unrest[vip];
     bool lasts =
-        unrest->spells >= UNREST_SPELLS && mono_elapsed(now, unrest->moves.last) <= UNREST_NS;
-    struct spell moves = evidence->moves[vip];
+        unrest->episodes >= UNREST_EPISODES && mono_elapsed(now, unrest->moves.last) <= UNREST_NS;
+    struct episode moves = evidence->moves[vip];
 
-    moves.count = spell_count(&moves, now);
+    moves.count = episode_count(&moves, now);
     return lasts && unrest->moves.count > moves.count ? unrest->moves : moves;
 }
 
@@ -207,10 +207,10 @@ void evidence_change(struct evidence *evidence, const struct change *change, str
     note_fall(evidence, change, now);
     note_unrest(evidence, change, now);
     if (change->type == CHANGE_HOLDER && change->to != NODE_NONE) {
-        spell_add(&evidence->moves[change->vip], now);
+        episode_add(&evidence->moves[change->vip], now);
     } else if (change->type == CHANGE_MEMBER && change->from == MEMBER_ALIVE &&
                (change->to == MEMBER_SUSPECT || change->to == MEMBER_DEAD)) {
-        spell_add(&evidence->nodes[change->node].lapses, now);
+        episode_add(&evidence->nodes[change->node].lapses, now);
     }
 }
 
@@ -223,8 +223,8 @@ void evidence_forget(struct evidence *evidence, const struct conf_change *reload
     }
     for (unsigned vip = 0; vip < VIPS_MAX; vip++) {
         if ((reload->vips >> vip & 1) != 0) {
-            evidence->moves[vip] = (struct spell){.count = 0};
-            evidence->unrest[vip] = (struct unrest){.spells = 0};
+            evidence->moves[vip] = (struct episode){.count = 0};
+            evidence->unrest[vip] = (struct unrest){.episodes = 0};
             evidence->falls[vip] = (struct fall){.node = 0};
         }
     }

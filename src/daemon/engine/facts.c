@@ -13,7 +13,6 @@
 #include "engine/text.h"
 #include "ipc/parent.h"
 
-/* The last reload. */
 static void pack_reload(const struct facts *facts, struct pack *pack)
 {
     const bool any = facts->reload.any;
@@ -41,7 +40,7 @@ static void pack_swarm(const struct facts *facts, struct pack *pack)
     pack_end(pack);
 }
 
-/* Without an address this node can neither send nor receive. */
+/* Packs what keeps this node from running, if anything. */
 static void pack_waits_for(const struct facts *facts, struct pack *pack)
 {
     const struct conf_node *self = &facts->conf->nodes[facts->core_config->self];
@@ -98,7 +97,7 @@ static void pack_check(const struct facts *facts, uint8_t index, struct pack *pa
     pack_key_int(pack, "weight", check->weight);
     pack_key_bool(pack, "role", check->role);
     pack_key_bool(pack, "error", note->is_error);
-    facts_pack_vip_names(facts, pack, "vips", check->vips); /* none: the check is for all */
+    facts_pack_vip_names(facts, pack, "vips", check->vips); /* empty: all VIPs */
     pack_end(pack);
 }
 
@@ -114,12 +113,11 @@ static void pack_checks(const struct facts *facts, struct pack *pack)
     pack_end(pack);
 }
 
-static const char *why_not_kept(int error)
+static const char *why_not_saved(int error)
 {
     return error == ETIMEDOUT ? "the disk did not respond in time" : text_error(error);
 }
 
-/* The drain orders of an operator; they are in this node's record too once the core runs. */
 static void pack_drain(const struct facts *facts, struct pack *pack)
 {
     bool failed = facts->drain_error != 0;
@@ -128,7 +126,7 @@ static void pack_drain(const struct facts *facts, struct pack *pack)
     pack_key_bool(pack, "node", facts->drained);
     facts_pack_vip_names(facts, pack, "vips", facts->drained_vips);
     pack_key_bool_if(pack, "kept", !facts->drain_pending, !failed);
-    pack_key_text(pack, "error", failed ? why_not_kept(facts->drain_error) : NULL);
+    pack_key_text(pack, "error", failed ? why_not_saved(facts->drain_error) : NULL);
     pack_end(pack);
 }
 
@@ -158,7 +156,7 @@ static void pack_counters(const struct facts *facts, struct pack *pack)
     pack_end(pack);
 }
 
-/* The names in the configuration that do not stand for exactly one node. */
+/* Packs the configured names that do not match exactly one node. */
 static void pack_names(const struct facts *facts, struct pack *pack)
 {
     const struct conf *conf = facts->conf;
@@ -199,8 +197,8 @@ static void pack_host(const struct facts *facts, struct pack *pack)
     pack_names(facts, pack);
     pack_key_bool(pack, "environment", (facts->deployment & IPC_FROM_ENVIRONMENT) != 0);
     pack_key_bool(pack, "container", (facts->deployment & IPC_IN_CONTAINER) != 0);
-    pack_key_age(pack, "stranger_ms", evidence->stranger, facts->now);
-    pack_key_uint(pack, "stalls_lately", spell_count(&evidence->stalls, facts->now));
+    pack_key_age(pack, "stranger_ms", evidence->unknown_sender, facts->now);
+    pack_key_uint(pack, "stalls_lately", episode_count(&evidence->stalls, facts->now));
 }
 
 static void pack_address(const struct ip_address *ip, struct pack *pack)

@@ -10,10 +10,10 @@
 #include "engine/mapping.h"
 #include "engine/text.h"
 
-/* What an incarnation said before it ended may come late, but not for so many seconds. */
-#define DOUBLED_SECONDS 4
-/* A clone that runs is heard more often than this. */
-#define DOUBLED_NS (10 * NS_PER_S)
+/* Datagrams of an ended incarnation may arrive late, but not in this many different seconds. */
+#define DUPLICATE_SECONDS 4
+/* A running duplicate node is heard more often than this. */
+#define DUPLICATE_NS (10 * NS_PER_S)
 
 /* An idle node sends a heartbeat every few seconds, and each may be refused. */
 #define REFUSED_NS (15 * NS_PER_S)
@@ -23,7 +23,7 @@
  * other cluster, different sets would be a mistake. */
 enum overlap {
     OVERLAP_SAME,    /* the configurations agree, as far as they have to */
-    OVERLAP_DIFFERS, /* they do not */
+    OVERLAP_DIFFERS, /* the configurations conflict */
     OVERLAP_NONE,    /* the peer belongs to another pair, and is of no concern here */
 };
 
@@ -148,7 +148,7 @@ static void pack_path(const struct facts *facts, const struct node_view *view, s
     }
 }
 
-/* The measurements between this node and another one; there are none for itself. */
+/* Packs the measurements of the path to a peer; nil for this node. */
 static void pack_link(const struct facts *facts, uint8_t index, const struct node_view *view,
                       struct pack *pack)
 {
@@ -184,8 +184,7 @@ static const char *config_text(const struct facts *facts, const struct node_view
                : "differs";
 }
 
-/* Its availability in its Docker Swarm, and the manager that says so: the newest statement
- * counts. */
+/* Packs the node's swarm availability, and the manager that reported it last. */
 static void pack_availability(const struct facts *facts, const struct node_view *view,
                               struct pack *pack)
 {
@@ -198,7 +197,7 @@ static void pack_availability(const struct facts *facts, const struct node_view 
                   is_known ? text_node(facts->conf, view->swarm_by) : NULL);
 }
 
-/* Why it is not heard; what came back before it was heard last says nothing of the present. */
+/* Returns the ICMP error for a peer, unless it is old or the peer has been heard since. */
 static const char *refusal_text(const struct facts *facts, uint8_t index)
 {
     static const char *const names[] = {
@@ -214,7 +213,7 @@ static const char *refusal_text(const struct facts *facts, uint8_t index)
     return age_ns < REFUSED_NS && age_ns < view.last_heard_ns ? names[node->refusal] : NULL;
 }
 
-/* The nodes that it does not hear directly; a node whose file differs may name others. */
+/* Packs the nodes that a peer does not hear directly, except those unknown here. */
 static void pack_unheard(const struct facts *facts, const struct record *record, struct pack *pack)
 {
     pack_key_array(pack, "unheard");
@@ -228,7 +227,7 @@ static void pack_unheard(const struct facts *facts, const struct record *record,
     pack_end(pack);
 }
 
-/* Of itself a node knows it over restarts. */
+/* Packs when and by whom a node was drained. For this node the time survives a restart. */
 static void pack_drained(const struct facts *facts, uint8_t node, struct pack *pack)
 {
     const bool is_here =
@@ -259,9 +258,9 @@ static void pack_node_evidence(const struct facts *facts, uint8_t node, const st
     pack_key_age(pack, "other_cluster_ms", evidence->other_cluster, facts->now);
     pack_drained(facts, node, pack);
     pack_key_bool(pack, "doubled",
-                  spell_count(&evidence->doubled, facts->now) >= DOUBLED_SECONDS &&
-                      mono_elapsed(facts->now, evidence->doubled.last) < DOUBLED_NS);
-    pack_key_uint(pack, "lapses", spell_count(&evidence->lapses, facts->now));
+                  episode_count(&evidence->duplicate, facts->now) >= DUPLICATE_SECONDS &&
+                      mono_elapsed(facts->now, evidence->duplicate.last) < DUPLICATE_NS);
+    pack_key_uint(pack, "lapses", episode_count(&evidence->lapses, facts->now));
     pack_unheard(facts, record, pack);
     if (record == NULL) {
         pack_key_nil(pack, "config_hash");
@@ -278,7 +277,7 @@ static void pack_node(const struct facts *facts, uint8_t index, struct pack *pac
 
     core_view_node(facts->core, index, facts->now, &view);
     if (facts->nameless) {
-        view.record = NULL; /* the core takes this host for the first node */
+        view.record = NULL; /* the core assumes that this host is the first node */
     }
     if (view.record != NULL && !view.config_same &&
         overlap_of(facts->conf, facts->core_config, view.record) == OVERLAP_NONE) {

@@ -11,7 +11,7 @@
 /* How long status reports that a holder lost a VIP by falling silent. */
 #define FALL_NS (3600 * NS_PER_S)
 
-/* The names of a set of nodes. */
+/* Packs the names of a set of nodes, in configuration order. */
 static void pack_key_nodes(const struct facts *facts, struct pack *pack, const char *key,
                            uint64_t set)
 {
@@ -60,7 +60,7 @@ static const char *text_or_nil(const char *text)
     return text[0] != '\0' ? text : NULL;
 }
 
-/* The interface of a VIP, and its state unless this node never holds the VIP. */
+/* Packs the interface of a VIP, and its state if this node is a candidate. */
 static void pack_interface(const struct facts *facts, uint8_t index, struct pack *pack)
 {
     const struct ipc_message *link = &facts->links[index];
@@ -72,7 +72,7 @@ static void pack_interface(const struct facts *facts, uint8_t index, struct pack
     pack_key_text(pack, "port_of", is_candidate ? text_or_nil(link->port_of) : NULL);
 }
 
-/* The nodes with which connections are not kept, and the cause for each. */
+/* Packs the nodes with which connections cannot be kept, and why. */
 static void pack_obstacles(const struct facts *facts, const struct vip_view *view,
                            struct pack *pack)
 {
@@ -96,8 +96,8 @@ static void pack_obstacles(const struct facts *facts, const struct vip_view *vie
     pack_end(pack);
 }
 
-/* Connections that outlive a planned move: those of this node, and to whom the holder passes on the
- * others. */
+/* Packs the connections kept across a switchover: on this node, and on the nodes that the holder
+ * forwards to. */
 static void pack_kept(const struct facts *facts, const struct vip_view *view, struct pack *pack)
 {
     bool is_capped = view->kept == IPC_COUNT_CAPPED;
@@ -150,7 +150,7 @@ static void pack_assignment(const struct assignment *assignment, const struct vi
 
     pack_key_text(pack, "move_error", holds ? assignment_move_error(assignment) : NULL);
     pack_key_text(pack, "lookup_error", holds ? assignment_lookup_error(assignment) : NULL);
-    pack_key_text(pack, "assignment", assignment_word(assignment, view));
+    pack_key_text(pack, "assignment", assignment_status(assignment, view));
 }
 
 static void pack_mac(const struct facts *facts, uint8_t index, struct pack *pack)
@@ -188,7 +188,7 @@ static void pack_standbys(const struct redundancy *redundancy, const struct core
     const struct standby_view view = core_view_standbys(core, vip);
 
     pack_key_uint(pack, "standbys", (uint64_t)__builtin_popcountll(view.ready));
-    if (view.ready != 0) { /* since the last look */
+    if (view.ready != 0) { /* a standby may have appeared since the last sample */
         pack_key_nil(pack, "no_standby_ms");
     } else {
         pack_key_age(pack, "no_standby_ms", redundancy->no_standby[vip].since, now);
@@ -214,27 +214,27 @@ static void pack_by_slot(const struct facts *facts, const char *key, uint64_t le
     pack_end(pack);
 }
 
-/* The holder that lost the VIP last because it fell silent, though it ran. */
+/* Packs the last holder that lost the VIP by falling silent while it was running. */
 static void pack_fall(const struct facts *facts, uint8_t vip, struct pack *pack)
 {
     const struct fall *fall = &facts->evidence->falls[vip];
-    uint64_t age_ns = mono_elapsed(facts->now, fall->spell.last);
+    uint64_t age_ns = mono_elapsed(facts->now, fall->episode.last);
     uint8_t node = fall->node == NODE_NONE ? facts->core_config->self : fall->node;
 
-    if (fall->spell.count == 0 || age_ns > FALL_NS) {
+    if (fall->episode.count == 0 || age_ns > FALL_NS) {
         pack_key_nil(pack, "fell_silent");
         return;
     }
     pack_key_map(pack, "fell_silent");
     pack_key_text(pack, "node", facts->conf->nodes[node].name);
-    pack_key_uint(pack, "count", spell_count(&fall->spell, facts->now));
+    pack_key_uint(pack, "count", episode_count(&fall->episode, facts->now));
     pack_key_uint(pack, "last_ms", age_ns / NS_PER_MS);
     pack_end(pack);
 }
 
 static void pack_vip_evidence(const struct facts *facts, uint8_t vip, struct pack *pack)
 {
-    const struct spell moves = evidence_moves(facts->evidence, vip, facts->now);
+    const struct episode moves = evidence_moves(facts->evidence, vip, facts->now);
 
     pack_by_slot(facts, "taken_on", core_view_taken(facts->core, vip), pack);
     pack_by_slot(facts, "other_addresses_on", core_view_dissenters(facts->core, vip), pack);

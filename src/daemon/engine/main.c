@@ -18,7 +18,8 @@
 
 #define EXIT_USAGE 2
 
-/* A SOCK_SEQPACKET socket, a file and a listening socket: only the parent starts it with these. */
+/* Checks for the descriptors that only the parent passes: a SOCK_SEQPACKET socket, a listening
+ * socket and a sealed file. */
 static bool was_started_by_parent(void)
 {
     int type = 0;
@@ -37,8 +38,8 @@ static bool was_started_by_parent(void)
     return fcntl(IPC_FD_CONF, F_GET_SEALS) >= 0;
 }
 
-/* A signal to the whole process group (Ctrl-C, systemd's stop) is meant for the parent, which has
- * the engine shut down. */
+/* Signals to the process group (Ctrl-C, systemd) are for the parent, which then stops the
+ * engine. */
 static void leave_signals_to_parent(void)
 {
     static const int signals[] = {SIGINT, SIGTERM, SIGHUP, SIGPIPE};
@@ -83,7 +84,7 @@ int main(void)
         return EXIT_USAGE;
     }
     leave_signals_to_parent();
-    sandbox_hide(); /* again: it is another program now */
+    sandbox_hide(); /* execve() has made the process dumpable again */
     setup = read_setup();
     if (setup == NULL) {
         return 1;

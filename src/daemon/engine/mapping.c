@@ -8,16 +8,16 @@
 #include "conf/members.h"
 #include "conf/routed.h"
 
-/* How long a checker may take for the first result, on a slow machine even if it is started a
- * second time. It is longer than a checker waits between results while a check rises. */
+/* Time allowed for a checker's first result, enough for one restart on a slow machine. It exceeds
+ * the gap between results while a check rises. */
 #define CHECKER_START_NS (5 * NS_PER_S)
 
 _Static_assert(CONF_NODES_MAX == NODES_MAX, "conf and core have the same bound of nodes");
 _Static_assert(CONF_VIPS_MAX == VIPS_MAX, "conf and core have the same bound of VIPs");
 _Static_assert(CONF_CHECKS_MAX == CHECKS_MAX, "conf and core have the same bound of checks");
 
-/* 1.0.0 applies a name only where it is exact, and its nodes act on that. So a peer that it takes
- * for a candidate is one here too: the peer's own record says whether it is ready. */
+/* 1.0.0 matches node names only exactly. A peer that 1.0.0 treats as a candidate must be one here
+ * too; the peer's record says whether it is ready. */
 static void map_candidates(const struct conf *conf, uint8_t self, const struct conf_vip *vip,
                            struct core_vip *ret)
 {
@@ -59,7 +59,7 @@ static void map_vip(const struct conf *conf, uint8_t self, uint8_t index, struct
     ret->holder_wins_tie = !vip->preempt_equal;
     ret->preempt_delay_ns = vip->preempt_delay_ns;
     ret->lease_ns = vip->lease_ns;
-    /* Else the keeper has no whole second for the kernel. */
+    /* The keeper needs at least one whole second for the address lifetime. */
     ret->least_ns = lateness_ns == 0 ? 0 : lateness_ns + NS_PER_S;
     ret->announce_refresh_ns = vip->announce_refresh_ns;
     ret->keep_connections_ns = vip->keep_connections_ns;

@@ -7,11 +7,11 @@
 
 #include "common/name.h"
 
-/* 0: not for the hook. */
+/* Returns 0 if the hook is not called for this change. */
 static unsigned event_of_state(const struct change *change)
 {
     if (change->from == change->to) {
-        return 0; /* of its service */
+        return 0; /* only the service has changed */
     }
     switch (change->to) {
     case VIP_HOLDING:
@@ -43,7 +43,7 @@ static unsigned event_of(const struct change *change)
     case CHANGE_MEMBER:
     case CHANGE_VERIFIED:
     case CHANGE_KEPT:
-    case CHANGE_AVAILABILITY: /* its effects are reported by themselves */
+    case CHANGE_AVAILABILITY: /* its effects are reported separately */
         break;
     }
     return 0;

@@ -34,12 +34,12 @@ enum conf_notify_when vrrp_state_next(struct vrrp_state *state, const struct vrr
         next == state->told)
         return CONF_NOTIFY_NONE;
     if (next == CONF_NOTIFY_MASTER && state->told == CONF_NOTIFY_FAULT)
-        next = CONF_NOTIFY_BACKUP; /* VRRP has no direct way */
+        next = CONF_NOTIFY_BACKUP; /* VRRP never goes straight from FAULT to MASTER */
     state->told = next;
     return next;
 }
 
-#define PRIORITY_OWNER 255 /* weights take a priority up to one below, as in keepalived */
+#define PRIORITY_OWNER 255 /* weights raise a priority to 254 at most, as in keepalived */
 
 /* Returns a bit per VIP that moves together with `vip`, itself included. */
 static uint32_t group_of(const struct conf *conf, uint8_t vip)

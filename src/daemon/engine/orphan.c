@@ -1,18 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
- * orphan: the keeper has ended alone, killed perhaps, or is frozen. The addresses that it added
- * stay in the kernel until their lifetime is over, and no other process can remove them sooner. If
- * this node fell silent now, another one would take over and two would hold. So it shuts down
- * cleanly, but instead of waiting for the kernel to confirm that an address is gone it waits until
- * the lifetime is surely over [SPEC R46].
+ * orphan: shuts down after the keeper has died or stalled. Its addresses stay in the kernel until
+ * their lifetime ends, and no other process can remove them. Falling silent now would cause two
+ * holders, so the engine shuts down cleanly but waits for the lifetimes instead of the keeper's
+ * confirmation [SPEC R46].
  *
- * A daemon that is started meanwhile takes the control socket at once, and removes the addresses;
- * its engine begins when this one has left the port.
+ * A daemon that starts meanwhile takes over the control socket and removes the addresses. Its
+ * engine starts once this one has released the port.
  *
- * An address without a lifetime (kernel_lease = "off") stays until vipgossipd is restarted. The
- * node cannot make a true statement about it, so it falls silent. So does a sole holder, whose
- * addresses have a long lifetime: its last record warns the others, and the sooner it ends, the
- * sooner the daemon is restarted [SPEC R48].
+ * With kernel_lease = "off" an address stays until vipgossipd is restarted, so the node cannot
+ * announce a release and just falls silent. So does a sole holder, whose addresses have a long
+ * lifetime: its last record warns the peers, and an early exit means an early restart [SPEC R48].
  */
 #include "internal.h"
 
@@ -27,13 +25,12 @@
 #define KERNEL_LATE_NS    NS_PER_S
 #define SHORT_LIFETIME_NS (4 * NS_PER_S)
 
-/* A keeper without a message for that long is frozen: its addresses are gone by then, or it would
- * have renewed them. With a long lifetime there is no need to wait longer for VIPs that are not
- * held. */
+/* A keeper that is silent for longer than kernel_lease has stalled, and its addresses have expired.
+ * These bounds keep a long lease from delaying the verdict. */
 #define PATIENCE_MIN_S 2U
 #define PATIENCE_MAX_S 10U
 
-/* The addresses are in the kernel, or may be: the keeper's answer may have been lost. */
+/* Returns true if the addresses may be in the kernel; the keeper's reply may have been lost. */
 static bool may_be_there(const struct engine *engine, uint8_t vip)
 {
     struct vip_view view;
@@ -43,7 +40,7 @@ static bool may_be_there(const struct engine *engine, uint8_t vip)
            view.state == VIP_RELEASING;
 }
 
-/* Counts the VIPs that may be on this host, with the lifetime of a sole holder or without. */
+/* Counts the VIPs that may be on this host with, or without, a sole holder's extended lifetime. */
 static unsigned count_there(const struct engine *engine, bool is_extended)
 {
     unsigned count = 0;
@@ -68,7 +65,7 @@ void orphan_watch(struct engine *engine)
         unsigned lease_s = engine->conf.vips[vip].kernel_lease_s;
 
         if (lease_s == 0 && may_be_there(engine, vip)) {
-            return; /* it stays and answers, whatever the keeper does: go on */
+            return; /* the address never expires, so keep serving */
         }
         patience_s = lease_s > patience_s ? lease_s : patience_s;
     }
@@ -79,7 +76,8 @@ void orphan_watch(struct engine *engine)
     keeper_link_watch(&engine->keeper, patience_s + 1);
 }
 
-/* Nobody renews what kept connections need, so the next holder must not pass them on [SPEC R72]. */
+/* Without the keeper, kept connections expire, so the next holder must not forward them [SPEC
+ * R72]. */
 static void keep_no_connections(struct engine *engine)
 {
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
@@ -119,9 +117,9 @@ void orphan_begin(struct engine *engine)
     if (!engine->keeper.silent) {
         control_retire(&engine->control); /* the next daemon need not wait for this engine's end */
     }
-    keep_no_connections(engine); /* of former moves: a standby leaves in the next step */
+    keep_no_connections(engine); /* from earlier moves; a standby exits in the next step */
     step_feed(engine, &stop);
-    keep_no_connections(engine); /* of what the stop releases */
+    keep_no_connections(engine); /* for the VIPs that the stop releases */
 }
 
 struct mono orphan_deadline(const struct engine *engine)

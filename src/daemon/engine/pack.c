@@ -29,7 +29,7 @@ static bool grow(struct pack *pack, size_t needed)
     return true;
 }
 
-/* msgpack's way out. */
+/* The write callback for msgpack-c. */
 static int append(void *data, const char *bytes, size_t length)
 {
     struct pack *pack = data;
@@ -58,7 +58,7 @@ void pack_free(struct pack *pack)
     pack->bytes = NULL;
 }
 
-/* Counts one value, for which the packer is returned. */
+/* Counts one value in the open map or array, and returns the packer. */
 static msgpack_packer *next_value(struct pack *pack)
 {
     if (pack->depth > 0) {

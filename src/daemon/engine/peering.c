@@ -181,7 +181,7 @@ static void feed_seeds(struct engine *engine)
                                                     (uint8_t)members->seeds.unresolved}});
 }
 
-/* Only the wall clock outlasts a reboot. If it is behind, a tombstone counts as new. */
+/* Only the wall clock survives a reboot. If it has gone backwards, a tombstone counts as new. */
 static void recall_forgotten(struct engine *engine)
 {
     const struct ipc_forgotten forgotten = engine->members.forgotten;
@@ -209,7 +209,7 @@ static struct ipc_forgotten list_forgotten(const struct engine *engine)
     return ret;
 }
 
-/* The tombstone of a node that this one never had comes and goes without a reload. */
+/* Tombstones of nodes that were never members here change without a reload. */
 static bool has_other_tombstones(const struct engine *engine)
 {
     const struct ipc_forgotten present = list_forgotten(engine);
@@ -227,7 +227,7 @@ void peering_start(struct engine *engine)
     feed_seeds(engine);
 }
 
-/* A closed cluster writes no file, unless it was open. */
+/* Saves the members and the tombstones. */
 static void store(struct engine *engine)
 {
     const struct conf *conf = &engine->conf;
@@ -259,8 +259,8 @@ void peering_reconfigure(struct engine *engine)
     }
 }
 
-/* A turn of the loop that has lasted this long shows that the host is overloaded. Discovery then
- * rests for a multiple of that time, which leaves the processor to the heartbeats [SPEC J16]. */
+/* A loop iteration this long means that the host is overloaded. Discovery then pauses for a
+ * multiple of that time, to leave the CPU to the heartbeats [SPEC J16]. */
 #define SLOW_TURN_NS (25 * NS_PER_MS)
 #define REST_FACTOR  4
 #define REST_MAX_NS  NS_PER_S
@@ -288,7 +288,8 @@ bool peering_receive(struct engine *engine, const uint8_t *bytes, size_t length)
     if (rests(engine)) {
         return true;
     }
-    /* Not among the drops of the wire, which status explains: other clusters share the link. */
+    /* Counted apart from the wire's drops, because beacons of other clusters on the link are
+     * normal. */
     if (wire_open_beacon(&engine->wire.keyring, (struct keyring_span){bytes, length}, &beacon) ==
         DROP_NONE) {
         feed(engine, (struct discovery_event){.type = DISCOVERY_BEACON, .beacon = &beacon});
@@ -334,8 +335,8 @@ struct mono peering_step(struct engine *engine)
 
 void peering_second(struct engine *engine)
 {
-    /* A lost IPv4 address makes the node mute. An IPv6 one does not, and is found a little later.
-     */
+    /* Losing an IPv4 address makes sends fail at once. Losing an IPv6 address does not, so poll for
+     * it. */
     const uint64_t uptime_s = mono_elapsed(clock_now(), engine->started) / NS_PER_S;
     const bool looks = engine->mute || uptime_s % ADDRESSES_EVERY_S == 0;
 
@@ -447,7 +448,7 @@ void peering_step_name(struct engine *engine)
     } else if (identity.standing == CONF_NAME_REFUSED) {
         identity.standing = CONF_NAME_OWN;
     }
-    /* The file names the other machine until the cluster has taken this one in its place. */
+    /* A cloned host keeps the original's saved identity until the cluster has accepted it. */
     if (!identity.is_copy || yields || has_live_peer(engine)) {
         state_link_store_identity(&engine->state, &identity);
     }

@@ -12,7 +12,7 @@
 #include "engine/text.h"
 #include "log/log.h"
 
-/* The reason, with the text of a check or of the kernel, or the owner of a MAC. */
+/* Calls the hook. `detail` is appended to the reason. */
 static void tell_hook(struct engine *engine, const struct change *change, const char *why,
                       const char *detail)
 {
@@ -53,9 +53,9 @@ static void tell_hook(struct engine *engine, const struct change *change, const 
     checker_link_tell(&engine->checker, news);
 }
 
-/* Returns the VIP that this node names when it calls the hook about another node; VIP_NONE if that
- * is another node's task. It falls to the holder of the held VIP with the lowest id, and to the
- * next in line or to every node while nothing is held. */
+/* Returns the VIP to name in a hook call about another node, or VIP_NONE if the call is not this
+ * node's job. The job falls to the holder of the held VIP with the lowest id. While nothing is
+ * held, it falls to the next holder or, without one, to every node. */
 static uint8_t vip_to_speak_for(const struct engine *engine, struct vip_view *ret)
 {
     const uint8_t self = engine->core_config.self;
@@ -139,8 +139,8 @@ void report_absences(struct engine *engine)
     }
 }
 
-/* To those who ask for the events, now and after a restart. */
-static void keep_event(struct engine *engine, struct pack *pack)
+/* Saves and publishes an event, and frees `pack`. */
+static void save_event(struct engine *engine, struct pack *pack)
 {
     events_add(&engine->events, pack);
     state_link_send_events(&engine->state);
@@ -176,7 +176,8 @@ static void write_log(const struct engine *engine, const struct change *change, 
                detail[0] != '\0' ? ": " : "", detail);
 }
 
-/* Has somebody moved the VIP? Drains and restarts, one node after the other, are no unrest. */
+/* Returns true for a move caused by a drain or a clean shutdown, which does not count as
+ * flapping. */
 static bool is_ordered(const struct engine *engine, const struct change *change)
 {
     const struct record_vip *entry;
@@ -197,7 +198,7 @@ static const char *at_least(uint16_t count)
     return count == IPC_COUNT_CAPPED ? "at least " : "";
 }
 
-/* "3 on swarm-1, 1 on swarm-3": the connections with which a role begins, as many as fit. */
+/* Describes the kept connections, such as "3 on swarm-1, 1 on swarm-3", truncated to fit. */
 static void describe_kept(const struct engine *engine, const struct change *change,
                           char text[static TEXT_MAX / 2])
 {
@@ -274,7 +275,7 @@ void report_change(struct engine *engine, const struct change *change)
     (void)snprintf(entry.detail, sizeof entry.detail, "%.*s", (int)sizeof entry.detail - 1, detail);
     pack_init(&pack);
     events_pack_entry(&entry, &engine->conf, &pack);
-    keep_event(engine, &pack);
+    save_event(engine, &pack);
 }
 
 static void save_words(struct engine *engine, const struct events_words *words)
@@ -283,7 +284,7 @@ static void save_words(struct engine *engine, const struct events_words *words)
 
     pack_init(&pack);
     events_pack_words(words, clock_wall_ms(), &pack);
-    keep_event(engine, &pack);
+    save_event(engine, &pack);
 }
 
 void report_daemon(struct engine *engine, enum reason reason, const char *text)

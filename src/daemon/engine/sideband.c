@@ -86,8 +86,8 @@ void parcels_step(struct engine *engine)
 
 /* --- key probes --- */
 
-/* The core's questions have its clock as their id, and it ignores an answer from the future. */
-static uint64_t question_id(const struct keyprobe *keyprobe)
+/* The core uses its clock for probe ids, so it ignores replies to these ids from the far future. */
+static uint64_t probe_id(const struct keyprobe *keyprobe)
 {
     return UINT64_MAX - keyprobe->round;
 }
@@ -107,7 +107,7 @@ static void begin_round(struct engine *engine, bool with_second)
     for (uint64_t left = peers_of(engine); left != 0; left &= left - 1) {
         const struct wire_key_probe probe = {.peer = (uint8_t)__builtin_ctzll(left),
                                              .with_second = with_second,
-                                             .id = question_id(&engine->keyprobe)};
+                                             .id = probe_id(&engine->keyprobe)};
         struct datagram datagram = {0};
 
         wire_seal_key_probe(&engine->wire, &probe, &datagram);
@@ -147,7 +147,7 @@ void keyprobe_receive(struct engine *engine, const uint8_t *bytes, size_t length
     struct keyprobe *keyprobe = &engine->keyprobe;
     const uint8_t peer = engine->message.peer;
 
-    if (engine->message.answer != question_id(keyprobe)) {
+    if (engine->message.answer != probe_id(keyprobe)) {
         return;
     }
     keyprobe->replied |= UINT64_C(1) << peer;

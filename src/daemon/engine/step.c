@@ -122,8 +122,8 @@ static void carry_out_address(struct engine *engine, const struct action *action
     }
 }
 
-/* Did the step's datagrams leave this node? Only live peers count, if there are any: a datagram for
- * a missing host is accepted or queued even if nothing works. */
+/* Returns true if the step's datagrams left this node. Only live peers count, if there are any,
+ * because the kernel queues a datagram for a missing host even if the network is down. */
 static bool can_send(const struct engine *engine, uint64_t taken, uint64_t refused)
 {
     uint64_t asked = engine->actions.send;
@@ -168,7 +168,7 @@ static bool carry_out_sends(struct engine *engine)
     return can_send(engine, taken, refused);
 }
 
-/* Without memory for the order, the core goes on after its patience. */
+/* If memory is short, the core proceeds after its timeout. */
 static void order_recheck(struct engine *engine, uint8_t check)
 {
     struct ipc_news *news = calloc(1, ipc_news_size(0));
@@ -185,7 +185,7 @@ static void carry_out_rest(struct engine *engine, const struct action *action, b
     switch (action->type) {
     case ACTION_DEADLINE:
         if (sent || engine->mute) {
-            carry_out_address(engine, action); /* mute: the core knows, and gives it all the same */
+            carry_out_address(engine, action); /* the core already allows for being mute */
         }
         break;
     case ACTION_SOLE:
@@ -224,7 +224,7 @@ static void carry_out_rest(struct engine *engine, const struct action *action, b
     }
 }
 
-/* Carries out the actions of a step. False if it was a heartbeat that nobody could be sent. */
+/* Carries out the actions of a step. Returns false if no datagram could be sent. */
 static bool carry_out(struct engine *engine)
 {
     const struct actions *actions = &engine->actions;
@@ -244,7 +244,6 @@ static bool carry_out(struct engine *engine)
     return sent;
 }
 
-/* Never called from within a step: nothing that carry_out() calls produces an event. */
 void step_feed(struct engine *engine, struct event *event)
 {
     struct event mute = {.type = EVENT_MUTE};

@@ -41,7 +41,7 @@ static const char *value_text(const struct conf *conf, enum change_type type, ui
     case CHANGE_HOLDER:
     case CHANGE_RIVAL:
         return text_node(conf, value);
-    case CHANGE_CONFLICT: /* what it is about is the MAC */
+    case CHANGE_CONFLICT: /* identified by its MAC address */
         break;
     case CHANGE_MEMBER:
         return member_state_name((enum member_state)value);
@@ -107,7 +107,7 @@ void text_reason(const struct change *change, const char *why, const char *detai
     char mac[TEXT_MAC] = "";
 
     if (detail[0] != '\0') {
-        /* It says more than the rest. */
+        /* The caller's detail takes precedence. */
     } else if (change->error != 0) {
         detail = text_error(change->error);
     } else if (reason_has_mac(change->reason)) {
@@ -121,7 +121,6 @@ static const char *or_nobody(const char *name)
     return name != NULL ? name : "nobody";
 }
 
-/* What changed: a VIP (its state here, or its holder), a node, a check of this node. */
 static const char *subject_kind(enum change_type type)
 {
     switch (type) {
@@ -162,7 +161,7 @@ static const char *subject_name(const struct conf *conf, const struct change *ch
     return "?";
 }
 
-/* The part that changed, unless that is the state. */
+/* Names what has changed, unless it is the state. */
 static const char *what_of(enum change_type type)
 {
     return type == CHANGE_HOLDER  ? "holder "
@@ -243,7 +242,7 @@ const struct conf_check *cause_failed_check(const struct conf *conf, const struc
     return NULL;
 }
 
-/* A check of one VIP of a group counts for the others too. */
+/* A check on one VIP of a group applies to the whole group. */
 static bool is_for(const struct conf *conf, const struct conf_check *check, uint8_t vip)
 {
     const char *group = conf->vips[vip].group;

@@ -63,9 +63,9 @@ int paths_peer(const struct paths *paths, const union endpoint *address)
 /* Room for what 64 nodes send within two seconds; the kernel gives less where net.core.rmem_max
  * says so. */
 #define RECEIVE_BUFFER_BYTES (1024 * 1024)
-/* Datagrams that one readable socket may keep the loop for. */
+/* Datagrams read from one socket per loop iteration. */
 #define TURN_MAX 256U
-/* Entries of one queue of errors that are read at a time; the kernel holds fewer. */
+/* Errors read at a time; more than the kernel queues. */
 #define ERRORS_MAX 256U
 
 void udp_init(struct udp *udp, uv_loop_t *loop, const struct conf *conf, uint8_t self,
@@ -83,7 +83,8 @@ void udp_init(struct udp *udp, uv_loop_t *loop, const struct conf *conf, uint8_t
     udp_reconfigure(udp, self);
 }
 
-/* Administratively prohibited: by the network, for the host, at all; for IPv6 also by policy. */
+/* Returns true for the ICMP codes that mean "administratively prohibited", or a failed IPv6
+ * policy. */
 static bool is_prohibited(const struct sock_extended_err *error)
 {
     if (error->ee_origin == SO_EE_ORIGIN_ICMP6) {
@@ -153,7 +154,7 @@ static void empty_errors(struct udp_socket *self)
     }
 }
 
-/* Reads one batch into the buffers. How many, 0 if there are none. */
+/* Reads one batch into the buffers, and returns the number of datagrams. */
 static unsigned receive_batch(struct udp_socket *self, struct mmsghdr messages[static UDP_BATCH])
 {
     struct udp *udp = self->udp;
@@ -168,7 +169,7 @@ static unsigned receive_batch(struct udp_socket *self, struct mmsghdr messages[s
     }
     count = recvmmsg(self->fd, messages, UDP_BATCH, MSG_DONTWAIT, NULL);
     if (count < 0 && errno != EAGAIN) {
-        /* An ICMP error that waits is told in place of the data, once. */
+        /* A pending ICMP error is returned once, instead of the data. */
         empty_errors(self);
         count = recvmmsg(self->fd, messages, UDP_BATCH, MSG_DONTWAIT, NULL);
         if (count < 0 && errno != EAGAIN) {
@@ -225,7 +226,7 @@ static void watch(struct udp_socket *self)
     (void)uv_poll_start(&self->poll, UV_READABLE, on_socket);
 }
 
-/* Another descriptor may have taken the place of the closed one meanwhile. */
+/* A new descriptor may have been opened while the handle was closing. */
 static void on_closed(uv_handle_t *handle)
 {
     struct udp_socket *self = handle->data;
@@ -283,14 +284,14 @@ static int set_family_options(int fd, int family)
     if (family == AF_INET6 && setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &one, sizeof one) != 0) {
         return -1;
     }
-    /* Without it a closed port at the peer is silence, and a full queue a success [ip(7)]. */
+    /* Without RECVERR, a closed port at the peer and a full queue go unreported [ip(7)]. */
     return family == AF_INET6 ? setsockopt(fd, IPPROTO_IPV6, IPV6_RECVERR, &one, sizeof one)
                               : setsockopt(fd, IPPROTO_IP, IP_RECVERR, &one, sizeof one);
 }
 
 typedef int bind_function(int fd, const struct sockaddr *local, socklen_t length);
 
-/* The descriptor, or -errno. */
+/* Returns the descriptor, or -errno. */
 static int open_socket(const struct conf_address *address, uint16_t port, bind_function *bind_it)
 {
     union endpoint local;
@@ -310,12 +311,11 @@ static int open_socket(const struct conf_address *address, uint16_t port, bind_f
 }
 
 /*
- * Shares the port of the reading socket, and never receives. It is connected to its own address,
- * from where nothing comes, so the kernel gives the datagrams and ICMP errors of all peers to the
- * reading socket. One system call still tells whether there is anything to read.
+ * Binds a send-only socket to the reading socket's port. It is connected to its own address, so the
+ * kernel delivers all datagrams and ICMP errors to the reading socket.
  *
- * No other program can join: SO_REUSEPORT only lets in sockets of the same user. The reading socket
- * must not have SO_REUSEADDR, which would let senders overlook each other.
+ * SO_REUSEPORT admits only sockets of the same user. The reading socket must not have SO_REUSEADDR,
+ * or the senders would overlook each other.
  */
 static int bind_sender(int fd, const struct sockaddr *local, socklen_t length)
 {
@@ -440,7 +440,7 @@ static void share_port(const struct udp *udp, int shares)
     }
 }
 
-/* A closed cluster works without it, and tries only once. */
+/* A closed cluster works without a listener, and tries only once. */
 static void bind_listener(struct udp *udp, unsigned index)
 {
     const uint8_t family = udp->sockets[index].address.family;
@@ -481,7 +481,8 @@ void udp_read_all(struct udp *udp, unsigned max)
 {
     for (unsigned i = 0; i < udp->socket_count; i++) {
         if (udp->sockets[i].fd >= 0) {
-            (void)empty_socket(&udp->sockets[i], max); /* a flood on one path hides no other */
+            /* a flood on one socket must not starve the others */
+            (void)empty_socket(&udp->sockets[i], max);
         }
     }
 }

@@ -17,8 +17,8 @@ struct udp_socket *udp_listener(struct udp *udp, uint8_t family)
     return &udp->listeners[family == AF_INET ? 0 : 1];
 }
 
-/* Beacons to absent hosts wait in it for the kernel's ARP to fail, and must leave room for replies.
- * The kernel gives less where net.core.wmem_max says so. */
+/* Beacons to absent hosts occupy the buffer until ARP fails, and must leave room for replies.
+ * net.core.wmem_max may cap the size. */
 #define SEND_BUFFER_BYTES (1024 * 1024)
 
 /* Fills in the address of all hosts on the link of `ifindex`, and returns its length. */
@@ -113,7 +113,8 @@ static void send_once(int fd, const union endpoint *to, socklen_t length,
     }
 }
 
-/* The own addresses after these lead to a seed or a member, maybe over a public network. */
+/* Counts the node addresses that broadcast. Later ones lead to seeds or members, possibly over a
+ * public network. */
 static unsigned count_broadcasting(const struct udp *udp)
 {
     return (unsigned)(udp->socket_count - udp->conf->nodes[udp->self].further_count);
@@ -134,9 +135,9 @@ static unsigned find_source(const struct udp *udp, const struct conf_address *to
     return CONF_PATHS_MAX;
 }
 
-/* From the listener, for which the kernel chooses the source address that suits the route. If that
- * is none of this node's, such as a temporary IPv6 address, copies go from those too: peers send
- * there, and stateful firewalls compare both addresses [SPEC J14]. */
+/* Sends from the listener, so the kernel picks the source address. If that is not a node address,
+ * such as a temporary IPv6 address, copies go from the node addresses too: peers send to those, and
+ * stateful firewalls match both ends [SPEC J14]. */
 void udp_send_beacon(struct udp *udp, const struct conf_address *to,
                      const struct datagram *datagram)
 {

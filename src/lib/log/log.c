@@ -19,7 +19,7 @@
 
 #include "text/utf8.h"
 
-/* By which the journal knows the lines of all processes of the daemon. */
+/* The syslog identifier of all the daemon's processes. */
 #define IDENTIFIER "vipgossipd"
 
 #define ENTRY_BYTES_MAX 4096
@@ -107,7 +107,7 @@ static struct {
     const char *program;
     enum log_level level;
     bool journal;       /* lines go to the journal, which knows time and program itself */
-    unsigned unwritten; /* lines since the last one that was */
+    unsigned unwritten; /* lines dropped since the last one written */
     int journal_fd;     /* its socket, for lines with fields; -1: there is none */
     char *captured;     /* errors go here; NULL: to standard error */
     size_t captured_size;
@@ -119,8 +119,7 @@ void log_open(const char *program, enum log_level level)
     log_state.level = level;
     /* A shell of a desktop session inherits the variable, so a terminal is never the journal. */
     log_state.journal = getenv("JOURNAL_STREAM") != NULL && !isatty(STDERR_FILENO);
-    /* The C library reads its file of time zones now or with the first line, and the process may
-     * have no files by then. */
+    /* Makes the C library load the time zone now, before the sandbox blocks file access. */
     tzset();
 }
 
@@ -149,8 +148,8 @@ int log_level_parse(const char *text)
     return -1;
 }
 
-/* Whether a line, or two, can be written without waiting. Where it cannot be said, write(2) says
- * what is wrong. */
+/* Returns true if a line or two can be written without blocking. A poll() error is left to
+ * write(). */
 static bool has_room(void)
 {
     struct pollfd out = {.fd = STDERR_FILENO, .events = POLLOUT};

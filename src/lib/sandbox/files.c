@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Landlock (landlock(7), Linux 5.13): a process takes rights to the file system from itself. The C
- * library has no functions for it yet.
+ * Restricts file access with landlock(7), available since Linux 5.13. The C library has no
+ * wrappers.
  */
 #include "sandbox/sandbox.h"
 

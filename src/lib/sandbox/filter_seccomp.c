@@ -22,8 +22,8 @@
 
 #define TEXT_MAX 200
 
-/* What malloc(), stdio, time, signals, abort() and exit() come down to, on every architecture and
- * by the calls that newer C libraries use. None of them takes a path. */
+/* The calls behind malloc(), stdio, time, signals, abort() and exit(), across architectures and C
+ * library versions. None takes a path. */
 static const struct sandbox_call common[] = {
     /* memory: never executable */
     {SCMP_SYS(brk), {{0}}},
@@ -36,7 +36,7 @@ static const struct sandbox_call common[] = {
     {SCMP_SYS(mlock), {{0}}},
     {SCMP_SYS(mlock2), {{0}}},
     {SCMP_SYS(munlock), {{0}}},
-    /* Descriptors that are there already. Not F_SETOWN and its like: it sends signals. */
+    /* open descriptors; not F_SETOWN and the like, which can send signals */
     {SCMP_SYS(read), {{0}}},
     {SCMP_SYS(readv), {{0}}},
     {SCMP_SYS(write), {{0}}},
@@ -57,7 +57,7 @@ static const struct sandbox_call common[] = {
     {SCMP_SYS(poll), {{0}}},
     {SCMP_SYS(ppoll), {{0}}},
     {SCMP_SYS(ppoll_time64), {{0}}},
-    /* time: most of it without a call, where the machine's clock is good */
+    /* time; usually served by the vDSO */
     {SCMP_SYS(clock_gettime), {{0}}},
     {SCMP_SYS(clock_gettime64), {{0}}},
     {SCMP_SYS(clock_getres), {{0}}},
@@ -83,7 +83,7 @@ static const struct sandbox_call common[] = {
     {SCMP_SYS(rt_sigreturn), {{0}}},
     {SCMP_SYS(sigreturn), {{0}}},
     {SCMP_SYS(rt_sigaction), {{0, SANDBOX_WHOLE, SIGABRT}}},
-    /* own ids, size of the memory (qsort() asks), and the end */
+    /* own ids, memory size (for qsort()), exit */
     {SCMP_SYS(getpid), {{0}}},
     {SCMP_SYS(sysinfo), {{0}}},
     {SCMP_SYS(gettid), {{0}}},
@@ -91,7 +91,7 @@ static const struct sandbox_call common[] = {
     {SCMP_SYS(exit_group), {{0}}},
 };
 
-/* libuv tries them at each start of a loop, and does without where the kernel has none. */
+/* libuv tries io_uring for each new loop, and falls back on ENOSYS. */
 static const int rings[] = {SCMP_SYS(io_uring_setup), SCMP_SYS(io_uring_enter),
                             SCMP_SYS(io_uring_register)};
 
@@ -181,12 +181,12 @@ static int refuse_rings(scmp_filter_ctx filter)
 static int fill(scmp_filter_ctx filter, const struct sandbox_list *list)
 {
     const struct sandbox_list needed = {common, sizeof(common) / sizeof(common[0])};
-    /* raise() and abort(): to itself and to nobody else. */
+    /* raise() and abort() may signal only this process. */
     const struct sandbox_call own_signal = {SCMP_SYS(tgkill),
                                             {{0, SANDBOX_WHOLE, (uint64_t)getpid()}}};
     int result = seccomp_attr_set(filter, SCMP_FLTATR_ACT_BADARCH, SCMP_ACT_KILL_PROCESS);
 
-    /* A tree in place of a list, where libseccomp can: a call costs the same wherever it stands. */
+    /* Asks for a binary tree instead of a linear filter, where libseccomp supports it. */
     (void)seccomp_attr_set(filter, SCMP_FLTATR_CTL_OPTIMIZE, 2);
     if (result == 0)
         result = add_list(filter, &needed);
@@ -197,14 +197,14 @@ static int fill(scmp_filter_ctx filter, const struct sandbox_list *list)
     return result == 0 ? add_list(filter, list) : result;
 }
 
-/* Into the kernel, and free. */
+/* Loads the filter unless `result` is an error, and frees it. */
 static int load(scmp_filter_ctx filter, int result)
 {
     if (result == 0)
         result = seccomp_load(filter); /* sets no_new_privs too */
     seccomp_release(filter);
     (void)malloc_trim(0); /* building the filter took some 40 KB that are never needed again */
-    /* libseccomp says ECANCELED for whatever the kernel said. */
+    /* libseccomp reports every kernel error as ECANCELED. */
     return result == -ECANCELED || result == -EINVAL ? -ENOSYS : result;
 }
 

@@ -74,14 +74,15 @@ static uint64_t read_up_to(struct cursor *cursor, uint64_t max)
     return cursor_uint(cursor, (struct cursor_range){0, max});
 }
 
-/* The head of an array of at least `known` elements. Returns how many a later version appended. */
+/* Reads the head of an array of at least `known` elements. Returns how many a later version
+ * appended. */
 static uint32_t read_head(struct cursor *cursor, uint32_t known)
 {
     const uint32_t count = cursor_array(cursor, (struct cursor_range){known, ELEMENTS_LIMIT});
     return count > known ? count - known : 0;
 }
 
-/* Can a node have the address? The same rule as for a configuration. */
+/* Returns true if a node may have this address, by the same rule as the configuration. */
 static bool is_host_address(const struct ip_address *address)
 {
     static const uint8_t zero[16] = {0};

@@ -11,7 +11,7 @@
 #define DOMAIN_BYTES (sizeof(STEP_DOMAIN) - 1)
 _Static_assert(sizeof(CHAIN_DOMAIN) == sizeof(STEP_DOMAIN), "both begin alike");
 
-/* What is hashed: for whom, and the token. */
+/* The input of one hash step. */
 struct walk {
     uint8_t domain[DOMAIN_BYTES];
     uint8_t node[4];
@@ -37,7 +37,7 @@ static void step(struct walk *walk)
     memcpy(walk->token, hash, TOKEN_BYTES);
 }
 
-/* The token that nobody else can foresee, at the far end. */
+/* Derives the secret token at the far end of the chain. */
 static void draw(const struct keyring *keyring, const struct record *record,
                  uint8_t ret[static TOKEN_BYTES])
 {

@@ -1,25 +1,25 @@
 // SPDX-License-Identifier: MIT
 /*
- * chain: renews a signed record without another signature [SPEC K8]. Each token leads to the one
- * before it, and the last of them to the anchor, which the record names; nobody can go the other
- * way. So a token proves that its author said the same so much longer, also to those who get it
- * from a relay.
+ * chain: a hash chain that renews a signed record without a new signature [SPEC K8]. Each token
+ * hashes to the previous one, and ultimately to the anchor in the record. Only the author can
+ * produce the next token, so it proves, even through a relay, that the record is still current.
  */
 #ifndef CHAIN_H
 #define CHAIN_H
 
 #include "wire/wire.h"
 
-/* Whose chain it is: no token of one is worth anything in another. */
+/* Binds the tokens to one incarnation of one node. */
 struct chain_author {
     uint32_t node; /* id */
     uint64_t incarnation;
 };
 
-/* A new chain for the record of this node with that seq. */
+/* Creates the chain for one of this node's records. */
 void chain_make(const struct keyring *keyring, const struct record *record, struct chain *ret);
 
-/* Does the renewal follow `known`, which is one of the same record, or its anchor with 0 steps? */
+/* Returns true if `renewal` follows `known`: an earlier renewal of the record, or its anchor with 0
+ * steps. */
 bool chain_follows(const struct chain_author *author, const struct renewal *known,
                    const struct renewal *renewal);
 

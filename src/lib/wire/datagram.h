@@ -44,22 +44,22 @@ struct header {
     bool is_parcel;
 };
 
-/* Length, magic and version [SPEC D2]; the rest of the header into `ret`, unchecked. */
+/* Checks length, magic and version [SPEC D2], and copies the other fields unchecked. */
 enum drop datagram_read_header(const uint8_t *bytes, size_t length, struct header *ret);
 
 /* The same for a parcel. */
 enum drop datagram_read_parcel_header(const uint8_t *bytes, size_t length, struct header *ret);
 
-/* And for a beacon. */
+/* The same for a beacon. */
 enum drop datagram_read_beacon_header(const uint8_t *bytes, size_t length, struct header *ret);
 void datagram_seal_beacon(struct datagram *datagram, const struct keyring *keyring,
                           const struct header *header);
 
-/* Writes the header of a datagram for node `peer` (index) whose items stand behind it already. */
+/* Writes the header and the MAC for the node with index `peer`. The items must be in place. */
 void datagram_seal(struct datagram *datagram, const struct keyring *keyring, uint8_t peer,
                    const struct header *header);
 
-/* A number, big endian. */
+/* Write and read a big-endian number. */
 void datagram_put(uint8_t *bytes, unsigned width, uint64_t number);
 uint64_t datagram_get(const uint8_t *bytes, unsigned width);
 
@@ -74,7 +74,7 @@ struct buffer {
     size_t capacity;
 };
 
-/* A packer whose bytes go to `buffer`; each of its functions is nonzero if they do not fit. */
+/* Returns a packer for `buffer`. Its functions return nonzero if the value does not fit. */
 msgpack_packer buffer_packer(struct buffer *buffer);
 
 /* Returns the header of a datagram from this node to `peer`. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * egress: what the core wants to say, as datagrams [SPEC I7]. Items are put one after the other;
- * the first that does not fit any more opens the next datagram.
+ * egress: encodes the core's messages as datagrams [SPEC I7]. An item that does not fit starts the
+ * next datagram.
  */
 #include <string.h>
 
@@ -11,16 +11,16 @@
 #include "record.h"
 #include "wire/wire.h"
 
-/* One may be lost. */
+/* A record is sent in full this often, since a datagram may be lost. */
 #define TOLD_TIMES 2
 
 struct packing {
     struct wire *wire;
     uint8_t peer;
     struct datagram *datagrams;
-    unsigned count;       /* sealed */
-    struct buffer buffer; /* items of the open one */
-    unsigned records;     /* of them */
+    unsigned count;       /* datagrams sealed */
+    struct buffer buffer; /* items of the open datagram */
+    unsigned records;     /* records in the open datagram */
 };
 
 static bool is_encoded_the_same(const struct wire *wire, const struct record *record)
@@ -36,8 +36,8 @@ static bool is_encoded_the_same(const struct wire *wire, const struct record *re
            memcmp(bytes, own->bytes, own->length) == 0;
 }
 
-/* Is the newest record, but for its seq, the one that was signed last? Equal memory proves that at
- * less cost. Unequal memory proves nothing: it has padding and unused slots. */
+/* Returns true if the record equals the last signed one except for its seq. memcmp() is only a
+ * shortcut, because padding and unused slots may differ. */
 static bool says_the_same(struct wire *wire, const struct record *record)
 {
     if (wire->records[wire->keyring.self].incarnation != record->incarnation)
@@ -51,7 +51,7 @@ static bool says_the_same(struct wire *wire, const struct record *record)
     return true;
 }
 
-/* The next token is worth a signature, as long as there is one. */
+/* Renews the record with the next token. Returns false if there is none. */
 static bool renew(struct wire *wire, uint64_t seq)
 {
     struct signed_record *own = &wire->records[wire->keyring.self];
@@ -81,9 +81,9 @@ static void sign_record(const struct keyring *keyring, const struct record *reco
 }
 
 /*
- * A signature costs 20 us: one per record, whatever the number of its receivers. What is relayed
- * later are these very bytes [SPEC F2]. A record that says what the one before said gets a chain,
- * which saves the next signatures [SPEC R16].
+ * Signs each record once for all receivers, as a signature costs 20 us. Peers relay these exact
+ * bytes [SPEC F2]. An unchanged record gets a hash chain, which saves further signatures [SPEC
+ * R16].
  */
 static void sign_own_record(struct wire *wire, const struct core *core)
 {
@@ -122,8 +122,8 @@ static bool put_record(struct packing *packing, const struct signed_record *reco
     return fits;
 }
 
-/* The record was sent twice since it was signed: then its renewal is enough, in a third of the
- * bytes. A node that has missed both asks for it [SPEC R16]. */
+/* Once a peer has been sent the record twice, it gets only the renewal, a third of the size. A peer
+ * that missed both requests the record [SPEC R16]. */
 static void pack_own_record(struct packing *packing, const struct core *core,
                             const struct message_out *message)
 {
@@ -161,7 +161,7 @@ static void next_datagram(struct packing *packing)
     open_datagram(packing);
 }
 
-/* The rest of a question that does not fit into one item; a datagram has one question [SPEC I7]. */
+/* Continues a long probe in a new datagram, as each may carry only one [SPEC I7]. */
 static void pack_question(struct packing *packing, const struct question *question, uint8_t first)
 {
     next_datagram(packing);
@@ -288,7 +288,7 @@ void wire_seal_key_probe(struct wire *wire, const struct wire_key_probe *probe,
     wire->sent++;
 }
 
-/* The key id would not do: two keys may have the same one [SPEC K5]. */
+/* Compares the MAC, because two keys may share a key id [SPEC K5]. */
 bool wire_is_of_first_key(const struct wire *wire, uint8_t peer, struct keyring_span datagram)
 {
     struct keyring_span parts[2];

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * ingress: the one door for what others send. The checks stand in the order of their cost
- * [SPEC D2] to [SPEC D6]: garbage ends at the MAC, before anything is decoded, and a signature is
- * only looked at if nothing cheaper speaks against the record. Nothing changes before the datagram
- * is known to be authentic, new and well formed as a whole.
+ * ingress: validates every datagram from a peer. The checks run cheapest first, [SPEC D2] to [SPEC
+ * D6]: the MAC before any decoding, and signatures last. No state changes until the whole datagram
+ * is known to be authentic, fresh and well formed.
  */
 #include <string.h>
 
@@ -13,7 +12,6 @@
 #include "replay.h"
 #include "wire/wire.h"
 
-/* One datagram on its way in. */
 struct arrival {
     struct wire *wire;
     const struct core *core;
@@ -25,7 +23,7 @@ struct arrival {
     struct item_record raw[MESSAGE_RECORDS_MAX];
 };
 
-/* Is it from a configured node of this cluster, and for this node [SPEC D2]? */
+/* Checks the cluster, the sender and the receiver [SPEC D2]. */
 static enum drop check_addressing(struct arrival *arrival)
 {
     const struct keyring *keyring = &arrival->wire->keyring;
@@ -44,7 +42,7 @@ static enum drop check_addressing(struct arrival *arrival)
     return arrival->header.receiver == self ? DROP_NONE : DROP_RECEIVER;
 }
 
-/* An accepted key of sender and receiver has to make this MAC [SPEC D3]. */
+/* The MAC must match an accepted pair key [SPEC D3]. */
 static enum drop check_mac(struct arrival *arrival, struct keyring_span datagram)
 {
     struct keyring_span parts[2];
@@ -56,10 +54,9 @@ static enum drop check_mac(struct arrival *arrival, struct keyring_span datagram
 }
 
 /*
- * The confirmed window is pinned: no other incarnation, and be it replayed, can push it out. That
- * holds from the moment when the core confirms an incarnation, which may be through a relay and
- * before it said anything more itself: its window moves over first, and that of the one before
- * stays for what R24 asks [SPEC D5].
+ * Returns the sender's windows, updated for the incarnation that the core has confirmed, possibly
+ * through a relay. No other incarnation, even a replayed one, can evict the confirmed window. The
+ * previous one is retained for R24 [SPEC D5].
  */
 static struct replay_windows follow_core(const struct arrival *arrival)
 {
@@ -78,8 +75,8 @@ static struct replay_windows follow_core(const struct arrival *arrival)
     return windows;
 }
 
-/* The place for the window of the sender's incarnation. A replaced one keeps its place, although it
- * counts as ended only while its replacement is alive. */
+/* Selects the window for the sender's incarnation. A replaced incarnation retains its window,
+ * although it counts as ended only while its successor is alive. */
 static struct replay_window *find_window(const struct arrival *arrival,
                                          struct replay_windows *windows)
 {
@@ -103,7 +100,7 @@ static enum drop decode(struct arrival *arrival, struct keyring_span items)
     return DROP_NONE;
 }
 
-/* Everything that speaks against the datagram as a whole. */
+/* Runs the checks that can drop the whole datagram. */
 static enum drop admit(struct arrival *arrival, struct keyring_span datagram)
 {
     enum drop drop = datagram_read_header(datagram.bytes, datagram.length, &arrival->header);
@@ -136,9 +133,8 @@ static enum drop admit(struct arrival *arrival, struct keyring_span datagram)
     return DROP_NONE;
 }
 
-/* The others believe that this incarnation has ended. Its node may still ask which one is running,
- * and have this node prove itself, or it could not believe the answer; nothing else that it says
- * counts [SPEC R24]. */
+/* Discards everything from an ended incarnation except its asks about itself and about this node,
+ * which it needs to learn that it was replaced [SPEC R24]. */
 static void keep_own_asks(const struct arrival *arrival)
 {
     struct message_in *message = arrival->message;
@@ -188,8 +184,7 @@ static void filter_echoes(struct arrival *arrival)
     message->echo_count = kept;
 }
 
-/* Is there a verified echo in this very datagram that makes that incarnation the confirmed one as
- * soon as the core sees it? */
+/* Returns true if a verified echo in this datagram will confirm the incarnation. */
 static bool is_proved(const struct arrival *arrival, uint8_t node, uint64_t incarnation)
 {
     const struct keyring *keyring = &arrival->wire->keyring;
@@ -202,7 +197,7 @@ static bool is_proved(const struct arrival *arrival, uint8_t node, uint64_t inca
     return false;
 }
 
-/* The sender's record holds on, if this node has it [SPEC D6]. */
+/* Applies a renewal to the sender's stored record [SPEC D6]. */
 static void take_renewal(struct arrival *arrival)
 {
     struct message_in *message = arrival->message;
@@ -210,7 +205,7 @@ static void take_renewal(struct arrival *arrival)
     const struct chain_author author = {arrival->header.sender, arrival->header.incarnation};
     if (message->renewal.steps == 0)
         return;
-    /* What was overtaken says nothing new, of whichever record. */
+    /* The renewal in a reordered datagram is stale. */
     if (arrival->header.counter < arrival->wire->peers[arrival->sender].windows.confirmed.newest)
         return;
     bool is_current = stored->incarnation == author.incarnation &&
@@ -229,8 +224,8 @@ static void take_renewal(struct arrival *arrival)
     message->renewed = stored->seq;
 }
 
-/* Are these bytes, with this signature, kept already? */
-static bool is_kept(const struct signed_record *stored, const struct item_record *raw)
+/* Returns true if these bytes and this signature are already stored. */
+static bool is_stored(const struct signed_record *stored, const struct item_record *raw)
 {
     return stored->incarnation != 0 && stored->length == raw->span.length &&
            stored->signature.key_id == raw->signature.key_id &&
@@ -242,7 +237,7 @@ static bool signature_is_good(struct arrival *arrival, uint8_t node, uint8_t at)
 {
     const struct item_record *raw = &arrival->raw[at];
     const struct keyring_message message = {KEYRING_RECORD, raw->span};
-    return is_kept(&arrival->wire->records[node], raw) ||
+    return is_stored(&arrival->wire->records[node], raw) ||
            keyring_verify(&arrival->wire->keyring, node, &message, &raw->signature);
 }
 
@@ -256,13 +251,13 @@ static bool is_renewed(const struct arrival *arrival, uint8_t node, uint8_t at)
     if (carried->renewal.steps == 0)
         return true;
     memcpy(known.token, carried->record.anchor, TOKEN_BYTES);
-    if (is_kept(stored, &arrival->raw[at]) && stored->renewal.steps < carried->renewal.steps)
+    if (is_stored(stored, &arrival->raw[at]) && stored->renewal.steps < carried->renewal.steps)
         known = stored->renewal;
     return chain_follows(&author, &known, &carried->renewal);
 }
 
-/* Did `node` itself say this? What comes straight from it is proved by the MAC, but for its
- * renewal, which others may have to believe [SPEC D6]. */
+/* Returns true if `node` is the author. The MAC proves that for a direct record, but its renewal is
+ * still checked because it may be relayed [SPEC D6]. */
 static bool is_authentic(struct arrival *arrival, uint8_t node, uint8_t at)
 {
     return (node == arrival->sender || signature_is_good(arrival, node, at)) &&
@@ -310,7 +305,7 @@ static bool has_as_new(const struct wire *wire, uint8_t node, const struct recor
     return stored->incarnation == record->incarnation && stored->seq >= record->seq;
 }
 
-/* Why a record is left out of a datagram that passed, or DROP_NONE [SPEC D6]. */
+/* Returns why a record in an accepted datagram is ignored, or DROP_NONE [SPEC D6]. */
 static enum drop judge_record(struct arrival *arrival, uint8_t at)
 {
     const struct record *record = &arrival->message->records[at].record;
@@ -377,14 +372,14 @@ enum drop wire_ingress(struct wire *wire, const struct core *core, const uint8_t
     filter_echoes(&arrival);
     arrival.confirmed = arrival.confirmed || is_proved(&arrival, arrival.sender, ret->incarnation);
     if (!arrival.confirmed) {
-        /* A node that is not proved to run may only introduce itself [SPEC D6]. */
+        /* An unconfirmed incarnation may only introduce itself [SPEC D6]. */
         ret->answer = 0;
         ret->renewal.steps = 0;
         ret->next_ms = 0;
         ret->question.id = 0;
         ret->question.about_count = 0;
         ret->grant.vote_count = 0;
-        /* Another start of the node: it knows no record of this one. */
+        /* The peer may have restarted and lost this node's record. */
         wire->peers[arrival.sender].told_times = 0;
     }
     take_renewal(&arrival);

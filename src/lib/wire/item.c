@@ -26,19 +26,19 @@ static const struct cursor_range any_key_id = {0, UINT8_MAX};
 static const struct cursor_range any_id = {0, UINT32_MAX};
 static const struct cursor_range signature_length = {SIGNATURE_BYTES, SIGNATURE_BYTES};
 
-/* Steps, and the token. */
+/* The step count and the token. */
 #define RENEWAL_BYTES (1 + TOKEN_BYTES)
 _Static_assert(sizeof(struct renewal) == RENEWAL_BYTES, "it is packed as it is");
 
 /* Everything that the items of one datagram are decoded into. */
 struct decoding {
     struct cursor cursor;
-    uint32_t rest; /* elements of the item beyond those that it has at least */
+    uint32_t rest; /* elements beyond the item's required ones */
     struct message_in *message;
     struct item_record *raw;
 };
 
-/* All or nothing: an item that did not fit is taken back. */
+/* Rolls back an item that did not fit. */
 static bool ended(struct buffer *buffer, size_t before, int failed)
 {
     if (failed != 0)
@@ -183,7 +183,7 @@ static void read_renewal(struct cursor *cursor, struct renewal *ret)
     memcpy(ret, bytes, RENEWAL_BYTES);
 }
 
-/* A record that was renewed on its way holds with the seq of that [SPEC I2]. */
+/* A renewal advances the seq of its record [SPEC I2]. */
 static void decode_renewed(struct decoding *decoding, struct message_record *record)
 {
     record->renewal.steps = 0;
@@ -229,7 +229,7 @@ static void decode_question(struct decoding *decoding)
     struct cursor *cursor = &decoding->cursor;
     struct question *question = &decoding->message->question;
     if (question->id != 0)
-        cursor->failed = true; /* a datagram has one at most */
+        cursor->failed = true; /* at most one per datagram */
     question->id = cursor_uint(cursor, some_u64);
     question->about_count =
         (uint8_t)cursor_array(cursor, (struct cursor_range){0, MESSAGE_ABOUT_MAX});
@@ -240,14 +240,14 @@ static void decode_question(struct decoding *decoding)
 static void decode_answer(struct decoding *decoding)
 {
     if (decoding->message->answer != 0)
-        decoding->cursor.failed = true; /* a datagram has one at most */
+        decoding->cursor.failed = true; /* at most one per datagram */
     decoding->message->answer = cursor_uint(&decoding->cursor, some_u64);
 }
 
 static void decode_renewal(struct decoding *decoding)
 {
     if (decoding->message->renewal.steps != 0)
-        decoding->cursor.failed = true; /* a datagram has one at most */
+        decoding->cursor.failed = true; /* at most one per datagram */
     read_renewal(&decoding->cursor, &decoding->message->renewal);
     if (decoding->message->renewal.steps == 0)
         decoding->cursor.failed = true;
@@ -256,7 +256,7 @@ static void decode_renewal(struct decoding *decoding)
 static void decode_pace(struct decoding *decoding)
 {
     if (decoding->message->next_ms != 0)
-        decoding->cursor.failed = true; /* a datagram has one at most */
+        decoding->cursor.failed = true; /* at most one per datagram */
     decoding->message->next_ms =
         (uint32_t)cursor_uint(&decoding->cursor, (struct cursor_range){1, RECORD_NEXT_MS_MAX});
 }
@@ -311,7 +311,7 @@ static void decode_grant(struct decoding *decoding)
     struct cursor *cursor = &decoding->cursor;
     struct grant *grant = &decoding->message->grant;
     if (grant->vote_count != 0)
-        cursor->failed = true; /* a datagram has one at most */
+        cursor->failed = true; /* at most one per datagram */
     grant->incarnation = cursor_uint(cursor, some_u64);
     grant->seq = cursor_uint(cursor, some_u64);
     grant->voters = (uint32_t)cursor_uint(cursor, any_id);
@@ -321,11 +321,11 @@ static void decode_grant(struct decoding *decoding)
     for (uint8_t a = 0; a < grant->vote_count && !cursor->failed; a++)
         for (uint8_t b = 0; b < a; b++)
             if (grant->votes[a].vip == grant->votes[b].vip)
-                cursor->failed = true; /* which of the two would count? */
+                cursor->failed = true; /* duplicate vote */
 }
 
-/* How an item is decoded and of how many elements, its type included, it consists at least:
- * [SPEC I2] to [SPEC I9]. */
+/* Each item's decoder and minimum number of elements, including the type: [SPEC I2] to [SPEC
+ * I9]. */
 static const struct {
     uint32_t elements;
     void (*decode)(struct decoding *decoding);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * item: what stands in a datagram behind its header [SPEC I1] to [SPEC I7]. Each item is a msgpack
- * array that begins with its type.
+ * item: the contents of a datagram, [SPEC I1] to [SPEC I7]. Each item is a msgpack array that
+ * starts with its type.
  */
 #ifndef ITEM_H
 #define ITEM_H
@@ -9,7 +9,7 @@
 #include "datagram.h"
 #include "wire/wire.h"
 
-/* Only ever added to; an unknown one is stepped over [SPEC I1]. */
+/* Values are never reused. Unknown types are skipped [SPEC I1]. */
 enum item_type {
     ITEM_RECORD = 0,
     ITEM_QUESTION = 1,
@@ -22,7 +22,7 @@ enum item_type {
 };
 
 #define ITEM_REST_MS_MAX 60000U
-#define ITEM_AGE_US_MAX  UINT32_MAX /* about 71 minutes: older is as old */
+#define ITEM_AGE_US_MAX  UINT32_MAX /* about 71 minutes; greater ages saturate */
 
 /* A record in a datagram, as its author signed it. */
 struct item_record {
@@ -32,7 +32,7 @@ struct item_record {
 
 /* Appends one item; false, and nothing appended, if it does not fit. */
 bool item_put_record(struct buffer *buffer, const struct signed_record *record, uint64_t age_ns);
-/* The question about those from `first` on, at most MESSAGE_ABOUT_MAX of them. */
+/* Appends a probe about at most MESSAGE_ABOUT_MAX nodes, starting at `first`. */
 bool item_put_question(struct buffer *buffer, const struct question *question, uint8_t first);
 bool item_put_answer(struct buffer *buffer, uint64_t id);
 bool item_put_ask(struct buffer *buffer, const struct ask *ask);
@@ -41,10 +41,8 @@ bool item_put_grant(struct buffer *buffer, const struct grant *grant);
 bool item_put_renewal(struct buffer *buffer, const struct renewal *renewal);
 bool item_put_pace(struct buffer *buffer, uint32_t next_ms);
 
-/*
- * Decodes every item of a datagram. raw[i] is what ret->records[i] was decoded of. `peer` and
- * `incarnation` of `ret` are left alone. False if anything is malformed; `ret` is then undefined.
- */
+/* Decodes all items of a datagram. raw[i] is the signed form of ret->records[i]; `peer` and
+ * `incarnation` are not set. Returns false, with `ret` undefined, if anything is malformed. */
 bool item_decode_all(struct keyring_span span, struct message_in *ret,
                      struct item_record raw[static MESSAGE_RECORDS_MAX]);
 

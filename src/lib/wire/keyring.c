@@ -37,7 +37,7 @@ static void hash_name(crypto_generichash_state *state, const char *name)
     (void)crypto_generichash_update(state, (const uint8_t *)name, length);
 }
 
-/* [SPEC K9] No other key follows from it. */
+/* Derives the discovery key, from which no other key can be computed [SPEC K9]. */
 static void derive_discovery(const struct keyring_config *config, uint8_t generation,
                              uint8_t ret[static KEY_BYTES])
 {
@@ -103,7 +103,7 @@ static int derive_public(struct keyring *keyring, const struct keyring_config *c
     return 0;
 }
 
-/* Two nodes with one key could speak for each other. */
+/* Two nodes with the same key could impersonate each other. */
 static bool public_keys_differ(const struct keyring *keyring, uint8_t generation)
 {
     for (uint8_t a = 0; a < keyring->node_count; a++)
@@ -127,11 +127,8 @@ static void derive_pair(const uint8_t shared[static KEY_BYTES], const uint8_t a[
     sodium_memzero(&state, sizeof(state));
 }
 
-/*
- * [SPEC K4] libsodium refuses what is no point, points of small order and points outside of the
- * main subgroup; with any of them the pair key would be known to others. No number that is not
- * canonical passes these checks.
- */
+/* Derives the pair keys [SPEC K4]. libsodium rejects invalid and non-canonical points, points of
+ * small order and points outside the main subgroup, any of which would expose the pair key. */
 static int derive_pairs(struct keyring *keyring, uint8_t generation)
 {
     uint8_t secret[crypto_scalarmult_SCALARBYTES];
@@ -226,7 +223,8 @@ void keyring_swap(struct keyring *keyring)
     swap_halves(keyring->discovery, sizeof(keyring->discovery));
 }
 
-/* Domain string, cluster id, bytes; the length of it all [SPEC K6]. */
+/* Concatenates the domain string, the cluster id and the message, and returns the length [SPEC
+ * K6]. */
 static size_t signed_bytes(const struct keyring *keyring, const struct keyring_message *message,
                            uint8_t ret[static DOMAIN_MAX + 4 + KEYRING_MESSAGE_MAX])
 {
@@ -269,7 +267,7 @@ bool keyring_verify(const struct keyring *keyring, uint8_t node,
     return false;
 }
 
-/* The key of such a pair does not depend on the cluster key. */
+/* Returns true if the pair key does not depend on the cluster key. */
 static bool pair_is_own(const struct keyring *keyring, uint8_t peer)
 {
     return has_own_key(keyring, keyring->self) && has_own_key(keyring, peer);

@@ -13,7 +13,7 @@
 #define SWARM_ELEMENTS   3
 #define LINK_ELEMENTS    3 /* at least; verifies, misses and the other MAC came later */
 #define LINK_APPENDED    3
-#define APPENDED         6 /* swarm, link, what the author understands, anchor, epoch, check */
+#define APPENDED         6 /* swarm, link, understands, anchor, epoch, failed_check */
 
 /* state, ready, mode, health and drain of a VIP share one byte, so that 32 VIPs fit [SPEC F4]. */
 #define READY_SHIFT  3U
@@ -25,7 +25,7 @@
 #define MODE_MASK    1U
 #define CONDUCT_MAX  0xFFU
 
-/* Of a swarm: availability and what kind of word it is [SPEC F7]. */
+/* The swarm availability and the kind of report share one byte [SPEC F7]. */
 #define WORD_SHIFT        2U
 #define AVAILABILITY_MASK 3U
 #define SWARM_CONDUCT_MAX ((SWARM_WORD_COUNT - 1U) << WORD_SHIFT | AVAILABILITY_MASK)
@@ -39,7 +39,6 @@ static const struct cursor_range some_id = {1, UINT32_MAX};
 static const struct cursor_range some_u64 = {1, UINT64_MAX};
 static const struct cursor_range any_u32 = {0, UINT32_MAX};
 
-/* Without a swarm this part is left out. */
 static bool has_swarm(const struct record *record)
 {
     return record->swarm.availability != AVAILABILITY_UNKNOWN ||
@@ -52,7 +51,7 @@ static bool has_anchor(const struct record *record)
     return memcmp(record->anchor, none, sizeof(none)) != 0;
 }
 
-/* What is appended to a record, as far as it says anything [SPEC F6]. */
+/* Counts the optional elements up to the last one that is set [SPEC F6]. */
 static unsigned appended(const struct record *record)
 {
     if (record->failed_check != ID_NONE)
@@ -120,7 +119,7 @@ static int encode_swarm(msgpack_packer *packer, const struct record_swarm *swarm
     return failed;
 }
 
-/* Up to the last one that says something [SPEC F8]. */
+/* Counts the link's optional elements up to the last one that is set [SPEC F8]. */
 static unsigned appended_to_link(const struct record_link *link)
 {
     if (link->other != MAC_NONE)
@@ -241,7 +240,7 @@ static void decode_swarm(struct cursor *cursor, struct record_swarm *ret)
     cursor_skip(cursor, elements - SWARM_ELEMENTS);
 }
 
-/* A MAC address of one host, or none. */
+/* Reads a unicast MAC address, or MAC_NONE. */
 static uint64_t decode_mac(struct cursor *cursor)
 {
     uint64_t mac = cursor_uint(cursor, (struct cursor_range){MAC_NONE, MAC_MAX});
@@ -263,7 +262,7 @@ static void decode_link(struct cursor *cursor, struct record_link *ret)
     if (elements > LINK_ELEMENTS + 2)
         ret->other = decode_mac(cursor);
     if (ret->vip == ID_NONE)
-        *ret = (struct record_link){.vip = ID_NONE}; /* of nothing */
+        *ret = (struct record_link){.vip = ID_NONE}; /* the other fields are meaningless */
     if (elements > LINK_ELEMENTS + LINK_APPENDED)
         cursor_skip(cursor, elements - LINK_ELEMENTS - LINK_APPENDED);
 }

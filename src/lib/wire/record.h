@@ -11,7 +11,7 @@
 #include "core/record.h"
 #include "datagram.h"
 
-/* Ranges that a record is held to, where the type alone does not say it. */
+/* Valid ranges of a record's fields. */
 #define RECORD_INTERVAL_MS_MIN 10U
 #define RECORD_INTERVAL_MS_MAX 10000U
 #define RECORD_NEXT_MS_MAX     100000U /* the longest slow beat: 10 x the longest interval */

@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: MIT
 #include "replay.h"
 
-/*
- * A counter that leaves the window unseen is lost: until then its datagram may still be on a slower
- * path. What left is counted in two sums that are halved whenever they reach LOSS_SPAN, so that
- * they speak of the last few hundred: what was mended a while ago is no loss of today.
- */
+/* A counter is lost when it leaves the window unseen; until then it may still arrive on a slower
+ * path. Both sums are halved at LOSS_SPAN, so they reflect only the last few hundred datagrams. */
 #define LOSS_SPAN      200U
-#define LOSS_COUNT_MIN 20U /* fewer say nothing */
-/* So many lost in a row are an outage, which is over once a datagram arrives: counting restarts. */
+#define LOSS_COUNT_MIN 20U /* too few samples below this */
+/* This many losses in a row are an outage, after which counting restarts. */
 #define OUTAGE_COUNT 12U
 
 struct replay_window replay_empty(uint64_t incarnation)
@@ -24,7 +21,7 @@ bool replay_is_new(const struct replay_window *window, uint64_t counter)
     return counter != 0 && age < REPLAY_WINDOW && (window->seen >> age & 1U) == 0;
 }
 
-/* Counters inside the window that the sender has used since the first one that came. */
+/* Counts the window's counters since the first one received. */
 static unsigned window_span(const struct replay_window *window)
 {
     uint64_t span = window->newest - window->first + 1;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * replay: which counters of a sender have been seen [SPEC D5], after RFC 6479, and what share of
- * them never came.
+ * replay: detects replayed counters as in RFC 6479 [SPEC D5], and measures loss.
  */
 #ifndef REPLAY_H
 #define REPLAY_H
@@ -14,7 +13,7 @@
 
 /* A window for that incarnation that has seen nothing. */
 struct replay_window replay_empty(uint64_t incarnation);
-/* Would the counter be new? Changes nothing. */
+/* Returns true if the counter is fresh. */
 bool replay_is_new(const struct replay_window *window, uint64_t counter);
 /* Remembers a counter that is new. */
 void replay_accept(struct replay_window *window, uint64_t counter);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * clock: where the engine's time comes from. CLOCK_BOOTTIME, so that a node that was suspended
- * wakes up knowing how long it was away, and a timerfd on the same clock: a timer of libuv has
- * whole milliseconds and runs before the sockets are read.
+ * clock: the engine's time source. CLOCK_BOOTTIME lets a node notice how long it was suspended. The
+ * timer is a timerfd, because libuv's timers have only millisecond resolution and run before the
+ * sockets are read.
  */
 #ifndef ENGINE_CLOCK_H
 #define ENGINE_CLOCK_H
@@ -11,12 +11,11 @@
 
 #include "core/mono.h"
 
-/* CLOCK_BOOTTIME now. */
 struct mono clock_now(void);
-/* CLOCK_MONOTONIC_RAW, which nothing slews: beside clock_now(), never instead of it. */
+/* Reads CLOCK_MONOTONIC_RAW, which is never slewed. It only supplements clock_now(). */
 struct mono clock_raw(void);
 
-/* Milliseconds since 1970, only to be shown: no decision depends on it. */
+/* Returns milliseconds since 1970, for display only. */
 int64_t clock_wall_ms(void);
 
 struct clock_timer {
@@ -27,13 +26,13 @@ struct clock_timer {
     void *arg;
 };
 
-/* Makes the timer, not running, and calls expired(arg) in each turn of the loop from its expiry
- * until it is set anew. Setting clears the expiry [timerfd_create(2)], which saves a read().
- * Returns 0 or -errno. `timer` must live until the loop has run after clock_timer_close(). */
+/* Creates a stopped timer. Once expired, it calls expired(arg) in every loop iteration until it is
+ * set again; setting clears the expiry [timerfd_create(2)], which saves a read(). Returns 0 or
+ * -errno. `timer` must live until the loop has run after clock_timer_close(). */
 int clock_timer_open(struct clock_timer *timer, uv_loop_t *loop, void (*expired)(void *arg),
                      void *arg);
 
-/* Lets it expire once at `at` (at once if that is past), which must not be MONO_NEVER. */
+/* Arms the timer for `at`, which may be in the past but must not be MONO_NEVER. */
 void clock_timer_set(struct clock_timer *timer, struct mono at);
 
 void clock_timer_close(struct clock_timer *timer);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * engine: the unprivileged process. It drives the core with a libuv loop: datagrams, a timer, what
- * the keeper says, and the control socket.
+ * engine: the unprivileged process. Its libuv loop feeds the core with datagrams, timers and
+ * messages, and serves the control socket.
  */
 #ifndef ENGINE_ENGINE_H
 #define ENGINE_ENGINE_H
@@ -10,7 +10,7 @@
 
 struct engine_descriptors {
     int keeper;      /* IPC_FD_KEEPER */
-    int control;     /* IPC_FD_CONTROL, a listening socket; becomes the engine's */
+    int control;     /* IPC_FD_CONTROL, a listening socket; the engine closes it */
     int due;         /* IPC_FD_DUE; -1: deadlines go as messages */
     int alive;       /* IPC_FD_ALIVE; -1: only messages show that the keeper runs */
     int events;      /* IPC_FD_EVENTS, or -1 */

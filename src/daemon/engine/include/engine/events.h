@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * events: the last changes with the wall-clock time at which they were seen, for `vipgossip
- * events`. Each is one msgpack map, in words: names and reasons stay as they were, whatever a
- * reload or a later release calls them. Events of earlier runs stand before those of this one. The
- * oldest are dropped when there is no room.
+ * events: the history for `vipgossip events`. Each event is a msgpack map of strings, so a reload
+ * or an upgrade cannot change its meaning. Events of earlier runs come first. The oldest are
+ * dropped when the buffer is full.
  */
 #ifndef ENGINE_EVENTS_H
 #define ENGINE_EVENTS_H
@@ -13,17 +12,18 @@
 #include "engine/pack.h"
 #include "engine/text.h"
 
-#define EVENTS_BYTES_MAX (512 * 1024) /* some thousand events */
+#define EVENTS_BYTES_MAX (512 * 1024) /* a few thousand events */
 #define EVENTS_DETAIL    96
 
 struct events_entry {
     int64_t wall_ms; /* since 1970 */
     struct change change;
-    const struct cause *cause;  /* NULL: the reason of the change is all that is known */
-    char detail[EVENTS_DETAIL]; /* what a check said, or what is wrong with an interface */
+    const struct cause *cause;  /* NULL: use the reason in `change` */
+    char detail[EVENTS_DETAIL]; /* a check's output, or an interface's fault */
 };
 
-/* What an event says, NULL where it says nothing. The names are those of `conf`. */
+/* The text fields of an event; NULL where one does not apply. Names point into the
+ * configuration. */
 struct events_words {
     const char *kind;
     const char *vip;
@@ -37,11 +37,11 @@ struct events_words {
 
 struct events_words events_words(const struct change *change, const struct conf *conf);
 
-/* The events lie one behind the other, each after its length in two bytes. */
+/* Events are stored back to back, each after a two-byte length. */
 struct events {
-    size_t length;  /* of all */
-    size_t earlier; /* of those of earlier runs */
-    size_t told;    /* of those that the state process has sent, or was sent */
+    size_t length;  /* bytes in use */
+    size_t earlier; /* bytes of events from earlier runs */
+    size_t told;    /* bytes of events that the state process has */
     char bytes[EVENTS_BYTES_MAX];
 };
 
@@ -49,19 +49,19 @@ struct events {
 void events_pack_entry(const struct events_entry *entry, const struct conf *conf,
                        struct pack *pack);
 
-/* The same for what is no change of the core: `words.kind` is "drain" or "daemon". */
+/* Packs an event that does not come from the core, such as a drain. */
 void events_pack_words(const struct events_words *words, int64_t wall_ms, struct pack *pack);
 
 /* Remembers a packed event. */
 void events_add(struct events *events, const struct pack *event);
-/* Remembers an event of an earlier run; they come in their order. */
+/* Adds an event from an earlier run. These must arrive oldest first. */
 void events_recall(struct events *events, const char *event, size_t length);
 
-/* The first event that the state process lacks, or NULL; events_tell() counts it as told. */
+/* Returns the first event that the state process lacks, or NULL. events_tell() marks it as sent. */
 const char *events_untold(const struct events *events, size_t *ret_length);
 void events_tell(struct events *events);
 
-/* Writes all, the oldest first. */
+/* Packs all events, oldest first. */
 void events_pack(const struct events *events, struct pack *pack);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * evidence: what this node notices beside the protocol, and what explains why another node is not
- * heard, or why a VIP moves again and again. Nothing is decided by it; `vipgossip status` shows it.
+ * evidence: history that lets `vipgossip status` explain a silent node, a flapping VIP or missing
+ * redundancy. No decision depends on it.
  */
 #ifndef ENGINE_EVIDENCE_H
 #define ENGINE_EVIDENCE_H
@@ -19,75 +19,72 @@
 #include "ipc/checker.h"
 #include "wire/wire.h"
 
-/* Something that happens again and again: a spell lasts as long as it comes about as often as
- * before. */
-struct spell {
+/* A series of occurrences. The episode lasts while they keep coming at about the same rate. */
+struct episode {
     struct mono begun;
     struct mono last;
     uint32_t count; /* 0: it has never happened */
 };
 
-void spell_add(struct spell *spell, struct mono now);
-/* How often it has happened in the spell that lasts; 0: none does. */
-uint32_t spell_count(const struct spell *spell, struct mono now);
+void episode_add(struct episode *episode, struct mono now);
+/* Returns the number of occurrences in the current episode, or 0 if it has ended. */
+uint32_t episode_count(const struct episode *episode, struct mono now);
 
-/* What was noticed of one other node; 0 is never. */
+/* Observations about one peer. A time of 0 means never. */
 struct evidence_node {
-    uint64_t mac_failures; /* of the wire's counters, at the last look */
+    uint64_t mac_failures; /* the wire's counters at the last evidence_look() */
     uint64_t cluster_failures;
-    struct mono wrong_key;     /* a datagram in its name had a wrong MAC */
-    struct mono other_cluster; /* one was of another cluster */
-    enum udp_refusal refusal;  /* what came back last in place of an answer */
+    struct mono wrong_key;     /* last datagram with a bad MAC */
+    struct mono other_cluster; /* last datagram for another cluster */
+    enum udp_refusal refusal;  /* the last ICMP error */
     struct mono refused;
-    struct spell lapses;  /* it fell silent, and was heard again */
-    bool dead;            /* silent, and not by order */
-    uint64_t ended;       /* of the wire's counters */
-    struct spell doubled; /* seconds in which a second daemon of its name spoke */
-    struct mono drained;  /* since when it says that it is; 0: it does not */
+    struct episode lapses;    /* the peer fell silent */
+    bool dead;                /* declared dead after unanswered probes */
+    uint64_t ended;           /* the wire's counter at the last evidence_look() */
+    struct episode duplicate; /* seconds in which a duplicate node was heard */
+    struct mono drained;      /* since when the peer is drained */
 };
 
-/* A holder that lost the VIP because it fell silent, and ran all the time: its host stood still, or
- * the network to it was gone. */
+/* A holder that lost the VIP while it was running, because its host stalled or was unreachable. */
 struct fall {
-    struct spell
-        spell;    /* of those that are sure: the node was heard again, and had not restarted */
-    uint8_t node; /* NODE_NONE: this one */
-    bool is_open; /* it has not been heard again */
+    struct episode episode; /* confirmed: the node returned without a restart */
+    uint8_t node;           /* NODE_NONE: this one */
+    bool is_open;           /* the node has not returned yet */
 };
 
-/* Moves of a VIP that nobody ordered, over pauses that end a spell: there and back every few
- * minutes is many short spells. */
+/* Unplanned moves of a VIP across episodes, which catches a VIP that flaps every few minutes. */
 struct unrest {
-    struct spell moves;
-    uint32_t spells; /* that have begun among them */
-    uint8_t holder;  /* after the last change that nobody ordered */
+    struct episode moves;
+    uint32_t episodes; /* episodes among these moves */
+    uint8_t holder;    /* after the last unplanned change */
 };
 
 struct evidence {
     struct evidence_node nodes[NODES_MAX];
     struct fall falls[VIPS_MAX];
-    struct spell moves[VIPS_MAX]; /* of a VIP to another holder */
+    struct episode moves[VIPS_MAX]; /* holder changes of each VIP */
     struct unrest unrest[VIPS_MAX];
-    struct spell stalls; /* of this host, longer than half an interval */
+    struct episode stalls; /* of this host, longer than half an interval */
     uint64_t stalls_counted;
-    uint64_t strangers; /* datagrams of nodes that the configuration does not have */
-    struct mono stranger;
+    uint64_t unknown_senders; /* datagrams from unconfigured nodes */
+    struct mono unknown_sender;
 };
 
-/* Compares the counters with those of the last look; to be called each second. */
+/* Samples the counters. Call it every second. */
 void evidence_look(struct evidence *evidence, const struct wire *wire, const struct core *core,
                    struct mono now);
 void evidence_refused(struct evidence *evidence, uint8_t node, enum udp_refusal why,
                       struct mono now);
-/* Takes every change but the moves that a drain or the end of a daemon has caused. */
+/* Records a change. Moves caused by a drain or a clean shutdown must be left out. */
 void evidence_change(struct evidence *evidence, const struct change *change, struct mono now);
-/* The moves of a VIP in the spell that lasts, or in all that have followed each other closely.
- * Their count is 0 when the VIP has come to rest. */
-struct spell evidence_moves(const struct evidence *evidence, uint8_t vip, struct mono now);
+/* Returns the moves of a VIP in the current episode, or in a run of closely spaced episodes. The
+ * count is 0 once the VIP is stable. */
+struct episode evidence_moves(const struct evidence *evidence, uint8_t vip, struct mono now);
 /* Forgets the nodes and VIPs that a reload has changed. */
 void evidence_forget(struct evidence *evidence, const struct conf_change *reload);
 
-/* All zero at the start. A time of 0 means that nothing is lacking. */
+/* Since when each VIP has lacked a standby, and each node of the swarm stack a daemon; 0 if nothing
+ * is lacking. Status decides how long is too long. */
 struct redundancy {
     struct {
         uint32_t id;
@@ -97,7 +94,7 @@ struct redundancy {
     struct mono missing_since[CONF_NODES_MAX]; /* of each node of the stack */
 };
 
-/* Takes what a manager says about the stack. */
+/* Stores a swarm manager's report on the stack. */
 void redundancy_take_stack(struct redundancy *redundancy, const struct ipc_stack *stack);
 
 /* Runs each second while the core runs. */

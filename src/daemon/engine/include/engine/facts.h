@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * facts: what this node knows, as the map that docs/STATUS.md lists. Facts only: what is good or
- * bad about them is the tool's to say.
+ * facts: packs the status map that docs/STATUS.md describes. Judging the facts is left to the
+ * command-line tool.
  */
 #ifndef ENGINE_FACTS_H
 #define ENGINE_FACTS_H
@@ -18,7 +18,7 @@
 #include "ipc/ipc.h"
 #include "wire/wire.h"
 
-/* What fails of a VIP's `mac`, as IPC_VIRTUAL_MAC says. */
+/* The fault of a VIP's `mac`, from IPC_VIRTUAL_MAC. */
 struct mac_note {
     uint16_t fault; /* enum ipc_mac_fault */
     int32_t error;
@@ -26,46 +26,45 @@ struct mac_note {
 
 struct facts {
     const struct conf *conf;
-    const struct ipc_message *links; /* IPC_LINK of each VIP, as it was told last */
+    const struct ipc_message *links; /* the last IPC_LINK of each VIP */
     const struct core_config *core_config;
     const struct core *core;
     const struct wire *wire;
     const struct udp_counters *udp;
-    const struct checker_note *checks;    /* of each check */
-    const struct service_note *services;  /* of each VIP */
-    const struct assignment *assignments; /* of each VIP */
-    const int32_t *routes;                /* of each route: -errno: why it is missing */
-    const struct mac_note *macs;          /* of each VIP; may be NULL */
+    const struct checker_note *checks;    /* per check */
+    const struct service_note *services;  /* per VIP */
+    const struct assignment *assignments; /* per VIP */
+    const int32_t *routes;                /* per route: 0, or -errno if it is missing */
+    const struct mac_note *macs;          /* per VIP */
     const struct evidence *evidence;
     const struct redundancy *redundancy;
-    const struct cause *causes;        /* of each VIP; may be NULL */
+    const struct cause *causes;        /* per VIP */
     uint8_t deployment;                /* enum ipc_deployment */
-    const struct discovery *discovery; /* NULL: it does not run */
+    const struct discovery *discovery; /* NULL until the core runs */
     uint64_t beacons_dropped;
     bool checker_lost;
     bool mute;             /* the last heartbeat could not be sent to any node */
-    bool nameless;         /* this host has no address of a node, or another one has its name */
+    bool nameless;         /* this host has no node address, or another host uses its name */
     bool has_vip;          /* `nameless`, because this host's own address is a VIP */
-    struct mono retry;     /* until then, for the name; 0: for the address */
-    bool running;          /* an own address is in use */
-    bool drained;          /* this node, by an operator */
+    struct mono retry;     /* next attempt to use the name; 0: waiting for an address */
+    bool running;          /* a node address is bound */
+    bool drained;          /* an operator has drained the whole node */
     uint32_t drained_vips; /* bit per VIP */
-    int64_t drained_ms;    /* since the newest order for that, -1: not known */
-    int64_t drained_by;    /* the user that gave it, -1: not known */
-    bool drain_pending;    /* whether it is kept for the next start is not known yet */
+    int64_t drained_ms;    /* age of the last drain request; -1: unknown */
+    int64_t drained_by;    /* uid of that request; -1: unknown */
+    bool drain_pending;    /* the drain state is still being saved */
     struct {
-        uint64_t number; /* of requests that the last reload covered */
+        uint64_t number; /* requests covered by the last reload */
         bool pending;
-        bool any;    /* one has ended */
-        bool failed; /* the last one */
+        bool any;    /* a reload has finished */
+        bool failed; /* the last reload failed */
         const char *text;
     } reload;
-    int drain_error; /* errno of why it is not, 0: it is */
+    int drain_error; /* errno from saving the drain state, or 0 */
     struct mono started;
     struct mono now;
 };
 
-/* Writes one map. */
 void facts_pack(const struct facts *facts, struct pack *pack);
 
 /* Parts of facts_pack(). */

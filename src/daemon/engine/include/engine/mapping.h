@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * mapping: the configuration in the terms of the core. Nodes and VIPs keep their
- * index: node 3 of the configuration is node 3 of the core, and so is VIP 3.
+ * mapping: converts the configuration for the core and for discovery. Nodes and VIPs have the same
+ * index in the configuration and in the core.
  */
 #ifndef ENGINE_MAPPING_H
 #define ENGINE_MAPPING_H
@@ -13,13 +13,12 @@
 #include "ipc/ipc.h"
 #include "ipc/setup.h"
 
-/* Fills `ret` for node `self`; incarnation and seed are random numbers and stay 0 here. */
+/* Fills `ret` for node `self`, except for the random incarnation and seed. */
 void mapping_core(const struct conf *conf, uint8_t self, struct core_config *ret);
 
-/* What a reload changes, in the core's terms. */
 void mapping_reload(const struct conf_change *change, struct core_reload *ret);
 
-/* The interface of each VIP as the keeper would tell it; nothing else is known of it yet. */
+/* Initializes each VIP's IPC_LINK with only the interface name. */
 void mapping_links(const struct ipc_setup *setup, struct ipc_message ret[static CONF_VIPS_MAX]);
 
 struct ip_address contacts_ip(const struct conf_address *address);
@@ -28,7 +27,7 @@ const char *contacts_text(const struct ip_address *ip, char text[static CONF_ADD
 
 void contacts_configure(const struct conf *conf, uint8_t self, struct discovery_config *ret);
 
-/* The members that `discovery` wants. */
+/* Lists the members that discovery wants in the configuration. */
 void contacts_members(const struct discovery *discovery, struct conf_members *ret);
 
 /* Returns the entry of `record` for the VIP with that id. NULL: no entry, or `record` is NULL. */

@@ -11,11 +11,8 @@
 #include "core/view.h"
 #include "ipc/checker.h"
 
-/*
- * The event for the hook, to be freed; NULL if the hook is not told of `change`, or without memory.
- * `conf` says what its indexes mean; `holder` is the present holder, which does not matter for a
- * check; `reason` is for people.
- */
+/* Returns the hook event for `change`, which the caller frees; NULL if there is none or memory is
+ * short. `holder` is the current holder, and is ignored for a check. */
 struct ipc_news *news_of_change(const struct change *change, const struct conf *conf,
                                 uint8_t holder, const char *reason);
 
@@ -24,13 +21,13 @@ struct ipc_news *news_of_change(const struct change *change, const struct conf *
 struct ipc_news *news_of_node(enum ipc_news_event event, const struct conf *conf, uint8_t vip,
                               const struct vip_view *view);
 
-/* A restart of the daemon takes less. */
+/* Longer than a restart of the daemon. */
 #define ABSENCE_DELAY_NS (10 * NS_PER_S)
 
 struct absence {
     uint32_t id; /* ID_NONE: free */
     char name[CONF_NAME_MAX + 1];
-    enum member_state state; /* when it began: dead, left or unknown */
+    enum member_state state; /* at the start of the absence: dead, left or unknown */
     bool is_lost;
     struct mono since;
 };

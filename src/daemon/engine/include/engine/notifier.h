@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * vrrp_state: the states that keepalived would report for a VIP, for its notify sections. The
- * functions are pure; notifier.c feeds them.
+ * notifier: derives the states that keepalived would report for a VIP, for the notify sections.
  */
 #ifndef ENGINE_NOTIFIER_H
 #define ENGINE_NOTIFIER_H
@@ -12,13 +11,12 @@
 /* keepalived kills its notify_stop a second after it has removed the address. */
 #define VRRP_STATE_QUIET_NS (1500 * NS_PER_MS)
 
-/* A VIP on this node, now. */
 struct vrrp_facts {
     bool holds;
     bool is_undecided; /* the daemon is starting or stopping, or a check has no result yet */
     bool is_faulty;    /* a check without a weight has failed, or an interface is down */
     bool is_foreign;   /* another program has the address, on this host or another */
-    bool has_stop;     /* a section is for STOP, so keepalived had a script for it too */
+    bool has_stop;     /* a notify section handles STOP, so keepalived had such a script too */
 };
 
 struct vrrp_state {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * pack: a bounded buffer that msgpack values are written to, and the few shapes that the engine
- * writes. Maps and arrays count their own elements. Running out of room or memory is remembered and
- * asked for once, at the end.
+ * pack: writes msgpack to a bounded, growing buffer. Maps and arrays count their own elements. A
+ * failure is sticky, so callers test `failed` once at the end.
  */
 #ifndef ENGINE_PACK_H
 #define ENGINE_PACK_H
@@ -15,14 +14,14 @@
 #include "conf/conf.h"
 #include "core/mono.h"
 
-/* More than 64 nodes, 32 VIPs and 1000 addresses with the longest names come to. */
+/* Enough for 64 nodes, 32 VIPs and 1000 addresses with the longest names. */
 #define PACK_BYTES_MAX (1024 * 1024)
 
-#define PACK_DEPTH_MAX 8 /* maps and arrays inside each other */
+#define PACK_DEPTH_MAX 8 /* nesting of maps and arrays */
 
-/* A map or an array that is not ended yet. */
+/* An open map or array. */
 struct pack_nest {
-    size_t begin;  /* of its elements in `bytes`; its header is put there at the end */
+    size_t begin;  /* offset of the first element; pack_end() inserts the header here */
     size_t values; /* keys count too */
     bool is_map;
 };
@@ -34,7 +33,7 @@ struct pack {
     size_t capacity;
     struct pack_nest nests[PACK_DEPTH_MAX];
     unsigned depth;
-    bool failed; /* what is in `bytes` is not whole */
+    bool failed; /* `bytes` is incomplete */
 };
 
 void pack_init(struct pack *pack);
@@ -45,13 +44,13 @@ void pack_map(struct pack *pack);
 void pack_array(struct pack *pack);
 void pack_end(struct pack *pack);
 
-/* NULL is nil. */
+/* Packs NULL as nil. */
 void pack_text(struct pack *pack, const char *text);
 
-/* A value that is packed already. */
+/* Appends a value that is already encoded. */
 void pack_packed(struct pack *pack, const char *bytes, size_t length);
 
-/* A key and its value, inside of a map. */
+/* Each of these packs a key and its value into the open map. */
 void pack_key_map(struct pack *pack, const char *key);
 void pack_key_array(struct pack *pack, const char *key);
 void pack_key_text(struct pack *pack, const char *key, const char *text);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * text: a change in words that a person understands. Every name comes from the configuration.
+ * text: describes changes and their causes. The core reports what it did ("the holder handed the
+ * VIP over"), and the former holder's record says why, so every node gives the same reason.
  */
 #ifndef ENGINE_TEXT_H
 #define ENGINE_TEXT_H
@@ -16,31 +17,29 @@
 #define TEXT_MAX 512
 
 #define TEXT_MAC 18
-/* "02:00:5e:10:00:01" into `text` of at least TEXT_MAC bytes. Returns `text`. */
+/* Formats a MAC address into `text`, of at least TEXT_MAC bytes, and returns `text`. */
 const char *text_mac(const uint8_t mac[static 6], char *text);
 
 /* The node's name, or NULL for NODE_NONE. */
 const char *text_node(const struct conf *conf, uint8_t node);
 
-/* "state", "holder" or "node", as the key `kind` of an event says it. */
+/* Returns the `kind` of an event, such as "state" or "holder". */
 const char *text_change_kind(enum change_type type);
 
-/* What it was before, and what it is now: a state, or for CHANGE_HOLDER a node's name or NULL for
- * nobody. */
+/* Return the old and the new value: a state, or for CHANGE_HOLDER a node's name or NULL. */
 const char *text_change_from(const struct conf *conf, const struct change *change);
 const char *text_change_to(const struct conf *conf, const struct change *change);
 
-/* Of an IPC_LINK: "up", "down", "no carrier", "missing", "port"; NULL: nothing was told yet. */
+/* Returns the state in an IPC_LINK, such as "no carrier"; NULL before the keeper's first report. */
 const char *text_link_state(const struct ipc_message *link);
 
-/* "eth0 is a port of br0" */
+/* Describes an interface: "eth0 is a port of br0". */
 void text_link(const struct ipc_message *link, char text[static TEXT_MAX / 2]);
 
-/* What the kernel said, in its words. */
+/* Returns the text for an errno. */
 const char *text_error(int32_t error);
 
-/* `why` with `detail`; where that is empty, with the error or the MAC address that belongs to the
- * reason. */
+/* Joins `why` and `detail`. An empty `detail` is replaced by the change's error or MAC address. */
 void text_reason(const struct change *change, const char *why, const char *detail,
                  char text[static TEXT_MAX / 2]);
 
@@ -52,7 +51,7 @@ const char *text_change(const struct conf *conf, const struct change *change, co
 
 struct cause {
     enum reason reported; /* by the core */
-    enum reason reason;   /* the one for people and scripts */
+    enum reason reason;   /* shown to users and scripts */
     char text[CAUSE_TEXT];
 };
 

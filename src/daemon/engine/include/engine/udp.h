@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
- * udp: the sockets for heartbeats. It moves bytes and does not know their meaning.
+ * udp: the sockets for heartbeats.
  *
- * One socket per own address is read; every path has another one to send from, at the same address
- * and port. While a host does not answer, or a link is slow, the kernel keeps the datagrams for it
- * and charges them to the buffer of their socket. With one shared buffer, seven dead hosts would be
- * enough to silence this node.
+ * Each node address has one reading socket, and each path (a source address and a peer address, see
+ * conf_is_path()) its own sending socket on the same port. The kernel charges datagrams for an
+ * unresponsive host to their socket's buffer, so with a shared buffer seven dead hosts would
+ * silence this node.
  *
- * The first ones are read with recvmmsg under uv_poll and not through uv_udp, so that one function
- * serves both callers: the loop when a datagram has come, and the timer, which must read what a
- * peer said before it judges the peer's silence.
+ * Reading uses recvmmsg() under uv_poll instead of uv_udp, so that the timer can empty the sockets
+ * before it declares a peer silent.
  */
 #ifndef ENGINE_UDP_H
 #define ENGINE_UDP_H
@@ -25,8 +24,8 @@
 #define PATHS_FROM_MAX ((NODES_MAX - 1) * CONF_PATHS_MAX)
 
 struct path {
-    uint8_t from;   /* index of this node's addresses */
-    uint8_t sender; /* counts the paths from that address */
+    uint8_t from;   /* index of the source among this node's addresses */
+    uint8_t sender; /* index among the paths from that address */
     socklen_t to_length;
     union endpoint to;
 };
@@ -42,7 +41,7 @@ struct paths {
 
 void paths_init(struct paths *paths, const struct conf *conf, uint8_t self);
 
-/* Index of the peer that a path leads to at exactly this address and port, or -1. */
+/* Returns the index of the peer with this address and port, or -1. */
 int paths_peer(const struct paths *paths, const union endpoint *address);
 
 #define UDP_ANY_PORT 9  /* for a connect() that only looks up a route */
@@ -65,7 +64,7 @@ struct udp_handlers {
 /* The result of sending a datagram, on the best of its paths. */
 enum udp_sent {
     UDP_REFUSED,
-    UDP_FULL, /* earlier ones still wait there: for a host that does not answer, or for the line */
+    UDP_FULL, /* the send buffer is full: the host does not respond, or the link is slow */
     UDP_TAKEN,
 };
 
@@ -77,7 +76,7 @@ struct udp_socket {
     bool is_closing; /* `poll` is not free yet */
     struct conf_address address;
     bool warned_senders;
-    uint8_t sender_count; /* as many as paths ever led from here */
+    uint8_t sender_count; /* the most paths that this address has had */
     int senders[PATHS_FROM_MAX];
 };
 
@@ -97,9 +96,10 @@ struct udp {
     struct paths paths;
     uint8_t socket_count;
     struct udp_socket sockets[CONF_PATHS_MAX];
-    struct udp_socket listeners[2];               /* for IPv4 and IPv6, see listener.h */
-    bool is_open;                                 /* the cluster, when they were opened */
-    uint8_t buffers[UDP_BATCH][DATAGRAM_MAX + 1]; /* one more, to see that one is too long */
+    struct udp_socket listeners[2]; /* IPv4 and IPv6; see udp_beacon.c */
+    /* the cluster was open when the listeners were bound */
+    bool is_open;
+    uint8_t buffers[UDP_BATCH][DATAGRAM_MAX + 1]; /* an extra byte reveals an overlong datagram */
 };
 
 /* Prepares `udp`, no socket yet; warns of peers that no path leads to. `conf` must outlive it, and
@@ -107,15 +107,15 @@ struct udp {
 void udp_init(struct udp *udp, uv_loop_t *loop, const struct conf *conf, uint8_t self,
               const struct udp_handlers *handlers);
 
-/* After a reload, which does not change the port. */
+/* Call after a reload. The port never changes. */
 void udp_reconfigure(struct udp *udp, uint8_t self);
 
-/* Opens the sockets that are not open yet. An address that is not there (yet) costs one warning;
- * call it again later. Returns how many are open. */
+/* Binds the sockets that are not open yet, and warns once per missing address. Returns how many are
+ * open. */
 unsigned udp_bind(struct udp *udp);
 
-/* Reads all sockets until they are empty, or `max` datagrams. ICMP errors can wait for the loop,
- * because no judgement depends on them. */
+/* Reads each socket until it is empty or `max` datagrams are read. ICMP errors are left to the
+ * loop, because no timeout depends on them. */
 void udp_read_all(struct udp *udp, unsigned max);
 
 /* Sends to the peer on every path. */
@@ -129,7 +129,7 @@ void udp_broadcast(struct udp *udp, const struct datagram *datagram);
 /* Sends a beacon to one host, if that is on a link that udp_broadcast() sends to. */
 void udp_send_on_link(struct udp *udp, const struct conf_address *to, struct datagram *datagram);
 
-/* Has the host lost one of this node's addresses? */
+/* Returns true if the host has lost one of this node's addresses. */
 bool udp_has_lost_address(const struct udp *udp);
 
 void udp_close(struct udp *udp);

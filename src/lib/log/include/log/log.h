@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * log: lines to standard error. Under systemd (JOURNAL_STREAM set) each line begins with "<N>", the
- * syslog level, which the journal reads, or goes to its socket if it has fields; elsewhere with a
- * wall-clock time and the name of the program. The only place that asks for wall time, and the only
- * mutable state at file scope in the tree. It never waits: while nobody reads, lines are left out,
- * and the next one says how many.
+ * log: writes lines to standard error. Under systemd (JOURNAL_STREAM) a line starts with its syslog
+ * level, "<N>", or goes to the journal's socket if it has fields. Elsewhere it starts with the time
+ * and the program's name. Logging never blocks: lines are dropped while nobody reads, and the next
+ * line says how many.
  */
 #ifndef LOG_LOG_H
 #define LOG_LOG_H
@@ -19,11 +18,11 @@ enum log_level {
     LOG_LEVEL_DEBUG,
 };
 
-/* `program` is kept, not copied. */
+/* `program` is not copied. */
 void log_open(const char *program, enum log_level level);
 void log_set_level(enum log_level level);
 
-/* "error", "warning", "notice", "info", "debug", or -1. */
+/* Returns the level with that name, such as "warning", or -1. */
 int log_level_parse(const char *text);
 
 void log_error(const char *format, ...) __attribute__((format(printf, 1, 2)));
@@ -33,16 +32,15 @@ void log_info(const char *format, ...) __attribute__((format(printf, 1, 2)));
 void log_debug(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 /*
- * Lines with fields, for `journalctl NAME=VALUE`. Once log_open_journal() has found that standard
- * error is the journal, they go to its socket, in its native protocol; elsewhere the fields are
- * left out. To be called before the process gives up its files, by a process that keeps its
- * descriptors.
+ * Lines with fields, for `journalctl NAME=VALUE`. The fields are dropped unless log_open_journal()
+ * has found that standard error is the journal. Call it before the process is sandboxed, and leave
+ * its descriptor open.
  */
 #define LOG_JOURNAL_SOCKET "/run/systemd/journal/socket"
 
 struct log_field {
     const char *name;  /* NULL ends the list */
-    const char *value; /* NULL: the line does not have it */
+    const char *value; /* NULL omits the field */
 };
 
 void log_open_journal(const char *path);
@@ -53,7 +51,7 @@ void log_fields(enum log_level level, const struct log_field *fields, const char
  * NULL: to standard error again. For a child whose parent reports the error. */
 void log_capture_errors(char *text, size_t size);
 
-/* An error, from the handler of a signal: one line without a time. Async-signal-safe. */
+/* Logs an error without a timestamp. Async-signal-safe. */
 void log_from_handler(const char *text);
 
 #endif

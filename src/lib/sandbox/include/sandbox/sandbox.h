@@ -41,8 +41,8 @@ struct sandbox_list {
     size_t count;
 };
 
-/* No core file and no look at the memory by another process of this user: keys will be in it. To be
- * called first of all; execve() takes half of it back. */
+/* Disables core dumps and ptrace by other processes of this user, to protect the keys. Call it
+ * first, and again after execve(). */
 void sandbox_hide(void);
 
 /* Locks memory for a secret: it is in no core file, and never swapped out. 0, or -errno if it may
@@ -61,24 +61,18 @@ void sandbox_unmap_private(void *bytes, size_t size);
  */
 int sandbox_close_files(const char *directory);
 
-/* The same for the `process` ("engine"), which goes on without; if that is for another reason than
- * a kernel without Landlock, the log has a warning. */
+/* Calls sandbox_close_files() and tolerates failure, with a warning that names `process` unless the
+ * kernel just lacks Landlock. */
 void sandbox_shut_files(const char *directory, const char *process);
 
-/*
- * From here on io_uring answers ENOSYS, as on a kernel without it, and nothing else changes. For a
- * process that will filter its calls and has a library that uses a ring wherever it gets one: what
- * goes through a ring passes by the filter. 0, -ENOSYS: as sandbox_filter_calls(), or another
- * -errno.
- */
+/* Makes io_uring fail with ENOSYS. Call it before a library can create a ring, because operations
+ * on a ring bypass seccomp. Returns as sandbox_filter_calls(). */
 int sandbox_refuse_rings(void);
 
 /*
- * From here on the process may use the calls on `list` and those that the C library needs for
- * memory, time, its end and its failures. Any other is named in the log and ends it with SIGSYS,
- * but those of io_uring, which answer ENOSYS.
- * Threads are not possible any more. 0, -ENOSYS: this build or this kernel has no such filter, or
- * another -errno.
+ * Restricts the process to the calls in `list` and those that the C library needs; threads cannot
+ * be created. io_uring fails with ENOSYS, and any other call is logged and ends the process with
+ * SIGSYS. Returns 0, -ENOSYS if the build or the kernel lacks seccomp, or another -errno.
  */
 int sandbox_filter_calls(const struct sandbox_list *list);
 

@@ -24,7 +24,7 @@ bool secret_is_in(const char *text);
 /* Replaces each secret in `text` with SECRET_SHOWN, which is shorter. */
 void secret_hide(char *text);
 
-/* Likewise the beginnings of the secrets of `source`, which `text` may quote truncated. */
+/* Also hides prefixes of the secrets in `source`, which `text` may quote truncated. */
 void secret_hide_quoted(char *text, const char *source);
 
 #endif

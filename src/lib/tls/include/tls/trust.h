@@ -7,8 +7,8 @@
 
 #include <curl/curl.h>
 
-/* Points `easy` to them if they are not where libcurl expects them. The portable packages bring
- * Debian's libcurl to systems that keep them in another place. */
+/* Points `easy` to the system's certificates if libcurl's default path is missing. The portable
+ * packages ship Debian's libcurl to systems with other paths. */
 void trust_system_certificates(CURL *easy);
 
 #endif

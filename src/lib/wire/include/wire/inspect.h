@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * inspect: what a datagram says, for those who look at a capture and take no part. Nothing here
- * asks whether a datagram is new, for whom it is, or what is known of its sender.
+ * inspect: decodes captured datagrams, without checking freshness, the receiver or the sender's
+ * state.
  */
 #ifndef WIRE_INSPECT_H
 #define WIRE_INSPECT_H
@@ -21,7 +21,7 @@ struct inspect_header {
 
 struct inspect_parcel {
     uint64_t receiver_incarnation;
-    struct keyring_span contents; /* the bytes are those of the datagram */
+    struct keyring_span contents; /* points into the datagram */
 };
 
 /* A record as it was signed; the bytes are those of the datagram. */
@@ -31,26 +31,27 @@ struct inspect_signed {
 };
 
 struct inspect_items {
-    struct message_in message;                          /* without peer and incarnation */
-    struct inspect_signed records[MESSAGE_RECORDS_MAX]; /* what those of `message` were read from */
+    struct message_in message; /* without peer and incarnation */
+    /* the signed form of the records in `message` */
+    struct inspect_signed records[MESSAGE_RECORDS_MAX];
 };
 
 /* DROP_NONE, or what is wrong with length, magic or version [SPEC D2]; `ret` is undefined then. */
 enum drop inspect_header(const uint8_t *bytes, size_t length, struct inspect_header *ret);
 
-/* The rest expects a datagram with a good header. */
+/* The following functions require a valid header. */
 
-/* Did `peer` and the node of the keyring make the MAC, one for the other? [SPEC D3] */
+/* Checks the MAC with the pair key of `peer` and the keyring's node [SPEC D3]. */
 bool inspect_mac_is_good(const struct keyring *keyring, uint8_t peer, const uint8_t *bytes,
                          size_t length);
 
-/* Of a datagram whose header says that it is a parcel. */
+/* Requires a header with `is_parcel`. */
 struct inspect_parcel inspect_parcel(const uint8_t *bytes, size_t length);
 
 /* False if the items are malformed [SPEC D7]; `ret` is undefined then. */
 bool inspect_items(const uint8_t *bytes, size_t length, struct inspect_items *ret);
 
-/* Are these signatures of `node`? [SPEC K6] */
+/* Returns true if `node` has signed the record [SPEC K6]. */
 bool inspect_record_is_signed(const struct keyring *keyring, uint8_t node,
                               const struct inspect_signed *record);
 

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * keyring: every key of the node. From the cluster key (or two of them, while a rotation lasts)
- * come the Ed25519 key of each node and from those a MAC key for each pair of nodes [SPEC K1] to
- * [SPEC K7]. The only file that signs, verifies or MACs. It knows nodes by index and bytes by their
- * purpose, and nothing of what the bytes mean.
+ * keyring: derives and holds all keys. The cluster key (two during a rotation) yields an Ed25519
+ * key per node, and those a MAC key per pair of nodes, [SPEC K1] to [SPEC K7]. No other module
+ * signs, verifies or computes MACs.
  */
 #ifndef WIRE_KEYRING_H
 #define WIRE_KEYRING_H
@@ -57,7 +56,7 @@ struct keyring_span {
     size_t length;
 };
 
-/* What a signature is for; a signature made for one is never good for the other [SPEC K6]. */
+/* A signature for one purpose is never valid for another [SPEC K6]. */
 enum keyring_purpose {
     KEYRING_RECORD,
     KEYRING_ECHO,
@@ -100,7 +99,7 @@ uint8_t keyring_key_id(const uint8_t key[static KEY_BYTES]);
 /* Signs as this node, with the key in use [SPEC K6]. */
 void keyring_sign(const struct keyring *keyring, const struct keyring_message *message,
                   struct keyring_signature *ret);
-/* Is it the signature of `node`, by any key that is accepted now? */
+/* Returns true if `node` has signed the message with any accepted key. */
 bool keyring_verify(const struct keyring *keyring, uint8_t node,
                     const struct keyring_message *message,
                     const struct keyring_signature *signature);
@@ -110,11 +109,11 @@ uint8_t keyring_mac_key_id(const struct keyring *keyring, uint8_t peer);
 /* MAC over both parts, one after the other, for `peer`; with the key in use [SPEC K7]. */
 void keyring_mac(const struct keyring *keyring, uint8_t peer,
                  const struct keyring_span parts[static 2], struct keyring_mac *ret);
-/* Did `peer` make it, by any key that is accepted now? Constant time. */
+/* Returns true if `peer` made the MAC with any accepted key. Compares in constant time. */
 bool keyring_mac_is_good(const struct keyring *keyring, uint8_t peer,
                          const struct keyring_span parts[static 2], const struct keyring_mac *mac);
 
-/* The same two with the discovery key [SPEC K9]. */
+/* Compute and check a beacon's MAC, with the discovery key [SPEC K9]. */
 void keyring_beacon_mac(const struct keyring *keyring, const struct keyring_span parts[static 2],
                         uint8_t ret[static MAC_BYTES]);
 bool keyring_beacon_mac_is_good(const struct keyring *keyring,

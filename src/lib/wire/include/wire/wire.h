@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * wire: bytes to core types and back. ingress is the only door: what it hands on is authentic, well
- * formed, bounded and new. Nothing it drops changes anything but a counter.
+ * wire: converts between datagrams and the core's types. Whatever ingress accepts is authentic,
+ * well formed, bounded and fresh. A dropped datagram changes only counters.
  */
 #ifndef WIRE_WIRE_H
 #define WIRE_WIRE_H
@@ -18,8 +18,8 @@
  */
 #define RECORD_MAX 1214
 
-/* In the order in which ingress looks, cheapest first. Only ever added to: they are metric labels.
- */
+/* In the order of the checks, cheapest first. These are metric labels: never rename or remove
+ * one. */
 #define DROPS(X)                                                      \
     X(NONE, "none")                                                   \
     X(TOO_SHORT, "too_short")                                         \
@@ -58,13 +58,13 @@ const char *drop_name(enum drop drop);
 struct replay_window {
     uint64_t incarnation; /* 0: empty */
     uint64_t newest;      /* counter; 0: nothing seen */
-    uint64_t first;       /* least counter that came */
+    uint64_t first;       /* lowest counter received */
     uint64_t seen;        /* bit n: counter newest - n was seen */
-    uint32_t gone;        /* counters that have left the window, of late */
+    uint32_t gone;        /* counters that recently left the window */
     uint32_t gone_lost;   /* of these, never seen */
 };
 
-/* Those of one sender. */
+/* The replay windows of one sender. */
 struct replay_windows {
     struct replay_window confirmed; /* of the incarnation that the core has confirmed */
     struct replay_window tentative; /* of any other that has not ended */
@@ -74,7 +74,7 @@ struct replay_windows {
 /* Renewals that one signature is good for: steps have one byte. */
 #define CHAIN_STEPS 255
 
-/* What renews the own record, token by token; the first is the anchor [SPEC K8]. */
+/* The tokens that renew this node's record; the first is the anchor [SPEC K8]. */
 struct chain {
     uint8_t tokens[CHAIN_STEPS + 1][TOKEN_BYTES];
 };
@@ -94,24 +94,24 @@ struct wire_peer {
     uint64_t counter;          /* of the next datagram to this node */
     uint64_t mac_failures;     /* datagrams that name this node as sender and whose MAC is wrong */
     uint64_t cluster_failures; /* the same, of another cluster */
-    uint64_t told;             /* seq of the newest signed record that went to it as a whole */
-    uint64_t told_to;          /* its incarnation then */
-    uint8_t told_times;        /* so often; more than a few count as a few */
-    uint64_t
-        ended; /* new ones of an incarnation that counts as ended: a second daemon of its name */
+    uint64_t told;             /* seq of the last signed record that was sent to it in full */
+    uint64_t told_to;          /* the peer's incarnation at that time */
+    uint8_t told_times;        /* how often, saturating */
+    uint64_t ended;            /* fresh datagrams of an ended incarnation: a duplicate node */
 };
 
 struct wire {
     struct keyring keyring;
     uint64_t incarnation;
-    uint64_t first_counter;  /* to a node that is new: it may have been in the file before, and
-                                remembers which counters it has had of this incarnation */
+    /* for a new peer, which may remember counters from an earlier membership */
+    uint64_t first_counter;
     uint64_t parcel_counter; /* of the last parcel, to whichever node */
     struct wire_peer peers[NODES_MAX];
     struct signed_record records[NODES_MAX]; /* newest of each node, as signed; own included */
-    struct record said;                      /* the own one as the core gave it, with any seq */
-    struct chain chain;                      /* of the own one */
-    bool is_chained;                         /* it has one */
+    /* this node's record as the core gave it, with any seq */
+    struct record said;
+    struct chain chain; /* for this node's record */
+    bool is_chained;    /* `chain` is valid */
     uint64_t drops[DROP_COUNT];
     uint64_t received; /* datagrams that came, dropped or not */
     uint64_t sent;     /* datagrams made */
@@ -119,19 +119,16 @@ struct wire {
 
 /* Copies the keyring. The incarnation and the order of the nodes must match the core_config. */
 void wire_init_derived(struct wire *wire, const struct keyring *keyring, uint64_t incarnation);
-/*
- * Goes on with other keys, or other nodes: `keyring` takes the place of the former one. What is
- * known of a node stays, but for those in `nodes` (bit per slot), which went or are new. No
- * datagram that was taken before is taken again, and no counter is used twice.
- */
+/* Replaces the keyring after a reload, and resets the state of the slots in the set `nodes`. No
+ * datagram is accepted twice, and no counter is reused. */
 void wire_reconfigure(struct wire *wire, const struct keyring *keyring, uint64_t nodes);
 /* Forgets every key. */
 void wire_wipe(struct wire *wire);
 
 /*
- * Takes one datagram apart [SPEC D2] to [SPEC D6]. DROP_NONE: `ret` is what it says, feed it to
- * core_step() at once (the core is asked which incarnations and records it knows, so the two must
- * not drift apart). Anything else: counted, `ret` is undefined.
+ * Authenticates and decodes a datagram, [SPEC D2] to [SPEC D6]. After DROP_NONE, pass `ret` to
+ * core_step() at once, because decoding depends on the core's state. Any other result is counted,
+ * and leaves `ret` undefined.
  */
 enum drop wire_ingress(struct wire *wire, const struct core *core, const uint8_t *bytes,
                        size_t length, struct message_in *ret);
@@ -141,11 +138,8 @@ struct datagram {
     uint8_t bytes[DATAGRAM_MAX];
 };
 
-/*
- * At worst the first has room for nothing but the own record and the answer; each eight nodes of
- * the question open one of their own, the last of which takes asks and echoes too, and each relayed
- * record needs one.
- */
+/* The worst case: one datagram for this node's record and the reply, one for every eight probed
+ * nodes (the last also takes asks and echoes), and one per relayed record. */
 #define EGRESS_DATAGRAMS_MAX (1 + NODES_MAX / MESSAGE_ABOUT_MAX + NODES_MAX)
 
 /*
@@ -168,8 +162,8 @@ void wire_will(const struct wire *wire, const struct record *record, uint8_t pee
                struct datagram *ret);
 #define WIRE_WILL_MAX 176
 
-/* Loss of datagrams from that node in tenths of a percent, over the last few hundred, or -1 if
- * too few came to say. */
+/* Returns the recent loss from a peer in tenths of a percent, or -1 if there are too few
+ * samples. */
 int wire_loss_permille(const struct wire *wire, uint8_t peer);
 
 /* A key probe finds out which cluster key a peer accepts and which it uses [SPEC K10]. It is an
@@ -180,11 +174,11 @@ struct wire_key_probe {
     uint64_t id;      /* of the question, not 0 */
 };
 
-/* Makes the datagram. Only a peer that accepts the key answers it. */
+/* Builds the probe. Only a peer that accepts the key replies. */
 void wire_seal_key_probe(struct wire *wire, const struct wire_key_probe *probe,
                          struct datagram *ret);
 
-/* Was this datagram from `peer`, which wire_ingress() has accepted, made with the first key? */
+/* Returns true if a datagram that wire_ingress() has accepted from `peer` used the first key. */
 bool wire_is_of_first_key(const struct wire *wire, uint8_t peer, struct keyring_span datagram);
 
 /* Returns true if `node` has signed the echo [SPEC K6]. */

@@ -22,8 +22,8 @@ static int tear_down(void **state)
     return 0;
 }
 
-static unsigned send(struct fixture *fixture, const struct message_out *out,
-                     struct datagram datagrams[static EGRESS_DATAGRAMS_MAX])
+static unsigned transmit(struct fixture *fixture, const struct message_out *out,
+                         struct datagram datagrams[static EGRESS_DATAGRAMS_MAX])
 {
     struct host *alpha = &fixture->hosts[ALPHA];
     return wire_egress(&alpha->wire, &alpha->core, BETA, out, datagrams);
@@ -123,7 +123,7 @@ static void test_what_goes_out_comes_in(void **state)
         own->node = fixture->hosts[ALPHA].core.id[ALPHA];
         own->incarnation = 1000 + ALPHA;
         own->seq = 2 + round;
-        receive_all(fixture, datagrams, send(fixture, &out, datagrams), in);
+        receive_all(fixture, datagrams, transmit(fixture, &out, datagrams), in);
         assert_true(in->answer == out.answer);
         assert_true(in->question.id == out.question.id);
         assert_int_equal(in->question.about_count, out.question.about_count);
@@ -168,7 +168,7 @@ static void test_the_largest_record_with_answer_and_question_fits_in_one_datagra
     largest_message(fixture, &out);
     /* The ids of the fixture need as many bytes as any; its incarnation does not. */
     fixture->hosts[ALPHA].core.record.incarnation = UINT64_MAX;
-    assert_int_equal(send(fixture, &out, datagrams), 1);
+    assert_int_equal(transmit(fixture, &out, datagrams), 1);
     print_message("largest first datagram: %u of %u bytes\n", datagrams[0].length, DATAGRAM_MAX);
     assert_int_equal(datagrams[0].length, 1398);
 }
@@ -179,9 +179,9 @@ static void test_a_record_as_long_as_later_versions_may_make_it_fits_too(void **
     struct message_out out;
     struct datagram datagrams[EGRESS_DATAGRAMS_MAX];
     largest_message(fixture, &out);
-    (void)send(fixture, &out, datagrams);
+    (void)transmit(fixture, &out, datagrams);
     fixture->hosts[ALPHA].wire.records[ALPHA].length = RECORD_MAX;
-    assert_int_equal(send(fixture, &out, datagrams), 1);
+    assert_int_equal(transmit(fixture, &out, datagrams), 1);
     assert_int_equal(datagrams[0].length, 1399);
 }
 
@@ -212,7 +212,7 @@ static void test_the_largest_message_needs_no_more_datagrams_than_there_are(void
         out.relays[i].node = GAMMA;
         out.relays[i].age_ns = UINT64_MAX;
     }
-    assert_int_equal(send(fixture, &out, datagrams), EGRESS_DATAGRAMS_MAX);
+    assert_int_equal(transmit(fixture, &out, datagrams), EGRESS_DATAGRAMS_MAX);
     for (unsigned i = 0; i < EGRESS_DATAGRAMS_MAX; i++)
         assert_true(datagrams[i].length <= DATAGRAM_MAX);
     assert_true(alpha->wire.sent == EGRESS_DATAGRAMS_MAX);

@@ -37,7 +37,7 @@ static void rotate(struct fixture *fixture, enum fixture_node node, uint8_t firs
     wire_reconfigure(&fixture->hosts[node].wire, &keyring, 0);
 }
 
-static const char *send(struct fixture *fixture, enum fixture_node from, enum fixture_node to)
+static const char *transmit(struct fixture *fixture, enum fixture_node from, enum fixture_node to)
 {
     struct datagram datagram = fixture_send(fixture, from, to, NULL);
     struct message_in message;
@@ -60,7 +60,8 @@ static void test_keys_are_rotated_node_after_node_without_a_lost_datagram(void *
                 for (unsigned to = 0; to < FIXTURE_NODES; to++)
                     if (from != to)
                         assert_string_equal(
-                            send(fixture, (enum fixture_node)from, (enum fixture_node)to), "none");
+                            transmit(fixture, (enum fixture_node)from, (enum fixture_node)to),
+                            "none");
         }
 }
 
@@ -73,7 +74,7 @@ static void test_a_datagram_that_was_taken_before_is_not_taken_again_after(void 
     assert_int_equal(fixture_receive(fixture, BETA, &datagram, &message), DROP_NONE);
     rotate(fixture, BETA, 1, 2);
     assert_int_not_equal(fixture_receive(fixture, BETA, &datagram, &message), DROP_NONE);
-    assert_string_equal(send(fixture, ALPHA, BETA), "none");
+    assert_string_equal(transmit(fixture, ALPHA, BETA), "none");
 }
 
 static void test_no_counter_is_used_twice_and_what_was_counted_stays(void **state)
@@ -84,7 +85,7 @@ static void test_no_counter_is_used_twice_and_what_was_counted_stays(void **stat
     uint64_t sent;
 
     for (unsigned i = 0; i < 5; i++)
-        (void)send(fixture, ALPHA, BETA);
+        (void)transmit(fixture, ALPHA, BETA);
     counter = wire->peers[BETA].counter;
     sent = wire->sent;
     assert_true(counter > 5);
@@ -100,14 +101,14 @@ static void test_the_own_record_is_signed_anew_and_those_of_others_stay(void **s
     struct signed_record own;
     struct signed_record other;
 
-    (void)send(fixture, ALPHA, BETA);
-    (void)send(fixture, GAMMA, ALPHA);
+    (void)transmit(fixture, ALPHA, BETA);
+    (void)transmit(fixture, GAMMA, ALPHA);
     own = wire->records[ALPHA];
     other = wire->records[GAMMA];
     assert_int_not_equal(other.length, 0);
     rotate(fixture, ALPHA, 2, 1);
     assert_int_equal(wire->records[ALPHA].incarnation, 0);
-    (void)send(fixture, ALPHA, BETA);
+    (void)transmit(fixture, ALPHA, BETA);
     assert_int_equal(wire->records[ALPHA].seq, own.seq);
     assert_memory_not_equal(&wire->records[ALPHA].signature, &own.signature, sizeof own.signature);
     assert_memory_equal(&wire->records[GAMMA], &other, sizeof other);
@@ -133,13 +134,13 @@ static void test_who_is_taken_out_of_the_file_and_put_back_hears_this_node_at_on
     struct fixture *fixture = *state;
 
     for (unsigned i = 0; i < 5; i++)
-        assert_string_equal(send(fixture, ALPHA, DELTA), "none");
+        assert_string_equal(transmit(fixture, ALPHA, DELTA), "none");
     give_slot_of_delta(fixture, "");
-    assert_string_equal(send(fixture, ALPHA, BETA), "none");
+    assert_string_equal(transmit(fixture, ALPHA, BETA), "none");
     give_slot_of_delta(fixture, "epsilon");
     give_slot_of_delta(fixture, "delta");
-    assert_string_equal(send(fixture, ALPHA, DELTA), "none");
-    assert_string_equal(send(fixture, ALPHA, BETA), "none");
+    assert_string_equal(transmit(fixture, ALPHA, DELTA), "none");
+    assert_string_equal(transmit(fixture, ALPHA, BETA), "none");
 }
 
 static void test_nothing_is_known_of_who_has_the_slot_of_one_that_went(void **state)
@@ -148,9 +149,9 @@ static void test_nothing_is_known_of_who_has_the_slot_of_one_that_went(void **st
     struct wire *wire = &fixture->hosts[ALPHA].wire;
     struct wire_peer gamma;
 
-    (void)send(fixture, GAMMA, ALPHA);
-    (void)send(fixture, DELTA, ALPHA);
-    (void)send(fixture, ALPHA, GAMMA);
+    (void)transmit(fixture, GAMMA, ALPHA);
+    (void)transmit(fixture, DELTA, ALPHA);
+    (void)transmit(fixture, ALPHA, GAMMA);
     gamma = wire->peers[GAMMA];
     give_slot_of_delta(fixture, "epsilon");
     assert_memory_equal(&wire->peers[GAMMA], &gamma, sizeof gamma);

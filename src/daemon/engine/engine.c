@@ -30,8 +30,8 @@
  *   evidence          history that lets status explain silence, flapping and missing standbys
  *   news              events for the hook
  *   assignment        whether the hook has moved a cloud VIP, and when to call it again
- *   mapping           converts the configuration for the core and for discovery
  *   text              describes changes and their causes
+ *   mapping           converts the configuration for the core and for discovery
  *   pack              writes msgpack for the control socket
  *   clock             the clocks and the core's timer
  *   confine           the seccomp filter

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * `vipgossip drain` and `vipgossip undrain`: this node gives its VIPs away, and takes none while
- * another candidate lives. That outlives a restart.
+ * `vipgossip drain` and `vipgossip undrain`. A drained node hands over its VIPs, and takes none
+ * while another candidate is alive. The state process saves the drain, so it survives a restart.
  */
 #include "admin/command.h"
 #include "ipc/connections.h"
@@ -16,8 +16,8 @@
 #include <unistd.h>
 
 /* Saving the drain writes one small file. If that takes longer, the disk hangs. */
-#define KEPT_WAIT_MS 5000
-#define SLOW_POLL_MS 500 /* for connections to end */
+#define SAVE_WAIT_MS 5000
+#define SLOW_POLL_MS 500 /* while waiting for connections to end */
 
 /* How long a ping may take to show a move that the new holder does not report. */
 #define PROOF_WAIT_MS 30000
@@ -66,7 +66,7 @@ static int send_order(const struct order *order)
     return code;
 }
 
-/* Is the order about that VIP? */
+/* Returns true if the order applies to the VIP. */
 static bool concerns(const struct order *order, const json_t *vip)
 {
     const char *name = order->invocation->vip;
@@ -74,7 +74,7 @@ static bool concerns(const struct order *order, const json_t *vip)
     return name == NULL || facts_is(vip, "name", name);
 }
 
-/* Is that VIP held by another node? */
+/* Returns true if another node holds the VIP, and this node has removed its addresses. */
 static bool is_elsewhere(const json_t *facts, const json_t *vip)
 {
     const char *holder = facts_text(vip, "holder");
@@ -90,8 +90,9 @@ static bool has_moved(const json_t *facts, const json_t *vip)
            (facts_text(vip, "assignment") == NULL || facts_is(vip, "assignment", "done"));
 }
 
-/* An earlier release does not report its move, and no ping may ever show it: ICMP may be filtered,
- * or this host may have a copy of the address. Silence is then no failure. */
+/* Earlier releases do not report the provider's move, and a ping may never confirm it: ICMP may be
+ * filtered, or this host may have a copy of the address. Missing proof is therefore not a
+ * failure. */
 static bool may_have_moved(const json_t *facts, const json_t *vip)
 {
     return has_moved(facts, vip) ||
@@ -104,7 +105,7 @@ static bool is_not_refused(const json_t *facts, const json_t *vip)
     return !is_elsewhere(facts, vip) || !facts_is(vip, "assignment", "failed");
 }
 
-/* Connections of that VIP that this node still serves. */
+/* Returns the number of the VIP's connections that this node still serves. */
 static int64_t kept_connections(const json_t *vip)
 {
     const int64_t count = facts_number(json_object_get(vip, "kept_connections"), "here");
@@ -112,19 +113,19 @@ static int64_t kept_connections(const json_t *vip)
     return count > 0 ? count : 0;
 }
 
-/* Until the daemon has counted them, its 0 says nothing. */
+/* While the daemon is counting, a count of 0 is meaningless. */
 static bool is_counting(const json_t *vip)
 {
     return facts_is_true(json_object_get(vip, "kept_connections"), "counting");
 }
 
-/* Is nothing of that VIP left on this node? */
+/* Returns true if neither the VIP nor any of its connections remain on this node. */
 static bool is_gone(const json_t *facts, const json_t *vip)
 {
     return may_have_moved(facts, vip) && !is_counting(vip) && kept_connections(vip) == 0;
 }
 
-/* Of all VIPs that the order is about. */
+/* Sums the kept connections of all VIPs that the order applies to. */
 static int64_t all_kept(const struct order *order, const json_t *facts)
 {
     const json_t *vip;
@@ -170,7 +171,7 @@ static void print_unmoved(const json_t *vip, FILE *out)
                       holder);
 }
 
-/* "ingress: held by swarm-2", and why not if it is not. */
+/* Prints one line about the VIP, such as "ingress: held by swarm-2". */
 static void print_vip(const json_t *facts, const json_t *vip, FILE *out)
 {
     const char *name = facts_text_or(vip, "name", "?");
@@ -219,7 +220,7 @@ static void print_state(const struct order *order, const json_t *facts)
     }
 }
 
-/* For scripts: one object with what print_state() says. */
+/* Prints the content of print_state() as one JSON object. */
 static void print_json(const struct order *order, const json_t *facts)
 {
     json_t *vips = json_array();
@@ -244,16 +245,17 @@ static void print_json(const struct order *order, const json_t *facts)
     json_decref(answer);
 }
 
-/* Is there nothing left to wait for? */
+/* Returns true if there is nothing left to wait for. */
 static bool is_over(const struct order *order, const json_t *facts)
 {
-    const json_t *kept = json_object_get(json_object_get(facts, "drain"), "kept");
+    /* The released key drain.kept means "saved", and is null until the result is known. */
+    const json_t *saved = json_object_get(json_object_get(facts, "drain"), "kept");
     const int64_t waited_ms = query_now_ms() - order->begin_ms;
     const int64_t wait_ms = order->invocation->wait_ms;
 
-    if (json_is_null(kept) && waited_ms < KEPT_WAIT_MS)
+    if (json_is_null(saved) && waited_ms < SAVE_WAIT_MS)
         return false;
-    /* After a refusal no client is served, so the operator must learn of it at once. */
+    /* If the provider refuses the move, no client is served, so report that at once. */
     if (wait_ms < 0 || waited_ms >= wait_ms || !every_vip(order, facts, is_not_refused))
         return true;
     return every_vip(order, facts, is_gone) &&
@@ -296,7 +298,7 @@ static int conclude(const struct order *order, const json_t *facts)
     return code;
 }
 
-/* On a terminal one line tells, each second, what is still waited for. */
+/* On a terminal, updates one line with the remaining connections and time. */
 static void print_progress(const struct order *order, const json_t *facts)
 {
     FILE *out = order->invocation->streams.out;

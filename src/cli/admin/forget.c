@@ -11,15 +11,15 @@
 
 #define PATIENCE_MS 10000
 
-/* The nodes that fit a name best. */
+/* The nodes that match a name best. */
 struct found {
     enum name_match match;
     unsigned count;
-    bool is_alive;                /* the last one */
-    char name[CONF_NAME_MAX + 1]; /* of the last one */
+    bool is_alive;                /* state of the last match */
+    char name[CONF_NAME_MAX + 1]; /* name of the last match */
 };
 
-/* Returns CLI_DONE, or an exit code after saying why. */
+/* Looks up a node. Returns CLI_DONE, or an exit code after printing the error. */
 static int find_node(const struct invocation *invocation, const char *name, struct found *ret)
 {
     json_t *facts = NULL;
@@ -44,7 +44,8 @@ static int find_node(const struct invocation *invocation, const char *name, stru
     return code;
 }
 
-/* A host that has waited for the name may join at once. */
+/* Returns true if the dead node is still listed. A live node of that name is a new host that was
+ * waiting for the name. */
 static bool is_left_over(const struct found *found)
 {
     return found->match == NAME_EXACT && !found->is_alive;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * `vipgossip keygen` and `vipgossip pubkey`: keys as lines of base64, used as `wg genkey` and
- * `wg pubkey`. One kind of key for both purposes: 32 random bytes are a cluster key or the Ed25519
- * seed of a node's own key [RFC 8032 5.1.5].
+ * `vipgossip keygen` and `vipgossip pubkey`, modelled on `wg genkey` and `wg pubkey`. A key is 32
+ * random bytes in base64, and serves as a cluster key or as the Ed25519 seed of a node's own key
+ * [RFC 8032 5.1.5].
  */
 #include "admin/command.h"
 #include "conf/key.h"
@@ -16,7 +16,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define KEY_INPUT_MAX 4096 /* bytes of standard input that are looked at, as of a key file */
+#define KEY_INPUT_MAX 4096 /* the same limit as for a key file */
 
 static_assert(crypto_sign_SEEDBYTES == CONF_KEY_BYTES, "a key is a seed");
 static_assert(crypto_sign_PUBLICKEYBYTES == CONF_KEY_BYTES, "a public key is as long as a key");
@@ -86,7 +86,7 @@ int pubkey_command(const struct invocation *invocation)
     return CLI_DONE;
 }
 
-/* With two keys it would not be clear which public key is wanted. */
+/* Parses exactly one key: with two it would be unclear which public key is wanted. */
 static int parse_only_key(const char *text, uint8_t ret[static CONF_KEY_BYTES])
 {
     size_t length;
@@ -98,8 +98,8 @@ static int parse_only_key(const char *text, uint8_t ret[static CONF_KEY_BYTES])
     return rest == 0 ? conf_key_parse(text, length, ret) : -1;
 }
 
-/* Creates `path` for its owner alone. An existing file stays as it is, so that a second call does
- * not overwrite the key of a running cluster. */
+/* Creates `path` with mode 0600. An existing file is never overwritten, since it may hold the key
+ * of a running cluster. */
 static int write_new_file(const char *path, const char *line, FILE *err)
 {
     const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
@@ -163,7 +163,7 @@ static bool write_all(int fd, const char *text, size_t length)
     return true;
 }
 
-/* The daemon refuses a key that others can read: better said now, when the file is made. */
+/* Warns early about a world-readable output file, which the daemon would refuse. */
 static void warn_if_readable(FILE *out, FILE *err)
 {
     struct stat status;

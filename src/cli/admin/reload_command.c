@@ -9,11 +9,12 @@
 
 #include <stdbool.h>
 
-/* The daemon gives up earlier: 30 s for a file that is none, 5 s for a kernel that refuses. */
+/* Longer than the daemon's own limits: 30 s for reading the file, 5 s for the kernel. */
 #define PATIENCE_MS 40000
 
-/* CLI_DONE, and `ret` true once the reload has ended; else an exit code after saying why. */
-static int look(const struct invocation *invocation, int64_t number, json_t **ret)
+/* Sets `ret` to the result of reload `number`, or to NULL while it is running. Returns CLI_DONE, or
+ * an exit code after printing the error. */
+static int fetch_result(const struct invocation *invocation, int64_t number, json_t **ret)
 {
     json_t *facts = NULL;
     const int code = query_daemon(invocation, CONTROL_STATUS, &facts);
@@ -58,7 +59,7 @@ int reload_command(const struct invocation *invocation)
     json_decref(answer);
     while (code == CLI_DONE && reload == NULL && query_now_ms() < end_ms) {
         query_pause_ms(QUERY_POLL_MS);
-        code = look(invocation, number, &reload);
+        code = fetch_result(invocation, number, &reload);
     }
     if (code != CLI_DONE)
         return code;

@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LIST_MAX     2048 /* bytes of a list of the metadata service */
+#define LIST_MAX     2048 /* bytes in a list from the metadata service */
 #define ID_LETTERS   "abcdefghijklmnopqrstuvwxyz0123456789-"
 #define THROTTLED_S  2
 #define SESSION_LIFE "900" /* seconds; longer than any hook_timeout */
@@ -92,7 +92,8 @@ static bool is_id(const char *text)
     return text[0] != '\0' && text[strspn(text, ID_LETTERS)] == '\0' && strlen(text) < CLOUD_ID_MAX;
 }
 
-/* The region becomes part of a host name. It is set last, as the sign that all is known. */
+/* Gets credentials and region. The region is validated because it becomes part of a host name, and
+ * is stored last to mark success. */
 static enum outcome sign_in(struct call *call)
 {
     char found[CLOUD_ID_MAX] = "";
@@ -111,7 +112,7 @@ static enum outcome sign_in(struct call *call)
     return OUTCOME_DONE;
 }
 
-/* Does "10.0.1.0/24" contain the address? It ends `subnet` at the slash. */
+/* Returns true if `subnet`, such as "10.0.1.0/24", contains the address. Truncates `subnet`. */
 static bool is_in_subnet(const struct move *move, char *subnet)
 {
     char *slash = strchr(subnet, '/');
@@ -127,8 +128,8 @@ static bool is_in_subnet(const struct move *move, char *subnet)
            ntohl(network ^ address) >> (32 - prefix) == 0;
 }
 
-/* Makes the interface with this MAC address the target, if it is the configured one or, without
- * that, in the address's subnet. */
+/* Selects the interface with this MAC address if it is the configured one or, if none is
+ * configured, if it is in the address's subnet. */
 static enum outcome try_interface(struct call *call, struct move *move, const char *mac)
 {
     char text[LIST_MAX];
@@ -184,8 +185,8 @@ static enum outcome prepare(struct call *call, struct move *move)
     return outcome == OUTCOME_DONE ? find_interface(call, move) : outcome;
 }
 
-/* Terminates the text of the element whose `tag` is `at`, and returns it. Replies are so plain that
- * an XML library is not worth its size. */
+/* Terminates and returns the text of the element whose `tag` begins at `at`. The replies are too
+ * simple to justify an XML library. */
 static const char *cut_element(char *at, const char *tag)
 {
     if (at == NULL)
@@ -249,7 +250,7 @@ static enum outcome confirm(struct call *call, struct move *move)
     return OUTCOME_DONE;
 }
 
-/* The metadata service alone would not do: it still lists an address that has just left. */
+/* Queries the API first, because the metadata service still lists an address that has just left. */
 static enum outcome locate(struct call *call, struct move *move)
 {
     char form[CLOUD_ID_MAX + 128];

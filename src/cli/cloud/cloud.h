@@ -23,7 +23,7 @@
 
 enum outcome {
     OUTCOME_DONE,
-    OUTCOME_AGAIN,   /* in progress, or a failure that may pass by itself */
+    OUTCOME_AGAIN,   /* in progress, or a transient failure */
     OUTCOME_REFUSED, /* needs an operator, so this call does not try again */
 };
 
@@ -34,7 +34,7 @@ struct call {
     const char *metadata;   /* base URL */
     const char *token_file; /* or NULL */
     const char *instance;   /* from the arguments; NULL: the metadata service knows it */
-    const char *region;     /* likewise; AWS only */
+    const char *region;     /* from the arguments, or NULL; AWS only */
     const char *vip;
     const char *socket; /* the daemon's control socket */
     bool is_repeat;     /* the event is `reassert`, so the addresses may be here already */
@@ -43,7 +43,7 @@ struct call {
     CURL *curl;
     int64_t deadline_ms;  /* by http_now_ms() */
     int64_t timeout_ms;   /* hook_timeout */
-    int64_t throttled_ms; /* the rate limit allows no request before this */
+    int64_t throttled_ms; /* rate limit: send no request before this time */
     char token[CLOUD_SECRET_MAX];
     struct {
         char session[CLOUD_SECRET_MAX]; /* for the metadata service */
@@ -51,7 +51,7 @@ struct call {
         char secret_key[256];
         char region[CLOUD_ID_MAX];
     } aws;
-    char error[256];  /* of the last step that was not OUTCOME_DONE */
+    char error[256];  /* why the last unsuccessful step failed */
     char warning[64]; /* follows the message of a success; may be empty */
 };
 
@@ -70,15 +70,15 @@ struct move {
     char target[CLOUD_ID_MAX];   /* this node's server, droplet or network interface */
     char resource[CLOUD_ID_MAX]; /* Hetzner: id of the floating IP; AWS: MAC address of `target` */
     enum place place;
-    int64_t action;     /* id of the asynchronous action that runs; 0: none */
+    int64_t action;     /* id of the running asynchronous action; 0: none */
     bool must_unassign; /* the API wants the address taken off its present server first */
     int64_t owner;      /* id of the server that has the address, at PLACE_ELSEWHERE */
     int64_t taken_from; /* id of the server from which this call has unassigned it; 0: none */
-    int64_t shown_ms;   /* the API has accepted the assignment, and should show it by then */
+    int64_t shown_ms;   /* when the API should show an accepted assignment */
     bool is_rejected;   /* the last request to assign it has failed */
-    bool is_completed;  /* DigitalOcean: the last action has */
+    bool is_completed;  /* DigitalOcean: the last action has completed */
     bool is_located;    /* the last lookup has succeeded */
-    bool was_elsewhere; /* at some lookup of this call */
+    bool was_elsewhere; /* a lookup in this call did not find it here */
     enum outcome outcome;
 };
 
@@ -92,15 +92,15 @@ struct provider {
     provider_step *prepare; /* gets the credentials and sets `target` */
     provider_step *locate;  /* sets `place` */
     provider_step *assign;  /* or unassigns, if `must_unassign`; may set that, or `action` */
-    provider_step *await;   /* looks at `action` once; NULL if the API has none */
+    provider_step *await;   /* polls `action` once; NULL if the API has no actions */
 };
 
 extern const struct provider aws_provider;
 extern const struct provider digitalocean_provider;
 extern const struct provider hetzner_provider;
 
-/* Moves the addresses side by side, until call->deadline_ms at the latest. Prints one line and
- * returns the hook's exit code. */
+/* Moves the addresses concurrently, while this node holds their VIP and until call->deadline_ms at
+ * the latest. Prints one line and returns the hook's exit code. */
 int move_all(struct call *call, struct move *moves, size_t count);
 
 #endif

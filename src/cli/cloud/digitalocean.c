@@ -12,7 +12,7 @@
 
 #define PATH_BYTES 128
 
-/* The burst limit sends Retry-After. The hourly one sends a time, by the API's clock. */
+/* The burst limit sends Retry-After. The hourly limit sends a reset time by the API's clock. */
 static int64_t rate_limit_s(const struct http_reply *reply)
 {
     if (reply->retry_after_s > 0)
@@ -29,7 +29,7 @@ static enum outcome request(struct call *call, const char *path, const char *bod
         return outcome;
     if (ret->http.status == 429)
         http_throttle(call, rate_limit_s(&ret->http));
-    /* The id of a 422 says nothing, and status has little room for the message. */
+    /* The id of a 422 is uninformative, and `vipgossip status` has little room for the message. */
     return http_reject(call, ret->http.status,
                        ret->http.status == 422 ? "" : facts_text_or(ret->json, "id", ""),
                        facts_text_or(ret->json, "message", ""));
@@ -56,7 +56,8 @@ static enum outcome locate(struct call *call, struct move *move)
     outcome = request(call, path, NULL, &reply);
     ip = json_object_get(reply.json, move->family == AF_INET ? "reserved_ip" : "reserved_ipv6");
     rest_set_place(move, json_object_get(json_object_get(ip, "droplet"), "id"));
-    /* After this node's action the lock is another node's, which the daemon has to deal with. */
+    /* Once this node's action has completed, a lock belongs to another node; the daemon handles
+     * that. */
     if (facts_is_true(ip, "locked") && !(move->is_completed && move->place == PLACE_HERE))
         move->place = PLACE_IN_TRANSIT;
     json_decref(reply.json);
@@ -101,7 +102,7 @@ static enum outcome await(struct call *call, struct move *move)
     enum outcome outcome;
     const json_t *action;
 
-    /* The first needs no further scope of the token, but exists for IPv4 only. */
+    /* The per-address endpoint needs no extra token scope, but exists for IPv4 only. */
     if (move->family == AF_INET)
         (void)snprintf(path, sizeof(path), "/reserved_ips/%s/actions/%" PRId64, move->address,
                        move->action);
@@ -111,7 +112,7 @@ static enum outcome await(struct call *call, struct move *move)
     action = json_object_get(reply.json, "action");
     move->is_completed = facts_is(action, "status", "completed");
     if (reply.http.status == 404)
-        outcome = OUTCOME_DONE; /* always, for a customer's own prefix; the next lookup decides */
+        outcome = OUTCOME_DONE; /* normal for a customer's own prefix; the next lookup decides */
     else if (facts_is(action, "status", "errored"))
         outcome = http_fail(call, OUTCOME_REFUSED, "action %" PRId64 " failed", move->action);
     else if (outcome == OUTCOME_DONE && !move->is_completed)

@@ -56,7 +56,7 @@ enum outcome http_fail(struct call *call, enum outcome outcome, const char *form
         text = NULL;
     va_end(arguments);
     is_hidden = text != NULL && quotes_secret(call, text);
-    if (text != NULL && call->token_file != NULL) /* it may be the token itself */
+    if (text != NULL && call->token_file != NULL) /* the path may be a token given by mistake */
         secret_hide_quoted(text, call->token_file);
     ipc_text_set(call->error, sizeof(call->error),
                  text == NULL ? "out of memory"

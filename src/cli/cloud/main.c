@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The arguments come from the key `hook`, the environment from vipgossipd. A mistake in them ends
- * with IPC_HOOK_NOT_MOVED like any other failure, so that `vipgossip status` shows it.
+ * The arguments come from the `hook` key, and the environment from vipgossipd. Errors in either
+ * exit with IPC_HOOK_NOT_MOVED like any other failure, so that `vipgossip status` shows them.
  */
 #include "http.h"
 
@@ -106,7 +106,7 @@ static bool is_base_url(const char *url)
            http_is_word(url) && strlen(url) < BASE_URL_MAX && url[strlen(url) - 1] != '/';
 }
 
-/* Returns what is wrong, or NULL. */
+/* Parses the command line. Returns an error message, or NULL. */
 static const char *take_arguments(int argc, char **argv, struct call *call, struct arguments *ret)
 {
     if (!take_options(argc, argv, call, ret))
@@ -132,7 +132,7 @@ static const char *take_arguments(int argc, char **argv, struct call *call, stru
     return NULL;
 }
 
-/* Returns their number; 0 if one of them is no address. */
+/* Parses a list of addresses. Returns their number, or 0 if one is invalid. */
 static size_t take_addresses(const char *text, struct move ret[CONF_ADDRESSES_MAX])
 {
     size_t count = 0;
@@ -173,8 +173,8 @@ static void on_alarm_in_repeat(int number)
     time_out(IPC_HOOK_UNKNOWN TIMED_OUT);
 }
 
-/* A hook that is killed after hook_timeout tells the daemon nothing, so this one ends before. The
- * alarm is for what ignores the deadline: a resolver or a file system that hangs. */
+/* A hook that is killed at hook_timeout tells the daemon nothing, so finish earlier. The alarm
+ * covers calls that ignore the deadline, such as a hung resolver or file system. */
 static void set_deadline(struct call *call, long timeout_ms)
 {
     const long alarm_ms = timeout_ms - timeout_ms / 10;

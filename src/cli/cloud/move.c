@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * None of these APIs has conditional requests, so two things keep a former holder from moving an
- * address back. It asks its daemon directly before each change. And for a request that was already
- * under way, the new holder's daemon repeats the call (IPC_HOOK_MOVED), which finds and undoes it.
+ * None of these APIs has conditional requests, so two measures stop a former holder from moving an
+ * address back. The hook queries its daemon just before each change. And the new holder's daemon
+ * repeats the call (IPC_HOOK_MOVED), which detects and undoes a request that was already in flight.
  */
 #include "http.h"
 
@@ -22,7 +22,7 @@
 #define PAUSE_MAX_MS   1000
 #define ROUND_MS       500 /* no round begins with less time than this */
 #define PUT_BACK_S     30
-#define REPLY_MS       250  /* a daemon that runs has replied by then */
+#define REPLY_MS       250  /* a running daemon replies within this time */
 #define SHOWN_MS       3000 /* lookups may lag; after this, another node has taken the address */
 
 enum hold {
@@ -31,7 +31,8 @@ enum hold {
     HOLD_UNKNOWN,
 };
 
-/* Does an interface with these flags have the address? True if that cannot be found out. */
+/* Returns true if an interface with these flags has the address, or if that cannot be
+ * determined. */
 static bool is_local(const struct move *move, unsigned flags)
 {
     struct ifaddrs *list = NULL;
@@ -52,8 +53,8 @@ static bool is_local(const struct move *move, unsigned flags)
     return ret;
 }
 
-/* A daemon that shuts down waits for this hook. Its socket is still open then, but nobody replies,
- * and it has removed the address. The copy that an image makes of a routed VIP stays. */
+/* Detects a daemon that is shutting down and waiting for this hook: its socket is open but silent,
+ * and it has removed the address. A cloud image's own copy of a routed VIP is ignored. */
 static bool has_stopped(const struct call *call, const struct client *client,
                         const struct move *move)
 {
@@ -61,7 +62,7 @@ static bool has_stopped(const struct call *call, const struct client *client,
            !is_local(move, call->is_routed ? IFF_LOOPBACK : 0);
 }
 
-static enum hold ask_daemon(struct call *call, const struct move *move)
+static enum hold query_hold(struct call *call, const struct move *move)
 {
     enum hold hold = HOLD_UNKNOWN;
     struct client_error error = {"vipgossipd does not reply"};
@@ -88,7 +89,7 @@ static enum hold ask_daemon(struct call *call, const struct move *move)
 
 static enum outcome change(struct call *call, struct move *move)
 {
-    const enum hold hold = ask_daemon(call, move);
+    const enum hold hold = query_hold(call, move);
     enum outcome outcome;
 
     if (hold != HOLD_YES)
@@ -106,7 +107,7 @@ static enum outcome change(struct call *call, struct move *move)
     return http_fail(call, OUTCOME_AGAIN, "the move is still in progress");
 }
 
-/* Does what can be done without waiting. */
+/* Advances a move as far as possible without waiting. */
 static enum outcome advance(struct call *call, struct move *move)
 {
     const struct provider *provider = call->provider;
@@ -139,8 +140,8 @@ static enum outcome advance(struct call *call, struct move *move)
     return outcome;
 }
 
-/* Returns an address that this call has unassigned in vain to its former server. If the call has
- * only run out of time, the retry goes on from there: putting it back would undo every attempt. */
+/* Gives an address back to its former server if this call unassigned it and then failed. If the
+ * call merely ran out of time, the retry continues instead: restoring would undo every attempt. */
 static void put_back(struct call *call, const struct move *move, bool is_retried)
 {
     struct move back = *move;
@@ -157,7 +158,8 @@ static void put_back(struct call *call, const struct move *move, bool is_retried
         http_throttle(call, PUT_BACK_S); /* each retry would interrupt the clients again */
 }
 
-/* What the call prints if it fails. A refusal says more than a delay, so it stays. */
+/* The message of a failed call. A refusal is more informative than a delay, and is not
+ * overwritten. */
 struct verdict {
     enum outcome outcome;
     char text[INET6_ADDRSTRLEN + sizeof(((struct call *)NULL)->error) + 2];
@@ -192,8 +194,8 @@ static bool was_elsewhere(const struct move *moves, size_t count)
     return false;
 }
 
-/* A repeated call that only fails to look is left to the daemon's retries: waiting here would delay
- * the calls for other VIPs. */
+/* Returns true if a repeated call has only failed lookups. The daemon retries those, since waiting
+ * here would delay the calls for other VIPs. */
 static bool is_blind(const struct call *call, const struct move *moves, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
@@ -209,7 +211,7 @@ static int run_rounds(struct call *call, struct move *moves, size_t count, struc
     int64_t pause_ms = PAUSE_FIRST_MS;
 
     for (;;) {
-        const enum hold hold = ask_daemon(call, moves);
+        const enum hold hold = query_hold(call, moves);
         int64_t wait_ms;
 
         if (hold == HOLD_NO)

@@ -27,7 +27,7 @@ static void warn_if_exposed(struct call *call, FILE *file)
                        (unsigned)(status.st_mode & 07777));
 }
 
-/* "NAME=VALUE" is a line of an environment file; only the padding of a token has a "=". */
+/* Detects NAME=VALUE from an environment file. A token contains "=" only as trailing padding. */
 static bool is_assignment(const char *word)
 {
     const char *equals = word + strcspn(word, "=");
@@ -51,7 +51,7 @@ static enum outcome parse_token(struct call *call, const char *text, size_t size
     if (strlen(text) == size && more == 0 && http_is_word(call->token) &&
         !is_assignment(call->token))
         return OUTCOME_DONE;
-    call->token[0] = '\0'; /* or a message that happens to contain this word is hidden */
+    call->token[0] = '\0'; /* otherwise messages with this word would be hidden */
     return http_fail(call, OUTCOME_REFUSED, "%s must contain the API token and nothing else",
                      call->token_file);
 }

@@ -15,7 +15,7 @@ enum outcome rest_prepare(struct call *call, struct move *move, const char *path
 
 struct rest_reply {
     struct http_reply http; /* without its body */
-    json_t *json;           /* NULL if the body is none; the caller releases it in any case */
+    json_t *json;           /* NULL unless the body is JSON; the caller releases it */
 };
 
 /* Sends a GET, or a POST if there is a `body`. Returns OUTCOME_DONE for a reply of any status. */
@@ -26,7 +26,7 @@ enum outcome rest_send(struct call *call, const char *path, const char *body,
  * null. */
 void rest_set_place(struct move *move, const json_t *server);
 
-/* Notes the action that a reply describes in move->action. */
+/* Stores the id of the reply's action in move->action. */
 enum outcome rest_note_action(struct call *call, struct move *move, const json_t *reply);
 
 #endif

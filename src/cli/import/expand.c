@@ -11,15 +11,15 @@
 struct sequence {
     const char *names[SEQUENCE_NAMES_MAX];
     unsigned name_count;
-    const char *rest;   /* of the line */
-    const char *values; /* of a list: the next ones; NULL: numbers */
+    const char *rest;   /* the remainder of the line */
+    const char *values; /* the remaining values of ~LST; NULL for ~SEQ */
     bool is_hexadecimal;
     long next;
     long step;
     long last;
 };
 
-#define REPLACED_MAX 1000 /* in a line: a definition may name itself */
+#define REPLACED_MAX 1000 /* per line, since a definition may be recursive */
 
 /* $NAME, ${NAME} or ${NAME PARAMETERS} in a line. */
 struct reference {
@@ -27,7 +27,7 @@ struct reference {
     size_t name_length;
     const char *parameters;
     size_t parameters_length;
-    size_t length; /* all of it, from $ on */
+    size_t length; /* of the whole reference, including $ */
 };
 
 static bool is_name_byte(char byte)
@@ -65,7 +65,7 @@ static void define_set(struct definitions *definitions, const char *name, const 
         definitions->all[definitions->count++] = (struct definition){name, value};
 }
 
-/* Is `line` a definition? Then it is taken. */
+/* Stores the definition and returns true if `line` has the form $NAME=VALUE. */
 static bool define_take(struct definitions *definitions, struct pool *pool, const char *line)
 {
     const size_t length = line[0] == '$' ? name_length(line + 1) : 0;
@@ -82,7 +82,7 @@ static bool define_take(struct definitions *definitions, struct pool *pool, cons
     return true;
 }
 
-/* Is there a reference at the $ that `at` points to? */
+/* Parses the reference that begins with the $ at `at`. Returns false if there is none. */
 static bool reference_at(const char *at, struct reference *ret)
 {
     const bool has_braces = at[1] == '{';
@@ -103,7 +103,7 @@ static bool reference_at(const char *at, struct reference *ret)
     return ret->name_length > 0 && (!has_braces || *end == '}');
 }
 
-/* What stands for a reference; NULL: it stays. A variable of the environment stays a variable. */
+/* Returns the value of a reference, or NULL if it is undefined. ${_ENV NAME} becomes ${NAME}. */
 static const char *value_of(const struct definitions *definitions, struct pool *pool,
                             const struct reference *reference)
 {
@@ -116,7 +116,7 @@ static const char *value_of(const struct definitions *definitions, struct pool *
     return known != NULL ? known->value : NULL;
 }
 
-/* Puts `value` in the place of `length` bytes at `at`. False: the line would be too long. */
+/* Replaces `length` bytes at `at` with `value`. Returns false if the line would be too long. */
 static bool replace(char *line, size_t at, size_t length, const char *value)
 {
     const size_t rest = strlen(line + at + length) + 1;
@@ -129,10 +129,8 @@ static bool replace(char *line, size_t at, size_t length, const char *value)
     return true;
 }
 
-/*
- * `line` with all that is defined replaced, as often as it takes, up to the end of its first line:
- * what a definition of several lines adds is to be read line by line. `line` itself if nothing is.
- */
+/* Substitutes definitions repeatedly, up to the first newline; the caller reads any further lines
+ * one by one. Returns `line` itself if nothing was substituted. */
 static const char *define_replace(const struct definitions *definitions, struct pool *pool,
                                   const char *line)
 {
@@ -153,21 +151,21 @@ static const char *define_replace(const struct definitions *definitions, struct 
             continue;
         }
         replaced++;
-        /* What is left of ${_ENV NAME} is no reference of this file. */
+        /* Skip the ${NAME} that ${_ENV NAME} became: it refers to the environment. */
         at += reference.parameters_length > 0 ? strlen(value) : 0;
     }
     return replaced > 0 ? pool_text(pool, text, strlen(text)) : line;
 }
 
 #define NUMBERS_MAX 3
-#define NUMBER_MAX  1000000000L /* two of them fit into a long everywhere */
+#define NUMBER_MAX  1000000000L /* the sum of two fits in a 32-bit long */
 
 static const char *skip(const char *at)
 {
     return at + strspn(at, " \t");
 }
 
-/* One word up to a comma or a closing bracket. */
+/* Reads one word, up to a blank, comma or bracket. */
 static const char *take_word(struct pool *pool, const char **at)
 {
     const char *begin = skip(*at);
@@ -177,7 +175,7 @@ static const char *take_word(struct pool *pool, const char **at)
     return pool_text(pool, begin, length);
 }
 
-/* One name, or several in braces. */
+/* Reads one name, or several in braces. */
 static bool take_names(struct sequence *ret, struct pool *pool, const char **at)
 {
     const bool has_braces = *skip(*at) == '{';
@@ -193,7 +191,7 @@ static bool take_names(struct sequence *ret, struct pool *pool, const char **at)
     return *(*at)++ == ',';
 }
 
-/* LAST, or FIRST and LAST, or FIRST, STEP and LAST. */
+/* Reads "LAST", "FIRST, LAST" or "FIRST, STEP, LAST". */
 static bool take_numbers(struct sequence *ret, const char *at)
 {
     long numbers[NUMBERS_MAX] = {0};
@@ -216,7 +214,7 @@ static bool take_numbers(struct sequence *ret, const char *at)
     return end != at && *skip(end) == ')' && ret->step != 0;
 }
 
-/* Takes the beginning of `line` apart. False: it is neither of the two, or not as they are. */
+/* Parses the ~SEQ(...) or ~LST(...) that begins `line`. Returns false if it is malformed. */
 static bool sequence_begin(struct sequence *ret, const struct definitions *definitions,
                            struct pool *pool, const char *line)
 {
@@ -251,7 +249,7 @@ static bool next_number(struct sequence *sequence, struct definitions *definitio
     return true;
 }
 
-/* A value for one name, or {VALUE, VALUE} for several; what is missing there is empty. */
+/* Assigns the next VALUE or {VALUE, VALUE} to the names. Missing values are empty. */
 static bool next_values(struct sequence *sequence, struct definitions *definitions,
                         struct pool *pool)
 {
@@ -275,7 +273,7 @@ static bool next_values(struct sequence *sequence, struct definitions *definitio
     return true;
 }
 
-/* Defines the names for the next turn. False: there is none. */
+/* Defines the variables for the next iteration. Returns false after the last one. */
 static bool sequence_next(struct sequence *sequence, struct definitions *definitions,
                           struct pool *pool)
 {
@@ -283,9 +281,9 @@ static bool sequence_next(struct sequence *sequence, struct definitions *definit
                                     : next_number(sequence, definitions, pool);
 }
 
-#define LINES_MAX       20000 /* that definitions and sequences make */
-#define DEPTH_MAX       24    /* of definitions within definitions, and of files within files */
-#define QUOTE_LINES_MAX 50    /* that a string in quotes may go on for */
+#define LINES_MAX       20000 /* produced by expansion */
+#define DEPTH_MAX       24    /* nesting of definitions and includes */
+#define QUOTE_LINES_MAX 50    /* in one quoted string */
 
 /* A text that is read line by line. */
 struct text {
@@ -294,7 +292,7 @@ struct text {
     int line;
 };
 
-/* A line with those that continue it. */
+/* A line, joined with its continuation lines. */
 struct logical {
     struct place place;
     char text[LINE_BYTES_MAX];
@@ -314,7 +312,7 @@ void expand_init(struct expand *expand, struct notes *notes, const char *id)
     define_set(&expand->definitions, "_RANDOM", "0");
 }
 
-/* The length of `line` before its comment and the blanks there. */
+/* Returns the length of `line` without its comment and trailing blanks. */
 static size_t content_length(const char *line, size_t length, bool *is_quoted)
 {
     size_t end = 0;
@@ -332,7 +330,7 @@ static size_t content_length(const char *line, size_t length, bool *is_quoted)
     return end;
 }
 
-/* Takes the next line of the text and appends it, without its comment. What does not fit is cut. */
+/* Appends the next line of the text without its comment, truncating it if necessary. */
 static void append_line(struct text *text, struct logical *ret)
 {
     const size_t length = strcspn(text->at, "\n");
@@ -358,10 +356,8 @@ static void append_separator(struct logical *line, char separator)
     line->text[line->length] = '\0';
 }
 
-/*
- * Does the string that is open end in one of the next lines? Only if nothing follows it there: else
- * the quote begins another string, and the first one has no end because of a typing error.
- */
+/* Returns true if the open string ends on one of the next lines. A quote with more text after it
+ * does not count: it begins another string, and the open quote is a typo. */
 static bool quote_ends(const struct text *text)
 {
     const char *end = strchr(text->at, '"');
@@ -374,7 +370,7 @@ static bool quote_ends(const struct text *text)
     return lines < QUOTE_LINES_MAX && strchr("\n#!", end[1 + strspn(end + 1, " \t")]) != NULL;
 }
 
-/* A backslash at the end joins the next line: one of a definition stays a line of its own. */
+/* Removes a trailing backslash, and returns true if there was one. */
 static bool is_continued(struct logical *line)
 {
     if (line->length == 0 || line->text[line->length - 1] != '\\')
@@ -386,7 +382,7 @@ static bool is_continued(struct logical *line)
     return true;
 }
 
-/* False at the end of the text. */
+/* Reads the next logical line. Returns false at the end of the text. */
 static bool next_line(struct text *text, struct logical *ret)
 {
     if (*text->at == '\0')
@@ -416,7 +412,7 @@ static void remember_id(struct expand *expand, const char *id, size_t length)
         expand->ids[expand->id_count++] = pool_text(expand->notes->pool, id, length);
 }
 
-/* What follows @ID or @^ID, or NULL if the line is not for this host. */
+/* Returns the text after @ID or @^ID, or NULL if the line is not for this host. */
 static const char *take_condition(struct expand *expand, const char *line)
 {
     const bool is_reverse = line[1] == '^';
@@ -461,7 +457,8 @@ static void read_file(struct expand *expand, const char *path)
                  error);
 }
 
-/* A file that is read anyway is not read here too, unless it is a part of a section. */
+/* Reads included files. A file that is also on the command line is skipped, unless it is included
+ * inside a section. */
 static void read_include(struct expand *expand, const struct place *place, const char *pattern)
 {
     const bool is_part = expand->tree.open != &expand->tree.root;
@@ -472,7 +469,7 @@ static void read_include(struct expand *expand, const struct place *place, const
         if (is_part || !include_is_same(files.paths[i], expand->given, expand->given_count))
             read_file(expand, files.paths[i]);
     }
-    /* On its own host a pattern without a match is an empty directory, as for keepalived. */
+    /* On the file's own host, a wildcard without a match just means an empty directory. */
     if (files.count > 0 || (expand->is_local && strchr(pattern, '*') != NULL))
         return;
     if (is_part)
@@ -484,7 +481,7 @@ static void read_include(struct expand *expand, const struct place *place, const
                  place->file);
 }
 
-/* Lines that a definition has put in the place of one. */
+/* Reads the lines that a definition has expanded to. */
 static void read_lines(struct expand *expand, const struct place *place, const char *text)
 {
     while (*text != '\0') {

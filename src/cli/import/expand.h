@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * expand: a file of keepalived with all that its language has beside words: comments, include,
- * lines for one host (@ID), definitions, sequences. What is left is a tree of statements.
+ * expand: keepalived's preprocessor. It handles comments, include, conditional lines (@ID),
+ * definitions and sequences, and builds a tree of statements from the rest.
  *
- * A file with lines for several hosts says something else on each: it is read once for every ID.
+ * A file with @ID lines differs from host to host, so it is read once for each ID.
  */
 #ifndef IMPORT_EXPAND_H
 #define IMPORT_EXPAND_H
@@ -16,7 +16,7 @@
 
 struct definition {
     const char *name;
-    const char *value; /* its lines are separated by newlines */
+    const char *value; /* may have several lines */
 };
 
 struct definitions {
@@ -27,24 +27,24 @@ struct definitions {
 struct expand {
     struct notes *notes;
     struct tree tree;
-    const char *id; /* of the host that the file is read for; "" for one that is not named */
-    const char *const *given; /* files that are read anyway, and need not be found here */
+    const char *id;           /* the host that the file is read for; "" if no @ID names it */
+    const char *const *given; /* the files on the command line */
     size_t given_count;
-    const char *directory; /* of the file that is read; NULL: it includes nothing */
+    const char *directory; /* where includes are searched; NULL for a pipe */
     const struct included *included;
     struct definitions definitions;
-    unsigned line_count; /* made by definitions and sequences */
+    unsigned line_count; /* lines that expansion has produced */
     unsigned depth;
     bool is_local;            /* the file belongs to the host that import runs on */
-    bool is_too_long;         /* with everything expanded */
-    bool has_no_lines;        /* the text was made out of another one: its lines say nothing */
-    const char *ids[IDS_MAX]; /* all that lines are for, or not for */
+    bool is_too_long;         /* expansion has hit a limit */
+    bool has_no_lines;        /* the text is generated, so line numbers are omitted */
+    const char *ids[IDS_MAX]; /* every ID seen in @ID or @^ID */
     unsigned id_count;
 };
 
 void expand_init(struct expand *expand, struct notes *notes, const char *id);
 
-/* Reads `text`, which source.h gave, of the file `name`. */
+/* Parses `text`, which source_read() returned for the file `name`. */
 void expand_read(struct expand *expand, const char *name, const char *text);
 
 #endif

@@ -11,7 +11,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-/* The files that were named, while they are read. */
+/* The files on the command line. */
 struct reading {
     struct plan *plan;
     const char *names[HOSTS_MAX];
@@ -28,7 +28,7 @@ static void note_braces(struct plan *plan, const struct tree *tree)
                  "A } is missing before this line.");
 }
 
-/* Reads a text as the host `id` does. */
+/* Parses `text` as keepalived would on the host `id`, and adds that host to the plan. */
 static void host_add(const struct reading *reading, const char *file, const char *text,
                      const char *id, bool is_container)
 {
@@ -57,7 +57,7 @@ static void host_add(const struct reading *reading, const char *file, const char
         file, id, root, .node = -1, .included = expand.included, .is_local = expand.is_local};
 }
 
-/* Reads this host's file as keepalived does here, and any other for each host that @ID names. */
+/* Reads this host's own file once, and any other file once for each host that @ID names. */
 static void read_configuration(const struct reading *reading, const char *file, const char *text)
 {
     struct notes unused = {.pool = reading->plan->pool};
@@ -73,12 +73,12 @@ static void read_configuration(const struct reading *reading, const char *file, 
     expand_read(&expand, file, text);
     for (unsigned i = 0; i < expand.id_count; i++)
         host_add(reading, file, text, expand.ids[i], false);
-    /* With one name in it, the file is for that host and for others. */
+    /* A file with a single ID also describes the hosts that it does not name. */
     if (expand.id_count <= 1)
         host_add(reading, file, text, "", false);
 }
 
-/* A compose file may have several containers, a script may start them on several hosts. */
+/* Adds a host for each container: a compose file or a script may describe several. */
 static void read_containers(const struct reading *reading, const char *file, const char *text)
 {
     struct plan *plan = reading->plan;
@@ -104,7 +104,7 @@ static const char *read_text(struct pool *pool, const struct import_file *file,
     return NULL;
 }
 
-/* Was the file of that number named before? */
+/* Returns true if file `number` already occurred on the command line. */
 static bool is_named_twice(const struct reading *reading, size_t number)
 {
     for (size_t i = 0; i < number; i++) {
@@ -114,7 +114,7 @@ static bool is_named_twice(const struct reading *reading, size_t number)
     return false;
 }
 
-/* People name all that lies in /etc/keepalived, and a compose file that starts keepalived. */
+/* Skips scripts and compose files, which users often pass along with the configuration. */
 static bool is_something_else(struct plan *plan, const char *file, const char *text)
 {
     const bool is_program = strncmp(text, "#!", 2) == 0 && strstr(text, "vrrp_instance") == NULL;
@@ -128,7 +128,7 @@ static bool is_something_else(struct plan *plan, const char *file, const char *t
     return is_program || container_mounts(text);
 }
 
-/* Fills plan->hosts. False: one of the files cannot be read, and `err` says why. */
+/* Fills plan->hosts. Returns false, after a message to `err`, if a file cannot be read. */
 static bool hosts_read(struct plan *plan, const struct import_file *files, size_t count, FILE *err)
 {
     struct reading reading = {.plan = plan};
@@ -169,7 +169,7 @@ static void note_shared(struct plan *plan, const struct host *a, const struct ho
     }
 }
 
-/* Notes each included file that stood in for the files of two hosts. Call it after plan_nodes(). */
+/* Notes each included file that was read for two different nodes. Call it after plan_nodes(). */
 static void hosts_note_shared_files(struct plan *plan)
 {
     for (const struct host *b = plan->hosts; b < plan->hosts + plan->host_count; b++) {
@@ -195,7 +195,7 @@ static void make_plan(struct plan *plan)
     plan_notifies(plan);
 }
 
-/* A note that stands at several places of the result is one line here. */
+/* Returns true if an earlier note has the same text. Standard error shows each text once. */
 static bool is_printed(const struct notes *notes, const struct note *note)
 {
     for (const struct note *one = notes->first; one != note; one = one->next) {
@@ -231,7 +231,7 @@ static void print_all_notes(const struct notes *notes, FILE *err)
     }
 }
 
-/* "24: what is wrong" of "PATH:24: what is wrong". */
+/* Strips "PATH:" from "PATH:24: message". */
 static const char *after_path(const char *text, const char *path)
 {
     const size_t length = strlen(path);

@@ -17,7 +17,7 @@
 
 #define WRITER_MS 10000
 
-/* What word processors and web pages make of the characters of a configuration. */
+/* Maps typographic quotes, dashes and blanks to ASCII. Returns 0 for other characters. */
 static char plain_character(uint32_t code)
 {
     switch (code) {
@@ -41,13 +41,13 @@ static char plain_character(uint32_t code)
     }
 }
 
-/* Appends the character at `at`, and returns how many bytes it has there. */
+/* Appends the cleaned character at `at`, and returns the number of bytes consumed. */
 static size_t clean_character(const char *at, char **ret)
 {
     uint32_t code;
     const size_t length = utf8_decode(at, &code);
 
-    if (length == 0) { /* Latin-1, which UTF-8 writes in two bytes */
+    if (length == 0) { /* not UTF-8: assume Latin-1 */
         const unsigned char byte = (unsigned char)*at;
         if (byte != 0xa0)
             *(*ret)++ = (char)(0xc0 | byte >> 6);
@@ -108,7 +108,7 @@ const char *source_read_stream(struct pool *pool, FILE *stream, const char **ret
     return ret;
 }
 
-/* Whoever writes into a named pipe may only be starting: without a writer it reads as empty. */
+/* Waits for the writer of a named pipe to start. Without a writer the pipe reads as empty. */
 static void await_writer(int fd)
 {
     struct pollfd pipe = {.fd = fd, .events = POLLIN};
@@ -116,7 +116,7 @@ static void await_writer(int fd)
     (void)poll(&pipe, 1, WRITER_MS);
 }
 
-/* Opens what can be read to its end; -1 and a sentence in `ret_error`. */
+/* Opens a regular file or a pipe. Returns the descriptor, or -1 with a message in `ret_error`. */
 static int open_source(struct pool *pool, const char *path, const char **ret_error)
 {
     struct stat status;
@@ -201,7 +201,7 @@ static void add_matches(struct pool *pool, const char *pattern, struct include_f
     globfree(&found);
 }
 
-/* parts/a.conf, or parts-a.conf as people call it who collect the files of a host in one folder. */
+/* Finds parts/a.conf, or parts-a.conf in case the files were copied into one flat directory. */
 static void find_copy(struct pool *pool, const char *directory, const char *below,
                       struct include_files *ret)
 {
@@ -262,7 +262,7 @@ bool include_is_same(const char *path, const char *const *given, size_t count)
 
 static const char prefix[] = "KEEPALIVED_";
 
-/* The variables that say something about the VIPs, and where that stands in a keepalived.conf. */
+/* The variables that are converted, with the keepalived.conf text that surrounds their value. */
 static const struct {
     const char *name; /* a number may follow */
     const char *before;
@@ -306,7 +306,7 @@ static const char *skip_number(const char *at)
     return digits > 0 ? at + 1 + digits : at;
 }
 
-/* The variable at `at`, which is behind the prefix; VARIABLE_COUNT: it says nothing here. */
+/* Returns the index of the variable whose name, without prefix, is at `at`; or VARIABLE_COUNT. */
 static size_t find_variable(const char *at)
 {
     for (size_t i = 0; i < VARIABLE_COUNT; i++) {
@@ -318,7 +318,7 @@ static size_t find_variable(const char *at)
     return VARIABLE_COUNT;
 }
 
-/* Does the variable at `name` stand behind -e or --env, so that a blank ends its value? */
+/* Returns true if the variable follows -e or --env, in which case a blank ends its value. */
 static bool is_argument(const char *text, const char *name)
 {
     while (name > text && strchr("\"' =", name[-1]) != NULL)
@@ -326,7 +326,7 @@ static bool is_argument(const char *text, const char *name)
     return name - text >= 2 && (memcmp(name - 2, "-e", 2) == 0 || memcmp(name - 2, "nv", 2) == 0);
 }
 
-/* A value: in quotes, in the brackets of a list, or up to the end of the line or argument. */
+/* Measures a value, which is quoted, is a list in brackets, or ends with the line or argument. */
 static size_t value_length(const char *value, bool is_argument)
 {
     const char *ends = is_argument ? " \t\n\"'" : "\n\"'";
@@ -339,7 +339,7 @@ static size_t value_length(const char *value, bool is_argument)
     return strcspn(value, ends);
 }
 
-/* Without what lists have around their members: quotes, brackets, commas, #PYTHON2BASH: */
+/* Copies a value without list syntax: quotes, brackets, commas and "#PYTHON2BASH:". */
 static const char *clean_value(struct pool *pool, const char *value, size_t length)
 {
     static const char mark[] = "#PYTHON2BASH:";
@@ -358,7 +358,7 @@ static const char *clean_value(struct pool *pool, const char *value, size_t leng
     return ret + strspn(ret, " ");
 }
 
-/* Does the variable of that length at `name` stand in the text before it, too? */
+/* Returns true if the variable at `name` already occurs earlier in `text`. */
 static bool is_repeated(const char *text, const char *name, size_t length)
 {
     for (const char *at = strstr(text, prefix); at < name; at = strstr(at + 1, prefix)) {
@@ -378,7 +378,7 @@ const char *container_next(struct pool *pool, const char **at)
         const size_t variable = find_variable(name + strlen(prefix));
         const size_t length = strcspn(name, "=:\"' \t\n");
         if (is_repeated(text, name, length))
-            break; /* that of another container */
+            break; /* the next container begins here */
         *at = name + length;
         *at += strspn(*at, "=: \t");
         const size_t size = value_length(*at, is_argument(text, name));

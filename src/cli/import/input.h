@@ -15,13 +15,11 @@
 
 #define SOURCE_BYTES_MAX (1024U * 1024)
 
-/*
- * Reads the file at `path`, or a pipe until it is closed. The text, or NULL and a sentence in
- * `ret_error`. Both belong to the pool.
- */
+/* Reads a file, or a pipe until it is closed. Returns the text, or NULL with a message in
+ * `ret_error`. Both belong to the pool. */
 const char *source_read(struct pool *pool, const char *path, const char **ret_error);
 
-/* The same of an open stream, which stays the caller's. */
+/* Like source_read(), for an open stream. The caller closes the stream. */
 const char *source_read_stream(struct pool *pool, FILE *stream, const char **ret_error);
 
 #define INCLUDE_FILES_MAX 256
@@ -37,36 +35,32 @@ struct included {
     const struct included *next;
 };
 
-/* What follows the word include, or one of its variants; NULL: `line` is something else. */
+/* Returns the argument of `include` or one of its variants, or NULL for any other line. */
 const char *include_pattern(const char *line);
 
-/* Where a file looks for others: its directory; NULL if it is a pipe, which has none. */
+/* Returns the directory in which the includes of `path` are searched, or NULL for a pipe. */
 const char *include_directory(struct pool *pool, const char *path);
 
-/*
- * The files that `pattern` stands for. Files that were copied from another host lie beside each
- * other as they did there below /etc/keepalived: those are meant first.
- */
+/* Finds the files that match `pattern`. The configuration may be a copy from another host, so a
+ * path below /etc/keepalived is tried relative to `directory` first. */
 void include_find(struct pool *pool, const char *directory, const char *pattern,
                   struct include_files *ret);
 
-/* Is one of the files `given`, other than `file` itself, what `pattern` means, wherever it lies? */
+/* Returns true if the base name of `pattern` matches one of `given`, other than `file`. */
 bool include_is_given(const char *pattern, const char *file, const char *const *given,
                       size_t count);
 
-/* Is `path` one of the files `given`? */
+/* Returns true if `path` is the same file as one of `given`. */
 bool include_is_same(const char *path, const char *const *given, size_t count);
 
-/* Is `text` such a file, and no keepalived.conf? */
+/* Returns true if `text` is a compose file, script or env file with KEEPALIVED_* variables. */
 bool container_is(const char *text);
 
-/* Does it start a container with a keepalived.conf that is a file of its own? */
+/* Returns true if `text` starts a container that mounts a separate keepalived.conf. */
 bool container_mounts(const char *text);
 
-/*
- * The configuration of the next container in `text`, from `at` on, which moves behind it; NULL:
- * there is none.
- */
+/* Returns the variables of the next container at `*at` as a keepalived.conf, and advances `*at`.
+ * Returns NULL if there is no further container. */
 const char *container_next(struct pool *pool, const char **at);
 
 #endif

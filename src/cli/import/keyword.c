@@ -12,7 +12,7 @@ enum fate {
     REVIEW, /* NOTE_REVIEW */
 };
 
-#define UNKNOWN_SHOWN_MAX 3 /* lines of a file that is something else */
+#define UNKNOWN_SHOWN_MAX 3 /* limits the noise from an unrelated file */
 
 struct keyword {
     const char *name;
@@ -72,7 +72,7 @@ static const struct keyword sections[] = {
     {NULL, TAKEN, NULL},
 };
 
-/* The other keywords of global_defs are about mail, logs, servers, or the process itself. */
+/* Keywords of global_defs that are not listed concern mail, logs, IPVS or the process itself. */
 static const struct keyword globals[] = {
     {"script_user", TAKEN, NULL},
     {"default_interface", TAKEN, NULL},
@@ -233,7 +233,7 @@ static const struct keyword file[] = {
     {NULL, TAKEN, NULL},
 };
 
-/* The keywords of each section; the last one stands for those of global_defs. */
+/* The keyword table of each section. */
 static const struct {
     const char *section;
     const struct keyword *keywords;
@@ -275,7 +275,7 @@ static void say(struct notes *notes, const struct statement *statement,
         note_add(notes, &what, "%.80s: %s", keyword->name, keyword->reason);
 }
 
-/* "smtp_alert false" and the like say that something is not wanted. */
+/* Returns true if the statement turns a feature off, as in "smtp_alert false". */
 static bool is_off(const struct statement *statement)
 {
     return value_is_in("false off no ", tree_word(statement, 1)) ||
@@ -294,7 +294,7 @@ void keyword_note_sections(struct notes *notes, const struct statement *root)
             say(notes, one, known, NULL);
         else
             last = one;
-        /* The other sections are looked into where they become a part of the result. */
+        /* The keywords of other sections are noted when the section is converted. */
         if (table_of(one->words[0]) == group || table_of(one->words[0]) == globals)
             keyword_note(notes, one, NULL);
     }
@@ -310,7 +310,7 @@ void keyword_note(struct notes *notes, const struct statement *section, const vo
     for (const struct statement *one = section->child; table != NULL && one != NULL;
          one = one->next) {
         const struct keyword *known = find(table, one->words[0]);
-        /* A sync group has the settings of an instance, too, in files that people write. */
+        /* Users often put instance keywords into a sync group. */
         if (known == NULL && table == group)
             known = find(instance, one->words[0]);
         if (!is_off(one) && (known != NULL || table != globals))

@@ -84,7 +84,8 @@ const struct local_address *local_addresses(struct pool *pool)
     return ret;
 }
 
-/* The caller need not be root, so a directory that it cannot search proves nothing. */
+/* Returns true if `path` is not an executable. EACCES proves nothing, as import may not run as
+ * root. */
 static bool is_missing(const char *path)
 {
     struct stat status;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* local: what this host can tell about its own keepalived.conf. */
+/* local_host: facts about the host that import runs on, used to convert its own keepalived.conf. */
 #ifndef IMPORT_LOCAL_HOST_H
 #define IMPORT_LOCAL_HOST_H
 

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-/* Words that may follow a member, and how many more belong to each. */
+/* The options that may follow an entry, with their number of arguments. */
 static const struct {
     const char *word;
     unsigned more;
@@ -44,7 +44,7 @@ static void take_option(const struct statement *line, unsigned word, struct memb
         ret->is_reverse = true;
 }
 
-/* Goes to the next line, in this block or the next one of that keyword. */
+/* Advances to the next line, moving on to the next `keyword` block if necessary. */
 static bool next_line(struct member_cursor *cursor, const struct statement *section,
                       const char *keyword)
 {

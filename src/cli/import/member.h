@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * member: the lists in the blocks of an instance, one member after the other: its VIPs, its peers,
- * what it tracks. Each has a line of its own there, or several share one.
+ * member: iterates over the entries of a block, such as addresses, peers or tracked objects. A line
+ * may hold several entries.
  */
 #ifndef IMPORT_MEMBER_H
 #define IMPORT_MEMBER_H
@@ -9,26 +9,24 @@
 #include "tree.h"
 
 struct member {
-    const struct statement *statement; /* the line that it stands in */
+    const struct statement *statement; /* the line of the entry */
     const char *text;
-    const char *device; /* of a VIP: behind dev; NULL: that of the instance */
-    const char *label;  /* of a VIP */
-    bool has_vmac;      /* of a VIP: use_vmac */
-    const char *weight; /* of what is tracked; NULL: none */
-    bool is_reverse;    /* of what is tracked */
+    const char *device; /* an address's `dev`; NULL: the instance's interface */
+    const char *label;  /* addresses only */
+    bool has_vmac;      /* an address's use_vmac */
+    const char *weight; /* tracked objects only; may be NULL */
+    bool is_reverse;    /* tracked objects only */
 };
 
-/* All 0 at first. */
+/* Initialise to zero. */
 struct member_cursor {
     const struct statement *block;
     const struct statement *line;
     unsigned word;
 };
 
-/*
- * The next member in the blocks `keyword` of a section; false: there is none. What stands behind it
- * as in "dev eth0" belongs to it.
- */
+/* Reads the next entry of the section's `keyword` blocks, with options such as "dev eth0". Returns
+ * false at the end. */
 bool member_next(struct member_cursor *cursor, const struct statement *section, const char *keyword,
                  struct member *ret);
 

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #define TEXT_BYTES 1024
-#define NOTES_MAX  500 /* nobody reads more, and each is compared with all */
+#define NOTES_MAX  500 /* bounds the quadratic search for duplicates */
 
 static bool is_known(const struct notes *notes, const struct note *what, const char *text)
 {
@@ -20,7 +20,7 @@ static bool is_known(const struct notes *notes, const struct note *what, const c
     return false;
 }
 
-/* One line of whole characters: what is quoted may be cut within one, or have several lines. */
+/* Reduces a note to one line of valid UTF-8: quoted input may be truncated or span lines. */
 static void clean(char *text)
 {
     char *end = text;

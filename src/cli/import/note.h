@@ -16,8 +16,8 @@ enum note_weight {
 struct note {
     struct note *next;
     enum note_weight weight;
-    struct place place;  /* line 0: the file as a whole; file NULL: none alone */
-    const void *subject; /* what it is about: a part of a file, or of the result; NULL: all */
+    struct place place;  /* line 0: the whole file; file NULL: no particular file */
+    const void *subject; /* the node or VIP concerned; NULL: the whole result */
     const char *text;
 };
 
@@ -28,17 +28,17 @@ struct notes {
     unsigned count;
 };
 
-/* What is said twice of a subject, as of every node's file, is one note. */
+/* Adds a note, unless its subject already has one with the same text. */
 void note_add(struct notes *notes, const struct note *what, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Is there one of this weight? */
+/* Returns true if any note has this weight. */
 bool note_is_there(const struct notes *notes, enum note_weight weight);
 
-/* Adds a note for each section that has no counterpart. */
+/* Adds a note for each top-level section that is not converted. */
 void keyword_note_sections(struct notes *notes, const struct statement *root);
 
-/* The same for each keyword of a section; `subject` is what the result has in its place. */
+/* Adds a note, attached to `subject`, for each keyword of a section that is not converted. */
 void keyword_note(struct notes *notes, const struct statement *section, const void *subject);
 
 #endif

@@ -30,7 +30,8 @@ bool plan_sees(const struct plan *plan, unsigned node, const char *interface)
     return plan_is_local(plan, node) && local_has_interface(value_plain(plan->pool, interface));
 }
 
-/* keepalived may be master here while import runs, so the host may have the VIPs. */
+/* Returns true for an address on `interface` that is not a VIP. keepalived may be master here while
+ * import runs. */
 static bool is_own(const struct plan *plan, const struct local_address *address,
                    const char *interface)
 {
@@ -222,7 +223,7 @@ const char *plan_interface(const struct plan *plan, unsigned node, const struct 
     return found != NULL ? tree_word(found, 1) : "";
 }
 
-/* Does keepalived make an interface of that name for the instance? */
+/* Returns true if keepalived creates an interface of that name for the instance. */
 static bool makes_device(struct pool *pool, const struct statement *instance, const char *name)
 {
     const struct statement *made = value_find(instance, "use_vmac");

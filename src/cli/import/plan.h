@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * plan: what the result will say. It is built from the files of all hosts, in this order: nodes
- * (plan_node.c), VIPs (plan_vip.c, plan_group.c, plan_route.c), networks (plan_network.c), checks
- * (plan_check.c), priorities and preemption (plan_priority.c), notify scripts (plan_notify.c).
- * write.c prints it.
+ * plan: the content of the result. It is built from the files of all hosts: nodes (plan_node.c),
+ * VIPs (plan_vip.c, plan_route.c), networks (plan_network.c), checks (plan_check.c), groups,
+ * priorities and preemption (plan_election.c), and notify scripts (plan_notify.c). plan_write.c
+ * prints it.
  *
- * Each step produces what behaves as keepalived did, or adds a NOTE_REVIEW that says how it
- * differs.
+ * Each step reproduces keepalived's behaviour, or adds a NOTE_REVIEW that explains the difference.
  */
 #ifndef IMPORT_PLAN_H
 #define IMPORT_PLAN_H
@@ -19,18 +18,18 @@
 #include "conf/conf.h"
 
 #define HOSTS_MAX         64
-#define PRIORITY_OWNER    255 /* in VRRP, of the router that owns the address */
+#define PRIORITY_OWNER    255 /* reserved in VRRP for the owner of the address */
 #define ADVERT_DEFAULT_MS 1000
 #define DELAY_NEVER       (-1)
 
 /* A file as one host reads it. */
 struct host {
     const char *file;
-    const char *id; /* of its @ID lines; "" if it has none, or is not named by any */
+    const char *id; /* selects the @ID lines; may be "" */
     struct statement *root;
-    int node; /* index of plan->nodes; -1: it has no instance, and its scripts are for all */
-    const struct included *included; /* the files that it includes */
-    bool is_local;                   /* it is the configuration of the host that import runs on */
+    int node; /* index into plan->nodes; -1: no instance, so all nodes share the file */
+    const struct included *included;
+    bool is_local; /* it is the configuration of the host that import runs on */
 };
 
 /* A host whose file was given. */
@@ -42,7 +41,7 @@ struct plan_node {
 };
 
 struct plan_address {
-    const char *text; /* as the result has it: with or without prefix, or a variable */
+    const char *text; /* as printed: may have a prefix or a variable */
     struct value_address value;
 };
 
@@ -52,16 +51,16 @@ struct plan_vip {
     unsigned address_count;
     const struct statement *instances[CONF_NODES_MAX]; /* per node; NULL: its file has none */
     const char *devices[CONF_NODES_MAX];
-    const char *macs[CONF_NODES_MAX]; /* "": that of the device */
+    const char *macs[CONF_NODES_MAX]; /* "": the device's own MAC address */
     uint64_t candidates;              /* bit per node that may hold it */
     int priorities[CONF_NODES_MAX];
     int bonus[CONF_NODES_MAX]; /* what keepalived's weights add while every check passes */
     const char *group;         /* NULL: none */
-    const char *interface;     /* NULL: by the route */
+    const char *interface;     /* NULL: chosen by the routing table */
     const char *mac;           /* NULL: none */
     const char *routes[CONF_ROUTES_MAX];
     unsigned route_count;
-    bool source;   /* the host may send from it */
+    bool source;   /* the host may use the VIP as a source address */
     bool is_mixed; /* made of several instances, on several interfaces */
     bool preempt;
     int64_t preempt_delay_ms; /* or DELAY_NEVER */
@@ -70,11 +69,11 @@ struct plan_vip {
 
 struct plan_check {
     const char *name;
-    const char *key;      /* its kind: "exec", "process"... */
-    const char **values;  /* of the key; ends with NULL */
-    const char **exec;    /* a command that tests the same, for a check that needs wrapping */
+    const char *key;      /* the kind of check: "exec", "process"... */
+    const char **values;  /* the values of `key`; ends with NULL */
+    const char **exec;    /* an equivalent command, used if the check must be wrapped */
     const char *user;     /* NULL: it needs no privileges */
-    const char *interval; /* a variable that has it in seconds; NULL: none */
+    const char *interval; /* a template variable, in seconds; may be NULL */
     int64_t interval_ms;
     int64_t timeout_ms; /* 0: default */
     int rise;
@@ -117,7 +116,7 @@ struct plan {
     int64_t interval_ms; /* the shortest advert_int */
 };
 
-/* Each adds its part and its notes. */
+/* Each step adds its part of the plan, and its notes. */
 void plan_nodes(struct plan *plan);
 void plan_vips(struct plan *plan);
 void plan_groups(struct plan *plan);
@@ -130,12 +129,10 @@ void plan_notifies(struct plan *plan);
 /* Prints the plan as vipgossip.conf, with each note beside its subject. */
 void plan_write(const struct plan *plan, FILE *out);
 
-/* plan.c: what several steps need */
+/* Helpers shared by the steps (plan.c). */
 
-/*
- * Returns true if the result is for one host. It must then agree with what the other hosts make of
- * their own files, so nothing that they compare may depend on a name in this file.
- */
+/* Returns true if the result is for one host only. It must then agree with the results of the other
+ * hosts, so no value that nodes compare may depend on a name in this host's file. */
 bool plan_is_per_host(const struct plan *plan);
 
 /* Returns true if the node is the host that import runs on. */
@@ -144,10 +141,12 @@ bool plan_is_local(const struct plan *plan, unsigned node);
 /* Returns true if import runs on that node, and finds the interface there. */
 bool plan_sees(const struct plan *plan, unsigned node, const char *interface);
 
-/* Returns true if this host has an address there that is no VIP. `family` may be AF_UNSPEC. */
+/* Returns true if this host has an address other than a VIP on the interface. `family` may be
+ * AF_UNSPEC. */
 bool plan_has_own(const struct plan *plan, const char *interface, int family);
 
-/* Returns true if `address` is in the network of such an address. `interface` NULL: on any. */
+/* Returns true if `address` is in the network of one of this host's own addresses on `interface`,
+ * or on any interface if that is NULL. */
 bool plan_is_on_link(const struct plan *plan, const char *interface,
                      const struct value_address *address);
 

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * The checks: what the instances and sync groups track. A positive weight, which counts while a
- * script passes, becomes a higher priority and a negative weight, so the sum is always the same.
+ * Converts the objects that instances and sync groups track into checks. A positive weight, which
+ * counts while a script passes, becomes a higher priority plus a negative weight, with the same
+ * sum.
  *
- * Every node runs every check. One that only some files have is wrapped in a fixed line for the
- * shell, which gets the command as arguments: no text of the input is ever parsed by a shell.
+ * Every node runs every check. A check that only some files have is wrapped in a fixed shell line
+ * that receives the command as arguments, so no shell ever parses text from the input.
  */
 #include "member.h"
 #include "program.h"
@@ -20,19 +21,19 @@ struct track {
     const struct statement *definition; /* NULL for an interface */
     unsigned vip;
     unsigned node;
-    int weight; /* as keepalived has it; 0: a failure is a fault */
+    int weight; /* keepalived's weight; 0: a failure is a fault */
     bool is_reverse;
     bool is_primary; /* the interface that VRRP runs on */
 };
 
-#define WEIGHT_MAX      254
-#define INTERVAL_MIN_MS 100
-#define INTERVAL_MAX_MS 3600000
-#define TIMEOUT_MIN_MS  10
-#define TIMEOUT_MAX_MS  60000
-#define PATIENT_MS      10000 /* a timeout for what had none in keepalived */
-#define LISTEN_ADVERTS  3
-#define COUNT_MAX       100
+#define WEIGHT_MAX         254
+#define INTERVAL_MIN_MS    100
+#define INTERVAL_MAX_MS    3600000
+#define TIMEOUT_MIN_MS     10
+#define TIMEOUT_MAX_MS     60000
+#define TIMEOUT_DEFAULT_MS 10000 /* timeout of checks that had none in keepalived */
+#define LISTEN_ADVERTS     3
+#define COUNT_MAX          100
 /* A file that is missing, or contains only a 0, passes. */
 #define FILE_IS_ZERO "! grep -qsv '^[[:blank:]]*0*[[:blank:]]*$' \"$1\""
 #define HAS_CARRIER  "ip -o link show dev \"$1\" | grep -q LOWER_UP"
@@ -43,7 +44,7 @@ struct track {
         __VA_ARGS__, NULL \
     }
 
-/* The blocks, and where what they name is defined. */
+/* The track blocks, and the sections that define their entries. */
 static const struct {
     const char *keyword;
     const char *sections[2]; /* the current name, and the former one */
@@ -71,8 +72,8 @@ static void find_weight(struct plan *plan, struct track *track)
     }
     const bool is_file = is_kind(track, "track_file");
     int weight = value_number(plan->pool, text, is_file ? 1 : 0);
-    /* The weight of a file counts while it is not 0, whatever its sign. Of a script that is said by
-     * a negative weight, which reverse turns into a gain. */
+    /* A file's weight applies while its value is not 0, whatever the sign. For a script that
+     * corresponds to a negative weight, which `reverse` turns into a gain. */
     if (is_file && weight > 0) {
         weight = -weight;
         track->is_reverse = !track->is_reverse;
@@ -80,7 +81,8 @@ static void find_weight(struct plan *plan, struct track *track)
     track->weight = weight > WEIGHT_MAX ? WEIGHT_MAX : weight < -WEIGHT_MAX ? -WEIGHT_MAX : weight;
 }
 
-/* Finds its definition and its weight. Returns false, after a note, if keepalived finds none. */
+/* Looks up the tracked object and its weight. Returns false, after a note, if keepalived would not
+ * find the object. */
 static bool track_find(struct plan *plan, struct track *track)
 {
     const char *section = NULL;
@@ -148,7 +150,7 @@ static void take_native(struct plan *plan, const struct native *native, struct p
     if (native->timeout_ms > 0 && native->timeout_ms < ret->timeout_ms)
         ret->timeout_ms = native->timeout_ms;
     if (strcmp(native->key, "process") == 0)
-        ret->exec = exec_for(plan, native->key, native->value); /* a signal needs root */
+        ret->exec = exec_for(plan, native->key, native->value); /* killall -0 would need root */
     if (strcmp(native->key, "tcp") == 0)
         ret->exec = plan_list(
             plan,
@@ -205,8 +207,8 @@ static void convert_interface(struct plan *plan, const struct track *track, stru
     const char *name = value_plain(plan->pool, track->member.text);
 
     ret->key = "interface";
-    /* A node that loses the link of its heartbeats must know before it declares the others dead.
-     * When the link is back it listens for them first, as keepalived does. */
+    /* A node must notice the loss of its heartbeat link before it declares its peers dead. When the
+     * link returns, the node first listens for them, as keepalived does. */
     if (track->is_primary) {
         const int64_t listen_ms =
             LISTEN_ADVERTS * value_within(plan->interval_ms, ADVERT_DEFAULT_MS, INTERVAL_MAX_MS);
@@ -251,13 +253,12 @@ static void limit_timing(struct plan *plan, const struct track *track, struct pl
                  track->keyword, track->member.text, COUNT_MAX);
 }
 
-/* Fills in what the check tests, and when. Returns false, after a note, if there is no such check.
- */
+/* Fills in the check's test and timing. Returns false, after a note, if it cannot be converted. */
 static bool track_convert(struct plan *plan, const struct track *track, struct plan_check *ret)
 {
     *ret = (struct plan_check){.key = "exec",
                                .interval_ms = TRACK_INTERVAL_MS,
-                               .timeout_ms = PATIENT_MS,
+                               .timeout_ms = TIMEOUT_DEFAULT_MS,
                                .rise = 1,
                                .fall = 1};
     if (is_kind(track, "track_process"))
@@ -305,7 +306,7 @@ static bool is_same(const struct plan_check *a, const struct plan_check *b)
 
 static bool wrap(struct plan *plan, struct plan_check *check, const char *line)
 {
-    /* It now starts three processes, so it runs less often. */
+    /* The wrapped check starts three processes, so run it less often. */
     if (strcmp(check->key, "interface") == 0 && check->interval_ms < TRACK_INTERVAL_MS) {
         check->rise = (int)(check->rise * check->interval_ms / TRACK_INTERVAL_MS);
         check->interval_ms = TRACK_INTERVAL_MS;
@@ -375,7 +376,7 @@ static bool is_heeded(struct plan *plan, struct track *track, const struct state
                            strcmp(track->keyword, "track_process") != 0;
     const bool is_plain_file =
         strcmp(track->keyword, "track_file") == 0 && track->weight == -1 && track->is_reverse;
-    /* keepalived drops the weight of these, and keeps tracking them. */
+    /* In these cases keepalived drops the weight but keeps tracking the object. */
     const bool stays = section == group || is_plain_file ||
                        (is_synced && strcmp(track->keyword, "track_interface") == 0);
 
@@ -452,7 +453,7 @@ static void take_primary(struct collection *all, struct track track,
         take_track(all, track, instance);
 }
 
-/* On the other nodes the check passes. Names of nodes have no character that a shell reads. */
+/* Makes the check pass on the nodes that do not have it. Node names are safe to use in a shell. */
 static bool restrict_to_nodes(struct plan *plan, struct plan_check *check)
 {
     const char *pattern = "";

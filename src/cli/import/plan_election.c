@@ -16,7 +16,7 @@ static const struct statement *unit_of(const struct plan *plan, const struct pla
     return group != NULL ? group : vip->instances[node];
 }
 
-/* Returns true if they move together on every node that has both. */
+/* Returns true if both VIPs have the same candidates, and move together on all of them. */
 static bool are_together(struct plan *plan, const struct plan_vip *a, const struct plan_vip *b)
 {
     bool on_some = false;
@@ -37,7 +37,7 @@ static bool are_together(struct plan *plan, const struct plan_vip *a, const stru
     return on_some && on_all;
 }
 
-/* A group is named after the first of its VIPs in the alphabet, which every host agrees on. */
+/* A group is named after its alphabetically first VIP, so that all hosts agree on the name. */
 void plan_groups(struct plan *plan)
 {
     for (unsigned i = 0; i < plan->vip_count; i++) {
@@ -139,7 +139,7 @@ static int64_t delay_of(struct plan *plan, const struct plan_vip *vip, unsigned 
     return ret;
 }
 
-/* The setting of a node that never outranks another has no effect. */
+/* Returns true if the node can outrank another one. Otherwise its preemption has no effect. */
 static bool can_outrank(const struct plan *plan, const struct plan_vip *vip, unsigned node)
 {
     for (unsigned i = 0; i < plan->node_count; i++) {
@@ -150,7 +150,7 @@ static bool can_outrank(const struct plan *plan, const struct plan_vip *vip, uns
     return false;
 }
 
-/* One file for all nodes has one setting. If the nodes differ, the most eager one counts. */
+/* Chooses one preemption setting for all nodes. If they differ, the shortest delay wins. */
 static void agree_on_delay(struct plan *plan, struct plan_vip *vip)
 {
     int64_t agreed = DELAY_NEVER;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * What depends on the networks of the hosts: where the nodes meet, and whether a VIP is routed. The
- * files say little about them, so import also looks at the interfaces of the host that it runs on.
+ * The settings that depend on the hosts' networks: heartbeat interfaces, and whether a VIP is
+ * routed. The files say little about networks, so import also inspects the host that it runs on.
  */
 #include "plan.h"
 
@@ -11,7 +11,7 @@
 
 #include <string.h>
 
-/* Names of interfaces, each once, in the order in which they were added. */
+/* An ordered set of interface names. */
 struct links {
     const char *names[CONF_PATHS_MAX + 2 * CONF_VIPS_MAX];
     unsigned count;
@@ -110,8 +110,8 @@ static void add_vip_links(struct plan *plan, struct links *links, unsigned node,
 
 /*
  * The daemon uses the first CONF_PATHS_MAX of: heartbeat_interface, the links of IPv4 VIPs, those
- * of IPv6 VIPs, the ways to `join`. Only VRRP's interfaces are known to reach the other hosts, so
- * they are named if that would leave one out. They are not named otherwise: 1.0.0 refuses the key.
+ * of IPv6 VIPs, and the routes to `join`. Only VRRP's interfaces are known to reach the other
+ * hosts, so list them if one would be left out. Otherwise omit the key, which 1.0.0 rejects.
  */
 static void keep_vrrp_links(struct plan *plan, unsigned node)
 {

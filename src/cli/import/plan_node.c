@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The nodes: which file is whose. The result is a closed cluster if the files describe one fully:
- * unicast, with a file for every peer. Otherwise it is open, and `join` has the addresses they
- * name.
+ * Assigns the files to nodes. The result is a closed cluster if the files describe one fully:
+ * unicast, with a file for every peer. Otherwise it is open, and `join` lists the known addresses.
  */
 #include "plan.h"
 
@@ -10,7 +9,7 @@
 
 #include <string.h>
 
-/* What is left of a part of a path without the words that every host has in it. */
+/* Strips generic words, such as "keepalived" and "conf", from both ends of a path component. */
 static const char *own_part(struct plan *plan, const char *part, size_t length)
 {
     static const char *const common[] = {"keepalived", "etc", "conf", "cfg", "-", "_", "."};
@@ -31,12 +30,12 @@ static const char *own_part(struct plan *plan, const char *part, size_t length)
     return plan_name(plan->pool, pool_text(plan->pool, part, length));
 }
 
-/* The last part of a path by which people tell the files of their hosts apart. */
+/* Derives a host name from the last path component that is not generic. */
 static const char *name_of_file(struct plan *plan, const char *file)
 {
     const char *ret = "";
 
-    if (strncmp(file, "/dev/", strlen("/dev/")) == 0) /* a pipe of the shell */
+    if (strncmp(file, "/dev/", strlen("/dev/")) == 0) /* process substitution */
         return ret;
     for (size_t end = strlen(file); end > 0 && ret[0] == '\0';) {
         size_t begin = end;
@@ -48,7 +47,7 @@ static const char *name_of_file(struct plan *plan, const char *file)
     return ret;
 }
 
-/* What the host calls itself, if that says anything: samples are copied with their names. */
+/* Returns the host's router_id, or "" if it is missing, a template, or copied from a sample. */
 static const char *router_id_of(struct plan *plan, const struct host *host)
 {
     const char *id = NULL;
@@ -66,7 +65,7 @@ static const char *router_id_of(struct plan *plan, const struct host *host)
                : "";
 }
 
-/* Does the file say of one host only what it is? */
+/* Returns true if the host's file describes no other node. */
 static bool is_alone_in_file(const struct plan *plan, const struct host *host)
 {
     for (unsigned i = 0; i < plan->host_count; i++) {
@@ -77,8 +76,8 @@ static bool is_alone_in_file(const struct plan *plan, const struct host *host)
     return true;
 }
 
-/* Name number `index` that the host may have, the best one first; "" if it has not that one. NULL:
- * there are no more. */
+/* Returns candidate number `index` for the host's name, best first. Returns "" if that candidate is
+ * unavailable, and NULL after the last one. */
 static const char *naming_next(struct plan *plan, const struct host *host, unsigned index)
 {
     switch (index) {
@@ -105,7 +104,7 @@ static bool node_has(const struct plan_node *node, const char *address)
     return false;
 }
 
-/* Index of the node with that address, or -1. */
+/* Returns the index of the node with that address, or -1. */
 static int node_of(const struct plan *plan, const char *address)
 {
     for (unsigned i = 0; i < plan->node_count; i++) {
@@ -128,7 +127,7 @@ static int node_add(struct plan *plan)
     return plan->node_count < CONF_NODES_MAX ? (int)plan->node_count++ : -1;
 }
 
-/* Does one of the instances of that host before `end` (NULL: any) name this address as a peer? */
+/* Returns true if an instance of the host before `end` (NULL: any instance) has that peer. */
 static bool host_has_peer(struct plan *plan, const struct host *host, const struct statement *end,
                           const char *address)
 {
@@ -146,10 +145,8 @@ static bool host_has_peer(struct plan *plan, const struct host *host, const stru
     return false;
 }
 
-/*
- * The address from which an instance sends, "" if it does not say, or if one before it has that as
- * a peer: then the section was copied from there.
- */
+/* Returns the source address of an instance, or "". An address that an earlier instance lists as a
+ * peer is ignored, because the section was evidently copied from that peer. */
 static const char *source_of(struct plan *plan, const struct host *host,
                              const struct statement *instance)
 {
@@ -165,7 +162,7 @@ static const char *source_of(struct plan *plan, const struct host *host,
     return "";
 }
 
-/* The node with an address from which this host sends, too; -1: there is none. */
+/* Returns the node that already has one of the host's source addresses, or -1. */
 static int node_of_sources(struct plan *plan, const struct host *host)
 {
     const struct statement *instance = NULL;
@@ -205,7 +202,8 @@ static bool host_has_instance(const struct host *host, const char *name)
     return false;
 }
 
-/* Two hosts share instances or VIPs; two parts of one configuration have none in common. */
+/* Returns true if both files have an instance name or a VIP in common. The files of two hosts do;
+ * two parts of one configuration do not. */
 static bool shares_vip(struct plan *plan, const struct host *a, const struct host *b)
 {
     const struct statement *instance = NULL;
@@ -236,7 +234,7 @@ static bool host_has_source(struct plan *plan, const struct host *host)
     return false;
 }
 
-/* Is the file another part of what an earlier one begins? Returns the node of that, or -1. */
+/* Returns the node of an earlier file if this file is another part of its configuration, or -1. */
 static int node_of_parts(struct plan *plan, const struct host *host)
 {
     int ret = -1;
@@ -272,7 +270,7 @@ static void name_node(struct plan *plan, const struct host *host)
     }
 }
 
-/* Finds the node of each file; one without an instance belongs to all. */
+/* Finds the node of each file. A file without an instance is shared by all nodes. */
 static void place_hosts(struct plan *plan)
 {
     for (unsigned i = 0; i < plan->host_count; i++) {
@@ -304,7 +302,7 @@ static void name_nodes(struct plan *plan)
     }
 }
 
-/* Is `address` a peer of one of the instances of that node? */
+/* Returns true if an instance of the node has `address` as a peer. */
 static bool is_peer_of(struct plan *plan, int node, const char *address)
 {
     for (unsigned i = 0; i < plan->host_count; i++) {
@@ -314,7 +312,7 @@ static bool is_peer_of(struct plan *plan, int node, const char *address)
     return false;
 }
 
-/* A host that does not say its own address has the one that only the others name as a peer. */
+/* Infers a node's address, if there is exactly one unassigned peer that only other nodes list. */
 static void find_source(struct plan *plan, int node)
 {
     const char *found = NULL;
@@ -351,7 +349,7 @@ static void join_add(struct plan *plan, const char *address)
         plan->join[plan->join_count++] = pool_text(plan->pool, address, strlen(address));
 }
 
-/* Adds the peers of an instance to `join`. Returns true if it has some, and each has a file. */
+/* Adds an instance's peers to `join`. Returns true if there are peers, and each has a file. */
 static bool take_peers(struct plan *plan, const struct statement *instance)
 {
     struct member_cursor cursor = {0};
@@ -391,7 +389,8 @@ static void complete_name(struct plan *plan, unsigned index)
         node_add_address(plan, (int)index, address.text);
 }
 
-/* Without an address a node is known by its host name, which only @ID lines tell for certain. */
+/* Notes nodes that may not be recognised. A node without an address is matched by host name, which
+ * only @ID lines give reliably. */
 static void note_unknown_hosts(struct plan *plan)
 {
     unsigned known = 0;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The notify scripts of instances and sync groups. Each goes with the first of their VIPs. */
+/* Converts notify scripts. Each is attached to the first VIP of its instance or sync group. */
 #include "plan.h"
 
 #include "program.h"
@@ -18,7 +18,7 @@ static const struct {
 };
 #define KIND_COUNT (sizeof(kinds) / sizeof(kinds[0]))
 
-/* One keyword of one section. */
+/* One notify keyword of a VIP's instance or sync group. */
 struct slot {
     unsigned vip;
     size_t kind;
@@ -33,7 +33,7 @@ static const struct statement *section_of(const struct plan *plan, const struct 
     return instance != NULL && slot->is_of_group ? plan_group_of(plan, node, instance) : instance;
 }
 
-/* Returns what that node calls; `exec` is NULL if it calls nothing. */
+/* Returns the node's script for the slot; `exec` is NULL if there is none. */
 static struct plan_notify read_slot(struct plan *plan, const struct slot *slot, unsigned node)
 {
     const struct statement *section = section_of(plan, slot, slot->vip, node);
@@ -45,7 +45,7 @@ static struct plan_notify read_slot(struct plan *plan, const struct slot *slot, 
         if (section_of(plan, slot, vip, node) == section)
             return ret;
     }
-    /* Of a repeated keyword keepalived keeps the first. */
+    /* keepalived uses the first of several identical keywords. */
     site.statement = section != NULL ? section->child : NULL;
     while (site.statement != NULL &&
            strcmp(site.statement->words[0], kinds[slot->kind].keyword) != 0)

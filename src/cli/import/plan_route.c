@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* The routes of virtual_routes: vipgossip.conf has them in the words of `ip route`, too. */
+/* Converts virtual_routes. Both keepalived and vipgossip.conf use the syntax of `ip route`. */
 #include "plan.h"
 
 #include "conf/routed.h"
@@ -13,12 +13,12 @@ struct route {
     const char *source;
     const char *device;
     const char *metric;
-    const char *unused; /* what says nothing here */
+    const char *unused; /* receives the values of ignored options */
     bool is_onlink;
-    bool is_on_vmac; /* its device is one that keepalived makes, which has only the VIP */
+    bool is_on_vmac; /* keepalived creates the device, so it has only the VIP */
 };
 
-/* Words that are followed by a value, and where it goes; NULL: it says nothing here. */
+/* Returns the field for the value of option `word`, or NULL if there is no such option. */
 static const char **value_for(struct route *route, const char *word)
 {
     const struct {
@@ -40,7 +40,7 @@ static const char **value_for(struct route *route, const char *word)
     return NULL;
 }
 
-/* "10.8.0.0/16" of any address in it, "default" of everything; "" if it is no network. */
+/* Returns the canonical network ("10.8.0.0/16" or "default"), or "" if `text` is invalid. */
 static const char *network_of(struct plan *plan, const char *text)
 {
     const char *slash = strchr(text, '/');
@@ -66,7 +66,7 @@ static const char *network_of(struct plan *plan, const char *text)
     return pool_format(plan->pool, "%s/%d", host, prefix);
 }
 
-/* False: there is something in it that vipgossip.conf does not know. */
+/* Parses a route. Returns false if vipgossip.conf cannot express it. */
 static bool read_route(struct plan *plan, unsigned node, const struct statement *line,
                        struct route *ret)
 {
@@ -102,7 +102,7 @@ static bool vip_has(const struct plan_vip *vip, const char *address)
     return false;
 }
 
-/* Of the VIPs of an instance: the one with the source of the route, else that on its interface. */
+/* Returns the instance's VIP that has the route's source, or else the one on its interface. */
 static struct plan_vip *vip_for(struct plan *plan, unsigned node, const struct statement *instance,
                                 const struct route *route)
 {
@@ -126,7 +126,8 @@ static const char *word_of(struct plan *plan, const char *name, const char *valu
     return value != NULL ? pool_format(plan->pool, " %s %s", name, value) : "";
 }
 
-/* Where the nodes call their interfaces otherwise, each finds the one that leads to the gateway. */
+/* Formats a route. If the nodes name the interface differently, `dev` is omitted and each node
+ * finds it by the gateway. */
 static const char *text_of(struct plan *plan, const struct plan_vip *vip, const struct route *route)
 {
     const bool has_device = vip->interface != NULL && route->device != NULL &&
@@ -162,7 +163,7 @@ static bool has_node_in(struct plan *plan, const struct value_address *network)
     return false;
 }
 
-/* The daemon refuses two families in one route. */
+/* Returns true if the daemon accepts the route: one address family, and a numeric metric. */
 static bool is_allowed(struct plan *plan, const struct route *route)
 {
     struct value_address gateway, source;
@@ -215,7 +216,7 @@ static bool has_peer_in(struct plan *plan, const struct value_address *network)
     return false;
 }
 
-/* Without the host to ask, tells from the files whether it has no other address to send from. */
+/* Guesses from the files whether the VIP is the host's only possible source address. */
 static bool guess_is_alone(struct plan *plan, const struct plan_vip *vip,
                            const struct value_address *address, bool has_gateway)
 {
@@ -282,7 +283,8 @@ static bool is_only_address(struct plan *plan, const struct plan_vip *vip)
            find_first(vip, AF_INET) != NULL && !plan_has_own(plan, device, AF_INET);
 }
 
-/* `source` gives every route the VIP's first address. Where that is wrong, each names its own. */
+/* Sets `source` if every route should use the VIP's first address. Otherwise gives each route that
+ * needs one its own `src`. */
 static void choose_sources(struct plan *plan, struct plan_vip *vip, struct routes *routes)
 {
     const struct value_address *sources[CONF_ROUTES_MAX] = {NULL};
@@ -359,19 +361,19 @@ static void take_routes(struct plan *plan, struct plan_vip *vip, unsigned node)
         route_add(plan, vip, &routes.all[i]);
 }
 
-/* The routes that the file of a node gives a VIP, each as the result would have it. */
-struct wishes {
+/* The routes that one node's file gives a VIP, formatted as in the result. */
+struct node_routes {
     unsigned node;
     unsigned count;
     const char *texts[CONF_ROUTES_MAX];
 };
 
-static void find_wishes(struct plan *plan, const struct plan_vip *vip, unsigned node,
-                        struct wishes *ret)
+static void list_routes(struct plan *plan, const struct plan_vip *vip, unsigned node,
+                        struct node_routes *ret)
 {
     struct route route;
 
-    *ret = (struct wishes){.node = node};
+    *ret = (struct node_routes){.node = node};
     for (const struct statement *line = first_route(vip->instances[node]);
          line != NULL && ret->count < CONF_ROUTES_MAX; line = line->next) {
         const bool is_read = read_route(plan, node, line, &route);
@@ -380,8 +382,8 @@ static void find_wishes(struct plan *plan, const struct plan_vip *vip, unsigned 
     }
 }
 
-static void note_missing(struct plan *plan, const struct plan_vip *vip, const struct wishes *own,
-                         const struct wishes *other)
+static void note_missing(struct plan *plan, const struct plan_vip *vip,
+                         const struct node_routes *own, const struct node_routes *other)
 {
     for (unsigned i = 0; i < own->count; i++) {
         bool is_there = false;
@@ -397,22 +399,20 @@ static void note_missing(struct plan *plan, const struct plan_vip *vip, const st
 
 static void note_differences(struct plan *plan, const struct plan_vip *vip, unsigned first)
 {
-    struct wishes taken, passed;
+    struct node_routes taken, passed;
 
-    find_wishes(plan, vip, first, &taken);
+    list_routes(plan, vip, first, &taken);
     for (unsigned node = first + 1; node < plan->node_count; node++) {
         if (vip->instances[node] == NULL)
             continue;
-        find_wishes(plan, vip, node, &passed);
+        list_routes(plan, vip, node, &passed);
         note_missing(plan, vip, &taken, &passed);
         note_missing(plan, vip, &passed, &taken);
     }
 }
 
-/*
- * An IPv4 prefix brings its route by itself; one of IPv6 needs `route`. Its default metric is
- * higher than that of a connected route, so it is harmless where the host has the network.
- */
+/* An IPv4 prefix creates its route implicitly, but an IPv6 prefix needs `route`. The default metric
+ * is higher than that of a connected route, so this is harmless if the host has the network. */
 static void add_ipv6_networks(struct plan *plan, struct plan_vip *vip)
 {
     for (unsigned i = 0; i < vip->address_count && plan->route_count < CONF_ROUTES_MAX; i++) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The VIPs: an instance is one, or one per interface and MAC address of its addresses. What has an
- * address in common in the files of two hosts is the same VIP, whatever each of them calls it.
+ * Converts instances into VIPs: one VIP for each interface and MAC address that an instance uses.
+ * Instances on two hosts that share an address are the same VIP, whatever their names.
  */
 #include "plan.h"
 
@@ -15,14 +15,14 @@
 #define INTERVAL_MIN_MS 10
 #define INTERVAL_MAX_MS 10000
 
-/* An instance in the file of one node, and where one of its addresses goes. */
+/* An instance of one node, with the device and MAC address of the address being converted. */
 struct source {
     const struct statement *instance;
     unsigned node;
-    const char *interface; /* that VRRP runs on */
-    int family;            /* that VRRP uses: of the first address */
+    const char *interface; /* the interface that VRRP runs on */
+    int family;            /* VRRP's family: that of the first address */
     const char *device;
-    const char *mac; /* "": that of the device */
+    const char *mac; /* "": the device's own MAC address */
 };
 
 static bool has_address(const struct plan_vip *vip, const struct value_address *address)
@@ -50,7 +50,7 @@ static unsigned rate_link(const struct plan *plan, const struct plan_vip *vip,
     return strcmp(vip->devices[first], source->device) == 0 ? 2 : 1;
 }
 
-/* Returns the VIP that has the address, or -1. A link-local one is another on each link. */
+/* Returns the VIP that has the address, or -1. Link-local addresses are distinct on each link. */
 static int vip_of_address(const struct plan *plan, const struct source *source,
                           const struct value_address *address)
 {
@@ -79,7 +79,7 @@ static bool is_free(const struct plan *plan, const char *name)
     return name[0] != '\0';
 }
 
-/* The name of the instance; with the interface if the instance has another VIP already. */
+/* Names a VIP after its instance, adding the interface or a number if the name is in use. */
 static const char *name_of(struct plan *plan, const struct source *source)
 {
     const char *name = plan_name(plan->pool, tree_word(source->instance, 1));
@@ -102,11 +102,8 @@ static int vip_add(struct plan *plan, const struct source *source)
     return vip->addresses != NULL ? (int)plan->vip_count++ : -1;
 }
 
-/*
- * With more instances than there can be VIPs, those with the same priority are one: its addresses
- * may be on several interfaces, each on that of its own network. -1: there is none with that
- * priority.
- */
+/* When no more VIPs fit, merges the instance into a VIP with the same priority, and returns that
+ * VIP or -1. Each address of such a VIP goes on the interface of its own network. */
 static int vip_alike(struct plan *plan, const struct source *source)
 {
     const int priority = value_number(plan->pool, value_text(source->instance, "priority"), 100);
@@ -128,7 +125,7 @@ static int vip_alike(struct plan *plan, const struct source *source)
     return -1;
 }
 
-/* The VIP that an address which no VIP has yet belongs to: one of the instance, or a new one. */
+/* Returns the VIP for a new address: an existing VIP of the instance, a new one, or -1. */
 static int vip_for(struct plan *plan, const struct source *source)
 {
     const char *name = tree_word(source->instance, 1);
@@ -177,14 +174,14 @@ static void take_instance(struct plan *plan, int vip, const struct source *sourc
     one->candidates |= UINT64_C(1) << source->node;
 }
 
-/* As the file has it if a variable is in it: vipgossip.conf knows them, too. */
+/* Returns the canonical address, or the original text if it contains a variable. */
 static const char *text_of(struct plan *plan, const char *text, const struct value_address *value)
 {
     return strstr(text, "${") != NULL ? text
                                       : pool_text(plan->pool, value->text, strlen(value->text));
 }
 
-/* keepalived would refuse the datagrams of a node with other addresses; here all have the same. */
+/* Notes an address that another node's file lacks. keepalived would reject that node's packets. */
 static void note_difference(struct plan *plan, const struct source *source,
                             const struct plan_vip *vip, const struct note *what,
                             const struct value_address *value)
@@ -340,7 +337,8 @@ static void take_addresses(struct plan *plan, struct source *source)
                  tree_word(source->instance, 1));
 }
 
-/* Is a node in the network of that address? `ret_is_known`: the files say an address of a node. */
+/* Returns true if a node is in the address's network. Sets `ret_is_known` if any node has a known
+ * address of that family. */
 static bool has_node(struct plan *plan, const struct value_address *address, bool *ret_is_known)
 {
     struct value_address own;
@@ -358,7 +356,7 @@ static bool has_node(struct plan *plan, const struct value_address *address, boo
     return false;
 }
 
-/* Is it on another interface than the one that VRRP uses? */
+/* Returns true if, on some node, the VIP is not on VRRP's interface. */
 static bool is_elsewhere(const struct plan *plan, const struct plan_vip *vip)
 {
     for (unsigned i = 0; i < plan->node_count; i++) {
@@ -369,10 +367,8 @@ static bool is_elsewhere(const struct plan *plan, const struct plan_vip *vip)
     return false;
 }
 
-/*
- * Does the address need its prefix? Only the files of all nodes can show that it does not, and
- * hosts that convert their own files must agree.
- */
+/* Returns true if the address needs its prefix. Only the files of all nodes can show that it does
+ * not, and hosts that convert their own files must agree. */
 static bool keeps_prefix(struct plan *plan, const struct value_address *address)
 {
     bool is_known = false;
@@ -381,7 +377,7 @@ static bool keeps_prefix(struct plan *plan, const struct value_address *address)
            (plan_is_per_host(plan) || !has_node(plan, address, &is_known));
 }
 
-/* Do the files suggest that the nodes have an address in its network? */
+/* Returns true if the files suggest that the nodes have an address in the VIP's network. */
 static bool is_routed(struct plan *plan, const struct plan_vip *vip)
 {
     struct value_address network = vip->addresses[0].value;
@@ -393,7 +389,7 @@ static bool is_routed(struct plan *plan, const struct plan_vip *vip)
     return !is_elsewhere(plan, vip) && (has_node(plan, &network, &is_known) || !is_known);
 }
 
-/* The interface if it has one name on all nodes whose files there are; else the route tells. */
+/* Sets the VIP's interface if all nodes use the same name. Otherwise the routing table decides. */
 static void find_interface(struct plan *plan, struct plan_vip *vip)
 {
     const char *found = NULL;
@@ -466,7 +462,8 @@ static void finish(struct plan *plan, struct plan_vip *vip)
     }
 }
 
-/* A cluster has one interval. The shortest makes no instance fail over later than it did. */
+/* A cluster has one interval. Use the shortest, so that no instance fails over later than
+ * before. */
 static void find_interval(struct plan *plan, const struct statement *instance)
 {
     const int64_t ms =
@@ -489,9 +486,9 @@ static const char *lowest_address(const struct plan_vip *vip)
 }
 
 /*
- * VIPs on several links may have the same link-local address. No name depends on their order. A
- * host with only one of them names it after the address, as 1.0.0 did, and no file shows such a
- * host.
+ * Names a VIP after its lowest address. VIPs on different links may share a link-local address; all
+ * but one then get a suffix, regardless of their order in the file. A host with only one of them
+ * uses the plain address, as 1.0.0 did, and import cannot detect such a host.
  */
 static const char *name_of_vip(struct plan *plan, const struct plan_vip *vip)
 {

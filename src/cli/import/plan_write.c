@@ -7,7 +7,7 @@
 #define COLUMNS_MAX     96
 #define VALUES_PER_LINE 4
 
-/* Does vipgossip.conf take each ${ in it as a variable with a default? */
+/* Returns true if every ${ in `text` begins a variable with a default. */
 static bool has_variables_only(const char *text)
 {
     struct value_variable variable;
@@ -31,7 +31,8 @@ static void write_quoted(FILE *out, const char *text, char quote)
     (void)fputc(quote, out);
 }
 
-/* Only double quotes expand variables. Those of a template stay variables. */
+/* Writes a string. Template variables need double quotes to expand; any other ${ needs single
+ * quotes to stay literal. */
 static void write_string(FILE *out, const char *text)
 {
     write_quoted(out, text, has_variables_only(text) ? '"' : '\'');
@@ -64,7 +65,7 @@ static void write_list(FILE *out, const char *key, const char *const *texts, uns
     (void)fprintf(out, "%s", count > 0 ? "}\n" : "");
 }
 
-/* A comment of as many lines as it needs. */
+/* Writes a word-wrapped comment. */
 static void write_comment(FILE *out, const char *indent, const char *text)
 {
     static const char blanks[] = " \t\n\r\v\f";
@@ -100,7 +101,7 @@ static void write_notes(const struct plan *plan, FILE *out, const void *subject)
     }
 }
 
-/* 90s, 500ms */
+/* Writes a duration such as 90s or 500ms. */
 static void write_duration(FILE *out, const char *indent, const char *key, int64_t ms)
 {
     if (ms % 1000 == 0)
@@ -253,7 +254,8 @@ static void write_top(const struct plan *plan, FILE *out)
                plan->heartbeat_interface_count);
     if (is_per_host && plan->nodes[0].priority > 0)
         (void)fprintf(out, "priority = %d\n", plan->nodes[0].priority);
-    /* Nearly every file repeats keepalived's default, and ours detects a failure sooner. */
+    /* Most files just repeat keepalived's default, and vipgossip's default detects a failure
+     * sooner. */
     if (plan->interval_ms != ADVERT_DEFAULT_MS)
         write_duration(out, "", "interval", plan->interval_ms);
     (void)fprintf(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * pool: memory for everything that an import makes out of its files. Nothing in it is freed alone;
- * it grows up to a bound, so that a file which grows by its own definitions ends with a message.
+ * pool: an arena for everything that an import allocates. Its size is limited, so that runaway
+ * definitions end with an error message.
  */
 #ifndef IMPORT_POOL_H
 #define IMPORT_POOL_H
@@ -16,16 +16,16 @@ struct pool_block;
 struct pool {
     struct pool_block *blocks;
     size_t taken; /* bytes of all blocks */
-    bool is_full; /* something was asked for and not given */
+    bool is_full; /* an allocation has failed */
 };
 
 /* Frees everything; the pool may be used again. */
 void pool_clear(struct pool *pool);
 
-/* Zeroed memory for any type, or NULL and pool->is_full. */
+/* Returns zeroed memory, aligned for any type. On failure returns NULL and sets pool->is_full. */
 void *pool_take(struct pool *pool, size_t size);
 
-/* `length` bytes of text with a NUL behind them. "" and pool->is_full if there is no room. */
+/* Returns a terminated copy of `length` bytes. On failure returns "" and sets pool->is_full. */
 const char *pool_text(struct pool *pool, const char *text, size_t length);
 
 const char *pool_format(struct pool *pool, const char *format, ...)

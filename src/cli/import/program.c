@@ -254,7 +254,7 @@ void program_note_user(struct plan *plan, const struct program *program, const s
 /* Programs that test whether a process runs. */
 static const struct finder {
     const char *program;
-    const char *options;  /* with which it still does only that */
+    const char *options;  /* options that do not change the test */
     const char *required; /* without these it sends a signal, or matches parts of names */
 } finders[] = {
     {"killall", "0qe", "0"},
@@ -337,7 +337,7 @@ static bool find_netcat(struct pool *pool, const struct words *words, struct nat
            take_endpoint(pool, words->all[i], words->all[i + 1], ret);
 }
 
-/* curl expands [] and {}, and guesses a missing scheme. */
+/* Accepts one plain URL. curl would expand [] and {}, and assumes http without a scheme. */
 static bool take_url(struct pool *pool, const char *url, struct native *ret)
 {
     const bool has_scheme = strncmp(url, "http://", 7) == 0 || strncmp(url, "https://", 8) == 0;

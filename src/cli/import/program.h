@@ -26,17 +26,17 @@ bool words_split(struct pool *pool, const char *line, struct words *ret);
 /* Returns word number `index`, or "" if there is none. */
 const char *words_at(const struct words *words, unsigned index);
 
-/* Where a script is named. */
+/* The place where the configuration names a script. */
 struct program_site {
     const struct statement *statement; /* KEYWORD "COMMAND" [USER [GROUP]] */
-    const struct statement *user;      /* of a vrrp_script: its line `user`, or NULL */
+    const struct statement *user;      /* the `user` line of a vrrp_script, or NULL */
     unsigned node;
     bool is_check;
 };
 
 struct program {
     struct words words; /* as keepalived splits the command */
-    const char **exec;  /* the same for vipgossip.conf, which needs an absolute path */
+    const char **exec;  /* the command for vipgossip.conf, with an absolute path */
     const char *user;   /* NULL: the program needs no privileges */
 };
 
@@ -66,10 +66,8 @@ struct reliance {
     bool is_read;       /* a script that the command names could be read */
 };
 
-/*
- * Searches the command, the scripts that it names, and the scripts that these call. Each is also
- * looked for next to the file that names it; for the command that is `configuration`.
- */
+/* Searches the command, the scripts that it names, and the scripts that those call. A script is
+ * also looked for next to the file that names it, which for the command is `configuration`. */
 struct reliance reliance_find(struct pool *pool, const struct words *command,
                               const char *configuration);
 

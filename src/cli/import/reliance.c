@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * reliance: finds where a script controls or looks for keepalived itself. Many check scripts cause
- * a failover with `systemctl stop keepalived`, which does nothing after the migration.
+ * reliance: finds scripts that control or look for keepalived itself. Many check scripts cause a
+ * failover with `systemctl stop keepalived`, which does nothing after the migration.
  *
- * It reads words, not a language, so it errs towards reporting. Every mention of keepalived counts,
- * except in a comment, in a message, after `grep -v`, and in the path of a script or a log. A
- * variable that was set from a mention is one itself.
+ * The search looks at words and does not parse any language, so it errs towards reporting. Every
+ * mention of keepalived counts, except in a comment, in a message, after `grep -v`, and in the path
+ * of a script or a log. A variable that was assigned a mention counts too.
  */
 #include "program.h"
 
@@ -22,42 +22,42 @@
 #define VARIABLES_MAX    16
 #define WORD_BYTES       256
 
-/* What may stand before the name of a program, or before an assignment. */
+/* Words that may precede a program name or an assignment. */
 #define PREFIXES "if then elif else do while until sudo export local readonly declare typeset "
-/* Their arguments are messages. */
+/* Programs whose arguments are only messages. */
 #define PRINTERS "echo printf print logger log mail mailx sendmail wall curl wget tee "
-/* A directory of keepalived's in one of these is neither its program nor its service. */
+/* A "keepalived" below one of these directories holds data, and is not the program or service. */
 #define DATA_DIRECTORIES "etc log lib libexec share opt tmp "
 
 struct search {
     struct pool *pool;
     const char *scripts[SCRIPTS_MAX]; /* to be read, in this order */
     unsigned script_count;
-    unsigned named_count;                      /* the first ones, which the command itself names */
-    char variables[VARIABLES_MAX][WORD_BYTES]; /* set from keepalived's name */
+    unsigned named_count;                      /* how many of them the command itself names */
+    char variables[VARIABLES_MAX][WORD_BYTES]; /* assigned a mention of keepalived */
     unsigned variable_count;
 };
 
-/* What the next word is. */
+/* The role of the next word. */
 enum role {
     ROLE_PROGRAM,
     ROLE_ARGUMENT,
     ROLE_MESSAGE, /* an argument of one of the PRINTERS */
-    ROLE_VALUE,   /* of an assignment */
+    ROLE_VALUE,   /* the value of an assignment */
 };
 
 /* One pipeline, as far as it has been read. */
 struct command {
     enum role role;
     enum role outer; /* the role around a command substitution */
-    unsigned depth;  /* of command substitutions */
+    unsigned depth;  /* nesting of command substitutions */
     bool in_backticks;
-    char quote;       /* that is open, or 0 */
-    bool is_text;     /* it was opened in a message or a value, so it hides separators */
-    bool has_mention; /* in a message, which a later stage might run */
+    char quote;       /* the open quote, or 0 */
+    bool is_text;     /* the quote is in a message or value, so it hides separators */
+    bool has_mention; /* a message mentions keepalived; a later stage might run it */
     bool is_grep;
     char previous[WORD_BYTES];
-    char variable[WORD_BYTES]; /* that ROLE_VALUE sets */
+    char variable[WORD_BYTES]; /* the variable being assigned */
 };
 
 static const char *base_of(const char *path)
@@ -86,7 +86,8 @@ static void add_path(struct search *search, const char *path)
         search->scripts[search->script_count++] = pool_text(search->pool, path, strlen(path));
 }
 
-/* The directory of a script may be a variable, or on another host. */
+/* Queues a script. Its directory may be a variable or on another host, so also look next to the
+ * file that names it. */
 static void add_script(struct search *search, const char *word, const char *named_in)
 {
     char beside[2 * WORD_BYTES];
@@ -206,7 +207,7 @@ static void take_quote(struct command *command, char quote)
     }
 }
 
-/* Takes a character between words that is not part of a text. */
+/* Handles a separator outside quoted text. */
 static void take_syntax(struct command *command, const char *at)
 {
     if (strchr(";&|", *at) != NULL) {
@@ -219,7 +220,7 @@ static void take_syntax(struct command *command, const char *at)
     }
 }
 
-/* Returns the length of what separates words at `at`. */
+/* Handles the separator at `at`, and returns its length. */
 static size_t take_separator(struct command *command, const char *at)
 {
     if ((at[0] == '\\' && at[1] != '\0' && strchr("\n\"'\\", at[1]) != NULL) ||

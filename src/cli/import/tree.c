@@ -3,13 +3,13 @@
 
 #include <string.h>
 
-#define WORDS_MAX 1024 /* of a line */
+#define WORDS_MAX 1024 /* per statement */
 #define DEPTH_MAX 16
 
-/* A line that is taken apart. */
+/* The state of the tokenizer within a line. */
 struct line {
     const char *at;
-    const char *begin; /* of the statement that the words belong to */
+    const char *begin; /* start of the current statement */
     const char *words[WORDS_MAX];
     unsigned count;
     char text[LINE_BYTES_MAX + WORDS_MAX];
@@ -44,7 +44,8 @@ bool tree_is_below(const struct statement *statement, const struct statement *ot
     return one != NULL;
 }
 
-/* What can only be a section of its own. Within another one a brace is missing before it. */
+/* Returns true for keywords that are valid only at top level. Inside a block they reveal a missing
+ * brace. */
 static bool is_section(const char *word)
 {
     static const char *const sections[] = {
@@ -76,7 +77,7 @@ static struct statement *statement_new(struct pool *pool, const struct line *lin
     return ret;
 }
 
-/* The words that were read are a statement of the open block. */
+/* Appends the words read so far to the open block, as one statement. */
 static void end_statement(struct tree *tree, const struct place *place, struct line *line)
 {
     struct statement *one = line->count > 0 ? statement_new(tree->pool, line) : NULL;
@@ -99,7 +100,7 @@ static void end_statement(struct tree *tree, const struct place *place, struct l
     tree->open->last_child = one;
 }
 
-/* A { belongs to the statement before it, also to one of an earlier line. */
+/* Opens a block for the preceding statement, which may be on an earlier line. */
 static void open_block(struct tree *tree)
 {
     if (tree->open->last_child == NULL || tree->depth == DEPTH_MAX) {
@@ -129,7 +130,7 @@ static void copy(struct line *line, size_t length)
     line->at += length;
 }
 
-/* What a template has in the place of a word, or of a part of it: ${NAME}, {{ name }}, {% if %}. */
+/* Returns the length of the placeholder at `at` (${NAME}, {{ name }}, {% if %}), or 0. */
 static size_t variable_length(const char *at)
 {
     static const char *const kinds[][2] = {{"${", "}"}, {"{{", "}}"}, {"{%", "%}"}};
@@ -142,7 +143,8 @@ static size_t variable_length(const char *at)
     return 0;
 }
 
-/* Up to the quote that ends what begins at `at`; 0: none does, and it is a character as others. */
+/* Returns the length of the quoted string at `at`, including the quotes; 0 if it is
+ * unterminated. */
 static size_t quoted_length(const char *at)
 {
     const char quote = *at;
@@ -168,7 +170,7 @@ static void take_word(struct line *line)
         } else if (strchr("{}", *line->at) != NULL) {
             break;
         } else if (*line->at == '"') {
-            line->at++; /* its partner is missing */
+            line->at++; /* drop an unmatched quote */
         } else {
             copy(line, 1);
         }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * tree: a configuration of keepalived as statements: words, and the statements of a block in
- * braces. What a word means is none of its business.
+ * tree: the syntax tree of a keepalived configuration. A statement is a list of words, optionally
+ * followed by a block in braces.
  */
 #ifndef IMPORT_TREE_H
 #define IMPORT_TREE_H
@@ -10,7 +10,7 @@
 
 #define LINE_BYTES_MAX 16384 /* after expansion; keepalived accepts 1024 */
 
-/* Where something stands. */
+/* A position in the input. */
 struct place {
     const char *file;
     int line;
@@ -19,10 +19,10 @@ struct place {
 struct statement {
     struct place place;
     const char *text;         /* as written, without a comment */
-    const char *const *words; /* without quotes; at least the first, which is the keyword */
+    const char *const *words; /* unquoted; the first is the keyword and always exists */
     unsigned word_count;
     struct statement *parent;
-    struct statement *child; /* the first one in its block */
+    struct statement *child; /* the first statement of the block */
     struct statement *last_child;
     struct statement *next; /* in the same block */
 };
@@ -30,22 +30,22 @@ struct statement {
 struct tree {
     struct pool *pool;
     struct statement root;  /* its children are the sections */
-    struct statement *open; /* the block that what follows belongs to */
+    struct statement *open; /* the block that receives the next statement */
     unsigned depth;
-    unsigned nameless;        /* blocks in it without a statement before them, or too deep */
-    struct place extra_brace; /* of the first } without a block; line 0: none */
+    unsigned nameless;        /* open blocks that lack a statement or nest too deeply */
+    struct place extra_brace; /* the first unmatched }; line 0: none */
     struct place no_brace;    /* the section before which a } is missing */
 };
 
 void tree_init(struct tree *tree, struct pool *pool);
 
-/* Takes one line without comments. A block may begin and end within it. */
+/* Parses one line, which must be free of comments. A block may begin and end within the line. */
 void tree_add_line(struct tree *tree, const struct place *place, const char *line);
 
 /* Returns true if the section of `statement` comes after that of `other`, in the same tree. */
 bool tree_is_below(const struct statement *statement, const struct statement *other);
 
-/* Word number `index`, "" if there is none. */
+/* Returns word number `index`, or "" if there is none. */
 const char *tree_word(const struct statement *statement, unsigned index);
 
 #endif

@@ -8,7 +8,7 @@
 
 #include "conf/conf.h"
 
-#define DIGITS_MAX 7 /* of a number: more are out of every range, and cannot overflow */
+#define DIGITS_MAX 7 /* longer numbers are out of range and could overflow */
 
 const struct statement *value_find(const struct statement *section, const char *keyword)
 {
@@ -126,7 +126,8 @@ int64_t value_ms(struct pool *pool, const char *text, int64_t otherwise)
     return digits(plain, whole) * 1000 + ms;
 }
 
-/* As vipgossip.conf has it: no host has the others. */
+/* Applies the same rule as vipgossip.conf: no unspecified, loopback, multicast, broadcast or
+ * IPv4-mapped address. */
 static bool is_unicast(const struct value_address *address)
 {
     static const uint8_t zero[16] = {0};
@@ -168,7 +169,7 @@ bool value_is_interface(struct pool *pool, const char *name)
 
     for (size_t i = 0; i < length; i++) {
         if (iscntrl((unsigned char)plain[i]) != 0)
-            return false; /* it would be written as a blank */
+            return false; /* the result would have a blank instead */
     }
     return length > 0 && length <= 15 && strcspn(plain, "/: ") == length &&
            !value_is_template(plain) && strcmp(plain, ".") != 0 && strcmp(plain, "..") != 0;
@@ -195,7 +196,7 @@ bool value_is_in_network(const struct value_address *a, const struct value_addre
            (mask == 0 || ((a->bytes[whole] ^ b->bytes[whole]) & mask) == 0);
 }
 
-/* The bits of an IPv4 address behind its prefix, counted from the beginning or from the end. */
+/* Returns the host part of an IPv4 address, counted from the start or the end of its network. */
 static uint32_t host_bits(const struct value_address *address, bool from_end)
 {
     const uint32_t mask = UINT32_MAX >> address->prefix;

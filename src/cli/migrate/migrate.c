@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: MIT
 /*
- * `vipgossip migrate`: from keepalived to vipgossip and back, with the same commands on each host.
+ * `vipgossip migrate`: switches from keepalived to vipgossip and back, with the same commands on
+ * each host.
  *
- * Both programs take an address that a keepalived releases. So `prepare` stops the keepalived of a
- * backup and leaves a watcher behind, which stops the keepalived of a master as soon as any other
- * releases a VIP, well within VRRP's skew time. Until then a node is drained for the VIPs of other
- * hosts, so that each VIP stays on its host and its connections survive.
+ * Both programs would claim an address that a keepalived releases. So `prepare` stops keepalived on
+ * a backup, and leaves a watcher that stops keepalived on a master as soon as any other keepalived
+ * releases a VIP, well within VRRP's skew time. Until then each node is drained for the VIPs of
+ * other hosts, so that every VIP stays on its host and its connections survive.
  *
- * Only its own host sees that keepalived has a routed VIP. A backup therefore starts drained for
- * it, and stays so until a node of the cluster holds it. If a hook moves the VIP, not even the
- * master's daemon minds keepalived's *copy* on the uplink, so it is drained until keepalived stops.
+ * Only the master's host can see that keepalived has a routed VIP. A backup therefore stays drained
+ * for that VIP until a node of the cluster holds it. If a hook moves the VIP, even the master's
+ * daemon ignores keepalived's copy of the address on the uplink, so the master too is drained until
+ * keepalived stops.
  */
 #include "migrate/command.h"
 
@@ -41,7 +43,7 @@
 #define IDLE_LOOK_MS 200
 #define READY_MS     90000 /* longer than the longest timeout of a check */
 #define TAKEOVER_MS  3000
-#define VRRP_ADVERTS 4 /* a keepalived that hears nobody is master after fewer intervals */
+#define VRRP_ADVERTS 4 /* a lone keepalived becomes master within this many intervals */
 #define MS_PER_S     1000
 
 #define RUN(self, ...) run(self, (const char *const[]){__VA_ARGS__, NULL})
@@ -54,7 +56,7 @@ struct migration {
     json_t *facts; /* the newest status; NULL: the daemon did not answer */
     struct conf conf;
     uint32_t absent; /* bit per routed VIP that this host lacks while keepalived runs */
-    uint32_t copies; /* and per VIP of which keepalived has a copy */
+    uint32_t copies; /* bit per routed VIP that keepalived has on the uplink */
 };
 
 static bool run(const struct migration *self, const char *const *words)
@@ -66,7 +68,7 @@ static bool run(const struct migration *self, const char *const *words)
     return result == 0;
 }
 
-static json_t *ask(const struct migration *self, const char *request)
+static json_t *send_request(const struct migration *self, const char *request)
 {
     struct client_error error;
     struct client client;
@@ -80,10 +82,10 @@ static json_t *ask(const struct migration *self, const char *request)
     return answer;
 }
 
-static bool look(struct migration *self)
+static bool refresh_status(struct migration *self)
 {
     json_decref(self->facts);
-    self->facts = ask(self, CONTROL_STATUS);
+    self->facts = send_request(self, CONTROL_STATUS);
     return self->facts != NULL;
 }
 
@@ -92,7 +94,7 @@ static bool await(struct migration *self, bool (*is_so)(const json_t *facts), in
     const int64_t end_ms = query_now_ms() + limit_ms;
 
     while (query_now_ms() < end_ms) {
-        if (look(self) && is_so(self->facts))
+        if (refresh_status(self) && is_so(self->facts))
             return true;
         (void)poll(NULL, 0, LOOK_MS);
     }
@@ -112,7 +114,7 @@ static void order_for_others(const struct migration *self, const char *order)
         (void)snprintf(request, sizeof(request), "%s %s", order, facts_text_or(vip, "name", ""));
         if (!progress_is_taken_here(self->facts, vip) &&
             (strcmp(order, CONTROL_UNDRAIN) == 0 || facts_text(vip, "holder") == NULL))
-            json_decref(ask(self, request));
+            json_decref(send_request(self, request));
     }
 }
 
@@ -205,12 +207,13 @@ static bool stop_keepalived(const struct migration *self)
 
         (void)snprintf(request, sizeof(request), CONTROL_UNDRAIN " %s", self->conf.vips[i].name);
         if ((self->copies >> i & 1) != 0)
-            json_decref(ask(self, request));
+            json_decref(send_request(self, request));
     }
     return true;
 }
 
-/* Adds a line to the daemon's saved drain state. Its directory is not root's, so follow no link. */
+/* Adds a VIP to the daemon's saved drain state. Root does not own the directory, so links are
+ * refused. */
 static bool save_drain(const struct migration *self, const char *vip)
 {
     char path[PATH_MAX];
@@ -230,12 +233,12 @@ static bool save_drain(const struct migration *self, const char *vip)
     return ret;
 }
 
-/* Before the daemon starts, drains the VIPs that keepalived may have without its noticing. */
+/* Before the daemon starts, drains the VIPs on which the daemon cannot detect keepalived. */
 static bool hold_back(struct migration *self)
 {
     if (!survey(self))
         return false;
-    if (look(self))
+    if (refresh_status(self))
         return true;
     for (unsigned i = 0; i < self->conf.vip_count; i++) {
         if (((self->absent | self->copies) >> i & 1) != 0 &&
@@ -271,7 +274,7 @@ static bool prepare(struct migration *self)
                       "See 'vipgossip doctor'.\n");
         return false;
     }
-    (void)await(self, is_placed, TAKEOVER_MS); /* a foreign address shows with the first probe */
+    (void)await(self, is_placed, TAKEOVER_MS); /* the first probe reveals a foreign holder */
     if (!survey(self) || !RUN(self, "systemctl", "--quiet", "disable", "keepalived") ||
         (!is_master(self) && !stop_keepalived(self)))
         return false;
@@ -294,13 +297,14 @@ static bool watch(struct migration *self)
 
     (void)survey(self);
     for (;;) {
-        if (look(self) && progress_is_ready(self->facts)) {
+        if (refresh_status(self) && progress_is_ready(self->facts)) {
             if (progress_has_released(before, self->facts)) {
                 if (self->conf.hook.count > 0)
                     (void)survey(self); /* keepalived may have moved a copy meanwhile */
                 (void)stop_keepalived(self);
             }
-            /* A node in fault retries now and then, and sees nothing foreign for that moment. */
+            /* A node in state fault retries periodically, and reports no conflict during a
+             * retry. */
             if (!progress_has_unseen(self->facts) && !progress_is_taken(self->facts) &&
                 !(await(self, is_placed, TAKEOVER_MS) && progress_is_taken(self->facts)))
                 break;
@@ -322,14 +326,14 @@ static bool is_complete(const json_t *facts)
 
 static bool finish(struct migration *self)
 {
-    if (!look(self) || !progress_is_ready(self->facts)) {
+    if (!refresh_status(self) || !progress_is_ready(self->facts)) {
         (void)fprintf(self->err, "vipgossip: vipgossipd is not ready.\nRun 'vipgossip migrate "
                                  "prepare' first.\n");
         return false;
     }
     if (!progress_allows_finish(self->facts, self->err) || !survey(self))
         return false;
-    /* Hosts with copies cannot see each other's VIPs, and one of them has to begin. */
+    /* Hosts with copies cannot see each other's VIPs, so they must not wait for each other. */
     if (self->copies == 0 && !await(self, progress_has_masters, TAKEOVER_MS)) {
         (void)fprintf(self->err,
                       "vipgossip: every node is drained for a VIP that keepalived may still have.\n"
@@ -357,7 +361,8 @@ static bool finish(struct migration *self)
     return true;
 }
 
-/* Beside a holder, keepalived's scripts and its MAC address would collide with ours. */
+/* Returns true if keepalived may start while vipgossip still holds the VIPs. Scripts, services and
+ * virtual MAC addresses would collide. */
 static bool can_overlap(const struct conf *conf)
 {
     for (unsigned i = 0; i < conf->vip_count; i++) {
@@ -371,7 +376,7 @@ static bool back(struct migration *self)
 {
     const int interval_ms = (int)(self->conf.interval_ns / (UINT64_C(1000) * MS_PER_S));
     const bool is_last =
-        look(self) && !progress_has_peer(self->facts) && !progress_is_taken(self->facts);
+        refresh_status(self) && !progress_has_peer(self->facts) && !progress_is_taken(self->facts);
     const bool is_watched = RUN(self, "systemctl", "--quiet", "is-active", WATCHER);
     /* keepalived on another host may still have a routed VIP. */
     const bool stays_drained = is_watched && progress_has_unseen(self->facts);

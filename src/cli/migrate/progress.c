@@ -52,8 +52,8 @@ bool progress_is_taken_here(const json_t *facts, const json_t *vip)
     return false;
 }
 
-/* A host on which vipgossipd does not run yet answers for the VIP. With the VIP's own MAC
- * address that is no conflict, but a fault that the kernel did not cause. */
+/* Returns true if a host that does not run vipgossipd yet answers for the VIP. With a virtual MAC
+ * address this shows as a fault without a kernel error, rather than as a conflict. */
 static bool is_outside(const json_t *vip)
 {
     return is_empty(vip, "taken_on") && facts_text(vip, "holder") == NULL &&
@@ -216,7 +216,8 @@ static bool nodes_allow_finish(const json_t *facts, FILE *err)
     return false;
 }
 
-/* keepalived serves here, so its script passes. A check that fails is the conversion's fault. */
+/* Returns a failed check of the VIP, or NULL. keepalived is master here, so its script passes and
+ * the conversion is to blame. */
 static const json_t *failed_check(const json_t *facts, const json_t *vip)
 {
     const json_t *check;

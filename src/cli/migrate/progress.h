@@ -22,7 +22,8 @@ bool progress_has_holders(const json_t *facts);
 /* Returns true if this node is drained for a routed VIP that keepalived may have elsewhere. */
 bool progress_has_unseen(const json_t *facts);
 
-/* Returns true if each such VIP has a live node that is not drained for it: its master. */
+/* Returns true if each VIP that progress_has_unseen() counts has a live, undrained node: its
+ * master. */
 bool progress_has_masters(const json_t *facts);
 
 bool progress_has_peer(const json_t *facts);

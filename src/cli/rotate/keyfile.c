@@ -56,7 +56,7 @@ static void cut(char *begin, const char *end)
     memmove(begin, end, strlen(end) + 1);
 }
 
-/* Removes a key, and its line unless something else stands there. */
+/* Removes a key, and its line if nothing else is on it. */
 static void cut_key(struct keytext *keytext, int index)
 {
     char *key = keytext->text + keytext->offsets[index];
@@ -124,7 +124,7 @@ int keyfile_open(const char *path, struct keyfile *ret)
     ret->directory = open(real, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (ret->directory < 0)
         return -errno;
-    /* A lock on the file would not outlive its replacement. */
+    /* Lock the directory, because a lock on the file would be lost when the file is replaced. */
     ret->original = flock(ret->directory, LOCK_EX | LOCK_NB) < 0
                         ? -1
                         : openat(ret->directory, ret->name,
@@ -167,7 +167,7 @@ static int copy_attributes(int from, int to)
         return errno == ENOTSUP ? 0 : -errno;
     (void)fremovexattr(to, ACL); /* inherited from the directory */
     for (const char *name = names; name < names + length; name += strlen(name) + 1) {
-        /* These two are the kernel's hashes of the former contents. */
+        /* These two attributes are the kernel's hashes of the old contents. */
         if (strcmp(name, "security.ima") == 0 || strcmp(name, "security.evm") == 0)
             continue;
         const ssize_t size = fgetxattr(from, name, value, sizeof(value));

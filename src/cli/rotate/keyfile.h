@@ -20,45 +20,47 @@
 
 struct keytext {
     char text[KEYTEXT_MAX];
-    int count;                       /* of keys: 1 or 2 */
+    int count;                       /* number of keys: 1 or 2 */
     uint8_t keys[2][CONF_KEY_BYTES]; /* in the order of the text */
-    size_t offsets[2];               /* of each in the text */
+    size_t offsets[2];               /* position of each key in the text */
     int marked;                      /* index of the new key, or KEYTEXT_NONE */
 };
 
 enum keytext_place {
-    KEYTEXT_SECOND, /* accepted */
-    KEYTEXT_FIRST,  /* used */
+    KEYTEXT_SECOND, /* the new key is only accepted */
+    KEYTEXT_FIRST,  /* the new key is used for sending */
     KEYTEXT_ALONE,
 };
 
-/* Finds the keys in `keytext->text`. False: it is not one key or two different ones. */
+/* Finds the keys in `keytext->text`. Returns false unless there is one key, or two different
+ * ones. */
 bool keytext_parse(struct keytext *keytext);
 
-/* The index of that key, or KEYTEXT_NONE. */
+/* Returns the index of the key, or KEYTEXT_NONE. */
 int keytext_find(const struct keytext *keytext, const uint8_t key[static CONF_KEY_BYTES]);
 
-/*
- * Makes `ret` from `before`, with the new `key` in that place. The old key is the first one of
- * `before` that differs from it; there has to be one. False: the text would be too long.
- */
+/* Copies `before` to `ret`, with the new `key` at `place`. `before` must contain a different key;
+ * the first such key is the old one. Returns false if the text would be too long. */
 bool keytext_place(const struct keytext *before, const uint8_t key[static CONF_KEY_BYTES],
                    enum keytext_place place, struct keytext *ret);
 
 struct keyfile {
     int directory; /* locked */
-    int original;  /* the file as it was found */
+    int original;  /* the file before any replacement */
     char name[NAME_MAX + 1];
 };
 
-/* Returns 0, and `ret` is to be closed; or -errno. -EWOULDBLOCK: another process has it open. */
+/* Opens and locks a key file; the caller closes `ret`. Returns 0 or -errno: -EWOULDBLOCK if another
+ * process holds the lock. */
 int keyfile_open(const char *path, struct keyfile *ret);
 void keyfile_close(const struct keyfile *file);
 
-/* Reads the rest of any file as a string. 0 or -errno; -EINVAL: too long, or not text. */
+/* Reads the rest of a file as a string. Returns 0 or -errno: -EINVAL if it is too long or
+ * binary. */
 int keyfile_read(int fd, char *text, size_t size);
 
-/* Returns 0, or -errno: then the file is unchanged. */
+/* Replaces the file, or the target of a symbolic link, preserving owner, group, mode and extended
+ * attributes. Returns 0, or -errno with the file unchanged. */
 int keyfile_replace(const struct keyfile *file, const char *text);
 
 #endif

@@ -40,7 +40,7 @@ struct peers_check {
 #define FIRST_ROUND_MS 125
 #define LAST_ROUND_MS  1000
 
-/* Does the daemon run with the keys of the file? Otherwise its probes prove nothing. */
+/* Returns true if the daemon has loaded the file's keys. Otherwise its probes prove nothing. */
 static bool has_same_keys(const struct keytext *keys, const json_t *answer)
 {
     const json_t *ids = json_object_get(answer, "ids");
@@ -58,7 +58,7 @@ static bool is_complete(const struct snapshot *facts, const json_t *replies)
     return true;
 }
 
-/* Sends a request, and adds the replies that the daemon has had so far. */
+/* Sends a request, and adds the probe replies that the daemon has received so far. */
 static int collect(const struct peers_check *check, const char *request, json_t *replies)
 {
     json_t *answer = NULL;
@@ -94,7 +94,7 @@ static int probe(const struct peers_check *check, json_t *replies)
     return CLI_DONE;
 }
 
-/* Says what is wrong with the node, if anything. */
+/* Returns true if the node is ready. Otherwise prints the reason and the remedy. */
 static bool is_ready(const struct peers_check *check, const struct snapshot_node *node,
                      const json_t *replies)
 {
@@ -294,8 +294,9 @@ static int read_new_key(struct rotation *self)
                         "< new.key' on every node");
 }
 
-/* The path of the key comes from the configuration and never from the engine, which is not trusted
- * with the key and must not choose where root writes it. */
+/* Reads the configuration and the daemon's status. The key's path comes from the configuration,
+ * never from the engine, which is not trusted with the key and must not choose where root writes
+ * it. */
 static int find_daemon(struct rotation *self)
 {
     char path[DOCTOR_FILE_BYTES];
@@ -338,7 +339,7 @@ static int read_keys(struct rotation *self)
 {
     struct conf_keys keys;
     struct conf_error error;
-    const int result = conf_keys_read(&self->conf, &keys, &error); /* for its diagnoses */
+    const int result = conf_keys_read(&self->conf, &keys, &error); /* only for its error messages */
 
     sodium_memzero(&keys, sizeof(keys));
     if (result < 0)
@@ -350,7 +351,7 @@ static int read_keys(struct rotation *self)
     return CLI_DONE;
 }
 
-/* Only using another key, or no longer accepting one, can cut a node off. */
+/* Checks the peers before a key is switched or removed. Adding a key cannot cut a node off. */
 static int check_peers(const struct rotation *self)
 {
     const struct keytext *before = &self->before;
@@ -431,7 +432,7 @@ int rotate_command(const struct invocation *invocation)
     const struct phase *phase = find_phase(invocation->operand);
     struct rotation self = {.invocation = *invocation};
 
-    /* No operand is repeated in the message: it could be a key. */
+    /* The message does not quote the operand, which could be a key. */
     if (phase == NULL || invocation->operand_count > 1) {
         (void)refuse(&self, "rotate takes one argument: add, switch or remove; 'add' reads the new "
                             "key from standard input");

@@ -34,7 +34,7 @@ static bool is_trusted(uid_t uid, const struct passwd *user)
     return uid == 0 || uid == geteuid() || (user != NULL && uid == user->pw_uid);
 }
 
-/* An ACL that cannot be read counts as one that lets others write. */
+/* An unreadable ACL is assumed to let others write. */
 static bool acl_lets_others_write(const char *path, const struct passwd *user)
 {
     struct {
@@ -60,12 +60,13 @@ static bool others_may_write(const char *path, const struct stat *status, const 
 {
     if ((status->st_mode & S_IWOTH) != 0)
         return true;
-    /* With an ACL these bits are its mask, which limits every entry. */
+    /* With an ACL the group bits are its mask, which limits every entry. */
     return (status->st_mode & S_IWGRP) != 0 &&
            (user == NULL || status->st_gid != 0 || acl_lets_others_write(path, user));
 }
 
-/* In a sticky directory only its owner can replace an entry, and the entry is looked at next. */
+/* A sticky directory may be writable: only the owner can replace an entry, and the entry is checked
+ * next. */
 static bool is_exposed(const char *path, const struct stat *status, const struct passwd *user)
 {
     const bool is_sticky = S_ISDIR(status->st_mode) && (status->st_mode & S_ISVTX) != 0;
@@ -82,8 +83,8 @@ static void leave_last(char *path)
         *slash = '\0';
 }
 
-/* Puts the target of the link that `done` ends with before the rest. The owner of a link can
- * replace it only in a sticky directory. */
+/* Prepends the target of the link at the end of `done` to `rest`. The link's owner matters only in
+ * a sticky directory. */
 static bool follow(struct walk *walk, uid_t owner)
 {
     char next[PATH_MAX];
@@ -149,11 +150,11 @@ bool protection_covers_path(const char *path, const struct passwd *user, char re
     return true;
 }
 
-#define DEPTH_MAX      16  /* of programs that run each other */
+#define DEPTH_MAX      16  /* nesting of wrappers and interpreters */
 #define FIRST_LINE_MAX 256 /* as in the kernel */
-#define WORDS_MAX      32  /* that are looked at in one command */
+#define WORDS_MAX      32  /* examined per command */
 #define BLANKS         " \t"
-#define SEPARATORS     ";&|()\n" /* of a shell's commands */
+#define SEPARATORS     ";&|()\n" /* between shell commands */
 
 enum role {
     ROLE_WRAPPER,     /* runs the command in its arguments */
@@ -165,7 +166,7 @@ enum role {
 static const struct runner {
     const char *name;
     enum role role;
-    const char *code_option; /* which takes the place of a script */
+    const char *code_option; /* matches the option that supplies inline code */
 } runners[] = {
     {"@(env|timeout|nice|nohup|setsid)", ROLE_WRAPPER, NULL},
     {"flock", ROLE_LOCKER, NULL},
@@ -213,7 +214,8 @@ static bool find(const char *name, char ret[static PATH_MAX])
     return false;
 }
 
-/* A file that is missing now may be there when the command runs. With a blank it is rather text. */
+/* Returns true for a path that does not exist yet, but might when the command runs. A word with a
+ * blank is treated as text. */
 static bool is_missing(const char *word)
 {
     return word[0] == '/' && strpbrk(word, BLANKS) == NULL && access(word, F_OK) < 0;
@@ -238,11 +240,11 @@ static bool check_first_line(struct search search, const char *program)
     return words[0] == NULL || words[0][0] != '/' || check_command(search, words[0], words + 1);
 }
 
-/* Copies a shell's word to `ret` without its quotes. Returns what follows the word. */
+/* Copies a shell word to `ret` without its quotes. Returns the text after the word. */
 static const char *take_word(const char *text, char *ret)
 {
     char quote = '\0';
-    int depth = 0; /* of $(...), which belongs to the word */
+    int depth = 0; /* nesting of $(...) within the word */
 
     for (; *text != '\0'; text++) {
         if (quote == '\0' && depth == 0 && *text != '(' && strchr(BLANKS SEPARATORS, *text) != NULL)
@@ -288,7 +290,7 @@ static const char *take_command(const char *text, const char *const *parameters,
     return text + strspn(text, SEPARATORS);
 }
 
-/* Looks at each command in the text for a shell. */
+/* Checks each command of an inline shell script. */
 static bool check_inline(struct search search, const char *text, const char *const *parameters)
 {
     char *room = malloc(strlen(text) + 1);
@@ -306,7 +308,8 @@ static bool check_inline(struct search search, const char *text, const char *con
     return is_protected;
 }
 
-/* Options, their values, numbers and NAME=VALUE come first, and are no programs. */
+/* Checks the command that a wrapper runs, skipping options, their values, numbers and
+ * NAME=VALUE. */
 static bool check_wrapped(struct search search, bool takes_file, const char *const *arguments)
 {
     char program[PATH_MAX];
@@ -340,7 +343,8 @@ static bool check_shell_text(struct search search, const char *const *arguments)
            check_inline(search, arguments[0], arguments + (arguments[1] != NULL ? 2 : 1));
 }
 
-/* The script is the first word that is neither an option nor, perhaps, its value. */
+/* Checks an interpreter's script: the first word that is neither an option nor an option's
+ * value. */
 static bool check_script(struct search search, const struct runner *runner,
                          const char *const *arguments)
 {

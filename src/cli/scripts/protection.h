@@ -11,9 +11,9 @@
 #include <stdbool.h>
 
 /*
- * Returns true if nobody can replace `path` but root, and, unless `user` is NULL, root's group and
- * that user. Links and POSIX ACLs count.
- * Otherwise `ret` is the part of the path that is writable or missing.
+ * Resolves `path` as the kernel does, and returns true if only root can replace it. Unless `user`
+ * is NULL, that user and root's group are trusted too. Links and POSIX ACLs are checked. On failure
+ * `ret` is the part of the path that is writable or missing.
  */
 bool protection_covers_path(const char *path, const struct passwd *user, char ret[static PATH_MAX]);
 

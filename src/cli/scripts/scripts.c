@@ -24,17 +24,17 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define REQUESTS_MAX    64 /* at a time: every check, and room for those that are being killed */
+#define REQUESTS_MAX    64 /* concurrent: every check, plus those being killed */
 #define REQUEST_WAIT_MS 5000
 #define EXIT_SIGNALED   128 /* plus the signal, as in a shell */
 
 struct server {
-    const char *path; /* of the configuration */
+    const char *path; /* the configuration file */
     FILE *log;
     struct conf conf; /* as it was when the service started */
 };
 
-/* Whoever can write the file can run anything as root. */
+/* Loads the configuration. Write access to it would allow running anything as root. */
 static bool load(struct server *server)
 {
     struct conf_error error;
@@ -53,7 +53,7 @@ static bool load(struct server *server)
     return false;
 }
 
-/* Whoever can replace a listed program can run anything as its user. */
+/* Refuses a program that others could replace, since they could then run anything as its user. */
 static bool is_protected(const struct script_request *request, FILE *log)
 {
     char part[PATH_MAX];
@@ -119,7 +119,8 @@ static uint8_t run(const struct script_request *request, int client, FILE *log)
     return (uint8_t)(end.code >= 0 ? end.code : EXIT_SIGNALED + end.signal);
 }
 
-/* Runs in a child. The daemon may have either version of an edited file, so both are allowed. */
+/* Handles one request in a child process. After an edit the daemon may have the old or the new
+ * configuration, so the commands of both are allowed. */
 static void serve(struct server *server, int client)
 {
     char bytes[SCRIPT_REQUEST_BYTES];

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * import: a vipgossip.conf out of the files of keepalived.
+ * import: converts keepalived's configuration into a vipgossip.conf.
  *
- * The way of a file: source (bytes as text) -> expand (include, @ID, definitions, sequences) ->
- * tree (statements) -> plan (nodes, VIPs, checks, scripts of all files together) -> write.
+ * The stages are input (reads text), expand (include, @ID, definitions, sequences), tree
+ * (statements), plan (nodes, VIPs, checks and scripts of all files together) and plan_write.
  */
 #ifndef IMPORT_COMMAND_H
 #define IMPORT_COMMAND_H
@@ -20,11 +20,11 @@ enum import_result {
 };
 
 struct import_file {
-    const char *name; /* as messages call it; "-" is `stream` */
-    FILE *stream;     /* NULL: the file of that name is read */
+    const char *name; /* shown in messages; "-" for `stream` */
+    FILE *stream;     /* NULL: open the file `name` */
 };
 
-/* Writes the configuration to `out`, and what is to be said of it to `err`. */
+/* Writes the configuration to `out`, and notes and errors to `err`. */
 enum import_result import_files(const struct import_file *files, size_t count, FILE *out,
                                 FILE *err);
 

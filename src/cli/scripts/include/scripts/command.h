@@ -5,7 +5,7 @@
 
 #include "shared/invocation.h"
 
-/* Serves the listening socket on standard input. Returns an exit code, and only after an error. */
+/* Serves the listening socket on standard input. Returns an exit code only after an error. */
 int scripts_command(const struct invocation *invocation);
 
 #endif

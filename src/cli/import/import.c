@@ -55,6 +55,7 @@ static void host_add(const struct reading *reading, const char *file, const char
         plan->local_addresses = local_addresses(plan->pool);
     plan->hosts[plan->host_count++] = (struct host){
         file, id, root, .node = -1, .included = expand.included, .is_local = expand.is_local};
+    model_read(plan->pool, &plan->hosts[plan->host_count - 1]);
 }
 
 /* Reads this host's own file once, and any other file once for each host that @ID names. */

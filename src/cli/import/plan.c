@@ -4,8 +4,6 @@
 #include <ctype.h>
 #include <string.h>
 
-#define PRIORITY_DEFAULT 100
-
 bool plan_is_per_host(const struct plan *plan)
 {
     return plan->node_count == 1;
@@ -115,50 +113,34 @@ const char *plan_name(struct pool *pool, const char *text)
     return pool_text(pool, name, length);
 }
 
-const struct statement *plan_next_section(const struct host *host, const char *keyword,
-                                          const struct statement *before)
+const struct tracked *plan_find_tracked(const struct plan *plan, unsigned node,
+                                        enum track_kind kind, const char *name)
 {
-    const struct statement *one = before != NULL ? before->next : host->root->child;
+    const struct tracked *ret = NULL;
 
-    while (one != NULL && strcmp(one->words[0], keyword) != 0)
-        one = one->next;
-    return one;
-}
-
-static const struct statement *find_in(const struct host *host, const char *keyword,
-                                       const char *name)
-{
-    const struct statement *one = NULL;
-
-    while ((one = plan_next_section(host, keyword, one)) != NULL) {
-        if (strcmp(tree_word(one, 1), name) == 0)
-            return one;
-    }
-    return NULL;
-}
-
-const struct statement *plan_find_section(const struct plan *plan, unsigned node,
-                                          const char *keyword, const char *name)
-{
-    const struct statement *ret = NULL;
-
-    for (unsigned i = 0; i < plan->host_count && ret == NULL; i++) {
-        if (is_of_node(&plan->hosts[i], node))
-            ret = find_in(&plan->hosts[i], keyword, name);
+    for (const struct host *host = plan->hosts; host < plan->hosts + plan->host_count; host++) {
+        for (const struct tracked *one = host->tracked; one != NULL; one = one->next) {
+            if (is_of_node(host, node) && one->kind == kind && strcmp(one->name, name) == 0 &&
+                (ret == NULL || (ret->has_old_keyword && !one->has_old_keyword)))
+                ret = one;
+        }
     }
     return ret;
 }
 
-const struct statement *plan_global(const struct plan *plan, unsigned node, const char *keyword)
+struct globals plan_globals(const struct plan *plan, unsigned node)
 {
-    const struct statement *ret = NULL;
+    struct globals ret = {.default_interface = ""};
 
-    for (unsigned i = 0; i < plan->host_count; i++) {
-        const struct statement *globals = NULL;
-
-        while (is_of_node(&plan->hosts[i], node) &&
-               (globals = plan_next_section(&plan->hosts[i], "global_defs", globals)) != NULL)
-            ret = value_find(globals, keyword) != NULL ? value_find(globals, keyword) : ret;
+    for (const struct host *host = plan->hosts; host < plan->hosts + plan->host_count; host++) {
+        if (!is_of_node(host, node))
+            continue;
+        if (host->globals.default_interface != NULL)
+            ret.default_interface = host->globals.default_interface;
+        if (host->globals.refresh != NULL)
+            ret.refresh = host->globals.refresh;
+        if (host->globals.script_user != NULL)
+            ret.script_user = host->globals.script_user;
     }
     return ret;
 }
@@ -169,28 +151,9 @@ bool plan_move_together(const struct plan_vip *a, const struct plan_vip *b)
                       a->candidates == b->candidates);
 }
 
-int plan_router_id(const struct plan *plan, const struct statement *instance)
+static bool has_member(const struct sync_group *group, const char *name)
 {
-    return value_number(plan->pool, value_text(instance, "virtual_router_id"), 0);
-}
-
-int plan_base_priority(const struct plan *plan, const struct statement *instance)
-{
-    const char *text = value_text(instance, "priority");
-    const char *state = value_text(instance, "state");
-    const int priority = value_number(plan->pool, text, 0);
-
-    if (text == NULL && state != NULL && strcmp(state, "MASTER") == 0)
-        return PRIORITY_OWNER;
-    return priority >= 1 && priority <= PRIORITY_OWNER ? priority : PRIORITY_DEFAULT;
-}
-
-static bool has_member(const struct statement *group, const char *name)
-{
-    const struct statement *members = value_find(group, "group");
-
-    for (const struct statement *one = members != NULL ? members->child : NULL; one != NULL;
-         one = one->next) {
+    for (const struct statement *one = group->members; one != NULL; one = one->next) {
         for (unsigned i = 0; i < one->word_count; i++) {
             if (strcmp(one->words[i], name) == 0)
                 return true;
@@ -199,48 +162,38 @@ static bool has_member(const struct statement *group, const char *name)
     return false;
 }
 
-const struct statement *plan_group_of(const struct plan *plan, unsigned node,
-                                      const struct statement *instance)
+const struct sync_group *plan_group_of(const struct plan *plan, unsigned node,
+                                       const struct instance *instance)
 {
     for (unsigned i = 0; i < plan->host_count; i++) {
         const struct host *host = &plan->hosts[i];
-        const struct statement *group = NULL;
-        while (is_of_node(host, node) &&
-               (group = plan_next_section(host, "vrrp_sync_group", group)) != NULL) {
-            if (has_member(group, tree_word(instance, 1)))
+        for (const struct sync_group *group = host->groups; is_of_node(host, node) && group != NULL;
+             group = group->next) {
+            if (has_member(group, instance->unit.name))
                 return group;
         }
     }
     return NULL;
 }
 
-const char *plan_interface(const struct plan *plan, unsigned node, const struct statement *instance)
+const char *plan_interface(const struct plan *plan, unsigned node, const struct instance *instance)
 {
-    const struct statement *found = value_find(instance, "interface");
-
-    if (found == NULL)
-        found = plan_global(plan, node, "default_interface");
-    return found != NULL ? tree_word(found, 1) : "";
+    return instance->interface != NULL ? instance->interface : plan_globals(plan, node).default_interface;
 }
 
 /* Returns true if keepalived creates an interface of that name for the instance. */
-static bool makes_device(struct pool *pool, const struct statement *instance, const char *name)
+static bool makes_device(struct pool *pool, const struct instance *instance, const char *name)
 {
-    const struct statement *made = value_find(instance, "use_vmac");
-    const int id = value_number(pool, value_text(instance, "virtual_router_id"), 0);
-
-    if (made == NULL)
-        made = value_find(instance, "use_ipvlan");
-    return made != NULL && (strcmp(name, tree_word(made, 1)) == 0 ||
-                            strcmp(name, pool_format(pool, "vrrp.%d", id)) == 0);
+    return instance->virtual_device != NULL &&
+           (strcmp(name, instance->virtual_device) == 0 ||
+            strcmp(name, pool_format(pool, "vrrp.%d", instance->router_id)) == 0);
 }
 
 const char *plan_device(const struct plan *plan, unsigned node, const char *name)
 {
     for (unsigned i = 0; i < plan->host_count; i++) {
-        const struct statement *instance = NULL;
-        while (is_of_node(&plan->hosts[i], node) &&
-               (instance = plan_next_section(&plan->hosts[i], "vrrp_instance", instance)) != NULL) {
+        for (const struct instance *instance = plan->hosts[i].instances;
+             is_of_node(&plan->hosts[i], node) && instance != NULL; instance = instance->next) {
             if (makes_device(plan->pool, instance, name))
                 return plan_interface(plan, node, instance);
         }

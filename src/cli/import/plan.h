@@ -10,27 +10,14 @@
 #ifndef IMPORT_PLAN_H
 #define IMPORT_PLAN_H
 
-#include "input.h"
 #include "local_host.h"
+#include "model.h"
 #include "note.h"
-#include "value.h"
 
 #include "conf/conf.h"
 
-#define HOSTS_MAX         64
-#define PRIORITY_OWNER    255 /* reserved in VRRP for the owner of the address */
-#define ADVERT_DEFAULT_MS 1000
-#define DELAY_NEVER       (-1)
-
-/* A file as one host reads it. */
-struct host {
-    const char *file;
-    const char *id; /* selects the @ID lines; may be "" */
-    struct statement *root;
-    int node; /* index into plan->nodes; -1: no instance, so all nodes share the file */
-    const struct included *included;
-    bool is_local; /* it is the configuration of the host that import runs on */
-};
+#define HOSTS_MAX   64
+#define DELAY_NEVER (-1)
 
 /* A host whose file was given. */
 struct plan_node {
@@ -49,7 +36,7 @@ struct plan_vip {
     const char *name;
     struct plan_address *addresses; /* room for CONF_ADDRESSES_MAX */
     unsigned address_count;
-    const struct statement *instances[CONF_NODES_MAX]; /* per node; NULL: its file has none */
+    const struct instance *instances[CONF_NODES_MAX]; /* per node; NULL: its file has none */
     const char *devices[CONF_NODES_MAX];
     const char *macs[CONF_NODES_MAX]; /* "": the device's own MAC address */
     uint64_t candidates;              /* bit per node that may hold it */
@@ -157,32 +144,22 @@ const char *plan_name(struct pool *pool, const char *text);
 const char **plan_list(struct plan *plan, const char *const *first, const char *const *second);
 bool plan_lists_equal(const char *const *a, const char *const *b);
 
-/* Returns the host's next section with that keyword, after `before` or from the start. */
-const struct statement *plan_next_section(const struct host *host, const char *keyword,
-                                          const struct statement *before);
+/* Returns the tracked object of that kind and name in the node's files, or NULL. */
+const struct tracked *plan_find_tracked(const struct plan *plan, unsigned node,
+                                        enum track_kind kind, const char *name);
 
-/* Returns the section `keyword NAME` in the files of that node, or NULL. */
-const struct statement *plan_find_section(const struct plan *plan, unsigned node,
-                                          const char *keyword, const char *name);
-
-/* Returns that line of the node's global_defs, or NULL. */
-const struct statement *plan_global(const struct plan *plan, unsigned node, const char *keyword);
+/* Returns the global_defs of the node's files; later files win. `router_id` is not filled in. */
+struct globals plan_globals(const struct plan *plan, unsigned node);
 
 /* Returns the sync group of an instance, or NULL. */
-const struct statement *plan_group_of(const struct plan *plan, unsigned node,
-                                      const struct statement *instance);
+const struct sync_group *plan_group_of(const struct plan *plan, unsigned node,
+                                       const struct instance *instance);
 
 /* Returns true if both are the same VIP, or in the same group. */
 bool plan_move_together(const struct plan_vip *a, const struct plan_vip *b);
 
-int plan_router_id(const struct plan *plan, const struct statement *instance);
-
-/* Returns the priority that keepalived gives an instance before any weight. */
-int plan_base_priority(const struct plan *plan, const struct statement *instance);
-
 /* Returns the interface of an address without dev; "" if the files do not say. */
-const char *plan_interface(const struct plan *plan, unsigned node,
-                           const struct statement *instance);
+const char *plan_interface(const struct plan *plan, unsigned node, const struct instance *instance);
 
 /* Returns the interface `name`, or its parent if keepalived creates it (use_vmac). */
 const char *plan_device(const struct plan *plan, unsigned node, const char *name);

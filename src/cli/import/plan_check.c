@@ -7,18 +7,15 @@
  * Every node runs every check. A check that only some files have is wrapped in a fixed shell line
  * that receives the command as arguments, so no shell ever parses text from the input.
  */
-#include "member.h"
 #include "program.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#define TRACK_INTERVAL_MS 1000 /* keepalived's default for a script */
-
 struct track {
-    const char *keyword; /* track_script, track_process, track_interface or track_file */
+    enum track_kind kind;
     struct member member;
-    const struct statement *definition; /* NULL for an interface */
+    const struct tracked *definition; /* NULL for an interface */
     unsigned vip;
     unsigned node;
     int weight; /* keepalived's weight; 0: a failure is a fault */
@@ -44,25 +41,13 @@ struct track {
         __VA_ARGS__, NULL \
     }
 
-/* The track blocks, and the sections that define their entries. */
-static const struct {
-    const char *keyword;
-    const char *sections[2]; /* the current name, and the former one */
-} blocks[] = {
-    {"track_script", {"vrrp_script", NULL}},
-    {"track_process", {"vrrp_track_process", NULL}},
-    {"track_file", {"track_file", "vrrp_track_file"}},
-};
-
-static bool is_kind(const struct track *track, const char *keyword)
-{
-    return strcmp(track->keyword, keyword) == 0;
-}
+/* The section that defines each kind; an interface needs none. */
+static const char *const sections[TRACK_KINDS] = {"vrrp_script", "vrrp_track_process", NULL,
+                                                  "track_file"};
 
 static void find_weight(struct plan *plan, struct track *track)
 {
-    const struct statement *own =
-        track->definition != NULL ? value_find(track->definition, "weight") : NULL;
+    const struct statement *own = track->definition != NULL ? track->definition->weight : NULL;
     const char *text = track->member.weight;
 
     track->is_reverse = track->member.is_reverse;
@@ -70,7 +55,7 @@ static void find_weight(struct plan *plan, struct track *track)
         text = tree_word(own, 1);
         track->is_reverse |= strcmp(tree_word(own, 2), "reverse") == 0;
     }
-    const bool is_file = is_kind(track, "track_file");
+    const bool is_file = track->kind == TRACK_FILE;
     int weight = value_number(plan->pool, text, is_file ? 1 : 0);
     /* A file's weight applies while its value is not 0, whatever the sign. For a script that
      * corresponds to a negative weight, which `reverse` turns into a gain. */
@@ -85,25 +70,18 @@ static void find_weight(struct plan *plan, struct track *track)
  * find the object. */
 static bool track_find(struct plan *plan, struct track *track)
 {
-    const char *section = NULL;
+    const char *section = sections[track->kind];
 
-    track->definition = NULL;
-    for (size_t i = 0; i < sizeof(blocks) / sizeof(blocks[0]); i++) {
-        for (size_t j = 0; is_kind(track, blocks[i].keyword) && j < 2 && track->definition == NULL;
-             j++) {
-            section = blocks[i].sections[0];
-            if (blocks[i].sections[j] != NULL)
-                track->definition =
-                    plan_find_section(plan, track->node, blocks[i].sections[j], track->member.text);
-        }
-    }
+    track->definition = plan_find_tracked(plan, track->node, track->kind, track->member.text);
     find_weight(plan, track);
-    if (track->definition != NULL && tree_is_below(track->definition, track->member.statement)) {
+    if (track->definition != NULL &&
+        tree_is_below(track->definition->section, track->member.statement)) {
         note_add(plan->notes,
                  &(struct note){.weight = NOTE_INFO, .place = track->member.statement->place},
                  "%s %.64s: keepalived ignores it, because its %s comes later in the file, and so "
                  "does the result. To use it, move that section up and import again.",
-                 track->keyword, track->member.text, track->definition->words[0]);
+                 model_track_keywords[track->kind], track->member.text,
+                 track->definition->section->words[0]);
         return false;
     }
     if (section == NULL || track->definition != NULL)
@@ -112,7 +90,7 @@ static bool track_find(struct plan *plan, struct track *track)
              &(struct note){.weight = NOTE_REVIEW, .place = track->member.statement->place},
              "%s %.64s: not converted, because no %s has that name. If another file defines it, "
              "pass that file too.",
-             track->keyword, track->member.text, section);
+             model_track_keywords[track->kind], track->member.text, section);
     return false;
 }
 
@@ -123,18 +101,18 @@ static const char **exec_for(struct plan *plan, const char *key, const char *val
     return plan_list(plan, LIST("/bin/sh", "-c", HAS_CARRIER, "sh", value), NULL);
 }
 
-static void read_timing(struct plan *plan, const struct statement *script, struct plan_check *ret)
+static void read_timing(struct plan *plan, const struct tracked *script, struct plan_check *ret)
 {
-    const char *seconds = value_text(script, "interval");
+    const char *seconds = script->interval;
     struct value_variable variable;
 
     ret->interval_ms = value_ms(plan->pool, seconds, TRACK_INTERVAL_MS);
-    ret->timeout_ms = value_ms(plan->pool, value_text(script, "timeout"), 0);
+    ret->timeout_ms = script->timeout_ms;
     if (ret->timeout_ms == 0)
         ret->timeout_ms = ret->interval_ms;
-    ret->rise = value_number(plan->pool, value_text(script, "rise"), 1);
-    ret->fall = value_number(plan->pool, value_text(script, "fall"), 1);
-    ret->rises_at_start = value_find(script, "init_fail") != NULL;
+    ret->rise = script->rise;
+    ret->fall = script->fall;
+    ret->rises_at_start = script->init_fail;
     /* ${NAME:-3} may stay a variable. */
     if (seconds != NULL && value_variable(seconds, &variable) && seconds[variable.length] == '\0' &&
         variable.word_length > 0 && strspn(variable.word, "0123456789") == variable.word_length)
@@ -160,8 +138,8 @@ static void take_native(struct plan *plan, const struct native *native, struct p
 
 static bool convert_script(struct plan *plan, const struct track *track, struct plan_check *ret)
 {
-    const struct program_site site = {.statement = value_find(track->definition, "script"),
-                                      .user = value_find(track->definition, "user"),
+    const struct program_site site = {.statement = track->definition->script,
+                                      .user = track->definition->user,
                                       .node = track->node,
                                       .is_check = true};
     struct program program;
@@ -169,7 +147,7 @@ static bool convert_script(struct plan *plan, const struct track *track, struct 
 
     if (site.statement == NULL) {
         note_add(plan->notes,
-                 &(struct note){.weight = NOTE_REVIEW, .place = track->definition->place},
+                 &(struct note){.weight = NOTE_REVIEW, .place = track->definition->section->place},
                  "vrrp_script %.64s: not converted, because it has no script.", track->member.text);
         return false;
     }
@@ -188,18 +166,15 @@ static bool convert_script(struct plan *plan, const struct track *track, struct 
 
 static void convert_process(struct plan *plan, const struct track *track, struct plan_check *ret)
 {
-    const char *path = value_text(track->definition, "process");
+    const char *path = track->definition->path;
     const char *slash = path != NULL ? strrchr(path, '/') : NULL;
     const char *name = slash != NULL ? slash + 1 : path != NULL ? path : "";
-    const int64_t delay_ms = value_ms(plan->pool, value_text(track->definition, "delay"), 0);
-    const char *up = value_text(track->definition, "fork_delay");
-    const char *down = value_text(track->definition, "terminate_delay");
 
     ret->key = "process";
     ret->values = name[0] != '\0' ? plan_list(plan, LIST(name), NULL) : NULL;
     ret->exec = exec_for(plan, ret->key, name);
-    ret->rise = 1 + (int)(value_ms(plan->pool, up, delay_ms) / TRACK_INTERVAL_MS);
-    ret->fall = 1 + (int)(value_ms(plan->pool, down, delay_ms) / TRACK_INTERVAL_MS);
+    ret->rise = track->definition->rise;
+    ret->fall = track->definition->fall;
 }
 
 static void convert_interface(struct plan *plan, const struct track *track, struct plan_check *ret)
@@ -222,14 +197,15 @@ static void convert_interface(struct plan *plan, const struct track *track, stru
 
 static void convert_file(struct plan *plan, const struct track *track, struct plan_check *ret)
 {
-    const char *path = value_text(track->definition, "file");
+    const char *path = track->definition->path;
 
     if (path != NULL)
         ret->values = ret->exec =
             plan_list(plan, LIST("/bin/sh", "-c", FILE_IS_ZERO, "sh", path), NULL);
     if (track->weight != 0)
         note_add(
-            plan->notes, &(struct note){.weight = NOTE_REVIEW, .place = track->definition->place},
+            plan->notes,
+            &(struct note){.weight = NOTE_REVIEW, .place = track->definition->section->place},
             "track_file %.64s: keepalived multiplies the weight by the number in the file. The "
             "result applies it once while that number is not 0.",
             track->member.text);
@@ -250,7 +226,7 @@ static void limit_timing(struct plan *plan, const struct track *track, struct pl
                  &(struct note){.weight = NOTE_REVIEW, .place = track->member.statement->place},
                  "%s %.64s: the timing was adjusted. The limits are an interval of 100ms to 60m, a "
                  "timeout of 1m, and %d for rise and fall.",
-                 track->keyword, track->member.text, COUNT_MAX);
+                 model_track_keywords[track->kind], track->member.text, COUNT_MAX);
 }
 
 /* Fills in the check's test and timing. Returns false, after a note, if it cannot be converted. */
@@ -261,23 +237,23 @@ static bool track_convert(struct plan *plan, const struct track *track, struct p
                                .timeout_ms = TIMEOUT_DEFAULT_MS,
                                .rise = 1,
                                .fall = 1};
-    if (is_kind(track, "track_process"))
+    if (track->kind == TRACK_PROCESS)
         convert_process(plan, track, ret);
-    else if (is_kind(track, "track_file"))
+    else if (track->kind == TRACK_FILE)
         convert_file(plan, track, ret);
-    else if (is_kind(track, "track_interface"))
+    else if (track->kind == TRACK_INTERFACE)
         convert_interface(plan, track, ret);
     else if (!convert_script(plan, track, ret))
         return false;
     if (track->definition != NULL)
-        keyword_note(plan->notes, track->definition, NULL);
+        keyword_note(plan->notes, track->definition->section, NULL);
     limit_timing(plan, track, ret);
     if (ret->values != NULL && ret->exec != NULL)
         return true;
     note_add(plan->notes,
              &(struct note){.weight = NOTE_REVIEW, .place = track->member.statement->place},
              "%s %.64s: not converted, because it names nothing that can be checked.",
-             track->keyword, track->member.text);
+             model_track_keywords[track->kind], track->member.text);
     return false;
 }
 
@@ -360,29 +336,27 @@ static void collect(struct collection *all, const struct track *track,
 /* A node holds a VIP only while the interface of the VIP has a carrier. */
 static bool is_own_interface(const struct plan *plan, const struct track *track)
 {
-    return strcmp(track->keyword, "track_interface") == 0 && track->weight == 0 &&
-           !track->is_reverse &&
+    return track->kind == TRACK_INTERFACE && track->weight == 0 && !track->is_reverse &&
            strcmp(track->member.text, plan->vips[track->vip].devices[track->node]) == 0;
 }
 
 /* Applies keepalived's rules for weights. Returns false if it ignores the entry. */
-static bool is_heeded(struct plan *plan, struct track *track, const struct statement *section)
+static bool is_heeded(struct plan *plan, struct track *track, const struct unit *section)
 {
-    const struct statement *instance = plan->vips[track->vip].instances[track->node];
-    const struct statement *group = plan_group_of(plan, track->node, instance);
-    const bool is_owner = plan_base_priority(plan, instance) == PRIORITY_OWNER;
-    const bool is_synced = group != NULL && section == instance &&
-                           value_find(group, "sync_group_tracking_weight") == NULL &&
-                           strcmp(track->keyword, "track_process") != 0;
+    const struct instance *instance = plan->vips[track->vip].instances[track->node];
+    const struct sync_group *group = plan_group_of(plan, track->node, instance);
+    const bool is_owner = instance->priority == PRIORITY_OWNER;
+    const bool is_synced = group != NULL && section == &instance->unit && !group->uses_weights &&
+                           track->kind != TRACK_PROCESS;
     const bool is_plain_file =
-        strcmp(track->keyword, "track_file") == 0 && track->weight == -1 && track->is_reverse;
+        track->kind == TRACK_FILE && track->weight == -1 && track->is_reverse;
     /* In these cases keepalived drops the weight but keeps tracking the object. */
-    const bool stays = section == group || is_plain_file ||
-                       (is_synced && strcmp(track->keyword, "track_interface") == 0);
+    const bool stays = section != &instance->unit || is_plain_file ||
+                       (is_synced && track->kind == TRACK_INTERFACE);
 
     if (track->weight == 0 || (!is_owner && !is_synced))
         return true;
-    if (is_synced && strcmp(track->keyword, "track_interface") == 0)
+    if (is_synced && track->kind == TRACK_INTERFACE)
         note_add(
             plan->notes,
             &(struct note){.weight = NOTE_REVIEW, .place = track->member.statement->place},
@@ -392,18 +366,19 @@ static bool is_heeded(struct plan *plan, struct track *track, const struct state
     else
         note_add(plan->notes,
                  &(struct note){.weight = NOTE_INFO, .place = track->member.statement->place},
-                 "%s %.64s: keepalived ignores %s %s, and so does the result.", track->keyword,
-                 track->member.text, stays ? "the weight" : "an entry with a weight",
+                 "%s %.64s: keepalived ignores %s %s, and so does the result.",
+                 model_track_keywords[track->kind], track->member.text,
+                 stays ? "the weight" : "an entry with a weight",
                  is_synced ? "in a sync group" : "at priority 255");
     track->weight = 0;
     track->is_reverse &= !is_plain_file;
     return stays;
 }
 
-static void take_track(struct collection *all, struct track track, const struct statement *section)
+static void take_track(struct collection *all, struct track track, const struct unit *section)
 {
     struct plan *plan = all->plan;
-    const bool is_interface = strcmp(track.keyword, "track_interface") == 0;
+    const bool is_interface = track.kind == TRACK_INTERFACE;
     struct plan_check check;
 
     if (is_interface)
@@ -420,27 +395,23 @@ static void take_track(struct collection *all, struct track track, const struct 
         collect(all, &track, &check);
 }
 
-static void take_blocks(struct collection *all, struct track track, const struct statement *section)
+static void take_blocks(struct collection *all, struct track track, const struct unit *section)
 {
-    static const char *const keywords[] = {"track_script", "track_process", "track_interface",
-                                           "track_file"};
-
-    for (size_t i = 0; section != NULL && i < sizeof(keywords) / sizeof(keywords[0]); i++) {
-        struct member_cursor cursor = {0};
-
-        track.keyword = keywords[i];
-        while (member_next(&cursor, section, keywords[i], &track.member))
+    for (track.kind = 0; track.kind < TRACK_KINDS; track.kind++) {
+        for (const struct member *one = section->tracks[track.kind]; one != NULL; one = one->next) {
+            track.member = *one;
             take_track(all, track, section);
+        }
     }
 }
 
 /* keepalived also tracks the interface that VRRP runs on, wherever the addresses are. */
 static void take_primary(struct collection *all, struct track track,
-                         const struct statement *instance)
+                         const struct instance *instance)
 {
-    track.keyword = "track_interface";
+    track.kind = TRACK_INTERFACE;
     track.is_primary = true;
-    track.member = (struct member){.statement = instance,
+    track.member = (struct member){.statement = instance->unit.section,
                                    .text = plan_interface(all->plan, track.node, instance)};
     for (unsigned i = 0; i < all->plan->vip_count; i++) {
         const struct plan_vip *vip = &all->plan->vips[i];
@@ -449,8 +420,8 @@ static void take_primary(struct collection *all, struct track track,
             strcmp(vip->devices[track.node], track.member.text) == 0)
             return;
     }
-    if (track.member.text[0] != '\0' && value_find(instance, "dont_track_primary") == NULL)
-        take_track(all, track, instance);
+    if (track.member.text[0] != '\0' && instance->tracks_primary)
+        take_track(all, track, &instance->unit);
 }
 
 /* Makes the check pass on the nodes that do not have it. Node names are safe to use in a shell. */
@@ -502,14 +473,16 @@ void plan_checks(struct plan *plan)
         struct collection all = {.plan = plan};
 
         for (unsigned node = 0; node < plan->node_count; node++) {
-            const struct statement *instance = plan->vips[vip].instances[node];
+            const struct instance *instance = plan->vips[vip].instances[node];
             const struct track track = {.vip = vip, .node = node};
 
             if (instance == NULL)
                 continue;
             take_primary(&all, track, instance);
-            take_blocks(&all, track, instance);
-            take_blocks(&all, track, plan_group_of(plan, node, instance));
+            take_blocks(&all, track, &instance->unit);
+            const struct sync_group *group = plan_group_of(plan, node, instance);
+            if (group != NULL)
+                take_blocks(&all, track, &group->unit);
         }
         for (unsigned i = 0; i < all.count; i++)
             add_to_plan(plan, &all.checks[i], vip);

@@ -8,12 +8,12 @@
 #include <string.h>
 
 /* Returns the VIP's sync group on that node, or else its instance. */
-static const struct statement *unit_of(const struct plan *plan, const struct plan_vip *vip,
-                                       unsigned node)
+static const struct unit *unit_of(const struct plan *plan, const struct plan_vip *vip,
+                                  unsigned node)
 {
-    const struct statement *group = plan_group_of(plan, node, vip->instances[node]);
+    const struct sync_group *group = plan_group_of(plan, node, vip->instances[node]);
 
-    return group != NULL ? group : vip->instances[node];
+    return group != NULL ? &group->unit : &vip->instances[node]->unit;
 }
 
 /* Returns true if both VIPs have the same candidates, and move together on all of them. */
@@ -72,7 +72,7 @@ static bool applies(const struct plan *plan, const struct plan_check *check,
 
 static struct range range_of(const struct plan *plan, const struct plan_vip *vip, unsigned node)
 {
-    const int passing = plan_base_priority(plan, vip->instances[node]) + vip->bonus[node];
+    const int passing = vip->instances[node]->priority + vip->bonus[node];
     struct range ret = {passing, passing};
 
     for (unsigned i = 0; i < plan->check_count; i++) {
@@ -86,10 +86,10 @@ static struct range range_of(const struct plan *plan, const struct plan_vip *vip
 
 static void take_priority(struct plan *plan, struct plan_vip *vip, unsigned node)
 {
-    const struct statement *instance = vip->instances[node];
-    const char *text = value_text(instance, "priority");
+    const struct instance *instance = vip->instances[node];
+    const char *text = instance->priority_text;
     const struct note what = {.weight = NOTE_REVIEW, .place = instance->place, .subject = vip};
-    const int base = plan_base_priority(plan, instance);
+    const int base = instance->priority;
     const int passing = base + vip->bonus[node];
     const int limit = base == PRIORITY_OWNER ? PRIORITY_OWNER : PRIORITY_OWNER - 1;
 
@@ -106,23 +106,21 @@ static void take_priority(struct plan *plan, struct plan_vip *vip, unsigned node
 }
 
 /* Returns the preempt_delay that keepalived applies to an instance, or DELAY_NEVER. */
-static int64_t delay_of_instance(struct plan *plan, const struct statement *instance)
+static int64_t delay_of_instance(struct plan *plan, const struct instance *instance)
 {
-    const char *state = value_text(instance, "state");
-    const struct statement *nopreempt = value_find(instance, "nopreempt");
-    const int64_t delay_ms = value_ms(plan->pool, value_text(instance, "preempt_delay"), 0);
-    const bool is_owner = plan_base_priority(plan, instance) == PRIORITY_OWNER;
-    const bool is_master =
-        state != NULL ? strcmp(value_plain(plan->pool, state), "MASTER") == 0 : is_owner;
+    const bool nopreempt = instance->nopreempt;
+    const int64_t delay_ms = instance->preempt_delay_ms;
+    const bool is_owner = instance->priority == PRIORITY_OWNER;
+    const bool is_master = instance->starts_as_master;
 
-    if ((is_master && delay_ms > 0) || ((is_master || is_owner) && nopreempt != NULL))
+    if ((is_master && delay_ms > 0) || ((is_master || is_owner) && nopreempt))
         note_add(plan->notes, &(struct note){.weight = NOTE_INFO, .place = instance->place},
                  "keepalived ignores %s with %s, and so does the result.",
-                 nopreempt != NULL ? "nopreempt" : "preempt_delay",
+                 nopreempt ? "nopreempt" : "preempt_delay",
                  is_master ? "state MASTER" : "priority 255");
     if (is_master)
         return 0;
-    return nopreempt != NULL && !is_owner ? DELAY_NEVER : value_within(delay_ms, 0, DELAY_MAX_MS);
+    return nopreempt && !is_owner ? DELAY_NEVER : value_within(delay_ms, 0, DELAY_MAX_MS);
 }
 
 /* A sync group preempts when all of its instances do. */

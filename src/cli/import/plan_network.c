@@ -5,8 +5,6 @@
  */
 #include "plan.h"
 
-#include "member.h"
-
 #include "conf/routed.h"
 
 #include <string.h>
@@ -18,14 +16,10 @@ struct links {
 };
 
 /* Returns true if the instance has a peer that `join` can name. */
-static bool is_unicast(struct plan *plan, const struct statement *instance)
+static bool is_unicast(const struct instance *instance)
 {
-    struct member_cursor cursor = {0};
-    struct value_address peer;
-    struct member member;
-
-    while (member_next(&cursor, instance, "unicast_peer", &member)) {
-        if (value_address(plan->pool, member.text, &peer) && !value_is_link_local(&peer))
+    for (const struct member *member = instance->peers; member != NULL; member = member->next) {
+        if (member->is_address && !value_is_link_local(&member->value))
             return true;
     }
     return false;
@@ -58,11 +52,11 @@ static void add_heartbeat_interface(struct plan *plan, const char *interface)
 /* Without `join`, nodes look for each other on the links of the VIPs only. */
 static void find_meeting_place(struct plan *plan, const struct plan_vip *vip, unsigned node)
 {
-    const struct statement *instance = vip->instances[node];
+    const struct instance *instance = vip->instances[node];
     const char *interface = plan_interface(plan, node, instance);
     const struct note what = {.weight = NOTE_REVIEW, .place = instance->place};
 
-    if (is_unicast(plan, instance))
+    if (is_unicast(instance))
         return;
     if (!value_is_interface(plan->pool, interface) || conf_is_routed(interface)) {
         if (conf_is_routed(vip->devices[node]))
@@ -123,10 +117,10 @@ static void keep_vrrp_links(struct plan *plan, unsigned node)
     add_vip_links(plan, &all, node, AF_INET);
     add_vip_links(plan, &all, node, AF_INET6);
     for (const struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++) {
-        const struct statement *instance = vip->instances[node];
+        const struct instance *instance = vip->instances[node];
 
         /* Unicast without `join` is a closed cluster, which lists its addresses. */
-        if (instance != NULL && (plan->join_count > 0 || !is_unicast(plan, instance)))
+        if (instance != NULL && (plan->join_count > 0 || !is_unicast(instance)))
             add_link(plan, &vrrp, plan_interface(plan, node, instance));
     }
     for (unsigned i = 0; i < vrrp.count; i++) {
@@ -147,17 +141,13 @@ static void keep_vrrp_links(struct plan *plan, unsigned node)
 /* Returns true if VRRP shows that the other hosts are on the link of the VIP. */
 static bool is_link_shared(struct plan *plan, const struct plan_vip *vip, unsigned node)
 {
-    const struct statement *instance = vip->instances[node];
-    struct member_cursor cursor = {0};
-    struct value_address peer;
-    struct member member;
+    const struct instance *instance = vip->instances[node];
 
-    while (member_next(&cursor, instance, "unicast_peer", &member)) {
-        if (value_address(plan->pool, member.text, &peer) &&
-            plan_is_on_link(plan, vip->devices[node], &peer))
+    for (const struct member *member = instance->peers; member != NULL; member = member->next) {
+        if (member->is_address && plan_is_on_link(plan, vip->devices[node], &member->value))
             return true;
     }
-    return !is_unicast(plan, instance) &&
+    return !is_unicast(instance) &&
            strcmp(vip->devices[node], plan_interface(plan, node, instance)) == 0;
 }
 

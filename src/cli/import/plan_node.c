@@ -5,8 +5,6 @@
  */
 #include "plan.h"
 
-#include "member.h"
-
 #include <string.h>
 
 /* Strips generic words, such as "keepalived" and "conf", from both ends of a path component. */
@@ -54,11 +52,10 @@ static const char *router_id_of(struct plan *plan, const struct host *host)
 
     for (unsigned i = 0; i < plan->host_count; i++) {
         const struct host *one = &plan->hosts[i];
-        const struct statement *globals = NULL;
         /* The instances may be in a file of their own. */
         const bool is_ours = one == host || (one->node < 0 && plan->node_count == 1);
-        while (is_ours && (globals = plan_next_section(one, "global_defs", globals)) != NULL)
-            id = value_text(globals, "router_id") != NULL ? value_text(globals, "router_id") : id;
+        if (is_ours && one->globals.router_id != NULL)
+            id = one->globals.router_id;
     }
     return id != NULL && strncmp(id, "LVS", 3) != 0 && !value_is_template(id)
                ? plan_name(plan->pool, id)
@@ -128,17 +125,12 @@ static int node_add(struct plan *plan)
 }
 
 /* Returns true if an instance of the host before `end` (NULL: any instance) has that peer. */
-static bool host_has_peer(struct plan *plan, const struct host *host, const struct statement *end,
-                          const char *address)
+static bool host_has_peer(const struct host *host, const struct instance *end, const char *address)
 {
-    const struct statement *instance = NULL;
-    struct value_address peer;
-    struct member member;
-
-    while ((instance = plan_next_section(host, "vrrp_instance", instance)) != end) {
-        struct member_cursor cursor = {0};
-        while (member_next(&cursor, instance, "unicast_peer", &member)) {
-            if (value_address(plan->pool, member.text, &peer) && strcmp(peer.text, address) == 0)
+    for (const struct instance *instance = host->instances; instance != end;
+         instance = instance->next) {
+        for (const struct member *member = instance->peers; member != NULL; member = member->next) {
+            if (member->is_address && strcmp(member->value.text, address) == 0)
                 return true;
         }
     }
@@ -148,15 +140,15 @@ static bool host_has_peer(struct plan *plan, const struct host *host, const stru
 /* Returns the source address of an instance, or "". An address that an earlier instance lists as a
  * peer is ignored, because the section was evidently copied from that peer. */
 static const char *source_of(struct plan *plan, const struct host *host,
-                             const struct statement *instance)
+                             const struct instance *instance)
 {
-    static const char *const keywords[] = {"unicast_src_ip", "mcast_src_ip"};
+    const char *const texts[] = {instance->unicast_source, instance->multicast_source};
     struct value_address address;
 
-    for (size_t i = 0; i < sizeof(keywords) / sizeof(keywords[0]); i++) {
-        const char *text = value_text(instance, keywords[i]);
+    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+        const char *text = texts[i];
         if (text != NULL && value_address(plan->pool, text, &address) &&
-            !value_is_link_local(&address) && !host_has_peer(plan, host, instance, address.text))
+            !value_is_link_local(&address) && !host_has_peer(host, instance, address.text))
             return pool_text(plan->pool, address.text, strlen(address.text));
     }
     return "";
@@ -165,9 +157,8 @@ static const char *source_of(struct plan *plan, const struct host *host,
 /* Returns the node that already has one of the host's source addresses, or -1. */
 static int node_of_sources(struct plan *plan, const struct host *host)
 {
-    const struct statement *instance = NULL;
-
-    while ((instance = plan_next_section(host, "vrrp_instance", instance)) != NULL) {
+    for (const struct instance *instance = host->instances; instance != NULL;
+         instance = instance->next) {
         const int node = node_of(plan, source_of(plan, host, instance));
         if (node >= 0)
             return node;
@@ -175,16 +166,13 @@ static int node_of_sources(struct plan *plan, const struct host *host)
     return -1;
 }
 
-static bool host_has_vip(struct plan *plan, const struct host *host, const char *vip)
+static bool host_has_vip(const struct host *host, const char *vip)
 {
-    const struct statement *instance = NULL;
-    struct value_address address;
-    struct member member;
-
-    while ((instance = plan_next_section(host, "vrrp_instance", instance)) != NULL) {
-        struct member_cursor cursor = {0};
-        while (member_next(&cursor, instance, "virtual_ipaddress", &member)) {
-            if (value_address(plan->pool, member.text, &address) && strcmp(address.text, vip) == 0)
+    for (const struct instance *instance = host->instances; instance != NULL;
+         instance = instance->next) {
+        for (const struct member *member = instance->addresses; member != NULL;
+             member = member->next) {
+            if (member->is_address && strcmp(member->value.text, vip) == 0)
                 return true;
         }
     }
@@ -193,10 +181,9 @@ static bool host_has_vip(struct plan *plan, const struct host *host, const char 
 
 static bool host_has_instance(const struct host *host, const char *name)
 {
-    const struct statement *instance = NULL;
-
-    while ((instance = plan_next_section(host, "vrrp_instance", instance)) != NULL) {
-        if (strcmp(tree_word(instance, 1), name) == 0)
+    for (const struct instance *instance = host->instances; instance != NULL;
+         instance = instance->next) {
+        if (strcmp(instance->unit.name, name) == 0)
             return true;
     }
     return false;
@@ -204,19 +191,15 @@ static bool host_has_instance(const struct host *host, const char *name)
 
 /* Returns true if both files have an instance name or a VIP in common. The files of two hosts do;
  * two parts of one configuration do not. */
-static bool shares_vip(struct plan *plan, const struct host *a, const struct host *b)
+static bool shares_vip(const struct host *a, const struct host *b)
 {
-    const struct statement *instance = NULL;
-    struct value_address address;
-    struct member member;
-
-    while ((instance = plan_next_section(a, "vrrp_instance", instance)) != NULL) {
-        if (host_has_instance(b, tree_word(instance, 1)))
+    for (const struct instance *instance = a->instances; instance != NULL;
+         instance = instance->next) {
+        if (host_has_instance(b, instance->unit.name))
             return true;
-        struct member_cursor cursor = {0};
-        while (member_next(&cursor, instance, "virtual_ipaddress", &member)) {
-            if (value_address(plan->pool, member.text, &address) &&
-                host_has_vip(plan, b, address.text))
+        for (const struct member *member = instance->addresses; member != NULL;
+             member = member->next) {
+            if (member->is_address && host_has_vip(b, member->value.text))
                 return true;
         }
     }
@@ -225,9 +208,8 @@ static bool shares_vip(struct plan *plan, const struct host *a, const struct hos
 
 static bool host_has_source(struct plan *plan, const struct host *host)
 {
-    const struct statement *instance = NULL;
-
-    while ((instance = plan_next_section(host, "vrrp_instance", instance)) != NULL) {
+    for (const struct instance *instance = host->instances; instance != NULL;
+         instance = instance->next) {
         if (source_of(plan, host, instance)[0] != '\0')
             return true;
     }
@@ -242,7 +224,7 @@ static int node_of_parts(struct plan *plan, const struct host *host)
     for (const struct host *other = plan->hosts; other < host; other++) {
         if (other->node < 0)
             continue;
-        if (strcmp(other->file, host->file) == 0 || shares_vip(plan, host, other) ||
+        if (strcmp(other->file, host->file) == 0 || shares_vip(host, other) ||
             (host_has_source(plan, host) && host_has_source(plan, other)))
             return -1;
         ret = other->node;
@@ -275,7 +257,7 @@ static void place_hosts(struct plan *plan)
 {
     for (unsigned i = 0; i < plan->host_count; i++) {
         struct host *host = &plan->hosts[i];
-        const struct statement *instance = plan_next_section(host, "vrrp_instance", NULL);
+        const struct instance *instance = host->instances;
         host->node = -1;
         if (instance == NULL)
             continue;
@@ -285,7 +267,7 @@ static void place_hosts(struct plan *plan)
         host->node = node >= 0 ? node : node_add(plan);
         if (host->node < 0)
             continue;
-        for (; instance != NULL; instance = plan_next_section(host, "vrrp_instance", instance)) {
+        for (; instance != NULL; instance = instance->next) {
             const char *source = source_of(plan, host, instance);
             if (source[0] != '\0')
                 node_add_address(plan, host->node, source);
@@ -306,7 +288,7 @@ static void name_nodes(struct plan *plan)
 static bool is_peer_of(struct plan *plan, int node, const char *address)
 {
     for (unsigned i = 0; i < plan->host_count; i++) {
-        if (plan->hosts[i].node == node && host_has_peer(plan, &plan->hosts[i], NULL, address))
+        if (plan->hosts[i].node == node && host_has_peer(&plan->hosts[i], NULL, address))
             return true;
     }
     return false;
@@ -316,22 +298,21 @@ static bool is_peer_of(struct plan *plan, int node, const char *address)
 static void find_source(struct plan *plan, int node)
 {
     const char *found = NULL;
-    struct value_address peer;
-    struct member member;
 
     for (unsigned i = 0; i < plan->host_count; i++) {
-        const struct statement *instance = NULL;
-        while (plan->hosts[i].node != node &&
-               (instance = plan_next_section(&plan->hosts[i], "vrrp_instance", instance))) {
-            struct member_cursor cursor = {0};
-            while (member_next(&cursor, instance, "unicast_peer", &member)) {
-                if (!value_address(plan->pool, member.text, &peer) ||
-                    node_of(plan, peer.text) >= 0 || is_peer_of(plan, node, peer.text) ||
-                    (found != NULL && strcmp(found, peer.text) == 0))
+        if (plan->hosts[i].node == node)
+            continue;
+        for (const struct instance *instance = plan->hosts[i].instances; instance != NULL;
+             instance = instance->next) {
+            for (const struct member *member = instance->peers; member != NULL;
+                 member = member->next) {
+                if (!member->is_address || node_of(plan, member->value.text) >= 0 ||
+                    is_peer_of(plan, node, member->value.text) ||
+                    (found != NULL && strcmp(found, member->value.text) == 0))
                     continue;
                 if (found != NULL)
                     return;
-                found = pool_text(plan->pool, peer.text, strlen(peer.text));
+                found = pool_text(plan->pool, member->value.text, strlen(member->value.text));
             }
         }
     }
@@ -350,24 +331,22 @@ static void join_add(struct plan *plan, const char *address)
 }
 
 /* Adds an instance's peers to `join`. Returns true if there are peers, and each has a file. */
-static bool take_peers(struct plan *plan, const struct statement *instance)
+static bool take_peers(struct plan *plan, const struct instance *instance)
 {
-    struct member_cursor cursor = {0};
-    struct value_address peer;
-    struct member member;
     unsigned known = 0, count = 0;
 
-    for (; member_next(&cursor, instance, "unicast_peer", &member); count++) {
-        const struct note what = {.weight = NOTE_REVIEW, .place = member.statement->place};
+    for (const struct member *member = instance->peers; member != NULL; member = member->next) {
+        const struct note what = {.weight = NOTE_REVIEW, .place = member->statement->place};
 
-        if (!value_address(plan->pool, member.text, &peer))
+        if (!member->is_address)
             note_add(plan->notes, &what,
                      "unicast_peer %.80s is not an address. If that host is on another link, add "
                      "it to join.",
-                     member.text);
-        else if (!value_is_link_local(&peer))
-            join_add(plan, peer.text);
-        known += node_of(plan, peer.text) >= 0 ? 1 : 0;
+                     member->text);
+        else if (!value_is_link_local(&member->value))
+            join_add(plan, member->value.text);
+        count++;
+        known += node_of(plan, member->value.text) >= 0 ? 1 : 0;
     }
     return count > 0 && known == count;
 }
@@ -432,9 +411,8 @@ void plan_nodes(struct plan *plan)
             join_add(plan, plan->nodes[i].addresses[j]);
     }
     for (unsigned i = 0; i < plan->host_count; i++) {
-        const struct statement *instance = NULL;
-
-        while ((instance = plan_next_section(&plan->hosts[i], "vrrp_instance", instance)) != NULL)
+        for (const struct instance *instance = plan->hosts[i].instances; instance != NULL;
+             instance = instance->next)
             is_closed &= take_peers(plan, instance);
     }
     if (is_closed)

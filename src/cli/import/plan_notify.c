@@ -6,17 +6,8 @@
 
 #include <string.h>
 
-static const struct {
-    const char *keyword;
-    const char *when; /* NULL: every state */
-} kinds[] = {
-    {"notify_master", "master"},
-    {"notify_backup", "backup"},
-    {"notify_fault", "fault"},
-    {"notify_stop", "stop"},
-    {"notify", NULL},
-};
-#define KIND_COUNT (sizeof(kinds) / sizeof(kinds[0]))
+/* The state for each of model_notify_keywords; NULL: every state. */
+static const char *const states[NOTIFY_KINDS] = {"master", "backup", "fault", "stop", NULL};
 
 /* One notify keyword of a VIP's instance or sync group. */
 struct slot {
@@ -25,19 +16,24 @@ struct slot {
     bool is_of_group;
 };
 
-static const struct statement *section_of(const struct plan *plan, const struct slot *slot,
-                                          unsigned vip, unsigned node)
+static const struct unit *section_of(const struct plan *plan, const struct slot *slot, unsigned vip,
+                                     unsigned node)
 {
-    const struct statement *instance = plan->vips[vip].instances[node];
+    const struct instance *instance = plan->vips[vip].instances[node];
 
-    return instance != NULL && slot->is_of_group ? plan_group_of(plan, node, instance) : instance;
+    if (instance == NULL)
+        return NULL;
+    if (!slot->is_of_group)
+        return &instance->unit;
+    const struct sync_group *group = plan_group_of(plan, node, instance);
+    return group != NULL ? &group->unit : NULL;
 }
 
 /* Returns the node's script for the slot; `exec` is NULL if there is none. */
 static struct plan_notify read_slot(struct plan *plan, const struct slot *slot, unsigned node)
 {
-    const struct statement *section = section_of(plan, slot, slot->vip, node);
-    struct plan_notify ret = {.vip = slot->vip, .when = kinds[slot->kind].when};
+    const struct unit *section = section_of(plan, slot, slot->vip, node);
+    struct plan_notify ret = {.vip = slot->vip, .when = states[slot->kind]};
     struct program_site site = {.node = node};
     struct program program;
 
@@ -45,11 +41,7 @@ static struct plan_notify read_slot(struct plan *plan, const struct slot *slot, 
         if (section_of(plan, slot, vip, node) == section)
             return ret;
     }
-    /* keepalived uses the first of several identical keywords. */
-    site.statement = section != NULL ? section->child : NULL;
-    while (site.statement != NULL &&
-           strcmp(site.statement->words[0], kinds[slot->kind].keyword) != 0)
-        site.statement = site.statement->next;
+    site.statement = section != NULL ? section->notifies[slot->kind] : NULL;
     if (site.statement == NULL || !program_read(plan, &site, &program))
         return ret;
     program_note_user(plan, &program, &site.statement->place);
@@ -57,9 +49,9 @@ static struct plan_notify read_slot(struct plan *plan, const struct slot *slot, 
     ret.exec = program.exec;
     if (ret.when == NULL) {
         ret.when = slot->is_of_group ? "group" : "any";
-        ret.exec = plan_list(plan, program.exec,
-                             (const char *const[]){slot->is_of_group ? "GROUP" : "INSTANCE",
-                                                   tree_word(section, 1), NULL});
+        ret.exec = plan_list(
+            plan, program.exec,
+            (const char *const[]){slot->is_of_group ? "GROUP" : "INSTANCE", section->name, NULL});
     }
     return ret;
 }
@@ -87,7 +79,7 @@ static void take_slot(struct plan *plan, const struct slot *slot)
                 plan->notes, &what,
                 "%s: %s differs between %s and %s. The result follows %s on every node. To keep "
                 "the difference, run 'vipgossip import' on each host.",
-                vip->name, kinds[slot->kind].keyword, plan->nodes[first].name,
+                vip->name, model_notify_keywords[slot->kind], plan->nodes[first].name,
                 plan->nodes[node].name, plan->nodes[first].name);
     }
     if (taken.exec == NULL)
@@ -96,13 +88,13 @@ static void take_slot(struct plan *plan, const struct slot *slot)
         plan->notifies[plan->notify_count++] = taken;
     else
         note_add(plan->notes, &what, "%s: %s is not converted, because the limit is %d scripts.",
-                 vip->name, kinds[slot->kind].keyword, CONF_NOTIFIES_MAX);
+                 vip->name, model_notify_keywords[slot->kind], CONF_NOTIFIES_MAX);
 }
 
 void plan_notifies(struct plan *plan)
 {
     for (unsigned vip = 0; vip < plan->vip_count; vip++) {
-        for (size_t i = 0; i < 2 * KIND_COUNT; i++)
-            take_slot(plan, &(struct slot){vip, i % KIND_COUNT, i >= KIND_COUNT});
+        for (size_t i = 0; i < 2 * NOTIFY_KINDS; i++)
+            take_slot(plan, &(struct slot){vip, i % NOTIFY_KINDS, i >= NOTIFY_KINDS});
     }
 }

@@ -103,7 +103,7 @@ static bool vip_has(const struct plan_vip *vip, const char *address)
 }
 
 /* Returns the instance's VIP that has the route's source, or else the one on its interface. */
-static struct plan_vip *vip_for(struct plan *plan, unsigned node, const struct statement *instance,
+static struct plan_vip *vip_for(struct plan *plan, unsigned node, const struct instance *instance,
                                 const struct route *route)
 {
     struct plan_vip *ret = NULL;
@@ -227,7 +227,7 @@ static bool guess_is_alone(struct plan *plan, const struct plan_vip *vip,
     if (value_has_network(address) && (has_node_in(plan, address) || has_peer_in(plan, address)))
         return false;
     /* VRRP is sent from an address of its interface, which unicast_src_ip names. */
-    if (has_vrrp && (!has_gateway || value_text(vip->instances[node], "unicast_src_ip") != NULL))
+    if (has_vrrp && (!has_gateway || vip->instances[node]->unicast_source != NULL))
         return has_gateway;
     note_add(plan->notes, &(struct note){.weight = NOTE_REVIEW, .subject = vip},
              "virtual_routes: they have %s as their source only where the host has no address of "
@@ -320,20 +320,13 @@ static void route_add(struct plan *plan, struct plan_vip *vip, const struct rout
     plan->route_count++;
 }
 
-static const struct statement *first_route(const struct statement *instance)
-{
-    const struct statement *block = value_find(instance, "virtual_routes");
-
-    return block != NULL ? block->child : NULL;
-}
-
 static void take_routes(struct plan *plan, struct plan_vip *vip, unsigned node)
 {
-    const struct statement *instance = vip->instances[node];
+    const struct instance *instance = vip->instances[node];
     struct routes routes = {.count = 0};
     struct route route;
 
-    for (const struct statement *line = first_route(instance); line != NULL; line = line->next) {
+    for (const struct statement *line = instance->routes; line != NULL; line = line->next) {
         const struct note what = {.weight = NOTE_REVIEW, .place = line->place, .subject = vip};
         const bool is_read = read_route(plan, node, line, &route);
 
@@ -374,7 +367,7 @@ static void list_routes(struct plan *plan, const struct plan_vip *vip, unsigned 
     struct route route;
 
     *ret = (struct node_routes){.node = node};
-    for (const struct statement *line = first_route(vip->instances[node]);
+    for (const struct statement *line = vip->instances[node]->routes;
          line != NULL && ret->count < CONF_ROUTES_MAX; line = line->next) {
         const bool is_read = read_route(plan, node, line, &route);
         if (vip_for(plan, node, vip->instances[node], &route) == vip)

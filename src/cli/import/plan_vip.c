@@ -5,8 +5,6 @@
  */
 #include "plan.h"
 
-#include "member.h"
-
 #include "conf/routed.h"
 
 #include <string.h>
@@ -17,7 +15,7 @@
 
 /* An instance of one node, with the device and MAC address of the address being converted. */
 struct source {
-    const struct statement *instance;
+    const struct instance *instance;
     unsigned node;
     const char *interface; /* the interface that VRRP runs on */
     int family;            /* VRRP's family: that of the first address */
@@ -38,14 +36,13 @@ static bool has_address(const struct plan_vip *vip, const struct value_address *
  * Rates how likely the VIP is on the link of `source`; 0: it is not. Hosts may name an interface
  * differently, but VRRP needs the same router id on both.
  */
-static unsigned rate_link(const struct plan *plan, const struct plan_vip *vip,
-                          const struct source *source)
+static unsigned rate_link(const struct plan_vip *vip, const struct source *source)
 {
     const unsigned first = (unsigned)__builtin_ctzll(vip->candidates);
 
     if (vip->instances[source->node] != NULL)
         return strcmp(vip->devices[source->node], source->device) == 0 ? 3 : 0;
-    if (plan_router_id(plan, vip->instances[first]) != plan_router_id(plan, source->instance))
+    if (vip->instances[first]->router_id != source->instance->router_id)
         return 0;
     return strcmp(vip->devices[first], source->device) == 0 ? 2 : 1;
 }
@@ -61,7 +58,7 @@ static int vip_of_address(const struct plan *plan, const struct source *source,
         if (!has_address(&plan->vips[i], address))
             continue;
         const unsigned rating =
-            value_is_link_local(address) ? rate_link(plan, &plan->vips[i], source) : 1;
+            value_is_link_local(address) ? rate_link(&plan->vips[i], source) : 1;
         if (rating > best) {
             best = rating;
             ret = (int)i;
@@ -82,7 +79,7 @@ static bool is_free(const struct plan *plan, const char *name)
 /* Names a VIP after its instance, adding the interface or a number if the name is in use. */
 static const char *name_of(struct plan *plan, const struct source *source)
 {
-    const char *name = plan_name(plan->pool, tree_word(source->instance, 1));
+    const char *name = plan_name(plan->pool, source->instance->unit.name);
     const char *ret = name[0] != '\0' ? name : "vip";
 
     if (!is_free(plan, ret))
@@ -106,20 +103,19 @@ static int vip_add(struct plan *plan, const struct source *source)
  * VIP or -1. Each address of such a VIP goes on the interface of its own network. */
 static int vip_alike(struct plan *plan, const struct source *source)
 {
-    const int priority = value_number(plan->pool, value_text(source->instance, "priority"), 100);
+    const int priority = value_number(plan->pool, source->instance->priority_text, 100);
 
     for (unsigned i = 0; i < plan->vip_count; i++) {
         struct plan_vip *vip = &plan->vips[i];
-        const struct statement *other = vip->instances[source->node];
-        if (other == NULL ||
-            value_number(plan->pool, value_text(other, "priority"), 100) != priority)
+        const struct instance *other = vip->instances[source->node];
+        if (other == NULL || value_number(plan->pool, other->priority_text, 100) != priority)
             continue;
         vip->is_mixed = true;
         note_add(
             plan->notes,
             &(struct note){.weight = NOTE_REVIEW, .place = source->instance->place, .subject = vip},
             "A cluster has at most %d VIPs. The remaining instances move together with %s.",
-            CONF_VIPS_MAX, tree_word(other, 1));
+            CONF_VIPS_MAX, other->unit.name);
         return (int)i;
     }
     return -1;
@@ -128,8 +124,8 @@ static int vip_alike(struct plan *plan, const struct source *source)
 /* Returns the VIP for a new address: an existing VIP of the instance, a new one, or -1. */
 static int vip_for(struct plan *plan, const struct source *source)
 {
-    const char *name = tree_word(source->instance, 1);
-    const char *id = value_text(source->instance, "virtual_router_id");
+    const char *name = source->instance->unit.name;
+    const char *id = source->instance->router_id_text;
 
     for (unsigned i = 0; i < plan->vip_count; i++) {
         const struct plan_vip *vip = &plan->vips[i];
@@ -141,10 +137,10 @@ static int vip_for(struct plan *plan, const struct source *source)
     /* Another host has the instance with other addresses. */
     for (unsigned i = 0; i < plan->vip_count; i++) {
         for (unsigned n = 0; n < plan->node_count; n++) {
-            const struct statement *other = plan->vips[i].instances[n];
-            const char *other_id = other != NULL ? value_text(other, "virtual_router_id") : NULL;
+            const struct instance *other = plan->vips[i].instances[n];
+            const char *other_id = other != NULL ? other->router_id_text : NULL;
             if (plan->vips[i].instances[source->node] == NULL && other_id != NULL && id != NULL &&
-                strcmp(tree_word(other, 1), name) == 0 && strcmp(other_id, id) == 0)
+                strcmp(other->unit.name, name) == 0 && strcmp(other_id, id) == 0)
                 return (int)i;
         }
     }
@@ -167,7 +163,7 @@ static void take_instance(struct plan *plan, int vip, const struct source *sourc
     if (one->instances[source->node] != NULL)
         return;
     if (!is_taken(plan, source))
-        keyword_note(plan->notes, source->instance, one);
+        keyword_note(plan->notes, source->instance->unit.section, one);
     one->instances[source->node] = source->instance;
     one->devices[source->node] = source->device;
     one->macs[source->node] = source->mac;
@@ -262,12 +258,11 @@ static bool is_of_a_host(const struct plan *plan, const struct value_address *ad
 static const char *mac_of(struct plan *plan, const struct source *source,
                           const struct member *member, int family)
 {
-    const struct statement *vmac = value_find(source->instance, "use_vmac");
-    const unsigned id = (unsigned)plan_router_id(plan, source->instance) & 0xffU;
+    const struct statement *vmac = source->instance->vmac;
+    const unsigned id = (unsigned)source->instance->router_id & 0xffU;
     const bool is_primary = strcmp(source->device, source->interface) == 0;
-    const bool has_own =
-        member->has_vmac || (value_find(source->instance, "use_vmac_addr") != NULL &&
-                             (!is_primary || family != source->family));
+    const bool has_own = member->has_vmac || (source->instance->has_vmac_addr &&
+                                              (!is_primary || family != source->family));
 
     if (conf_is_routed(source->device) || !(has_own || (is_primary && vmac != NULL)))
         return "";
@@ -297,19 +292,18 @@ static void place_address(struct plan *plan, struct source *source, const struct
 static void take_address(struct plan *plan, struct source *source, const struct member *member)
 {
     const struct note what = {.weight = NOTE_REVIEW, .place = member->statement->place};
-    struct value_address value;
 
-    if (!value_address(plan->pool, member->text, &value))
+    if (!member->is_address)
         note_add(plan->notes, &what, "virtual_ipaddress %.80s: not converted, because it is %s.",
                  member->text,
                  value_is_template(member->text) ? "a template that has not been filled in"
                                                  : "not a unicast address");
-    else if (is_of_a_host(plan, &value))
+    else if (is_of_a_host(plan, &member->value))
         note_add(plan->notes, &what,
                  "virtual_ipaddress %.80s: not converted, because it is a host's own address.",
                  member->text);
     else
-        place_address(plan, source, member, &value);
+        place_address(plan, source, member, &member->value);
     if (member->label != NULL)
         note_add(
             plan->notes, &(struct note){.weight = NOTE_INFO, .place = what.place},
@@ -319,22 +313,17 @@ static void take_address(struct plan *plan, struct source *source, const struct 
 
 static void take_addresses(struct plan *plan, struct source *source)
 {
-    static const char *const keywords[] = {"virtual_ipaddress", "virtual_ipaddress_excluded"};
-    unsigned count = 0;
+    const struct instance *instance = source->instance;
 
-    for (size_t i = 0; i < sizeof(keywords) / sizeof(keywords[0]); i++) {
-        struct member_cursor cursor = {0};
-        struct member member;
-        while (member_next(&cursor, source->instance, keywords[i], &member)) {
-            take_address(plan, source, &member);
-            count++;
-        }
-    }
-    if (count == 0)
+    for (const struct member *one = instance->addresses; one != NULL; one = one->next)
+        take_address(plan, source, one);
+    for (const struct member *one = instance->excluded_addresses; one != NULL; one = one->next)
+        take_address(plan, source, one);
+    if (instance->addresses == NULL && instance->excluded_addresses == NULL)
         note_add(plan->notes,
                  &(struct note){.weight = NOTE_REVIEW, .place = source->instance->place},
                  "vrrp_instance %.64s: not converted, because it has no virtual_ipaddress.",
-                 tree_word(source->instance, 1));
+                 source->instance->unit.name);
 }
 
 /* Returns true if a node is in the address's network. Sets `ret_is_known` if any node has a known
@@ -427,15 +416,14 @@ static void find_interface(struct plan *plan, struct plan_vip *vip)
 
 static void take_settings(struct plan *plan, struct plan_vip *vip, unsigned node)
 {
-    const struct statement *instance = vip->instances[node];
-    const struct statement *refresh = value_find(instance, "garp_master_refresh");
+    const struct instance *instance = vip->instances[node];
+    const char *refresh = instance->refresh;
     const char *mac = vip->macs[node];
 
     if (refresh == NULL)
-        refresh = plan_global(plan, node, "vrrp_garp_master_refresh");
+        refresh = plan_globals(plan, node).refresh;
     if (refresh != NULL)
-        vip->refresh_s =
-            value_within(value_number(plan->pool, tree_word(refresh, 1), 0), 0, REFRESH_MAX_S);
+        vip->refresh_s = value_within(value_number(plan->pool, refresh, 0), 0, REFRESH_MAX_S);
     if (vip->mac != NULL && strcmp(vip->mac, mac) != 0)
         note_mac_differs(plan, vip);
     else
@@ -464,11 +452,9 @@ static void finish(struct plan *plan, struct plan_vip *vip)
 
 /* A cluster has one interval. Use the shortest, so that no instance fails over later than
  * before. */
-static void find_interval(struct plan *plan, const struct statement *instance)
+static void find_interval(struct plan *plan, const struct instance *instance)
 {
-    const int64_t ms =
-        value_within(value_ms(plan->pool, value_text(instance, "advert_int"), ADVERT_DEFAULT_MS),
-                     INTERVAL_MIN_MS, INTERVAL_MAX_MS);
+    const int64_t ms = value_within(instance->advert_ms, INTERVAL_MIN_MS, INTERVAL_MAX_MS);
 
     if (plan->interval_ms == 0 || ms < plan->interval_ms)
         plan->interval_ms = ms;
@@ -493,13 +479,13 @@ static const char *lowest_address(const struct plan_vip *vip)
 static const char *name_of_vip(struct plan *plan, const struct plan_vip *vip)
 {
     const char *address = lowest_address(vip);
-    const int id = plan_router_id(plan, vip->instances[0]);
+    const int id = vip->instances[0]->router_id;
     bool is_first = true, has_same_id = false;
 
     for (const struct plan_vip *other = plan->vips; other < plan->vips + plan->vip_count; other++) {
         if (other == vip || strcmp(lowest_address(other), address) != 0)
             continue;
-        const int other_id = plan_router_id(plan, other->instances[0]);
+        const int other_id = other->instances[0]->router_id;
         has_same_id |= other_id == id;
         is_first &=
             id < other_id || (id == other_id && strcmp(vip->devices[0], other->devices[0]) < 0);
@@ -532,8 +518,8 @@ void plan_vips(struct plan *plan)
         const struct host *host = &plan->hosts[i];
         struct source source = {.node = (unsigned)host->node};
 
-        while (host->node >= 0 && (source.instance = plan_next_section(host, "vrrp_instance",
-                                                                       source.instance)) != NULL) {
+        for (source.instance = host->instances; host->node >= 0 && source.instance != NULL;
+             source.instance = source.instance->next) {
             source.interface = plan_interface(plan, source.node, source.instance);
             source.family = 0;
             take_addresses(plan, &source);

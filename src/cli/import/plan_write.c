@@ -178,7 +178,7 @@ static void write_vip(const struct plan *plan, FILE *out, const struct plan_vip 
     if (plan_is_per_host(plan))
         write_comment(out, "",
                       pool_format(plan->pool, "vrrp_instance %s",
-                                  plan_name(plan->pool, tree_word(vip->instances[0], 1))));
+                                  plan_name(plan->pool, vip->instances[0]->unit.name)));
     (void)fprintf(out, "vip \"%s\" {\n", vip->name);
     write_list(out, "    address", addresses, vip->address_count);
     write_setting(out, "interface", vip->interface);

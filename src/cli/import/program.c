@@ -113,7 +113,7 @@ static bool needs_no_privileges(const struct words *words)
 
 static const char *user_of(struct plan *plan, const struct program_site *site, const char *own)
 {
-    const struct statement *global = plan_global(plan, site->node, "script_user");
+    const struct statement *global = plan_globals(plan, site->node).script_user;
 
     if (own[0] != '\0')
         return own;

@@ -10,24 +10,6 @@
 
 #define DIGITS_MAX 7 /* longer numbers are out of range and could overflow */
 
-const struct statement *value_find(const struct statement *section, const char *keyword)
-{
-    const struct statement *ret = NULL;
-
-    for (const struct statement *one = section->child; one != NULL; one = one->next) {
-        if (strcmp(one->words[0], keyword) == 0)
-            ret = one;
-    }
-    return ret;
-}
-
-const char *value_text(const struct statement *section, const char *keyword)
-{
-    const struct statement *found = value_find(section, keyword);
-
-    return found != NULL && found->word_count > 1 ? found->words[1] : NULL;
-}
-
 bool value_is_in(const char *list, const char *word)
 {
     const size_t length = strlen(word);

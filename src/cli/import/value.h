@@ -8,12 +8,6 @@
 #include <netinet/in.h>
 #include <stdint.h>
 
-/* Returns the section's last statement with that keyword, or NULL. */
-const struct statement *value_find(const struct statement *section, const char *keyword);
-
-/* Returns the first argument of the last statement with that keyword, or NULL. */
-const char *value_text(const struct statement *section, const char *keyword);
-
 /* Returns true if `word` is in `list`, in which a blank follows each word. */
 bool value_is_in(const char *list, const char *word);
 

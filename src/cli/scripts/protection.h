@@ -17,8 +17,9 @@
  */
 bool protection_covers_path(const char *path, const struct passwd *user, char ret[static PATH_MAX]);
 
-/* Returns true if protection_covers_path() each of them. Otherwise `ret` is the path that is
- * writable or missing. `arguments` ends with NULL. */
+/* Applies protection_covers_path() to the program, its #! interpreter, and whatever a shell,
+ * interpreter or wrapper is told to run. Programs that a script starts cannot be known. On failure
+ * `ret` is the writable or missing path. `arguments` ends with NULL. */
 bool protection_covers_command(const char *const *arguments, const struct passwd *user,
                                char ret[static PATH_MAX]);
 

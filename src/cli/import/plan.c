@@ -191,11 +191,10 @@ static bool makes_device(struct pool *pool, const struct instance *instance, con
 
 const char *plan_device(const struct plan *plan, unsigned node, const char *name)
 {
-    for (unsigned i = 0; i < plan->host_count; i++) {
-        for (const struct instance *instance = plan->hosts[i].instances;
-             is_of_node(&plan->hosts[i], node) && instance != NULL; instance = instance->next) {
-            if (makes_device(plan->pool, instance, name))
-                return plan_interface(plan, node, instance);
+    for (const struct host *host = plan->hosts; host < plan->hosts + plan->host_count; host++) {
+        for (const struct instance *one = host->instances; one != NULL; one = one->next) {
+            if (is_of_node(host, node) && makes_device(plan->pool, one, name))
+                return plan_interface(plan, node, one);
         }
     }
     return name;

@@ -178,7 +178,9 @@ const struct sync_group *plan_group_of(const struct plan *plan, unsigned node,
 
 const char *plan_interface(const struct plan *plan, unsigned node, const struct instance *instance)
 {
-    return instance->interface != NULL ? instance->interface : plan_globals(plan, node).default_interface;
+    const char *own = instance->interface;
+
+    return own != NULL ? own : plan_globals(plan, node).default_interface;
 }
 
 /* Returns true if keepalived creates an interface of that name for the instance. */

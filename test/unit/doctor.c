@@ -149,14 +149,14 @@ static void test_keepalived_is_a_rival_by_its_configuration(void **state)
 {
     struct patient *patient = *state;
 
-    expect(patient, doctor_rivals, DOCTOR_OK, "no keepalived", "");
+    expect(patient, doctor_other_daemons, DOCTOR_OK, "no keepalived", "");
     lay(patient, "/etc/keepalived/keepalived.conf", "virtual_ipaddress {\n 10.0.0.100/32\n}\n");
-    expect(patient, doctor_rivals, DOCTOR_WARN, "is not running",
+    expect(patient, doctor_other_daemons, DOCTOR_WARN, "is not running",
            "systemctl disable --now keepalived");
     lay(patient, "/proc/812/comm", "keepalived\n");
-    expect(patient, doctor_rivals, DOCTOR_FAIL, "(pid 812)", "disable --now keepalived");
+    expect(patient, doctor_other_daemons, DOCTOR_FAIL, "(pid 812)", "disable --now keepalived");
     lay(patient, "/etc/keepalived/keepalived.conf", "virtual_ipaddress {\n 10.0.0.55\n}\n");
-    expect(patient, doctor_rivals, DOCTOR_OK, "does not appear", "");
+    expect(patient, doctor_other_daemons, DOCTOR_OK, "does not appear", "");
 }
 
 /* In the moment of its end the kernel has its name, and no network of it any more: it may have been

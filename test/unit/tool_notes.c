@@ -61,10 +61,28 @@ static void test_a_count_at_its_limit_is_a_lower_bound(void **state)
                               "Note: three still serves at least 65534 connections of VIP web.\n");
 }
 
+static void test_a_witness_has_no_connections_to_keep(void **state)
+{
+    (void)state;
+    for (int witness = 0; witness <= 1; witness++) {
+        json_t *facts = json_pack("{s:[{s:b, s:b}], s:[{s:{s:s}}]}", "nodes", "self", 1, "witness",
+                                  witness, "vips", "kept_connections", "error", "No such process");
+        char text[1024] = "";
+        FILE *out = fmemopen(text, sizeof(text), "w");
+
+        assert_non_null(out);
+        print_notes(facts, out);
+        assert_int_equal(fclose(out), 0);
+        json_decref(facts);
+        assert_int_equal(text[0] == 0, witness);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_each_obstacle_has_one_note_with_its_cause),
+        cmocka_unit_test(test_a_witness_has_no_connections_to_keep),
         cmocka_unit_test(test_a_count_at_its_limit_is_a_lower_bound),
     };
 

@@ -26,7 +26,7 @@ static void assert_said(const char *facts_text, enum status status, const char *
     json_t *facts = json_loads(text, 0, NULL);
 
     assert_non_null(facts);
-    problems_find(facts, &problems);
+    problems_find_at(facts, NULL, &problems);
     problems_write(&problems, facts);
     assert_int_equal(problems.status, status);
     assert_int_equal(
@@ -115,6 +115,26 @@ static void test_a_vip_that_moves_again_and_again_names_who_causes_it(void **sta
     assert_said("{'node':'a','vips':[{'name':'v','holder':'b','moves':6,'moves_ms':30000,'fell_"
                 "silent':{'node':'b','count':3,'last_ms':9}}],'nodes':[]}",
                 STATUS_WARNING, "VIP v has moved 6 times in 30 s, because b keeps falling silent");
+    assert_said("{'node':'a','vips':[{'name':'v','holder':'b','moves':1,'moves_ms':0,"
+                "'fell_silent':{'node':'b','count':3,'last_ms':9}}],'nodes':[]}",
+                STATUS_WARNING, "VIP v has left b 3 times, because b keeps falling silent");
+}
+
+#define NO_STANDBY(mode, nodes)                                  \
+    "{'node':'a','vips':[{'name':'v','holder':'a','mode':'" mode \
+    "','no_standby_ms':10000}],'nodes':[" nodes "]}"
+#define WITNESS       "{'name':'w','state':'left','witness':true}"
+#define STOPPED(name) ",{'name':'" name "','state':'left'}"
+
+static void test_no_standby_names_a_node_that_helps(void **state)
+{
+    (void)state;
+    assert_said(NO_STANDBY("available", WITNESS), STATUS_WARNING, "why they cannot take the VIP");
+    assert_said(NO_STANDBY("quorum", WITNESS), STATUS_WARNING, "start vipgossipd' on w");
+    assert_said(NO_STANDBY("available", WITNESS STOPPED("b")), STATUS_WARNING,
+                "start vipgossipd' on b");
+    assert_said(NO_STANDBY("available", WITNESS STOPPED("b") STOPPED("c")), STATUS_WARNING,
+                "that may hold the VIP (stopped: b and c)");
 }
 
 static void test_a_silent_host_is_told_from_a_daemon_that_is_down(void **state)
@@ -138,6 +158,7 @@ int main(void)
         cmocka_unit_test(test_a_node_with_another_key_than_all_others_says_so_of_itself),
         cmocka_unit_test(test_silence_of_all_others_points_at_this_host),
         cmocka_unit_test(test_a_vip_that_moves_again_and_again_names_who_causes_it),
+        cmocka_unit_test(test_no_standby_names_a_node_that_helps),
         cmocka_unit_test(test_a_silent_host_is_told_from_a_daemon_that_is_down),
     };
 

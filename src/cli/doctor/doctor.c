@@ -10,9 +10,7 @@
 #include "conf/environment.h"
 #include "doctor/command.h"
 #include "host/adapt.h"
-#include "ipc/control.h"
 #include "launch/reader.h"
-#include "shared/client.h"
 #include "shared/table.h"
 
 #include <ctype.h>
@@ -69,7 +67,7 @@ static const struct {
     {"mtu", doctor_mtu, NEEDS_CONF | NEEDS_HOST | NEEDS_SELF, "heartbeats are not fragmented"},
     {"address", doctor_address, NEEDS_CONF | NEEDS_HOST,
      "no other program has added a VIP on this host"},
-    {"rivals", doctor_rivals, NEEDS_CONF, "no keepalived or similar daemon manages a VIP"},
+    {"rivals", doctor_other_daemons, NEEDS_CONF, "no keepalived or similar daemon manages a VIP"},
     {"manager", doctor_manager, NEEDS_LINK, "no network manager removes the VIPs"},
     {"arp_ignore", doctor_arp_ignore, NEEDS_LINK, "this host replies to ARP requests for a VIP"},
     {"arp_announce", doctor_arp_announce, NEEDS_LINK,
@@ -195,25 +193,17 @@ bool doctor_find_configuration(const struct invocation *invocation,
 }
 
 /* Keeps the previous status if there is no reply. */
-static void ask_daemon(struct doctor *doctor)
+static void fetch_status(struct doctor *doctor)
 {
-    struct snapshot *status = NULL;
     struct client_error error;
-    struct client client;
-    json_t *json = NULL;
     long pid;
 
     doctor->socket_error = try_socket(doctor->socket, &pid);
-    if (doctor->socket_error != 0 ||
-        client_open(doctor->socket, CONTROL_STATUS, false, &client, &error) != 0)
-        return;
-    if (client_next(&client, &json, &error) == 1)
-        status = snapshot_parse(json);
-    client_close(&client);
-    json_decref(json);
+    struct snapshot *status =
+        doctor->socket_error == 0 ? snapshot_fetch(doctor->socket, &error) : NULL;
+
     if (status == NULL)
         return;
-    status->socket = doctor->socket;
     snapshot_check_file(status);
     snapshot_free(doctor->status);
     doctor->status = status;
@@ -245,7 +235,7 @@ static void gather(struct doctor *doctor, const struct invocation *invocation)
     if (!invocation->socket_is_given && doctor->has_conf)
         doctor->socket = doctor->conf.control_socket;
     doctor_guess_deployment(doctor);
-    ask_daemon(doctor);
+    fetch_status(doctor);
     doctor->self = -1;
     if (doctor->has_conf && doctor->conf.is_open)
         doctor_add_members(doctor);
@@ -255,12 +245,12 @@ static void gather(struct doctor *doctor, const struct invocation *invocation)
     if (doctor->self >= 0)
         conf_set_self(&doctor->conf, doctor->self);
     if (doctor->has_host) {
-        doctor_passing_ask(doctor);
+        doctor_try_keeping(doctor);
         doctor_wire_ask(doctor);
     }
     /* The daemon has seen the probes, and knows by now who replied. */
     if (doctor->status->is_known)
-        ask_daemon(doctor);
+        fetch_status(doctor);
 }
 
 /* --- judging --- */

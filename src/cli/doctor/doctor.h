@@ -46,8 +46,8 @@ struct doctor_finding {
 
 struct doctor_line {
     enum doctor_result result;
-    bool is_heard;  /* the finding said last is part of the line, so its remedy counts */
-    bool is_capped; /* no finding is worse than a warning */
+    bool is_last_shown; /* the finding said last is part of the line, so its remedy counts */
+    bool is_capped;     /* no finding is worse than a warning */
     char detail[4096];
     char remedy[8192]; /* empty: nothing to do */
     unsigned finding_count;
@@ -106,12 +106,6 @@ struct doctor_wire {
     struct doctor_spare spares[DOCTOR_SPARES_MAX];
 };
 
-/* --- what the kernel says about rules that keep connections, doctor_connections.c --- */
-
-struct doctor_passing {
-    int rules_error; /* errno; 0: it takes them */
-};
-
 struct doctor {
     const char *root;                    /* "" but in tests */
     const char *source;                  /* what the configuration was read from, for people */
@@ -128,7 +122,7 @@ struct doctor {
         *status;      /* of the running daemon; without one, only the deployment is guessed */
     int socket_error; /* why none answers: errno of connecting to it */
     struct doctor_wire wire;
-    struct doctor_passing passing;
+    int keep_rules_error;     /* errno of trying the rules that keep connections, or 0 */
     struct problems problems; /* of `status` */
 };
 
@@ -212,8 +206,8 @@ bool doctor_may(const struct stat *status, const struct passwd *user, unsigned b
 /* Why the daemon cannot see `path`, though root can: a directory that is closed to it, or a setting
  * of the unit; NULL: it sees it. The text is in `why`. */
 #define DOCTOR_WHY_MAX 160
-const char *doctor_unseen(const struct doctor *doctor, const char *path,
-                          char why[static DOCTOR_WHY_MAX]);
+const char *doctor_why_hidden(const struct doctor *doctor, const char *path,
+                              char why[static DOCTOR_WHY_MAX]);
 
 /* --- hosts that answer for any address, doctor_conflict.c --- */
 
@@ -239,6 +233,7 @@ typedef void doctor_visit_interface(const struct doctor *doctor, const char *nam
                                     struct doctor_line *line);
 void doctor_each_interface(const struct doctor *doctor, int family, struct doctor_line *line,
                            doctor_visit_interface *visit);
+bool doctor_has_address(const struct doctor *doctor, const struct conf_address *address);
 bool doctor_has_family(const struct doctor *doctor, uint8_t family);
 /* Has the host an IPv4 address of its own there? Without one a VIP gets scope host. */
 bool doctor_has_own_ipv4(const struct doctor *doctor, const char *interface);
@@ -257,14 +252,11 @@ void doctor_sysctl_name(const char *interface, char name[static 16]);
 bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size);
 /* The end of a plural: "s", or "" for one. */
 const char *doctor_plural(unsigned count);
-/* "02:00:00:00:00:01" */
-#define DOCTOR_MAC_TEXT 18
-void doctor_mac_text(const uint8_t mac[static KERNEL_MAC_BYTES], char text[static DOCTOR_MAC_TEXT]);
 
 /* Probes the network and listens to it for about two seconds. */
 void doctor_wire_ask(struct doctor *doctor);
 /* Asks the kernel whether it would keep connections. */
-void doctor_passing_ask(struct doctor *doctor);
+void doctor_try_keeping(struct doctor *doctor);
 /* Returns whether /proc/net/ip_vs has a virtual service on an address of the VIP. */
 bool doctor_has_ipvs_service(const struct doctor *doctor, const struct conf_vip *vip);
 
@@ -276,7 +268,7 @@ doctor_check doctor_configuration, doctor_key, doctor_node, doctor_state_dir;
 doctor_check doctor_programs, doctor_groups, doctor_checks, doctor_units;
 doctor_check doctor_capabilities, doctor_limits, doctor_kernel, doctor_service, doctor_daemon,
     doctor_agreement, doctor_port;
-doctor_check doctor_interface, doctor_route, doctor_address, doctor_manager, doctor_rivals,
+doctor_check doctor_interface, doctor_route, doctor_address, doctor_manager, doctor_other_daemons,
     doctor_mtu;
 doctor_check doctor_arp_ignore, doctor_arp_announce, doctor_rp_filter, doctor_nonlocal_bind,
     doctor_promote_secondaries, doctor_ipv6, doctor_ip_vs, doctor_connections, doctor_conntrack;

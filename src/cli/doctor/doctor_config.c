@@ -128,7 +128,7 @@ static size_t local_addresses(const struct host *host, struct conf_address list[
     return count;
 }
 
-static void say_stranger(const struct doctor *doctor, struct doctor_line *line)
+static void say_unknown_node(const struct doctor *doctor, struct doctor_line *line)
 {
     struct conf_address addresses[LOCAL_MAX] = {{0}};
     char configured[LIST_BYTES];
@@ -175,7 +175,7 @@ static bool has_ipv4(const struct doctor *doctor, unsigned ifindex)
 }
 
 /* The interface that has lost the address of this node: the only one that is up without any. */
-static const struct host_link *find_home(const struct doctor *doctor)
+static const struct host_link *find_bare_interface(const struct doctor *doctor)
 {
     const struct host_link *home = NULL;
 
@@ -228,11 +228,11 @@ void doctor_node(const struct doctor *doctor, struct doctor_line *line)
     const struct conf_node *node;
     char list[LIST_BYTES];
     char first[CONF_ADDRESS_TEXT];
-    char mac[DOCTOR_MAC_TEXT];
+    char mac[CONF_MAC_TEXT];
     bool is_here = false;
 
     if (doctor->self < 0) {
-        say_stranger(doctor, line);
+        say_unknown_node(doctor, line);
         return;
     }
     node = &doctor->conf.nodes[doctor->self];
@@ -244,7 +244,7 @@ void doctor_node(const struct doctor *doctor, struct doctor_line *line)
     for (size_t i = 0; i < doctor->host.address_count; i++)
         is_here = is_here || local_has_node(node, &doctor->host.addresses[i].address, 1);
     if (is_here && doctor->wire.has_twin) {
-        doctor_mac_text(doctor->wire.twin, mac);
+        (void)conf_mac_text(doctor->wire.twin, mac);
         doctor_say(line, DOCTOR_FAIL,
                    "another host (%s) also has this node's address (%s); it may be a clone", mac,
                    list);
@@ -262,7 +262,7 @@ void doctor_node(const struct doctor *doctor, struct doctor_line *line)
     }
     doctor_say(line, DOCTOR_FAIL, "this is node %s, but its address %s is missing from this host",
                node->name, list);
-    home = find_home(doctor);
+    home = find_bare_interface(doctor);
     if (home != NULL && node->addresses[0].family == AF_INET)
         doctor_remedy(line,
                       "Run 'ip address add %s/%u dev %s' (check the prefix length), or correct the "

@@ -45,7 +45,7 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
     char whole[CONF_ADDRESS_TEXT];
     char origin[DOCTOR_PATH_MAX];
     long pid;
-    const char *rival = doctor_find_rival(doctor, &pid);
+    const char *daemon = doctor_find_rival(doctor, &pid);
     const bool is_own = doctor_is_own_address(doctor, address);
 
     (void)conf_address_text(&address->address, false, text);
@@ -60,20 +60,20 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
                       "net.ipv4.conf.all.arp_announce=2' (kube-proxy: strictARP), or 'ip addr del "
                       "%s dev %s' if the address is not needed there",
                       whole, interface);
-    } else if (is_own && rival == NULL) {
+    } else if (is_own && daemon == NULL) {
         doctor_say(line, DOCTOR_FAIL,
                    "%s is a VIP, but appears to be this host's own address on %s", text, interface);
         doctor_remedy(line,
                       "Give the VIP an unused address in %s on every node, then %s; remove the "
                       "address only if the host does not need it",
                       advice_configuration(doctor->status), doctor_advise_restart(doctor).text);
-    } else if (rival != NULL) {
+    } else if (daemon != NULL) {
         doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s (pid %ld)", text,
-                   interface, rival, pid);
+                   interface, daemon, pid);
         doctor_remedy(line,
                       "Stop %s on all other hosts first, or one of them takes over; then %s here, "
                       "and run 'vipgossip doctor' again",
-                      rival, doctor_advise_disable(doctor, rival).text);
+                      daemon, doctor_advise_disable(doctor, daemon).text);
     } else if (find_origin(doctor, text, origin)) {
         doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s", text, interface, origin);
         doctor_remedy(line, KEEP_IF_NEEDED "remove it from %s, then run 'ip addr del %s dev %s'",
@@ -140,35 +140,35 @@ void doctor_address(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_OK, "no VIP is on this host now");
 }
 
-void doctor_rivals(const struct doctor *doctor, struct doctor_line *line)
+void doctor_other_daemons(const struct doctor *doctor, struct doctor_line *line)
 {
     const struct conf *conf = &doctor->conf;
     char text[CONF_ADDRESS_TEXT];
     char path[DOCTOR_PATH_MAX];
     long pid;
-    const char *rival = doctor_find_rival(doctor, &pid);
+    const char *daemon = doctor_find_rival(doctor, &pid);
     bool mentions = false;
 
     for (unsigned i = 0; i < conf->address_count && !mentions; i++) {
         (void)conf_address_text(&conf->addresses[i], false, text);
         mentions = doctor_mentions(doctor, "/etc/keepalived", text, path);
     }
-    if (mentions && rival != NULL) {
-        doctor_say(line, DOCTOR_FAIL, "%s is running (pid %ld), and %s contains the VIP %s", rival,
+    if (mentions && daemon != NULL) {
+        doctor_say(line, DOCTOR_FAIL, "%s is running (pid %ld), and %s contains the VIP %s", daemon,
                    pid, path, text);
         doctor_remedy(line,
                       "To migrate, %s on all nodes but one; start vipgossipd on every node; then "
                       "stop the last %s",
-                      doctor_advise_disable(doctor, rival).text, rival);
+                      doctor_advise_disable(doctor, daemon).text, daemon);
     } else if (mentions) {
         doctor_say(line, DOCTOR_WARN, "keepalived is not running, but %s still contains the VIP %s",
                    path, text);
         doctor_remedy(line, "To keep it from starting at boot, %s",
                       doctor_advise_disable(doctor, "keepalived").text);
-    } else if (rival != NULL) {
+    } else if (daemon != NULL) {
         doctor_say(line, DOCTOR_OK,
                    "%s is running (pid %ld), but does not appear to manage a VIP of this cluster",
-                   rival, pid);
+                   daemon, pid);
     } else {
         doctor_say(line, DOCTOR_OK, "no keepalived, ucarp or similar daemon is running");
     }
@@ -180,10 +180,8 @@ void doctor_rivals(const struct doctor *doctor, struct doctor_line *line)
 static bool is_known(const struct doctor *doctor, const struct conf_address *address)
 {
     const struct conf *conf = &doctor->conf;
-    bool known = false;
+    bool known = doctor_has_address(doctor, address);
 
-    for (size_t i = 0; i < doctor->host.address_count; i++)
-        known = known || conf_address_equal(&doctor->host.addresses[i].address, address);
     for (unsigned i = 0; i < conf->address_count; i++)
         known = known || conf_address_equal(&conf->addresses[i], address);
     for (unsigned i = 0; i < conf->node_count; i++)
@@ -192,7 +190,7 @@ static bool is_known(const struct doctor *doctor, const struct conf_address *add
 }
 
 /* The address, with these bits of its last byte turned. */
-static struct conf_address turn(const struct conf_address *address, uint8_t bits)
+static struct conf_address flip_bits(const struct conf_address *address, uint8_t bits)
 {
     struct conf_address ret = *address;
 
@@ -210,7 +208,7 @@ static void choose(struct doctor *doctor, const struct conf_address *vip)
 
     wire->spare_count = 0;
     for (size_t i = 0; route != NULL && i < sizeof(distances) / sizeof(distances[0]); i++) {
-        const struct conf_address spare = turn(vip, distances[i]);
+        const struct conf_address spare = flip_bits(vip, distances[i]);
 
         if (local_find_route(&spare, route, 1) != NULL && !local_is_edge(&spare, route) &&
             !is_known(doctor, &spare) && wire->spare_count < DOCTOR_SPARES_MAX)
@@ -219,7 +217,7 @@ static void choose(struct doctor *doctor, const struct conf_address *vip)
 }
 
 /* The MAC address of the host outside the cluster that uses it, or NULL. */
-static const char *stranger(const struct doctor *doctor, const struct conf_vip *vip)
+static const char *foreign_mac(const struct doctor *doctor, const struct conf_vip *vip)
 {
     const struct snapshot_conflict *conflict = &snapshot_vip(doctor->status, vip->name)->conflict;
 
@@ -233,7 +231,7 @@ const struct conf_address *doctor_proxy_choose(struct doctor *doctor)
     for (unsigned i = 0; i < conf->vip_count; i++) {
         const struct conf_vip *vip = &conf->vips[i];
 
-        for (unsigned j = 0; stranger(doctor, vip) != NULL && j < vip->address_count; j++) {
+        for (unsigned j = 0; foreign_mac(doctor, vip) != NULL && j < vip->address_count; j++) {
             const struct conf_address *address = &conf->addresses[vip->address_first + j];
 
             if (address->family != AF_INET)
@@ -255,11 +253,11 @@ void doctor_proxy_note(struct doctor_wire *wire, const struct conf_address *addr
 
 static bool is_proxy(const struct doctor_wire *wire, const char *mac)
 {
-    char text[DOCTOR_MAC_TEXT];
+    char text[CONF_MAC_TEXT];
     unsigned count = 0;
 
     for (unsigned i = 0; i < wire->spare_count; i++) {
-        doctor_mac_text(wire->spares[i].mac, text);
+        (void)conf_mac_text(wire->spares[i].mac, text);
         count += strcmp(text, mac) == 0;
     }
     return count >= ANSWERED_MIN;
@@ -271,7 +269,7 @@ static bool doctor_proxy_judge(const struct doctor *doctor, struct doctor_line *
     const struct conf *conf = &doctor->conf;
 
     for (unsigned i = 0; i < conf->vip_count; i++) {
-        const char *mac = stranger(doctor, &conf->vips[i]);
+        const char *mac = foreign_mac(doctor, &conf->vips[i]);
 
         if (mac == NULL || !is_proxy(&doctor->wire, mac))
             continue;
@@ -331,13 +329,13 @@ static const char *own_interface(const struct host *host, const uint8_t *mac)
     return NULL;
 }
 
-static void name_answerer(const struct doctor *doctor, const uint8_t *mac, char *text, size_t size)
+static void describe_mac(const struct doctor *doctor, const uint8_t *mac, char *text, size_t size)
 {
     const char *interface = own_interface(&doctor->host, mac);
     const char *node = node_of_mac(doctor, mac);
-    char mac_text[DOCTOR_MAC_TEXT];
+    char mac_text[CONF_MAC_TEXT];
 
-    doctor_mac_text(mac, mac_text);
+    (void)conf_mac_text(mac, mac_text);
     if (interface != NULL)
         (void)snprintf(text, size, "%s of this host (%s)", interface, mac_text);
     else if (node != NULL)
@@ -397,9 +395,9 @@ static void judge_answers(const struct doctor *doctor, uint16_t address, struct 
     if (answers[0] == NULL)
         return;
     (void)conf_address_text(asked, false, text);
-    name_answerer(doctor, answers[0]->mac, one, sizeof(one));
+    describe_mac(doctor, answers[0]->mac, one, sizeof(one));
     if (answers[1] != NULL)
-        name_answerer(doctor, answers[1]->mac, other, sizeof(other));
+        describe_mac(doctor, answers[1]->mac, other, sizeof(other));
     if ((answers[1] != NULL || is_here(doctor, asked)) && are_all_of_nodes(doctor, asked)) {
         doctor_say(line, DOCTOR_OK, "only nodes answer for %s", text);
     } else if (answers[1] != NULL || is_here(doctor, asked)) {

@@ -22,25 +22,19 @@ static bool is_on_loopback(const struct doctor *doctor, const struct conf_vip *v
     return strcmp(interface, "lo") == 0;
 }
 
-/* --- gathering --- */
-
-void doctor_passing_ask(struct doctor *doctor)
+void doctor_try_keeping(struct doctor *doctor)
 {
-    struct doctor_passing *passing = &doctor->passing;
-
-    for (unsigned i = 0; i < doctor->conf.vip_count && passing->rules_error == 0; i++) {
+    for (unsigned i = 0; i < doctor->conf.vip_count && doctor->keep_rules_error == 0; i++) {
         const struct conf_vip *vip = &doctor->conf.vips[i];
 
         if (is_wanted(doctor, vip) && !is_on_loopback(doctor, vip))
-            passing->rules_error = -trial_run(&doctor->conf, i);
+            doctor->keep_rules_error = -trial_run(&doctor->conf, i);
     }
 }
 
-/* --- judging --- */
-
 static void judge_rules(const struct doctor *doctor, struct doctor_line *line)
 {
-    const int error = doctor->passing.rules_error;
+    const int error = doctor->keep_rules_error;
 
     if (error == EPERM) {
         doctor_say(line, DOCTOR_SKIP, "only root can test whether the kernel can keep connections");
@@ -141,7 +135,7 @@ void doctor_connections(const struct doctor *doctor, struct doctor_line *line)
     }
     judge_rules(doctor, line);
     judge_daemon(doctor, line);
-    if (doctor->passing.rules_error == 0)
+    if (doctor->keep_rules_error == 0)
         doctor_say(
             line, DOCTOR_OK,
             "this host can keep connections%s; a move that keeps them probes the path first, and "

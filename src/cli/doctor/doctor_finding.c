@@ -41,8 +41,8 @@ void doctor_say(struct doctor_line *line, enum doctor_result result, const char 
     if (line->is_capped && result > DOCTOR_WARN)
         result = DOCTOR_WARN;
 
-    line->is_heard = is_fine || result >= line->result;
-    if (!line->is_heard)
+    line->is_last_shown = is_fine || result >= line->result;
+    if (!line->is_last_shown)
         return;
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof(text), format, arguments);
@@ -63,7 +63,7 @@ void doctor_remedy(struct doctor_line *line, const char *format, ...)
     char text[sizeof(line->remedy)];
     va_list arguments;
 
-    if (!line->is_heard || line->finding_count == 0)
+    if (!line->is_last_shown || line->finding_count == 0)
         return;
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof(text), format, arguments);

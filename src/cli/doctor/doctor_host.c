@@ -235,6 +235,14 @@ bool doctor_is_own_address(const struct doctor *doctor, const struct kernel_addr
     return true;
 }
 
+bool doctor_has_address(const struct doctor *doctor, const struct conf_address *address)
+{
+    for (size_t i = 0; i < doctor->host.address_count; i++)
+        if (conf_address_equal(&doctor->host.addresses[i].address, address))
+            return true;
+    return false;
+}
+
 bool doctor_has_family(const struct doctor *doctor, uint8_t family)
 {
     for (unsigned i = 0; i < doctor->conf.vip_count; i++)
@@ -315,10 +323,4 @@ bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size)
 const char *doctor_plural(unsigned count)
 {
     return count == 1 ? "" : "s";
-}
-
-void doctor_mac_text(const uint8_t mac[static KERNEL_MAC_BYTES], char text[static DOCTOR_MAC_TEXT])
-{
-    (void)snprintf(text, DOCTOR_MAC_TEXT, "%02x:%02x:%02x:%02x:%02x:%02x", mac[0], mac[1], mac[2],
-                   mac[3], mac[4], mac[5]);
 }

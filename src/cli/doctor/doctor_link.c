@@ -180,8 +180,8 @@ static bool brings_network(const struct conf_vip *vip, const struct conf_address
     return vip->interface[0] != '\0' && address->family == AF_INET && address->prefix < 32;
 }
 
-static void say_edge(const struct conf_vip *vip, const struct conf_address *address,
-                     const struct local_route *route, struct doctor_line *line)
+static void say_not_a_host_address(const struct conf_vip *vip, const struct conf_address *address,
+                                   const struct local_route *route, struct doctor_line *line)
 {
     char network[CONF_ADDRESS_TEXT];
     char text[CONF_ADDRESS_TEXT];
@@ -217,7 +217,7 @@ void doctor_route(const struct doctor *doctor, struct doctor_line *line)
 
             count++;
             if (route != NULL && local_is_edge(address, route))
-                say_edge(vip, address, route, line);
+                say_not_a_host_address(vip, address, route, line);
             if (link == NULL && brings_network(vip, address))
                 continue;
             if (link != NULL && (vip->interface[0] == '\0' || strcmp(link->name, name) == 0))
@@ -267,7 +267,8 @@ void doctor_mtu(const struct doctor *doctor, struct doctor_line *line)
 
 /* Does networkd keep foreign addresses on this link? The last setting counts, of the link's own
  * file and its drop-ins. */
-static bool networkd_keeps(const struct doctor *doctor, const char *state, char *file, size_t size)
+static bool networkd_keeps_foreign(const struct doctor *doctor, const char *state, char *file,
+                                   size_t size)
 {
     char dropins[2048];
     char all[2048 + DOCTOR_PATH_MAX];
@@ -305,7 +306,7 @@ static bool look_for_networkd(const struct doctor *doctor, const struct host_lin
     doctor_find_value(state, "ADMIN_STATE", value, sizeof(value));
     if (strcmp(value, "configured") != 0 && strcmp(value, "configuring") != 0)
         return false;
-    if (networkd_keeps(doctor, state, file, sizeof(file))) {
+    if (networkd_keeps_foreign(doctor, state, file, sizeof(file))) {
         doctor_say(line, DOCTOR_OK, "systemd-networkd manages %s and keeps foreign addresses",
                    link->name);
         return true;

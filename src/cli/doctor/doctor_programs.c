@@ -18,7 +18,7 @@ static void look_as_daemon(const struct doctor *doctor, const char *subject, con
                            struct doctor_line *line)
 {
     char text[DOCTOR_WHY_MAX];
-    const char *why = doctor_unseen(doctor, path, text);
+    const char *why = doctor_why_hidden(doctor, path, text);
     struct passwd user;
     struct stat status;
 
@@ -77,7 +77,7 @@ static void look_at_socket(const struct doctor *doctor, const char *subject, con
                            struct doctor_line *line)
 {
     char text[DOCTOR_WHY_MAX];
-    const char *why = doctor_unseen(doctor, path, text);
+    const char *why = doctor_why_hidden(doctor, path, text);
     struct passwd user;
     struct stat status;
 
@@ -106,7 +106,8 @@ static void look_at_certificate(const struct doctor *doctor, const char *subject
 
     if (path[0] == '\0')
         return;
-    const char *why = stat(path, &status) < 0 ? strerror(errno) : doctor_unseen(doctor, path, text);
+    const char *why =
+        stat(path, &status) < 0 ? strerror(errno) : doctor_why_hidden(doctor, path, text);
 
     if (why == NULL && doctor_unit_user(doctor, &user) && !doctor_may(&status, &user, 4))
         why = "permission denied for user " DOCTOR_UNIT_USER;
@@ -187,7 +188,7 @@ static bool is_hidden_process(const struct doctor *doctor, const struct conf_che
 }
 
 /* "killall -0 NAME", which keepalived runs as root: the process that it looks for. */
-static const char *signalled(const struct doctor *doctor, const struct conf_check *check)
+static const char *signalled_process(const struct doctor *doctor, const struct conf_check *check)
 {
     const struct conf_words *words = &check->target;
 
@@ -215,7 +216,8 @@ static void say_failed(const struct doctor *doctor, const struct snapshot_check 
             line, DOCTOR_FAIL,
             "%s failed: %s: checks run unprivileged, and cannot signal other users' processes",
             subject, detail);
-        doctor_remedy(line, "Replace 'exec' with 'process = \"%s\"'", signalled(doctor, check));
+        doctor_remedy(line, "Replace 'exec' with 'process = \"%s\"'",
+                      signalled_process(doctor, check));
     } else if (is_hidden_process(doctor, check)) {
         doctor_say(line, DOCTOR_FAIL, "%s: %s for vipgossipd, although the process is running",
                    subject, detail);
@@ -234,7 +236,6 @@ void doctor_checks(const struct doctor *doctor, struct doctor_line *line)
     unsigned ok = 0;
 
     EACH_CHECK (item, doctor->status) {
-
         if (item->ok == TRUTH_YES || problems_is_idle_role(item))
             ok++;
         else if (item->ok == TRUTH_NO)

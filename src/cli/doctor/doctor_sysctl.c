@@ -200,7 +200,7 @@ void doctor_arp_ignore(const struct doctor *doctor, struct doctor_line *line)
 }
 
 /* A silent copy of an IPv4 VIP without a lifetime, so not one that vipgossip keeps. */
-static bool has_lasting_copy(const struct doctor *doctor)
+static bool has_permanent_silent_address(const struct doctor *doctor)
 {
     for (size_t i = 0; i < doctor->host.address_count; i++) {
         const struct kernel_address *address = &doctor->host.addresses[i];
@@ -219,7 +219,7 @@ static void visit_arp_announce(const struct doctor *doctor, const char *interfac
 
     if (value < 0) {
         doctor_say(line, DOCTOR_SKIP, "cannot read arp_announce of %s", interface);
-    } else if (value < 2 && !conf_is_routed(interface) && has_lasting_copy(doctor)) {
+    } else if (value < 2 && !conf_is_routed(interface) && has_permanent_silent_address(doctor)) {
         doctor_say(line, DOCTOR_WARN,
                    "arp_announce of %s is %ld and another interface has a VIP, so ARP requests "
                    "from this standby may claim it",

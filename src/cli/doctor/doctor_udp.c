@@ -21,24 +21,26 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#define DAEMON      "vipgossipd"
 #define TABLE_BYTES (1024UL * 1024UL)
 #define SOCKETS_MAX 1024
 #define PORTS_MAX   64 /* that are examined: each needs a search through /proc */
 
 /* A socket that is not connected. */
-struct listener {
+struct udp_socket {
     struct conf_address address;
     unsigned port;
     unsigned long inode;
+    bool is_connected;
 };
 
 struct listeners {
     unsigned count;
-    struct listener all[SOCKETS_MAX];
+    struct udp_socket all[SOCKETS_MAX];
 };
 
 /* Reads "0100007F:0035": the kernel prints each 32 bits of the address as a number. */
-static bool parse_endpoint(const char *text, uint8_t family, struct listener *ret)
+static bool parse_endpoint(const char *text, uint8_t family, struct udp_socket *ret)
 {
     const size_t words = family == AF_INET ? 1 : 4;
 
@@ -58,32 +60,46 @@ static bool parse_endpoint(const char *text, uint8_t family, struct listener *re
 }
 
 /* Reads a line of /proc/net/udp. False: the heading, or a connected socket. */
-static bool parse_line(const char *line, uint8_t family, struct listener *ret)
+static bool parse_line(const char *line, uint8_t family, struct udp_socket *ret)
 {
     char local[48];
     char remote[48];
     char inode[24];
 
     if (sscanf(line, "%*s %47s %47s %*s %*s %*s %*s %*s %*s %23s", local, remote, inode) != 3 ||
-        !parse_endpoint(remote, family, ret) || ret->port != 0)
+        !parse_endpoint(remote, family, ret))
         return false;
+    ret->is_connected = ret->port != 0;
     ret->inode = strtoul(inode, NULL, 10);
     return parse_endpoint(local, family, ret);
 }
 
-static bool read_table(const struct doctor *doctor, uint8_t family, struct listeners *listeners)
+/* Returns the kernel's table of UDP sockets, which the caller frees, or NULL. */
+static char *read_table(const struct doctor *doctor, uint8_t family)
 {
     const char *path = family == AF_INET ? "/proc/net/udp" : "/proc/net/udp6";
     char *table = malloc(TABLE_BYTES);
-    const bool is_read = table != NULL && doctor_read(doctor, path, table, TABLE_BYTES);
-    char *rest = NULL;
 
-    for (char *line = is_read ? strtok_r(table, "\n", &rest) : NULL;
-         line != NULL && listeners->count < SOCKETS_MAX; line = strtok_r(NULL, "\n", &rest))
-        if (parse_line(line, family, &listeners->all[listeners->count]))
-            listeners->count++;
+    if (table != NULL && doctor_read(doctor, path, table, TABLE_BYTES))
+        return table;
     free(table);
-    return is_read;
+    return NULL;
+}
+
+static bool add_listeners(const struct doctor *doctor, uint8_t family, struct listeners *listeners)
+{
+    char *table = read_table(doctor, family);
+
+    if (table == NULL)
+        return false;
+    for (char *rest = table; rest != NULL && listeners->count < SOCKETS_MAX;) {
+        struct udp_socket *next = &listeners->all[listeners->count];
+
+        if (parse_line(strsep(&rest, "\n"), family, next) && !next->is_connected)
+            listeners->count++;
+    }
+    free(table);
+    return true;
 }
 
 static bool is_wildcard(const struct conf_address *address)
@@ -137,8 +153,8 @@ static bool has_option(int fd, int level, int option)
 }
 
 /* Does the socket receive requests to this address without learning their destination? */
-static bool is_blind(int fd, const struct listener *listener, const struct conf_address *address,
-                     const char *interface)
+static bool misses_destination(int fd, const struct udp_socket *listener,
+                               const struct conf_address *address, const char *interface)
 {
     char device[16] = "";
     socklen_t length = sizeof(device);
@@ -158,27 +174,19 @@ static bool is_blind(int fd, const struct listener *listener, const struct conf_
            !has_option(fd, IPPROTO_IPV6, IPV6_RECVORIGDSTADDR);
 }
 
-static bool is_on_host(const struct doctor *doctor, const struct conf_address *address)
-{
-    for (size_t i = 0; i < doctor->host.address_count; i++)
-        if (conf_address_equal(&doctor->host.addresses[i].address, address))
-            return true;
-    return false;
-}
-
 /* Does another socket get the requests to this address? Servers such as ntpd bind to each address
  * when it appears: on a standby, their socket on the node's address shows that. */
 static bool has_own_socket(const struct doctor *doctor, const struct listeners *listeners,
                            unsigned port, const struct conf_address *address)
 {
     for (unsigned i = 0; i < listeners->count; i++) {
-        const struct listener *other = &listeners->all[i];
+        const struct udp_socket *other = &listeners->all[i];
 
         if (other->port != port)
             continue;
         if (conf_address_equal(&other->address, address))
             return true;
-        if (doctor->self >= 0 && !is_on_host(doctor, address) &&
+        if (doctor->self >= 0 && !doctor_has_address(doctor, address) &&
             local_has_node(&doctor->conf.nodes[doctor->self], &other->address, 1))
             return true;
     }
@@ -193,9 +201,9 @@ static bool may_be_source(const struct doctor *doctor, const struct conf_vip *vi
 }
 
 /* The first address of a VIP whose clients get replies from another address, or NULL. */
-static const struct conf_address *find_victim(const struct doctor *doctor,
-                                              const struct listeners *listeners,
-                                              const struct listener *listener, int fd)
+static const struct conf_address *find_affected(const struct doctor *doctor,
+                                                const struct listeners *listeners,
+                                                const struct udp_socket *listener, int fd)
 {
     for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
         const struct conf_vip *vip = &doctor->conf.vips[i];
@@ -205,7 +213,7 @@ static const struct conf_address *find_victim(const struct doctor *doctor,
             char interface[16];
 
             doctor_address_interface(doctor, vip, j, interface);
-            if (is_blind(fd, listener, address, interface) &&
+            if (misses_destination(fd, listener, address, interface) &&
                 !may_be_source(doctor, vip, address, interface) &&
                 !has_own_socket(doctor, listeners, listener->port, address))
                 return address;
@@ -215,7 +223,7 @@ static const struct conf_address *find_victim(const struct doctor *doctor,
 }
 
 /* A duplicate of the socket's descriptor, or -errno. Needs Linux 5.6 and the right to trace. */
-static int borrow(const struct doctor *doctor, long pid, unsigned long inode)
+static int duplicate_descriptor(const struct doctor *doctor, long pid, unsigned long inode)
 {
     const int theirs = doctor_find_descriptor(doctor, pid, inode);
     const int process = (int)syscall(SYS_pidfd_open, (pid_t)pid, 0);
@@ -238,12 +246,12 @@ static const char *advice(const char *name)
 }
 
 static void examine(const struct doctor *doctor, const struct listeners *listeners,
-                    const struct listener *listener, struct doctor_line *line)
+                    const struct udp_socket *listener, struct doctor_line *line)
 {
     char name[16] = "";
     char text[CONF_ADDRESS_TEXT];
     const long pid = doctor_find_socket(doctor, listener->inode, name);
-    const struct conf_address *victim;
+    const struct conf_address *affected;
     int fd;
 
     if (is_exempt(name))
@@ -254,28 +262,28 @@ static void examine(const struct doctor *doctor, const struct listeners *listene
                    listener->port);
         return;
     }
-    fd = pid == 0 ? -EPERM : borrow(doctor, pid, listener->inode);
+    fd = pid == 0 ? -EPERM : duplicate_descriptor(doctor, pid, listener->inode);
     if (fd < 0) {
         doctor_say(line, DOCTOR_SKIP, "cannot examine UDP port %u: %s", listener->port,
                    strerror(-fd));
         return;
     }
-    victim = find_victim(doctor, listeners, listener, fd);
+    affected = find_affected(doctor, listeners, listener, fd);
     (void)close(fd);
-    if (victim == NULL)
+    if (affected == NULL)
         return;
     doctor_say(line, DOCTOR_WARN,
                "%s (pid %ld) listens on UDP port %u of %s, so it replies to clients of %s from the "
                "wrong address",
                name, pid, listener->port, listener->address.family == AF_INET ? "0.0.0.0" : "[::]",
-               conf_address_text(victim, false, text));
+               conf_address_text(affected, false, text));
     doctor_remedy(line, "%s", advice(name));
 }
 
 /* Servers with several threads have one socket each on the same port (SO_REUSEPORT). */
-static bool is_repeated(const struct listeners *listeners, const struct listener *listener)
+static bool is_repeated(const struct listeners *listeners, const struct udp_socket *listener)
 {
-    for (const struct listener *other = listeners->all; other < listener; other++)
+    for (const struct udp_socket *other = listeners->all; other < listener; other++)
         if (other->port == listener->port &&
             conf_address_equal(&other->address, &listener->address))
             return true;
@@ -288,7 +296,7 @@ static void examine_all(const struct doctor *doctor, const struct listeners *lis
     unsigned examined = 0;
 
     for (unsigned i = 0; i < listeners->count && examined < PORTS_MAX; i++) {
-        const struct listener *listener = &listeners->all[i];
+        const struct udp_socket *listener = &listeners->all[i];
 
         if (!is_wildcard(&listener->address) || !is_service_port(doctor, listener->port) ||
             is_repeated(listeners, listener))
@@ -305,8 +313,8 @@ void doctor_udp_source(const struct doctor *doctor, struct doctor_line *line)
 {
     struct listeners *listeners = calloc(1, sizeof(*listeners));
 
-    if (listeners != NULL && read_table(doctor, AF_INET, listeners)) {
-        (void)read_table(doctor, AF_INET6, listeners);
+    if (listeners != NULL && add_listeners(doctor, AF_INET, listeners)) {
+        (void)add_listeners(doctor, AF_INET6, listeners);
         examine_all(doctor, listeners, line);
     } else {
         doctor_say(line, DOCTOR_SKIP, "cannot read /proc/net/udp");
@@ -314,45 +322,17 @@ void doctor_udp_source(const struct doctor *doctor, struct doctor_line *line)
     free(listeners);
 }
 
-#define DAEMON "vipgossipd"
-
-/* The begin of field number `index` of a line, or its end. */
-static const char *find_field(const char *line, unsigned index)
+/* Returns the inode of the first UDP socket on the configured port, or 0. */
+static unsigned long find_port(const struct doctor *doctor, uint8_t family)
 {
-    line += strspn(line, " ");
-    for (; index > 0; index--) {
-        line += strcspn(line, " \n");
-        line += strspn(line, " ");
-    }
-    return line;
-}
-
-/* Fields of a line of /proc/net/udp:
- * "12: 0A4D0001:1BC8 00000000:0000 07 00000000:00000000 00:00000000 00000000 0 0 777 ..." */
-#define FIELD_LOCAL 1
-#define FIELD_INODE 9
-
-/* The inode of the first UDP socket on that port, 0: there is none. */
-static unsigned long find_port(const char *table, unsigned port)
-{
-    for (const char *at = strchr(table, '\n'); at != NULL; at = strchr(at + 1, '\n')) {
-        const char *local = find_field(at + 1, FIELD_LOCAL);
-        const char *colon = local + strcspn(local, ": \n");
-
-        if (*colon == ':' && strtoul(colon + 1, NULL, 16) == port)
-            return strtoul(find_field(at + 1, FIELD_INODE), NULL, 10);
-    }
-    return 0;
-}
-
-static unsigned long find_port_in(const struct doctor *doctor, const char *path)
-{
-    const size_t size = 1024UL * 1024UL;
-    char *table = malloc(size);
+    char *table = read_table(doctor, family);
+    char *rest = table;
+    struct udp_socket entry;
     unsigned long inode = 0;
 
-    if (table != NULL && doctor_read(doctor, path, table, size))
-        inode = find_port(table, doctor->conf.port);
+    while (inode == 0 && rest != NULL)
+        if (parse_line(strsep(&rest, "\n"), family, &entry) && entry.port == doctor->conf.port)
+            inode = entry.inode;
     free(table);
     return inode;
 }
@@ -409,13 +389,13 @@ static void judge_strays(const struct doctor *doctor, struct doctor_line *line)
 void doctor_port(const struct doctor *doctor, struct doctor_line *line)
 {
     const unsigned port = doctor->conf.port;
-    unsigned long inode = find_port_in(doctor, "/proc/net/udp");
+    unsigned long inode = find_port(doctor, AF_INET);
     char name[16] = "";
     long pid;
 
     judge_strays(doctor, line);
     if (inode == 0)
-        inode = find_port_in(doctor, "/proc/net/udp6");
+        inode = find_port(doctor, AF_INET6);
     if (inode == 0 && (!doctor->status->is_known || doctor->status->waits_for != NULL)) {
         doctor_say(line, DOCTOR_OK, "UDP port %u is free", port);
         return;

@@ -20,8 +20,8 @@ static const char *const places[] = {
 
 /* An alias, such as mysql.service, is a link. polkit is asked about the unit that it leads to, and
  * a unit that is masked leads to null. */
-static const char *own_name(const struct doctor *doctor, const char *unit,
-                            char target[static DOCTOR_PATH_MAX])
+static const char *resolved_name(const struct doctor *doctor, const char *unit,
+                                 char target[static DOCTOR_PATH_MAX])
 {
     for (size_t i = 0; i < sizeof(places) / sizeof(places[0]); i++) {
         char path[DOCTOR_PATH_MAX];
@@ -92,29 +92,31 @@ static bool has_started(const struct doctor *doctor, const char *vip)
 }
 
 /* The units that no rule names, as a list in JavaScript. */
-struct unruled {
+struct missing_rules {
     unsigned count;
     char list[512];
 };
 
-static void note_unruled(const struct doctor *doctor, const char *unit, struct unruled *unruled)
+static void note_missing_rule(const struct doctor *doctor, const char *unit,
+                              struct missing_rules *missing_rules)
 {
     char found[DOCTOR_PATH_MAX];
     char quoted[DOCTOR_PATH_MAX + 2];
-    const size_t used = strlen(unruled->list);
+    const size_t used = strlen(missing_rules->list);
 
     (void)snprintf(quoted, sizeof(quoted), "\"%s\"", unit);
     if ((!has_polkit_without_rules(doctor) && doctor_mentions(doctor, RULES, unit, found)) ||
-        strstr(unruled->list, quoted) != NULL)
+        strstr(missing_rules->list, quoted) != NULL)
         return;
-    unruled->count++;
-    const size_t room = sizeof(unruled->list) - used;
-    if ((size_t)snprintf(unruled->list + used, room, "%s%s", used > 0 ? ", " : "", quoted) >= room)
-        unruled->list[used] = '\0';
+    missing_rules->count++;
+    const size_t room = sizeof(missing_rules->list) - used;
+    if ((size_t)snprintf(missing_rules->list + used, room, "%s%s", used > 0 ? ", " : "", quoted) >=
+        room)
+        missing_rules->list[used] = '\0';
 }
 
-static void say_unruled(const struct doctor *doctor, const struct unruled *unruled,
-                        struct doctor_line *line)
+static void say_missing_rules(const struct doctor *doctor,
+                              const struct missing_rules *missing_rules, struct doctor_line *line)
 {
     char rules[DOCTOR_PATH_MAX];
 
@@ -123,19 +125,19 @@ static void say_unruled(const struct doctor *doctor, const struct unruled *unrul
         doctor_say(line, DOCTOR_FAIL,
                    "'service' cannot work with polkit 0.105, which has no rules for single units "
                    "such as %s",
-                   unruled->list);
+                   missing_rules->list);
         doctor_remedy(line, "Start and stop them from notify sections with user = \"root\" "
                             "instead; see vipgossip.conf(5)");
     } else if (!has_polkit(doctor)) {
         doctor_say(line, DOCTOR_FAIL, "polkit is not installed, so vipgossipd cannot start %s",
-                   unruled->list);
+                   missing_rules->list);
         doctor_remedy(line, "Run 'apt install polkitd', then 'vipgossip doctor' again");
     } else if (access(rules, F_OK) == 0 && access(rules, R_OK) < 0) {
         doctor_say(line, DOCTOR_SKIP, "only root can check whether polkit lets vipgossipd start %s",
-                   unruled->list);
+                   missing_rules->list);
     } else {
         doctor_say(line, DOCTOR_FAIL, "no polkit rule lets vipgossipd start and stop %s",
-                   unruled->list);
+                   missing_rules->list);
         doctor_remedy(
             line,
             "Add this to " RULES
@@ -143,7 +145,7 @@ static void say_unruled(const struct doctor *doctor, const struct unruled *unrul
             "\"org.freedesktop.systemd1.manage-units\" && subject.user == \"" DOCTOR_UNIT_USER
             "\" && [%s].indexOf(action.lookup(\"unit\")) >= 0 && [\"start\", "
             "\"stop\"].indexOf(action.lookup(\"verb\")) >= 0) return polkit.Result.YES; });",
-            unruled->list);
+            missing_rules->list);
     }
 }
 
@@ -151,7 +153,7 @@ static void look_at_unit(const struct doctor *doctor, const char *unit, struct d
 {
     char target[DOCTOR_PATH_MAX];
 
-    if (strcmp(own_name(doctor, unit, target), "null") == 0) {
+    if (strcmp(resolved_name(doctor, unit, target), "null") == 0) {
         doctor_say(line, DOCTOR_FAIL, "%s is masked", unit);
         doctor_remedy(line, "Run 'systemctl unmask %s'", unit);
     } else if (!is_installed(doctor, unit)) {
@@ -166,7 +168,7 @@ static void look_at_unit(const struct doctor *doctor, const char *unit, struct d
 
 /* Those of one VIP. */
 static void look_at_units(const struct doctor *doctor, const struct conf_vip *vip,
-                          struct unruled *unruled, struct doctor_line *line)
+                          struct missing_rules *missing_rules, struct doctor_line *line)
 {
     const bool is_allowed = has_started(doctor, vip->name);
 
@@ -176,14 +178,14 @@ static void look_at_units(const struct doctor *doctor, const struct conf_vip *vi
 
         look_at_unit(doctor, unit, line);
         if (!is_allowed)
-            note_unruled(doctor, own_name(doctor, unit, target), unruled);
+            note_missing_rule(doctor, resolved_name(doctor, unit, target), missing_rules);
     }
 }
 
 void doctor_units(const struct doctor *doctor, struct doctor_line *line)
 {
     const struct conf *conf = &doctor->conf;
-    struct unruled unruled = {0};
+    struct missing_rules missing_rules = {0};
     struct passwd user;
     unsigned count = 0;
 
@@ -197,7 +199,7 @@ void doctor_units(const struct doctor *doctor, struct doctor_line *line)
         return;
     }
     for (unsigned i = 0; i < conf->vip_count; i++)
-        look_at_units(doctor, &conf->vips[i], &unruled, line);
-    if (unruled.count > 0 && doctor_unit_user(doctor, &user)) /* root asks nobody */
-        say_unruled(doctor, &unruled, line);
+        look_at_units(doctor, &conf->vips[i], &missing_rules, line);
+    if (missing_rules.count > 0 && doctor_unit_user(doctor, &user)) /* root asks nobody */
+        say_missing_rules(doctor, &missing_rules, line);
 }

@@ -69,8 +69,8 @@ static const char *hiding_setting(const struct doctor *doctor, const char *path)
     return NULL;
 }
 
-const char *doctor_unseen(const struct doctor *doctor, const char *path,
-                          char why[static DOCTOR_WHY_MAX])
+const char *doctor_why_hidden(const struct doctor *doctor, const char *path,
+                              char why[static DOCTOR_WHY_MAX])
 {
     const char *setting = hiding_setting(doctor, path);
     char parent[CONF_PATH_MAX + 1];

@@ -38,7 +38,8 @@ struct walk {
     const json_t *rules;
     const json_t *base; /* the chain in which the walk began */
     const struct ruleset_packet *packet;
-    bool is_hopeful; /* a rule that may match does so if that helps the packet; else if it harms */
+    bool is_optimistic; /* a rule that may match does so if that helps the packet; else if it harms
+                         */
     const json_t *dropper;
 };
 
@@ -210,7 +211,7 @@ static enum verdict run_statement(struct walk *walk, const json_t *rule, const j
     }
     /* A queue, or a map whose key is not known, may give any verdict. */
     if (json_object_get(statement, "queue") != NULL || json_object_get(statement, "key") != NULL)
-        return walk->is_hopeful ? VERDICT_ACCEPT : VERDICT_DROP;
+        return walk->is_optimistic ? VERDICT_ACCEPT : VERDICT_DROP;
     if ((jump == NULL && go_to == NULL) || depth == DEPTH_MAX)
         return VERDICT_NONE;
     verdict = run_chain(walk, jump != NULL ? jump : go_to, depth + 1);
@@ -247,8 +248,8 @@ static enum verdict run_rule(struct walk *walk, const json_t *rule, unsigned dep
             statement = look_up(walk, json_object_get(statement, "vmap"), &match);
         verdict = run_statement(walk, rule, statement, depth);
     }
-    return match == MATCH_YES || (verdict != VERDICT_DROP) == walk->is_hopeful ? verdict
-                                                                               : VERDICT_NONE;
+    return match == MATCH_YES || (verdict != VERDICT_DROP) == walk->is_optimistic ? verdict
+                                                                                  : VERDICT_NONE;
 }
 
 static enum verdict run_chain(struct walk *walk, const char *name, unsigned depth)
@@ -275,8 +276,8 @@ static bool is_dropped(struct walk *walk)
 enum ruleset_fate ruleset_follow(const json_t *rules, const json_t *chain,
                                  const struct ruleset_packet *packet, const json_t **ret_rule)
 {
-    struct walk at_best = {rules, chain, packet, .is_hopeful = true};
-    struct walk at_worst = {rules, chain, packet, .is_hopeful = false};
+    struct walk at_best = {rules, chain, packet, .is_optimistic = true};
+    struct walk at_worst = {rules, chain, packet, .is_optimistic = false};
     const int drops = is_dropped(&at_best) + is_dropped(&at_worst);
 
     *ret_rule = at_best.dropper;

@@ -141,13 +141,13 @@ static bool find_state_dir(const struct invocation *invocation, char ret[static 
     return is_meant;
 }
 
-static void pass_over(void *arg, const json_t *event)
+static void ignore_event(void *arg, const json_t *event)
 {
     (void)arg;
     (void)event;
 }
 
-static void show_kept(const struct invocation *invocation, struct view *view)
+static void show_stored(const struct invocation *invocation, struct view *view)
 {
     const struct stored_reader reader = {.take = show, .arg = view};
     char state_dir[CONF_PATH_MAX + 1];
@@ -155,7 +155,8 @@ static void show_kept(const struct invocation *invocation, struct view *view)
     if (!find_state_dir(invocation, state_dir))
         return;
     if (view->newest_only) {
-        const size_t count = stored_events(state_dir, &(struct stored_reader){.take = pass_over});
+        const size_t count =
+            stored_events(state_dir, &(struct stored_reader){.take = ignore_event});
 
         view->skip = count > NEWEST_COUNT ? count - NEWEST_COUNT : 0;
     }
@@ -184,7 +185,7 @@ static int show_all(const struct invocation *invocation, struct view *view)
         }
         client_close(&client);
     } else if (!follow) {
-        show_kept(invocation, view);
+        show_stored(invocation, view);
     }
     if (result == 1 || (result == 0 && !follow))
         return CLI_DONE;

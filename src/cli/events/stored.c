@@ -12,7 +12,7 @@
 
 #define PATH_BYTES_MAX 4200
 
-static bool hand_over(const struct archive_slot *slot, const struct stored_reader *reader)
+static bool deliver(const struct archive_slot *slot, const struct stored_reader *reader)
 {
     json_t *event = NULL;
     size_t taken = 0;
@@ -39,7 +39,7 @@ size_t stored_events(const char *state_dir, const struct stored_reader *reader)
         return 0;
     newest = archive_newest(file);
     for (uint64_t n = archive_oldest(newest); n <= newest; n++)
-        if (archive_read(file, n, &slot) && hand_over(&slot, reader))
+        if (archive_read(file, n, &slot) && deliver(&slot, reader))
             count++;
     (void)close(file);
     return count;

@@ -28,18 +28,10 @@ enum {
 /* What the arguments said. */
 struct request {
     const char *command_name;
+    struct invocation invocation;
     const char *operands[OPERANDS_MAX + 1]; /* the last one only to refuse it */
-    size_t operand_count;
-    const char *socket;
-    unsigned flags;
-    const char *vip;
-    const char *since;
-    int64_t wait_ms;
-    const char *config;
-    const char *format;
-    const char *listen;
-    char allowed_hosts[1024]; /* of every --allow-host */
-    char mistake[160];        /* empty: none so far */
+    char allowed_hosts[1024];               /* of every --allow-host */
+    char error[160];                        /* empty: none so far */
 };
 
 /* A stream for messages that hides tokens among the arguments. Such an argument cannot be refused,
@@ -89,7 +81,7 @@ static void refuse_keys(int argc, char *argv[], struct request *request)
         return;
     for (int i = 1; i < argc; i++) {
         if (secret_has_key(argv[i]))
-            (void)snprintf(request->mistake, sizeof(request->mistake),
+            (void)snprintf(request->error, sizeof(request->error),
                            "argument %d looks like a key; keys belong in a file or on standard "
                            "input",
                            i);
@@ -98,10 +90,10 @@ static void refuse_keys(int argc, char *argv[], struct request *request)
 
 static void take_wait(const char *text, struct request *request)
 {
-    request->wait_ms = duration_parse_ms(text);
-    if (request->wait_ms < 0 && request->mistake[0] == '\0')
+    request->invocation.wait_ms = duration_parse_ms(text);
+    if (request->invocation.wait_ms < 0 && request->error[0] == '\0')
         (void)snprintf(
-            request->mistake, sizeof(request->mistake),
+            request->error, sizeof(request->error),
             "--wait '%.40s' is not a duration: use a whole number followed by ms, s, m or h", text);
 }
 
@@ -111,35 +103,35 @@ static void take_hosts(const char *names, struct request *request)
     const size_t room = sizeof(request->allowed_hosts) - used;
 
     if ((size_t)snprintf(request->allowed_hosts + used, room, ",%s", names) >= room)
-        (void)snprintf(request->mistake, sizeof(request->mistake), "--allow-host is too long");
+        (void)snprintf(request->error, sizeof(request->error), "--allow-host is too long");
 }
 
 static void take_option(const struct option_row *row, const char *value, struct request *request)
 {
-    request->flags |= row->flag;
+    request->invocation.flags |= row->flag;
     if (row->flag == FLAG_SOCKET)
-        request->socket = value;
+        request->invocation.socket = value;
     else if (row->flag == FLAG_VIP)
-        request->vip = value;
+        request->invocation.vip = value;
     else if (row->flag == FLAG_SINCE)
-        request->since = value;
+        request->invocation.since = value;
     else if (row->flag == FLAG_WAIT)
         take_wait(value, request);
     else if (row->flag == FLAG_CONFIG)
-        request->config = value;
+        request->invocation.config = value;
     else if (row->flag == FLAG_FORMAT)
-        request->format = value;
+        request->invocation.format = value;
     else if (row->flag == FLAG_LISTEN)
-        request->listen = value;
+        request->invocation.listen = value;
     else if (row->flag == FLAG_ALLOW_HOST)
         take_hosts(value, request);
 }
 
 /* Remembers the first one. */
-static void take_mistake(int option, const char *word, struct request *request)
+static void take_error(int option, const char *word, struct request *request)
 {
-    char *text = request->mistake;
-    const size_t size = sizeof(request->mistake);
+    char *text = request->error;
+    const size_t size = sizeof(request->error);
 
     if (text[0] != '\0')
         return;
@@ -157,8 +149,8 @@ static void take_word(const char *word, struct request *request)
 {
     if (request->command_name == NULL)
         request->command_name = word;
-    else if (request->operand_count <= OPERANDS_MAX)
-        request->operands[request->operand_count++] = word;
+    else if (request->invocation.operand_count <= OPERANDS_MAX)
+        request->operands[request->invocation.operand_count++] = word;
 }
 
 /* Fills what getopt_long() wants to know. */
@@ -193,7 +185,7 @@ static void read_arguments(int argc, char *argv[], struct request *ret)
         if (option == OPTION_WORD)
             take_word(optarg, ret);
         else if (option == '?' || option == ':')
-            take_mistake(option, argv[optind - 1], ret);
+            take_error(option, argv[optind - 1], ret);
         else
             take_option(option >= OPTION_ROW ? options_at((size_t)(option - OPTION_ROW))
                                              : options_find(short_form),
@@ -206,7 +198,7 @@ static void read_arguments(int argc, char *argv[], struct request *ret)
 /* Does the command know these options and operands? If not, says so. */
 static bool fits(const struct command *command, const struct request *request, FILE *err)
 {
-    const unsigned unknown = request->flags & ~command->flags & ~FLAGS_OF_EVERY;
+    const unsigned unknown = request->invocation.flags & ~command->flags & ~FLAGS_COMMON;
     const size_t operands_max = command->takes_several     ? OPERANDS_MAX
                                 : command->operand != NULL ? 1
                                                            : 0;
@@ -219,12 +211,17 @@ static bool fits(const struct command *command, const struct request *request, F
                       row->name, command->usage);
         return false;
     }
-    if (request->operand_count > operands_max) {
+    if (request->invocation.operand_count > operands_max) {
         (void)fprintf(err, "vipgossip: unexpected argument '%s'; usage: vipgossip %s\n",
                       request->operands[operands_max], command->usage);
         return false;
     }
     return true;
+}
+
+static int failure(const struct command *command, enum cli_exit code)
+{
+    return command != NULL && command->is_plugin ? STATUS_UNKNOWN : (int)code;
 }
 
 /* If the output could not be written, the command has failed: returns `code`, or failure. */
@@ -233,10 +230,10 @@ static int flush(int code, const struct command *command, const struct cli_strea
     if (fflush(streams->out) == 0 && ferror(streams->out) == 0)
         return code;
     (void)fprintf(streams->err, "vipgossip: cannot write the output: %s\n", strerror(errno));
-    return command != NULL && command->usage_exit == STATUS_UNKNOWN ? STATUS_UNKNOWN : CLI_REFUSED;
+    return failure(command, CLI_REFUSED);
 }
 
-static int run_request(const struct request *request, const struct cli_streams *streams)
+static int run_request(struct request *request, const struct cli_streams *streams)
 {
     const struct command *command = NULL;
 
@@ -245,15 +242,15 @@ static int run_request(const struct request *request, const struct cli_streams *
         if (command == NULL)
             return commands_refuse(request->command_name, streams->err);
     }
-    if (request->mistake[0] != '\0') {
-        (void)fprintf(streams->err, "vipgossip: %s; see 'vipgossip --help'\n", request->mistake);
-        return command != NULL ? command->usage_exit : CLI_USAGE;
+    if (request->error[0] != '\0') {
+        (void)fprintf(streams->err, "vipgossip: %s; see 'vipgossip --help'\n", request->error);
+        return failure(command, CLI_USAGE);
     }
-    if ((request->flags & FLAG_VERSION) != 0) {
+    if ((request->invocation.flags & FLAG_VERSION) != 0) {
         (void)fprintf(streams->out, "vipgossip %s\n", VG_VERSION);
         return flush(CLI_DONE, command, streams);
     }
-    if ((request->flags & FLAG_HELP) != 0) {
+    if ((request->invocation.flags & FLAG_HELP) != 0) {
         commands_print_help(command, streams->out);
         return flush(CLI_DONE, command, streams);
     }
@@ -262,29 +259,19 @@ static int run_request(const struct request *request, const struct cli_streams *
         return CLI_USAGE;
     }
     if (!fits(command, request, streams->err))
-        return command->usage_exit;
-    const struct invocation invocation = {
-        .socket = request->socket != NULL ? request->socket : CONTROL_SOCKET_DEFAULT,
-        .socket_is_given = request->socket != NULL,
-        .operand = request->operands[0],
-        .operands = request->operands,
-        .operand_count = request->operand_count,
-        .flags = request->flags,
-        .vip = request->vip,
-        .since = request->since,
-        .wait_ms = request->wait_ms,
-        .config = request->config,
-        .format = request->format,
-        .listen = request->listen,
-        .allowed_hosts = request->allowed_hosts,
-        .streams = *streams,
-    };
-    return flush(command->run(&invocation), command, streams);
+        return failure(command, CLI_USAGE);
+    request->invocation.socket_is_given = (request->invocation.flags & FLAG_SOCKET) != 0;
+    request->invocation.operand = request->operands[0];
+    request->invocation.streams = *streams;
+    return flush(command->run(&request->invocation), command, streams);
 }
 
 int cli_run(int argc, char *argv[], const struct cli_streams *streams)
 {
-    struct request request = {.wait_ms = -1};
+    struct request request = {.invocation = {.socket = CONTROL_SOCKET_DEFAULT,
+                                             .operands = request.operands,
+                                             .wait_ms = -1,
+                                             .allowed_hosts = request.allowed_hosts}};
 
     if (argc > 1 && strcmp(argv[1], COMPLETE_OPTION) == 0)
         return complete_print(argv + 2, streams->out);

@@ -16,7 +16,6 @@
 #include "rotate/command.h"
 #include "scripts/command.h"
 #include "status/command.h"
-#include "status/problems.h"
 
 #include <errno.h>
 #include <string.h>
@@ -112,7 +111,7 @@ static const struct command commands[] = {
         .help = "show the holder of each VIP, the state of each node, and any problems;\n"
                 "exits with 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN (the daemon does not respond)",
         .flags = FLAG_JSON | FLAG_WATCH | FLAG_PERFDATA,
-        .usage_exit = STATUS_UNKNOWN,
+        .is_plugin = true,
     },
     {
         .name = "events",
@@ -120,7 +119,6 @@ static const struct command commands[] = {
         .usage = "events [--follow] [--json] [--since TIME]",
         .help = "list state changes and their reasons, including those before a restart",
         .flags = FLAG_JSON | FLAG_FOLLOW | FLAG_SINCE,
-        .usage_exit = CLI_USAGE,
     },
     {
         .name = "follow",
@@ -132,7 +130,6 @@ static const struct command commands[] = {
         .operand = "PROGRAM",
         .takes_several = true,
         .flags = FLAG_VIP,
-        .usage_exit = CLI_USAGE,
     },
     {
         .name = "metrics",
@@ -142,7 +139,6 @@ static const struct command commands[] = {
                 "FORMAT is openmetrics (the default) or prometheus, the older text format\n"
                 "that node_exporter's textfile collector reads",
         .flags = FLAG_FORMAT,
-        .usage_exit = CLI_USAGE,
     },
     {
         .name = "serve",
@@ -152,7 +148,6 @@ static const struct command commands[] = {
                 "the paths are /, /status, /metrics and /events, all read-only. There is no\n"
                 "authentication: anyone who can reach ADDRESS:PORT can read them",
         .flags = FLAG_LISTEN | FLAG_ALLOW_HOST,
-        .usage_exit = CLI_USAGE,
     },
     {
         .name = "drain",
@@ -164,7 +159,6 @@ static const struct command commands[] = {
                 "--wait returns when the VIPs have moved and those connections have closed.\n"
                 "DURATION is a whole number followed by ms, s, m or h",
         .flags = FLAG_VIP | FLAG_WAIT | FLAG_JSON,
-        .usage_exit = CLI_USAGE,
     },
     {
         .name = "undrain",
@@ -172,7 +166,6 @@ static const struct command commands[] = {
         .usage = "undrain [--vip NAME]",
         .help = "let a drained node hold VIPs again",
         .flags = FLAG_VIP,
-        .usage_exit = CLI_USAGE,
     },
     {
         .name = "doctor",
@@ -182,8 +175,7 @@ static const struct command commands[] = {
                 "works with or without a running daemon, and changes nothing. Prints each problem\n"
                 "with its remedy, and counts the other checks. Exits with 0 ok, 1 warn, 2 fail",
         .flags = FLAG_JSON | FLAG_CONFIG | FLAG_VERBOSE,
-        .usage_exit = CLI_USAGE,
-        .more = doctor_list_checks,
+        .print_more_help = doctor_list_checks,
     },
     {
         .name = "report",
@@ -194,14 +186,12 @@ static const struct command commands[] = {
                 "or a new FILE. Keys, passwords and program arguments are left out",
         .operand = "FILE",
         .flags = FLAG_CONFIG,
-        .usage_exit = CLI_USAGE,
     },
     {
         .name = "reload",
         .run = reload_command,
         .usage = "reload",
         .help = "reload the daemon's configuration and keys, and print the result",
-        .usage_exit = CLI_USAGE,
     },
     {
         .name = "forget",
@@ -209,7 +199,6 @@ static const struct command commands[] = {
         .usage = "forget NODE",
         .help = "remove a dead node from an open cluster, on all nodes",
         .operand = "NODE",
-        .usage_exit = CLI_USAGE,
     },
     {
         .name = "keygen",
@@ -218,14 +207,12 @@ static const struct command commands[] = {
         .help = "generate a key;\n"
                 "writes it to standard output, or to a new FILE that only its owner can read",
         .operand = "FILE",
-        .usage_exit = CLI_USAGE,
     },
     {
         .name = "pubkey",
         .run = pubkey_command,
         .usage = "pubkey",
         .help = "print the public key for the private key on standard input",
-        .usage_exit = CLI_USAGE,
     },
     {
         .name = "rotate",
@@ -239,7 +226,6 @@ static const struct command commands[] = {
         .operand = "PHASE",
         .takes_several = true, /* to refuse a key without printing it */
         .flags = FLAG_CONFIG | FLAG_FORCE,
-        .usage_exit = CLI_USAGE,
     },
     {
         .name = "decode",
@@ -250,7 +236,6 @@ static const struct command commands[] = {
                 "from the configuration, only the headers are shown",
         .operand = "FILE",
         .flags = FLAG_CONFIG,
-        .usage_exit = CLI_USAGE,
     },
     {
         .name = "import",
@@ -262,7 +247,6 @@ static const struct command commands[] = {
                 "Exits with 0 same behaviour, 1 differences to review, 2 no result",
         .operand = "FILE",
         .takes_several = true,
-        .usage_exit = CLI_USAGE,
     },
     {
         .name = "migrate",
@@ -272,7 +256,6 @@ static const struct command commands[] = {
                 "run prepare on every host, then finish on every host. If the host has no\n"
                 "cluster key yet, prepare reads it from standard input",
         .operand = "STEP",
-        .usage_exit = CLI_USAGE,
     },
     {
         .name = "scripts",
@@ -281,7 +264,6 @@ static const struct command commands[] = {
         .help = "run the checks and notify programs that set a user;\n"
                 "started by vipgossip-scripts.socket",
         .flags = FLAG_CONFIG,
-        .usage_exit = CLI_USAGE,
     },
     {
         .name = "help",
@@ -289,7 +271,6 @@ static const struct command commands[] = {
         .usage = "help [COMMAND]",
         .help = "show this help, or the help for one command",
         .operand = "COMMAND",
-        .usage_exit = CLI_USAGE,
     },
 };
 #define COMMAND_COUNT (sizeof(commands) / sizeof(commands[0]))
@@ -332,7 +313,7 @@ static void print_overview(FILE *out)
         (void)fprintf(out, "  %-27s%s%.*s\n", commands[i].usage, gap, options_summary(help), help);
     }
     (void)fprintf(out, "\n");
-    options_print(FLAGS_OF_EVERY, out);
+    options_print(FLAGS_COMMON, out);
     (void)fprintf(out, "\n"
                        "See vipgossip(8) for details.\n");
 }
@@ -350,8 +331,8 @@ void commands_print_help(const struct command *command, FILE *out)
         (void)fprintf(out, "\n");
         options_print(command->flags, out);
     }
-    if (command->more != NULL)
-        command->more(out);
+    if (command->print_more_help != NULL)
+        command->print_more_help(out);
 }
 
 static int help_command(const struct invocation *invocation)

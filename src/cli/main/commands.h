@@ -16,18 +16,18 @@ struct command {
     int (*run)(const struct invocation *invocation);
     const char *usage;
     const char *help;
-    const char *operand; /* what its operand is called, NULL: it takes none */
-    bool takes_several;  /* operands, up to OPERANDS_MAX */
-    unsigned flags;      /* that it knows */
-    int usage_exit;
-    void (*more)(FILE *out); /* prints what its help says beside that, NULL: nothing */
+    const char *operand;                /* what its operand is called, NULL: it takes none */
+    bool takes_several;                 /* operands, up to OPERANDS_MAX */
+    unsigned flags;                     /* that it knows */
+    bool is_plugin;                     /* exits like a monitoring plugin: any error is UNKNOWN */
+    void (*print_more_help)(FILE *out); /* prints what its help says beside that, NULL: nothing */
 };
 
 /* Flags that every command knows; the others are in shared/invocation.h. */
-#define FLAG_SOCKET    (1U << 29)
-#define FLAG_HELP      (1U << 30)
-#define FLAG_VERSION   (1U << 31)
-#define FLAGS_OF_EVERY (FLAG_SOCKET | FLAG_HELP | FLAG_VERSION)
+#define FLAG_SOCKET  (1U << 29)
+#define FLAG_HELP    (1U << 30)
+#define FLAG_VERSION (1U << 31)
+#define FLAGS_COMMON (FLAG_SOCKET | FLAG_HELP | FLAG_VERSION)
 
 struct option_row {
     unsigned flag;

@@ -6,9 +6,8 @@
 #include "commands.h"
 
 #include "ipc/control.h"
-#include "shared/client.h"
-#include "shared/facts.h"
 #include "shared/table.h"
+#include "status/snapshot.h"
 #include "text/utf8.h"
 
 #include <string.h>
@@ -41,7 +40,7 @@ static void offer_commands(const struct line *line, FILE *out)
 
 static void offer_options(const struct line *line, FILE *out)
 {
-    const unsigned flags = FLAGS_OF_EVERY | (line->command != NULL ? line->command->flags : 0);
+    const unsigned flags = FLAGS_COMMON | (line->command != NULL ? line->command->flags : 0);
     const struct option_row *row;
 
     for (size_t i = 0; (row = options_at(i)) != NULL; i++) {
@@ -57,29 +56,30 @@ static void offer_options(const struct line *line, FILE *out)
     }
 }
 
-/* Offers the names in `list` of the daemon's status, each described by its `detail`. */
-static void offer_names(const struct line *line, const char *list, const char *detail, FILE *out)
+/* A name from the daemon must not carry control characters into the shell. */
+static void offer_name(const struct line *line, const char *name, const char *detail, FILE *out)
 {
-    struct client client;
+    char clean[TABLE_CELL_BYTES];
+
+    (void)snprintf(clean, sizeof(clean), "%s", name);
+    utf8_clean(clean);
+    offer(line, clean, snapshot_or(detail, ""), out);
+}
+
+/* Offers the daemon's VIPs with their holders, or its nodes with their states. */
+static void offer_names(const struct line *line, bool of_vips, FILE *out)
+{
     struct client_error error;
-    json_t *facts = NULL;
-    const json_t *item;
-    size_t i;
+    struct snapshot *facts = snapshot_fetch(line->socket, &error);
 
-    if (client_open(line->socket, CONTROL_STATUS, false, &client, &error) < 0)
-        return;
-    if (client_next(&client, &facts, &error) == 1) {
-        json_array_foreach(json_object_get(facts, list), i, item)
-        {
-            char name[TABLE_CELL_BYTES];
-
-            (void)snprintf(name, sizeof(name), "%s", facts_text_or(item, "name", ""));
-            utf8_clean(name);
-            offer(line, name, facts_text_or(item, detail, ""), out);
-        }
-        json_decref(facts);
+    if (facts != NULL && of_vips) {
+        EACH_VIP (vip, facts)
+            offer_name(line, vip->name, vip->holder, out);
+    } else if (facts != NULL) {
+        EACH_NODE (node, facts)
+            offer_name(line, node->name, snapshot_node_states[node->state], out);
     }
-    client_close(&client);
+    snapshot_free(facts);
 }
 
 /* Offers the words of `choices`, which are separated by spaces or bars. */
@@ -102,7 +102,7 @@ static void offer_values(const struct line *line, FILE *out)
     if (line->row->choices != NULL)
         offer_choices(line, line->row->choices, out);
     else if (strcmp(value, "NAME") == 0)
-        offer_names(line, "vips", "holder", out);
+        offer_names(line, true, out);
     else if (strcmp(value, "FILE") == 0 || strcmp(value, "PATH") == 0)
         (void)fprintf(out, COMPLETE_FILES "\n");
 }
@@ -115,7 +115,7 @@ static void offer_operands(const struct line *line, FILE *out)
     if (strcmp(command->operand, "COMMAND") == 0)
         offer_commands(line, out);
     else if (strcmp(command->operand, "NODE") == 0)
-        offer_names(line, "nodes", "state", out);
+        offer_names(line, false, out);
     else if (sscanf(command->usage, "%*s %79[a-z|-]", steps) == 1) /* "migrate prepare|finish" */
         offer_choices(line, steps, out);
     else

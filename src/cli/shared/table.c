@@ -15,9 +15,6 @@ static const char *const colour_codes[] = {
 };
 static_assert(sizeof(colour_codes) / sizeof(colour_codes[0]) == COLOUR_COUNT, "a code per colour");
 
-static size_t width(const char *text);
-static void print_cell(const struct table_cell *cell, size_t padding, bool coloured, FILE *out);
-
 void table_init(struct table *table, const char *const headings[], size_t columns)
 {
     assert(columns > 0);
@@ -48,6 +45,16 @@ void table_add(struct table *table, enum colour colour, const char *format, ...)
     utf8_clean(cell->text);
 }
 
+/* Characters of UTF-8: every byte but those that continue one. */
+static size_t width(const char *text)
+{
+    size_t ret = 0;
+
+    for (; *text != '\0'; text++)
+        ret += ((unsigned char)*text & 0xc0U) != 0x80U;
+    return ret;
+}
+
 void table_print(const struct table *table, bool coloured, FILE *out)
 {
     const size_t rows = table->count / table->columns;
@@ -61,10 +68,12 @@ void table_print(const struct table *table, bool coloured, FILE *out)
     for (size_t i = 0; i < rows * table->columns; i++) {
         const struct table_cell *cell = &table->cells[i];
         const size_t column = i % table->columns;
-        const bool last = column + 1 == table->columns;
-        print_cell(cell, last ? 0 : widths[column] - width(cell->text) + 2, coloured, out);
-        if (last)
+
+        colour_print(out, coloured, cell->colour, cell->text);
+        if (column + 1 == table->columns)
             (void)fputc('\n', out);
+        else
+            (void)fprintf(out, "%*s", (int)(widths[column] - width(cell->text) + 2), "");
     }
 }
 
@@ -92,20 +101,4 @@ void colour_print(FILE *out, bool coloured, enum colour colour, const char *text
         (void)fputs(text, out);
     else
         (void)fprintf(out, "%s%s\033[0m", colour_codes[colour], text);
-}
-
-/* Characters of UTF-8: every byte but those that continue one. */
-static size_t width(const char *text)
-{
-    size_t ret = 0;
-
-    for (; *text != '\0'; text++)
-        ret += ((unsigned char)*text & 0xc0U) != 0x80U;
-    return ret;
-}
-
-static void print_cell(const struct table_cell *cell, size_t padding, bool coloured, FILE *out)
-{
-    colour_print(out, coloured, cell->colour, cell->text);
-    (void)fprintf(out, "%*s", (int)padding, "");
 }

@@ -176,8 +176,8 @@ char *advice_adapt(const struct snapshot *facts, const char *text)
 
 /* The section that lists `host`. A second section of that name would keep the daemon from starting.
  */
-static void say_section(const struct snapshot *facts, const struct snapshot_refusal *host,
-                        struct refusal_text *ret)
+static void advise_section(const struct snapshot *facts, const struct snapshot_refusal *host,
+                           struct diagnosis *ret)
 {
     const size_t count = host->addresses.count;
     char addresses[256] = "";
@@ -194,8 +194,8 @@ static void say_section(const struct snapshot *facts, const struct snapshot_refu
                    addresses, count > 1 ? "}" : "", (int)host->priority);
 }
 
-static void say_listing(const struct snapshot *facts, const struct snapshot_refusal *host,
-                        struct refusal_text *ret)
+static void advise_listing(const struct snapshot *facts, const struct snapshot_refusal *host,
+                           struct diagnosis *ret)
 {
     if (facts->environment)
         (void)snprintf(ret->remedy, sizeof(ret->remedy),
@@ -203,12 +203,12 @@ static void say_listing(const struct snapshot *facts, const struct snapshot_refu
                        snapshot_first(&host->addresses), (int)host->priority,
                        advice_apply(facts, "each").text);
     else
-        say_section(facts, host, ret);
+        advise_section(facts, host, ret);
 }
 
 /* Only a person knows which of two hosts is the original. */
-static void say_renaming(const struct snapshot *facts, const char *host, const char *name,
-                         struct refusal_text *ret)
+static void advise_renaming(const struct snapshot *facts, const char *host, const char *name,
+                            struct diagnosis *ret)
 {
     const size_t length = (size_t)snprintf(ret->remedy, sizeof(ret->remedy), RENAME, host);
 
@@ -219,12 +219,12 @@ static void say_renaming(const struct snapshot *facts, const char *host, const c
                        name);
 }
 
-struct refusal_text refusal_of_self(const struct snapshot *facts)
+struct diagnosis refusal_of_self(const struct snapshot *facts)
 {
     const struct snapshot_refusal *refusal = &facts->refused_by;
     const char *self = snapshot_or(facts->node, "this node");
     const char *other = refusal->name;
-    struct refusal_text ret;
+    struct diagnosis ret;
 
     if (refusal->why == REFUSED_IS_UNLISTED) {
         (void)snprintf(ret.problem, sizeof(ret.problem),
@@ -233,7 +233,7 @@ struct refusal_text refusal_of_self(const struct snapshot *facts)
         const struct snapshot_refusal host = {
             .name = node->name, .addresses = node->addresses, .priority = node->priority};
 
-        say_listing(facts, &host, &ret);
+        advise_listing(facts, &host, &ret);
     } else if (refusal->why == REFUSED_IS_FULL) {
         (void)snprintf(ret.problem, sizeof(ret.problem),
                        "%s cannot join: the cluster is full, with 64 nodes", self);
@@ -248,7 +248,7 @@ struct refusal_text refusal_of_self(const struct snapshot *facts)
                            "this host cannot join as %s: it gave that name up to another host, "
                            "which does not answer now",
                            self);
-        say_renaming(facts, "this host", self, &ret);
+        advise_renaming(facts, "this host", self, &ret);
         if (facts->open && facts->state_dir != NULL)
             (void)snprintf(ret.remedy + strlen(ret.remedy), sizeof(ret.remedy) - strlen(ret.remedy),
                            "; without a third node, delete %s/" CONF_IDENTITY_FILE
@@ -258,13 +258,13 @@ struct refusal_text refusal_of_self(const struct snapshot *facts)
     return ret;
 }
 
-struct refusal_text refusal_of_other(const struct snapshot *facts,
-                                     const struct snapshot_refusal *refusal)
+struct diagnosis refusal_of_other(const struct snapshot *facts,
+                                  const struct snapshot_refusal *refusal)
 {
     const char *self = snapshot_or(facts->node, "this node");
     const char *other = refusal->name;
     const char *address = snapshot_first(&refusal->addresses);
-    struct refusal_text ret;
+    struct diagnosis ret;
 
     if (refusal->why == REFUSED_IS_UNLISTED) {
         (void)snprintf(ret.problem, sizeof(ret.problem),
@@ -275,7 +275,7 @@ struct refusal_text refusal_of_other(const struct snapshot *facts,
                            "%.255s has changed since vipgossipd read it: %s", facts->config_file,
                            advice_apply(facts, self).text);
         else
-            say_listing(facts, refusal, &ret);
+            advise_listing(facts, refusal, &ret);
     } else if (refusal->why == REFUSED_IS_FULL) {
         (void)snprintf(ret.problem, sizeof(ret.problem),
                        "%s at %s cannot join: the cluster is full, with 64 nodes", other, address);
@@ -284,7 +284,7 @@ struct refusal_text refusal_of_other(const struct snapshot *facts,
         (void)snprintf(ret.problem, sizeof(ret.problem),
                        "the host at %s cannot join as %s: the host at %s has the same name",
                        address, other, snapshot_or(refusal->name_used_at, "?"));
-        say_renaming(facts, address, other, &ret);
+        advise_renaming(facts, address, other, &ret);
     }
     return ret;
 }

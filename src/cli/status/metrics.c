@@ -8,12 +8,11 @@
  */
 #include "status/metrics.h"
 
-#include "ipc/control.h"
 #include "shared/facts.h"
-#include "shared/query.h"
 #include "status/command.h"
 #include "status/problems.h"
 
+#include <inttypes.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
@@ -36,12 +35,13 @@ struct family {
     bool is_counter;
 };
 
-static const struct family whole_families[] = {
+static const struct family daemon_families[] = {
     {"uptime_seconds", "Time since the daemon started.", NULL, "uptime_ms", UNIT_MS, false},
     {"starting", "1 while the node is looking for its peers and claims no VIP.", NULL, "starting",
      UNIT_PLAIN, false},
     {"mute", "1 if the last heartbeat could not be sent to any node.", NULL, "mute", UNIT_PLAIN,
      false},
+    {NULL},
 };
 
 static const struct family vip_families[] = {
@@ -81,6 +81,7 @@ static const struct family vip_families[] = {
      false},
     {"vip_foreign_removals", "Times that an address was restored after another program removed it.",
      NULL, "foreign_removals", UNIT_PLAIN, true},
+    {NULL},
 };
 
 static const struct family node_families[] = {
@@ -99,12 +100,14 @@ static const struct family node_families[] = {
      "config", UNIT_DIFFERS, false},
     {"node_wrong_macs", "Packets in the node's name that failed authentication.", NULL,
      "mac_failures", UNIT_PLAIN, true},
+    {NULL},
 };
 
 static const struct family check_families[] = {
     {"check_ok", "1 if the check passes, after rise and fall.", NULL, "ok", UNIT_PLAIN, false},
     {"check_heard_seconds", "Time since the last result of the check.", NULL, "heard_ms", UNIT_MS,
      false},
+    {NULL},
 };
 
 static const struct family counter_families[] = {
@@ -128,12 +131,10 @@ static const struct family counter_families[] = {
      "lateness_max_us", UNIT_US, false},
     {"conflicts", "Times that a host outside the cluster began to use a VIP.", "counters",
      "conflicts", UNIT_PLAIN, true},
+    {NULL},
 };
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
-
-static const char *const vip_states[] = {"standby", "claiming", "holding", "releasing", "fault"};
-static const char *const node_states[] = {"alive", "suspect", "dead", "left", "unknown"};
 
 enum type {
     TYPE_GAUGE,
@@ -147,8 +148,8 @@ enum type {
  * whole text for a type that it does not know. */
 static const struct {
     const char *name;
-    const char *name_before; /* in Prometheus' own format */
-    const char *ending;      /* of its samples */
+    const char *prometheus_name; /* in Prometheus' own format */
+    const char *suffix;          /* of its samples */
 } types[] = {
     [TYPE_GAUGE] = {"gauge", "gauge", ""},
     [TYPE_COUNTER] = {"counter", "counter", "_total"},
@@ -166,10 +167,10 @@ struct text {
 static void print_head(const struct text *text, const char *name, enum type type, const char *help)
 {
     const bool open = text->format == METRICS_OPENMETRICS;
-    const char *ending = open ? "" : types[type].ending;
+    const char *suffix = open ? "" : types[type].suffix;
 
-    (void)fprintf(text->out, "# TYPE vipgossip_%s%s %s\n# HELP vipgossip_%s%s %s\n", name, ending,
-                  open ? types[type].name : types[type].name_before, name, ending, help);
+    (void)fprintf(text->out, "# TYPE vipgossip_%s%s %s\n# HELP vipgossip_%s%s %s\n", name, suffix,
+                  open ? types[type].name : types[type].prometheus_name, name, suffix, help);
 }
 
 /* A name comes from a configuration: it must not be able to end the label. */
@@ -209,207 +210,167 @@ static bool value_of(const json_t *fact, enum unit unit, double *ret)
     return true;
 }
 
-static const json_t *fact_of(const struct family *family, const json_t *thing)
+static const json_t *fact_of(const struct family *family, const json_t *object)
 {
-    const json_t *map = family->part != NULL ? json_object_get(thing, family->part) : thing;
+    const json_t *map = family->part != NULL ? json_object_get(object, family->part) : object;
 
     return json_object_get(map, family->key);
 }
 
 /* `label` is what a thing is called in its labels; NULL: there is one such thing. */
 static void print_sample(FILE *out, const struct family *family, const char *label,
-                         const json_t *thing)
+                         const json_t *object)
 {
     double value;
 
-    if (!value_of(fact_of(family, thing), family->unit, &value))
+    if (!value_of(fact_of(family, object), family->unit, &value))
         return;
     (void)fprintf(out, "vipgossip_%s%s", family->name, family->is_counter ? "_total" : "");
     if (label != NULL) {
-        print_label(out, label, facts_text_or(thing, "name", "?"), "{");
+        print_label(out, label, facts_text_or(object, "name", "?"), "{");
         (void)fputc('}', out);
     }
     (void)fprintf(out, " %.15g\n", value);
 }
 
-static void print_family_head(const struct text *text, const struct family *family)
+/* Prints families with one sample for each element of `list`, whose name is the value of `label`.
+ * Without a label, `list` is the only object. */
+static void print_families(const struct text *text, const struct family *families,
+                           const char *label, const json_t *list)
 {
-    print_head(text, family->name, family->is_counter ? TYPE_COUNTER : TYPE_GAUGE, family->help);
-}
-
-static void print_families(const struct text *text, const struct family *families, size_t count,
-                           const json_t *facts)
-{
-    for (size_t i = 0; i < count; i++) {
-        print_family_head(text, &families[i]);
-        print_sample(text->out, &families[i], NULL, facts);
+    for (const struct family *family = families; family->name != NULL; family++) {
+        print_head(text, family->name, family->is_counter ? TYPE_COUNTER : TYPE_GAUGE,
+                   family->help);
+        if (label == NULL)
+            print_sample(text->out, family, NULL, list);
+        for (size_t i = 0; i < json_array_size(list); i++)
+            print_sample(text->out, family, label, json_array_get(list, i));
     }
 }
 
-/* A list of the facts, and the label that names one of its items. */
-struct things {
-    const json_t *list;
+/* A value, and the label that says whose it is. */
+struct labelled {
     const char *label;
+    const char *name;
+    int64_t value;
 };
 
-static void print_families_of(const struct text *text, const struct family *families, size_t count,
-                              const struct things *things)
+/* Prints one sample for each possible state: 1 for the current one, 0 for the others. */
+static void print_states(FILE *out, struct labelled current, const char *const *states, int count)
 {
-    const json_t *thing;
-    size_t at;
-
-    for (size_t i = 0; i < count; i++) {
-        print_family_head(text, &families[i]);
-        json_array_foreach(things->list, at, thing)
-        {
-            print_sample(text->out, &families[i], things->label, thing);
-        }
+    for (int i = 1; i < count; i++) {
+        (void)fprintf(out, "vipgossip_%s_state", current.label);
+        print_label(out, current.label, current.name, "{");
+        (void)fprintf(out, ",vipgossip_%s_state=\"%s\"} %d\n", current.label, states[i],
+                      i == current.value);
     }
 }
 
-/* One sample for each possible state: 1 for the present one, 0 for the others. */
-static void print_states(const struct text *text, const struct things *things,
-                         const char *const *states, size_t count)
+/* Prints a sample of a VIP that has a second label. */
+static void print_vip_sample(FILE *out, const char *family, const struct snapshot_vip *vip,
+                             struct labelled sample)
 {
-    char name[32];
-    const json_t *thing;
-    size_t at;
-
-    (void)snprintf(name, sizeof(name), "%s_state", things->label);
-    print_head(text, name, TYPE_STATESET,
-               "1 for the current state as seen by this node, 0 for the others.");
-    json_array_foreach(things->list, at, thing)
-    {
-        for (size_t i = 0; i < count; i++) {
-            (void)fprintf(text->out, "vipgossip_%s", name);
-            print_label(text->out, things->label, facts_text_or(thing, "name", "?"), "{");
-            (void)fprintf(text->out, ",vipgossip_%s=\"%s\"} %d\n", name, states[i],
-                          facts_is(thing, "state", states[i]) ? 1 : 0);
-        }
-    }
+    (void)fprintf(out, "vipgossip_%s", family);
+    print_label(out, "vip", vip->name, "{");
+    print_label(out, sample.label, sample.name, ",");
+    (void)fprintf(out, "} %" PRId64 "\n", sample.value);
 }
 
-/* Who holds each VIP; one that nobody holds has no sample. */
-static void print_holders(const struct text *text, const json_t *vips)
+static void print_holders(const struct text *text, const struct snapshot *facts)
 {
-    const json_t *vip;
-    size_t at;
-
     print_head(text, "vip_holder", TYPE_GAUGE, "1 for the node that holds the VIP.");
-    json_array_foreach(vips, at, vip)
-    {
-        const char *holder = facts_text(vip, "holder");
-
-        if (holder == NULL)
-            continue;
-        (void)fputs("vipgossip_vip_holder", text->out);
-        print_label(text->out, "vip", facts_text_or(vip, "name", "?"), "{");
-        print_label(text->out, "node", holder, ",");
-        (void)fputs("} 1\n", text->out);
-    }
+    EACH_VIP (vip, facts)
+        if (vip->holder != NULL)
+            print_vip_sample(text->out, "vip_holder", vip,
+                             (struct labelled){"node", vip->holder, 1});
 }
 
-/* Every node knows these numbers. Only the holder has samples, so that a sum is right. */
-static void print_passed(const struct text *text, const json_t *vips)
+/* Every node knows these counts, but only the holder has samples, so that sums are correct. */
+static void print_passed(const struct text *text, const struct snapshot *facts)
 {
-    const json_t *vip;
-    size_t at;
-
     print_head(text, "vip_passed_connections", TYPE_GAUGE,
                "Number of connections that this node forwards to a former holder; 65534 means at "
                "least that many.");
-    json_array_foreach(vips, at, vip)
-    {
-        json_t *elsewhere = json_object_get(json_object_get(vip, "kept_connections"), "elsewhere");
-        const char *node;
-        json_t *count;
-
-        if (!facts_is(vip, "state", "holding"))
+    EACH_VIP (vip, facts) {
+        if (vip->state != VIP_IS_HOLDING)
             continue;
-        json_object_foreach(elsewhere, node, count)
-        {
-            (void)fputs("vipgossip_vip_passed_connections", text->out);
-            print_label(text->out, "vip", facts_text_or(vip, "name", "?"), "{");
-            print_label(text->out, "node", node, ",");
-            (void)fprintf(text->out, "} %" JSON_INTEGER_FORMAT "\n", json_integer_value(count));
-        }
+        EACH_ENTRY (node, &vip->kept_connections.elsewhere)
+            print_vip_sample(text->out, "vip_passed_connections", vip,
+                             (struct labelled){"node", node->name, node->number});
     }
 }
 
-static void print_foreign_hosts(const struct text *text, const json_t *vips)
+static void print_foreign_hosts(const struct text *text, const struct snapshot *facts)
 {
-    const json_t *vip;
-    size_t at;
-
     print_head(text, "vip_conflict", TYPE_GAUGE,
                "Frames seen from another host that uses the VIP, while the conflict lasts.");
-    json_array_foreach(vips, at, vip)
-    {
-        const json_t *conflict = json_object_get(vip, "conflict");
-
-        if (!json_is_object(conflict))
-            continue;
-        (void)fputs("vipgossip_vip_conflict", text->out);
-        print_label(text->out, "vip", facts_text_or(vip, "name", "?"), "{");
-        print_label(text->out, "mac", facts_text_or(conflict, "mac", "?"), ",");
-        (void)fprintf(text->out, "} %" JSON_INTEGER_FORMAT "\n",
-                      (json_int_t)facts_number(conflict, "count"));
-    }
+    EACH_VIP (vip, facts)
+        if (vip->conflict.is_known)
+            print_vip_sample(text->out, "vip_conflict", vip,
+                             (struct labelled){"mac", vip->conflict.mac, vip->conflict.count});
 }
 
-static void print_drops(const struct text *text, const json_t *counters)
+static void print_drops(const struct text *text, const struct snapshot *facts)
 {
-    json_t *drops = json_object_get(counters, "drops");
-    const char *reason;
-    json_t *count;
-
     print_head(text, "drops", TYPE_COUNTER, "Dropped packets and records, by reason.");
-    json_object_foreach(drops, reason, count)
-    {
+    EACH_ENTRY (reason, &facts->counters.drops) {
         (void)fputs("vipgossip_drops_total", text->out);
-        print_label(text->out, "reason", reason, "{");
-        (void)fprintf(text->out, "} %" JSON_INTEGER_FORMAT "\n", json_integer_value(count));
+        print_label(text->out, "reason", reason->name, "{");
+        (void)fprintf(text->out, "} %" PRId64 "\n", reason->number);
     }
 }
 
-static void print_whole(const struct text *text, const json_t *facts)
+static void print_daemon(const struct text *text, const struct snapshot *facts)
 {
     struct problems problems;
 
     print_head(text, "build", TYPE_INFO, "Version, cluster name and node name of the daemon.");
     (void)fputs("vipgossip_build_info", text->out);
-    print_label(text->out, "version", facts_text_or(facts, "version", "?"), "{");
-    print_label(text->out, "cluster", facts_text_or(facts, "cluster", "?"), ",");
-    print_label(text->out, "node", facts_text_or(facts, "node", "?"), ",");
+    print_label(text->out, "version", snapshot_or(facts->version, "?"), "{");
+    print_label(text->out, "cluster", snapshot_or(facts->cluster, "?"), ",");
+    print_label(text->out, "node", snapshot_or(facts->node, "?"), ",");
     (void)fputs("} 1\n", text->out);
-    problems_find(facts, &problems);
+    problems_judge(facts, &problems);
     print_head(text, "status", TYPE_GAUGE,
                "Exit code of vipgossip status: 0 OK, 1 WARNING, 2 CRITICAL.");
     (void)fprintf(text->out, "vipgossip_status %d\n", (int)problems.status);
     problems_deinit(&problems);
-    print_families(text, whole_families, COUNT(whole_families), facts);
+    print_families(text, daemon_families, NULL, facts->json);
 }
 
-void metrics_print(const json_t *facts, enum metrics_format format, FILE *out)
+static void print_all(const struct text *text, const struct snapshot *facts)
 {
-    const struct text text = {out, format};
-    const struct things vips = {json_object_get(facts, "vips"), "vip"};
-    const struct things nodes = {json_object_get(facts, "nodes"), "node"};
-    const struct things checks = {json_object_get(facts, "checks"), "check"};
+    static const char state_help[] =
+        "1 for the current state as seen by this node, 0 for the others.";
 
-    print_whole(&text, facts);
-    print_states(&text, &vips, vip_states, COUNT(vip_states));
-    print_holders(&text, vips.list);
-    print_families_of(&text, vip_families, COUNT(vip_families), &vips);
-    print_passed(&text, vips.list);
-    print_foreign_hosts(&text, vips.list);
-    print_states(&text, &nodes, node_states, COUNT(node_states));
-    print_families_of(&text, node_families, COUNT(node_families), &nodes);
-    print_families_of(&text, check_families, COUNT(check_families), &checks);
-    print_families(&text, counter_families, COUNT(counter_families), facts);
-    print_drops(&text, json_object_get(facts, "counters"));
-    if (format == METRICS_OPENMETRICS)
-        (void)fputs("# EOF\n", out);
+    print_daemon(text, facts);
+    print_head(text, "vip_state", TYPE_STATESET, state_help);
+    EACH_VIP (vip, facts)
+        print_states(text->out, (struct labelled){"vip", vip->name, vip->state},
+                     snapshot_vip_states, VIP_STATES);
+    print_holders(text, facts);
+    print_families(text, vip_families, "vip", json_object_get(facts->json, "vips"));
+    print_passed(text, facts);
+    print_foreign_hosts(text, facts);
+    print_head(text, "node_state", TYPE_STATESET, state_help);
+    EACH_NODE (node, facts)
+        print_states(text->out, (struct labelled){"node", node->name, node->state},
+                     snapshot_node_states, NODE_STATES);
+    print_families(text, node_families, "node", json_object_get(facts->json, "nodes"));
+    print_families(text, check_families, "check", json_object_get(facts->json, "checks"));
+    print_families(text, counter_families, NULL, facts->json);
+    print_drops(text, facts);
+    if (text->format == METRICS_OPENMETRICS)
+        (void)fputs("# EOF\n", text->out);
+}
+
+void metrics_print(const json_t *json, enum metrics_format format, FILE *out)
+{
+    struct snapshot *facts = snapshot_parse(json);
+
+    if (facts != NULL)
+        print_all(&(struct text){out, format}, facts);
+    snapshot_free(facts);
 }
 
 int metrics_format_parse(const char *text)
@@ -428,7 +389,7 @@ int metrics_command(const struct invocation *invocation)
 {
     const int format =
         invocation->format != NULL ? metrics_format_parse(invocation->format) : METRICS_OPENMETRICS;
-    json_t *facts = NULL;
+    struct snapshot *facts;
     int code;
 
     if (format < 0) {
@@ -437,11 +398,11 @@ int metrics_command(const struct invocation *invocation)
                       invocation->format);
         return CLI_USAGE;
     }
-    code = query_daemon(invocation, CONTROL_STATUS, &facts);
+    code = snapshot_query(invocation, &facts);
     if (code != CLI_DONE)
         return code;
-    metrics_print(facts, (enum metrics_format)format, invocation->streams.out);
-    json_decref(facts);
+    print_all(&(struct text){invocation->streams.out, (enum metrics_format)format}, facts);
+    snapshot_free(facts);
     return CLI_DONE;
 }
 

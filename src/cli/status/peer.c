@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "status/peer.h"
 
-#include "shared/facts.h"
-
 bool peer_is_live(const struct snapshot_node *node)
 {
     return node->state == NODE_IS_ALIVE || node->state == NODE_IS_SUSPECT;
@@ -16,7 +14,7 @@ bool peer_is_silent(const struct snapshot_node *node)
 /* The age of a datagram that did not fit, or PEER_RECENT_MS if there is none or a good one came
  * later.
  */
-static int64_t misfit_ms(const struct snapshot_node *node, int64_t age_ms)
+static int64_t mismatch_age_ms(const struct snapshot_node *node, int64_t age_ms)
 {
     const int64_t heard_ms = node->last_heard_ms;
 
@@ -25,8 +23,8 @@ static int64_t misfit_ms(const struct snapshot_node *node, int64_t age_ms)
 
 enum peer_state peer_state(const struct snapshot_node *node)
 {
-    const int64_t key_ms = misfit_ms(node, node->wrong_key_ms);
-    const int64_t cluster_ms = misfit_ms(node, node->other_cluster_ms);
+    const int64_t key_ms = mismatch_age_ms(node, node->wrong_key_ms);
+    const int64_t cluster_ms = mismatch_age_ms(node, node->other_cluster_ms);
 
     if (peer_is_live(node))
         return node->state == NODE_IS_SUSPECT ? PEER_SUSPECT : PEER_ALIVE;

@@ -23,7 +23,6 @@ struct names problems_join(const struct snapshot_list *list)
     size_t used = 0;
 
     for (size_t i = 0; i < shown && used < sizeof(ret.text); i++) {
-
         const char *before = i == 0 ? "" : i + 1 == count ? " and " : ", ";
         used += (size_t)snprintf(ret.text + used, sizeof(ret.text) - used, "%s%s", before,
                                  list->items[i]);
@@ -87,11 +86,6 @@ const char *problems_status_name(enum status status)
     return status_names[status];
 }
 
-void problems_find(const json_t *json, struct problems *ret)
-{
-    problems_find_at(json, NULL, ret);
-}
-
 void problems_find_at(const json_t *json, const char *socket, struct problems *ret)
 {
     struct snapshot *facts = snapshot_parse(json);
@@ -141,7 +135,7 @@ static void judge_mute(const struct view *view)
 }
 
 /* The other host serves, so nothing has to be done in haste. */
-static void judge_twin(const struct view *view)
+static void report_idle_duplicate(const struct view *view)
 {
     problems_add(view, WARNING("duplicate_of_this_node"),
                  "another host runs as node %s too; this one stays idle and retries in %s",
@@ -175,7 +169,7 @@ static bool judge_waiting(const struct view *view)
     if (waits_for == NULL)
         return false;
     if (view->facts->retry_ms >= 0) {
-        judge_twin(view);
+        report_idle_duplicate(view);
     } else {
         const enum status status = problems_status_of_waiting(view);
 
@@ -203,7 +197,7 @@ static void judge_check(const struct view *view, const struct snapshot_check *ch
     const char *name = check->name;
     const char *detail = check->detail;
     const int64_t heard_ms = check->heard_ms;
-    const int64_t patience_ms = check->interval_ms + check->timeout_ms + STALE_MS;
+    const int64_t limit_ms = check->interval_ms + check->timeout_ms + STALE_MS;
 
     if (check->ok == TRUTH_NO && detail == NULL) {
         problems_add(view, WARNING("check_no_result"),
@@ -215,7 +209,7 @@ static void judge_check(const struct view *view, const struct snapshot_check *ch
                      detail);
         problems_remedy(view, "repair the checked service; the check recovers by itself");
     }
-    if (heard_ms > patience_ms) {
+    if (heard_ms > limit_ms) {
         problems_add(view, WARNING("check_stale"),
                      "check %s has had no result on %s for %s; its last result still counts", name,
                      view->self, duration_from_ms(heard_ms).text);
@@ -256,20 +250,20 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
         return; /* it hears nothing yet, so it can judge nobody */
     problems_find_cause(&view);
     judge_mute(&view);
-    problems_say_cause(&view);
+    problems_report_cause(&view);
     EACH_VIP (vip, facts)
         problems_find_vip(&view, vip);
-    problems_say_doubled(&view);
+    problems_find_duplicate(&view);
     EACH_NODE (node, facts)
         problems_find_node(&view, node);
     for (size_t i = 0; i < facts->refuses_count; i++) {
-        const struct refusal_text text = refusal_of_other(facts, &facts->refuses[i]);
+        const struct diagnosis text = refusal_of_other(facts, &facts->refuses[i]);
 
         problems_add(&view, WARNING("join_refused"), "%s", text.problem);
         problems_remedy(&view, "%s", text.remedy);
     }
     problems_find_identity(&view);
-    problems_find_files(&view);
+    problems_find_config(&view);
     EACH_CHECK (check, facts)
         judge_check(&view, check);
     judge_swarm(&view, &facts->swarm_split);

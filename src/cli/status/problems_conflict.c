@@ -18,7 +18,7 @@
 /* A standby probes an address about every ten seconds, and a host that has it replies. */
 #define PROBED_WITHIN_MS 15000
 /* Records tell of one VIP at a time. */
-#define TOLD_WITHIN_MS 2000
+#define GOSSIPED_WITHIN_MS 2000
 
 bool problems_conflict_is_over(const struct snapshot *facts, const struct snapshot_vip *vip)
 {
@@ -32,7 +32,7 @@ bool problems_conflict_is_over(const struct snapshot *facts, const struct snapsh
     if (snapshot_is(vip->reason_code, "vacant") && last_ms > vip->since_ms)
         return true;
     return addresses > 0 && vip->verified_by.count > 0 &&
-           last_ms > addresses * PROBED_WITHIN_MS + other_vips * TOLD_WITHIN_MS;
+           last_ms > addresses * PROBED_WITHIN_MS + other_vips * GOSSIPED_WITHIN_MS;
 }
 
 static bool is_mismatched(const struct snapshot_node *node)
@@ -56,7 +56,8 @@ bool problems_has_mismatch(const struct view *view)
     return find_mismatched(view).count > 0;
 }
 
-static void say_unheard(const struct view *view, const struct snapshot_vip *vip, const char *node)
+static void report_unreachable_node(const struct view *view, const struct snapshot_vip *vip,
+                                    const char *node)
 {
     const char *name = vip->name;
     const char *mac = vip->conflict.mac;
@@ -81,8 +82,8 @@ static void say_unheard(const struct view *view, const struct snapshot_vip *vip,
 }
 
 /* A node that restarts with a new key has never learnt the MAC addresses of its peers. */
-static void say_mismatched(const struct view *view, const struct snapshot_vip *vip,
-                           const struct snapshot_list *nodes)
+static void report_mismatched(const struct view *view, const struct snapshot_vip *vip,
+                              const struct snapshot_list *nodes)
 {
     problems_add(view, CRITICAL("held_by_unheard_node"),
                  "VIP %s is %sin use on %s, probably a node with another cluster key or name (%s)",
@@ -106,7 +107,7 @@ static bool is_alone(const struct view *view)
     return view->facts->open || view->facts->nodes_count > 1;
 }
 
-void problems_suspect_peer(const struct view *view)
+void problems_advise_unreachable_peer(const struct view *view)
 {
     const struct snapshot *facts = view->facts;
     const int port = (int)facts->port;
@@ -129,7 +130,7 @@ void problems_suspect_peer(const struct view *view)
         cause, advice_configuration(facts), view->self);
 }
 
-static void say_foreign(const struct view *view, const struct snapshot_vip *vip)
+static void report_foreign(const struct view *view, const struct snapshot_vip *vip)
 {
     const bool may_be_peer = is_alone(view);
 
@@ -139,7 +140,7 @@ static void say_foreign(const struct view *view, const struct snapshot_vip *vip)
                  may_be_peer ? "a node that is not heard, or by " : "", vip->conflict.mac,
                  duration_from_ms(vip->conflict.last_ms).text);
     if (may_be_peer)
-        problems_suspect_peer(view);
+        problems_advise_unreachable_peer(view);
     else
         problems_remedy(view,
                         "find the host by its MAC address: " FOREIGN_REMEDY
@@ -149,7 +150,7 @@ static void say_foreign(const struct view *view, const struct snapshot_vip *vip)
 }
 
 /* Removing the address there would cut the network off. */
-static void say_gateway(const struct view *view, const struct snapshot_vip *vip)
+static void report_gateway(const struct view *view, const struct snapshot_vip *vip)
 {
     problems_add(view, CRITICAL("address_conflict"),
                  "VIP %s is %sused by the default gateway of %s (%s)", vip->name,
@@ -170,13 +171,13 @@ bool problems_find_conflict(const struct view *view, const struct snapshot_vip *
     if (!conflict->is_known || problems_conflict_is_over(view->facts, vip))
         return false;
     if (node != NULL)
-        say_unheard(view, vip, node);
+        report_unreachable_node(view, vip, node);
     else if (mismatched.count > 0)
-        say_mismatched(view, vip, &mismatched);
+        report_mismatched(view, vip, &mismatched);
     else if (conflict->gateway)
-        say_gateway(view, vip);
+        report_gateway(view, vip);
     else
-        say_foreign(view, vip);
+        report_foreign(view, vip);
     return snapshot_is(vip->reason_code, "address_in_use") && vip->holder == NULL;
 }
 
@@ -185,7 +186,7 @@ bool problems_find_conflict(const struct view *view, const struct snapshot_vip *
 /* So often a node has to fall silent to be the reason for that. */
 #define LAPSES_MANY 3
 /* So often a node has to have lost the VIP for that. */
-#define FALLS_MANY 3
+#define LOSSES_MANY 3
 
 #define OWN_ADDRESS "if %s needs that address for itself, give the VIP an unused address; "
 
@@ -220,10 +221,10 @@ bool problems_find_taken(const struct view *view, const struct snapshot_vip *vip
     return nodes->count > 0 && holder == NULL;
 }
 
-const struct snapshot_node *problems_find_doubled(const struct view *view)
+const struct snapshot_node *problems_duplicate_node(const struct view *view)
 {
     EACH_NODE (node, view->facts) {
-        if (node->doubled)
+        if (node->duplicate)
             return node;
     }
     return NULL;
@@ -239,9 +240,9 @@ static const char *other_mac(const struct view *view)
     return NULL;
 }
 
-void problems_say_doubled(const struct view *view)
+void problems_find_duplicate(const struct view *view)
 {
-    const struct snapshot_node *node = problems_find_doubled(view);
+    const struct snapshot_node *node = problems_duplicate_node(view);
     const char *mac = other_mac(view);
     char host[64] = "one of them";
 
@@ -273,16 +274,21 @@ static const char *find_lapsing(const struct view *view)
 void problems_find_moves(const struct view *view, const struct snapshot_vip *vip)
 {
     const int64_t moves = vip->moves;
-    const struct snapshot_fall *fallen = &vip->fell_silent;
-    const bool is_known = fallen->count >= FALLS_MANY;
-    const bool is_here = view->facts->stalls_lately >= LAPSES_MANY;
-    const char *node = is_here ? view->self : is_known ? fallen->node : find_lapsing(view);
+    const struct snapshot_silence *silence = &vip->fell_silent;
+    const bool is_known = silence->count >= LOSSES_MANY;
+    const bool is_here = view->facts->recent_stalls >= LAPSES_MANY;
+    const char *node = is_here ? view->self : is_known ? silence->node : find_lapsing(view);
     char text[256];
 
     if (moves < MOVES_MANY && !is_known)
         return;
-    (void)snprintf(text, sizeof(text), "VIP %s has moved %" PRId64 " times in %s", vip->name, moves,
-                   duration_from_ms(vip->moves_ms).text);
+    /* The episode of moves can end before the episode of losses does. */
+    if (moves < LOSSES_MANY)
+        (void)snprintf(text, sizeof(text), "VIP %s has left %s %" PRId64 " times", vip->name,
+                       snapshot_or(silence->node, "?"), silence->count);
+    else
+        (void)snprintf(text, sizeof(text), "VIP %s has moved %" PRId64 " times in %s", vip->name,
+                       moves, duration_from_ms(vip->moves_ms).text);
     if (node != NULL) {
         problems_add(view, WARNING("vip_flapping"), "%s, because %s keeps %s", text, node,
                      is_here ? "stalling" : "falling silent");

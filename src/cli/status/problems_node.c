@@ -18,13 +18,10 @@ struct mismatch {
     bool is_key;
     bool is_certain;
 };
-struct mismatch_text {
-    char text[1600];
-};
 
 /* Nodes that live and have the same configuration as `hash`; those that do not live say nothing of
  * the present. */
-static struct snapshot_list camp_of(const struct view *view, const char *hash)
+static struct snapshot_list nodes_with_hash(const struct view *view, const char *hash)
 {
     struct snapshot_list ret = {0};
 
@@ -36,18 +33,18 @@ static struct snapshot_list camp_of(const struct view *view, const char *hash)
 
 /* The largest camp, if it is larger than every other one; else nobody, as with a daemon that tells
  * no hashes. The camp with the hash `except`, which may be NULL, does not count. */
-static struct snapshot_list largest_camp(const struct view *view, const char *except)
+static struct snapshot_list largest_group(const struct view *view, const char *except)
 {
     struct snapshot_list best = {0};
     bool is_tie = false;
 
     EACH_NODE (node, view->facts) {
-        const struct snapshot_list camp = camp_of(view, node->config_hash);
+        const struct snapshot_list group = nodes_with_hash(view, node->config_hash);
 
-        if (snapshot_is(node->config_hash, except) || camp.count < best.count)
+        if (snapshot_is(node->config_hash, except) || group.count < best.count)
             continue;
-        is_tie = camp.count == best.count && (is_tie || camp.items[0] != best.items[0]);
-        best = camp;
+        is_tie = group.count == best.count && (is_tie || group.items[0] != best.items[0]);
+        best = group;
     }
     if (is_tie)
         best.count = 0;
@@ -66,13 +63,13 @@ static struct names difference(const struct snapshot_node *node)
 }
 
 /* Says that `odd` differs from `others`. Another node may have a file that it has not read yet. */
-static void say_odd(const struct view *view, const char *odd, const struct snapshot_list *others,
-                    const char *where)
+static void report_mismatch(const struct view *view, const char *outlier,
+                            const struct snapshot_list *others, const char *where)
 {
     const struct snapshot *facts = view->facts;
 
     problems_add(view, WARNING("config_mismatch"),
-                 "the configuration of %s differs from that of %s%s", odd,
+                 "the configuration of %s differs from that of %s%s", outlier,
                  problems_join(others).text, where);
     if (facts->is_file_newer)
         problems_remedy(view, "%s has changed since vipgossipd read it: %s", facts->config_file,
@@ -82,7 +79,7 @@ static void say_odd(const struct view *view, const char *odd, const struct snaps
                         "if a change is being rolled out, complete it on all nodes; otherwise "
                         "compare 'vipgossipd -t -v' on %s with "
                         "the same on %s, and correct the differences in %s. Then %s",
-                        view->self, strcmp(odd, view->self) != 0 ? odd : others->items[0],
+                        view->self, strcmp(outlier, view->self) != 0 ? outlier : others->items[0],
                         advice_configuration(facts), advice_apply(facts, "each node").text);
 }
 
@@ -90,33 +87,35 @@ static void say_odd(const struct view *view, const char *odd, const struct snaps
  * open cluster they come from a node that was joining. */
 static bool misses_a_node(const struct view *view)
 {
-    const int64_t age_ms = view->facts->stranger_ms;
+    const int64_t age_ms = view->facts->unlisted_ms;
 
     return !view->facts->open && age_ms >= 0 && age_ms < PEER_RECENT_MS;
 }
 
-void problems_find_files(const struct view *view)
+void problems_find_config(const struct view *view)
 {
-    const struct snapshot_list best = largest_camp(view, NULL);
+    const struct snapshot_list best = largest_group(view, NULL);
     const struct snapshot_list best_other =
-        largest_camp(view, snapshot_self(view->facts)->config_hash);
+        largest_group(view, snapshot_self(view->facts)->config_hash);
     const bool is_best = snapshot_has(&best, view->self);
 
     if (best_other.count > 0 && misses_a_node(view) && !is_best) {
-        say_odd(view, view->self, &best_other, " (it lacks a node that sends heartbeats here)");
+        report_mismatch(view, view->self, &best_other,
+                        " (it lacks a node that sends heartbeats here)");
         return;
     }
     EACH_NODE (node, view->facts) {
         if (node->self || !peer_is_live(node) || node->config != CONFIG_IS_DIFFERS)
             continue;
         if (best.count == 0) {
-            say_odd(view, node->name, &(struct snapshot_list){.count = 1, .items = {view->self}},
-                    difference(node).text);
+            report_mismatch(view, node->name,
+                            &(struct snapshot_list){.count = 1, .items = {view->self}},
+                            difference(node).text);
         } else if (is_best) {
-            say_odd(view, node->name, &best, difference(node).text);
+            report_mismatch(view, node->name, &best, difference(node).text);
         } else {
-            say_odd(view, view->self, &best,
-                    difference(snapshot_node(view->facts, best.items[0])).text);
+            report_mismatch(view, view->self, &best,
+                            difference(snapshot_node(view->facts, best.items[0])).text);
             return;
         }
     }
@@ -124,13 +123,13 @@ void problems_find_files(const struct view *view)
 
 /* The former key stays as a backup. */
 static void advise_key_copy(const struct view *view, struct mismatch mismatch, const char *path,
-                            struct mismatch_text *ret)
+                            struct diagnosis *ret)
 {
     const char *host =
         snapshot_or(snapshot_node(view->facts, mismatch.right)->addresses.items[0], mismatch.right);
     const bool is_ipv6 = strchr(host, ':') != NULL;
 
-    (void)snprintf(ret->text, sizeof(ret->text),
+    (void)snprintf(ret->remedy, sizeof(ret->remedy),
                    "if %s has a new key on purpose, give it to the other nodes and reload them; "
                    "otherwise run 'cp -p --backup=numbered %s %s.old && scp %s%s%s:%s %s && "
                    "vipgossip reload' on %s",
@@ -138,8 +137,8 @@ static void advise_key_copy(const struct view *view, struct mismatch mismatch, c
                    path, mismatch.wrong);
 }
 
-static struct mismatch_text problems_advise_mismatch(const struct view *view,
-                                                     struct mismatch mismatch)
+static void advise_mismatch(const struct view *view, struct mismatch mismatch,
+                            struct diagnosis *ret)
 {
     const struct snapshot *facts = view->facts;
     const char *path = snapshot_or(facts->key_file, "/etc/vipgossip/cluster.key");
@@ -147,27 +146,26 @@ static struct mismatch_text problems_advise_mismatch(const struct view *view,
     const struct advice_text restart =
         facts->environment ? advice_apply(facts, node) : advice_restart(facts, node);
     const char *what = mismatch.is_key ? "key" : "name";
-    struct mismatch_text ret = {""};
 
     if (mismatch.is_certain && mismatch.is_key && !facts->container && !facts->environment)
-        advise_key_copy(view, mismatch, path, &ret);
+        advise_key_copy(view, mismatch, path, ret);
     else if (mismatch.is_certain && !mismatch.is_key && !facts->environment &&
              strcmp(mismatch.right, view->self) == 0)
-        (void)snprintf(ret.text, sizeof(ret.text),
+        (void)snprintf(ret->remedy, sizeof(ret->remedy),
                        "set cluster = \"%s\" in the configuration of %s, then %s",
                        snapshot_or(facts->cluster, "?"), node, restart.text);
     else if (mismatch.is_certain)
-        (void)snprintf(ret.text, sizeof(ret.text), "give %s the same cluster %s as %s, then %s",
-                       node, what, mismatch.right, restart.text);
+        (void)snprintf(ret->remedy, sizeof(ret->remedy),
+                       "give %s the same cluster %s as %s, then %s", node, what, mismatch.right,
+                       restart.text);
     else if (mismatch.is_key && !facts->container && !facts->environment)
-        (void)snprintf(ret.text, sizeof(ret.text),
+        (void)snprintf(ret->remedy, sizeof(ret->remedy),
                        "compare 'sha256sum %s' on both, replace the wrong key, and %s", path,
                        restart.text);
     else
-        (void)snprintf(ret.text, sizeof(ret.text),
+        (void)snprintf(ret->remedy, sizeof(ret->remedy),
                        "compare the cluster %s on both, correct the wrong one, and %s", what,
                        restart.text);
-    return ret;
 }
 
 /* The other nodes, by what keeps them from being heard. */
@@ -201,41 +199,41 @@ static void note(struct silence *silence, const struct snapshot_node *node)
 
 /* This node is the odd one only if a majority differs from it: else its files may be the last good
  * ones. */
-static void blame_files(struct view *view, const struct silence *silence)
+static void blame_key_or_name(struct view *view, const struct silence *silence)
 {
     const bool is_key = silence->wrong_key.count > silence->other_cluster.count;
     const struct snapshot_list *names = is_key ? &silence->wrong_key : &silence->other_cluster;
     const struct mismatch mismatch = {
         .right = names->items[0], .wrong = view->self, .is_key = is_key, .is_certain = true};
-    struct cut_off *ret = &view->cut_off;
+    struct diagnosis *ret = &view->cut_off.text;
 
     if (!problems_is_majority(view, names->count))
         return;
-    ret->kind = is_key ? WARNING("key_mismatch") : WARNING("cluster_name_mismatch");
-    (void)snprintf(ret->text, sizeof(ret->text), "%s has a different cluster %s than %s",
+    view->cut_off.kind = is_key ? WARNING("key_mismatch") : WARNING("cluster_name_mismatch");
+    (void)snprintf(ret->problem, sizeof(ret->problem), "%s has a different cluster %s than %s",
                    view->self, is_key ? "key" : "name", problems_join(names).text);
-    (void)snprintf(ret->remedy, sizeof(ret->remedy), "%s",
-                   problems_advise_mismatch(view, mismatch).text);
+    advise_mismatch(view, mismatch, ret);
 }
 
 /* All others are silent at once: that points at this host. */
 static void blame_host(struct view *view, const struct silence *silence)
 {
     const struct names all = problems_join(&silence->names);
-    struct cut_off *ret = &view->cut_off;
+    struct diagnosis *ret = &view->cut_off.text;
 
     if (silence->refuse.count == silence->count) {
-        ret->kind = WARNING("no_peer_listens");
-        (void)snprintf(ret->text, sizeof(ret->text), "no other node listens on UDP port %d (%s)",
-                       (int)view->facts->port, all.text);
+        view->cut_off.kind = WARNING("no_peer_listens");
+        (void)snprintf(ret->problem, sizeof(ret->problem),
+                       "no other node listens on UDP port %d (%s)", (int)view->facts->port,
+                       all.text);
         (void)snprintf(
             ret->remedy, sizeof(ret->remedy),
             "run 'vipgossip doctor' on %s to see whether they use another port or are stopped",
             view->self);
         return;
     }
-    ret->kind = WARNING("isolated");
-    (void)snprintf(ret->text, sizeof(ret->text), "%s hears none of the other nodes (%s)",
+    view->cut_off.kind = WARNING("isolated");
+    (void)snprintf(ret->problem, sizeof(ret->problem), "%s hears none of the other nodes (%s)",
                    view->self, all.text);
     (void)snprintf(ret->remedy, sizeof(ret->remedy),
                    "check its own network and firewall: run 'vipgossip doctor' on %s", view->self);
@@ -246,11 +244,7 @@ void problems_find_cause(struct view *view)
     struct silence silence = {0};
 
     if (view->facts->refused_by.is_known) {
-        const struct refusal_text text = refusal_of_self(view->facts);
-
-        view->cut_off.kind = WARNING("join_refused");
-        (void)snprintf(view->cut_off.text, sizeof(view->cut_off.text), "%s", text.problem);
-        (void)snprintf(view->cut_off.remedy, sizeof(view->cut_off.remedy), "%s", text.remedy);
+        view->cut_off = (struct cut_off){WARNING("join_refused"), refusal_of_self(view->facts)};
         return;
     }
     if (view->facts->starting || view->facts->mute)
@@ -260,13 +254,13 @@ void problems_find_cause(struct view *view)
             note(&silence, node);
     /* Datagrams that do not fit have arrived, so the network of this host works. */
     if (silence.wrong_key.count + silence.other_cluster.count > 0)
-        blame_files(view, &silence);
+        blame_key_or_name(view, &silence);
     else if (silence.count > 1 && silence.silent == silence.count)
         blame_host(view, &silence);
 }
 
 /* Is a VIP served badly for that reason, or nobody here knows whether it is served? */
-static bool has_victim(const struct view *view)
+static bool affects_a_vip(const struct view *view)
 {
     EACH_VIP (vip, view->facts) {
         if (vip->answered_by != NULL || problems_is_unserved(view, vip) || vip->conflict.is_known)
@@ -286,16 +280,16 @@ static bool has_bad_link(const struct view *view)
     return false;
 }
 
-void problems_say_cause(const struct view *view)
+void problems_report_cause(const struct view *view)
 {
     struct problem_kind kind = view->cut_off.kind;
 
     if (kind.code == NULL || has_bad_link(view))
         return;
-    if (has_victim(view))
+    if (affects_a_vip(view))
         kind.status = STATUS_CRITICAL;
-    problems_add(view, kind, "%s", view->cut_off.text);
-    problems_remedy(view, "%s", view->cut_off.remedy);
+    problems_add(view, kind, "%s", view->cut_off.text.problem);
+    problems_remedy(view, "%s", view->cut_off.text.remedy);
 }
 
 /* This node and those that it hears: they have one key and one name of the cluster. */
@@ -320,11 +314,13 @@ static void judge_mismatch(const struct view *view, const struct snapshot_node *
                                       .wrong = name,
                                       .is_key = is_key,
                                       .is_certain = problems_is_majority(view, count_live(view))};
+    struct diagnosis text;
 
     problems_add(view, is_key ? WARNING("key_mismatch") : WARNING("cluster_name_mismatch"),
                  "node %s has a different cluster %s than %s", name, is_key ? "key" : "name",
                  view->self);
-    problems_remedy(view, "%s", problems_advise_mismatch(view, mismatch).text);
+    advise_mismatch(view, mismatch, &text);
+    problems_remedy(view, "%s", text.remedy);
 }
 
 /* What came back in place of a reply says where to look. A host without the daemon reports the
@@ -421,18 +417,12 @@ static void judge_fitness(const struct view *view, const struct snapshot_node *n
                     is_grouped(view, vips) ? " or interface" : "");
 }
 
-/* Does a node that lives hear none of the others, though they hear each other? Then the fault is on
- * that host. */
+/* Returns whether a live peer hears none of the other live nodes, which points at its own host. */
 static bool hears_nobody(const struct view *view, const struct snapshot_node *node)
 {
-    const struct snapshot_list *unheard = &node->unheard;
-    size_t count = 0;
+    const size_t others = count_live(view) - 1;
 
-    EACH_NODE (other, view->facts) {
-        if (other != node && (other->self || peer_is_live(other)))
-            count++;
-    }
-    return count > 1 && unheard->count >= count;
+    return others > 1 && node->unheard.count >= others;
 }
 
 /* A firewall is the usual cause, but not the only one. */
@@ -493,7 +483,7 @@ static void judge_distance(const struct view *view, const struct snapshot_node *
 
 void problems_find_node(const struct view *view, const struct snapshot_node *node)
 {
-    if (node->self || node->doubled)
+    if (node->self || node->duplicate)
         return;
     judge_silence(view, node);
     if (!peer_is_live(node))

@@ -61,7 +61,7 @@ static bool find_missing(const struct view *view)
 }
 
 /* Nobody in `join` answers, or it is missing. Returns whether that was reported. */
-static bool problems_find_seeds(const struct view *view)
+static bool find_join_problem(const struct view *view)
 {
     return find_unanswered(view) || find_missing(view);
 }
@@ -76,19 +76,34 @@ static struct advice_text declare_single(const struct view *view)
     return ret;
 }
 
-/* Says how to get one more node. */
-static void remedy_shortage(const struct view *view, bool lacks_member, const char *otherwise)
+/* Lists the nodes that were shut down. Outside mode quorum a witness does not help `vip`. */
+static struct snapshot_list find_stopped(const struct view *view, const struct snapshot_vip *vip)
+{
+    struct snapshot_list ret = {0};
+
+    EACH_NODE (node, view->facts)
+        if (peer_state(node) == PEER_LEFT &&
+            (vip == NULL || !node->witness || snapshot_is(vip->mode, "quorum")))
+            snapshot_append(&ret, node->name);
+    return ret;
+}
+
+/* Advises how to get a standby for `vip`, or one more node if that is NULL. */
+static void remedy_shortage(const struct view *view, const struct snapshot_vip *vip,
+                            const char *otherwise)
 {
     const struct snapshot *facts = view->facts;
+    const struct snapshot_list stopped = find_stopped(view, vip);
 
-    EACH_NODE (node, facts) {
-        if (peer_state(node) == PEER_LEFT) {
-            problems_remedy(view, "%s; if it is running already, run 'vipgossip doctor' on %s",
-                            advice_start(facts, node->name).text, node->name);
-            return;
-        }
-    }
-    if (lacks_member)
+    /* The status does not say which nodes are candidates. */
+    if (vip != NULL && stopped.count > 1)
+        problems_remedy(
+            view, "start vipgossip on a stopped node that may hold%s the VIP (stopped: %s)",
+            snapshot_is(vip->mode, "quorum") ? " or votes for" : "", problems_join(&stopped).text);
+    else if (stopped.count > 0)
+        problems_remedy(view, "%s; if it is running already, run 'vipgossip doctor' on %s",
+                        advice_start(facts, stopped.items[0]).text, stopped.items[0]);
+    else if (vip == NULL)
         problems_remedy(
             view,
             "start vipgossip on another host; if it runs there, compare the key and the "
@@ -96,10 +111,10 @@ static void remedy_shortage(const struct view *view, bool lacks_member, const ch
             "pass; %s",
             (int)facts->port, otherwise);
     else
-        problems_remedy(
-            view,
-            "run 'vipgossip status' on the other nodes to see why they cannot, or add a node; %s",
-            otherwise);
+        problems_remedy(view,
+                        "run 'vipgossip status' on the other nodes to see why they cannot take the "
+                        "VIP, or add a node; %s",
+                        otherwise);
 }
 
 static void report_too_few(const struct view *view, int live)
@@ -117,7 +132,7 @@ static void report_too_few(const struct view *view, int live)
         problems_add(view, WARNING("too_few_nodes"), "only %d nodes are alive (min_nodes is %d)",
                      live, wanted);
     }
-    remedy_shortage(view, true, otherwise);
+    remedy_shortage(view, NULL, otherwise);
 }
 
 static void report_no_standby(const struct view *view, const struct snapshot_vip *vip)
@@ -128,7 +143,7 @@ static void report_no_standby(const struct view *view, const struct snapshot_vip
                  "VIP %s has no standby: no node could take it from %s", vip->name, vip->holder);
     (void)snprintf(otherwise, sizeof(otherwise), "if that is intended, %s",
                    declare_single(view).text);
-    remedy_shortage(view, false, otherwise);
+    remedy_shortage(view, vip, otherwise);
 }
 
 static void find_missing_in_swarm(const struct view *view)
@@ -160,7 +175,7 @@ static void find_missing_in_swarm(const struct view *view)
 void problems_find_redundancy(const struct view *view)
 {
     const struct snapshot *facts = view->facts;
-    const bool cannot_meet = problems_find_seeds(view);
+    const bool cannot_meet = find_join_problem(view);
     const bool has_other_problem = view->problems->status != STATUS_OK;
     const bool is_new =
         facts->starting || (facts->uptime_ms < GRACE_MS && facts->counters.deaths <= 0);

@@ -24,8 +24,7 @@ struct problem_kind {
 /* Why this node hears nobody, or only a minority. */
 struct cut_off {
     struct problem_kind kind; /* its code is NULL if this node is not cut off */
-    char text[768];
-    char remedy[1600];
+    struct diagnosis text;
 };
 
 /* What every rule needs beside the VIP, node or check that it looks at. */
@@ -57,12 +56,12 @@ bool problems_is_majority(const struct view *view, size_t count);
 /* Returns whether a VIP has no holder, other than for the moment that a failover takes. */
 bool problems_is_unserved(const struct view *view, const struct snapshot_vip *vip);
 /* Sets the remedy of a node that hears no peer, although a host answers for a VIP. */
-void problems_suspect_peer(const struct view *view);
+void problems_advise_unreachable_peer(const struct view *view);
 
 /* Sets view->cut_off if this node is cut off. Its other symptoms are then not reported. */
 void problems_find_cause(struct view *view);
 /* Reports view->cut_off, as critical if a VIP is affected. */
-void problems_say_cause(const struct view *view);
+void problems_report_cause(const struct view *view);
 void problems_find_vip(const struct view *view, const struct snapshot_vip *vip);
 /* Another host answers for the VIP. True if nobody holds it for that reason. */
 bool problems_find_conflict(const struct view *view, const struct snapshot_vip *vip);
@@ -71,12 +70,12 @@ bool problems_has_mismatch(const struct view *view);
 /* Another program has the VIP, on a node. True if nobody holds it for that reason. */
 bool problems_find_taken(const struct view *view, const struct snapshot_vip *vip);
 /* A node under whose name two daemons run, or NULL; it explains strange hosts and moves. */
-const struct snapshot_node *problems_find_doubled(const struct view *view);
-void problems_say_doubled(const struct view *view);
+const struct snapshot_node *problems_duplicate_node(const struct view *view);
+void problems_find_duplicate(const struct view *view);
 /* A VIP that moves again and again. */
 void problems_find_moves(const struct view *view, const struct snapshot_vip *vip);
 /* Nodes whose files are others than those of the rest. */
-void problems_find_files(const struct view *view);
+void problems_find_config(const struct view *view);
 /* Ambiguous names, and nodes that have other addresses for a VIP. */
 void problems_find_identity(const struct view *view);
 /* Too few nodes or standbys. Runs last, because most other problems explain that. */

@@ -10,7 +10,7 @@
 #include <string.h>
 
 /* The hook cannot move or look up the VIP's addresses. */
-static void problems_find_cloud(const struct view *view, const struct snapshot_vip *vip)
+static void judge_cloud(const struct view *view, const struct snapshot_vip *vip)
 {
     if (vip->move_error != NULL) {
         problems_add(view, CRITICAL("move_failed"),
@@ -18,7 +18,7 @@ static void problems_find_cloud(const struct view *view, const struct snapshot_v
                      vip->name, view->self, vip->move_error);
         problems_remedy(view,
                         "correct the error that the hook reports; vipgossipd retries by itself");
-    } else if (vip->holder != NULL && strcmp(snapshot_or(vip->assignment, ""), "failed") == 0) {
+    } else if (vip->holder != NULL && snapshot_is(vip->assignment, "failed")) {
         problems_add(view, CRITICAL("move_failed"),
                      "VIP %s is held by %s, but the hook has not moved its addresses there",
                      vip->name, vip->holder);
@@ -37,7 +37,7 @@ bool problems_is_idle_role(const struct snapshot_check *check)
 }
 
 /* A check without a list of VIPs is for all of them. */
-static bool names(const struct snapshot_check *check, const char *vip)
+static bool applies_to(const struct snapshot_check *check, const char *vip)
 {
     return check->vips.count == 0 || snapshot_has(&check->vips, vip);
 }
@@ -50,14 +50,14 @@ static bool concerns(const struct view *view, const struct snapshot_check *check
 
     EACH_VIP (other, view->facts) {
         if ((other == vip || (group != NULL && snapshot_is(other->group, group))) &&
-            names(check, other->name))
+            applies_to(check, other->name))
             return true;
     }
     return false;
 }
 
 /* Is a VIP without a holder because its role check passes nowhere? True if that was said. */
-static bool problems_find_role(const struct view *view, const struct snapshot_vip *vip)
+static bool judge_role(const struct view *view, const struct snapshot_vip *vip)
 {
     if (view->facts->starting || vip->holder != NULL || vip->next != NULL)
         return false;
@@ -99,7 +99,7 @@ static bool judge_held_on_link(const struct view *view, const struct snapshot_vi
 }
 
 /* What is wrong with the interface, and what to do. */
-static void say_link(const struct view *view, const struct snapshot_vip *vip, enum status status)
+static void report_link(const struct view *view, const struct snapshot_vip *vip, enum status status)
 {
     const char *interface = snapshot_or(vip->interface, "?");
     const char *port_of = snapshot_or(vip->port_of, "?");
@@ -150,7 +150,7 @@ static bool judge_link(const struct view *view, const struct snapshot_vip *vip)
 
     if (vip->link == LINK_IS_UNKNOWN || vip->link == LINK_IS_UP || !has_place)
         return false;
-    say_link(view, vip, status);
+    report_link(view, vip, status);
     return status == STATUS_CRITICAL;
 }
 
@@ -188,10 +188,9 @@ static bool judge_faults(const struct view *view, const struct snapshot_vip *vip
 }
 
 /* A node with a new set of voters also needs a majority of the former ones. */
-static void say_former_voters(const struct view *view, const struct snapshot_vip *vip,
-                              int64_t needed)
+static void report_former_voters(const struct view *view, const struct snapshot_vip *vip,
+                                 int64_t needed)
 {
-
     problems_add(view, CRITICAL("no_former_quorum"),
                  "VIP %s is changing voters, and %s lacks a quorum (%" PRId64
                  ") of the former ones",
@@ -213,7 +212,7 @@ static bool judge_majority(const struct view *view, const struct snapshot_vip *v
     if (vip->sees_majority != TRUTH_NO || view->facts->starting)
         return false;
     if (former > 0) {
-        say_former_voters(view, vip, former);
+        report_former_voters(view, vip, former);
         return true;
     }
     problems_add(view, CRITICAL("no_quorum"),
@@ -350,8 +349,8 @@ static bool has_better_successor(const struct view *view, const struct snapshot_
 }
 
 /* A better node is up, but waits for checks that all nodes may share, or for its preempt_delay. */
-static void say_successor_waits(const struct view *view, const struct snapshot_vip *vip,
-                                int64_t tier)
+static void report_successor_waits(const struct view *view, const struct snapshot_vip *vip,
+                                   int64_t tier)
 {
     const bool is_drained = tier == TIER_DRAINED;
     const char *holder = snapshot_or(vip->holder, "?");
@@ -376,7 +375,7 @@ static void judge_tier(const struct view *view, const struct snapshot_vip *vip)
     if (holder == NULL || judge_switchover(view, vip, holder))
         return;
     if (has_better_successor(view, vip, tier)) {
-        say_successor_waits(view, vip, tier);
+        report_successor_waits(view, vip, tier);
         return;
     }
     if (tier == TIER_UNHEALTHY) {
@@ -447,11 +446,11 @@ static void judge_reach(const struct view *view, const struct snapshot_vip *vip)
 static bool is_consequence(const struct view *view, const struct snapshot_vip *vip)
 {
     return (view->cut_off.kind.code != NULL && vip->sees_majority != TRUTH_NO) ||
-           problems_find_doubled(view) != NULL;
+           problems_duplicate_node(view) != NULL;
 }
 
 /* A node that leaves the VIP to another host is in fault too, though nothing is wrong with it. */
-static bool gives_way(const struct snapshot_vip *vip)
+static bool yields_to_other_host(const struct snapshot_vip *vip)
 {
     return vip->error == NULL && (vip->answered_by != NULL || vip->conflict.is_known);
 }
@@ -463,15 +462,15 @@ void problems_find_vip(const struct view *view, const struct snapshot_vip *vip)
     const char *answered_by = vip->answered_by;
     bool explained = problems_find_taken(view, vip);
 
-    problems_find_cloud(view, vip);
+    judge_cloud(view, vip);
     explained = judge_link(view, vip) || explained;
     explained = judge_held_on_link(view, vip) || explained;
     if (is_consequence(view, vip)) {
         /* Two holders are worse than their cause. */
-        if (vip->holder != NULL && problems_find_doubled(view) == NULL)
+        if (vip->holder != NULL && problems_duplicate_node(view) == NULL)
             (void)problems_find_conflict(view, vip);
         /* What fails on this host does not follow from that, and it may be the last one alive. */
-        if (!explained && vip->state == VIP_IS_FAULT && !gives_way(vip))
+        if (!explained && vip->state == VIP_IS_FAULT && !yields_to_other_host(vip))
             (void)judge_faults(view, vip);
         judge_service(view, vip);
         judge_routes(view, vip);
@@ -494,12 +493,12 @@ void problems_find_vip(const struct view *view, const struct snapshot_vip *vip)
                             "run 'vipgossip doctor' on %s to find why it cannot send heartbeats",
                             view->self);
         else
-            problems_suspect_peer(view);
+            problems_advise_unreachable_peer(view);
     } else if (!explained)
         explained = problems_find_conflict(view, vip);
     explained = (!explained && judge_faults(view, vip)) || explained;
     explained = judge_majority(view, vip) || explained;
-    if (!explained && answered_by == NULL && !problems_find_role(view, vip))
+    if (!explained && answered_by == NULL && !judge_role(view, vip))
         judge_vacancy(view, vip);
     judge_tier(view, vip);
     judge_service(view, vip);

@@ -16,7 +16,7 @@ enum kind {
     KIND_REAL,
     KIND_FLAG,
     KIND_TRUTH,
-    KIND_WORD,
+    KIND_ENUM,
     KIND_LIST,
     KIND_MAP,
     KIND_OBJECT,
@@ -49,7 +49,7 @@ struct field {
 #define ALIAS(member, name)   {.key = (name), .offset = offsetof(OWNER, member), \
     .kind = KIND(member)}
 #define NAME(member)          {ROW(member), .kind = KIND_NAME}
-#define WORD(member, table)   {ROW(member), .kind = KIND_WORD, .words = (table), \
+#define ENUM(member, table)   {ROW(member), .kind = KIND_ENUM, .words = (table), \
     .count = COUNT(table)}
 #define OBJECT(member, table) {ROW(member), .kind = KIND_OBJECT, .fields = (table)}
 #define ARRAY(member, table)  {ROW(member), .kind = KIND_ARRAY, .fields = (table), \
@@ -84,165 +84,137 @@ static const char *const configs[] = {[CONFIG_IS_SAME] = "same", [CONFIG_IS_DIFF
 static const char *const whys[] = {[REFUSED_IS_UNLISTED] = "unlisted", [REFUSED_IS_FULL] = "full"};
 
 #define OWNER struct snapshot_service
-static const struct field service_fields[] = {
-    FIELD(state),
-    FIELD(detail),
-    END,
-};
+static const struct field service_fields[] = {FIELD(state), FIELD(detail), END};
 #undef OWNER
 
 #define OWNER struct snapshot_route
-static const struct field route_fields[] = {
-    NAME(route),
-    FIELD(error),
-    END,
-};
+static const struct field route_fields[] = {NAME(route), FIELD(error), END};
 #undef OWNER
 
 #define OWNER struct snapshot_votes
-static const struct field votes_fields[] = {
-    FIELD(needed),
-    FIELD(former_needed),
-    FIELD(former),
-    END,
-};
+static const struct field votes_fields[] = {FIELD(needed), FIELD(former_needed), FIELD(former),
+                                            END};
 #undef OWNER
 
 #define OWNER struct snapshot_conflict
-static const struct field conflict_fields[] = {
-    FIELD(gateway), NAME(mac), FIELD(node), FIELD(count), FIELD(last_ms), END,
-};
+static const struct field conflict_fields[] = {FIELD(gateway), NAME(mac),      FIELD(node),
+                                               FIELD(count),   FIELD(last_ms), END};
 #undef OWNER
 
 #define OWNER struct snapshot_kept
 static const struct field kept_fields[] = {
     FIELD(counting),  FIELD(here), FIELD(ends_ms), FIELD(error), FIELD(elsewhere),
-    FIELD(obstacles), END,
-};
+    FIELD(obstacles), END};
 #undef OWNER
 
-#define OWNER struct snapshot_fall
-static const struct field fall_fields[] = {
-    FIELD(node),
-    FIELD(count),
-    FIELD(last_ms),
-    END,
-};
+#define OWNER struct snapshot_silence
+static const struct field silence_fields[] = {FIELD(node), FIELD(count), FIELD(last_ms), END};
 #undef OWNER
 
 #define OWNER struct snapshot_vip
-static const struct field vip_fields[] = {
-    NAME(name),
-    FIELD(addresses),
-    FIELD(interface),
-    WORD(link, links),
-    FIELD(port_of),
-    FIELD(group),
-    FIELD(mode),
-    WORD(state, snapshot_vip_states),
-    FIELD(in_kernel),
-    FIELD(holder),
-    FIELD(next),
-    FIELD(holders),
-    FIELD(faults),
-    FIELD(taken_on),
-    FIELD(other_addresses_on),
-    FIELD(since_ms),
-    FIELD(tier),
-    FIELD(standbys),
-    FIELD(no_standby_ms),
-    FIELD(reason),
-    FIELD(reason_code),
-    FIELD(error),
-    FIELD(move_error),
-    FIELD(lookup_error),
-    FIELD(assignment),
-    FIELD(mac_error),
-    WORD(mac_fault, mac_faults),
-    FIELD(sees_majority),
-    FIELD(foreign_removals),
-    FIELD(answered_by),
-    FIELD(verified_by),
-    FIELD(unverified_by),
-    FIELD(verified_ms),
-    FIELD(moves),
-    FIELD(moves_ms),
-    OBJECT(service, service_fields),
-    OBJECT(votes, votes_fields),
-    OBJECT(conflict, conflict_fields),
-    OBJECT(kept_connections, kept_fields),
-    OBJECT(fell_silent, fall_fields),
-    ARRAY(routes, route_fields),
-    END,
-};
+static const struct field vip_fields[] = {NAME(name),
+                                          FIELD(addresses),
+                                          FIELD(interface),
+                                          ENUM(link, links),
+                                          FIELD(port_of),
+                                          FIELD(group),
+                                          FIELD(mode),
+                                          ENUM(state, snapshot_vip_states),
+                                          FIELD(in_kernel),
+                                          FIELD(holder),
+                                          FIELD(next),
+                                          FIELD(holders),
+                                          FIELD(faults),
+                                          FIELD(taken_on),
+                                          FIELD(other_addresses_on),
+                                          FIELD(since_ms),
+                                          FIELD(tier),
+                                          FIELD(standbys),
+                                          FIELD(no_standby_ms),
+                                          FIELD(reason),
+                                          FIELD(reason_code),
+                                          FIELD(error),
+                                          FIELD(move_error),
+                                          FIELD(lookup_error),
+                                          FIELD(assignment),
+                                          FIELD(mac_error),
+                                          ENUM(mac_fault, mac_faults),
+                                          FIELD(sees_majority),
+                                          FIELD(foreign_removals),
+                                          FIELD(answered_by),
+                                          FIELD(verified_by),
+                                          FIELD(unverified_by),
+                                          FIELD(verified_ms),
+                                          FIELD(moves),
+                                          FIELD(moves_ms),
+                                          OBJECT(service, service_fields),
+                                          OBJECT(votes, votes_fields),
+                                          OBJECT(conflict, conflict_fields),
+                                          OBJECT(kept_connections, kept_fields),
+                                          OBJECT(fell_silent, silence_fields),
+                                          ARRAY(routes, route_fields),
+                                          END};
 #undef OWNER
 
 #define OWNER struct snapshot_node
-static const struct field node_fields[] = {
-    NAME(name),
-    FIELD(addresses),
-    FIELD(self),
-    FIELD(witness),
-    FIELD(joined),
-    FIELD(crashed),
-    FIELD(doubled),
-    WORD(state, snapshot_node_states),
-    FIELD(priority),
-    FIELD(effective_priority),
-    FIELD(elects),
-    FIELD(healthy),
-    FIELD(failed_check),
-    FIELD(unhealthy_vips),
-    FIELD(drained),
-    FIELD(drained_vips),
-    FIELD(drained_ms),
-    FIELD(drained_by),
-    WORD(availability, availabilities),
-    FIELD(availability_by),
-    FIELD(last_heard_ms),
-    FIELD(rtt_us),
-    FIELD(loss_percent),
-    FIELD(lapses),
-    FIELD(path),
-    FIELD(hears_me),
-    FIELD(unheard),
-    WORD(refusal, bounces),
-    FIELD(wrong_key_ms),
-    FIELD(other_cluster_ms),
-    WORD(config, configs),
-    FIELD(config_hash),
-    FIELD(config_vips),
-    END,
-};
+static const struct field node_fields[] = {NAME(name),
+                                           FIELD(addresses),
+                                           FIELD(self),
+                                           FIELD(witness),
+                                           FIELD(joined),
+                                           FIELD(crashed),
+                                           ALIAS(duplicate, "doubled"),
+                                           ENUM(state, snapshot_node_states),
+                                           FIELD(priority),
+                                           FIELD(effective_priority),
+                                           FIELD(elects),
+                                           FIELD(healthy),
+                                           FIELD(failed_check),
+                                           FIELD(unhealthy_vips),
+                                           FIELD(drained),
+                                           FIELD(drained_vips),
+                                           FIELD(drained_ms),
+                                           FIELD(drained_by),
+                                           ENUM(availability, availabilities),
+                                           FIELD(availability_by),
+                                           FIELD(last_heard_ms),
+                                           FIELD(rtt_us),
+                                           FIELD(loss_percent),
+                                           FIELD(lapses),
+                                           FIELD(path),
+                                           FIELD(hears_me),
+                                           FIELD(unheard),
+                                           ENUM(refusal, bounces),
+                                           FIELD(wrong_key_ms),
+                                           FIELD(other_cluster_ms),
+                                           ENUM(config, configs),
+                                           FIELD(config_hash),
+                                           FIELD(config_vips),
+                                           END};
 #undef OWNER
 
 #define OWNER struct snapshot_check
-static const struct field check_fields[] = {
-    NAME(name),        FIELD(kind),     FIELD(ok),       FIELD(detail), FIELD(role),
-    FIELD(error),      FIELD(since_ms), FIELD(heard_ms), FIELD(streak), FIELD(interval_ms),
-    FIELD(timeout_ms), FIELD(weight),   FIELD(vips),     END,
-};
+static const struct field check_fields[] = {NAME(name),        FIELD(kind),
+                                            FIELD(ok),         FIELD(detail),
+                                            FIELD(role),       FIELD(error),
+                                            FIELD(since_ms),   FIELD(heard_ms),
+                                            FIELD(streak),     FIELD(interval_ms),
+                                            FIELD(timeout_ms), FIELD(weight),
+                                            FIELD(vips),       END};
 #undef OWNER
 
 #define OWNER struct snapshot_refusal
 static const struct field refusal_fields[] = {
-    WORD(why, whys), NAME(name), FIELD(addresses), FIELD(priority), FIELD(name_used_at), END,
-};
+    ENUM(why, whys), NAME(name), FIELD(addresses), FIELD(priority), FIELD(name_used_at), END};
 #undef OWNER
 
 #define OWNER struct snapshot_missing
-static const struct field missing_fields[] = {
-    FIELD(has_task),
-    NAME(name),
-    FIELD(since_ms),
-    END,
-};
+static const struct field missing_fields[] = {FIELD(has_task), NAME(name), FIELD(since_ms), END};
 #undef OWNER
 
 #define OWNER struct snapshot_join
-static const struct field join_fields[] = {
-    FIELD(silent), FIELD(self), FIELD(silent_ms), FIELD(needed_for), END,
-};
+static const struct field join_fields[] = {FIELD(silent), FIELD(self), FIELD(silent_ms),
+                                           FIELD(needed_for), END};
 #undef OWNER
 
 #define OWNER struct snapshot_reload
@@ -254,54 +226,47 @@ static const struct field drain_fields[] = {ALIAS(saved, "kept"), FIELD(error), 
 #undef OWNER
 
 #define OWNER struct snapshot_counters
-static const struct field counters_fields[] = {
-    FIELD(takeovers),
-    FIELD(deaths),
-    FIELD(beacons_dropped),
-    END,
-};
+static const struct field counters_fields[] = {FIELD(takeovers), FIELD(deaths),
+                                               FIELD(beacons_dropped), FIELD(drops), END};
 #undef OWNER
 
 #define OWNER struct snapshot
-static const struct field top_fields[] = {
-    FIELD(version),
-    FIELD(cluster),
-    FIELD(node),
-    FIELD(open),
-    FIELD(environment),
-    FIELD(container),
-    FIELD(key_file),
-    FIELD(config_file),
-    FIELD(config_mtime_ms),
-    FIELD(port),
-    FIELD(interval_ms),
-    FIELD(uptime_ms),
-    FIELD(waits_for),
-    FIELD(retry_ms),
-    FIELD(starting),
-    FIELD(mute),
-    FIELD(abstains_ms),
-    FIELD(stranger_ms),
-    FIELD(stalls_lately),
-    FIELD(state_dir),
-    FIELD(alias_of),
-    FIELD(unmatched_names),
-    FIELD(ambiguous_names),
-    FIELD(swarm_split),
-    FIELD(min_nodes),
-
-    ARRAY(swarm_missing, missing_fields),
-    OBJECT(reload, reload_fields),
-    OBJECT(drain, drain_fields),
-    OBJECT(counters, counters_fields),
-    OBJECT(join, join_fields),
-    OBJECT(refused_by, refusal_fields),
-    ARRAY(refuses, refusal_fields),
-    ARRAY(vips, vip_fields),
-    ARRAY(nodes, node_fields),
-    ARRAY(checks, check_fields),
-    END,
-};
+static const struct field top_fields[] = {FIELD(version),
+                                          FIELD(cluster),
+                                          FIELD(node),
+                                          FIELD(open),
+                                          FIELD(environment),
+                                          FIELD(container),
+                                          FIELD(key_file),
+                                          FIELD(config_file),
+                                          FIELD(config_mtime_ms),
+                                          FIELD(port),
+                                          FIELD(interval_ms),
+                                          FIELD(uptime_ms),
+                                          FIELD(waits_for),
+                                          FIELD(retry_ms),
+                                          FIELD(starting),
+                                          FIELD(mute),
+                                          FIELD(abstains_ms),
+                                          ALIAS(unlisted_ms, "stranger_ms"),
+                                          ALIAS(recent_stalls, "stalls_lately"),
+                                          FIELD(state_dir),
+                                          FIELD(alias_of),
+                                          FIELD(unmatched_names),
+                                          FIELD(ambiguous_names),
+                                          FIELD(swarm_split),
+                                          FIELD(min_nodes),
+                                          ARRAY(swarm_missing, missing_fields),
+                                          OBJECT(reload, reload_fields),
+                                          OBJECT(drain, drain_fields),
+                                          OBJECT(counters, counters_fields),
+                                          OBJECT(join, join_fields),
+                                          OBJECT(refused_by, refusal_fields),
+                                          ARRAY(refuses, refusal_fields),
+                                          ARRAY(vips, vip_fields),
+                                          ARRAY(nodes, node_fields),
+                                          ARRAY(checks, check_fields),
+                                          END};
 #undef OWNER
 
 static void read_object(const json_t *json, const struct field *fields, void *ret);
@@ -311,7 +276,7 @@ static int64_t read_number(const json_t *json)
     return json_is_integer(json) ? (int64_t)json_integer_value(json) : FACTS_UNKNOWN;
 }
 
-static unsigned read_word(const json_t *json, const struct field *field)
+static unsigned read_enum(const json_t *json, const struct field *field)
 {
     for (unsigned i = 0; i < field->count; i++)
         if (snapshot_is(json_string_value(json), field->words[i]))
@@ -377,8 +342,8 @@ static void read_field(json_t *json, const struct field *field, char *owner)
         if (json_is_boolean(json))
             *(enum truth *)member = json_is_true(json) ? TRUTH_YES : TRUTH_NO;
         break;
-    case KIND_WORD:
-        *(unsigned *)member = read_word(json, field);
+    case KIND_ENUM:
+        *(unsigned *)member = read_enum(json, field);
         break;
     case KIND_LIST:
         read_list(json, member);

@@ -2,8 +2,6 @@
 /*
  * `vipgossip status`: the problems, and tables of the VIPs and the nodes; or all of it as JSON.
  */
-#include "ipc/control.h"
-#include "shared/client.h"
 #include "shared/duration.h"
 #include "shared/facts.h"
 #include "shared/table.h"
@@ -43,110 +41,6 @@ static const struct {
     [STATUS_UNKNOWN] = {"UNKNOWN", COLOUR_RED},
 };
 
-static int show(const char *socket, const struct style *style, FILE *err);
-static int fetch(const char *socket, struct snapshot **ret, struct client_error *error);
-static void print_json(json_t *facts, const struct style *style);
-static void print_text(const struct snapshot *facts, const struct problems *problems,
-                       const struct style *style);
-static void print_with_perfdata(const struct snapshot *facts, const struct problems *problems,
-                                const struct style *style);
-static void print_headline(const struct style *style, enum status status, const char *sentence);
-static void print_ok(const struct snapshot *facts, const struct style *style);
-static void print_vips(const struct snapshot *facts, const struct style *style);
-static void print_nodes(const struct snapshot *facts, const struct style *style);
-static void print_checks(const struct snapshot *facts, const struct style *style);
-
-int status_command(const struct invocation *invocation)
-{
-    FILE *out = invocation->streams.out;
-    const bool json = (invocation->flags & FLAG_JSON) != 0;
-    const bool watch = (invocation->flags & FLAG_WATCH) != 0;
-    const struct style style = {
-        .out = out,
-        .coloured = colour_is_wanted(out),
-        .json = json,
-        .watch = watch,
-        .perfdata = (invocation->flags & FLAG_PERFDATA) != 0,
-        .redraw = watch && !json && isatty(fileno(out)) == 1,
-    };
-    const struct timespec second = {.tv_sec = 1};
-    int code;
-
-    if (json && style.perfdata) {
-        (void)fprintf(invocation->streams.err,
-                      "vipgossip: --perfdata cannot be combined with --json\n");
-        return STATUS_UNKNOWN;
-    }
-    for (;;) {
-        code = show(invocation->socket, &style, invocation->streams.err);
-        if (!watch || fflush(out) != 0)
-            return code;
-        (void)clock_nanosleep(CLOCK_MONOTONIC, 0, &second, NULL);
-    }
-}
-
-/* Asks the daemon and prints one block. Returns the exit code. */
-static int show(const char *socket, const struct style *style, FILE *err)
-{
-    struct client_error error;
-    struct problems problems;
-    struct snapshot *facts = NULL;
-    const int result = fetch(socket, &facts, &error);
-    int code = STATUS_UNKNOWN;
-
-    if (style->redraw)
-        (void)fputs("\033[H\033[2J", style->out); /* cursor home, clear the screen */
-    if (result != 0 && style->json) {
-        (void)fprintf(err, "vipgossip: %s\n", error.text);
-        return code;
-    }
-    if (result != 0) {
-        secret_hide_quoted(error.text, socket);
-        print_headline(style, STATUS_UNKNOWN, error.text);
-        return code;
-    }
-    facts->socket = socket;
-    snapshot_check_file(facts);
-    problems_judge(facts, &problems);
-    problems_adapt(&problems, facts);
-    problems_write(&problems, facts->json);
-    code = (int)problems.status;
-    if (style->json)
-        print_json(facts->json, style);
-    else if (style->perfdata)
-        print_with_perfdata(facts, &problems, style);
-    else
-        print_text(facts, &problems, style);
-    if (style->watch && !style->redraw && !style->json)
-        (void)fputc('\n', style->out);
-    problems_deinit(&problems);
-    snapshot_free(facts);
-    return code;
-}
-
-/* Returns 0 and the facts, which the caller frees, or -1 and `error`. */
-static int fetch(const char *socket, struct snapshot **ret, struct client_error *error)
-{
-    struct client client;
-    json_t *json = NULL;
-    int result;
-
-    if (client_open(socket, CONTROL_STATUS, false, &client, error) != 0)
-        return -1;
-    result = client_next(&client, &json, error);
-    client_close(&client);
-    if (result == 0)
-        (void)snprintf(error->text, sizeof(error->text),
-                       "vipgossipd at %s closed the connection without a reply: see its log",
-                       socket);
-    if (result != 1)
-        return -1;
-    *ret = snapshot_parse(json);
-    json_decref(json);
-    (void)snprintf(error->text, sizeof(error->text), "out of memory");
-    return *ret != NULL ? 0 : -1;
-}
-
 /* One object, indented; with --watch one per line, for a program that reads them as they come. */
 static void print_json(json_t *facts, const struct style *style)
 {
@@ -156,54 +50,6 @@ static void print_json(json_t *facts, const struct style *style)
     (void)json_dumpf(ordered, style->out, layout | JSON_PRESERVE_ORDER | JSON_REAL_PRECISION(6));
     (void)fputc('\n', style->out);
     json_decref(ordered);
-}
-
-/* Prints each problem on one line, and its remedy on the next. */
-static void print_problems(const struct style *style, enum status status, const json_t *list)
-{
-    const json_t *problem;
-    size_t i;
-
-    json_array_foreach(list, i, problem)
-    {
-        print_headline(style, status, facts_text_or(problem, "text", "?"));
-        status_print_remedy(style->out, "%s", facts_text_or(problem, "remedy", "?"));
-    }
-}
-
-static void print_text(const struct snapshot *facts, const struct problems *problems,
-                       const struct style *style)
-{
-    print_problems(style, STATUS_CRITICAL, problems->critical);
-    print_problems(style, STATUS_WARNING, problems->warnings);
-    if (problems->status == STATUS_OK)
-        print_ok(facts, style);
-    status_print_notes(facts, style->out);
-    (void)fprintf(style->out, "Cluster %s as seen by %s, vipgossipd %s, up %s.\n",
-                  snapshot_or(facts->cluster, "-"), snapshot_or(facts->node, "this host"),
-                  snapshot_or(facts->version, "-"), duration_from_ms(facts->uptime_ms).text);
-    (void)fputc('\n', style->out);
-    print_vips(facts, style);
-    (void)fputc('\n', style->out);
-    print_nodes(facts, style);
-    print_checks(facts, style);
-}
-
-static void print_with_perfdata(const struct snapshot *facts, const struct problems *problems,
-                                const struct style *style)
-{
-    struct style buffered = *style;
-    char *text = NULL;
-    size_t size = 0;
-
-    buffered.out = open_memstream(&text, &size);
-    if (buffered.out != NULL) {
-        print_text(facts, problems, &buffered);
-        (void)fclose(buffered.out);
-    }
-    perfdata_print_text(text != NULL ? text : "out of memory\n", style->out);
-    perfdata_print(facts, style->out);
-    free(text);
 }
 
 /* "WARNING: node swarm-2 is dead..." */
@@ -229,7 +75,6 @@ static void print_ok(const struct snapshot *facts, const struct style *style)
     if (line == NULL)
         return;
     EACH_VIP (item, facts) {
-
         const char *holder = item->holder;
         held += holder != NULL;
         if (facts->vips_count > VIPS_NAMED_MAX)
@@ -461,7 +306,6 @@ static void print_checks(const struct snapshot *facts, const struct style *style
     (void)fputc('\n', style->out);
     table_init(&table, headings, sizeof(headings) / sizeof(headings[0]));
     EACH_CHECK (check, facts) {
-
         const char *detail = snapshot_or(check->detail, "");
         table_add(&table, COLOUR_NONE, "%s", check->name);
         table_add(&table, COLOUR_NONE, "%s", snapshot_or(check->kind, "-"));
@@ -472,4 +316,121 @@ static void print_checks(const struct snapshot *facts, const struct style *style
     }
     table_print(&table, style->coloured, style->out);
     table_deinit(&table);
+}
+
+/* Prints each problem on one line, and its remedy on the next. */
+static void print_problems(const struct style *style, enum status status, const json_t *list)
+{
+    const json_t *problem;
+    size_t i;
+
+    json_array_foreach(list, i, problem)
+    {
+        print_headline(style, status, facts_text_or(problem, "text", "?"));
+        status_print_remedy(style->out, "%s", facts_text_or(problem, "remedy", "?"));
+    }
+}
+
+static void print_text(const struct snapshot *facts, const struct problems *problems,
+                       const struct style *style)
+{
+    print_problems(style, STATUS_CRITICAL, problems->critical);
+    print_problems(style, STATUS_WARNING, problems->warnings);
+    if (problems->status == STATUS_OK)
+        print_ok(facts, style);
+    status_print_notes(facts, style->out);
+    (void)fprintf(style->out, "Cluster %s as seen by %s, vipgossipd %s, up %s.\n",
+                  snapshot_or(facts->cluster, "-"), snapshot_or(facts->node, "this host"),
+                  snapshot_or(facts->version, "-"), duration_from_ms(facts->uptime_ms).text);
+    (void)fputc('\n', style->out);
+    print_vips(facts, style);
+    (void)fputc('\n', style->out);
+    print_nodes(facts, style);
+    print_checks(facts, style);
+}
+
+static void print_with_perfdata(const struct snapshot *facts, const struct problems *problems,
+                                const struct style *style)
+{
+    struct style buffered = *style;
+    char *text = NULL;
+    size_t size = 0;
+
+    buffered.out = open_memstream(&text, &size);
+    if (buffered.out != NULL) {
+        print_text(facts, problems, &buffered);
+        (void)fclose(buffered.out);
+    }
+    perfdata_print_text(text != NULL ? text : "out of memory\n", style->out);
+    perfdata_print(facts, style->out);
+    free(text);
+}
+
+/* Asks the daemon and prints one block. Returns the exit code. */
+static int show(const char *socket, const struct style *style, FILE *err)
+{
+    struct client_error error;
+    struct problems problems;
+    int code = STATUS_UNKNOWN;
+
+    (void)snprintf(error.text, sizeof(error.text),
+                   "vipgossipd at %s closed the connection without a reply: see its log", socket);
+    struct snapshot *facts = snapshot_fetch(socket, &error);
+
+    if (style->redraw)
+        (void)fputs("\033[H\033[2J", style->out); /* cursor home, clear the screen */
+    if (facts == NULL && style->json) {
+        (void)fprintf(err, "vipgossip: %s\n", error.text);
+        return code;
+    }
+    if (facts == NULL) {
+        secret_hide_quoted(error.text, socket);
+        print_headline(style, STATUS_UNKNOWN, error.text);
+        return code;
+    }
+    snapshot_check_file(facts);
+    problems_judge(facts, &problems);
+    problems_adapt(&problems, facts);
+    problems_write(&problems, facts->json);
+    code = (int)problems.status;
+    if (style->json)
+        print_json(facts->json, style);
+    else if (style->perfdata)
+        print_with_perfdata(facts, &problems, style);
+    else
+        print_text(facts, &problems, style);
+    if (style->watch && !style->redraw && !style->json)
+        (void)fputc('\n', style->out);
+    problems_deinit(&problems);
+    snapshot_free(facts);
+    return code;
+}
+
+int status_command(const struct invocation *invocation)
+{
+    FILE *out = invocation->streams.out;
+    const bool json = (invocation->flags & FLAG_JSON) != 0;
+    const bool watch = (invocation->flags & FLAG_WATCH) != 0;
+    const struct style style = {
+        .out = out,
+        .coloured = colour_is_wanted(out),
+        .json = json,
+        .watch = watch,
+        .perfdata = (invocation->flags & FLAG_PERFDATA) != 0,
+        .redraw = watch && !json && isatty(fileno(out)) == 1,
+    };
+    const struct timespec second = {.tv_sec = 1};
+    int code;
+
+    if (json && style.perfdata) {
+        (void)fprintf(invocation->streams.err,
+                      "vipgossip: --perfdata cannot be combined with --json\n");
+        return STATUS_UNKNOWN;
+    }
+    for (;;) {
+        code = show(invocation->socket, &style, invocation->streams.err);
+        if (!watch || fflush(out) != 0)
+            return code;
+        (void)clock_nanosleep(CLOCK_MONOTONIC, 0, &second, NULL);
+    }
 }

@@ -16,9 +16,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LOSS_PERCENT 10.0
-#define STALLS_MANY  3
-#define FALL_LAG_MS  5000 /* between a cause of silence and the end of the silence */
+#define LOSS_PERCENT   10.0
+#define STALLS_MANY    3
+#define SILENCE_LAG_MS 5000 /* between a cause of silence and the end of the silence */
 
 void status_print_remedy(FILE *out, const char *format, ...)
 {
@@ -69,7 +69,7 @@ static void print_reach(const struct snapshot_vip *vip, FILE *out)
 }
 
 /* ", for 3 m 12 s, by alice"; what another node knows began when it heard of the drain. */
-static void print_order(const struct snapshot_node *node, FILE *out)
+static void print_drain_details(const struct snapshot_node *node, FILE *out)
 {
     const int64_t since_ms = node->drained_ms;
     const int64_t uid = node->drained_by;
@@ -92,7 +92,7 @@ static void print_drained(const struct snapshot_node *node, FILE *out)
 
     if (node->drained == TRUTH_YES && node->availability != SWARM_IS_DRAIN) {
         (void)fprintf(out, "Note: %s is drained", name);
-        print_order(node, out);
+        print_drain_details(node, out);
         (void)fprintf(out, ".\n");
         status_print_remedy(out, "to undo it, run 'vipgossip undrain' on %s", name);
         return;
@@ -101,7 +101,7 @@ static void print_drained(const struct snapshot_node *node, FILE *out)
         const char *vip = vips->items[i];
 
         (void)fprintf(out, "Note: %s is drained for VIP %s", name, vip);
-        print_order(node, out);
+        print_drain_details(node, out);
         (void)fprintf(out, ".\n");
         status_print_remedy(out, "to undo it, run 'vipgossip undrain --vip %s' on %s", vip, name);
     }
@@ -138,7 +138,8 @@ static bool is_live_peer(const struct snapshot *facts, const char *name)
 
 /* Other nodes that hear each other through this one, say. What concerns this node itself is a
  * problem. */
-static void print_cut(const struct snapshot *facts, const struct snapshot_node *node, FILE *out)
+static void print_broken_paths(const struct snapshot *facts, const struct snapshot_node *node,
+                               FILE *out)
 {
     const char *name = node->name;
 
@@ -169,7 +170,7 @@ static void print_loss(const struct snapshot *facts, const struct snapshot_node 
 
 static void print_stalls(const struct snapshot *facts, FILE *out)
 {
-    const int64_t stalls = facts->stalls_lately;
+    const int64_t stalls = facts->recent_stalls;
 
     if (stalls >= STALLS_MANY) {
         (void)fprintf(out,
@@ -181,24 +182,24 @@ static void print_stalls(const struct snapshot *facts, FILE *out)
 }
 
 /* Returns whether the node sent packets of that kind until its silence ended, or later. */
-static bool explains_fall(int64_t age_ms, int64_t fall_ms)
+static bool explains_silence(int64_t age_ms, int64_t silence_ms)
 {
-
-    return age_ms >= 0 && age_ms <= fall_ms + FALL_LAG_MS;
+    return age_ms >= 0 && age_ms <= silence_ms + SILENCE_LAG_MS;
 }
 
 /* Why the VIP moved, if the holder ran all the time. Again and again is a problem. */
-static void print_fall(const struct snapshot *facts, const struct snapshot_vip *vip, FILE *out)
+static void print_brief_silence(const struct snapshot *facts, const struct snapshot_vip *vip,
+                                FILE *out)
 {
-    const struct snapshot_fall *fallen = &vip->fell_silent;
-    const char *node = fallen->node;
-    const int64_t fall_ms = fallen->last_ms;
+    const struct snapshot_silence *silence = &vip->fell_silent;
+    const char *node = silence->node;
+    const int64_t silence_ms = silence->last_ms;
 
-    if (node == NULL || explains_fall(snapshot_node(facts, node)->wrong_key_ms, fall_ms) ||
-        explains_fall(snapshot_node(facts, node)->other_cluster_ms, fall_ms))
+    if (node == NULL || explains_silence(snapshot_node(facts, node)->wrong_key_ms, silence_ms) ||
+        explains_silence(snapshot_node(facts, node)->other_cluster_ms, silence_ms))
         return;
     (void)fprintf(out, "Note: VIP %s left %s %s ago, because %s %s.\n", vip->name, node,
-                  duration_from_ms(fall_ms).text, node,
+                  duration_from_ms(silence_ms).text, node,
                   snapshot_is(facts->node, node) ? "stalled briefly" : "was briefly silent");
     status_print_remedy(out,
                         "if this repeats, check its network and load ('vmstat 1' on %s; column st "
@@ -268,7 +269,7 @@ static void print_kept(const struct snapshot *facts, const struct snapshot_vip *
         print_served(node->name, node->number, vip, out);
         (void)fputs(".\n", out);
     }
-    if (error != NULL) {
+    if (error != NULL && !snapshot_self(facts)->witness) {
         (void)fprintf(out,
                       "Note: a planned move resets the connections of VIP %s, because this host "
                       "cannot keep them (%s).\n",
@@ -317,7 +318,7 @@ static void print_notes(const struct snapshot *facts, FILE *out)
     EACH_VIP (vip, facts) {
         const int64_t removals = vip->foreign_removals;
         print_reach(vip, out);
-        print_fall(facts, vip, out);
+        print_brief_silence(facts, vip, out);
         print_past_conflict(facts, vip, out);
         print_kept(facts, vip, out);
         if (removals <= 0)
@@ -336,7 +337,7 @@ static void print_notes(const struct snapshot *facts, FILE *out)
         print_availability(node, out);
         print_drained(node, out);
         print_left(facts, node, out);
-        print_cut(facts, node, out);
+        print_broken_paths(facts, node, out);
         print_loss(facts, node, out);
     }
 }

@@ -36,16 +36,16 @@ char *advice_adapt(const struct snapshot *facts, const char *text);
 bool advice_names_node(const char *text, const char *node);
 
 /* Why a host that has the key cannot join. */
-struct refusal_text {
-    char problem[256];
-    char remedy[1024];
+struct diagnosis {
+    char problem[768];
+    char remedy[1600];
 };
 
 /* For `refused_by` of the facts, which must be an object. */
-struct refusal_text refusal_of_self(const struct snapshot *facts);
+struct diagnosis refusal_of_self(const struct snapshot *facts);
 
 /* For an element of `refuses`. */
-struct refusal_text refusal_of_other(const struct snapshot *facts,
-                                     const struct snapshot_refusal *refusal);
+struct diagnosis refusal_of_other(const struct snapshot *facts,
+                                  const struct snapshot_refusal *refusal);
 
 #endif

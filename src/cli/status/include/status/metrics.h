@@ -19,7 +19,7 @@ enum metrics_format {
 int metrics_format_parse(const char *text);
 
 /* Prints every family with its type and help, and a sample for what is known. */
-void metrics_print(const json_t *facts, enum metrics_format format, FILE *out);
+void metrics_print(const json_t *json, enum metrics_format format, FILE *out);
 
 /* One line that begins with '|'. Such a line may stand behind the text of a plugin. What is not
  * known is left out. */

@@ -40,7 +40,6 @@ void problems_judge(const struct snapshot *facts, struct problems *ret);
 void problems_adapt(struct problems *problems, const struct snapshot *facts);
 /* Both, for a status that has not been parsed. `socket` is where it came from, or NULL. */
 void problems_find_at(const json_t *json, const char *socket, struct problems *ret);
-void problems_find(const json_t *json, struct problems *ret);
 
 /* Adds `status`, `problems` (the worst first), `problem_codes` and `problem_remedies` to `facts`.
  */

@@ -150,7 +150,7 @@ struct snapshot_kept {
     struct snapshot_map obstacles;
 };
 
-struct snapshot_fall {
+struct snapshot_silence {
     bool is_known;
     const char *node;
     int64_t count;
@@ -198,7 +198,7 @@ struct snapshot_vip {
     struct snapshot_votes votes;
     struct snapshot_conflict conflict;
     struct snapshot_kept kept_connections;
-    struct snapshot_fall fell_silent;
+    struct snapshot_silence fell_silent;
     size_t routes_count;
     struct snapshot_route routes[CONF_ROUTES_MAX];
 };
@@ -211,7 +211,7 @@ struct snapshot_node {
     bool witness;
     bool joined;
     bool crashed;
-    bool doubled;
+    bool duplicate; /* key "doubled" */
     enum snapshot_node_state state;
     int64_t priority;
     struct snapshot_map effective_priority;
@@ -300,6 +300,7 @@ struct snapshot_counters {
     int64_t takeovers;
     int64_t deaths;
     int64_t beacons_dropped;
+    struct snapshot_map drops;
 };
 
 struct snapshot {
@@ -324,8 +325,8 @@ struct snapshot {
     bool starting;
     bool mute;
     int64_t abstains_ms;
-    int64_t stranger_ms;
-    int64_t stalls_lately;
+    int64_t unlisted_ms;   /* key "stranger_ms" */
+    int64_t recent_stalls; /* key "stalls_lately" */
     const char *state_dir;
     const char *alias_of;
     struct snapshot_list unmatched_names;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * `vipgossip doctor`: looks at everything that a virtual address needs, before the daemon runs and
- * while it runs, and says of each what to type. It changes nothing.
+ * `vipgossip doctor`: checks everything that a VIP needs, with or without a running daemon, and
+ * prints a remedy for each problem. It changes nothing.
  *
- * First everything is gathered: the configuration, the host, the daemon's facts, the wire. Then
- * each check of the table judges what there is.
+ * It first gathers the configuration, the host's state, the daemon's status and the results of its
+ * probes. Then it runs each check of the table.
  */
 #include "doctor.h"
 #include "conf/environment.h"
@@ -27,7 +27,7 @@ enum needs {
     NEEDS_HOST = 1U << 1,
     NEEDS_SELF = 1U << 2,
     NEEDS_DAEMON = 1U << 3,
-    NEEDS_HOLDER = 1U << 4, /* means nothing on a witness */
+    NEEDS_HOLDER = 1U << 4, /* skipped on a witness */
     /* Finds causes of what `status` reports. While a daemon runs, its status decides the severity.
      */
     EXPLAINS = 1U << 5,
@@ -122,8 +122,8 @@ void doctor_list_checks(FILE *out)
 
 /* --- gathering --- */
 
-/* Connects to the daemon's socket: 0, or the errno, which says more than a sentence. The process
- * that listens there in `ret_pid`, 0 if it is in another pid namespace. */
+/* Connects to the daemon's socket, and returns 0 or the errno. `ret_pid` receives the listening
+ * process, or 0 if that is in another pid namespace. */
 static int try_socket(const char *path, long *ret_pid)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
@@ -255,7 +255,7 @@ static void gather(struct doctor *doctor, const struct invocation *invocation)
 
 /* --- judging --- */
 
-/* Why a check cannot be made, or NULL. */
+/* Returns why a check cannot run, or NULL. */
 static const char *obstacle(const struct doctor *doctor, unsigned needs)
 {
     if ((needs & NEEDS_CONF) != 0 && !doctor->has_conf)
@@ -284,11 +284,11 @@ static void judge(const struct doctor *doctor, struct doctor_line lines[static C
         else
             doctor_say(&lines[i], DOCTOR_SKIP, "%s", reason);
         if (lines[i].result == DOCTOR_OK)
-            lines[i].remedy[0] = '\0'; /* of what could not be looked at beside what is well */
+            lines[i].remedy[0] = '\0'; /* drop the remedies of skipped findings */
     }
 }
 
-/* --- telling --- */
+/* --- printing --- */
 
 static const char *own_name(const struct doctor *doctor)
 {

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * doctor: what the checks of `vipgossip doctor` see, and how they say what they found. A check is a
- * function of this view; it changes nothing on the host. doctor.c has the table of them: a new one
- * is a function and a line there.
+ * doctor: the input and output of the checks of `vipgossip doctor`. A check is a function of struct
+ * doctor and a row in the table in doctor.c; it changes nothing on the host.
  *
- * What the daemon's status means is decided by status/problems.h alone; a check adds what it finds
- * on this host.
+ * Only status/problems.h interprets the daemon's status; a check adds what it finds on this host.
  *
- * Each check fills one line: the worst of its findings, and for that a sentence that says what to
- * type. Files are read below `root`, so that a test can lay out a /proc, /sys and /etc of its own.
+ * Each check fills one line with its worst findings and their remedies. Files are read below
+ * `root`, so that a test can provide its own /proc, /sys and /etc.
  */
 #ifndef DOCTOR_H
 #define DOCTOR_H
@@ -27,7 +25,7 @@
 #include <sys/stat.h>
 
 enum doctor_result {
-    DOCTOR_SKIP, /* could not be looked at */
+    DOCTOR_SKIP, /* the check could not run */
     DOCTOR_OK,
     DOCTOR_WARN,
     DOCTOR_FAIL,
@@ -36,7 +34,7 @@ enum doctor_result {
 
 #define DOCTOR_FINDINGS_MAX 32
 
-/* Where one finding and its remedy stand in the texts of a line. */
+/* The positions of a finding and its remedy in the texts of a line. */
 struct doctor_finding {
     struct doctor_span {
         size_t start;
@@ -46,7 +44,7 @@ struct doctor_finding {
 
 struct doctor_line {
     enum doctor_result result;
-    bool is_last_shown; /* the finding said last is part of the line, so its remedy counts */
+    bool is_last_shown; /* the last finding was accepted, so its remedy is too */
     bool is_capped;     /* no finding is worse than a warning */
     char detail[4096];
     char remedy[8192]; /* empty: nothing to do */
@@ -54,36 +52,36 @@ struct doctor_line {
     struct doctor_finding findings[DOCTOR_FINDINGS_MAX];
 };
 
-/* --- what two seconds on the network showed, doctor_wire.c --- */
+/* --- results of probing and listening, doctor_wire.c --- */
 
 #define DOCTOR_SPEAKERS_MAX 16
 #define DOCTOR_ANSWERS_MAX  32
-#define DOCTOR_ASKED_MAX    16 /* addresses that are asked for with ARP */
+#define DOCTOR_ASKED_MAX    16 /* addresses that are probed with ARP */
 
 enum doctor_reach {
     REACH_UNKNOWN,   /* not tried */
     REACH_SILENT,    /* sent, and nothing came back */
     REACH_REFUSED,   /* ICMP: no program listens on the port */
-    REACH_FILTERED,  /* ICMP: a firewall on the way refuses */
-    REACH_FORBIDDEN, /* the kernel of this host refused to send: its own firewall */
+    REACH_FILTERED,  /* ICMP: rejected by a firewall on the path */
+    REACH_FORBIDDEN, /* blocked by this host's firewall */
     REACH_NO_ROUTE,
     REACH_NO_HOST, /* no answer to ARP or neighbour discovery */
 };
 
-/* Who answered for an address of a VIP. */
+/* An ARP reply for an address of a VIP. */
 struct doctor_answer {
     uint16_t address; /* index of conf.addresses */
     uint8_t mac[KERNEL_MAC_BYTES];
 };
 
-/* A node that sends heartbeats to another port than that of the configuration. */
+/* A node that sends heartbeats to a port other than the configured one. */
 struct doctor_stray {
     struct conf_address from;
     uint16_t port;
 };
 #define DOCTOR_STRAYS_MAX 8
 
-/* An address that nobody should have, and who answers for it all the same. */
+/* A presumably unused address, and the host that replied for it: the test for proxy ARP. */
 struct doctor_spare {
     struct conf_address address;
     uint8_t mac[KERNEL_MAC_BYTES];
@@ -91,10 +89,10 @@ struct doctor_spare {
 #define DOCTOR_SPARES_MAX 4
 
 struct doctor_wire {
-    bool listened; /* a packet socket was to be had */
+    bool listened; /* a packet socket could be opened */
     unsigned speaker_count;
     unsigned answer_count;
-    unsigned asked_count; /* of conf.addresses, IPv4, from the first */
+    unsigned asked_count; /* number of IPv4 addresses probed */
     struct vrrp_advert speakers[DOCTOR_SPEAKERS_MAX];
     struct doctor_answer answers[DOCTOR_ANSWERS_MAX];
     enum doctor_reach reach[CONF_NODES_MAX][CONF_PATHS_MAX];
@@ -102,25 +100,25 @@ struct doctor_wire {
     uint8_t twin[KERNEL_MAC_BYTES];
     unsigned stray_count;
     struct doctor_stray strays[DOCTOR_STRAYS_MAX];
-    unsigned spare_count; /* 0: no host outside the cluster uses a VIP, so none was asked for */
+    unsigned spare_count; /* 0 unless a foreign host uses a VIP */
     struct doctor_spare spares[DOCTOR_SPARES_MAX];
 };
 
 struct doctor {
-    const char *root;                    /* "" but in tests */
-    const char *source;                  /* what the configuration was read from, for people */
+    const char *root;                    /* "" except in tests */
+    const char *source;                  /* the configuration's origin, for messages */
     const char *file;                    /* path of the configuration, NULL: the environment */
-    char daemon_file[CONF_PATH_MAX + 1]; /* that the running daemon was started with */
+    char daemon_file[CONF_PATH_MAX + 1]; /* the running daemon's file */
     const char *socket;
     bool has_conf;
     struct conf conf;
-    struct conf_error conf_error; /* why there is none */
+    struct conf_error conf_error; /* set unless has_conf */
     bool has_host;
     struct host host;
     int self; /* index of conf.nodes, -1: not known */
     struct snapshot
-        *status;      /* of the running daemon; without one, only the deployment is guessed */
-    int socket_error; /* why none answers: errno of connecting to it */
+        *status;      /* Without a running daemon, this has only a guess at the deployment. */
+    int socket_error; /* errno of connecting to the daemon, or 0 */
     struct doctor_wire wire;
     int keep_rules_error;     /* errno of trying the rules that keep connections, or 0 */
     struct problems problems; /* of `status` */
@@ -128,13 +126,13 @@ struct doctor {
 
 /* --- findings, doctor_finding.c --- */
 
-/* Adds a finding. A worse one takes the place of those before, one as bad stands beside them. */
+/* Adds a finding. It replaces milder findings, and joins those of equal severity. */
 void doctor_say(struct doctor_line *line, enum doctor_result result, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* What to type about the finding just said: a whole sentence without its full stop. */
+/* Adds the remedy for the last finding: a sentence without its full stop. */
 void doctor_remedy(struct doctor_line *line, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-/* Takes a sentence "what is wrong; what to do" apart; `fallback` is the remedy if it has none. */
+/* Splits "what is wrong; what to do" into finding and remedy; `fallback` is the default remedy. */
 void doctor_say_error(struct doctor_line *line, enum doctor_result result, const char *text,
                       const char *fallback);
 
@@ -161,101 +159,102 @@ struct advice_text doctor_advise_setting(const struct doctor *doctor,
 
 /* --- reading below the root, doctor_host.c --- */
 
-#define DOCTOR_FILE_MAX 16384 /* bytes that are looked at of a file */
+#define DOCTOR_FILE_MAX 16384 /* bytes read per file */
 #define DOCTOR_PATH_MAX 512
 
-/* The whole text of a file, NUL-terminated and without its last newline; "" and false if there is
- * none. `path` begins with a slash. */
+/* Reads a file as a string, without its last newline. Returns false and "" if that fails. `path` is
+ * absolute. */
 bool doctor_read(const struct doctor *doctor, const char *path, char *text, size_t size);
 bool doctor_exists(const struct doctor *doctor, const char *path);
-/* The number in a file, or -1. */
+/* Returns the number in a file, or -1. */
 long doctor_read_number(const struct doctor *doctor, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-/* The value of the last "KEY=value" line, "" if there is none. */
+/* Copies the value of the last "KEY=value" line, or "". */
 void doctor_find_value(const char *text, const char *key, char *value, size_t size);
-/* Is this what systemd takes for a true boolean? */
+/* Returns whether systemd would parse `value` as true. */
 bool doctor_is_yes(const char *value);
-/* Is `word` in a file of this directory, as a word of its own? The file's path in `found`. */
+/* Returns whether a file in the directory contains the whole word, and its path in `found`. */
 bool doctor_mentions(const struct doctor *doctor, const char *directory, const char *word,
                      char found[static DOCTOR_PATH_MAX]);
 bool doctor_file_mentions(const struct doctor *doctor, const char *path, const char *word);
 
 /* --- processes in this network namespace, doctor_process.c --- */
 
-/* The configuration that a vipgossipd was told on its command line, by its absolute path; of its
- * engine, what its parent was told. */
+/* Finds the absolute path of the configuration on the command line of a vipgossipd. For an engine,
+ * its parent's command line is used. */
 bool doctor_find_file(const struct doctor *doctor, long pid, char *path, size_t size);
-/* The pid of a process of that name, 0: there is none. */
+/* Returns the pid of a process with that name, or 0. */
 long doctor_find_process(const struct doctor *doctor, const char *name);
-/* The process that has this socket open: its pid and name, or 0. */
+/* Returns the pid and name of the process that has this socket open, or 0. */
 long doctor_find_socket(const struct doctor *doctor, unsigned long inode, char name[static 16]);
-/* The number of that process's descriptor for the socket, or -1. */
+/* Returns the process's descriptor number for the socket, or -1. */
 int doctor_find_descriptor(const struct doctor *doctor, long pid, unsigned long inode);
-/* A process that is known to hold virtual addresses, other than vipgossipd: its name, or NULL. */
+/* Returns the name of a running VIP daemon other than vipgossipd, or NULL. */
 const char *doctor_find_rival(const struct doctor *doctor, long *ret_pid);
 
 /* --- the user that the unit runs the daemon as, doctor_user.c --- */
 
 #define DOCTOR_UNIT_USER "vipgossip"
 
-/* False: there is no such unit or user, or it is root. */
+/* Returns false if the unit or its user does not exist, or if the user is root. */
 bool doctor_unit_user(const struct doctor *doctor, struct passwd *ret);
-/* Has a user with these ids the right `bit` (4 to read, 2 to write, 1 to execute) by these
- * permissions? */
+/* Returns whether the file's mode grants the user `bit`: 4 to read, 2 to write, 1 to execute. */
 bool doctor_may(const struct stat *status, const struct passwd *user, unsigned bit);
-/* Why the daemon cannot see `path`, though root can: a directory that is closed to it, or a setting
- * of the unit; NULL: it sees it. The text is in `why`. */
+/* Returns, in `why`, the directory or unit setting that hides `path` from the daemon; NULL if the
+ * path is visible. */
 #define DOCTOR_WHY_MAX 160
 const char *doctor_why_hidden(const struct doctor *doctor, const char *path,
                               char why[static DOCTOR_WHY_MAX]);
 
-/* --- hosts that answer for any address, doctor_conflict.c --- */
+/* --- detecting proxy ARP, doctor_conflict.c --- */
 
-/* If the daemon sees a host outside the cluster use a VIP: chooses the spares in the network of
- * that VIP, which has this IPv4 address. NULL: it sees none. */
+/* If a foreign host uses a VIP, chooses unused addresses in its network to probe, and returns the
+ * VIP's IPv4 address. Otherwise returns NULL. */
 const struct conf_address *doctor_proxy_choose(struct doctor *doctor);
 void doctor_proxy_note(struct doctor_wire *wire, const struct conf_address *address,
                        const uint8_t mac[static KERNEL_MAC_BYTES]);
 
-/* --- shorthands, doctor_host.c --- */
+/* --- helpers, doctor_host.c --- */
 
 bool doctor_is_witness(const struct doctor *doctor);
-/* May this node hold the VIP? If not, its interface is not checked. */
+/* Returns whether this node may hold the VIP. If not, the VIP's interface is not checked. */
 bool doctor_is_candidate(const struct doctor *doctor, const struct conf_vip *vip);
-/* The interface of a VIP's `index`-th address, configured or by route: its name, or "" if no route
- * says it, or this node is no candidate; and that of the first one. */
+/* Copy the interface name of a VIP's address at `index`, or of its first address: configured, or
+ * found by route. The name is "" if no route matches or this node is not a candidate. */
 void doctor_address_interface(const struct doctor *doctor, const struct conf_vip *vip,
                               unsigned index, char name[static 16]);
 void doctor_vip_interface(const struct doctor *doctor, const struct conf_vip *vip,
                           char name[static 16]);
-/* Calls `visit` once for each interface that a VIP of this family (0: any) is on. */
+/* Calls `visit` once for each interface that has a VIP of this family (0: any). */
 typedef void doctor_visit_interface(const struct doctor *doctor, const char *name,
                                     struct doctor_line *line);
 void doctor_each_interface(const struct doctor *doctor, int family, struct doctor_line *line,
                            doctor_visit_interface *visit);
 bool doctor_has_address(const struct doctor *doctor, const struct conf_address *address);
 bool doctor_has_family(const struct doctor *doctor, uint8_t family);
-/* Has the host an IPv4 address of its own there? Without one a VIP gets scope host. */
+/* Returns whether the interface has an IPv4 address that is not a VIP. If not, a VIP gets scope
+ * host. */
 bool doctor_has_own_ipv4(const struct doctor *doctor, const char *interface);
-/* Is this an address of a VIP that the host may need for itself? Then it must not be removed. */
+/* Returns whether this VIP address may be the host's own, in which case it must not be removed. */
 bool doctor_is_own_address(const struct doctor *doctor, const struct kernel_address *address);
-/* VIP that has the address, or NULL. */
+/* Returns the VIP that has the address, or NULL. */
 const struct conf_vip *doctor_find_vip(const struct doctor *doctor,
                                        const struct conf_address *address);
-/* Is this address of a VIP a copy on another interface that answers nobody (host/silent.h)? */
+/* Returns whether this VIP address is on another interface, where the host does not answer for it
+ * (host/silent.h). */
 bool doctor_is_silent(const struct doctor *doctor, const struct kernel_address *address);
-/* Does the daemon hear this node directly? Then its port is not probed. */
+/* Returns whether the daemon hears that node directly, so that its port need not be probed. */
 bool doctor_is_heard(const struct doctor *doctor, const char *name);
-/* The name of an interface as sysctl(8) wants it: eth0.10 is eth0/10 there. */
+/* Converts an interface name for sysctl(8): eth0.10 becomes eth0/10. */
 void doctor_sysctl_name(const char *interface, char name[static 16]);
-/* The text of the unit of vipgossipd; false: there is none. */
+/* Reads vipgossipd.service; returns false if it is not installed. */
 bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size);
-/* The end of a plural: "s", or "" for one. */
+/* Returns the plural suffix: "s", or "" for one. */
 const char *doctor_plural(unsigned count);
 
 /* Probes the network and listens to it for about two seconds. */
 void doctor_wire_ask(struct doctor *doctor);
-/* Asks the kernel whether it would keep connections. */
+/* Tests whether the kernel accepts the rules that keep connections. */
 void doctor_try_keeping(struct doctor *doctor);
 /* Returns whether /proc/net/ip_vs has a virtual service on an address of the VIP. */
 bool doctor_has_ipvs_service(const struct doctor *doctor, const struct conf_vip *vip);
@@ -278,7 +277,6 @@ doctor_check doctor_udp_source, doctor_mac, doctor_cloud, doctor_clock;
 /* Adds the problems of the daemon's status that belong to the check of that name. */
 void doctor_say_problems(const struct doctor *doctor, const char *check, struct doctor_line *line);
 
-/* doctor_peer.c */
 /* Completes an open cluster's configuration with the daemon's nodes, or else with this host. */
 void doctor_add_members(struct doctor *doctor);
 doctor_check doctor_members;

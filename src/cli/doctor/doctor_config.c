@@ -19,8 +19,7 @@
 
 #define LIST_BYTES 300
 
-/* The unit has root let its user read these before each start: tmpfiles.conf, vipgossipd --groups.
- */
+/* The unit makes these files readable before each start (tmpfiles.conf, vipgossipd --groups). */
 static bool is_opened_at_start(const char *path, const struct stat *status)
 {
     return strcmp(path, "/etc/vipgossip/cluster.key") == 0 ||
@@ -28,7 +27,7 @@ static bool is_opened_at_start(const char *path, const struct stat *status)
            (strcmp(path, CONF_FILE_DEFAULT) == 0 && status->st_gid == 0);
 }
 
-/* Root reads it here, but under systemd the daemon is not root. */
+/* Checks that the unit's user can read the file; the doctor itself usually runs as root. */
 static void look_as_unit(const struct doctor *doctor, const char *path, struct doctor_line *line)
 {
     struct passwd user;
@@ -112,7 +111,7 @@ static void list_nodes(const struct conf *conf, char text[static LIST_BYTES])
     local_list_addresses(all, count, text, LIST_BYTES);
 }
 
-#define LOCAL_MAX 64 /* addresses of this host that are listed at most */
+#define LOCAL_MAX 64 /* most host addresses that are listed */
 
 static size_t local_addresses(const struct host *host, struct conf_address list[static LOCAL_MAX])
 {
@@ -161,7 +160,7 @@ static bool is_same_network(const struct conf_address *a, const struct conf_addr
            ((a->bytes[bytes] ^ b->bytes[bytes]) & mask) == 0;
 }
 
-/* A VIP does not count: a node that hears nobody may have taken it. */
+/* A VIP does not count: an isolated node may have claimed it. */
 static bool has_ipv4(const struct doctor *doctor, unsigned ifindex)
 {
     for (size_t i = 0; i < doctor->host.address_count; i++) {
@@ -174,7 +173,7 @@ static bool has_ipv4(const struct doctor *doctor, unsigned ifindex)
     return false;
 }
 
-/* The interface that has lost the address of this node: the only one that is up without any. */
+/* Guesses which interface has lost this node's address: the only one that is up without IPv4. */
 static const struct host_link *find_bare_interface(const struct doctor *doctor)
 {
     const struct host_link *home = NULL;
@@ -191,7 +190,7 @@ static const struct host_link *find_bare_interface(const struct doctor *doctor)
     return home;
 }
 
-/* Of the nodes' first addresses, which mostly lie in one network; at most 24. */
+/* Returns the common prefix length of the nodes' first addresses, at most 24. */
 static unsigned common_prefix(const struct doctor *doctor)
 {
     const struct conf *conf = &doctor->conf;
@@ -204,7 +203,7 @@ static unsigned common_prefix(const struct doctor *doctor)
     return prefix;
 }
 
-/* A running daemon has said so itself. */
+/* Skipped if a running daemon already reports that it waits for an address. */
 static void say_no_address(const struct doctor *doctor, struct doctor_line *line)
 {
     if (doctor->status->waits_for != NULL) {
@@ -274,7 +273,7 @@ void doctor_node(const struct doctor *doctor, struct doctor_line *line)
                       node->name);
 }
 
-/* Some file systems count no inodes. */
+/* Some file systems do not count inodes. */
 static bool is_without_inodes(const struct statvfs *space)
 {
     return space->f_files > 0 && space->f_favail == 0;
@@ -302,7 +301,7 @@ void doctor_state_dir(const struct doctor *doctor, struct doctor_line *line)
                    "%s is not a directory, so a drain would not survive a restart", path);
         doctor_remedy(line,
                       "Set state_dir to a directory, or move that file away if nothing needs it");
-    } else if (strcmp(path, CONF_STATE_DIR) != 0 && /* that one the unit gives to its user */
+    } else if (strcmp(path, CONF_STATE_DIR) != 0 && /* systemd sets the default's owner */
                doctor_unit_user(doctor, &user) && !doctor_may(&status, &user, 2)) {
         doctor_say(line, DOCTOR_WARN,
                    "%s is not writable by the user of vipgossipd.service, so a drain would not "

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-/* Files that may add an address at boot. */
+/* Searches the files that may add an address at boot. */
 static bool find_origin(const struct doctor *doctor, const char *address,
                         char found[static DOCTOR_PATH_MAX])
 {
@@ -35,7 +35,7 @@ static bool find_origin(const struct doctor *doctor, const char *address,
 
 #define KEEP_IF_NEEDED "If this host needs the address, give the VIP an unused address; otherwise "
 
-/* Addresses of a VIP that are on this host, and that vipgossip did not put there. */
+/* Reports a VIP address on this host that vipgossip did not add. */
 static void say_foreign(const struct doctor *doctor, const struct kernel_address *address,
                         struct doctor_line *line)
 {
@@ -174,7 +174,7 @@ void doctor_other_daemons(const struct doctor *doctor, struct doctor_line *line)
     }
 }
 
-/* So many it has to answer for: one may be an address of its own. */
+/* One reply is not enough: the address may be the host's own. */
 #define ANSWERED_MIN 2
 
 static bool is_known(const struct doctor *doctor, const struct conf_address *address)
@@ -189,7 +189,7 @@ static bool is_known(const struct doctor *doctor, const struct conf_address *add
     return known;
 }
 
-/* The address, with these bits of its last byte turned. */
+/* Returns the address with these bits of its last byte flipped. */
 static struct conf_address flip_bits(const struct conf_address *address, uint8_t bits)
 {
     struct conf_address ret = *address;
@@ -200,7 +200,7 @@ static struct conf_address flip_bits(const struct conf_address *address, uint8_t
 
 static void choose(struct doctor *doctor, const struct conf_address *vip)
 {
-    /* Not beside the VIP, where the other addresses of one host would be. */
+    /* Far from the VIP, because a host's other addresses tend to be adjacent. */
     static const uint8_t distances[] = {0x80, 0x40, 0xc0, 0x20, 0xa0, 0x10};
     const struct host *host = &doctor->host;
     const struct local_route *route = local_find_route(vip, host->routes, host->route_count);
@@ -216,7 +216,7 @@ static void choose(struct doctor *doctor, const struct conf_address *vip)
     }
 }
 
-/* The MAC address of the host outside the cluster that uses it, or NULL. */
+/* Returns the MAC address of the foreign host that uses the VIP, or NULL. */
 static const char *foreign_mac(const struct doctor *doctor, const struct conf_vip *vip)
 {
     const struct snapshot_conflict *conflict = &snapshot_vip(doctor->status, vip->name)->conflict;
@@ -263,7 +263,7 @@ static bool is_proxy(const struct doctor_wire *wire, const char *mac)
     return count >= ANSWERED_MIN;
 }
 
-/* Says it of the host outside the cluster, if it answers for several spares. */
+/* Reports proxy ARP, and returns true, if the foreign host replied for several unused addresses. */
 static bool doctor_proxy_judge(const struct doctor *doctor, struct doctor_line *line)
 {
     const struct conf *conf = &doctor->conf;
@@ -287,7 +287,7 @@ static bool doctor_proxy_judge(const struct doctor *doctor, struct doctor_line *
 
 #define NAMES_BYTES 256
 
-/* The node that has this MAC at one of its addresses, or NULL. */
+/* Returns the node that has this MAC address, or NULL. */
 static const char *node_of_mac(const struct doctor *doctor, const uint8_t *mac)
 {
     const struct conf *conf = &doctor->conf;
@@ -302,7 +302,7 @@ static const char *node_of_mac(const struct doctor *doctor, const uint8_t *mac)
     return NULL;
 }
 
-/* Does this host answer for the address, whoever added it? */
+/* Returns whether this host answers for the address, whoever added it. */
 static bool is_here(const struct doctor *doctor, const struct conf_address *address)
 {
     for (size_t i = 0; i < doctor->host.address_count; i++)
@@ -320,7 +320,7 @@ static bool is_virtual_mac(const uint8_t *mac)
     return memcmp(mac, prefix, sizeof(prefix)) == 0;
 }
 
-/* The interface of this host that has this MAC, or NULL. */
+/* Returns the local interface that has this MAC address, or NULL. */
 static const char *own_interface(const struct host *host, const uint8_t *mac)
 {
     for (size_t i = 0; i < host->link_count; i++)
@@ -347,8 +347,8 @@ static void describe_mac(const struct doctor *doctor, const uint8_t *mac, char *
         (void)snprintf(text, size, "%s (not a known node)", mac_text);
 }
 
-/* A host may answer on several interfaces, as Linux does in one network. The nodes tell each other
- * the MACs of theirs, so that a daemon names any other one. */
+/* A Linux host may reply on several interfaces in one network. The nodes exchange their MAC
+ * addresses, so the daemon reports a conflict for any other one. */
 static bool are_all_of_nodes(const struct doctor *doctor, const struct conf_address *address)
 {
     const struct conf_vip *vip = doctor_find_vip(doctor, address);
@@ -357,7 +357,7 @@ static bool are_all_of_nodes(const struct doctor *doctor, const struct conf_addr
     return seen->is_known && !seen->conflict.is_known && seen->answered_by == NULL;
 }
 
-/* Two who answer for an address; fewer: NULL. */
+/* Finds the first two replies for an address; a missing one is NULL. */
 static void find_answers(const struct doctor_wire *wire, uint16_t address,
                          const struct doctor_answer *ret[static 2])
 {
@@ -369,7 +369,7 @@ static void find_answers(const struct doctor_wire *wire, uint16_t address,
             ret[count++] = &wire->answers[i];
 }
 
-/* Which of the two has the address by right is not known here. */
+/* The doctor cannot tell which of the two hosts should have the address. */
 #define COMPARE_MAC                                                                               \
     "Compare the MAC address with 'ip link' on the nodes. If the host is a node, make sure that " \
     "it hears the others; if it needs the address, give the VIP an unused address; only a "       \

@@ -65,7 +65,7 @@ static void judge_ipvs(const struct doctor *doctor, const struct conf_vip *vip,
             .text);
 }
 
-/* An earlier release is no problem of this host, and ends with the upgrade. */
+/* "old_release" is not reported: it is not this host's fault, and ends with the upgrade. */
 static void judge_obstacle(const char *vip, const char *node, const char *obstacle,
                            struct doctor_line *line)
 {

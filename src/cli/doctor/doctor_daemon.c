@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Of the doctor: the running daemon, its port, its unit.
+ * Checks the running daemon, its unit, and whether it runs the current configuration.
  */
 #include "doctor.h"
 #include "shared/duration.h"
@@ -93,7 +93,7 @@ static const char *check_of(const char *code)
     return "daemon";
 }
 
-/* Returns the length of a remedy without a last clause that asks to run this very doctor. */
+/* Returns the length of a remedy, minus a last clause that advises running doctor on this host. */
 static int useful_length(const char *remedy, const char *node)
 {
     static const char run[] = "run 'vipgossip doctor' on ";
@@ -138,7 +138,7 @@ void doctor_say_problems(const struct doctor *doctor, const char *check, struct 
     say_list(doctor, check, STATUS_WARNING, line);
 }
 
-/* At least as bad as the status, whichever check shows the problems. */
+/* The result is at least as severe as the status, whichever check shows the problems. */
 void doctor_daemon(const struct doctor *doctor, struct doctor_line *line)
 {
     const enum status status = doctor->problems.status;
@@ -155,7 +155,7 @@ void doctor_daemon(const struct doctor *doctor, struct doctor_line *line)
     }
 }
 
-/* Has the daemon this VIP with these addresses? */
+/* Returns whether the daemon has this VIP with the same addresses. */
 static bool daemon_has_vip(const struct doctor *doctor, const struct conf_vip *vip)
 {
     const struct snapshot_list *addresses = &snapshot_vip(doctor->status, vip->name)->addresses;
@@ -169,7 +169,7 @@ static bool daemon_has_vip(const struct doctor *doctor, const struct conf_vip *v
     return same;
 }
 
-/* For a daemon that does not say which file it read, or that read another one. */
+/* Compares names and addresses, in case the daemon read another file or does not report which. */
 static bool file_is_what_runs(const struct doctor *doctor)
 {
     const struct conf *conf = &doctor->conf;

@@ -10,8 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Appends `text` to what `whole` has, "; " between; what does not fit ends in "...". Returns where
- * the text stands. */
+/* Appends `text` to `whole`, separated by "; " and truncated with "...". Returns its position. */
 static struct doctor_span append(char *whole, size_t size, const char *text)
 {
     const size_t used = strlen(whole);
@@ -23,7 +22,7 @@ static struct doctor_span append(char *whole, size_t size, const char *text)
     return (struct doctor_span){.start = start < size ? start : size - 1, .end = strlen(whole)};
 }
 
-/* The last finding also takes those for which there is no room. */
+/* Once the table is full, further findings extend the last one. */
 static void note_finding(struct doctor_line *line, struct doctor_span detail)
 {
     if (line->finding_count < DOCTOR_FINDINGS_MAX && detail.start < detail.end)
@@ -71,7 +70,7 @@ void doctor_remedy(struct doctor_line *line, const char *format, ...)
     utf8_clean(text);
 
     struct doctor_span *span = &line->findings[line->finding_count - 1].remedy;
-    const char *same = strcasestr(line->remedy, text); /* once is enough */
+    const char *same = strcasestr(line->remedy, text); /* do not repeat a remedy */
 
     if (same != NULL) {
         span->start = (size_t)(same - line->remedy);

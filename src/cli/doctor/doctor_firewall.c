@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Of the doctor: does this host's own firewall drop heartbeats? "ok" needs every rule to be read,
- * and a heartbeat of each node to pass them for certain.
+ * Checks whether this host's firewall drops heartbeats. The result is "ok" only if every rule could
+ * be read, and each node's heartbeats certainly pass.
  */
 #include "doctor.h"
 
@@ -30,7 +30,7 @@ struct firewall {
     const struct family *family;
     struct conf_address own;
     json_t *rules;
-    const char *unread; /* a program whose rules are missing */
+    const char *unread; /* a program whose rules could not be read */
     bool has_xt;        /* nft shows some rules of iptables only as opaque statements */
     bool is_unsure;
 };
@@ -140,8 +140,8 @@ static const char *interface_of(const struct doctor *doctor, const struct conf_a
     return NULL;
 }
 
-/* Returns the worst fate of the heartbeats between this node and the others. Until a peer is known,
- * this node's own address stands for its network. */
+/* Returns the worst outcome for heartbeats between this node and the others. Until a peer is known,
+ * this node's own address stands in for its network. */
 static enum ruleset_fate follow(const struct firewall *firewall, const json_t *chain,
                                 const char *state, const json_t **ret_rule)
 {

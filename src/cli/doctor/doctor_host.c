@@ -16,7 +16,7 @@
 #include <unistd.h>
 
 #define BLANKS    " \t"
-#define FILES_MAX 256 /* of a directory that are looked into */
+#define FILES_MAX 256 /* files searched per directory */
 
 /* O_NONBLOCK: a named pipe without a writer must not hang the doctor. */
 static int open_below(const struct doctor *doctor, const char *path, int flags)
@@ -77,7 +77,7 @@ long doctor_read_number(const struct doctor *doctor, const char *format, ...)
     return end == text || errno != 0 ? -1 : number;
 }
 
-/* The value behind `key` in a line that begins with it, or NULL. */
+/* Returns the value if the line assigns `key`, or NULL. */
 static const char *value_of(const char *line, const char *key)
 {
     const size_t length = strlen(key);
@@ -181,7 +181,7 @@ void doctor_address_interface(const struct doctor *doctor, const struct conf_vip
     name[0] = '\0';
     if (!doctor_is_candidate(doctor, vip))
         return;
-    if (vip->interface[0] != '\0') { /* one of several names, perhaps: files have the first */
+    if (vip->interface[0] != '\0') { /* may be an altname; /proc has the primary name */
         link = host_find_link_named(host, vip->interface);
         memcpy(name, link != NULL ? link->name : vip->interface, sizeof(vip->interface));
         return;
@@ -215,7 +215,7 @@ bool doctor_has_own_ipv4(const struct doctor *doctor, const char *interface)
     return false;
 }
 
-/* An extra address comes after the one by which the host is reached, or has a host prefix. */
+/* An added address follows the host's primary address, or has a host prefix. */
 bool doctor_is_own_address(const struct doctor *doctor, const struct kernel_address *address)
 {
     const struct host_link *link = host_find_link(&doctor->host, address->ifindex);
@@ -256,7 +256,7 @@ struct visited {
     char names[CONF_VIPS_MAX][16];
 };
 
-/* Is the interface a new one? */
+/* Records the interface, and returns whether it is new. */
 static bool note_visit(struct visited *visited, const char name[static 16])
 {
     for (unsigned i = 0; i < visited->count; i++)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Of the doctor: what the kernel lets the daemon do.
+ * Checks the kernel's features, and the daemon's capabilities and resource limits.
  */
 #include "doctor.h"
 
@@ -19,11 +19,11 @@
 #define BIT_LOCK  (UINT64_C(1) << CAP_IPC_LOCK)
 #define BIT_NICE  (UINT64_C(1) << CAP_SYS_NICE)
 
-/* Locked memory that the engine's keys need at most: a pair key for each other node and some. */
+/* An upper bound on the memory that the engine locks for its keys, mainly one per peer. */
 #define LOCKED_BYTES (128UL * 1024UL)
-#define RTPRIO_MIN   3 /* parent/realtime.c */
+#define RTPRIO_MIN   3 /* the highest priority that the daemon uses */
 
-/* A set of capabilities of a process ("CapEff", "CapBnd"); 0 if it cannot be read. */
+/* Reads a capability set of a process ("CapEff", "CapBnd"); returns 0 on failure. */
 static uint64_t read_set(const struct doctor *doctor, const char *process, const char *set)
 {
     char path[DOCTOR_PATH_MAX];
@@ -101,7 +101,7 @@ static void advise_limit(const struct doctor *doctor, struct limit limit, struct
                       doctor_advise_restart(doctor).text);
 }
 
-/* A socket for each path to another node, clients of the control socket, and some. */
+/* Counts a socket for each path to another node, plus a margin for control clients and files. */
 static unsigned long needed_files(const struct conf *conf)
 {
     unsigned long count = 64;
@@ -111,12 +111,12 @@ static unsigned long needed_files(const struct conf *conf)
     return count;
 }
 
-/* "Max open files            1024                 524288               files" */
+/* Parses the line "Max open files 1024 524288 files" of the engine's limits. */
 static void look_at_files(const struct doctor *doctor, struct doctor_line *line)
 {
     static const char key[] = "Max open files";
     const unsigned long needed = needed_files(&doctor->conf);
-    const long pid = doctor_find_process(doctor, "vipgossip-engin"); /* 15 bytes of its name */
+    const long pid = doctor_find_process(doctor, "vipgossip-engin"); /* comm has 15 bytes */
     char path[DOCTOR_PATH_MAX];
     char text[DOCTOR_FILE_MAX];
     const char *found;

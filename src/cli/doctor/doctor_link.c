@@ -34,7 +34,7 @@ static void say_no_interface(const struct doctor *doctor, const struct conf_vip 
                   doctor->status->environment ? "" : ", or leave this node out of its `nodes`");
 }
 
-/* What an interface is a port of, or NULL. */
+/* Returns the bridge or bond that the interface is a port of, or NULL. */
 static const struct host_link *find_switch(const struct host *host, const struct host_link *link)
 {
     const struct host_link *master = link->master != 0 ? host_find_link(host, link->master) : NULL;
@@ -42,7 +42,7 @@ static const struct host_link *find_switch(const struct host *host, const struct
     return master != NULL && kernel_is_switch(master->kind) ? master : NULL;
 }
 
-/* " && ip route replace default via 10.0.0.254 dev br0", if the default route leaves by `link`. */
+/* Writes " && ip route replace default via 10.0.0.254 dev br0" if the default route uses `link`. */
 static void find_default_route(const struct doctor *doctor, const struct host_link *link,
                                const char *to, char text[static 128])
 {
@@ -71,7 +71,7 @@ static void find_default_route(const struct doctor *doctor, const struct host_li
     }
 }
 
-/* Of IPv6 addresses only the node's own one moves: the bridge configures the others by itself. */
+/* Among IPv6 addresses, only the node's own must move; the bridge autoconfigures the others. */
 static bool must_move(const struct doctor *doctor, const struct conf_address *address)
 {
     if (address->family == AF_INET)
@@ -79,7 +79,7 @@ static bool must_move(const struct doctor *doctor, const struct conf_address *ad
     return doctor->self >= 0 && local_has_node(&doctor->conf.nodes[doctor->self], address, 1);
 }
 
-/* The commands that move the host's addresses from the port to its bridge; "" if it has none. */
+/* Writes the commands that move the host's addresses from the port to its bridge, or "". */
 static void write_moves(const struct doctor *doctor, const struct host_link *link,
                         const struct host_link *master, char *commands, size_t size)
 {
@@ -99,8 +99,8 @@ static void write_moves(const struct doctor *doctor, const struct host_link *lin
     }
 }
 
-/* The host's own address has to move to the bridge; on the port even its neighbours lose it. A VIP
- * that names the port has to follow, so the remedy has up to two steps. */
+/* The host's address must move to the bridge, because it is unreachable on the port. A VIP that
+ * names the port must move too, so the remedy has up to two steps. */
 static void say_port(const struct doctor *doctor, const struct host_link *link,
                      const struct host_link *master, struct doctor_line *line)
 {
@@ -174,7 +174,7 @@ void doctor_interface(const struct doctor *doctor, struct doctor_line *line)
     doctor_each_interface(doctor, 0, line, look_at_link);
 }
 
-/* See network.c of the keeper. */
+/* The keeper adds a route for such an address's network. */
 static bool brings_network(const struct conf_vip *vip, const struct conf_address *address)
 {
     return vip->interface[0] != '\0' && address->family == AF_INET && address->prefix < 32;
@@ -265,8 +265,8 @@ void doctor_mtu(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_SKIP, "this host has none of the node's addresses");
 }
 
-/* Does networkd keep foreign addresses on this link? The last setting counts, of the link's own
- * file and its drop-ins. */
+/* Returns whether networkd keeps foreign addresses on this link. The last setting in the link's
+ * file and its drop-ins wins. */
 static bool networkd_keeps_foreign(const struct doctor *doctor, const char *state, char *file,
                                    size_t size)
 {
@@ -290,7 +290,7 @@ static bool networkd_keeps_foreign(const struct doctor *doctor, const char *stat
     return doctor_is_yes(kept);
 }
 
-/* True if networkd manages the link and that was said. */
+/* Adds a finding and returns true if networkd manages the link. */
 static bool look_for_networkd(const struct doctor *doctor, const struct host_link *link,
                               struct doctor_line *line)
 {

@@ -59,7 +59,7 @@ void doctor_members(const struct doctor *doctor, struct doctor_line *line)
                        : "");
 }
 
-/* What is wrong with a peer is a problem of the status. */
+/* A peer's faults are reported by doctor_say_problems(). */
 void doctor_peers(const struct doctor *doctor, struct doctor_line *line)
 {
     if (doctor->status->waits_for != NULL) {
@@ -85,7 +85,7 @@ struct target {
     const char *name;
     unsigned port;
     char address[CONF_ADDRESS_TEXT];
-    bool is_expected; /* the daemon here waits for it */
+    bool is_expected; /* the local daemon expects this node to run */
 };
 
 static void say_reach(const struct target *target, enum doctor_reach reach,

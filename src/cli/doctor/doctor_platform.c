@@ -9,21 +9,22 @@
 #include <string.h>
 
 enum way {
-    WAY_ALLOW,    /* the address only has to be allowed, with a command */
-    WAY_OWN_HOOK, /* an address goes where the API says: a command moves it */
-    WAY_OUR_HOOK, /* the same, and vipgossip-cloud knows that API */
+    WAY_ALLOW,    /* a command allows the address on each port */
+    WAY_OWN_HOOK, /* a user's hook must call the provider's API */
+    WAY_OUR_HOOK, /* vipgossip-cloud can call the provider's API */
 };
 
 struct cloud {
     const char *name;
     const char *file;  /* below /sys/class/dmi/id */
-    const char *begin; /* of its text */
+    const char *begin; /* prefix of the file's text */
     enum way way;
     const char *how; /* the command, with %s for a VIP's address; or vipgossip-cloud's arguments */
 };
 
-/* Some refuse an address that another machine has, dead or not: OLD has to lose it first. Where it
- * does not have it, or is deleted itself, the first command fails and the second is needed. */
+/* Some clouds refuse an address that another machine has, even a dead one, so it is removed from
+ * OLD first. If OLD lacks it or was deleted, the first command fails and the second must still
+ * run. */
 #define OPENSTACK_ALLOW "openstack port set --allowed-address ip-address=%s PORT"
 
 #define GOOGLE_UPDATE "gcloud compute instances network-interfaces update "
@@ -48,7 +49,7 @@ static const struct cloud clouds[] = {
     {"DigitalOcean", "sys_vendor", "DigitalOcean", WAY_OUR_HOOK, "\"digitalocean\"" WITH_TOKEN},
 };
 
-/* Has a standby reached a VIP on its holder? Then the cloud lets it pass. */
+/* Returns whether a standby has reached a VIP, which proves that the cloud lets it through. */
 static bool is_reached(const struct doctor *doctor)
 {
     EACH_VIP (vip, doctor->status)
@@ -127,7 +128,7 @@ void doctor_clock(const struct doctor *doctor, struct doctor_line *line)
     doctor_say(line, DOCTOR_OK, "the nodes' clocks need not be synchronised");
 }
 
-/* By the beginning of DMI's sys_vendor. */
+/* Matched against the start of DMI's sys_vendor. */
 static const struct {
     const char *vendor;
     const char *name;
@@ -143,7 +144,7 @@ static const struct {
     {"OpenStack", "OpenStack", "Add the VIP and its MAC address to allowed-address-pairs"},
 };
 
-/* Has a standby reached the VIP? It probes the virtual MAC address. */
+/* Returns whether a standby has reached the VIP, whose virtual MAC address it probes. */
 static bool is_verified(const struct doctor *doctor, const struct conf_vip *vip)
 {
     return snapshot_vip(doctor->status, vip->name)->verified_by.count > 0;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Of the doctor: what checks and hook need, and what the daemon's checks have found.
+ * Checks the programs, sockets and files that the checks and the hook need, and explains failed
+ * checks.
  */
 #include "conf/key.h"
 #include "doctor.h"
@@ -12,8 +13,7 @@
 
 #define DENIED "permission denied on "
 
-/* Finds programs that exist and that the daemon cannot run. For those that run, `checks` shows the
- * result. */
+/* Reports a program that exists, but that the daemon cannot run. */
 static void look_as_daemon(const struct doctor *doctor, const char *subject, const char *path,
                            struct doctor_line *line)
 {
@@ -47,7 +47,7 @@ static void look_at_program(const struct doctor *doctor, const char *subject, co
     doctor_remedy(line, "Install %s, or run 'chmod 755 %s'", program, program);
 }
 
-/* The unit puts its user into the group of a socket before each start, but not into root's. */
+/* Before each start, the unit adds its user to a socket's group, unless that is root's. */
 static bool is_for_a_group(const struct stat *status)
 {
     return (status->st_mode & S_IWGRP) != 0 && status->st_gid != 0;
@@ -120,7 +120,8 @@ static void look_at_certificate(const struct doctor *doctor, const char *subject
                   path);
 }
 
-/* Looks at the token file of vipgossip-cloud, which uses it even if others can read it. */
+/* Checks the permissions of the token file, which vipgossip-cloud uses even if others can read
+ * it. */
 static void look_at_token(const struct conf *conf, struct doctor_line *line)
 {
     static const char option[] = "--token-file";
@@ -167,7 +168,7 @@ void doctor_programs(const struct doctor *doctor, struct doctor_line *line)
     look_at_token(conf, line);
 }
 
-/* --- what the daemon has found --- */
+/* --- failed checks --- */
 
 static const struct conf_check *find_check(const struct doctor *doctor, const char *name)
 {
@@ -177,7 +178,7 @@ static const struct conf_check *find_check(const struct doctor *doctor, const ch
     return NULL;
 }
 
-/* Does it run, and only the daemon cannot see it? */
+/* Returns whether the checked process runs, although the daemon cannot see it. */
 static bool is_hidden_process(const struct doctor *doctor, const struct conf_check *check)
 {
     const char *name = check != NULL && check->kind == CONF_CHECK_PROCESS
@@ -187,7 +188,7 @@ static bool is_hidden_process(const struct doctor *doctor, const struct conf_che
     return name[0] != '/' && doctor_find_process(doctor, name) != 0;
 }
 
-/* "killall -0 NAME", which keepalived runs as root: the process that it looks for. */
+/* Returns NAME in "killall -0 NAME", a check that works only as root. */
 static const char *signalled_process(const struct doctor *doctor, const struct conf_check *check)
 {
     const struct conf_words *words = &check->target;

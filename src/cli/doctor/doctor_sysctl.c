@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Of the doctor: the sysctls that guides for virtual addresses change, and their effect on an
- * address with /32.
+ * Checks the sysctls that guides for virtual addresses often change, and their effect on a /32
+ * address.
  */
 #include "conf/routed.h"
 #include "doctor.h"
@@ -16,7 +16,7 @@
 
 #define IPV4_CONF "/proc/sys/net/ipv4/conf/%s/%s"
 
-/* What counts for an interface: the larger of its own and that of all. -1: cannot be read. */
+/* Returns the effective value, the larger of the interface's and "all"; -1 if unreadable. */
 static long read_conf(const struct doctor *doctor, const char *interface, const char *name)
 {
     const long own = doctor_read_number(doctor, IPV4_CONF, interface, name);
@@ -54,7 +54,7 @@ bool doctor_is_silent(const struct doctor *doctor, const struct kernel_address *
                .arp_ignore = read_conf(doctor, here != NULL ? here->name : "all", "arp_ignore")});
 }
 
-/* Nothing to look at without an IPv4 VIP whose interface is known. */
+/* Adds a finding if there was no IPv4 VIP with a known interface to check. */
 static void finish(const struct doctor *doctor, struct doctor_line *line)
 {
     if (line->result != DOCTOR_SKIP || line->detail[0] != '\0')
@@ -65,7 +65,7 @@ static void finish(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_SKIP, "no VIP's interface is known");
 }
 
-/* Is the address in a network that the interface has an address of? */
+/* Returns whether the VIP is in one of the interface's connected networks. */
 static bool is_local_net(const struct doctor *doctor, const struct conf_vip *vip,
                          const char *interface)
 {
@@ -88,7 +88,8 @@ static bool all_local(const struct doctor *doctor, const char *interface)
     return true;
 }
 
-/* Has a VIP scope host there, or would it get that? Earlier releases always use it. */
+/* Returns whether a VIP has or would get scope host there. Earlier releases always use that
+ * scope. */
 static bool has_scope_host(const struct doctor *doctor, const char *interface)
 {
     const struct host_link *link = host_find_link_named(&doctor->host, interface);
@@ -103,7 +104,7 @@ static bool has_scope_host(const struct doctor *doctor, const char *interface)
     return !doctor_has_own_ipv4(doctor, interface);
 }
 
-/* No client's packet arrives on lo, so its settings do not matter. True if that was said. */
+/* No client's packet arrives on lo, so its settings do not matter. Returns true for lo. */
 static bool say_routed(const char *interface, struct doctor_line *line)
 {
     if (!conf_is_routed(interface))
@@ -112,8 +113,8 @@ static bool say_routed(const char *interface, struct doctor_line *line)
     return true;
 }
 
-/* net/ipv4/arp.c, arp_ignore(): 3 wants more than scope host; 2 wants the asker in a network of the
- * interface that the VIP is in as well. */
+/* See arp_ignore() in net/ipv4/arp.c: 3 ignores addresses with scope host, and 2 requires the
+ * sender and the VIP to share a network of the interface. */
 static void visit_arp_ignore(const struct doctor *doctor, const char *interface,
                              struct doctor_line *line)
 {
@@ -150,7 +151,7 @@ static void visit_arp_ignore(const struct doctor *doctor, const char *interface,
     }
 }
 
-/* A VIP on `interface` whose network is also on another interface; or NULL. */
+/* Returns a VIP on `interface` whose network is also on another interface, or NULL. */
 static const struct conf_vip *find_shared(const struct doctor *doctor, const char *interface,
                                           const struct local_route *route)
 {
@@ -170,8 +171,8 @@ static const struct conf_vip *find_shared(const struct doctor *doctor, const cha
     return NULL;
 }
 
-/* By default Linux answers ARP on each interface for all addresses of the host. The other nodes
- * know that; clients may take the slower way. */
+/* By default Linux answers ARP on each interface for all of the host's addresses. The other nodes
+ * allow for that, but clients may end up on the slower interface. */
 static void visit_neighbours(const struct doctor *doctor, const char *interface,
                              struct doctor_line *line)
 {
@@ -199,7 +200,8 @@ void doctor_arp_ignore(const struct doctor *doctor, struct doctor_line *line)
     finish(doctor, line);
 }
 
-/* A silent copy of an IPv4 VIP without a lifetime, so not one that vipgossip keeps. */
+/* Returns whether an IPv4 VIP is permanently on an interface that does not answer for it.
+ * vipgossip's own such addresses have a lifetime. */
 static bool has_permanent_silent_address(const struct doctor *doctor)
 {
     for (size_t i = 0; i < doctor->host.address_count; i++) {
@@ -238,8 +240,8 @@ void doctor_arp_announce(const struct doctor *doctor, struct doctor_line *line)
     finish(doctor, line);
 }
 
-/* The filter checks the way back to the sender, never the address that was asked for: it hurts
- * where answers leave by another interface. */
+/* The filter checks the route back to the sender, not the destination, so it matters only if
+ * replies leave by another interface. */
 static void visit_rp_filter(const struct doctor *doctor, const char *interface,
                             struct doctor_line *line)
 {
@@ -290,7 +292,6 @@ void doctor_nonlocal_bind(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_OK, "%ld: services can bind to the VIP on a standby", value);
 }
 
-/* A network of one address has no other host. */
 void doctor_promote_secondaries(const struct doctor *doctor, struct doctor_line *line)
 {
     (void)doctor;

@@ -24,9 +24,9 @@
 #define DAEMON      "vipgossipd"
 #define TABLE_BYTES (1024UL * 1024UL)
 #define SOCKETS_MAX 1024
-#define PORTS_MAX   64 /* that are examined: each needs a search through /proc */
+#define PORTS_MAX   64 /* limit: each port needs a search through /proc */
 
-/* A socket that is not connected. */
+/* A line of /proc/net/udp. */
 struct udp_socket {
     struct conf_address address;
     unsigned port;
@@ -59,7 +59,7 @@ static bool parse_endpoint(const char *text, uint8_t family, struct udp_socket *
     return true;
 }
 
-/* Reads a line of /proc/net/udp. False: the heading, or a connected socket. */
+/* Parses a line of /proc/net/udp; returns false for the heading. */
 static bool parse_line(const char *line, uint8_t family, struct udp_socket *ret)
 {
     char local[48];
@@ -107,7 +107,7 @@ static bool is_wildcard(const struct conf_address *address)
     return conf_address_equal(address, &(struct conf_address){.family = address->family});
 }
 
-/* Clients get their ports from this range. */
+/* Returns whether the port is in the range that client sockets use. */
 static bool is_ephemeral(const struct doctor *doctor, unsigned port)
 {
     char text[32];
@@ -132,7 +132,7 @@ static bool is_service_port(const struct doctor *doctor, unsigned port)
     return port != doctor->conf.port && !is_ephemeral(doctor, port);
 }
 
-/* These only reserve a port that NAT serves, or talk to the other nodes' own addresses. */
+/* These programs only reserve a port that NAT serves, or talk to the other nodes' own addresses. */
 static bool is_exempt(const char *name)
 {
     static const char *const names[] = {"docker-proxy", "dockerd", "kube-proxy", "conmon",
@@ -152,7 +152,8 @@ static bool has_option(int fd, int level, int option)
     return getsockopt(fd, level, option, &value, &length) == 0 && value != 0;
 }
 
-/* Does the socket receive requests to this address without learning their destination? */
+/* Returns whether the socket receives requests to this address without learning their
+ * destination. */
 static bool misses_destination(int fd, const struct udp_socket *listener,
                                const struct conf_address *address, const char *interface)
 {
@@ -174,8 +175,8 @@ static bool misses_destination(int fd, const struct udp_socket *listener,
            !has_option(fd, IPPROTO_IPV6, IPV6_RECVORIGDSTADDR);
 }
 
-/* Does another socket get the requests to this address? Servers such as ntpd bind to each address
- * when it appears: on a standby, their socket on the node's address shows that. */
+/* Returns whether another socket gets the requests to this address. Servers such as ntpd bind to
+ * each address as it appears; on a standby, their socket on the node's address shows that. */
 static bool has_own_socket(const struct doctor *doctor, const struct listeners *listeners,
                            unsigned port, const struct conf_address *address)
 {
@@ -193,14 +194,14 @@ static bool has_own_socket(const struct doctor *doctor, const struct listeners *
     return false;
 }
 
-/* With `source`, IPv6 may choose the VIP for replies, and so does IPv4 where the VIP is alone. */
+/* With `source`, IPv6 may choose the VIP for replies; IPv4 does if it is the only address. */
 static bool may_be_source(const struct doctor *doctor, const struct conf_vip *vip,
                           const struct conf_address *address, const char *interface)
 {
     return vip->source && (address->family == AF_INET6 || !doctor_has_own_ipv4(doctor, interface));
 }
 
-/* The first address of a VIP whose clients get replies from another address, or NULL. */
+/* Returns the first VIP address whose clients get replies from another address, or NULL. */
 static const struct conf_address *find_affected(const struct doctor *doctor,
                                                 const struct listeners *listeners,
                                                 const struct udp_socket *listener, int fd)
@@ -222,7 +223,7 @@ static const struct conf_address *find_affected(const struct doctor *doctor,
     return NULL;
 }
 
-/* A duplicate of the socket's descriptor, or -errno. Needs Linux 5.6 and the right to trace. */
+/* Returns a duplicate of the socket's descriptor, or -errno. Needs Linux 5.6 and ptrace access. */
 static int duplicate_descriptor(const struct doctor *doctor, long pid, unsigned long inode)
 {
     const int theirs = doctor_find_descriptor(doctor, pid, inode);
@@ -337,7 +338,7 @@ static unsigned long find_port(const struct doctor *doctor, uint8_t family)
     return inode;
 }
 
-/* The node that has this address, or the address itself. */
+/* Writes the name of the node that has the sender's address, or else the address. */
 static void name_stray(const struct doctor *doctor, const struct doctor_stray *stray,
                        char text[static CONF_NAME_MAX + 1])
 {
@@ -359,7 +360,7 @@ static unsigned count_heard(const struct doctor *doctor)
     return count;
 }
 
-/* Heartbeats to another port: the smaller part of the nodes has the wrong one. */
+/* Reports heartbeats to another port, and assumes that the minority of nodes has the wrong one. */
 static void judge_strays(const struct doctor *doctor, struct doctor_line *line)
 {
     const struct doctor_wire *wire = &doctor->wire;

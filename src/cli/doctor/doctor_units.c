@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Of the doctor: systemd units that run where a VIP is. The daemon has no right of its own to start
- * them, so polkit has to know a rule.
+ * Checks the systemd units that follow a VIP. The daemon may start them only if a polkit rule
+ * allows it.
  */
 #include "doctor.h"
 
@@ -18,8 +18,8 @@ static const char *const places[] = {
     "/run/systemd/generator",       "/usr/local/lib/systemd/system", "/usr/lib/systemd/system",
     "/lib/systemd/system",          "/run/systemd/generator.late"};
 
-/* An alias, such as mysql.service, is a link. polkit is asked about the unit that it leads to, and
- * a unit that is masked leads to null. */
+/* Resolves an alias, such as mysql.service, because polkit sees the target's name. A masked unit
+ * resolves to "null". */
 static const char *resolved_name(const struct doctor *doctor, const char *unit,
                                  char target[static DOCTOR_PATH_MAX])
 {
@@ -39,7 +39,7 @@ static const char *resolved_name(const struct doctor *doctor, const char *unit,
     return unit;
 }
 
-/* Where a unit may stand, the template of an instance too. */
+/* Looks for the unit, or for its template if it is an instance. */
 static bool is_installed(const struct doctor *doctor, const char *unit)
 {
     const char *at = strchr(unit, '@');
@@ -85,13 +85,13 @@ static bool has_polkit_without_rules(const struct doctor *doctor)
             doctor_exists(doctor, "/usr/lib/policykit-1/polkitd"));
 }
 
-/* Has the daemon started the units of this VIP? Then it may, whatever the files say. */
+/* Returns whether the daemon has started the VIP's units, which proves that it may. */
 static bool has_started(const struct doctor *doctor, const char *vip)
 {
     return snapshot_is(snapshot_vip(doctor->status, vip)->service.state, "started");
 }
 
-/* The units that no rule names, as a list in JavaScript. */
+/* The units that no polkit rule names, as a JavaScript list. */
 struct missing_rules {
     unsigned count;
     char list[512];
@@ -166,7 +166,6 @@ static void look_at_unit(const struct doctor *doctor, const char *unit, struct d
     }
 }
 
-/* Those of one VIP. */
 static void look_at_units(const struct doctor *doctor, const struct conf_vip *vip,
                           struct missing_rules *missing_rules, struct doctor_line *line)
 {
@@ -200,6 +199,6 @@ void doctor_units(const struct doctor *doctor, struct doctor_line *line)
     }
     for (unsigned i = 0; i < conf->vip_count; i++)
         look_at_units(doctor, &conf->vips[i], &missing_rules, line);
-    if (missing_rules.count > 0 && doctor_unit_user(doctor, &user)) /* root asks nobody */
+    if (missing_rules.count > 0 && doctor_unit_user(doctor, &user)) /* root needs no rule */
         say_missing_rules(doctor, &missing_rules, line);
 }

@@ -94,7 +94,7 @@ const char *doctor_why_hidden(const struct doctor *doctor, const char *path,
     return NULL;
 }
 
-/* In rising order. */
+/* Ordered from least to most. */
 enum need {
     NEED_NONE,
     NEED_UNKNOWN, /* a program may need it, or a socket that is missing now */
@@ -170,7 +170,7 @@ static enum need need_of(const struct doctor *doctor, const struct group *group)
                                  conf->node_key_file, conf->state_dir};
     enum need need = need_of_command(conf, &conf->hook, group);
 
-    /* Most files belong to root's group, which says nothing. */
+    /* Most files belong to root's group, so that group proves no need. */
     for (size_t i = 0; group->gr_gid != 0 && i < sizeof(files) / sizeof(files[0]); i++)
         need = greater(need, need_of_file(files[i], group));
     for (unsigned i = 0; i < conf->check_count; i++)

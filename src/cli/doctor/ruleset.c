@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define DEPTH_MAX 16 /* of chains that call each other, as in the kernel */
+#define DEPTH_MAX 16 /* nested jumps, as in the kernel */
 
 enum verdict {
     VERDICT_NONE, /* the next rule decides */
@@ -19,14 +19,14 @@ enum verdict {
     VERDICT_DROP,
 };
 
-/* Ordered, so that all conditions of a rule together are their minimum. */
+/* Ordered, so that the result of several conditions is their minimum. */
 enum match {
     MATCH_NO,
     MATCH_MAYBE,
     MATCH_YES,
 };
 
-/* What the packet has in a field that a rule looks at. */
+/* The packet's value in the field that a rule tests. */
 struct value {
     bool is_absent; /* the packet has no such header */
     const char *word;
@@ -38,8 +38,7 @@ struct walk {
     const json_t *rules;
     const json_t *base; /* the chain in which the walk began */
     const struct ruleset_packet *packet;
-    bool is_optimistic; /* a rule that may match does so if that helps the packet; else if it harms
-                         */
+    bool is_optimistic; /* resolve uncertain matches in the packet's favour */
     const json_t *dropper;
 };
 
@@ -88,7 +87,7 @@ static struct value header_value(const struct ruleset_packet *packet, const json
     return (struct value){.is_absent = !is_udp && !is_ip && strcmp(protocol, "ether") != 0};
 }
 
-/* Neither a word nor an address: the value is not known. */
+/* If the result has neither a word nor an address, the value is unknown. */
 static struct value value_of(const struct ruleset_packet *packet, const json_t *left)
 {
     const char *meta = facts_text_or(json_object_get(left, "meta"), "key", "");
@@ -326,7 +325,7 @@ static char *lower(char *text)
     return text;
 }
 
-/* "10.0.0.0/8", "7000:7200", "7112", "eth+" or a word. */
+/* Converts "10.0.0.0/8", "7000:7200", "7112", "eth+" or a word. */
 static json_t *convert_value(char *text)
 {
     char *slash = strchr(text, '/');
@@ -361,7 +360,7 @@ static json_t *convert_match(const struct option *option, char *values, bool is_
                      "right", right);
 }
 
-/* A target such as LOG is taken for a chain without rules. */
+/* A target such as LOG is treated as an empty chain. */
 static json_t *convert_target(char *target, bool is_goto)
 {
     if (strcmp(target, "NFQUEUE") == 0)

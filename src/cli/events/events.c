@@ -26,18 +26,17 @@ struct local_time {
     char text[40];
 };
 
-/* What is shown, and how. */
 struct view {
     FILE *out;
     int64_t since_ms; /* since 1970 */
-    size_t skip;      /* so many events are left out first */
+    size_t skip;      /* number of leading events to omit */
     size_t seen;
     bool newest_only;
     bool json;
 };
 
-/* "2026-11-22T14:03:11.123Z" as "2026-11-22 15:03:11.123" of the local zone; as it is, if it is
- * something else. */
+/* Converts "2026-11-22T14:03:11.123Z" to local time, "2026-11-22 15:03:11.123". Any other text is
+ * returned unchanged. */
 static struct local_time to_local_time(const char *rfc3339)
 {
     struct local_time ret;
@@ -58,7 +57,7 @@ static struct local_time to_local_time(const char *rfc3339)
     return ret;
 }
 
-/* What stands before "from -> to", by kind. */
+/* Returns the label that precedes "from -> to". */
 static const char *label(const json_t *event)
 {
     if (facts_is(event, "kind", "state"))
@@ -86,7 +85,7 @@ static void print_event(const json_t *event, FILE *out)
     (void)fprintf(line, "%s  %-12s  %-8s ", to_local_time(facts_text_or(event, "time", "-")).text,
                   subject, label(event));
     if (!facts_is(event, "kind", "daemon") &&
-        !facts_is(event, "kind", "drain")) /* only a new state */
+        !facts_is(event, "kind", "drain")) /* no former state */
         (void)fprintf(line, "%s -> ", facts_text_or(event, "from", nothing));
     (void)fprintf(line, "%s  %s", facts_text_or(event, "to", nothing),
                   facts_text_or(event, "reason", ""));
@@ -105,7 +104,7 @@ static void print_event(const json_t *event, FILE *out)
     free(text);
 }
 
-/* An event without a time that this release knows is shown. */
+/* An event whose time cannot be parsed is shown regardless of --since. */
 static void show(void *arg, const json_t *event)
 {
     struct view *view = arg;
@@ -123,14 +122,14 @@ static void show(void *arg, const json_t *event)
     (void)fputc('\n', view->out);
 }
 
-/* Of the daemon that should run on this host. False: --socket names another one. */
+/* Finds the local daemon's state_dir. Returns false if --socket names another daemon. */
 static bool find_state_dir(const struct invocation *invocation, char ret[static CONF_PATH_MAX + 1])
 {
     const char *file = invocation->config != NULL ? invocation->config : CONF_FILE_DEFAULT;
     struct conf *conf = malloc(sizeof(*conf));
     struct conf_error error;
     struct stat status;
-    /* A pipe may never end. */
+    /* Only regular files are read, because a pipe may never end. */
     const bool is_read = conf != NULL && stat(file, &status) == 0 && S_ISREG(status.st_mode) &&
                          conf_read_file(file, NULL, conf, &error) == 0;
     const bool is_meant = !invocation->socket_is_given ||
@@ -211,7 +210,7 @@ static size_t newest_skip(const struct invocation *invocation)
     return count > NEWEST_COUNT ? count - NEWEST_COUNT : 0;
 }
 
-/* For people: of some thousand lines the last ones, and how to get the others. */
+/* Shows only the newest events on a terminal, and says how to get the others. */
 static int show_newest(const struct invocation *invocation, struct view *view)
 {
     const bool follow = (invocation->flags & FLAG_FOLLOW) != 0;

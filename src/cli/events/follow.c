@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * `vipgossip follow PROGRAM`: runs a program whenever a VIP comes to this node or leaves it, with
- * the rights of whoever started it, as the hook has none. It goes by the state and not by the news:
- * at its start and after any interruption the program is told what is now.
+ * `vipgossip follow PROGRAM`: runs a program whenever this node acquires or releases a VIP. Unlike
+ * the hook, the program has the rights of the calling user. The command follows the state, not the
+ * events, so the program learns the current state at startup and after any interruption.
  */
 #include "events/command.h"
 #include "ipc/control.h"
@@ -21,22 +21,22 @@
 #include <unistd.h>
 
 #define TIMEOUT_S 60 /* for one run */
-#define RETRY_S   1  /* until the daemon is asked again */
-#define DEFER_S   10 /* for a claim, when another program has given the address up */
+#define RETRY_S   1  /* before reconnecting or polling */
+#define DEFER_S   10 /* time for a claim after another program releases the VIP */
 
-/* What the program was told last of a VIP. */
+/* The state of a VIP that the program was last run with. */
 struct notified {
     char vip[64];
     char state[16];
-    time_t deferred_until_s; /* until then it is told nothing but "holding" */
+    time_t deferred_until_s; /* no run before this time, unless a holder appears */
 };
 
 struct follower {
     const struct invocation *invocation;
     struct notified notified[CONF_VIPS_MAX];
-    struct snapshot *facts; /* as the daemon gave them last; NULL: not yet */
-    bool has_deferred; /* something is not told yet, and no event may come to say that it is time */
-    sigset_t signals;  /* that end this command; blocked, so that it can finish what it owes */
+    struct snapshot *facts; /* the latest status, or NULL */
+    bool has_deferred;      /* a run is deferred, so poll: no event may come */
+    sigset_t signals;       /* blocked, so that pending runs finish before exiting */
     int signal_fd;
 };
 
@@ -72,7 +72,7 @@ static void set_addresses(const struct snapshot *facts, const struct snapshot_vi
     free(text);
 }
 
-/* In the child. `is_lost`: no daemon answers, and the rest is what the last one said. */
+/* Runs in the child. With `is_lost`, no daemon replies and the status is the last one received. */
 static _Noreturn void exec_program(const struct follower *follower, const struct notified *notified,
                                    const struct snapshot_vip *vip, bool is_lost)
 {
@@ -98,7 +98,7 @@ static _Noreturn void exec_program(const struct follower *follower, const struct
     _exit(127);
 }
 
-/* Waits for its end; a program that hangs must not keep the next one from running. */
+/* Waits for the program, with a timeout so that it cannot block later runs. */
 static void await(const struct follower *follower, const struct notified *notified,
                   struct launch_process *program)
 {
@@ -131,7 +131,7 @@ static void notify(const struct follower *follower, const struct notified *notif
         await(follower, notified, &program);
 }
 
-/* Its entry, a new one, or NULL: there are too many. */
+/* Returns the VIP's entry, creating it if needed; NULL if the table is full. */
 static struct notified *entry_of(struct follower *follower, const char *vip)
 {
     for (unsigned i = 0; i < CONF_VIPS_MAX; i++) {
@@ -154,9 +154,9 @@ static const char *event_of(const struct snapshot_vip *vip)
 }
 
 /*
- * While another program has the address on this host, keepalived say, the host serves, and "fault"
- * or "standby" would end that. The same goes for the moment until a node has taken over, and for a
- * daemon that starts and may not know of that program yet.
+ * Returns whether to defer the run. While another program, such as keepalived, has the address on
+ * this host, the host serves clients, and "fault" or "standby" would stop that. The same holds
+ * until a node has taken over, and while the daemon starts and may not know of that program yet.
  */
 static bool is_deferred(const struct follower *follower, struct notified *notified,
                         const struct snapshot_vip *vip)
@@ -166,7 +166,7 @@ static bool is_deferred(const struct follower *follower, struct notified *notifi
     (void)clock_gettime(CLOCK_MONOTONIC, &now);
     if (snapshot_has(&vip->taken_on, follower->facts->node) && vip->state != VIP_IS_HOLDING) {
         notified->deferred_until_s = now.tv_sec + DEFER_S;
-        notified->state[0] = '\0'; /* that program may undo what was done */
+        notified->state[0] = '\0'; /* that program may undo the last run */
     } else if (vip->holder != NULL) {
         notified->deferred_until_s = 0;
     }
@@ -207,7 +207,7 @@ static bool refresh(struct follower *follower, struct client_error *error)
     return true;
 }
 
-/* Without the daemon the address goes within its lifetime in the kernel. */
+/* Reports "standby" for held VIPs: without the daemon, their addresses expire. */
 static void notify_lost(struct follower *follower)
 {
     if (follower->facts == NULL)
@@ -222,13 +222,13 @@ static void notify_lost(struct follower *follower)
     }
 }
 
-/* The signal is never read, so the answer stays the same once it has come. */
+/* The signal is never read, so the result stays true once it has arrived. */
 static bool is_stopped(const struct follower *follower, int wait_ms)
 {
     return poll(&(struct pollfd){.fd = follower->signal_fd, .events = POLLIN}, 1, wait_ms) > 0;
 }
 
-/* Waits for a reason to look. False: the daemon has gone. */
+/* Waits until the status may have changed. Returns false if the daemon is gone. */
 static bool await_change(const struct follower *follower, struct client *client,
                          struct client_error *error)
 {
@@ -252,7 +252,7 @@ static bool await_change(const struct follower *follower, struct client *client,
     return true;
 }
 
-/* True: this command is to end, and the program knows what is so. False: the daemon has gone. */
+/* Returns true after SIGTERM, once the program is up to date; false if the daemon is gone. */
 static bool follow_daemon(struct follower *follower, struct client_error *error)
 {
     struct client client;
@@ -268,7 +268,7 @@ static bool follow_daemon(struct follower *follower, struct client_error *error)
     return answers && is_last;
 }
 
-/* At a shutdown SIGTERM comes right after the end of the daemon, when "standby" is still owed. */
+/* At shutdown, SIGTERM arrives right after the daemon exits, when "standby" is still to be run. */
 static void follow(struct follower *follower)
 {
     struct client_error error = {.text = ""};

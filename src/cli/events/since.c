@@ -20,8 +20,8 @@ static int64_t parse_span_ms(const char *text)
     return ms != SPAN_TOO_LONG ? ms : -1;
 }
 
-/* The rest of a time behind its seconds: ".123", and then nothing, "Z" or "+01:00". False: it is
- * something else. `ret_zone_s` is how far the zone is ahead of UTC, and stays if there is none. */
+/* Parses what follows the seconds: an optional ".123", then nothing, "Z" or "+01:00". `ret_zone_s`
+ * receives the offset from UTC, if there is one. Returns false for anything else. */
 static bool take_rest(const char *rest, int64_t *ret_ms, long *ret_zone_s, bool *ret_has_zone)
 {
     struct tm zone = {.tm_sec = 0};
@@ -58,7 +58,7 @@ static int64_t parse_date_ms(const char *text)
     return -1;
 }
 
-/* The last time that the clock showed it. */
+/* Returns the latest occurrence of a time of day. */
 static int64_t parse_clock_ms(const char *text, int64_t now_ms)
 {
     const time_t now = (time_t)(now_ms / 1000);

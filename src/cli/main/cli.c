@@ -21,17 +21,17 @@
 #define OPTIONS_MAX 32
 
 enum {
-    OPTION_WORD = 1, /* getopt's number for what is no option, when the list begins with '-' */
-    OPTION_ROW = 256 /* that of the first row of the table */
+    OPTION_WORD = 1, /* getopt's code for a non-option, given a leading '-' */
+    OPTION_ROW = 256 /* the code of the table's first row */
 };
 
-/* What the arguments said. */
+/* The parsed arguments. */
 struct request {
     const char *command_name;
     struct invocation invocation;
-    const char *operands[OPERANDS_MAX + 1]; /* the last one only to refuse it */
-    char allowed_hosts[1024];               /* of every --allow-host */
-    char error[160];                        /* empty: none so far */
+    const char *operands[OPERANDS_MAX + 1]; /* one extra, to name it in the error */
+    char allowed_hosts[1024];               /* all --allow-host values */
+    char error[160];                        /* empty if there is none */
 };
 
 /* A stream for messages that hides tokens among the arguments. Such an argument cannot be refused,
@@ -74,7 +74,7 @@ static FILE *open_redactor(struct redactor *redactor)
     return stream;
 }
 
-/* A key is never a valid argument. Those of the program that `follow` runs are not ours. */
+/* A key is never a valid argument, except for the program that `follow` runs. */
 static void refuse_keys(int argc, char *argv[], struct request *request)
 {
     if (request->command_name != NULL && strcmp(request->command_name, "follow") == 0)
@@ -127,7 +127,7 @@ static void take_option(const struct option_row *row, const char *value, struct 
         take_hosts(value, request);
 }
 
-/* Remembers the first one. */
+/* Records only the first error. */
 static void take_error(int option, const char *word, struct request *request)
 {
     char *text = request->error;
@@ -153,7 +153,7 @@ static void take_word(const char *word, struct request *request)
         request->operands[request->invocation.operand_count++] = word;
 }
 
-/* Fills what getopt_long() wants to know. */
+/* Builds the option lists for getopt_long(). */
 static void list_options(struct option longs[static OPTIONS_MAX],
                          char letters[static 2 * OPTIONS_MAX + 3])
 {
@@ -177,7 +177,7 @@ static void read_arguments(int argc, char *argv[], struct request *ret)
     int option;
 
     list_options(longs, letters);
-    opterr = 0; /* the messages are ours, on the caller's stream */
+    opterr = 0; /* errors are printed on the caller's stream */
     optind = 0; /* glibc: restart the scan */
     while ((option = getopt_long(argc, argv, letters, longs, NULL)) != -1) {
         const char short_form[] = {'-', (char)option, '\0'};
@@ -195,7 +195,7 @@ static void read_arguments(int argc, char *argv[], struct request *ret)
         take_word(argv[optind], ret);
 }
 
-/* Does the command know these options and operands? If not, says so. */
+/* Returns whether the command accepts these options and operands; prints an error if not. */
 static bool fits(const struct command *command, const struct request *request, FILE *err)
 {
     const unsigned unknown = request->invocation.flags & ~command->flags & ~FLAGS_COMMON;
@@ -224,7 +224,7 @@ static int failure(const struct command *command, enum cli_exit code)
     return command != NULL && command->is_plugin ? STATUS_UNKNOWN : (int)code;
 }
 
-/* If the output could not be written, the command has failed: returns `code`, or failure. */
+/* Returns `code`, or a failure if the output could not be written. */
 static int flush(int code, const struct command *command, const struct cli_streams *streams)
 {
     if (fflush(streams->out) == 0 && ferror(streams->out) == 0)

@@ -224,7 +224,7 @@ static const struct command commands[] = {
                 "  switch  use the new key\n"
                 "  remove  stop accepting the old key",
         .operand = "PHASE",
-        .takes_several = true, /* to refuse a key without printing it */
+        .takes_several = true, /* so that a stray key is refused, not echoed */
         .flags = FLAG_CONFIG | FLAG_FORCE,
     },
     {
@@ -318,7 +318,6 @@ static void print_overview(FILE *out)
                        "See vipgossip(8) for details.\n");
 }
 
-/* Of one command, or of all if `command` is NULL. */
 void commands_print_help(const struct command *command, FILE *out)
 {
     if (command == NULL) {

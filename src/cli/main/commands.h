@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * table: what a command and an option are. Help, the check of the arguments and the completions of
- * the shells all come from the two tables, `commands` in cli.c and the one in options.c.
+ * commands: the tables of subcommands and options. Help, argument checking and shell completion are
+ * all derived from them.
  */
 #ifndef CLI_COMMANDS_H
 #define CLI_COMMANDS_H
@@ -16,14 +16,14 @@ struct command {
     int (*run)(const struct invocation *invocation);
     const char *usage;
     const char *help;
-    const char *operand;                /* what its operand is called, NULL: it takes none */
-    bool takes_several;                 /* operands, up to OPERANDS_MAX */
-    unsigned flags;                     /* that it knows */
+    const char *operand;                /* the operand's name, or NULL if there is none */
+    bool takes_several;                 /* up to OPERANDS_MAX operands */
+    unsigned flags;                     /* the accepted options */
     bool is_plugin;                     /* exits like a monitoring plugin: any error is UNKNOWN */
-    void (*print_more_help)(FILE *out); /* prints what its help says beside that, NULL: nothing */
+    void (*print_more_help)(FILE *out); /* may be NULL */
 };
 
-/* Flags that every command knows; the others are in shared/invocation.h. */
+/* Flags that every command accepts; the others are in shared/invocation.h. */
 #define FLAG_SOCKET  (1U << 29)
 #define FLAG_HELP    (1U << 30)
 #define FLAG_VERSION (1U << 31)
@@ -32,18 +32,19 @@ struct command {
 struct option_row {
     unsigned flag;
     const char *name;
-    char letter;         /* 0: it has no short form */
-    const char *value;   /* what its value is called, NULL: it takes none */
-    const char *choices; /* values that a shell offers, separated by blanks; NULL: files for PATH
-                            and FILE, names of VIPs for NAME */
+    char letter;       /* the short form, or 0 */
+    const char *value; /* the value's name, or NULL if there is none */
+    /* Completions, separated by spaces. If NULL, PATH and FILE complete files, and NAME completes
+     * VIPs. */
+    const char *choices;
     const char *help;
 };
 
-/* The row of a flag's position in the table, NULL behind the last one. */
+/* Returns the option at `index`, or NULL past the end. */
 const struct option_row *options_at(size_t index);
-/* The row of "--name" or "-l", or NULL. */
+/* Returns the option for "--name" or "-l", or NULL. */
 const struct option_row *options_find(const char *word);
-/* How much of a help text fits into one line of a list: its first sentence or line. */
+/* Returns the length of a help text's summary: its first clause or line. */
 int options_summary(const char *help);
 /* Prints a line for each option that is in `flags`. */
 void options_print(unsigned flags, FILE *out);
@@ -59,9 +60,9 @@ void commands_print_help(const struct command *command, FILE *out);
 #define COMPLETE_OPTION "--complete"
 
 /*
- * `words` end in NULL: those behind the name of the program, the last one is to be completed, and
- * may be empty. Prints a line for each word that can stand there: the word, a tab, what it means.
- * One line ":files" means that the shell offers files. Returns an exit code.
+ * Prints the completions for the last of `words`, the NULL-terminated arguments after the program's
+ * name; the last may be empty. Each line has a word, a tab and a description. The line ":files"
+ * tells the shell to offer files. Returns an exit code.
  */
 int complete_print(char *const words[], FILE *out);
 

@@ -14,14 +14,14 @@
 
 #define COMPLETE_FILES ":files"
 
-/* What stands before the word that is completed. */
+/* The command line up to the word being completed. */
 struct line {
     const struct command *command;
-    bool has_command;             /* a word for it, even if there is no such command */
-    const char *socket;           /* CONTROL_SOCKET_DEFAULT if none is named */
-    const struct option_row *row; /* whose value the word is, or NULL */
-    const char *word;             /* as far as it is written */
-    const char *before;           /* "--vip=", of which the shell sees one word with the value */
+    bool has_command; /* true for an unknown command too */
+    const char *socket;
+    const struct option_row *row; /* the option that takes the word, or NULL */
+    const char *word;             /* typed so far */
+    const char *before;           /* a prefix such as "--vip=" */
     int before_length;
 };
 

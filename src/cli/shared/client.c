@@ -65,7 +65,7 @@ static int explain_connect(const char *path, int reason, struct client_error *er
     }
 }
 
-/* A connected socket, or -1 and `error`. */
+/* Returns a connected socket, or -1 and `error`. */
 static int connect_to(const char *path, bool follow, struct client_error *error)
 {
     const struct timeval wait = {.tv_sec = CLIENT_WAIT_S};
@@ -79,7 +79,7 @@ static int connect_to(const char *path, bool follow, struct client_error *error)
     fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd < 0)
         return fail(error, "cannot create a socket (%s): see 'ulimit -n'", strerror(errno));
-    /* A frozen daemon does not accept: connect() waits as long as a send may take. */
+    /* A frozen daemon does not accept; the send timeout also limits connect(). */
     (void)setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &wait, sizeof(wait));
     if (!follow)
         (void)setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof(wait));
@@ -111,15 +111,15 @@ int client_open(const char *path, const char *request, bool follow, struct clien
 
     if (fd < 0)
         return -1;
-    /* A daemon without a place for this client has answered so and closed: client_next() reads
-     * that. */
+    /* A daemon with too many clients has already sent an error and closed; client_next() reads that
+     * error. */
     if (send_request(fd, request) != 0 && errno != EPIPE && errno != ECONNRESET) {
         (void)fail(error, "cannot send the request to vipgossipd at %s (%s): see its log", path,
                    strerror(errno));
         (void)close(fd);
         return -1;
     }
-    buffer = malloc(CLIENT_VALUE_BYTES_MAX); /* the kernel gives only what is touched */
+    buffer = malloc(CLIENT_VALUE_BYTES_MAX); /* untouched pages cost no memory */
     if (buffer == NULL) {
         (void)fail(error, "out of memory");
         (void)close(fd);
@@ -129,13 +129,13 @@ int client_open(const char *path, const char *request, bool follow, struct clien
     return 0;
 }
 
-/* Reads some more. 1: there is more; 0: the end, after a whole value; -1 and `error`. */
+/* Reads more bytes. Returns 1, 0 at a clean end of the stream, or -1 and `error`. */
 static int receive(struct client *client, struct client_error *error)
 {
     const size_t rest = client->end - client->begin;
     ssize_t got;
 
-    /* A value that is not whole needs more than `rest` and at most the buffer: there is room. */
+    /* An incomplete value is smaller than the buffer, so there is always room to read. */
     memmove(client->buffer, client->buffer + client->begin, rest);
     client->begin = 0;
     client->end = rest;
@@ -170,7 +170,7 @@ int client_next(struct client *client, json_t **ret, struct client_error *error)
     }
 }
 
-/* Owns `value`, which is NULL if the bytes were none. */
+/* Takes ownership of `value`, which is NULL if the bytes were invalid. */
 static int take_value(json_t *value, json_t **ret, struct client_error *error)
 {
     const char *refusal;

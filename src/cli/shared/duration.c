@@ -8,8 +8,7 @@
 
 #define DURATION_MAX_MS INT64_C(86400000)
 
-/* Two units that are shown together: `major` units of `size` seconds, and what is left in `minor`.
- */
+/* Two units that are shown together, such as hours and minutes. */
 struct scale {
     int64_t size_s;
     const char *major;

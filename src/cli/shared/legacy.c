@@ -4,7 +4,7 @@
 
 #include <stddef.h>
 
-/* The sentences of that release. They are data, and must never be reworded. */
+/* The sentences of that release. They are lookup keys, and must never be reworded. */
 static const struct {
     const char *code;
     const char *sentence;

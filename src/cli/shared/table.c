@@ -33,7 +33,7 @@ void table_add(struct table *table, enum colour colour, const char *format, ...)
         const size_t capacity = table->capacity + 16 * table->columns;
         struct table_cell *cells = realloc(table->cells, capacity * sizeof(*cells));
         if (cells == NULL)
-            abort(); /* without a few kilobytes nothing sensible is left to do */
+            abort(); /* a few kilobytes are not available */
         table->cells = cells;
         table->capacity = capacity;
     }
@@ -45,7 +45,7 @@ void table_add(struct table *table, enum colour colour, const char *format, ...)
     utf8_clean(cell->text);
 }
 
-/* Characters of UTF-8: every byte but those that continue one. */
+/* Counts UTF-8 characters. */
 static size_t width(const char *text)
 {
     size_t ret = 0;

@@ -8,8 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Finds the daemon's container on any node, whatever its name: it is the one of this image that has
- * a health check. */
+/* Finds the daemon's container by its image and health check, so its name does not matter. */
 #define DOCKER_EXEC                                                                  \
     "docker exec $(docker ps -qf label=org.opencontainers.image.title=vipgossip -f " \
     "health=healthy -f health=starting) "
@@ -68,7 +67,7 @@ struct advice_text advice_apply(const struct snapshot *facts, const char *node)
     const struct wording restart = {"run 'systemctl restart vipgossipd'",
                                     "recreate the vipgossip container"};
 
-    if (facts->waits_for != NULL && !facts->environment) /* it cannot reload yet */
+    if (facts->waits_for != NULL && !facts->environment) /* a waiting daemon cannot reload */
         return advice_restart(facts, node);
     return phrase(facts, facts->environment ? restart : reload, node);
 }
@@ -101,8 +100,8 @@ bool advice_names_node(const char *text, const char *node)
     return !isalnum((unsigned char)text[strspn(text, ".-_")]);
 }
 
-/* `after` is the text behind the command. Peers have the same paths, unless a path has this node's
- * name in it. */
+/* Returns whether a command needs `path` as an option; `after` is the text that follows the
+ * command. Peers are assumed to use the same path, unless it contains this node's name. */
 static bool is_needed(const struct snapshot *facts, const char *path, const char *usual,
                       const char *after)
 {
@@ -122,14 +121,14 @@ static void print_option(const char *option, const char *path, FILE *out)
     (void)fprintf(out, " %s %s%s%s", option, quote, path, quote);
 }
 
-/* Of several commands joined by &&, only the last is ours. */
+/* Of several commands joined by &&, only the last is adapted. */
 static void print_command(const struct snapshot *facts, const char *command, const char *after,
                           FILE *out)
 {
     const char *last = strrchr(command, '&') != NULL ? strrchr(command, '&') + 1 : command;
     const char *ours = last + strspn(last, " ");
 
-    const bool is_sudo = begins(ours, "sudo "); /* repeats what was run, wherever that was */
+    const bool is_sudo = begins(ours, "sudo "); /* repeats the user's own command */
 
     ours += is_sudo ? strlen("sudo ") : 0;
     const bool is_tool = begins(ours, "vipgossip ") && !begins(ours, "vipgossip keygen");
@@ -174,8 +173,8 @@ char *advice_adapt(const struct snapshot *facts, const char *text)
 #define RENAME \
     "if %.63s is a copy, give it a host name of its own, or set VIPGOSSIP_NODE, and restart it"
 
-/* The section that lists `host`. A second section of that name would keep the daemon from starting.
- */
+/* Advises a node section for `host`. A second section of that name would keep the daemon from
+ * starting. */
 static void advise_section(const struct snapshot *facts, const struct snapshot_refusal *host,
                            struct diagnosis *ret)
 {
@@ -206,7 +205,7 @@ static void advise_listing(const struct snapshot *facts, const struct snapshot_r
         advise_section(facts, host, ret);
 }
 
-/* Only a person knows which of two hosts is the original. */
+/* Only the operator knows which of two hosts is the original. */
 static void advise_renaming(const struct snapshot *facts, const char *host, const char *name,
                             struct diagnosis *ret)
 {

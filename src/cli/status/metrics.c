@@ -25,11 +25,11 @@ enum unit {
     UNIT_DIFFERS, /* "differs" to 1, "same" to 0 */
 };
 
-/* A number, a truth or the length of a list in the facts. */
+/* A metric whose value is a number, a boolean or the length of a list in the status. */
 struct family {
-    const char *name; /* without vipgossip_, and _total of a counter */
+    const char *name; /* without "vipgossip_" and "_total" */
     const char *help;
-    const char *part; /* map in which `key` stands; NULL: in the thing itself */
+    const char *part; /* nested object that has `key`, or NULL */
     const char *key;
     enum unit unit;
     bool is_counter;
@@ -139,17 +139,17 @@ static const struct family counter_families[] = {
 enum type {
     TYPE_GAUGE,
     TYPE_COUNTER,
-    TYPE_INFO,     /* labels that say something; 1 */
+    TYPE_INFO,     /* the labels carry the data; the value is 1 */
     TYPE_STATESET, /* one sample for each possible state */
     TYPE_COUNT,
 };
 
-/* OpenMetrics names the family, the older format what its samples are called; that one refuses a
- * whole text for a type that it does not know. */
+/* OpenMetrics announces the family's name, and the older format the samples' name. A parser of the
+ * older format rejects the whole text if it meets an unknown type. */
 static const struct {
     const char *name;
-    const char *prometheus_name; /* in Prometheus' own format */
-    const char *suffix;          /* of its samples */
+    const char *prometheus_name;
+    const char *suffix; /* of the samples' name */
 } types[] = {
     [TYPE_GAUGE] = {"gauge", "gauge", ""},
     [TYPE_COUNTER] = {"counter", "counter", "_total"},
@@ -158,7 +158,6 @@ static const struct {
 };
 _Static_assert(COUNT(types) == TYPE_COUNT, "a line for each type");
 
-/* Where the text goes, and for whom it is. */
 struct text {
     FILE *out;
     enum metrics_format format;
@@ -173,7 +172,7 @@ static void print_head(const struct text *text, const char *name, enum type type
                   open ? types[type].name : types[type].prometheus_name, name, suffix, help);
 }
 
-/* A name comes from a configuration: it must not be able to end the label. */
+/* Escapes the value, so that a configured name cannot end the label. */
 static void print_label(FILE *out, const char *name, const char *value, const char *before)
 {
     (void)fprintf(out, "%s%s=\"", before, name);
@@ -188,7 +187,7 @@ static void print_label(FILE *out, const char *name, const char *value, const ch
     (void)fputc('"', out);
 }
 
-/* False: it is not known. */
+/* Returns false if the value is unknown. */
 static bool value_of(const json_t *fact, enum unit unit, double *ret)
 {
     static const double parts[] = {[UNIT_PLAIN] = 1,
@@ -217,7 +216,7 @@ static const json_t *fact_of(const struct family *family, const json_t *object)
     return json_object_get(map, family->key);
 }
 
-/* `label` is what a thing is called in its labels; NULL: there is one such thing. */
+/* `label` is the label that carries the object's name, or NULL for none. */
 static void print_sample(FILE *out, const struct family *family, const char *label,
                          const json_t *object)
 {
@@ -406,7 +405,7 @@ int metrics_command(const struct invocation *invocation)
     return CLI_DONE;
 }
 
-/* 'swarm-1 rtt'= ; a quote or '=' in a name would end it. */
+/* Prints 'swarm-1 rtt'=, replacing characters that would end the label. */
 static void print_perf_label(FILE *out, const char *name, const char *what)
 {
     (void)fputs(" '", out);

@@ -11,9 +11,8 @@ bool peer_is_silent(const struct snapshot_node *node)
     return node->state == NODE_IS_DEAD || node->state == NODE_IS_UNKNOWN;
 }
 
-/* The age of a datagram that did not fit, or PEER_RECENT_MS if there is none or a good one came
- * later.
- */
+/* Returns the age of a packet with the wrong key or cluster name, or PEER_RECENT_MS if there was
+ * none or a valid packet followed. */
 static int64_t mismatch_age_ms(const struct snapshot_node *node, int64_t age_ms)
 {
     const int64_t heard_ms = node->last_heard_ms;

@@ -68,8 +68,8 @@ bool problems_is_unserved(const struct view *view, const struct snapshot_vip *vi
            (vip->next == NULL || problems_is_vacant_too_long(view, vip->since_ms));
 }
 
-/* A check without a result for that long beyond its interval and timeout is not run any more. A
- * checker that died is back after a second or two, which is not worth a warning. */
+/* A check is stale once its result is this much overdue. A checker that died is back after a second
+ * or two, which is not worth a warning. */
 #define STALE_MS 5000
 
 static const char *const status_names[] = {
@@ -116,7 +116,7 @@ void problems_adapt(struct problems *problems, const struct snapshot *facts)
     adapt_all(problems->warnings, facts);
 }
 
-/* Nobody hears this node, and it may not know who has a VIP. */
+/* Reports that this node cannot send; critical if another host also answers for a VIP. */
 static void judge_mute(const struct view *view)
 {
     enum status status = STATUS_WARNING;
@@ -134,7 +134,7 @@ static void judge_mute(const struct view *view)
     }
 }
 
-/* The other host serves, so nothing has to be done in haste. */
+/* Only a warning, because the other host keeps serving. */
 static void report_idle_duplicate(const struct view *view)
 {
     problems_add(view, WARNING("duplicate_of_this_node"),
@@ -146,8 +146,8 @@ static void report_idle_duplicate(const struct view *view)
                     advice_restart(view->facts, "this host").text);
 }
 
-/* After a failed reload the file and the running configuration differ. Variables cannot change
- * under a process, so a refused reload leaves nothing to correct there. */
+/* After a failed reload, the file and the running configuration differ. Variables cannot change
+ * while a process runs, so they never need correcting. */
 static void judge_reload(const struct view *view, const struct snapshot_reload *reload)
 {
     const char *error = reload->error;
@@ -160,7 +160,7 @@ static void judge_reload(const struct view *view, const struct snapshot_reload *
     }
 }
 
-/* Does this node wait for an address of its own? */
+/* Reports a node that has not joined yet, and returns true if it is one. */
 static bool judge_waiting(const struct view *view)
 {
     const char *waits_for = view->facts->waits_for;
@@ -217,7 +217,7 @@ static void judge_check(const struct view *view, const struct snapshot_check *ch
     }
 }
 
-/* Managers of one swarm are compared by the index of its log; those of two swarms cannot be. */
+/* Managers are compared by the index of their swarm's log, which fails across two swarms. */
 static void judge_swarm(const struct view *view, const struct snapshot_list *split)
 {
     const char *one = split->items[0];
@@ -247,7 +247,7 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
         .warnings = json_array(),
     };
     if (judge_waiting(&view))
-        return; /* it hears nothing yet, so it can judge nobody */
+        return; /* a waiting node knows nothing about its peers */
     problems_find_cause(&view);
     judge_mute(&view);
     problems_report_cause(&view);

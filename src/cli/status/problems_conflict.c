@@ -17,7 +17,7 @@
 
 /* A standby probes an address about every ten seconds, and a host that has it replies. */
 #define PROBED_WITHIN_MS 15000
-/* Records tell of one VIP at a time. */
+/* A record reports on one VIP at a time. */
 #define GOSSIPED_WITHIN_MS 2000
 
 bool problems_conflict_is_over(const struct snapshot *facts, const struct snapshot_vip *vip)
@@ -81,7 +81,8 @@ static void report_unreachable_node(const struct view *view, const struct snapsh
                         node);
 }
 
-/* A node that restarts with a new key has never learnt the MAC addresses of its peers. */
+/* A node that restarts with a new key has never learnt its peers' MAC addresses, so it cannot name
+ * the host. */
 static void report_mismatched(const struct view *view, const struct snapshot_vip *vip,
                               const struct snapshot_list *nodes)
 {
@@ -98,7 +99,7 @@ static void report_mismatched(const struct view *view, const struct snapshot_vip
     "if it runs keepalived, stop keepalived everywhere else first and there last; if it needs " \
     "the address, give the VIP an unused address in %s on every node"
 
-/* Could there be a peer, although none is heard? */
+/* Returns whether the cluster may have peers, although none is heard. */
 static bool is_alone(const struct view *view)
 {
     EACH_NODE (node, view->facts)
@@ -149,7 +150,7 @@ static void report_foreign(const struct view *view, const struct snapshot_vip *v
                         advice_configuration(view->facts), view->self);
 }
 
-/* Removing the address there would cut the network off. */
+/* Never advises removing the address from the gateway: that would cut the network off. */
 static void report_gateway(const struct view *view, const struct snapshot_vip *vip)
 {
     problems_add(view, CRITICAL("address_conflict"),
@@ -181,11 +182,11 @@ bool problems_find_conflict(const struct view *view, const struct snapshot_vip *
     return snapshot_is(vip->reason_code, "address_in_use") && vip->holder == NULL;
 }
 
-/* Fewer moves are a restart of the nodes one by one, each there and back. */
+/* A rolling restart can cause fewer moves than this. */
 #define MOVES_MANY 12
-/* So often a node has to fall silent to be the reason for that. */
+/* A node that falls silent this often is blamed for the moves. */
 #define LAPSES_MANY 3
-/* So often a node has to have lost the VIP for that. */
+/* A VIP flaps once a silent holder has lost it this often. */
 #define LOSSES_MANY 3
 
 #define OWN_ADDRESS "if %s needs that address for itself, give the VIP an unused address; "
@@ -230,7 +231,7 @@ const struct snapshot_node *problems_duplicate_node(const struct view *view)
     return NULL;
 }
 
-/* The MAC address of the one that the others do not believe, if a VIP was seen there. */
+/* Returns the MAC address of the duplicate node if it was seen using a VIP, or NULL. */
 static const char *other_mac(const struct view *view)
 {
     EACH_VIP (vip, view->facts) {
@@ -256,7 +257,7 @@ void problems_find_duplicate(const struct view *view)
                     advice_disable(view->facts, host).text);
 }
 
-/* The node that falls silent most often, of those that do so again and again. */
+/* Returns the node that falls silent most often, or NULL if none does so repeatedly. */
 static const char *find_lapsing(const struct view *view)
 {
     const char *found = NULL;
@@ -319,7 +320,7 @@ static void judge_addresses(const struct view *view, const struct snapshot_vip *
                      "VIP %s has other addresses on %s than in the cluster, and moves there only "
                      "as a last resort",
                      vip->name, problems_join(others).text);
-    /* Only a person knows which hosts are the copies. */
+    /* Only the operator knows which hosts belong to which cluster. */
     problems_remedy(view,
                     "compare the VIP's addresses on all nodes; if they are being changed, finish "
                     "that; on hosts that belong to another cluster, set another `cluster` in %s "

@@ -13,14 +13,13 @@
 
 /* Two nodes with different keys or cluster names; one of them is this node. */
 struct mismatch {
-    const char *right; /* the one that agrees with a majority, if `is_certain` */
+    const char *right; /* agrees with a majority, if `is_certain` */
     const char *wrong;
     bool is_key;
     bool is_certain;
 };
 
-/* Nodes that live and have the same configuration as `hash`; those that do not live say nothing of
- * the present. */
+/* Lists the live nodes with this configuration hash. A dead node's hash may be outdated. */
 static struct snapshot_list nodes_with_hash(const struct view *view, const char *hash)
 {
     struct snapshot_list ret = {0};
@@ -31,8 +30,8 @@ static struct snapshot_list nodes_with_hash(const struct view *view, const char 
     return ret;
 }
 
-/* The largest camp, if it is larger than every other one; else nobody, as with a daemon that tells
- * no hashes. The camp with the hash `except`, which may be NULL, does not count. */
+/* Returns the largest group of nodes with one configuration, ignoring the hash `except`, which may
+ * be NULL. The list is empty on a tie, or if the daemon reports no hashes. */
 static struct snapshot_list largest_group(const struct view *view, const char *except)
 {
     struct snapshot_list best = {0};
@@ -51,7 +50,7 @@ static struct snapshot_list largest_group(const struct view *view, const char *e
     return best;
 }
 
-/* " (VIP mail)": where they differ, as far as records tell. */
+/* Returns " (VIP mail)": the VIPs that differ, as far as the records show. */
 static struct names difference(const struct snapshot_node *node)
 {
     const struct snapshot_list *vips = &node->config_vips;
@@ -62,7 +61,8 @@ static struct names difference(const struct snapshot_node *node)
     return ret;
 }
 
-/* Says that `odd` differs from `others`. Another node may have a file that it has not read yet. */
+/* Reports that `outlier` differs from `others`. The remedy never overwrites a configuration: it may
+ * be the first of a rollout, have settings for its own host, or not have been read yet. */
 static void report_mismatch(const struct view *view, const char *outlier,
                             const struct snapshot_list *others, const char *where)
 {
@@ -83,8 +83,8 @@ static void report_mismatch(const struct view *view, const char *outlier,
                         advice_configuration(facts), advice_apply(facts, "each node").text);
 }
 
-/* Heartbeats of a node that the file does not name: it is the file that lacks something. In an
- * open cluster they come from a node that was joining. */
+/* Returns whether an unlisted node sends heartbeats, so that the local configuration lacks it. In
+ * an open cluster such heartbeats come from a joining node. */
 static bool misses_a_node(const struct view *view)
 {
     const int64_t age_ms = view->facts->unlisted_ms;
@@ -121,7 +121,7 @@ void problems_find_config(const struct view *view)
     }
 }
 
-/* The former key stays as a backup. */
+/* Advises copying the key, keeping the old one as a backup. */
 static void advise_key_copy(const struct view *view, struct mismatch mismatch, const char *path,
                             struct diagnosis *ret)
 {
@@ -168,14 +168,14 @@ static void advise_mismatch(const struct view *view, struct mismatch mismatch,
                        restart.text);
 }
 
-/* The other nodes, by what keeps them from being heard. */
+/* The other nodes, grouped by why they are not heard. */
 struct silence {
     unsigned count; /* of nodes that should be heard */
     unsigned silent;
-    struct snapshot_list names; /* of all of them */
+    struct snapshot_list names; /* of the nodes in `count` */
     struct snapshot_list wrong_key;
     struct snapshot_list other_cluster;
-    struct snapshot_list refuse; /* the port is closed there */
+    struct snapshot_list refuse; /* their port is closed */
 };
 
 static void note(struct silence *silence, const struct snapshot_node *node)
@@ -197,8 +197,8 @@ static void note(struct silence *silence, const struct snapshot_node *node)
         snapshot_append(&silence->refuse, name);
 }
 
-/* This node is the odd one only if a majority differs from it: else its files may be the last good
- * ones. */
+/* Blames this node only if a majority differs from it; otherwise its key and name may be the
+ * correct ones. */
 static void blame_key_or_name(struct view *view, const struct silence *silence)
 {
     const bool is_key = silence->wrong_key.count > silence->other_cluster.count;
@@ -215,7 +215,7 @@ static void blame_key_or_name(struct view *view, const struct silence *silence)
     advise_mismatch(view, mismatch, ret);
 }
 
-/* All others are silent at once: that points at this host. */
+/* Blames this host, because all other nodes are silent at once. */
 static void blame_host(struct view *view, const struct silence *silence)
 {
     const struct names all = problems_join(&silence->names);
@@ -252,14 +252,14 @@ void problems_find_cause(struct view *view)
     EACH_NODE (node, view->facts)
         if (!node->self)
             note(&silence, node);
-    /* Datagrams that do not fit have arrived, so the network of this host works. */
+    /* Packets with the wrong key or name have arrived, so this host's network works. */
     if (silence.wrong_key.count + silence.other_cluster.count > 0)
         blame_key_or_name(view, &silence);
     else if (silence.count > 1 && silence.silent == silence.count)
         blame_host(view, &silence);
 }
 
-/* Is a VIP served badly for that reason, or nobody here knows whether it is served? */
+/* Returns whether a VIP is unserved, or in use on an unknown host. */
 static bool affects_a_vip(const struct view *view)
 {
     EACH_VIP (vip, view->facts) {
@@ -269,7 +269,8 @@ static bool affects_a_vip(const struct view *view)
     return false;
 }
 
-/* Is the interface of a VIP of no use? That was said, and explains the silence. */
+/* Returns whether a VIP's interface is unusable. That has its own report and explains the
+ * silence. */
 static bool has_bad_link(const struct view *view)
 {
     EACH_VIP (vip, view->facts) {
@@ -292,7 +293,7 @@ void problems_report_cause(const struct view *view)
     problems_remedy(view, "%s", view->cut_off.text.remedy);
 }
 
-/* This node and those that it hears: they have one key and one name of the cluster. */
+/* Counts this node and the live peers, which all share its key and cluster name. */
 static size_t count_live(const struct view *view)
 {
     size_t count = 1;
@@ -304,8 +305,8 @@ static size_t count_live(const struct view *view)
     return count;
 }
 
-/* A node with another key or cluster name. Only a majority hands out its own files: else this node
- * may be the odd one. */
+/* Reports a peer with another key or cluster name. The peer is blamed only if this node is part of
+ * a majority. */
 static void judge_mismatch(const struct view *view, const struct snapshot_node *node)
 {
     const char *name = node->name;
@@ -323,9 +324,9 @@ static void judge_mismatch(const struct view *view, const struct snapshot_node *
     problems_remedy(view, "%s", text.remedy);
 }
 
-/* What came back in place of a reply says where to look. A host without the daemon reports the
- * closed port at once. A host that is off is reported only when its ARP entry has expired, so until
- * then silence must not be blamed on the daemon. */
+/* The ICMP error, if any, points to the cause. A host without the daemon reports the closed port at
+ * once. A host that is off is reported only when its ARP entry has expired, so silence must not be
+ * blamed on the daemon. */
 static void judge_dead(const struct view *view, const struct snapshot_node *node)
 {
     const char *name = node->name;
@@ -386,7 +387,7 @@ static void judge_silence(const struct view *view, const struct snapshot_node *n
         judge_dead(view, node);
 }
 
-/* Is one of these VIPs in a group? Then an interface may be the reason. */
+/* Returns whether one of these VIPs is in a group, where an interface may be the cause. */
 static bool is_grouped(const struct view *view, const struct snapshot_list *names)
 {
     EACH_VIP (vip, view->facts)
@@ -395,7 +396,7 @@ static bool is_grouped(const struct view *view, const struct snapshot_list *name
     return false;
 }
 
-/* What the checks of another node say. Those of this node are judged one by one. */
+/* Reports an unhealthy peer. This node's own checks are judged one by one. */
 static void judge_fitness(const struct view *view, const struct snapshot_node *node)
 {
     const char *name = node->name;
@@ -435,8 +436,8 @@ static void advise_path(const struct view *view, const char *from, const char *t
                     (int)view->facts->port, from, to, is_both_ways ? " and back" : "", to);
 }
 
-/* A path has two directions: this node hears the other one, and the other one says that it hears
- * this one. */
+/* Checks both directions: whether this node hears the peer, and whether the peer reports hearing
+ * this node. */
 static void judge_path(const struct view *view, const struct snapshot_node *node)
 {
     static const char relayed[] = "relayed via ";
@@ -458,7 +459,7 @@ static void judge_path(const struct view *view, const struct snapshot_node *node
     }
 }
 
-/* A cluster works over far paths if `interval` fits. */
+/* A long round trip is fine as long as it is shorter than `interval`. */
 static void judge_distance(const struct view *view, const struct snapshot_node *node)
 {
     const char *name = node->name;

@@ -22,7 +22,7 @@ static bool find_unanswered(const struct view *view)
 {
     const struct snapshot *facts = view->facts;
     const struct snapshot_join *join = &facts->join;
-    /* The first node of a shared list, which is meant to run alone until the others come. */
+    /* The first node of a shared list is meant to run alone until the others start. */
     const bool is_intended = join->self.count > 0 && facts->min_nodes == 1;
 
     if (join->silent_ms < GRACE_MS || is_intended)
@@ -44,7 +44,7 @@ static bool find_unanswered(const struct view *view)
     return true;
 }
 
-/* Where broadcasts have found a peer, this is only a note. */
+/* Reports a routed VIP without `join`. Once broadcasts have found a peer, this is only a note. */
 static bool find_missing(const struct view *view)
 {
     const struct snapshot *facts = view->facts;
@@ -60,7 +60,7 @@ static bool find_missing(const struct view *view)
     return true;
 }
 
-/* Nobody in `join` answers, or it is missing. Returns whether that was reported. */
+/* Reports that `join` is missing or unanswered, and returns true if so. */
 static bool find_join_problem(const struct view *view)
 {
     return find_unanswered(view) || find_missing(view);

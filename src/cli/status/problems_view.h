@@ -23,11 +23,11 @@ struct problem_kind {
 
 /* Why this node hears nobody, or only a minority. */
 struct cut_off {
-    struct problem_kind kind; /* its code is NULL if this node is not cut off */
+    struct problem_kind kind; /* the code is NULL if this node is not cut off */
     struct diagnosis text;
 };
 
-/* What every rule needs beside the VIP, node or check that it looks at. */
+/* The context of every rule. */
 struct view {
     const struct snapshot *facts;
     const char *self; /* name of this node */
@@ -49,13 +49,13 @@ void problems_add(const struct view *view, struct problem_kind kind, const char 
 void problems_remedy(const struct view *view, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
-/* Are so many nodes more than half of all? Those that are down count: they may be the right ones.
- */
+/* Returns whether `count` is more than half of all nodes. Dead nodes count, because their
+ * configuration may be the correct one. */
 bool problems_is_majority(const struct view *view, size_t count);
 
 /* Returns whether a VIP has no holder, other than for the moment that a failover takes. */
 bool problems_is_unserved(const struct view *view, const struct snapshot_vip *vip);
-/* Sets the remedy of a node that hears no peer, although a host answers for a VIP. */
+/* Sets the remedy for a node that hears no peer while some host answers for a VIP. */
 void problems_advise_unreachable_peer(const struct view *view);
 
 /* Sets view->cut_off if this node is cut off. Its other symptoms are then not reported. */
@@ -63,22 +63,23 @@ void problems_find_cause(struct view *view);
 /* Reports view->cut_off, as critical if a VIP is affected. */
 void problems_report_cause(const struct view *view);
 void problems_find_vip(const struct view *view, const struct snapshot_vip *vip);
-/* Another host answers for the VIP. True if nobody holds it for that reason. */
+/* Reports another host that answers for the VIP. Returns true if that leaves it without a
+ * holder. */
 bool problems_find_conflict(const struct view *view, const struct snapshot_vip *vip);
 /* Returns whether some node runs with another key or cluster name. */
 bool problems_has_mismatch(const struct view *view);
-/* Another program has the VIP, on a node. True if nobody holds it for that reason. */
+/* Reports a VIP that another program has added. Returns true if that leaves it without a holder. */
 bool problems_find_taken(const struct view *view, const struct snapshot_vip *vip);
-/* A node under whose name two daemons run, or NULL; it explains strange hosts and moves. */
+/* Returns a node whose name two daemons use, or NULL. That explains conflicts and moves. */
 const struct snapshot_node *problems_duplicate_node(const struct view *view);
 void problems_find_duplicate(const struct view *view);
-/* A VIP that moves again and again. */
+/* Reports a VIP that flaps. */
 void problems_find_moves(const struct view *view, const struct snapshot_vip *vip);
-/* Nodes whose files are others than those of the rest. */
+/* Reports nodes whose configuration differs from that of the others. */
 void problems_find_config(const struct view *view);
-/* Ambiguous names, and nodes that have other addresses for a VIP. */
+/* Reports ambiguous names, and nodes that have other addresses for a VIP. */
 void problems_find_identity(const struct view *view);
-/* Too few nodes or standbys. Runs last, because most other problems explain that. */
+/* Reports too few nodes or standbys. Runs last, because most other problems explain a shortage. */
 void problems_find_redundancy(const struct view *view);
 bool problems_is_vacant_too_long(const struct view *view, int64_t vacant_ms);
 /* A node without an address serves nothing and hears no holder: CRITICAL after the startup. */

@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* The hook cannot move or look up the VIP's addresses. */
+/* Reports that the hook cannot move or look up the VIP's addresses. */
 static void judge_cloud(const struct view *view, const struct snapshot_vip *vip)
 {
     if (vip->move_error != NULL) {
@@ -36,13 +36,13 @@ bool problems_is_idle_role(const struct snapshot_check *check)
     return check->role && check->ok == TRUTH_NO && check->detail != NULL && !check->error;
 }
 
-/* A check without a list of VIPs is for all of them. */
+/* A check without a list of VIPs applies to all of them. */
 static bool applies_to(const struct snapshot_check *check, const char *vip)
 {
     return check->vips.count == 0 || snapshot_has(&check->vips, vip);
 }
 
-/* A check of one VIP of a group counts for the others too. */
+/* A check for one VIP of a group applies to the whole group. */
 static bool concerns(const struct view *view, const struct snapshot_check *check,
                      const struct snapshot_vip *vip)
 {
@@ -56,7 +56,7 @@ static bool concerns(const struct view *view, const struct snapshot_check *check
     return false;
 }
 
-/* Is a VIP without a holder because its role check passes nowhere? True if that was said. */
+/* Reports a VIP whose role check passes on no candidate, and returns true if so. */
 static bool judge_role(const struct view *view, const struct snapshot_vip *vip)
 {
     if (view->facts->starting || vip->holder != NULL || vip->next != NULL)
@@ -80,7 +80,7 @@ enum tier {
     TIER_DRAINED = 2,
 };
 
-/* Only the path of the heartbeats is broken, and the holder goes on serving. True if so. */
+/* Reports a holder that keeps serving although its heartbeats are lost. Returns true if so. */
 static bool judge_held_on_link(const struct view *view, const struct snapshot_vip *vip)
 {
     const struct snapshot_node *holder = snapshot_node(view->facts, vip->holder);
@@ -98,7 +98,6 @@ static bool judge_held_on_link(const struct view *view, const struct snapshot_vi
     return true;
 }
 
-/* What is wrong with the interface, and what to do. */
 static void report_link(const struct view *view, const struct snapshot_vip *vip, enum status status)
 {
     const char *interface = snapshot_or(vip->interface, "?");
@@ -126,8 +125,8 @@ static void report_link(const struct view *view, const struct snapshot_vip *vip,
         problems_remedy(view, "create the interface, or correct its name in %s and %s",
                         configuration, apply.text);
     } else if (vip->link == LINK_IS_PORT) {
-        /* Both the host's address and the VIP have to leave the port; doctor knows which has not.
-         */
+        /* Both the host's address and the VIP must move off the port; doctor finds out which has
+         * not. */
         problems_add(view, PROBLEM(status, "interface_is_port"), "%s: interface %s is a port of %s",
                      head, interface, port_of);
         problems_remedy(view,
@@ -141,7 +140,7 @@ static void report_link(const struct view *view, const struct snapshot_vip *vip,
     }
 }
 
-/* This node's interface cannot carry the VIP. True if nobody holds the VIP for that reason. */
+/* Reports an unusable interface. Returns true if that leaves the VIP without a holder. */
 static bool judge_link(const struct view *view, const struct snapshot_vip *vip)
 {
     const enum status status = problems_is_unserved(view, vip) ? STATUS_CRITICAL : STATUS_WARNING;
@@ -154,7 +153,7 @@ static bool judge_link(const struct view *view, const struct snapshot_vip *vip)
     return status == STATUS_CRITICAL;
 }
 
-/* The nodes in fault on the VIP: critical while nobody holds it. True if that was said. */
+/* Reports the nodes in state fault. Returns true if that leaves the VIP without a holder. */
 static bool judge_faults(const struct view *view, const struct snapshot_vip *vip)
 {
     const char *name = vip->name;
@@ -201,7 +200,7 @@ static void report_former_voters(const struct view *view, const struct snapshot_
                     problems_join(&vip->votes.former).text);
 }
 
-/* Mode quorum, on the minority side of a partition. True if it was said. */
+/* Reports the minority side of a partition in mode quorum. Returns true if so. */
 static bool judge_majority(const struct view *view, const struct snapshot_vip *vip)
 {
     const char *name = vip->name;
@@ -243,7 +242,7 @@ static void judge_vacancy(const struct view *view, const struct snapshot_vip *vi
     }
 }
 
-/* The VIP does not wait for it: an address that answers is worth more than none. */
+/* Only a warning: the VIP stays up even if its service fails. */
 static void judge_service(const struct view *view, const struct snapshot_vip *vip)
 {
     const struct snapshot_service *service = &vip->service;
@@ -256,7 +255,7 @@ static void judge_service(const struct view *view, const struct snapshot_vip *vi
     }
 }
 
-/* A standby says so too: a router that pins the MAC address would not follow the VIP here. */
+/* Reported on a standby too: a router that pins the MAC address would not follow the VIP here. */
 static void judge_mac(const struct view *view, const struct snapshot_vip *vip)
 {
     const char *name = vip->name;
@@ -297,7 +296,7 @@ static void judge_mac(const struct view *view, const struct snapshot_vip *vip)
     }
 }
 
-/* It is held without its routes rather than not at all. */
+/* Only a warning: the VIP stays up even if a route is missing. */
 static void judge_routes(const struct view *view, const struct snapshot_vip *vip)
 {
     SNAPSHOT_EACH (struct snapshot_route, route, vip->routes, vip->routes_count) {
@@ -311,8 +310,8 @@ static void judge_routes(const struct view *view, const struct snapshot_vip *vip
     }
 }
 
-/* Is the VIP on its way to another node? A node that releases it is `holder`, but not in `holders`.
- * In mode quorum that lasts until the service has stopped. */
+/* Returns whether a switchover is in progress. A releasing node is `holder`, but is not in
+ * `holders`. In mode quorum that lasts until the service has stopped. */
 static bool judge_switchover(const struct view *view, const struct snapshot_vip *vip,
                              const char *holder)
 {
@@ -335,7 +334,7 @@ static bool judge_switchover(const struct view *view, const struct snapshot_vip 
     return true;
 }
 
-/* Does the node that is next in line rank in a better tier than the holder? */
+/* Returns whether the next node in line ranks in a better tier than the holder. */
 static bool has_better_successor(const struct view *view, const struct snapshot_vip *vip,
                                  int64_t tier)
 {
@@ -365,7 +364,7 @@ static void report_successor_waits(const struct view *view, const struct snapsho
                     holder, next, next);
 }
 
-/* Unhealthy or drained nodes serve when nobody else lives (fail_open). */
+/* Unhealthy or drained nodes serve when no other candidate is alive (fail_open). */
 static void judge_tier(const struct view *view, const struct snapshot_vip *vip)
 {
     const char *name = vip->name;
@@ -402,7 +401,7 @@ static void judge_tier(const struct view *view, const struct snapshot_vip *vip)
     }
 }
 
-/* A restarted standby has probed the VIP again after that time. */
+/* A restarted standby probes the VIP again within this time. */
 #define RESTART_MS 15000
 
 /* The network carries heartbeats but drops the VIP. If one standby reaches the VIP, the network
@@ -441,15 +440,16 @@ static void judge_reach(const struct view *view, const struct snapshot_vip *vip)
         holder);
 }
 
-/* Does what is wrong with it follow from this node's hearing nobody, or from a node that is there
- * twice? */
+/* Returns whether the VIP's problems merely follow from this node being cut off, or from a
+ * duplicate node. */
 static bool is_consequence(const struct view *view, const struct snapshot_vip *vip)
 {
     return (view->cut_off.kind.code != NULL && vip->sees_majority != TRUTH_NO) ||
            problems_duplicate_node(view) != NULL;
 }
 
-/* A node that leaves the VIP to another host is in fault too, though nothing is wrong with it. */
+/* A node that leaves the VIP to another host is in state fault, although nothing is wrong with
+ * it. */
 static bool yields_to_other_host(const struct snapshot_vip *vip)
 {
     return vip->error == NULL && (vip->answered_by != NULL || vip->conflict.is_known);
@@ -469,7 +469,7 @@ void problems_find_vip(const struct view *view, const struct snapshot_vip *vip)
         /* Two holders are worse than their cause. */
         if (vip->holder != NULL && problems_duplicate_node(view) == NULL)
             (void)problems_find_conflict(view, vip);
-        /* What fails on this host does not follow from that, and it may be the last one alive. */
+        /* Local failures have their own causes, and this may be the last live node. */
         if (!explained && vip->state == VIP_IS_FAULT && !yields_to_other_host(vip))
             (void)judge_faults(view, vip);
         judge_service(view, vip);

@@ -28,7 +28,7 @@ struct field {
     const char *key;
     enum kind kind;
     size_t offset;
-    size_t count;               /* of `words`, or of the elements that an array has room for */
+    size_t count;               /* of `words`, or the capacity of an array */
     const char *const *words;   /* indexed by the member's enum */
     const struct field *fields; /* of an object, or of each element */
     size_t element_size;
@@ -361,7 +361,7 @@ static void read_field(json_t *json, const struct field *field, char *owner)
     }
 }
 
-/* `ret` is zeroed, and begins with `is_known`. */
+/* `ret` must be zeroed, and its first member must be `is_known`. */
 static void read_object(const json_t *json, const struct field *fields, void *ret)
 {
     *(bool *)ret = json_is_object(json);
@@ -369,15 +369,16 @@ static void read_object(const json_t *json, const struct field *fields, void *re
         read_field(json_object_get(json, field->key), field, ret);
 }
 
-/* Derives what the daemon of an earlier release does not say. */
+/* Derives the keys that a daemon of an earlier release does not report. */
 static void complete(const json_t *json, struct snapshot *ret)
 {
-    /* Its variables name nodes by their addresses. */
+    /* When configured by variables, such a daemon names nodes by their addresses. */
     if (json_object_get(json, "environment") == NULL)
         ret->environment = snapshot_is(ret->nodes[0].name, ret->nodes[0].addresses.items[0]);
     if (json_object_get(json, "container") == NULL)
         ret->container = ret->environment;
-    /* It only counts wrong MACs, which describes the present while the node was never heard. */
+    /* Such a daemon only counts authentication failures. The count proves a wrong key only if the
+     * node was never heard. */
     for (size_t i = 0; i < ret->nodes_count; i++) {
         const json_t *node = json_array_get(json_object_get(json, "nodes"), i);
 
@@ -447,7 +448,7 @@ void snapshot_free(struct snapshot *snapshot)
     free(snapshot);
 }
 
-/* Any other time counts: the clock may have been set, and a copy may keep an older one. */
+/* Any different time counts: the clock may have been set, or a copied file may be older. */
 void snapshot_check_file(struct snapshot *snapshot)
 {
     struct stat status;

@@ -28,7 +28,7 @@ struct style {
     bool json;
     bool watch;
     bool perfdata;
-    bool redraw; /* --watch on a terminal: each block takes the place of the one before */
+    bool redraw; /* --watch on a terminal: each block replaces the last */
 };
 
 static const struct {
@@ -41,7 +41,7 @@ static const struct {
     [STATUS_UNKNOWN] = {"UNKNOWN", COLOUR_RED},
 };
 
-/* One object, indented; with --watch one per line, for a program that reads them as they come. */
+/* Prints one indented object; with --watch, one object per line, for streaming readers. */
 static void print_json(json_t *facts, const struct style *style)
 {
     const size_t layout = style->watch ? JSON_COMPACT : JSON_INDENT(2);
@@ -122,7 +122,7 @@ static enum colour vip_state_colour(const struct snapshot_vip *vip)
     return vip->state == VIP_IS_HOLDING ? COLOUR_GREEN : COLOUR_NONE;
 }
 
-/* By how many standbys: "by 2", "by 1, not by 1", "not by 2"; "-" while nobody has asked. */
+/* Adds how many standbys reach the VIP: "by 2", "by 1, not by 1", or "-" before the first probe. */
 static void add_reach(struct table *table, const struct snapshot_vip *vip)
 {
     const size_t reached = vip->verified_by.count;
@@ -275,7 +275,7 @@ static void add_check_state(struct table *table, const struct snapshot_check *ch
         table_add(table, COLOUR_YELLOW, "unknown");
 }
 
-/* What its failure does: "unhealthy", "priority -20", "unhealthy for web". */
+/* Adds the effect of a failure: "unhealthy", "priority -20", "unhealthy for web". */
 static void add_check_effect(struct table *table, const struct snapshot_check *check)
 {
     const int64_t weight = check->weight;
@@ -366,7 +366,7 @@ static void print_with_perfdata(const struct snapshot *facts, const struct probl
     free(text);
 }
 
-/* Asks the daemon and prints one block. Returns the exit code. */
+/* Fetches the status and prints one block. Returns the exit code. */
 static int show(const char *socket, const struct style *style, FILE *err)
 {
     struct client_error error;

@@ -18,7 +18,7 @@
 
 #define LOSS_PERCENT   10.0
 #define STALLS_MANY    3
-#define SILENCE_LAG_MS 5000 /* between a cause of silence and the end of the silence */
+#define SILENCE_LAG_MS 5000 /* from a mismatched packet to the end of the silence */
 
 void status_print_remedy(FILE *out, const char *format, ...)
 {
@@ -36,7 +36,7 @@ void status_print_remedy(FILE *out, const char *format, ...)
     free(text);
 }
 
-/* A manager of its swarm has drained it, so it serves last. */
+/* Notes a node that its swarm has drained or paused. */
 static void print_availability(const struct snapshot_node *node, FILE *out)
 {
     const char *name = node->name;
@@ -50,7 +50,7 @@ static void print_availability(const struct snapshot_node *node, FILE *out)
     status_print_remedy(out, "to undo it, run 'docker node update --availability active %s'", name);
 }
 
-/* Some standbys reach the holder and some do not. */
+/* Notes the standbys that cannot reach the holder while others can. */
 static void print_reach(const struct snapshot_vip *vip, FILE *out)
 {
     const struct snapshot_list *unverified = &vip->unverified_by;
@@ -68,7 +68,8 @@ static void print_reach(const struct snapshot_vip *vip, FILE *out)
     }
 }
 
-/* ", for 3 m 12 s, by alice"; what another node knows began when it heard of the drain. */
+/* Prints ", for 3 m 12 s, by alice". For a peer, the time counts from when the drain became known
+ * here. */
 static void print_drain_details(const struct snapshot_node *node, FILE *out)
 {
     const int64_t since_ms = node->drained_ms;
@@ -84,7 +85,7 @@ static void print_drain_details(const struct snapshot_node *node, FILE *out)
         (void)fprintf(out, ", by uid %" PRId64, uid);
 }
 
-/* An order that somebody may have forgotten. */
+/* Notes a drain, which the operator may have forgotten. */
 static void print_drained(const struct snapshot_node *node, FILE *out)
 {
     const char *name = node->name;
@@ -107,8 +108,8 @@ static void print_drained(const struct snapshot_node *node, FILE *out)
     }
 }
 
-/* A shutdown is no problem; one that was not meant looks the same from here, as does a node that
- * has come back with another port. */
+/* A clean shutdown is not a problem, but gets a note: an unintended one looks the same from here,
+ * as does a node that restarted on another port. */
 static void print_left(const struct snapshot *facts, const struct snapshot_node *node, FILE *out)
 {
     const char *name = node->name;
@@ -136,8 +137,8 @@ static bool is_live_peer(const struct snapshot *facts, const char *name)
     return node->state == NODE_IS_ALIVE && !node->self;
 }
 
-/* Other nodes that hear each other through this one, say. What concerns this node itself is a
- * problem. */
+/* Notes peers that do not hear each other directly. A broken path to this node is reported as a
+ * problem instead. */
 static void print_broken_paths(const struct snapshot *facts, const struct snapshot_node *node,
                                FILE *out)
 {
@@ -156,7 +157,7 @@ static void print_broken_paths(const struct snapshot *facts, const struct snapsh
     }
 }
 
-/* A lossy path, which heartbeats survive and connections suffer from. */
+/* Notes packet loss, which heartbeats tolerate but which hurts connections. */
 static void print_loss(const struct snapshot *facts, const struct snapshot_node *node, FILE *out)
 {
     const double loss = node->loss_percent;
@@ -181,13 +182,13 @@ static void print_stalls(const struct snapshot *facts, FILE *out)
     }
 }
 
-/* Returns whether the node sent packets of that kind until its silence ended, or later. */
+/* Returns whether the node sent mismatched packets until its silence ended, or later. */
 static bool explains_silence(int64_t age_ms, int64_t silence_ms)
 {
     return age_ms >= 0 && age_ms <= silence_ms + SILENCE_LAG_MS;
 }
 
-/* Why the VIP moved, if the holder ran all the time. Again and again is a problem. */
+/* Notes a move caused by a holder that was briefly silent. Repeated moves are a problem instead. */
 static void print_brief_silence(const struct snapshot *facts, const struct snapshot_vip *vip,
                                 FILE *out)
 {
@@ -255,7 +256,7 @@ static void print_obstacle(const struct snapshot *facts, const struct snapshot_v
     (void)fputs(".\n", out);
 }
 
-/* Connections that outlive a planned move. */
+/* Notes the connections that outlive a switchover, and why some could not. */
 static void print_kept(const struct snapshot *facts, const struct snapshot_vip *vip, FILE *out)
 {
     const struct snapshot_kept *kept = &vip->kept_connections;

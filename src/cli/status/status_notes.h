@@ -9,7 +9,7 @@
 
 #include <stdio.h>
 
-/* One line each, "Note: ...", between the problems and the tables. */
+/* Prints the "Note: ..." lines that come between the problems and the tables. */
 void status_print_notes(const struct snapshot *facts, FILE *out);
 
 /* Prints the indented line that follows a problem or a note. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * command: `vipgossip doctor`, which looks at everything that a VIP needs on this host.
+ * command: `vipgossip doctor`, which checks everything that a VIP needs on this host.
  */
 #ifndef DOCTOR_COMMAND_H
 #define DOCTOR_COMMAND_H
@@ -13,12 +13,12 @@
 /* Returns the exit code. */
 int doctor_command(const struct invocation *invocation);
 
-/* The file of the configuration that the doctor looks at. False: it is the environment. */
+/* Finds the configuration file that the doctor checks. Returns false if the environment is used. */
 #define DOCTOR_FILE_BYTES 512
 bool doctor_find_configuration(const struct invocation *invocation,
                                char path[static DOCTOR_FILE_BYTES]);
 
-/* What `vipgossip help doctor` says beside its usage. */
+/* Prints the list of checks for `vipgossip help doctor`. */
 void doctor_list_checks(FILE *out);
 
 #endif

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * command: the subcommands that report changes as they happen, or afterwards.
- * Each returns its exit code.
+ * command: `vipgossip events` and `vipgossip follow`. Each returns its exit code.
  */
 #ifndef EVENTS_COMMAND_H
 #define EVENTS_COMMAND_H

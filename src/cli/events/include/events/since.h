@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: MIT
 /*
- * since: a point in time as people write it.
+ * since: parses the argument of --since.
  */
 #ifndef EVENTS_SINCE_H
 #define EVENTS_SINCE_H
 
 #include <stdint.h>
 
-/* What may be written, for an error. */
+/* The accepted forms, for help and error messages. */
 #define SINCE_FORMS "10m, 2h, 3d, 03:00, 2026-11-22, '2026-11-22 03:00' or 2026-11-22T03:00:00Z"
 
 /*
- * Milliseconds since 1970 of a span before `now_ms` ("90m", "2h", "3d"), of the last time that the
- * clock showed an hour ("03:00"), or of a date, with or without a time. Without a zone it is that
- * of this host. -1: it is none of these.
+ * Returns milliseconds since 1970 for a duration before `now_ms` ("90m", "2h", "3d"), the latest
+ * occurrence of a time of day ("03:00"), or a date with an optional time. The default zone is the
+ * local one. Returns -1 for anything else.
  */
 int64_t since_parse_ms(const char *text, int64_t now_ms);
 

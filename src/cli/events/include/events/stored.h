@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * stored: the events that a daemon has written down (ipc/archive.h), for when it does not run and
- * somebody wants to know why.
+ * stored: reads the saved events (ipc/archive.h) while the daemon is not running.
  */
 #ifndef EVENTS_STORED_H
 #define EVENTS_STORED_H
@@ -14,8 +13,8 @@ struct stored_reader {
     void *arg;
 };
 
-/* Hands over each event, the oldest first. Their number; 0: there are none, or the file is not for
- * this user to read. */
+/* Passes each event to the reader, oldest first, and returns their number; 0 also if the file is
+ * unreadable. */
 size_t stored_events(const char *state_dir, const struct stored_reader *reader);
 
 #endif

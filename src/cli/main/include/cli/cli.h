@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * cli: the command `vipgossip`, from its arguments to its exit code. It asks a running daemon over
- * the control socket and puts facts into words; it changes nothing on the network.
+ * cli: the `vipgossip` command, from its arguments to its exit code.
  */
 #ifndef CLI_CLI_H
 #define CLI_CLI_H

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * invocation: what every subcommand of `vipgossip` gets, and what it gives back.
+ * invocation: the arguments and exit codes of the subcommands of `vipgossip`.
  */
 #ifndef SHARED_INVOCATION_H
 #define SHARED_INVOCATION_H
@@ -13,12 +13,12 @@
 /* Exit codes of every command but `status`, whose codes are those of monitoring plugins. */
 enum cli_exit {
     CLI_DONE = 0,
-    CLI_REFUSED = 1, /* refused, failed */
+    CLI_REFUSED = 1, /* or failed */
     CLI_USAGE = 2,
     CLI_NO_DAEMON = 3, /* no daemon answers, or no access to its socket */
 };
 
-/* Standard input, output and error; tests hand in their own. They stay the caller's. */
+/* Standard input, output and error, which the caller owns. Tests pass their own. */
 struct cli_streams {
     FILE *in;
     FILE *out;
@@ -51,11 +51,11 @@ struct invocation {
     size_t operand_count;
     unsigned flags;            /* of enum command_flag */
     const char *vip;           /* NULL: all */
-    int64_t wait_ms;           /* -1: not at all */
-    const char *config;        /* NULL: where the daemon looks */
-    const char *format;        /* of metrics; NULL: openmetrics */
-    const char *listen;        /* of serve; NULL: where it listens by itself */
-    const char *allowed_hosts; /* of serve: names between commas; NULL: none */
+    int64_t wait_ms;           /* -1: do not wait */
+    const char *config;        /* NULL: the daemon's default */
+    const char *format;        /* for metrics; NULL: openmetrics */
+    const char *listen;        /* for serve; NULL: the default address */
+    const char *allowed_hosts; /* for serve, separated by commas; may be NULL */
     const char *since;         /* NULL: all */
     struct cli_streams streams;
 };

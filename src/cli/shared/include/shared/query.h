@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * query: for commands that have the daemon do something and wait for the result.
+ * query: helpers for commands that send the daemon a request and wait for the result.
  */
 #ifndef SHARED_QUERY_H
 #define SHARED_QUERY_H
@@ -9,15 +9,15 @@
 
 #include <jansson.h>
 
-/* Sends a request and reads its one answer. CLI_DONE with a new reference, or an exit code after
- * saying why. */
+/* Sends a request and reads its reply. Returns CLI_DONE and a new reference, or prints an error and
+ * returns an exit code. */
 int query_daemon(const struct invocation *invocation, const char *request, json_t **ret);
 
 /* Does the same, but sends `fallback` to a daemon of an earlier release that lacks the request. */
 int query_daemon_or(const struct invocation *invocation, const char *request, const char *fallback,
                     json_t **ret);
 
-/* Between two looks at whether it is done. */
+/* The pause between two polls of the status. */
 #define QUERY_POLL_MS 20
 
 /* CLOCK_BOOTTIME. */

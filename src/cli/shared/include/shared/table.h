@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * table: aligned columns for people. Widths are those of the text, colour or not; every control
- * character that comes from outside is shown as '?', so that no name can steer a terminal.
+ * table: prints aligned columns. Colour codes do not count towards widths. Control characters are
+ * shown as '?', so that a name cannot control the terminal.
  */
 #ifndef SHARED_TABLE_H
 #define SHARED_TABLE_H
@@ -34,19 +34,19 @@ struct table {
     struct table_cell *cells;
 };
 
-/* An empty table with these `columns` (at most TABLE_COLUMNS_MAX) headings. */
+/* Creates a table with these headings, at most TABLE_COLUMNS_MAX. */
 void table_init(struct table *table, const char *const headings[], size_t columns);
 
 /* Fills the next cell, from left to right and from top to bottom. */
 void table_add(struct table *table, enum colour colour, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Prints the whole rows: two blanks between columns, none at the end of a line. */
+/* Prints the complete rows, with two spaces between columns and none at the end. */
 void table_print(const struct table *table, bool coloured, FILE *out);
 
 void table_deinit(struct table *table);
 
-/* Is colour wanted on this stream: a terminal that is not dumb, and no NO_COLOR? */
+/* Returns whether `out` is a terminal that supports colour, and NO_COLOR is not set. */
 bool colour_is_wanted(FILE *out);
 
 /* Prints `text` in `colour` if `coloured`. */

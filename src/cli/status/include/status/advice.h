@@ -2,7 +2,7 @@
 /*
  * advice: phrases for remedies that depend on how the daemon is deployed. A container has no
  * systemd, and a daemon configured by variables has no file. Peers are assumed to be deployed like
- * the node whose facts these are.
+ * this node.
  */
 #ifndef STATUS_ADVICE_H
 #define STATUS_ADVICE_H
@@ -25,7 +25,7 @@ struct advice_text advice_log(const struct snapshot *facts, const char *node);
 struct advice_text advice_apply(const struct snapshot *facts, const char *node);
 /* "vipgossip.conf", the path given with -c, or "the VIPGOSSIP_ variables" */
 const char *advice_configuration(const struct snapshot *facts);
-/* What helps a node whose host stalls; no variable sets `realtime`. */
+/* Returns the advice for a host that stalls. No variable sets `realtime`. */
 const char *advice_for_stalls(const struct snapshot *facts);
 
 /* Rewrites the 'vipgossip ...' and 'vipgossipd ...' commands in `text`, so that they can be pasted
@@ -41,10 +41,10 @@ struct diagnosis {
     char remedy[1600];
 };
 
-/* For `refused_by` of the facts, which must be an object. */
+/* Explains why this node is refused. `refused_by` must be known. */
 struct diagnosis refusal_of_self(const struct snapshot *facts);
 
-/* For an element of `refuses`. */
+/* Explains why this node refuses a host in `refuses`. */
 struct diagnosis refusal_of_other(const struct snapshot *facts,
                                   const struct snapshot_refusal *refusal);
 

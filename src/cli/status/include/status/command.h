@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * command: the subcommands that show the state of the cluster.
- * Each returns its exit code.
+ * command: `vipgossip status` and `vipgossip metrics`. Each returns its exit code.
  */
 #ifndef STATUS_COMMAND_H
 #define STATUS_COMMAND_H

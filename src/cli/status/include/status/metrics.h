@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * metrics: facts as text for a collector of numbers (docs/STATUS.md).
+ * metrics: the status as numbers for monitoring systems (docs/STATUS.md).
  */
 #ifndef STATUS_METRICS_H
 #define STATUS_METRICS_H
@@ -15,18 +15,17 @@ enum metrics_format {
     METRICS_PROMETHEUS,  /* the older text format, 0.0.4: node_exporter's textfile collector */
 };
 
-/* Of "openmetrics" or "prometheus"; -1: it is neither. */
+/* Parses "openmetrics" or "prometheus"; returns -1 for anything else. */
 int metrics_format_parse(const char *text);
 
-/* Prints every family with its type and help, and a sample for what is known. */
+/* Prints every family with its type and help, and a sample for each known value. */
 void metrics_print(const json_t *json, enum metrics_format format, FILE *out);
 
-/* One line that begins with '|'. Such a line may stand behind the text of a plugin. What is not
- * known is left out. */
+/* Prints Nagios performance data as one line that begins with '|'. Unknown values are omitted. */
 void perfdata_print(const struct snapshot *facts, FILE *out);
 
-/* Prints the text that precedes it, with a broken bar for each "|": monitoring systems take all
- * that follows the first "|" for performance data. */
+/* Prints the text before the performance data, with a broken bar for each "|": monitoring systems
+ * treat everything after the first "|" as data. */
 void perfdata_print_text(const char *text, FILE *out);
 
 #endif

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * peer: what the facts say of another node (an element of `nodes`). `status` and `doctor` both go
- * by these verdicts: the first says what is wrong, the second where to look.
+ * peer: classifies another node from its entry in the status, for both `status` and `doctor`.
  */
 #ifndef STATUS_PEER_H
 #define STATUS_PEER_H
@@ -10,11 +9,11 @@
 
 #include <stdbool.h>
 
-/* Datagrams that do not fit come with each heartbeat, so an older one is history. */
+/* A misconfigured peer sends with every heartbeat, so an older mismatch no longer applies. */
 #define PEER_RECENT_MS 60000
 
 enum peer_state {
-    PEER_ALIVE, /* also if the facts name no state */
+    PEER_ALIVE, /* also if the status has no state */
     PEER_SUSPECT,
     PEER_OTHER_KEY,     /* not heard, because it sends with another cluster key */
     PEER_OTHER_CLUSTER, /* not heard, because it sends with another cluster name */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * problems: what the facts mean. The one place with the rules for OK, WARNING and CRITICAL, and
- * with the sentences that say what is wrong and what to do. A pure function of the facts.
+ * problems: the rules for OK, WARNING and CRITICAL, and the sentences that say what is wrong and
+ * what to do. A pure function of the status.
  */
 #ifndef STATUS_PROBLEMS_H
 #define STATUS_PROBLEMS_H
@@ -30,15 +30,14 @@ struct problems {
     enum status status;
     json_t *critical; /* owned arrays of objects with "code", "text" and "remedy" */
     json_t *warnings;
-    json_t *newest; /* the one that was added last */
+    json_t *newest; /* the problem that was added last */
 };
 
-/* Looks for problems. A fact that is not known is no problem. `ret` is to be given to
- * problems_deinit(). */
+/* Finds the problems; an unknown value is never one. Free `ret` with problems_deinit(). */
 void problems_judge(const struct snapshot *facts, struct problems *ret);
-/* Makes the commands in the remedies fit the deployment: see advice_adapt(). */
+/* Adapts the commands in the remedies to the deployment: see advice_adapt(). */
 void problems_adapt(struct problems *problems, const struct snapshot *facts);
-/* Both, for a status that has not been parsed. `socket` is where it came from, or NULL. */
+/* Parses a status, then judges and adapts it. `socket` is where it came from, or NULL. */
 void problems_find_at(const json_t *json, const char *socket, struct problems *ret);
 
 /* Adds `status`, `problems` (the worst first), `problem_codes` and `problem_remedies` to `facts`.
@@ -47,7 +46,7 @@ void problems_write(const struct problems *problems, json_t *facts);
 
 void problems_deinit(struct problems *problems);
 
-/* Does this entry of `checks` only say that the role is not on this node? That is no problem. */
+/* Returns whether a role check merely finds the role absent here, which is not a problem. */
 bool problems_is_idle_role(const struct snapshot_check *check);
 
 /* Returns whether the host in `conflict` of this VIP has since stopped replying to probes. */

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * snapshot: the daemon's status (docs/STATUS.md), parsed once. Members are named after their keys;
- * a new one is a member here and a row in snapshot.c.
+ * snapshot: the daemon's status (docs/STATUS.md), parsed once. Members are named after their keys,
+ * unless noted; a new key needs a member here and a row in snapshot.c.
  *
- * An older daemon says less, which is no error. A key that is missing, null or of another type
+ * An older daemon omits keys, which is not an error. A key that is missing, null or of another type
  * reads as NULL, -1, false, an empty list or the first value of its enum. Names read as "?".
  */
 #ifndef STATUS_SNAPSHOT_H
@@ -28,7 +28,7 @@ enum truth {
     TRUTH_YES,
 };
 
-/* Strings. Only the addresses of a VIP can be more than fit: `total` counts them all. */
+/* A list of strings. Only a VIP's addresses can overflow it; `total` counts them all. */
 struct snapshot_list {
     bool is_known;
     size_t count;
@@ -306,7 +306,7 @@ struct snapshot_counters {
 struct snapshot {
     bool is_known;
     json_t *json;       /* owns the strings */
-    const char *socket; /* from which it came, if the caller has said so */
+    const char *socket; /* where the status came from, or NULL */
     bool is_file_newer; /* see snapshot_check_file() */
     const char *version;
     const char *cluster;
@@ -362,7 +362,7 @@ struct snapshot {
 #define EACH_ENTRY(entry, map) \
     SNAPSHOT_EACH (struct snapshot_entry, entry, (map)->entries, (map)->count)
 
-/* The words of the status for these states; NULL for the first. */
+/* The names of the states as the status spells them; NULL for the first. */
 extern const char *const snapshot_vip_states[VIP_STATES];
 extern const char *const snapshot_node_states[NODE_STATES];
 
@@ -379,7 +379,7 @@ void snapshot_free(struct snapshot *snapshot);
  * reload has refused is a problem of its own. */
 void snapshot_check_file(struct snapshot *snapshot);
 
-/* These never return NULL: of what is not found, nothing is known. `name` may be NULL. */
+/* These never return NULL: a failed search yields an empty entry. `name` may be NULL. */
 const struct snapshot_vip *snapshot_vip(const struct snapshot *snapshot, const char *name);
 const struct snapshot_node *snapshot_node(const struct snapshot *snapshot, const char *name);
 const struct snapshot_node *snapshot_self(const struct snapshot *snapshot);

@@ -80,23 +80,23 @@ static void run_for(struct fixture *fixture, uint64_t ms)
     (void)uv_run(&fixture->loop, UV_RUN_DEFAULT);
 }
 
-static void on_answer(void *arg, const struct fetch_answer *answer)
+static void on_answer(void *arg, const struct fetch_reply *reply)
 {
     struct fixture *fixture = arg;
-    const char *swarm = fetch_header(answer->fetch, "Swarm");
+    const char *swarm = fetch_header(reply->fetch, "Swarm");
 
-    assert_null(answer->error);
-    assert_null(fetch_header(answer->fetch, "Swar"));
+    assert_null(reply->error);
+    assert_null(fetch_header(reply->fetch, "Swar"));
     fixture->answers++;
     if (swarm != NULL)
         (void)strncpy(fixture->swarm, swarm, sizeof(fixture->swarm) - 1);
     uv_stop(&fixture->loop);
 }
 
-static void on_never(void *arg, const struct fetch_answer *answer)
+static void on_never(void *arg, const struct fetch_reply *reply)
 {
     (void)arg;
-    (void)answer;
+    (void)reply;
     fail_msg("an answer to a question that was given up");
 }
 

@@ -6,6 +6,7 @@
 #include "server.h"
 
 #include <sodium.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -56,62 +57,62 @@ static void page_policy(char *policy, size_t size)
 /* --- server-sent events --- */
 
 #define BLOCK_BYTES     16384
-#define EVENT_BYTES_MAX (BOARD_EVENT_BYTES + 16)
+#define EVENT_BYTES_MAX (UPSTREAM_EVENT_BYTES + 16)
 #define BEFORE          "data: "
 #define AFTER           "\n\n"
 /* A comment: browsers say "open" when something has come, and a connection that is gone is seen
  * when something is sent. After its end a browser comes back in a second. */
-#define SIGN "retry: 1000\n:\n\n"
+#define KEEPALIVE "retry: 1000\n:\n\n"
 
 /* Copies as much of the guest's next line as fits. */
-static void copy_event(struct guest *guest, size_t *used, char *buffer, size_t size)
+static void copy_event(struct http_client *client, size_t *used, char *buffer, size_t size)
 {
     char text[EVENT_BYTES_MAX];
     const int length = snprintf(text, sizeof(text), BEFORE "%s" AFTER,
-                                board_event(&guest->server->board, guest->event));
-    const size_t rest = (size_t)length - guest->offset;
+                                upstream_event(&client->server->upstream, client->event));
+    const size_t rest = (size_t)length - client->offset;
     const size_t count = rest < size - *used ? rest : size - *used;
 
-    memcpy(buffer + *used, text + guest->offset, count);
+    memcpy(buffer + *used, text + client->offset, count);
     *used += count;
-    guest->offset += count;
+    client->offset += count;
     if (count == rest) {
-        guest->event++;
-        guest->offset = 0;
+        client->event++;
+        client->offset = 0;
     }
 }
 
 static ssize_t read_events(void *arg, uint64_t position, char *buffer, size_t size)
 {
-    struct guest *guest = arg;
-    const struct board *board = &guest->server->board;
-    const uint64_t now_ms = uv_now(guest->server->loop);
+    struct http_client *client = arg;
+    const struct upstream *upstream = &client->server->upstream;
+    const uint64_t now_ms = uv_now(client->server->loop);
     size_t used = 0;
 
     (void)position;
     /* One that reads too slowly may begin anew. */
-    if (guest->leaves || guest->event < board_first_event(board))
+    if (client->is_closing || client->event < upstream_first_event(upstream))
         return MHD_CONTENT_READER_END_OF_STREAM;
-    if (guest->offset == 0 && now_ms - guest->sign_ms >= SIGN_OF_LIFE_MS) {
-        memcpy(buffer, SIGN, strlen(SIGN));
-        used = strlen(SIGN);
+    if (client->offset == 0 && now_ms - client->written_ms >= KEEPALIVE_MS) {
+        memcpy(buffer, KEEPALIVE, strlen(KEEPALIVE));
+        used = strlen(KEEPALIVE);
     }
-    while (used < size && board_event(board, guest->event) != NULL)
-        copy_event(guest, &used, buffer, size);
+    while (used < size && upstream_event(upstream, client->event) != NULL)
+        copy_event(client, &used, buffer, size);
     if (used == 0)
-        guest_suspend(guest);
+        client_suspend(client);
     else
-        guest->sign_ms = now_ms;
+        client->written_ms = now_ms;
     return (ssize_t)used;
 }
 
 /* From the oldest event that is kept, and then each new one, until the guest goes. */
-static struct MHD_Response *stream_events(struct guest *guest)
+static struct MHD_Response *stream_events(struct http_client *client)
 {
-    guest->follows = true;
-    guest->sign_ms = uv_now(guest->server->loop) - SIGN_OF_LIFE_MS; /* the first is due */
-    guest->event = board_first_event(&guest->server->board);
-    return MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, BLOCK_BYTES, read_events, guest,
+    client->follows = true;
+    client->written_ms = uv_now(client->server->loop) - KEEPALIVE_MS; /* the first is due */
+    client->event = upstream_first_event(&client->server->upstream);
+    return MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, BLOCK_BYTES, read_events, client,
                                              NULL);
 }
 
@@ -126,7 +127,7 @@ static const char *const metrics_types[] = {
 };
 
 /* Takes the response, which may be NULL without memory: then the connection ends. */
-static enum MHD_Result send_response(struct guest *guest, unsigned code, const char *type,
+static enum MHD_Result send_response(struct http_client *client, unsigned code, const char *type,
                                      struct MHD_Response *response)
 {
     static const char *const headers[][2] = {
@@ -146,14 +147,15 @@ static enum MHD_Result send_response(struct guest *guest, unsigned code, const c
         (void)MHD_add_response_header(response, headers[i][0], headers[i][1]);
     if (code == MHD_HTTP_METHOD_NOT_ALLOWED)
         (void)MHD_add_response_header(response, "Allow", "GET, HEAD");
-    result = MHD_queue_response(guest->connection, code, response);
+    result = MHD_queue_response(client->connection, code, response);
     MHD_destroy_response(response);
-    guest->is_answered = true;
+    client->is_answered = true;
     return result;
 }
 
 /* `text` was made by malloc() and is free()d when it is sent. */
-static enum MHD_Result send_text(struct guest *guest, unsigned code, const char *type, char *text)
+static enum MHD_Result send_text(struct http_client *client, unsigned code, const char *type,
+                                 char *text)
 {
     struct MHD_Response *response = NULL;
 
@@ -161,36 +163,39 @@ static enum MHD_Result send_text(struct guest *guest, unsigned code, const char 
         response = MHD_create_response_from_buffer(strlen(text), text, MHD_RESPMEM_MUST_FREE);
     if (text != NULL && response == NULL)
         free(text);
-    return send_response(guest, code, type, response);
+    return send_response(client, code, type, response);
 }
 
-static enum MHD_Result refuse(struct guest *guest, unsigned code, const char *sentence)
+__attribute__((format(printf, 3, 4))) static enum MHD_Result refuse(struct http_client *client,
+                                                                    unsigned code,
+                                                                    const char *format, ...)
 {
-    char *text = NULL;
+    va_list arguments;
+    char *text;
 
-    if (asprintf(&text, "%s\n", sentence) < 0)
+    va_start(arguments, format);
+    if (vasprintf(&text, format, arguments) < 0)
         text = NULL;
-    return send_text(guest, code, TEXT_TYPE, text);
+    va_end(arguments);
+    return send_text(client, code, TEXT_TYPE, text);
 }
 
-static enum MHD_Result refuse_without_daemon(struct guest *guest, const struct ask_failure *why)
+static enum MHD_Result refuse_without_daemon(struct http_client *client,
+                                             const struct upstream_failure *why)
 {
-    char *text = NULL;
-
-    if (asprintf(&text, "%s\n  Fix: %s\n", why->problem, why->remedy) < 0)
-        text = NULL;
-    return send_text(guest, MHD_HTTP_SERVICE_UNAVAILABLE, TEXT_TYPE, text);
+    return refuse(client, MHD_HTTP_SERVICE_UNAVAILABLE, "%s\n  Fix: %s\n", why->problem,
+                  why->remedy);
 }
 
-static enum MHD_Result put_aside(struct guest *guest)
+static enum MHD_Result defer(struct http_client *client)
 {
-    if (guest->leaves)
+    if (client->is_closing)
         return MHD_NO;
-    guest_suspend(guest);
+    client_suspend(client);
     return MHD_YES;
 }
 
-static enum MHD_Result answer_page(struct guest *guest)
+static enum MHD_Result answer_page(struct http_client *client)
 {
     char policy[PAGE_POLICY_MAX];
     struct MHD_Response *response = MHD_create_response_from_buffer(
@@ -199,31 +204,31 @@ static enum MHD_Result answer_page(struct guest *guest)
     page_policy(policy, sizeof(policy));
     if (response != NULL)
         (void)MHD_add_response_header(response, "Content-Security-Policy", policy);
-    return send_response(guest, MHD_HTTP_OK, "text/html; charset=utf-8", response);
+    return send_response(client, MHD_HTTP_OK, "text/html; charset=utf-8", response);
 }
 
 /* As `vipgossip status --json`; without a daemon the status is "unknown", and why. */
-static enum MHD_Result answer_status(struct guest *guest)
+static enum MHD_Result answer_status(struct http_client *client)
 {
-    struct board *board = &guest->server->board;
+    struct upstream *upstream = &client->server->upstream;
     json_t *unknown;
     char *text;
 
-    switch (board_look(board, guest->asked_ms)) {
-    case BOARD_WAITING:
-        return put_aside(guest);
-    case BOARD_THERE:
-        return send_text(guest, MHD_HTTP_OK, JSON_TYPE,
-                         json_dumps(board->facts, JSON_INDENT(2) | JSON_PRESERVE_ORDER));
-    case BOARD_LOST:
+    switch (upstream_get_status(upstream, client->requested_ms)) {
+    case UPSTREAM_WAITING:
+        return defer(client);
+    case UPSTREAM_READY:
+        return send_text(client, MHD_HTTP_OK, JSON_TYPE,
+                         json_dumps(upstream->facts, JSON_INDENT(2) | JSON_PRESERVE_ORDER));
+    case UPSTREAM_LOST:
         break;
     }
-    unknown =
-        json_pack("{s:s,s:[s],s:[s],s:[s]}", "status", "unknown", "problems", board->error.problem,
-                  "problem_codes", "no_daemon", "problem_remedies", board->error.remedy);
+    unknown = json_pack("{s:s,s:[s],s:[s],s:[s]}", "status", "unknown", "problems",
+                        upstream->error.problem, "problem_codes", "no_daemon", "problem_remedies",
+                        upstream->error.remedy);
     text = json_dumps(unknown, JSON_INDENT(2) | JSON_PRESERVE_ORDER);
     json_decref(unknown);
-    return send_text(guest, MHD_HTTP_SERVICE_UNAVAILABLE, JSON_TYPE, text);
+    return send_text(client, MHD_HTTP_SERVICE_UNAVAILABLE, JSON_TYPE, text);
 }
 
 static char *metrics_text(const json_t *facts, enum metrics_format format)
@@ -241,45 +246,45 @@ static char *metrics_text(const json_t *facts, enum metrics_format format)
     return NULL;
 }
 
-static enum MHD_Result answer_metrics(struct guest *guest)
+static enum MHD_Result answer_metrics(struct http_client *client)
 {
-    struct board *board = &guest->server->board;
+    struct upstream *upstream = &client->server->upstream;
     const enum metrics_format format =
-        request_format(MHD_lookup_connection_value(guest->connection, MHD_HEADER_KIND, "Accept"));
+        request_format(MHD_lookup_connection_value(client->connection, MHD_HEADER_KIND, "Accept"));
 
-    switch (board_look(board, guest->asked_ms)) {
-    case BOARD_WAITING:
-        return put_aside(guest);
-    case BOARD_THERE:
-        return send_text(guest, MHD_HTTP_OK, metrics_types[format],
-                         metrics_text(board->facts, format));
-    case BOARD_LOST:
+    switch (upstream_get_status(upstream, client->requested_ms)) {
+    case UPSTREAM_WAITING:
+        return defer(client);
+    case UPSTREAM_READY:
+        return send_text(client, MHD_HTTP_OK, metrics_types[format],
+                         metrics_text(upstream->facts, format));
+    case UPSTREAM_LOST:
         break;
     }
-    return refuse_without_daemon(guest, &board->error);
+    return refuse_without_daemon(client, &upstream->error);
 }
 
-static enum MHD_Result answer_events(struct guest *guest)
+static enum MHD_Result answer_events(struct http_client *client)
 {
-    struct board *board = &guest->server->board;
+    struct upstream *upstream = &client->server->upstream;
 
-    if (guest_followers(guest->server) >= FOLLOWERS_MAX)
-        return refuse(guest, MHD_HTTP_SERVICE_UNAVAILABLE,
-                      "too many event streams are open: close some browser tabs");
-    switch (board_follow(board)) {
-    case BOARD_WAITING:
-        return put_aside(guest);
-    case BOARD_THERE:
-        return send_response(guest, MHD_HTTP_OK, "text/event-stream", stream_events(guest));
-    case BOARD_LOST:
+    if (client_followers(client->server) >= FOLLOWERS_MAX)
+        return refuse(client, MHD_HTTP_SERVICE_UNAVAILABLE,
+                      "too many event streams are open: close some browser tabs\n");
+    switch (upstream_follow(upstream)) {
+    case UPSTREAM_WAITING:
+        return defer(client);
+    case UPSTREAM_READY:
+        return send_response(client, MHD_HTTP_OK, "text/event-stream", stream_events(client));
+    case UPSTREAM_LOST:
         break;
     }
-    return refuse_without_daemon(guest, &board->events_error);
+    return refuse_without_daemon(client, &upstream->events_error);
 }
 
 static const struct {
     const char *url;
-    enum MHD_Result (*answer)(struct guest *guest);
+    enum MHD_Result (*answer)(struct http_client *client);
 } pages[] = {
     {"/", answer_page},
     {"/status", answer_status},
@@ -287,65 +292,52 @@ static const struct {
     {"/events", answer_events},
 };
 
-/* What is wrong with the request as such: code and sentence. 0: nothing. */
-static unsigned find_fault(const struct guest *guest, const char *method, const char **ret)
+static enum MHD_Result refuse_if_invalid(struct http_client *client, const char *method)
 {
-    struct MHD_Connection *connection = guest->connection;
+    struct MHD_Connection *connection = client->connection;
     const char *host = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Host");
     const char *length = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Content-Length");
 
-    if (!request_names_us(host, &guest->server->names)) {
-        *ret =
+    if (!request_names_us(host, &client->server->names))
+        return refuse(
+            client, MHD_HTTP_FORBIDDEN,
             "unknown host name: use this host's IP address, localhost or its own name, or start "
-            "'vipgossip serve' with --allow-host NAME. A reverse proxy can send 'Host: localhost'";
-        return MHD_HTTP_FORBIDDEN;
-    }
+            "'vipgossip serve' with --allow-host NAME. A reverse proxy can send 'Host: "
+            "localhost'\n");
     if (!request_is_from_here(MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Origin"),
-                              host)) {
-        *ret = "cross-origin requests are not allowed";
-        return MHD_HTTP_FORBIDDEN;
-    }
-    if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0) {
-        *ret = "this server is read-only: only GET and HEAD are allowed";
-        return MHD_HTTP_METHOD_NOT_ALLOWED;
-    }
+                              host))
+        return refuse(client, MHD_HTTP_FORBIDDEN, "cross-origin requests are not allowed\n");
+    if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0)
+        return refuse(client, MHD_HTTP_METHOD_NOT_ALLOWED,
+                      "this server is read-only: only GET and HEAD are allowed\n");
     if ((length != NULL && strcmp(length, "0") != 0) ||
-        MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Transfer-Encoding") != NULL) {
-        *ret = "a request must not have a body";
-        return MHD_HTTP_BAD_REQUEST;
-    }
-    return 0;
-}
-
-static struct guest *find_guest(struct MHD_Connection *connection)
-{
-    return MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
+        MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Transfer-Encoding") != NULL)
+        return refuse(client, MHD_HTTP_BAD_REQUEST, "a request must not have a body\n");
+    return MHD_YES;
 }
 
 enum MHD_Result answer_request(void *server, struct MHD_Connection *connection, const char *url,
                                const char *method, const char *version, const char *upload,
                                size_t *upload_size, void **context)
 {
-    struct guest *guest = find_guest(connection);
-    const char *sentence = NULL;
-    unsigned code;
+    struct http_client *client =
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
 
     (void)server;
     (void)version;
     (void)upload;
     (void)upload_size;
-    if (guest == NULL)
+    if (client == NULL)
         return MHD_NO;
     if (*context == NULL) { /* the headers have come; with the next call, the whole request */
-        *context = guest;
-        guest->asked_ms = uv_now(guest->server->loop);
-        code = find_fault(guest, method, &sentence);
-        return code != 0 ? refuse(guest, code, sentence) : MHD_YES;
+        *context = client;
+        client->requested_ms = uv_now(client->server->loop);
+        return refuse_if_invalid(client, method);
     }
     for (size_t i = 0; i < sizeof(pages) / sizeof(pages[0]); i++) {
         if (strcmp(url, pages[i].url) == 0)
-            return pages[i].answer(guest);
+            return pages[i].answer(client);
     }
-    return refuse(guest, MHD_HTTP_NOT_FOUND,
-                  "not found: try / (the status page), /status, /metrics or /events");
+    return refuse(client, MHD_HTTP_NOT_FOUND,
+                  "not found: try / (the status page), /status, /metrics or /events\n");
 }

@@ -17,6 +17,7 @@
 #include <seccomp.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/signalfd.h>
@@ -59,7 +60,7 @@ static const struct sandbox_call calls[] = {
 };
 
 /* access() asks for the real user. A socket that is not there yet is no reason against it. */
-static bool may_ask(const struct privilege_user *user, const char *socket)
+static bool may_connect(const struct privilege_user *user, const char *socket)
 {
     bool may = false;
 
@@ -79,7 +80,7 @@ static int confine_user(const char *socket)
     struct privilege_user user = privilege_find_user();
 
     (void)!nice(NICE);
-    user.change = user.change && may_ask(&user, socket);
+    user.change = user.change && may_connect(&user, socket);
     return privilege_drop_engine(&user);
 }
 
@@ -139,7 +140,7 @@ static int run(uv_loop_t *loop, int fd, const char *socket, const struct request
     server_close(server);
     uv_close((uv_handle_t *)&signals, NULL);
     (void)uv_run(loop, UV_RUN_DEFAULT);
-    server_free(server);
+    free(server);
     return CLI_DONE;
 }
 

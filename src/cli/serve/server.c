@@ -9,14 +9,14 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define ACCEPTS_MAX       64 /* in one turn of the loop */
-#define SWEEP_MS          1000
-#define MEMORY_OF_A_GUEST ((size_t)32 * 1024) /* its headers have to fit into that */
+#define ACCEPTS_MAX   64 /* in one turn of the loop */
+#define SWEEP_MS      1000
+#define CLIENT_MEMORY ((size_t)32 * 1024) /* its headers have to fit into that */
 
-static const char no_place[] = "HTTP/1.1 503 Service Unavailable\r\n"
-                               "Content-Type: text/plain; charset=utf-8\r\n"
-                               "Connection: close\r\nRetry-After: 1\r\n\r\n"
-                               "too many connections: retry in a second\n";
+static const char too_many_clients[] = "HTTP/1.1 503 Service Unavailable\r\n"
+                                       "Content-Type: text/plain; charset=utf-8\r\n"
+                                       "Connection: close\r\nRetry-After: 1\r\n\r\n"
+                                       "too many connections: retry in a second\n";
 
 static void on_again(uv_timer_t *timer);
 
@@ -42,43 +42,43 @@ static void on_traffic(uv_poll_t *poll, int status, int events)
     run_http(poll->data);
 }
 
-void guest_suspend(struct guest *guest)
+void client_suspend(struct http_client *client)
 {
-    guest->is_suspended = true;
-    MHD_suspend_connection(guest->connection);
+    client->is_suspended = true;
+    MHD_suspend_connection(client->connection);
 }
 
-void guest_resume(struct guest *guest)
+void client_resume(struct http_client *client)
 {
-    if (guest->connection == NULL || !guest->is_suspended)
+    if (client->connection == NULL || !client->is_suspended)
         return;
-    guest->is_suspended = false;
-    MHD_resume_connection(guest->connection);
+    client->is_suspended = false;
+    MHD_resume_connection(client->connection);
 }
 
-unsigned guest_followers(const struct server *server)
+unsigned client_followers(const struct server *server)
 {
     unsigned count = 0;
 
-    for (size_t i = 0; i < GUESTS_MAX; i++)
-        count += server->guests[i].connection != NULL && server->guests[i].follows ? 1 : 0;
+    for (size_t i = 0; i < CLIENTS_MAX; i++)
+        count += server->clients[i].connection != NULL && server->clients[i].follows ? 1 : 0;
     return count;
 }
 
-static struct guest *find_place(struct server *server)
+static struct http_client *find_slot(struct server *server)
 {
-    for (size_t i = 0; i < GUESTS_MAX; i++) {
-        if (server->guests[i].connection == NULL)
-            return &server->guests[i];
+    for (size_t i = 0; i < CLIENTS_MAX; i++) {
+        if (server->clients[i].connection == NULL)
+            return &server->clients[i];
     }
     return NULL;
 }
 
-static void expel(struct guest *guest)
+static void disconnect(struct http_client *client)
 {
-    guest->leaves = true;
-    (void)shutdown(guest->fd, SHUT_RDWR);
-    guest_resume(guest);
+    client->is_closing = true;
+    (void)shutdown(client->fd, SHUT_RDWR);
+    client_resume(client);
 }
 
 /* A connection begins or ends, as libmicrohttpd says. */
@@ -86,57 +86,57 @@ static void on_connection(void *arg, struct MHD_Connection *connection, void **c
                           enum MHD_ConnectionNotificationCode what)
 {
     struct server *server = arg;
-    struct guest *guest = *context;
+    struct http_client *client = *context;
 
     if (what == MHD_CONNECTION_NOTIFY_STARTED) {
-        guest = find_place(server);
-        if (guest == NULL)
+        client = find_slot(server);
+        if (client == NULL)
             return; /* answer_request() ends it */
-        *guest = (struct guest){
+        *client = (struct http_client){
             .server = server,
             .connection = connection,
             .fd =
                 MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd,
             .since_ms = uv_now(server->loop),
         };
-        *context = guest;
-    } else if (guest != NULL) {
-        guest->connection = NULL;
-        if (guest->follows && guest_followers(server) == 0)
-            board_leave(&server->board);
+        *context = client;
+    } else if (client != NULL) {
+        client->connection = NULL;
+        if (client->follows && client_followers(server) == 0)
+            upstream_unfollow(&server->upstream);
     }
 }
 
 /* The daemon has spoken, or does not: whoever waits for that goes on. */
-static void on_news(void *arg)
+static void on_upstream_changed(void *arg)
 {
     struct server *server = arg;
 
-    for (size_t i = 0; i < GUESTS_MAX; i++)
-        guest_resume(&server->guests[i]);
+    for (size_t i = 0; i < CLIENTS_MAX; i++)
+        client_resume(&server->clients[i]);
     run_http(server);
 }
 
 /* If there is no place, takes that of the slowest one that has not even asked. */
-static bool make_place(struct server *server)
+static bool make_room(struct server *server)
 {
-    struct guest *slow = NULL;
+    struct http_client *slow = NULL;
 
-    if (find_place(server) != NULL)
+    if (find_slot(server) != NULL)
         return true;
-    for (size_t i = 0; i < GUESTS_MAX; i++) {
-        struct guest *guest = &server->guests[i];
+    for (size_t i = 0; i < CLIENTS_MAX; i++) {
+        struct http_client *client = &server->clients[i];
 
-        if (!guest->is_answered && !guest->is_suspended &&
-            uv_now(server->loop) - guest->since_ms >= HURRY_MS &&
-            (slow == NULL || guest->since_ms < slow->since_ms))
-            slow = guest;
+        if (!client->is_answered && !client->is_suspended &&
+            uv_now(server->loop) - client->since_ms >= EVICT_AFTER_MS &&
+            (slow == NULL || client->since_ms < slow->since_ms))
+            slow = client;
     }
     if (slow == NULL)
         return false;
-    expel(slow);
+    disconnect(slow);
     run_http(server);
-    return find_place(server) != NULL;
+    return find_slot(server) != NULL;
 }
 
 /* Says so, and does not wait until that is read. */
@@ -144,7 +144,7 @@ static void refuse(int fd)
 {
     char rest[1024];
 
-    (void)send(fd, no_place, sizeof(no_place) - 1, MSG_NOSIGNAL | MSG_DONTWAIT);
+    (void)send(fd, too_many_clients, sizeof(too_many_clients) - 1, MSG_NOSIGNAL | MSG_DONTWAIT);
     (void)shutdown(fd, SHUT_WR);
     /* What is left unread would make the kernel take the answer back. */
     (void)recv(fd, rest, sizeof(rest), MSG_DONTWAIT);
@@ -165,7 +165,7 @@ static void on_arrival(uv_poll_t *poll, int status, int events)
 
         if (fd < 0)
             return;
-        if (!make_place(server))
+        if (!make_room(server))
             refuse(fd);
         else
             (void)MHD_add_connection(server->http, fd, (struct sockaddr *)&address, length);
@@ -174,24 +174,24 @@ static void on_arrival(uv_poll_t *poll, int status, int events)
 }
 
 /* Has the other side closed? Nobody looks at a connection that is suspended. */
-static bool is_gone(const struct guest *guest)
+static bool is_gone(const struct http_client *client)
 {
     char byte;
 
-    return recv(guest->fd, &byte, 1, MSG_PEEK | MSG_DONTWAIT) == 0;
+    return recv(client->fd, &byte, 1, MSG_PEEK | MSG_DONTWAIT) == 0;
 }
 
-static void sweep_guest(struct guest *guest, uint64_t now_ms)
+static void sweep_client(struct http_client *client, uint64_t now_ms)
 {
-    const uint64_t age_ms = now_ms - guest->since_ms;
+    const uint64_t age_ms = now_ms - client->since_ms;
 
-    if (guest->follows) {
-        if (is_gone(guest))
-            expel(guest);
-        else if (now_ms - guest->sign_ms >= SIGN_OF_LIFE_MS)
-            guest_resume(guest);
-    } else if (age_ms >= (guest->is_answered ? ANSWER_MS_MAX : READ_MS_MAX)) {
-        expel(guest);
+    if (client->follows) {
+        if (is_gone(client))
+            disconnect(client);
+        else if (now_ms - client->written_ms >= KEEPALIVE_MS)
+            client_resume(client);
+    } else if (age_ms >= (client->is_answered ? ANSWER_MS_MAX : READ_MS_MAX)) {
+        disconnect(client);
     }
 }
 
@@ -199,20 +199,18 @@ static void on_sweep(uv_timer_t *timer)
 {
     struct server *server = timer->data;
 
-    for (size_t i = 0; i < GUESTS_MAX; i++) {
-        if (server->guests[i].connection != NULL)
-            sweep_guest(&server->guests[i], uv_now(server->loop));
+    for (size_t i = 0; i < CLIENTS_MAX; i++) {
+        if (server->clients[i].connection != NULL)
+            sweep_client(&server->clients[i], uv_now(server->loop));
     }
     /* Those who follow do so over a restart of the daemon. */
-    if (guest_followers(server) > 0)
-        (void)board_follow(&server->board);
+    if (client_followers(server) > 0)
+        (void)upstream_follow(&server->upstream);
     run_http(server);
 }
 
-static void report(void *arg, const char *format, va_list arguments)
-    __attribute__((format(printf, 2, 0)));
-
-static void report(void *arg, const char *format, va_list arguments)
+__attribute__((format(printf, 2, 0))) static void report(void *arg, const char *format,
+                                                         va_list arguments)
 {
     char text[256];
 
@@ -227,8 +225,8 @@ static struct MHD_Daemon *start_http(struct server *server)
     return MHD_start_daemon(
         MHD_USE_EPOLL | MHD_USE_NO_LISTEN_SOCKET | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_ERROR_LOG, 0,
         NULL, NULL, answer_request, server, MHD_OPTION_EXTERNAL_LOGGER, report, NULL,
-        MHD_OPTION_CONNECTION_LIMIT, (unsigned)GUESTS_MAX, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
-        MEMORY_OF_A_GUEST, MHD_OPTION_NOTIFY_CONNECTION, on_connection, server, MHD_OPTION_END);
+        MHD_OPTION_CONNECTION_LIMIT, (unsigned)CLIENTS_MAX, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
+        CLIENT_MEMORY, MHD_OPTION_NOTIFY_CONNECTION, on_connection, server, MHD_OPTION_END);
 }
 
 static int watch(struct server *server)
@@ -262,9 +260,9 @@ struct server *server_open(uv_loop_t *loop, int fd, const char *socket,
     }
     server->loop = loop;
     server->listener = fd;
-    board_init(&server->board, loop, socket);
-    server->board.changed = on_news;
-    server->board.arg = server;
+    upstream_init(&server->upstream, loop, socket);
+    server->upstream.changed = on_upstream_changed;
+    server->upstream.arg = server;
     server->names = *names;
     server->http = start_http(server);
     if (server->http == NULL || watch(server) != 0) {
@@ -280,19 +278,14 @@ void server_close(struct server *server)
                                     (uv_handle_t *)&server->traffic, (uv_handle_t *)&server->again,
                                     (uv_handle_t *)&server->sweep};
 
-    for (size_t i = 0; i < GUESTS_MAX; i++) {
-        if (server->guests[i].connection != NULL)
-            expel(&server->guests[i]);
+    for (size_t i = 0; i < CLIENTS_MAX; i++) {
+        if (server->clients[i].connection != NULL)
+            disconnect(&server->clients[i]);
     }
     (void)MHD_run(server->http);
     MHD_stop_daemon(server->http);
-    board_close(&server->board);
+    upstream_close(&server->upstream);
     for (size_t i = 0; i < sizeof(handles) / sizeof(handles[0]); i++)
         uv_close(handles[i], NULL);
     (void)close(server->listener);
-}
-
-void server_free(struct server *server)
-{
-    free(server);
 }

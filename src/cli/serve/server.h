@@ -17,26 +17,26 @@
 #include <stdint.h>
 #include <uv.h>
 
-#define GUESTS_MAX      64
-#define FOLLOWERS_MAX   32    /* of these, so that there is always a place for a question */
-#define READ_MS_MAX     10000 /* until the request is there, whatever came of it */
-#define ANSWER_MS_MAX   60000 /* until the answer is read */
-#define HURRY_MS        1000  /* a request that takes longer gives its place to a new one */
-#define SIGN_OF_LIFE_MS 15000
+#define CLIENTS_MAX    64
+#define FOLLOWERS_MAX  32    /* of these, so that there is always a place for a question */
+#define READ_MS_MAX    10000 /* until the request is there, whatever came of it */
+#define ANSWER_MS_MAX  60000 /* until the answer is read */
+#define EVICT_AFTER_MS 1000  /* a request that takes longer gives its place to a new one */
+#define KEEPALIVE_MS   15000
 
-struct guest {
+struct http_client {
     struct server *server;
     struct MHD_Connection *connection; /* NULL: the place is free */
     int fd;
     uint64_t since_ms;
-    uint64_t asked_ms; /* when its request had come */
-    bool is_answered;  /* the request has come */
-    bool is_suspended; /* libmicrohttpd leaves it alone until guest_resume() */
+    uint64_t requested_ms; /* when its request had come */
+    bool is_answered;      /* the request has come */
+    bool is_suspended;     /* libmicrohttpd leaves it alone until guest_resume() */
     bool follows;
-    bool leaves;      /* its connection has been ended */
-    uint64_t event;   /* number of the next line for it */
-    size_t offset;    /* in what is written of that */
-    uint64_t sign_ms; /* when it got something last */
+    bool is_closing;     /* its connection has been ended */
+    uint64_t event;      /* number of the next line for it */
+    size_t offset;       /* in what is written of that */
+    uint64_t written_ms; /* when it got something last */
 };
 
 struct server {
@@ -47,16 +47,16 @@ struct server {
     uv_poll_t traffic;
     uv_timer_t again; /* libmicrohttpd wants to go on without a new event */
     uv_timer_t sweep;
-    struct board board;
+    struct upstream upstream;
     struct request_names names;
-    struct guest guests[GUESTS_MAX];
+    struct http_client clients[CLIENTS_MAX];
 };
 
-void guest_suspend(struct guest *guest);
-void guest_resume(struct guest *guest);
+void client_suspend(struct http_client *client);
+void client_resume(struct http_client *client);
 
 /* How many follow the events. */
-unsigned guest_followers(const struct server *server);
+unsigned client_followers(const struct server *server);
 
 /*
  * Serves on the listening socket `fd`, which is then the server's, what the daemon at the path
@@ -68,7 +68,6 @@ struct server *server_open(uv_loop_t *loop, int fd, const char *socket,
 
 /* Ends all connections. When the loop has run once more, server_free() frees the server. */
 void server_close(struct server *server);
-void server_free(struct server *server);
 
 enum MHD_Result answer_request(void *server, struct MHD_Connection *connection, const char *url,
                                const char *method, const char *version, const char *upload,

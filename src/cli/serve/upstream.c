@@ -22,20 +22,20 @@
 #define READ_LOG "read 'journalctl -u vipgossipd' or the container's log"
 
 /* Who asks. None of it is called before ask_start() has returned. */
-struct ask_listener {
+struct exchange_listener {
     void (*opened)(void *arg);               /* the daemon has the question; or NULL */
     void (*value)(void *arg, json_t *value); /* the value is the listener's */
-    void (*end)(void *arg, const struct ask_failure *why); /* the last call */
+    void (*end)(void *arg, const struct upstream_failure *why); /* the last call */
     void *arg;
 };
 
 /* Frees itself when both of its handles are closed. */
-struct ask {
+struct exchange {
     uv_pipe_t pipe;
-    uv_timer_t patience;
+    uv_timer_t timeout;
     uv_connect_t connect;
     uv_write_t write;
-    struct ask_listener listener;
+    struct exchange_listener listener;
     const char *path;
     unsigned handles; /* that are not closed yet */
     char line[CONTROL_REQUEST_MAX];
@@ -46,34 +46,35 @@ struct ask {
 
 static void on_closed(uv_handle_t *handle)
 {
-    struct ask *ask = handle->data;
+    struct exchange *exchange = handle->data;
 
-    if (--ask->handles == 0) {
-        free(ask->buffer);
-        free(ask);
+    if (--exchange->handles == 0) {
+        free(exchange->buffer);
+        free(exchange);
     }
 }
 
 /* Ends it without a further call. Not to be called after `end`. */
-static void ask_stop(struct ask *ask)
+static void exchange_stop(struct exchange *exchange)
 {
-    uv_close((uv_handle_t *)&ask->pipe, on_closed);
-    uv_close((uv_handle_t *)&ask->patience, on_closed);
+    uv_close((uv_handle_t *)&exchange->pipe, on_closed);
+    uv_close((uv_handle_t *)&exchange->timeout, on_closed);
 }
 
-__attribute__((format(printf, 3, 4))) static void finish(struct ask *ask, const char *remedy,
-                                                         const char *format, ...)
+__attribute__((format(printf, 3, 4))) static void finish(struct exchange *exchange,
+                                                         const char *remedy, const char *format,
+                                                         ...)
 {
-    const struct ask_listener listener = ask->listener;
-    struct ask_failure why = {.remedy = remedy};
+    const struct exchange_listener listener = exchange->listener;
+    struct upstream_failure why = {.remedy = remedy};
     va_list arguments;
 
-    if (uv_is_closing((uv_handle_t *)&ask->pipe))
+    if (uv_is_closing((uv_handle_t *)&exchange->pipe))
         return;
     va_start(arguments, format);
     (void)vsnprintf(why.problem, sizeof(why.problem), format, arguments);
     va_end(arguments);
-    ask_stop(ask);
+    exchange_stop(exchange);
     listener.end(listener.arg, &why);
 }
 
@@ -82,21 +83,23 @@ static void finish_late(uv_timer_t *timer)
     finish(timer->data, RESTART, "vipgossipd is not responding: it hangs or is frozen");
 }
 
-static void finish_unopened(struct ask *ask, int error)
+static void finish_unopened(struct exchange *exchange, int error)
 {
     if (error == UV_EACCES || error == UV_EPERM)
-        finish(ask, "run 'vipgossip serve' as a member of the socket's group, usually vipgossip",
-               "no access to the control socket: %s", ask->path);
+        finish(exchange,
+               "run 'vipgossip serve' as a member of the socket's group, usually vipgossip",
+               "no access to the control socket: %s", exchange->path);
     else if (error == UV_EAGAIN)
-        finish(ask, RESTART,
+        finish(exchange, RESTART,
                "vipgossipd is not responding: it hangs, is frozen or has too many clients at %s",
-               ask->path);
+               exchange->path);
     else
-        finish(ask, START, "cannot connect to vipgossipd: %s (%s)", uv_strerror(error), ask->path);
+        finish(exchange, START, "cannot connect to vipgossipd: %s (%s)", uv_strerror(error),
+               exchange->path);
 }
 
 /* Hands out every value that is there as a whole. False: the conversation has ended. */
-static bool take_values(struct ask *ask)
+static void take_values(struct exchange *exchange)
 {
     struct client_error error = {.text = ""};
     size_t begin = 0;
@@ -104,55 +107,55 @@ static bool take_values(struct ask *ask)
     size_t taken;
     int result;
 
-    while ((result = client_take(ask->buffer + begin, ask->length - begin, &taken, &value,
+    while ((result = client_take(exchange->buffer + begin, exchange->length - begin, &taken, &value,
                                  &error)) == 1) {
         begin += taken;
-        ask->listener.value(ask->listener.arg, value);
-        if (uv_is_closing((uv_handle_t *)&ask->pipe))
-            return false;
+        exchange->listener.value(exchange->listener.arg, value);
+        if (uv_is_closing((uv_handle_t *)&exchange->pipe))
+            return;
     }
     if (result < 0) {
-        finish(ask, READ_LOG, "%s", error.text);
-        return false;
+        finish(exchange, READ_LOG, "%s", error.text);
+        return;
     }
-    ask->length -= begin;
-    memmove(ask->buffer, ask->buffer + begin, ask->length);
-    return true;
+    exchange->length -= begin;
+    memmove(exchange->buffer, exchange->buffer + begin, exchange->length);
 }
 
 static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)
 {
-    struct ask *ask = handle->data;
-    size_t capacity = ask->capacity;
+    struct exchange *exchange = handle->data;
 
     (void)suggested;
-    if (ask->length == capacity)
-        capacity = capacity == 0 ? BUFFER_FIRST : 2 * capacity;
-    if (capacity != ask->capacity) {
-        char *larger = realloc(ask->buffer, capacity);
+    if (exchange->length == exchange->capacity) {
+        const size_t capacity = exchange->capacity == 0 ? BUFFER_FIRST : 2 * exchange->capacity;
+        char *larger = realloc(exchange->buffer, capacity);
 
         if (larger == NULL) {
             *ret = uv_buf_init(NULL, 0);
             return;
         }
-        ask->buffer = larger;
-        ask->capacity = capacity;
+        exchange->buffer = larger;
+        exchange->capacity = capacity;
     }
-    *ret = uv_buf_init(ask->buffer + ask->length, (unsigned)(ask->capacity - ask->length));
+    *ret = uv_buf_init(exchange->buffer + exchange->length,
+                       (unsigned)(exchange->capacity - exchange->length));
 }
 
 static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
 {
-    struct ask *ask = stream->data;
+    struct exchange *exchange = stream->data;
 
     (void)buffer;
     if (length == UV_EOF) {
-        finish(ask, READ_LOG, "vipgossipd closed the connection: it has stopped or is restarting");
+        finish(exchange, READ_LOG,
+               "vipgossipd closed the connection: it has stopped or is restarting");
     } else if (length < 0) {
-        finish(ask, READ_LOG, "lost the connection to vipgossipd: %s", uv_strerror((int)length));
+        finish(exchange, READ_LOG, "lost the connection to vipgossipd: %s",
+               uv_strerror((int)length));
     } else {
-        ask->length += (size_t)length;
-        (void)take_values(ask);
+        exchange->length += (size_t)length;
+        take_values(exchange);
     }
 }
 
@@ -164,45 +167,45 @@ static void on_written(uv_write_t *request, int status)
 
 static void on_connected(uv_connect_t *request, int status)
 {
-    struct ask *ask = request->data;
-    uv_buf_t line = uv_buf_init(ask->line, (unsigned)strlen(ask->line));
+    struct exchange *exchange = request->data;
+    uv_buf_t line = uv_buf_init(exchange->line, (unsigned)strlen(exchange->line));
 
     if (status == UV_ECANCELED)
         return;
     if (status == 0)
-        status = uv_write(&ask->write, (uv_stream_t *)&ask->pipe, &line, 1, on_written);
+        status = uv_write(&exchange->write, (uv_stream_t *)&exchange->pipe, &line, 1, on_written);
     if (status == 0)
-        status = uv_read_start((uv_stream_t *)&ask->pipe, on_allocate, on_read);
+        status = uv_read_start((uv_stream_t *)&exchange->pipe, on_allocate, on_read);
     if (status != 0)
-        finish_unopened(ask, status);
-    else if (ask->listener.opened != NULL)
-        ask->listener.opened(ask->listener.arg);
+        finish_unopened(exchange, status);
+    else if (exchange->listener.opened != NULL)
+        exchange->listener.opened(exchange->listener.arg);
 }
 
 /*
  * Sends `request` to the socket at `path`. With `wait_ms` the whole answer has to come within that
  * time, with 0 it takes as long as it likes. NULL without memory.
  */
-static struct ask *ask_start(uv_loop_t *loop, const char *path, const char *request,
-                             unsigned wait_ms, const struct ask_listener *listener)
+static struct exchange *exchange_start(uv_loop_t *loop, const char *path, const char *request,
+                                       unsigned wait_ms, const struct exchange_listener *listener)
 {
-    struct ask *ask = calloc(1, sizeof(*ask));
+    struct exchange *exchange = calloc(1, sizeof(*exchange));
 
-    if (ask == NULL)
+    if (exchange == NULL)
         return NULL;
-    ask->listener = *listener;
-    ask->path = path;
-    ask->handles = 2;
-    (void)snprintf(ask->line, sizeof(ask->line), "%s\n", request);
-    (void)uv_pipe_init(loop, &ask->pipe, 0);
-    (void)uv_timer_init(loop, &ask->patience);
-    ask->pipe.data = ask;
-    ask->patience.data = ask;
-    ask->connect.data = ask;
+    exchange->listener = *listener;
+    exchange->path = path;
+    exchange->handles = 2;
+    (void)snprintf(exchange->line, sizeof(exchange->line), "%s\n", request);
+    (void)uv_pipe_init(loop, &exchange->pipe, 0);
+    (void)uv_timer_init(loop, &exchange->timeout);
+    exchange->pipe.data = exchange;
+    exchange->timeout.data = exchange;
+    exchange->connect.data = exchange;
     if (wait_ms != 0)
-        (void)uv_timer_start(&ask->patience, finish_late, wait_ms, 0);
-    uv_pipe_connect(&ask->connect, &ask->pipe, path, on_connected);
-    return ask;
+        (void)uv_timer_start(&exchange->timeout, finish_late, wait_ms, 0);
+    uv_pipe_connect(&exchange->connect, &exchange->pipe, path, on_connected);
+    return exchange;
 }
 
 /* --- status and events --- */
@@ -211,90 +214,93 @@ static struct ask *ask_start(uv_loop_t *loop, const char *path, const char *requ
 #define WAIT_MS  3000 /* for an answer of the daemon */
 #define RETRY_MS 1000 /* after the end of the events */
 
-static const struct ask_failure out_of_memory = {
+static const struct upstream_failure out_of_memory = {
     .problem = "vipgossip serve is out of memory",
     .remedy = "free some memory on this host",
 };
 
-void board_init(struct board *board, uv_loop_t *loop, const char *socket)
+void upstream_init(struct upstream *upstream, uv_loop_t *loop, const char *socket)
 {
-    memset(board, 0, sizeof(*board));
+    memset(upstream, 0, sizeof(*upstream));
     /* With its first stream a loop of libuv opens a file, and jansson reads one for its first map.
      * When the daemon is asked no file can be opened any more. */
     json_object_seed(0);
-    (void)uv_pipe_init(loop, &board->first, 0);
-    uv_close((uv_handle_t *)&board->first, NULL);
-    board->loop = loop;
-    board->socket = socket;
+    (void)uv_pipe_init(loop, &upstream->first, 0);
+    uv_close((uv_handle_t *)&upstream->first, NULL);
+    upstream->loop = loop;
+    upstream->socket = socket;
 }
 
-static void forget_facts(struct board *board)
+static void forget_facts(struct upstream *upstream)
 {
-    json_decref(board->facts);
-    board->facts = NULL;
+    json_decref(upstream->facts);
+    upstream->facts = NULL;
 }
 
 static void on_facts(void *arg, json_t *facts)
 {
-    struct board *board = arg;
+    struct upstream *upstream = arg;
     struct problems problems;
 
-    forget_facts(board);
-    problems_find_at(facts, board->socket, &problems);
+    forget_facts(upstream);
+    problems_find_at(facts, upstream->socket, &problems);
     problems_write(&problems, facts);
     problems_deinit(&problems);
-    board->facts = facts_in_order(facts);
+    upstream->facts = facts_in_order(facts);
     json_decref(facts);
-    board->heard_ms = uv_now(board->loop);
-    ask_stop(board->status);
-    board->status = NULL;
-    board->changed(board->arg);
+    upstream->updated_ms = uv_now(upstream->loop);
+    exchange_stop(upstream->status);
+    upstream->status = NULL;
+    upstream->changed(upstream->arg);
 }
 
-static void on_no_facts(void *arg, const struct ask_failure *why)
+static void on_no_facts(void *arg, const struct upstream_failure *why)
 {
-    struct board *board = arg;
+    struct upstream *upstream = arg;
 
-    forget_facts(board);
-    board->error = *why;
-    board->heard_ms = uv_now(board->loop);
-    board->status = NULL;
-    board->changed(board->arg);
+    forget_facts(upstream);
+    upstream->error = *why;
+    upstream->updated_ms = uv_now(upstream->loop);
+    upstream->status = NULL;
+    upstream->changed(upstream->arg);
 }
 
-enum board_state board_look(struct board *board, uint64_t asked_ms)
+enum upstream_state upstream_get_status(struct upstream *upstream, uint64_t requested_ms)
 {
-    const struct ask_listener listener = {.value = on_facts, .end = on_no_facts, .arg = board};
+    const struct exchange_listener listener = {
+        .value = on_facts, .end = on_no_facts, .arg = upstream};
 
-    if (board->status != NULL)
-        return BOARD_WAITING;
-    if (board->heard_ms != 0 && board->heard_ms + FRESH_MS > asked_ms)
-        return board->facts != NULL ? BOARD_THERE : BOARD_LOST;
-    board->status = ask_start(board->loop, board->socket, CONTROL_STATUS, WAIT_MS, &listener);
-    if (board->status != NULL)
-        return BOARD_WAITING;
-    board->error = out_of_memory;
-    forget_facts(board);
-    return BOARD_LOST;
+    if (upstream->status != NULL)
+        return UPSTREAM_WAITING;
+    if (upstream->updated_ms != 0 && upstream->updated_ms + FRESH_MS > requested_ms)
+        return upstream->facts != NULL ? UPSTREAM_READY : UPSTREAM_LOST;
+    upstream->status =
+        exchange_start(upstream->loop, upstream->socket, CONTROL_STATUS, WAIT_MS, &listener);
+    if (upstream->status != NULL)
+        return UPSTREAM_WAITING;
+    upstream->error = out_of_memory;
+    forget_facts(upstream);
+    return UPSTREAM_LOST;
 }
 
-uint64_t board_first_event(const struct board *board)
+uint64_t upstream_first_event(const struct upstream *upstream)
 {
-    return board->event_count > BOARD_EVENTS_MAX ? board->event_count - BOARD_EVENTS_MAX : 0;
+    return upstream->event_count > UPSTREAM_EVENTS_MAX ? upstream->event_count - UPSTREAM_EVENTS_MAX
+                                                       : 0;
 }
 
-const char *board_event(const struct board *board, uint64_t number)
+const char *upstream_event(const struct upstream *upstream, uint64_t number)
 {
-    return number >= board_first_event(board) && number < board->event_count
-               ? board->events[number % BOARD_EVENTS_MAX]
+    return number >= upstream_first_event(upstream) && number < upstream->event_count
+               ? upstream->events[number % UPSTREAM_EVENTS_MAX]
                : NULL;
 }
 
 /* A daemon tells again what it remembers when it is followed anew. */
-static bool is_known(const struct board *board, const char *line)
+static bool is_known(const struct upstream *upstream, const char *line)
 {
-    for (uint64_t n = board_first_event(board); n < board->event_count; n++) {
-        if (strcmp(board_event(board, n), line) == 0)
+    for (uint64_t n = upstream_first_event(upstream); n < upstream->event_count; n++) {
+        if (strcmp(upstream_event(upstream, n), line) == 0)
             return true;
     }
     return false;
@@ -302,71 +308,72 @@ static bool is_known(const struct board *board, const char *line)
 
 static void on_event(void *arg, json_t *event)
 {
-    struct board *board = arg;
+    struct upstream *upstream = arg;
     char *line = json_dumps(event, JSON_COMPACT | JSON_PRESERVE_ORDER);
-    char **place = &board->events[board->event_count % BOARD_EVENTS_MAX];
+    char **place = &upstream->events[upstream->event_count % UPSTREAM_EVENTS_MAX];
 
     json_decref(event);
-    if (line == NULL || strlen(line) >= BOARD_EVENT_BYTES || is_known(board, line)) {
+    if (line == NULL || strlen(line) >= UPSTREAM_EVENT_BYTES || is_known(upstream, line)) {
         free(line);
         return;
     }
     free(*place);
     *place = line;
-    board->event_count++;
-    board->changed(board->arg);
+    upstream->event_count++;
+    upstream->changed(upstream->arg);
 }
 
 static void on_followed(void *arg)
 {
-    struct board *board = arg;
+    struct upstream *upstream = arg;
 
-    board->follows = true;
-    board->changed(board->arg);
+    upstream->follows = true;
+    upstream->changed(upstream->arg);
 }
 
-static void on_no_events(void *arg, const struct ask_failure *why)
+static void on_no_events(void *arg, const struct upstream_failure *why)
 {
-    struct board *board = arg;
+    struct upstream *upstream = arg;
 
-    board->follower = NULL;
-    board->follows = false;
-    board->tried_ms = uv_now(board->loop);
-    board->events_error = *why;
-    board->changed(board->arg);
+    upstream->follower = NULL;
+    upstream->follows = false;
+    upstream->tried_ms = uv_now(upstream->loop);
+    upstream->events_error = *why;
+    upstream->changed(upstream->arg);
 }
 
-enum board_state board_follow(struct board *board)
+enum upstream_state upstream_follow(struct upstream *upstream)
 {
-    const struct ask_listener listener = {
-        .opened = on_followed, .value = on_event, .end = on_no_events, .arg = board};
+    const struct exchange_listener listener = {
+        .opened = on_followed, .value = on_event, .end = on_no_events, .arg = upstream};
 
-    if (board->follower != NULL)
-        return board->follows ? BOARD_THERE : BOARD_WAITING;
-    if (board->tried_ms != 0 && uv_now(board->loop) - board->tried_ms < RETRY_MS)
-        return BOARD_LOST;
-    board->follower = ask_start(board->loop, board->socket, CONTROL_EVENTS_FOLLOW, 0, &listener);
-    if (board->follower != NULL)
-        return BOARD_WAITING;
-    board->events_error = out_of_memory;
-    return BOARD_LOST;
+    if (upstream->follower != NULL)
+        return upstream->follows ? UPSTREAM_READY : UPSTREAM_WAITING;
+    if (upstream->tried_ms != 0 && uv_now(upstream->loop) - upstream->tried_ms < RETRY_MS)
+        return UPSTREAM_LOST;
+    upstream->follower =
+        exchange_start(upstream->loop, upstream->socket, CONTROL_EVENTS_FOLLOW, 0, &listener);
+    if (upstream->follower != NULL)
+        return UPSTREAM_WAITING;
+    upstream->events_error = out_of_memory;
+    return UPSTREAM_LOST;
 }
 
-void board_leave(struct board *board)
+void upstream_unfollow(struct upstream *upstream)
 {
-    if (board->follower != NULL)
-        ask_stop(board->follower);
-    board->follower = NULL;
-    board->follows = false;
+    if (upstream->follower != NULL)
+        exchange_stop(upstream->follower);
+    upstream->follower = NULL;
+    upstream->follows = false;
 }
 
-void board_close(struct board *board)
+void upstream_close(struct upstream *upstream)
 {
-    board_leave(board);
-    if (board->status != NULL)
-        ask_stop(board->status);
-    board->status = NULL;
-    forget_facts(board);
-    for (size_t i = 0; i < BOARD_EVENTS_MAX; i++)
-        free(board->events[i]);
+    upstream_unfollow(upstream);
+    if (upstream->status != NULL)
+        exchange_stop(upstream->status);
+    upstream->status = NULL;
+    forget_facts(upstream);
+    for (size_t i = 0; i < UPSTREAM_EVENTS_MAX; i++)
+        free(upstream->events[i]);
 }

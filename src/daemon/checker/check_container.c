@@ -17,7 +17,6 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -38,46 +37,46 @@ struct query {
 };
 
 struct watch {
+    struct docker docker;
     struct containers containers;
-    char version[DOCKER_VERSION_SIZE];
     struct fetch *stream; /* NULL: not open */
     bool is_refused;      /* the last stream ended with an error status, and none has lasted */
     bool is_stale;        /* the list may have changed since it was requested */
     uint64_t listed_ns;   /* 0: there is no list to rely on */
     struct query queries[CONTAINERS_QUERIES]; /* of a listing, all at once */
     struct containers next;                   /* their answers so far */
-    uint64_t asked_ns;                        /* when they began */
+    uint64_t requested_ns;                    /* when they began */
     bool is_awaited;                          /* the present run waits for them */
     bool is_unused;                           /* they ended between two runs */
     uint64_t similar_ns;                      /* when it last looked for a similar name; 0: never */
 };
 
-static void ask(struct task *task, const char *path, fetch_done *done);
-static void ask_list(struct task *task);
-static void on_details(void *arg, const struct fetch_answer *answer);
+static void request_list(struct task *task);
+static void on_details(void *arg, const struct fetch_reply *reply);
 
-static const char *name_of(const struct task *task)
+/* Sends the request that the current run waits for. */
+static void request(struct task *task, const char *path, fetch_done *done)
 {
-    return conf_word(task->conf, &task->check->target, 0);
-}
+    const struct watch *watch = task->state;
 
-static const char *engine_of(const struct task *task)
-{
-    return conf_word(task->conf, &task->check->socket, 0);
+    task->run = docker_get(&watch->docker, path,
+                           (struct fetch_plan){.body_max = LIST_MAX, .done = done, .arg = task});
+    if (task->run == NULL)
+        task_done(task, IPC_OUTCOME_ERROR, "out of memory");
 }
 
 static struct containers_verdict judge(const struct task *task)
 {
     const struct watch *watch = task->state;
 
-    return containers_judge(&watch->containers, name_of(task), uv_hrtime());
+    return containers_judge(&watch->containers, task_target(task), uv_hrtime());
 }
 
 static void on_event(void *arg, const char *line, size_t length)
 {
     struct task *task = arg;
     struct watch *watch = task->state;
-    const struct containers_input input = {name_of(task), line, length, uv_hrtime()};
+    const struct containers_input input = {task_target(task), line, length, uv_hrtime()};
     const bool served = judge(task).serves;
 
     if (!containers_take_event(&watch->containers, &input))
@@ -93,13 +92,13 @@ static void on_event(void *arg, const char *line, size_t length)
 }
 
 /* A container may be restarted unseen from here on, so a stop that was seen says nothing more. */
-static void on_stream_ended(void *arg, const struct fetch_answer *answer)
+static void on_stream_ended(void *arg, const struct fetch_reply *reply)
 {
     const struct task *task = arg;
     struct watch *watch = task->state;
 
     watch->stream = NULL;
-    watch->is_refused = answer->status >= 400;
+    watch->is_refused = reply->status >= 400;
     for (unsigned i = 0; i < CONTAINERS_MAX; i++)
         watch->containers.all[i].stops_until_ns = watch->next.all[i].stops_until_ns = 0;
 }
@@ -112,14 +111,9 @@ static void open_stream(struct task *task)
 
     (void)snprintf(path, sizeof(path), "/events?since=%lld&filters=%s", (long long)time(NULL),
                    EVENT_FILTERS);
-    const struct docker_text url = docker_url(engine_of(task), watch->version, path);
-    const struct fetch_plan plan = {.url = url.text,
-                                    .socket = docker_socket(engine_of(task)),
-                                    .line = on_event,
-                                    .done = on_stream_ended,
-                                    .arg = task};
-
-    watch->stream = fetch_start(task->fetcher, &plan);
+    watch->stream =
+        docker_get(&watch->docker, path,
+                   (struct fetch_plan){.line = on_event, .done = on_stream_ended, .arg = task});
 }
 
 static void conclude(struct task *task)
@@ -136,14 +130,16 @@ static void conclude(struct task *task)
 }
 
 /* Ends the run unless the request for `path` has succeeded. */
-static bool has_failed(struct task *task, const struct fetch_answer *answer, const char *path)
+static bool has_failed(struct task *task, const struct fetch_reply *reply, const char *path)
 {
-    if (answer->error != NULL)
-        task_done(task, IPC_OUTCOME_ERROR, "%s", docker_explain(answer, engine_of(task)).text);
-    else if (answer->status != 200)
+    const struct watch *watch = task->state;
+
+    if (reply->error != NULL)
+        task_done(task, IPC_OUTCOME_ERROR, "%s", docker_explain(&watch->docker, reply).text);
+    else if (reply->status != 200)
         task_done(task, IPC_OUTCOME_ERROR, "Docker replied to %s with HTTP status %ld%s", path,
-                  answer->status, docker_explain_status(answer->status));
-    return answer->error != NULL || answer->status != 200;
+                  reply->status, docker_explain_status(reply->status));
+    return reply->error != NULL || reply->status != 200;
 }
 
 /* The list tells neither a container's stop signal nor, under Podman, its health. */
@@ -161,25 +157,25 @@ static void inspect_next(struct task *task)
     /* The engine locks a container while it works on it; the list has answered the question. */
     task_expect(task, verdict.serves ? IPC_OUTCOME_OK : IPC_OUTCOME_GONE, "%s", verdict.detail);
     (void)snprintf(path, sizeof(path), "/containers/%s/json", container->id);
-    ask(task, path, on_details);
+    request(task, path, on_details);
 }
 
-static void on_details(void *arg, const struct fetch_answer *answer)
+static void on_details(void *arg, const struct fetch_reply *reply)
 {
     struct task *task = arg;
     struct watch *watch = task->state;
     struct container *container = containers_uninspected(&watch->containers);
 
     if (container != NULL && !watch->is_stale)
-        containers_take_details(container, answer->body, answer->length);
+        containers_take_details(container, reply->body, reply->length);
     inspect_next(task);
 }
 
-static void on_similar(void *arg, const struct fetch_answer *answer)
+static void on_similar(void *arg, const struct fetch_reply *reply)
 {
     struct task *task = arg;
     struct watch *watch = task->state;
-    const struct containers_input input = {name_of(task), answer->body, answer->length, 0};
+    const struct containers_input input = {task_target(task), reply->body, reply->length, 0};
 
     containers_take_similar(&watch->containers, &input);
     conclude(task);
@@ -199,8 +195,8 @@ static void use_list(struct task *task)
     }
     watch->similar_ns = uv_hrtime();
     task_expect(task, IPC_OUTCOME_GONE, "%s", judge(task).detail);
-    containers_path(CONTAINERS_SIMILAR, name_of(task), path);
-    ask(task, path, on_similar);
+    containers_path(CONTAINERS_SIMILAR, task_target(task), path);
+    request(task, path, on_similar);
 }
 
 static bool is_listing(const struct watch *watch)
@@ -214,23 +210,22 @@ static bool is_listing(const struct watch *watch)
 static void stop_listing(struct watch *watch)
 {
     for (unsigned i = 0; i < CONTAINERS_QUERIES; i++) {
-        if (watch->queries[i].fetch != NULL)
-            fetch_stop(watch->queries[i].fetch);
+        fetch_stop(watch->queries[i].fetch);
         watch->queries[i].fetch = NULL;
     }
     watch->is_awaited = false;
 }
 
-static void fail_listing(struct task *task, const struct fetch_answer *answer)
+static void fail_listing(struct task *task, const struct fetch_reply *reply)
 {
     struct watch *watch = task->state;
     const bool is_awaited = watch->is_awaited;
 
     stop_listing(watch);
     watch->listed_ns = 0;
-    if (is_awaited && !has_failed(task, answer, "/containers/json"))
+    if (is_awaited && !has_failed(task, reply, "/containers/json"))
         task_done(task, IPC_OUTCOME_ERROR, "Docker's reply to /containers/json is %s",
-                  answer->cut ? "larger than 32 MiB" : "malformed");
+                  reply->cut ? "larger than 32 MiB" : "malformed");
 }
 
 static void finish_listing(struct task *task)
@@ -248,39 +243,25 @@ static void finish_listing(struct task *task)
     if (!is_awaited)
         task_run_now(task);
     else if (watch->is_stale)
-        ask_list(task);
+        request_list(task);
     else
         use_list(task);
 }
 
-static void on_list(void *arg, const struct fetch_answer *answer)
+static void on_list(void *arg, const struct fetch_reply *reply)
 {
     struct query *query = arg;
     struct task *task = query->task;
     struct watch *watch = task->state;
-    const struct containers_input input = {name_of(task), answer->body, answer->length,
+    const struct containers_input input = {task_target(task), reply->body, reply->length,
                                            uv_hrtime()};
 
     query->fetch = NULL;
-    if (answer->error != NULL || answer->status != 200 ||
+    if (reply->error != NULL || reply->status != 200 ||
         !containers_add_list(&watch->next, &watch->containers, &input))
-        fail_listing(task, answer);
+        fail_listing(task, reply);
     else if (!is_listing(watch))
         finish_listing(task);
-}
-
-static struct fetch *request(const struct task *task, const char *path, fetch_done *done, void *arg)
-{
-    const struct watch *watch = task->state;
-    const struct docker_text url =
-        docker_url(engine_of(task), strcmp(path, "/_ping") != 0 ? watch->version : "", path);
-    const struct fetch_plan plan = {.url = url.text,
-                                    .socket = docker_socket(engine_of(task)),
-                                    .body_max = LIST_MAX,
-                                    .done = done,
-                                    .arg = arg};
-
-    return fetch_start(task->fetcher, &plan);
 }
 
 static void await_list(struct task *task)
@@ -290,7 +271,7 @@ static void await_list(struct task *task)
     watch->is_awaited = true;
     task_expect(task, IPC_OUTCOME_ERROR,
                 "Docker replies to /_ping, but has not listed the containers within %" PRIu64 " ms",
-                task->check->timeout_ns / NS_PER_MS);
+                task_timeout_ms(task));
 }
 
 /* Returns false if it has ended the run instead. */
@@ -301,13 +282,14 @@ static bool start_listing(struct task *task)
 
     stop_listing(watch);
     watch->is_stale = false;
-    watch->asked_ns = uv_hrtime();
+    watch->requested_ns = uv_hrtime();
     watch->next = (struct containers){.count = 0};
     for (unsigned i = 0; i < CONTAINERS_QUERIES; i++) {
         struct query *query = &watch->queries[i];
+        const struct fetch_plan plan = {.body_max = LIST_MAX, .done = on_list, .arg = query};
 
-        containers_path((enum containers_query)i, name_of(task), path);
-        *query = (struct query){task, request(task, path, on_list, query)};
+        containers_path((enum containers_query)i, task_target(task), path);
+        *query = (struct query){task, docker_get(&watch->docker, path, plan)};
         if (query->fetch == NULL) {
             stop_listing(watch);
             task_done(task, IPC_OUTCOME_ERROR, "out of memory");
@@ -317,7 +299,7 @@ static bool start_listing(struct task *task)
     return true;
 }
 
-static void ask_list(struct task *task)
+static void request_list(struct task *task)
 {
     struct watch *watch = task->state;
 
@@ -326,7 +308,7 @@ static void ask_list(struct task *task)
         await_list(task);
 }
 
-static void on_ping(void *arg, const struct fetch_answer *answer)
+static void on_ping(void *arg, const struct fetch_reply *reply)
 {
     struct task *task = arg;
     struct watch *watch = task->state;
@@ -335,17 +317,17 @@ static void on_ping(void *arg, const struct fetch_answer *answer)
 
     task->run = NULL;
     watch->is_unused = false;
-    if (has_failed(task, answer, "/_ping")) {
+    if (has_failed(task, reply, "/_ping")) {
         stop_listing(watch);
         return;
     }
-    docker_note_version(answer, watch->version);
+    docker_note_version(&watch->docker, reply);
     if (watch->stream != NULL)
         watch->is_refused = false;
     const bool is_current = !watch->is_stale && watch->listed_ns != 0;
     const bool is_followed = is_current && watch->stream != NULL;
 
-    if (is_listing(watch) && now_ns - watch->asked_ns < LIST_PATIENCE_NS) {
+    if (is_listing(watch) && now_ns - watch->requested_ns < LIST_PATIENCE_NS) {
         if (is_followed)
             conclude(task);
         else
@@ -359,27 +341,22 @@ static void on_ping(void *arg, const struct fetch_answer *answer)
     } else {
         if (watch->stream == NULL)
             open_stream(task);
-        ask_list(task);
+        request_list(task);
     }
 }
 
-static void ask(struct task *task, const char *path, fetch_done *done)
+static void configure(struct task *task)
 {
-    task->run = request(task, path, done, task);
-    if (task->run == NULL)
-        task_done(task, IPC_OUTCOME_ERROR, "out of memory");
+    struct watch *watch = task->state;
+
+    watch->docker.fetcher = task->fetcher;
+    watch->docker.endpoint = conf_word(task->conf, &task->check->socket, 0);
 }
 
 static void start(struct task *task)
 {
-    if (task->state == NULL)
-        task->state = calloc(1, sizeof(struct watch));
-    if (task->state == NULL) {
-        task_done(task, IPC_OUTCOME_ERROR, "out of memory");
-        return;
-    }
-    task_expect(task, IPC_OUTCOME_ERROR, DOCKER_HANGS, task->check->timeout_ns / NS_PER_MS);
-    ask(task, "/_ping", on_ping);
+    task_expect(task, IPC_OUTCOME_ERROR, DOCKER_HANGS, task_timeout_ms(task));
+    request(task, "/_ping", on_ping);
 }
 
 static void stop(struct task *task)
@@ -387,21 +364,19 @@ static void stop(struct task *task)
     struct watch *watch = task->state;
 
     watch->is_awaited = false;
-    if (task->run != NULL)
-        fetch_stop(task->run);
+    fetch_stop(task->run);
 }
 
 static void end(struct task *task)
 {
     struct watch *watch = task->state;
 
-    if (watch == NULL)
-        return;
     stop_listing(watch);
-    if (watch->stream != NULL)
-        fetch_stop(watch->stream);
-    free(watch);
-    task->state = NULL;
+    fetch_stop(watch->stream);
 }
 
-const struct task_kind check_container = {.start = start, .stop = stop, .end = end};
+const struct task_kind check_container = {.state_size = sizeof(struct watch),
+                                          .configure = configure,
+                                          .start = start,
+                                          .stop = stop,
+                                          .end = end};

@@ -11,6 +11,7 @@
 #define CARES_NO_DEPRECATED
 #include <ares.h>
 #include <arpa/nameser.h>
+#include <inttypes.h>
 #include <stdlib.h>
 
 struct run {
@@ -28,11 +29,6 @@ struct watched {
     struct run *run;
     struct watched *next;
 };
-
-static const char *name_of(const struct task *task)
-{
-    return conf_word(task->conf, &task->check->target, 0);
-}
 
 static const char *server_of(const struct task *task)
 {
@@ -76,22 +72,22 @@ static void on_reply(void *arg, int status, int timeouts, unsigned char *reply, 
 }
 
 /* Not from on_reply(): c-ares does not let a callback destroy its channel. */
-static void go_on(struct run *run)
+static void advance(struct run *run)
 {
     struct task *task = run->task;
 
     if (run->is_done && run->status == ARES_ENODATA && run->type == ns_t_a) {
         run->is_done = false;
         run->type = ns_t_aaaa;
-        ares_query(run->channel, name_of(task), ns_c_in, run->type, on_reply, run);
+        ares_query(run->channel, task_target(task), ns_c_in, run->type, on_reply, run);
     }
     if (!run->is_done)
         return;
     if (run->status == ARES_SUCCESS)
-        task_done(task, IPC_OUTCOME_OK, "%s resolves %s", server_of(task), name_of(task));
+        task_done(task, IPC_OUTCOME_OK, "%s resolves %s", server_of(task), task_target(task));
     else
         task_done(task, IPC_OUTCOME_FAILED, "%s: %s: %s", server_of(task), status_text(run->status),
-                  name_of(task));
+                  task_target(task));
     run_free(run);
 }
 
@@ -104,7 +100,7 @@ static void on_poll(uv_poll_t *poll, int status, int events)
 
     ares_process_fd(run->channel, reads ? watched->socket : ARES_SOCKET_BAD,
                     writes ? watched->socket : ARES_SOCKET_BAD);
-    go_on(run);
+    advance(run);
 }
 
 static void on_closed(uv_handle_t *handle)
@@ -184,10 +180,10 @@ static void start(struct task *task)
         return;
     }
     task->run = run;
-    task_expect(task, IPC_OUTCOME_FAILED, "%s: no reply within %u ms: %s", server_of(task),
-                (unsigned)(task->check->timeout_ns / NS_PER_MS), name_of(task));
-    ares_query(run->channel, name_of(task), ns_c_in, run->type, on_reply, run);
-    go_on(run);
+    task_expect(task, IPC_OUTCOME_FAILED, "%s: no reply within %" PRIu64 " ms: %s", server_of(task),
+                task_timeout_ms(task), task_target(task));
+    ares_query(run->channel, task_target(task), ns_c_in, run->type, on_reply, run);
+    advance(run);
 }
 
 static void stop(struct task *task)

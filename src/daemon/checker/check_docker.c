@@ -15,32 +15,55 @@
  * the list is out of date for a while, which does no harm because it has an index, and then the
  * request hangs; /info says why.
  */
-#include "docker.h"
+#include "docker_swarm.h"
 #include "task.h"
 
-#include "common/span.h"
 #include "log/log.h"
 
 #include <inttypes.h>
-#include <jansson.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 /* Starts between two requests of /info while nothing seems to change: so a move to another swarm is
  * noticed. The same while the engine reports an error. */
-#define LOOK_EVERY      30
-#define COMPLAINT_EVERY 5
+#define INFO_EVERY          30
+#define INFO_EVERY_ON_ERROR 5
 
-#define UNSURE "; node availability unknown: "
+#define NODES_UNKNOWN "; node availability unknown: "
+
+/* What is known about the Docker engine from one run to the next. */
+struct engine {
+    struct docker api;
+    char state[32];      /* the Swarm header of /_ping; empty if there is none */
+    unsigned info_age;   /* runs since the last /info; 0: the next run requests it */
+    bool requested_info; /* the current run has requested /info */
+
+    /* From the last /info. */
+    bool is_known; /* it is known whether this node is in a swarm */
+    bool is_manager;
+    bool has_error;   /* the swarm reports an error, such as a lost quorum */
+    uint64_t own;     /* key of this node's NodeID; 0: not in a swarm */
+    char address[64]; /* the address that this node advertises to the swarm */
+    enum ipc_outcome outcome;
+    char detail[IPC_DETAIL_MAX];
+    uint32_t manager_count;
+    struct conf_address managers[IPC_MANAGERS_MAX];
+
+    /* From /nodes. A fingerprint of 0 means that the run has not requested it. */
+    uint64_t last_fingerprint; /* of the reply in the previous run */
+    uint64_t fingerprint;      /* of the reply in the current run */
+    char nodes_error[64];      /* why there is no node list; empty if there is one */
+    struct ipc_swarm swarm;
+    struct stack stack;
+};
 
 /* Explains a state of the swarm other than active. */
 static const struct {
     const char *state;
     const char *sentence;
     const char *remedy; /* unless the engine says why */
-    bool passes;        /* by itself, and soon: it is asked for each time */
+    bool is_transient;  /* by itself, and soon: it is asked for each time */
 } states[] = {
     {"inactive", "this node is not in a swarm", "run 'docker swarm join'", false},
     {"pending", "this node is waiting to join its swarm", "", true},
@@ -48,112 +71,112 @@ static const struct {
     {"locked", "the swarm is locked after a restart: run 'docker swarm unlock'", "", false},
 };
 
-static void ask(struct task *task, const char *path, fetch_done *done);
-static void ask_info(struct task *task, bool is_active);
-static void ask_nodes(struct task *task);
-static void on_info(void *arg, const struct fetch_answer *answer);
+static void request_info(struct task *task, bool is_active);
+static void request_nodes(struct task *task);
 
-static uint64_t timeout_ms(const struct task *task)
+static void request(struct task *task, const char *path, fetch_done *done)
 {
-    return task->check->timeout_ns / NS_PER_MS;
+    const struct engine *engine = task->state;
+
+    task->run =
+        docker_get(&engine->api, path,
+                   (struct fetch_plan){.body_max = FETCH_BODY_MAX, .done = done, .arg = task});
+    if (task->run == NULL)
+        task_done(task, IPC_OUTCOME_FAILED, "out of memory");
 }
 
 /* What is known of the swarm, if anything is: the engine has said what this node is in it. */
-static void tell(const struct task *task, struct ipc_swarm *swarm)
+static void report_swarm(const struct task *task, struct ipc_swarm *swarm)
 {
+    const struct engine *engine = task->state;
+
     ipc_text_set(swarm->check, sizeof(swarm->check), task->check->name);
-    swarm->own = task->docker.own;
-    swarm->manager_count = task->docker.own != 0 ? task->docker.manager_count : 0;
-    memcpy(swarm->managers, task->docker.managers, sizeof(swarm->managers));
-    if (task->tell != NULL && task->docker.is_known)
-        task->tell(task->arg, swarm);
-}
-
-static void tell_unknown(const struct task *task)
-{
-    struct ipc_swarm nothing = {.knows = 0};
-
-    tell(task, &nothing);
+    swarm->own = engine->own;
+    swarm->manager_count = engine->own != 0 ? engine->manager_count : 0;
+    memcpy(swarm->managers, engine->managers, sizeof(swarm->managers));
+    if (task->report_swarm != NULL && engine->is_known)
+        task->report_swarm(task->arg, swarm);
 }
 
 /* The next start asks /info: the node may be in another swarm by then. */
 static void fail(struct task *task, const char *sentence, const char *more)
 {
-    task->docker.looks = 0;
-    task->docker.is_manager = false;
-    tell_unknown(task);
+    struct engine *engine = task->state;
+
+    engine->info_age = 0;
+    engine->is_manager = false;
+    report_swarm(task, &(struct ipc_swarm){.knows = 0});
     task_done(task, IPC_OUTCOME_FAILED, "%s%s%s", sentence, more[0] != '\0' ? ": " : "", more);
 }
 
 /* What /info has said, for this start and those that need not ask. */
-static void remember(struct task *task, enum ipc_outcome outcome, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
-static void remember(struct task *task, enum ipc_outcome outcome, const char *format, ...)
+__attribute__((format(printf, 3, 4))) static void remember(struct task *task,
+                                                           enum ipc_outcome outcome,
+                                                           const char *format, ...)
 {
+    struct engine *engine = task->state;
     va_list arguments;
 
     va_start(arguments, format);
-    (void)vsnprintf(task->docker.detail, sizeof(task->docker.detail), format, arguments);
+    (void)vsnprintf(engine->detail, sizeof(engine->detail), format, arguments);
     va_end(arguments);
-    task->docker.outcome = (uint16_t)outcome;
+    engine->outcome = outcome;
 }
 
 /* The start is over: what /info has said holds, and the list of nodes, if there is one. */
 static void conclude(struct task *task)
 {
-    struct task_docker *docker = &task->docker;
-    const bool is_manager = docker->is_manager && !docker->complains;
-    const bool is_unsure = is_manager && docker->unsure[0] != '\0';
+    struct engine *engine = task->state;
+    const bool is_manager = engine->is_manager && !engine->has_error;
+    const bool lacks_nodes = is_manager && engine->nodes_error[0] != '\0';
 
-    if (docker->seen != docker->sign)
-        docker->looks = 0; /* it may have changed after /info was asked */
-    docker->sign = docker->seen;
-    if (is_manager && !is_unsure)
-        tell(task, &docker->swarm);
+    if (engine->fingerprint != engine->last_fingerprint)
+        engine->info_age = 0; /* it may have changed after /info was asked */
+    engine->last_fingerprint = engine->fingerprint;
+    if (is_manager && !lacks_nodes)
+        report_swarm(task, &engine->swarm);
     else
-        tell_unknown(task);
-    task_done(task, (enum ipc_outcome)docker->outcome, "%s%s%s", docker->detail,
-              is_unsure ? UNSURE : "", is_unsure ? docker->unsure : "");
+        report_swarm(task, &(struct ipc_swarm){.knows = 0});
+    task_done(task, engine->outcome, "%s%s%s", engine->detail, lacks_nodes ? NODES_UNKNOWN : "",
+              lacks_nodes ? engine->nodes_error : "");
 }
 
-/* Is nothing left to ask in this start? Where /_ping tells the state, only a manager is asked for
- * /nodes; one without quorum would not answer. */
-static bool is_complete(const struct task_docker *docker)
+/* Requests /nodes if this run still needs it, else ends the run. If /_ping reports the state, only
+ * a manager needs /nodes. A manager without quorum would not reply. */
+static void request_nodes_if_due(struct task *task)
 {
-    return docker->seen != 0 || docker->complains ||
-           (docker->state[0] != '\0' && !docker->is_manager);
-}
+    const struct engine *engine = task->state;
 
-static void settle(struct task *task)
-{
-    if (is_complete(&task->docker))
+    if (engine->fingerprint != 0 || engine->has_error ||
+        (engine->state[0] != '\0' && !engine->is_manager))
         conclude(task);
     else
-        ask_nodes(task);
+        request_nodes(task);
 }
 
 /* A swarm that is not active; `why` is what the engine says, or empty. */
 static void fail_state(struct task *task, const char *state, const char *why)
 {
+    struct engine *engine = task->state;
     char sentence[64];
 
     if (strcmp(state, "inactive") == 0) {
-        task->docker.is_known = true;
-        task->docker.own = 0;
+        engine->is_known = true;
+        engine->own = 0;
     }
     for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++) {
         const char *more = why[0] != '\0' ? why : states[i].remedy;
 
         if (strcmp(state, states[i].state) != 0)
             continue;
-        if (states[i].passes || !task->docker.was_info) {
+        if (states[i].is_transient || !engine->requested_info) {
             fail(task, states[i].sentence, more);
             return;
         }
-        task->docker.is_manager = false;
+        engine->is_manager = false;
         remember(task, IPC_OUTCOME_FAILED, "%s%s%s", states[i].sentence,
                  more[0] != '\0' ? ": " : "", more);
-        settle(task);
+        request_nodes_if_due(task);
         return;
     }
     (void)snprintf(sentence, sizeof(sentence), "unknown swarm state \"%.32s\"", state);
@@ -161,13 +184,14 @@ static void fail_state(struct task *task, const char *state, const char *why)
 }
 
 /* The swarm must reach this node where it stays, not where the VIP goes. */
-static void look_at_address(struct task *task, const char *address)
+static void check_address(struct task *task, const char *address)
 {
+    struct engine *engine = task->state;
     const struct conf *conf = task->conf;
 
-    if (strcmp(task->docker.address, address) == 0)
+    if (strcmp(engine->address, address) == 0)
         return;
-    (void)snprintf(task->docker.address, sizeof(task->docker.address), "%s", address);
+    (void)snprintf(engine->address, sizeof(engine->address), "%s", address);
     for (unsigned i = 0; i < conf->address_count; i++) {
         char text[CONF_ADDRESS_TEXT];
 
@@ -179,51 +203,54 @@ static void look_at_address(struct task *task, const char *address)
     }
 }
 
-static void take_nodes(struct task_docker *docker, const struct fetch_answer *answer)
+static void take_nodes(struct engine *engine, const struct fetch_reply *reply)
 {
-    const char *error = answer->error;
+    const char *error = reply->error;
 
-    docker->swarm = (struct ipc_swarm){.knows = 0};
-    docker->unsure[0] = '\0';
-    if (error == NULL && answer->cut)
+    engine->swarm = (struct ipc_swarm){.knows = 0};
+    engine->nodes_error[0] = '\0';
+    if (error == NULL && reply->cut)
         error = "reply to /nodes exceeds 1 MiB";
-    if (error == NULL && answer->status == 200)
-        error = nodes_parse(answer->body, answer->length, &docker->stack, &docker->swarm);
+    if (error == NULL && reply->status == 200)
+        error = nodes_parse(reply->body, reply->length, &engine->stack, &engine->swarm);
     if (error != NULL)
-        (void)snprintf(docker->unsure, sizeof(docker->unsure), "%s", error);
-    else if (answer->status != 200)
-        (void)snprintf(docker->unsure, sizeof(docker->unsure), "/nodes: HTTP status %ld%s",
-                       answer->status, docker_explain_status(answer->status));
+        (void)snprintf(engine->nodes_error, sizeof(engine->nodes_error), "%s", error);
+    else if (reply->status != 200)
+        (void)snprintf(engine->nodes_error, sizeof(engine->nodes_error),
+                       "/nodes: HTTP status %ld%s", reply->status,
+                       docker_explain_status(reply->status));
 }
 
-static void on_nodes(void *arg, const struct fetch_answer *answer)
+static void on_nodes(void *arg, const struct fetch_reply *reply)
 {
     struct task *task = arg;
-    struct task_docker *docker = &task->docker;
+    struct engine *engine = task->state;
 
-    take_nodes(docker, answer);
-    if (docker->swarm.knows != 0 && task->tell != NULL && task->conf->is_open)
-        stack_look(task);
+    take_nodes(engine, reply);
+    if (engine->swarm.knows != 0 && task->report_swarm != NULL && task->conf->is_open)
+        stack_refresh(&engine->stack, engine->swarm.index, engine->requested_info);
     /* Keys have two bits that are 0: neither of these is one. */
-    docker->seen = answer->error != NULL ? 2 : answer->status == 200 ? 1 : nodes_key(answer->body);
-    if (docker->was_info || docker->seen == docker->sign)
+    engine->fingerprint = reply->error != NULL   ? 2
+                          : reply->status == 200 ? 1
+                                                 : nodes_key(reply->body);
+    if (engine->requested_info || engine->fingerprint == engine->last_fingerprint)
         conclude(task);
     else
-        ask_info(task, false);
+        request_info(task, false);
 }
 
 /* A failure of this request does not change the node's state: the next start asks /info first. */
-static void ask_nodes(struct task *task)
+static void request_nodes(struct task *task)
 {
-    const struct task_docker *docker = &task->docker;
+    const struct engine *engine = task->state;
 
-    if (docker->is_manager)
-        task_expect(task, (enum ipc_outcome)docker->outcome,
-                    "%s" UNSURE "/nodes timed out after %" PRIu64 " ms", docker->detail,
-                    timeout_ms(task));
+    if (engine->is_manager)
+        task_expect(task, engine->outcome,
+                    "%s" NODES_UNKNOWN "/nodes timed out after %" PRIu64 " ms", engine->detail,
+                    task_timeout_ms(task));
     else
-        task_expect(task, (enum ipc_outcome)docker->outcome, "%s", docker->detail);
-    ask(task, "/nodes", on_nodes);
+        task_expect(task, engine->outcome, "%s", engine->detail);
+    request(task, "/nodes", on_nodes);
 }
 
 /* What /info says of the swarm; the texts belong to `document`. */
@@ -236,10 +263,10 @@ struct swarm_info {
     int is_manager;
 };
 
-static bool parse_info(const struct fetch_answer *answer, struct swarm_info *ret)
+static bool parse_info(const struct fetch_reply *reply, struct swarm_info *ret)
 {
     *ret = (struct swarm_info){.error = "", .address = "", .node_id = ""};
-    ret->document = json_loadb(answer->body, answer->length, 0, NULL);
+    ret->document = json_loadb(reply->body, reply->length, 0, NULL);
     return ret->document != NULL &&
            json_unpack(ret->document, "{s:{s:s, s?s, s?s, s?s, s?b}}", "Swarm", "LocalNodeState",
                        &ret->state, "Error", &ret->error, "NodeAddr", &ret->address, "NodeID",
@@ -247,81 +274,76 @@ static bool parse_info(const struct fetch_answer *answer, struct swarm_info *ret
 }
 
 /* An open cluster looks for its nodes there. Workers know the managers too. */
-static void take_managers(struct task_docker *docker, const json_t *document)
+static void take_managers(struct engine *engine, const json_t *document)
 {
     const json_t *list = json_object_get(json_object_get(document, "Swarm"), "RemoteManagers");
 
-    docker->manager_count = 0;
-    for (size_t i = 0; i < json_array_size(list) && docker->manager_count < IPC_MANAGERS_MAX; i++) {
+    engine->manager_count = 0;
+    for (size_t i = 0; i < json_array_size(list) && engine->manager_count < IPC_MANAGERS_MAX; i++) {
         const char *text = json_string_value(json_object_get(json_array_get(list, i), "Addr"));
         char host[CONF_HOST_MAX + 1];
         uint16_t port;
 
         if (text != NULL && conf_split_host_port(text, host, &port) &&
-            conf_address_parse(host, &docker->managers[docker->manager_count]))
-            docker->manager_count++;
+            conf_address_parse(host, &engine->managers[engine->manager_count]))
+            engine->manager_count++;
     }
 }
 
 static void judge_info(struct task *task, const struct swarm_info *info)
 {
-    struct task_docker *docker = &task->docker;
+    struct engine *engine = task->state;
     const char *role = info->is_manager != 0 ? "manager" : "worker";
 
-    docker->complains = false;
+    engine->has_error = false;
     if (strcmp(info->state, "active") != 0) {
         fail_state(task, info->state, info->error);
         return;
     }
-    look_at_address(task, info->address);
-    take_managers(docker, info->document);
-    docker->is_manager = info->is_manager != 0;
-    docker->is_known = info->node_id[0] != '\0';
-    docker->own = docker->is_known ? nodes_key(info->node_id) : 0;
-    (void)snprintf(docker->stack.node, sizeof(docker->stack.node), "%s", info->node_id);
-    docker->complains = info->error[0] != '\0';
-    remember(task, IPC_OUTCOME_OK, "swarm active, %s", docker->complains ? info->error : role);
-    settle(task);
+    check_address(task, info->address);
+    take_managers(engine, info->document);
+    engine->is_manager = info->is_manager != 0;
+    engine->is_known = info->node_id[0] != '\0';
+    engine->own = engine->is_known ? nodes_key(info->node_id) : 0;
+    (void)snprintf(engine->stack.node, sizeof(engine->stack.node), "%s", info->node_id);
+    engine->has_error = info->error[0] != '\0';
+    remember(task, IPC_OUTCOME_OK, "swarm active, %s", engine->has_error ? info->error : role);
+    request_nodes_if_due(task);
 }
 
-/* Is nothing wrong with the node when only /info is? On a manager that asks the others, and an
- * engine that says "active" with /_ping has said enough. */
-static bool may_lack_info(const struct task *task)
+/* Ends a run whose /info has failed, with the outcome that a timeout would have had. */
+static void end_without_info(struct task *task, const char *why)
 {
-    return task->late_result.outcome != IPC_OUTCOME_FAILED;
-}
+    struct engine *engine = task->state;
 
-static void lack_info(struct task *task, const char *why)
-{
-    if (!may_lack_info(task)) {
+    if (task->timeout_result.outcome == IPC_OUTCOME_FAILED) {
         fail(task, why, "");
         return;
     }
-    task->docker.looks = 0;
-    tell_unknown(task);
-    task_done(task, (enum ipc_outcome)task->late_result.outcome, "%s; %s",
-              task->docker.is_manager ? "swarm manager is up" : "swarm active", why);
+    engine->info_age = 0;
+    report_swarm(task, &(struct ipc_swarm){.knows = 0});
+    task_done(task, (enum ipc_outcome)task->timeout_result.outcome, "%s; %s",
+              engine->is_manager ? "swarm manager is up" : "swarm active", why);
 }
 
-static void on_info(void *arg, const struct fetch_answer *answer)
+static void on_info(void *arg, const struct fetch_reply *reply)
 {
     struct task *task = arg;
     struct swarm_info info;
     char text[IPC_DETAIL_MAX];
 
-    if (answer->error != NULL || answer->status != 200) {
-        (void)snprintf(text, sizeof(text), "/info: HTTP status %ld%s%s", answer->status,
-                       answer->error != NULL ? ", " : "",
-                       answer->error != NULL ? answer->error
-                                             : docker_explain_status(answer->status));
-        lack_info(task, text);
+    if (reply->error != NULL || reply->status != 200) {
+        (void)snprintf(text, sizeof(text), "/info: HTTP status %ld%s%s", reply->status,
+                       reply->error != NULL ? ", " : "",
+                       reply->error != NULL ? reply->error : docker_explain_status(reply->status));
+        end_without_info(task, text);
         return;
     }
-    if (answer->cut) {
-        lack_info(task, "reply to /info exceeds 1 MiB");
+    if (reply->cut) {
+        end_without_info(task, "reply to /info exceeds 1 MiB");
         return;
     }
-    if (parse_info(answer, &info))
+    if (parse_info(reply, &info))
         judge_info(task, &info);
     else
         fail(task, "malformed reply to /info", "");
@@ -330,113 +352,121 @@ static void on_info(void *arg, const struct fetch_answer *answer)
 
 /* The result if /info does not answer: see may_lack_info(). `is_active`: /_ping has said that the
  * swarm is. */
-static void ask_info(struct task *task, bool is_active)
+static void request_info(struct task *task, bool is_active)
 {
-    task->docker.looks = 1;
-    task->docker.was_info = true;
-    if (is_active)
-        task_expect(task, IPC_OUTCOME_OK, "swarm active; /info timed out after %" PRIu64 " ms",
-                    timeout_ms(task));
-    else if (task->docker.is_manager)
-        task_expect(task, IPC_OUTCOME_UNKNOWN,
-                    "swarm manager is up, but /info timed out after %" PRIu64 " ms",
-                    timeout_ms(task));
-    else
-        task_expect(task, IPC_OUTCOME_FAILED,
-                    "Docker replies to /_ping, but /info timed out after %" PRIu64 " ms",
-                    timeout_ms(task));
-    ask(task, "/info", on_info);
+    struct engine *engine = task->state;
+    enum ipc_outcome outcome = IPC_OUTCOME_FAILED;
+    const char *known = "Docker replies to /_ping, but";
+
+    engine->info_age = 1;
+    engine->requested_info = true;
+    if (is_active) {
+        outcome = IPC_OUTCOME_OK;
+        known = "swarm active;";
+    } else if (engine->is_manager) {
+        outcome = IPC_OUTCOME_UNKNOWN;
+        known = "swarm manager is up, but";
+    }
+    task_expect(task, outcome, "%s /info timed out after %" PRIu64 " ms", known,
+                task_timeout_ms(task));
+    request(task, "/info", on_info);
 }
 
 /* After /_ping; `is_active`: it has said so. */
-static void look(struct task *task, bool is_active)
+static void request_info_if_due(struct task *task, bool is_active)
 {
-    const struct task_docker *docker = &task->docker;
+    const struct engine *engine = task->state;
 
-    if (docker->looks == 0 || docker->looks > (docker->complains ? COMPLAINT_EVERY : LOOK_EVERY))
-        ask_info(task, is_active);
+    if (engine->info_age == 0 ||
+        engine->info_age > (engine->has_error ? INFO_EVERY_ON_ERROR : INFO_EVERY))
+        request_info(task, is_active);
     else
-        settle(task);
+        request_nodes_if_due(task);
 }
 
 /* "active/manager": the state, and what the node is in it. Only /info knows more of an error. */
 static void judge_header(struct task *task, const char *header)
 {
-    struct task_docker *docker = &task->docker;
-    char state[sizeof(docker->state)];
+    struct engine *engine = task->state;
+    char state[sizeof(engine->state)];
     bool is_active;
 
     (void)snprintf(state, sizeof(state), "%s", header);
-    if (strcmp(state, docker->state) != 0) {
-        memcpy(docker->state, state, sizeof(state));
-        docker->looks = 0;
+    if (strcmp(state, engine->state) != 0) {
+        memcpy(engine->state, state, sizeof(state));
+        engine->info_age = 0;
     }
     state[strcspn(state, "/")] = '\0';
     is_active = strcmp(state, "active") == 0;
     if (is_active || strcmp(state, "error") == 0)
-        look(task, is_active);
+        request_info_if_due(task, is_active);
     else
         fail_state(task, state, "");
 }
 
-static void on_ping(void *arg, const struct fetch_answer *answer)
+static void on_ping(void *arg, const struct fetch_reply *reply)
 {
     struct task *task = arg;
-    const char *swarm = fetch_header(answer->fetch, "Swarm");
+    struct engine *engine = task->state;
+    const char *swarm = fetch_header(reply->fetch, "Swarm");
     char text[IPC_DETAIL_MAX];
 
-    docker_note_version(answer, task->docker.version);
-    if (answer->error != NULL) {
-        fail(task, docker_explain(answer, conf_word(task->conf, &task->check->target, 0)).text, "");
-    } else if (answer->status != 200) {
-        (void)snprintf(text, sizeof(text), "/_ping: HTTP status %ld%s", answer->status,
-                       docker_explain_status(answer->status));
+    docker_note_version(&engine->api, reply);
+    if (reply->error != NULL) {
+        fail(task, docker_explain(&engine->api, reply).text, "");
+    } else if (reply->status != 200) {
+        (void)snprintf(text, sizeof(text), "/_ping: HTTP status %ld%s", reply->status,
+                       docker_explain_status(reply->status));
         fail(task, text, "");
     } else if (swarm != NULL) {
         judge_header(task, swarm);
     } else {
-        task->docker.state[0] = '\0';
-        look(task, false);
+        engine->state[0] = '\0';
+        request_info_if_due(task, false);
     }
 }
 
-static void ask(struct task *task, const char *path, fetch_done *done)
+static void configure(struct task *task)
 {
-    const char *engine = conf_word(task->conf, &task->check->target, 0);
-    const struct docker_text url =
-        docker_url(engine, done != on_ping ? task->docker.version : "", path);
-    const struct fetch_plan plan = {.url = url.text,
-                                    .socket = docker_socket(engine),
-                                    .body_max = FETCH_BODY_MAX,
-                                    .done = done,
-                                    .arg = task};
+    struct engine *engine = task->state;
 
-    task->run = fetch_start(task->fetcher, &plan);
-    if (task->run == NULL)
-        task_done(task, IPC_OUTCOME_FAILED, "out of memory");
+    engine->api.fetcher = task->fetcher;
+    engine->api.endpoint = task_target(task);
+    engine->stack.docker = &engine->api;
+    /* A reload may have added VIPs, so the advertised address has to be checked again. */
+    engine->info_age = 0;
+    engine->address[0] = '\0';
 }
 
 static void start(struct task *task)
 {
-    struct task_docker *docker = &task->docker;
+    struct engine *engine = task->state;
 
-    docker->seen = 0;
-    docker->was_info = false;
-    docker->looks += docker->looks > 0 ? 1 : 0;
-    task_expect(task, IPC_OUTCOME_FAILED, DOCKER_HANGS, timeout_ms(task));
-    ask(task, "/_ping", on_ping);
+    engine->fingerprint = 0;
+    engine->requested_info = false;
+    engine->info_age += engine->info_age > 0 ? 1 : 0;
+    task_expect(task, IPC_OUTCOME_FAILED, DOCKER_HANGS, task_timeout_ms(task));
+    request(task, "/_ping", on_ping);
 }
 
 static void stop(struct task *task)
 {
-    task->docker.looks = 0;
-    tell_unknown(task);
+    struct engine *engine = task->state;
+
+    engine->info_age = 0;
+    report_swarm(task, &(struct ipc_swarm){.knows = 0});
     fetch_stop(task->run);
 }
 
 static void end(struct task *task)
 {
-    stack_stop(&task->docker.stack);
+    const struct engine *engine = task->state;
+
+    fetch_stop(engine->stack.request);
 }
 
-const struct task_kind check_docker = {.start = start, .stop = stop, .end = end};
+const struct task_kind check_docker = {.state_size = sizeof(struct engine),
+                                       .configure = configure,
+                                       .start = start,
+                                       .stop = stop,
+                                       .end = end};

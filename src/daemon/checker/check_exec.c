@@ -10,15 +10,10 @@
 
 static const char search_path[] = "PATH=" SCRIPT_PATH;
 
-/* ": detail", or nothing. */
-static const char *colon(const char *text)
-{
-    return text[0] != '\0' ? ": " : "";
-}
-
 static void on_ended(void *arg, enum spawn_end end, int number, const char *line)
 {
     struct task *task = arg;
+    const char *colon = line[0] != '\0' ? ": " : "";
 
     switch (end) {
     case SPAWN_EXITED:
@@ -27,11 +22,11 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
         else
             task_done(task, IPC_OUTCOME_FAILED, "exit code %d%s%s%s", number,
                       task->check->user.count > 0 && !delegate_is_enabled() ? DELEGATE_HINT : "",
-                      colon(line), line);
+                      colon, line);
         break;
     case SPAWN_SIGNALED:
         task_done(task, IPC_OUTCOME_FAILED, "killed by signal %d (%s)%s%s", number,
-                  strsignal(number), colon(line), line);
+                  strsignal(number), colon, line);
         break;
     case SPAWN_FLOODED:
         task_done(task, IPC_OUTCOME_FAILED, "killed after printing more than %d KiB",
@@ -42,7 +37,6 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
 
 static void start(struct task *task)
 {
-    const struct conf_words *words = &task->check->target;
     struct script_request request = {.user = conf_word(task->conf, &task->check->user, 0),
                                      .node = task->node};
     char node[NAME_TEXT];
@@ -60,8 +54,7 @@ static void start(struct task *task)
             SPAWN_LINGERING_MAX);
         return;
     }
-    for (unsigned i = 0; i < words->count && i < CONF_ARGUMENTS_MAX; i++)
-        request.arguments[i] = conf_word(task->conf, words, i);
+    (void)spawn_arguments(task->conf, &task->check->target, request.arguments);
     delegate_plan(&request, &plan);
     (void)snprintf(node, sizeof(node), "VIPGOSSIP_NODE=%s", task->node);
     (void)snprintf(check, sizeof(check), "VIPGOSSIP_CHECK=%s", task->check->name);

@@ -15,47 +15,54 @@
 #define PATH_SHOWN   50 /* leaves room for the key and the reason */
 #define GRACE_DETAIL "no response for %" PRIu64 " ms, within the grace period"
 
+struct http {
+    uint64_t good_ns; /* time of the last response, if it was good; else 0 */
+};
+
 static bool has_grace(const struct task *task, uint64_t at_ns)
 {
-    return task->good_ns != 0 && at_ns - task->good_ns < task->check->grace_ns;
+    const struct http *http = task->state;
+
+    return http->good_ns != 0 && at_ns - http->good_ns < task->check->grace_ns;
 }
 
 /* Ends the run unless the answer is a good one. */
-static bool report_failure(struct task *task, const struct fetch_answer *answer)
+static bool report_failure(struct task *task, const struct fetch_reply *reply)
 {
     const struct conf_check *check = task->check;
     const char *text = conf_word(task->conf, &check->contains, 0);
 
-    if (answer->os_error == EACCES && check->socket.count > 0)
+    if (reply->os_error == EACCES && check->socket.count > 0)
         task_done(task, IPC_OUTCOME_ERROR, TASK_DENIED, conf_word(task->conf, &check->socket, 0));
-    else if (answer->error != NULL)
-        task_done(task, answer->is_tls_error ? IPC_OUTCOME_ERROR : IPC_OUTCOME_FAILED, "%s",
-                  answer->error);
-    else if (answer->status < check->status_min || answer->status > check->status_max)
-        task_done(task, IPC_OUTCOME_FAILED, "status %ld, expected %u to %u", answer->status,
+    else if (reply->error != NULL)
+        task_done(task, reply->is_tls_error ? IPC_OUTCOME_ERROR : IPC_OUTCOME_FAILED, "%s",
+                  reply->error);
+    else if (reply->status < check->status_min || reply->status > check->status_max)
+        task_done(task, IPC_OUTCOME_FAILED, "status %ld, expected %u to %u", reply->status,
                   check->status_min, check->status_max);
-    else if (text[0] != '\0' && memmem(answer->body, answer->length, text, strlen(text)) == NULL)
+    else if (text[0] != '\0' && memmem(reply->body, reply->length, text, strlen(text)) == NULL)
         task_done(task, IPC_OUTCOME_FAILED, "status %ld, but \"%s\" is not in the %s",
-                  answer->status, secret_is_in(text) ? SECRET_SHOWN : text,
-                  answer->cut ? "first MiB of the response" : "response");
+                  reply->status, secret_is_in(text) ? SECRET_SHOWN : text,
+                  reply->cut ? "first MiB of the response" : "response");
     else
         return false;
     return true;
 }
 
-static void on_done(void *arg, const struct fetch_answer *answer)
+static void on_done(void *arg, const struct fetch_reply *reply)
 {
     struct task *task = arg;
+    struct http *http = task->state;
     const uint64_t now_ns = uv_hrtime();
-    const bool is_silent = answer->error != NULL && answer->status == 0;
+    const bool is_silent = reply->error != NULL && reply->status == 0;
 
     if (is_silent && has_grace(task, now_ns)) {
-        task_done(task, IPC_OUTCOME_OK, GRACE_DETAIL, (now_ns - task->good_ns) / NS_PER_MS);
-    } else if (report_failure(task, answer)) {
-        task->good_ns = 0;
+        task_done(task, IPC_OUTCOME_OK, GRACE_DETAIL, (now_ns - http->good_ns) / NS_PER_MS);
+    } else if (report_failure(task, reply)) {
+        http->good_ns = 0;
     } else {
-        task->good_ns = now_ns;
-        task_done(task, IPC_OUTCOME_OK, "status %ld", answer->status);
+        http->good_ns = now_ns;
+        task_done(task, IPC_OUTCOME_OK, "status %ld", reply->status);
     }
 }
 
@@ -82,7 +89,7 @@ static void start(struct task *task)
 {
     const struct conf_check *check = task->check;
     const struct fetch_plan plan = {
-        .url = conf_word(task->conf, &check->target, 0),
+        .url = task_target(task),
         .socket = word_or_null(task, &check->socket),
         .conf = task->conf,
         .headers = &check->headers,
@@ -94,6 +101,7 @@ static void start(struct task *task)
         .done = on_done,
         .arg = task,
     };
+    const struct http *http = task->state;
     const uint64_t late_ns = task->started_ns + check->timeout_ns;
 
     if (lacks_file(task, "ca_file", plan.tls.ca_file) ||
@@ -101,7 +109,7 @@ static void start(struct task *task)
         lacks_file(task, "cert_key_file", plan.tls.key_file))
         return;
     if (has_grace(task, late_ns))
-        task_expect(task, IPC_OUTCOME_OK, GRACE_DETAIL, (late_ns - task->good_ns) / NS_PER_MS);
+        task_expect(task, IPC_OUTCOME_OK, GRACE_DETAIL, (late_ns - http->good_ns) / NS_PER_MS);
     task->run = fetch_start(task->fetcher, &plan);
     if (task->run == NULL)
         task_done(task, IPC_OUTCOME_FAILED, "out of memory");
@@ -112,4 +120,5 @@ static void stop(struct task *task)
     fetch_stop(task->run);
 }
 
-const struct task_kind check_http = {.start = start, .stop = stop};
+const struct task_kind check_http = {
+    .state_size = sizeof(struct http), .start = start, .stop = stop};

@@ -15,7 +15,7 @@
 
 static void start(struct task *task)
 {
-    const char *name = conf_word(task->conf, &task->check->target, 0);
+    const char *name = task_target(task);
     const int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     struct ifreq request = {0};
     int error = 0;
@@ -35,10 +35,4 @@ static void start(struct task *task)
         task_done(task, IPC_OUTCOME_OK, "%s is up", name);
 }
 
-/* It is done before start() returns. */
-static void stop(struct task *task)
-{
-    (void)task;
-}
-
-const struct task_kind check_interface = {.start = start, .stop = stop};
+const struct task_kind check_interface = {.start = start};

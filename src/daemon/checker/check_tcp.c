@@ -10,8 +10,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define TARGET_TEXT (CONF_HOST_MAX + 16)
-
 struct run {
     struct task *task; /* NULL: over, or given up */
     uv_getaddrinfo_t lookup;
@@ -21,26 +19,19 @@ struct run {
     int error;                  /* of the last address that was tried */
     struct addrinfo *addresses; /* all of them, to be freed */
     struct addrinfo *next;      /* to be tried */
-    char target[TARGET_TEXT];
 };
 
 static void try_next(struct run *run);
 
-static void run_free(struct run *run)
+/* Frees the run. A task that still waits for it fails. */
+static void finish(struct run *run)
 {
+    if (run->task != NULL)
+        task_done(run->task, IPC_OUTCOME_FAILED, "%s: %s", task_target(run->task),
+                  uv_strerror(run->error));
     if (run->addresses != NULL)
         uv_freeaddrinfo(run->addresses);
     free(run);
-}
-
-/* Nothing of the run is in use any more. */
-static void finish(struct run *run)
-{
-    struct task *task = run->task;
-
-    if (task != NULL)
-        task_done(task, IPC_OUTCOME_FAILED, "%s: %s", run->target, uv_strerror(run->error));
-    run_free(run);
 }
 
 static void on_closed(uv_handle_t *handle)
@@ -48,10 +39,7 @@ static void on_closed(uv_handle_t *handle)
     struct run *run = handle->data;
 
     run->has_socket = false;
-    if (run->task != NULL && run->next != NULL)
-        try_next(run);
-    else
-        finish(run);
+    try_next(run);
 }
 
 static void close_socket(struct run *run)
@@ -68,7 +56,7 @@ static void on_connected(uv_connect_t *connect, int status)
     run->error = status;
     if (task != NULL && status == 0) {
         run->task = NULL;
-        task_done(task, IPC_OUTCOME_OK, "%s accepts connections", run->target);
+        task_done(task, IPC_OUTCOME_OK, "%s accepts connections", task_target(task));
     }
     close_socket(run);
 }
@@ -77,6 +65,10 @@ static void try_next(struct run *run)
 {
     const struct addrinfo *address = run->next;
 
+    if (run->task == NULL || address == NULL) {
+        finish(run);
+        return;
+    }
     run->next = address->ai_next;
     run->error = uv_tcp_init(run->task->loop, &run->socket);
     if (run->error != 0) {
@@ -97,10 +89,7 @@ static void on_found(uv_getaddrinfo_t *lookup, int status, struct addrinfo *addr
     run->addresses = addresses;
     run->next = addresses;
     run->error = status;
-    if (run->task != NULL && run->next != NULL)
-        try_next(run);
-    else
-        finish(run);
+    try_next(run);
 }
 
 /* Host and service are numbers, or it takes a lookup. */
@@ -111,9 +100,7 @@ static void look_up(struct run *run, const char *host, const char *service)
     struct addrinfo *addresses = NULL;
 
     if (getaddrinfo(host, service, &hints, &addresses) == 0) {
-        run->addresses = addresses;
-        run->next = addresses;
-        try_next(run);
+        on_found(&run->lookup, 0, addresses);
         return;
     }
     hints.ai_flags = AI_NUMERICSERV;
@@ -124,13 +111,12 @@ static void look_up(struct run *run, const char *host, const char *service)
 
 static void start(struct task *task)
 {
-    const char *target = conf_word(task->conf, &task->check->target, 0);
     char host[CONF_HOST_MAX + 1] = "";
     char service[8];
     uint16_t port = 0;
     struct run *run = calloc(1, sizeof(*run));
 
-    if (run == NULL || !conf_split_host_port(target, host, &port)) {
+    if (run == NULL || !conf_split_host_port(task_target(task), host, &port)) {
         free(run);
         task_done(task, IPC_OUTCOME_FAILED, "out of memory");
         return;
@@ -138,7 +124,6 @@ static void start(struct task *task)
     run->task = task;
     task->run = run;
     run->lookup.data = run;
-    (void)snprintf(run->target, sizeof(run->target), "%s", target);
     (void)snprintf(service, sizeof(service), "%u", port);
     look_up(run, host, service);
 }

@@ -277,7 +277,7 @@ static int open_all(struct checker *checker)
                                     .fetcher = checker->fetcher,
                                     .gateway = checker->descriptors.gateway,
                                     .report = on_result,
-                                    .tell = on_swarm,
+                                    .report_swarm = on_swarm,
                                     .arg = checker};
     checker->hook =
         (struct hook){.loop = loop, .changed = await_next, .ended = on_hook_result, .arg = checker};

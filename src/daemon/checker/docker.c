@@ -7,9 +7,9 @@
 #include <stdio.h>
 #include <string.h>
 
-static const char *sentence_of(const struct fetch_answer *answer)
+static const char *sentence_of(const struct fetch_reply *reply)
 {
-    switch (answer->os_error) {
+    switch (reply->os_error) {
     case ENOENT:
         return "the Docker socket does not exist: is Docker installed and running?";
     case ECONNREFUSED:
@@ -17,13 +17,13 @@ static const char *sentence_of(const struct fetch_answer *answer)
     case EAGAIN: /* the queue of a listener that accepts nothing is full */
         return "the Docker engine hangs: it no longer accepts connections";
     default:
-        return answer->error;
+        return reply->error;
     }
 }
 
-const char *docker_socket(const char *engine)
+static bool is_tcp(const struct docker *docker)
 {
-    return strncmp(engine, CONF_DOCKER_TCP, strlen(CONF_DOCKER_TCP)) != 0 ? engine : NULL;
+    return strncmp(docker->endpoint, CONF_DOCKER_TCP, strlen(CONF_DOCKER_TCP)) == 0;
 }
 
 const char *docker_explain_status(long status)
@@ -31,35 +31,47 @@ const char *docker_explain_status(long status)
     return status == 403 ? ": allow it in the socket proxy" : "";
 }
 
-struct docker_text docker_explain(const struct fetch_answer *answer, const char *engine)
+struct docker_text docker_explain(const struct docker *docker, const struct fetch_reply *reply)
 {
     struct docker_text ret;
 
-    if (docker_socket(engine) == NULL)
-        (void)snprintf(ret.text, sizeof(ret.text), "cannot reach Docker at %s: %s", engine,
-                       answer->os_error != 0 ? strerror(answer->os_error) : answer->error);
-    else if (answer->os_error == EACCES)
-        (void)snprintf(ret.text, sizeof(ret.text), TASK_DENIED, engine);
+    if (is_tcp(docker))
+        (void)snprintf(ret.text, sizeof(ret.text), "cannot reach Docker at %s: %s",
+                       docker->endpoint,
+                       reply->os_error != 0 ? strerror(reply->os_error) : reply->error);
+    else if (reply->os_error == EACCES)
+        (void)snprintf(ret.text, sizeof(ret.text), TASK_DENIED, docker->endpoint);
     else
-        (void)snprintf(ret.text, sizeof(ret.text), "%s", sentence_of(answer));
+        (void)snprintf(ret.text, sizeof(ret.text), "%s", sentence_of(reply));
     return ret;
 }
 
-void docker_note_version(const struct fetch_answer *answer, char ret[static DOCKER_VERSION_SIZE])
+void docker_note_version(struct docker *docker, const struct fetch_reply *reply)
 {
-    const char *version = fetch_header(answer->fetch, "Api-Version");
+    const char *version = fetch_header(reply->fetch, "Api-Version");
     const size_t length = version != NULL ? strspn(version, "0123456789.") : 0;
-    const bool is_valid = length > 0 && length < DOCKER_VERSION_SIZE && version[length] == '\0';
+    const bool is_valid = length > 0 && length < sizeof(docker->version) && version[length] == '\0';
 
-    (void)snprintf(ret, DOCKER_VERSION_SIZE, "%s", is_valid ? version : "");
+    (void)snprintf(docker->version, sizeof(docker->version), "%s", is_valid ? version : "");
 }
 
-struct docker_text docker_url(const char *engine, const char *version, const char *path)
+struct fetch *docker_get(const struct docker *docker, const char *path, struct fetch_plan plan)
 {
-    const char *host = docker_socket(engine) != NULL ? "docker" : engine + strlen(CONF_DOCKER_TCP);
-    struct docker_text ret;
+    const char *host = is_tcp(docker) ? docker->endpoint + strlen(CONF_DOCKER_TCP) : "docker";
+    /* Requests without a version are deprecated, except for /_ping. */
+    const char *version = strcmp(path, "/_ping") != 0 ? docker->version : "";
+    struct docker_text url;
 
-    (void)snprintf(ret.text, sizeof(ret.text), "http://%s%s%s%s", host,
+    (void)snprintf(url.text, sizeof(url.text), "http://%s%s%s%s", host,
                    version[0] != '\0' ? "/v" : "", version, path);
-    return ret;
+    plan.url = url.text;
+    plan.socket = is_tcp(docker) ? NULL : docker->endpoint;
+    return fetch_start(docker->fetcher, &plan);
+}
+
+const char *docker_string(const json_t *object, const char *key)
+{
+    const char *text = json_string_value(json_object_get(object, key));
+
+    return text != NULL ? text : "";
 }

@@ -1,33 +1,38 @@
 // SPDX-License-Identifier: MIT
-/* docker: what the checks that talk to a Docker engine have in common. */
+/* docker: a client of the Docker engine's API. It belongs to no particular check. */
 #ifndef CHECKER_DOCKER_H
 #define CHECKER_DOCKER_H
 
 #include "fetch.h"
-#include "ipc/checker.h"
 
-#define DOCKER_VERSION_SIZE 8
+#include <jansson.h>
 
-/* For task_expect(), with the timeout in milliseconds. */
+/* The detail of a /_ping that timed out; takes the timeout in milliseconds. */
 #define DOCKER_HANGS "the Docker engine hangs: no reply within %" PRIu64 " ms"
+
+struct docker {
+    struct fetcher *fetcher;
+    const char *endpoint; /* path of a socket, or "tcp://HOST:PORT" */
+    char version[8];      /* of the API, such as "1.41"; empty if unknown */
+};
 
 struct docker_text {
     char text[1024];
 };
 
-/* Explains a request that got no answer. `engine` is a socket's path, or "tcp://HOST:PORT". */
-struct docker_text docker_explain(const struct fetch_answer *answer, const char *engine);
+/* Like fetch_start(), but derives the plan's URL and socket from `path`. */
+struct fetch *docker_get(const struct docker *docker, const char *path, struct fetch_plan plan);
 
-/* Returns what to add to a message about this HTTP status; it may be empty. */
+/* Adopts the API version in a reply to /_ping for all later requests. */
+void docker_note_version(struct docker *docker, const struct fetch_reply *reply);
+
+/* Explains why a request got no reply. */
+struct docker_text docker_explain(const struct docker *docker, const struct fetch_reply *reply);
+
+/* Returns a hint to append to a message about this HTTP status, or "". */
 const char *docker_explain_status(long status);
 
-/* Returns the path of the engine's socket; NULL if it is reached by TCP. */
-const char *docker_socket(const char *engine);
-
-/* Copies the API version, such as "1.41", from the answer to /_ping; empty if it has none. */
-void docker_note_version(const struct fetch_answer *answer, char ret[static DOCKER_VERSION_SIZE]);
-
-/* Returns the URL of `path`. Only /_ping may go without a version: elsewhere that is deprecated. */
-struct docker_text docker_url(const char *engine, const char *version, const char *path);
+/* Returns the string under `key` in an object of the API, or "". */
+const char *docker_string(const json_t *object, const char *key);
 
 #endif

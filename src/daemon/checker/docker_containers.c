@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MIT
 #include "docker_containers.h"
 
+#include "docker.h"
+
 #include "common/span.h"
 
-#include <jansson.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,16 +21,9 @@
 #define STOP_MARGIN_NS  (10 * NS_PER_S)
 #define DOCKER_SIGRTMIN 34
 
-static const char *text_at(const json_t *object, const char *key)
-{
-    const char *text = json_string_value(json_object_get(object, key));
-
-    return text != NULL ? text : "";
-}
-
 static bool text_is(const json_t *object, const char *key, const char *text)
 {
-    return strcmp(text_at(object, key), text) == 0;
+    return strcmp(docker_string(object, key), text) == 0;
 }
 
 /* What `docker compose run` starts has the label of the service, but does not serve. */
@@ -86,7 +80,7 @@ static enum container_state named_health(const char *status)
 /* Older engines tell the health only in the text for people: "Up 2 hours (healthy)". */
 static enum container_state listed_state(const json_t *item)
 {
-    const char *status = text_at(item, "Status");
+    const char *status = docker_string(item, "Status");
 
     if (text_is(item, "State", "paused"))
         return CONTAINER_PAUSED;
@@ -98,19 +92,20 @@ static enum container_state listed_state(const json_t *item)
         return CONTAINER_STARTING;
     if (strstr(status, "(healthy)") != NULL)
         return CONTAINER_HEALTHY;
-    return named_health(text_at(json_object_get(item, "Health"), "Status"));
+    return named_health(docker_string(json_object_get(item, "Health"), "Status"));
 }
 
 static struct container listed(struct containers *before, const json_t *item, uint64_t now_ns)
 {
-    const struct container *known = find(before, text_at(item, "Id"));
+    const struct container *known = find(before, docker_string(item, "Id"));
     struct container ret = {.health = CONTAINER_RUNNING, .stop_timeout_ns = STOP_TIMEOUT_NS};
 
     if (known != NULL) {
         ret = *known;
     } else {
-        (void)snprintf(ret.id, sizeof(ret.id), "%s", text_at(item, "Id"));
-        if (before->is_listed || strstr(text_at(item, "Status"), "Less than a second") != NULL)
+        (void)snprintf(ret.id, sizeof(ret.id), "%s", docker_string(item, "Id"));
+        if (before->is_listed ||
+            strstr(docker_string(item, "Status"), "Less than a second") != NULL)
             ret.serves_at_ns = now_ns + SETTLE_NS;
     }
     ret.state = now_ns < ret.stops_until_ns ? CONTAINER_STOPPING : listed_state(item);
@@ -151,7 +146,7 @@ bool containers_add_list(struct containers *next, struct containers *before,
 
     json_array_foreach(list, i, item)
     {
-        const char *id = text_at(item, "Id");
+        const char *id = docker_string(item, "Id");
 
         if ((has_label(json_object_get(item, "Labels"), input->name) ||
              has_name(item, input->name)) &&
@@ -172,7 +167,7 @@ void containers_take_similar(struct containers *containers, const struct contain
     containers->similar[0] = '\0';
     json_array_foreach(list, i, item)
     {
-        const char *service = text_at(json_object_get(item, "Labels"), SWARM_SERVICE);
+        const char *service = docker_string(json_object_get(item, "Labels"), SWARM_SERVICE);
 
         if (strstr(service, input->name) != NULL && strcmp(service, input->name) != 0)
             (void)snprintf(containers->similar, sizeof(containers->similar), "%s", service);
@@ -192,11 +187,11 @@ static bool stops(const struct container *container, const char *signal)
 static void apply(struct container *container, const json_t *event, uint64_t now_ns)
 {
     const json_t *attributes = json_object_get(json_object_get(event, "Actor"), "Attributes");
-    const char *action = text_at(event, "Action");
+    const char *action = docker_string(event, "Action");
     enum container_state state = container->state;
 
     if (strcmp(action, "die") == 0 ||
-        (strcmp(action, "kill") == 0 && stops(container, text_at(attributes, "signal")))) {
+        (strcmp(action, "kill") == 0 && stops(container, docker_string(attributes, "signal")))) {
         state = CONTAINER_STOPPING;
         container->stops_until_ns = now_ns + container->stop_timeout_ns + STOP_MARGIN_NS;
     } else if (strcmp(action, "start") == 0) {
@@ -217,7 +212,7 @@ bool containers_take_event(struct containers *containers, const struct container
     json_t *event = json_loadb(input->json, input->length, 0, NULL);
     const json_t *actor = json_object_get(event, "Actor");
     const json_t *attributes = json_object_get(actor, "Attributes");
-    struct container *container = find(containers, text_at(actor, "ID"));
+    struct container *container = find(containers, docker_string(actor, "ID"));
     const bool concerns = text_is(event, "Type", "container") &&
                           (container != NULL || has_label(attributes, input->name) ||
                            text_is(attributes, "name", input->name));
@@ -257,7 +252,7 @@ static enum container_state detailed_health(const json_t *details)
 
     if (kind != NULL && strcmp(kind, "NONE") == 0)
         return CONTAINER_RUNNING;
-    return named_health(text_at(health, "Status"));
+    return named_health(docker_string(health, "Status"));
 }
 
 /* Reads "SIGQUIT", "quit", "3" or "SIGRTMIN+3". Returns 0 for anything else. */
@@ -289,7 +284,7 @@ void containers_take_details(struct container *container, const char *json, size
 
     container->is_inspected = true;
     if (config != NULL || json_object_get(details, "State") != NULL) {
-        container->stop_signal = signal_number(text_at(config, "StopSignal"));
+        container->stop_signal = signal_number(docker_string(config, "StopSignal"));
         container->health = detailed_health(details);
     }
     if (json_is_integer(timeout)) /* a negative one is for ever */

@@ -7,7 +7,8 @@
 #ifndef CHECKER_DOCKER_SWARM_H
 #define CHECKER_DOCKER_SWARM_H
 
-#include "conf/conf.h"
+#include "docker.h"
+
 #include "ipc/checker.h"
 
 #include <stdbool.h>
@@ -16,10 +17,9 @@
 
 #define STACK_ID_SIZE 65
 
-struct task;
-
 /* All zero: vipgossip is not known to be a service. */
 struct stack {
+    const struct docker *docker;
     struct fetch *request; /* under way, or NULL */
     char node[STACK_ID_SIZE];
     char service[STACK_ID_SIZE];
@@ -30,11 +30,9 @@ struct stack {
     uint64_t keys[CONF_NODES_MAX]; /* of the nodes that have a task */
 };
 
-/* Reads the stack again if that is due. `task` is a docker check that has just listed the nodes. */
-void stack_look(struct task *task);
-void stack_stop(struct stack *stack);
-
-bool stack_includes(const struct stack *stack, uint64_t key);
+/* Lists the tasks again if `is_forced`, or if the node list has changed. To be called with the
+ * index of each node list. */
+void stack_refresh(struct stack *stack, uint32_t index, bool is_forced);
 
 /* The key of a NodeID: its hash without the last two bits, never 0 [SPEC F7]. */
 uint64_t nodes_key(const char *node_id);

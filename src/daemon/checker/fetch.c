@@ -23,7 +23,7 @@ struct fetcher {
     uv_loop_t *loop;
     uv_timer_t timer;
     CURLM *multi;
-    unsigned left; /* questions that were given up and go on until their names are known */
+    unsigned abandoned; /* questions that were given up and go on until their names are known */
 };
 
 struct fetch {
@@ -33,8 +33,8 @@ struct fetch {
     char error[CURL_ERROR_SIZE];
     size_t body_max;
     bool cut;
-    bool has_name; /* of the server: known, or not needed */
-    bool is_left;
+    bool is_resolved; /* of the server: known, or not needed */
+    bool is_abandoned;
     char *head; /* lines of the answer, each with a NUL at its end */
     size_t head_length;
     char *body;
@@ -68,38 +68,39 @@ static void fetch_free(struct fetch *fetch)
 
 static void finish(struct fetch *fetch, CURLcode code)
 {
-    struct fetch_answer answer = {.body = fetch->body != NULL ? fetch->body : "",
-                                  .length = fetch->length,
-                                  .cut = fetch->cut,
-                                  .fetch = fetch};
+    struct fetch_reply reply = {.body = fetch->body != NULL ? fetch->body : "",
+                                .length = fetch->length,
+                                .cut = fetch->cut,
+                                .fetch = fetch};
     long os_error = 0;
 
-    if (fetch->is_left) {
-        fetch->fetcher->left--;
+    if (fetch->is_abandoned) {
+        fetch->fetcher->abandoned--;
         fetch_free(fetch);
         return;
     }
-    (void)curl_easy_getinfo(fetch->easy, CURLINFO_RESPONSE_CODE, &answer.status);
+    (void)curl_easy_getinfo(fetch->easy, CURLINFO_RESPONSE_CODE, &reply.status);
     /* This side ends an answer that is too long. */
     if (code != CURLE_OK && !(code == CURLE_WRITE_ERROR && fetch->cut))
-        answer.error = fetch->error[0] != '\0' ? fetch->error : curl_easy_strerror(code);
-    answer.is_tls_error = code == CURLE_SSL_CERTPROBLEM || code == CURLE_SSL_CACERT_BADFILE ||
-                          code == CURLE_PEER_FAILED_VERIFICATION;
+        reply.error = fetch->error[0] != '\0' ? fetch->error : curl_easy_strerror(code);
+    reply.is_tls_error = code == CURLE_SSL_CERTPROBLEM || code == CURLE_SSL_CACERT_BADFILE ||
+                         code == CURLE_PEER_FAILED_VERIFICATION;
     (void)curl_easy_getinfo(fetch->easy, CURLINFO_OS_ERRNO, &os_error);
     /* libcurl waits when a Unix socket's queue is full (EAGAIN), and finds no error then. */
     if (code == CURLE_COULDNT_CONNECT)
-        answer.os_error = os_error != 0 ? (int)os_error : EAGAIN;
-    fetch->done(fetch->arg, &answer);
+        reply.os_error = os_error != 0 ? (int)os_error : EAGAIN;
+    fetch->done(fetch->arg, &reply);
     fetch_free(fetch);
 }
 
-/* Handles all transfers that have ended. */
-static void collect(struct fetcher *fetcher)
+/* Lets libcurl work, and finishes the transfers that have ended. */
+static void act(struct fetcher *fetcher, curl_socket_t socket, int events)
 {
     CURLMsg *message;
-    int left;
+    int count;
 
-    while ((message = curl_multi_info_read(fetcher->multi, &left)) != NULL) {
+    (void)curl_multi_socket_action(fetcher->multi, socket, events, &count);
+    while ((message = curl_multi_info_read(fetcher->multi, &count)) != NULL) {
         struct fetch *fetch = NULL;
 
         if (message->msg != CURLMSG_DONE)
@@ -107,14 +108,6 @@ static void collect(struct fetcher *fetcher)
         (void)curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &fetch);
         finish(fetch, message->data.result);
     }
-}
-
-static void act(struct fetcher *fetcher, curl_socket_t socket, int events)
-{
-    int running;
-
-    (void)curl_multi_socket_action(fetcher->multi, socket, events, &running);
-    collect(fetcher);
 }
 
 static void on_timer(uv_timer_t *timer)
@@ -198,11 +191,23 @@ static void pass_lines(struct fetch *fetch)
     memmove(fetch->body, line, fetch->length + 1);
 }
 
+/* Appends bytes and a NUL to a buffer of `length` bytes. Returns false if out of memory. */
+static bool append(char **buffer, size_t length, const char *bytes, size_t size)
+{
+    char *grown = realloc(*buffer, length + size + 1);
+
+    if (grown == NULL)
+        return false;
+    memcpy(grown + length, bytes, size);
+    grown[length + size] = '\0';
+    *buffer = grown;
+    return true;
+}
+
 static size_t on_body(char *bytes, size_t unit, size_t count, void *arg)
 {
     struct fetch *fetch = arg;
     const size_t size = unit * count;
-    char *grown;
 
     if (fetch->body_max == 0)
         return size;
@@ -210,13 +215,9 @@ static size_t on_body(char *bytes, size_t unit, size_t count, void *arg)
         fetch->cut = true;
         return 0;
     }
-    grown = realloc(fetch->body, fetch->length + size + 1);
-    if (grown == NULL)
+    if (!append(&fetch->body, fetch->length, bytes, size))
         return 0;
-    memcpy(grown + fetch->length, bytes, size);
-    fetch->body = grown;
     fetch->length += size;
-    grown[fetch->length] = '\0';
     if (fetch->line != NULL)
         pass_lines(fetch);
     return size;
@@ -227,19 +228,14 @@ static size_t on_header(char *bytes, size_t unit, size_t count, void *arg)
 {
     struct fetch *fetch = arg;
     const size_t size = unit * count;
-    char *grown;
 
     if (size >= 5 && memcmp(bytes, "HTTP/", 5) == 0)
         fetch->head_length = 0;
     if (size >= HEAD_MAX - fetch->head_length)
         return size; /* the request was given up */
-    grown = realloc(fetch->head, fetch->head_length + size + 1);
-    if (grown == NULL)
+    if (!append(&fetch->head, fetch->head_length, bytes, size))
         return 0;
-    memcpy(grown + fetch->head_length, bytes, size);
-    fetch->head = grown;
-    fetch->head_length += size;
-    grown[fetch->head_length++] = '\0';
+    fetch->head_length += size + 1;
     return size;
 }
 
@@ -248,8 +244,8 @@ static curl_socket_t on_open(void *arg, curlsocktype purpose, struct curl_sockad
     struct fetch *fetch = arg;
 
     (void)purpose;
-    fetch->has_name = true;
-    if (fetch->is_left)
+    fetch->is_resolved = true;
+    if (fetch->is_abandoned)
         return CURL_SOCKET_BAD;
     return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
 }
@@ -282,7 +278,7 @@ void fetcher_close(struct fetcher *fetcher)
 
 void fetcher_free(struct fetcher *fetcher)
 {
-    if (fetcher->left > 0)
+    if (fetcher->abandoned > 0)
         return; /* libcurl would wait for them; the end of the process does not */
     (void)curl_multi_cleanup(fetcher->multi);
     curl_global_cleanup();
@@ -370,9 +366,7 @@ struct fetch *fetch_start(struct fetcher *fetcher, const struct fetch_plan *plan
     fetch->arg = plan->arg;
     fetch->easy = curl_easy_init();
     if (fetch->easy == NULL || !add_headers(fetch, plan)) {
-        curl_easy_cleanup(fetch->easy);
-        curl_slist_free_all(fetch->headers);
-        free(fetch);
+        fetch_free(fetch);
         return NULL;
     }
     set_options(fetch, plan);
@@ -382,12 +376,14 @@ struct fetch *fetch_start(struct fetcher *fetcher, const struct fetch_plan *plan
 
 void fetch_stop(struct fetch *fetch)
 {
-    if (!WAITS_FOR_NAMES || fetch->has_name) {
+    if (fetch == NULL)
+        return;
+    if (!WAITS_FOR_NAMES || fetch->is_resolved) {
         fetch_free(fetch);
         return;
     }
-    fetch->is_left = true;
-    fetch->fetcher->left++;
+    fetch->is_abandoned = true;
+    fetch->fetcher->abandoned++;
 }
 
 const char *fetch_header(const struct fetch *fetch, const char *name)

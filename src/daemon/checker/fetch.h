@@ -18,7 +18,7 @@
 struct fetcher;
 struct fetch;
 
-struct fetch_answer {
+struct fetch_reply {
     const char *error; /* NULL: there is an answer */
     int os_error;      /* errno of the connection that could not be made, 0: none */
     bool is_tls_error; /* a certificate or key cannot be used, or the server's is not trusted */
@@ -30,7 +30,7 @@ struct fetch_answer {
 };
 
 /* How it went. The answer is gone when it returns. */
-typedef void fetch_done(void *arg, const struct fetch_answer *answer);
+typedef void fetch_done(void *arg, const struct fetch_reply *reply);
 
 /* One line of a body, without its end. Must neither start nor stop a request. */
 typedef void fetch_line(void *arg, const char *line, size_t length);

@@ -13,10 +13,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LOOK_AGAIN_MS 1000
-#define VARIABLES     13
-#define VARIABLE_TEXT 640
-#define ADDRESS_TEXT  ((size_t)CONF_ADDRESSES_MAX * CONF_ADDRESS_TEXT + 32)
+#define LINGERING_POLL_MS 1000
+#define VARIABLES         13
+#define VARIABLE_TEXT     640
+#define ADDRESS_TEXT      ((size_t)CONF_ADDRESSES_MAX * CONF_ADDRESS_TEXT + 32)
 
 /* What the program finds in its environment. */
 struct environment {
@@ -143,22 +143,14 @@ static char *make_input(const struct hook *hook, const struct ipc_news *news)
 }
 
 /* A call that hangs in the kernel ends when the kernel lets it; no more than a few may do so. */
-static void look_again(uv_timer_t *timer)
+static void poll_lingering(uv_timer_t *timer)
 {
     struct hook *hook = timer->data;
 
     if (hook_state(hook) == HOOK_HANGS)
-        (void)uv_timer_start(timer, look_again, LOOK_AGAIN_MS, 0);
+        (void)uv_timer_start(timer, poll_lingering, LINGERING_POLL_MS, 0);
     else
         hook->changed(hook->arg);
-}
-
-static void wait_for_room(struct hook *hook)
-{
-    log_warning("hook %s: further calls are delayed: %u killed runs have not exited; they may be "
-                "stuck on an unresponsive file system",
-                hook->program, hook->lingering);
-    (void)uv_timer_start(&hook->limit, look_again, LOOK_AGAIN_MS, 0);
 }
 
 /* Returns what the line says about the hook's lookup, and steps over it. */
@@ -206,6 +198,21 @@ static enum ipc_hook_end end_of_exit(const struct hook *hook, int code)
     return code == IPC_HOOK_NOT_MOVED ? IPC_HOOK_END_NOT_MOVED : IPC_HOOK_END_FAILED;
 }
 
+static void end_call(struct hook *hook, enum ipc_hook_end end, const char *line)
+{
+    hook->spawn = NULL;
+    (void)uv_timer_stop(&hook->limit);
+    report(hook, end, line);
+    if (hook_state(hook) == HOOK_HANGS) {
+        log_warning(
+            "hook %s: further calls are delayed: %u killed runs have not exited; they may be "
+            "stuck on an unresponsive file system",
+            hook->program, hook->lingering);
+        (void)uv_timer_start(&hook->limit, poll_lingering, LINGERING_POLL_MS, 0);
+    }
+    hook->changed(hook->arg);
+}
+
 static void on_limit(uv_timer_t *timer)
 {
     struct hook *hook = timer->data;
@@ -213,11 +220,7 @@ static void on_limit(uv_timer_t *timer)
     log_warning("hook %s, %s: timed out after %" PRIu64 " ms (hook_timeout) and was killed",
                 hook->program, hook->event, hook->timeout_ms);
     spawn_kill(hook->spawn);
-    hook->spawn = NULL;
-    report(hook, IPC_HOOK_END_FAILED, "timed out (hook_timeout)");
-    if (hook_state(hook) == HOOK_HANGS)
-        wait_for_room(hook);
-    hook->changed(hook->arg);
+    end_call(hook, IPC_HOOK_END_FAILED, "timed out (hook_timeout)");
 }
 
 /* A lookup that finds the addresses in place comes twice a minute, and is no news. */
@@ -234,8 +237,6 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
     const enum ipc_hook_end how =
         end == SPAWN_EXITED ? end_of_exit(hook, number) : IPC_HOOK_END_FAILED;
 
-    hook->spawn = NULL;
-    (void)uv_timer_stop(&hook->limit);
     if (end == SPAWN_FLOODED)
         log_warning("hook %s, %s: killed after printing more than %d KiB", hook->program,
                     hook->event, SPAWN_OUTPUT_MAX / 1024);
@@ -249,33 +250,43 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
         log_debug("hook %s, %s: done%s%s", hook->program, hook->event, colon, line);
     else
         log_info("hook %s, %s: done%s%s", hook->program, hook->event, colon, line);
-    report(hook, how, line);
-    if (hook_state(hook) == HOOK_HANGS)
-        wait_for_room(hook);
-    hook->changed(hook->arg);
+    end_call(hook, how, line);
 }
 
-/* Starts the program for this event. 0 or -errno. */
-static int start(struct hook *hook, const struct ipc_news *news)
+/* Notes what the next call is, for its environment and for the log. */
+static void prepare(struct hook *hook, const char *event, const struct conf_words *command)
 {
-    const struct conf_words *words = &hook->conf->hook;
+    hook->event = event;
+    hook->timeout_ms = hook->conf->hook_timeout_ns / NS_PER_MS;
+    (void)snprintf(hook->program, sizeof(hook->program), "%s", conf_word(hook->conf, command, 0));
+}
+
+/* Completes the plan, and starts the program and its timeout. Returns 0 or -errno. */
+static int start(struct hook *hook, struct spawn_plan *plan)
+{
+    plan->keep_others = true;
+    plan->lingering = &hook->lingering;
+    plan->ended = on_ended;
+    plan->arg = hook;
+    const int error = spawn_start(hook->loop, plan, &hook->spawn);
+
+    if (error == 0)
+        (void)uv_timer_start(&hook->limit, on_limit, hook->timeout_ms, 0);
+    return error;
+}
+
+static int start_hook(struct hook *hook, const struct ipc_news *news)
+{
     const char *arguments[CONF_ARGUMENTS_MAX + 1] = {NULL};
     struct environment *environment = make_environment(hook, news);
     char *input = make_input(hook, news);
-    struct spawn_plan plan = {.arguments = arguments,
-                              .keep_others = true,
-                              .lingering = &hook->lingering,
-                              .ended = on_ended,
-                              .arg = hook};
     int error = -ENOMEM;
 
-    for (unsigned i = 0; i < words->count && i < CONF_ARGUMENTS_MAX; i++)
-        arguments[i] = conf_word(hook->conf, words, i);
-    if (environment != NULL && input != NULL) {
-        plan.environment = environment->list;
-        plan.input = input;
-        error = spawn_start(hook->loop, &plan, &hook->spawn);
-    }
+    (void)spawn_arguments(hook->conf, &hook->conf->hook, arguments);
+    if (environment != NULL && input != NULL)
+        error = start(hook, &(struct spawn_plan){.arguments = arguments,
+                                                 .environment = environment->list,
+                                                 .input = input});
     free(environment);
     free(input);
     return error;
@@ -299,18 +310,13 @@ static int start_notify(struct hook *hook, const struct conf_notify *notify,
                                      .node = hook->node};
     char node[VARIABLE_TEXT];
     char priority[sizeof("255")];
-    struct spawn_plan plan = {.environment = (const char *const[]){"PATH=" SCRIPT_PATH, node, NULL},
-                              .keep_others = true,
-                              .lingering = &hook->lingering,
-                              .ended = on_ended,
-                              .arg = hook};
-    unsigned count = 0;
+    struct spawn_plan plan = {.environment =
+                                  (const char *const[]){"PATH=" SCRIPT_PATH, node, NULL}};
+    const unsigned count = spawn_arguments(hook->conf, &notify->exec, request.arguments);
 
     (void)snprintf(node, sizeof(node), "VIPGOSSIP_NODE=%s", hook->node);
     (void)snprintf(priority, sizeof(priority), "%d",
                    notify->when == CONF_NOTIFY_GROUP ? 0 : news->notify.priority);
-    for (; count < notify->exec.count && count < CONF_ARGUMENTS_MAX; count++)
-        request.arguments[count] = conf_word(hook->conf, &notify->exec, count);
     if (notify->when > CONF_NOTIFY_STOP) {
         request.arguments[count] = hook->event;
         request.arguments[count + 1] = priority;
@@ -321,7 +327,7 @@ static int start_notify(struct hook *hook, const struct conf_notify *notify,
             "'",
             hook->program, request.user);
     delegate_plan(&request, &plan);
-    return spawn_start(hook->loop, &plan, &hook->spawn);
+    return start(hook, &plan);
 }
 
 /* A reload may have changed the sections while the event was on its way. */
@@ -332,14 +338,9 @@ static void call_notify(struct hook *hook, const struct ipc_news *news)
 
     if (notify == NULL || !conf_notify_is_for(notify, state))
         return;
-    hook->event = conf_notify_state_name(state);
-    hook->timeout_ms = hook->conf->hook_timeout_ns / NS_PER_MS;
-    (void)snprintf(hook->program, sizeof(hook->program), "%s",
-                   conf_word(hook->conf, &notify->exec, 0));
+    prepare(hook, conf_notify_state_name(state), &notify->exec);
     const int error = start_notify(hook, notify, news);
-    if (error == 0)
-        (void)uv_timer_start(&hook->limit, on_limit, hook->timeout_ms, 0);
-    else
+    if (error != 0)
         log_warning("notify %s, %s: cannot run the command: %s", hook->program, hook->event,
                     strerror(-error));
 }
@@ -352,8 +353,7 @@ void hook_open(struct hook *hook)
 
 void hook_close(struct hook *hook)
 {
-    if (hook->spawn != NULL)
-        spawn_kill(hook->spawn);
+    spawn_kill(hook->spawn);
     hook->spawn = NULL;
     uv_close((uv_handle_t *)&hook->limit, NULL);
 }
@@ -376,16 +376,11 @@ void hook_call(struct hook *hook, const struct ipc_news *news)
     }
     if (hook->conf->hook.count == 0)
         return; /* a reload has removed it while the event was on its way */
-    hook->event = ipc_news_event_name((enum ipc_news_event)news->event);
+    prepare(hook, ipc_news_event_name((enum ipc_news_event)news->event), &hook->conf->hook);
     ipc_text_set(hook->vip, sizeof(hook->vip), may_move ? news->vip : "");
-    hook->timeout_ms = hook->conf->hook_timeout_ns / NS_PER_MS;
-    (void)snprintf(hook->program, sizeof(hook->program), "%s",
-                   conf_word(hook->conf, &hook->conf->hook, 0));
-    error = start(hook, news);
-    if (error == 0) {
-        (void)uv_timer_start(&hook->limit, on_limit, hook->timeout_ms, 0);
+    error = start_hook(hook, news);
+    if (error == 0)
         return;
-    }
     log_warning("hook %s, %s: cannot run the command: %s", hook->program, hook->event,
                 strerror(-error));
     report(hook, IPC_HOOK_END_FAILED, strerror(-error));

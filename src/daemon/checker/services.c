@@ -12,11 +12,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#define AGAIN_MS 15000
+#define RETRY_MS 15000
 
 /* The first retries of a failed stop come sooner: the next holder may be waiting for it. */
-#define SOON_MS    250
-#define SOON_TRIES 4
+#define QUICK_RETRY_MS    250
+#define QUICK_RETRIES_MAX 4
 
 #define SYSTEMCTL "/usr/bin/systemctl"
 
@@ -24,7 +24,7 @@
 #define WORDS_MAX (4 + CONF_ARGUMENTS_MAX + 1)
 
 /* One call of systemctl. */
-struct order {
+struct job {
     bool is_start;
     bool waits; /* systemctl ends when the job has, and not when it is queued */
     const struct conf *conf;
@@ -87,12 +87,12 @@ static bool is_needed(const struct services *services, const char *unit)
     return false;
 }
 
-static void on_again(uv_timer_t *timer);
+static void on_retry(uv_timer_t *timer);
 
 static void fail(struct service *service, const char *why)
 {
     const char *verb = service->wanted ? "start" : "stop";
-    uv_timer_t *again = &service->services->again;
+    uv_timer_t *retry = &service->services->retry;
 
     if (!service->failed)
         log_warning("vip %s: cannot %s the service: %s; retrying (see 'vipgossip doctor')",
@@ -100,18 +100,17 @@ static void fail(struct service *service, const char *why)
     service->failed = true;
     service->may_run = service->may_run && !service->wanted;
     report(service, IPC_SERVICE_FAILED, why);
-    if (service->may_run && service->quick_retries < SOON_TRIES) {
+    if (service->may_run && service->quick_retries < QUICK_RETRIES_MAX) {
         service->quick_retries++;
-        (void)uv_timer_start(again, on_again, SOON_MS, 0);
-    } else if (uv_is_active((uv_handle_t *)again) == 0) {
-        (void)uv_timer_start(again, on_again, AGAIN_MS, 0);
+        (void)uv_timer_start(retry, on_retry, QUICK_RETRY_MS, 0);
+    } else if (uv_is_active((uv_handle_t *)retry) == 0) {
+        (void)uv_timer_start(retry, on_retry, RETRY_MS, 0);
     }
 }
 
 static void on_ended(void *arg, enum spawn_end end, int number, const char *line)
 {
     struct service *service = arg;
-    char why[IPC_DETAIL_MAX];
 
     service->spawn = NULL;
     if (end == SPAWN_EXITED && number == 0) {
@@ -120,34 +119,32 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
         service->may_run = service->wanted;
         report(service, service->wanted ? IPC_SERVICE_STARTED : IPC_SERVICE_STOPPED, "");
     } else {
-        (void)snprintf(why, sizeof(why), "%s",
-                       line[0] != '\0' ? line : "systemctl failed without a message");
-        fail(service, why);
+        fail(service, line[0] != '\0' ? line : "systemctl failed without a message");
     }
     service->services->idle(service->services->arg);
 }
 
 /* Runs systemctl, unless no unit is left to be stopped. 0 or -errno. */
-static int give(struct services *services, const struct order *order, struct spawn **ret)
+static int run_systemctl(struct services *services, const struct job *job, struct spawn **ret)
 {
     const char *words[WORDS_MAX] = {SYSTEMCTL, "--no-ask-password"};
     const struct spawn_plan plan = {.arguments = words,
                                     .environment = environment,
                                     .keep_others = true,
                                     .lingering = &services->lingering,
-                                    .ended = order->ended,
-                                    .arg = order->arg};
+                                    .ended = job->ended,
+                                    .arg = job->arg};
     unsigned count = 2;
     unsigned own;
 
-    if (!order->waits)
+    if (!job->waits)
         words[count++] = "--no-block";
-    words[count++] = order->is_start ? "start" : "stop";
+    words[count++] = job->is_start ? "start" : "stop";
     own = count;
-    for (unsigned i = 0; i < order->units->count; i++) {
-        const char *unit = conf_word(order->conf, order->units, i);
+    for (unsigned i = 0; i < job->units->count; i++) {
+        const char *unit = conf_word(job->conf, job->units, i);
 
-        if (order->is_start || !is_needed(services, unit))
+        if (job->is_start || !is_needed(services, unit))
             words[count++] = unit;
     }
     if (count == own)
@@ -156,10 +153,9 @@ static int give(struct services *services, const struct order *order, struct spa
 }
 
 /* systemd goes on with what it has begun, until another order replaces it. */
-static void let_go(struct service *service)
+static void kill_systemctl(struct service *service)
 {
-    if (service->spawn != NULL)
-        spawn_kill(service->spawn);
+    spawn_kill(service->spawn);
     service->spawn = NULL;
 }
 
@@ -167,21 +163,20 @@ static void run(struct service *service)
 {
     const struct conf *conf = &service->services->setup->conf;
     const struct conf_vip *section = find_vip(conf, service->vip);
-    struct order order = {
-        .is_start = service->wanted, .conf = conf, .ended = on_ended, .arg = service};
+    struct job job = {.is_start = service->wanted, .conf = conf, .ended = on_ended, .arg = service};
     int error;
 
-    let_go(service);
+    kill_systemctl(service);
     if (section == NULL)
         return;
-    order.units = &section->services;
-    order.waits = service->wanted || conf_vip_stop_wait_ns(section) != 0;
+    job.units = &section->services;
+    job.waits = service->wanted || conf_vip_stop_wait_ns(section) != 0;
     if (service->wanted) {
         service->may_run = true;
         service->quick_retries = 0;
         report(service, IPC_SERVICE_STARTING, "");
     }
-    error = give(service->services, &order, &service->spawn);
+    error = run_systemctl(service->services, &job, &service->spawn);
     if (error == -ENOENT)
         fail(service,
              "systemctl not found: `service` needs systemd and does not work in a container");
@@ -191,7 +186,7 @@ static void run(struct service *service)
         service->may_run = false; /* its units go on for other VIPs */
 }
 
-static void on_again(uv_timer_t *timer)
+static void on_retry(uv_timer_t *timer)
 {
     struct services *services = timer->data;
 
@@ -202,8 +197,8 @@ static void on_again(uv_timer_t *timer)
 
 void services_open(struct services *services)
 {
-    (void)uv_timer_init(services->loop, &services->again);
-    services->again.data = services;
+    (void)uv_timer_init(services->loop, &services->retry);
+    services->retry.data = services;
     for (unsigned i = 0; i < CONF_VIPS_MAX; i++)
         services->all[i].services = services;
 }
@@ -211,8 +206,8 @@ void services_open(struct services *services)
 void services_close(struct services *services)
 {
     for (unsigned i = 0; i < CONF_VIPS_MAX; i++)
-        let_go(&services->all[i]);
-    uv_close((uv_handle_t *)&services->again, NULL);
+        kill_systemctl(&services->all[i]);
+    uv_close((uv_handle_t *)&services->retry, NULL);
 }
 
 bool services_are_done(const struct services *services, bool settled)
@@ -257,7 +252,7 @@ static bool waits_for_group(const struct services *services, const struct conf_v
 static bool is_pending(const struct services *services, const struct conf_vip *section)
 {
     const struct conf *conf = &services->setup->conf;
-    bool is_ordered = false;
+    bool is_requested = false;
 
     for (unsigned i = 0; i < CONF_VIPS_MAX; i++) {
         const struct service *service = &services->all[i];
@@ -268,9 +263,9 @@ static bool is_pending(const struct services *services, const struct conf_vip *s
             continue;
         if ((service->spawn != NULL || service->may_run) && share_a_unit(conf, owner, section))
             return true;
-        is_ordered = is_ordered || owner == section;
+        is_requested = is_requested || owner == section;
     }
-    return !is_ordered;
+    return !is_requested;
 }
 
 uint32_t services_pending(const struct services *services)
@@ -332,10 +327,9 @@ static void on_former_ended(void *arg, enum spawn_end end, int number, const cha
 static void stop_former(struct services *services, const struct conf *former,
                         const struct conf_vip *section)
 {
-    const struct order order = {
-        .conf = former, .units = &section->services, .ended = on_former_ended};
+    const struct job job = {.conf = former, .units = &section->services, .ended = on_former_ended};
     struct spawn *spawn;
-    const int error = give(services, &order, &spawn);
+    const int error = run_systemctl(services, &job, &spawn);
 
     if (error < 0)
         warn_of_former(strerror(-error));
@@ -352,7 +346,7 @@ static void review(struct services *services, const struct conf *former, struct 
 
     if (is_same && (is_here(services, service->vip) || is_away(services, service->vip)))
         return;
-    let_go(service);
+    kill_systemctl(service);
     if (!is_same && may_run && before != NULL)
         stop_former(services, former, before);
     *service = (struct service){.services = services};

@@ -38,7 +38,7 @@ struct services {
     const struct ipc_checker_setup *setup; /* NULL: none yet */
     struct ipc_held held;                  /* as far as it fits that setup */
     struct ipc_held newest;                /* as the keeper has sent it */
-    uv_timer_t again;
+    uv_timer_t retry;
     unsigned lingering; /* see struct spawn_plan */
     struct service all[CONF_VIPS_MAX];
 };

@@ -91,22 +91,22 @@ static void kill_children(int children)
     }
 }
 
-struct ward {
+struct family {
     pid_t program;
-    bool collected;
-    int how;      /* it ended; of waitpid() */
-    int children; /* the kernel's list of them, -1: there is none */
+    bool is_reaped;
+    int wait_status; /* it ended; of waitpid() */
+    int children;    /* the kernel's list of them, -1: there is none */
 };
 
 /* Collects one child. False: there is none, or none that has ended with WNOHANG. */
-static bool collect(struct ward *ward, int flags)
+static bool reap(struct family *family, int flags)
 {
     int status = 0;
     const pid_t pid = waitpid(-1, &status, flags);
 
-    if (pid == ward->program) {
-        ward->how = status;
-        ward->collected = true;
+    if (pid == family->program) {
+        family->wait_status = status;
+        family->is_reaped = true;
     }
     return pid > 0;
 }
@@ -116,23 +116,23 @@ static bool collect(struct ward *ward, int flags)
  * Then, in rounds, processes that have left the group: orphans of a dead one become children of
  * this process. If the kernel lists no children, those are out of reach.
  */
-static void end_all(struct ward *ward)
+static void kill_all(struct family *family)
 {
-    bool goes_on = true;
+    bool has_children = true;
 
-    while (goes_on) {
-        (void)kill(-ward->program, SIGKILL);
-        if (!ward->collected)
-            (void)kill(ward->program, SIGKILL); /* it may not have made its group yet */
-        kill_children(ward->children);
-        goes_on = collect(ward, ward->children < 0 && ward->collected ? WNOHANG : 0);
-        while (goes_on && collect(ward, WNOHANG)) {
+    while (has_children) {
+        (void)kill(-family->program, SIGKILL);
+        if (!family->is_reaped)
+            (void)kill(family->program, SIGKILL); /* it may not have made its group yet */
+        kill_children(family->children);
+        has_children = reap(family, family->children < 0 && family->is_reaped ? WNOHANG : 0);
+        while (has_children && reap(family, WNOHANG)) {
         }
     }
 }
 
 /* Waits for the program's end, or for the signal to end it. */
-static void wait_for_program(struct ward *ward)
+static void wait_for_program(struct family *family)
 {
     sigset_t awaited;
     int number = 0;
@@ -140,31 +140,31 @@ static void wait_for_program(struct ward *ward)
     (void)sigemptyset(&awaited);
     (void)sigaddset(&awaited, SIGCHLD);
     (void)sigaddset(&awaited, SUBREAPER_SIGNAL);
-    while (number != SUBREAPER_SIGNAL && !ward->collected) {
+    while (number != SUBREAPER_SIGNAL && !family->is_reaped) {
         (void)sigwait(&awaited, &number);
-        while (collect(ward, WNOHANG)) {
+        while (reap(family, WNOHANG)) {
         }
     }
 }
 
 /* So that who waits for the subreaper learns how the program ended. */
-static _Noreturn void end_as(int how)
+static _Noreturn void exit_like(int wait_status)
 {
     sigset_t none;
 
-    if (WIFSIGNALED(how)) {
-        (void)signal(WTERMSIG(how), SIG_DFL);
+    if (WIFSIGNALED(wait_status)) {
+        (void)signal(WTERMSIG(wait_status), SIG_DFL);
         (void)sigemptyset(&none);
         (void)sigprocmask(SIG_SETMASK, &none, NULL);
-        (void)kill(getpid(), WTERMSIG(how));
+        (void)kill(getpid(), WTERMSIG(wait_status));
     }
-    _exit(WEXITSTATUS(how));
+    _exit(WEXITSTATUS(wait_status));
 }
 
 static _Noreturn void subreaper_run(const struct subreaper *subreaper, pid_t parent)
 {
     const pid_t self = getpid();
-    struct ward ward = {.how = EXIT_NOT_STARTED << 8};
+    struct family family = {.wait_status = EXIT_NOT_STARTED << 8};
     struct launch_process program = {.pid = -1};
     sigset_t all;
 
@@ -176,15 +176,15 @@ static _Noreturn void subreaper_run(const struct subreaper *subreaper, pid_t par
         _exit(EXIT_NOT_STARTED);
     if (launch_fork(&program) == 0)
         become_program(subreaper, self);
-    ward.program = program.pid;
+    family.program = program.pid;
     (void)close_range(STDERR_FILENO + 1, ~0U, 0);
-    ward.children = open("/proc/thread-self/children", O_RDONLY | O_CLOEXEC);
-    if (ward.program > 0) {
-        wait_for_program(&ward);
-        if (!ward.collected || !subreaper->plan->keep_others)
-            end_all(&ward);
+    family.children = open("/proc/thread-self/children", O_RDONLY | O_CLOEXEC);
+    if (family.program > 0) {
+        wait_for_program(&family);
+        if (!family.is_reaped || !subreaper->plan->keep_others)
+            kill_all(&family);
     }
-    end_as(ward.how);
+    exit_like(family.wait_status);
 }
 
 /* --- in the checker --- */
@@ -195,8 +195,8 @@ struct spawn {
     int end_fd;
     int output_fd;
     unsigned open_handles;
-    pid_t pid; /* of the subreaper */
-    bool over; /* nobody wants to know any more */
+    pid_t pid;      /* of the subreaper */
+    bool is_killed; /* nobody wants to know any more */
     unsigned *lingering;
     size_t printed;
     size_t length; /* of `line` */
@@ -234,17 +234,11 @@ static void on_closed(uv_handle_t *handle)
     free(spawn);
 }
 
-static void close_handles(struct spawn *spawn)
-{
-    uv_close((uv_handle_t *)&spawn->end, on_closed);
-    uv_close((uv_handle_t *)&spawn->output, on_closed);
-}
-
 /* Does not wait for the end: a program that hangs in the kernel, on a file system that does not
  * answer say, ends when the kernel lets it. */
 static void give_up(struct spawn *spawn)
 {
-    spawn->over = true;
+    spawn->is_killed = true;
     (*spawn->lingering)++;
     (void)uv_poll_stop(&spawn->output);
     (void)kill(spawn->pid, SUBREAPER_SIGNAL);
@@ -284,19 +278,13 @@ static void report(struct spawn *spawn, enum spawn_end end, int number)
     spawn->ended(spawn->arg, end, number, spawn->line);
 }
 
-static void finish(struct spawn *spawn, enum spawn_end end, int number)
-{
-    close_handles(spawn); /* frees it later */
-    report(spawn, end, number);
-}
-
 static void on_output(uv_poll_t *handle, int status, int events)
 {
     struct spawn *spawn = handle->data;
 
     (void)status;
     (void)events;
-    if (spawn->over || read_output(spawn))
+    if (spawn->is_killed || read_output(spawn))
         return;
     give_up(spawn);
     report(spawn, SPAWN_FLOODED, 0);
@@ -305,21 +293,23 @@ static void on_output(uv_poll_t *handle, int status, int events)
 static void on_end(uv_poll_t *handle, int status, int events)
 {
     struct spawn *spawn = handle->data;
-    int how = 0;
+    int wait_status = 0;
 
     (void)status;
     (void)events;
-    if (waitpid(spawn->pid, &how, WNOHANG) != spawn->pid)
+    if (waitpid(spawn->pid, &wait_status, WNOHANG) != spawn->pid)
         return;
-    if (spawn->over) {
+    /* `spawn` is freed in a later turn of the loop. */
+    uv_close((uv_handle_t *)&spawn->end, on_closed);
+    uv_close((uv_handle_t *)&spawn->output, on_closed);
+    if (spawn->is_killed)
         (*spawn->lingering)--;
-        close_handles(spawn);
-    } else if (!read_output(spawn))
-        finish(spawn, SPAWN_FLOODED, 0);
-    else if (WIFSIGNALED(how))
-        finish(spawn, SPAWN_SIGNALED, WTERMSIG(how));
+    else if (!read_output(spawn))
+        report(spawn, SPAWN_FLOODED, 0);
+    else if (WIFSIGNALED(wait_status))
+        report(spawn, SPAWN_SIGNALED, WTERMSIG(wait_status));
     else
-        finish(spawn, SPAWN_EXITED, WEXITSTATUS(how));
+        report(spawn, SPAWN_EXITED, WEXITSTATUS(wait_status));
 }
 
 static int watch(uv_loop_t *loop, struct spawn *spawn)
@@ -341,67 +331,75 @@ static int watch(uv_loop_t *loop, struct spawn *spawn)
     return 0;
 }
 
-/* Forks. 0 or -errno. */
-static int start(struct spawn *spawn, const struct spawn_plan *plan, int input)
+/* Forks the subreaper. Returns 0, or -errno with no descriptor left open. */
+static int start(struct spawn *spawn, const struct spawn_plan *plan)
 {
     const pid_t self = getpid();
-    struct launch_process process;
+    const int input = open_input(plan->input);
+    struct launch_process process = {.pid = -1, .pidfd = -1};
     int ends[2];
     int result;
 
-    if (pipe2(ends, O_CLOEXEC) < 0)
+    if (input < 0)
         return -errno;
-    (void)fcntl(ends[0], F_SETFL, O_NONBLOCK); /* the program's end must block */
+    if (pipe2(ends, O_CLOEXEC) < 0) {
+        result = -errno;
+        (void)close(input);
+        return result;
+    }
+    (void)fcntl(ends[0], F_SETFL, O_NONBLOCK); /* the program's end of the pipe must block */
     result = launch_fork(&process);
     if (result == 0)
         subreaper_run(&(struct subreaper){plan, input, ends[1]}, self);
+    (void)close(input);
     (void)close(ends[1]);
-    spawn->output_fd = ends[0];
-    if (result < 0)
+    if (result < 0) {
+        (void)close(ends[0]);
         return result;
+    }
     spawn->pid = process.pid;
     spawn->end_fd = process.pidfd;
+    spawn->output_fd = ends[0];
     return 0;
 }
 
 int spawn_start(uv_loop_t *loop, const struct spawn_plan *plan, struct spawn **ret)
 {
-    struct spawn *spawn = calloc(1, sizeof(*spawn));
-    const int input = open_input(plan->input);
-    int error = spawn == NULL ? -ENOMEM : input < 0 ? -errno : 0;
+    struct spawn *spawn = malloc(sizeof(*spawn));
+    int error;
 
-    if (error == 0) {
-        spawn->pid = -1;
-        spawn->output_fd = -1;
-        spawn->end_fd = -1;
-        spawn->lingering = plan->lingering;
-        spawn->ended = plan->ended;
-        spawn->arg = plan->arg;
-        error = start(spawn, plan, input);
-        if (error == 0)
-            error = watch(loop, spawn);
-    }
-    if (input >= 0)
-        (void)close(input);
+    if (spawn == NULL)
+        return -ENOMEM;
+    *spawn = (struct spawn){.lingering = plan->lingering, .ended = plan->ended, .arg = plan->arg};
+    error = start(spawn, plan);
+    if (error == 0)
+        error = watch(loop, spawn);
     if (error == 0) {
         *ret = spawn;
         return 0;
     }
-    if (spawn != NULL && spawn->pid > 0) {
+    if (spawn->pid > 0) {
         (void)kill(spawn->pid, SUBREAPER_SIGNAL);
         (void)waitpid(spawn->pid, NULL, 0);
-    }
-    if (spawn != NULL && spawn->output_fd >= 0)
         (void)close(spawn->output_fd);
-    if (spawn != NULL && spawn->end_fd >= 0)
         (void)close(spawn->end_fd);
+    }
     free(spawn);
     return error;
 }
 
+unsigned spawn_arguments(const struct conf *conf, const struct conf_words *words, const char **ret)
+{
+    unsigned count = 0;
+
+    for (; count < words->count && count < CONF_ARGUMENTS_MAX; count++)
+        ret[count] = conf_word(conf, words, count);
+    return count;
+}
+
 void spawn_kill(struct spawn *spawn)
 {
-    if (!spawn->over)
+    if (spawn != NULL && !spawn->is_killed)
         give_up(spawn);
 }
 

@@ -49,6 +49,9 @@ int spawn_start(uv_loop_t *loop, const struct spawn_plan *plan, struct spawn **r
 /* Kills it with everything that it started, and does not wait; `ended` is not called any more. */
 void spawn_kill(struct spawn *spawn);
 
+/* Copies up to CONF_ARGUMENTS_MAX words of a configured command to `ret`. Returns their number. */
+unsigned spawn_arguments(const struct conf *conf, const struct conf_words *words, const char **ret);
+
 /* What to add to a failure of a program that should have had another user. */
 #define DELEGATE_HINT " (ran without privileges: vipgossip-scripts.socket is not enabled)"
 

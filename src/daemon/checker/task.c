@@ -15,7 +15,7 @@
 
 /* libuv runs its timers before it reads. A process that was not scheduled for a while sees the
  * timeout before an answer that came in time. So it looks once more. */
-#define LAST_LOOK_MS 1
+#define LAST_POLL_MS 1
 
 /* Between two looks at a check that has passed, but not often enough since the start. */
 #define RISING_NS (1000 * NS_PER_MS)
@@ -28,19 +28,21 @@ static const struct task_kind *const kinds[CONF_CHECK_KIND_COUNT] = {
     [CONF_CHECK_DNS] = &check_dns,
 };
 
+const char *task_target(const struct task *task)
+{
+    return conf_word(task->conf, &task->check->target, 0);
+}
+
+uint64_t task_timeout_ms(const struct task *task)
+{
+    return task->check->timeout_ns / NS_PER_MS;
+}
+
 static void on_due(uv_timer_t *timer);
 
 static void start_in(struct task *task, uint64_t wait_ms)
 {
     (void)uv_timer_start(&task->due, on_due, wait_ms, 0);
-}
-
-static void count(struct task *task, const struct ipc_result *result)
-{
-    if (result->outcome != IPC_OUTCOME_OK)
-        task->passed = 0;
-    else if (!task->has_risen)
-        task->has_risen = ++task->passed >= (task->check->rise_at_start ? task->check->rise : 1U);
 }
 
 /* From one start to the next. While a check rises, the node waits for it and claims nothing, so
@@ -63,16 +65,6 @@ static void wait_for_next(struct task *task)
     start_in(task, past_ns < wait_ns ? (wait_ns - past_ns) / NS_PER_MS : 0);
 }
 
-/* Has run, or is given up. */
-static void finish(struct task *task, const struct ipc_result *result)
-{
-    count(task, result);
-    task->running = false;
-    (void)uv_timer_stop(&task->limit);
-    wait_for_next(task);
-    task->report(task->arg, result);
-}
-
 static struct ipc_result result_of(const struct task *task, enum ipc_outcome outcome,
                                    const char *detail)
 {
@@ -90,13 +82,21 @@ void task_report(struct task *task, enum ipc_outcome outcome, const char *detail
     task->report(task->arg, &result);
 }
 
-static void finish_with(struct task *task, enum ipc_outcome outcome, const char *detail)
+static void finish(struct task *task, enum ipc_outcome outcome, const char *detail)
 {
     struct ipc_result result = result_of(task, outcome, detail);
     const uint64_t took_us = (uv_hrtime() - task->started_ns) / NS_PER_US;
 
     result.took_us = took_us > UINT32_MAX ? UINT32_MAX : (uint32_t)took_us;
-    finish(task, &result);
+    if (outcome != IPC_OUTCOME_OK)
+        task->passed = 0;
+    else if (!task->has_risen)
+        task->has_risen = ++task->passed >= (task->check->rise_at_start ? task->check->rise : 1U);
+    task->run = NULL;
+    task->running = false;
+    (void)uv_timer_stop(&task->limit);
+    wait_for_next(task);
+    task->report(task->arg, &result);
 }
 
 void task_done(struct task *task, enum ipc_outcome outcome, const char *detail, ...)
@@ -107,8 +107,7 @@ void task_done(struct task *task, enum ipc_outcome outcome, const char *detail, 
     va_start(arguments, detail);
     (void)vsnprintf(text, sizeof(text), detail, arguments);
     va_end(arguments);
-    task->run = NULL;
-    finish_with(task, outcome, text);
+    finish(task, outcome, text);
 }
 
 void task_expect(struct task *task, enum ipc_outcome outcome, const char *detail, ...)
@@ -116,30 +115,24 @@ void task_expect(struct task *task, enum ipc_outcome outcome, const char *detail
     va_list arguments;
 
     va_start(arguments, detail);
-    (void)vsnprintf(task->late_result.detail, sizeof(task->late_result.detail), detail, arguments);
+    (void)vsnprintf(task->timeout_result.detail, sizeof(task->timeout_result.detail), detail,
+                    arguments);
     va_end(arguments);
-    task->late_result.outcome = (uint16_t)outcome;
+    task->timeout_result.outcome = (uint16_t)outcome;
 }
 
 static void on_limit(uv_timer_t *timer)
 {
     struct task *task = timer->data;
-    char text[64];
 
     if (!task->late) {
         task->late = true;
-        (void)uv_timer_start(&task->limit, on_limit, LAST_LOOK_MS, 0);
+        (void)uv_timer_start(&task->limit, on_limit, LAST_POLL_MS, 0);
         return;
     }
-    task->kind->stop(task);
-    task->run = NULL;
-    if (task->late_result.detail[0] != '\0') {
-        finish_with(task, (enum ipc_outcome)task->late_result.outcome, task->late_result.detail);
-        return;
-    }
-    (void)snprintf(text, sizeof(text), "timed out after %" PRIu64 " ms",
-                   task->check->timeout_ns / NS_PER_MS);
-    finish_with(task, IPC_OUTCOME_FAILED, text);
+    if (task->kind->stop != NULL)
+        task->kind->stop(task);
+    finish(task, (enum ipc_outcome)task->timeout_result.outcome, task->timeout_result.detail);
 }
 
 static void on_due(uv_timer_t *timer)
@@ -148,23 +141,30 @@ static void on_due(uv_timer_t *timer)
 
     task->running = true;
     task->late = false;
-    task->late_result.detail[0] = '\0';
+    task_expect(task, IPC_OUTCOME_FAILED, "timed out after %" PRIu64 " ms", task_timeout_ms(task));
     task->started_ns = uv_hrtime();
-    (void)uv_timer_start(&task->limit, on_limit, task->check->timeout_ns / NS_PER_MS, 0);
+    (void)uv_timer_start(&task->limit, on_limit, task_timeout_ms(task), 0);
     task->kind->start(task);
 }
 
-/* Starts it, and again every interval. loop, conf, check, node, fetcher, gateway, report and arg
- * are set. */
-static void task_begin(struct task *task)
+/* Returns a task whose first run is due at once, or NULL if out of memory. */
+static struct task *task_new(uv_loop_t *loop, const struct task_kind *kind)
 {
-    task->kind = kinds[task->check->kind];
-    (void)uv_timer_init(task->loop, &task->due);
-    (void)uv_timer_init(task->loop, &task->limit);
+    struct task *task = calloc(1, sizeof(*task));
+    void *state = kind->state_size > 0 ? calloc(1, kind->state_size) : NULL;
+
+    if (task == NULL || (state == NULL && kind->state_size > 0)) {
+        free(task);
+        free(state);
+        return NULL;
+    }
+    *task = (struct task){.loop = loop, .kind = kind, .state = state, .open_timers = 2};
+    (void)uv_timer_init(loop, &task->due);
+    (void)uv_timer_init(loop, &task->limit);
     task->due.data = task;
     task->limit.data = task;
-    task->open_timers = 2;
     start_in(task, 0);
+    return task;
 }
 
 void task_run_now(struct task *task)
@@ -181,17 +181,6 @@ void task_run_within(struct task *task, uint64_t wait_ns)
         start_in(task, wait_ms);
 }
 
-/* The same check stands in another configuration, to which conf, check and node refer now. What
- * runs runs on; the next start is due as this configuration says. */
-static void task_go_on(struct task *task)
-{
-    /* The checker compares the addresses that a swarm names with those of the VIPs. */
-    task->docker.looks = 0;
-    task->docker.address[0] = '\0';
-    if (!task->running)
-        wait_for_next(task);
-}
-
 static void on_closed(uv_handle_t *timer)
 {
     struct task *task = timer->data;
@@ -202,19 +191,13 @@ static void on_closed(uv_handle_t *timer)
 /* Gives up what runs, and starts nothing more. */
 static void task_end(struct task *task)
 {
-    if (task->running)
+    if (task->running && task->kind->stop != NULL)
         task->kind->stop(task);
     task->running = false;
     if (task->kind->end != NULL)
         task->kind->end(task);
     uv_close((uv_handle_t *)&task->due, on_closed);
     uv_close((uv_handle_t *)&task->limit, on_closed);
-}
-
-/* Is an ended task, or a program of it, still in use by the loop? */
-static bool task_is_in_use(const struct task *task)
-{
-    return task->open_timers > 0 || task->lingering > 0;
 }
 
 /* --- all tasks --- */
@@ -245,10 +228,11 @@ void tasks_free(struct tasks *tasks)
     while (*at != NULL) {
         struct task *task = *at;
 
-        if (task_is_in_use(task)) {
+        if (task->open_timers > 0 || task->lingering > 0) {
             at = &task->next;
         } else {
             *at = task->next;
+            free(task->state);
             free(task);
         }
     }
@@ -269,10 +253,9 @@ void tasks_end(struct tasks *tasks)
 }
 
 /* What a task uses of its surroundings. */
-static void place(const struct tasks *tasks, struct task *task,
-                  const struct ipc_checker_setup *setup, unsigned check)
+static void configure(const struct tasks *tasks, struct task *task,
+                      const struct ipc_checker_setup *setup, unsigned check)
 {
-    task->loop = tasks->loop;
     task->conf = &setup->conf;
     task->check = &setup->conf.checks[check];
     task->node = setup->conf.nodes[setup->self].name;
@@ -280,50 +263,39 @@ static void place(const struct tasks *tasks, struct task *task,
     task->gateway = tasks->gateway;
     task->report = tasks->report;
     task->arg = tasks->arg;
-}
-
-/* The node is in the swarm of the first Docker engine, so that one alone tells of it. */
-static void choose_teller(const struct tasks *tasks)
-{
-    bool is_first = true;
-
-    for (unsigned i = 0; i < CONF_CHECKS_MAX; i++) {
-        struct task *task = tasks->running[i];
-
-        if (task == NULL || task->check->kind != CONF_CHECK_DOCKER)
-            continue;
-        task->tell = is_first ? tasks->tell : NULL;
-        is_first = false;
-    }
+    if (task->kind->configure != NULL)
+        task->kind->configure(task);
 }
 
 int tasks_take(struct tasks *tasks, const struct ipc_checker_setup *setup)
 {
-    struct task *stay[CONF_CHECKS_MAX] = {NULL};
+    struct task *unchanged[CONF_CHECKS_MAX] = {NULL};
+    bool has_docker = false;
     int result = 0;
 
     tasks_free(tasks);
     for (unsigned i = 0; i < setup->conf.check_count; i++)
-        stay[i] = take_out(tasks, &setup->conf, i);
+        unchanged[i] = take_out(tasks, &setup->conf, i);
     tasks_end(tasks);
     for (unsigned i = 0; i < setup->conf.check_count; i++) {
+        const struct conf_check *check = &setup->conf.checks[i];
         struct task *task;
 
-        if (setup->conf.checks[i].kind == CONF_CHECK_NONE)
+        if (check->kind == CONF_CHECK_NONE)
             continue; /* an empty slot, after a reload */
-        task = stay[i] != NULL ? stay[i] : calloc(1, sizeof(*task));
+        task = unchanged[i] != NULL ? unchanged[i] : task_new(tasks->loop, kinds[check->kind]);
         tasks->running[i] = task;
         if (task == NULL) {
             result = -ENOMEM;
             continue;
         }
-        place(tasks, task, setup, i);
-        if (stay[i] != NULL)
-            task_go_on(task);
-        else
-            task_begin(task);
+        configure(tasks, task, setup, i);
+        /* Only the first docker check reports the swarm, so that the node belongs to just one. */
+        task->report_swarm = has_docker ? NULL : tasks->report_swarm;
+        has_docker = has_docker || check->kind == CONF_CHECK_DOCKER;
+        if (unchanged[i] != NULL && !task->running)
+            wait_for_next(task);
     }
-    choose_teller(tasks);
     return result;
 }
 

@@ -7,9 +7,6 @@
 #ifndef CHECKER_TASK_H
 #define CHECKER_TASK_H
 
-#include "docker.h"
-#include "docker_swarm.h"
-
 #include "conf/conf.h"
 #include "ipc/checker.h"
 
@@ -19,34 +16,16 @@
 struct fetcher;
 struct task;
 
+/* A kind of check. Only `start` is required. */
 struct task_kind {
+    size_t state_size; /* of `task->state`, which starts out zeroed */
+    /* Called before the first run and after each reload, which invalidates pointers into `conf`. */
+    void (*configure)(struct task *task);
     void (*start)(struct task *task);
-    /* Gives up: task_done() must not be called any more for this start. */
+    /* Abandons the current run, which must not call task_done() afterwards. */
     void (*stop)(struct task *task);
-    /* Frees `state`; may be NULL. */
+    /* Cancels any work that goes on between runs. */
     void (*end)(struct task *task);
-};
-
-/* docker: what is remembered of the engine from one start to the next. */
-struct task_docker {
-    char version[DOCKER_VERSION_SIZE]; /* of its API, as it says: "1.41"; empty: it does not */
-    char state[32];                    /* header Swarm of /_ping; empty: there is none */
-    unsigned looks;                    /* starts since /info was asked last; 0: ask it */
-    bool is_manager;                   /* as it said last */
-    bool is_known;                     /* it has said whether this node is in a swarm */
-    bool complains;   /* it has an error to tell, that of a swarm without quorum say */
-    uint64_t own;     /* key of this node's NodeID; 0: it is in none */
-    char address[64]; /* by which the swarm knew this node then */
-    uint16_t outcome; /* what that means, enum ipc_outcome, and in words */
-    char detail[IPC_DETAIL_MAX];
-    uint64_t sign;          /* of the answer to /nodes in the last start; 0: it was not asked */
-    uint64_t seen;          /* and in the running one */
-    bool was_info;          /* asked in the running start */
-    char unsure[64];        /* why the list of nodes is not known; empty: it is */
-    struct ipc_swarm swarm; /* that list */
-    uint32_t manager_count; /* as /info said last */
-    struct conf_address managers[IPC_MANAGERS_MAX];
-    struct stack stack;
 };
 
 struct task {
@@ -67,18 +46,21 @@ struct task {
     uint64_t started_ns; /* uv_hrtime() */
     void *run;           /* of the kind, while it runs */
     void *state;         /* of the kind, from one run to the next */
-    uint64_t good_ns;    /* http: when the last answer came, if it was good; or 0 */
     unsigned lingering;  /* exec: see struct spawn_plan */
     struct {
         uint16_t outcome;            /* enum ipc_outcome */
         char detail[IPC_DETAIL_MAX]; /* empty: it has failed, as every kind says it */
-    } late_result;                   /* what it means that the running start takes too long */
-    struct task_docker docker;
+    } timeout_result;                /* what it means that the running start takes too long */
     void (*report)(void *arg, const struct ipc_result *result);
-    void (*tell)(void *arg, const struct ipc_swarm *swarm); /* docker; NULL: another one does */
+    void (*report_swarm)(void *arg,
+                         const struct ipc_swarm *swarm); /* docker; NULL: another one does */
     void *arg;
     struct task *next; /* of those that have ended */
 };
+
+/* Returns the first word of the check's target: a URL, an address, a name or a path. */
+const char *task_target(const struct task *task);
+uint64_t task_timeout_ms(const struct task *task);
 
 /* Starts a run now, unless one is under way. */
 void task_run_now(struct task *task);
@@ -110,7 +92,7 @@ struct tasks {
     struct fetcher *fetcher;
     int gateway; /* socket */
     void (*report)(void *arg, const struct ipc_result *result);
-    void (*tell)(void *arg, const struct ipc_swarm *swarm);
+    void (*report_swarm)(void *arg, const struct ipc_swarm *swarm);
     void *arg;
     struct task *running[CONF_CHECKS_MAX]; /* as the checks of the configuration */
     struct task *ended;                    /* a list: something may still refer to them */

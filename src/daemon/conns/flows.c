@@ -4,15 +4,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-int flow_find_address(const struct conf *conf, unsigned vip, uint8_t family, const uint8_t *bytes)
+int vip_ref_find(struct vip_ref vip, uint8_t family, const uint8_t *bytes)
 {
-    const struct conf_vip *section = &conf->vips[vip];
-
-    for (int i = 0; i < section->address_count; i++) {
-        const struct conf_address *address = &conf->addresses[section->address_first + i];
+    for (unsigned i = 0; i < vip_ref_count(vip); i++) {
+        const struct conf_address *address = vip_ref_address(vip, i);
 
         if (address->family == family && memcmp(address->bytes, bytes, flow_bytes(family)) == 0)
-            return i;
+            return (int)i;
     }
     return -1;
 }

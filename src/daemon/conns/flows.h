@@ -42,6 +42,27 @@ struct flows {
     size_t size;
 };
 
+/* A VIP of a configuration. */
+struct vip_ref {
+    const struct conf *conf;
+    unsigned index;
+};
+
+static inline const struct conf_vip *vip_ref_section(struct vip_ref vip)
+{
+    return &vip.conf->vips[vip.index];
+}
+
+static inline unsigned vip_ref_count(struct vip_ref vip)
+{
+    return vip_ref_section(vip)->address_count;
+}
+
+static inline const struct conf_address *vip_ref_address(struct vip_ref vip, unsigned i)
+{
+    return &vip.conf->addresses[vip_ref_section(vip)->address_first + i];
+}
+
 /* Returns the size of an address of that family. */
 static inline size_t flow_bytes(uint8_t family)
 {
@@ -58,7 +79,7 @@ static inline bool flow_is_served(const struct flow *flow)
 bool flow_client_is_in(const struct flow *flow, const struct conf_address *network,
                        unsigned prefix);
 /* Returns which of the VIP's addresses, from 0, these bytes are; or -1. */
-int flow_find_address(const struct conf *conf, unsigned vip, uint8_t family, const uint8_t *bytes);
+int vip_ref_find(struct vip_ref vip, uint8_t family, const uint8_t *bytes);
 
 /* False: the list is full, or memory is short. */
 bool flows_add(struct flows *flows, const struct flow *flow);

@@ -21,19 +21,21 @@ enum former_phase {
     FORMER_SERVING,
 };
 
+#define FORMER_UNCOUNTED SIZE_MAX
+
 struct former {
     enum former_phase phase;
     bool is_parked;
-    bool keeps;       /* the holder forwards, or is about to */
-    bool is_adopted;  /* from an earlier run, and not listed yet */
-    bool found_none;  /* in the last listing; a second one has to confirm that */
-    bool needs_vip;   /* serving ended because a service opened a new socket on the VIP */
-    uint8_t move;     /* of the last order */
-    uint8_t peer;     /* the successor, later whoever confirms as the holder */
-    uint8_t replies;  /* to the offer */
-    unsigned arrived; /* bit per enum probe_kind */
-    uint32_t serial;  /* of the offer */
-    uint16_t count;
+    bool keeps;            /* the holder forwards, or is about to */
+    bool is_adopted;       /* from an earlier run, and not listed yet */
+    bool found_none;       /* in the last listing; a second one has to confirm that */
+    bool needs_vip;        /* serving ended because a service opened a new socket on the VIP */
+    uint8_t move;          /* of the last order */
+    uint8_t peer;          /* the successor, later whoever confirms as the holder */
+    uint8_t replies;       /* to the offer */
+    unsigned arrived;      /* bit per enum probe_kind */
+    uint32_t serial;       /* of the offer */
+    size_t count;          /* of the connections served, or FORMER_UNCOUNTED */
     struct flows flows;    /* that it serves; sorted */
     struct flows openings; /* FLOW_OPENING, when `flows` was selected; sorted */
     struct parking parking;
@@ -87,7 +89,6 @@ struct keep {
     uint8_t obstacle_node;
     struct place place;
     struct table table;
-    uint32_t table_ifindex;
     int probe_fd;     /* -1: closed */
     uint64_t list_ns; /* the connections are listed; CLOCK_NEVER_NS: they are not */
     struct transfer_out out;
@@ -121,8 +122,12 @@ void keep_send(const struct keep *keep, uint8_t node, struct message message);
 /* Begins to send a list, in the place of one that is under way. False: out of memory. */
 bool keep_send_list(struct keep *keep, uint8_t node, const struct list *list);
 
+/* Schedules the next listing: after at least `min_ns`, and late enough that listings take no more
+ * than 1/`cpu_share` of a processor. */
+void keep_list_later(struct keep *keep, uint64_t min_ns, unsigned cpu_share);
+
 /* Reads `place` anew. 0 or -errno. */
-int keep_look(struct keep *keep);
+int keep_find_place(struct keep *keep);
 /* Opens the socket for probes, if need be. 0 or -errno. */
 int keep_open_probes(struct keep *keep);
 /* Brings the table in line with both roles; makes or removes it as needed. 0 or -errno. */
@@ -130,7 +135,7 @@ int keep_write_table(struct keep *keep);
 
 /* Notes, and logs once, that this host cannot keep connections; or that a peer is in the way. */
 void keep_fail(struct keep *keep, int error);
-void keep_hinder(struct keep *keep, uint8_t node, enum ipc_obstacle obstacle);
+void keep_note_obstacle(struct keep *keep, uint8_t node, enum ipc_obstacle obstacle);
 
 /* --- keep_former.c --- */
 

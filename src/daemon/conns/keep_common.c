@@ -39,7 +39,14 @@ bool keep_send_list(struct keep *keep, uint8_t node, const struct list *list)
     return keep->out.bytes != NULL;
 }
 
-int keep_look(struct keep *keep)
+void keep_list_later(struct keep *keep, uint64_t min_ns, unsigned cpu_share)
+{
+    const uint64_t rest_ns = cpu_share * keep->process->list_cost_ns;
+
+    keep->list_ns = keep->process->now_ns + (rest_ns > min_ns ? rest_ns : min_ns);
+}
+
+int keep_find_place(struct keep *keep)
 {
     return place_find(&keep->process->kernel.route, keep->vip, keep->order.interface, &keep->place);
 }
@@ -55,7 +62,7 @@ int keep_open_probes(struct keep *keep)
 static void remove_table(struct keep *keep)
 {
     if (keep->table.name[0] != '\0')
-        (void)table_remove_named(&keep->process->kernel, NFPROTO_NETDEV, keep->table.name);
+        (void)ruleset_remove(&keep->process->kernel, NFPROTO_NETDEV, keep->table.name);
     keep->table.name[0] = '\0';
 }
 
@@ -70,7 +77,7 @@ int keep_write_table(struct keep *keep)
     const bool is_needed = holder->active != 0 || rules.is_parked || rules.relays;
     int result = 0;
 
-    if (!is_needed || keep->table_ifindex != rules.ifindex)
+    if (!is_needed || keep->table.ifindex != rules.ifindex)
         remove_table(keep);
     if (!is_needed || rules.ifindex == 0)
         return is_needed ? -ENODEV : 0;
@@ -79,18 +86,13 @@ int keep_write_table(struct keep *keep)
     if (holder->has_window)
         rules.window = holder->hosts[holder->offer_node].mac;
     if (keep->table.name[0] == '\0')
-        result = table_create(kernel, keep->vip, keep->place.link.name, &keep->table);
-    keep->table_ifindex = rules.ifindex;
+        result = ruleset_create(kernel, keep->vip, keep->place.link.name, &keep->table);
+    keep->table.ifindex = rules.ifindex;
     if (result == 0)
-        result = table_write(kernel, &keep->table, &rules);
+        result = ruleset_write(kernel, &keep->table, &rules);
     if (result < 0)
         remove_table(keep); /* stale rules would forward to nobody */
     return result;
-}
-
-static const char *name_of(const struct keep *keep)
-{
-    return keep->process->conf.vips[keep->vip.index].name;
 }
 
 void keep_fail(struct keep *keep, int error)
@@ -98,11 +100,11 @@ void keep_fail(struct keep *keep, int error)
     if (keep->error == 0)
         log_warning(
             "vip %s: a switchover will reset open connections: the kernel cannot keep them: %s",
-            name_of(keep), strerror(-error));
+            vip_ref_section(keep->vip)->name, strerror(-error));
     keep->error = error;
 }
 
-void keep_hinder(struct keep *keep, uint8_t node, enum ipc_obstacle obstacle)
+void keep_note_obstacle(struct keep *keep, uint8_t node, enum ipc_obstacle obstacle)
 {
     static const char *const causes[IPC_OBSTACLE_COUNT] = {
         [IPC_OBSTACLE_NO_REPLY] = "it did not reply in time",
@@ -114,6 +116,6 @@ void keep_hinder(struct keep *keep, uint8_t node, enum ipc_obstacle obstacle)
     keep->obstacle = (uint8_t)obstacle;
     keep->obstacle_node = node;
     if (obstacle != IPC_OBSTACLE_NONE && node != keep->process->self)
-        log_notice("vip %s: connections are not kept with %s: %s", name_of(keep),
+        log_notice("vip %s: connections are not kept with %s: %s", vip_ref_section(keep->vip)->name,
                    keep->process->conf.nodes[node].name, causes[obstacle]);
 }

@@ -53,10 +53,10 @@ static void try_kernel(struct keep *keep)
 {
     struct process *process = keep->process;
 
-    if (process->conf.vips[keep->vip.index].keep_connections_ns == 0)
+    if (vip_ref_section(keep->vip)->keep_connections_ns == 0)
         return;
     if (process->kernel_error > 0)
-        process->kernel_error = table_try(&process->kernel, keep->vip);
+        process->kernel_error = ruleset_try(&process->kernel, keep->vip);
     if (process->kernel_error < 0)
         keep_fail(keep, process->kernel_error);
 }
@@ -141,9 +141,8 @@ static void list_connections(struct process *process, uint32_t vips, bool is_pre
 {
     struct listing listing = {.conf = &process->conf, .vips = vips, .is_preview = is_preview};
     const uint64_t begin_ns = processor_ns();
-    const int result = is_preview ? 0 : sockets_list(&process->kernel.diag, &listing);
+    const int result = listing_run(&process->kernel, &listing);
 
-    tracked_list(&process->kernel, &listing);
     process->list_cost_ns = processor_ns() - begin_ns;
     process->now_ns = clock_now_ns();
     for (; vips != 0; vips &= vips - 1) {
@@ -186,27 +185,32 @@ static void step_transfers(struct keep *keep, bool has_turn)
     (void)keep_is_due(keep, keep->out.resend_ns);
 }
 
+static uint16_t capped(size_t count)
+{
+    return count < IPC_COUNT_UNKNOWN ? (uint16_t)count : IPC_COUNT_UNKNOWN - 1;
+}
+
 static void report(struct keep *keep)
 {
     const struct former *former = &keep->former;
-    struct ipc_keep_report now = {.type = IPC_KEEP_REPORT,
-                                  .vip = (uint8_t)keep->vip.index,
-                                  .serves = former->is_parked,
-                                  .is_preparing = former->phase == FORMER_OFFERING,
-                                  .is_busy = keep->order.is_last != 0 && former_is_busy(keep),
-                                  .obstacle = keep->obstacle,
-                                  .obstacle_node = keep->obstacle_node,
-                                  .needs_vip = former->needs_vip,
-                                  .count = former->count,
-                                  .sequence = keep->order.sequence,
-                                  .error = keep->error,
-                                  .until_ns = former->until_ns};
+    struct ipc_keep_report now = {
+        .type = IPC_KEEP_REPORT,
+        .vip = (uint8_t)keep->vip.index,
+        .serves = former->is_parked,
+        .is_preparing = former->phase == FORMER_OFFERING,
+        .is_busy = keep->order.is_last != 0 && former_is_busy(keep),
+        .obstacle = keep->obstacle,
+        .obstacle_node = keep->obstacle_node,
+        .needs_vip = former->needs_vip,
+        .count = former->count == FORMER_UNCOUNTED ? IPC_COUNT_UNKNOWN : capped(former->count),
+        .sequence = keep->order.sequence,
+        .error = keep->error,
+        .until_ns = former->until_ns};
 
     for (uint64_t left = keep->holder.active; left != 0; left &= left - 1) {
         const int node = __builtin_ctzll(left);
-        const uint32_t count = keep->holder.owners[node].count;
 
-        now.forwarded[node] = count < IPC_COUNT_UNKNOWN ? (uint16_t)count : IPC_COUNT_UNKNOWN - 1;
+        now.forwarded[node] = capped(keep->holder.owners[node].count);
     }
     if (keep->order.type == 0 || memcmp(&now, &keep->reported, sizeof(now)) == 0)
         return;

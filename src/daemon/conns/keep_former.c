@@ -34,7 +34,7 @@ static bool is_on_successor(const struct keep *keep, const struct flow *flow)
 
 static bool may_serve(const struct keep *keep, const struct flow *flow)
 {
-    const int index = flow_find_address(keep->vip.conf, keep->vip.index, flow->family, flow->vip);
+    const int index = vip_ref_find(keep->vip, flow->family, flow->vip);
 
     return flow_is_served(flow) && index >= 0 && keep->former.parking.has[index] &&
            !place_is_local(&keep->place, keep->vip, flow) && !is_on_successor(keep, flow);
@@ -64,7 +64,7 @@ static void handover_select(struct keep *keep, const struct flows *found)
     if (unroutable > 0)
         log_notice("vip %s: connections not kept: %zu; without the VIP this host has no route to "
                    "their clients, or a routing rule diverts their packets",
-                   keep->vip.conf->vips[keep->vip.index].name, unroutable);
+                   vip_ref_section(keep->vip)->name, unroutable);
 }
 
 static uint8_t add_owner(struct keep *keep, struct list *list, unsigned node, uint64_t until_ns)
@@ -79,7 +79,7 @@ static uint8_t add_owner(struct keep *keep, struct list *list, unsigned node, ui
 }
 
 /* Adds the connections of earlier holders, but for tuples that this host has used since. */
-static void hand_on(struct keep *keep, const struct flows *own, struct list *list)
+static void add_forwarded(struct keep *keep, const struct flows *own, struct list *list)
 {
     const struct holder *holder = &keep->holder;
     uint8_t indexes[CONF_NODES_MAX];
@@ -104,7 +104,7 @@ static void hand_on(struct keep *keep, const struct flows *own, struct list *lis
  * from this node's record, because such connections never outlive the daemon. */
 static uint64_t promised_until_ns(const struct keep *keep)
 {
-    const struct conf_vip *vip = &keep->vip.conf->vips[keep->vip.index];
+    const struct conf_vip *vip = vip_ref_section(keep->vip);
 
     return vip->keep_only_on_drain ? keep->process->now_ns + vip->keep_connections_ns
                                    : keep->former.until_ns;
@@ -123,13 +123,13 @@ static void handover_list(struct keep *keep, const struct flows *found, struct l
             continue;
         /* No packet between two programs of this host would ever reach the successor's stack. */
         if (place_is_local(&keep->place, keep->vip, &flow)) {
-            sockets_abort(&keep->process->kernel.diag, &flow);
+            listing_abort(&keep->process->kernel.diag, &flow);
             continue;
         }
         flow.owner = flows_contain(&keep->former.flows, &flow) ? 0 : FLOW_RESET;
         (void)flows_add(&ret->flows, &flow);
     }
-    hand_on(keep, found, ret);
+    add_forwarded(keep, found, ret);
 }
 
 /* True if a service has begun to connect from the VIP, or to listen on it, since the selection.
@@ -254,7 +254,7 @@ static int park(struct keep *keep)
     result = renew(keep);
     if (result == 0)
         result = keep_write_table(keep);
-    return result < 0 ? result : table_empty(&keep->process->kernel, &keep->table, RULES_RELAYED);
+    return result < 0 ? result : ruleset_empty(&keep->process->kernel, &keep->table, RULES_RELAYED);
 }
 
 static void begin_offer(struct keep *keep)
@@ -264,7 +264,7 @@ static void begin_offer(struct keep *keep)
     keep->error = 0;
     keep->list_ns = keep->process->now_ns;
     former->keeps = true;
-    former->count = IPC_COUNT_UNKNOWN;
+    former->count = FORMER_UNCOUNTED;
     former->serial = ++keep->process->serial;
     former->replies = 0;
     former->arrived = 0;
@@ -276,7 +276,7 @@ static void begin_move(struct keep *keep)
 {
     struct former *former = &keep->former;
     const bool has_successor = keep->order.successor != IPC_NODE_NONE;
-    int result = keep_look(keep);
+    int result = keep_find_place(keep);
     /* If the addresses are gone already, this process was too late. */
     const bool is_able = result == 0 && keep->place.has[0] && keep->process->kernel_error >= 0;
 
@@ -299,7 +299,7 @@ static void begin_move(struct keep *keep)
     }
     memcpy(former->parking.has, keep->place.has, sizeof(former->parking.has));
     /* With a copy the VIP stays local here, and only a holder may forward (rules.h). */
-    result = keep->place.has_copy ? -EEXIST : 0;
+    result = keep->place.has_duplicate ? -EEXIST : 0;
     if (result == 0 && has_successor)
         result = keep_open_probes(keep);
     if (result == 0)
@@ -325,12 +325,12 @@ static void adopt(struct keep *keep)
     former->until_ns = now_ns + left_s * NS_PER_S;
     former->keeps = true;
     former->is_adopted = true;
-    former->count = IPC_COUNT_UNKNOWN;
+    former->count = FORMER_UNCOUNTED;
     former->peer = (uint8_t)keep->process->self;
     former->confirmed_ns = now_ns;
     former->phase = FORMER_SERVING;
     keep->list_ns = now_ns;
-    if (keep_look(keep) < 0 || park(keep) < 0)
+    if (keep_find_place(keep) < 0 || park(keep) < 0)
         unpark(keep);
 }
 
@@ -367,27 +367,26 @@ void former_order(struct keep *keep)
         former->renew_ns = 0;
 }
 
-static bool has_arrived(const struct keep *keep, uint8_t family, enum probe_kind kind)
-{
-    const struct conf *conf = keep->vip.conf;
-
-    return !conf_vip_has_family(conf, &conf->vips[keep->vip.index], family) ||
-           (keep->former.arrived >> kind & 1) != 0;
-}
-
 static void end_offer(struct keep *keep, enum ipc_obstacle obstacle)
 {
-    keep_hinder(keep, keep->former.peer, obstacle);
+    keep_note_obstacle(keep, keep->former.peer, obstacle);
     keep->list_ns = CLOCK_NEVER_NS;
     if (obstacle != IPC_OBSTACLE_NONE)
         settle(keep);
     enter(keep, FORMER_LISTING, REMOVAL_MAX_NS);
 }
 
+/* Returns true if a foreign probe has arrived for each address family of the VIP. */
 static bool is_path_proven(const struct keep *keep)
 {
-    return has_arrived(keep, AF_INET, PROBE_FOREIGN_IPV4) &&
-           has_arrived(keep, AF_INET6, PROBE_FOREIGN_IPV6);
+    const struct conf_vip *section = vip_ref_section(keep->vip);
+    unsigned needed = 0;
+
+    if (conf_vip_has_family(keep->vip.conf, section, AF_INET))
+        needed |= 1U << PROBE_FOREIGN_IPV4;
+    if (conf_vip_has_family(keep->vip.conf, section, AF_INET6))
+        needed |= 1U << PROBE_FOREIGN_IPV6;
+    return (keep->former.arrived & needed) == needed;
 }
 
 void former_message(struct keep *keep, uint8_t node, const struct message *message)
@@ -431,11 +430,6 @@ static void step_offer(struct keep *keep)
     }
 }
 
-static void set_count(struct former *former, size_t count)
-{
-    former->count = count < IPC_COUNT_UNKNOWN ? (uint16_t)count : IPC_COUNT_UNKNOWN - 1;
-}
-
 static void send_list(struct keep *keep, const struct flows *found)
 {
     struct former *former = &keep->former;
@@ -445,18 +439,11 @@ static void send_list(struct keep *keep, const struct flows *found)
         list.obstacle = IPC_OBSTACLE_FILTERED;
     handover_select(keep, found);
     handover_list(keep, found, &list);
-    set_count(former, former->flows.count);
+    former->count = former->flows.count;
     former->phase = FORMER_SENDING;
     if (!keep_send_list(keep, former->peer, &list))
         former_sent(keep, false);
     flows_clear(&list.flows);
-}
-
-static void count_later(struct keep *keep)
-{
-    const uint64_t rest_ns = COUNT_SHARE * keep->process->list_cost_ns;
-
-    keep->list_ns = keep->process->now_ns + (rest_ns > COUNT_EVERY_NS ? rest_ns : COUNT_EVERY_NS);
 }
 
 void former_sent(struct keep *keep, bool has_arrived)
@@ -464,7 +451,7 @@ void former_sent(struct keep *keep, bool has_arrived)
     struct former *former = &keep->former;
 
     if (former->keeps && !has_arrived)
-        keep_hinder(keep, former->peer, IPC_OBSTACLE_NO_REPLY);
+        keep_note_obstacle(keep, former->peer, IPC_OBSTACLE_NO_REPLY);
     if (!former->keeps || !has_arrived || former->count == 0) {
         settle(keep);
         former->phase = FORMER_IDLE;
@@ -473,7 +460,7 @@ void former_sent(struct keep *keep, bool has_arrived)
     former->phase = FORMER_SERVING;
     former->confirmed_ns = keep->process->now_ns;
     former->renew_ns = keep->order.is_last != 0 ? 0 : former->renew_ns;
-    count_later(keep);
+    keep_list_later(keep, COUNT_EVERY_NS, COUNT_SHARE);
 }
 
 /* A dump may skip an entry while the kernel's table changes. So a connection that one listing lacks
@@ -522,8 +509,8 @@ static void recount(struct keep *keep, const struct flows *found)
     if (needs_confirming(keep, count))
         return;
     former->is_adopted = false;
-    set_count(former, count);
-    count_later(keep);
+    former->count = count;
+    keep_list_later(keep, COUNT_EVERY_NS, COUNT_SHARE);
     if (count > 0)
         return;
     keep_send(keep, former->peer, (struct message){.type = MESSAGE_DONE});
@@ -542,8 +529,8 @@ static void return_routed(struct keep *keep, const struct flows *found)
     for (size_t i = 0; i < found->count; i++)
         if (found->items[i].kind == FLOW_ROUTED)
             (void)flows_add(&routed, &found->items[i]);
-    (void)table_insert(&keep->process->kernel, &keep->table, &routed,
-                       (struct table_set){.set = RULES_RELAYED});
+    (void)ruleset_insert(&keep->process->kernel, &keep->table, &routed,
+                         (struct table_set){.set = RULES_RELAYED});
     flows_clear(&routed);
 }
 
@@ -581,10 +568,10 @@ void former_step(struct keep *keep)
     if (former->phase == FORMER_LISTING)
         step_listing(keep);
     if (former->phase == FORMER_SERVING && keep_is_due(keep, former->confirmed_ns + CONFIRMED_NS)) {
-        keep_hinder(keep, former->peer, IPC_OBSTACLE_NO_REPLY);
+        keep_note_obstacle(keep, former->peer, IPC_OBSTACLE_NO_REPLY);
         /* No holder has the list, so only this host can tell the clients that wait. */
         for (size_t i = 0; i < former->flows.count; i++)
-            sockets_abort(&keep->process->kernel.diag, &former->flows.items[i]);
+            listing_abort(&keep->process->kernel.diag, &former->flows.items[i]);
         unpark(keep);
     }
     if (!former->is_parked)

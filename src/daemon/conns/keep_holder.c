@@ -107,10 +107,11 @@ static int prepare(struct keep *keep, uint8_t node, const struct list_host *host
 {
     struct holder *holder = &keep->holder;
     struct channels *kernel = &keep->process->kernel;
-    int result = keep->process->kernel_error < 0 ? keep->process->kernel_error : keep_look(keep);
+    int result =
+        keep->process->kernel_error < 0 ? keep->process->kernel_error : keep_find_place(keep);
 
-    if (result < 0 || !keep->place.link.ethernet || keep->place.has_copy ||
-        keep->vip.conf->vips[keep->vip.index].keep_connections_ns == 0)
+    if (result < 0 || !keep->place.link.ethernet || keep->place.has_duplicate ||
+        vip_ref_section(keep->vip)->keep_connections_ns == 0)
         return -EOPNOTSUPP;
     forget(keep, UINT64_MAX, false);
     flows_clear(&holder->tickle.flows);
@@ -119,15 +120,15 @@ static int prepare(struct keep *keep, uint8_t node, const struct list_host *host
     holder->offer_ns = keep->process->now_ns + WINDOW_NS;
     result = keep_open_probes(keep);
     if (result == 0 && keep->table.name[0] != '\0')
-        result = table_empty(kernel, &keep->table, RULES_MINE);
+        result = ruleset_empty(kernel, &keep->table, RULES_MINE);
     if (result == 0 && keep->table.name[0] != '\0')
-        result = table_empty(kernel, &keep->table, RULES_KEPT);
+        result = ruleset_empty(kernel, &keep->table, RULES_KEPT);
     if (result == 0 && keep->table.name[0] != '\0')
-        result = table_insert(kernel, &keep->table, &keep->former.flows,
-                              (struct table_set){.set = RULES_MINE});
+        result = ruleset_insert(kernel, &keep->table, &keep->former.flows,
+                                (struct table_set){.set = RULES_MINE});
     /* Loading many connections takes time, in which the VIP may have come. */
     if (result == 0 && keep->former.flows.count > 0)
-        result = keep_look(keep);
+        result = keep_find_place(keep);
     holder->has_window = !keep->place.has[0];
     return check(keep, result < 0 ? result : keep_write_table(keep));
 }
@@ -164,7 +165,7 @@ static void take_offer(struct keep *keep, uint8_t node, const struct message *of
 static uint8_t take_owner(struct keep *keep, const struct list_owner *owner)
 {
     const struct conf *conf = keep->vip.conf;
-    const uint64_t span_ns = conf->vips[keep->vip.index].keep_connections_ns;
+    const uint64_t span_ns = vip_ref_section(keep->vip)->keep_connections_ns;
     const uint64_t left_ns = owner->left_ms * NS_PER_MS;
 
     for (uint8_t node = 0; node < conf->node_count; node++) {
@@ -205,24 +206,23 @@ static void take_handover(struct keep *keep, uint8_t node, struct list *list)
     }
     if (!is_expected)
         return;
-    keep_hinder(keep, node, (enum ipc_obstacle)list->obstacle);
+    keep_note_obstacle(keep, node, (enum ipc_obstacle)list->obstacle);
     holder->has_window = false;
     holder->offer_ns = 0;
     holder->active = used;
-    result = table_insert(&keep->process->kernel, &keep->table, &holder->flows,
-                          (struct table_set){RULES_KEPT, holder->hosts});
+    result = ruleset_insert(&keep->process->kernel, &keep->table, &holder->flows,
+                            (struct table_set){RULES_KEPT, holder->hosts});
     if (check(keep, result < 0 ? result : keep_write_table(keep)) == 0 && used != 0)
         keep->error = 0;
 }
 
 /* A peer gets no packets sent for any address but this VIP's. */
-static void keep_own_flows(const struct keep *keep, struct flows *flows)
+static void drop_foreign_flows(const struct keep *keep, struct flows *flows)
 {
     size_t count = 0;
 
     for (size_t i = 0; i < flows->count; i++)
-        if (flow_find_address(keep->vip.conf, keep->vip.index, flows->items[i].family,
-                              flows->items[i].vip) >= 0)
+        if (vip_ref_find(keep->vip, flows->items[i].family, flows->items[i].vip) >= 0)
             flows->items[count++] = flows->items[i];
     flows->count = count;
 }
@@ -234,7 +234,7 @@ static void take_list(struct keep *keep, uint8_t node)
 
     if (!list_decode(keep->in.bytes, keep->in.length, &list))
         return;
-    keep_own_flows(keep, &list.flows);
+    drop_foreign_flows(keep, &list.flows);
     if (list.kind == LIST_HANDOVER) {
         take_handover(keep, node, &list);
     } else if (keep->order.holds == 0 && holder->offer_ns == 0) {
@@ -318,7 +318,7 @@ static void probe_owners(struct keep *keep)
     /* A bond changes its MAC address when it fails over. */
     if (confirms &&
         rtnetlink_get_link_named(&keep->process->kernel.route, keep->order.interface, &link) == 0 &&
-        memcmp(link.mac, keep->place.host.mac, sizeof(link.mac)) != 0 && keep_look(keep) == 0)
+        memcmp(link.mac, keep->place.host.mac, sizeof(link.mac)) != 0 && keep_find_place(keep) == 0)
         (void)check(keep, keep_write_table(keep));
     for (uint64_t left = holder->active; left != 0; left &= left - 1) {
         const uint8_t node = (uint8_t)__builtin_ctzll(left);
@@ -327,7 +327,7 @@ static void probe_owners(struct keep *keep)
         if (pings)
             count_probe(&holder->owners[node], PROBE_ECHO);
         if (has_failed(&holder->owners[node])) {
-            keep_hinder(keep, node, IPC_OBSTACLE_UNREACHABLE);
+            keep_note_obstacle(keep, node, IPC_OBSTACLE_UNREACHABLE);
             holder_drop(keep, NODE_BIT(node));
             continue;
         }
@@ -371,7 +371,7 @@ static void step_tickles(struct keep *keep)
         if (keep_is_due(keep, holder->tickle_ns))
             flows_clear(&tickle->flows);
     } else if (keep_is_due(keep, tickle->due_ns)) {
-        if (tickle->next == 0 && (keep_look(keep) < 0 || !keep->place.has[0]))
+        if (tickle->next == 0 && (keep_find_place(keep) < 0 || !keep->place.has[0]))
             flows_clear(&tickle->flows);
         else
             tickle_step(tickle, &keep->place, keep->vip, keep->process->now_ns);
@@ -384,7 +384,7 @@ void holder_step(struct keep *keep)
     struct holder *holder = &keep->holder;
 
     if (holder->offer_ns != 0 && keep_is_due(keep, holder->offer_ns)) {
-        keep_hinder(keep, holder->offer_node, IPC_OBSTACLE_NO_REPLY);
+        keep_note_obstacle(keep, holder->offer_node, IPC_OBSTACLE_NO_REPLY);
         holder_drop(keep, NODE_BIT(holder->offer_node));
     }
     if (holder->active != 0 && keep->order.holds != 0)
@@ -395,16 +395,8 @@ void holder_step(struct keep *keep)
     if (holder->tickle.flows.count > 0)
         step_tickles(keep);
     if (keep->order.standby != IPC_NODE_NONE && keep->former.phase == FORMER_IDLE &&
-        keep->list_ns == CLOCK_NEVER_NS) {
-        const uint64_t rest_ns = LIST_SHARE * keep->process->list_cost_ns;
-
-        keep->list_ns = keep->process->now_ns + (rest_ns > LIST_EVERY_NS ? rest_ns : LIST_EVERY_NS);
-    }
-}
-
-static uint32_t hash_of(const struct flows *flows, uint32_t seed)
-{
-    return fnv_add(FNV_START ^ seed, flows->items, flows->count * sizeof(*flows->items));
+        keep->list_ns == CLOCK_NEVER_NS)
+        keep_list_later(keep, LIST_EVERY_NS, LIST_SHARE);
 }
 
 static void add_for_reset(struct flows *to, const struct flows *from)
@@ -428,7 +420,8 @@ void holder_listed(struct keep *keep, const struct flows *found)
         return;
     add_for_reset(&list.flows, found);
     add_for_reset(&list.flows, &holder->flows);
-    hash = hash_of(&list.flows, keep->order.sequence);
+    hash = fnv_add(FNV_START ^ keep->order.sequence, list.flows.items,
+                   list.flows.count * sizeof(struct flow));
     if (hash != holder->sent_hash || keep->process->now_ns >= holder->refresh_ns) {
         holder->sent_hash = hash;
         holder->refresh_ns = keep->process->now_ns + REFRESH_NS;

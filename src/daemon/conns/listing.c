@@ -22,15 +22,13 @@
 static struct flows *listing_find(struct listing *listing, const struct flow *flow)
 {
     for (uint32_t left = listing->vips; left != 0; left &= left - 1) {
-        const unsigned vip = (unsigned)__builtin_ctz(left);
-        const struct conf *conf = listing->conf;
-        const int index = flow_find_address(conf, vip, flow->family, flow->vip);
+        const struct vip_ref vip = {listing->conf, (unsigned)__builtin_ctz(left)};
+        const int index = vip_ref_find(vip, flow->family, flow->vip);
 
-        if (index < 0)
-            continue;
-        const struct conf_address *address =
-            &conf->addresses[conf->vips[vip].address_first + index];
-        return conf_address_is_ambiguous(conf, address) ? NULL : &listing->flows[vip];
+        if (index >= 0)
+            return conf_address_is_ambiguous(vip.conf, vip_ref_address(vip, (unsigned)index))
+                       ? NULL
+                       : &listing->flows[vip.index];
     }
     return NULL;
 }
@@ -132,17 +130,9 @@ static int list_family(struct netlink *diag, struct listing *listing, uint8_t fa
     const size_t count = write_filter(listing, conditions);
 
     netlink_put(request, INET_DIAG_REQ_BYTECODE, conditions, count * sizeof(*conditions));
-    return netlink_query(diag, request, NETLINK_VISITOR(visit_socket, listing));
-}
+    const int result = netlink_query(diag, request, NETLINK_VISITOR(visit_socket, listing));
 
-int sockets_list(struct netlink *diag, struct listing *listing)
-{
-    int result = list_family(diag, listing, AF_INET);
-
-    if (result < 0)
-        return result;
-    result = list_family(diag, listing, AF_INET6);
-    return result == -ENOENT ? 0 : result; /* a kernel without IPv6 */
+    return result == -ENOENT && family == AF_INET6 ? 0 : result; /* a kernel without IPv6 */
 }
 
 static void note_cookie(void *arg, struct nlmsghdr *answer)
@@ -154,7 +144,7 @@ static void note_cookie(void *arg, struct nlmsghdr *answer)
         memcpy(request->id.idiag_cookie, socket->id.idiag_cookie, sizeof(socket->id.idiag_cookie));
 }
 
-void sockets_abort(struct netlink *diag, const struct flow *flow)
+void listing_abort(struct netlink *diag, const struct flow *flow)
 {
     struct inet_diag_req_v2 header = {
         .sdiag_family = flow->family,
@@ -296,7 +286,7 @@ static void note_entries(void *arg, struct nlmsghdr *answer)
     (void)netlink_get(all.of[CTA_STATS_GLOBAL_ENTRIES], arg, sizeof(uint32_t));
 }
 
-void tracked_list(struct channels *kernel, struct listing *listing)
+static void list_tracked(struct channels *kernel, struct listing *listing)
 {
     struct netlink *netfilter = &kernel->netfilter;
     struct search search = {listing, {.route = &kernel->route, .conf = listing->conf}};
@@ -316,4 +306,17 @@ void tracked_list(struct channels *kernel, struct listing *listing)
         netlink_put_u32(request, ATTRIBUTE_STATUS_MASK, htonl(IPS_DST_NAT));
     }
     (void)netlink_query(netfilter, request, NETLINK_VISITOR(visit_tracked, &search));
+}
+
+int listing_run(struct channels *kernel, struct listing *listing)
+{
+    int result = 0;
+
+    if (!listing->is_preview) {
+        result = list_family(&kernel->diag, listing, AF_INET);
+        if (result == 0)
+            result = list_family(&kernel->diag, listing, AF_INET6);
+    }
+    list_tracked(kernel, listing);
+    return result;
 }

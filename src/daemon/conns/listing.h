@@ -18,12 +18,10 @@ struct listing {
     struct flows flows[CONF_VIPS_MAX];
 };
 
-/* Returns 0 or -errno. */
-int sockets_list(struct netlink *diag, struct listing *listing);
-/* Aborts the socket of a connection, where the kernel can (CONFIG_INET_DIAG_DESTROY). */
-void sockets_abort(struct netlink *diag, const struct flow *flow);
+/* Fills `listing->flows`. Returns 0, or -errno if the sockets cannot be listed. */
+int listing_run(struct channels *kernel, struct listing *listing);
 
-/* Finds nothing where the kernel tracks no connections. */
-void tracked_list(struct channels *kernel, struct listing *listing);
+/* Aborts the socket of a connection, where the kernel can (CONFIG_INET_DIAG_DESTROY). */
+void listing_abort(struct netlink *diag, const struct flow *flow);
 
 #endif

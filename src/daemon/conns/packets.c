@@ -13,6 +13,7 @@
 #include <netinet/icmp6.h>
 #include <netinet/in.h>
 #include <netinet/ip_icmp.h>
+#include <netinet/tcp.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -20,10 +21,6 @@
 /* --- IP packets --- */
 
 #define SEGMENT_BYTES_MAX 60
-
-#define SEGMENT_SYN 0x02
-#define SEGMENT_RST 0x04
-#define SEGMENT_ACK 0x10
 
 struct segment_ends {
     uint8_t family;
@@ -199,7 +196,7 @@ static void send_packet(int fd, const struct place *place, const struct list_hos
         return;
     /* A reset draws no reply from any host. */
     length = ends->destination_port == 0 ? segment_echo(ends, frame + ETH_HLEN)
-                                         : segment_tcp(ends, SEGMENT_RST, frame + ETH_HLEN);
+                                         : segment_tcp(ends, TH_RST, frame + ETH_HLEN);
     memcpy(frame, to->mac, ETH_ALEN);
     memcpy(frame + ETH_ALEN, place->host.mac, ETH_ALEN);
     memcpy(frame + TYPE_AT, &type, sizeof(type));
@@ -258,10 +255,10 @@ static int classify(const uint8_t *frame, struct vip_ref vip, uint8_t family)
     const size_t bytes = flow_bytes(family);
     const uint8_t *source = frame + (ipv4 ? IPV4_SOURCE_AT : IPV6_SOURCE_AT);
 
-    if (flow_find_address(vip.conf, vip.index, family, source) >= 0)
+    if (vip_ref_find(vip, family, source) >= 0)
         return PROBE_ECHO;
     if (memcmp(source, ipv4 ? foreign_ipv4 : foreign_ipv6, bytes) != 0 ||
-        flow_find_address(vip.conf, vip.index, family, source + bytes) < 0)
+        vip_ref_find(vip, family, source + bytes) < 0)
         return PROBE_NONE;
     return ipv4 ? PROBE_FOREIGN_IPV4 : PROBE_FOREIGN_IPV6;
 }
@@ -329,7 +326,7 @@ static int open_raw(uint8_t family)
 
 static void send_both(int fd, const struct flow *flow)
 {
-    const uint8_t flags[] = {SEGMENT_ACK, SEGMENT_SYN | SEGMENT_ACK};
+    const uint8_t flags[] = {TH_ACK, TH_SYN | TH_ACK};
     const struct segment_ends ends = {flow->family,   flow->vip,         flow->client,
                                       flow->vip_port, flow->client_port, 0};
     union {

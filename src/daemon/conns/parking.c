@@ -25,7 +25,7 @@
 uint32_t parking_tag(struct vip_ref vip)
 {
     const struct conf_address *first = vip_ref_address(vip, 0);
-    const char *zone = conf_vip_zone(vip.conf, &vip.conf->vips[vip.index]);
+    const char *zone = conf_vip_zone(vip.conf, vip_ref_section(vip));
     const uint32_t hash = fnv_add(FNV_START, first->bytes, flow_bytes(first->family));
 
     return fnv_add(hash, zone, strlen(zone)) & TAG_MASK;
@@ -91,14 +91,18 @@ static int add_rules(struct netlink *route, uint32_t tag, uint8_t family, const 
     return 0;
 }
 
-struct lot {
-    struct netlink_batch *batch;
-    uint32_t table;
-    uint32_t ifindex;
+/* Parks the addresses of one family. */
+struct job {
+    struct channels *kernel;
+    struct vip_ref vip;
+    const struct parking *parking;
     uint32_t life_s;
+    uint8_t family;
+    uint32_t table;
+    uint32_t ifindex; /* of the device that the routes lead to */
 };
 
-static struct nl_msg *route_request(const struct lot *lot, int type,
+static struct nl_msg *route_request(const struct job *job, int type,
                                     const struct conf_address *address, uint32_t table)
 {
     const size_t bytes = flow_bytes(address->family);
@@ -111,99 +115,91 @@ static struct nl_msg *route_request(const struct lot *lot, int type,
         type, type == RTM_NEWROUTE ? NLM_F_CREATE | NLM_F_REPLACE : 0, &header, sizeof(header));
 
     netlink_put(message, RTA_DST, address->bytes, bytes);
-    netlink_put_u32(message, RTA_OIF, lot->ifindex);
+    netlink_put_u32(message, RTA_OIF, job->ifindex);
     netlink_put_u32(message, RTA_TABLE, table);
     return message;
 }
 
 /* The mark makes earlier releases remove the address when they start. Its route in table local goes
  * in the same system call, so that no kill can leave it behind. */
-static void put_ipv4(const struct lot *lot, const struct conf_address *address)
+static void put_ipv4(const struct job *job, const struct conf_address *address)
 {
     const struct rtnetlink_item item = {.verb = RTNETLINK_RENEW,
                                         .address = address,
                                         .prefix = 32,
                                         .scope = RT_SCOPE_HOST,
-                                        .ifindex = lot->ifindex,
-                                        .valid_s = lot->life_s};
+                                        .ifindex = job->ifindex,
+                                        .valid_s = job->life_s};
 
-    netlink_batch_add(lot->batch, rtnetlink_address_request(&item));
-    netlink_batch_add(lot->batch, route_request(lot, RTM_NEWROUTE, address, lot->table));
-    netlink_batch_add(lot->batch, route_request(lot, RTM_DELROUTE, address, RT_TABLE_LOCAL));
+    netlink_batch_add(&job->kernel->batch, rtnetlink_address_request(&item));
+    netlink_batch_add(&job->kernel->batch, route_request(job, RTM_NEWROUTE, address, job->table));
+    netlink_batch_add(&job->kernel->batch,
+                      route_request(job, RTM_DELROUTE, address, RT_TABLE_LOCAL));
 }
 
-static void put_ipv6(const struct lot *lot, const struct conf_address *address)
+static void put_ipv6(const struct job *job, const struct conf_address *address)
 {
-    struct nl_msg *request = route_request(lot, RTM_NEWROUTE, address, lot->table);
+    struct nl_msg *request = route_request(job, RTM_NEWROUTE, address, job->table);
 
-    netlink_put_u32(request, RTA_EXPIRES, lot->life_s);
-    netlink_batch_add(lot->batch, request);
+    netlink_put_u32(request, RTA_EXPIRES, job->life_s);
+    netlink_batch_add(&job->kernel->batch, request);
 }
 
-static bool is_parked(struct vip_ref vip, const struct parking *parking, unsigned i, uint8_t family)
+static bool is_parked(const struct job *job, unsigned i)
 {
-    return parking->has[i] && vip_ref_address(vip, i)->family == family;
+    return job->parking->has[i] && vip_ref_address(job->vip, i)->family == job->family;
 }
 
-struct job {
-    struct channels *kernel;
-    struct vip_ref vip;
-    const struct parking *parking;
-    uint32_t life_s;
-};
-
-static int put_addresses(const struct job *job, const struct lot *lot, uint8_t family)
+static int put_addresses(const struct job *job)
 {
     const unsigned count = vip_ref_count(job->vip);
 
     for (unsigned first = 0; first < count; first += BATCH_ADDRESSES) {
         int result;
 
-        netlink_batch_begin(lot->batch);
+        netlink_batch_begin(&job->kernel->batch);
         for (unsigned i = first; i < count && i < first + BATCH_ADDRESSES; i++) {
             const struct conf_address *address = vip_ref_address(job->vip, i);
 
-            if (!is_parked(job->vip, job->parking, i, family))
+            if (!is_parked(job, i))
                 continue;
-            if (family == AF_INET)
-                put_ipv4(lot, address);
+            if (job->family == AF_INET)
+                put_ipv4(job, address);
             else
-                put_ipv6(lot, address);
+                put_ipv6(job, address);
         }
-        result = netlink_batch_run(&job->kernel->route, lot->batch, NULL);
+        result = netlink_batch_run(&job->kernel->route, &job->kernel->batch, NULL);
         if (result < 0 && result != -ESRCH) /* a renewal finds no route in table local */
             return result;
     }
     return 0;
 }
 
-static int set_family(const struct job *job, uint8_t family)
+static int set_family(struct job *job, uint8_t family)
 {
     const uint32_t tag = parking_tag(job->vip);
-    struct lot lot = {.batch = &job->kernel->batch,
-                      .table = TABLE_BASE | tag,
-                      .ifindex =
-                          job->parking->ifindex != 0 ? job->parking->ifindex : KERNEL_LOOPBACK,
-                      .life_s = job->life_s};
     bool any = false;
     int result;
 
+    job->family = family;
+    job->table = TABLE_BASE | tag;
+    job->ifindex = job->parking->ifindex != 0 ? job->parking->ifindex : KERNEL_LOOPBACK;
     for (unsigned i = 0; i < vip_ref_count(job->vip); i++)
-        any |= is_parked(job->vip, job->parking, i, family);
+        any |= is_parked(job, i);
     if (!any)
         return 0;
     /* The rules come first: without one, the kernel drops what the holder sends to this host's own
      * clients, because its source is an address of this host. */
     result = add_rules(&job->kernel->route, tag, family, job->parking->interface);
     if (result == 0 && family == AF_INET)
-        result = make_device(&job->kernel->route, tag, &lot.ifindex);
-    return result < 0 ? result : put_addresses(job, &lot, family);
+        result = make_device(&job->kernel->route, tag, &job->ifindex);
+    return result < 0 ? result : put_addresses(job);
 }
 
 int parking_set(struct channels *kernel, struct vip_ref vip, const struct parking *parking,
                 uint32_t life_s)
 {
-    const struct job job = {kernel, vip, parking, life_s};
+    struct job job = {.kernel = kernel, .vip = vip, .parking = parking, .life_s = life_s};
     const int result = set_family(&job, AF_INET);
 
     return result < 0 ? result : set_family(&job, AF_INET6);
@@ -221,8 +217,7 @@ struct survey {
 static void note_parked(struct survey *survey, const struct conf_address *address, uint32_t left_s)
 {
     if (survey->vip != NULL) {
-        const int index = flow_find_address(survey->vip->conf, survey->vip->index, address->family,
-                                            address->bytes);
+        const int index = vip_ref_find(*survey->vip, address->family, address->bytes);
 
         if (index < 0 || left_s == 0)
             return;

@@ -33,6 +33,16 @@ struct leftovers {
     bool is_named[CONF_ADDRESSES_MAX];                 /* by one of the tables */
 };
 
+/* Returns true for the prefix followed by an address. */
+static bool table_name_is_ours(const char *name)
+{
+    const size_t prefix = strlen(TABLE_PREFIX);
+
+    return strncmp(name, TABLE_PREFIX, prefix) == 0 && strlen(name) < TABLE_NAME_MAX &&
+           strpbrk(name + prefix, "._") != NULL &&
+           name[prefix + strspn(name + prefix, "0123456789abcdef._")] == '\0';
+}
+
 static void note_table(void *arg, struct nlmsghdr *answer)
 {
     struct leftovers *found = arg;
@@ -123,7 +133,7 @@ void legacy_remove(struct channels *kernel, const struct conf *conf)
         if (found.is_named[i])
             remove_address(&kernel->route, &found.addresses[i]);
     for (unsigned i = 0; i < found.table_count; i++)
-        (void)table_remove_named(kernel, found.tables[i].family, found.tables[i].name);
+        (void)ruleset_remove(kernel, found.tables[i].family, found.tables[i].name);
 }
 
 int connections_clean_up(void)

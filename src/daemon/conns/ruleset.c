@@ -12,14 +12,11 @@
 #include <linux/rtnetlink.h>
 #include <netinet/icmp6.h>
 #include <netinet/ip_icmp.h>
+#include <netinet/tcp.h>
 #include <string.h>
 
 #define TCP_FLAGS_AT    13
 #define TCP_SEQ_AT      4
-#define TCP_FIN         0x01
-#define TCP_SYN         0x02
-#define TCP_PSH         0x08
-#define TCP_ACK         0x10
 #define TCP_HEADERS_MAX 100 /* bytes of an IPv6 packet without data */
 
 /* Replies bypass this host, so loss on the client's own path looks the same. Linux sends a segment
@@ -255,12 +252,6 @@ static void write_icmp(const struct rules *rules)
     (void)expression_set(next(rules, RULES_CHAIN_ICMP), FIELD_MAC_DESTINATION, rules->own);
 }
 
-static void rules_write_shared(const struct rules *rules)
-{
-    write_forward(rules);
-    write_icmp(rules);
-}
-
 static void write_ingress(const struct rules *rules, const struct rules_family *family)
 {
     const uint8_t reply = ICMP_ECHOREPLY;
@@ -297,7 +288,7 @@ static void write_tcp(const struct rules *rules, const struct rules_family *fami
 {
     struct nftnl_rule *rule = next(rules, family->chain_tcp);
 
-    match_flags(rule, TCP_SYN, TCP_SYN);
+    match_flags(rule, TH_SYN, TH_SYN);
     expression_decide(rule, NFT_GOTO, family->chain_open);
     if (rules->is_parked) {
         rule = next(rules, family->chain_tcp);
@@ -331,14 +322,14 @@ static void write_open(const struct rules *rules, const struct rules_family *fam
     /* A neighbour that has missed the announcement sends its new connections here. */
     if (rules->is_parked) {
         rule = next(rules, family->chain_open);
-        match_flags(rule, TCP_SYN | TCP_ACK, TCP_SYN);
+        match_flags(rule, TH_SYN | TH_ACK, TH_SYN);
         match_not_local(rule);
         load_tuple(rule, family);
         (void)expression_insert(rule, NFT_DYNSET_OP_ADD, family->sets[RULES_RELAYED]);
         relay(rule, rules, family);
     }
     rule = next(rules, family->chain_open);
-    match_flags(rule, TCP_SYN | TCP_ACK, TCP_SYN);
+    match_flags(rule, TH_SYN | TH_ACK, TH_SYN);
     match_not_local(rule);
     expression_decide(rule, NF_DROP, NULL);
     if (rules->owner_count == 0)
@@ -360,7 +351,7 @@ static void write_watch(const struct rules *rules, const struct rules_family *fa
     const uint32_t words = (uint32_t)flow_bytes(family->af) / 4;
     struct nftnl_rule *rule = next(rules, family->chain_watch);
 
-    match_flags(rule, TCP_PSH | TCP_FIN, 0);
+    match_flags(rule, TH_PUSH | TH_FIN, 0);
     match_short(rule, TCP_HEADERS_MAX);
     expression_decide(rule, NFT_GOTO, RULES_CHAIN_FORWARD);
 
@@ -381,15 +372,6 @@ static void write_watch(const struct rules *rules, const struct rules_family *fa
     expression_decide(next(rules, family->chain_watch), NFT_GOTO, RULES_CHAIN_FORWARD);
 }
 
-static void rules_write_family(const struct rules *rules, const struct rules_family *family)
-{
-    write_ingress(rules, family);
-    write_tcp(rules, family);
-    write_open(rules, family);
-    if (rules->owner_count > 0)
-        write_watch(rules, family);
-}
-
 /* --- the table --- */
 
 #define INGRESS_PRIORITY (-500)
@@ -403,15 +385,6 @@ static void rules_write_family(const struct rules *rules, const struct rules_fam
 
 /* The type as which nft shows a sequence number; it has none for plain numbers in such a key. */
 #define TYPE_MARK 19U
-
-bool table_name_is_ours(const char *name)
-{
-    const size_t prefix = strlen(TABLE_PREFIX);
-
-    return strncmp(name, TABLE_PREFIX, prefix) == 0 && strlen(name) < TABLE_NAME_MAX &&
-           strpbrk(name + prefix, "._") != NULL &&
-           name[prefix + strspn(name + prefix, "0123456789abcdef._")] == '\0';
-}
 
 /* Creates a set or map of connections. */
 static void put_set(struct transaction *work, const struct rules_family *family,
@@ -462,8 +435,8 @@ static void create(struct transaction *work, struct vip_ref vip, const char *int
     }
 }
 
-int table_create(struct channels *kernel, struct vip_ref vip, const char *interface,
-                 struct table *ret)
+int ruleset_create(struct channels *kernel, struct vip_ref vip, const char *interface,
+                   struct table *ret)
 {
     struct transaction work = transaction_begin(kernel->batch.bytes, ret->name);
     int result;
@@ -482,12 +455,18 @@ static void put_rules(struct transaction *work, const struct rules *wanted)
     struct rules rules = *wanted;
 
     rules.work = work;
-    rules_write_shared(&rules);
-    for (unsigned i = 0; i < RULES_FAMILIES; i++)
-        rules_write_family(&rules, &rules_families[i]);
+    write_forward(&rules);
+    write_icmp(&rules);
+    for (unsigned i = 0; i < RULES_FAMILIES; i++) {
+        write_ingress(&rules, &rules_families[i]);
+        write_tcp(&rules, &rules_families[i]);
+        write_open(&rules, &rules_families[i]);
+        if (rules.owner_count > 0)
+            write_watch(&rules, &rules_families[i]);
+    }
 }
 
-int table_write(struct channels *kernel, const struct table *table, const struct rules *rules)
+int ruleset_write(struct channels *kernel, const struct table *table, const struct rules *rules)
 {
     struct transaction work = transaction_begin(kernel->batch.bytes, table->name);
 
@@ -512,8 +491,8 @@ static void add_flow(struct nftnl_set *set, const struct flow *flow, const struc
         nftnl_set_elem_set(element, NFTNL_SET_ELEM_DATA, hosts[flow->owner].mac, KERNEL_MAC_BYTES);
 }
 
-int table_insert(struct channels *kernel, const struct table *table, const struct flows *flows,
-                 struct table_set to)
+int ruleset_insert(struct channels *kernel, const struct table *table, const struct flows *flows,
+                   struct table_set to)
 {
     int result = 0;
 
@@ -539,7 +518,7 @@ int table_insert(struct channels *kernel, const struct table *table, const struc
     return result;
 }
 
-int table_empty(struct channels *kernel, const struct table *table, enum rules_set set)
+int ruleset_empty(struct channels *kernel, const struct table *table, enum rules_set set)
 {
     struct transaction work = transaction_begin(kernel->batch.bytes, table->name);
 
@@ -548,7 +527,7 @@ int table_empty(struct channels *kernel, const struct table *table, enum rules_s
     return transaction_commit(&work, &kernel->netfilter);
 }
 
-int table_remove_named(struct channels *kernel, uint8_t family, const char *name)
+int ruleset_remove(struct channels *kernel, uint8_t family, const char *name)
 {
     struct transaction work = transaction_begin(kernel->batch.bytes, name);
 
@@ -556,7 +535,7 @@ int table_remove_named(struct channels *kernel, uint8_t family, const char *name
     return transaction_commit(&work, &kernel->netfilter);
 }
 
-int table_try(struct channels *kernel, struct vip_ref vip)
+int ruleset_try(struct channels *kernel, struct vip_ref vip)
 {
     static const uint8_t mac[KERNEL_MAC_BYTES];
     const struct rules rules = {.ifindex = KERNEL_LOOPBACK,
@@ -577,7 +556,7 @@ int trial_run(const struct conf *conf, unsigned vip)
     int result = channels_open(&kernel);
 
     if (result == 0)
-        result = table_try(&kernel, (struct vip_ref){conf, vip});
+        result = ruleset_try(&kernel, (struct vip_ref){conf, vip});
     channels_close(&kernel);
     return result;
 }

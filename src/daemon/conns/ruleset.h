@@ -61,16 +61,14 @@ struct rules {
 
 struct table {
     char name[TABLE_NAME_MAX]; /* empty: there is no table */
+    uint32_t ifindex;
 };
 
-/* True for the prefix, followed by an address. */
-bool table_name_is_ours(const char *name);
-
 /* Makes the table on that interface, with empty chains. */
-int table_create(struct channels *kernel, struct vip_ref vip, const char *interface,
-                 struct table *ret);
+int ruleset_create(struct channels *kernel, struct vip_ref vip, const char *interface,
+                   struct table *ret);
 /* Replaces all rules at once. `work` of the rules need not be set. */
-int table_write(struct channels *kernel, const struct table *table, const struct rules *rules);
+int ruleset_write(struct channels *kernel, const struct table *table, const struct rules *rules);
 
 struct table_set {
     enum rules_set set;
@@ -78,12 +76,12 @@ struct table_set {
 };
 
 /* Adds connections to a set. */
-int table_insert(struct channels *kernel, const struct table *table, const struct flows *flows,
-                 struct table_set to);
-int table_empty(struct channels *kernel, const struct table *table, enum rules_set set);
-int table_remove_named(struct channels *kernel, uint8_t family, const char *name);
+int ruleset_insert(struct channels *kernel, const struct table *table, const struct flows *flows,
+                   struct table_set to);
+int ruleset_empty(struct channels *kernel, const struct table *table, enum rules_set set);
+int ruleset_remove(struct channels *kernel, uint8_t family, const char *name);
 
 /* Has the kernel check a table with every kind of rule, and keep nothing. */
-int table_try(struct channels *kernel, struct vip_ref vip);
+int ruleset_try(struct channels *kernel, struct vip_ref vip);
 
 #endif

@@ -299,9 +299,6 @@ static void on_end(uv_poll_t *handle, int status, int events)
     (void)events;
     if (waitpid(spawn->pid, &wait_status, WNOHANG) != spawn->pid)
         return;
-    /* `spawn` is freed in a later turn of the loop. */
-    uv_close((uv_handle_t *)&spawn->end, on_closed);
-    uv_close((uv_handle_t *)&spawn->output, on_closed);
     if (spawn->is_killed)
         (*spawn->lingering)--;
     else if (!read_output(spawn))
@@ -310,6 +307,9 @@ static void on_end(uv_poll_t *handle, int status, int events)
         report(spawn, SPAWN_SIGNALED, WTERMSIG(wait_status));
     else
         report(spawn, SPAWN_EXITED, WEXITSTATUS(wait_status));
+    /* `spawn` is freed in a later turn of the loop. */
+    uv_close((uv_handle_t *)&spawn->end, on_closed);
+    uv_close((uv_handle_t *)&spawn->output, on_closed);
 }
 
 static int watch(uv_loop_t *loop, struct spawn *spawn)

@@ -3,6 +3,7 @@
 import contextlib
 import functools
 import json
+import os
 import socket
 import subprocess
 import threading
@@ -114,8 +115,21 @@ class Stream:
         self.receive()
 
 
+@pytest.fixture
+def one_cpu():
+    """Runs the test and its daemons on one CPU. The kernel looks up a packet's route twice, for the
+    relay rule and for delivery, and drops the packet if another CPU removes the address in the
+    microsecond between them."""
+    cpus = os.sched_getaffinity(0)
+    os.sched_setaffinity(0, {min(cpus)})
+    yield
+    os.sched_setaffinity(0, cpus)
+
+
 @pytest.mark.parametrize("address", lab.VIPS)
-def test_a_plain_move_loses_and_duplicates_no_packet(moves, address):
+def test_a_plain_move_loses_and_duplicates_no_packet(one_cpu, make_cluster, address):
+    # The default interval: the longer it is, the longer a release can wait for the relay rule.
+    moves = lab.Moves(functools.partial(make_cluster, interval="200ms"), nodes=2)
     for name in moves.names:  # a host that forwards would save the packets by itself
         moves.ns(name).sysctl(net__ipv4__ip_forward=0)
     stream = Stream(moves, address)

@@ -21,6 +21,9 @@ _Static_assert(2 * PIECE_ADDRESSES <= PACKET_FRAMES_MAX, "a piece is sent at onc
 /* Delay after a full transmit queue; enough for a few hundred frames to leave. */
 #define QUEUE_WAIT_NS NS_PER_MS
 
+/* The longest that an announcement waits for the kernel to accept packets for a new address. */
+#define LOCAL_WAIT_MAX_NS (100 * NS_PER_MS)
+
 struct batch {
     const uint8_t *virtual_mac;
     unsigned count;
@@ -100,7 +103,25 @@ static void fill(struct keeper *keeper, unsigned vip, unsigned end, struct batch
     }
 }
 
-/* Returns 0, or -EAGAIN if the transmit queue is full. */
+/* The kernel adds the local route of an IPv6 address from a work queue, after it has acknowledged
+ * the address. An earlier announcement would attract packets that the kernel drops. */
+static bool is_too_early(struct keeper *keeper, unsigned vip, const struct interface *interface,
+                         unsigned end)
+{
+    const struct vip *state = &keeper->vips[vip];
+    const struct conf_address *addresses =
+        &keeper->conf.addresses[keeper->conf.vips[vip].address_first];
+
+    if (state->announce.to_gateway || clock_now_ns() >= state->added_ns + LOCAL_WAIT_MAX_NS)
+        return false;
+    for (unsigned i = state->announce.next; i < end; i++)
+        if (addresses[i].family == AF_INET6 &&
+            !rtnetlink_is_local(&keeper->netlink, &addresses[i], interface->ifindex))
+            return true;
+    return false;
+}
+
+/* Returns 0, or -EAGAIN if the piece has to be sent again later. */
 static int send_piece(struct keeper *keeper, unsigned vip, const struct interface *interface,
                       unsigned end)
 {
@@ -112,6 +133,8 @@ static int send_piece(struct keeper *keeper, unsigned vip, const struct interfac
         log_debug("vip %s: %s has no MAC address, nothing to announce", name, interface->name);
         return 0;
     }
+    if (is_too_early(keeper, vip, interface, end))
+        return -EAGAIN;
     fill(keeper, vip, end, &batch);
     if (!vip_may_claim(&keeper->vips[vip], clock_now_ns()))
         return 0;

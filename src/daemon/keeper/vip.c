@@ -62,6 +62,7 @@ void vip_held(struct vip *vip, uint64_t now_ns, uint64_t deadline_ns)
 {
     vip->phase = VIP_HELD;
     vip->deadline_ns = deadline_ns;
+    vip->added_ns = now_ns;
     vip->renewed_ns = now_ns;
     sweep_stop(&vip->renew);
     vip->too_long = false;

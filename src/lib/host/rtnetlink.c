@@ -222,6 +222,27 @@ bool rtnetlink_forwards_ipv6(struct netlink *netlink, unsigned ifindex)
 
 /* --- routes --- */
 
+static void visit_route_type(void *arg, struct nlmsghdr *message)
+{
+    const struct rtmsg *header = nlmsg_data(message);
+
+    *(bool *)arg = nlmsg_valid_hdr(message, sizeof(*header)) && header->rtm_type == RTN_LOCAL;
+}
+
+bool rtnetlink_is_local(struct netlink *netlink, const struct conf_address *address,
+                        unsigned ifindex)
+{
+    const struct rtmsg header = {.rtm_family = address->family,
+                                 .rtm_dst_len = address->family == AF_INET ? 32 : 128};
+    struct nl_msg *request = netlink_request(RTM_GETROUTE, 0, &header, sizeof(header));
+    bool is_local = false;
+
+    put_address(request, RTA_DST, address);
+    netlink_put_u32(request, RTA_IIF, ifindex);
+    (void)netlink_query(netlink, request, NETLINK_VISITOR(visit_route_type, &is_local));
+    return is_local;
+}
+
 int rtnetlink_dump_routes(struct netlink *netlink, uint8_t family, unsigned ifindex,
                           struct netlink_visitor visitor)
 {

@@ -44,6 +44,7 @@ struct sweep {
 struct vip {
     enum vip_phase phase;
     uint64_t deadline_ns;     /* VIP_LEAVING: when to try again */
+    uint64_t added_ns;        /* when the addresses were added */
     uint64_t renewed_ns;      /* start of the last renewal of the kernel's lifetime */
     uint64_t lifetime_ns;     /* lifetime set by that renewal; 0: unlimited */
     uint64_t kernel_lease_ns; /* 0: the kernel keeps the addresses for ever */

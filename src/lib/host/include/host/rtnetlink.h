@@ -63,6 +63,10 @@ int rtnetlink_get_neighbour(struct netlink *netlink, const struct conf_address *
 /* True if the interface forwards IPv6 packets. */
 bool rtnetlink_forwards_ipv6(struct netlink *netlink, unsigned ifindex);
 
+/* True if the kernel accepts packets for the address that arrive on this interface. */
+bool rtnetlink_is_local(struct netlink *netlink, const struct conf_address *address,
+                        unsigned ifindex);
+
 /* Adds a route to the network of an IPv4 address, with that address as source, so that it goes with
  * the address. Any other route to that network takes precedence. */
 int rtnetlink_add_network(struct netlink *netlink, const struct conf_address *address,

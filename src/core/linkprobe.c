@@ -80,7 +80,7 @@ static bool has_successor(const struct core *core, uint8_t vip, uint8_t node)
 static void send_probe(struct core *core, uint8_t vip, bool asks_neighbours)
 {
     if (asks_neighbours) {
-        outbox_action(core, ACTION_ASK_NEIGHBOURS)->link.vip = vip;
+        outbox_action(core, ACTION_PROBE_NEIGHBOURS)->link.vip = vip;
     }
     struct action *action = outbox_action(core, ACTION_LINK_PROBE);
     action->link.vip = vip;
@@ -216,7 +216,7 @@ void linkprobe_take(struct core *core, const struct event *event)
 {
     uint8_t vip = event->probe.vip;
     ASSERT(vip < core->config.vip_count);
-    if (event->probe.news == LINK_NEIGHBOURS_ASKED) {
+    if (event->probe.news == LINK_NEIGHBOURS_PROBED) {
         core->arbiters[vip].linkprobe.has_neighbours = true;
         return;
     }

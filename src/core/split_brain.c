@@ -78,7 +78,7 @@ static void tell(struct core *core, uint8_t vip, uint8_t contender, enum reason 
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     bool is_there = reason == REASON_RIVAL;
-    outbox_change(core, &(struct change){.type = CHANGE_RIVAL,
+    outbox_change(core, &(struct change){.type = CHANGE_SPLIT_BRAIN,
                                          .vip = vip,
                                          .node = NODE_NONE,
                                          .from = is_there ? NODE_NONE : contender,

@@ -58,7 +58,7 @@ static bool has_report(const struct core *core, uint8_t node, uint32_t *ret)
         return false;
     }
     return is_own ? core->swarm.report.knows
-                  : members_is_live(core, node) && said->word != SWARM_WORD_NONE;
+                  : members_is_live(core, node) && said->word != SWARM_REPORT_NONE;
 }
 
 /* The statements of all managers are ranked by their index in the log. */
@@ -89,7 +89,7 @@ static enum availability named(const uint64_t *exceptions, uint16_t count, uint6
 /* Does the list cover that key? It may wrap around the end. */
 static bool covers(const struct record_swarm *said, uint64_t key)
 {
-    if (said->word == SWARM_WORD_WHOLE) {
+    if (said->word == SWARM_REPORT_WHOLE) {
         return true;
     }
     if (said->exception_count == 0) {
@@ -211,14 +211,14 @@ void swarm_compose(struct core *core, struct record *draft)
     bool is_whole = report->count <= most;
     uint16_t count = is_whole ? report->count : most;
     said->availability = (uint8_t)swarm->availability;
-    said->word = SWARM_WORD_NONE;
+    said->word = SWARM_REPORT_NONE;
     said->index = 0;
     said->exception_count = 0;
     if (!report->knows || core->config.nodes[core->config.self].witness) {
         return;
     }
     uint16_t first = is_whole ? 0 : swarm->first;
-    said->word = is_whole ? SWARM_WORD_WHOLE : SWARM_WORD_PART;
+    said->word = is_whole ? SWARM_REPORT_WHOLE : SWARM_REPORT_PART;
     said->index = report->index;
     for (uint16_t i = 0; i < count; i++) {
         said->exceptions[said->exception_count++] = report->exceptions[(first + i) % report->count];

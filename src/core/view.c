@@ -154,7 +154,7 @@ uint64_t core_abstains_ns(const struct core *core)
                : 0;
 }
 
-bool core_is_asking(const struct core *core, uint8_t vip)
+bool core_is_in_hello(const struct core *core, uint8_t vip)
 {
     return start_in_hello(core, vip);
 }

@@ -127,7 +127,7 @@ static void prepare(struct lab *lab)
     keys_describe(conf, &keys, 0, &keyring);
     struct keyring derived;
     MUST(keyring_init(&derived, &keyring) == 0);
-    wire_init_derived(&lab->wire, &derived, 1);
+    wire_init(&lab->wire, &derived, 1);
     lab->core = malloc(core_size());
     MUST(lab->core != NULL);
     core_init(lab->core, &lab->config, (struct mono){NS_PER_S});

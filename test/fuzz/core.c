@@ -186,9 +186,9 @@ static void fill_swarm(struct world *world, struct record *record)
     struct record_swarm *said = &record->swarm;
     const uint8_t bits = input_u8(&world->input);
     said->availability = bits & 3U;
-    said->word = (uint8_t)((bits >> 2 & 3U) % SWARM_WORD_COUNT);
-    said->index = said->word == SWARM_WORD_NONE ? 0 : bits >> 4;
-    for (uint64_t key = 1; said->word != SWARM_WORD_NONE && key <= 2U; key++)
+    said->word = (uint8_t)((bits >> 2 & 3U) % SWARM_REPORT_COUNT);
+    said->index = said->word == SWARM_REPORT_NONE ? 0 : bits >> 4;
+    for (uint64_t key = 1; said->word != SWARM_REPORT_NONE && key <= 2U; key++)
         if ((bits >> (5 + key) & 1U) != 0)
             said->exceptions[said->exception_count++] = key << 2 | AVAILABILITY_DRAINED;
 }

@@ -103,7 +103,7 @@ static void check_change(struct core_guard *guard, const struct change *change,
         MUST(change->from == guard->checks[change->check] && change->from != change->to);
         guard->checks[change->check] = change->to;
         break;
-    case CHANGE_RIVAL:
+    case CHANGE_SPLIT_BRAIN:
         MUST(change->vip < guard->config->vip_count);
         MUST((change->from == NODE_NONE) != (change->to == NODE_NONE));
         MUST(change->from != guard->config->self && change->to != guard->config->self);
@@ -184,7 +184,7 @@ static void check_address(struct core_guard *guard, const struct action *action,
             MUST(action->address.until.ns > event->now.ns);
             /* Nothing is claimed before everybody was asked [SPEC R40]. */
             MUST((guard->asking >> action->address.vip & 1) == 0 ||
-                 !core_is_asking(guard->core, action->address.vip));
+                 !core_is_in_hello(guard->core, action->address.vip));
         }
         vip->requested = true;
         vip->may_be_there = true;
@@ -211,7 +211,7 @@ static void check_address(struct core_guard *guard, const struct action *action,
         MUST(vip->state != VIP_RELEASING);
         break;
     case ACTION_SOLE:
-    case ACTION_ASK_NEIGHBOURS:
+    case ACTION_PROBE_NEIGHBOURS:
     case ACTION_LINK_PROBE:
         MUST(config->mode == VIP_AVAILABLE);
         break;
@@ -385,7 +385,7 @@ void core_guard_step(struct core_guard *guard, const struct event *event)
     guard->stopping = guard->stopping || event->type == EVENT_STOP;
     guard->asking = 0;
     for (uint8_t vip = 0; vip < guard->config->vip_count; vip++)
-        guard->asking |= (uint64_t)core_is_asking(guard->core, vip) << vip;
+        guard->asking |= (uint64_t)core_is_in_hello(guard->core, vip) << vip;
     follow_kernel(guard, event);
     core_step(guard->core, event, actions);
     MUST(actions->count <= ACTIONS_MAX);

@@ -52,7 +52,7 @@ static void tell_checker(struct lab *lab, const struct change *change)
 {
     struct vip_view view = {.holder = NODE_NONE};
     struct ipc_news *news;
-    if (change->type == CHANGE_VIP || change->type == CHANGE_RIVAL)
+    if (change->type == CHANGE_VIP || change->type == CHANGE_SPLIT_BRAIN)
         core_view_vip(lab->guard.core, change->vip, lab->now, &view);
     news = news_of_change(change, &lab->conf, view.holder, reason_text(change->reason));
     if (news != NULL)
@@ -77,7 +77,7 @@ static void carry_out(struct lab *lab, const struct action *action)
     case ACTION_PROBE:
         keeper_link_probe(&lab->link, vip);
         break;
-    case ACTION_ASK_NEIGHBOURS:
+    case ACTION_PROBE_NEIGHBOURS:
     case ACTION_LINK_PROBE:
     case ACTION_LINK_REPLY:
         keeper_link_try(&lab->link, &(struct ipc_message){.type = IPC_LINK_PROBE, .vip = vip});

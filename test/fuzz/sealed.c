@@ -205,7 +205,7 @@ static void open_wire(struct lab *lab, uint8_t node)
         config.nodes[n].name = names[n];
     struct keyring derived;
     MUST(keyring_init(&derived, &config) == 0);
-    wire_init_derived(&lab->wires[node], &derived, SEALED_INCARNATION(node));
+    wire_init(&lab->wires[node], &derived, SEALED_INCARNATION(node));
 }
 
 /* The proof that the node waits for, as an honest peer gives it. */

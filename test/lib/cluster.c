@@ -132,7 +132,7 @@ static void trace_change(struct cluster *cluster, uint8_t node, const struct cha
         fprintf(trace, "node %s %s -> %s", name_of(cluster, change->node),
                 member_state_name(change->from), member_state_name(change->to));
         break;
-    case CHANGE_RIVAL:
+    case CHANGE_SPLIT_BRAIN:
         fprintf(trace, "vip%u rival %s -> %s", change->vip, name_of(cluster, change->from),
                 name_of(cluster, change->to));
         break;
@@ -238,7 +238,7 @@ static void news_of_core(struct cluster *cluster, uint8_t node, const struct act
     case ACTION_ANNOUNCE:
     case ACTION_KEEP:
     case ACTION_PROBE:
-    case ACTION_ASK_NEIGHBOURS:
+    case ACTION_PROBE_NEIGHBOURS:
     case ACTION_LINK_PROBE:
     case ACTION_LINK_REPLY:
     case ACTION_VERIFY:

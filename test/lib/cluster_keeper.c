@@ -219,7 +219,7 @@ void cluster_obey(struct cluster *cluster, uint8_t node, const struct action *ac
         probe(cluster, node, vip);
         ask_who_has(cluster, node, action);
         break;
-    case ACTION_ASK_NEIGHBOURS:
+    case ACTION_PROBE_NEIGHBOURS:
     case ACTION_LINK_PROBE:
     case ACTION_LINK_REPLY:
         cluster_obey_on_link(cluster, node, action);

@@ -42,7 +42,7 @@ void cluster_announce_on_link(struct cluster *cluster, uint8_t node, uint8_t vip
 static void ask_neighbours(struct cluster *cluster, uint8_t node, uint8_t vip)
 {
     struct event event = {.type = EVENT_LINK_PROBE,
-                          .probe = {.vip = vip, .news = LINK_NEIGHBOURS_ASKED}};
+                          .probe = {.vip = vip, .news = LINK_NEIGHBOURS_PROBED}};
     if (cluster->config.has_no_neighbours) {
         return;
     }
@@ -66,7 +66,7 @@ void cluster_obey_on_link(struct cluster *cluster, uint8_t node, const struct ac
     if (!cluster_has_keeper(cluster, node)) {
         return;
     }
-    if (action->type == ACTION_ASK_NEIGHBOURS) {
+    if (action->type == ACTION_PROBE_NEIGHBOURS) {
         ask_neighbours(cluster, node, vip);
         return;
     }

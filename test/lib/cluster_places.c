@@ -102,7 +102,7 @@ static void change_from_core(const struct host *host, struct change *change)
     change->node = cluster_node_of(host, change->node);
     switch (change->type) {
     case CHANGE_HOLDER:
-    case CHANGE_RIVAL:
+    case CHANGE_SPLIT_BRAIN:
         change->from = cluster_node_of(host, change->from);
         change->to = cluster_node_of(host, change->to);
         change->vip = vip_of(host, change->vip);

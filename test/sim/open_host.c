@@ -194,7 +194,7 @@ static void make_wire(const struct world *world, const struct conf *conf, uint64
     if (keyring_init(&derived, &config) != 0) {
         abort();
     }
-    wire_init_derived(ret, &derived, incarnation);
+    wire_init(ret, &derived, incarnation);
     if (!world->real_signatures) {
         cluster_cheapen(&ret->keyring);
     }

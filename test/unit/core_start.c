@@ -121,7 +121,7 @@ static void test_who_has_left_is_not_asked_in_a_hello(void **unused)
     assert_int_equal(core->members[1].state, MEMBER_LEFT);
     step(core, T_NS, (struct event){.type = EVENT_LINK, .link = {.vip = 0, .up = true}});
     tick(core, 1000);
-    assert_true(core_is_asking(core, 0));
+    assert_true(core_is_in_hello(core, 0));
     assert_true(actions.out[2].question.id != 0 && sends_to(2));
     assert_true(!sends_to(1) || actions.out[1].question.id == 0);
     free(core);
@@ -150,7 +150,7 @@ static void test_a_vip_says_hello_anew_when_its_interface_comes_back_in_the_midd
         tick(core, mono_elapsed(core_deadline(core), core->now));
         rounds = asking->rounds > rounds ? asking->rounds : rounds;
         /* The other VIP waits for the hello for all, and no longer. */
-        assert_int_equal(core_is_asking(core, 1), core->phase == PHASE_HELLO);
+        assert_int_equal(core_is_in_hello(core, 1), core->phase == PHASE_HELLO);
     }
     assert_int_equal(rounds, ROUNDS);
     assert_true(mono_elapsed(core->now, asking->since) >= timing_detection(T_NS));
@@ -179,8 +179,8 @@ static void test_an_interface_that_flaps_keeps_no_other_vip_waiting(void **unuse
         step(core, T_NS / 4, (struct event){.type = EVENT_LINK, .link = {.vip = 1, .up = false}});
         step(core, T_NS / 4, (struct event){.type = EVENT_LINK, .link = {.vip = 1, .up = true}});
         tick(core, 1000);
-        assert_false(core_is_asking(core, 0));
-        assert_true(core_is_asking(core, 1));
+        assert_false(core_is_in_hello(core, 0));
+        assert_true(core_is_in_hello(core, 1));
     }
     holder.seq++;
     holder.vips[0].state = holder.vips[1].state = VIP_STANDBY;
@@ -216,10 +216,10 @@ static void test_an_answer_that_leaves_the_holder_dead_ends_no_hello(void **unus
     holder.seq++;
     say_own(core, 1, &holder)->answer = back.ns;
     deliver(core);
-    assert_true(core_is_asking(core, 0));
+    assert_true(core_is_in_hello(core, 0));
     say_own(core, 1, &holder)->answer = core->now.ns;
     deliver(core);
-    assert_false(core_is_asking(core, 0));
+    assert_false(core_is_in_hello(core, 0));
     assert_false(core->arbiters[0].adding);
     free(core);
 }
@@ -242,7 +242,7 @@ static void test_such_an_answer_ends_no_hello_after_a_stall_either(void **unused
     holder.seq++;
     say_own(core, 1, &holder)->answer = asked.ns;
     deliver(core);
-    assert_true(core_is_asking(core, 0));
+    assert_true(core_is_in_hello(core, 0));
     free(core);
 }
 
@@ -261,9 +261,9 @@ static void test_a_hello_waits_for_a_node_that_is_heard_and_does_not_answer(void
         say_own(core, 2, &third)->answer = core->now.ns;
         deliver(core);
         run(core, T_NS);
-        assert_true(core_is_asking(core, 0) || beat > 20);
+        assert_true(core_is_in_hello(core, 0) || beat > 20);
     }
-    assert_false(core_is_asking(core, 0));
+    assert_false(core_is_in_hello(core, 0));
     free(core);
 }
 
@@ -279,7 +279,7 @@ static void test_a_hello_does_not_wait_for_a_node_that_has_fallen_silent(void **
     say_own(core, 2, &third)->answer = core->now.ns;
     deliver(core);
     run(core, 2 * DETECTION_NS + T_NS);
-    assert_false(core_is_asking(core, 0));
+    assert_false(core_is_in_hello(core, 0));
     free(core);
 }
 
@@ -301,7 +301,7 @@ static void test_vips_that_say_hello_together_share_their_rounds(void **unused)
         assert_int_equal(arbiters[1].asking.rounds, round);
     }
     run(core, 4 * T_NS);
-    assert_false(core_is_asking(core, 0) || core_is_asking(core, 1));
+    assert_false(core_is_in_hello(core, 0) || core_is_in_hello(core, 1));
     free(core);
 }
 
@@ -319,9 +319,9 @@ static void test_a_claim_waits_for_a_hello_that_begins_anew(void **unused)
     other.seq++;
     other.vips[0].state = VIP_STANDBY;
     hear(core, 1, &other);
-    assert_true(core_is_asking(core, 0));
+    assert_true(core_is_in_hello(core, 0));
     assert_int_equal(count(ACTION_ADDRESS_ADD), 0);
-    while (core_is_asking(core, 0)) {
+    while (core_is_in_hello(core, 0)) {
         tick(core, mono_elapsed(core_deadline(core), core->now));
     }
     assert_int_equal(count(ACTION_ADDRESS_ADD), 1);
@@ -335,7 +335,7 @@ static void test_who_stops_says_no_hello_when_its_interface_comes_back(void **un
     hold(core);
     step(core, 1000, (struct event){.type = EVENT_STOP});
     step(core, 1000, (struct event){.type = EVENT_LINK, .link = {.vip = 0, .up = true}});
-    assert_false(core_is_asking(core, 0));
+    assert_false(core_is_in_hello(core, 0));
     kernel_says(core, ADDRESS_REMOVED, 0);
     assert_int_equal(core->phase, PHASE_LEAVING);
     free(core);
@@ -365,7 +365,7 @@ static void test_a_vip_that_asked_twelve_times_waits_while_another_one_asks(void
         tick(core, mono_elapsed(core_deadline(core), core->now));
     }
     assert_true(mono_reached(core->now, until));
-    assert_true(core_is_asking(core, 1));
+    assert_true(core_is_in_hello(core, 1));
     free(core);
 }
 

@@ -91,20 +91,20 @@ static void test_a_part_of_a_list_says_something_from_its_first_to_its_last_key_
     (void)unused;
     struct core *core = docker_core(1, true, 0);
     be_worker(core, OWN);
-    manager_says(core, SWARM_WORD_PART, named, 3);
+    manager_says(core, SWARM_REPORT_PART, named, 3);
     assert_int_equal(core->swarm.availability, DRAINED);
-    manager_says(core, SWARM_WORD_PART, before, 2);
-    manager_says(core, SWARM_WORD_PART, behind, 2);
-    manager_says(core, SWARM_WORD_PART, round_end, 2);
-    manager_says(core, SWARM_WORD_PART, NULL, 0);
+    manager_says(core, SWARM_REPORT_PART, before, 2);
+    manager_says(core, SWARM_REPORT_PART, behind, 2);
+    manager_says(core, SWARM_REPORT_PART, round_end, 2);
+    manager_says(core, SWARM_REPORT_PART, NULL, 0);
     assert_int_equal(core->swarm.availability, DRAINED);
-    manager_says(core, SWARM_WORD_PART, around, 2);
+    manager_says(core, SWARM_REPORT_PART, around, 2);
     assert_int_equal(core->swarm.availability, AVAILABILITY_ACTIVE);
-    manager_says(core, SWARM_WORD_PART, named, 3);
-    manager_says(core, SWARM_WORD_PART, round_last, 2); /* from 900 over the end up to 500 */
+    manager_says(core, SWARM_REPORT_PART, named, 3);
+    manager_says(core, SWARM_REPORT_PART, round_last, 2); /* from 900 over the end up to 500 */
     assert_int_equal(core->swarm.availability, AVAILABILITY_ACTIVE);
-    manager_says(core, SWARM_WORD_PART, named, 3);
-    manager_says(core, SWARM_WORD_PART, round_first, 2); /* from 300 over the end up to 8 */
+    manager_says(core, SWARM_REPORT_PART, named, 3);
+    manager_says(core, SWARM_REPORT_PART, round_first, 2); /* from 300 over the end up to 8 */
     assert_int_equal(core->swarm.availability, AVAILABILITY_ACTIVE);
     free(core);
 }
@@ -117,16 +117,16 @@ static void test_the_report_of_a_witness_does_not_count_and_is_not_sent(void **u
     struct core *core = docker_core(1, true, 0);
     be_worker(core, OWN);
     core->config.nodes[1].witness = true;
-    manager_says(core, SWARM_WORD_WHOLE, named, 1);
+    manager_says(core, SWARM_REPORT_WHOLE, named, 1);
     assert_int_equal(core->swarm.availability, AVAILABILITY_UNKNOWN);
     core->config.nodes[1].witness = false;
-    manager_says(core, SWARM_WORD_WHOLE, named, 1);
+    manager_says(core, SWARM_REPORT_WHOLE, named, 1);
     assert_int_equal(core->swarm.availability, DRAINED);
     be_manager(core, 1);
-    assert_int_equal(core->record.swarm.word, SWARM_WORD_WHOLE);
+    assert_int_equal(core->record.swarm.word, SWARM_REPORT_WHOLE);
     core->config.nodes[0].witness = true;
     be_manager(core, 2);
-    assert_int_equal(core->record.swarm.word, SWARM_WORD_NONE);
+    assert_int_equal(core->record.swarm.word, SWARM_REPORT_NONE);
     free(core);
 }
 
@@ -138,7 +138,7 @@ static void test_managers_that_stay_apart_for_a_minute_are_of_two_swarms(void **
     (void)unused;
     struct core *core = docker_core(1, true, 0);
     be_manager(core, 0);
-    manager_says(core, SWARM_WORD_WHOLE, NULL, 0);
+    manager_says(core, SWARM_REPORT_WHOLE, NULL, 0);
     core->members[1].record.swarm.index = 7; /* as the own one */
     tick(core, 1000);
     assert_int_equal(core->swarm.split[1], NODE_NONE);
@@ -155,7 +155,7 @@ static void test_managers_that_stay_apart_for_a_minute_are_of_two_swarms(void **
     core->members[1].record.swarm.index = 9; /* it moves: one of them is only behind */
     tick(core, 1000);
     assert_true(mono_before(mono_add(soon, 0), mono_add(core->swarm.split_since, 60 * NS_PER_S)));
-    core->members[1].record.swarm.word = SWARM_WORD_NONE;
+    core->members[1].record.swarm.word = SWARM_REPORT_NONE;
     tick(core, 1000);
     assert_int_equal(core->swarm.split[1], NODE_NONE);
     free(core);
@@ -169,15 +169,15 @@ static void test_who_is_paused_drained_and_active_again_is_told_why(void **unuse
     (void)unused;
     struct core *core = docker_core(1, true, 0);
     be_worker(core, OWN);
-    manager_says(core, SWARM_WORD_WHOLE, paused, 1);
+    manager_says(core, SWARM_REPORT_WHOLE, paused, 1);
     assert_int_equal(swarm_reason(), REASON_SWARM_PAUSED);
     assert_int_equal(core->draft.vips[0].priority, 1);
-    manager_says(core, SWARM_WORD_WHOLE, drained, 1);
+    manager_says(core, SWARM_REPORT_WHOLE, drained, 1);
     assert_int_equal(swarm_reason(), REASON_SWARM_DRAINED);
     assert_int_not_equal(core->draft.flags & RECORD_DRAINED, 0);
-    manager_says(core, SWARM_WORD_WHOLE, NULL, 0);
+    manager_says(core, SWARM_REPORT_WHOLE, NULL, 0);
     assert_int_equal(swarm_reason(), REASON_SWARM_ACTIVE);
-    manager_says(core, SWARM_WORD_WHOLE, drained, 1);
+    manager_says(core, SWARM_REPORT_WHOLE, drained, 1);
     be_worker(core, 0);
     assert_int_equal(swarm_reason(), REASON_SWARM_LEFT);
     assert_int_equal(core->draft.flags & RECORD_DRAINED, 0);
@@ -192,7 +192,7 @@ static void test_a_drain_is_for_the_vips_of_the_check_that_asked(void **unused)
     (void)unused;
     struct core *core = docker_core(2, false, 2);
     be_worker(core, OWN);
-    manager_says(core, SWARM_WORD_WHOLE, drained, 1);
+    manager_says(core, SWARM_REPORT_WHOLE, drained, 1);
     assert_int_equal(core->draft.flags & RECORD_DRAINED, 0);
     assert_int_equal(core->draft.vips[0].drained, 0);
     assert_int_equal(core->draft.vips[1].drained, 1);
@@ -208,7 +208,7 @@ static void test_exceptions_without_room_take_turns_from_heartbeat_to_heartbeat(
     be_manager(core, 150);
     for (unsigned part = 0; part < 3; part++) {
         const struct record_swarm *said = &core_record(core)->swarm;
-        assert_int_equal(said->word, SWARM_WORD_PART);
+        assert_int_equal(said->word, SWARM_REPORT_PART);
         assert_int_equal(said->index, 7);
         assert_int_equal(said->exception_count, EXCEPTIONS_MAX);
         assert_int_equal(said->exceptions[0] & ~EXCEPTION_AVAILABILITY, next);
@@ -233,7 +233,7 @@ static void test_a_full_record_names_one_exception_at_a_time(void **unused)
     assert_int_equal(core_record(core)->unheard_count, UNHEARD_MAX);
     for (unsigned part = 0; part < 4; part++) {
         const struct record_swarm *said = &core_record(core)->swarm;
-        assert_int_equal(said->word, SWARM_WORD_PART);
+        assert_int_equal(said->word, SWARM_REPORT_PART);
         assert_int_equal(said->exception_count, 1);
         assert_int_equal(said->exceptions[0] & ~EXCEPTION_AVAILABILITY, 8 + 4 * (part % 3));
         tick(core, mono_elapsed(core->beat_next, core->now));
@@ -248,7 +248,7 @@ static void test_exceptions_take_the_room_that_is_left(void **unused)
     struct core *core = docker_core(25, true, 0);
     be_manager(core, 60);
     uint8_t count = core_record(core)->swarm.exception_count;
-    assert_int_equal(core_record(core)->swarm.word, SWARM_WORD_PART);
+    assert_int_equal(core_record(core)->swarm.word, SWARM_REPORT_PART);
     assert_in_range(count, 16, EXCEPTIONS_MAX - 1);
     free(core);
 }
@@ -271,7 +271,7 @@ static void test_what_the_swarm_says_stays_with_the_check_that_asks(void **unuse
 
     core = docker_core(1, true, 0);
     be_worker(core, OWN);
-    manager_says(core, SWARM_WORD_WHOLE, drained, 1);
+    manager_says(core, SWARM_REPORT_WHOLE, drained, 1);
     core_reconfigure(core, &config, &second);
     assert_int_equal(core->swarm.check, 0);
     assert_int_equal(core->swarm.availability, DRAINED);

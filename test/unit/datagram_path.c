@@ -169,7 +169,7 @@ static void boot(struct bus *bus, uint8_t host, uint64_t incarnation)
     core_init(node->core, &config, bus->now);
     struct keyring derived;
     assert_int_equal(keyring_init(&derived, &keys), 0);
-    wire_init_derived(node->wire, &derived, incarnation);
+    wire_init(node->wire, &derived, incarnation);
 }
 
 static int set_up(void **state)

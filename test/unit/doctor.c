@@ -169,10 +169,10 @@ static void test_a_process_that_is_ending_is_no_rival(void **state)
 
     lay(patient, "/proc/812/comm", "keepalived\n");
     lay(patient, "/proc/self/ns/user", "");
-    assert_string_equal(doctor_find_rival(&patient->doctor, &pid), "keepalived");
+    assert_string_equal(doctor_find_other_daemon(&patient->doctor, &pid), "keepalived");
     (void)snprintf(path, sizeof(path), "%s/proc/self/ns/net", patient->root);
     assert_int_equal(symlink("net:[1]", path), 0);
-    assert_null(doctor_find_rival(&patient->doctor, &pid));
+    assert_null(doctor_find_other_daemon(&patient->doctor, &pid));
 }
 
 static void test_who_manages_the_interface_is_read_from_its_state(void **state)

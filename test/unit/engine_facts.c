@@ -140,7 +140,7 @@ static struct cluster *new_cluster(void)
         keys_describe(&cluster->conf, &cluster->keys, n, &keyring);
         struct keyring derived;
         assert_int_equal(keyring_init(&derived, &keyring), 0);
-        wire_init_derived(&peer->wire, &derived, peer->config.incarnation);
+        wire_init(&peer->wire, &derived, peer->config.incarnation);
         peer->core = calloc(1, core_size());
         assert_non_null(peer->core);
         core_init(peer->core, &peer->config, cluster->now);
@@ -547,7 +547,7 @@ static void test_the_largest_cluster_fits(void **state)
     keys_describe(&cluster->conf, &cluster->keys, 0, &keyring);
     struct keyring derived;
     assert_int_equal(keyring_init(&derived, &keyring), 0);
-    wire_init_derived(&cluster->peers[0].wire, &derived, 1);
+    wire_init(&cluster->peers[0].wire, &derived, 1);
     core_init(cluster->peers[0].core, &config, cluster->now);
     pack_of(cluster, 0, &pack);
     /* Each other node's two maps of all VIPs are empty yet: 32 names and values of 65 bytes. */

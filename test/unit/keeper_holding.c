@@ -282,7 +282,7 @@ static void test_the_deadline_of_one_vip_leaves_the_other_alone(void **state)
     assert_int_equal(in_kernel(fixture, NULL), 1);
     holding_enforce_deadlines(keeper);
     expect_silence(fixture);
-    withdraw_all(keeper);
+    addresses_remove_all(keeper);
     assert_int_equal(in_kernel(fixture, NULL), 0);
 }
 
@@ -302,7 +302,7 @@ static void test_a_deadline_that_was_moved_meanwhile_costs_no_address(void **sta
     assert_int_equal(expect_told(fixture, IPC_LOST, 3), IPC_LOST_DEADLINE);
     expect_silence(fixture);
     assert_int_equal(in_kernel(fixture, NULL), 3);
-    withdraw_all(keeper);
+    addresses_remove_all(keeper);
 }
 
 /* The kernel would make it again, for as long as it is told. */

@@ -142,9 +142,9 @@ SPOIL(seen_group, (r->link = (struct record_link){.vip = 1, .seen = MAC_MAX}))
 SPOIL(other_group, (r->link = (struct record_link){.vip = 1, .other = MAC_GROUP}))
 SPOIL(own_long, (r->link = (struct record_link){.vip = 1, .own = MAC_MAX + 1}))
 SPOIL(understands, r->understands = UINT8_MAX)
-SPOIL(word, r->swarm = (struct record_swarm){.word = SWARM_WORD_COUNT})
+SPOIL(word, r->swarm = (struct record_swarm){.word = SWARM_REPORT_COUNT})
 SPOIL(exception, (r->swarm = (struct record_swarm){
-                      .word = SWARM_WORD_PART, .exception_count = 1, .exceptions = {4 | 1}}))
+                      .word = SWARM_REPORT_PART, .exception_count = 1, .exceptions = {4 | 1}}))
 SPOIL(wordless,
       (r->swarm = (struct record_swarm){
            .availability = AVAILABILITY_ACTIVE, .exception_count = 1, .exceptions = {4 | 2}}))

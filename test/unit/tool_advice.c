@@ -69,7 +69,7 @@ static void assert_advice(const struct advice *cases, size_t count)
         struct problems problems;
 
         assert_non_null(facts);
-        problems_find_at(facts, NULL, &problems);
+        problems_find(facts, NULL, &problems);
         problems_write(&problems, facts);
         if (!says(facts, cases[i].said) || says(facts, cases[i].unsaid))
             fail_msg("case %zu: %s", i, json_dumps(facts, 0));
@@ -120,7 +120,7 @@ static void test_only_the_file_of_a_closed_cluster_lacks_a_node(void **state)
         struct problems problems;
 
         assert_int_equal(json_object_set_new(facts, "open", json_boolean(is_open)), 0);
-        problems_find_at(facts, NULL, &problems);
+        problems_find(facts, NULL, &problems);
         problems_write(&problems, facts);
         assert_true(says(facts, "configuration of a differs"));
         assert_int_equal(says(facts, "lacks a node"), !is_open);
@@ -237,7 +237,7 @@ static void test_a_mute_node_names_that_before_the_second_holder(void **state)
 
     (void)state;
     assert_int_equal(json_object_set_new(facts, "mute", json_true()), 0);
-    problems_find_at(facts, NULL, &problems);
+    problems_find(facts, NULL, &problems);
     assert_non_null(
         strstr(json_string_value(json_object_get(json_array_get(problems.critical, 0), "code")),
                "cannot_send"));
@@ -317,7 +317,7 @@ static void test_a_container_is_not_told_of_systemd_or_a_file(void **state)
                              facts, json_pack("{s:b, s:b, s:{s:s}}", "environment", true,
                                               "container", true, "reload", "error", "refused")),
                          0);
-        problems_find_at(facts, NULL, &problems);
+        problems_find(facts, NULL, &problems);
         problems_write(&problems, facts);
         if (!says(facts, "container") || says(facts, "systemctl") || says(facts, "journalctl") ||
             says(facts, ".conf") || says(facts, "reload"))

@@ -363,7 +363,7 @@ static void assert_advice_for_a_container(const json_t *facts)
     assert_int_equal(json_object_update_new(
                          copy, json_pack("{s:b, s:b}", "container", true, "environment", true)),
                      0);
-    problems_find_at(copy, NULL, &problems);
+    problems_find(copy, NULL, &problems);
     problems_write(&problems, copy);
     remedies = json_dumps(json_object_get(copy, "problem_remedies"), 0);
     for (size_t i = 0; i < sizeof(absent) / sizeof(absent[0]); i++)
@@ -394,7 +394,7 @@ static void test_each_fact_has_its_status_and_its_code(void **state)
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         json_t *facts = facts_of(&cases[i], false);
         struct problems problems;
-        problems_find_at(facts, NULL, &problems);
+        problems_find(facts, NULL, &problems);
         problems_write(&problems, facts);
         assert_problems(&cases[i], json_object_get(facts, "problem_codes"));
         assert_short_lines_with_remedies(facts);
@@ -421,7 +421,7 @@ static void test_a_starting_node_does_not_complain_of_peers_it_has_not_heard_yet
     struct problems problems;
     (void)state;
 
-    problems_find_at(facts, NULL, &problems);
+    problems_find(facts, NULL, &problems);
     assert_int_equal(problems.status, STATUS_OK);
     assert_int_equal(json_array_size(problems.warnings), 0);
     problems_deinit(&problems);
@@ -437,7 +437,7 @@ static void test_a_node_that_can_send_to_nobody_does_not_complain_of_the_others(
     struct problems problems;
     (void)state;
 
-    problems_find_at(facts, NULL, &problems);
+    problems_find(facts, NULL, &problems);
     assert_int_equal(problems.status, STATUS_WARNING);
     assert_int_equal(json_array_size(problems.warnings), 1);
     assert_string_equal(first(problems.warnings),
@@ -464,7 +464,7 @@ static void test_a_node_that_waits_for_its_address_complains_of_nothing_else(voi
                        "null,'since_ms':99999}],'nodes':[" ALIVE "]}",
                        names[i]);
         facts = parse_facts(text);
-        problems_find_at(facts, NULL, &problems);
+        problems_find(facts, NULL, &problems);
         assert_int_equal(problems.status, STATUS_WARNING);
         assert_int_equal(json_array_size(problems.critical), 0);
         assert_int_equal(json_array_size(problems.warnings), 1);
@@ -481,7 +481,7 @@ static void test_a_node_whose_name_another_host_has_says_how_to_end_that(void **
     struct problems problems;
 
     (void)state;
-    problems_find_at(facts, NULL, &problems);
+    problems_find(facts, NULL, &problems);
     assert_int_equal(problems.status, STATUS_WARNING);
     assert_int_equal(json_array_size(problems.warnings), 1);
     assert_string_equal(
@@ -501,7 +501,7 @@ static void test_a_failing_check_is_a_warning(void **state)
     struct problems problems;
     (void)state;
 
-    problems_find_at(facts, NULL, &problems);
+    problems_find(facts, NULL, &problems);
     assert_int_equal(problems.status, STATUS_WARNING);
     assert_int_equal(json_array_size(problems.warnings), 1);
     assert_string_equal(first(problems.warnings), "check docker failed on a: refused: repair the "
@@ -524,7 +524,7 @@ static void test_facts_of_another_shape_are_judged_without_harm(void **state)
     for (size_t i = 0; i < sizeof(shapes) / sizeof(shapes[0]); i++) {
         json_t *facts = parse_facts(shapes[i]);
         struct problems problems;
-        problems_find_at(facts, NULL, &problems);
+        problems_find(facts, NULL, &problems);
         assert_int_equal(problems.status, STATUS_OK);
         problems_deinit(&problems);
         json_decref(facts);
@@ -548,7 +548,7 @@ static void test_two_swarms_in_one_cluster_are_a_warning(void **state)
     const char *said;
 
     (void)state;
-    problems_find_at(facts, NULL, &problems);
+    problems_find(facts, NULL, &problems);
     assert_int_equal(problems.status, STATUS_WARNING);
     said = first(problems.warnings);
     assert_non_null(said);

@@ -52,7 +52,7 @@ static void test_ok_needs_a_served_vip_and_enough_nodes(void **state)
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         json_t *facts = parse_facts(rows[i].facts);
 
-        problems_find_at(facts, NULL, &problems);
+        problems_find(facts, NULL, &problems);
         problems_write(&problems, facts);
         const json_t *codes = json_object_get(facts, "problem_codes");
         assert_int_equal(problems.status, rows[i].status);

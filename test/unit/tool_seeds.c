@@ -28,7 +28,7 @@ static void expect(struct node node, const char *code, const char *text)
     if (node.has_peer)
         (void)json_array_append_new(json_object_get(facts, "nodes"),
                                     json_pack("{s:s, s:s}", "name", "b", "state", "alive"));
-    problems_find_at(facts, NULL, &problems);
+    problems_find(facts, NULL, &problems);
     assert_int_equal(problems.status, code != NULL ? STATUS_WARNING : STATUS_OK);
     assert_int_equal(json_array_size(problems.warnings), code != NULL ? 1 : 0);
     if (code != NULL) {

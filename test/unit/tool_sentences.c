@@ -26,7 +26,7 @@ static void assert_said(const char *facts_text, enum status status, const char *
     json_t *facts = json_loads(text, 0, NULL);
 
     assert_non_null(facts);
-    problems_find_at(facts, NULL, &problems);
+    problems_find(facts, NULL, &problems);
     problems_write(&problems, facts);
     assert_int_equal(problems.status, status);
     assert_int_equal(

@@ -268,7 +268,8 @@ static json_t *write_record(const struct record *record)
     for (uint8_t i = 0; i < record->vip_count; i++)
         (void)json_array_append_new(vips, write_vip(&record->vips[i]));
     const struct record_swarm *swarm = &record->swarm;
-    bool has_swarm = swarm->availability != AVAILABILITY_UNKNOWN || swarm->word != SWARM_WORD_NONE;
+    bool has_swarm =
+        swarm->availability != AVAILABILITY_UNKNOWN || swarm->word != SWARM_REPORT_NONE;
     const struct record_link *link = &record->link;
     json_t *understands = record->understands == 0 ? NULL : json_integer(record->understands);
     static const uint8_t none[TOKEN_BYTES];

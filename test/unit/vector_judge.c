@@ -67,7 +67,7 @@ int vector_judge_init(struct vector_judge *judge, const json_t *node)
     judge->core.incarnation[config.self] = judge->core.record.incarnation;
     struct keyring derived;
     const int result = keyring_init(&derived, &config);
-    wire_init_derived(&judge->wire, &derived, judge->core.record.incarnation);
+    wire_init(&judge->wire, &derived, judge->core.record.incarnation);
     return result;
 }
 

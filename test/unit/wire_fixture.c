@@ -42,7 +42,7 @@ void fixture_rekey(struct fixture *fixture, enum fixture_node node,
     config.key_count = key_count;
     struct keyring derived;
     require(keyring_init(&derived, &config) == 0);
-    wire_init_derived(&host->wire, &derived, host->core.record.incarnation);
+    wire_init(&host->wire, &derived, host->core.record.incarnation);
 }
 
 struct fixture *fixture_new(void)
@@ -209,8 +209,8 @@ void prng_record(struct prng *prng, struct record *ret)
             .drained = (uint8_t)prng_between(prng, 0, 1),
         };
     ret->swarm.availability = (uint8_t)prng_between(prng, 0, AVAILABILITY_COUNT - 1);
-    ret->swarm.word = (uint8_t)prng_between(prng, 0, SWARM_WORD_COUNT - 1);
-    if (ret->swarm.word == SWARM_WORD_NONE)
+    ret->swarm.word = (uint8_t)prng_between(prng, 0, SWARM_REPORT_COUNT - 1);
+    if (ret->swarm.word == SWARM_REPORT_NONE)
         return;
     ret->swarm.index = prng_id(prng);
     ret->swarm.exception_count = (uint8_t)prng_between(prng, 0, 1);
@@ -246,7 +246,7 @@ void fixture_largest_record(struct record *ret)
             .drained = 1,
         };
     ret->swarm = (struct record_swarm){.availability = AVAILABILITY_DRAINED,
-                                       .word = SWARM_WORD_PART,
+                                       .word = SWARM_REPORT_PART,
                                        .index = UINT32_MAX,
                                        .exception_count = 1,
                                        .exceptions = {UINT64_MAX}};

@@ -178,13 +178,13 @@ static void print_unheard(const struct decode_text *text, const struct record_un
 
 static void print_swarm(const struct decode_text *text, const struct record_swarm *swarm)
 {
-    static const char *const words[SWARM_WORD_COUNT] = {
-        [SWARM_WORD_NONE] = "no report on other nodes",
-        [SWARM_WORD_PART] = "lists some inactive nodes",
-        [SWARM_WORD_WHOLE] = "lists all inactive nodes",
+    static const char *const words[SWARM_REPORT_COUNT] = {
+        [SWARM_REPORT_NONE] = "no report on other nodes",
+        [SWARM_REPORT_PART] = "lists some inactive nodes",
+        [SWARM_REPORT_WHOLE] = "lists all inactive nodes",
     };
 
-    if (swarm->availability == AVAILABILITY_UNKNOWN && swarm->word == SWARM_WORD_NONE)
+    if (swarm->availability == AVAILABILITY_UNKNOWN && swarm->word == SWARM_REPORT_NONE)
         return;
     decode_text_line(text, "", "in its swarm: %s; %s, index %" PRIu32,
                      availability_name((enum availability)swarm->availability), words[swarm->word],

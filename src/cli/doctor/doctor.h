@@ -190,7 +190,7 @@ long doctor_find_socket(const struct doctor *doctor, unsigned long inode, char n
 /* Returns the process's descriptor number for the socket, or -1. */
 int doctor_find_descriptor(const struct doctor *doctor, long pid, unsigned long inode);
 /* Returns the name of a running VIP daemon other than vipgossipd, or NULL. */
-const char *doctor_find_rival(const struct doctor *doctor, long *ret_pid);
+const char *doctor_find_other_daemon(const struct doctor *doctor, long *ret_pid);
 
 /* --- the user that the unit runs the daemon as, doctor_user.c --- */
 

@@ -45,7 +45,7 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
     char whole[CONF_ADDRESS_TEXT];
     char origin[DOCTOR_PATH_MAX];
     long pid;
-    const char *daemon = doctor_find_rival(doctor, &pid);
+    const char *daemon = doctor_find_other_daemon(doctor, &pid);
     const bool is_own = doctor_is_own_address(doctor, address);
 
     (void)conf_address_text(&address->address, false, text);
@@ -146,7 +146,7 @@ void doctor_other_daemons(const struct doctor *doctor, struct doctor_line *line)
     char text[CONF_ADDRESS_TEXT];
     char path[DOCTOR_PATH_MAX];
     long pid;
-    const char *daemon = doctor_find_rival(doctor, &pid);
+    const char *daemon = doctor_find_other_daemon(doctor, &pid);
     bool mentions = false;
 
     for (unsigned i = 0; i < conf->address_count && !mentions; i++) {

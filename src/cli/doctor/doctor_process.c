@@ -150,7 +150,7 @@ long doctor_find_process(const struct doctor *doctor, const char *name)
     return walk((struct search){.doctor = doctor, .names = names}, note_named).pid;
 }
 
-const char *doctor_find_rival(const struct doctor *doctor, long *ret_pid)
+const char *doctor_find_other_daemon(const struct doctor *doctor, long *ret_pid)
 {
     static const char *const names[] = {"keepalived", "ucarp",      "vrrpd",    "uvrrpd",
                                         "carpd",      "pacemakerd", "kube-vip", "vip-manager",

@@ -243,7 +243,7 @@ static void on_facts(void *arg, json_t *facts)
     struct problems problems;
 
     forget_facts(upstream);
-    problems_find_at(facts, upstream->socket, &problems);
+    problems_find(facts, upstream->socket, &problems);
     problems_write(&problems, facts);
     problems_deinit(&problems);
     upstream->facts = facts_in_order(facts);

@@ -86,7 +86,7 @@ const char *problems_status_name(enum status status)
     return status_names[status];
 }
 
-void problems_find_at(const json_t *json, const char *socket, struct problems *ret)
+void problems_find(const json_t *json, const char *socket, struct problems *ret)
 {
     struct snapshot *facts = snapshot_parse(json);
 

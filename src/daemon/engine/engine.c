@@ -101,7 +101,7 @@ static int take_setup(struct engine *engine, const struct ipc_setup *setup, int 
     }
     error = parent_link_await_keyring(&engine->parent, parent_fd);
     if (error == 0) {
-        wire_init_derived(&engine->wire, &engine->parent.keyring, incarnation);
+        wire_init(&engine->wire, &engine->parent.keyring, incarnation);
     } else {
         log_error("the engine received no keys from the parent process: %s",
                   strerrordesc_np(-error));

@@ -509,7 +509,7 @@ bool keeper_link_event(const struct keeper_link *link, const struct ipc_message 
     case IPC_RECEIVED:
         return probe_event(message, LINK_RECEIVED, ret);
     case IPC_NEIGHBOURS_ASKED:
-        return probe_event(message, LINK_NEIGHBOURS_ASKED, ret);
+        return probe_event(message, LINK_NEIGHBOURS_PROBED, ret);
     case IPC_PINGED:
         return ping_event(message, ret);
     case IPC_FREED:

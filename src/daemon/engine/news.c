@@ -31,7 +31,7 @@ static unsigned event_of(const struct change *change)
     switch (change->type) {
     case CHANGE_VIP:
         return event_of_state(change);
-    case CHANGE_RIVAL:
+    case CHANGE_SPLIT_BRAIN:
         return change->to == NODE_NONE ? IPC_NEWS_REASSERT : IPC_NEWS_CONFLICT;
     case CHANGE_CONFLICT:
         return change->reason == REASON_FOREIGN_GONE || change->reason == REASON_UNHEARD_GONE

@@ -68,7 +68,7 @@ static void update(struct engine *engine, uint8_t vip, struct mono now)
 /* Makes one call at a time, so that a slow API queues no lookups ahead of a failover's call. */
 static void call_next(struct engine *engine, struct mono now)
 {
-    struct change reassert = {.type = CHANGE_RIVAL, .to = NODE_NONE};
+    struct change reassert = {.type = CHANGE_SPLIT_BRAIN, .to = NODE_NONE};
     struct mono first = MONO_NEVER;
     struct ipc_news *news;
 

@@ -25,7 +25,7 @@ static void tell_hook(struct engine *engine, const struct change *change, const 
     if (engine->conf.hook.count == 0) {
         return;
     }
-    if (change->type == CHANGE_VIP || change->type == CHANGE_RIVAL ||
+    if (change->type == CHANGE_VIP || change->type == CHANGE_SPLIT_BRAIN ||
         change->type == CHANGE_CONFLICT) {
         core_view_vip(engine->core, change->vip, engine->now, &view);
     }

@@ -95,7 +95,7 @@ static void carry_out_address(struct engine *engine, const struct action *action
     case ACTION_PROBE:
         keeper_link_probe(keeper, vip);
         break;
-    case ACTION_ASK_NEIGHBOURS:
+    case ACTION_PROBE_NEIGHBOURS:
         order_on_link(keeper, IPC_ASK_NEIGHBOURS, action);
         break;
     case ACTION_LINK_PROBE:
@@ -216,7 +216,7 @@ static void carry_out_rest(struct engine *engine, const struct action *action, b
     case ACTION_ANNOUNCE:
     case ACTION_KEEP:
     case ACTION_PROBE:
-    case ACTION_ASK_NEIGHBOURS:
+    case ACTION_PROBE_NEIGHBOURS:
     case ACTION_LINK_PROBE:
     case ACTION_LINK_REPLY:
     case ACTION_VERIFY:

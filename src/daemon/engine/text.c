@@ -23,10 +23,14 @@ const char *text_node(const struct conf *conf, uint8_t node)
 const char *text_change_kind(enum change_type type)
 {
     static const char *const names[] = {
-        [CHANGE_VIP] = "state",         [CHANGE_HOLDER] = "holder",
-        [CHANGE_MEMBER] = "node",       [CHANGE_CHECK] = "check",
-        [CHANGE_RIVAL] = "conflict",    [CHANGE_AVAILABILITY] = "swarm",
-        [CHANGE_CONFLICT] = "conflict", [CHANGE_VERIFIED] = "verified",
+        [CHANGE_VIP] = "state",
+        [CHANGE_HOLDER] = "holder",
+        [CHANGE_MEMBER] = "node",
+        [CHANGE_CHECK] = "check",
+        [CHANGE_SPLIT_BRAIN] = "conflict",
+        [CHANGE_AVAILABILITY] = "swarm",
+        [CHANGE_CONFLICT] = "conflict",
+        [CHANGE_VERIFIED] = "verified",
         [CHANGE_KEPT] = "kept",
     };
 
@@ -39,7 +43,7 @@ static const char *value_text(const struct conf *conf, enum change_type type, ui
     case CHANGE_VIP:
         return vip_state_name((enum vip_state)value);
     case CHANGE_HOLDER:
-    case CHANGE_RIVAL:
+    case CHANGE_SPLIT_BRAIN:
         return text_node(conf, value);
     case CHANGE_CONFLICT: /* identified by its MAC address */
         break;
@@ -132,7 +136,7 @@ static const char *subject_kind(enum change_type type)
         return "this";
     case CHANGE_VIP:
     case CHANGE_HOLDER:
-    case CHANGE_RIVAL:
+    case CHANGE_SPLIT_BRAIN:
     case CHANGE_CONFLICT:
     case CHANGE_VERIFIED:
     case CHANGE_KEPT:
@@ -146,7 +150,7 @@ static const char *subject_name(const struct conf *conf, const struct change *ch
     switch (change->type) {
     case CHANGE_VIP:
     case CHANGE_HOLDER:
-    case CHANGE_RIVAL:
+    case CHANGE_SPLIT_BRAIN:
     case CHANGE_CONFLICT:
     case CHANGE_VERIFIED:
     case CHANGE_KEPT:
@@ -164,10 +168,10 @@ static const char *subject_name(const struct conf *conf, const struct change *ch
 /* Names what has changed, unless it is the state. */
 static const char *what_of(enum change_type type)
 {
-    return type == CHANGE_HOLDER  ? "holder "
-           : type == CHANGE_RIVAL ? "second holder "
-           : type == CHANGE_KEPT  ? "kept connections "
-                                  : "";
+    return type == CHANGE_HOLDER        ? "holder "
+           : type == CHANGE_SPLIT_BRAIN ? "second holder "
+           : type == CHANGE_KEPT        ? "kept connections "
+                                        : "";
 }
 
 /* Opens the parenthesis that names the other node of a change. */

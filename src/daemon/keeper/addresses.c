@@ -140,7 +140,7 @@ void addresses_remove_one(struct keeper *keeper, unsigned vip, unsigned index)
                   conf_address_text(&keeper->conf.addresses[index], true, text), strerror(-error));
 }
 
-int withdraw_all(struct keeper *keeper)
+int addresses_remove_all(struct keeper *keeper)
 {
     int result = 0;
 

@@ -40,7 +40,7 @@ int addresses_run(struct keeper *keeper, struct piece *piece);
 int addresses_remove_vip(struct keeper *keeper, unsigned vip);
 /* Removes one address of a VIP, which a reload takes away. */
 void addresses_remove_one(struct keeper *keeper, unsigned vip, unsigned index);
-int withdraw_all(struct keeper *keeper);
+int addresses_remove_all(struct keeper *keeper);
 
 /* Removes what an earlier run left, on any interface. */
 int addresses_remove_leftovers(struct keeper *keeper);
@@ -68,13 +68,13 @@ struct deadline {
 };
 
 /* Resets the timer after it has expired. */
-void deadline_clear(struct keeper *keeper);
+void holding_clear_timer(struct keeper *keeper);
 
 /* Reads the deadline of mode available, which the engine moves without waking the keeper. */
 void holding_refresh_deadlines(struct keeper *keeper);
 
 /* Returns when the VIP next needs attention. */
-uint64_t deadline_next_ns(const struct keeper *keeper, unsigned vip, uint64_t now_ns);
+uint64_t holding_next_ns(const struct keeper *keeper, unsigned vip, uint64_t now_ns);
 
 bool holding_is_overdue(struct keeper *keeper);
 /* Removes overdue VIPs and starts the renewals that are due. */

@@ -28,7 +28,7 @@ static bool is_covered(const struct keeper *keeper, unsigned vip)
 }
 
 /* Avoids read(), which could hang: the engine shares the descriptor and may make it blocking. */
-void deadline_clear(struct keeper *keeper)
+void holding_clear_timer(struct keeper *keeper)
 {
     const struct itimerspec never = {0};
     struct itimerspec left = never;
@@ -53,7 +53,7 @@ void holding_refresh_deadlines(struct keeper *keeper)
             vip_set_deadline(&keeper->vips[vip], keeper->deadline.due_ns);
 }
 
-uint64_t deadline_next_ns(const struct keeper *keeper, unsigned vip, uint64_t now_ns)
+uint64_t holding_next_ns(const struct keeper *keeper, unsigned vip, uint64_t now_ns)
 {
     struct vip state = keeper->vips[vip];
     uint64_t probe_ns;

@@ -53,7 +53,7 @@ static void stop(struct keeper *keeper)
     const struct ipc_message message = {.type = IPC_STOP};
 
     keeper->stopping = true;
-    keeper->stop_end_ns = clock_now_ns() + KEEPER_STOP_PATIENCE_NS + handover_patience_ns(keeper);
+    keeper->stop_end_ns = clock_now_ns() + KEEPER_STOP_PATIENCE_NS + services_stop_wait_ns(keeper);
     engine_link_send(keeper, &message);
 }
 
@@ -77,7 +77,7 @@ static uint64_t next_ns(const struct keeper *keeper)
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         const struct vip *state = &keeper->vips[vip];
 
-        next = min_ns(next, deadline_next_ns(keeper, vip, now_ns));
+        next = min_ns(next, holding_next_ns(keeper, vip, now_ns));
         next = min_ns(next, sweep_next_ns(&state->renew));
         next = min_ns(next, sweep_next_ns(&state->announce));
         next = min_ns(next, sweep_next_ns(&state->probe));
@@ -129,7 +129,7 @@ static void run_timers(struct keeper *keeper)
     copies_due(keeper);
     if (now_ns >= keeper->stop_end_ns) {
         log_error("the engine did not stop within %u s",
-                  (unsigned)((KEEPER_STOP_PATIENCE_NS + handover_patience_ns(keeper)) / NS_PER_S));
+                  (unsigned)((KEEPER_STOP_PATIENCE_NS + services_stop_wait_ns(keeper)) / NS_PER_S));
         engine_link_fail(keeper);
     }
     if (now_ns >= keeper->engine.silent_end_ns) {
@@ -191,7 +191,7 @@ static void turn(struct keeper *keeper)
     if (sources[SOURCE_ENGINE].revents & POLLIN)
         request_read(keeper);
     if (sources[SOURCE_CHECKER].revents != 0)
-        handover_read(keeper);
+        services_read(keeper);
     if (sources[SOURCE_VRRP_WATCH].revents != 0 || sources[SOURCE_VRRP_WATCH + 1].revents != 0)
         vrrp_watch_read(keeper);
     if (keeper->stop_wanted && !keeper->stopping)
@@ -201,7 +201,7 @@ static void turn(struct keeper *keeper)
     if (sources[SOURCE_SIBLINGS].revents != 0)
         sibling_read(keeper);
     if (sources[SOURCE_DUE].revents & POLLIN)
-        deadline_clear(keeper);
+        holding_clear_timer(keeper);
     if (keeper->ended)
         return;
     /* Deadlines come before netlink messages: an address that is gone by its deadline was not
@@ -279,10 +279,10 @@ int keeper_run(struct keeper *keeper)
     keeper->netlink.dump_tries = DUMP_TRIES;
     while (!keeper->ended)
         turn(keeper);
-    removed = withdraw_all(keeper) == 0;
+    removed = addresses_remove_all(keeper) == 0;
     for (unsigned tries = 0; !removed && tries < REMOVE_TRIES_MAX; tries++) {
         (void)poll(NULL, 0, (int)(VIP_RETRY_NS / NS_PER_MS));
-        removed = withdraw_all(keeper) == 0;
+        removed = addresses_remove_all(keeper) == 0;
     }
     return finish(keeper, removed);
 }

@@ -61,7 +61,7 @@ bool services_defer_reply(struct keeper *keeper, const struct ipc_message *reque
     return true;
 }
 
-void handover_read(struct keeper *keeper)
+void services_read(struct keeper *keeper)
 {
     for (int i = 0; i < READS_MAX && keeper->services.checker_fd >= 0; i++) {
         struct ipc_stops report;
@@ -79,7 +79,7 @@ void handover_read(struct keeper *keeper)
     }
 }
 
-uint64_t handover_patience_ns(const struct keeper *keeper)
+uint64_t services_stop_wait_ns(const struct keeper *keeper)
 {
     uint64_t longest_ns = 0;
 

@@ -43,10 +43,10 @@ struct handover {
 bool services_defer_reply(struct keeper *keeper, const struct ipc_message *request);
 
 /* Reads the checker's reports. */
-void handover_read(struct keeper *keeper);
+void services_read(struct keeper *keeper);
 
 /* Returns the longest time for which a reply may be deferred. */
-uint64_t handover_patience_ns(const struct keeper *keeper);
+uint64_t services_stop_wait_ns(const struct keeper *keeper);
 
 uint64_t handover_next_ns(const struct keeper *keeper);
 /* Sends the deferred replies that are due. */

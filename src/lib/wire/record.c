@@ -28,7 +28,7 @@
 /* The swarm availability and the kind of report share one byte [SPEC F7]. */
 #define WORD_SHIFT        2U
 #define AVAILABILITY_MASK 3U
-#define SWARM_CONDUCT_MAX ((SWARM_WORD_COUNT - 1U) << WORD_SHIFT | AVAILABILITY_MASK)
+#define SWARM_CONDUCT_MAX ((SWARM_REPORT_COUNT - 1U) << WORD_SHIFT | AVAILABILITY_MASK)
 _Static_assert(AVAILABILITY_COUNT == AVAILABILITY_MASK + 1U, "an availability has two bits");
 _Static_assert(VIP_STATE_COUNT <= STATE_MASK + 1U, "a state has three bits");
 _Static_assert(VIP_READY_COUNT <= READY_MASK + 1U, "a readiness has two bits");
@@ -42,7 +42,7 @@ static const struct cursor_range any_u32 = {0, UINT32_MAX};
 static bool has_swarm(const struct record *record)
 {
     return record->swarm.availability != AVAILABILITY_UNKNOWN ||
-           record->swarm.word != SWARM_WORD_NONE;
+           record->swarm.word != SWARM_REPORT_NONE;
 }
 
 static bool has_anchor(const struct record *record)
@@ -235,7 +235,7 @@ static void decode_swarm(struct cursor *cursor, struct record_swarm *ret)
         if ((ret->exceptions[i] & EXCEPTION_AVAILABILITY) < AVAILABILITY_PAUSED)
             cursor->failed = true;
     }
-    if (ret->word == SWARM_WORD_NONE && ret->exception_count > 0)
+    if (ret->word == SWARM_REPORT_NONE && ret->exception_count > 0)
         cursor->failed = true;
     cursor_skip(cursor, elements - SWARM_ELEMENTS);
 }

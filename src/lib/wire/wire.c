@@ -19,7 +19,7 @@ const char *drop_name(enum drop drop)
     return drop_names[drop];
 }
 
-void wire_init_derived(struct wire *wire, const struct keyring *keyring, uint64_t incarnation)
+void wire_init(struct wire *wire, const struct keyring *keyring, uint64_t incarnation)
 {
     CHECK(incarnation != 0);
     memset(wire, 0, sizeof(*wire));

@@ -19,16 +19,16 @@
 
 enum action_type {
     /* first: the keeper */
-    ACTION_ADDRESS_ADD,    /* `address`: add all addresses of the VIP, they live until `until` */
-    ACTION_ADDRESS_REMOVE, /* `address` */
-    ACTION_ANNOUNCE,       /* `address`: one round of gratuitous ARP and unsolicited NA, for
-                              address `index` or for all */
-    ACTION_KEEP,           /* `keep`: connections of the VIP that outlive its move */
-    ACTION_PROBE,          /* `address`: one round of ARP probes */
-    ACTION_ASK_NEIGHBOURS, /* `link`: probe the gateway and other neighbours [SPEC R75] */
-    ACTION_LINK_PROBE,     /* `link`: ask the daemon that holds the VIP to reply [SPEC R74] */
-    ACTION_LINK_REPLY,     /* `link`: reply to the link probe of `mac` */
-    ACTION_VERIFY,         /* `address`: one ARP probe, for address `index` alone */
+    ACTION_ADDRESS_ADD,      /* `address`: add all addresses of the VIP, they live until `until` */
+    ACTION_ADDRESS_REMOVE,   /* `address` */
+    ACTION_ANNOUNCE,         /* `address`: one round of gratuitous ARP and unsolicited NA, for
+                                address `index` or for all */
+    ACTION_KEEP,             /* `keep`: connections of the VIP that outlive its move */
+    ACTION_PROBE,            /* `address`: one round of ARP probes */
+    ACTION_PROBE_NEIGHBOURS, /* `link`: probe the gateway and other neighbours [SPEC R75] */
+    ACTION_LINK_PROBE,       /* `link`: ask the daemon that holds the VIP to reply [SPEC R74] */
+    ACTION_LINK_REPLY,       /* `link`: reply to the link probe of `mac` */
+    ACTION_VERIFY,           /* `address`: one ARP probe, for address `index` alone */
     /* last: after the datagrams */
     ACTION_DEADLINE, /* `address`: the addresses of the VIP live until `until` */
     ACTION_SOLE,     /* `address`: with `is_sole` they live SOLE_NS longer, until they are removed;
@@ -176,13 +176,13 @@ enum kept_role {
 const char *kept_role_name(enum kept_role role);
 
 enum change_type {
-    CHANGE_VIP,      /* the state of a VIP on this node */
-    CHANGE_HOLDER,   /* who holds a VIP, as this node sees it; from and to are node indexes,
-                        NODE_NONE: nobody */
-    CHANGE_MEMBER,   /* the state of a node */
-    CHANGE_CHECK,    /* the state of a check of this node */
-    CHANGE_RIVAL,    /* another node that holds what this one holds; from and to are node indexes,
-                        NODE_NONE: there is none */
+    CHANGE_VIP,         /* the state of a VIP on this node */
+    CHANGE_HOLDER,      /* who holds a VIP, as this node sees it; from and to are node indexes,
+                           NODE_NONE: nobody */
+    CHANGE_MEMBER,      /* the state of a node */
+    CHANGE_CHECK,       /* the state of a check of this node */
+    CHANGE_SPLIT_BRAIN, /* another node that holds what this one holds; from and to are node
+                     indexes, NODE_NONE: there is none */
     CHANGE_CONFLICT, /* a host outside the cluster, `mac`, that uses the address; or `node`, which
                         is not heard */
     CHANGE_VERIFIED, /* does the holder of a VIP, `node`, answer? from and to are enum verified */

@@ -46,7 +46,7 @@ enum link_news {
     LINK_REQUEST,  /* `mac` has sent a link probe with `rank` */
     LINK_REPLY,    /* the daemon at `mac` holds the VIP, and this node is to leave it there */
     LINK_RECEIVED, /* some frame arrived at `since` or later */
-    LINK_NEIGHBOURS_ASKED, /* there was a neighbour to probe */
+    LINK_NEIGHBOURS_PROBED, /* there was a neighbour to probe */
 };
 
 /* [EVENT_PING] */

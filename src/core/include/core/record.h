@@ -122,10 +122,10 @@ const char *availability_name(enum availability availability);
 
 /* How much of the swarm a manager's report covers. */
 enum swarm_word {
-    SWARM_WORD_NONE,  /* not a manager, or no current data */
-    SWARM_WORD_PART,  /* the keys from the first to the last exception */
-    SWARM_WORD_WHOLE, /* all nodes; those not listed are active */
-    SWARM_WORD_COUNT,
+    SWARM_REPORT_NONE,  /* not a manager, or no current data */
+    SWARM_REPORT_PART,  /* the keys from the first to the last exception */
+    SWARM_REPORT_WHOLE, /* all nodes; those not listed are active */
+    SWARM_REPORT_COUNT,
 };
 
 /* A node that is not active: its key (the hash of its NodeID without the last two bits) and its

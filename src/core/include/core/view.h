@@ -115,6 +115,6 @@ bool core_is_starting(const struct core *core);
  * is in mode quorum. */
 uint64_t core_abstains_ns(const struct core *core);
 /* Like core_is_starting(), but also true during the VIP's own hello [SPEC R40]. */
-bool core_is_asking(const struct core *core, uint8_t vip);
+bool core_is_in_hello(const struct core *core, uint8_t vip);
 
 #endif

@@ -38,7 +38,7 @@ void problems_judge(const struct snapshot *facts, struct problems *ret);
 /* Adapts the commands in the remedies to the deployment: see advice_adapt(). */
 void problems_adapt(struct problems *problems, const struct snapshot *facts);
 /* Parses a status, then judges and adapts it. `socket` is where it came from, or NULL. */
-void problems_find_at(const json_t *json, const char *socket, struct problems *ret);
+void problems_find(const json_t *json, const char *socket, struct problems *ret);
 
 /* Adds `status`, `problems` (the worst first), `problem_codes` and `problem_remedies` to `facts`.
  */

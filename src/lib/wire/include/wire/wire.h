@@ -118,7 +118,7 @@ struct wire {
 };
 
 /* Copies the keyring. The incarnation and the order of the nodes must match the core_config. */
-void wire_init_derived(struct wire *wire, const struct keyring *keyring, uint64_t incarnation);
+void wire_init(struct wire *wire, const struct keyring *keyring, uint64_t incarnation);
 /* Replaces the keyring after a reload, and resets the state of the slots in the set `nodes`. No
  * datagram is accepted twice, and no counter is reused. */
 void wire_reconfigure(struct wire *wire, const struct keyring *keyring, uint64_t nodes);

@@ -156,27 +156,17 @@ def table(head, rows):
 
 
 def summary(results):
-    """The opening sentences and the table of headline figures."""
-    texts, rows = [], []
+    """The opening sentence and the table of headline figures."""
+    rows = []
     for row in HEADLINE:
         medians = [typical(values(results, row, program), row[3]) for program in PROGRAMS]
         cells = [amount(median, row[3]) for median in medians]
-        texts.append(cells)
         rows.append([row[0], *(f"**{cell}**" if median == min(medians) and len(set(cells)) > 1
                                else cell for cell, median in zip(cells, medians))])
-    dies, quorum, stop, _, loss, cpu, traffic, _ = texts
     text = (
         "This page compares vipgossip with keepalived on three nodes, both at an interval of "
         f"{subject.INTERVAL_MS} ms (vipgossip's default is "
-        f"{subject.VipgossipDefault.interval_ms} ms). "
-        f"When the holder's host dies, clients see an outage of {dies[0]} with vipgossip and "
-        f"{dies[1]} with keepalived. "
-        f"In mode quorum, which prevents split brain, vipgossip needs {quorum[0]}. "
-        f"A clean shutdown interrupts service for {stop[0]}, against {stop[1]} with keepalived. "
-        f"With 30 % packet loss for {scenarios.LOSS_SECONDS} s, the count of needless failovers "
-        f"is {loss[0]} for vipgossip and {loss[1]} for keepalived. "
-        f"An idle vipgossip cluster uses {cpu[0]} of CPU time and sends {traffic[0]}; "
-        f"keepalived uses {cpu[1]} and sends {traffic[1]}.")
+        f"{subject.VipgossipDefault.interval_ms} ms).")
     return [*paragraph(text), *table(["Median; the better figure is bold", *PROGRAMS], rows)]
 
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The processes of this network namespace, from /proc. Containers with a network of their own do
- * not count. The owner of a socket may be in any namespace.
+ * Finds processes in /proc. A search by name covers only this network namespace, which excludes
+ * containers with their own network. A search by socket covers all namespaces.
  */
 #include "doctor.h"
 
@@ -27,8 +27,8 @@ static bool read_link(const struct doctor *doctor, const char *path, char text[s
     return length > 0;
 }
 
-/* A process that this user may not inspect counts as local. An exiting one has a name but no
- * namespace. */
+/* True if the process shares this network namespace, or cannot be inspected. An exiting process
+ * still has a name, but no namespace. */
 static bool shares_network(const struct doctor *doctor, long pid)
 {
     char path[DOCTOR_PATH_MAX];
@@ -43,7 +43,6 @@ static bool shares_network(const struct doctor *doctor, long pid)
     return strcmp(ours, theirs) == 0;
 }
 
-/* A zombie has no network namespace any more. */
 static bool is_dead(const struct doctor *doctor, long pid)
 {
     char path[DOCTOR_PATH_MAX];

@@ -25,15 +25,15 @@
 #include <unistd.h>
 
 #define LISTEN_MS       2200 /* VRRP and CARP advertise every second by default */
-#define UNPRIVILEGED_MS 800  /* for ICMP alone */
-#define REPEAT_MS       400  /* the first datagram may have waited for ARP, or was lost */
+#define UNPRIVILEGED_MS 800  /* enough for ICMP errors */
+#define REPEAT_MS       400  /* the first packet may be lost or wait for ARP */
 /* A host sends "port unreachable" at most once a second per peer, and the daemon's heartbeats
  * compete for that, so the doctor sends more often than the daemon. */
 #define REPEAT_BESIDE_DAEMON_MS 5
-#define PROBES_OFTEN_MAX        4 /* with more peers the rate drops */
+#define PROBES_OFTEN_MAX        4 /* the rate drops with more peers than this */
 #define PACKET_BYTES            2048
 
-/* ICMP that names a firewall: administratively prohibited, for the network, the host, at all. */
+/* ICMP "administratively prohibited" codes, which indicate a firewall. */
 #define ICMP_CODE_NET_PROHIBITED  9
 #define ICMP_CODE_HOST_PROHIBITED 10
 #define ICMP_CODE_PROHIBITED      13
@@ -51,14 +51,14 @@ enum ear {
 struct probe {
     uint8_t node;
     uint8_t path;
-    bool awaits_arp; /* the peer's address was probed with ARP, and no reply has come */
+    bool awaits_arp; /* an ARP request to the peer is unanswered */
 };
 
 struct session {
     struct doctor *doctor;
     unsigned probe_count;
     struct probe probes[PROBES_MAX];
-    struct pollfd fds[EAR_COUNT + PROBES_MAX]; /* ears, then probes */
+    struct pollfd fds[EAR_COUNT + PROBES_MAX]; /* listeners, then probes */
 };
 
 static int64_t now_ms(void)
@@ -88,7 +88,7 @@ static void bind_own(const struct doctor *doctor, int fd, const struct probe *pr
     }
 }
 
-/* EPERM is what netfilter says when a rule of this host drops the datagram. */
+/* Netfilter returns EPERM when a local rule drops the packet. */
 static enum doctor_reach reach_of_errno(int error)
 {
     switch (error) {
@@ -182,8 +182,8 @@ static void read_verdict(struct session *session, unsigned index)
     }
 }
 
-/* A neighbour that does not answer within two seconds is not there; the kernel itself gives up a
- * second later. */
+/* Reports peers that have not replied to ARP by now as absent. The kernel would give up a second
+ * later. */
 static void look_for_neighbours(struct session *session)
 {
     const struct conf *conf = &session->doctor->conf;
@@ -214,7 +214,6 @@ static int open_vrrp(uint16_t ethertype, uint32_t offset, const uint8_t group[st
         BPF_STMT(BPF_RET | BPF_K, 0),
     };
     const struct sock_fprog program = {.len = sizeof(code) / sizeof(code[0]), .filter = code};
-    /* Protocol 0: nothing is received before the filter is set. */
     const int fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     const struct sockaddr_ll all = {.sll_family = AF_PACKET, .sll_protocol = htons(ethertype)};
 
@@ -237,7 +236,7 @@ static int open_vrrp(uint16_t ethertype, uint32_t offset, const uint8_t group[st
     return fd;
 }
 
-/* Lets pass datagrams that begin as a heartbeat does [SPEC D1], whatever their port is. */
+/* Opens a socket for UDP packets that start like a heartbeat [SPEC D1], on any port. */
 static int open_heartbeats(void)
 {
     struct sock_filter code[] = {
@@ -323,8 +322,8 @@ static const struct conf_address *address_of(const struct session *session, unsi
     return &session->doctor->conf.nodes[probe->node].addresses[probe->path];
 }
 
-/* The kernel keeps the ARP entry of a host that was switched off for half a minute or more, so the
- * silent peers on this link are asked directly. */
+/* Sends ARP requests to the silent peers on a local link. The kernel's cache is no help: it retains
+ * the entry of a dead host for half a minute or more. */
 static void ask_for_peers(struct session *session, bool is_first)
 {
     const struct host *host = &session->doctor->host;
@@ -462,7 +461,7 @@ static void hear(struct session *session, enum ear ear)
     }
 }
 
-/* --- the session --- */
+/* --- running the tests --- */
 
 static void open_probes(struct session *session)
 {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * gateway: a neighbour answers ARP or neighbour solicitations. The gateway process sends the probe
- * (gateway/process.h), because this process must not open a packet socket.
+ * The gateway check passes if a neighbour replies to ARP or a neighbour solicitation. The checker
+ * must not open packet sockets, so the gateway process sends the probe (gateway/process.h).
  */
 #include "gateway.h"
 
@@ -23,7 +23,7 @@ void gateway_answer(struct task *task, const struct ipc_neighbour *answer)
 
     if (task->kind != &check_gateway || !task->running ||
         !conf_address_equal(&address, &answer->address))
-        return; /* for another check, or too late */
+        return; /* the reply is late, or for another check */
     if (answer->error != 0)
         task_done(task, IPC_OUTCOME_FAILED, "%s: %s", name, strerror(answer->error));
     else

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * process: a process of that name runs, or the one in a pidfile. The name is that of the program
- * file, of the first argument or of the process itself, which the kernel cuts after 15 bytes. A
- * zombie does not count as running.
+ * The process check passes if a process of the given name, or the one in a pidfile, is running and
+ * is not a zombie. The name is matched against the base name of argv[0], and against the process
+ * name, which the kernel truncates to 15 bytes.
  *
- * A child looks, because a disk may hang, and so may /proc where it reads the memory of a process
- * that hangs. The child is a fork of a program with threads, so it only calls async-signal-safe
- * functions.
+ * The lookup runs in a child, because reading a disk or the /proc entry of a hung process may
+ * block. The child is forked from a threaded program, so it calls only async-signal-safe functions.
  */
 #include "spawn.h"
 #include "task.h"
@@ -27,11 +26,11 @@
 #define PATH_TEXT 64
 
 enum verdict {
-    RUNS = 0, /* exit codes */
+    RUNS = 0, /* the child's exit codes */
     RUNS_NOT = 1,
 };
 
-/* Prints the words in one line, and returns the result. */
+/* Prints the concatenated words, and returns `verdict`. */
 static enum verdict say(enum verdict verdict, const char *const words[])
 {
     for (size_t i = 0; words[i] != NULL; i++)
@@ -41,7 +40,8 @@ static enum verdict say(enum verdict verdict, const char *const words[])
 
 #define SAY(verdict, ...) say(verdict, (const char *const[]){__VA_ARGS__, NULL})
 
-/* Up to `size` - 1 bytes of the file, ended by a NUL. Their number, or -errno. */
+/* Reads up to `size` - 1 bytes of a regular file and appends a NUL. Returns the length or
+ * -errno. */
 static long read_file(const char *path, char *ret, size_t size)
 {
     /* open() must not wait for the writer of a named pipe. */
@@ -75,7 +75,7 @@ static bool read_proc(const char *pid, const char *name, char *ret, size_t size)
     return read_file(path, ret, size) > 0;
 }
 
-/* /proc/PID/stat is "PID (NAME) STATE ...", with anything at all in the name. */
+/* Parses /proc/PID/stat, "PID (NAME) STATE ...", where NAME may contain any character. */
 static bool is_running(const char *pid, char name[static COMM_MAX + 1])
 {
     char stat[512];

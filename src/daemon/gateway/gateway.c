@@ -16,7 +16,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* Limit per loop iteration, so that a flood delays nothing. */
+/* Limit per loop iteration, so that a flood cannot starve other work. */
 #define READS_MAX 64
 
 struct prober {
@@ -35,7 +35,7 @@ bool gateway_is_needed(const struct conf *conf)
     return is_needed;
 }
 
-/* Sends one probe. 0 or -errno. */
+/* Sends one probe. Returns 0 or -errno. */
 static int probe(const struct prober *prober, const struct conf_address *address)
 {
     struct host host;
@@ -54,7 +54,7 @@ static int probe(const struct prober *prober, const struct conf_address *address
     return result;
 }
 
-/* Is there a check for a gateway with this address? */
+/* True if a gateway check is configured for this address. */
 static bool is_gateway(const struct prober *prober, const struct conf_address *address)
 {
     struct conf_address gateway;
@@ -100,7 +100,7 @@ static void take_frames(const struct prober *prober, int frames)
     }
 }
 
-/* False: the parent has closed its socket. */
+/* Runs one loop iteration. Returns false once the parent has closed its socket. */
 static bool turn(const struct prober *prober, const struct gateway_setup *setup)
 {
     struct pollfd sources[] = {{.fd = setup->parent_fd, .events = POLLIN},

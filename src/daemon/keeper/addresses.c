@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * addresses: what the kernel has of each configured address, and the batches that change it.
+ * addresses: sends address changes to the kernel in batches, and removes VIPs and leftovers.
  */
 #include "state.h"
 
@@ -81,18 +81,12 @@ int addresses_run(struct keeper *keeper, struct piece *piece)
         if (item->error == 0)
             address->ours = item->verb != RTNETLINK_REMOVE;
         else if (item->error == -EEXIST)
-            address->foreign_ifindex = item->ifindex; /* until a dump shows that it is ours */
+            address->foreign_ifindex = item->ifindex; /* unless a dump shows that it is ours */
     }
     return result;
 }
 
-/*
- * withdraw: removes addresses from the kernel, and what follows them. Functions that return an int
- * return 0 if the kernel has confirmed it, and else -errno.
- */
-
-/* Leftovers are removed until there are none; if they come back more often than this, another
- * program adds them. */
+/* If leftovers reappear more often than this, another program is adding them. */
 #define LEFTOVER_ROUNDS_MAX 8
 
 int addresses_remove_vip(struct keeper *keeper, unsigned vip)
@@ -156,7 +150,7 @@ int addresses_remove_all(struct keeper *keeper)
 
 struct leftovers {
     struct keeper *keeper;
-    bool strays_only; /* skip those on their VIP's interface */
+    bool strays_only; /* skip addresses that are on their VIP's interface */
     size_t count;
     struct kernel_address found[RTNETLINK_BATCH_IPV4];
 };
@@ -174,8 +168,7 @@ static void collect_leftover(void *arg, struct nlmsghdr *message)
         return;
     ours = kernel_address_is_ours(&address, keeper->kernel_has_mark);
     if (leftovers->strays_only) {
-        /* Without marks, addresses that this run added without a lifetime are recognised by their
-         * flags. */
+        /* Without kernel marks, only its flags identify an address added with no lifetime. */
         ours = ours || (!keeper->kernel_has_mark && kernel_address_looks_ours(&address));
         ours = ours && interfaces_find_address(keeper, address.ifindex, &address.address) == NULL;
     }
@@ -189,7 +182,7 @@ static void forget_leftovers(void *arg)
     ((struct leftovers *)arg)->count = 0;
 }
 
-/* How many were removed, or -errno. */
+/* Returns the number of addresses removed, or -errno. */
 static int remove_all(struct keeper *keeper, bool strays_only)
 {
     size_t removed = 0;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Adding, renewing and removing the addresses of VIPs. */
+/* Adding, renewing and removing the addresses of VIPs. An int result is 0 or -errno. */
 #ifndef KEEPER_ADDRESSES_H
 #define KEEPER_ADDRESSES_H
 
@@ -21,35 +21,35 @@ struct piece {
 };
 
 enum job {
-    JOB_ADD,    /* renews addresses that already exist */
-    JOB_RENEW,  /* skips missing addresses, which others have removed */
-    JOB_REMOVE, /* skips addresses of other programs, and those that went with their interface */
+    JOB_ADD,    /* also renews addresses that already exist */
+    JOB_RENEW,  /* skips addresses that another program has removed */
+    JOB_REMOVE, /* skips other programs' addresses, and those whose interface is gone */
 };
 
-/* Returns the request for an address, an index of conf.addresses, without verb and lifetime. */
+/* Returns the request for conf.addresses[index], without a verb or lifetime. */
 struct rtnetlink_item addresses_item(struct keeper *keeper, unsigned vip, unsigned index);
 
-/* Fills `piece` from address `next` of the VIP on: one family, and no more than a batch takes.
- * Returns where the next piece begins. */
+/* Fills a batch with addresses of one family, starting at the VIP's address `next`. Returns the
+ * start of the following batch. */
 unsigned addresses_fill(struct keeper *keeper, unsigned vip, unsigned next, enum job job,
                         struct piece *piece);
 /* Sends the batch and records what the kernel confirmed. Returns 0 or the first error. */
 int addresses_run(struct keeper *keeper, struct piece *piece);
 
-/* Removes the addresses of a VIP. After a failure it is tried again. */
+/* Removes a VIP's followers and addresses. A failure is retried later. */
 int addresses_remove_vip(struct keeper *keeper, unsigned vip);
-/* Removes one address of a VIP, which a reload takes away. */
+/* Removes an address that a reload has dropped from the VIP. */
 void addresses_remove_one(struct keeper *keeper, unsigned vip, unsigned index);
 int addresses_remove_all(struct keeper *keeper);
 
-/* Removes what an earlier run left, on any interface. */
+/* Removes what an earlier run left behind, on any interface. */
 int addresses_remove_leftovers(struct keeper *keeper);
-/* Removes what is ours and not on the interface of its VIP. After a failure it is tried again. */
+/* Removes our addresses from interfaces other than their VIP's. A failure is retried later. */
 int addresses_remove_strays(struct keeper *keeper);
 
 /* --- holding.c --- */
 
-/* Adds the addresses of a VIP. 0: all are in the kernel; else -errno, and none is. */
+/* Adds all addresses of a VIP, or on failure none. */
 int holding_add(struct keeper *keeper, unsigned vip, uint64_t deadline_ns);
 
 /* Renews the next batch of lifetimes. Returns false if the keeper stalled; the caller must then

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Gratuitous ARP and neighbour advertisements, first broadcast and then unicast to the default
- * gateway. Each batch is sent only while this node may hold the VIP: a late one would undo the next
- * holder's announcement.
+ * announce: sends gratuitous ARP and neighbour advertisements, first by broadcast and then by
+ * unicast to the default gateway. Each batch is sent only while this node may hold the VIP, because
+ * a late one would override the next holder's announcement.
  */
 #include "state.h"
 
@@ -14,14 +14,14 @@
 #include <string.h>
 #include <sys/socket.h>
 
-/* Addresses in one piece; IPv4 sends two frames for each. */
+/* Addresses per batch; each IPv4 address needs two frames. */
 #define PIECE_ADDRESSES 16U
 _Static_assert(2 * PIECE_ADDRESSES <= PACKET_FRAMES_MAX, "a piece is sent at once");
 
 /* Delay after a full transmit queue; enough for a few hundred frames to leave. */
 #define QUEUE_WAIT_NS NS_PER_MS
 
-/* The longest that an announcement waits for the kernel to accept packets for a new address. */
+/* Maximum wait for the kernel to accept packets for a new address. */
 #define LOCAL_WAIT_MAX_NS (100 * NS_PER_MS)
 
 struct batch {
@@ -30,8 +30,8 @@ struct batch {
     struct frame frames[PACKET_FRAMES_MAX];
 };
 
-/* With a virtual MAC address, the last frame still comes from the interface's own, so that the
- * other nodes know who has sent it. */
+/* Even with a virtual MAC address, the last frame has the interface's own as its Ethernet source,
+ * so that other nodes can identify the sender. */
 static void batch_add(struct batch *batch, const struct interface *interface,
                       const struct conf_address *address, bool router)
 {
@@ -46,7 +46,7 @@ static void batch_add(struct batch *batch, const struct interface *interface,
     frame_set_source(&batch->frames[batch->count - 1], interface->mac);
 }
 
-/* The gateway of a family, if it is known to the kernel. */
+/* Returns the default gateway, or NULL if its MAC address is unknown. */
 static const struct gateway *gateway_of(struct keeper *keeper, struct interface *interface,
                                         uint8_t family)
 {
@@ -92,7 +92,7 @@ static void fill(struct keeper *keeper, unsigned vip, unsigned end, struct batch
             if (gateway == NULL)
                 continue;
         }
-        /* Without the flag, neighbours drop a router from their lists [RFC 4861 7.2.5]. */
+        /* Without the router flag, neighbours would drop this default router [RFC 4861 7.2.5]. */
         if (address->family == AF_INET6 && !asked) {
             router = rtnetlink_forwards_ipv6(&keeper->netlink, interface->ifindex);
             asked = true;
@@ -121,7 +121,7 @@ static bool is_too_early(struct keeper *keeper, unsigned vip, const struct inter
     return false;
 }
 
-/* Returns 0, or -EAGAIN if the piece has to be sent again later. */
+/* Returns 0, or -EAGAIN if the batch must be retried later. */
 static int send_piece(struct keeper *keeper, unsigned vip, const struct interface *interface,
                       unsigned end)
 {

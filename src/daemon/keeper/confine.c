@@ -28,9 +28,9 @@
     }
 
 static const struct sandbox_call calls[] = {
-    SOCKET(AF_PACKET, SOCK_RAW),   /* listens for other owners of a VIP */
-    SOCKET(AF_PACKET, SOCK_DGRAM), /* and for beacons */
-    SOCKET(AF_UNIX, SOCK_DGRAM),   /* names of interfaces */
+    SOCKET(AF_PACKET, SOCK_RAW),   /* detects address conflicts */
+    SOCKET(AF_PACKET, SOCK_DGRAM), /* receives beacons */
+    SOCKET(AF_UNIX, SOCK_DGRAM),   /* looks up interface names */
     SOCKET(AF_INET, SOCK_DGRAM),
     SOCKET(AF_INET6, SOCK_DGRAM),
     {SCMP_SYS(bind), {{0}}},
@@ -46,7 +46,7 @@ static const struct sandbox_call calls[] = {
     {SCMP_SYS(sendmmsg), {{0}}},
     {SCMP_SYS(ioctl), {{1, SANDBOX_WHOLE, SIOCGIFNAME}}},
     {SCMP_SYS(ioctl), {{1, SANDBOX_WHOLE, SIOCGIFINDEX}}},
-    {SCMP_SYS(pidfd_send_signal), {{0}}}, /* its only pidfd is the engine's */
+    {SCMP_SYS(pidfd_send_signal), {{0}}}, /* the keeper's only pidfd is the engine's */
 };
 
 int confine_keeper(const struct confine *confine)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * confine: the keeper gives up what it does not need any more, before the engine runs: capabilities
- * (privilege.h), the file system, and system calls.
+ * confine: before the engine starts, the keeper drops the capabilities, file access and system
+ * calls that it no longer needs.
  */
 #ifndef KEEPER_CONFINE_H
 #define KEEPER_CONFINE_H

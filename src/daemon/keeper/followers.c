@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * followers: what follows a VIP in the kernel, such as its routes. A follower comes after the
- * addresses and goes before them. It cannot fail the VIP: it logs what is missing and tries again.
- * Each one is a file, and a row of the table in followers.c.
+ * followers: kernel objects that move with a VIP, such as its routes. They are added after the
+ * addresses and removed before them. A follower never fails the VIP: it logs the error and retries.
  */
 #include "state.h"
 
@@ -22,7 +21,7 @@ struct follower {
     void (*due)(struct keeper *keeper);
 };
 
-/* Added in this order, and removed in the opposite one. */
+/* Followers are added in this order and removed in reverse. */
 static const struct follower followers[] = {
     {.open = virtual_mac_open,
      .close = virtual_mac_close,

@@ -12,35 +12,33 @@ struct keeper;
 
 /* --- followers.c --- */
 
-/* Opens what cannot be opened in the sandbox. */
+/* Opens the descriptors that the sandbox would forbid. */
 void followers_open(struct keeper *keeper);
-/* Removes what would outlive the process, once no address is left. */
+/* Removes objects that would outlive the process. Call it after all addresses are gone. */
 void followers_close(struct keeper *keeper);
-/* Removes what an earlier run left. May be called without followers_open(). */
+/* Removes what an earlier run left behind. Does not need followers_open(). */
 void followers_remove_leftovers(struct keeper *keeper);
 
 /* Runs just before the VIP's addresses are added. followers_remove() follows if that fails. */
 void followers_prepare(struct keeper *keeper, unsigned vip);
 
-/* Adds what belongs to a VIP that is held. Called again after a reload. */
+/* Adds the followers of a held VIP. Called again after a reload. */
 void followers_add(struct keeper *keeper, unsigned vip);
-/* Removes the VIP's followers, if there are any. */
 void followers_remove(struct keeper *keeper, unsigned vip);
 
-/* Removes what `after` does not have. `replaced`: a bit per VIP whose slot another one gets. */
+/* Removes objects that `after` no longer has. `replaced` has a bit for each VIP slot that the
+ * reload reassigns. */
 void followers_before_reload(struct keeper *keeper, const struct conf *after, uint32_t replaced);
 void followers_after_reload(struct keeper *keeper);
 
-/* Returns when followers_due() next has work. */
 uint64_t followers_next_ns(const struct keeper *keeper);
 void followers_due(struct keeper *keeper);
 
 /* --- routes.c --- */
 
-/* A route of the configuration. */
 struct route {
     bool ours; /* present at the last check */
-    int error; /* -errno: why it is missing */
+    int error; /* -errno of the last attempt to add it */
 };
 
 struct routes {
@@ -61,13 +59,13 @@ void routes_due(struct keeper *keeper);
 void routes_add_network(struct keeper *keeper, unsigned vip);
 
 struct metrics {
-    uint32_t of[CONF_VIPS_MAX]; /* of the present or last tenure; 0: the VIP is not routed */
+    uint32_t of[CONF_VIPS_MAX]; /* current or last metric; 0: the VIP is not routed */
     int errors[CONF_VIPS_MAX];  /* last logged -errno */
     uint32_t added;             /* bit per VIP whose routes may be in the kernel */
     uint64_t next_ns;           /* when to restore missing routes */
 };
 
-/* Takes the epoch of IPC_ADD, before the addresses are added. */
+/* Derives a routed VIP's metric from the epoch in IPC_ADD. Call it before adding the addresses. */
 void routes_set_metric(struct keeper *keeper, unsigned vip, uint32_t epoch);
 
 void metric_remove_leftovers(struct keeper *keeper);
@@ -82,7 +80,7 @@ void metric_due(struct keeper *keeper);
 enum virtual_mac_phase {
     VIRTUAL_MAC_OFF,
     VIRTUAL_MAC_HELD,
-    VIRTUAL_MAC_LINGERS, /* released a moment ago; frames are still accepted */
+    VIRTUAL_MAC_LINGERS, /* just released; frames are still accepted */
 };
 
 struct virtual_mac_fault {
@@ -90,15 +88,16 @@ struct virtual_mac_fault {
     int error; /* -errno */
 };
 
-/* What the kernel has for one VIP. It outlives the configuration that it was made from. */
+/* One VIP's tables in the kernel. Has its own copies of the settings, which a reload may
+ * replace. */
 struct virtual_mac {
-    uint32_t fingerprint;             /* of the last attempt's inputs; 0: no tables wanted */
+    uint32_t fingerprint;             /* hash of the last attempt's inputs; 0: no tables wanted */
     char table[MAC_RULES_NAME_BYTES]; /* empty: there is no link table */
     char guard[MAC_RULES_NAME_BYTES]; /* empty: there is no guard table */
     bool has_bridge_table;
     bool guard_is_exposed; /* before Linux 6.9, `nft flush ruleset` deletes it */
     struct virtual_mac_fault fault;
-    uint32_t id; /* of the VIP's name */
+    uint32_t id; /* name_id() of the VIP */
     uint8_t mac[CONF_MAC_BYTES];
     unsigned interface_count;
     struct {
@@ -107,16 +106,16 @@ struct virtual_mac {
     } interfaces[CONF_VIPS_MAX];
     enum virtual_mac_phase phase;
     enum mac_order order; /* last order sent */
-    bool was_held_long;   /* since the tables were made */
-    uint64_t due_ns;      /* of the next frame "hold", or the end of the lingering */
+    bool was_held_long;   /* MAC_HOLD_LONG was sent to these tables */
+    uint64_t due_ns;      /* time of the next "hold" frame, or the end of lingering */
 };
 
 struct virtual_macs {
     struct netlink netfilter;
-    int error;         /* -errno: `netfilter` could not be opened */
+    int error;         /* -errno if `netfilter` could not be opened */
     uint64_t check_ns; /* next check of the exposed guards */
     struct virtual_mac vips[CONF_VIPS_MAX];
-    struct virtual_mac_fault told[CONF_VIPS_MAX]; /* what the engine knows */
+    struct virtual_mac_fault told[CONF_VIPS_MAX]; /* as last reported to the engine */
 };
 
 /* Follower hooks; see followers.c. */
@@ -129,10 +128,10 @@ void virtual_mac_after_reload(struct keeper *keeper);
 uint64_t virtual_mac_next_ns(const struct keeper *keeper);
 void virtual_mac_due(struct keeper *keeper);
 
-/* Notes that a link has changed. It may be a new port of a bridge, which has to see "hold" soon. */
+/* Schedules an early "hold" frame after a link change, in case a bridge has gained a port. */
 void virtual_mac_note_link(struct keeper *keeper);
 
-/* Returns the MAC address with which this node answers for the VIP, or NULL: the interface's. */
+/* Returns the virtual MAC address if it is active for the VIP, otherwise NULL. */
 const uint8_t *virtual_mac_in_use(const struct keeper *keeper, unsigned vip);
 
 #endif

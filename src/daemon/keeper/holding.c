@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * holding: adds the addresses of a VIP to the kernel and renews them. All or none of them are
- * there: half a VIP would be worse than none.
+ * holding: adds a VIP's addresses, renews them, and removes them when their deadline passes. A VIP
+ * is added completely or not at all.
+ *
+ * In mode available the deadline is a timer that the engine rearms with each heartbeat
+ * (IPC_FD_DUE), so the keeper wakes only when the engine is late. In mode quorum, where the address
+ * lifetime is derived from the deadline, the engine sends it in a message.
  */
 #include "state.h"
 
@@ -12,14 +16,6 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/timerfd.h>
-
-/*
- * deadline: removes a VIP whose deadline has passed, and starts the renewals of the others.
- *
- * In mode available the deadline is in a timer that the engine sets with each heartbeat
- * [IPC_FD_DUE]. It wakes the keeper only when the engine is late. In mode quorum, where the
- * lifetime in the kernel follows from the deadline, a message tells it.
- */
 
 static bool is_covered(const struct keeper *keeper, unsigned vip)
 {
@@ -34,7 +30,8 @@ void holding_clear_timer(struct keeper *keeper)
     struct itimerspec left = never;
 
     (void)timerfd_settime(keeper->deadline.fd, 0, &never, &left);
-    if (left.it_value.tv_sec != 0 || left.it_value.tv_nsec != 0) /* set by the engine meanwhile */
+    /* the engine has just rearmed it */
+    if (left.it_value.tv_sec != 0 || left.it_value.tv_nsec != 0)
         (void)timerfd_settime(keeper->deadline.fd, 0, &left, NULL);
 }
 
@@ -60,7 +57,7 @@ uint64_t holding_next_ns(const struct keeper *keeper, unsigned vip, uint64_t now
     uint64_t next_ns;
 
     if (is_covered(keeper, vip))
-        state.deadline_ns = CLOCK_NEVER_NS; /* the engine's timer wakes this process */
+        state.deadline_ns = CLOCK_NEVER_NS; /* the engine's timer wakes the keeper */
     probe_ns = vip_probe_ns(&state, keeper->conf.interval_ns);
     next_ns = vip_next_ns(&state, now_ns);
     return probe_ns < next_ns ? probe_ns : next_ns;
@@ -100,7 +97,7 @@ static void deadline_passed(struct keeper *keeper, unsigned vip)
     if (held)
         log_warning("vip %s: %s; %s", keeper->conf.vips[vip].name, reason,
                     result == 0 ? "removed the addresses" : "could not remove the addresses");
-    /* A late engine must now show that it is alive, unless killing it would also remove VIPs that
+    /* A late engine must now prove that it is alive, unless killing it would also remove VIPs that
      * no other node could take [SPEC R48]. */
     if (held && !holds_as_sole(keeper) && keeper->engine.silent_end_ns == CLOCK_NEVER_NS)
         keeper->engine.silent_end_ns = clock_now_ns() + DEADLINE_SILENCE_NS;
@@ -116,7 +113,7 @@ static void renew(struct vip *vip)
     const uint32_t lifetime_s = vip_lifetime_s(vip, vip->deadline_ns, now_ns);
 
     if (lifetime_s == 0)
-        return; /* the last second has just run out */
+        return; /* less than a second is left by now */
     vip_renewed(vip, now_ns, lifetime_s);
     sweep_start(&vip->renew);
 }
@@ -162,7 +159,7 @@ bool holding_is_overdue(struct keeper *keeper)
     return false;
 }
 
-/* --- holding --- */
+/* --- adding and renewing --- */
 
 static void log_refusal(struct keeper *keeper, unsigned vip, const struct piece *piece)
 {
@@ -217,11 +214,11 @@ static int add_once(struct keeper *keeper, unsigned vip, uint64_t deadline_ns)
                 log_refusal(keeper, vip, &piece);
             return result;
         }
-        /* This process may have been suspended just before the request. */
+        /* The keeper may have stalled just before sending the request. */
         if (clock_now_ns() >= piece.before_ns)
             return -ETIME;
         if (next < section->address_count)
-            holding_enforce_deadlines(keeper); /* the other VIPs do not wait for this one */
+            holding_enforce_deadlines(keeper); /* do not delay the other VIPs */
         if (clock_now_ns() >= deadline_ns)
             return -ETIME;
     }
@@ -250,7 +247,7 @@ int holding_add(struct keeper *keeper, unsigned vip, uint64_t deadline_ns)
 
     updates_read(keeper);
     result = add_allowed(keeper, vip, deadline_ns);
-    /* From here on only the new deadline counts. */
+    /* Cancel a pending removal: only the new deadline applies now. */
     if (state->phase == VIP_LEAVING)
         vip_gone(state);
     vip_set_deadline(state, deadline_ns);
@@ -283,7 +280,7 @@ void holding_set_sole(struct keeper *keeper, const struct ipc_message *request)
     state->is_lease_fixed = keeper->conf.vips[request->vip].has_kernel_lease;
     vip_set_sole(state, request->type == IPC_SOLE);
     state->sole_end = request->sequence;
-    followers_add(keeper, request->vip); /* their lifetimes follow those of the addresses */
+    followers_add(keeper, request->vip); /* update their lifetimes to match */
 }
 
 static void confirm_sole_end(struct keeper *keeper, unsigned vip)
@@ -317,8 +314,8 @@ bool holding_renew(struct keeper *keeper, unsigned vip)
     next = addresses_fill(keeper, vip, sweep->next, JOB_RENEW, &piece);
     result = addresses_run(keeper, &piece);
     if (clock_now_ns() >= piece.before_ns) {
-        /* This process was suspended. An address whose lifetime has ended may have been added
-         * again: it is removed at once if it must not be there, else it gets a shorter lifetime. */
+        /* The keeper stalled, so the renewal may have recreated an expired address. The caller
+         * removes it at once if it is overdue; otherwise it gets a shorter lifetime. */
         vip_not_renewed(&keeper->vips[vip]);
         sweep_stop(sweep);
         return false;

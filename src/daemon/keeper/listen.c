@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * listen: finds other hosts that use an address of a VIP. There is a socket per interface and
- * family, whose filter in the kernel passes only ARP packets and neighbour advertisements about
- * addresses of VIPs there. The engine is told which host it was, not what the frame contained, and
- * not too often. The ARP socket also passes link probes, whatever the family of the VIP (probe.c).
+ * listen: detects other hosts that use a VIP's address. Each interface has a socket per family,
+ * filtered for ARP packets and neighbour advertisements about its VIPs. The engine gets
+ * rate-limited reports of the sender, never the frame itself. The ARP socket also receives link
+ * probes, for VIPs of either family (probe.c).
  */
 #include "state.h"
 
@@ -17,7 +17,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* After this many frames in one iteration the socket is paused, so a flood delays nothing. */
+/* After this many frames in one iteration the socket is paused, to limit the cost of a flood. */
 #define READS_MAX 64
 #define QUIET_NS  (5 * NS_PER_MS)
 
@@ -58,7 +58,7 @@ static void collect(const struct keeper *keeper, const struct interface *interfa
         ret->words[ret->count++] = 0; /* the sender address of a probe */
 }
 
-/* Covers the filters of both families. */
+/* Hashes the filters of both families. */
 static uint32_t fingerprint_of(const struct keeper *keeper, const struct interface *interface)
 {
     uint32_t hash = FNV_START;
@@ -91,7 +91,8 @@ static void open_one(struct keeper *keeper, struct interface *interface, unsigne
     fd = packet_listen(interface->ifindex, family_of(family), &wanted);
     interface->listen_fds[family] = fd < 0 ? -1 : fd;
     interface->listen_ifindex = interface->ifindex;
-    memset(keeper->probes.began_ns, 0, sizeof(keeper->probes.began_ns)); /* replies were missed */
+    /* earlier replies were lost */
+    memset(keeper->probes.began_ns, 0, sizeof(keeper->probes.began_ns));
     interface->listen_fingerprint = fingerprint_of(keeper, interface);
     if (fd < 0) {
         interface->listen_retry_ns = clock_now_ns() + RETRY_NS;
@@ -176,9 +177,10 @@ static bool is_due(struct heard slots[static LISTEN_SLOTS], const uint8_t *mac, 
 }
 
 /*
- * Returns the MAC address of the host that uses the VIP, or NULL if the frame is to be ignored. A
- * virtual MAC address names no host, so the Ethernet source counts. Nodes send announcements and
- * replies to probes from their own; if those come from the virtual one, keepalived has sent them.
+ * Returns the MAC address of the host that uses the VIP, or NULL to ignore the frame. A virtual MAC
+ * address identifies no host, so the Ethernet source is used instead. Nodes send announcements and
+ * probe replies from their own MAC address; one sent from the virtual address comes from
+ * keepalived.
  */
 static const uint8_t *find_host(struct keeper *keeper, const struct lookup_entry *entry,
                                 const struct frame_binding *binding)

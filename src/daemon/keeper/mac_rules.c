@@ -21,14 +21,14 @@
 
 #define HOLD_MS (UINT64_C(3) * MAC_RULES_HOLD_EVERY_MS)
 #define LONG_MS (SOLE_NS / NS_PER_MS + HOLD_MS)
-#define YEAR_MS (UINT64_C(365) * 24 * 3600 * 1000) /* an update cannot remove a timeout */
+#define YEAR_MS (UINT64_C(365) * 24 * 3600 * 1000) /* an update cannot clear a timeout */
 
-#define HOOK_EGRESS        1      /* NF_NETDEV_EGRESS of Linux 5.16 */
-#define HOOK_BRIDGE_INPUT  0      /* NF_BR_PRE_ROUTING, whose header clashes with the C library's */
+#define HOOK_EGRESS        1      /* NF_NETDEV_EGRESS, since Linux 5.16 */
+#define HOOK_BRIDGE_INPUT  0      /* NF_BR_PRE_ROUTING; its header conflicts with libc's */
 #define HOOK_BRIDGE_OUTPUT 3      /* NF_BR_LOCAL_OUT */
-#define PRIORITY           (-510) /* before br_netfilter, and the rules of kept connections */
+#define PRIORITY           (-510) /* before br_netfilter and the rules for kept connections */
 #define PRIORITY_GUARD     (PRIORITY + 1)
-#define COLLECT_MS         60000 /* expired elements are harmless, so the kernel may sleep */
+#define COLLECT_MS         60000 /* expired elements are harmless, so collect them rarely */
 
 #define SET_HELD     "held"
 #define SET_RELEASED "released"
@@ -43,7 +43,7 @@
 #define VLAN_TAG   ((struct field){NFT_PAYLOAD_LL_HEADER, 12, 4})
 #define VLAN_ID    0x0fffU
 
-/* The kernel sends the option with the MAC address first. */
+/* Header fields. ND_OPTION relies on the kernel sending the link-layer address option first. */
 #define ARP_SENDER_MAC FIELD_NETWORK(8, ETH_ALEN)
 #define ARP_SENDER     FIELD_NETWORK(14, 4)
 #define ARP_TARGET     FIELD_NETWORK(24, 4)
@@ -65,7 +65,7 @@ uint32_t mac_rules_tag(uint32_t id, enum mac_order order)
     return id ^ flips[order];
 }
 
-/* --- what the tables share --- */
+/* --- shared by all tables --- */
 
 static const struct conf_vip *section_of(const struct mac_plan *plan)
 {
@@ -84,14 +84,14 @@ static void match_in_set(struct nftnl_rule *rule, struct field field, const char
     (void)expression_look_up(rule, set);
 }
 
-/* `key`: NFT_META_IIF or NFT_META_OIF. */
+/* Matches if the interface (`key` is NFT_META_IIF or NFT_META_OIF) is in the "held" set. */
 static void match_held(struct nftnl_rule *rule, uint32_t key)
 {
     expression_load_meta(rule, key);
     (void)expression_look_up(rule, SET_HELD);
 }
 
-/* Describes a set whose elements the rules add, and which expire. */
+/* Allocates a dynamic set with expiring elements. */
 static struct nftnl_set *expiring_set(const struct transaction *work, const char *name,
                                       uint32_t key_type, uint32_t key_bytes)
 {
@@ -136,7 +136,7 @@ static void set_type_host(struct nftnl_rule *rule)
     nftnl_expr_set_u32(type, NFTNL_EXPR_META_SREG, NFT_REG_1);
 }
 
-/* Begins a rule for ARP packets from the VIP that name another MAC address. */
+/* Begins a rule for ARP packets from the VIP whose sender MAC address is not `mac`. */
 static struct nftnl_rule *add_arp_rule(struct transaction *work, const uint8_t *mac)
 {
     struct nftnl_rule *rule = transaction_add_rule(work, CHAIN_ARP);
@@ -183,7 +183,8 @@ static void put_egress(struct transaction *work, const struct interface *interfa
     expression_decide(rule, NFT_GOTO, CHAIN_ND);
 }
 
-/* Puts all but the rules of CHAIN_ARP and CHAIN_ND, which see what a holder sends. */
+/* Adds the sets and egress chains. The caller fills CHAIN_ARP and CHAIN_ND, which see the ARP and
+ * ICMPv6 packets sent while the VIP is held. */
 static void put_outgoing(struct transaction *work, const struct mac_plan *plan, uint64_t hold_ms,
                          int32_t priority)
 {
@@ -209,8 +210,8 @@ static void put_outgoing(struct transaction *work, const struct mac_plan *plan, 
 
 /* --- the link table --- */
 
-/* The reply to a probe, whose target is 0.0.0.0, keeps its Ethernet source: that tells the other
- * nodes who has replied. The keeper's own announcements name the MAC address already. */
+/* Rewrites outgoing ARP to use `mac`. A reply to a probe (target 0.0.0.0) retains its Ethernet
+ * source, which identifies this node to its peers. The keeper's announcements need no rewriting. */
 static void put_arp(struct transaction *work, const uint8_t *mac)
 {
     struct nftnl_rule *rule = add_arp_rule(work, mac);
@@ -230,7 +231,8 @@ static void set_option(struct nftnl_rule *rule, uint8_t option, const uint8_t *m
     nftnl_expr_set_u32(store, NFTNL_EXPR_PAYLOAD_CSUM_OFFSET, ND_CHECKSUM_AT);
 }
 
-/* As with ARP, the reply to a probe keeps its Ethernet source. It goes to a multicast address. */
+/* Rewrites outgoing neighbour discovery to use `mac`. As with ARP, a reply to a probe, which is
+ * multicast, retains its Ethernet source. */
 static void put_nd(struct transaction *work, const uint8_t *mac)
 {
     struct nftnl_rule *rule;
@@ -246,7 +248,8 @@ static void put_nd(struct transaction *work, const uint8_t *mac)
     (void)expression_set(rule, FIELD_MAC_SOURCE, mac);
 }
 
-/* With the interface's own MAC address, a frame also passes a macvlan that keepalived has left. */
+/* Rewrites the destination to the interface's own MAC address, so that a macvlan left by keepalived
+ * cannot capture the frame. */
 static void put_ingress(struct transaction *work, const struct interface *interface,
                         const uint8_t *mac)
 {
@@ -285,8 +288,8 @@ static void mute_nd(struct transaction *work, uint8_t type, uint8_t option, cons
     expression_decide(rule, NFT_GOTO, CHAIN_MUTE);
 }
 
-/* Only a program's frames have a user. A program that announces the VIP has taken charge of it, be
- * it keepalived or a release that does not know this table, so the guard ends. */
+/* Drops the kernel's frames. A frame with a socket owner comes from a program, such as keepalived
+ * or an older release, that now manages the VIP; it passes and switches the guard off. */
 static void put_mute(struct transaction *work)
 {
     struct nftnl_rule *rule;
@@ -301,8 +304,8 @@ static void put_mute(struct transaction *work)
     expression_decide(transaction_add_rule(work, CHAIN_MUTE), NF_DROP, NULL);
 }
 
-/* The addresses may have been renewed a second after the last "hold", and the kernel removes them
- * about a second late. */
+/* The guard outlasts the lifetime by HOLD_MS: the addresses may be renewed a second after the last
+ * "hold", and the kernel expires them about a second late. */
 void mac_rules_put_guard(struct transaction *work, const struct mac_plan *plan)
 {
     const uint64_t lease_ms = section_of(plan)->kernel_lease_s * UINT64_C(1000);
@@ -317,16 +320,16 @@ void mac_rules_put_guard(struct transaction *work, const struct mac_plan *plan)
 
 /* --- the bridge table --- */
 
-/* Where a rule looks for a port, and for its VLAN. */
+/* Selects the bridge port and VLAN tag that a rule matches. */
 struct way {
     uint32_t port; /* NFT_META_IIF or NFT_META_OIF */
-    uint16_t tag;  /* the Ethernet type of the frames' VLAN tag; 0: they have none */
+    uint16_t tag;  /* EtherType of the VLAN tag; 0: untagged */
 };
 
 static const uint16_t vlan_tags[] = {0, ETH_P_8021Q, ETH_P_8021AD};
 #define VLAN_TAG_COUNT (sizeof(vlan_tags) / sizeof(vlan_tags[0]))
 
-/* Unlike expression_match_ethertype(), this sees a VLAN tag. */
+/* Matches the outermost EtherType, which expression_match_ethertype() skips if it is a VLAN tag. */
 static void match_type(struct nftnl_rule *rule, uint32_t operation, uint16_t type)
 {
     const uint16_t value = htons(type);
@@ -334,7 +337,7 @@ static void match_type(struct nftnl_rule *rule, uint32_t operation, uint16_t typ
     expression_match(rule, ETHER_TYPE, operation, &value);
 }
 
-/* Loads the key of a map of ports. Frames without a tag count as VLAN 0. */
+/* Loads the key for a port map: the port and the VLAN ID, which is 0 for untagged frames. */
 static void load_port(struct nftnl_rule *rule, struct way way)
 {
     if (way.tag != 0)
@@ -346,7 +349,7 @@ static void load_port(struct nftnl_rule *rule, struct way way)
     expression_mask(rule, NFT_REG32_01, way.tag == 0 ? 0 : htonl(VLAN_ID));
 }
 
-/* The map's values are the own MAC addresses of the interfaces that the ports lead to. */
+/* Adds a map from port and VLAN to the real MAC address of the VIP's interface. */
 static void add_port_map(struct transaction *work, const char *name)
 {
     struct nftnl_set *map = expiring_set(
@@ -392,8 +395,8 @@ static void put_take(struct transaction *work, const char *map)
     }
 }
 
-/* A former holder lingers only until the bridge has heard the next one. From then on the bridge
- * knows the way, and the frames of this host's guests have to go there. */
+/* A former holder stops accepting frames as soon as the bridge has seen the next holder, because
+ * traffic from local guests must then be forwarded there. */
 static void put_bridge_input(struct transaction *work, const uint8_t *mac)
 {
     const struct transaction_hook hook = {HOOK_BRIDGE_INPUT, PRIORITY, NULL};
@@ -436,7 +439,7 @@ void mac_rules_put_bridge(struct transaction *work, const struct mac_plan *plan)
     expression_decide(rule, NFT_GOTO, CHAIN_SWITCH);
 }
 
-/* mac_leftovers: removes the guard tables of killed keepers (mac_rules.h), for --cleanup. */
+/* --- removing the guard tables of killed keepers, for --cleanup --- */
 
 struct leftovers {
     struct netlink netfilter;
@@ -480,7 +483,7 @@ static void remove_if_guarded(void *arg, struct nlmsghdr *message)
                                      1, CLOCK_NEVER_NS);
 }
 
-/* The addresses go first: without the guard, the host would answer for them. */
+/* Removes the addresses first: without the guard, the host would answer ARP for them. */
 static int remove_guard(struct leftovers *found)
 {
     struct transaction work = transaction_begin(found->buffer, found->guard);
@@ -493,7 +496,7 @@ static int remove_guard(struct leftovers *found)
     return transaction_commit(&work, &found->netfilter);
 }
 
-/* A kernel without nftables has no guard. */
+/* Finds an orphaned guard table. Errors are ignored, since the kernel may lack nftables. */
 static bool find_guard(struct leftovers *found)
 {
     found->guard[0] = '\0';

@@ -27,20 +27,20 @@
 
 #include "nftables/transaction.h"
 
-#define MAC_RULES_PREFIX       "vipgossip-mac-" /* of the link table and the bridge table */
+#define MAC_RULES_PREFIX       "vipgossip-mac-" /* link table and bridge table */
 #define MAC_RULES_GUARD_PREFIX "vipgossip-guard-"
 #define MAC_RULES_NAME_BYTES   (sizeof(MAC_RULES_GUARD_PREFIX) + sizeof(struct transaction_suffix))
 
 #define MAC_RULES_HOLD_EVERY_MS 1000U
 
-/* Until the switches have heard the next holder, they deliver here what a planned move must not
- * lose: packets of kept connections, and those that this host routes. */
+/* How long a former holder still accepts frames. Until the switches learn the next holder's port,
+ * they deliver packets of kept connections and routed traffic here, which must not be lost. */
 #define MAC_RULES_LINGER_MS 300U
 
-/* What a RARP frame tells the tables. */
+/* The commands that a RARP frame can give the tables. */
 enum mac_order {
-    MAC_HOLD,      /* for three seconds */
-    MAC_HOLD_LONG, /* for as long as the addresses live on a node that nobody can replace */
+    MAC_HOLD,      /* hold for three seconds */
+    MAC_HOLD_LONG, /* hold for the extended address lifetime of a sole holder */
     MAC_RELEASE,
 };
 
@@ -51,10 +51,11 @@ struct mac_plan {
     uint32_t used; /* a bit per entry of `interfaces` */
 };
 
-/* Returns the tag of a frame. `id` is of the VIP's name: a group may share the MAC address. */
+/* Returns the tag for a RARP frame. `id` is the VIP's name_id(), as VIPs may share a MAC
+ * address. */
 uint32_t mac_rules_tag(uint32_t id, enum mac_order order);
 
-/* Each fills a table that the transaction has just created. */
+/* These functions fill a table that the transaction has just created. */
 void mac_rules_put_link(struct transaction *work, const struct mac_plan *plan);
 void mac_rules_put_bridge(struct transaction *work, const struct mac_plan *plan);
 void mac_rules_put_guard(struct transaction *work, const struct mac_plan *plan);

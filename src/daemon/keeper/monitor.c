@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * monitor: the kernel's netlink messages about links and addresses.
+ * monitor: receives netlink notifications about links and addresses.
  */
 #include "updates.h"
 
@@ -18,13 +18,13 @@
 #include <stddef.h>
 #include <sys/socket.h>
 
-/* A thousand addresses that come or go at once have to fit. */
+/* Large enough for a thousand simultaneous address changes. */
 #define BUFFER_BYTES (4 * 1024 * 1024)
 
-/* Datagrams in one call: a host with a flood of messages must not hold the keeper here. */
+/* Limit per call, so that a flood of notifications cannot block the keeper. */
 #define READS_MAX 8192
 
-/* Offsets in a message about an address, and of the first byte of an attribute. */
+/* Offsets in an address message, and of the value in an attribute. */
 #define TYPE_OFFSET       offsetof(struct nlmsghdr, nlmsg_type)
 #define ATTRIBUTES_OFFSET (sizeof(struct nlmsghdr) + sizeof(struct ifaddrmsg))
 #define VALUE_OFFSET      sizeof(struct nlattr)
@@ -37,14 +37,15 @@
 static int ignore_own_renewals(int fd)
 {
     struct sock_filter code[] = {
-        /* The filter sees 16-bit numbers in network order, netlink writes them in the host's. */
+        /* BPF loads 16-bit values in network byte order, but netlink uses host order. */
         BPF_STMT(BPF_LD | BPF_H | BPF_ABS, TYPE_OFFSET),
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, htons(RTM_NEWADDR), 0, 6),
         BPF_STMT(BPF_LDX | BPF_IMM, KERNEL_IFA_PROTO),
         BPF_STMT(BPF_LD | BPF_IMM, ATTRIBUTES_OFFSET),
         BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (uint32_t)(SKF_AD_OFF + SKF_AD_NLATTR)),
-        BPF_STMT(BPF_MISC | BPF_TAX, 0),                  /* offset of the mark; without one, 0: */
-        BPF_STMT(BPF_LD | BPF_B | BPF_IND, VALUE_OFFSET), /* then this is the type, never a mark */
+        /* X = offset of the mark, or 0 if absent */
+        BPF_STMT(BPF_MISC | BPF_TAX, 0),
+        BPF_STMT(BPF_LD | BPF_B | BPF_IND, VALUE_OFFSET), /* X = 0 loads the type, never a mark */
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, KERNEL_MARK, 1, 0),
         BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
         BPF_STMT(BPF_RET | BPF_K, 0),

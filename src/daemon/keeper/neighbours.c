@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: MIT
 /*
- * neighbours: evidence that this host can receive on the link of a VIP [SPEC R75]. The keeper
- * probes the gateway and a few other hosts, and any ARP packet or neighbour advertisement that
- * arrives counts. The kernel collects these frames in small sockets that are read only on demand,
- * so the traffic of a busy link never wakes the keeper.
+ * neighbours: the gateway and the other hosts on a VIP's link.
+ *
+ * They prove that this host can receive [SPEC R75]: the keeper probes a few of them, and any ARP
+ * packet or neighbour advertisement that arrives counts. These frames queue in small sockets that
+ * are read only on demand, so a busy link never wakes the keeper.
+ *
+ * The default gateway forwards most traffic to a VIP, so it gets unicast announcements. It may also
+ * reply for the VIP by proxy ARP, which is not a conflict. A proxy is recognized by its replies for
+ * a few sample addresses that it is unlikely to own [SPEC R81]. When in doubt the gateway counts as
+ * a proxy, because a false conflict would keep the VIP from being served.
  */
 #include "state.h"
 
@@ -16,20 +22,12 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/*
- * gateway: the MAC address of the default gateway on an interface. Most traffic to a VIP comes from
- * it, so it gets announcements of its own. It may answer for addresses of others (proxy ARP), and
- * that is no conflict. A proxy is recognized by its replies to probes for a few sample addresses,
- * which it is unlikely to have itself [SPEC R81].
- */
-
 struct gateway_search {
     unsigned ifindex;
     struct conf_address address; /* family 0: none so far */
 };
 
-/* The first default route through the interface that has a gateway; the kernel lists the best
- * metric first. */
+/* Takes the interface's first default route with a gateway; the kernel sorts them by metric. */
 static void visit_default_route(void *arg, struct nlmsghdr *message)
 {
     struct gateway_search *search = arg;
@@ -73,11 +71,11 @@ static void gateway_hear(struct gateway *gateway, const struct frame_binding *bi
 
 /* --- neighbours --- */
 
-/* Room for some dozen frames; READS_MAX empties it. */
+/* Holds a few dozen frames; READS_MAX is enough to drain it. */
 #define BUFFER_BYTES 16384
 #define READS_MAX    256
 
-/* VIPs on one interface request probes at the same moment, so they share them. */
+/* Minimum interval between probes. VIPs on one interface request them together and share them. */
 #define ASK_EVERY_NS (2 * NS_PER_MS)
 
 #define SILENT_NS  (30 * NS_PER_S)
@@ -115,7 +113,8 @@ void neighbours_close(struct interface *interface)
     neighbours->is_open = false;
 }
 
-/* A node is no use as a neighbour: it may be the one that has died. */
+/* True for the address of a node or VIP. These make poor neighbours, as they may have just
+ * failed. */
 static bool is_of_cluster(const struct keeper *keeper, const struct conf_address *address)
 {
     for (unsigned node = 0; node < keeper->conf.node_count; node++) {
@@ -209,7 +208,7 @@ void neighbours_check(struct keeper *keeper, struct interface *interface)
     (void)packet_send(keeper->packet_fd, interface->ifindex, frames, probes);
 }
 
-/* Fills in a probe for each gateway and each known host. Returns how many. */
+/* Builds a probe for each gateway and known host. Returns the number of frames. */
 static unsigned fill(struct keeper *keeper, struct interface *interface,
                      struct frame frames[static KEEPER_FAMILIES + NEIGHBOURS_MAX])
 {
@@ -266,23 +265,19 @@ void neighbours_ask(struct keeper *keeper, unsigned vip)
     (void)packet_send(keeper->packet_fd, interface->ifindex, frames, count);
 }
 
-/*
- * proxy: tells a gateway that has an address of a VIP, which is a conflict, from one that only does
- * proxy ARP for it [SPEC R81]. When in doubt the gateway counts as a proxy, because a false
- * conflict would keep the VIP from being served.
- */
+/* --- detecting proxy ARP --- */
 
-/* A proxy has this long to reply for the samples, plus twice the time that it took for the VIP. The
- * verdict must come before the last of a claim's probes, which are 50 ms apart [SPEC R66]. */
+/* Time for a proxy to reply for the samples, plus twice its reply time for the VIP. The result is
+ * needed before the last probe of a claim; those are 50 ms apart [SPEC R66]. */
 #define PATIENCE_NS (25 * NS_PER_MS)
 
-/* The probes of the samples, or their replies, may have been lost. */
+/* Interval for probing the samples again, in case frames were lost. */
 #define REPEAT_NS (3 * NS_PER_S)
 
 struct network_search {
     unsigned ifindex;
     struct conf_address address;
-    struct local_route network; /* the longest connected route to it; prefix 0: none so far */
+    struct local_route network; /* longest matching connected route; prefix 0: none */
 };
 
 static void visit_connected_route(void *arg, struct nlmsghdr *message)
@@ -316,7 +311,7 @@ static struct local_route find_network(struct keeper *keeper, const struct inter
     return search.network;
 }
 
-/* Skips this host's own addresses: its DHCP client would take a reply for a conflict. */
+/* Skips this host's own addresses, because its DHCP client would treat a reply as a conflict. */
 static void add_sample(const struct keeper *keeper, struct gateway *gateway,
                        const struct local_route *network, const struct conf_address *address)
 {
@@ -383,7 +378,7 @@ static bool may_be_proxy(struct keeper *keeper, unsigned vip, const struct frame
     struct gateway_proxy *proxy = &gateway->proxy;
     const uint64_t now_ns = clock_now_ns();
 
-    /* Linux as a proxy ignores probes, so the samples say nothing about its other replies. */
+    /* Linux proxy ARP ignores probes, so samples can only judge a reply to a probe. */
     if (binding->is_by_proxy || !binding->may_answer_probe || !interface->neighbours.is_open ||
         interface->neighbours.fds[family] < 0)
         return true;
@@ -391,7 +386,7 @@ static bool may_be_proxy(struct keeper *keeper, unsigned vip, const struct frame
         *proxy = (struct gateway_proxy){0};
         memcpy(proxy->mac, gateway->mac, FRAME_MAC_BYTES);
     }
-    neighbours_read(keeper, interface); /* finds the replies, and makes room for the next */
+    neighbours_read(keeper, interface); /* collects the replies and drains the socket */
     if (proxy->is_proven)
         return true;
     if (proxy->probed_ns == 0 || now_ns - proxy->probed_ns >= REPEAT_NS)

@@ -17,22 +17,22 @@ struct keeper;
 #define NEIGHBOURS_MAX 4
 
 struct neighbour {
-    struct frame_binding binding; /* IPv4 */
-    uint64_t check_ns;            /* when to probe it, unless heard earlier */
+    struct frame_binding binding; /* always IPv4 */
+    uint64_t check_ns;            /* next probe, unless a frame arrives first */
     unsigned misses;              /* consecutive unanswered probes */
 };
 
 struct neighbours {
     bool is_open;
     int fds[KEEPER_FAMILIES]; /* collect all ARP and neighbour advertisements; never polled */
-    uint64_t read_ns;         /* when they were emptied last */
+    uint64_t read_ns;         /* when the sockets were last drained */
     uint64_t received_ns;     /* lower bound of the last arrival; 0: none */
     uint64_t asked_ns;
     unsigned count;
-    struct neighbour hosts[NEIGHBOURS_MAX]; /* the newest first */
+    struct neighbour hosts[NEIGHBOURS_MAX]; /* newest first */
 };
 
-/* Opens the sockets that collect the neighbours' frames, beside those of listen.c. */
+/* Opens the collecting sockets, for each family that listen.c has a socket for. */
 void neighbours_open(struct interface *interface);
 void neighbours_close(struct interface *interface);
 /* Reads the collected frames and remembers their senders. */
@@ -40,8 +40,8 @@ void neighbours_read(struct keeper *keeper, struct interface *interface);
 /* Remembers a host, unless it is a node or has the address of a VIP. */
 void neighbours_add(const struct keeper *keeper, struct interface *interface,
                     const struct frame_binding *host);
-/* Probes the hosts that have been silent, and forgets those that do not reply: a failover would
- * wait for them. To be called only while this host is known to receive. */
+/* Probes silent hosts and forgets those that do not reply, because a failover would wait for them.
+ * Call it only while this host is known to be receiving. */
 void neighbours_check(struct keeper *keeper, struct interface *interface);
 /* True if there is a gateway or another host to probe. */
 bool neighbours_exist(struct keeper *keeper, struct interface *interface);
@@ -50,11 +50,11 @@ void neighbours_ask(struct keeper *keeper, unsigned vip);
 
 #define GATEWAY_SAMPLES_MAX 4
 
-/* What is known about the proxy ARP of one MAC address. */
+/* The state of proxy ARP detection for one MAC address. */
 struct gateway_proxy {
     uint8_t mac[FRAME_MAC_BYTES];
     bool is_proven;     /* it replied to a probe for a sample */
-    uint64_t probed_ns; /* when the samples were probed last; 0: never */
+    uint64_t probed_ns; /* when the samples were last probed; 0: never */
     uint64_t due_ns;    /* a proxy would have replied by this time */
     unsigned sample_count;
     struct conf_address samples[GATEWAY_SAMPLES_MAX];
@@ -69,12 +69,12 @@ struct gateway {
     struct gateway_proxy proxy;
 };
 
-/* Looks the gateway of `family` on `ifindex` up, unless that was done within the last second. */
+/* Looks up the interface's default gateway, at most once a second. */
 void neighbours_refresh_gateway(struct gateway *gateway, struct netlink *netlink, uint8_t family,
                                 unsigned ifindex);
 
-/* Classifies `mac`, the host that speaks for an address of the VIP in `binding`. May send probes,
- * so that the gateway's next frame can be judged. */
+/* Classifies the host `mac`, which claims a VIP's address in `binding`. May send probes that help
+ * classify the gateway's next frame. */
 enum ipc_frame neighbours_classify(struct keeper *keeper, unsigned vip,
                                    const struct frame_binding *binding, const uint8_t *mac);
 

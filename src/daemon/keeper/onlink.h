@@ -36,26 +36,25 @@ struct listen {
     uint8_t macs_told[CONF_VIPS_MAX][FRAME_MAC_BYTES]; /* interface MACs as last reported */
 };
 
-/* Opens the sockets that are missing and can be opened. */
+/* Opens any missing sockets on interfaces that are up. */
 void listen_open(struct keeper *keeper);
-/* Closing a packet socket blocks for 10 ms or more. */
+/* Closes all sockets. Each close() of a packet socket blocks for 10 ms or more. */
 void listen_close(struct keeper *keeper);
 void listen_close_interface(struct interface *interface);
-/* After a reload: closes the sockets whose filter is out of date, and forgets what the engine was
- * told. */
+/* Closes the sockets whose filter a reload has outdated, and resets the report history. */
 void listen_reconfigure(struct keeper *keeper);
-/* For poll(); KEEPER_FAMILIES per interface. Returns how many. */
+/* Fills KEEPER_FAMILIES poll entries per interface. Returns the number of entries. */
 unsigned listen_sources(const struct keeper *keeper, struct pollfd *ret);
 /* Returns when a paused socket is read again. */
 uint64_t listen_next_ns(const struct keeper *keeper);
 /* Reads received frames, and tells the engine which other hosts use a VIP. */
 void listen_read(struct keeper *keeper, const struct pollfd *sources, unsigned count);
-/* Tells the engine the MAC addresses of the VIPs' interfaces that it does not know. */
+/* Reports changed MAC addresses of the VIPs' interfaces to the engine. */
 void listen_tell_macs(struct keeper *keeper);
 
 /* --- probe.c --- */
 
-/* A frame that comes later is not the reply to a probe. */
+/* How long after a probe a frame can still be its reply. */
 #define PROBE_REPLY_NS (500 * NS_PER_MS)
 
 /* Counts the link probes and replies passed to the engine since `since_ns`. */
@@ -66,29 +65,28 @@ struct link_budget {
 
 struct probes {
     struct link_budget budgets[CONF_VIPS_MAX];
-    /* The address that the engine asked about, where the VIP's first one was probed in its place;
-     * 0: none. */
+    /* The address that the engine wants verified, if the VIP's first was probed instead; else 0. */
     uint16_t asked_for[CONF_VIPS_MAX];
-    uint64_t began_ns[CONF_VIPS_MAX];      /* the oldest probe that a reply may still belong to */
-    uint64_t verify_end_ns[CONF_VIPS_MAX]; /* a verification waits for its reply until then */
+    uint64_t began_ns[CONF_VIPS_MAX];      /* time of the oldest outstanding probe */
+    uint64_t verify_end_ns[CONF_VIPS_MAX]; /* when the pending verification times out */
 };
 
-/* Starts a round of probes for all addresses of the VIP. */
+/* Starts probing all addresses of the VIP. */
 void probe_start(struct keeper *keeper, unsigned vip);
-/* Starts a verification: one probe for the VIP's `index`-th address, if it has so many. */
+/* Starts a verification, which is a single probe for the VIP's address number `index`. */
 void probe_start_of(struct keeper *keeper, unsigned vip, uint16_t index);
-/* Sends a piece of the round. */
+/* Sends the next batch of probes. */
 void probe_step(struct keeper *keeper, unsigned vip);
 
-/* Repeats a verification that was answered with the virtual MAC address, to that address alone: a
- * network may pass the reply and drop frames to it. False: no verification was waiting. */
+/* Repeats a verification by unicast to the virtual MAC address that replied, because a network may
+ * pass the reply yet drop frames to that address. Returns false if no verification was pending. */
 bool probe_virtual_mac(struct keeper *keeper, const struct lookup_entry *entry);
 
 /* Sends a link probe for the VIP [SPEC R74]. */
 void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank);
 /* Replies to the link probe of `mac`, if this node may hold the VIP. */
 void probe_reply(struct keeper *keeper, unsigned vip, const uint8_t *mac);
-/* Handles a frame of another node's daemon. */
+/* Handles a link frame from another node's daemon. */
 void probe_take(struct keeper *keeper, struct interface *interface, const struct frame_link *link);
 
 /* --- sibling.c --- */
@@ -96,18 +94,18 @@ void probe_take(struct keeper *keeper, struct interface *interface, const struct
 /* Another interface of this host in the network of a VIP. */
 struct sibling {
     unsigned ifindex;              /* 0: none */
-    uint8_t mac[FRAME_MAC_BYTES];  /* all zero: not known, or it has none */
+    uint8_t mac[FRAME_MAC_BYTES];  /* all zero: unknown or none */
     uint8_t told[FRAME_MAC_BYTES]; /* as last reported to the engine */
 };
 
-#define SIBLINGS_MAX         (CONF_VIPS_MAX + 8) /* the interfaces of the VIPs are among them */
+#define SIBLINGS_MAX         (CONF_VIPS_MAX + 8) /* includes the VIPs' own interfaces */
 #define SIBLINGS_VIRTUAL_MAX 2
 
 struct sibling_socket {
     bool is_open;
     int fd;
-    uint32_t fingerprint; /* of its filter */
-    uint64_t quiet_ns;    /* reading pauses until then after a flood */
+    uint32_t fingerprint; /* hash of the filter */
+    uint64_t quiet_ns;    /* after a flood, reading pauses until then */
 };
 
 struct siblings {
@@ -126,11 +124,11 @@ uint64_t sibling_next_ns(const struct sibling_socket *socket);
 /* Notes the interfaces that have received an ARP broadcast about a VIP. */
 void sibling_read(struct keeper *keeper);
 
-/* Notes an address that belongs to no VIP. */
+/* Adds the interface of a non-VIP address, if its network contains a VIP. */
 void sibling_note_address(struct keeper *keeper, const struct kernel_address *address);
 void sibling_note_link(struct keeper *keeper, const struct kernel_link *link, bool gone);
 bool sibling_has_mac(const struct keeper *keeper, const uint8_t *mac);
-/* Tells the engine the MAC addresses that it does not know. */
+/* Reports new MAC addresses of siblings, and virtual ones, to the engine. */
 void sibling_tell(struct keeper *keeper);
 
 #endif

@@ -2,13 +2,13 @@
 /*
  * order: the position and scope of a VIP among the IPv4 addresses of its interface.
  *
- * Linux sorts these by scope, the narrowest (host) first, and then by age. SIOCGIFADDR, REDIRECT
- * and many programs take the first one for the host's address. Source selection takes the first one
- * whose scope is wide enough (inet_select_addr). So a VIP has the widest scope of the host's own
- * addresses on the interface and stands behind them. Where the host has none, scope host keeps the
- * VIP from becoming a source address. When the host's addresses change, the VIP is added again.
+ * Linux sorts these by scope, narrowest (host) first, and then by age. SIOCGIFADDR, REDIRECT and
+ * many programs treat the first one as the host's address, and source selection picks the first one
+ * with a wide enough scope (inet_select_addr). A VIP therefore gets the widest scope of the host's
+ * own addresses on the interface, and sorts after them. If there are none, host scope keeps the VIP
+ * from becoming a source address. When the host's addresses change, the VIP is added again.
  *
- * IPv6 needs none of this: a deprecated address is not chosen as source.
+ * IPv6 needs none of this: a deprecated address is not chosen as a source.
  */
 #include "state.h"
 
@@ -18,12 +18,12 @@
 #include <string.h>
 #include <sys/socket.h>
 
-/* A smaller number is a wider scope. RT_SCOPE_NOWHERE stands for "no such address". */
+/* The scopes seen during a dump. Smaller values are wider; RT_SCOPE_NOWHERE means no address. */
 struct survey {
     struct keeper *keeper;
-    uint8_t widest[CONF_VIPS_MAX];      /* of the host's addresses so far, by interface */
+    uint8_t widest[CONF_VIPS_MAX];      /* per interface: widest host address so far */
     uint8_t before[CONF_ADDRESSES_MAX]; /* `widest` when the dump reached the address */
-    uint8_t found[CONF_ADDRESSES_MAX];  /* the scope that the address has */
+    uint8_t found[CONF_ADDRESSES_MAX];  /* the address's actual scope */
 };
 
 /* Excludes the VIPs of another vipgossipd, or two daemons would keep reordering theirs. */
@@ -121,7 +121,7 @@ void order_prepare(struct keeper *keeper, unsigned vip)
     const struct conf_vip *section = &keeper->conf.vips[vip];
     struct order order;
 
-    /* An address that is there already keeps its position, which may be wrong by now. */
+    /* An existing address retains its position, which may now be wrong. */
     for (unsigned i = 0; i < section->address_count; i++)
         if (keeper->addresses[section->address_first + i].ours)
             keeper->vips[vip].check_order = true;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * overhear: copies the beacons of an open cluster to the engine before the host's firewall judges
- * them [SPEC J14]. The keeper only strips the IP and UDP headers; the engine checks the rest.
+ * overhear: copies an open cluster's beacons to the engine before the host's firewall can drop them
+ * [SPEC J14]. The keeper only strips the IP and UDP headers; the engine validates the rest.
  */
 #include "state.h"
 
@@ -16,7 +16,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* Limits the cost of a flood to keeper and engine. Lost beacons are repeated. */
+/* Rate limit that bounds the cost of a flood. Beacons are repeated, so a loss is harmless. */
 #define READS_MAX 16U
 #define WINDOW_NS (50 * NS_PER_MS)
 
@@ -91,7 +91,7 @@ static bool pass_on(struct keeper *keeper, unsigned index)
     const long length = packet_receive_beacon(keeper->overhear.fds[index], family_of(index),
                                               message.bytes, sizeof(message.bytes));
 
-    /* Messages that wait for the engine go first. A dead engine is noticed elsewhere. */
+    /* Queued messages have priority over beacons. A dead engine is detected elsewhere. */
     if (length > 0 && keeper->engine.outbox.count == 0)
         (void)ipc_packet_send(keeper->engine.fd, &message,
                               offsetof(struct ipc_overheard, bytes) + (size_t)length);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * pinger: verifies routed VIPs through the router [SPEC E2]. A standby pings the VIP and the
- * holder, and tells its engine what comes back. A holder confirms each ping to its VIP, and sends
- * that only to an address of the configuration.
+ * holder, and reports the replies to its engine. The holder confirms each ping to its VIP, but only
+ * to a configured node address.
  */
 #include "state.h"
 
@@ -17,7 +17,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* After each turn the sockets are left alone for a moment, so a flood delays no deadline. */
+/* Reading pauses after each batch, so that a flood cannot delay a deadline. */
 #define READS_MAX 32
 #define QUIET_NS  (20 * NS_PER_MS)
 
@@ -81,7 +81,7 @@ void pinger_send(struct keeper *keeper, const struct ipc_message *request)
         (void)send_to(keeper, address, &ping);
 }
 
-/* These two return the index, or -1. */
+/* find_node() and find_vip() return the index for a name_id(), or -1. */
 static int find_node(const struct conf *conf, uint32_t id)
 {
     for (int i = 0; i < conf->node_count; i++)
@@ -109,7 +109,7 @@ static void confirm(const struct keeper *keeper, const struct conf_node *standby
     (void)send_to(keeper, address != NULL ? address : &standby->addresses[0], &ping);
 }
 
-/* Returns enum ipc_pinged, or 0 if the message means nothing to a standby. */
+/* Returns the enum ipc_pinged to report, or 0 if the message is irrelevant to a standby. */
 static uint16_t news_of(const struct ping *ping)
 {
     if (ping->kind == PING_CONFIRMATION)

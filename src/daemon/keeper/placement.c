@@ -102,7 +102,7 @@ static void put(struct keeper *keeper, unsigned vip, unsigned index, uint8_t pla
     char text[CONF_ADDRESS_TEXT];
 
     if (address->ours)
-        settle_release_vip(keeper, vip); /* it is claimed again on the right interface */
+        settle_release_vip(keeper, vip); /* the engine then claims it again */
     if (address->ours) {
         update_later(keeper); /* removal failed, so retry later */
         return;
@@ -149,7 +149,7 @@ void placement_update(struct keeper *keeper)
         (void)updates_compare(keeper); /* a new interface's state is still unknown */
 }
 
-/* Finding the interface of a VIP by the routes. */
+/* --- finding a VIP's interface from the routes --- */
 
 /* Minimum interval between searches. A search blocks the loop, so the pause also grows by SEEK_REST
  * times its duration. */
@@ -270,7 +270,7 @@ static uint64_t seek_next_ns(const struct keeper *keeper)
     return CLOCK_NEVER_NS;
 }
 
-/* Reads the routes of one family per turn, so that deadlines are met between the two dumps. */
+/* Dumps one family per loop iteration, so that deadlines are enforced in between. */
 static void seek_step(struct keeper *keeper)
 {
     struct placement *placement = &keeper->placement;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Probes find out which host has the addresses of a VIP; listen.c reads the replies. A link probe
- * also reaches the holder's daemon, which replies only while its engine runs [SPEC R74].
+ * probe: finds out which host has a VIP's addresses; listen.c reads the replies. A link probe also
+ * reaches the holder's daemon, which replies only while its engine runs [SPEC R74].
  */
 #include "state.h"
 
@@ -38,8 +38,8 @@ void probe_start(struct keeper *keeper, unsigned vip)
         sweep_start(&keeper->vips[vip].probe);
 }
 
-/* Sends `link` to `to`, or to everybody if that is NULL. A frame that is lost is sent again by the
- * next probe. */
+/* Sends `link` to `to`, or broadcasts it if `to` is NULL. Errors are ignored, since probes
+ * repeat. */
 static void send_link(struct keeper *keeper, unsigned vip, struct frame_link link,
                       const uint8_t *to)
 {
@@ -54,8 +54,8 @@ static void send_link(struct keeper *keeper, unsigned vip, struct frame_link lin
     (void)packet_send(keeper->packet_fd, interface->ifindex, &frame, 1);
 }
 
-/* The holder's kernel replies too, even if its daemon is dead. That shows that this host receives.
- */
+/* The holder's kernel replies even if its daemon is dead, which proves that this host can
+ * receive. */
 void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
@@ -103,7 +103,8 @@ static void tell_link(struct keeper *keeper, unsigned vip, const struct frame_li
     engine_link_offer(keeper, &message);
 }
 
-/* The holder knows the clients of the VIP; a standby that started later may know no host at all. */
+/* Sends a standby one known neighbour. The holder has seen the VIP's clients, while a recently
+ * started standby may know no hosts. */
 static void share_neighbour(struct keeper *keeper, unsigned vip, const uint8_t *to)
 {
     struct interface *interface = interfaces_of_vip(keeper, vip);

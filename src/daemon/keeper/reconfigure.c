@@ -31,13 +31,13 @@ struct renamed {
     uint8_t interface_of[CONF_VIPS_MAX];
     struct loss losses[CONF_VIPS_MAX];
     struct address addresses[CONF_ADDRESSES_MAX];
-    bool stays[CONF_ADDRESSES_MAX];      /* by the former index */
-    bool interface_stays[CONF_VIPS_MAX]; /* likewise */
-    bool extended[CONF_VIPS_MAX];        /* has addresses that it did not have */
-    bool is_new_link[CONF_VIPS_MAX];     /* by interface */
+    bool stays[CONF_ADDRESSES_MAX];      /* by old address index */
+    bool interface_stays[CONF_VIPS_MAX]; /* by old interface index */
+    bool extended[CONF_VIPS_MAX];        /* the VIP has gained addresses */
+    bool is_new_link[CONF_VIPS_MAX];     /* by new interface index */
 };
 
-/* The new entry for the interface of that name; CONF_VIPS_MAX: there is no room for it. */
+/* Returns the new index of the named interface, or CONF_VIPS_MAX if the table is full. */
 static uint8_t rename_interface(const struct keeper *keeper, struct renamed *renamed,
                                 const char *name)
 {
@@ -122,8 +122,8 @@ static void warn_of_stray(const struct keeper *keeper, unsigned vip, unsigned in
               keeper->interfaces[keeper->interface_of[vip]].name);
 }
 
-/* Removes our addresses that are no longer configured. If that fails they stay until their lifetime
- * ends. Addresses on a renamed interface were tried before, and are only reported. */
+/* Removes addresses that are no longer configured; on failure they remain until they expire.
+ * Addresses on a renamed interface are only logged, since their removal has already failed. */
 static void remove_gone(struct keeper *keeper, const struct renamed *renamed)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
@@ -164,7 +164,7 @@ static void begin_vips(struct keeper *keeper)
     }
 }
 
-/* In an open cluster this node's own addresses may change. The will has a socket for each. */
+/* In an open cluster this node's addresses may change, and the will needs a socket for each. */
 static void take_conf(struct keeper *keeper, const struct conf *after)
 {
     const struct conf_node *own = &keeper->conf.nodes[keeper->self];
@@ -194,7 +194,7 @@ static void rename_all(struct keeper *keeper, const struct renamed *renamed)
     lookup_build(&keeper->conf, &keeper->lookup);
 }
 
-/* New interfaces and addresses are looked up as at a start. */
+/* Reads the state of new interfaces and addresses, as at startup. */
 static void look_around(struct keeper *keeper, const struct renamed *renamed)
 {
     if (updates_compare(keeper) < 0)
@@ -210,8 +210,8 @@ static void look_around(struct keeper *keeper, const struct renamed *renamed)
 static void extend(struct keeper *keeper, unsigned vip)
 {
     const int result = holding_add(keeper, vip, keeper->vips[vip].deadline_ns);
-    /* The rest of the lease is too short for a lifetime: the VIP is released, and claimed again
-     * with another lease. */
+    /* -ETIME means that too little of the lease is left. The engine then claims the VIP again with
+     * a new lease. */
     const unsigned reason = result == -ETIME ? IPC_LOST_DEADLINE : IPC_LOST_CONFLICT;
     const struct ipc_message lost = {.type = IPC_LOST,
                                      .vip = (uint16_t)vip,
@@ -292,9 +292,9 @@ void reconfigure_finish(struct keeper *keeper, int error)
 {
     struct reload *reload = &keeper->reload;
 
-    parent_link_read(keeper); /* the offer was sent to this process before the engine got it */
+    parent_link_read(keeper); /* the parent sent the offer here before it reached the engine */
     if (reload->offer == NULL)
-        return; /* no offer is pending */
+        return;
     if (error == 0)
         take_offer(keeper);
     free(reload->offer);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * request: the engine's messages, one after the other. Each is checked before use. An invalid one
- * ends the daemon, because the engine is faulty or compromised.
+ * request: validates and handles the engine's messages. An invalid one stops the daemon, because
+ * the engine is faulty or compromised.
  */
 #include "state.h"
 
@@ -79,7 +79,7 @@ static void handle(struct keeper *keeper, const struct ipc_message *message)
     case IPC_AWAKE:
         log_notice("the engine is responding again");
         break;
-    default: /* IPC_STOPPED: ipc_valid_from_engine() lets nothing else through */
+    default: /* IPC_STOPPED, the only other valid type */
         keeper->engine.has_stopped = true;
         break;
     }

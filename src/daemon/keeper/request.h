@@ -9,25 +9,25 @@ struct keeper;
 
 /* --- request.c --- */
 
-/* Carries out the engine's messages that have come. */
+/* Handles the engine's pending messages. */
 void request_read(struct keeper *keeper);
 
-/* Enforces the deadlines after a call that may have waited in the kernel. The engine's messages are
- * read before an address is removed, because they may have moved its deadline. */
+/* Enforces the deadlines after a call that may have blocked. Reads the engine's messages before
+ * removing an address, because they may extend its deadline. */
 void request_meet_deadlines(struct keeper *keeper);
 
-/* True if an engine that has ended shut down cleanly. Reads its last messages without carrying
- * anything out, but keeps the wills in them. */
+/* True if the exited engine shut down cleanly. Drains its remaining messages, storing any wills but
+ * executing no requests. */
 bool request_was_stopped(struct keeper *keeper);
 
 struct reload {
-    struct ipc_reload *offer; /* awaits the engine's verdict; NULL: none */
+    struct ipc_reload *offer; /* awaits the engine's decision; NULL: none */
     bool renamed;             /* interface indexes changed in this iteration */
-    uint32_t generation;      /* of the configuration: how many reloads were applied */
+    uint32_t generation;      /* number of reloads applied */
     uint32_t answered;        /* offers that the engine accepted or refused */
 };
 
-/* Handles the engine's verdict: 0 if its later messages use the new configuration, else -errno. */
+/* Applies the pending reload if the engine accepted it (`error` is 0), otherwise discards it. */
 void reconfigure_finish(struct keeper *keeper, int error);
 
 #endif

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: MIT
 /*
- * The configured routes of a VIP, added after its addresses and removed before them.
+ * routes: three followers that add routes: the configured ones, one to the VIP's network, and those
+ * that carry a routed VIP's metric.
  *
  * Only routes with vipgossip's mark are ever removed. Another program's route to the same network
  * stays and is logged as a conflict; the VIP is then held without its route.
  *
- * Each route is added again twice per address lifetime. That restores a deleted route, retries a
- * failed one, and renews the lifetime of an IPv6 route. If the daemon is killed, an IPv6 route
- * expires, and an IPv4 route with the VIP as source goes with the address. Other IPv4 routes stay
- * until the next start.
+ * Each configured route is added again at least twice per address lifetime. That restores a deleted
+ * route, retries a failed one, and renews an IPv6 route. If the daemon is killed, an IPv6 route
+ * expires, and an IPv4 route with the VIP as source disappears with the address. Other IPv4 routes
+ * stay until the next start.
  */
 #include "state.h"
 
@@ -169,7 +170,7 @@ void routes_remove_leftovers(struct keeper *keeper)
         const int result = remove_route(keeper, &keeper->conf.routes[i]);
 
         (void)conf_route_text(&keeper->conf.routes[i], text);
-        if (result < 0 && result != -EPERM) /* a witness, which adds none */
+        if (result < 0 && result != -EPERM) /* EPERM: a witness, which adds no routes */
             log_warning("cannot remove route %s, possibly left by an earlier run: %s", text,
                         strerror(-result));
         else if (result > 0)
@@ -184,7 +185,7 @@ static bool is_equal(const struct conf_route *a, const struct conf_route *b)
            strcmp(a->interface, b->interface) == 0;
 }
 
-/* The same route of the same VIP, or -1. */
+/* Returns the index of the same route of the same VIP in `after`, or -1. */
 static int find_after(const struct conf *after, unsigned vip, const struct conf_route *route)
 {
     const struct conf_vip *section = &after->vips[vip];
@@ -238,7 +239,7 @@ uint64_t routes_next_ns(const struct keeper *keeper)
     return CLOCK_NEVER_NS;
 }
 
-/* Half the shortest lifetime of a route. */
+/* Returns the check interval, at most half the shortest route lifetime. */
 static uint64_t rest_ns(const struct keeper *keeper)
 {
     uint64_t rest = LOOK_NS;
@@ -260,8 +261,8 @@ void routes_due(struct keeper *keeper)
 }
 
 /*
- * Adds a route to the network of a VIP in which the node has no address of its own; otherwise
- * replies would take another path. The kernel removes the route with the address.
+ * The network route: if the node has no address of its own in a VIP's network, replies would take
+ * another path, so a route is added. The kernel removes it with the address.
  *
  * This applies only if the interface is configured (otherwise such a route exists), and only to
  * IPv4, where the kernel ties a route to its source address.
@@ -270,7 +271,7 @@ void routes_due(struct keeper *keeper)
 struct search {
     const struct conf *conf;
     const struct conf_vip *section;
-    bool is_there[CONF_ADDRESSES_MAX]; /* a network that contains the address */
+    bool is_there[CONF_ADDRESSES_MAX]; /* a connected route contains the address */
 };
 
 static bool may_need(const struct conf_address *address)
@@ -324,25 +325,23 @@ void routes_add_network(struct keeper *keeper, unsigned vip)
 }
 
 /*
- * metric: shows a routing daemon how new the holder of a routed VIP is [SPEC E1]. FRR reads the
- * metric of an address. BIRD does not, so each address also gets a route with that metric. These
- * functions are a row of followers.c.
- */
-/*
- * A route has its address as source, which shows whether the address is still there after a kill.
- * The kernel removes an IPv4 route with its source, in the main table only. An IPv6 route merely
- * loses its source, and on lo it cannot expire, so it goes into a table that no packet looks at.
+ * Metric routes: the metric tells a routing daemon which holder of a routed VIP is the newest [SPEC
+ * E1]. FRR reads it from the address. BIRD cannot, so each address also gets a route.
+ *
+ * The route's source is the address, which shows after a kill whether the address still exists. The
+ * kernel removes an IPv4 route together with its source, but only in the main table. An IPv6 route
+ * merely loses its source and cannot expire on lo, so it goes into a table that no rule uses.
  */
 
 /* FRR reads the highest byte of a route's metric as its administrative distance. */
 #define METRIC_MAX UINT32_C(0xffffff)
 
-#define TABLE_IPV6 7112U /* docs/howto/routed.md names it */
+#define TABLE_IPV6 7112U /* documented in docs/howto/routed.md */
 
 /* Interval for restoring routes that another program has removed. */
 #define METRIC_CHECK_NS NS_PER_S
 
-/* Routes to one address that earlier runs may have left, each with another metric. */
+/* Maximum number of routes to one address, with different metrics, left by earlier runs. */
 #define LEFTOVERS_MAX 8
 
 void routes_set_metric(struct keeper *keeper, unsigned vip, uint32_t epoch)
@@ -373,7 +372,7 @@ static struct nl_msg *metric_request(int type, int flags, const struct conf_addr
     return request;
 }
 
-/* Adds the routes. With NLM_F_EXCL, those that are there cause no notification. */
+/* Adds the VIP's metric routes. With NLM_F_EXCL, existing ones cause no notification. */
 static void put_metric_routes(struct keeper *keeper, unsigned vip, int flags)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
@@ -427,7 +426,7 @@ void metric_add(struct keeper *keeper, unsigned vip)
     if (keeper->metrics.of[vip] == 0)
         return;
     keeper->metrics.added |= UINT32_C(1) << vip;
-    put_metric_routes(keeper, vip, NLM_F_REPLACE); /* restores a source that was lost */
+    put_metric_routes(keeper, vip, NLM_F_REPLACE); /* restores a lost source address */
 }
 
 void metric_remove(struct keeper *keeper, unsigned vip)

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
- * Tells the checker which VIPs are held, so that it starts and stops their systemd units. It is
- * told before an address is added and after it is removed.
+ * services: tells the checker which VIPs are held, so that it starts and stops their systemd units.
+ * The checker is notified before an address is added and after it is removed.
  *
  * Two kinds of services get a grace period without their VIP: those left by a crash of the daemon,
  * and those that served an address of another program such as keepalived. They are never stopped
  * while that program has the address.
+ *
+ * In mode quorum a VIP's units must stop here before they start on the next holder. The addresses
+ * are removed at once, but the reply to the engine waits until the checker reports the units
+ * stopped, or for service_stop_timeout. Meanwhile the node advertises "releasing" and keeps its
+ * votes, so no peer takes the VIP.
  */
 #include "state.h"
 
@@ -17,17 +22,10 @@
 #include <errno.h>
 #include <string.h>
 
-/*
- * In mode quorum a VIP's units must stop here before they start on the next holder. The addresses
- * are removed at once, but the reply to the engine waits until the checker reports the units
- * stopped, or for service_stop_timeout. Meanwhile the node advertises "releasing" and keeps its
- * votes, so no peer takes the VIP.
- */
-
 /* Limit per loop iteration, so that a flood cannot delay a deadline. */
 #define READS_MAX 64
 
-/* Notes that the VIP is about to be added, or has gone. */
+/* Records that the VIP is about to be added, or has been removed. */
 static void handover_note(struct keeper *keeper, unsigned vip, bool is_here)
 {
     const uint64_t wait_ns = conf_vip_stop_wait_ns(&keeper->conf.vips[vip]);
@@ -36,8 +34,8 @@ static void handover_note(struct keeper *keeper, unsigned vip, bool is_here)
     keeper->handover.vips[vip].is_owed = false;
 }
 
-/* No node takes over a VIP that a reload removes, and the engine gives a reload only a few seconds.
- * Without a checker no report comes. */
+/* True if waiting for the units is useless. Without a checker no report arrives. A VIP that a
+ * reload removes has no next holder, and the engine allows a reload only a few seconds. */
 static bool is_pointless(const struct keeper *keeper, unsigned vip)
 {
     const struct reload *reload = &keeper->reload;
@@ -73,7 +71,7 @@ void services_read(struct keeper *keeper)
         if (length <= 0)
             keeper->services.checker_fd = -1; /* the checker and the parent have exited */
         else if (length == sizeof(report) && report.serial == 0)
-            keeper->services.is_unsent = true; /* a new checker */
+            keeper->services.is_unsent = true; /* a restarted checker needs the list */
         else if (length == sizeof(report))
             keeper->handover.report = report;
     }
@@ -88,7 +86,7 @@ uint64_t services_stop_wait_ns(const struct keeper *keeper)
 
         longest_ns = wait_ns > longest_ns ? wait_ns : longest_ns;
     }
-    /* A wait that is under way may have begun with a longer timeout, before a reload. */
+    /* A wait in progress may have started with a longer timeout, before a reload. */
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         const uint64_t until_ns = keeper->handover.vips[vip].until_ns;
         const uint64_t now_ns = clock_now_ns();
@@ -126,7 +124,7 @@ static void finish(struct keeper *keeper, unsigned vip)
 void handover_due(struct keeper *keeper)
 {
     const struct handover *handover = &keeper->handover;
-    /* An older report may not know that the VIP has gone, or another one that shares a unit. */
+    /* A stale report may predate the removal of this VIP, or of one that shares a unit. */
     const uint32_t pending =
         handover->report.serial == handover->serial ? handover->report.pending : UINT32_MAX;
 

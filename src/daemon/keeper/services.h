@@ -12,30 +12,30 @@ struct keeper;
 /* --- services.c --- */
 
 struct services {
-    int checker_fd;                    /* -1: the checker is gone for good */
-    uint32_t held;                     /* bit per VIP: it is here, or about to be */
-    uint64_t settle_ns;                /* end of the grace period after the start */
+    int checker_fd;                    /* -1: the checker has exited permanently */
+    uint32_t held;                     /* bit per VIP that is held or about to be added */
+    uint64_t settle_ns;                /* end of the grace period after startup */
     bool is_settled;                   /* the grace period is over */
-    uint32_t told[CONF_VIPS_MAX];      /* as `vips` of struct ipc_held */
-    bool is_unsent;                    /* `told` is still to be sent */
-    uint64_t spared_ns[CONF_VIPS_MAX]; /* its services are left alone until then */
+    uint32_t told[CONF_VIPS_MAX];      /* the latest `vips` of struct ipc_held */
+    bool is_unsent;                    /* the list still has to be sent */
+    uint64_t spared_ns[CONF_VIPS_MAX]; /* end of the grace period for each VIP's services */
 };
 
-/* Notes that the VIP is about to be added, or has gone. */
+/* Records that the VIP is about to be added, or has been removed. */
 void services_note(struct keeper *keeper, unsigned vip, bool is_here);
-/* Tells the checker which VIPs are here, if that has changed. */
+/* Tells the checker which VIPs are held, if that has changed. */
 void services_tell(struct keeper *keeper);
 
 uint64_t services_next_ns(const struct keeper *keeper);
 void services_due(struct keeper *keeper);
 
 struct handover {
-    uint32_t serial;         /* of the last list sent to the checker */
+    uint32_t serial;         /* serial number of the last list sent */
     struct ipc_stops report; /* the checker's latest report */
     struct {
         uint64_t until_ns; /* end of the wait for the units; 0: not waiting */
         bool is_owed;      /* the engine waits for IPC_REMOVED */
-        uint64_t sequence; /* of the engine's latest request */
+        uint64_t sequence; /* sequence number of the engine's latest request */
     } vips[CONF_VIPS_MAX];
 };
 

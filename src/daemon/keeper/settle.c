@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * settle: acts on what updates.c has noted. A VIP that lost an address is removed as a whole where
- * needed, and the engine is told.
+ * settle: acts on the changes that updates.c has recorded. Removes VIPs whose interface is down,
+ * restores the order of addresses, and reports link states and lost addresses to the engine.
  */
 #include "state.h"
 
@@ -12,11 +12,6 @@
 #include <net/if.h>
 #include <stdio.h>
 #include <string.h>
-
-/*
- * link: acts on what updates.c has noted. A VIP whose interface is not up is removed, and the
- * engine is told of every change.
- */
 
 static void tell_link(struct keeper *keeper, unsigned vip, const struct interface *interface,
                       enum ipc_link state)
@@ -52,8 +47,7 @@ void settle_report_links(struct keeper *keeper)
     link_tell(keeper);
 }
 
-/* Removes the rest of a VIP whose interface is down: when the link comes back, another node may
- * hold it. */
+/* Removes a VIP whose interface is down, because another node may hold it when the link returns. */
 static void settle_down(struct keeper *keeper, unsigned vip, const struct interface *interface)
 {
     const struct ipc_message lost = {.type = IPC_LOST,
@@ -156,20 +150,17 @@ void settle_log_waiting(const struct keeper *keeper)
                                   false, text));
 }
 
-/*
- * reorder: moves the addresses of held VIPs behind the host's own again, see order.c.
- */
+/* --- moving VIPs behind the host's own addresses; see order.c --- */
 
-/* The requests that move one address, see move(). */
 #define MOVE_STEPS 5
 
 /*
- * Removes an address and adds it again, in one system call: the kernel changes neither scope nor
- * position in place. A copy with prefix 31 bridges the gap. Without it packets would be lost, and
- * the kernel would delete the routes that need the address. The final renewal tells programs that
- * follow netlink without regard to prefixes that the address is still there.
+ * Removes an address and adds it again in one system call, because the kernel cannot change its
+ * scope or position in place. A temporary /31 copy bridges the gap; without it packets would be
+ * lost and dependent routes deleted. The final renewal tells netlink listeners that ignore prefixes
+ * that the address still exists.
  *
- * 0, -ETIME if it was too late to begin, or another -errno.
+ * Returns 0, -ETIME if `before_ns` has passed, or another -errno.
  */
 static int move(struct keeper *keeper, const struct rtnetlink_item *wanted, uint64_t before_ns)
 {
@@ -192,7 +183,7 @@ static int move(struct keeper *keeper, const struct rtnetlink_item *wanted, uint
     return items[MOVE_STEPS - 1].error;
 }
 
-/* Gives the address the lifetime of a renewal, by the same rules. 0 or -errno, as move(). */
+/* Moves an address of a held VIP, with the lifetime that a renewal would set. Returns as move(). */
 static int move_held(struct keeper *keeper, const struct lookup_entry *entry, uint8_t scope)
 {
     struct vip *state = &keeper->vips[entry->vip];
@@ -231,7 +222,7 @@ static void settle_address(struct keeper *keeper, const struct lookup_entry *ent
         log_error("vip %s: cannot add %s again: %s", name, text, strerror(-result));
         settle_release_vip(keeper, entry->vip);
     }
-    holding_enforce_deadlines(keeper); /* deadlines do not wait for hundreds of addresses */
+    holding_enforce_deadlines(keeper); /* moving hundreds of addresses takes a while */
 }
 
 /* Moves the misplaced addresses, if a change was noted. */
@@ -247,7 +238,7 @@ static void reorder_settle(struct keeper *keeper)
     if (!is_due)
         return;
     if (order_survey(keeper, &order) < 0) {
-        order_note_all(keeper); /* again in the next turn, within a second */
+        order_note_all(keeper); /* retry in the next iteration, within a second */
         return;
     }
     for (unsigned i = 0; i < keeper->lookup.count; i++) {
@@ -259,7 +250,7 @@ static void reorder_settle(struct keeper *keeper)
     }
 }
 
-/* --- settle --- */
+/* --- lost addresses and conflicts --- */
 
 /* Each round may cause more notifications; any that remain wait for the next iteration. */
 #define SETTLE_ROUNDS_MAX 4
@@ -272,8 +263,8 @@ bool settle_is_pending(const struct keeper *keeper)
     return keeper->updates.resync || link_is_pending(keeper);
 }
 
-/* A notification carries the netlink port of the program that caused it. The first port is the pid;
- * libnl adds a counter in the higher bits. */
+/* A notification carries the netlink port of the program that caused it. That is normally its PID;
+ * libnl adds a counter in the high bits. */
 #define PID_BITS     0x3fffffU
 #define REMOVER_TEXT 48
 
@@ -303,7 +294,8 @@ static void settle_loss(struct keeper *keeper, unsigned vip)
     engine_link_send(keeper, &message);
 }
 
-/* The engine tells the other nodes: two hosts may answer for the VIP. */
+/* Reports addresses that another program owns. The engine warns the peers of a possible
+ * conflict. */
 static void tell_owners(struct keeper *keeper)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * sibling: other interfaces of this host in the network of a VIP, a wireless one beside a cable
- * say. Linux answers for every address of the host on each of them (arp_ignore 0), so the engine
- * tells the other nodes their MAC addresses too. A host of containers has hundreds of interfaces,
- * so only three kinds count: those with an address in such a network, those that receive an ARP
- * broadcast about a VIP, whatever addresses they have, and ports of a bond in mode balance-alb,
- * which replies to ARP with their MAC addresses.
+ * sibling: other interfaces of this host in a VIP's network, such as Wi-Fi beside a cable. Linux
+ * answers ARP for every local address on each of them (arp_ignore 0), so peers must know their MAC
+ * addresses too. A container host has hundreds of interfaces, so only three kinds count: those with
+ * an address in such a network, those that receive an ARP broadcast about a VIP, and the ports of a
+ * balance-alb bond, which replies with their MAC addresses.
  */
 #include "state.h"
 
@@ -20,7 +19,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* Frames read in one turn; after that many the socket is left alone for a moment. */
+/* After this many frames in one iteration, the socket is paused briefly. */
 #define READS_MAX 64
 #define QUIET_NS  (20 * NS_PER_MS)
 
@@ -42,7 +41,7 @@ static bool has_vip(const struct conf *conf, const struct conf_address *network)
     return false;
 }
 
-/* Every VRRP router of a group has this MAC address (keepalived: use_vmac): it names no host. */
+/* True for a VRRP virtual MAC address (keepalived's use_vmac), which identifies no single host. */
 static bool is_of_vrrp(const uint8_t *mac)
 {
     return memcmp(mac, (const uint8_t[]){0x00, 0x00, 0x5e, 0x00}, 4) == 0 &&

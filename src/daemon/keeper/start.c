@@ -73,7 +73,7 @@ static void keeper_init(struct keeper *keeper, const struct conf *conf)
                  conf_vip_lateness_ns(&conf->vips[vip]));
 }
 
-/* One entry for each interface, however many VIPs it carries. */
+/* VIPs on the same interface share one entry. */
 static void assign_interface(struct keeper *keeper, unsigned vip, const char *name)
 {
     unsigned i = 0;
@@ -129,7 +129,7 @@ static int look_around(struct keeper *keeper)
     for (unsigned i = 0; i < keeper->interface_count; i++)
         settle_begin_link(&keeper->interfaces[i]);
     settle_log_waiting(keeper);
-    keeper->strays = false; /* there are no leftovers */
+    keeper->strays = false; /* the leftovers were just removed */
     settle_log_owners(keeper);
     followers_due(keeper); /* loads kernel modules before any deadline runs */
     return 0;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* state: what the keeper remembers. Each module of start.c's map has its own part. */
+/* The keeper's state. start.c has a map of the modules that own its parts. */
 #ifndef KEEPER_STATE_H
 #define KEEPER_STATE_H
 
@@ -20,12 +20,12 @@
 #include "keeper/will.h"
 
 struct keeper {
-    /* What all modules use. */
+    /* Shared by all modules. */
     struct conf conf;
     uint8_t self;
     struct lookup lookup;
     struct netlink netlink;
-    int packet_fd; /* sends frames; -1: a witness, which sends none */
+    int packet_fd; /* for sending frames; -1 on a witness */
     bool kernel_has_mark;
     struct vip vips[CONF_VIPS_MAX];
     struct address addresses[CONF_ADDRESSES_MAX];
@@ -56,7 +56,7 @@ struct keeper {
     struct engine_link engine;
     struct will will;
 
-    /* The loop. */
+    /* The event loop. */
     int timer_fd;
     bool stop_wanted; /* the parent ordered a stop, or exited */
     bool stopping;

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
- * Netlink notifications about links and addresses are only recorded here; settle.c acts on the
- * result. A thousand messages about one VIP thus cause one removal and one report.
+ * updates: records netlink notifications about links and addresses; settle.c acts on the result. A
+ * thousand messages about one VIP thus cause one removal and one report.
  *
- * The keeper's own changes come back too, except renewals (monitor.c), but were already recorded
+ * The keeper's own changes are notified too, except renewals (monitor.c), but were already recorded
  * when the kernel confirmed them. holding_add() drains the notifications first, so that an earlier
  * removal is not mistaken for a later one.
+ *
+ * Interfaces are identified by name, so one that is deleted and recreated is the same. An interface
+ * that the routes chose is also followed through a rename.
  */
 #include "state.h"
 
@@ -23,21 +26,14 @@
 #include <string.h>
 #include <unistd.h>
 
-/*
- * link_state: writes down what the kernel says about the interfaces of the VIPs; settle.c
- * acts on the
- * result. An interface is known by its name, so one that is deleted and comes back is the same.
- * Where the routes chose it, it may also be renamed.
- */
-
-/* Notes that no interface has this entry's name any more. */
+/* Records that the entry's interface no longer exists under this name. */
 static void link_state_lose(struct keeper *keeper, struct interface *interface)
 {
     interface->went_down = interface->went_down || interface->up;
     interface->up = false;
     interface->state = IPC_LINK_GONE;
     interface->ifindex = 0;
-    /* A renamed interface still has its addresses, a deleted one has not. */
+    /* If the interface was only renamed, our addresses are still on it. */
     keeper->strays = true;
     for (unsigned i = 0; i < keeper->lookup.count; i++) {
         const struct lookup_entry *entry = &keeper->lookup.entries[i];
@@ -79,7 +75,7 @@ static struct interface *find_by_other_name(struct keeper *keeper, const struct 
 {
     char present[IF_NAMESIZE];
 
-    /* A message from before the rename says nothing about the present name. */
+    /* Ignore a stale message that predates a rename. */
     if (if_indextoname(link->ifindex, present) == NULL || strcmp(present, link->name) != 0)
         return NULL;
     for (unsigned i = 0; i < keeper->interface_count; i++) {
@@ -144,7 +140,6 @@ static struct interface *take_other_name(struct keeper *keeper, struct interface
     return waiting;
 }
 
-/* Notes a message about a link. */
 static void link_state_note(struct keeper *keeper, const struct kernel_link *link, bool gone)
 {
     struct interface *there = gone ? NULL : interfaces_find(keeper, link->name);
@@ -185,9 +180,9 @@ struct interface *updates_watch_interface(struct keeper *keeper, const char *nam
 }
 
 /*
- * copies: addresses of a VIP that another program keeps on another interface of this host. A copy
- * is a conflict unless it is silent (host/silent.h). That depends on arp_ignore, whose changes the
- * kernel does not announce, so the verdicts are checked every second while there are any copies.
+ * A copy is a VIP's address that another program has put on another local interface. It is a
+ * conflict unless it is silent (host/local.h). That depends on arp_ignore, whose changes the kernel
+ * does not notify, so existing copies are classified again every second.
  */
 
 #define CHECK_EVERY_NS NS_PER_S
@@ -208,7 +203,7 @@ static long read_sysctl(const struct copies *copies)
     return strtol(text, NULL, 10);
 }
 
-/* Queries the kernel, and keeps the previous verdict if that fails. */
+/* True if the copy is silent. Returns the previous result if the kernel query fails. */
 static bool judge(struct keeper *keeper, const struct copy *copy)
 {
     const struct interface *place = &keeper->interfaces[copy->place];
@@ -218,7 +213,7 @@ static bool judge(struct keeper *keeper, const struct copy *copy)
     int result = rtnetlink_get_link(&keeper->netlink, copy->ifindex, &there);
 
     if (result == -ENODEV)
-        return true; /* the address has gone with its interface */
+        return true; /* the address disappeared with its interface */
     if (result == 0 && place->ifindex != 0)
         result = rtnetlink_get_link(&keeper->netlink, place->ifindex, &here);
     if (result < 0)
@@ -236,7 +231,7 @@ static bool judge(struct keeper *keeper, const struct copy *copy)
         .arp_ignore = here.arp_ignore > all ? here.arp_ignore : all});
 }
 
-/* Judges an address of `vip` that belongs on `place` and was found on another interface. */
+/* True if an address of `vip` that belongs on `place` is a silent copy. Caches the result. */
 static bool copies_is_silent(struct keeper *keeper, const struct kernel_address *found, uint8_t vip,
                              const struct interface *place)
 {
@@ -263,7 +258,7 @@ static bool copies_is_silent(struct keeper *keeper, const struct kernel_address 
     return copy.is_silent;
 }
 
-/* Notes that a link has changed or lost an address of a VIP. */
+/* Requests a resync if an interface with a copy has changed or lost an address. */
 static void copies_note_change(struct keeper *keeper, unsigned ifindex)
 {
     for (unsigned i = 0; i < keeper->copies.count; i++)
@@ -294,20 +289,21 @@ void copies_due(struct keeper *keeper)
     copies->due_ns = clock_now_ns() + CHECK_EVERY_NS;
 }
 
-/* --- updates --- */
+/* --- addresses --- */
 
 static void note_loss(struct keeper *keeper, unsigned vip, unsigned address, enum ipc_lost reason)
 {
     struct loss *loss = &keeper->updates.losses[vip];
 
-    /* The reasons are numbered so that the graver one wins. */
+    /* A more serious reason has a higher number, and wins. */
     if (keeper->vips[vip].phase == VIP_HELD && reason > loss->reason)
         *loss = (struct loss){.reason = (uint16_t)reason,
                               .address = (uint16_t)address,
                               .remover = keeper->updates.remover};
 }
 
-/* Another program's address is gone from `ifindex`, but may be on yet another interface. */
+/* Clears a foreign address that has left `ifindex`. Resyncs, as another interface may have it
+ * too. */
 static void forget_foreign(struct keeper *keeper, struct address *address, unsigned ifindex)
 {
     if (ifindex == 0 || ifindex != address->foreign_ifindex)
@@ -356,7 +352,7 @@ static void note_vip_address(struct keeper *keeper, const struct lookup_entry *e
         }
     }
     if (kernel_address_is_parked(found))
-        return; /* for connections that are kept, see conns/parking.h */
+        return; /* serves kept connections; see conns/parking.h */
     if (found->ifindex != interface->ifindex &&
         copies_is_silent(keeper, found, entry->vip, interface)) {
         address->has_copy = true;
@@ -379,7 +375,7 @@ static void note_address(struct keeper *keeper, const struct kernel_address *fou
         if (!gone)
             sibling_note_address(keeper, found);
     }
-    /* On the interface of one VIP, a link-local address is no copy of another VIP's. */
+    /* A link-local address on its own VIP's interface is not a copy of another VIP's address. */
     for (; entry != NULL; entry = lookup_next(&keeper->lookup, entry))
         if (home == NULL || entry == home || gone)
             note_vip_address(keeper, entry, found, gone);
@@ -422,7 +418,7 @@ void updates_read(struct keeper *keeper)
         keeper->updates.resync = true;
 }
 
-/* Links that the dump did not name are gone. */
+/* Dumps the links, and marks interfaces that no longer exist as gone. */
 static int compare_links(struct keeper *keeper)
 {
     const int result =

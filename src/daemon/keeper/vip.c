@@ -137,7 +137,7 @@ void vip_not_renewed(struct vip *vip)
 {
     vip->renewed_ns = vip->former.renewed_ns;
     vip->lifetime_ns = vip->former.lifetime_ns;
-    vip->too_long = true; /* some of them may have been renewed for less */
+    vip->too_long = true; /* some addresses may have got a shorter lifetime */
 }
 
 /* Returns the time by which the addresses must be gone. */
@@ -172,7 +172,8 @@ static uint64_t longer_ns(const struct vip *vip, uint64_t from_ns)
 
 static uint64_t renew_ns(const struct vip *vip, uint64_t now_ns)
 {
-    /* An extended lifetime is renewed as often as the usual one, so a stall finds most of it. */
+    /* Renew an extended lifetime at the usual rate, so that most of it is left when a stall
+     * begins. */
     const uint64_t span_ns = vip->is_sole ? vip->kernel_lease_ns : vip->lifetime_ns;
     const uint64_t half_ns = vip->too_long ? 0 : vip->renewed_ns + span_ns / 2;
 

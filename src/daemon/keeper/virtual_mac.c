@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
  * virtual_mac: the MAC address that moves with a VIP (the key `mac`). The addresses stay on their
- * interface, and nftables tables lend it the MAC address (mac_rules.h) [SPEC R89].
+ * interface, and nftables tables rewrite the frames (mac_rules.h) [SPEC R89].
  *
- * Every candidate has the tables all the time, and frames switch them on and off. So a failover
- * never waits for the lock of nftables, which another program may hold for seconds, and the MAC
- * address expires if the keeper stalls. The frame "hold" also tells the switches where it is.
+ * Every candidate has the tables at all times, and RARP frames switch them on and off. A failover
+ * therefore never waits for the nftables lock, which another program may hold for seconds, and the
+ * MAC address expires if the keeper stalls. The "hold" frame also updates the switches.
  */
 #include "state.h"
 
@@ -21,11 +21,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define NEW_PORT_NS    (10 * NS_PER_MS) /* changes of links come in bursts */
+#define NEW_PORT_NS    (10 * NS_PER_MS) /* link changes come in bursts */
 #define CHECK_EVERY_NS (100 * NS_PER_MS)
 #define VLAN_DEPTH_MAX 8
 
-/* A fingerprint that matches nothing, because the others are odd or 0. */
+/* Never equals a real fingerprint, which is odd or 0. */
 #define FINGERPRINT_STALE 2U
 
 /* --- the tables --- */
@@ -49,7 +49,7 @@ static uint32_t interfaces_of(struct keeper *keeper, unsigned vip)
     return interfaces;
 }
 
-/* Covers all that create_tables() reads. 0: no table is wanted. */
+/* Hashes all inputs of create_tables(). Returns 0 if no tables are wanted. */
 static uint32_t fingerprint_of(struct keeper *keeper, unsigned vip)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
@@ -121,7 +121,7 @@ static int create_table(struct keeper *keeper, const struct mac_plan *plan, uint
     return transaction_commit(&work, &keeper->virtual_macs.netfilter);
 }
 
-/* Replaces a guard that an earlier run has left. */
+/* Creates the guard table, replacing any left by an earlier run. */
 static int try_guard(struct keeper *keeper, const struct mac_plan *plan, char *buffer)
 {
     struct netlink *netfilter = &keeper->virtual_macs.netfilter;
@@ -218,7 +218,7 @@ static void delete_table(struct keeper *keeper, const char *name, uint8_t family
     (void)transaction_commit(&work, &keeper->virtual_macs.netfilter);
 }
 
-/* Asks first, because the kernel takes long to refuse a transaction. */
+/* Checks that the table exists first, because a failing transaction is slow. */
 static void delete_guard(struct keeper *keeper, const struct virtual_mac *state, char *buffer)
 {
     if (state->guard[0] != '\0' &&
@@ -226,9 +226,9 @@ static void delete_guard(struct keeper *keeper, const struct virtual_mac *state,
         delete_table(keeper, state->guard, NFPROTO_NETDEV, buffer);
 }
 
-/* --- on and off --- */
+/* --- switching the tables on and off --- */
 
-/* "Release" comes from the interface's own MAC address, so that no switch learns from it. */
+/* "Release" is sent from the interface's own MAC address, so no switch relearns the virtual one. */
 static void send_order(const struct keeper *keeper, struct virtual_mac *state, enum mac_order order)
 {
     for (unsigned i = 0; i < state->interface_count; i++) {
@@ -242,7 +242,7 @@ static void send_order(const struct keeper *keeper, struct virtual_mac *state, e
     state->was_held_long |= order == MAC_HOLD_LONG;
 }
 
-/* A network card passes only the MAC addresses in its filter. The entry belongs to the socket. */
+/* Also updates the network card's receive filter, which must contain the virtual MAC address. */
 static void set_phase(const struct keeper *keeper, struct virtual_mac *state,
                       enum virtual_mac_phase phase)
 {
@@ -255,13 +255,14 @@ static void set_phase(const struct keeper *keeper, struct virtual_mac *state,
     state->phase = phase;
 }
 
-/* A sole holder's addresses outlast a stall, and so does their MAC address [SPEC R48]. */
+/* A sole holder's addresses outlast a stall, so the MAC address must too [SPEC R48]. */
 static enum mac_order order_for(const struct vip *vip)
 {
     return vip->is_sole && !vip->is_lease_fixed ? MAC_HOLD_LONG : MAC_HOLD;
 }
 
-/* A late frame would take the MAC address from the next holder. */
+/* Sends "hold", but only while the VIP is valid: a late frame would divert the next holder's
+ * traffic. */
 static void hold(struct keeper *keeper, unsigned vip)
 {
     struct virtual_mac *state = &keeper->virtual_macs.vips[vip];
@@ -275,8 +276,8 @@ static void hold(struct keeper *keeper, unsigned vip)
         send_order(keeper, state, state->order);
 }
 
-/* An interface or port that was down has missed "release", and a long hold would go on there. New
- * tables hold nothing. */
+/* An interface or port that was down has missed "release", and a long hold would persist there.
+ * Recreating the tables clears it. */
 static void stop_lingering(const struct keeper *keeper, struct virtual_mac *state)
 {
     set_phase(keeper, state, VIRTUAL_MAC_OFF);
@@ -284,7 +285,7 @@ static void stop_lingering(const struct keeper *keeper, struct virtual_mac *stat
         state->fingerprint = FINGERPRINT_STALE;
 }
 
-/* --- following the configuration and the interfaces --- */
+/* --- tracking the configuration and the interfaces --- */
 
 static void delete_tables(struct keeper *keeper, struct virtual_mac *state, char *buffer)
 {
@@ -310,8 +311,8 @@ static void rebuild(struct keeper *keeper, unsigned vip, char *buffer)
     }
 }
 
-/* Replaces the tables that are out of date. All go first, because a reload may give one's name to
- * another VIP. Without memory it is tried again in the next turn. */
+/* Replaces outdated tables. Deletes all of them first, because a reload may pass a table name to
+ * another VIP. If allocation fails, the next loop iteration retries. */
 static void update_tables(struct keeper *keeper)
 {
     uint32_t stale = 0;
@@ -343,7 +344,7 @@ static void restore_guard(struct keeper *keeper, unsigned vip)
         hold(keeper, vip);
 }
 
-/* Runs when the keeper is awake anyway, which a holder's is for each heartbeat. */
+/* Restores flushed guard tables. Needs no timer, since a holder's keeper wakes regularly anyway. */
 static void check_guards(struct keeper *keeper)
 {
     struct virtual_macs *macs = &keeper->virtual_macs;
@@ -357,8 +358,9 @@ static void check_guards(struct keeper *keeper)
             restore_guard(keeper, vip);
 }
 
-/* An earlier run may have left a guard for any VIP, even one that has no `mac` now. It counts as an
- * outdated table, which goes in the first turn: after the addresses that it keeps silent. */
+/* An earlier run may have left a guard for any VIP, even one without `mac` now. Marking it stale
+ * deletes it in the first loop iteration, after the leftover addresses that it silences are
+ * gone. */
 void virtual_mac_open(struct keeper *keeper)
 {
     struct virtual_macs *macs = &keeper->virtual_macs;
@@ -381,7 +383,7 @@ void virtual_mac_close(struct keeper *keeper)
     free(buffer);
 }
 
-/* The kernel answers for an address from the moment it has it, and a router may be asking. */
+/* Sends "hold" first, because the kernel answers ARP as soon as it has the address. */
 void virtual_mac_prepare(struct keeper *keeper, unsigned vip)
 {
     struct virtual_mac *state = &keeper->virtual_macs.vips[vip];
@@ -426,7 +428,7 @@ void virtual_mac_note_link(struct keeper *keeper)
     }
 }
 
-/* A new lifetime of the addresses cannot wait for the next "hold". */
+/* A "hold" is due at once if the address lifetime has switched between normal and extended. */
 static uint64_t due_ns(const struct keeper *keeper, unsigned vip)
 {
     const struct virtual_mac *state = &keeper->virtual_macs.vips[vip];

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * vrrp_watch: hears that keepalived, or another VRRP router, releases an address of a VIP: its last
- * advertisement has priority 0 [RFC 5798 5.2.4]. The engine is told at once, so that a migration
- * from keepalived does not wait for probes.
+ * vrrp_watch: detects that keepalived or another VRRP router releases a VIP's address, by its final
+ * advertisement with priority 0 [RFC 5798 5.2.4]. The engine is told at once, so that a migration
+ * from keepalived need not wait for probes.
  */
 #include "state.h"
 
@@ -19,7 +19,7 @@
 
 #define PRIORITY_STOPS 0
 
-/* Limit per loop iteration, so that a flood delays nothing. */
+/* Limit per loop iteration, so that a flood cannot starve other work. */
 #define READS_MAX 16
 
 /* Passes only priority 0, so that regular advertisements do not wake the keeper. IPv4 raw sockets

@@ -16,7 +16,7 @@ struct keeper;
 struct overhear {
     bool is_wanted[OVERHEAR_SOURCES];
     int fds[OVERHEAR_SOURCES]; /* valid if wanted; negative: open failed */
-    unsigned reads;            /* in the window that ends at `window_end_ns` */
+    unsigned reads;            /* count in the window that ends at `window_end_ns` */
     uint64_t window_end_ns;
 };
 
@@ -25,7 +25,7 @@ void overhear_update(struct keeper *keeper);
 void overhear_close(struct overhear *overhear);
 
 void overhear_sources(const struct overhear *overhear, struct pollfd ret[static OVERHEAR_SOURCES]);
-/* When the sources are to be watched again after a flood; CLOCK_NEVER_NS: they are watched. */
+/* Returns when polling resumes after a flood, or CLOCK_NEVER_NS if it is not paused. */
 uint64_t overhear_next_ns(const struct overhear *overhear);
 void overhear_read(struct keeper *keeper, const struct pollfd sources[static OVERHEAR_SOURCES]);
 
@@ -33,18 +33,18 @@ void overhear_read(struct keeper *keeper, const struct pollfd sources[static OVE
 
 #define PINGER_SOURCES 2 /* index 0: IPv4, 1: IPv6 */
 
-/* All zero: closed. */
+/* A zeroed struct is closed. */
 struct pinger {
     bool is_open;
     int fds[PINGER_SOURCES]; /* negative: this host lacks the family */
     uint64_t quiet_ns;       /* reading pauses until then */
 };
 
-/* Opens the sockets, routed VIP or not: a reload may add one, and the sandbox allows no new socket.
- */
+/* Opens the sockets even without a routed VIP: a reload may add one, and the sandbox forbids it
+ * then. */
 void pinger_open(struct pinger *pinger);
 
-/* Carries out IPC_PING. */
+/* Handles IPC_PING. */
 void pinger_send(struct keeper *keeper, const struct ipc_message *request);
 
 /* Fills PINGER_SOURCES entries for poll(). */
@@ -63,7 +63,7 @@ struct vrrp_watch {
     int fds[VRRP_WATCH_FAMILIES]; /* -1: not listening */
 };
 
-/* A failure is not fatal: probes detect the release later. */
+/* Opens the sockets. A failure is not fatal, since probes detect a release later. */
 void vrrp_watch_open(struct vrrp_watch *watch);
 void vrrp_watch_close(struct vrrp_watch *watch);
 

@@ -11,15 +11,15 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* A lost will costs the peers a detection time. Three losses mean that the network is down. */
+/* A lost will delays the failover by the detection time. Three losses suggest a network outage. */
 #define ROUNDS 3
 
-/* Between two rounds: T/8, but at most this, because this process has to end soon and be
- * restarted. */
+/* Rounds are an eighth of the heartbeat interval apart, but at most this, so that the keeper can
+ * exit and restart soon. */
 #define SPACING_NS_MAX UINT64_C(100000000)
 
-/* More than the kernel charges for one datagram. A datagram for a host that does not answer stays
- * in the buffer for seconds, so there has to be room for all. */
+/* Upper bound of the kernel's memory per datagram. Datagrams to an unreachable host stay in the
+ * send buffer for seconds, so it must hold all of them. */
 #define ROOM_BYTES   1024
 #define BUFFER_BYTES (ROUNDS * CONF_NODES_MAX * CONF_PATHS_MAX * ROOM_BYTES)
 
@@ -70,9 +70,8 @@ void will_forget(struct will *will, uint64_t nodes)
             will->deposits[node] = (struct ipc_will){.length = 0};
 }
 
-/* The engine's sockets closed when it ended, so its addresses and port are free. If another program
- * has taken them, the kernel chooses: no receiver checks the sender's port, though a firewall
- * may. */
+/* Binds to the addresses and port that the dead engine used. If another program has taken them, the
+ * kernel picks a port; peers do not check it, though a firewall might. */
 static void bind_sockets(const struct will *will)
 {
     const struct conf_node *own = &will->conf->nodes[will->self];

@@ -35,7 +35,7 @@ static void add_self(struct conf *conf)
     }
 }
 
-/* Is the address in a network of that interface, or of none? */
+/* True unless only other interfaces have a connected network that contains the address. */
 static bool fits(const struct conf_address *address, const struct host *host, unsigned ifindex)
 {
     bool is_elsewhere = false;

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-/* Ethernet header, then what it carries. */
+/* Offsets in the Ethernet header. */
 #define AT_SOURCE  6
 #define AT_TYPE    12
 #define AT_PAYLOAD 14
@@ -33,7 +33,7 @@
 #define LINK_FRAME_BYTES      (ARP_FRAME_BYTES + 18)
 #define LINK_MAGIC            0x7667 /* "vg" */
 
-/* IPv6 with ICMPv6 right behind it [RFC 8200, RFC 4443, RFC 4861]. */
+/* An IPv6 header, directly followed by ICMPv6 [RFC 8200, RFC 4443, RFC 4861]. */
 #define AT_IP_LENGTH      (AT_PAYLOAD + 4)
 #define AT_IP_NEXT        (AT_PAYLOAD + 6)
 #define AT_IP_HOPS        (AT_PAYLOAD + 7)
@@ -46,7 +46,7 @@
 #define AT_ICMP_OPTION    (AT_ICMP + 24)
 #define ICMP_BYTES        24 /* without options */
 #define OPTION_BYTES      8
-/* A hop limit of 255 proves that no router let the packet through [RFC 4861 7.1.2]. */
+/* A hop limit of 255 proves that no router forwarded the packet [RFC 4861 7.1.2]. */
 #define HOPS_OF_THE_LINK 255
 
 #define FLAG_ROUTER   0x80
@@ -159,7 +159,7 @@ static void ip_start(struct frame *frame, const uint8_t *mac, const uint8_t *des
     uint8_t *bytes = frame->bytes;
 
     ethernet_start(frame, mac, ETH_P_IPV6);
-    /* The MAC of a multicast group: 33:33 and the last four bytes [RFC 2464 7]. */
+    /* A multicast MAC address is 33:33 plus the group's last four bytes [RFC 2464 7]. */
     bytes[0] = 0x33;
     bytes[1] = 0x33;
     memcpy(bytes + 2, destination + 12, 4);
@@ -202,7 +202,7 @@ void frame_advertisement(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_
 void frame_solicitation(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_t vip[static 16],
                         struct frame *ret)
 {
-    /* The solicited-node group of the address: its last three bytes [RFC 4291 2.7.1]. */
+    /* The solicited-node group ends in the address's last three bytes [RFC 4291 2.7.1]. */
     uint8_t group[16] = {0xff, 0x02, [11] = 0x01, [12] = 0xff};
 
     memcpy(group + 13, vip + 13, 3);
@@ -261,7 +261,7 @@ static bool parse_advertisement(const uint8_t *bytes, size_t length, struct fram
     ret->is_by_proxy = (bytes[AT_ICMP_FLAGS] & FLAG_OVERRIDE) == 0;
     memcpy(ret->address.bytes, bytes + AT_ICMP_TARGET, 16);
     memcpy(ret->mac, bytes + AT_SOURCE, FRAME_MAC_BYTES);
-    /* A proxy names the owner in the option, and only that MAC is of use. */
+    /* Prefer the MAC address in the option: a proxy puts the real owner's there. */
     if (length >= AT_ICMP_OPTION + OPTION_BYTES &&
         bytes[AT_ICMP_OPTION] == ND_OPT_TARGET_LINKADDR && bytes[AT_ICMP_OPTION + 1] == 1)
         memcpy(ret->mac, bytes + AT_ICMP_OPTION + 2, FRAME_MAC_BYTES);

@@ -11,8 +11,8 @@
 
 struct reading {
     struct host host;
-    uint32_t metric_min; /* of the default routes of one family */
-    bool is_short;       /* out of memory */
+    uint32_t metric_min; /* lowest metric of a default route so far */
+    bool is_short;       /* an allocation failed */
 };
 
 void host_deinit(struct host *host)
@@ -44,7 +44,7 @@ const struct host_link *host_find_link_named(const struct host *host, const char
     for (size_t i = 0; i < host->link_count; i++)
         if (strcmp(host->links[i].name, name) == 0)
             return &host->links[i];
-    return host_find_link(host, if_nametoindex(name)); /* an alternative name, or there is none */
+    return host_find_link(host, if_nametoindex(name)); /* resolves alternative names */
 }
 
 /* Makes room for one more item, doubling at powers of two. Returns the list, or NULL. */
@@ -110,9 +110,9 @@ static void forget_addresses(void *arg)
 }
 
 /*
- * A route that vipgossip added comes and goes with a VIP, and says nothing about the host. Nobody
- * reaches an address through the loopback interface. And Linux adds a route for an IPv6 address
- * with prefix 128, such as a copy of a VIP on a dummy.
+ * Extracts a connected route. Skips vipgossip's own routes, which come and go with a VIP; routes
+ * through the loopback interface, which has no neighbours; and the route that Linux adds for an
+ * IPv6 /128 address, such as a copy of a VIP on a dummy interface.
  */
 static bool read_connected(const struct kernel_route *route, struct local_route *ret)
 {
@@ -160,7 +160,7 @@ static void take_route(void *arg, struct nlmsghdr *message)
     routes[host->route_count++] = found;
 }
 
-/* Accepts a dump that changes kept interrupting; it would soon be outdated anyway. */
+/* Accepts a dump that was interrupted on every attempt: any snapshot would soon be stale. */
 static bool is_usable(int result)
 {
     return result == 0 || result == -EINTR;

@@ -48,7 +48,7 @@ bool kernel_address_parse(struct nlmsghdr *message, struct kernel_address *ret)
     if (header.ifa_family != AF_INET && header.ifa_family != AF_INET6)
         return false;
     length = header.ifa_family == AF_INET ? 4 : 16;
-    /* On a point-to-point link IFA_ADDRESS is the other end's. */
+    /* On a point-to-point link, IFA_ADDRESS is the peer's address. */
     bytes = attributes[IFA_LOCAL] != NULL ? attributes[IFA_LOCAL] : attributes[IFA_ADDRESS];
     if (bytes == NULL || nla_len(bytes) != length)
         return false;
@@ -95,7 +95,7 @@ static struct nlattr *find_nested(struct nlattr *outer, int type)
     return outer == NULL ? NULL : nla_find(nla_data(outer), nla_len(outer), type);
 }
 
-/* IFLA_INFO_KIND of a link, or IFLA_INFO_SLAVE_KIND: that of its master. Empty if there is none. */
+/* Reads the kind of a link (IFLA_INFO_KIND) or of its master (IFLA_INFO_SLAVE_KIND), or "". */
 static const char *read_kind(struct nlattr *info, int type, char kind[static 16])
 {
     const struct nlattr *attribute = find_nested(info, type);
@@ -106,7 +106,7 @@ static const char *read_kind(struct nlattr *info, int type, char kind[static 16]
     return kind;
 }
 
-/* IFLA_INET_CONF is an array of the sysctls, whose numbers begin with 1. */
+/* IFLA_INET_CONF is an array of sysctl values, numbered from 1. */
 static int32_t read_arp_ignore(struct nlattr *families)
 {
     const struct nlattr *values = find_nested(find_nested(families, AF_INET), IFLA_INET_CONF);
@@ -125,7 +125,7 @@ static bool is_mode_alb(struct nlattr *bond_info)
     return mode != NULL && nla_len(mode) >= 1 && nla_get_u8(mode) == BOND_MODE_ALB;
 }
 
-/* In the modes passthru and source, a macvlan gets frames whatever their destination. */
+/* In passthru and source mode, a macvlan receives frames regardless of their destination. */
 static bool selects_by_destination(struct nlattr *macvlan_info)
 {
     const uint32_t mode =
@@ -174,7 +174,7 @@ bool kernel_link_parse(struct nlmsghdr *message, struct kernel_link *ret)
     return true;
 }
 
-/* Leaves `ret` as it is if the attribute is no address of that family. */
+/* Returns false, leaving `ret` unchanged, unless the attribute is an address of that family. */
 static bool read_address(const struct nlattr *attribute, uint8_t family, struct conf_address *ret)
 {
     if ((family != AF_INET && family != AF_INET6) ||
@@ -246,7 +246,7 @@ bool kernel_address_looks_ours(const struct kernel_address *address)
 
     if (!(address->flags & IFA_F_NOPREFIXROUTE) && !is_routed)
         return false;
-    if (!(address->flags & IFA_F_DEPRECATED)) /* `source` */
+    if (!(address->flags & IFA_F_DEPRECATED)) /* a VIP with `source` */
         return address->address.prefix == alone && address->scope == RT_SCOPE_UNIVERSE;
     return address->address.family == AF_INET6 || address->scope == RT_SCOPE_HOST ||
            address->address.prefix == alone;

@@ -12,13 +12,13 @@
 #include <string.h>
 #include <sys/socket.h>
 
-/* Room for most requests; netlink_put() makes more. */
+/* Initial size of a request; netlink_put() grows it as needed. */
 #define REQUEST_BYTES 256
 
-/* The kernel makes the parts of a dump as large as the reader allows, up to this. */
+/* The kernel sizes the parts of a dump to fit the reader's buffer, up to this limit. */
 #define REPLY_BYTES 32768
 
-/* The errors of a whole batch have to fit; each costs the kernel about a kilobyte. */
+/* Receive buffer for the errors of a whole batch, at about a kilobyte each. */
 #define ERRORS_BYTES (1024 * 1024)
 
 #define DUMP_TRIES 100
@@ -45,7 +45,7 @@ static int open_socket(int protocol, struct nl_sock **ret)
         return errno != 0 ? -errno : -EIO;
     fd = nl_socket_get_fd(*ret);
     (void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &send_bytes, sizeof(send_bytes));
-    /* Without these an older kernel repeats the request in its replies, and filters no dump. */
+    /* Best effort: keep the request out of error replies, and let the kernel filter dumps. */
     (void)setsockopt(fd, SOL_NETLINK, NETLINK_CAP_ACK, &on, sizeof(on));
     (void)setsockopt(fd, SOL_NETLINK, NETLINK_GET_STRICT_CHK, &on, sizeof(on));
     netlink_set_buffer(*ret, ERRORS_BYTES);
@@ -136,11 +136,11 @@ void netlink_put_nested_string(struct nl_msg *request, int outer, int type, cons
 
 /* --- replies --- */
 
-/* The replies to the requests with `count` sequence numbers from `first` on. */
+/* Collects the replies to `count` requests, numbered from `first`. */
 struct replies {
     uint32_t first;
     uint32_t count;
-    uint32_t last; /* the index of the request whose reply ends them */
+    uint32_t last; /* index of the last request that gets a reply */
     struct netlink_visitor visitor;
     int *errors;
     int first_error;
@@ -154,7 +154,7 @@ static bool take_reply(struct replies *replies, struct nlmsghdr *message)
     int32_t error = 0;
 
     if (index >= replies->count)
-        return false; /* to an earlier request */
+        return false; /* a stale reply to an earlier request */
     replies->interrupted |= (message->nlmsg_flags & NLM_F_DUMP_INTR) != 0;
     if (message->nlmsg_type != NLMSG_ERROR && message->nlmsg_type != NLMSG_DONE) {
         if (replies->visitor.visit != NULL)
@@ -170,7 +170,7 @@ static bool take_reply(struct replies *replies, struct nlmsghdr *message)
     return index == replies->last;
 }
 
-/* Sends requests and reads the replies. 0, or -errno: the outcome of the requests is unknown. */
+/* Sends requests and reads the replies. Returns 0, or -errno if their outcome is unknown. */
 static int exchange(struct nl_sock *socket, void *bytes, size_t length, struct replies *replies)
 {
     _Alignas(struct nlmsghdr) char buffer[REPLY_BYTES];
@@ -185,7 +185,7 @@ static int exchange(struct nl_sock *socket, void *bytes, size_t length, struct r
 
         if (left < 0 && errno != EAGAIN)
             return -errno;
-        if (left <= 0) /* nfnetlink refuses a batch as a whole with one reply */
+        if (left <= 0) /* nfnetlink rejects a whole batch with a single reply */
             return replies->first_error < 0 ? replies->first_error : -EIO;
         for (; !complete && nlmsg_ok(message, left); message = nlmsg_next(message, &left))
             complete = take_reply(replies, message);
@@ -249,7 +249,8 @@ void netlink_batch_add(struct netlink_batch *batch, struct nl_msg *request)
     nlmsg_free(request);
 }
 
-/* Only failures and the last request get a reply. The end mark of nfnetlink never gets one. */
+/* Assigns sequence numbers. Only failures and the last request get a reply; nfnetlink's end marker
+ * never does. */
 static void number_requests(struct netlink *netlink, struct netlink_batch *batch,
                             struct replies *replies)
 {

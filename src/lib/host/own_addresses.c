@@ -8,14 +8,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* What makes an address better than another one on its interface; the higher bit counts first. */
+/* Criteria for ranking the addresses of one interface. A higher bit outweighs all lower ones. */
 enum merit {
     MERIT_USABLE = 1U << 0,
-    MERIT_IN_USE = 1U << 1,  /* already this node's, so ties cause no change */
-    MERIT_NETWORK = 1U << 2, /* its network contains the address that it is chosen for */
+    MERIT_IN_USE = 1U << 1,  /* already a node address, so a tie changes nothing */
+    MERIT_NETWORK = 1U << 2, /* its network contains the target */
     MERIT_LASTING = 1U << 3, /* not secondary, temporary or deprecated */
     MERIT_PREFIX = 1U << 4,  /* a /32 or /128 may be the VIP of another program */
-    MERIT_READY = 1U << 5,   /* duplicate address detection is over */
+    MERIT_READY = 1U << 5,   /* duplicate address detection has finished */
     MERIT_FAMILY = 1U << 6,
 };
 
@@ -30,7 +30,7 @@ static bool has_address(const struct conf_node *node, const struct conf_address 
     return local_has_node(node, address, 1);
 }
 
-/* Returns the merits of `candidate` for a node that has to reach `target`; 0: it is unusable. */
+/* Returns the merit bits of `candidate` for reaching `target`, or 0 if it is unusable. */
 static unsigned grade(const struct choice *choice, const struct kernel_address *candidate,
                       const struct conf_address *target)
 {
@@ -49,7 +49,7 @@ static unsigned grade(const struct choice *choice, const struct kernel_address *
            (address->family == target->family ? MERIT_FAMILY : 0U);
 }
 
-/* Has an address been found on that interface, of that family or, with AF_UNSPEC, of any? */
+/* True if an address of `family` (AF_UNSPEC: of any) has been chosen on that interface. */
 static bool is_on(const struct choice *choice, unsigned ifindex, uint8_t family)
 {
     const struct conf_node *node = &choice->found;
@@ -61,7 +61,7 @@ static bool is_on(const struct choice *choice, unsigned ifindex, uint8_t family)
     return false;
 }
 
-/* Adds the best address of that interface, if there is room. Returns its merits; 0: none added. */
+/* Adds the interface's best address, if there is room. Returns its merit bits, or 0 if none. */
 static unsigned add_best(struct choice *choice, unsigned ifindex, const struct conf_address *target)
 {
     const struct host *host = choice->view->host;
@@ -97,8 +97,8 @@ static unsigned link_of_vip(const struct own_view *view, const struct conf_vip *
     return named != NULL ? named->ifindex : 0;
 }
 
-/* Adds an address on each link of the VIPs of that family, unless the node has one there. Returns
- * whether each that it looked for was there, and of that family. */
+/* Adds an address on the link of each VIP of `family`, unless the node has one there. Returns false
+ * if a link has no address of that family. */
 static bool add_on_links(struct choice *choice, uint8_t family)
 {
     const struct conf *conf = choice->view->conf;
@@ -119,8 +119,8 @@ static bool add_on_links(struct choice *choice, uint8_t family)
     return is_complete;
 }
 
-/* Adds an address on each heartbeat_interface that this host has, preferably of IPv4. Returns
- * whether each had one. */
+/* Adds an address, preferably IPv4, on each heartbeat_interface that exists. Returns false if one
+ * has no address. */
 static bool add_on_named_links(struct choice *choice)
 {
     const struct conf *conf = choice->view->conf;
@@ -137,7 +137,7 @@ static bool add_on_named_links(struct choice *choice)
     return is_complete;
 }
 
-/* --- a host without an address there --- */
+/* --- fallback to other links --- */
 
 /* True if an address off the VIPs' links may be used. Otherwise the node waits for the link, since
  * another network would hide the cluster. */
@@ -178,8 +178,8 @@ static void add_elsewhere(struct choice *choice)
 
 /* --- further paths --- */
 
-/* Adds the address that reaches `peer`, unless the node has one of that family on its interface, or
- * `peer` is this host. */
+/* Adds the source address for `peer`, unless `peer` is this host or that interface already has a
+ * node address of the family. The default route is used only with `by_default`. */
 static void add_way_to(struct choice *choice, const struct conf_address *peer, bool by_default)
 {
     const struct host *host = choice->view->host;
@@ -228,7 +228,8 @@ static void add_ways_to_members(struct choice *choice)
     }
 }
 
-/* Keeps these former addresses while the host has them, and no better one on their interface. */
+/* Retains the former addresses in this range that the host still has, unless their interface has a
+ * better one. */
 static void add_former(struct choice *choice, unsigned first, unsigned end)
 {
     struct conf_node *node = &choice->found;
@@ -242,17 +243,17 @@ static void add_former(struct choice *choice, unsigned first, unsigned end)
     }
 }
 
-/* --- the order --- */
+/* --- ordering --- */
 
 static int compare_addresses(const void *a, const void *b)
 {
     return memcmp(a, b, sizeof(struct conf_address));
 }
 
-/* Paths lead from the first address to the first, so all nodes need one order of networks. The
- * further paths, found from `first` up to `end`, come last: the public addresses of two hosts may
- * sort on different sides of their private ones. heartbeat_interface has no say, because only
- * some of the nodes may set it. */
+/* Sorts the addresses. Paths pair addresses by position, so all nodes must order their networks
+ * alike. The further paths, `first` to `end`, go last, because one host's public address may sort
+ * before its private one and another's after. heartbeat_interface does not affect the order, since
+ * it may be set on only some nodes. */
 static void arrange(const struct choice *choice, unsigned first, unsigned end,
                     struct conf_node *ret)
 {
@@ -277,7 +278,7 @@ bool own_addresses_choose(const struct own_view *view, struct conf_node *self)
     struct choice choice = {.view = view, .former = self};
     bool is_complete = add_on_named_links(&choice);
 
-    /* By family, so that nodes agree on one whatever the order of the VIPs in their files. */
+    /* IPv4 first, so that nodes choose the same family regardless of the order of their VIPs. */
     is_complete &= add_on_links(&choice, AF_INET);
     is_complete &= add_on_links(&choice, AF_INET6);
     if (choice.found.address_count == 0 && may_be_elsewhere(&choice))
@@ -290,7 +291,7 @@ bool own_addresses_choose(const struct own_view *view, struct conf_node *self)
     if (!view->seeds.is_complete)
         add_former(&choice, former_further, self->address_count);
     const unsigned end = choice.found.address_count;
-    /* An address that stood in for a late one may be the only path to nodes that still wait. */
+    /* Retain a fallback address: it may be the only path to nodes whose link is not up yet. */
     add_former(&choice, 0, former_further);
     arrange(&choice, first, end, self);
     return is_complete;

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * A receiving socket is opened with protocol 0, so that nothing queues up before the filter is
- * there, and the filter is locked: whatever happens to the keeper, it sees ARP, neighbour
- * advertisements and beacons, and nothing else of the network's traffic.
+ * Receiving sockets are opened with protocol 0, so that nothing is queued before the filter is
+ * attached. The filter is then locked, so even a compromised process cannot sniff other traffic.
  */
 #include "host/packet.h"
 
@@ -17,7 +16,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* Bytes of an accepted frame that are handed over; more than the parser looks at. */
+/* Capture length; more than the parser needs. */
 #define CAPTURE_BYTES 128
 
 int packet_open(void)
@@ -64,9 +63,8 @@ int packet_accept_mac(int fd, unsigned ifindex, const uint8_t *mac, bool accepts
     return setsockopt(fd, SOL_PACKET, option, &entry, sizeof(entry)) < 0 ? -errno : 0;
 }
 
-/* The conditions for a frame, before its address is compared: ARP for IPv4 over Ethernet; or ICMPv6
- * right behind the IPv6 header, and of the type neighbour advertisement. Each comparison that fails
- * jumps to the one that refuses. */
+/* Filter prologues. Each rejects all frames but one type (ARP for IPv4 over Ethernet, or a
+ * neighbour advertisement without extension headers), then loads the address word to compare. */
 static const struct sock_filter arp_code[] = {
     BPF_STMT(BPF_LD | BPF_H | BPF_ABS, 12),
     BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETH_P_ARP, 0, 4),
@@ -85,9 +83,10 @@ static const struct sock_filter advertisement_code[] = {
     BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 54),
     BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ND_NEIGHBOR_ADVERT, 1, 0),
     BPF_STMT(BPF_RET | BPF_K, 0),
-    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 74), /* the end of the target */
+    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 74), /* last word of the target address */
 };
-/* After arp_code: a broadcast, compared by its target instead of its sender. */
+/* Follows arp_code: accepts only broadcasts, and loads the target address instead of the
+ * sender's. */
 static const struct sock_filter target_code[] = {
     BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (uint32_t)(SKF_AD_OFF + SKF_AD_PKTTYPE)),
     BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, PACKET_BROADCAST, 1, 0),
@@ -192,8 +191,8 @@ long packet_receive(int fd, unsigned ifindex, uint8_t *bytes, size_t size)
 
     if (length < 0)
         return -errno;
-    /* A socket on a card sees frames of the VLANs and macvlans on top of it, which are other
-     * networks. */
+    /* A socket also sees the frames of VLANs and macvlans stacked on its interface, but those are
+     * other networks. */
     if (ifindex != 0 && from.sll_ifindex != (int)ifindex)
         return 0;
     /* Ignore outgoing frames, and those for other hosts that a bridge or tap exposes. */
@@ -205,12 +204,12 @@ long packet_receive(int fd, unsigned ifindex, uint8_t *bytes, size_t size)
 #define IPV4_BYTES 20U
 #define IPV6_BYTES 40U
 #define UDP_BYTES  8U
-/* The start of a beacon is its magic, and the cluster's id follows at offset 4 [SPEC J1]. */
+/* A beacon starts with this magic number, and has the cluster ID at offset 4 [SPEC J1]. */
 #define BEACON_MAGIC 0x7664
-/* Room for a few dozen, so that what is read after a flood is recent. */
+/* Holds only a few dozen beacons, so that those read after a flood are recent. */
 #define BEACON_BUFFER_BYTES 32768
 
-/* Ends the filter unless the field at `offset` has that value. */
+/* Rejects the packet unless the field at `offset` has that value. */
 #define REQUIRE(size, offset, value)                                                               \
     BPF_STMT(BPF_LD | (size) | BPF_ABS, offset), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 1, 0), \
         BPF_STMT(BPF_RET | BPF_K, 0)
@@ -220,9 +219,8 @@ static unsigned ip_header_bytes(uint8_t family)
     return family == AF_INET ? IPV4_BYTES : IPV6_BYTES;
 }
 
-/* The filter runs for every packet of the family, and most of them fail its first test. Beacons
- * have no IP options or extension headers. In a packet that has some, the offsets are wrong, and
- * what still matches fails the check of its MAC. */
+/* The filter runs for every packet of the family; most fail its first test. It assumes no IP
+ * options or extension headers, as beacons have none. A false match fails authentication later. */
 int packet_listen_for_beacons(uint8_t family, uint16_t port, uint32_t cluster)
 {
     const uint32_t udp = ip_header_bytes(family);
@@ -239,7 +237,7 @@ int packet_listen_for_beacons(uint8_t family, uint16_t port, uint32_t cluster)
     const struct sock_fprog program = {.len = sizeof(code) / sizeof(code[0]), .filter = code};
     const struct sockaddr_ll on = {
         .sll_family = AF_PACKET, .sll_protocol = htons(family == AF_INET ? ETH_P_IP : ETH_P_IPV6)};
-    /* SOCK_DGRAM starts at the IP header, whatever kind of link it came from [packet(7)]. */
+    /* With SOCK_DGRAM, packets start at the IP header on every type of link [packet(7)]. */
     const int fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     const int bytes = BEACON_BUFFER_BYTES;
 
@@ -263,7 +261,7 @@ long packet_receive_beacon(int fd, uint8_t family, uint8_t *bytes, size_t size)
         return -errno;
     if ((size_t)length < skipped)
         return 0;
-    /* The link may have appended bytes, so the length of the UDP header counts. */
+    /* Use the UDP length, because the link layer may have added padding. */
     const size_t udp_length = (size_t)headers[skipped - 4] << 8 | headers[skipped - 3];
     if (udp_length < UDP_BYTES || udp_length - UDP_BYTES > (size_t)length - skipped)
         return 0;

@@ -16,7 +16,7 @@
 enum {
     AT_TYPE = 0,
     AT_CHECKSUM = 2,
-    AT_IDENTIFIER = 4, /* with the sequence number */
+    AT_IDENTIFIER = 4, /* includes the sequence number */
     AT_MAGIC = 8,
     AT_KIND = 12,
     AT_ADDRESS = 14,
@@ -40,7 +40,7 @@ static uint32_t get(const uint8_t *at, size_t size)
     return number;
 }
 
-/* RFC 1071. */
+/* Computes the Internet checksum [RFC 1071]. */
 static uint16_t checksum(const uint8_t bytes[static PING_BYTES])
 {
     uint32_t sum = 0;
@@ -55,14 +55,14 @@ void ping_write(const struct ping *ping, uint8_t family, uint8_t ret[static PING
 {
     memset(ret, 0, PING_BYTES);
     ret[AT_TYPE] = family == AF_INET ? ICMP_ECHO : ICMP6_ECHO_REQUEST;
-    put(ret + AT_IDENTIFIER, 4, ping->standby); /* a NAT tells senders apart by it */
+    put(ret + AT_IDENTIFIER, 4, ping->standby); /* lets a NAT tell senders apart */
     put(ret + AT_MAGIC, 4, MAGIC);
     ret[AT_KIND] = ping->kind;
     put(ret + AT_ADDRESS, 2, ping->address);
     put(ret + AT_VIP, 4, ping->vip);
     put(ret + AT_STANDBY, 4, ping->standby);
     put(ret + AT_HOLDER, 4, ping->holder);
-    if (family == AF_INET) /* the kernel fills in that of ICMPv6 */
+    if (family == AF_INET) /* the kernel computes the ICMPv6 checksum */
         put(ret + AT_CHECKSUM, 2, checksum(ret));
 }
 
@@ -89,7 +89,7 @@ int ping_open(uint8_t family)
 {
     const bool is_ipv4 = family == AF_INET;
     struct sock_filter code[] = {
-        /* X is where the ICMP message begins. */
+        /* Load the offset of the ICMP message into X. */
         BPF_STMT(is_ipv4 ? BPF_LDX | BPF_B | BPF_MSH : BPF_LDX | BPF_IMM, 0),
         BPF_STMT(BPF_LD | BPF_W | BPF_IND, AT_MAGIC),
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, MAGIC, 0, 1),

@@ -13,7 +13,6 @@
 
 #define LIST_BYTES 512
 
-/* The addresses of this host. */
 struct addresses {
     size_t count;
     struct conf_address *items;

@@ -22,7 +22,7 @@ static void put_address(struct nl_msg *request, int type, const struct conf_addr
         netlink_put(request, type, address->bytes, address->family == AF_INET ? 4 : 16);
 }
 
-/* For the attributes in which 0 means that there is none. */
+/* Puts a 32-bit attribute, unless it is 0. */
 static void put_number(struct nl_msg *request, int type, uint32_t value)
 {
     if (value != 0)
@@ -31,7 +31,7 @@ static void put_number(struct nl_msg *request, int type, uint32_t value)
 
 /* --- addresses --- */
 
-/* FRR 10 ignores an address with IFA_F_NOPREFIXROUTE, so that of a routed VIP goes without. */
+/* True for a routed VIP's address. It must not have IFA_F_NOPREFIXROUTE, or FRR 10 ignores it. */
 static bool is_announced(const struct rtnetlink_item *item)
 {
     return item->verb != RTNETLINK_REMOVE && item->ifindex == KERNEL_LOOPBACK &&
@@ -39,8 +39,8 @@ static bool is_announced(const struct rtnetlink_item *item)
 }
 
 /*
- * Without that flag the kernel adds a route for an IPv6 /128, also at each renewal. On lo that
- * route rejects packets and outlives its address, which would cut a former holder off from the VIP.
+ * Without IFA_F_NOPREFIXROUTE, the kernel adds a route for an IPv6 /128, again at each renewal. On
+ * lo that route rejects packets and outlives the address, cutting a former holder off from the VIP.
  */
 static struct nl_msg *prefix_route_removal(const struct rtnetlink_item *item)
 {
@@ -66,7 +66,7 @@ struct nl_msg *rtnetlink_address_request(const struct rtnetlink_item *item)
                                      .ifa_prefixlen = item->prefix,
                                      .ifa_scope = ipv4 ? item->scope : RT_SCOPE_UNIVERSE,
                                      .ifa_index = item->ifindex};
-    /* A preferred lifetime of 0 keeps IPv6, and some programs, from picking it as a source. */
+    /* A preferred lifetime of 0 deprecates the address, so that it is not chosen as a source. */
     const struct ifa_cacheinfo info = {.ifa_prefered = item->source ? item->valid_s : 0,
                                        .ifa_valid = item->valid_s};
     struct nl_msg *request =
@@ -96,7 +96,7 @@ int rtnetlink_change_addresses(struct netlink *netlink, struct rtnetlink_item *i
 {
     _Alignas(struct nlmsghdr) char bytes[RTNETLINK_BATCH_IPV4 * (ITEM_BYTES + ROUTE_BYTES)];
     struct netlink_batch batch = {.bytes = bytes, .size = sizeof(bytes)};
-    int errors[2 * RTNETLINK_BATCH_IPV4] = {0}; /* those of the items come first */
+    int errors[2 * RTNETLINK_BATCH_IPV4] = {0}; /* addresses first, then routes */
     int refusal = count > RTNETLINK_BATCH_IPV4 ? -EMSGSIZE : 0;
     int first = 0;
 
@@ -104,7 +104,7 @@ int rtnetlink_change_addresses(struct netlink *netlink, struct rtnetlink_item *i
         netlink_batch_add(&batch, rtnetlink_address_request(&items[i]));
         refusal = batch.error;
     }
-    /* In the same system call, so that no kill can leave such a route behind. */
+    /* Remove the prefix routes in the same system call, so that a kill cannot leave one behind. */
     for (size_t i = 0; i < count && refusal == 0; i++) {
         if (items[i].address->family == AF_INET6 && is_announced(&items[i]))
             netlink_batch_add(&batch, prefix_route_removal(&items[i]));
@@ -253,7 +253,7 @@ int rtnetlink_dump_routes(struct netlink *netlink, uint8_t family, unsigned ifin
 
     put_number(request, RTA_OIF, ifindex);
     result = netlink_query(netlink, request, visitor);
-    return result == -ENOENT ? 0 : result; /* an empty table does not exist */
+    return result == -ENOENT ? 0 : result; /* ENOENT means that the table is empty */
 }
 
 /* Builds a request with the fields that identify a route. */

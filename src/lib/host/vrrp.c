@@ -7,8 +7,8 @@
 #define IPV4_HEADER_MIN    20
 #define IPV6_HEADER        40
 #define VRRP_HEADER        8
-#define CARP_BYTES         36 /* always, with its authentication */
-#define CARP_AUTHENTICATED 7  /* words of counter and digest */
+#define CARP_BYTES         36 /* fixed size, including authentication */
+#define CARP_AUTHENTICATED 7  /* length of counter and digest, in 32-bit words */
 #define TYPE_ADVERTISEMENT 1
 #define VERSION_CARP_VRRP2 2
 #define VERSION_VRRP3      3
@@ -27,7 +27,7 @@ static size_t find_payload(const uint8_t *packet, size_t length, const uint8_t *
         memcpy(ret_from->bytes, packet + 12, 4);
         const size_t total = (size_t)packet[2] << 8 | packet[3];
         if (total >= header && total < length)
-            length = total; /* what follows is padding of the frame */
+            length = total; /* ignore Ethernet padding */
     } else if (length >= IPV6_HEADER && packet[0] >> 4 == 6) {
         header = IPV6_HEADER;
         if (packet[6] != VRRP_PROTOCOL)

@@ -10,10 +10,10 @@
 #include <linux/netfilter/nfnetlink.h>
 #include <string.h>
 
-#define TABLE_F_OWNER   2U /* of Linux 5.12 */
-#define TABLE_F_PERSIST 4U /* of Linux 6.9 */
+#define TABLE_F_OWNER   2U /* since Linux 5.12 */
+#define TABLE_F_PERSIST 4U /* since Linux 6.9 */
 
-/* libnftnl does not check for room, and a list of attributes has a length of 16 bits. */
+/* Space to reserve per message: libnftnl checks no bounds, but attribute lengths are 16 bits. */
 #define MESSAGE_BYTES_MAX ((size_t)64 * 1024)
 
 static void finish_message(struct transaction *work)
@@ -28,7 +28,7 @@ static void finish_message(struct transaction *work)
     work->message = NULL;
 }
 
-/* Returns room for the next message. A batch that is full starts over, and is never sent. */
+/* Returns space for the next message. A full batch is reset and marked as failed. */
 static char *make_room(struct transaction *work)
 {
     finish_message(work);
@@ -243,7 +243,7 @@ int transaction_find_address(struct netlink *netfilter, const char *table,
                                             ipv4 ? TRANSACTION_SET_IPV4 : TRANSACTION_SET_IPV6);
 
     (void)transaction_element(set, address->bytes, ipv4 ? 4 : 16);
-    if (request != NULL) /* has room for one element */
+    if (request != NULL) /* a new request has room for one element */
         nftnl_set_elems_nlmsg_build_payload(nlmsg_hdr(request), set);
     nftnl_set_free(set);
     return netlink_command(netfilter, request);

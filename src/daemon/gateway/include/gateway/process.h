@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * vipgossip-gateway: probes gateways by ARP and neighbour discovery, for the checker. It runs only
- * while a `gateway` check is configured.
+ * vipgossip-gateway: probes gateways by ARP and neighbour discovery, on behalf of the checker. It
+ * runs only while a `gateway` check is configured.
  *
- * Probes need packet sockets. The checker must not have them, because it contains libcurl and runs
- * other people's programs; nor may the parent read frames, because it has the cluster key. This
- * process opens them, drops every right, and probes only the gateways of the configuration.
+ * Probes need packet sockets. The checker must not have them, because it links libcurl and runs
+ * external programs, and the parent must not parse frames, because it has the cluster key. This
+ * process opens the sockets, drops all privileges, and probes only the configured gateways.
  */
 #ifndef GATEWAY_PROCESS_H
 #define GATEWAY_PROCESS_H

@@ -21,11 +21,11 @@ struct lookup {
 
 void lookup_build(const struct conf *conf, struct lookup *ret);
 
-/* The first entry with this host address, whatever its prefix, or NULL. */
+/* Returns the first entry with this address, ignoring the prefix, or NULL. */
 const struct lookup_entry *lookup_find(const struct lookup *lookup,
                                        const struct conf_address *address);
 
-/* The next entry with the same address, or NULL. A link-local one may be on several interfaces. */
+/* Returns the next entry with the same address, or NULL. Link-local addresses can repeat. */
 const struct lookup_entry *lookup_next(const struct lookup *lookup,
                                        const struct lookup_entry *entry);
 

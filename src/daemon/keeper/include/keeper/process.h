@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * vipgossip-keeper, as the parent sees it.
+ * The parent's interface to vipgossip-keeper.
  */
 #ifndef KEEPER_PROCESS_H
 #define KEEPER_PROCESS_H
@@ -8,7 +8,7 @@
 #include "common/span.h"
 #include "ipc/setup.h"
 
-/* How long a clean shutdown may take, beside the wait for services to stop. */
+/* Time limit for a clean shutdown, not counting the wait for services to stop. */
 #define KEEPER_STOP_PATIENCE_NS (10 * NS_PER_S)
 
 struct keeper_setup {
@@ -22,13 +22,13 @@ struct keeper_setup {
 };
 
 /*
- * Runs the process, in a fork that has CAP_NET_ADMIN and CAP_NET_RAW. It removes what an earlier
- * run has left, and then reports to the parent, which starts the engine. Returns its exit code: 0
- * after a clean shutdown. A parent that dies causes one.
+ * Runs the keeper in a fork that has CAP_NET_ADMIN and CAP_NET_RAW. Removes leftovers of an earlier
+ * run, then reports to the parent, which starts the engine. Returns the exit code: 0 after a clean
+ * shutdown, which the parent's death also triggers.
  */
 int keeper_main(const struct keeper_setup *setup);
 
-/* Only removes what an earlier run has left. 0, or -errno with the reason in the log. */
+/* Removes leftovers of an earlier run, and nothing else. Returns 0, or -errno after logging it. */
 int keeper_clean_up(const struct conf *conf);
 
 /* Removes the guard tables that killed keepers left for `mac`, and the addresses that they cover.

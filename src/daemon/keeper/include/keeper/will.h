@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * will: the engine's last will, one datagram for each other node: "this incarnation has ended"
- * [SPEC R44]. The keeper stores them while the engine runs and sends them when it has ended by
- * itself. The engine writes the datagrams; the configuration says where they go.
+ * will: the engine's last will is one datagram per peer that says "this incarnation has ended"
+ * [SPEC R44]. The engine prepares the datagrams; the keeper stores them, and sends them to the
+ * configured addresses if the engine exits unexpectedly.
  *
- * They may be sent only when no address of ours is in the kernel and the engine has certainly
- * ended: a node that receives one takes over at once.
+ * A peer that receives one takes over at once, so they may be sent only after the engine is
+ * certainly dead and all VIPs have been removed.
  */
 #ifndef KEEPER_WILL_H
 #define KEEPER_WILL_H
@@ -16,19 +16,19 @@
 struct will {
     const struct conf *conf;
     unsigned self;
-    int fds[CONF_PATHS_MAX];                  /* one for each own address; -1: none */
+    int fds[CONF_PATHS_MAX];                  /* one per node address; -1: none */
     struct ipc_will deposits[CONF_NODES_MAX]; /* by node; length 0: none */
 };
 
-/* Opens the sockets, not bound yet. `conf` must outlive `will`. 0 or -errno. */
+/* Opens the sockets without binding them. `conf` must outlive `will`. Returns 0 or -errno. */
 int will_open(struct will *will, const struct conf *conf, unsigned self);
-/* Also safe on a zeroed struct. */
+/* Closes the sockets. Safe on a zeroed struct. */
 void will_close(struct will *will);
 
-/* Keeps a last will that ipc_valid_will() has accepted, in place of an earlier one. */
+/* Stores a will that passed ipc_valid_will(), replacing any earlier one for that node. */
 void will_deposit(struct will *will, const struct ipc_will *one);
 
-/* Drops the wills for the node slots in the bit mask, whose nodes have changed. */
+/* Drops the wills for the node slots in the bit mask, after a reload has reassigned them. */
 void will_forget(struct will *will, uint64_t nodes);
 
 /* Sends each will three times over every path, which takes up to 200 ms. Returns the number of

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * adapt: completes a configuration made from the variables of keepalived's container images, which
- * may omit this node or name a missing interface.
+ * adapt: completes a configuration that came from the environment variables of keepalived's
+ * container images. These may omit this node or name an interface that does not exist.
  */
 #ifndef HOST_ADAPT_H
 #define HOST_ADAPT_H

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * clock: the daemon's CLOCK_BOOTTIME, which keeps running during suspend, so deadlines pass then
- * too.
+ * clock: the daemon uses CLOCK_BOOTTIME, so that deadlines also expire during a suspend.
  */
 #ifndef HOST_CLOCK_H
 #define HOST_CLOCK_H
@@ -21,7 +20,7 @@ static inline uint64_t clock_now_ns(void)
     return (uint64_t)now.tv_sec * NS_PER_S + (uint64_t)now.tv_nsec;
 }
 
-/* CLOCK_MONOTONIC in microseconds: systemd's. */
+/* Returns CLOCK_MONOTONIC in microseconds, as systemd expects it. */
 static inline uint64_t clock_monotonic_us(void)
 {
     struct timespec now;

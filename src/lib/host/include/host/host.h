@@ -14,7 +14,7 @@
 
 struct host_link {
     unsigned ifindex;
-    unsigned master; /* interface that this one is a port of, 0: none */
+    unsigned master; /* ifindex of its bridge, bond or VRF; 0: none */
     uint32_t mtu;
     char name[16];
     char kind[16]; /* "bridge", "veth"...; empty for hardware */
@@ -22,7 +22,7 @@ struct host_link {
     bool carrier;
     bool ethernet;
     bool isolated;                 /* see kernel_link_is_isolated() */
-    uint8_t mac[KERNEL_MAC_BYTES]; /* if ethernet */
+    uint8_t mac[KERNEL_MAC_BYTES]; /* valid if `ethernet` is set */
 };
 
 struct host {
@@ -31,27 +31,27 @@ struct host {
     size_t route_count;
     struct host_link *links;
     struct kernel_address *addresses;
-    struct local_route *routes;    /* connected: to a network, through one interface */
-    unsigned default_ifindex_ipv4; /* of the default route with the lowest metric, 0: none */
+    struct local_route *routes;    /* connected routes only */
+    unsigned default_ifindex_ipv4; /* interface of the best default route; 0: none */
     unsigned default_ifindex_ipv6;
 };
 
-/* Returns 0, or -errno with `ret` empty. Free `ret` with host_deinit(). */
+/* Takes a snapshot, to be freed with host_deinit(). Returns 0, or -errno with `ret` empty. */
 int host_read(struct host *ret);
 void host_deinit(struct host *host);
 
-/* The link, or NULL. It belongs to `host`. */
+/* Returns a link that points into `host`, or NULL. */
 const struct host_link *host_find_link(const struct host *host, unsigned ifindex);
 const struct host_link *host_find_link_named(const struct host *host, const char *name);
 
-/* The index of the interface that has the address, or 0. */
+/* Returns the index of the interface that has the address, or 0. */
 unsigned host_link_of(const struct host *host, const struct conf_address *address);
 
-/* Reads RTM_NEWROUTE. False: it is not a connected route of the main table, or a default one. */
+/* Parses RTM_NEWROUTE. Returns false unless it is a connected route of the main table. */
 bool host_connected_parse(struct nlmsghdr *message, struct local_route *ret);
 
-/* The MAC of `address` in the kernel's neighbour table. False: none, or the neighbour does not
- * answer; `ret_failed` tells the second case. */
+/* Looks up `address` in the kernel's neighbour table. Returns false if no MAC address is known;
+ * `ret_failed` then says whether the kernel has tried to resolve it. */
 bool host_find_neighbour(const struct conf_address *address, uint8_t ret_mac[KERNEL_MAC_BYTES],
                          bool *ret_failed);
 

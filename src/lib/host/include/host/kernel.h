@@ -11,16 +11,16 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Our mark: the value of IFA_PROTO of every address that vipgossip adds ("ip -d addr" shows it).
- * The kernel itself uses 1 to 3. Also the protocol of the routes that it adds. */
+/* Marks vipgossip's addresses (IFA_PROTO, shown by "ip -d addr") and routes (their protocol). The
+ * kernel itself uses 1 to 3. */
 #define KERNEL_MARK 0x76
 
-/* IFA_PROTO of the headers of Linux 5.18; older ones do not name it. */
+/* IFA_PROTO, which is missing from kernel headers before 5.18. */
 #define KERNEL_IFA_PROTO 11
 
 #define KERNEL_MAC_BYTES 6
 
-/* With six hexadecimal digits, the name of a device on which a former holder parks a VIP. */
+/* A former holder parks a VIP on a device named with this prefix and six hexadecimal digits. */
 #define KERNEL_PARKING_PREFIX "vipgossip"
 
 /* The loopback interface's index, in every network namespace. */
@@ -33,8 +33,8 @@ struct kernel_address {
     uint8_t mark;  /* IFA_PROTO; 0 if there is none */
     uint32_t flags;
     uint32_t metric;  /* 0: none */
-    uint32_t valid_s; /* UINT32_MAX: for ever */
-    bool is_parked;   /* on such a device */
+    uint32_t valid_s; /* lifetime; UINT32_MAX: unlimited */
+    bool is_parked;   /* on a parking device */
 };
 
 struct kernel_link {
@@ -42,24 +42,24 @@ struct kernel_link {
     char name[16];
     char kind[16]; /* "bridge", "veth"...; empty for hardware */
     uint32_t mtu;
-    unsigned master; /* ifindex, also of a VRF; 0: none */
-    bool set_up;     /* administratively */
+    unsigned master; /* ifindex of its bridge, bond or VRF; 0: none */
+    bool set_up;     /* administratively up */
     bool carrier;
-    unsigned port_of; /* ifindex of the bridge, bond or team that it is a port of; 0: of none */
+    unsigned port_of; /* ifindex of its bridge, bond or team; 0: none */
     bool in_bond;     /* `port_of` is a bond */
-    bool ethernet;    /* `mac` is a MAC address */
+    bool ethernet;    /* `mac` is valid */
     uint8_t mac[KERNEL_MAC_BYTES];
     bool isolated;      /* see kernel_link_is_isolated() */
-    bool balances_arp;  /* a bond in mode balance-alb: it replies with the MACs of its ports */
-    int32_t arp_ignore; /* its own value of that sysctl */
+    bool balances_arp;  /* a balance-alb bond, which replies with its ports' MAC addresses */
+    int32_t arp_ignore; /* the per-interface sysctl */
     unsigned vlan_of;   /* ifindex of the link below a VLAN; 0: none in this namespace */
     bool only_own_mac;  /* a macvlan or ipvlan that cannot use another MAC address */
 };
 
-/* A unicast route of the main table. Of several next hops, the first is named. */
+/* A unicast route of the main table. For a multipath route, only the first next hop is given. */
 struct kernel_route {
     struct conf_address network; /* prefix 0: a default route */
-    struct conf_address gateway; /* family 0: there is none of the route's family */
+    struct conf_address gateway; /* family 0: no gateway of the route's family */
     unsigned ifindex;
     uint32_t metric;
     uint8_t protocol; /* RTPROT_... */
@@ -68,12 +68,12 @@ struct kernel_route {
 
 struct kernel_neighbour {
     struct conf_address address;
-    bool is_silent; /* the kernel has asked for its MAC address, and has no reply */
+    bool is_silent; /* address resolution is pending or has failed */
     bool has_mac;
     uint8_t mac[KERNEL_MAC_BYTES];
 };
 
-/* Reads RTM_NEWROUTE. False: another table, type or family. */
+/* Parses RTM_NEWROUTE. Returns false unless it is an IP unicast route of the main table. */
 bool kernel_route_parse(struct nlmsghdr *message, struct kernel_route *ret);
 
 /* Parses RTM_NEWNEIGH. Returns false for another family or a malformed message. */
@@ -86,21 +86,21 @@ bool kernel_address_parse(struct nlmsghdr *message, struct kernel_address *ret);
  * message. */
 bool kernel_link_parse(struct nlmsghdr *message, struct kernel_link *ret);
 
-/* True for a master that takes the frames of its ports: IP does not work on them. A VRF does
- * not. */
+/* True for a kind of master that consumes its ports' frames, so that IP does not work on the ports.
+ * A VRF is not one. */
 bool kernel_is_switch(const char *kind);
 
-/* True for an interface that answers no neighbour: one that is down or has no carrier, lo, one
- * without ARP such as a dummy, or a bridge without ports. `flags`: IFF_..., `state`: IF_OPER_... */
+/* True for an interface that cannot reply to neighbours: one that is down, has no carrier or does
+ * no ARP (lo, dummy), or a bridge without ports. Takes IFF_* flags and an IF_OPER_* state. */
 bool kernel_link_is_isolated(unsigned flags, const char *kind, uint8_t state);
 
-/* Reads RTM_NEWNETCONF: does the interface forward packets? */
+/* Parses RTM_NEWNETCONF. Returns true if the interface forwards packets. */
 bool kernel_forwarding_parse(struct nlmsghdr *message);
 
 /*
- * Is it an address that vipgossip added? By our mark. Kernels before 5.18 keep no mark; there an
- * address counts as ours if it looks like ours and has a lifetime, which nobody else's does. With
- * `kernel_lease` off nothing that an earlier run left is recognised on such a kernel.
+ * True if vipgossip added the address. Kernels before 5.18 do not store the mark, so there the
+ * address must look like vipgossip's and have a finite lifetime. With `kernel_lease` off, leftovers
+ * of an earlier run are therefore not recognized on such a kernel.
  */
 bool kernel_address_is_ours(const struct kernel_address *address, bool kernel_has_mark);
 
@@ -110,14 +110,14 @@ bool kernel_address_looks_ours(const struct kernel_address *address);
 
 bool kernel_name_is_parking(const char *name);
 
-/* True for an address of a VIP that this host keeps only to serve connections: a parked one, or one
- * that an earlier release left on lo, where nobody else has a deprecated one with a lifetime. */
+/* True for an address that only serves kept connections: a parked one, or one that an earlier
+ * release left on lo. No other program puts a deprecated address with a lifetime there. */
 bool kernel_address_is_parked(const struct kernel_address *address);
 
-/* True if the release ("5.10.0-28-amd64") is at least that version, or has no number. */
+/* True if `release` ("5.10.0-28-amd64") is at least major.minor, or cannot be parsed. */
 bool kernel_release_is_from(const char *release, unsigned major, unsigned minor);
 
-/* Does a kernel of this release keep IFA_PROTO? */
+/* True if this kernel release stores IFA_PROTO. */
 bool kernel_release_has_mark(const char *release);
 
 #endif

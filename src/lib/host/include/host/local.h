@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * local: which node this host is, by its addresses, and which interface a VIP belongs to, by the
- * connected routes. Pure: the lists come from outside.
+ * local: matches addresses against nodes and connected routes. Does no I/O.
  */
 #ifndef HOST_LOCAL_H
 #define HOST_LOCAL_H
@@ -11,40 +10,40 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* A network that is directly reachable. */
+/* A connected route. */
 struct local_route {
-    struct conf_address network; /* with its prefix */
+    struct conf_address network;
     unsigned ifindex;
     uint32_t metric;
 };
 
-/* What local_find_self() found instead of one node. */
+/* Failures of local_find_self(). */
 #define LOCAL_SELF_NONE    (-1)
 #define LOCAL_SELF_SEVERAL (-2)
 
-/* Index of the one node that has an address among `addresses`, or LOCAL_SELF_*. */
+/* Returns the index of the only node that has one of `addresses`, or LOCAL_SELF_*. */
 int local_find_self(const struct conf *conf, const struct conf_address *addresses, size_t count);
 
-/* Has the node an address among `addresses`? */
+/* True if the node has one of `addresses`. */
 bool local_has_node(const struct conf_node *node, const struct conf_address *addresses,
                     size_t count);
 
 /*
- * The connected route that contains `address`: the longest prefix wins, then the lower metric, then
- * the first. NULL: there is none. A default route contains nothing here, and neither does the
- * link-local network of IPv6, which every interface has.
+ * Returns the connected route that contains `address`, or NULL. The longest prefix wins, then the
+ * lowest metric, then the first in the list. Default routes are ignored, and so is the IPv6
+ * link-local network, which every interface has.
  */
 const struct local_route *local_find_route(const struct conf_address *address,
                                            const struct local_route *routes, size_t count);
 
-/* Returns the interface index of that route, or 0. */
+/* Returns the interface index of the route that local_find_route() finds, or 0. */
 unsigned local_find_interface(const struct conf_address *address, const struct local_route *routes,
                               size_t count);
 
-/* Is it the first or last IPv4 address of that network, which no host answers for? */
+/* True for the network or broadcast address of an IPv4 route. */
 bool local_is_edge(const struct conf_address *address, const struct local_route *route);
 
-/* "10.0.0.1, 10.0.0.2" into `text`, cut with "..." if it is too short; "none" for an empty list. */
+/* Formats a list as "10.0.0.1, 10.0.0.2" or "none". A truncated list ends in "...". */
 void local_list_addresses(const struct conf_address *addresses, size_t count, char *text,
                           size_t size);
 

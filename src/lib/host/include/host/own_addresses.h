@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * own_addresses: chooses the addresses with which this host takes part in an open cluster. Pure:
- * the host and its routing decisions come from outside.
+ * own_addresses: chooses this host's node addresses in an open cluster. Does no I/O.
  */
 #ifndef HOST_OWN_ADDRESSES_H
 #define HOST_OWN_ADDRESSES_H
@@ -9,25 +8,25 @@
 #include "conf/conf.h"
 #include "host/host.h"
 
-/* The addresses that `join` has led to so far. */
+/* The addresses resolved from `join` so far. */
 struct own_seeds {
     const struct conf_address *addresses;
     unsigned count;
-    bool is_complete; /* no name is still to be resolved */
+    bool is_complete; /* all names have been resolved */
 };
 
 struct own_view {
     const struct conf *conf;
     const struct host *host;
     struct own_seeds seeds;
-    /* As source_find(). */
+    /* source_find(), or a substitute in tests. */
     bool (*find_source)(const struct conf_address *peer, struct conf_address *ret);
 };
 
 /*
- * Gives `self` an address on each link of a VIP, and after those one on each other interface that
- * leads to a seed or a member. Without a usable address `self` keeps what it has. Returns false if
- * a better address is still to be expected.
+ * Gives `self` an address on each VIP's link, then one on each other interface that reaches a seed
+ * or a member. Leaves `self` unchanged if there is no usable address. Returns false if a better
+ * address may still appear.
  */
 bool own_addresses_choose(const struct own_view *view, struct conf_node *self);
 

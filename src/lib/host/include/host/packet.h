@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * packet: sends and receives frames on packet sockets.
+ * packet: sends and receives frames on packet sockets. All descriptors are close-on-exec and
+ * non-blocking.
  */
 #ifndef HOST_PACKET_H
 #define HOST_PACKET_H
@@ -10,51 +11,51 @@
 
 #define PACKET_FRAMES_MAX 32
 
-/* A socket that sends and never receives. The descriptor (close-on-exec), or -errno. */
+/* Opens a send-only socket. Returns the descriptor or -errno. */
 int packet_open(void);
 
-/* Sends at most PACKET_FRAMES_MAX frames. 0, -EAGAIN: the queue is full, some may have been sent,
- * or another -errno. */
+/* Sends at most PACKET_FRAMES_MAX frames. Returns 0, -EAGAIN if the queue is full (some frames may
+ * have been sent), or another -errno. */
 int packet_send(int fd, unsigned ifindex, struct frame *frames, unsigned count);
 
-/* Adds a unicast MAC address to the filter of an interface, or removes it. The entry lasts no
- * longer than the socket. 0 or -errno. */
+/* Adds a unicast MAC address to an interface's receive filter, or removes it. Closing the socket
+ * removes it too. Returns 0 or -errno. */
 int packet_accept_mac(int fd, unsigned ifindex, const uint8_t *mac, bool accepts);
 
-/* The last four bytes of an address: what a filter compares. */
+/* Returns the last four bytes of an address, which are all that a socket filter compares. */
 uint32_t packet_word(const struct conf_address *address);
 
-/* Addresses whose frames a socket lets through; each by its packet_word(). */
+/* The addresses that a socket filter accepts, as values of packet_word(). */
 struct packet_wanted {
     unsigned count;
     uint32_t words[CONF_ADDRESSES_MAX];
 };
 
-/* Continues a hash (common/fnv.h) with the filter. */
+/* Adds the addresses to an FNV hash. */
 static inline uint32_t packet_fingerprint(uint32_t hash, const struct packet_wanted *wanted)
 {
     hash = fnv_add(hash, &wanted->count, sizeof(wanted->count));
     return fnv_add(hash, wanted->words, wanted->count * sizeof(wanted->words[0]));
 }
 
-/* A socket that receives ARP (AF_INET) or neighbour advertisements (AF_INET6) on one interface (0:
- * on all), and nothing else; with `wanted` only those about these addresses (others that end
- * likewise may pass). The descriptor (close-on-exec, non-blocking), or -errno. */
+/* Opens a socket that receives only ARP (AF_INET) or neighbour advertisements (AF_INET6) on one
+ * interface (0: on all). `wanted`, unless NULL, restricts it to addresses with these last four
+ * bytes. Returns the descriptor or -errno. */
 int packet_listen(unsigned ifindex, uint8_t family, const struct packet_wanted *wanted);
 
 /* Receives one frame. Returns its length, 0 if it is not for this host on that interface (0: any),
  * or -errno (-EAGAIN: none left). */
 long packet_receive(int fd, unsigned ifindex, uint8_t *bytes, size_t size);
 
-/* A socket that receives, on all interfaces, ARP broadcasts whose target is one of these addresses:
- * requests, probes and announcements. The descriptor (close-on-exec, non-blocking), or -errno. */
+/* Opens a socket that receives, on all interfaces, ARP broadcasts whose target is a wanted address:
+ * requests, probes and announcements. Returns the descriptor or -errno. */
 int packet_listen_for_requests(const struct packet_wanted *wanted);
 
-/* Receives one such broadcast. Returns its interface index, or -errno (-EAGAIN: none left). */
+/* Receives one ARP broadcast. Returns its interface index, or -errno (-EAGAIN: none left). */
 int packet_receive_request(int fd);
 
-/* A socket that receives, on all interfaces and before netfilter, the datagrams to that port that
- * begin like a beacon of that cluster. The descriptor (close-on-exec, non-blocking), or -errno. */
+/* Opens a socket that receives a cluster's beacons on all interfaces, before netfilter sees them.
+ * Returns the descriptor or -errno. */
 int packet_listen_for_beacons(uint8_t family, uint16_t port, uint32_t cluster);
 
 /* Receives a beacon's payload. Returns its length, 0 if it is malformed or exceeds `size`, or

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * ping: the ICMP echo messages that verify a routed VIP [SPEC E2], and raw sockets that receive no
- * others. Any kernel replies to them, so the host at the other end needs no vipgossip.
+ * ping: the ICMP echo messages that verify a routed VIP [SPEC E2], and raw sockets filtered for
+ * them. Any kernel replies to them, so the other host need not run vipgossip.
  */
 #ifndef HOST_PING_H
 #define HOST_PING_H
@@ -23,8 +23,8 @@ enum ping_kind {
 struct ping {
     bool is_reply;
     uint8_t kind;     /* enum ping_kind */
-    uint16_t address; /* which one of the VIP's, from 0 */
-    uint32_t vip;     /* these three are ids of names */
+    uint16_t address; /* index among the VIP's addresses */
+    uint32_t vip;     /* this and the next two are values of name_id() */
     uint32_t standby;
     uint32_t holder;
 };
@@ -32,10 +32,10 @@ struct ping {
 /* Writes an echo request. */
 void ping_write(const struct ping *ping, uint8_t family, uint8_t ret[static PING_BYTES]);
 
-/* Reads what a raw socket has received: for IPv4 that begins with the IP header. */
+/* Parses a packet from a raw socket, which includes the IP header for IPv4 only. */
 bool ping_parse(const uint8_t *bytes, size_t length, uint8_t family, struct ping *ret);
 
-/* Returns a non-blocking socket, or -errno. Needs CAP_NET_RAW. */
+/* Opens a non-blocking socket; needs CAP_NET_RAW. Returns the descriptor or -errno. */
 int ping_open(uint8_t family);
 
 /* Sends an echo request. Returns 0 or -errno. */

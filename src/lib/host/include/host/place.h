@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * place: asks the kernel for this host's addresses and routes, and finds which node it is and where
- * the VIPs belong. The rules for that are in local.h.
+ * place: determines which node this host is and which interface each VIP belongs on, by applying
+ * the rules of local.h to the kernel's addresses and routes.
  */
 #ifndef HOST_PLACE_H
 #define HOST_PLACE_H
@@ -18,14 +18,15 @@ struct place_interfaces {
  * LOCAL_SELF_NONE, which the caller logs with place_log_none(); or another negative number after
  * logging the reason.
  */
-#define PLACE_FAILED (-3) /* the kernel did not answer; beside those of local_find_self() */
+#define PLACE_FAILED (-3) /* extends LOCAL_SELF_* */
 int place_find_self(const struct conf *conf);
 void place_log_none(const struct conf *conf);
-/* Does this host have an address of a VIP? An open cluster never takes that for the node's own. */
+/* True if this host has a VIP's address, which an open cluster never uses as a node address. */
 bool place_has_vip_address(const struct conf *conf);
 
-/* The interface of each VIP, configured or by route; empty: a witness needs none, and a network may
- * not be there yet. 0, or -1 with the reason in the log. */
+/* Finds each VIP's interface, from the configuration or the routes. The name stays empty on a
+ * witness, or if the VIP's network does not exist yet. Returns 0, or -1 after logging the
+ * reason. */
 int place_find_interfaces(const struct conf *conf, int self, struct place_interfaces *ret);
 
 #endif

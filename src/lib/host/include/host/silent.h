@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * silent: an address of a VIP on another interface than the VIP's, for which the host answers no
- * ARP request or neighbour solicitation. kube-proxy keeps such copies on kube-ipvs0, and the real
- * servers of direct routing have them on lo. They attract no traffic, so they are no conflict. Nor
- * does the copy that a cloud's image makes of an address that the provider has assigned to the
- * host.
+ * A silent copy is a VIP's address on another interface, for which the host replies to no ARP
+ * request or neighbour solicitation. kube-proxy puts such copies on kube-ipvs0, and direct-routing
+ * real servers on lo. They attract no traffic and so are not a conflict. Neither is the copy that a
+ * cloud image makes of an address that the provider has assigned to the host.
  */
 #ifndef HOST_SILENT_H
 #define HOST_SILENT_H
@@ -21,9 +20,9 @@ struct silent_facts {
     bool set_up;
     bool isolated; /* see kernel_link_is_isolated() */
     /* The VIP's interface. */
-    bool is_routed;   /* it is no Ethernet, so something other than ARP attracts the traffic */
-    bool is_assigned; /* it is lo, and vipgossip-cloud has an API direct the traffic */
-    long arp_ignore;  /* the larger of its own value and that of `all` */
+    bool is_routed;   /* not Ethernet, so ARP does not attract the traffic */
+    bool is_assigned; /* lo, with vipgossip-cloud directing the traffic */
+    long arp_ignore;  /* the maximum of its own sysctl and that of `all` */
 };
 
 /* True if this copy attracts no traffic. */

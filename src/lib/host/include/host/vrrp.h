@@ -11,7 +11,7 @@ struct vrrp_advert {
     struct conf_address from;
     bool is_carp; /* CARP lists no addresses */
     uint8_t version;
-    uint8_t id; /* virtual router or host */
+    uint8_t id; /* VRRP router ID or CARP host ID */
     uint8_t priority;
     unsigned address_count;
     struct conf_address addresses[UINT8_MAX];

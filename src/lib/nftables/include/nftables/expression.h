@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * expression: the parts of an nftables rule. Each function appends to the rule, and works on the
- * first register unless it names another. A comparison or lookup that fails ends the rule.
+ * expression: builds nftables rules. Each function appends to the rule and uses register 1, unless
+ * it takes a register argument. A failed comparison or lookup ends the rule.
  */
 #ifndef NFTABLES_EXPRESSION_H
 #define NFTABLES_EXPRESSION_H
 
-#include <arpa/inet.h> /* these two come first: the others do not compile without them */
+#include <arpa/inet.h> /* the headers below need these two first */
 #include <stdio.h>
 
 #include <libnftnl/expr.h>
@@ -14,7 +14,7 @@
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
 
-/* Bytes of a header. */
+/* A field of a packet header. */
 struct field {
     uint32_t base; /* NFT_PAYLOAD_... */
     uint32_t at;
@@ -26,7 +26,7 @@ struct field {
 #define FIELD_NETWORK(at, bytes)   ((struct field){NFT_PAYLOAD_NETWORK_HEADER, at, bytes})
 #define FIELD_TRANSPORT(at, bytes) ((struct field){NFT_PAYLOAD_TRANSPORT_HEADER, at, bytes})
 
-/* Appends the expression of that name, whose attributes the caller sets. */
+/* Appends an expression of the named type. The caller sets its attributes. */
 struct nftnl_expr *expression_add(struct nftnl_rule *rule, const char *name);
 
 void expression_load(struct nftnl_rule *rule, struct field field, uint32_t to);
@@ -34,19 +34,19 @@ void expression_load_meta(struct nftnl_rule *rule, uint32_t key);
 void expression_load_value(struct nftnl_rule *rule, const void *value, uint32_t bytes);
 struct nftnl_expr *expression_store(struct nftnl_rule *rule, struct field field);
 
-/* Clears the bits of a register that `mask` does not have, in its first four bytes. */
+/* ANDs the first four bytes of register `of` with `mask`. */
 void expression_mask(struct nftnl_rule *rule, uint32_t of, uint32_t mask);
 
-/* `operation`: NFT_CMP_... */
+/* Compares the register with `value`, using an NFT_CMP_* operation. */
 void expression_compare(struct nftnl_rule *rule, uint32_t operation, const void *value,
                         uint32_t bytes);
 struct nftnl_expr *expression_look_up(struct nftnl_rule *rule, const char *set);
-/* `operation`: NFT_DYNSET_OP_... */
+/* Changes a set from the packet path, using an NFT_DYNSET_OP_* operation. */
 struct nftnl_expr *expression_insert(struct nftnl_rule *rule, uint32_t operation, const char *set);
-/* `chain` is for NFT_GOTO, and else NULL. */
+/* Appends a verdict. `chain` is the target of NFT_GOTO, otherwise NULL. */
 void expression_decide(struct nftnl_rule *rule, int verdict, const char *chain);
 
-/* Loads and compares. */
+/* Loads a field and compares it with `value`. */
 void expression_match(struct nftnl_rule *rule, struct field field, uint32_t operation,
                       const void *value);
 void expression_match_ethertype(struct nftnl_rule *rule, uint16_t ethertype);

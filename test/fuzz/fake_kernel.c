@@ -402,6 +402,14 @@ bool rtnetlink_forwards_ipv6(struct netlink *netlink, unsigned ifindex)
     return ifindex == 2;
 }
 
+/* While the transmit queue is full, the local route is late too. */
+bool rtnetlink_is_local(struct netlink *netlink, const struct conf_address *address,
+                        unsigned ifindex)
+{
+    (void)netlink;
+    return !fake_kernel->queue_full && find(fake_kernel, address, ifindex) != NULL;
+}
+
 int packet_open(void)
 {
     return -2;

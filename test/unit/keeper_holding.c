@@ -384,6 +384,23 @@ static void test_the_kernel_says_whether_an_interface_forwards(void **state)
     }
 }
 
+static void test_an_ipv6_address_becomes_local_soon_after_it_is_added(void **state)
+{
+    struct keeper *keeper = fixture_of(state)->keeper;
+    const struct conf_address *address = &keeper->conf.addresses[2];
+    const uint64_t end_ns = clock_now_ns() + 10 * NS_PER_S;
+
+    assert_int_equal(address->family, AF_INET6);
+    assert_false(rtnetlink_is_local(&keeper->netlink, address, KERNEL_LOOPBACK));
+    assert_int_equal(holding_add(keeper, 0, later()), 0);
+    while (!rtnetlink_is_local(&keeper->netlink, address, KERNEL_LOOPBACK)) {
+        assert_true(clock_now_ns() < end_ns);
+        (void)usleep(1000);
+    }
+    assert_int_equal(addresses_remove_vip(keeper, 0), 0);
+    assert_false(rtnetlink_is_local(&keeper->netlink, address, KERNEL_LOOPBACK));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -407,6 +424,7 @@ int main(void)
         IN_NAMESPACE(test_no_address_is_said_to_be_lost_while_the_kernel_keeps_it),
         IN_NAMESPACE(test_an_interface_that_is_not_there_is_no_place_for_a_vip),
         IN_NAMESPACE(test_the_kernel_says_whether_an_interface_forwards),
+        IN_NAMESPACE(test_an_ipv6_address_becomes_local_soon_after_it_is_added),
     };
 
     log_open("test", LOG_LEVEL_ERROR);

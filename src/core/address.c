@@ -12,8 +12,8 @@
 #include "vip.h"
 #include "voting.h"
 
-#define ERRNO_EXISTS 17 /* EEXIST: the core includes no header of the system */
-#define ERRNO_TIME   62 /* ETIME: the deadline was reached before it was there */
+#define ERRNO_EXISTS 17 /* EEXIST; the core includes no system headers */
+#define ERRNO_TIME   62 /* ETIME: the deadline passed before the address was added */
 
 /* Handles a stall beyond the deadline. The peers consider this node dead, and the keeper is
  * removing the address [SPEC R37]. */
@@ -64,7 +64,7 @@ static void removed(struct core *core, uint8_t vip)
     }
 }
 
-/* The VIP stays in releasing or fault, and the removal is retried. A claim ends [SPEC R62, R69]. */
+/* Handles a failed removal, which is retried later. A claim is abandoned [SPEC R62, R69]. */
 static void remove_failed(struct core *core, uint8_t vip, int32_t error)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -79,8 +79,8 @@ static void remove_failed(struct core *core, uint8_t vip, int32_t error)
     }
 }
 
-/* Some addresses may have been added. Votes are returned and the fault is published only after
- * their removal [SPEC R69]. */
+/* Handles a failed addition. Some addresses may be in the kernel, so the votes are returned and the
+ * fault is published only after their removal [SPEC R69]. */
 static void add_failed(struct core *core, uint8_t vip, int32_t error)
 {
     if (!core->arbiters[vip].adding) {
@@ -146,8 +146,8 @@ static void lost_to_another(struct core *core, uint8_t vip)
     tell_removal(core, vip);
 }
 
-/* An address was lost. The VIP is released when the kernel has confirmed a removal that was ordered
- * after that, because the keeper may still have an addition to read. */
+/* Handles a lost address. The VIP counts as released only when a later removal is confirmed,
+ * because an addition may still be queued for the keeper. */
 static void lost(struct core *core, uint8_t vip, enum address_change change)
 {
     struct arbiter *arbiter = &core->arbiters[vip];

@@ -19,7 +19,7 @@
 
 /* Two hosts may briefly refuse each other while their beacons cross. */
 #define SETTLED_NS (250 * NS_PER_MS)
-/* The time in which three consecutive beacons go unanswered. */
+/* Long enough for three consecutive beacons to get no reply. */
 #define DESERTED_NS (7 * NS_PER_S)
 
 /* Does a third node know another host by this node's name? */
@@ -36,7 +36,7 @@ bool admission_is_established(const struct discovery *discovery)
             !roster_is_alone(discovery));
 }
 
-/* Does this node keep its name against the sender, which has the same? */
+/* Does this node keep its name against a sender with the same name? */
 static bool keeps_name(const struct discovery *discovery, const struct beacon *beacon)
 {
     bool is_established = admission_is_established(discovery);
@@ -123,10 +123,11 @@ bool admission_configure(struct discovery *discovery, const struct discovery_con
 
 /* A nonce is sent for this long, and accepted for as long again. */
 #define NONCE_NS NS_PER_S
-/* Replies to beacons that prove nothing: 500 a second, 250 at once [SPEC J6]. */
+/* Rate limit for replies to beacons that are not fresh: 500 a second, in bursts of 250 [SPEC
+ * J6]. */
 #define REPLY_COST_NS  (2 * NS_PER_MS)
 #define REPLY_BURST_NS (500 * NS_PER_MS)
-/* A refused node retries every 2 s. */
+/* How long a refusal is remembered. A refused node retries every 2 s. */
 #define REFUSAL_LIFE_NS (7 * NS_PER_S)
 
 static uint64_t nonce_of(const struct discovery *discovery, uint64_t period)
@@ -146,8 +147,7 @@ static bool is_fresh(const struct discovery *discovery, const struct beacon *bea
     return echo == nonce_of(discovery, period) || echo == nonce_of(discovery, period - 1);
 }
 
-/* Records the beacon's counter, evicting the oldest entry if needed. False for a replay [SPEC
- * J4]. */
+/* Records the beacon's counter. Returns false for a replay [SPEC J4]. */
 static bool is_new(struct discovery *discovery, const struct beacon *beacon)
 {
     struct discovery_counter *slot = &discovery->counters[0];
@@ -176,15 +176,13 @@ static bool pay_for_reply(struct discovery *discovery)
     return true;
 }
 
-/* --- who may join [SPEC J7] --- */
-
 /* Does another host use the sender's name? A restart at the same address does not count. */
 static bool is_name_in_use(const struct discovery *discovery, const struct discovery_peer *peer,
                            const struct beacon *beacon)
 {
     const struct contact *sender = &beacon->sender;
     if (!contact_has_same_name(&peer->contact, sender)) {
-        return true; /* two names with one id */
+        return true; /* two names hash to the same id */
     }
     if (contact_shares_address(&peer->contact, sender) ||
         roster_runs(discovery, sender->id, beacon->incarnation)) {
@@ -215,8 +213,6 @@ static struct discovery_refusal judge(const struct discovery *discovery,
     }
     return ret;
 }
-
-/* --- refusals, for status --- */
 
 static void note(struct discovery *discovery, struct discovery_refusal *slot,
                  const struct discovery_refusal *refusal, enum discovery_news_kind kind)
@@ -269,7 +265,7 @@ static void note_refusal(struct discovery *discovery, const struct beacon *beaco
     }
 }
 
-/* Has the refusal been settled by a reload, with no beacon to say so? */
+/* Has a reload admitted the node? No beacon reports that. */
 static bool is_settled(const struct discovery *discovery, const struct discovery_refusal *refusal)
 {
     return refusal->why != REFUSAL_NAME && roster_is_live(discovery, refusal->other.id);
@@ -296,9 +292,7 @@ void admission_age(struct discovery *discovery)
     }
 }
 
-/* --- one beacon --- */
-
-/* Only the host that is said to have the name can prove that it still runs [SPEC J20]. */
+/* Contacts the host that reportedly has this node's name, to learn whether it runs [SPEC J20]. */
 static void call_name_user(struct discovery *discovery, const struct ip_address *address)
 {
     if (discovery->may_yield && !discovery->yields && address->length != 0) {
@@ -332,7 +326,7 @@ static void take_fresh(struct discovery *discovery, const struct beacon *beacon,
     }
 }
 
-/* Is the sender a live peer that has nothing new to say? */
+/* Notes the sender's digest. Returns true if it is a live peer with the same roster. */
 static bool is_known(struct discovery *discovery, const struct beacon *beacon)
 {
     int at = roster_find(discovery, beacon->sender.id);
@@ -391,10 +385,9 @@ void admission_take(struct discovery *discovery, const struct beacon *beacon)
 }
 
 /*
- * Beacons that reached the host, but maybe not its sockets [SPEC J14]. A stateful
- * firewall lets a peer in once this node has sent to it, which listed nodes do unasked. An
- * overheard beacon tells an open node where to send, and has no other effect: whether the two meet
- * is still up to the firewall.
+ * Overheard beacons reached the host, but its firewall may have dropped them [SPEC J14]. A stateful
+ * firewall admits a peer once this node has sent to it, which listed nodes do anyway. An overheard
+ * beacon only tells an open node where to send; the firewall still decides whether the two meet.
  */
 
 /* The pause between beacons to one host. Without it, two hosts that drop each other's beacons would
@@ -421,7 +414,7 @@ static bool is_live_peer(const struct discovery *discovery, const struct beacon 
             contact_has_same_addresses(&discovery->peers[at].contact, &beacon->sender));
 }
 
-/* Returns the entry of that place, or else the one that was called longest ago. */
+/* Returns the slot for `place`, or else the least recently used one. */
 static struct discovery_overheard *find_slot(struct discovery *discovery, uint64_t place)
 {
     struct discovery_overheard *oldest = &discovery->overheard[0];

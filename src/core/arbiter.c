@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * arbiter: one VIP on this node.
+ * arbiter: the state machine of one VIP on this node.
  *
  *   standby -> claiming -> holding -> releasing -> standby;  fault when the kernel refuses
  *
- * It claims when it is elected, adds the address when nobody holds it (or the holder released it),
- * and holds only when the kernel has said so. In mode available its own vote is enough, in mode
- * quorum it needs those of a majority, and holds for as long as they are good [SPEC R60..R68].
+ * An elected node claims the VIP, adds the addresses once no other node holds it, and is the holder
+ * when the kernel has confirmed them. In quorum mode it also needs the votes of a majority, and
+ * holds only while they are valid [SPEC R60..R68].
  */
 #include "arbiter.h"
 
@@ -20,11 +20,6 @@
 #include "timing.h"
 #include "vip.h"
 #include "voting.h"
-
-/*
- * Reports the holder of a VIP as this node sees it, and knows since when there is none
- * [SPEC R35].
- */
 
 static enum reason holder_reason(const struct core *core, uint8_t vip)
 {
@@ -76,7 +71,7 @@ static void observe_holder(struct core *core, uint8_t vip)
     arbiter->holder_since = holder == NODE_NONE ? arbiter->vacant_since : core->now;
 }
 
-/* Would clients gain nothing from a switchover to this claimant? [SPEC R68, R79, R93, R105] */
+/* Would a switchover to this claimant harm the clients? [SPEC R68, R79, R93, R105] */
 static bool is_better_kept(const struct core *core, uint8_t vip, uint8_t claimant)
 {
     uint8_t tier = election_tier(core, vip, core->config.self);
@@ -100,7 +95,7 @@ static void hold(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     split_brain_look(core, vip);
-    /* In mode quorum only leases decide: a record that still says "holding" may be out of date. */
+    /* In quorum mode only leases decide, because a record that says "holding" may be stale. */
     uint8_t contender = lease_is_needed(core, vip) ? NODE_NONE : split_brain_better(core, vip);
     if (contender != NODE_NONE) {
         vip_release(core, vip, contender, REASON_BETTER_HOLDS);
@@ -116,7 +111,7 @@ static void hold(struct core *core, uint8_t vip)
     }
     if (elected == NODE_NONE) {
         enum reason reason = why_nobody_is_elected(core, vip);
-        /* If heartbeats cannot be sent, the deadline or the interface ends it [SPEC R64]. */
+        /* A node that cannot send keeps the VIP until its deadline passes [SPEC R64]. */
         if (reason == REASON_ROLE_LOST || !own_is_missed(core)) {
             vip_release(core, vip, NODE_NONE, reason);
         }
@@ -134,7 +129,7 @@ static void hold(struct core *core, uint8_t vip)
     }
 }
 
-/* The lease is renewed while the VIP is held, and while the kernel adds the address. */
+/* Renews the lease while the VIP is held or being added. */
 static void keep(struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];

@@ -1,17 +1,13 @@
 // SPDX-License-Identifier: MIT
-/* The state machine of one VIP on this node. */
+/* The state machine of one VIP on this node: address.c, claim.c and arbiter.c. */
 #ifndef CORE_ARBITER_H
 #define CORE_ARBITER_H
 
 #include "state.h"
 
-/* --- address.c --- */
-
 void address_take(struct core *core, const struct event *event);
 void address_timer(struct core *core, uint8_t vip);
 void address_deadline(struct core *core, uint8_t vip);
-
-/* --- claim.c --- */
 
 /* The longest wait for fresh results of the checks before a claim [SPEC R79]. */
 #define RECHECK_PATIENCE_NS NS_PER_S
@@ -20,15 +16,13 @@ void claim_forgive(struct core *core, uint8_t vip);
 void claim_begin(struct core *core, uint8_t vip);
 void claim_step(struct core *core, uint8_t vip);
 uint8_t claim_waits_for(const struct core *core, uint8_t vip);
-/* Must the sockets be emptied before this node adds the address? */
+/* Must the sockets be drained before this node adds the address? */
 bool claim_reads_first(const struct core *core, uint8_t vip);
 struct mono claim_contest_deadline(const struct core *core, uint8_t vip);
-/* Until when the node that this one released the VIP to may take it. */
+/* Returns the time by which the successor must have taken the VIP. */
 struct mono claim_successor_deadline(const struct core *core, uint8_t vip);
 void claim_freed(struct core *core, uint8_t vip);
 void claim_probe_again(struct core *core, uint8_t vip);
-
-/* --- arbiter.c --- */
 
 void arbiter_step(struct core *core, uint8_t vip, bool timer);
 struct mono arbiter_deadline(const struct core *core, uint8_t vip);

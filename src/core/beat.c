@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * beat: decides at the end of a step whether a heartbeat is due, and which record to send [SPEC
- * R10..R14].
+ * beat: decides at the end of a step whether to send a heartbeat, and composes the record that it
+ * carries [SPEC R10..R14].
  */
 #include "beat.h"
 
@@ -19,9 +19,9 @@
 #include "voting.h"
 
 /*
- * In a large cluster most nodes have nothing to do when a holder dies. They get one heartbeat
- * of four, and are told so. The next seven in rank get each one: they take over, and bear witness
- * for a holder that some of them do not hear [SPEC R17].
+ * In a large cluster, most nodes have nothing to do when a holder dies, so they get only every
+ * fourth heartbeat. The seven highest-ranked standbys get all heartbeats: one of them takes over,
+ * and they relay for a holder that some nodes do not hear [SPEC R17].
  */
 
 #define NEAR      7U
@@ -35,8 +35,7 @@ static bool is_needed_by_relays(const struct core *core)
     return members_not_hearing(core, core->nodes) != 0 || split_brain_exists(core);
 }
 
-/* Returns the nodes next in rank, including a failed successor, which other nodes may still
- * elect. */
+/* Returns the highest-ranked standbys, plus any failed successor, which peers may still elect. */
 static uint64_t near(const struct core *core)
 {
     uint64_t ret = 0;
@@ -108,8 +107,8 @@ static void list_unheard_node(struct core *core, uint8_t node)
     }
 }
 
-/* Lists unheard nodes, live or not, until the record has `most`. Resumes where the last heartbeat
- * stopped. */
+/* Adds missing nodes, either live or dead ones, until the record lists `most`. Resumes where the
+ * last heartbeat stopped. */
 static void name_some(struct core *core, bool live, uint8_t most)
 {
     uint8_t count = core->config.node_count;
@@ -124,10 +123,8 @@ static void name_some(struct core *core, bool live, uint8_t most)
     }
 }
 
-/*
- * Names the nodes that are not heard directly: live ones first, with four places kept for the rest,
- * so that every node is found some day. Each kind takes turns within its places [SPEC R14].
- */
+/* Lists the nodes that are not heard directly. Live nodes go first, but UNHEARD_REST entries are
+ * reserved for the others, so that every node is listed eventually [SPEC R14]. */
 static void compose_unheard(struct core *core)
 {
     core->draft.unheard_count = 0;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * candidate: the votes that this node needs for a VIP in mode quorum. They count from the moment
- * when the claim was sent, whenever the answers come. The address lives until the oldest vote of
- * the newest majority runs out, and the keeper knows that moment [SPEC R95..R98].
+ * candidate: collects the votes for a VIP in quorum mode. A vote counts from when the claim was
+ * sent, however late the reply. The keeper removes the address when the oldest vote of the newest
+ * majority expires [SPEC R95..R98].
  */
 #include "voting.h"
 
@@ -23,7 +23,7 @@ static bool is_claimed(const struct core *core, uint8_t vip)
     return lease_is_needed(core, vip) && (state == VIP_CLAIMING || state == VIP_HOLDING);
 }
 
-/* Does this node ask for votes with its heartbeats? */
+/* Do this node's heartbeats request votes? */
 bool candidate_is_claimed(const struct core *core)
 {
     bool any = false;
@@ -33,8 +33,6 @@ bool candidate_is_claimed(const struct core *core)
     }
     return any;
 }
-
-/* --- requesting votes --- */
 
 /* Returns the retry delay for silent voters, long enough for a majority to reply. */
 static uint64_t spacing_ns(const struct core *core)
@@ -64,8 +62,7 @@ static bool may_answer(const struct core *core, uint8_t vip, uint8_t node, struc
     return members_is_live(core, node) && mono_reached(at, core->leases[vip].refused[node]);
 }
 
-/* When enough voters will be free to form a majority, by what they have said; at once if that is
- * unknown. */
+/* Returns when enough voters will be free to form a majority, or now if that is unknown. */
 static struct mono able_at(const struct core *core, uint8_t vip)
 {
     uint8_t needed = LEASE_MAJORITY(core->size);
@@ -108,7 +105,7 @@ void candidate_begin(struct core *core, uint8_t vip)
     core->leases[vip].ask_next = core->now;
 }
 
-/* Lets other nodes claim for two leases. Nothing of the VIP is in the kernel. */
+/* Withdraws the claim, and lets other nodes try for two leases. */
 static void withdraw(struct core *core, uint8_t vip, enum reason reason)
 {
     uint64_t out_ns = 2 * core->config.vips[vip].lease_ns;
@@ -116,9 +113,9 @@ static void withdraw(struct core *core, uint8_t vip, enum reason reason)
     vip_set_state(core, vip, own_may_hold(core, vip) ? VIP_RELEASING : VIP_STANDBY, reason);
 }
 
-/* A busy machine: the keeper got the order to add the address when too little of the lease was
- * left. The next answers make the lease longer. Any address that was added is being removed, and
- * the votes are kept until the kernel has confirmed that. */
+/* Handles an addition that the keeper got when too little of the lease was left, as can happen on a
+ * busy host. Later votes extend the lease. The votes are kept until the kernel confirms that any
+ * added address is removed. */
 void candidate_is_late(struct core *core, uint8_t vip)
 {
     struct lease *lease = &core->leases[vip];
@@ -181,14 +178,12 @@ struct mono candidate_deadline(const struct core *core, uint8_t vip)
         deadline = mono_min(deadline, mono_sub(arbiter->until, tally_early_ns(core, vip)));
     }
     bool keeps = arbiter->state == VIP_HOLDING && !tally_is_answered(core, vip);
-    /* No voter is asked again until the probes have ended without an answer [SPEC R66]. */
+    /* Votes are not requested again until the address probes have ended [SPEC R66]. */
     bool seeks = arbiter->state == VIP_CLAIMING && !arbiter->adding && !arbiter->removing &&
                  election_holder(core, vip) == NODE_NONE &&
                  mono_reached(core->now, arbiter->probe_next);
     return keeps || seeks ? mono_min(deadline, lease->ask_next) : deadline;
 }
-
-/* --- counting --- */
 
 /* Forwards a release to a voter that seems to have missed it. Tries only a few times, because the
  * voter may know of a newer claim [SPEC R97]. */
@@ -235,9 +230,9 @@ static void take_vote(struct core *core, const struct ballot *ballot, const stru
 }
 
 /*
- * A voter's answer. It counts only for a record of this incarnation, with a known time and no older
- * than the claim, and only in the set of voters that the voter names. So two majorities have a
- * voter in common [SPEC R95, R101].
+ * Handles a voter's reply. A vote counts only for a record of this incarnation that is no older
+ * than the claim and whose send time is known. It counts only in the voter set that it names, so
+ * that any two majorities share a voter [SPEC R95, R101].
  */
 void candidate_take(struct core *core, const struct message_in *message)
 {
@@ -261,7 +256,7 @@ void candidate_take(struct core *core, const struct message_in *message)
     }
 }
 
-/* Notes when this node has published a record, and takes its own vote, which needs no datagram. */
+/* Records the send time of a published record, and casts this node's own vote. */
 void candidate_published(struct core *core, bool beat)
 {
     uint64_t seq = core->record.seq;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * claim: from standby to the order to add the address. An elected node asks the holder to release.
- * If it sees no holder, it adds the address; if it hears no other node at all, it probes the
- * address first [SPEC R60..R66].
+ * claim: takes a VIP from standby to the request to add its addresses. An elected node requests a
+ * release from the holder. If there is no holder it adds the addresses, after probing them if
+ * another host may have them [SPEC R60..R66].
  */
 #include "arbiter.h"
 
@@ -23,7 +23,7 @@
 
 #define PROBE_AGAIN_NS NS_PER_S
 
-/* The spacing when a known host has just released the address, and clients are waiting. */
+/* The probe spacing after a foreign host has released the address, when clients are waiting. */
 #define PROBE_QUICKLY_NS (10 * NS_PER_MS)
 
 static void add(struct core *core, uint8_t vip)
@@ -50,8 +50,6 @@ static bool is_cut_off(const struct core *core)
     return (!core->peer_heard && core->size > 1) || core->mute;
 }
 
-/* Has another program on some node's host taken the VIP? That host keeps answering for it [SPEC
- * R83]. */
 static bool is_taken(const struct core *core, uint8_t vip)
 {
     return core_view_taken(core, vip) != 0;
@@ -127,8 +125,7 @@ void claim_probe_again(struct core *core, uint8_t vip)
     arbiter->retry_at = arbiter->probe_next;
 }
 
-/* The holder is asked every T/20 for twelve rounds, then every T, until it has released [SPEC R63].
- */
+/* Probes the holder until it releases: every T/20 for twelve rounds, then every T [SPEC R63]. */
 static void probe_holder(struct core *core, uint8_t vip, uint8_t holder)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -145,8 +142,8 @@ static void probe_holder(struct core *core, uint8_t vip, uint8_t holder)
     arbiter->claim_next = mono_add(core->now, wait_ns);
 }
 
-/* The longest that the address may stay on one of these nodes if it stops renewing it. The keeper
- * of each node counts with the interval in its own file [SPEC R3, R64]. */
+/* Returns how long an address can outlive its last renewal on any of `nodes`. Each keeper uses its
+ * own node's interval [SPEC R3, R64]. */
 static uint64_t claim_patience(const struct core *core, uint64_t nodes)
 {
     uint64_t interval_ns = core->config.interval_ns;
@@ -160,8 +157,7 @@ static uint64_t claim_patience(const struct core *core, uint64_t nodes)
     return timing_detection(interval_ns);
 }
 
-/* Live nodes that claim the VIP too, except one that did not take what this node released: that one
- * has been waited for already. */
+/* Returns the other live claimants, except a failed successor, which has had its chance. */
 static uint64_t other_claimants(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -170,8 +166,8 @@ static uint64_t other_claimants(const struct core *core, uint8_t vip)
     return members_receiving(core, members_in(core, vip, IN_STATE(VIP_CLAIMING)) & ~excluded);
 }
 
-/* Another claimant may add the address as soon as it sees no holder. So this node waits from the
- * moment when it hears of that claim, and not from its own claim [SPEC R61]. */
+/* Restarts the wait when a new claimant appears, because that node may add the address as soon as
+ * it sees no holder [SPEC R61]. */
 static void follow_claimants(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -191,9 +187,9 @@ struct mono claim_contest_deadline(const struct core *core, uint8_t vip)
 }
 
 /*
- * The nodes that may have the address: a holder, or another claimant whose kernel may have added
- * it. A claimant says so, or yields, as soon as it is scheduled. If it is not, its keeper removes
- * the address within a detection time, and this node waits that long [SPEC R61].
+ * Returns a node that may have the address, or NODE_NONE: the holder, or another claimant that may
+ * have added it. A claimant reports that or yields as soon as it runs. If it has stalled, its
+ * keeper removes the address within one detection time, so the wait ends then [SPEC R61].
  */
 uint8_t claim_waits_for(const struct core *core, uint8_t vip)
 {
@@ -206,7 +202,7 @@ uint8_t claim_waits_for(const struct core *core, uint8_t vip)
     return claimants == 0 ? NODE_NONE : (uint8_t)__builtin_ctzll(claimants);
 }
 
-/* A queued datagram may name a holder. In mode quorum the votes prevent a second one [SPEC R31]. */
+/* A queued datagram may name a holder. In quorum mode, votes prevent a second holder [SPEC R31]. */
 bool claim_reads_first(const struct core *core, uint8_t vip)
 {
     return core->behind && !lease_is_needed(core, vip);
@@ -325,7 +321,7 @@ static void judge_successor(struct core *core, uint8_t vip)
     }
 }
 
-/* The checks whose older results may be all that ranks this node above the holder. */
+/* Returns the checks whose stale results may be all that ranks this node above the holder. */
 static uint64_t checks_to_confirm(const struct core *core, uint8_t vip)
 {
     uint8_t holder = election_holder(core, vip);
@@ -344,8 +340,8 @@ static uint64_t checks_to_confirm(const struct core *core, uint8_t vip)
     return checks;
 }
 
-/* Reruns this node's checks before a claim, because the holder's failure may be shared [SPEC
- * R79]. */
+/* Reruns the local checks before a claim, because the holder's failure may affect this node too.
+ * Returns true once they have finished or timed out [SPEC R79]. */
 static bool is_health_confirmed(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];

@@ -14,7 +14,8 @@
 #include "verify.h"
 #include "vip.h"
 
-/* A node announces the VIP at the same moment as it sends the record with its MAC. */
+/* The wait before a MAC counts as foreign. A node's announcement may arrive just before the record
+ * that reports its MAC. */
 #define JUDGE_AFTER_NS (200 * NS_PER_MS)
 
 /* How long to wait for a node to report its MAC, and to trust the MAC of a silent node. */
@@ -26,8 +27,7 @@
 /* How long after its last frame a foreign host is reported to peers: several slow beats. */
 #define TELL_NS (20 * NS_PER_S)
 
-/* Shorter than the 10 s of RFC 5227, because misled neighbours cannot reach the holder
- * meanwhile. */
+/* Shorter than RFC 5227's 10 s, because misled neighbours cannot reach the holder meanwhile. */
 #define DEFEND_EVERY_NS NS_PER_S
 
 /* Moves the MAC to the front of the node's list, evicting the oldest. */
@@ -126,8 +126,7 @@ static bool may_be_untold(struct core *core, uint8_t vip)
     return was_untold;
 }
 
-/* Like may_be_untold(), but only after the time in which this release would have reported its
- * MAC. */
+/* Like may_be_untold(), but true only once a node of this version would have reported its MAC. */
 static bool is_untold(struct core *core, uint8_t vip)
 {
     return may_be_untold(core, vip) &&
@@ -150,7 +149,7 @@ static void tell(struct core *core, uint8_t vip, bool is_there)
     outbox_change(core, &change);
 }
 
-/* The address to defend next, or all of them if there are several. */
+/* Combines two address indexes: the result is ALL_ADDRESSES if they differ. */
 static uint16_t merge(bool is_first, uint16_t before, uint16_t address)
 {
     return is_first || before == address ? address : ALL_ADDRESSES;
@@ -200,7 +199,7 @@ static void note(struct core *core, uint8_t vip, uint64_t mac, uint32_t count)
         tell(core, vip, true);
         conflict_probe_start(core, vip);
     }
-    /* A repeated record is no new frame. */
+    /* A peer's repeated report needs no new defence. */
     if (is_new || count > 0) {
         defend(core, vip, is_new);
     }
@@ -260,7 +259,8 @@ uint64_t core_view_taken(const struct core *core, uint8_t vip)
     return ret;
 }
 
-/* A node reports its own MAC as foreign when another program on its host has the VIP. */
+/* Notes whether another program on the peer's host has the VIP. The peer signals that by reporting
+ * its own MAC as foreign. */
 static bool hear_taken(struct core *core, uint8_t node, uint8_t vip)
 {
     struct member *member = &core->members[node];
@@ -466,7 +466,8 @@ bool conflict_is_urgent(const struct core *core)
     return core->link_urgent != 0 && core->draft.link.vip != ID_NONE;
 }
 
-/* A turn takes a slow beat, so that a record can be renewed meanwhile [SPEC R85]. */
+/* Each VIP is reported for one slow beat, so that the record can be renewed meanwhile [SPEC
+ * R85]. */
 void conflict_published(struct core *core)
 {
     if (core->config.vip_count == 0) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * conflict_probe: notices within seconds that an address conflict is over [SPEC R83]. While a
- * foreign host is named, each candidate probes the address that the host used last. Silence proves
- * less if the host has never replied: one that does proxy ARP, for example, ignores probes.
+ * conflict_probe: detects within seconds that an address conflict has ended [SPEC R83]. During a
+ * conflict, each candidate probes the address that the foreign host used last. Silence proves less
+ * if the host has never replied: one that does proxy ARP, for example, ignores probes.
  */
 #include "conflict.h"
 
@@ -11,7 +11,7 @@
 #include "own.h"
 #include "vip.h"
 
-/* Unanswered probes until a host is gone, if it has replied before and if it has not. */
+/* Unanswered probes until a host counts as gone: if it has replied before, and if it never has. */
 #define MISSES_MAX          3U
 #define MISSES_UNPROVEN_MAX 8U
 
@@ -20,7 +20,7 @@
 
 #define RETRY_NS NS_PER_S
 
-/* A later frame does not count as a reply. */
+/* A frame counts as a reply for this long after a probe. */
 #define REPLY_NS (500 * NS_PER_MS)
 
 /* Returns the delay after a reply, such that all nodes together send at most four probes a
@@ -113,15 +113,15 @@ struct mono conflict_probe_deadline(const struct core *core, uint8_t vip)
 }
 
 /*
- * A reload can give a held VIP new addresses, which no claim has probed. They are probed
- * afterwards, and announced late. If the router has one, the holder gives the VIP up,
- * because defending that address would cut the network off [SPEC R88].
+ * Vetting: a reload can give a held VIP new addresses, which no claim has probed. They are probed
+ * after being added, and announced late. If the default gateway has one of them, the holder
+ * releases the VIP, because defending that address would cut off the network [SPEC R88].
  */
 
-/* For much longer than a claim probes: after a reload the keeper first reopens its sockets, which
- * takes hundreds of milliseconds on a busy host. */
+/* Vetting probes for much longer than a claim does: after a reload the keeper first reopens its
+ * sockets, which takes hundreds of milliseconds on a busy host. */
 #define PROBES           6U
-#define FIRST_SPACING_NS (50 * NS_PER_MS) /* each further one is twice as long */
+#define FIRST_SPACING_NS (50 * NS_PER_MS) /* doubles after each probe */
 #define WINDOW_NS        (2 * NS_PER_S)
 
 /* The announcements wait this long for the first replies. */
@@ -152,7 +152,7 @@ void conflict_vet_router(struct core *core, uint8_t vip)
     }
 }
 
-/* Clients of the last holder must not wait for probes; the vetting goes on after the claim. */
+/* Is this a takeover from a working holder? Its clients must not wait for the probes. */
 static bool follows_holder(const struct core *core, uint8_t vip)
 {
     uint8_t holder = core->arbiters[vip].holder;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * core: the order of a step. Facts first (what came, what the kernel said), then the judgement of
- * silence, then the arbiters, then what is sent.
+ * core: runs one step. It handles the event, detects failures, runs the arbiters, and finally
+ * composes the datagrams.
  *
  * The modules of the core. Each calls only the layers below it, which test/layers.sh checks:
  *
- *   discovery       beside the core: when this node looks for other nodes
+ *   discovery       schedules the search for other nodes
  *   join            the seeds, and which of them have replied
  *   admission       handles a beacon: who may join, and which duplicate node keeps its name
  *   roster          the nodes that an open cluster should have
@@ -25,24 +25,24 @@
  *   linkprobe       tells a dead holder from a cut-off standby
  *   sole            deadlines and retries of a node that no other node can replace
  *   split_brain     detects and resolves two holders
- *   candidate       mode quorum: requests votes
+ *   candidate       quorum mode: requests votes
  *   suspicion       failure detection: probe rounds and deaths
  *   vip             operations on one VIP
- *   voter           mode quorum: promises this node's vote
- *   tally           mode quorum: until when the collected votes are valid
+ *   voter           quorum mode: promises this node's vote
+ *   tally           quorum mode: until when the collected votes are valid
  *   swarm           this node's availability in its Docker Swarm
  *   kept            connections that outlive a switchover
  *   verify          checks that the VIP is reachable on its holder
  *   own             composes this node's record
  *   dissent         whether this node has the same addresses for a VIP as the cluster
  *   shared_failure  avoids a move when a check fails on every node
- *   electorate      mode quorum: whose votes count while the set of voters changes
+ *   electorate      quorum mode: whose votes count while the set of voters changes
  *   group           VIPs that belong on one node
  *   election        ranks the candidates for a VIP
  *   gossip          relays the records of other nodes
  *   members         the table of nodes: state and newest record
  *   health          check results, and their effect on health and priority
- *   lease           mode quorum: the arithmetic of promises and grants
+ *   lease           quorum mode: the arithmetic of promises and grants
  *   outbox          collects the output of a step
  *   timing          all durations of the protocol
  *   random          the pseudo-random generator
@@ -136,7 +136,7 @@ static void read_clocks(struct core *core, const struct event *event)
     core->raw = event->raw;
 }
 
-/* This node was scheduled too late: others may have announced the address meanwhile [SPEC R37]. */
+/* Detects a stall, and then announces the VIPs again in case a peer did meanwhile [SPEC R37]. */
 static void measure_lateness(struct core *core)
 {
     uint64_t late_ns = mono_elapsed(core->now, mono_max(core->due, core->late_told));
@@ -157,7 +157,7 @@ static void take_link(struct core *core, uint8_t vip, bool up)
     ASSERT(vip < core->config.vip_count);
     core->arbiters[vip].link_down = !up;
     if (up) {
-        start_ask(core, vip); /* others may have taken over unseen */
+        start_ask(core, vip); /* a peer may have taken over while the link was down */
     } else {
         start_lose_link(core, vip);
     }
@@ -196,8 +196,8 @@ static void take_assigned(struct core *core, uint8_t vip, enum assigned assigned
     }
 }
 
-/* A refused node knows no peer's MAC address, and so takes each holder for a foreign host. Once
- * admitted, it must not report that [SPEC J9]. */
+/* A refused node knows no peer's MAC, so it mistakes the holder for a foreign host. Those conflicts
+ * are cleared when the node is admitted [SPEC J9]. */
 static void take_discovery(struct core *core, const struct event *event)
 {
     bool is_admitted = core->barred && !event->discovery.barred;
@@ -354,7 +354,7 @@ static bool beat_alone(struct core *core, const struct event *event)
     return true;
 }
 
-/* Invariants after every step, in production too [SPEC R69]. */
+/* Asserts the invariants after every step, in release builds too [SPEC R69]. */
 static void check(const struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -410,8 +410,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
     start_step(core, timer);
     electorate_step(core);
     bool changed = core->dirty;
-    /* Runs the arbiters again if one changed what concerns the others or the own record. Two passes
-     * are enough, and bounded. */
+    /* An arbiter may change the record or affect other VIPs, so a second pass may be needed. */
     for (uint8_t pass = 0; core->dirty && pass < 2; pass++) {
         core->dirty = false;
         core->decided = core->now;

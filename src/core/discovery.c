@@ -5,7 +5,7 @@
 #include "discovery_private.h"
 #include "own.h"
 
-/* The time between two rounds doubles from the first to the last [SPEC J5]. */
+/* The interval between rounds doubles from ROUND_FIRST_NS up to ROUND_LAST_NS [SPEC J5]. */
 #define ROUND_FIRST_NS    (25 * NS_PER_MS)
 #define ROUND_CHANGE_NS   (250 * NS_PER_MS)
 #define ROUND_PER_PEER_NS (16 * NS_PER_MS) /* a longer list takes more beacons */
@@ -21,13 +21,11 @@
 #define WAIT_POLL_NS (25 * NS_PER_MS)
 /* The delay before the request for a reload is repeated. */
 #define RETRY_NS (200 * NS_PER_MS)
-/* Between two reloads for members. The limit is well within a new node's wait [SPEC J16]. */
+/* The minimum time between membership reloads. It is well within a new node's wait [SPEC J16]. */
 #define BATCH_PER_PEER_NS (24 * NS_PER_MS)
 #define BATCH_MAX_NS      (1000 * NS_PER_MS)
-/* Peers that one round calls although they may have nothing new to say [SPEC J5]. */
+/* The most peers that one round contacts speculatively [SPEC J5]. */
 #define SAMPLE_MAX 4
-
-/* --- rounds --- */
 
 static void hurry(struct discovery *discovery, uint64_t delay_ns, uint64_t span_ns)
 {
@@ -41,7 +39,7 @@ static void hurry(struct discovery *discovery, uint64_t delay_ns, uint64_t span_
 static void announce(struct discovery *discovery)
 {
     hurry(discovery, 0, ROUND_FIRST_NS);
-    if (!roster_is_alone(discovery)) { /* a lone node broadcasts until it has met one */
+    if (!roster_is_alone(discovery)) { /* a lone node broadcasts anyway */
         discovery->searches_until = mono_add(discovery->now, WAIT_NS);
     }
 }
@@ -58,7 +56,7 @@ static void search(struct discovery *discovery)
 
 enum need {
     NEED_NONE,
-    NEED_SAMPLE, /* if it is among the first SAMPLE_MAX */
+    NEED_SAMPLE, /* contact at most SAMPLE_MAX such peers per round */
     NEED_CALL,
 };
 
@@ -70,7 +68,7 @@ static enum need need_of(const struct discovery *discovery, const struct discove
         return calls_all && (state == MEMBER_DEAD || state == MEMBER_UNKNOWN) ? NEED_CALL
                                                                               : NEED_NONE;
     }
-    /* A node that comes back without its state knows nobody, and may hear no broadcast. */
+    /* A node that restarts without its state knows no peers, and may miss broadcasts. */
     if (!roster_is_live(discovery, peer->contact.id)) {
         if (calls_all) {
             return NEED_CALL;
@@ -80,7 +78,7 @@ static enum need need_of(const struct discovery *discovery, const struct discove
     if (calls_all && !peer->has_digest) {
         return NEED_CALL;
     }
-    /* A join changes every digest. If each node called all others, it would cost N^2 beacons. */
+    /* A join changes every digest, so contacting all peers would cost N^2 beacons. */
     return calls_all && peer->digest != discovery->digest ? NEED_SAMPLE : NEED_NONE;
 }
 
@@ -150,8 +148,6 @@ static bool is_round_due(const struct discovery *discovery)
     return mono_reached(mono_add(discovery->now, early_ns), discovery->round_next);
 }
 
-/* --- events --- */
-
 static void change_self(struct discovery *discovery, const struct contact *self)
 {
     if (contact_hash(self) == contact_hash(&discovery->self)) {
@@ -182,7 +178,7 @@ static void configure(struct discovery *discovery, const struct discovery_config
     if (opens || is_renamed) {
         search(discovery);
     } else if (!config->is_open) {
-        discovery->slow_next = mono_add(discovery->now, NS_PER_S); /* a node may be new */
+        discovery->slow_next = mono_add(discovery->now, NS_PER_S); /* the reload may add a node */
     }
 }
 
@@ -196,7 +192,7 @@ static void take_seeds(struct discovery *discovery, const struct discovery_seeds
 
 static void take_swarm(struct discovery *discovery, const struct discovery_event *event)
 {
-    /* A node that leaves its swarm keeps its key: the managers forget it by that [SPEC J11]. */
+    /* A node that leaves its swarm keeps its key, which managers need to forget it [SPEC J11]. */
     if (event->swarm.own != 0) {
         struct contact self = discovery->self;
         self.swarm_key = event->swarm.own;
@@ -243,9 +239,7 @@ static void take(struct discovery *discovery, const struct discovery_event *even
     }
 }
 
-/* --- effects --- */
-
-/* A refused node would hold a VIP beside a holder that does not hear it [SPEC J9]. */
+/* A refused node must hold no VIP, because the real holder ignores it [SPEC J9]. */
 static bool is_barred(const struct discovery *discovery)
 {
     enum refusal why = discovery->refusal.why;
@@ -306,7 +300,8 @@ void discovery_step(struct discovery *discovery, const struct discovery_event *e
 
     uint32_t digest = roster_digest(discovery);
     bool is_configured = roster_is_configured(discovery);
-    /* A stand-in must meet the original within its first wait, even without broadcasts. */
+    /* A stand-in must find the name's owner during that host's first wait, even without
+     * broadcasts. */
     if (digest != discovery->digest || !is_configured || admission_stands_in(discovery)) {
         const uint64_t by_size_ns = discovery->peer_count * ROUND_PER_PEER_NS;
         const uint64_t span_ns = by_size_ns > ROUND_CHANGE_NS ? by_size_ns : ROUND_CHANGE_NS;
@@ -327,7 +322,7 @@ void discovery_init(struct discovery *discovery, const struct core *core,
     __builtin_memset(discovery, 0, sizeof *discovery);
     discovery->core = core;
     discovery->now = now;
-    /* The halves change places, so that no nonce is one of the core's challenges. */
+    /* The key's halves are swapped, so that nonces differ from the core's challenges. */
     discovery->key[0] = core->random_key[1];
     discovery->key[1] = core->random_key[0];
     discovery->is_open = config->is_open;
@@ -336,7 +331,7 @@ void discovery_init(struct discovery *discovery, const struct core *core,
     discovery->self = config->self;
     __builtin_memcpy(discovery->vips, config->vips, sizeof discovery->vips);
     discovery->turn = (uint8_t)discovery->key[0]; /* so that nodes sample different peers */
-    /* A closed cluster calls only those that have not answered the core. */
+    /* A closed cluster sends beacons only to nodes that have not replied to the hello. */
     discovery->round_next = mono_add(now, NS_PER_S);
     discovery->span_ns = ROUND_LAST_NS / 2;
     roster_configure(discovery, config, true);
@@ -361,8 +356,6 @@ struct mono discovery_deadline(const struct discovery *discovery)
     return deadline;
 }
 
-/* --- for the caller --- */
-
 uint8_t discovery_tombstones(const struct discovery *discovery,
                              struct tombstone ret[static TOMBSTONES_MAX])
 {
@@ -377,7 +370,7 @@ uint8_t discovery_tombstones(const struct discovery *discovery,
     return count;
 }
 
-/* Adds the live peers from `at` on that fit, and returns the first that does not. */
+/* Adds live peers, starting at `at`. Returns the first that does not fit, or NODES_MAX. */
 static unsigned add_contacts(const struct discovery *discovery, unsigned at, struct beacon *beacon)
 {
     unsigned bytes = 0;

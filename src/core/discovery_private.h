@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: MIT
-/* What the files behind core/discovery.h share. */
+/* Functions shared by discovery.c, roster.c, admission.c and join.c. */
 #ifndef CORE_DISCOVERY_PRIVATE_H
 #define CORE_DISCOVERY_PRIVATE_H
 
 #include "core/discovery.h"
 #include "state.h"
-
-/* --- roster.c --- */
 
 bool contact_address_is_same(const struct ip_address *a, const struct ip_address *b);
 bool contact_has_address(const struct contact *contact, const struct ip_address *address);
@@ -22,27 +20,27 @@ uint64_t contact_hash(const struct contact *contact);
 struct discovery_news *roster_tell(struct discovery *discovery, enum discovery_news_kind kind,
                                    const struct contact *contact);
 
-/* The index of the peer with that id, or -1. */
+/* Returns the index of the peer with this id, or -1. */
 int roster_find(const struct discovery *discovery, uint32_t id);
-/* As the core sees it; MEMBER_UNKNOWN until the node is configured. */
+/* Returns the node's state in the core; MEMBER_UNKNOWN until the node is configured. */
 enum member_state roster_state(const struct discovery *discovery, uint32_t id);
 bool roster_is_live(const struct discovery *discovery, uint32_t id);
-/* Is it live as that incarnation? */
+/* Is the node alive with this incarnation? */
 bool roster_runs(const struct discovery *discovery, uint32_t id, uint64_t incarnation);
-/* Was the peer admitted a moment ago, so that the core cannot know yet whether it lives? */
+/* Was the peer admitted too recently for the core to know whether it is alive? */
 bool roster_is_joining(const struct discovery *discovery, const struct discovery_peer *peer);
 bool roster_is_alone(const struct discovery *discovery);
 bool roster_is_full(const struct discovery *discovery);
 uint32_t roster_digest(const struct discovery *discovery);
-/* Does the running configuration have the members that it should? */
+/* Does the running configuration match the roster? */
 bool roster_is_configured(const struct discovery *discovery);
 
 void roster_configure(struct discovery *discovery, const struct discovery_config *config,
                       bool is_first);
 /* Adds or updates a peer. There must be room. */
 void roster_admit(struct discovery *discovery, const struct contact *contact, uint64_t incarnation);
-/* Takes what a peer says about a third node. False: this node knows otherwise, and only that node
- * itself can settle it [SPEC J8]. */
+/* Applies a peer's report about a third node. Returns false if it contradicts the roster; only the
+ * third node can settle that [SPEC J8]. */
 bool roster_take_contact(struct discovery *discovery, const struct contact *contact);
 void roster_take_tombstone(struct discovery *discovery, const struct tombstone *tombstone);
 void roster_forget(struct discovery *discovery, int peer, enum discovery_news_kind why);
@@ -51,36 +49,32 @@ void roster_take_swarm(struct discovery *discovery, const uint64_t *keys, unsign
 /* Notes which members are alive, and forgets those that have been gone long enough. */
 void roster_age(struct discovery *discovery);
 
-/* --- admission.c --- */
-
-/* The nonce that this node's beacons carry now. */
+/* Returns the current nonce for this node's beacons. */
 uint64_t admission_nonce(const struct discovery *discovery);
-/* Appends a send to the addresses of `to`, or to the links if that is NULL. */
+/* Queues a beacon to the addresses of `to`, or a broadcast if `to` is NULL. */
 struct discovery_send *admission_send(struct discovery *discovery, const struct contact *to);
 void admission_take(struct discovery *discovery, const struct beacon *beacon);
-/* Ends the refusals that were not repeated. */
+/* Expires refusals that have not been repeated. */
 void admission_age(struct discovery *discovery);
 /* Does this node hold a VIP or have a live peer, under a name that no third node disputes? */
 bool admission_is_established(const struct discovery *discovery);
 
-/* Does this node yield, and hear no host that could serve in its place? Then it serves alone. */
+/* Has this node yielded its name, but hears no other host? It then serves alone. */
 bool admission_stands_in(const struct discovery *discovery);
 
 void admission_init(struct discovery *discovery, const struct discovery_config *config);
-/* Runs before `discovery->self` changes. Returns whether the node has another name now. */
+/* Applies a reload; call before `discovery->self` changes. Returns true if the node was renamed. */
 bool admission_configure(struct discovery *discovery, const struct discovery_config *config);
-/* Calls the sender of a beacon that this host's firewall may have dropped. */
+/* Sends a beacon to a host whose own beacon the local firewall may have dropped. */
 void admission_take_overheard(struct discovery *discovery, const struct beacon *beacon);
-
-/* --- join.c --- */
 
 /* Replaces the seeds. Returns true if a new seed is not the address of a live node. */
 bool join_take_seeds(struct discovery *discovery, const struct discovery_seeds *seeds);
-/* Appends a call to each seed that is not the address of a live node. */
+/* Queues a beacon to each seed that is not the address of a live node. */
 void join_call_seeds(struct discovery *discovery);
-/* Notes which seed a beacon came from, or came back from. After admission_take(). */
+/* Notes which seed a beacon came from or replies to. Call after admission_take(). */
 void join_take_beacon(struct discovery *discovery, const struct beacon *beacon);
-/* Notes which seeds are addresses of nodes, and since when `join` has no answer. */
+/* Notes which seeds belong to known nodes, and how long `join` has had no reply. */
 void join_age(struct discovery *discovery);
 
 #endif

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * dissent: a node of an open cluster whose addresses for a VIP are not the cluster's. It may be a
- * staging copy, or the first node of a rollout. Records carry only a hash, so the two sets may
- * overlap and cannot be held side by side: the node holds the VIP only as a last resort [SPEC R39].
+ * dissent: handles a node of an open cluster whose addresses for a VIP differ from the cluster's,
+ * such as a staging copy or the first node of a rollout. Records carry only a hash, so the two sets
+ * may overlap and cannot both be held. The node holds the VIP only as a last resort [SPEC R39].
  *
- * As with groups, all of that is in what a node says of itself. The election is unchanged, so
- * nodes that judge differently, or run an earlier release, still agree on the holder.
+ * As with groups, this changes only the node's own record, not the election. Nodes that judge
+ * differently or run an earlier release therefore still agree on the holder.
  */
 #include "dissent.h"
 
@@ -13,7 +13,7 @@
 #include "health.h"
 #include "members.h"
 
-/* Tells the peers that its author dissents. */
+/* The priority by which a record signals dissent. */
 #define PRIORITY_DISSENT 1U
 
 /* Records a node's addresses and its highest priority so far, so that dissent and check weights do
@@ -45,7 +45,8 @@ static void note_addresses(struct core *core, uint8_t vip)
         if (entry != NULL) {
             note_node(core, vip, node, entry);
         } else if (!member->has_record || member->record.vip_count > 0) {
-            dissent->known &= ~BIT(node); /* a last will or a restart says nothing of the VIPs */
+            /* an empty record, such as a last will, changes nothing */
+            dissent->known &= ~BIT(node);
         }
         if (dissent->addresses[node] != core->config.vips[vip].addresses) {
             dissent->differing |= dissent->known & BIT(node);
@@ -53,10 +54,10 @@ static void note_addresses(struct core *core, uint8_t vip)
     }
 }
 
-/* The nodes that have one set of addresses. */
+/* The nodes that share one set of addresses. */
 struct camp {
     unsigned count;
-    uint8_t priority; /* the highest */
+    uint8_t priority; /* the highest priority among them */
     bool is_in_use;
 };
 
@@ -91,7 +92,7 @@ static bool outranks(struct camp a, struct camp b)
     return a.is_in_use != b.is_in_use ? a.is_in_use : a.count > b.count;
 }
 
-/* The nodes that have the cluster's addresses, if this node has others; else 0. */
+/* Returns the nodes that have the cluster's addresses, or 0 if this node has them too. */
 static uint64_t outranking(const struct core *core, uint8_t vip)
 {
     const struct dissent *dissent = &core->arbiters[vip].dissent;
@@ -126,7 +127,7 @@ static bool can_serve(const struct core *core, uint8_t vip, uint64_t nodes)
     return false;
 }
 
-/* Those of `nodes` that are live and say that they dissent. */
+/* Returns those of `nodes` that are alive and report dissent. */
 static uint64_t dissenting(const struct core *core, uint8_t vip, uint64_t nodes)
 {
     uint64_t ret = 0;

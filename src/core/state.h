@@ -20,15 +20,15 @@ enum suspicion_kind {
     SUSPICION_NONE,
     SUSPICION_DUE,    /* its heartbeat is overdue */
     SUSPICION_HINT,   /* ICMP reported its port closed */
-    SUSPICION_LINKED, /* it is one of the best standbys of a holder that is suspected */
+    SUSPICION_LINKED, /* the node is a top standby of a suspected holder */
 };
 
 struct suspicion {
     enum suspicion_kind kind;
-    uint8_t rounds;     /* actually sent */
+    uint8_t rounds;     /* probe rounds sent so far */
     uint8_t parts;      /* probes of the suspect per round */
-    uint8_t parts_left; /* before the next round */
-    uint8_t holder;     /* the suspected holder that it is probed with, or NODE_NONE */
+    uint8_t parts_left; /* probes left in this round */
+    uint8_t holder;     /* the suspected holder that it is linked to, or NODE_NONE */
     struct mono started;
     struct mono next; /* time of the next round, or of the death after the last */
 };
@@ -36,7 +36,7 @@ struct suspicion {
 struct member {
     enum member_state state;
     bool has_record;            /* `record` belongs to `incarnation` */
-    bool hears_me;              /* its records do not list this node as unheard */
+    bool hears_me;              /* its records do not list this node as missing */
     bool doubted;               /* another incarnation triggered the pending challenge */
     uint8_t samples;            /* round-trip samples, capped at TIMING_SAMPLES_FEW */
     uint8_t via;                /* relay of the newest record, NODE_NONE: direct */
@@ -46,19 +46,19 @@ struct member {
     uint64_t incarnation;    /* last confirmed, possibly ended (see `dead`); 0: none */
     uint64_t seq;
     uint64_t dead[DEAD_INCARNATIONS_MAX];
-    uint64_t dead_said;      /* bit per entry of `dead` that announced its end */
+    uint64_t dead_said;      /* bitmask of entries in `dead` that announced their end */
     struct mono weighed;     /* when its record was last evaluated in full */
-    struct mono heard;       /* when the newest record was sent, at the earliest */
+    struct mono heard;       /* earliest possible send time of the newest record */
     uint64_t next_ns;        /* its paced heartbeat interval; 0: as in its record */
     struct mono direct;      /* time of its last direct datagram */
-    struct mono ask_after;   /* nodes below the top three delay the suspicion until then */
+    struct mono ask_after;   /* lower-ranked nodes delay their suspicion until then */
     struct mono died;        /* when it was last declared dead */
     struct mono beats_since; /* start of its unbroken run of records [SPEC R38] */
     struct mono hinted;      /* last time a closed port started a suspicion */
     uint64_t challenge;      /* the outstanding challenge; 0: none */
     struct mono asked[2];    /* last challenge sent to it: directly, and through a relay */
-    uint64_t passed;         /* nodes whose forwarded challenge it has yet to answer */
-    struct mono echoed;      /* last echo sent to it; for this node itself, to a duplicate */
+    uint64_t passed;         /* nodes whose forwarded challenge it has not echoed yet */
+    struct mono echoed;      /* last echo sent to it (in the own slot: to a duplicate node) */
     uint64_t interest;       /* nodes that wait for its next record */
     struct mono interest_until;
     struct mono passed_at; /* when a challenge was last forwarded to it */
@@ -66,32 +66,32 @@ struct member {
     struct mono introduced_at;
     struct mono queried;  /* last probe on behalf of other nodes */
     struct mono tested;   /* last probe to revive it, or to fetch a missed record */
-    struct mono shown;    /* when its newest record was last sent to a second daemon of its name */
+    struct mono shown;    /* when its record was last sent to a duplicate node */
     struct mono answered; /* send time of the newest probe that it replied to */
-    uint32_t votes_in;    /* hash of the set of voters that its last vote named; 0: none yet */
+    uint32_t votes_in;    /* hash of the voter set in its last vote; 0: none yet */
     uint64_t far_ns;      /* smoothed round trip, uncapped, for status only */
     uint64_t srtt_ns;
     uint64_t rttvar_ns;
     struct suspicion suspicion;
     struct record record;
-    uint64_t links_told;         /* bit per VIP whose MAC it has reported */
-    uint64_t taken;              /* bit per VIP that another program on its host has */
+    uint64_t links_told;         /* bitmask of VIPs whose MAC it has reported */
+    uint64_t taken;              /* bitmask of VIPs that another program on its host has */
     bool knows_taken;            /* it has been sent this node's `taken` */
     uint64_t macs[VIPS_MAX];     /* reported MAC per VIP */
     uint64_t others[OTHER_MACS]; /* MACs of its other interfaces, newest first */
     uint32_t verifies[VIPS_MAX]; /* per VIP, id of the holder that it has verified */
-    uint32_t misses[VIPS_MAX];   /* likewise, of a holder that fails its probes */
+    uint32_t misses[VIPS_MAX];   /* per VIP, id of the holder that fails its probes */
 };
 #define ENTRY_NONE ((uint8_t)255)
 
-/* Does the entry, which may be NULL, claim or hold its VIP? */
+/* Returns true if the entry claims or holds its VIP. `entry` may be NULL. */
 static inline bool entry_claims_or_holds(const struct record_vip *entry)
 {
     return entry != NULL && (entry->state == VIP_CLAIMING || entry->state == VIP_HOLDING);
 }
 
-/* May the author of the entry, which may be NULL, have the addresses? A node reports standby or
- * fault only after its kernel has confirmed the removal [SPEC R62, R69]. */
+/* Returns true if the entry's author may have the addresses. A node reports standby or fault only
+ * after its kernel has confirmed the removal [SPEC R62, R69]. `entry` may be NULL. */
 static inline bool entry_has_vip(const struct record_vip *entry)
 {
     return entry != NULL && entry->state != VIP_STANDBY && entry->state != VIP_FAULT;
@@ -107,12 +107,12 @@ struct asking {
 
 /* Hello rounds that go only to new members, and delay no claim [SPEC J16]. */
 struct greeting {
-    uint64_t nodes; /* not heard yet */
+    uint64_t nodes; /* new members that have not replied yet */
     uint8_t rounds;
     struct mono next;
 };
 
-/* From the loss of a link until the hello after its return is over [SPEC R40]. */
+/* State from the loss of a link until the end of the hello after its return [SPEC R40]. */
 struct rejoin {
     bool is_lost;
     struct mono lost;     /* when the link was first lost */
@@ -128,84 +128,84 @@ struct linkprobe {
     uint8_t holder;
     uint8_t unanswered;   /* probes since the start, or since the holder's last reply */
     enum reason waits;    /* why this node does not take over; REASON_NONE: it may */
-    struct mono since;    /* the first of these probes */
+    struct mono since;    /* time of the first probe */
     struct mono received; /* first reception since then; 0: none */
     struct mono replied;  /* the holder's last reply; 0: there was none */
-    struct mono sent;     /* the last probe, also as a holder */
+    struct mono sent;     /* time of the last probe, also when sent as a holder */
     struct mono next;
 };
 
 /* Rate limit for announcements that counter another node's [SPEC R78]. */
 struct counters {
-    uint8_t count; /* since `since` */
+    uint8_t count; /* announcements sent since `since` */
     struct mono since;
     struct mono last;
 };
 
-/* A VIP that no other node could take [SPEC R48, R49]. */
+/* State of a VIP that no other node could take over [SPEC R48, R49]. */
 struct sole {
     bool is_so;
     bool is_ordered;          /* the keeper has been told to extend the deadlines */
     bool lingers;             /* the kernel may have the extended lifetime */
     uint32_t retries;         /* consecutive early retries */
     struct mono probed_until; /* a link probe counts as a standby until then */
-    struct mono ready_since;  /* since when this node is ready, or MONO_NEVER */
+    struct mono ready_since;  /* when this node became ready, or MONO_NEVER */
 };
 
 /* Whether this node has the cluster's addresses for a VIP [SPEC R39]. Addresses are hashes. */
 struct dissent {
-    bool is_so;              /* its addresses differ, for this VIP or its group */
-    bool stands_back;        /* and a node with the cluster's addresses can serve */
-    bool was_backed;         /* a peer has shared its addresses since it last dissented */
-    bool was_held;           /* `held` is known */
-    uint32_t held;           /* of the last holder that did not dissent */
-    bool mate_dissents;      /* a live peer with this node's addresses says that it dissents */
-    struct mono awaits_mate; /* until then this node does not claim before that peer */
-    uint64_t known;          /* bit per node that has an entry in `addresses` */
-    uint64_t differing;      /* those of them that differ from this node */
+    bool is_so;                    /* this node's addresses differ, for the VIP or its group */
+    bool stands_back;              /* it dissents, and a node that does not can serve */
+    bool was_backed;               /* a peer has had the same addresses since the last dissent */
+    bool was_held;                 /* `held` is valid */
+    uint32_t held;                 /* addresses of the last holder that did not dissent */
+    bool mate_dissents;            /* a live peer with the same addresses reports dissent */
+    struct mono awaits_mate;       /* that peer may claim first until then */
+    uint64_t known;                /* bitmask of nodes with an entry in `addresses` */
+    uint64_t differing;            /* known nodes whose addresses differ from this node's */
     uint32_t addresses[NODES_MAX]; /* as last reported by each node */
-    uint8_t priorities[NODES_MAX]; /* each node's highest with those addresses; 0: unknown */
+    uint8_t priorities[NODES_MAX]; /* highest priority seen per node; 0: unknown */
 };
 
 struct arbiter {
     enum vip_state state;
     enum reason reason;
     int32_t error;
-    uint32_t epoch;         /* of this tenure, if the VIP is routed [SPEC E1] */
-    enum assigned assigned; /* in this tenure [SPEC E3] */
+    uint32_t epoch;         /* epoch under which a routed VIP is held [SPEC E1] */
+    enum assigned assigned; /* the hook's progress since the takeover [SPEC E3] */
     bool in_kernel;         /* the kernel has confirmed the addresses */
-    bool adding;            /* ACTION_ADDRESS_ADD is not answered yet */
-    bool removing;          /* ACTION_ADDRESS_REMOVE is not answered yet */
+    bool adding;            /* ACTION_ADDRESS_ADD is pending */
+    bool removing;          /* ACTION_ADDRESS_REMOVE is pending */
     bool link_down;
-    struct asking asking; /* this VIP's own hello */
+    struct asking asking;
     struct rejoin rejoin;
     struct linkprobe linkprobe;
     struct counters counters;
     struct sole sole;
     struct dissent dissent;
     bool deaf;           /* yields to a lower holder that does not hear this node */
-    uint8_t elected;     /* at the last evaluation */
-    uint8_t holder;      /* as this node sees it, for CHANGE_HOLDER */
-    uint8_t released_to; /* until that node holds the VIP */
+    uint8_t elected;     /* result of the last election */
+    uint8_t holder;      /* the holder last reported with CHANGE_HOLDER */
+    uint8_t released_to; /* the successor, until it holds the VIP */
     struct mono released_at;
-    uint32_t told_to; /* successor in the record, for two slow beats; the own id if none */
+    uint32_t told_to; /* successor's id (own id if none), published for two slow beats */
     struct mono told_until;
     struct mono requested_at;
-    struct mono until;        /* the deadline that the keeper was given last */
-    struct mono until_before; /* and the one before it */
-    struct mono extended;     /* when it was replaced */
+    struct mono until;        /* the last deadline given to the keeper */
+    struct mono until_before; /* the previous deadline */
+    struct mono extended;     /* when `until` was last extended */
     struct mono holder_since;
     struct mono vacant_since; /* MONO_NEVER while held or claimed */
-    struct mono ready_at;     /* preempt_delay ends */
+    struct mono ready_at;     /* when preempt_delay ends */
     struct mono rechecked;    /* when checks were rerun for a claim; 0: not yet */
     uint8_t claim_rounds;
     struct mono claim_next;
     struct mono waits_since; /* start of the wait for the other `claimants` */
     uint64_t claimants;
-    bool was_held; /* at the claim's previous step */
+    bool was_held; /* the VIP had a holder at the claim's previous step */
     uint8_t probe_rounds;
-    bool ever_held; /* by any node since this one started, as far as it knows */
-    bool answered;  /* another host answers the probes, or announces the address */
+    bool ever_held; /* some node has held the VIP since this one started */
+    bool answered;  /* another host replied to a probe or announced the address */
     uint8_t answered_mac[6];
     struct mono probe_next;
     struct mono freed; /* when a foreign host released the VIP; 0: never */
@@ -215,15 +215,15 @@ struct arbiter {
     struct mono faulted;
     struct mono retry_at;
     uint64_t contenders;    /* other live nodes that hold or release the VIP */
-    bool may_yield;         /* to a holder that does not hear this node */
+    bool may_yield;         /* may yield to a holder that does not hear this node */
     struct mono listens;    /* after being deaf, announce nothing until then */
     struct mono stalemate;  /* ignore a holder seen on the link until then [SPEC R77] */
-    bool has_looked;        /* for other holders, in this tenure */
+    bool has_looked;        /* has searched for other holders since the takeover */
     uint8_t contender;      /* the second holder last reported, or NODE_NONE */
     uint64_t yielded;       /* live nodes that report a release to this node */
     uint64_t released;      /* live nodes that report any release */
     uint64_t seen;          /* live nodes at the previous check */
-    struct mono deaf_since; /* since when another node holds it too */
+    struct mono deaf_since; /* when the split brain began */
     uint8_t refused;        /* a successor that failed to take the VIP */
     uint32_t refused_count;
     struct mono refused_until;
@@ -231,32 +231,32 @@ struct arbiter {
     struct mono removal_told; /* no removal is reported before then */
 };
 
-/* Connections of a VIP that outlive a planned move. */
+/* Connections of a VIP that outlive a switchover. */
 struct kept {
     bool serves;       /* this host accepts packets for the VIP without holding it */
-    bool relays;       /* its last release was a plain move, planned and with a successor */
+    bool relays;       /* the last release was a switchover with a known successor */
     bool adopts;       /* an earlier run may have left connections; no report has come yet */
-    bool is_due;       /* the order is given even if it is unchanged */
-    bool owes_list;    /* it released the VIP to nobody, so no node has reset its clients */
-    uint8_t move;      /* counts the releases */
-    uint8_t successor; /* gets the list of connections of the last release; or NODE_NONE */
-    uint16_t count;    /* of the connections that this node serves, or KEPT_UNKNOWN */
-    struct mono until; /* the end of `serves` */
-    struct mono asked; /* a drain wants the connections kept until then */
+    bool is_due;       /* send the next order even if it is unchanged */
+    bool owes_list;    /* released without a successor, so no node has reset the clients */
+    uint8_t move;      /* number of releases */
+    uint8_t successor; /* the node that gets the connection list, or NODE_NONE */
+    uint16_t count;    /* number of connections served, or KEPT_UNKNOWN */
+    struct mono until; /* when serving ends */
+    struct mono asked; /* a drain has requested keeping connections until then */
     enum reason ended; /* why `count` fell to 0 */
-    int32_t error;     /* errno; this and the next three are as last reported */
+    int32_t error;     /* errno; this and the next three fields are from EVENT_KEPT */
     enum kept_obstacle obstacle;
     uint8_t obstacle_node;
     uint16_t forwarded[NODES_MAX];
-    struct keep_order told; /* the last order */
-    enum kept_role role;    /* as last reported */
+    struct keep_order told;
+    enum kept_role role; /* the role last reported with CHANGE_KEPT */
 };
 
 /* Probes of a foreign host, to detect the end of the conflict. */
 struct conflict_probe {
-    struct mono next; /* 0: none is due */
+    struct mono next; /* time of the next probe; 0: none */
     struct mono sent;
-    uint16_t address; /* that the host used last */
+    uint16_t address; /* index of the address that the host used last */
     uint8_t misses;   /* probes since its last frame */
     bool replies;     /* the host has replied to a probe */
 };
@@ -264,27 +264,27 @@ struct conflict_probe {
 /* Probes for the addresses that a reload has given to a VIP. */
 struct vetting {
     uint8_t probes_left;
-    bool has_failed; /* the router has one of them */
+    bool has_failed; /* the default gateway has one of the addresses */
     struct mono next;
     struct mono until; /* replies count until then */
 };
 
-/* A host outside the cluster that uses the address of a VIP; MAC_NONE: there is none. */
+/* An address conflict with a foreign host. `mac` is MAC_NONE if there is none. */
 struct conflict {
     uint64_t own; /* MAC of this node's interface for the VIP */
     uint64_t mac;
     uint64_t router;  /* MAC of the default gateway, if that was seen to have the address */
     uint8_t node;     /* the dead node that reported this MAC, or NODE_NONE */
-    uint32_t count;   /* of its frames, as far as this node saw them; at least 1 */
+    uint32_t count;   /* frames seen from the host, at least 1 */
     struct mono last; /* last sign of the host, seen by any node */
     struct mono seen; /* last frame seen by this node; 0: never */
     struct mono defended_until; /* earliest time of the next defence */
     bool is_disputed;           /* a frame has arrived since the last defence */
-    uint16_t disputed;          /* the address, from 0, or ALL_ADDRESSES */
-    struct mono untold_since;   /* since when `untold` has applied continuously */
+    uint16_t disputed;          /* index of the address to defend, or ALL_ADDRESSES */
+    struct mono untold_since;   /* start of the current unbroken run of `untold` */
     struct mono untold;         /* when a node without a reported MAC last had the VIP */
     uint64_t unknown;           /* a MAC not yet confirmed as foreign */
-    uint16_t unknown_address;   /* that it used, or ALL_ADDRESSES */
+    uint16_t unknown_address;   /* the address that it used, or ALL_ADDRESSES */
     uint32_t unknown_count;
     struct mono unknown_since;
     uint64_t given_up;       /* MAC of the host that last released the VIP */
@@ -297,13 +297,13 @@ struct conflict {
 struct verify {
     uint32_t holder; /* id of the holder being verified, or ID_NONE */
     enum verified result;
-    bool waits;      /* for a reply, until `next` */
+    bool waits;      /* waiting for a reply until `next` */
     bool is_proxied; /* a possible proxy has replied */
-    uint8_t pings;   /* a routed VIP: bit per enum ping_news since the last probe */
+    uint8_t pings;   /* routed VIP: bitmask of enum ping_news since the last probe */
     uint8_t misses;  /* consecutive probes without a reply */
     uint16_t turn;   /* index of the address being probed */
     struct mono next;
-    uint64_t pingable;    /* a routed VIP: bit per `turn` (modulo 64) whose ping has ever arrived */
+    uint64_t pingable;    /* routed VIP: addresses (modulo 64) that a ping has ever reached */
     uint32_t lost_holder; /* the holder last verified, until `lost`; or ID_NONE */
     struct mono lost;
 };
@@ -315,37 +315,37 @@ struct health {
     bool trusted;   /* added by a reload while this node held a VIP: passes until it fails */
     uint8_t streak; /* consecutive results that contradict `state` */
     struct mono since;
-    struct mono rechecked; /* the last ACTION_RECHECK */
-    struct mono heard;     /* the last result, where there is one */
+    struct mono rechecked; /* time of the last ACTION_RECHECK */
+    struct mono heard;     /* time of the last result */
 };
 
 /* What is known of the Docker Swarm that this node is in. */
 struct swarm {
     uint8_t check;                  /* the Docker check; CHECK_NONE until it reports */
-    struct swarm_report report;     /* of this node's own engine */
+    struct swarm_report report;     /* from the local Docker engine */
     enum availability availability; /* last known availability of this node */
     uint8_t said_by;                /* the manager that reported it, or NODE_NONE */
     uint16_t first;                 /* first exception in this node's record */
     uint16_t next;                  /* where the next part begins */
     bool is_urgent;                 /* the report must be sent at once */
     uint8_t split[2];               /* managers whose reports differ, or NODE_NONE */
-    uint32_t split_index[2];        /* of those reports */
+    uint32_t split_index[2];        /* the indexes of the two reports */
     struct mono split_since;        /* both indexes are unchanged since then */
 };
 #define CHECK_NONE ((uint8_t)255)
 
-/* A promise of this voter for a VIP in mode quorum. The node is known by its id, because the
- * promise outlives a reload that removes that node from the file [SPEC R102]. */
+/* A vote that this node has promised for a VIP in quorum mode. It stores the claimant's id, not its
+ * slot, because the promise outlives a reload that removes the claimant [SPEC R102]. */
 struct promise {
-    uint32_t holder; /* id of the node; ID_NONE: nobody */
+    uint32_t holder; /* the claimant's id, or ID_NONE */
     uint64_t incarnation;
-    uint64_t seq;      /* of the newest claim that it granted */
-    struct mono until; /* by the voter's clock */
+    uint64_t seq;      /* seq of the newest granted claim */
+    struct mono until; /* expiry, by the voter's clock */
 };
 
 /* A claim as a voter sees it. */
 struct claim {
-    uint32_t node; /* id */
+    uint32_t node; /* the claimant's id */
     uint64_t incarnation;
     uint64_t seq;
     uint64_t lease_ns;
@@ -353,31 +353,31 @@ struct claim {
 
 struct lease {
     struct promise promise;
-    /* What follows counts while this node claims or holds the VIP. */
-    struct mono granted[NODES_MAX];   /* by the claimant's clock: when the newest claim that this
-                                         voter granted was sent; 0: none was */
-    struct mono of_former[NODES_MAX]; /* the same by voters that count in the former set alone */
+    /* The remaining fields apply while this node claims or holds the VIP. */
+    /* Per voter: when its newest granted claim was sent, by the claimant's clock; 0: none. */
+    struct mono granted[NODES_MAX];
+    struct mono of_former[NODES_MAX]; /* likewise, for votes in the former set only */
     struct mono refused[NODES_MAX];   /* when each voter will be free again */
-    uint64_t rejected;                /* bit per voter that rejects the lease itself */
+    uint64_t rejected;                /* bitmask of voters that reject the lease itself */
     struct mono until;                /* last deadline given, by the claimant's clock */
     struct mono ask_next;
     struct mono out_until;     /* after a failed claim, not ready until then */
-    uint64_t first_seq;        /* of the claim; what was granted to older records does not count */
-    uint8_t rounds;            /* in which the voters were asked */
+    uint64_t first_seq;        /* first record of the claim; older grants are ignored */
+    uint8_t rounds;            /* rounds of vote requests sent */
     uint64_t shown[NODES_MAX]; /* seq of the release last forwarded to each voter */
     uint8_t shown_count[NODES_MAX];
 };
 
 /* The nodes whose votes count [SPEC R100]. */
 struct voters {
-    uint32_t hash; /* of the nodes of the configuration */
-    bool changing; /* majorities of both sets are needed */
-    bool back;     /* the change is being taken back: the former set never was settled here */
-    uint8_t former_count; /* nodes of the set before; 0: there was none */
+    uint32_t hash;        /* hash of the configured nodes */
+    bool changing;        /* majorities of both sets are needed */
+    bool back;            /* reverting a change that never completed on this node */
+    uint8_t former_count; /* size of the former set; 0: there was none */
     uint32_t former_hash;
-    uint32_t former_config; /* hash of the configuration that this node had with it */
-    uint64_t former;        /* bit per node that was in it, of those that are still configured */
-    uint64_t adopted;       /* bit per node that has had the new set since the change began */
+    uint32_t former_config; /* configuration hash under the former set */
+    uint64_t former;        /* bitmask of former voters that are still configured */
+    uint64_t adopted;       /* bitmask of nodes known to have the new set */
     struct mono began;      /* only replies to later probes count */
     struct mono settles;    /* end of the change, by the voter's clock; 0: unknown */
     uint64_t longest_lease_ns;
@@ -386,11 +386,11 @@ struct voters {
 /* A vote that was granted. */
 struct ballot {
     uint8_t voter;
-    uint32_t voters;  /* hash of the set in which it counts */
-    struct mono sent; /* the claim; the claimant's clock */
+    uint32_t voters;  /* hash of the voter set that the vote counts in */
+    struct mono sent; /* when the claim was sent, by the claimant's clock */
 };
 
-#define SENT_MAX 128U /* own records whose time is remembered: 4 T, and more */
+#define SENT_MAX 128U /* own records whose send time is remembered; covers over 4 T */
 
 enum phase {
     PHASE_HELLO, /* probing all peers; no claims yet */
@@ -402,7 +402,7 @@ enum phase {
 
 struct core {
     struct core_config config;
-    uint64_t nodes; /* bit per slot in use */
+    uint64_t nodes; /* bitmask of the slots in use */
     uint8_t size;   /* the number of nodes */
     struct core_counters counters;
     struct member members[NODES_MAX];
@@ -413,72 +413,72 @@ struct core {
     struct conflict conflicts[VIPS_MAX];
     struct verify verifies[VIPS_MAX];
     struct kept kept[VIPS_MAX];
-    uint64_t link_urgent;   /* bit per VIP whose link report is urgent */
-    uint64_t link_first;    /* bit per VIP whose link report goes next */
-    uint8_t link_turn;      /* otherwise the VIP whose turn it is */
+    uint64_t link_urgent;   /* bitmask of VIPs whose link report is urgent */
+    uint64_t link_first;    /* bitmask of VIPs whose link report goes next */
+    uint8_t link_turn;      /* position in the rotation of link reports */
     struct mono link_since; /* start of that turn */
-    uint8_t other_turn;     /* of the MAC addresses of this node's other interfaces */
-    struct record record;   /* own, as last published */
-    struct record draft;    /* own, as it would be published now */
+    uint8_t other_turn;     /* position in the rotation of the other interfaces' MACs */
+    struct record record;   /* this node's record, as last published */
+    struct record draft;    /* this node's record, as it would be published now */
     struct mono started_at;
     struct mono signed_at;
     uint64_t far;         /* peers that get only some heartbeats [SPEC R17] */
-    uint64_t far_told;    /* those that have been told so */
-    uint32_t far_next_ms; /* their heartbeat interval */
+    uint64_t far_told;    /* peers in `far` that have been notified */
+    uint32_t far_next_ms; /* heartbeat interval for the peers in `far` */
     uint8_t far_turn;
-    uint8_t steady_beats;     /* since the last change, capped */
+    uint8_t steady_beats;     /* heartbeats since the last change, capped */
     struct mono relays_drawn; /* when relays for dead nodes were last chosen */
     struct mono beat_next;
-    struct mono beat_early;  /* earliest time to send it with another wake-up */
+    struct mono beat_early;  /* earliest time to send the next heartbeat */
     struct mono measured_at; /* last heartbeat that measured round trips */
     struct mono due;         /* core_deadline() after the last step */
-    struct mono due_silence; /* the part for failure detection */
-    struct mono due_rest;    /* the part for everything but heartbeats */
+    struct mono due_silence; /* next deadline of failure detection */
+    struct mono due_rest;    /* next of all other deadlines, except heartbeats */
     struct mono decided;     /* when the arbiters ran last */
     struct mono late_told;   /* lateness has been measured up to here */
     enum phase phase;
     bool drained;
-    uint64_t drained_vips; /* bit per VIP, beside `drained` */
-    uint64_t retired;      /* bit per VIP that goes with the next reload */
-    uint32_t epoch;        /* the highest that this node has seen or used [SPEC E1] */
+    uint64_t drained_vips; /* bitmask of VIPs drained individually */
+    uint64_t retired;      /* bitmask of VIPs that the next reload removes */
+    uint32_t epoch;        /* highest epoch seen or used [SPEC E1] */
     bool peer_heard;       /* some peer was confirmed since this node started */
     bool searching;        /* discovery is under way: no claims [SPEC J10] */
     bool barred;           /* the cluster refuses this node: it holds nothing [SPEC J9] */
-    bool mute;             /* not one datagram of the last heartbeat could be sent */
+    bool mute;             /* no datagram of the last heartbeat could be sent */
     bool deaf;             /* nothing at all was received since `deaf_since` [SPEC R78] */
     struct mono deaf_since;
-    bool behind;          /* it may have stalled since it emptied its sockets [SPEC R31] */
-    bool dirty;           /* something that the election looks at changed */
+    bool behind;          /* the sockets were not drained since a possible stall [SPEC R31] */
+    bool dirty;           /* an input of the election has changed */
     uint8_t phase_rounds; /* hello or leaving rounds sent */
     struct mono phase_started;
     struct mono phase_next;
     struct mono phase_until;
-    struct mono ask_next; /* next round of the hellos of single VIPs */
+    struct mono ask_next; /* time of the next round of per-VIP hellos */
     struct greeting greeting;
     bool has_joins;     /* discovery has added members since the start */
     uint8_t crowd_turn; /* next new member for a hello to probe again */
-    uint64_t stop_vips; /* bit per VIP that the shutdown released */
-    /* Start and end of the rotation of unheard nodes, indexed by "is alive". */
+    uint64_t stop_vips; /* bitmask of VIPs that the shutdown released */
+    /* Start and end of the rotation of missing nodes: [0] for dead nodes, [1] for live ones. */
     uint8_t unheard_first[2];
     uint8_t unheard_next[2];
     struct voters voters;
     uint64_t promisable_ns;    /* the longest lease of any configuration since the start */
     struct mono raw;           /* event.raw of the last step */
-    struct mono claim_now;     /* the claimant's clock: as fast as the faster of the two */
-    struct mono vote_now;      /* the voter's clock: as slow as the slower of the two */
-    struct mono abstain_until; /* the voter's clock */
-    struct mono beat_sent;     /* the claimant's clock: the last heartbeat */
+    struct mono claim_now;     /* the claimant's clock: the faster of the two system clocks */
+    struct mono vote_now;      /* the voter's clock: the slower of the two */
+    struct mono abstain_until; /* by the voter's clock */
+    struct mono beat_sent;     /* time of the last heartbeat, by the claimant's clock */
     struct {
         uint64_t seq;
-        struct mono at; /* the claimant's clock */
+        struct mono at; /* by the claimant's clock */
     } sent[SENT_MAX];
     uint64_t random_key[2];
     uint64_t random_count;
-    struct mono now; /* of the running step */
-    /* silence counts up to here: now, or the deadline if the sockets have not been emptied since
-     * [SPEC R31] */
+    struct mono now; /* time of the current step */
+    /* The time up to which silence counts: now, or the last deadline if the sockets have not been
+     * drained since [SPEC R31]. */
     struct mono judged;
-    struct actions *actions; /* of the running step, NULL between steps */
+    struct actions *actions; /* output of the current step; NULL between steps */
 };
 
 #endif

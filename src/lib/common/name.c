@@ -24,7 +24,7 @@ enum name_match name_match(const char *a, const char *b)
         return NAME_OTHER;
     if (strcasecmp(a, b) == 0)
         return strcmp(a, b) == 0 ? NAME_EXACT : NAME_CASE;
-    if (strspn(a, "0123456789") == label) /* an address has no short form */
+    if (strspn(a, "0123456789") == label) /* an IP address has no short form */
         return NAME_OTHER;
     return a[label] == '\0' || b[label] == '\0' ? NAME_SHORT : NAME_OTHER;
 }

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * action: what the core wants done after a step. The caller executes it in this order:
+ * action: the output of a step. The caller executes it in this order:
  *
- *   1. `items` up to and including ACTION_VERIFY (what the keeper does), in their order,
- *   2. the datagrams: for each bit p of `send`, `out[p]` to node p, on every path,
- *   3. the rest of `items`, in their order.
+ *   1. the `items` with types up to ACTION_VERIFY, which go to the keeper,
+ *   2. the datagrams: for each bit p of `send`, `out[p]` goes to node p on every path,
+ *   3. the remaining `items`.
  *
- * ACTION_DEADLINE comes after the datagrams on purpose: a deadline counts from a heartbeat that the
- * kernel has taken; if no datagram of the step could be sent to anybody, the caller must not carry
- * the deadlines of that step out.
+ * A deadline counts from a heartbeat that the kernel has accepted. If no datagram of a step could
+ * be sent, the caller must therefore skip that step's ACTION_DEADLINE items.
  */
 #ifndef CORE_ACTION_H
 #define CORE_ACTION_H
@@ -18,25 +17,25 @@
 #include "core/mono.h"
 
 enum action_type {
-    /* first: the keeper */
-    ACTION_ADDRESS_ADD,      /* `address`: add all addresses of the VIP, they live until `until` */
-    ACTION_ADDRESS_REMOVE,   /* `address` */
-    ACTION_ANNOUNCE,         /* `address`: one round of gratuitous ARP and unsolicited NA, for
-                                address `index` or for all */
-    ACTION_KEEP,             /* `keep`: connections of the VIP that outlive its move */
-    ACTION_PROBE,            /* `address`: one round of ARP probes */
+    /* Executed by the keeper, before the datagrams are sent: */
+    ACTION_ADDRESS_ADD,      /* `address`: add the VIP's addresses, valid until `until` */
+    ACTION_ADDRESS_REMOVE,   /* `address`: remove the VIP's addresses */
+    ACTION_ANNOUNCE,         /* `address`: send gratuitous ARP or NA for address `index` */
+    ACTION_KEEP,             /* `keep`: set which connections are served or forwarded */
+    ACTION_PROBE,            /* `address`: send one round of ARP probes */
     ACTION_PROBE_NEIGHBOURS, /* `link`: probe the gateway and other neighbours [SPEC R75] */
-    ACTION_LINK_PROBE,       /* `link`: ask the daemon that holds the VIP to reply [SPEC R74] */
+    ACTION_LINK_PROBE,       /* `link`: probe the holder's daemon on the link [SPEC R74] */
     ACTION_LINK_REPLY,       /* `link`: reply to the link probe of `mac` */
-    ACTION_VERIFY,           /* `address`: one ARP probe, for address `index` alone */
-    /* last: after the datagrams */
-    ACTION_DEADLINE, /* `address`: the addresses of the VIP live until `until` */
-    ACTION_SOLE,     /* `address`: with `is_sole` they live SOLE_NS longer, until they are removed;
-                        without, no longer, and ADDRESS_SHORTENED follows [SPEC R48] */
-    ACTION_RECHECK,  /* `recheck`: run that check now [SPEC R79] */
-    ACTION_CHANGE,   /* `change`: for the log, the list of events and hooks */
-    ACTION_STOPPED,  /* the node has shut down cleanly */
-    ACTION_CLONED,   /* another running daemon has proved to be this node: stop with a message */
+    ACTION_VERIFY,           /* `address`: send one ARP probe for address `index` */
+    /* Executed after the datagrams are sent: */
+    ACTION_DEADLINE, /* `address`: the addresses expire at `until` */
+    /* `address`: start (`is_sole`) or stop adding SOLE_NS to the deadlines. ADDRESS_SHORTENED
+     * confirms the stop [SPEC R48]. */
+    ACTION_SOLE,
+    ACTION_RECHECK, /* `recheck`: run that check now [SPEC R79] */
+    ACTION_CHANGE,  /* `change`: report to the log, the event list and hooks */
+    ACTION_STOPPED, /* the node has shut down cleanly */
+    ACTION_CLONED,  /* a duplicate of this node is running: exit with an error */
 };
 
 /* The reasons for changes, each with a stable code (docs/STATUS.md) and a text. */
@@ -124,9 +123,9 @@ enum reason {
     REASON_COUNT,
 };
 
-/* The sentence, for logs and JSON. */
+/* Returns the human-readable text, for logs and JSON. */
 const char *reason_text(enum reason reason);
-/* The stable word for scripts. */
+/* Returns the stable code, for scripts. */
 const char *reason_code(enum reason reason);
 /* Is `mac` valid in a change with this reason? */
 bool reason_has_mac(enum reason reason);
@@ -144,7 +143,7 @@ enum member_state {
 const char *member_state_name(enum member_state state);
 
 enum check_state {
-    CHECK_UNKNOWN, /* no result yet, or not risen since the start */
+    CHECK_UNKNOWN, /* has neither passed nor failed since startup */
     CHECK_OK,
     CHECK_FAILED,
     CHECK_STATE_COUNT,
@@ -176,18 +175,15 @@ enum kept_role {
 const char *kept_role_name(enum kept_role role);
 
 enum change_type {
-    CHANGE_VIP,         /* the state of a VIP on this node */
-    CHANGE_HOLDER,      /* who holds a VIP, as this node sees it; from and to are node indexes,
-                           NODE_NONE: nobody */
-    CHANGE_MEMBER,      /* the state of a node */
-    CHANGE_CHECK,       /* the state of a check of this node */
-    CHANGE_SPLIT_BRAIN, /* another node that holds what this one holds; from and to are node
-                     indexes, NODE_NONE: there is none */
-    CHANGE_CONFLICT, /* a host outside the cluster, `mac`, that uses the address; or `node`, which
-                        is not heard */
-    CHANGE_VERIFIED, /* does the holder of a VIP, `node`, answer? from and to are enum verified */
-    CHANGE_AVAILABILITY, /* this node in its swarm; node is the manager that says so */
-    CHANGE_KEPT,         /* connections of a VIP; from and to are enum kept_role */
+    CHANGE_VIP,          /* the state of a VIP on this node changed */
+    CHANGE_HOLDER,       /* the holder changed; `from` and `to` are nodes or NODE_NONE */
+    CHANGE_MEMBER,       /* the state of a node changed */
+    CHANGE_CHECK,        /* the state of a local check changed */
+    CHANGE_SPLIT_BRAIN,  /* a second holder appeared or left; `from` and `to` as above */
+    CHANGE_CONFLICT,     /* a foreign host (`mac`) or an unreachable `node` uses the VIP */
+    CHANGE_VERIFIED,     /* verification of holder `node` changed (enum verified) */
+    CHANGE_AVAILABILITY, /* swarm availability changed, as reported by manager `node` */
+    CHANGE_KEPT,         /* the role for kept connections changed (enum kept_role) */
 };
 
 #define NODE_NONE ((uint8_t)255)
@@ -195,16 +191,14 @@ enum change_type {
 
 struct change {
     enum change_type type;
-    uint8_t vip;   /* of all but CHANGE_MEMBER, CHANGE_CHECK and CHANGE_AVAILABILITY */
-    uint8_t node;  /* CHANGE_MEMBER, CHANGE_AVAILABILITY, CHANGE_VERIFIED; CHANGE_VIP,
-                      CHANGE_CONFLICT: the other node that it is about, or NODE_NONE */
-    uint8_t check; /* CHANGE_CHECK */
+    uint8_t vip;   /* unused for CHANGE_MEMBER, CHANGE_CHECK and CHANGE_AVAILABILITY */
+    uint8_t node;  /* the other node involved, or NODE_NONE */
+    uint8_t check; /* the check's index, for CHANGE_CHECK */
     uint8_t from;  /* enum vip_state, node index, enum member_state or enum check_state */
     uint8_t to;
     enum reason reason;
     int32_t error;  /* errno behind KERNEL_REFUSED and KEPT_REFUSED, else 0 */
-    uint8_t mac[6]; /* of ADDRESS_ANSWERED, ADDRESS_USED, FOREIGN_HOST, FOREIGN_GONE, UNHEARD_NODE,
-                       UNHEARD_GONE */
+    uint8_t mac[6]; /* valid if reason_has_mac() */
 };
 
 struct action {
@@ -212,17 +206,16 @@ struct action {
     union {
         struct {
             uint8_t vip;
-            uint16_t index; /* ACTION_VERIFY, ACTION_ANNOUNCE: of the VIP's addresses, or
-                               ALL_ADDRESSES */
-            uint8_t holder; /* ACTION_VERIFY: the node that should answer */
-            bool is_sole;   /* ACTION_SOLE */
-            uint32_t epoch; /* ACTION_ADDRESS_ADD of a routed VIP [SPEC E1]; else 0 */
+            uint16_t index; /* the address to verify or announce, or ALL_ADDRESSES */
+            uint8_t holder; /* ACTION_VERIFY: the node that should reply */
+            bool is_sole;   /* only for ACTION_SOLE */
+            uint32_t epoch; /* ACTION_ADDRESS_ADD: a routed VIP's epoch, else 0 [SPEC E1] */
             struct mono until;
         } address;
         struct {
             uint8_t vip;
             uint8_t rank;   /* ACTION_LINK_PROBE: priority of a healthy holder, else 0 */
-            uint8_t mac[6]; /* ACTION_LINK_REPLY */
+            uint8_t mac[6]; /* ACTION_LINK_REPLY: the destination */
         } link;
         struct {
             uint8_t check;
@@ -237,7 +230,7 @@ struct action {
 struct actions {
     uint32_t count;
     struct action items[ACTIONS_MAX];
-    uint64_t send; /* bit per node */
+    uint64_t send; /* bitmask of nodes */
     bool beats;    /* includes a heartbeat: if nothing can be sent, the node is mute */
     struct message_out out[NODES_MAX];
 };

@@ -12,10 +12,10 @@
 #define CONTACT_NAME_MAX      63
 #define CONTACT_ADDRESSES_MAX 4
 #define BEACON_CONTACTS_MAX   32
-#define BEACON_CONTACTS_BYTES 900 /* room in one datagram, see beacon_contact_bytes() */
+#define BEACON_CONTACTS_BYTES 900 /* space for contacts in one datagram */
 #define TOMBSTONES_MAX        16
 
-/* In network order; the bytes behind `length` are zero. */
+/* An address in network byte order. Bytes beyond `length` are zero. */
 struct ip_address {
     uint8_t length; /* 4 or 16; 0: none */
     uint8_t bytes[16];
@@ -23,15 +23,15 @@ struct ip_address {
 
 /* A node's identity and addresses. Unused bytes are zero. */
 struct contact {
-    uint64_t swarm_key; /* in its last Docker Swarm [SPEC F7]; 0: none */
-    uint32_t id;        /* of the name; ID_NONE: nobody */
+    uint64_t swarm_key; /* its key in its last Docker Swarm [SPEC F7]; 0: none */
+    uint32_t id;        /* name_id() of `name`, or ID_NONE */
     char name[CONTACT_NAME_MAX + 1];
     uint8_t priority;
     uint8_t address_count;
     struct ip_address addresses[CONTACT_ADDRESSES_MAX];
 };
 
-/* Says that a node was forgotten. */
+/* Records that a node was removed from the cluster. */
 struct tombstone {
     uint32_t id;
     uint32_t age_s;
@@ -40,8 +40,8 @@ struct tombstone {
 /* Why a node does not admit another. The numbers are part of the protocol. */
 enum refusal {
     REFUSAL_NONE,
-    REFUSAL_UNLISTED, /* its cluster is closed, and does not list the other */
-    REFUSAL_FULL,     /* it has NODES_MAX nodes */
+    REFUSAL_UNLISTED, /* the cluster is closed and does not list the node */
+    REFUSAL_FULL,     /* the cluster already has NODES_MAX nodes */
     REFUSAL_NAME,     /* a running node has that name */
     REFUSAL_COUNT,
 };
@@ -58,16 +58,16 @@ enum beacon_flag {
 struct beacon {
     struct contact sender;
     uint64_t incarnation;
-    uint64_t counter; /* one more for each beacon of this incarnation */
+    uint64_t counter; /* incremented for each beacon of this incarnation */
     uint64_t nonce;   /* to be echoed in the reply */
     uint64_t echo;    /* the nonce of the beacon that this one replies to; 0: none */
-    uint32_t digest;  /* of the sender's live nodes, their addresses, and its tombstones */
+    uint32_t digest;  /* hash of the sender's live nodes, their addresses, and tombstones */
     uint8_t flags;    /* enum beacon_flag */
-    uint8_t refusal;  /* enum refusal, of the receiver of a reply */
+    uint8_t refusal;  /* enum refusal: why the sender refuses the receiver */
     struct ip_address name_user; /* REFUSAL_NAME: address of the host with that name */
     uint8_t contact_count;
     uint8_t tombstone_count;
-    struct contact contacts[BEACON_CONTACTS_MAX]; /* live nodes */
+    struct contact contacts[BEACON_CONTACTS_MAX]; /* the sender's live peers */
     struct tombstone tombstones[TOMBSTONES_MAX];
 };
 

@@ -17,31 +17,31 @@ struct core_node {
 
 /* May an unhealthy or drained node hold a VIP that no other node can take? */
 enum fail_open {
-    FAIL_OPEN_DEFAULT, /* as core_config.fail_open says */
+    FAIL_OPEN_DEFAULT, /* use core_config.fail_open */
     FAIL_OPEN_YES,
     FAIL_OPEN_NO,
 };
 
 struct core_vip {
     uint32_t id;
-    uint32_t addresses;     /* hash */
+    uint32_t addresses;     /* hash of the addresses */
     uint16_t address_count; /* at least 1 */
     enum vip_mode mode;
     enum fail_open fail_open;
     bool preempt;
-    bool is_disputed;     /* 1.0.0 does not take this node for a candidate [SPEC R51] */
-    bool holder_wins_tie; /* against a candidate of equal priority */
-    bool routed; /* it has no link: a router prefers the holder with the newest epoch [SPEC E1] */
+    bool is_disputed;     /* 1.0.0 would not count this node as a candidate [SPEC R51] */
+    bool holder_wins_tie; /* the holder keeps the VIP against an equal priority */
+    bool routed;          /* reached by a route; the newest epoch wins [SPEC E1] */
     uint64_t preempt_delay_ns;
     uint64_t lease_ns;
     uint64_t least_ns; /* lease that must remain to add an address; 0: any */
     uint64_t announce_refresh_ns;
-    uint64_t keep_connections_ns; /* after a planned move; 0: not at all */
-    bool keep_only_on_drain;      /* and only for as long as the drain says */
-    bool tickle;                  /* the next holder resets the clients of a dead one */
-    uint8_t priority;             /* this node's, 1..255 */
-    uint64_t candidates;          /* bit per node */
-    uint32_t group; /* id of its name: VIPs of one group are on one node; ID_NONE: it is in none */
+    uint64_t keep_connections_ns; /* how long connections outlive a switchover; 0: off */
+    bool keep_only_on_drain;      /* keep connections only when a drain requests it */
+    bool tickle;                  /* reset the clients of a dead holder */
+    uint8_t priority;             /* this node's priority, 1..255 */
+    uint64_t candidates;          /* bitmask of nodes */
+    uint32_t group;               /* id of the VIP's group, or ID_NONE; a group stays on one node */
 };
 
 /* A check of this node [SPEC R55]. */
@@ -49,54 +49,53 @@ struct core_check {
     uint8_t rise;    /* consecutive successes that make the check ok; at least 1 */
     uint8_t fall;    /* consecutive failures that make it fail; at least 1 */
     int16_t weight;  /* added to the priority while it fails; 0: it makes the node unhealthy */
-    bool is_general; /* for every VIP, and for the node as such */
-    uint32_t vips;   /* else: bit per VIP that it is for */
-    uint32_t id;     /* of its name, by which peers are told that it fails */
+    bool is_general; /* applies to the node and to all VIPs */
+    uint32_t vips;   /* otherwise, the bitmask of VIPs that it applies to */
+    uint32_t id;     /* name_id() of the check, used to report a failure to peers */
 };
 
 /*
- * Nodes, VIPs and checks are known by their slots here. A slot may be empty: all in it is zero, the
- * id (ID_NONE) and `rise` too. An empty slot is no peer and no voter, a VIP without candidates, a
- * check that passes.
+ * Nodes, VIPs and checks are identified by their slot in these arrays. An empty slot is all zero.
+ * It acts as a node that is neither peer nor voter, a VIP without candidates, or a passing check.
  */
 struct core_config {
-    uint8_t self;       /* slot of nodes */
-    uint8_t node_count; /* slots, the empty ones among them */
-    uint8_t vip_count;  /* as above */
+    uint8_t self;       /* this node's slot in `nodes` */
+    uint8_t node_count; /* number of slots, including empty ones */
+    uint8_t vip_count;
     bool fail_open;
     bool is_open;          /* any host that has the key may join */
-    uint64_t interval_ns;  /* T */
-    uint32_t config;       /* hash of what has to be the same everywhere */
+    uint64_t interval_ns;  /* the heartbeat interval, T */
+    uint32_t config;       /* hash of the settings that must match on all nodes */
     uint64_t incarnation;  /* random, not 0 */
-    uint64_t seed;         /* of the core's own generator (challenges, whom to ask) */
-    uint32_t epoch;        /* the highest that an earlier run knew of [SPEC E1] */
-    uint64_t abstain_ns;   /* an earlier run may have promised its vote for that long [SPEC R99] */
-    uint64_t lease_max_ns; /* no voter promises for longer, whatever its configuration is or was */
+    uint64_t seed;         /* seeds the generator for challenges and relay choices */
+    uint32_t epoch;        /* highest epoch known to the previous run [SPEC E1] */
+    uint64_t abstain_ns;   /* how long a previous run's votes may still be valid [SPEC R99] */
+    uint64_t lease_max_ns; /* upper bound on any voter's lease, in any configuration */
     struct core_node nodes[NODES_MAX];
     struct core_vip vips[VIPS_MAX];
     uint8_t check_count;
-    uint64_t check_patience_ns; /* an unknown check without a result for that long has failed */
+    uint64_t check_patience_ns; /* a check fails if its first result takes longer */
     struct core_check checks[CHECKS_MAX];
-    uint64_t roles;         /* bit per check that says where its VIPs belong; it has no weight */
-    uint64_t rise_at_once;  /* bit per check that one good result takes from unknown to ok */
+    uint64_t roles;         /* bitmask of role checks, which have no weight */
+    uint64_t rise_at_once;  /* bitmask of checks that ignore `rise` at startup */
     uint64_t swarm_look_ns; /* the maximum age of a manager's swarm report */
 };
 
-struct core; /* defined in state.h, which only the core includes */
+struct core; /* opaque; defined in state.h */
 
-/* Bytes and alignment of a struct core, for an owner who allocates it. */
+/* Returns sizeof(struct core), so that the caller can allocate one. */
 unsigned long core_size(void);
 
-/* Prepares `core`; it starts to say hello at `now`. The keeper must have removed every leftover
- * before [SPEC R40]. */
+/* Initialises `core`, which starts its hello at `now`. The keeper must already have removed any
+ * addresses left by a previous run [SPEC R40]. */
 void core_init(struct core *core, const struct core_config *config, struct mono now);
 
-/* The slots (a bit each) that a reload empties or refills. Everything else keeps its slot. */
+/* Bitmasks of the slots that a reload empties or reuses. All other entries keep their slot. */
 struct core_reload {
     uint64_t nodes;
     uint64_t vips;
     uint64_t checks;
-    bool of_members; /* discovery asked for it: only members or own addresses change */
+    bool of_members; /* requested by discovery: only members or node addresses change */
 };
 
 /*
@@ -107,23 +106,23 @@ struct core_reload {
 void core_reconfigure(struct core *core, const struct core_config *config,
                       const struct core_reload *reload);
 
-/* May a running node take a configuration with other voters? In mode quorum their set changes by
- * one node at a time, and only when the change before is known to be done [SPEC R103]. */
+/* Whether a reload may change the voters. In quorum mode they change by one node at a time, and
+ * only after the previous change has completed [SPEC R103]. */
 enum voters_answer {
     VOTERS_ALLOWED,
-    VOTERS_CHANGING, /* the change before is not done */
-    VOTERS_LAG,      /* it is done here, but not on voters that this holder needs */
-    VOTERS_DIFFER,   /* a live node has neither the configuration of this one nor the next */
+    VOTERS_CHANGING, /* the previous change is still in progress */
+    VOTERS_LAG,      /* voters that this holder needs have not completed it yet */
+    VOTERS_DIFFER,   /* a live node has neither the current nor the new configuration */
 };
 enum voters_answer core_may_change_voters(const struct core *core, const struct core_config *next);
 
-/* Is none of these VIPs (bit each) in the kernel, as far as this node knows? */
+/* Returns true if no VIP in the bitmask can still be in the kernel. */
 bool core_is_free_of(const struct core *core, uint64_t vips);
 
 /*
- * Advances the node by exactly one event at event->now, which must not be before that of the step
- * before. Cannot fail: a bad event is a bug of the caller (asserted); a bad peer was already
- * dropped by ingress. `ret` is overwritten.
+ * Processes one event and overwrites `ret` with the resulting actions. event->now must not decrease
+ * between calls. An invalid event is a bug in the caller and fails an assertion; invalid datagrams
+ * have already been dropped by ingress.
  */
 void core_step(struct core *core, const struct event *event, struct actions *ret);
 
@@ -134,26 +133,26 @@ struct mono core_deadline(const struct core *core);
  * delivers EVENT_BEAT first; EVENT_TIMER requires empty sockets. */
 struct mono core_beat_deadline(const struct core *core);
 
-/* The node's own record as it has to be signed now. Valid until the next step. */
+/* Returns this node's current record, to be signed. Valid until the next step. */
 const struct record *core_record(const struct core *core);
-/* The highest epoch that this node knows of, for the next run's core_config [SPEC E1]. */
+/* Returns the highest known epoch, to be saved for the next run [SPEC E1]. */
 uint32_t core_epoch(const struct core *core);
-/* Does every other node understand that a record is renewed? [SPEC R16] */
+/* Returns true if all peers support renewals [SPEC R16]. */
 bool core_renews(const struct core *core);
 
-/* Makes the last will: the record that ends this incarnation. The keeper stores it, and sends it if
- * the engine crashes [SPEC R44]. */
+/* Builds the last will, the record that ends this incarnation. The keeper stores it, and sends it
+ * if the engine crashes [SPEC R44]. */
 void core_will(const struct core *core, struct record *ret);
 
-/* Confirmed incarnation of a node, 0 if none is [SPEC R20]; it may have ended since, see below. */
+/* Returns the node's last confirmed incarnation, which may have ended since, or 0 [SPEC R20]. */
 uint64_t core_member_incarnation(const struct core *core, uint8_t node);
-/* seq of the newest record of that incarnation, 0 if none. */
+/* Returns the sequence number of the node's newest record, or 0. */
 uint64_t core_member_seq(const struct core *core, uint8_t node);
-/* Is that incarnation of the node one that has ended? Its datagrams are dropped [SPEC D4]. */
+/* Returns true if the incarnation has ended. Its datagrams are then dropped [SPEC D4]. */
 bool core_incarnation_is_dead(const struct core *core, uint8_t node, uint64_t incarnation);
-/* Does this node wait for that echo? If not, it is dropped before its signature is checked. */
+/* Returns true if the echo is expected. Other echoes are dropped before the signature check. */
 bool core_expects_echo(const struct core *core, const struct echo *echo);
-/* Index of a node by its id, or NODE_NONE. */
+/* Returns the slot of the node with this id, or NODE_NONE. */
 uint8_t core_node_index(const struct core *core, uint32_t id);
 
 #endif

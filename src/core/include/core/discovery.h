@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * discovery: decides which nodes an open cluster has, and tells an unlisted node of a closed one so
- * [SPEC J1..J16]. A pure state machine beside the core, which it only reads. It changes no
- * configuration: it asks for a list of members, and the caller applies that as a reload.
+ * discovery: determines the members of an open cluster, and tells unlisted nodes that a closed
+ * cluster refuses them [SPEC J1..J16]. It is a pure state machine that only reads the core. It
+ * proposes a list of members, which the caller applies as a reload.
  */
 #ifndef CORE_DISCOVERY_H
 #define CORE_DISCOVERY_H
@@ -16,43 +16,43 @@
 #define DISCOVERY_SENDS_MAX    (2 + DISCOVERY_SEEDS_MAX + NODES_MAX + VIPS_MAX)
 #define DISCOVERY_NEWS_MAX     (2 * NODES_MAX)
 
-/* The bits of a nonce that say to which seed it was sent [SPEC J15]. */
+/* The bits of a nonce that identify the seed it was sent to [SPEC J15]. */
 #define NONCE_TAG_BITS UINT64_C(0xfffe)
 
 /* The running configuration. */
 struct discovery_config {
     bool is_open;
-    bool awaits_seeds; /* names are being resolved; counts at the start only */
-    bool may_yield;    /* this node joins by itself, and may lose its name [SPEC J20] */
-    bool has_yielded;  /* in an earlier run; counts at the start only */
-    bool is_copy;      /* its stored state is another machine's */
+    bool awaits_seeds; /* seed names are still being resolved; only read at startup */
+    bool may_yield;    /* this node is unlisted, and may lose its name [SPEC J20] */
+    bool has_yielded;  /* a previous run gave up the name; only read at startup */
+    bool is_copy;      /* the saved state was copied from another machine */
     uint64_t forget_after_ns;
     struct contact self;
     uint8_t peer_count;
-    uint64_t listed; /* bit per peer whose addresses the configuration gives */
+    uint64_t listed; /* bitmask of peers whose addresses are configured */
     struct contact peers[NODES_MAX - 1];
-    struct ip_address vips[VIPS_MAX]; /* the first address of each */
+    struct ip_address vips[VIPS_MAX]; /* the first address of each VIP */
 };
 
 /* A request or reply; discovery_beacon() turns it into beacons. */
 struct discovery_send {
     uint8_t address_count; /* 0: to all hosts on this node's links */
     struct ip_address addresses[CONTACT_ADDRESSES_MAX];
-    bool stays_on_link; /* no router may forward it */
-    uint16_t tag;       /* for the nonce, within NONCE_TAG_BITS */
+    bool stays_on_link; /* must not be forwarded by a router */
+    uint16_t tag;       /* added to the nonce, within NONCE_TAG_BITS */
     uint64_t echo;
     bool asks;
-    bool lists; /* with the live nodes and the tombstones */
+    bool lists; /* include the live nodes and the tombstones */
     uint8_t refusal;
     struct ip_address name_user;
 };
 
 enum discovery_news_kind {
     NEWS_JOINED,
-    NEWS_MOVED,           /* has other addresses */
-    NEWS_FORGOT_GONE,     /* after forget_after */
+    NEWS_MOVED,           /* the node's addresses changed */
+    NEWS_FORGOT_GONE,     /* the node was down for longer than forget_after */
     NEWS_FORGOT_ORDER,    /* `vipgossip forget` on this node */
-    NEWS_FORGOT_TOLD,     /* another node has forgotten it */
+    NEWS_FORGOT_TOLD,     /* a peer sent a tombstone for the node */
     NEWS_FORGOT_SWARM,    /* removed from the swarm */
     NEWS_FORGOT_REPLACED, /* a live node has its address */
     NEWS_REFUSED_OTHER,   /* this node refused `contact` */
@@ -61,14 +61,14 @@ enum discovery_news_kind {
 
 struct discovery_news {
     enum discovery_news_kind kind;
-    enum refusal refusal; /* of the last two kinds */
+    enum refusal refusal; /* for NEWS_REFUSED_OTHER and NEWS_REFUSED_SELF */
     struct contact contact;
 };
 
-/* What a step asks of the caller. */
+/* The output of one step, for the caller to execute. */
 struct discovery_actions {
-    bool wants_members; /* configure discovery_members(); it is asked again until that is done */
-    bool has_event;     /* give `event` to the core */
+    bool wants_members; /* reload with discovery_members(); repeated until done */
+    bool has_event;     /* pass `event` to core_step() */
     struct event event;
     uint16_t send_count;
     uint16_t news_count;
@@ -78,9 +78,9 @@ struct discovery_actions {
 
 /* A refusal, given or received. */
 struct discovery_refusal {
-    enum refusal why;     /* REFUSAL_NONE: there is none */
-    struct contact other; /* the host on the other side */
-    uint64_t incarnation; /* of that host */
+    enum refusal why;     /* REFUSAL_NONE: the entry is unused */
+    struct contact other; /* the host that refused, or was refused */
+    uint64_t incarnation; /* the incarnation of `other` */
     struct ip_address name_user;
     struct mono since;
     struct mono last;
@@ -90,14 +90,14 @@ struct discovery_peer {
     struct contact contact;
     bool is_listed;
     bool is_joining; /* admitted at `seen`, and not alive since */
-    bool has_digest; /* of its newest beacon */
+    bool has_digest; /* `digest` holds the digest of its newest beacon */
     uint32_t digest;
-    uint64_t incarnation; /* as admitted; 0: learnt from another node */
+    uint64_t incarnation; /* at admission; 0 if learnt from a third node */
     struct mono seen;     /* when it was last alive */
 };
 
 struct discovery_grave {
-    uint32_t id; /* ID_NONE: free */
+    uint32_t id; /* ID_NONE: the slot is free */
     struct mono expires;
 };
 
@@ -107,9 +107,9 @@ struct discovery_counter {
     struct mono used;
 };
 
-/* The last call to a host whose beacon was overheard. */
+/* The last beacon sent in response to an overheard one. */
 struct discovery_overheard {
-    uint64_t place; /* hash of its id and addresses */
+    uint64_t place; /* hash of the host's id and addresses */
     uint64_t incarnation;
     uint64_t counter;
     struct mono next; /* earliest time of the next beacon */
@@ -128,24 +128,24 @@ struct discovery_seed {
 };
 
 struct discovery_join {
-    uint8_t count;      /* of the seeds, from the first on, that `join` gives */
-    uint8_t unresolved; /* names without an address */
-    bool is_silent;     /* it names other hosts, and none of them has answered */
+    uint8_t count;      /* number of leading seeds that come from `join` */
+    uint8_t unresolved; /* number of names that did not resolve */
+    bool is_silent;     /* `join` lists other hosts, but none has replied */
     struct mono silent_since;
 };
 
 struct discovery_seeds {
     const struct ip_address *addresses;
     uint8_t count;
-    uint8_t join_count; /* the rest are managers of the swarm */
+    uint8_t join_count; /* seeds from `join`; the rest are swarm managers */
     uint8_t unresolved;
 };
 
-/* The caller allocates it, and may read the two kinds of refusals, `join` and the seeds. */
+/* Allocated by the caller, which may read `refusal`, `refused`, `yields`, `join` and `seeds`. */
 struct discovery {
-    struct discovery_refusal refusal; /* of this node */
+    struct discovery_refusal refusal; /* why the cluster refuses this node */
     struct discovery_refusal refused[DISCOVERY_REFUSED_MAX];
-    bool yields; /* the name is another host's; the caller may read this too [SPEC J20] */
+    bool yields; /* this node has given up its name to another host [SPEC J20] */
     bool may_yield;
     bool is_copy;
     struct mono accompanied; /* while yielding: when a preferred host was last heard */
@@ -162,36 +162,36 @@ struct discovery {
     struct ip_address vips[VIPS_MAX];
     struct discovery_overheard overheard[NODES_MAX];
     struct discovery_counter counters[DISCOVERY_COUNTERS_MAX];
-    uint64_t counter;         /* of this node's last beacon */
-    uint64_t key[2];          /* makes the nonces */
+    uint64_t counter;         /* counter of this node's last beacon */
+    uint64_t key[2];          /* secret from which nonces are derived */
     struct mono replies_paid; /* token bucket for the rate of replies */
-    uint32_t digest;          /* at the last step */
-    uint64_t span_ns;         /* until the round after the next */
+    uint32_t digest;          /* roster digest after the last step */
+    uint64_t span_ns;         /* interval between the next two rounds */
     struct mono round_next;
     struct mono slow_next;
     struct mono searches_until; /* every round is broadcast until then */
     uint8_t turn;               /* the peer with which the next sample of peers begins */
-    struct mono batch_until;    /* changes of the members are collected until then */
+    struct mono batch_until;    /* membership changes are batched until then */
     uint64_t configured;        /* hash of the members in the running configuration */
     struct mono wants_next;     /* earliest time to request a reload */
     bool awaits_seeds;
-    bool waits;  /* as the core was told */
-    bool barred; /* as above */
+    bool waits; /* `waits` and `barred` are as last sent to the core */
+    bool barred;
     struct mono waits_until;
-    struct mono now;                   /* of the running step */
-    struct discovery_actions *actions; /* as above */
+    struct mono now; /* time of the current step */
+    struct discovery_actions *actions;
 };
 
 enum discovery_event_type {
     DISCOVERY_TIMER,     /* at discovery_deadline(), and at least once a second */
-    DISCOVERY_BEACON,    /* authentic and well formed */
-    DISCOVERY_OVERHEARD, /* such a beacon, seen before the host's firewall */
+    DISCOVERY_BEACON,    /* an authenticated, well-formed beacon arrived */
+    DISCOVERY_OVERHEARD, /* a valid beacon was captured ahead of the firewall */
     DISCOVERY_CONFIGURE, /* after core_reconfigure() */
-    DISCOVERY_LINK,      /* a link came back: look again */
-    DISCOVERY_SEEDS,     /* all addresses to call */
-    DISCOVERY_SWARM,     /* what this node's Docker engine says */
-    DISCOVERY_FORGET,    /* a node for which discovery_may_forget() allows it */
-    DISCOVERY_RECALL,    /* a tombstone of an earlier run, at the start */
+    DISCOVERY_LINK,      /* a link came back up */
+    DISCOVERY_SEEDS,     /* replaces the list of seeds */
+    DISCOVERY_SWARM,     /* a report from the local Docker engine */
+    DISCOVERY_FORGET,    /* remove a node; check discovery_may_forget() first */
+    DISCOVERY_RECALL,    /* restore a saved tombstone at startup */
 };
 
 /* The caller owns the data that an event points to. */
@@ -204,40 +204,36 @@ struct discovery_event {
         struct discovery_seeds seeds;
         struct {
             uint64_t own;
-            const uint64_t *keys; /* of all nodes of the swarm */
-            uint32_t count;       /* 0: not known */
+            const uint64_t *keys; /* the keys of all nodes in the swarm */
+            uint32_t count;       /* 0: the nodes are unknown */
         } swarm;
         uint32_t forget;
         struct tombstone recall;
     };
 };
 
-/*
- * Prepares `discovery` for a core that has just been initialised and outlives it. The first
- * DISCOVERY_TIMER is due at once, and has to come before the core's first event.
- */
+/* Initialises `discovery` right after core_init(). The core must outlive it. The first
+ * DISCOVERY_TIMER is due at once, and must precede the core's first event. */
 void discovery_init(struct discovery *discovery, const struct core *core,
                     const struct discovery_config *config, struct mono now);
 
-/* Advances by one event, whose time is not before that of the last. Overwrites `ret`. */
+/* Processes one event and overwrites `ret`. event->now must not decrease between calls. */
 void discovery_step(struct discovery *discovery, const struct discovery_event *event,
                     struct discovery_actions *ret);
 
-/* Returns MONO_NEVER if the one-second timer is enough. */
+/* Returns when DISCOVERY_TIMER is due, or MONO_NEVER if the one-second timer is enough. */
 struct mono discovery_deadline(const struct discovery *discovery);
 
-/*
- * Makes the next beacon of `send`. `*position` is 0 before the first. Returns false, and makes
- * none, after the last.
- */
+/* Builds the next beacon of `send`. `*position` must be 0 for the first call. Returns false when no
+ * beacons are left. */
 bool discovery_beacon(struct discovery *discovery, const struct discovery_send *send,
                       unsigned *position, struct beacon *ret);
 
-/* The peers that joined by themselves, as they are to be configured. Returns how many. */
+/* Lists the peers that joined through discovery, and returns their number. */
 unsigned discovery_members(const struct discovery *discovery,
                            struct contact ret[static NODES_MAX - 1]);
 
-/* The nodes that were forgotten lately. Returns how many. */
+/* Lists the recently forgotten nodes, and returns their number. */
 uint8_t discovery_tombstones(const struct discovery *discovery,
                              struct tombstone ret[static TOMBSTONES_MAX]);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * event: everything that can happen to a node. The event is the only source of time.
+ * event: the inputs of the core. Events are its only source of time.
  */
 #ifndef CORE_EVENT_H
 #define CORE_EVENT_H
@@ -10,50 +10,49 @@
 #include "core/mono.h"
 
 enum event_type {
-    EVENT_TIMER,       /* core_deadline() is reached, then every socket was emptied [SPEC R31] */
-    EVENT_BEAT,        /* core_beat_deadline() is reached, and more is to be read [SPEC R10] */
+    EVENT_TIMER,       /* core_deadline() has passed and all sockets are drained [SPEC R31] */
+    EVENT_BEAT,        /* core_beat_deadline() has passed, with datagrams queued [SPEC R10] */
     EVENT_MESSAGE,     /* an authenticated datagram */
-    EVENT_ADDRESS,     /* what the kernel has done with the addresses of a VIP */
-    EVENT_KEPT,        /* the state of the connections, after the last ACTION_KEEP */
+    EVENT_ADDRESS,     /* the kernel added, removed or lost a VIP's addresses */
+    EVENT_KEPT,        /* a report on kept connections, following ACTION_KEEP */
     EVENT_FRAME,       /* another host uses an address of a VIP */
-    EVENT_LINK_PROBE,  /* a link probe, or what came of one [SPEC R74, R75] */
-    EVENT_PING,        /* what came of ACTION_VERIFY for a routed VIP [SPEC E2] */
-    EVENT_FREED,       /* a router outside the cluster says that it gives a VIP up [SPEC R66] */
-    EVENT_MAC,         /* the MAC address of the interface of a VIP is known, or another one */
-    EVENT_OTHER_MAC,   /* that of another interface of this host, in the network of a VIP: the
-                          kernel answers for the VIP there too */
+    EVENT_LINK_PROBE,  /* a link probe or its result arrived [SPEC R74, R75] */
+    EVENT_PING,        /* the result of ACTION_VERIFY for a routed VIP [SPEC E2] */
+    EVENT_FREED,       /* a router outside the cluster released a VIP [SPEC R66] */
+    EVENT_MAC,         /* the MAC of a VIP's interface was learnt or has changed */
+    EVENT_OTHER_MAC,   /* the MAC of another local interface that answers for a VIP */
     EVENT_UNREACHABLE, /* ICMP reports a peer's port closed; only a hint */
     EVENT_LINK,        /* the interface of a VIP went down or came up */
-    EVENT_MUTE,  /* not one datagram of a heartbeat could be sent to anybody, or one could again */
-    EVENT_DRAIN, /* the set of drained VIPs has changed */
-    EVENT_CHECK, /* a check of this node has a result */
-    EVENT_SWARM, /* what this node's Docker engine says of its swarm */
-    EVENT_DISCOVERY, /* from core/discovery.h */
-    EVENT_RETIRE,    /* VIPs that a reload is about to remove are given up [SPEC R47] */
-    EVENT_ASSIGNED,  /* what the hook has done about a VIP that this node holds [SPEC E3] */
-    EVENT_STOP,      /* shut down cleanly */
+    EVENT_MUTE,        /* sending heartbeats began to fail entirely, or works again */
+    EVENT_DRAIN,       /* the set of drained VIPs has changed */
+    EVENT_CHECK,       /* a check of this node has a result */
+    EVENT_SWARM,       /* a swarm report from the local Docker engine */
+    EVENT_DISCOVERY,   /* discovery changed whether this node may claim */
+    EVENT_RETIRE,      /* release VIPs that a reload is about to remove [SPEC R47] */
+    EVENT_ASSIGNED,    /* the result of the hook that assigns a held VIP [SPEC E3] */
+    EVENT_STOP,        /* shut down cleanly */
 };
 
 /* Who uses the address [EVENT_FRAME]. */
 enum frame_here {
-    FRAME_ELSEWHERE, /* another host, whose frame came */
-    FRAME_HERE,      /* another program of this host has added it; there is no frame */
-    FRAME_HERE_GONE, /* it has it no longer */
+    FRAME_ELSEWHERE, /* another host, which sent the frame */
+    FRAME_HERE,      /* another program on this host added the address */
+    FRAME_HERE_GONE, /* that program removed the address again */
 };
 
-/* What happened on the link of a VIP [EVENT_LINK_PROBE]. */
+/* The kinds of EVENT_LINK_PROBE. */
 enum link_news {
-    LINK_REQUEST,  /* `mac` has sent a link probe with `rank` */
-    LINK_REPLY,    /* the daemon at `mac` holds the VIP, and this node is to leave it there */
-    LINK_RECEIVED, /* some frame arrived at `since` or later */
+    LINK_REQUEST,           /* `mac` has sent a link probe with `rank` */
+    LINK_REPLY,             /* the daemon at `mac` holds the VIP and will keep it */
+    LINK_RECEIVED,          /* some frame arrived at `since` or later */
     LINK_NEIGHBOURS_PROBED, /* there was a neighbour to probe */
 };
 
-/* [EVENT_PING] */
+/* The kinds of EVENT_PING. */
 enum ping_news {
     PING_VIP_REPLIED,  /* some host has the address */
-    PING_CONFIRMED,    /* the request to the address has reached `node`, which holds the VIP */
-    PING_NODE_REPLIED, /* from its own address: ICMP passes */
+    PING_CONFIRMED,    /* the ping to the VIP reached its holder, `node` */
+    PING_NODE_REPLIED, /* the node's own address replied, so ICMP is not filtered */
 };
 
 enum address_change {
@@ -61,54 +60,54 @@ enum address_change {
     ADDRESS_REMOVED,
     ADDRESS_ADD_FAILED,
     ADDRESS_REMOVE_FAILED,
-    ADDRESS_SHORTENED,     /* the kernel has the usual lifetime again, see ACTION_SOLE */
-    ADDRESS_LOST_DEADLINE, /* the keeper removed all of them: this node missed its own deadline */
-    ADDRESS_LOST_FOREIGN,  /* another program removed one */
-    ADDRESS_LOST_LINK,     /* the interface went */
-    ADDRESS_LOST_CONFLICT, /* another program has added it itself */
+    ADDRESS_SHORTENED,     /* the normal lifetime is restored; see ACTION_SOLE */
+    ADDRESS_LOST_DEADLINE, /* the deadline expired, and the keeper removed the addresses */
+    ADDRESS_LOST_FOREIGN,  /* another program removed an address */
+    ADDRESS_LOST_LINK,     /* the interface went away */
+    ADDRESS_LOST_CONFLICT, /* another program added the same address */
 };
 
-/* What this node's Docker engine says of its swarm [SPEC R59]. */
+/* The state of the swarm, as reported by the local Docker engine [SPEC R59]. */
 struct swarm_report {
-    uint64_t own;   /* key of this node in its swarm; 0: it is in none */
+    uint64_t own;   /* this node's key in the swarm; 0: not in a swarm */
     bool knows;     /* the engine is a manager, and the fields below are current */
-    uint32_t index; /* of the swarm's log */
+    uint32_t index; /* position in the swarm's Raft log */
     uint16_t count;
-    uint64_t exceptions[SWARM_EXCEPTIONS_MAX]; /* as in struct record_swarm; all, ascending */
+    uint64_t exceptions[SWARM_EXCEPTIONS_MAX]; /* all inactive nodes, ascending */
 };
 
 struct event {
     enum event_type type;
     struct mono now;
-    struct mono raw; /* CLOCK_MONOTONIC_RAW at the same moment: nothing slews it. Mode quorum
-                        believes neither clock alone [SPEC R90] */
+    /* CLOCK_MONOTONIC_RAW, which NTP does not slew. Quorum mode uses both clocks [SPEC R90]. */
+    struct mono raw;
     union {
-        const struct message_in *message; /* belongs to the caller */
+        const struct message_in *message; /* owned by the caller */
         struct {
-            uint8_t vip; /* index of core_config.vips */
+            uint8_t vip; /* index into core_config.vips */
             enum address_change change;
             int32_t error; /* errno of a failure, 0 otherwise */
         } address;
         struct {
             uint8_t vip;
             bool serves;    /* this host still accepts packets as the former holder */
-            uint16_t count; /* of the connections that it serves, or KEPT_UNKNOWN */
-            int32_t error;  /* errno: this host cannot keep connections */
+            uint16_t count; /* number of connections served, or KEPT_UNKNOWN */
+            int32_t error;  /* errno if this host cannot keep connections */
             enum kept_obstacle obstacle;
             uint8_t obstacle_node;
-            const uint16_t *forwarded; /* connections per node, or NULL; belongs to the caller */
-            struct mono until;         /* the end of what an earlier run has left */
+            const uint16_t *forwarded; /* connections per node, or NULL; owned by the caller */
+            struct mono until;         /* expiry of connections left by a previous run */
             bool needs_vip;            /* serving ended because a service needs the address */
         } kept;
         struct {
             uint8_t vip;
-            uint16_t address; /* EVENT_FRAME: which one of the VIP's, from 0 */
+            uint16_t address; /* EVENT_FRAME: index into the VIP's addresses */
             bool is_gateway;  /* EVENT_FRAME: from the default gateway, which may be a proxy */
             bool is_router;   /* EVENT_FRAME: the default gateway has the address itself */
             uint8_t here;     /* EVENT_FRAME: enum frame_here */
-            uint8_t mac[6];   /* EVENT_MAC: all zero: there is no interface, or it has none */
-        } frame;              /* EVENT_FRAME, EVENT_MAC; EVENT_OTHER_MAC: `mac` alone;
-                                 EVENT_FREED: `vip` alone */
+            uint8_t mac[6];   /* EVENT_MAC: all zero if the interface has no MAC */
+            /* also for EVENT_MAC, EVENT_OTHER_MAC (`mac`) and EVENT_FREED (`vip`) */
+        } frame;
         struct {
             uint8_t vip;
             uint8_t rank;
@@ -118,8 +117,8 @@ struct event {
         } probe;
         struct {
             uint8_t vip;
-            uint8_t node;     /* the holder that the request was for */
-            uint16_t address; /* which one of the VIP's, from 0 */
+            uint8_t node;     /* the holder that was pinged */
+            uint16_t address; /* index into the VIP's addresses */
             enum ping_news news;
         } ping;
         struct {
@@ -134,25 +133,25 @@ struct event {
         } mute;
         struct {
             bool all;         /* drained for all VIPs */
-            uint64_t vips;    /* bit per VIP that it is drained for, whatever `all` says */
-            uint64_t ordered; /* bit per VIP that an operator drains with this event */
+            uint64_t vips;    /* bitmask of VIPs drained individually */
+            uint64_t ordered; /* bitmask of VIPs that an operator has just drained */
             uint64_t keep_ns; /* how long their connections may be kept [SPEC R70] */
         } drain;
         struct {
-            uint8_t check; /* index of core_config.checks */
+            uint8_t check; /* index into core_config.checks */
             bool passed;
-            bool is_final; /* a failure that counts at once, whatever `fall` is */
+            bool is_final; /* fail at once, regardless of `fall` */
         } check;
         struct {
-            uint8_t check; /* index of core_config.checks: the one that has asked */
-            const struct swarm_report *report; /* belongs to the caller */
+            uint8_t check;                     /* index of the check that queried Docker */
+            const struct swarm_report *report; /* owned by the caller */
         } swarm;
         struct {
-            bool waits;  /* replies of other nodes may still come: claim nothing */
+            bool waits;  /* discovery is waiting for replies: claim nothing */
             bool barred; /* the cluster refuses this node: hold nothing */
         } discovery;
         struct {
-            uint64_t vips; /* bit per VIP; replaces the previous set */
+            uint64_t vips; /* bitmask of VIPs; replaces the previous set */
         } retire;
         struct {
             uint8_t vip;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * mono: a point on the node's own monotonic clock (CLOCK_BOOTTIME in the daemon, simulated time in
- * tests), as a type of its own so that it cannot be mixed with a span. Spans are plain uint64_t in
- * nanoseconds and their names end in _ns.
+ * mono: a point in time on the node's monotonic clock (CLOCK_BOOTTIME in the daemon, simulated in
+ * tests). It is a distinct type so that it cannot be confused with a duration. Durations are
+ * uint64_t nanoseconds, and their names end in _ns.
  */
 #ifndef CORE_MONO_H
 #define CORE_MONO_H
@@ -18,19 +18,19 @@ struct mono {
 
 #define MONO_NEVER ((struct mono){UINT64_MAX})
 
-/* `at` plus a span; stays MONO_NEVER, and never wraps. */
+/* Adds a duration, saturating at MONO_NEVER. */
 static inline struct mono mono_add(struct mono at, uint64_t span_ns)
 {
     return (struct mono){span_ns > UINT64_MAX - at.ns ? UINT64_MAX : at.ns + span_ns};
 }
 
-/* `at` minus a span, not before the beginning of time. */
+/* Subtracts a duration, saturating at 0. */
 static inline struct mono mono_sub(struct mono at, uint64_t span_ns)
 {
     return (struct mono){span_ns > at.ns ? 0 : at.ns - span_ns};
 }
 
-/* Span from `then` to `now`; 0 if `then` is still to come. The only subtraction of two points. */
+/* Returns the time from `then` to `now`, or 0 if `then` is later. */
 static inline uint64_t mono_elapsed(struct mono now, struct mono then)
 {
     return now.ns > then.ns ? now.ns - then.ns : 0;

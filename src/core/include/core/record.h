@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * record: what one node says of itself. The election is a function of the newest records of the
- * live nodes and of nothing else.
+ * record: the state that a node publishes about itself. The election depends only on the newest
+ * records of the live nodes.
  *
- * Nodes and VIPs are named by the first four bytes of a hash of their name, never by their position
- * in a file, so two nodes with different files still mean the same. 0 is no name; `vipgossipd -t`
- * refuses a collision.
+ * Nodes and VIPs are identified by the first four bytes of a hash of their name, not by position,
+ * so nodes with different configurations still agree. The id 0 is reserved, and `vipgossipd -t`
+ * rejects collisions.
  */
 #ifndef CORE_RECORD_H
 #define CORE_RECORD_H
@@ -21,7 +21,7 @@ enum record_flag {
     RECORD_DRAINED = 1U << 1,
     RECORD_WITNESS = 1U << 2,
     RECORD_LEAVING = 1U << 3,       /* this incarnation ends with this record */
-    RECORD_SEES_MAJORITY = 1U << 4, /* mode quorum */
+    RECORD_SEES_MAJORITY = 1U << 4, /* the author hears a majority of the voters */
 };
 #define RECORD_FLAGS_ALL 0x1FU
 
@@ -29,17 +29,17 @@ enum record_flag {
 enum record_understands {
     RECORD_RENEWAL = 1U << 0, /* renewals without a new signature [SPEC R16] */
     RECORD_RETIRED = 1U << 1, /* ignored; an earlier release sends it with RECORD_FAST */
-    RECORD_PACE = 1U << 2,    /* fewer heartbeats than the record promises [SPEC R17] */
-    RECORD_FAST = 1U << 3,    /* its own addresses live for 1.7 T at most, not 2 T [SPEC R3] */
-    RECORD_DEAF = 1U << 4,    /* a state, not an ability: it receives nothing at all [SPEC R78] */
-    RECORD_WAITS = 1U << 5,   /* it waits for the addresses of a silent sole holder [SPEC R49] */
-    RECORD_LISTS = 1U << 6,   /* it exchanges lists of connections [SPEC C1] */
+    RECORD_PACE = 1U << 2,    /* a reduced heartbeat rate for some peers [SPEC R17] */
+    RECORD_FAST = 1U << 3,    /* addresses expire after 1.7 T instead of 2 T [SPEC R3] */
+    RECORD_DEAF = 1U << 4,    /* a state: the node receives no traffic at all [SPEC R78] */
+    RECORD_WAITS = 1U << 5,   /* waits for a silent sole holder's addresses [SPEC R49] */
+    RECORD_LISTS = 1U << 6,   /* exchanges lists of connections [SPEC C1] */
     RECORD_SOLE = 1U << 7,    /* a state: an address may outlive its deadlines [SPEC R48] */
 };
 #define RECORD_UNDERSTANDS_ALL \
     (RECORD_RENEWAL | RECORD_PACE | RECORD_FAST | RECORD_WAITS | RECORD_LISTS)
 
-/* seq of the last will: nothing of an incarnation comes after it [SPEC R44]. */
+/* The sequence number of the last will, the final record of an incarnation [SPEC R44]. */
 #define RECORD_SEQ_WILL UINT64_MAX
 
 enum vip_mode {
@@ -50,9 +50,8 @@ enum vip_mode {
 
 /* May the node take the VIP? */
 enum vip_ready {
-    VIP_READY_NO,     /* no candidate, in fault, not started, leaving */
-    VIP_READY_VACANT, /* only if nobody holds or claims it (preempt_delay runs, or the holder does
-                         not hear this node) */
+    VIP_READY_NO,     /* not a candidate, in fault, starting or leaving */
+    VIP_READY_VACANT, /* only if vacant: during preempt_delay, or if the holder is deaf */
     VIP_READY_YES,
     VIP_READY_COUNT,
 };
@@ -62,7 +61,7 @@ enum vip_state {
     VIP_CLAIMING,
     VIP_HOLDING,
     VIP_RELEASING,
-    VIP_FAULT, /* the kernel refused, or somebody else owns the address */
+    VIP_FAULT, /* the kernel refused the address, or another host uses it */
     VIP_STATE_COUNT,
 };
 
@@ -82,42 +81,40 @@ enum assigned {
 /* "unknown", "pending", "done", "failed". */
 const char *assigned_name(enum assigned assigned);
 
-#define KEPT_UNKNOWN UINT16_MAX /* some, not counted yet */
+#define KEPT_UNKNOWN UINT16_MAX /* there are connections, but they are not counted yet */
 
 struct record_vip {
-    uint32_t vip;       /* id of its name; ID_NONE: nothing, in a node's own record only */
-    uint32_t addresses; /* hash of its addresses, to see that files differ */
+    uint32_t vip;       /* name_id() of the VIP; ID_NONE marks an empty local slot */
+    uint32_t addresses; /* hash of the addresses, to detect differing configurations */
     uint32_t lease_ms;
-    uint32_t elects;      /* whom this node elects, or ID_NONE */
-    uint32_t released_to; /* last successor, itself: released without one; or ID_NONE */
+    uint32_t elects;      /* id of the node that the author elects, or ID_NONE */
+    uint32_t released_to; /* id of the last successor (the author's if none), or ID_NONE */
     uint8_t mode;         /* enum vip_mode */
     uint8_t ready;        /* enum vip_ready */
     uint8_t state;        /* enum vip_state */
-    uint8_t priority;     /* in effect: with the weights of checks, 1..255 */
-    uint8_t unhealthy;    /* 1: a check that is for this VIP alone fails on the author */
-    uint8_t drained;      /* 1: the author is to hold this VIP last */
-    uint16_t kept;        /* connections that the author serves, though it does not hold the VIP */
-    uint32_t assigned;    /* enum assigned; this wide so that the struct has no padding */
+    uint8_t priority;     /* effective priority, including check weights; 1..255 */
+    uint8_t unhealthy;    /* 1 if a check specific to this VIP fails */
+    uint8_t drained;      /* 1 if the author is drained for this VIP */
+    uint16_t kept;        /* connections that the author serves as a former holder */
+    uint32_t assigned;    /* enum assigned; 32 bits wide to avoid padding */
 };
 
-/* A node that the author does not hear directly, and the relays through which it wants to hear of
- * it. */
+/* A node that the author does not hear directly, and the relays that should forward its records. */
 struct record_unheard {
     uint32_t node;
-    uint32_t relays[RELAYS_MAX]; /* ID_NONE: no choice */
+    uint32_t relays[RELAYS_MAX]; /* ID_NONE: no relay chosen */
 };
 
-/* The availability of a node in its swarm, as managers set it. Only ever added to: the numbers are
- * part of the protocol. */
+/* A node's availability in its Docker Swarm. The values are part of the protocol. */
 enum availability {
-    AVAILABILITY_UNKNOWN, /* in no swarm, or no manager has said yet */
+    AVAILABILITY_UNKNOWN, /* not in a swarm, or not reported by a manager yet */
     AVAILABILITY_ACTIVE,
     AVAILABILITY_PAUSED,
     AVAILABILITY_DRAINED,
     AVAILABILITY_COUNT,
 };
 
-/* In Docker's words: "unknown", "active", "pause", "drain". */
+/* Returns Docker's term: "unknown", "active", "pause" or "drain". */
 const char *availability_name(enum availability availability);
 
 /* How much of the swarm a manager's report covers. */
@@ -128,44 +125,44 @@ enum swarm_word {
     SWARM_REPORT_COUNT,
 };
 
-/* A node that is not active: its key (the hash of its NodeID without the last two bits) and its
- * enum availability in those. */
+/* An exception describes an inactive swarm node. Its low two bits are an enum availability, and the
+ * rest is the node's key, a hash of its NodeID. */
 #define EXCEPTION_AVAILABILITY UINT64_C(3)
 
 /* The author's view of its swarm [SPEC F7]. */
 struct record_swarm {
-    uint8_t availability; /* enum availability: the author's own, as it believes */
+    uint8_t availability; /* the author's own enum availability */
     uint8_t word;         /* enum swarm_word */
     uint8_t exception_count;
-    uint32_t index;                      /* of the swarm's log; higher is newer */
+    uint32_t index;                      /* position in the swarm's Raft log; higher is newer */
     uint64_t exceptions[EXCEPTIONS_MAX]; /* ascending, wrapping around */
 };
 
-/* A MAC address is a number: its first byte in the highest of 48 bits. */
+/* MAC addresses are stored as 48-bit big-endian numbers. */
 #define MAC_NONE  UINT64_C(0)
 #define MAC_MAX   UINT64_C(0xFFFFFFFFFFFF)
-#define MAC_GROUP (UINT64_C(1) << 40) /* no host has one with this bit */
+#define MAC_GROUP (UINT64_C(1) << 40) /* the multicast bit */
 
 /* How many other interfaces of a node its peers remember [SPEC R82]. */
 #define OTHER_MACS 4
 
-/* The author's view of one VIP's link. The VIPs take turns [SPEC F8]. */
+/* The author's view of one VIP's link. Records rotate through the VIPs [SPEC F8]. */
 struct record_link {
-    uint32_t vip;      /* id of its name; ID_NONE: nothing is said */
+    uint32_t vip;      /* name_id() of the VIP; ID_NONE: no report */
     uint64_t own;      /* MAC of the author's interface, or MAC_NONE */
     uint64_t seen;     /* MAC of a foreign host that uses the VIP, or MAC_NONE */
-    uint32_t verifies; /* id of the holder that answers the author for it, or ID_NONE */
-    uint32_t misses;   /* id of the holder that does not, or ID_NONE [SPEC R87] */
-    uint64_t other;    /* of another interface of the author's, MAC_NONE: none */
+    uint32_t verifies; /* id of the holder if it replies to the author's probes, or ID_NONE */
+    uint32_t misses;   /* id of the holder if it does not reply, or ID_NONE [SPEC R87] */
+    uint64_t other;    /* MAC of another interface of the author, or MAC_NONE */
 };
 
 struct record {
-    uint32_t node;        /* id of its canonical name */
+    uint32_t node;        /* name_id() of the author's canonical name */
     uint64_t incarnation; /* random at each start */
-    uint64_t seq;         /* rises with every record that is published */
-    uint32_t interval_ms; /* T of the author */
-    uint32_t next_ms;     /* X: the author's next heartbeat comes within this */
-    uint32_t config;      /* hash of what has to be the same on all nodes */
+    uint64_t seq;         /* incremented for each published record */
+    uint32_t interval_ms; /* the author's heartbeat interval, T */
+    uint32_t next_ms;     /* X: the longest time until the author's next heartbeat */
+    uint32_t config;      /* hash of the settings that must match on all nodes */
     uint8_t flags;        /* enum record_flag */
     uint8_t unheard_count;
     uint8_t vip_count;
@@ -173,11 +170,10 @@ struct record {
     struct record_vip vips[VIPS_MAX];
     struct record_swarm swarm;
     struct record_link link;
-    uint8_t understands;         /* enum record_understands, and what later releases add */
-    uint8_t anchor[TOKEN_BYTES]; /* of the chain that renews it, opaque to the core; 0: none does */
-    uint32_t epoch;              /* the highest that the author knows of [SPEC E1]; 0: none */
-    uint32_t failed_check;       /* id of the name of the check that failed last and still fails, or
-       ID_NONE; only for people */
+    uint8_t understands;         /* enum record_understands; later releases may add bits */
+    uint8_t anchor[TOKEN_BYTES]; /* end of the hash chain for renewals; zero: not renewable */
+    uint32_t epoch;              /* highest epoch known to the author [SPEC E1]; 0: none */
+    uint32_t failed_check;       /* id of the most recent failing check, or ID_NONE; for display */
 };
 
 #endif

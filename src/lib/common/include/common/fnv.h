@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* fnv: the 32-bit hash FNV-1a, to name things and to notice changes. Not for hostile input. */
+/* fnv: the 32-bit FNV-1a hash, for identifiers and change detection. Not for hostile input. */
 #ifndef COMMON_FNV_H
 #define COMMON_FNV_H
 
@@ -8,7 +8,7 @@
 
 #define FNV_START 2166136261U
 
-/* Continues `hash`, which begins as FNV_START, with more bytes. */
+/* Adds bytes to `hash`, whose initial value is FNV_START. */
 static inline uint32_t fnv_add(uint32_t hash, const void *bytes, size_t length)
 {
     for (size_t i = 0; i < length; i++)

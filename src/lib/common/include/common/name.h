@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* name: what clusters, nodes and VIPs are called. */
+/* name: the names of clusters, nodes and VIPs. */
 #ifndef COMMON_NAME_H
 #define COMMON_NAME_H
 
@@ -10,9 +10,8 @@
 #define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._:-"
 
 /*
- * The id by which datagrams name clusters, nodes and VIPs: the first four bytes, big endian, of the
- * BLAKE2b-256 of the name; 1 in place of 0 [SPEC K1]. No two nodes and no two VIPs of a valid
- * configuration have the same.
+ * Returns the id that stands for a name in datagrams: the first four bytes of its BLAKE2b-256 hash,
+ * big-endian, with 0 mapped to 1 [SPEC K1]. Node and VIP ids are unique in a valid configuration.
  */
 uint32_t name_id(const char *name);
 
@@ -30,10 +29,10 @@ enum name_match name_match(const char *a, const char *b);
  * with the last three bytes of `machine`. A long name is shortened to fit `size`, at least 16. */
 void name_alias(const char *name, uint64_t machine, char *ret, size_t size);
 
-/* Has `alias` the form that name_alias() gives to a host that `name` matches? */
+/* Returns true if name_alias() could have derived `alias` from a name that matches `name`. */
 bool name_is_alias_of(const char *alias, const char *name);
 
-/* Is this what a host is called before it has a name? */
+/* Returns true for default host names such as "localhost". */
 bool name_is_placeholder(const char *name);
 
 #endif

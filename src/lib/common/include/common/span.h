@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * span: lengths of time. They are uint64_t in nanoseconds everywhere, and their names end in _ns.
+ * span: durations. They are uint64_t nanoseconds, and their names end in _ns.
  */
 #ifndef COMMON_SPAN_H
 #define COMMON_SPAN_H
@@ -12,7 +12,7 @@
 #define NS_PER_S  UINT64_C(1000000000)
 #define NS_PER_M  (60 * NS_PER_S)
 
-/* A killed process exits at once, unless it is blocked on disk I/O. */
+/* How long to wait for a killed process, which exits at once unless blocked on disk I/O. */
 #define KILLED_WAIT_MS 500
 
 #define SPAN_TOO_LONG INT64_MAX

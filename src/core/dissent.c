@@ -172,7 +172,7 @@ static void judge(struct core *core, uint8_t vip)
     dissent->was_backed = !dissent->is_so && (dissent->was_backed || mates != 0);
 }
 
-/* A group is on one node, so one VIP decides for all of it [SPEC R54]. */
+/* A group stays on one node, so dissent for one VIP applies to the whole group [SPEC R54]. */
 static void share_with_group(struct core *core, uint8_t vip)
 {
     const struct dissent *dissent = &core->arbiters[vip].dissent;

@@ -8,7 +8,7 @@
 void dissent_step(struct core *core);
 /* Must this node leave the VIP to a node that has the cluster's addresses? */
 bool dissent_stands_back(const struct core *core, uint8_t vip);
-/* The priority that this node publishes in place of `priority`. */
+/* Returns the priority to publish in place of `priority`. */
 uint8_t dissent_priority(const struct core *core, uint8_t vip, uint8_t priority);
 
 #endif

@@ -23,15 +23,15 @@ uint8_t election_tier(const struct core *core, uint8_t vip, uint8_t node)
     return healthy ? TIER_HEALTHY : TIER_UNHEALTHY;
 }
 
-/* True if no live node outside of `excluded` claims, holds or is releasing the VIP. */
+/* Returns true if no live node outside `excluded` claims, holds or is releasing the VIP. */
 bool election_is_vacant(const struct core *core, uint8_t vip, uint64_t excluded)
 {
     unsigned states = IN_STATE(VIP_CLAIMING) | IN_STATE(VIP_HOLDING) | IN_STATE(VIP_RELEASING);
     return members_receiving(core, members_in(core, vip, states) & ~excluded) == 0;
 }
 
-/* 1. A candidate of this VIP, alive, ready, of the same mode; in mode quorum with a majority in
- * sight [SPEC R51]. */
+/* Rule 1: the node must be a live, ready candidate in the same mode. In quorum mode it must also
+ * hear a majority [SPEC R51]. */
 static bool is_eligible(const struct core *core, uint8_t vip, uint8_t node, uint64_t excluded)
 {
     const struct core_vip *config = &core->config.vips[vip];
@@ -57,8 +57,7 @@ static bool is_eligible(const struct core *core, uint8_t vip, uint8_t node, uint
            election_is_vacant(core, vip, excluded | BIT(node));
 }
 
-/* The finalizer of splitmix64. As a rendezvous hash it spreads VIPs over nodes of equal
- * priority. */
+/* The splitmix64 finalizer, used as a rendezvous hash to spread VIPs over equal nodes. */
 uint64_t election_mix(uint64_t hash)
 {
     hash = (hash ^ (hash >> 30)) * UINT64_C(0xBF58476D1CE4E5B9);
@@ -66,29 +65,26 @@ uint64_t election_mix(uint64_t hash)
     return hash ^ (hash >> 31);
 }
 
-/*
- * Does `a` rank before `b`? Both list the VIP. A total order [SPEC R52]; 1 is is_eligible().
- */
+/* Does `a` rank before `b`? Both must list the VIP. The order is total [SPEC R52]. */
 bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
 {
     const struct core_vip *config = &core->config.vips[vip];
     const struct record_vip *entry_a = members_entry(core, a, vip);
     const struct record_vip *entry_b = members_entry(core, b, vip);
 
-    /* 2. The better tier: healthy, then unhealthy, then drained. */
+    /* Rule 2: the better tier wins (healthy, then unhealthy, then drained). */
     uint8_t tier_a = election_tier(core, vip, a);
     uint8_t tier_b = election_tier(core, vip, b);
     if (tier_a != tier_b) {
         return tier_a < tier_b;
     }
-    /* 3. The holder, where the VIP must not move without need: preempt is off, or all are equally
-     * unfit. */
+    /* Rule 3: the holder wins if preempt is off, or if both nodes are unfit. */
     bool has_a = entry_claims_or_holds(entry_a);
     bool has_b = entry_claims_or_holds(entry_b);
     if ((!config->preempt || tier_a != TIER_HEALTHY) && has_a != has_b) {
         return has_a;
     }
-    /* 4. The higher priority for this VIP. */
+    /* Rule 4: the higher priority wins. */
     if (entry_a->priority != entry_b->priority) {
         return entry_a->priority > entry_b->priority;
     }
@@ -102,7 +98,7 @@ bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b
 bool election_wins_tie(const struct core *core, uint8_t vip, uint8_t a, uint8_t b)
 {
     const struct core_vip *config = &core->config.vips[vip];
-    /* 5. The higher rendezvous hash of VIP and node. */
+    /* Rule 5: the higher rendezvous hash of VIP and node wins. */
     uint32_t id_a = core->config.nodes[a].id;
     uint32_t id_b = core->config.nodes[b].id;
     uint64_t hash_a = election_mix((uint64_t)config->id << 32 | id_a);
@@ -110,7 +106,7 @@ bool election_wins_tie(const struct core *core, uint8_t vip, uint8_t a, uint8_t 
     if (hash_a != hash_b) {
         return hash_a > hash_b;
     }
-    /* 6. The ids themselves, which differ. */
+    /* Rule 6: the higher id wins. */
     ASSERT(a == b || id_a != id_b);
     return id_a > id_b;
 }

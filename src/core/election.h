@@ -9,7 +9,7 @@ bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b
 bool election_wins_tie(const struct core *core, uint8_t vip, uint8_t a, uint8_t b);
 uint8_t election_holder(const struct core *core, uint8_t vip);
 bool election_is_vacant(const struct core *core, uint8_t vip, uint64_t excluded);
-/* Tiers of R52: the lower the better. */
+/* The tiers of the election; lower is better [SPEC R52]. */
 #define TIER_HEALTHY   ((uint8_t)0)
 #define TIER_UNHEALTHY ((uint8_t)1)
 #define TIER_DRAINED   ((uint8_t)2)

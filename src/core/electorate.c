@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * electorate: the nodes whose votes count, while their set changes by one node at a time. A node
- * with a new file needs a majority of the former set too, until majorities of both sets have the
- * new file; only then may it go on to a third set. So any two majorities of sets in use have a
- * voter in common [SPEC R100..R104].
+ * electorate: tracks whose votes count while the set of voters changes by one node. A reloaded node
+ * also needs a majority of the former set, until majorities of both sets have the new
+ * configuration. Only then may it move on to a third set. Any two majorities of sets in use
+ * therefore share a voter [SPEC R100..R104].
  */
 #include "voting.h"
 
@@ -24,7 +24,7 @@ static uint32_t hash_of(const struct core_config *config)
     return hash;
 }
 
-/* The longest lease that any voter may have promised: others may have had another configuration. */
+/* Tracks the longest lease that any voter may have promised, under any configuration. */
 static void note_lease(struct voters *voters, const struct core_config *config)
 {
     uint64_t longest_ns = config->lease_max_ns;
@@ -64,8 +64,8 @@ static uint8_t count_changes(const struct core *core, const struct core_config *
     return changes;
 }
 
-/* Keeps earlier grants as votes of the former set. A reverted change keeps `both` lists, since it
- * has the same two sets [SPEC R101]. */
+/* Turns the current grants into votes of the former set. Reverting a change involves the same two
+ * sets, so `both` merges the two lists [SPEC R101]. */
 static void keep_grants(struct lease *lease, bool both)
 {
     for (uint8_t node = 0; node < NODES_MAX; node++) {
@@ -231,12 +231,12 @@ void electorate_step(struct core *core)
         return;
     }
     if (voters->settles.ns == 0) {
-        /* Promises to nodes that count only the former set run out meanwhile. */
+        /* Wait for promises that count only in the former set to expire. */
         voters->settles = mono_add(core->vote_now, lease_real(voters->longest_lease_ns));
     }
     if (mono_reached(core->vote_now, voters->settles)) {
         voters->changing = false;
-        if (voters->back) { /* no node here has counted only the other set */
+        if (voters->back) { /* the reverted set was never used on its own */
             voters->back = false;
             voters->former_count = 0;
             voters->former = 0;

@@ -22,7 +22,7 @@ static void relay(struct core *core, uint8_t peer, uint8_t node)
     out->relay_count++;
 }
 
-/* Hands on the newest record of a node, with the time since this node got it [SPEC R13]. */
+/* Relays a live node's newest record, with its age, to `peer` [SPEC R13]. */
 void gossip_relay(struct core *core, uint8_t peer, uint8_t node)
 {
     if (node != peer && node != core->config.self && members_is_live(core, node)) {
@@ -30,8 +30,8 @@ void gossip_relay(struct core *core, uint8_t peer, uint8_t node)
     }
 }
 
-/* Sends a node the record of its confirmed incarnation, in case another one runs under its name
- * [SPEC R24]. */
+/* Sends a node its own confirmed record, so that a duplicate node notices the original [SPEC
+ * R24]. */
 void gossip_show(struct core *core, uint8_t node)
 {
     ASSERT(members_is_live(core, node));
@@ -50,8 +50,8 @@ static bool names_me_for(const struct core *core, const struct record *record, u
     return false;
 }
 
-/* A newer record of `node` came from `from`: passes it on to the nodes that asked for it or named
- * this one as relay [SPEC R13]. */
+/* Forwards a newer record of `node`, received from `from`, to the peers that requested it or chose
+ * this node as their relay [SPEC R13]. */
 void gossip_pass_on(struct core *core, uint8_t node, uint8_t from)
 {
     struct member *member = &core->members[node];
@@ -71,7 +71,7 @@ void gossip_pass_on(struct core *core, uint8_t node, uint8_t from)
     member->interest = 0;
 }
 
-/* The record of `peer` names this node as a new relay: sends it the known records at once. */
+/* Sends `peer` the records for which it has just chosen this node as a relay. */
 void gossip_named(struct core *core, uint8_t peer, const struct record *before)
 {
     const struct record *record = &core->members[peer].record;

@@ -1,19 +1,15 @@
 // SPDX-License-Identifier: MIT
-/* The exchange with peers: datagrams, relays, incarnations and failure detection. */
+/* Communication with peers: gossip.c, suspicion.c, incarnation.c and receive.c. */
 #ifndef CORE_GOSSIP_H
 #define CORE_GOSSIP_H
 
 #include "state.h"
-
-/* --- gossip.c --- */
 
 void gossip_relay(struct core *core, uint8_t peer, uint8_t node);
 void gossip_show(struct core *core, uint8_t node);
 void gossip_pass_on(struct core *core, uint8_t node, uint8_t from);
 void gossip_named(struct core *core, uint8_t peer, const struct record *before);
 void gossip_answer(struct core *core, uint8_t peer, const struct question *question);
-
-/* --- suspicion.c --- */
 
 void suspicion_hint(struct core *core, uint8_t node);
 void suspicion_heard(struct core *core, uint8_t node);
@@ -22,16 +18,11 @@ void suspicion_ask_others(struct core *core, uint8_t node);
 void suspicion_timer(struct core *core);
 struct mono suspicion_deadline(const struct core *core);
 
-/* --- incarnation.c --- */
-
 void incarnation_ask(struct core *core, uint8_t node, uint8_t peer);
 void incarnation_take_ask(struct core *core, const struct ask *asked,
                           const struct message_in *message);
 void incarnation_take_echo(struct core *core, const struct echo *proof, uint8_t peer);
-/* A datagram of an incarnation that has ended came [SPEC R24]. */
 void incarnation_meet_ended(struct core *core, const struct message_in *message);
-
-/* --- receive.c --- */
 
 void receive_message(struct core *core, const struct message_in *message);
 /* Fast path for a datagram that only renews the sender's record. Returns false if a full step is

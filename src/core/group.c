@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: MIT
 /*
- * group: VIPs that are to be on one node, such as the inside and the outside address of a router
- * [SPEC R54]. What keeps one of them from this node makes it unfit for all, so they leave together.
- * They arrive together because only the node that has the first of them, or is to get it, is ready
- * for the others.
+ * group: VIPs that must be on one node, such as the inside and outside addresses of a router [SPEC
+ * R54]. A node that is unfit for one of them is unfit for all, so they leave together. They arrive
+ * together because only the node elected for the leading VIP is ready for the others.
  *
- * All of that is in what a node says of itself. The election does not know groups, so nodes whose
- * files differ in them agree on every holder.
+ * Groups affect only a node's own record, not the election, so nodes with different group settings
+ * still agree on every holder.
  */
 #include "health.h"
 
 #include "election.h"
 #include "members.h"
 
-/* Could this node hold the VIP at once, whatever its checks say? */
+/* Could this node hold the VIP now, ignoring its checks? */
 static bool is_possible(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -31,7 +30,7 @@ uint64_t group_vips(const struct core *core, uint8_t vip)
     return ret;
 }
 
-/* Like group_vips(), without the other VIPs that a reload is removing: they move no other VIP. */
+/* Like group_vips(), but ignores other VIPs that a reload is removing. */
 static uint64_t vips_of(const struct core *core, uint8_t vip)
 {
     return (group_vips(core, vip) & ~core->retired) | BIT(vip);
@@ -85,8 +84,8 @@ struct group_fitness group_fitness(const struct core *core, uint8_t vip)
     return sum;
 }
 
-/* The VIP of the group that comes after `vip` in the order of their ids, which is the same on every
- * node; after VIP_NONE comes the first. VIP_NONE: there is none. */
+/* Returns the group's next VIP after `vip` in id order, which is the same on all nodes. Pass
+ * VIP_NONE to get the first. Returns VIP_NONE after the last. */
 static uint8_t next_of(const struct core *core, uint8_t group, uint8_t vip)
 {
     uint8_t next = VIP_NONE;
@@ -101,8 +100,7 @@ static uint8_t next_of(const struct core *core, uint8_t group, uint8_t vip)
     return next;
 }
 
-/* The first VIP of the group, before this one, that some node can hold; VIP_NONE: this one leads.
- */
+/* Returns the group's first VIP that some node can hold, or VIP_NONE if `vip` itself leads. */
 static uint8_t leader(const struct core *core, uint8_t vip, uint64_t excluded)
 {
     bool is_alone = core->config.vips[vip].group == ID_NONE;

@@ -8,16 +8,11 @@
 
 #include "outbox.h"
 
-/*
- * What the checks and the Docker Swarm make of this node: healthy, drained, of which
- * priority [SPEC R55..R59].
- */
-
 #define PRIORITY_MIN 1
 #define PRIORITY_MAX 255
 
-/* A check that a reload adds to a node that holds a VIP counts as passed until it fails: the node
- * must not give up an address before the check has run [SPEC R58]. */
+/* A check added by a reload counts as passing until it fails, so that a holder does not release a
+ * VIP before the check has run [SPEC R58]. */
 static bool is_trusted(const struct health *health)
 {
     return health->state == CHECK_UNKNOWN && health->trusted;
@@ -181,7 +176,7 @@ static unsigned rise_of(const struct core *core, uint8_t check)
                : core->config.checks[check].rise;
 }
 
-/* A check that never passed has failed with the first bad result. */
+/* A check that has never passed fails on its first bad result. */
 static unsigned fall_of(const struct core_check *config, const struct health *health)
 {
     return effective_state(health) == CHECK_UNKNOWN ? 1 : config->fall;
@@ -217,8 +212,8 @@ static struct mono patience_end(const struct core *core, uint8_t check)
                     core->config.check_patience_ns);
 }
 
-/* A missing checker must not keep the node out for ever: after a while checks without a result
- * count as failed, and fail_open decides. */
+/* Fails checks that have had no result for too long, so that a missing checker cannot block the
+ * node forever. fail_open then decides. */
 void health_timer(struct core *core)
 {
     if (!mono_reached(core->now, health_deadline(core))) {

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: MIT
-/* How fit this node is to hold a VIP: checks, groups and shared failures. */
+/* This node's fitness to hold a VIP: health.c, group.c and shared_failure.c. */
 #ifndef CORE_HEALTH_H
 #define CORE_HEALTH_H
 
 #include "state.h"
-
-/* --- health.c --- */
 
 /* Resets a check to unknown. An empty slot counts as ok. */
 void health_begin(struct core *core, uint8_t check);
@@ -13,63 +11,58 @@ void health_result(struct core *core, uint8_t check, bool passed, bool is_final)
 void health_timer(struct core *core);
 struct mono health_deadline(const struct core *core);
 
-/* Returns the id of the failing check that failed last, or ID_NONE. */
+/* Returns the id of the most recent check to fail that is still failing, or ID_NONE. */
 uint32_t health_failed_check(const struct core *core);
-/* Does a check of that VIP have no result yet? Until then the node is ready for nothing. */
+/* Is any check of the VIP still unknown? The node is not ready for the VIP until then. */
 bool health_is_pending(const struct core *core, uint8_t vip);
-/* Do the general checks pass? Do those that are specific to the VIP? */
+/* These return true if the general checks, or the VIP's own checks, all pass. */
 bool health_of_node(const struct core *core);
 bool health_of_vip(const struct core *core, uint8_t vip);
-/* Does a role check of that VIP say that it does not belong here? */
+/* Does a role check forbid the VIP on this node? */
 bool health_lacks_role(const struct core *core, uint8_t vip);
-/* The priority while the checks in `failed` (a bit each) have failed. */
+/* Returns the priority that results when the checks in the bitmask `failed` fail. */
 uint8_t health_priority(const struct core *core, uint8_t vip, uint64_t failed);
-/* Is this node `availability` in its swarm, as far as that VIP is concerned? */
+/* Does this node have that swarm availability, and does the Docker check cover the VIP? */
 bool health_swarm_is(const struct core *core, uint8_t vip, enum availability availability);
 /* Does the swarm drain this node for every VIP? */
 bool health_swarm_drains(const struct core *core);
-/* Bit per check that applies to the VIP. */
+/* Returns the bitmask of checks that apply to the VIP. */
 uint64_t health_checks(const struct core *core, uint8_t vip);
 
-/* Checks by their state and their newest result, a bit each. An unknown check is in no set. */
+/* Bitmasks of checks by state and latest result. An unknown check is in none of them. */
 struct health_trend {
-    uint64_t passing; /* ok, and passed */
-    uint64_t falling; /* still ok, but failed */
-    uint64_t failing; /* failed, and failed again */
-    uint64_t rising;  /* still failed, but passed */
+    uint64_t passing; /* state ok, latest result passed */
+    uint64_t falling; /* state ok, latest result failed */
+    uint64_t failing; /* state failed, latest result failed */
+    uint64_t rising;  /* state failed, latest result passed */
 };
 struct health_trend health_trend(const struct core *core, uint64_t checks);
-
-/* --- group.c --- */
 
 /* This node's fitness for a group, or for a VIP without one. */
 struct group_fitness {
     bool is_pending;  /* a check has no result yet */
     bool is_falling;  /* a check is ok, but its newest result is a failure */
-    bool is_complete; /* this node could hold the other VIPs too, whatever its checks say */
-    bool is_healthy;  /* ignoring the checks that apply to every VIP */
+    bool is_complete; /* links and faults allow holding the other VIPs too */
+    bool is_healthy;  /* the VIPs' own checks pass, and `is_complete` */
     bool lacks_role;  /* a role check does not pass */
-    bool has_failed;  /* any check, also one with a weight or a role */
-    bool is_drained;  /* by an operator, for these VIPs specifically */
+    bool has_failed;  /* some check has failed, even a weighted or role check */
+    bool is_drained;  /* an operator has drained one of the VIPs */
     bool is_drained_in_swarm;
-    bool is_delayed; /* `preempt_delay` runs */
+    bool is_delayed; /* preempt_delay is running */
     uint8_t priority;
     struct health_trend checks;
 };
-/* Returns a bit for the VIP, and one for each other VIP of its group. */
+/* Returns the bitmask of the VIP and the other VIPs of its group. */
 uint64_t group_vips(const struct core *core, uint8_t vip);
 /* Does a role check apply to the VIP or to its group? */
 bool group_follows_role(const struct core *core, uint8_t vip);
 struct group_fitness group_fitness(const struct core *core, uint8_t vip);
-/* The priority of the group while the checks in `failed` (a bit each) have failed. */
+/* Like health_priority(), but returns the lowest priority in the VIP's group. */
 uint8_t group_priority(const struct core *core, uint8_t vip, uint64_t failed);
 /* Is the VIP's group on another node, or about to be? Needs the draft's VIP entries. */
 bool group_is_elsewhere(const struct core *core, uint8_t vip);
-/* The node that gets this VIP if those in `excluded` did not exist, or NODE_NONE: where its group
- * goes. */
+/* Returns the node elected for the VIP's group, ignoring `excluded`, or NODE_NONE. */
 uint8_t group_best(const struct core *core, uint8_t vip, uint64_t excluded);
-
-/* --- shared_failure.c --- */
 
 /* Must this node leave the VIP to its holder, because one of its own checks may be about to fail?
  * `group` is the fitness of the VIP. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * incarnation: finds out which incarnation of a node is running. A datagram of another one than the
- * confirmed one only causes an ask. Only an echo of a fresh challenge, signed by the node, confirms
- * an incarnation [SPEC R20..R24].
+ * incarnation: determines which incarnation of a node is running. A datagram from an unconfirmed
+ * incarnation only triggers a challenge. Only a signed echo of a fresh challenge confirms an
+ * incarnation [SPEC R20..R24].
  */
 #include "gossip.h"
 
@@ -21,7 +21,7 @@ bool core_expects_echo(const struct core *core, const struct echo *echo)
            !core_incarnation_is_dead(core, node, echo->incarnation);
 }
 
-/* Next hop to a node: straight, or through the relay of its newest record while that lives. */
+/* Returns the next hop to a node: its relay if it is not heard directly, otherwise the node. */
 static uint8_t next_hop(const struct core *core, uint8_t node)
 {
     const struct member *member = &core->members[node];
@@ -48,11 +48,8 @@ static uint64_t draw_challenge(struct core *core, uint8_t node)
     return node == core->config.self ? own_mark(core) << 32 | challenge >> 32 | 1 : challenge;
 }
 
-/*
- * Challenges `node` through `peer`, at most once per half a spacing. The challenge is drawn once
- * per episode, so that an attacker who replays old incarnations in between cannot make the right
- * echo late [SPEC R21].
- */
+/* Challenges `node` through `peer`, with a rate limit. The challenge stays the same until it is
+ * echoed, so that replaying old incarnations cannot invalidate the real echo [SPEC R21]. */
 void incarnation_ask(struct core *core, uint8_t node, uint8_t peer)
 {
     struct member *member = &core->members[node];
@@ -74,8 +71,7 @@ void incarnation_ask(struct core *core, uint8_t node, uint8_t peer)
                                                .challenge = member->challenge};
 }
 
-/* Proves to `asked->asker` that this incarnation runs; it goes back the way the ask came [SPEC
- * R22]. */
+/* Proves that this incarnation is running, by the path that the challenge took [SPEC R22]. */
 static void echo(struct core *core, const struct ask *asked, uint8_t peer, bool confirmed)
 {
     struct member *member = &core->members[peer];
@@ -100,8 +96,8 @@ static void echo(struct core *core, const struct ask *asked, uint8_t peer, bool 
                            .challenge = asked->challenge};
 }
 
-/* The next hop of an ask for another node, or NODE_NONE. It never goes back where it came from,
- * unless a node asks about itself: a second daemon of its name may be there [SPEC R24]. */
+/* Returns the next hop for another node's challenge, or NODE_NONE. A challenge goes back to its
+ * sender only if the sender challenges its own name, to find a duplicate node [SPEC R24]. */
 static uint8_t ask_hop(const struct core *core, const struct ask *asked,
                        const struct message_in *message)
 {
@@ -133,8 +129,7 @@ void incarnation_take_ask(struct core *core, const struct ask *asked,
     if (hop == NODE_NONE) {
         return;
     }
-    /* Passed on towards the target; at most once per spacing, so that no loop can carry it for
-     * long. */
+    /* Forwarding is rate-limited, so that a challenge cannot loop for long. */
     struct member *member = &core->members[target];
     if (mono_elapsed(core->now, member->passed_at) < timing_spacing(core->config.interval_ns) / 2) {
         return;
@@ -148,10 +143,8 @@ void incarnation_take_ask(struct core *core, const struct ask *asked,
     }
 }
 
-/*
- * A second daemon uses this node's identity. Ignores it, sends it the record of the confirmed one,
- * and lets it ask that one through this node [SPEC R24].
- */
+/* Sends a duplicate node the confirmed incarnation's record, so that it can challenge the original
+ * through this node [SPEC R24]. */
 static void show(struct core *core, uint8_t node)
 {
     struct member *member = &core->members[node];
@@ -197,7 +190,7 @@ static void confirm(struct core *core, uint8_t node, const struct echo *proof, u
     members_replace(core, node, proof->incarnation);
     suspicion_clear(core, node);
     member->seq = proof->seq == 0 ? 0 : proof->seq - 1;
-    /* Until its own record comes, mostly with the echo, the node is alive but no candidate. */
+    /* The node is alive but not a candidate until its record arrives, usually with the echo. */
     member->record = (struct record){.node = proof->node,
                                      .incarnation = proof->incarnation,
                                      .interval_ms = core->record.interval_ms,
@@ -218,7 +211,7 @@ static void confirm(struct core *core, uint8_t node, const struct echo *proof, u
     member->votes_in = 0;
     core->peer_heard = true;
     if (peer == node) {
-        (void)outbox_to(core, node); /* its record lists this node as unheard */
+        (void)outbox_to(core, node); /* announce that it is heard again */
     }
     core->dirty = true;
     members_set_state(core, node, MEMBER_ALIVE, restarted ? REASON_RESTARTED : REASON_HEARD);
@@ -237,8 +230,8 @@ void incarnation_take_echo(struct core *core, const struct echo *proof, uint8_t 
         }
         return;
     }
-    /* Passes an echo on if it passed on the ask, and once, so that no attacker can make this node
-     * repeat itself [SPEC R22]. */
+    /* Forward only one echo per forwarded challenge, so that replays are not amplified [SPEC
+     * R22]. */
     struct member *member = &core->members[node];
     uint8_t hop = next_hop(core, asker);
     if ((member->passed & BIT(asker)) == 0 || (hop == peer && hop != asker)) {
@@ -246,13 +239,13 @@ void incarnation_take_echo(struct core *core, const struct echo *proof, uint8_t 
     }
     member->passed &= ~BIT(asker);
     struct message_out *out = outbox_to(core, hop);
-    /* Echoes are looked at before anything else, and no message has more of them. */
+    /* Echoes are handled first, and an incoming message has at most this many. */
     ASSERT(out->echo_count < MESSAGE_ECHOES_MAX);
     out->echoes[out->echo_count++] = *proof;
     gossip_relay(core, hop, node);
 }
 
-/* Handles a datagram from an incarnation that was replaced but still runs. */
+/* Handles a datagram from an incarnation that was replaced but still runs [SPEC R24]. */
 void incarnation_meet_ended(struct core *core, const struct message_in *message)
 {
     for (uint8_t i = 0; i < message->ask_count; i++) {

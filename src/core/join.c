@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * join: the seeds, and which of them have answered [SPEC J15]. A seed may be any address of a host,
- * so a reply's contact does not tell which seed it is from. The tag in the call's nonce does.
+ * join: tracks the seeds, and which of them have replied [SPEC J15]. A seed may be any address of a
+ * host, so a reply is matched to its seed by a tag in the nonce, not by the sender's addresses.
  */
 #include "discovery_private.h"
 
 #include "random.h"
 
-/* Never 0, which is the tag of all other beacons. */
+/* Returns the nonce tag for a seed. It is never 0, the tag of all other beacons. */
 static uint16_t tag_of(const struct discovery *discovery, const struct ip_address *address)
 {
     uint64_t words[2];

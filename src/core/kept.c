@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * kept: the policy for the TCP connections of a VIP that moves. If the configuration or a drain
- * asks for it, a healthy node that releases a VIP goes on serving its connections, and the new
- * holder forwards their packets [SPEC R70..R73]. The connections process carries the orders out.
+ * kept: decides what happens to a VIP's TCP connections when it moves. If the configuration or a
+ * drain requests it, a healthy former holder keeps serving them, and the new holder forwards their
+ * packets [SPEC R70..R73]. The connections process executes the orders.
  */
 #include "kept.h"
 
@@ -32,15 +32,15 @@ static bool is_enabled(const struct core *core, uint8_t vip)
     return span_ns(core, vip) != 0 || core->config.vips[vip].tickle;
 }
 
-/* False for a node whose release cannot exchange lists of connections. */
+/* Can the node exchange connection lists? Earlier releases cannot. */
 static bool takes_part(const struct core *core, uint8_t node)
 {
     return node != NODE_NONE && core->members[node].has_record &&
            (core->members[node].record.understands & RECORD_LISTS) != 0;
 }
 
-/* Returns the nodes that are not known to have stopped serving. The host of a node that shut down
- * cleanly serves on; the connections process probes it [SPEC R72]. */
+/* Returns the peers that may still serve connections. A host keeps serving after a clean shutdown
+ * of its daemon, and the connections process probes it [SPEC R72]. */
 static uint64_t possible_servers(const struct core *core, uint8_t vip)
 {
     uint64_t ret = 0;
@@ -72,7 +72,7 @@ static struct keep_order order_of(const struct core *core, uint8_t vip)
     ret.vip = vip;
     ret.move = kept->move;
     if (!is_enabled(core, vip)) {
-        /* After a reload the clients that were forwarded are still to be reset. */
+        /* A reload may have disabled the feature; forwarded clients must still be reset. */
         ret.holds = kept->told.holds && core->arbiters[vip].in_kernel;
         return ret;
     }
@@ -130,16 +130,16 @@ void kept_drain(struct core *core, uint64_t ordered, uint64_t keep_ns)
     }
 }
 
-/* One bad result is enough: `fall` guards against needless moves, but a needless reset only costs
- * the clients what a plain move would have. */
+/* Has any check failed even once? `fall` prevents needless moves, but a needless reset costs the
+ * clients no more than a plain move. */
 static bool is_suspect(const struct core *core, uint8_t vip)
 {
     const struct group_fitness fitness = group_fitness(core, vip);
     return fitness.has_failed || fitness.is_falling;
 }
 
-/* In a split brain the other holder has connections of its own already, and nothing may delay the
- * release. An interface without a MAC address, such as lo, has no link to forward on. */
+/* Is this a switchover that can keep connections? A split brain is not: nothing may delay that
+ * release. Nor can an interface without a MAC address, such as lo, forward packets. */
 static bool is_planned(const struct core *core, uint8_t vip, enum reason reason)
 {
     return span_ns(core, vip) != 0 &&
@@ -148,14 +148,14 @@ static bool is_planned(const struct core *core, uint8_t vip, enum reason reason)
            !is_suspect(core, vip);
 }
 
-/* The address has to be gone well before its deadline, which is not extended any more. */
+/* Returns when to remove the address: well before its deadline, which is no longer extended. */
 static struct mono release_deadline(const struct core *core, uint8_t vip)
 {
     uint64_t wait_ns = mono_elapsed(core->arbiters[vip].until, core->now) / 3 * 2;
     return mono_add(core->now, wait_ns < PREPARE_MAX_NS ? wait_ns : PREPARE_MAX_NS);
 }
 
-/* Returns until when a release at this moment may keep connections. */
+/* Returns the time until which a release now would keep connections. */
 static struct mono keep_until(const struct core *core, uint8_t vip)
 {
     struct mono limit = mono_add(core->now, span_ns(core, vip));
@@ -165,8 +165,9 @@ static struct mono keep_until(const struct core *core, uint8_t vip)
     return core->phase >= PHASE_STOPPING ? core->now : mono_min(limit, core->kept[vip].asked);
 }
 
-/* A plain move leaves idle connections alone, because they may outlive it: the VIP may return, or
- * the successor may route them too. A role, though, says that only one node may serve. */
+/* Should the successor get the connection list? A plain move leaves idle connections alone, because
+ * the VIP may return or the successor may route them too. A role allows only one node to serve, so
+ * its loss always sends the list. */
 static bool sends_list(const struct core *core, uint8_t vip, enum reason reason)
 {
     return !needs_drain(core, vip) || core->kept[vip].serves || core->config.vips[vip].tickle ||
@@ -187,7 +188,7 @@ void kept_release(struct core *core, uint8_t vip, enum reason reason)
     bool planned = is_planned(core, vip, reason);
     kept->move++;
     kept->until = keep_until(core, vip);
-    /* Without a successor that takes part, this only covers the packets that are in flight. */
+    /* If the successor cannot forward, serving covers only the packets in flight. */
     kept->serves = planned && !mono_reached(core->now, kept->until);
     kept->relays = planned && !kept->serves;
     kept->adopts = false;
@@ -199,8 +200,8 @@ void kept_release(struct core *core, uint8_t vip, enum reason reason)
     give_order(core, &order);
 }
 
-/* A primary is demoted before the next one is promoted. The node that then takes the VIP gets the
- * list late, and resets the clients that still wait [SPEC R70]. */
+/* Sends the connection list once a holder appears. A primary is demoted before the next is
+ * promoted, so there was no successor at the release [SPEC R70]. */
 static void pay_list(struct core *core, uint8_t vip)
 {
     struct kept *kept = &core->kept[vip];
@@ -300,7 +301,7 @@ static enum reason why_serving_ends(const struct core *core, uint8_t vip)
     return is_old && kept->count > 0 ? REASON_KEPT_UNREACHED : REASON_NONE;
 }
 
-/* A role begins with counted connections, so that a move without any makes no event. */
+/* The role starts only once connections are counted, so a move without any logs no event. */
 static enum kept_role role_of(const struct core *core, uint8_t vip)
 {
     const struct kept *kept = &core->kept[vip];
@@ -412,7 +413,7 @@ void kept_view(const struct core *core, uint8_t vip, struct mono now, struct vip
     ret->kept_counting = kept->count == KEPT_UNKNOWN;
     ret->kept_ns = ret->kept == 0 ? 0 : mono_elapsed(kept->until, now);
     if (span_ns(core, vip) == 0) {
-        return; /* nothing is in the way of what is switched off */
+        return; /* the feature is off, so report no obstacles */
     }
     ret->kept_error = kept->error;
     for (uint8_t node = 0; node < core->config.node_count; node++) {

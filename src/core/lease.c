@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * lease: the arithmetic that rules out two holders of a VIP in mode quorum. A voter promises its
- * vote to one claim at a time, from the moment when the claim came. A claimant counts the promise
- * from the moment when it sent the claim, which was earlier, and for less time. Two majorities have
- * a voter in common, and that one keeps its promise [SPEC R92, R95].
+ * lease: the arithmetic that rules out two holders in quorum mode. A voter promises its vote to one
+ * claim at a time, counting from the claim's arrival. The claimant counts from when it sent the
+ * claim, and for a shorter time. Any two majorities share a voter, and that voter keeps its promise
+ * [SPEC R92, R95].
  */
 #include "voting.h"
 
-/* Two clocks that are both wrong by 1 % in the worst way: 0.99 / 1.01. */
+/* The worst ratio of two clocks that each drift by 1 %: 0.99 / 1.01. */
 #define DRIFT_NUMERATOR   99U
 #define DRIFT_DENOMINATOR 101U
 
@@ -21,8 +21,8 @@ uint64_t lease_rest(const struct promise *promise, struct mono vote_now)
     return lease_is_promised(promise, vote_now) ? mono_elapsed(promise->until, vote_now) : 0;
 }
 
-/* Another incarnation is another claimant, even under the same name: a cloned machine must not get
- * the vote of the original [SPEC R92]. */
+/* Each incarnation is a separate claimant, so that a cloned machine cannot get the original's vote
+ * [SPEC R92]. */
 bool lease_promise(struct promise *promise, const struct claim *claim, struct mono vote_now)
 {
     bool same = promise->holder == claim->node && promise->incarnation == claim->incarnation;
@@ -47,8 +47,8 @@ bool lease_free(struct promise *promise, const struct claim *release)
     return true;
 }
 
-/* Timers of busy machines were up to 15 ms late. `vipgossipd -t` warns of a lease that is too short
- * for that. */
+/* Timers on busy machines were measured up to 15 ms late. `vipgossipd -t` warns if a lease is too
+ * short for this margin. */
 #define REMOVAL_NS (20 * NS_PER_MS)
 
 uint64_t lease_removal(uint64_t lease_ns)

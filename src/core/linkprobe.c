@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
 /*
- * linkprobe: missing heartbeats have three causes, and only one calls for a failover. The holder is
- * dead; or this node receives nothing; or only the path of the heartbeats is broken. So a standby
- * that suspects the holder also probes the link of the VIP. A reply from any neighbour shows that
- * it can receive. A reply from the holder's daemon shows that the VIP is still served. Both arrive
- * during the rounds of the suspicion, so a real failover is no slower [SPEC R74..R78].
+ * linkprobe: missing heartbeats have three causes, and only the first calls for a failover: the
+ * holder is dead, this node receives nothing, or only the heartbeat path is broken. A standby that
+ * suspects the holder therefore also probes the VIP's link. A reply from any neighbour shows that
+ * it can receive; a reply from the holder's daemon shows that the VIP is still served. Both arrive
+ * during the suspicion's probe rounds, so a real failover is no slower [SPEC R74..R78].
  */
 #include "linkprobe.h"
 
@@ -18,26 +18,26 @@
 #include "vip.h"
 #include "voting.h"
 
-/* A single lost heartbeat is settled by the first round, and causes no link probe. */
+/* Link probes start in this round; the first round resolves a single lost heartbeat. */
 #define FIRST_ROUND 2U
 
-/* Link probes that a holder has to leave unanswered; a stall of this node skips none of them. */
+/* Unanswered link probes before a failover. They are counted, so a local stall skips none. */
 #define UNANSWERED_MIN 7U
 
-/* The longest wait for reception, from the holder's last sign of life. With its default interval
- * keepalived fails over later than that. */
+/* The longest wait for reception after the holder was last heard. This is still faster than
+ * keepalived's failover at its default interval. */
 #define PATIENCE_NS (2500 * NS_PER_MS)
 
 /* Without a neighbour to probe, real failovers wait too, so the wait is shorter. */
 #define PATIENCE_ALONE_NS        NS_PER_S
 #define PATIENCE_ALONE_INTERVALS 5U
 
-/* Between two probes while the node waits for reception, and while it holds the VIP. */
+/* The probe intervals while waiting for reception, and while holding the VIP. */
 #define WAITING_SPACING_NS (50 * NS_PER_MS)
 #define HOLDING_SPACING_NS NS_PER_S
 
-/* Announcements that counter those of another node: enough for a whole series, and no storm if two
- * holders counter each other. */
+/* Rate limit for countering another node's announcements. It allows for a whole series, but
+ * prevents a storm if two holders counter each other. */
 #define COUNTER_SPACING_NS (20 * NS_PER_MS)
 #define COUNTERS_MAX       8U
 #define COUNTER_WINDOW_NS  (10 * NS_PER_S)
@@ -49,7 +49,7 @@ static bool can_probe(const struct core *core, uint8_t vip)
            core->conflicts[vip].own != MAC_NONE;
 }
 
-/* The priority with which this node holds the VIP; 0 if it does not, or should hand it over. */
+/* Returns this node's priority as a healthy holder of the VIP, or else 0. */
 static uint8_t own_rank(const struct core *core, uint8_t vip)
 {
     uint8_t self = core->config.self;
@@ -70,8 +70,8 @@ static bool holds_deaf(const struct core *core, uint8_t vip)
     return core->deaf && core->arbiters[vip].state == VIP_HOLDING && can_probe(core, vip);
 }
 
-/* Would another node take the VIP if this one left it to `node`? That one knows nothing of the
- * reply on the link, so there would be two holders again [SPEC R77]. */
+/* Would a third node take the VIP if this one left it to `node`? The third node has not seen the
+ * link reply, so there would be two holders again [SPEC R77]. */
 static bool has_successor(const struct core *core, uint8_t vip, uint8_t node)
 {
     return election_best(core, vip, BIT(core->config.self) | BIT(node)) != NODE_NONE;
@@ -95,7 +95,7 @@ void linkprobe_received(struct core *core, struct mono at)
         if (probe->runs && probe->received.ns == 0 && mono_reached(at, probe->since)) {
             probe->received = core->now;
             if (probe->waits == REASON_NO_RECEPTION) {
-                probe->next = core->now; /* the holder's replies so far could not have arrived */
+                probe->next = core->now; /* earlier replies were lost, so probe again */
             }
             core->dirty = true;
         }
@@ -112,8 +112,6 @@ void linkprobe_received(struct core *core, struct mono at)
     }
 }
 
-/* --- the holder's side --- */
-
 /* Should the node that sent a probe with that rank leave the VIP to this one? [SPEC R77] */
 static bool outranks(const struct core *core, uint8_t vip, uint8_t node, uint8_t rank)
 {
@@ -121,7 +119,7 @@ static bool outranks(const struct core *core, uint8_t vip, uint8_t node, uint8_t
     if (own == 0) {
         return false;
     }
-    /* A holder that this node hears probes only if it does not hear this node. */
+    /* A holder that this node hears sends link probes only if it cannot hear this node. */
     if (is_seen_holding(core, vip, node) || has_successor(core, vip, node)) {
         return true;
     }
@@ -156,8 +154,8 @@ static bool may_counter(const struct core *core, struct counters *counters)
     return true;
 }
 
-/* Counters the announcements of a deaf node, so that clients return at once. A probe settles which
- * of two holders that do not hear each other stays [SPEC R77, R78]. */
+/* Counters a deaf node's announcements, so that clients return at once. If two holders do not hear
+ * each other, a link probe decides which one stays [SPEC R77, R78]. */
 void linkprobe_frame(struct core *core, uint8_t vip, const uint8_t mac[static 6])
 {
     const struct linkprobe *probe = &core->arbiters[vip].linkprobe;
@@ -165,7 +163,7 @@ void linkprobe_frame(struct core *core, uint8_t vip, const uint8_t mac[static 6]
     if (node == NODE_NONE || !can_probe(core, vip) || core->arbiters[vip].state != VIP_HOLDING) {
         return;
     }
-    /* Its announcement may overtake the record that says "holding". */
+    /* The node's announcement may overtake its record that says "holding". */
     bool is_seen = is_seen_holding(core, vip, node) ||
                    (members_in(core, vip, IN_STATE(VIP_CLAIMING)) & BIT(node)) != 0;
     if (!is_seen && mono_before(core->now, core->arbiters[vip].stalemate)) {
@@ -179,8 +177,6 @@ void linkprobe_frame(struct core *core, uint8_t vip, const uint8_t mac[static 6]
         vip_announce_again(core, vip);
     }
 }
-
-/* --- the standby's side --- */
 
 static void take_reply(struct core *core, uint8_t vip, uint8_t node)
 {
@@ -196,7 +192,7 @@ static void take_reply(struct core *core, uint8_t vip, uint8_t node)
             return; /* the records decide [SPEC R67] */
         }
         if (has_successor(core, vip, node)) {
-            /* The other holder yields, unless it has a successor too: then the two must not go on
+            /* The other holder yields unless it has a successor too. In that case the two must stop
              * countering each other. */
             arbiter->stalemate = mono_add(core->now, COUNTER_WINDOW_NS);
             return;
@@ -237,7 +233,7 @@ void linkprobe_take(struct core *core, const struct event *event)
     }
 }
 
-/* The holder's addresses are gone by then, unless it has sent another heartbeat [SPEC R64]. */
+/* Returns when the holder's addresses expire, unless it sends another heartbeat [SPEC R64]. */
 static struct mono reply_expires(const struct core *core, const struct linkprobe *probe)
 {
     const struct member *member = &core->members[probe->holder];
@@ -246,8 +242,8 @@ static struct mono reply_expires(const struct core *core, const struct linkprobe
                                         timing_rounds(interval_ns, member));
 }
 
-/* When this node stops waiting for reception. After a pause, the heartbeats that were held up
- * arrive just behind the first packet, and the holder needs a round trip to count as alive. */
+/* Returns when to stop waiting for reception. Once packets arrive again, delayed heartbeats follow
+ * closely, and the holder needs one round trip to count as alive. */
 static struct mono wait_ends(const struct core *core, const struct linkprobe *probe)
 {
     const struct member *member = &core->members[probe->holder];
@@ -309,11 +305,11 @@ static void probe_if_due(struct core *core, uint8_t vip)
         probe->since = core->now;
         probe->received = (struct mono){0};
     }
-    /* While the holder replies to the first probe, the neighbours are left alone. */
+    /* The neighbours need no probe as long as the holder replies promptly. */
     bool is_routine = probe->replied.ns != 0 && probe->unanswered == 0;
     send_probe(core, vip, probe->received.ns == 0 && !is_routine);
     probe->unanswered = (uint8_t)(probe->unanswered + (probe->unanswered < UINT8_MAX ? 1 : 0));
-    /* A little less than two rounds, so that it goes with every second one. */
+    /* Slightly less than two rounds, so that the probe goes out with every second round. */
     uint64_t spacing_ns = 7 * timing_round(members_interval(member), member) / 4;
     if (probe->unanswered > ROUNDS && spacing_ns < WAITING_SPACING_NS) {
         spacing_ns = WAITING_SPACING_NS;
@@ -321,8 +317,8 @@ static void probe_if_due(struct core *core, uint8_t vip)
     probe->next = mono_add(core->now, spacing_ns);
 }
 
-/* A node that has received nothing says so, and the others then disregard its claims. In a cluster
- * of two with no neighbour to ask, silence says nothing about this node [SPEC R78]. */
+/* Marks this node as deaf if it has received nothing; peers then ignore its claims. In a cluster of
+ * two with no neighbour to probe, silence proves nothing [SPEC R78]. */
 static void judge_reception(struct core *core, const struct linkprobe *probe)
 {
     if (!core->deaf && probe->received.ns == 0 && (probe->has_neighbours || core->size > 2)) {
@@ -335,13 +331,13 @@ static void follow(struct core *core, uint8_t vip, uint8_t holder)
 {
     struct linkprobe *probe = &core->arbiters[vip].linkprobe;
     const struct member *member = &core->members[probe->holder];
-    if (holder != NODE_NONE) { /* still suspected */
+    if (holder != NODE_NONE) { /* the holder is still only suspected */
         set_waits(core, vip, REASON_NONE);
         probe_if_due(core, vip);
         return;
     }
     if (member->state != MEMBER_DEAD && mono_before(probe->replied, member->heard)) {
-        stop(core, vip); /* its own record says that it has given the VIP up */
+        stop(core, vip); /* the holder's record reports a release */
         return;
     }
     enum reason reason = reason_to_wait(core, probe);
@@ -402,7 +398,7 @@ struct mono linkprobe_deadline(const struct core *core)
         if (mono_before(core->now, core->arbiters[vip].listens)) {
             deadline = mono_min(deadline, core->arbiters[vip].listens);
         }
-        /* otherwise the suspicion's timer suffices */
+        /* Otherwise the suspicion's timer is enough. */
         if (probe->waits != REASON_NONE || probe->replied.ns != 0) {
             deadline = mono_min(deadline, probe->next);
         }

@@ -6,7 +6,6 @@
 
 /* Notes that a packet reached this node at `at` or later: a datagram, an ICMP error or a frame. */
 void linkprobe_received(struct core *core, struct mono at);
-/* Handles EVENT_LINK_PROBE. */
 void linkprobe_take(struct core *core, const struct event *event);
 /* Handles a frame in which `mac` uses the VIP: a holder probes a node that it does not hear. */
 void linkprobe_frame(struct core *core, uint8_t vip, const uint8_t mac[static 6]);

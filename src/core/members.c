@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * members: the table of nodes, with the state and the newest record of each. A record counts only
- * if it is the newest one of the confirmed incarnation, which incarnation.c finds out [SPEC R20].
+ * members: the table of nodes, with the state and newest record of each. Only records of the
+ * incarnation that incarnation.c has confirmed count [SPEC R20].
  */
 #include "members.h"
 
@@ -46,7 +46,7 @@ uint64_t core_member_incarnation(const struct core *core, uint8_t node)
     return core->members[node].incarnation;
 }
 
-/* The place of the incarnation in the list of ended ones; DEAD_INCARNATIONS_MAX: none. */
+/* Returns the incarnation's index in `dead`, or DEAD_INCARNATIONS_MAX. */
 static uint8_t find_dead(const struct member *member, uint64_t incarnation)
 {
     uint8_t at = 0;
@@ -56,8 +56,8 @@ static uint8_t find_dead(const struct member *member, uint64_t incarnation)
     return at;
 }
 
-/* An incarnation that was replaced without a leave message may still run: it can prove that as soon
- * as its replacement is gone [SPEC R24]. */
+/* An incarnation that was replaced without announcing its end may still be running. It may prove
+ * that once its replacement is gone [SPEC R24]. */
 bool core_incarnation_is_dead(const struct core *core, uint8_t node, uint64_t incarnation)
 {
     const struct member *member = &core->members[node];
@@ -241,7 +241,7 @@ bool members_is_unheard(const struct core *core, uint8_t node, struct mono now)
         return false;
     }
     if (!members_is_live(core, node)) {
-        return true; /* even one that has left may be back, heard only by others */
+        return true; /* a node that left may be back, heard only by others */
     }
     uint64_t patience_ns = next_straight(member) + timing_grace(members_interval(member), member);
     return mono_elapsed(now, member->direct) > patience_ns;
@@ -272,7 +272,6 @@ uint64_t members_in(const struct core *core, uint8_t vip, unsigned states)
     return ret;
 }
 
-/* The only place that changes a member's state. */
 void members_set_state(struct core *core, uint8_t node, enum member_state state, enum reason reason)
 {
     struct member *member = &core->members[node];
@@ -294,7 +293,7 @@ void members_set_state(struct core *core, uint8_t node, enum member_state state,
     }
 }
 
-/* Two nodes drawn at random among those that are heard directly. */
+/* Picks two random relays for `node` among the peers that are heard directly. */
 void members_draw_relays(struct core *core, uint8_t node, uint8_t relays[static RELAYS_MAX])
 {
     uint8_t pool[NODES_MAX];

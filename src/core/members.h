@@ -12,9 +12,9 @@ void members_init_node(struct core *core, uint8_t node);
 void members_draw_relays(struct core *core, uint8_t node, uint8_t relays[static RELAYS_MAX]);
 /* Makes a bit mask of VIP states. */
 #define IN_STATE(state) (1U << (state))
-/* Live nodes, this one among them, whose newest record has the VIP in one of these states. */
+/* Returns the live nodes, including this one, that have the VIP in one of `states`. */
 uint64_t members_in(const struct core *core, uint8_t vip, unsigned states);
-/* Notes where each of this node's VIPs stands in the newest record. */
+/* Maps each local VIP to its entry in the member's record. */
 void members_index_entries(struct core *core, struct member *member);
 /* Returns the live nodes, including this one. */
 uint64_t members_live(const struct core *core);
@@ -22,8 +22,7 @@ uint64_t members_live(const struct core *core);
 enum reason members_why_holder_is_gone(const struct core *core, uint8_t node);
 bool members_has_willed(const struct core *core, uint8_t node);
 bool members_is_live(const struct core *core, uint8_t node);
-/* Not heard directly within the time that it promised itself: unknown and dead nodes too [SPEC
- * R14]. */
+/* Is the node's direct heartbeat overdue? Also true for unknown and dead nodes [SPEC R14]. */
 bool members_is_unheard(const struct core *core, uint8_t node, struct mono now);
 uint64_t members_interval(const struct member *member);
 uint64_t members_next(const struct member *member);
@@ -31,21 +30,21 @@ void members_set_state(struct core *core, uint8_t node, enum member_state state,
                        enum reason reason);
 /* Returns the node's entry for the VIP, or NULL. For this node it is the draft's. */
 const struct record_vip *members_entry(const struct core *core, uint8_t node, uint8_t vip);
-/* The confirmed incarnation has ended itself; nothing of it counts any more. */
+/* Records that the confirmed incarnation has announced its end. */
 void members_bury(struct core *core, uint8_t node);
-/* Another incarnation is the confirmed one from now on [SPEC R23]. */
+/* Replaces the node's confirmed incarnation [SPEC R23]. */
 void members_replace(struct core *core, uint8_t node, uint64_t incarnation);
 uint64_t members_mac_number(const uint8_t mac[static 6]);
 void members_mac_bytes(uint64_t number, uint8_t ret[static 6]);
-/* Has the node told this MAC, for any VIP? */
+/* Has the node reported this MAC for any of its interfaces? */
 bool members_has_mac(const struct core *core, uint8_t node, uint64_t mac);
-/* The peer that has told this MAC address, or NODE_NONE. */
+/* Returns the peer that has reported this MAC, or NODE_NONE. */
 uint8_t members_by_mac(const struct core *core, const uint8_t mac[static 6]);
-/* Filters out of `nodes` the peers that say that they receive nothing [SPEC R78]. */
+/* Returns `nodes` without the peers that report being deaf [SPEC R78]. */
 uint64_t members_receiving(const struct core *core, uint64_t nodes);
-/* The live peers among `nodes` that say that they do not hear this node directly. */
+/* Returns the live peers in `nodes` that do not hear this node directly. */
 uint64_t members_not_hearing(const struct core *core, uint64_t nodes);
-/* Does the record name `node` as not heard directly, or is its list too full to tell? */
+/* Does the record list `node` as missing, or is its list too full to tell? */
 bool members_may_miss(const struct core *core, const struct record *record, uint8_t node);
 
 #endif

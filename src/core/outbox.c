@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * outbox: the result of a step. Orders and changes stay in their order; everything for one peer
- * goes into one message.
+ * outbox: collects the output of a step: actions in order, and one message per peer.
  */
 #include "outbox.h"
 

@@ -11,7 +11,6 @@
 #include "timing.h"
 #include "voting.h"
 
-/* May the addresses be in the kernel? [SPEC R64] */
 bool own_may_hold(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -48,7 +47,7 @@ static bool fails_open(const struct core_config *config, uint8_t vip)
     return own == FAIL_OPEN_DEFAULT ? config->fail_open : own == FAIL_OPEN_YES;
 }
 
-/* A node of 1.0.0 that does not take this one for a candidate would claim beside it [SPEC R51]. */
+/* Does a live 1.0.0 node not count this one as a candidate? Both would then claim [SPEC R51]. */
 static bool is_overruled(const struct core *core, uint8_t vip)
 {
     if (!core->config.vips[vip].is_disputed) {
@@ -86,8 +85,7 @@ static enum vip_ready ready(const struct core *core, uint8_t vip, const struct g
     if (group->lacks_role || (!is_fit && !fails_open(config, vip))) {
         return VIP_READY_NO;
     }
-    /* No holder should give way to a node that is about to fail or to be refused [SPEC R79, R93].
-     */
+    /* Do not preempt if this node is about to fail or to be refused [SPEC R79, R93]. */
     if (arbiter->deaf || group->is_delayed || shared_failure_defers_claim(core, vip, group) ||
         electorate_would_refuse(core, vip, config->self)) {
         return VIP_READY_VACANT;
@@ -101,8 +99,8 @@ enum vip_ready own_ready(const struct core *core, uint8_t vip)
     return ready(core, vip, &group);
 }
 
-/* An address that may be there is not free. Until the kernel has confirmed its removal, a failed
- * claim still shows as "claiming", and an address that is there as "releasing" [SPEC R69]. */
+/* Returns the state to publish. Until the kernel confirms the removal, a fault still shows as
+ * "claiming", or as "releasing" if the address was added [SPEC R69]. */
 enum vip_state own_state(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -130,8 +128,7 @@ static bool holds_any(const struct core *core)
     return false;
 }
 
-/* Do this node and a majority hear each other? For a holder, a majority has just confirmed it [SPEC
- * R98]. */
+/* Do this node and a majority hear each other? A valid lease implies that they do [SPEC R98]. */
 bool own_sees_majority(const struct core *core)
 {
     struct mono then = mono_sub(core->judged, timing_detection(core->config.interval_ns));
@@ -212,24 +209,22 @@ void own_compose(struct core *core)
     draft->next_ms = (uint32_t)(next_ns / NS_PER_MS);
 }
 
-/* --- what fits into the record --- */
-
 /* Encoded sizes of a record and its parts, in bytes [SPEC F6]. */
 #define BYTES_RECORD    1214U
 #define BYTES_FIXED     38U /* array, node, incarnation, seq, T, X, configuration, flags */
 #define BYTES_LIST      3U
 #define BYTES_VIP       28U
 #define BYTES_KEPT      3U
-#define BYTES_ASSIGNED  2U /* with no kept connections before it */
+#define BYTES_ASSIGNED  2U /* includes a preceding kept count of 0 */
 #define BYTES_UNHEARD   16U
-#define BYTES_SWARM     7U /* array, conduct, index */
+#define BYTES_SWARM     7U /* array, availability and coverage, index */
 #define BYTES_EXCEPTION 9U
-#define BYTES_LINK      39U /* array, VIP, three MAC addresses, one id of two [SPEC F8] */
-#define BYTES_NO_LINK   4U  /* what stands in its place before something that comes later */
-#define BYTES_BITS      (2U + 2U + TOKEN_BYTES) /* what the author understands, and the anchor */
+#define BYTES_LINK      39U /* array, VIP, three MACs, one holder id [SPEC F8] */
+#define BYTES_NO_LINK   4U  /* placeholder when later fields follow */
+#define BYTES_BITS      (2U + 2U + TOKEN_BYTES) /* capabilities and anchor */
 #define BYTES_EPOCH     5U
-#define BYTES_CHECK     6U  /* with an epoch of 0 before it */
-#define SHORT_LIST      15U /* elements whose count takes one byte */
+#define BYTES_CHECK     6U  /* includes a preceding epoch of 0 */
+#define SHORT_LIST      15U /* the longest array with a one-byte header */
 
 static uint32_t taken_by_vips(const struct record *draft)
 {
@@ -260,7 +255,7 @@ static uint32_t taken_by(const struct record *draft)
 
 void own_trim_vips(struct record *draft)
 {
-    /* Assignments only inform, so they leave room for all that is added later. */
+    /* Assignments are only informational, so they give way to all fields added later. */
     const uint32_t later =
         1 + BYTES_LINK + BYTES_BITS + BYTES_EPOCH + BYTES_CHECK + BYTES_EXCEPTION;
     for (uint8_t vip = draft->vip_count; vip > 0 && taken_by(draft) + later > BYTES_RECORD; vip--) {
@@ -276,7 +271,7 @@ bool own_has_room_for_link(const struct record *draft)
     return taken_by(draft) + 1 + BYTES_LINK <= BYTES_RECORD;
 }
 
-/* Do `bytes` more fit, and still leave room for one exception of the swarm? */
+/* Do another `bytes` fit, leaving room for one swarm exception? */
 static bool fits(const struct record *draft, uint32_t bytes)
 {
     return taken_by(draft) + 1 + BYTES_EXCEPTION + bytes <= BYTES_RECORD;
@@ -293,7 +288,7 @@ void own_add_optional(struct core *core)
     }
 }
 
-/* How many exceptions have room in a record with so many VIPs and nodes not heard. */
+/* Returns how many swarm exceptions still fit into the record. */
 uint16_t own_room_for_exceptions(const struct record *draft)
 {
     uint32_t taken = taken_by(draft);

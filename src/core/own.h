@@ -4,23 +4,23 @@
 
 #include "state.h"
 
-/* The record that this node would send now. core_step() composes it before it is read, and
- * vip_set_state() when a state has changed: no other caller has to. */
+/* Composes core->draft, the record that this node would send now. core_step() and vip_set_state()
+ * keep it up to date. */
 void own_compose(struct core *core);
 /* Returns the readiness, ignoring where the VIP's group is [SPEC R54]. */
 enum vip_ready own_ready(const struct core *core, uint8_t vip);
 /* May the addresses be in the kernel? [SPEC R64] */
 bool own_may_hold(const struct core *core, uint8_t vip);
-/* Returns a bit for each VIP that this node may hold. */
+/* Returns the bitmask of VIPs whose addresses may be in the kernel. */
 uint64_t own_holdings(const struct core *core);
-/* Can this node send no heartbeats, and will another node take over because of that? [SPEC R64] */
+/* Is this node unable to send heartbeats, so that a peer will take over? [SPEC R64] */
 bool own_is_missed(const struct core *core);
 bool own_is_candidate(const struct core *core, uint8_t vip);
 enum vip_state own_state(const struct core *core, uint8_t vip);
 bool own_sees_majority(const struct core *core);
-/* The VIP is claimed or held here now: its MAC goes with the record that says so. */
+/* Puts the VIP's link report into the next record. */
 void own_tell_link(struct core *core, uint8_t vip);
-/* When the own record with that seq was published, by the claimant's clock; 0: it is not known. */
+/* Returns when this node published record `seq`, by the claimant's clock; 0 if unknown. */
 struct mono own_sent_at(const struct core *core, uint64_t seq);
 
 /* Drops assignments, then counts of kept connections, until the record fits. */

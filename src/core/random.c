@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * random: the core's own generator, SipHash-2-4 (Aumasson, Bernstein 2012) of a counter under the
- * secret seed. Challenges are sent in clear, and an attacker who has seen some must not know the
- * next. It is own code because a pure core links no library that reads the system's generator or
- * keeps a state.
+ * random: SipHash-2-4 (Aumasson, Bernstein 2012) of a counter, keyed with the secret seed.
+ * Challenges are sent in the clear, so earlier ones must not reveal the next. It is implemented
+ * here because the core links no library that has state or reads the system's generator.
  */
 #include "random.h"
 
@@ -28,7 +27,7 @@ static void sip_rounds(uint64_t v[static 4], unsigned rounds)
     }
 }
 
-/* Returns SipHash-2-4 of `word`, as eight little-endian bytes. */
+/* Returns SipHash-2-4 of the eight little-endian bytes of `word`. */
 uint64_t random_siphash(const uint64_t key[static 2], uint64_t word)
 {
     const uint64_t length = UINT64_C(8) << 56;

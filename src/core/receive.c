@@ -26,7 +26,7 @@ static bool hears_me(const struct core *core, const struct record *record, bool 
     return record->unheard_count < UNHEARD_MAX || before;
 }
 
-/* Does anything differ that the election or an arbiter looks at? */
+/* Are the records equal in all fields that the election and the arbiters read? */
 static bool means_the_same(const struct record *a, const struct record *b)
 {
     if (a->flags != b->flags || a->vip_count != b->vip_count ||
@@ -67,10 +67,8 @@ static bool is_overdue(const struct core *core, const struct member *member)
            members_next(member) + timing_grace(members_interval(member), member);
 }
 
-/*
- * Has a dead node that cannot hear this one kept sending new records for a detection time? It will
- * never answer a question, and a burst of packets that were held back does not pass [SPEC R38].
- */
+/* Has a dead node that cannot hear this one sent heartbeats for a whole detection time? Such a node
+ * never replies to a probe. A burst of delayed packets does not qualify [SPEC R38]. */
 static bool keeps_beating(const struct core *core, const struct member *member)
 {
     return !member->hears_me && member->via == NODE_NONE &&
@@ -81,9 +79,9 @@ static bool keeps_beating(const struct core *core, const struct member *member)
 }
 
 /*
- * A newer record straight from a dead node may be an old one that an attacker held back. So it
- * causes a question, and only the answer to a question asked after the death brings the node back.
- * A live relay vouches for the age of the records that it passes on [SPEC R38].
+ * Revives a dead node. A direct record may be an old one that an attacker delayed, so it only
+ * triggers a probe; a reply to a probe sent after the death revives the node. A live relay vouches
+ * for the age of the records that it forwards [SPEC R38].
  */
 static void rise(struct core *core, uint8_t node, const struct message_in *message)
 {
@@ -97,7 +95,7 @@ static void rise(struct core *core, uint8_t node, const struct message_in *messa
         members_set_state(core, node, MEMBER_ALIVE, REASON_HEARD);
         split_brain_answer(core, node);
         if (!members_is_unheard(core, node, core->judged)) {
-            (void)outbox_to(core, node); /* the last record named it as not heard [SPEC R14] */
+            (void)outbox_to(core, node); /* announce that it is heard again [SPEC R14] */
         }
     } else if (node == message->peer && mono_elapsed(core->now, member->tested) >=
                                             timing_spacing(core->config.interval_ns) / 2) {
@@ -109,8 +107,8 @@ static void rise(struct core *core, uint8_t node, const struct message_in *messa
 /* A newer or renewed record that has just been stored. */
 struct news {
     uint8_t node;
-    uint32_t busy;               /* bit per VIP that it claimed or held before [SPEC R94] */
-    const struct record *before; /* NULL: that said the same */
+    uint32_t busy;               /* bitmask of VIPs that the node had before [SPEC R94] */
+    const struct record *before; /* the previous record; NULL for a renewal */
     struct mono said;
 };
 
@@ -145,7 +143,7 @@ static void take_news(struct core *core, const struct message_in *message, const
     }
     if (peer != node && members_is_unheard(core, node, core->judged) && member->relays[0] != peer &&
         member->relays[1] != peer) {
-        member->relays[1] = member->relays[0]; /* this relay works: name it [SPEC R14] */
+        member->relays[1] = member->relays[0]; /* prefer the relay that works [SPEC R14] */
         member->relays[0] = peer;
         (void)outbox_to(core, peer);
     }
@@ -161,7 +159,7 @@ static void take_news(struct core *core, const struct message_in *message, const
     electorate_heard(core, node);
 }
 
-/* `peer` has told of another incarnation of `node` than the confirmed one [SPEC R20]. */
+/* Challenges `node` after `peer` reported an unconfirmed incarnation of it [SPEC R20]. */
 static void doubt(struct core *core, uint8_t node, uint8_t peer)
 {
     core->members[node].doubted = peer == node && members_is_live(core, node);
@@ -180,7 +178,7 @@ static void take_record(struct core *core, const struct message_in *message,
     struct member *member = &core->members[node];
     if (node == core->config.self) {
         if (record->incarnation != core->config.incarnation) {
-            incarnation_ask(core, node, peer); /* a second daemon of this name? [SPEC R24] */
+            incarnation_ask(core, node, peer); /* a possible duplicate node [SPEC R24] */
         }
         return;
     }
@@ -208,7 +206,7 @@ static void take_renewal(struct core *core, const struct message_in *message)
 {
     uint8_t node = message->peer;
     struct member *member = &core->members[node];
-    /* An echo may have told of a seq whose record never came. */
+    /* An echo may have advanced `seq` to a record that never arrived. */
     bool is_known = message->renewed != RENEWED_UNKNOWN && member->record.seq == member->seq;
     if (is_known && message->renewed > member->seq) {
         member->record.seq = message->renewed;
@@ -241,7 +239,7 @@ void receive_message(struct core *core, const struct message_in *message)
     bool confirmed = member->incarnation == message->incarnation;
     if (confirmed) {
         if (members_is_unheard(core, peer, core->judged)) {
-            (void)outbox_to(core, peer); /* its record lists this node as unheard */
+            (void)outbox_to(core, peer); /* announce that it is heard again */
         }
         member->direct = core->now;
     }
@@ -249,7 +247,7 @@ void receive_message(struct core *core, const struct message_in *message)
         take_renewal(core, message);
     }
     if (!confirmed && message->record_count == 0) {
-        doubt(core, peer, peer); /* it may send only renewals for minutes */
+        doubt(core, peer, peer); /* the peer may send only renewals for minutes */
     }
     for (uint8_t i = 0; i < message->record_count; i++) {
         if (confirmed || message->records[i].record.node == core->config.nodes[peer].id) {
@@ -265,7 +263,7 @@ void receive_message(struct core *core, const struct message_in *message)
     rise(core, peer, message);
     if (message->answer <= core->now.ns && message->answer > member->answered.ns) {
         member->answered.ns = message->answer;
-        /* A node that was dead may have read the questions of before only now. */
+        /* A node that was dead may only now have read older probes, so skip those samples. */
         if (message->answer > member->died.ns) {
             timing_sample(member, core->now.ns - message->answer, core->config.interval_ns);
         }
@@ -278,11 +276,6 @@ void receive_message(struct core *core, const struct message_in *message)
         voter_answer(core, peer);
     }
 }
-
-/*
- * Most heartbeats say what the one before said. For the core a record that is renewed is a
- * newer one that says the same [SPEC R16].
- */
 
 /* Renewals need support on every node, even an unreachable one: an earlier release would see only
  * the old record and declare this node dead. The configurations must match too, or peers may know
@@ -306,7 +299,7 @@ static bool is_alone(const struct message_in *message)
            message->question.id == 0 && message->grant.vote_count == 0;
 }
 
-/* Others may want to hear of this node through this one [SPEC R13]. */
+/* May any peer need this node to relay the node's records? [SPEC R13] */
 static bool is_awaited(const struct core *core, uint8_t node)
 {
     if (core->members[node].interest != 0 || split_brain_of(core, node) != 0) {

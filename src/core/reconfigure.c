@@ -15,7 +15,7 @@
 #include "vip.h"
 #include "voting.h"
 
-/* The node of a slot, or NODE_NONE if it has gone. */
+/* Returns `node`, or NODE_NONE if the reload has removed it. */
 static uint8_t staying(const struct core_reload *reload, uint8_t node)
 {
     return node != NODE_NONE && (reload->nodes & BIT(node)) != 0 ? NODE_NONE : node;
@@ -42,8 +42,8 @@ static void forget_in_member(struct member *member, const struct core_reload *re
 
 static void forget_in_arbiter(struct arbiter *arbiter, const struct core_reload *reload)
 {
-    /* A removed node that holds the VIP, or is about to, may go on unheard. Where no other holder
-     * is seen, the address is probed before a claim [SPEC R66]. */
+    /* A removed node may keep holding the VIP unnoticed, so probe the address before the next claim
+     * unless another holder is seen [SPEC R66]. */
     arbiter->ever_held &= reload->nodes == 0;
     arbiter->elected = staying(reload, arbiter->elected);
     arbiter->holder = staying(reload, arbiter->holder);
@@ -61,8 +61,7 @@ static void forget_in_arbiter(struct arbiter *arbiter, const struct core_reload 
     arbiter->rejoin.unreached &= ~reload->nodes;
 }
 
-/* Promises of this voter stay valid even for nodes that are not in the file any more [SPEC
- * R102]. */
+/* Drops the votes of removed nodes. This node's promises to them stay valid [SPEC R102]. */
 static void forget_in_lease(struct lease *lease, const struct core_reload *reload)
 {
     lease->until = (struct mono){0}; /* the lease may have changed: resend its end */
@@ -115,7 +114,7 @@ static void change_record(struct core *core)
     core->record.interval_ms = (uint32_t)(core->config.interval_ns / NS_PER_MS);
     core->draft = core->record;
     core->far = 0;                      /* slots may have changed */
-    core->signed_at = (struct mono){0}; /* another record needs another seq [SPEC R11] */
+    core->signed_at = (struct mono){0}; /* a changed record needs a new seq [SPEC R11] */
 }
 
 static void change_checks(struct core *core, const struct core_reload *reload)
@@ -145,7 +144,7 @@ static void announce_changed(struct core *core, const struct core_config *former
     }
 }
 
-/* Another node may hold a new VIP already, unheard by this one until now. */
+/* Does the reload add a VIP or a node? Either may reveal a holder that was unknown so far. */
 static bool is_something_new(const struct core *core, const struct core_reload *reload)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -166,8 +165,8 @@ static bool all_vips_are_held(const struct core *core)
     return true;
 }
 
-/* A hello per join would cost N^2 questions, and a burst of joins would put off every failover. It
- * protects a claim, and none is due while each VIP has a holder [SPEC J16]. */
+/* A full hello per join would cost N^2 probes, and a burst of joins would delay failovers. The
+ * hello only protects claims, so it is skipped while every VIP has a holder [SPEC J16]. */
 static void meet_new_nodes(struct core *core, const struct core_reload *reload)
 {
     core->has_joins |= reload->of_members;

@@ -5,8 +5,6 @@
 #include "election.h"
 #include "members.h"
 
-/* Compares names and addresses of nodes. */
-
 const char *refusal_name(enum refusal refusal)
 {
     static const char names[REFUSAL_COUNT][9] = {"none", "unlisted", "full", "name"};
@@ -15,7 +13,7 @@ const char *refusal_name(enum refusal refusal)
 
 unsigned beacon_contact_bytes(const struct contact *contact)
 {
-    /* Two array heads, the head of the name, priority and swarm key. */
+    /* Two array headers, the name's header, the priority and the swarm key. */
     unsigned bytes = 2 + 2 + 2 + 9;
     for (unsigned i = 0; contact->name[i] != '\0'; i++) {
         bytes++;
@@ -157,7 +155,7 @@ uint32_t roster_digest(const struct discovery *discovery)
         sum += roster_is_live(discovery, contact->id) ? contact_place_hash(contact) : 0;
     }
     for (unsigned i = 0; i < TOMBSTONES_MAX; i++) {
-        sum += election_mix((uint64_t)discovery->graves[i].id << 32); /* 0 for a free slot */
+        sum += election_mix((uint64_t)discovery->graves[i].id << 32); /* a free slot adds 0 */
     }
     return (uint32_t)sum;
 }
@@ -170,8 +168,6 @@ bool roster_is_configured(const struct discovery *discovery)
     }
     return sum == discovery->configured;
 }
-
-/* --- tombstones --- */
 
 static struct discovery_grave *find_grave(struct discovery *discovery, uint32_t id)
 {
@@ -191,7 +187,8 @@ static void clear_grave(struct discovery *discovery, uint32_t id)
     }
 }
 
-/* The newest ones are kept. Ages travel in whole seconds, rounded up, so that none gets younger. */
+/* Adds a tombstone, evicting the oldest. Ages are sent in whole seconds, rounded up, so that a
+ * tombstone never gets younger. */
 static void add_grave(struct discovery *discovery, uint32_t id, uint32_t age_s)
 {
     struct mono expires = mono_add(discovery->now, (TOMBSTONE_LIFE_S - age_s) * NS_PER_S);
@@ -209,8 +206,6 @@ static void add_grave(struct discovery *discovery, uint32_t id, uint32_t age_s)
     }
 }
 
-/* --- the configuration --- */
-
 static int find_configured(const struct discovery_config *config, uint32_t id)
 {
     for (int i = 0; i < config->peer_count; i++) {
@@ -226,8 +221,8 @@ static void remove_peer(struct discovery *discovery, int peer)
     discovery->peers[peer] = discovery->peers[--discovery->peer_count];
 }
 
-/* A member that was just admitted is not configured yet, and one that was just forgotten still
- * is. So the roster decides about members, and the configuration about listed nodes. */
+/* The configuration lags behind joins and removals. The roster therefore decides about discovered
+ * members, and the configuration about listed nodes. */
 void roster_configure(struct discovery *discovery, const struct discovery_config *config,
                       bool is_first)
 {
@@ -261,8 +256,6 @@ void roster_configure(struct discovery *discovery, const struct discovery_config
     }
 }
 
-/* --- joining --- */
-
 void roster_admit(struct discovery *discovery, const struct contact *contact, uint64_t incarnation)
 {
     int at = roster_find(discovery, contact->id);
@@ -291,7 +284,7 @@ static bool may_live(const struct discovery *discovery, const struct discovery_p
     return roster_is_live(discovery, peer->contact.id) || roster_is_joining(discovery, peer);
 }
 
-/* Others may take a node for alive a little longer than the one that forgets it [SPEC J11]. */
+/* Peers may consider a node alive for a little while after it was forgotten here [SPEC J11]. */
 static bool was_just_forgotten(struct discovery *discovery, uint32_t id)
 {
     const struct discovery_grave *grave = find_grave(discovery, id);
@@ -319,8 +312,6 @@ bool roster_take_contact(struct discovery *discovery, const struct contact *cont
     roster_admit(discovery, contact, 0);
     return true;
 }
-
-/* --- leaving --- */
 
 static bool is_forgettable(const struct discovery *discovery, int peer)
 {

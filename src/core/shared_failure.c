@@ -12,17 +12,17 @@
 #include "members.h"
 #include "outbox.h"
 
-/* A younger failure is not rerun: one short glitch would count twice towards `fall`. */
+/* A more recent failure is not rerun, or one short glitch would count twice towards `fall`. */
 #define STALE_NS NS_PER_S
 
-/* Does the holder's record show that a check fails there? A full record omits its name. */
+/* Does the holder's record show a failed check? A full record may omit `failed_check`. */
 static bool has_failed_check(const struct record *holder)
 {
     return holder->failed_check != ID_NONE || (holder->flags & RECORD_HEALTHY) == 0;
 }
 
-/* Is the holder's trouble its own? Checks are matched by name. The failure of one that this node
- * does not have may be shared, because the same check may have another name here. */
+/* Is the failure local to the holder? Checks are matched by name. An unknown check may still be a
+ * shared failure, because the same check can have another name here. */
 static bool fails_alone(const struct core *core, uint8_t vip, uint8_t holder)
 {
     const struct record *record = &core->members[holder].record;
@@ -98,7 +98,7 @@ bool shared_failure_defers_release(const struct core *core, uint8_t vip, uint8_t
             group_priority(core, vip, 0) >= members_entry(core, claimant, vip)->priority);
 }
 
-/* The falling checks that keep this node from relieving a holder on which a check has failed. */
+/* Returns the falling checks that stop this node from replacing a holder with a failed check. */
 static uint64_t find_obstacles(const struct core *core, uint8_t vip)
 {
     uint8_t self = core->config.self;
@@ -114,8 +114,8 @@ static uint64_t find_obstacles(const struct core *core, uint8_t vip)
     return group_fitness(core, vip).checks.falling;
 }
 
-/* The obstacles that have failed only once and have not been rerun since. A second failure confirms
- * the first, so the check then runs at its own interval. */
+/* Returns the blocking checks that have failed once and have not been rerun. After a second failure
+ * a check runs at its normal interval. */
 static uint64_t find_unconfirmed(const struct core *core)
 {
     uint64_t obstacles = 0;

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * sole: a node that no other node can replace, in mode available. Deadlines and back-offs make way
- * for a successor. Without one they would only cut the clients off, so a sole holder's addresses
- * outlive their deadlines by SOLE_NS, and a sole candidate retries a fault quickly.
+ * sole: handles a node that no other node can replace, in available mode. Deadlines and back-offs
+ * exist to make way for a successor; without one they would only cut off the clients. A sole
+ * holder's addresses therefore outlive their deadlines by SOLE_NS, and a sole candidate retries a
+ * fault quickly.
  *
- * A successor may appear while the sole holder is stalled or killed. It knows from the holder's
- * last record that the addresses may still be there, and probes before it claims [SPEC R48, R49].
+ * A successor may appear while the sole holder is stalled or killed. The holder's last record tells
+ * it that the addresses may still exist, so it probes before it claims [SPEC R48, R49].
  */
 #include "sole.h"
 
@@ -18,12 +19,12 @@
 #include "timing.h"
 #include "voting.h"
 
-/* Between two tries after a fault: none, then this, doubled each time up to the limit. */
+/* The first retry after a fault is immediate. The delay then starts here, and doubles. */
 #define RETRY_FIRST_NS (125 * NS_PER_MS)
 #define RETRY_MAX_NS   (2 * NS_PER_S)
 
-/* Goes by the node's own record, since it acts on its own view. A standby is ready only for a
- * group's leading VIP, but takes the others too [SPEC R54]. */
+/* Does the node's record show it ready for the VIP's group? A standby is ready only for the leading
+ * VIP, but takes the others too [SPEC R54]. */
 static bool is_ready(const struct core *core, uint8_t vip, uint8_t node)
 {
     for (uint64_t left = group_vips(core, vip); left != 0; left &= left - 1) {
@@ -35,9 +36,8 @@ static bool is_ready(const struct core *core, uint8_t vip, uint8_t node)
     return false;
 }
 
-/* Returns whether the node could not wait if it became ready during a stall: it runs an earlier
- * release [SPEC D9], it cannot probe a routed VIP, or it would have the role, such as that of the
- * primary, while clients stayed here. */
+/* Would the node take over at once if it became ready during a stall? It would if it runs an
+ * earlier release [SPEC D9], cannot probe because the VIP is routed, or must follow a role. */
 static bool would_not_wait(const struct core *core, uint8_t vip, uint8_t node)
 {
     const struct core_vip *config = &core->config.vips[vip];
@@ -68,7 +68,7 @@ void sole_step(struct core *core, uint8_t vip)
     bool is_so = is_sole(core, vip);
     core->dirty |= core->mute && is_so != sole->is_so; /* see own_is_missed() */
     sole->is_so = is_so;
-    /* A wait for the holder's silence to be confirmed is part of every failover [SPEC R75]. */
+    /* Waiting for link probes is part of any failover, so readiness is unchanged [SPEC R75]. */
     if (arbiter->linkprobe.waits != REASON_NONE) {
         return;
     }
@@ -76,8 +76,8 @@ void sole_step(struct core *core, uint8_t vip)
     sole->ready_since = stands_by ? mono_min(sole->ready_since, core->now) : MONO_NEVER;
 }
 
-/* A standby that gets no heartbeats is not ready only because this node replies on the link [SPEC
- * R76]. It probes once per interval. */
+/* A standby that gets no heartbeats probes the link once per interval. It is not ready only because
+ * this node replies, so it still counts as a successor [SPEC R76]. */
 void sole_probed(struct core *core, uint8_t vip, uint8_t node)
 {
     const struct record_vip *entry = members_entry(core, node, vip);
@@ -137,8 +137,8 @@ bool sole_is_told(const struct core *core)
     return false;
 }
 
-/* RECORD_SOLE names no VIP. It was not about this one if the author had heard for two slow beats
- * that this node is ready. */
+/* Might the node have been the sole holder of this VIP? RECORD_SOLE names no VIP, but it does not
+ * apply if the node had known for two slow beats that this node is ready. */
 static bool was_sole(const struct core *core, uint8_t vip, uint8_t node)
 {
     const struct member *member = &core->members[node];
@@ -153,7 +153,7 @@ bool sole_may_linger(const struct core *core, uint8_t vip)
     uint8_t holder = core->arbiters[vip].holder;
     for (uint8_t node = 0; !lease_is_needed(core, vip) && node < core->config.node_count; node++) {
         const struct member *member = &core->members[node];
-        /* Twice the time leaves room for the author's deadline and for a late kernel. */
+        /* Doubling SOLE_NS allows for the node's own deadline and for a slow kernel. */
         if (member->state == MEMBER_DEAD && (holder == node || holder == NODE_NONE) &&
             mono_elapsed(core->now, member->heard) < 2 * SOLE_NS && was_sole(core, vip, node)) {
             return true;
@@ -177,7 +177,7 @@ static bool is_unserved(const struct core *core, uint8_t vip)
 struct mono sole_retry_at(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
-    /* With these reasons some host has the address, and its end is noticed [SPEC R66]. */
+    /* Another host has the address; its release is detected separately [SPEC R66]. */
     if (reason_has_mac(arbiter->reason) || arbiter->reason == REASON_FOREIGN_OWNER ||
         !is_unserved(core, vip)) {
         return arbiter->retry_at;

@@ -4,15 +4,15 @@
 
 #include "state.h"
 
-/* Finds out whether another node could take the VIP. Runs before each decision about it. */
+/* Determines whether another node could take the VIP. Runs before each decision on the VIP. */
 void sole_step(struct core *core, uint8_t vip);
 /* Notes that `node` has probed the link for a VIP that this node holds [SPEC R74]. */
 void sole_probed(struct core *core, uint8_t vip, uint8_t node);
-/* Does the keeper need a new order for any VIP? A heartbeat has to go with it. */
+/* Is ACTION_SOLE due for any VIP? A heartbeat must accompany it. */
 bool sole_is_urgent(const struct core *core);
-/* Gives that order for one VIP, after the heartbeat's deadline. */
+/* Emits ACTION_SOLE for the VIP if due. Call after the heartbeat's ACTION_DEADLINE. */
 void sole_order(struct core *core, uint8_t vip);
-/* Does the own record have to say RECORD_SOLE? */
+/* Must this node's record have RECORD_SOLE set? */
 bool sole_is_told(const struct core *core);
 /* May a silent sole holder still have the addresses? [SPEC R49] */
 bool sole_may_linger(const struct core *core, uint8_t vip);

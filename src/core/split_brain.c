@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * split_brain: detects other holders of a VIP, and resolves that as soon as the holders hear each
- * other [SPEC R67, R68].
+ * split_brain: detects a second holder of a VIP, and resolves the conflict as soon as the two hear
+ * each other [SPEC R67, R68].
  */
 #include "split_brain.h"
 
@@ -28,14 +28,14 @@ static bool is_outvoted(const struct core *core, uint8_t node)
     return is_heard && !core->members[node].hears_me;
 }
 
-/* A node that receives nothing serves no client. Earlier releases do not say so, but their list of
- * unheard nodes shows it [SPEC R68, R78]. */
+/* Does the node receive nothing, and so serve no client? Earlier releases do not report that, but
+ * their list of missing nodes shows it [SPEC R68, R78]. */
 bool split_brain_is_deaf(const struct core *core, uint8_t node)
 {
     return members_receiving(core, BIT(node)) == 0 || is_outvoted(core, node);
 }
 
-/* Other live holders, except those that receive nothing. */
+/* Returns the other live holders that are not deaf. */
 static uint64_t serving(const struct core *core, uint8_t vip)
 {
     uint64_t ret = members_in(core, vip, IN_STATE(VIP_HOLDING)) & ~BIT(core->config.self);
@@ -49,7 +49,7 @@ static uint64_t serving(const struct core *core, uint8_t vip)
 /*
  * Releases the VIP if a lower-ranked holder has not yielded within 4 T, because that holder
  * evidently does not hear this node. This node then does not preempt while that holder lists it as
- * unheard [SPEC R68].
+ * missing [SPEC R68].
  */
 void split_brain_judge_deafness(struct core *core, uint8_t vip)
 {
@@ -103,10 +103,9 @@ static void report_split_brain(struct core *core, uint8_t vip, uint64_t holds, u
 }
 
 /*
- * Live nodes that hold the VIP beside this one. Whenever one of them appears, disappears, releases
- * the VIP or comes back unseen, neighbours may have cached its MAC address: this node announces the
- * VIP again. It does so once more when the successor's name goes from a record, because the VIP may
- * have been released twice meanwhile [SPEC R67].
+ * Tracks the contenders for a VIP. Whenever one appears, disappears, releases the VIP or returns,
+ * neighbours may have cached its MAC, so this node announces the VIP again. It also does so when a
+ * record stops reporting a release, because a second one may have gone unseen [SPEC R67].
  */
 void split_brain_look(struct core *core, uint8_t vip)
 {
@@ -123,7 +122,7 @@ void split_brain_look(struct core *core, uint8_t vip)
         if (node == core->config.self || !members_is_live(core, node)) {
             continue;
         }
-        seen |= BIT(node); /* it may have held the VIP until a reload took it away */
+        seen |= BIT(node); /* even without an entry: a reload may have removed the VIP */
         if (entry == NULL) {
             continue;
         }
@@ -137,12 +136,11 @@ void split_brain_look(struct core *core, uint8_t vip)
     arbiter->seen = seen;
     arbiter->yielded = yielded;
     arbiter->released = released;
-    /* This node may have to yield to a holder that does not hear it. That holder would not announce
-     * the VIP again, so the clients stay with it meanwhile [SPEC R68]. */
+    /* Do not announce while this node may have to yield to a holder that does not hear it. That
+     * holder would not announce again, so the clients must stay with it [SPEC R68]. */
     bool may_yield =
         !lease_is_needed(core, vip) && members_not_hearing(core, serving(core, vip)) != 0;
-    /* A holder whose reception has just returned listens until it has heard the other holder, and
-     * announces the VIP when it stops [SPEC R78]. */
+    /* A holder that was deaf stays quiet until it has heard the other holder [SPEC R78]. */
     if ((contenders | yielded) != 0 && split_brain_better(core, vip) == NODE_NONE) {
         arbiter->listens = (struct mono){0};
     }
@@ -162,8 +160,8 @@ void split_brain_forget(struct core *core, uint8_t node)
     }
 }
 
-/* Three records are enough to claim, hold and release a VIP. If the node's record already reported
- * a release, it looks the same afterwards, so that release counts as new [SPEC R67]. */
+/* Handles `missed` lost records. Three are enough to claim, hold and release a VIP. If the node had
+ * already reported a release, its record looks unchanged, so assume a new one [SPEC R67]. */
 void split_brain_skip(struct core *core, uint8_t node, uint64_t missed)
 {
     for (uint8_t vip = 0; missed >= 3 && vip < core->config.vip_count; vip++) {
@@ -224,10 +222,9 @@ uint64_t split_brain_of(const struct core *core, uint8_t node)
 }
 
 /*
- * A node says directly that it claims or holds a VIP that a third node claims or holds too. If the
- * two have just lost each other, neither has missed a heartbeat yet. So this node sends each of
- * them the other's record, unasked: at once, and with each heartbeat from then on, because a
- * datagram may be lost; but not with every question of a claimant [SPEC R13].
+ * Introduces two contenders to each other, because they may have lost contact too recently to have
+ * missed a heartbeat. Each gets the other's record at once, and again with every heartbeat in case
+ * of loss, but not with every probe of a claimant [SPEC R13].
  */
 void split_brain_introduce(struct core *core, uint8_t node, bool straight, bool is_new)
 {

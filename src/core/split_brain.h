@@ -10,10 +10,9 @@ void split_brain_look(struct core *core, uint8_t vip);
 uint8_t split_brain_better(const struct core *core, uint8_t vip);
 bool split_brain_is_deaf(const struct core *core, uint8_t node);
 void split_brain_forget(struct core *core, uint8_t node);
-/* Notes that this many records of the node have not arrived before its newest one. */
 void split_brain_skip(struct core *core, uint8_t node, uint64_t missed);
 void split_brain_judge_deafness(struct core *core, uint8_t vip);
-/* Live nodes, beside this one, that claim or hold what that one claims or holds. */
+/* Returns the other live peers that claim or hold a VIP that `node` claims or holds. */
 uint64_t split_brain_of(const struct core *core, uint8_t node);
 void split_brain_answer(struct core *core, uint8_t node);
 void split_brain_introduce(struct core *core, uint8_t node, bool straight, bool is_new);

@@ -12,16 +12,15 @@
 #include "voting.h"
 
 /*
- * A link that goes down takes the kernel's neighbour entries along. The kernel asks for
- * them once per second and keeps the datagrams meanwhile. So silence just after a link's return
- * does not show that nobody holds a VIP, and a peer that is heard may still be about to take it
- * [SPEC R40].
+ * When a link goes down, the kernel drops its neighbour entries. It then resolves them once per
+ * second, and queues datagrams meanwhile. Silence just after a link's return therefore does not
+ * prove that a VIP is vacant, and a peer that is heard may still be about to take it [SPEC R40].
  */
 
 /* The next ARP request may be a second away, the switch may drop it, and the timer is coarse. */
 #define RESOLVE_NS (2200 * NS_PER_MS)
 
-/* A driver may poll the carrier once per second, and the kernel may tell of it a second later. */
+/* A driver may poll the carrier once per second, and the kernel may report it a second later. */
 #define NOTICE_NS (2 * NS_PER_S)
 
 void start_lose_link(struct core *core, uint8_t vip)
@@ -45,33 +44,32 @@ static void rejoin_begin(struct core *core, uint8_t vip)
     uint64_t down_ns = mono_elapsed(core->now, rejoin->down);
     rejoin->down = (struct mono){0};
     if (core->arbiters[vip].asking.runs && down_ns < timing_detection(core->config.interval_ns)) {
-        return; /* a link that flickers must not wait for ever */
+        return; /* a flapping link must not extend the wait forever */
     }
-    /* Votes keep a second holder out without any wait. */
+    /* In quorum mode, votes prevent a second holder without waiting. */
     bool waits = core->size > 1 && !lease_is_needed(core, vip);
     rejoin->resolved = mono_add(core->now, waits ? RESOLVE_NS : 0);
 }
 
-/* The hello has ended. */
 static void rejoin_end(struct core *core, uint8_t vip)
 {
     core->arbiters[vip].rejoin.is_lost &= core->arbiters[vip].link_down || core->mute;
 }
 
-/* May the kernel still be looking for its neighbours? */
+/* May the kernel still be resolving its neighbours? */
 static bool rejoin_is_recent(const struct core *core, uint8_t vip)
 {
     return mono_before(core->now, core->arbiters[vip].rejoin.resolved);
 }
 
-/* Does a record or an answer of the node date from the hello? */
+/* Has the node sent a record or a reply since the VIP's hello began? */
 static bool has_spoken(const struct member *member, const struct arbiter *arbiter)
 {
     return member->has_record &&
            !mono_before(mono_max(member->heard, member->answered), arbiter->asking.since);
 }
 
-/* Has the node answered since the hello began, or has a possible relay that it hears directly? */
+/* Has the node, or a possible relay to it, replied since the VIP's hello began? */
 static bool is_reached(const struct core *core, uint8_t node, const struct arbiter *arbiter)
 {
     const struct record *record = &core->members[node].record;
@@ -85,7 +83,7 @@ static bool is_reached(const struct core *core, uint8_t node, const struct arbit
     return false;
 }
 
-/* Could the node hold the VIP, or take it at any moment, though no record that counts says so? */
+/* Might the node hold the VIP, or be about to, without this node knowing? */
 static bool is_missed(const struct core *core, uint8_t vip, uint8_t node)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -123,29 +121,27 @@ static bool rejoin_waits(const struct core *core, uint8_t vip)
     return rejoin_is_recent(core, vip) && (misses || (was_long && !hears));
 }
 
-/* The pause doubles each round, so these outlast a hello at half the cost. */
+/* The pause doubles each round, so six rounds outlast a hello at half the cost. */
 #define GREETING_ROUNDS 6
 
-/* Hellos to so many nodes that start together would overload them [SPEC J16]. */
+/* With more than CROWD unknown nodes, repeat rounds probe only CROWD_TURNS of them [SPEC J16]. */
 #define CROWD       16U
 #define CROWD_TURNS 4U
 
-/* The rounds of a hello are spread over all of it: a path that heals meanwhile is used [SPEC R40].
- */
+/* Rounds are spread over the whole hello, so that a path that recovers is used [SPEC R40]. */
 static uint64_t spacing_ns(const struct core *core)
 {
     return timing_detection(core->config.interval_ns) / ROUNDS;
 }
 
-/* Twelve rounds of questions and challenges to every node; they end early when all have been heard.
- */
+/* Starts a hello: up to twelve rounds of probes and challenges, until all peers have replied. */
 void start_hello(struct core *core)
 {
     if (core->phase == PHASE_HELLO && core->phase_rounds == 0) {
         return;
     }
     if (core->phase > PHASE_SERVING) {
-        return; /* a node that stops needs no hello */
+        return; /* a stopping node needs no hello */
     }
     core->phase = PHASE_HELLO;
     core->phase_rounds = 0;
@@ -169,8 +165,8 @@ static bool asks_alone(const struct core *core)
     return false;
 }
 
-/* A hello for one VIP whose interface came back. Other VIPs go on: an unstable interface does not
- * affect those on another one [SPEC R40]. */
+/* Starts a hello for one VIP whose interface came back. An unstable interface thus does not affect
+ * VIPs on other interfaces [SPEC R40]. */
 void start_ask(struct core *core, uint8_t vip)
 {
     bool starts = core->phase == PHASE_HELLO && core->phase_rounds == 0 && !core->peer_heard;
@@ -228,8 +224,8 @@ static bool all_were_heard(const struct core *core, struct mono since)
     return true;
 }
 
-/* Probes all nodes not heard since `since`; with `again`, also through others. A crowd of unknown
- * new members is probed a few at a time [SPEC J16]. */
+/* Probes all nodes not heard since `since`; if `again`, also through relays. Many new members are
+ * probed a few at a time [SPEC J16]. */
 static void probe_all(struct core *core, struct mono since, bool again)
 {
     const uint8_t count = core->config.node_count;
@@ -295,7 +291,7 @@ static struct mono count_round(struct core *core, uint8_t vip)
     return asking->rounds == ROUNDS ? asking->until : mono_add(core->now, spacing_ns(core));
 }
 
-/* The VIPs that say hello alone share their rounds. */
+/* Runs the per-VIP hellos, which share their probe rounds. */
 static void ask(struct core *core, bool timer)
 {
     bool due = timer && mono_reached(core->now, core->ask_next);

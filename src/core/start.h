@@ -1,29 +1,25 @@
 // SPDX-License-Identifier: MIT
-/* Startup and clean shutdown of a node. */
+/* Startup and clean shutdown of a node: start.c and stop.c. */
 #ifndef CORE_START_H
 #define CORE_START_H
 
 #include "state.h"
 
-/* --- start.c --- */
-
 void start_hello(struct core *core);
 void start_ask(struct core *core, uint8_t vip);
-/* Asks these new nodes until they are heard, and leaves the others alone. */
+/* Probes only the given new nodes, until they reply. */
 void start_greet(struct core *core, uint64_t nodes);
-/* The hello of a node that could send nothing until now. */
+/* Starts a hello when this node can send again. */
 void start_unmuted(struct core *core);
-/* Must this VIP not be claimed yet? */
+/* Is a hello or discovery still delaying claims for the VIP? */
 bool start_in_hello(const struct core *core, uint8_t vip);
 void start_step(struct core *core, bool timer);
 struct mono start_deadline(const struct core *core);
 /* Notes that the VIP's interface is down, or that heartbeats cannot be sent. */
 void start_lose_link(struct core *core, uint8_t vip);
 
-/* --- stop.c --- */
-
 void stop_begin(struct core *core);
-/* Goes on with it, in the phases stopping and leaving. */
+/* Continues the shutdown, in PHASE_STOPPING and PHASE_LEAVING. */
 void stop_step(struct core *core, bool timer);
 void stop_retire(struct core *core, uint64_t vips);
 

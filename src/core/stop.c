@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * stop: the clean shutdown of a node. Everything is released first; the peers are told when the
- * kernel has confirmed it [SPEC R43].
+ * stop: the clean shutdown of a node. It releases all VIPs, and notifies the peers once the kernel
+ * has confirmed the removals [SPEC R43].
  */
 #include "start.h"
 
@@ -30,7 +30,7 @@ void stop_begin(struct core *core)
     }
 }
 
-/* Every VIP that this node released has a holder, or there is no node to hold it. */
+/* Has every VIP that the shutdown released been taken over, where a successor exists? */
 static bool all_are_served(const struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {

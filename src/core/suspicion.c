@@ -13,8 +13,8 @@
 #include "timing.h"
 #include "verify.h"
 
-/* A live suspect has nearly always replied by this round, and the failover is still some time
- * off. */
+/* The round that triggers a heartbeat. A live suspect has almost always replied by then, and there
+ * is still time before the failover. */
 #define ROUND_OF_BEAT 8U
 
 static bool holds_something(const struct core *core, uint8_t node)
@@ -51,7 +51,7 @@ static bool is_among_first(const struct core *core, uint8_t node, uint8_t suspec
     return false;
 }
 
-/* While nobody holds or claims a VIP, the elected node owes a heartbeat [SPEC R35]. */
+/* While a VIP is vacant, a heartbeat from the elected node is due sooner [SPEC R35]. */
 static struct mono vacancy_due(const struct core *core, uint8_t node, struct mono due)
 {
     const struct member *member = &core->members[node];
@@ -83,7 +83,7 @@ static bool has_relay(const struct core *core, uint8_t node)
     return false;
 }
 
-/* When the silence of a live member becomes suspicious [SPEC R30]. */
+/* Returns when a silent live member becomes suspect [SPEC R30]. */
 static struct mono member_due(const struct core *core, uint8_t node)
 {
     const struct member *member = &core->members[node];
@@ -112,8 +112,7 @@ static void begin(struct core *core, uint8_t node, enum suspicion_kind kind, uin
     }
 }
 
-/* The two best standbys of a holder are asked in the same rounds: they might have died with it
- * [SPEC R34]. */
+/* Probes a suspected holder's two best standbys too, as they may have died with it [SPEC R34]. */
 static void link_standbys(struct core *core, uint8_t holder)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -189,8 +188,8 @@ void suspicion_heard(struct core *core, uint8_t node)
     }
 }
 
-/* ICMP said that its port is closed: ask early, at most once per T; the rounds are not shortened
- * [SPEC R36]. */
+/* Starts probing early, at most once per T, after ICMP reported the node's port closed. The rounds
+ * are not shortened [SPEC R36]. */
 void suspicion_hint(struct core *core, uint8_t node)
 {
     struct member *member = &core->members[node];
@@ -224,9 +223,9 @@ static void ask_unheard(struct core *core, uint8_t node, uint8_t most)
 }
 
 /*
- * Asks two random nodes that are heard directly for the newest record of `node`; while `node` is
- * not heard directly they become its relays [SPEC R14]. One of the nodes that are not heard is
- * asked too, and one more for each of the two that is missing [SPEC R32].
+ * Requests the newest record of `node` from two random peers that are heard directly. They become
+ * its relays if it is missing [SPEC R14]. One missing peer is probed too, and one more for each of
+ * the two that does not exist [SPEC R32].
  */
 void suspicion_ask_others(struct core *core, uint8_t node)
 {
@@ -297,9 +296,9 @@ static void probe_round(struct core *core, uint8_t node)
     }
 }
 
-/* The earliest moment of death. The keeper of a holder lets the address live for one lifetime
- * after the last heartbeat, even if the questions began before that heartbeat was overdue: with
- * those about another node, or because of an ICMP message that may be forged [SPEC R32, R36]. */
+/* Returns the earliest time to declare the node dead. A holder's address lasts one lifetime after
+ * its last heartbeat, even if probing began early because of a linked suspicion or an ICMP message,
+ * which may be forged [SPEC R32, R36]. */
 static struct mono earliest_death(const struct core *core, uint8_t node)
 {
     const struct member *member = &core->members[node];
@@ -311,7 +310,7 @@ static struct mono earliest_death(const struct core *core, uint8_t node)
                                        timing_rounds(interval_ns, member));
 }
 
-/* Is there a live node that can be asked about this one? */
+/* Is there another live peer that could relay for the node? */
 static bool has_witness(const struct core *core, uint8_t node)
 {
     for (uint8_t other = 0; other < core->config.node_count; other++) {
@@ -360,8 +359,8 @@ static void advance(struct core *core, uint8_t node)
     }
     probe_round(core, node);
     if (suspicion->rounds == ROUND_OF_BEAT && holds_something(core, node)) {
-        /* The silence may be this node's own. Only a heartbeat that cannot be sent shows that, and
-         * a slow one would come after the takeover [SPEC R66]. */
+        /* This node may be the one that is cut off. Only a heartbeat that fails to send reveals
+         * that, and the next slow one would come after the takeover [SPEC R66]. */
         core->beat_next = core->now;
     }
     if (suspicion->rounds < ROUNDS) {
@@ -372,8 +371,7 @@ static void advance(struct core *core, uint8_t node)
     }
 }
 
-/* Starts the suspicion of a node that is overdue, unless its rank lets others ask first [SPEC R33].
- */
+/* Starts suspecting an overdue node. Lower-ranked nodes wait one more interval [SPEC R33]. */
 static void watch(struct core *core, uint8_t node)
 {
     struct member *member = &core->members[node];
@@ -397,7 +395,7 @@ static void watch(struct core *core, uint8_t node)
         return;
     }
     if (member->suspicion.kind == SUSPICION_LINKED) {
-        member->suspicion.kind = SUSPICION_DUE; /* its rounds go on */
+        member->suspicion.kind = SUSPICION_DUE; /* keep the rounds already sent */
         members_set_state(core, node, MEMBER_SUSPECT, REASON_SILENT);
         return;
     }

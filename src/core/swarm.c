@@ -61,7 +61,6 @@ static bool has_report(const struct core *core, uint8_t node, uint32_t *ret)
                   : members_is_live(core, node) && said->word != SWARM_REPORT_NONE;
 }
 
-/* The statements of all managers are ranked by their index in the log. */
 uint8_t swarm_speaker(const struct core *core)
 {
     uint32_t highest;
@@ -86,7 +85,7 @@ static enum availability named(const uint64_t *exceptions, uint16_t count, uint6
     return AVAILABILITY_UNKNOWN;
 }
 
-/* Does the list cover that key? It may wrap around the end. */
+/* Does the report's range of keys, which may wrap around, include `key`? */
 static bool covers(const struct record_swarm *said, uint64_t key)
 {
     if (said->word == SWARM_REPORT_WHOLE) {
@@ -100,7 +99,7 @@ static bool covers(const struct record_swarm *said, uint64_t key)
     return first <= last ? key >= first && key <= last : key >= first || key <= last;
 }
 
-/* What the manager says of this node, or UNKNOWN. */
+/* Returns this node's availability according to that manager, or AVAILABILITY_UNKNOWN. */
 static enum availability heard_from(const struct core *core, uint8_t node)
 {
     const struct swarm_report *own = &core->swarm.report;
@@ -151,7 +150,7 @@ static void become(struct core *core, enum availability availability, uint8_t sa
     core->dirty = true;
 }
 
-/* Finds two managers that differ, and for how long. */
+/* Finds two managers whose log indexes differ, and tracks for how long. */
 static void compare_reports(struct core *core)
 {
     struct swarm *swarm = &core->swarm;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * tally: until when this node may hold a VIP in mode quorum, by the votes that it has [SPEC R95,
- * R96].
+ * tally: computes from the votes how long a VIP may be held in quorum mode [SPEC R95, R96].
  */
 #include "voting.h"
 
@@ -50,8 +49,7 @@ struct mono tally_until(const struct core *core, uint8_t vip)
     return mono_add(core->now, left_ns / SLEW_DENOMINATOR * SLEW_NUMERATOR);
 }
 
-/* Is enough of the lease left for an addition? The keeper may be late by the time of a removal
- * [SPEC R96]. */
+/* Is enough of the lease left to add the address, even if the keeper is late? [SPEC R96] */
 bool tally_is_sure(const struct core *core, uint8_t vip)
 {
     const struct core_vip *config = &core->config.vips[vip];
@@ -61,7 +59,7 @@ bool tally_is_sure(const struct core *core, uint8_t vip)
     return mono_before(mono_add(core->now, worth_ns + ADD_NS), until);
 }
 
-/* Is it time to release, before the keeper does? */
+/* Is it time to release the VIP, just before the keeper's deadline? */
 bool tally_is_ending(const struct core *core, uint8_t vip)
 {
     return mono_reached(mono_add(core->now, tally_early_ns(core, vip)), core->arbiters[vip].until);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * timing: every span of the protocol as a function of T, the interval of the node that is judged.
- * The floors keep a short T from being shorter than the stalls of an ordinary machine [SPEC R3].
+ * timing: the durations of the protocol, as functions of T, the interval of the node concerned.
+ * Lower bounds keep them longer than the stalls of an ordinary machine [SPEC R3].
  */
 #include "timing.h"
 
@@ -19,8 +19,9 @@ static uint64_t shortest(uint64_t a, uint64_t b)
 }
 
 /*
- * How long after the promised time a node is suspected. 4 rttvar covers a far peer's jitter, but no
- * more than 2 srtt: on a LAN one stalled answer must not blunt the detection for minutes.
+ * Returns how late a heartbeat may be before its node is suspected. 4 rttvar covers a distant
+ * peer's jitter. It is capped at 2 srtt, so that one delayed reply on a LAN does not slow detection
+ * for minutes.
  */
 uint64_t timing_grace(uint64_t interval_ns, const struct member *member)
 {
@@ -50,13 +51,13 @@ static struct haste haste_with(const struct member *member)
     return (says & RECORD_FAST) != 0 ? (struct haste){29, 45} : (struct haste){16, 75};
 }
 
-/* Between two rounds of questions about a node. */
+/* Returns the time between two probe rounds. */
 uint64_t timing_round(uint64_t interval_ns, const struct member *member)
 {
     return longest(interval_ns / haste_with(member).rounds_per_interval, ROUND_MIN_NS);
 }
 
-/* After the last round: long enough for its answer to come back. */
+/* Returns the wait for replies after the last round. */
 uint64_t timing_last_wait(uint64_t interval_ns, const struct member *member)
 {
     uint64_t round_trips_ns = member != NULL && member->samples > 0 ? 2 * member->srtt_ns : 0;
@@ -71,7 +72,7 @@ uint64_t timing_rounds(uint64_t interval_ns, const struct member *member)
     return longest(least_ns, rounds_ns + timing_last_wait(interval_ns, member));
 }
 
-/* From this node's last heartbeat until others may take over: 1.7 T where no floor is reached. */
+/* Returns the time from this node's last heartbeat until peers may take over: normally 1.7 T. */
 uint64_t timing_lifetime(uint64_t interval_ns)
 {
     return interval_ns + timing_grace(interval_ns, NULL) + timing_rounds(interval_ns, NULL);
@@ -83,26 +84,26 @@ uint64_t timing_detection(uint64_t interval_ns)
     return interval_ns + timing_grace(interval_ns, NULL) + ROUNDS * timing_spacing(interval_ns);
 }
 
-/* Heartbeat of a node that holds nothing. */
+/* Returns the slow beat: the heartbeat interval of a node that holds nothing. */
 uint64_t timing_slow(uint64_t interval_ns, uint8_t node_count)
 {
     uint64_t factor = longest(10, 2 * (uint64_t)node_count);
     return shortest(interval_ns * factor, longest(5 * NS_PER_S, 10 * interval_ns));
 }
 
-/* Between two questions of a claimant to the holder. */
+/* Returns the time between a claimant's probes of the holder. */
 uint64_t timing_claim_spacing(uint64_t interval_ns)
 {
     return longest(interval_ns / 20, 2 * NS_PER_MS);
 }
 
-/* Between two questions to a voter that does not answer. */
+/* Returns the time between requests to a silent voter. */
 uint64_t timing_ask_spacing(uint64_t interval_ns)
 {
     return longest(interval_ns / 8, 2 * NS_PER_MS);
 }
 
-/* 10 s, doubled with every failure in a row, at most 5 min. */
+/* Returns the back-off after `count` consecutive failures: 10 s, doubling up to 5 min. */
 uint64_t timing_backoff(uint32_t count)
 {
     uint64_t backoff_ns = 10 * NS_PER_S;

@@ -4,7 +4,7 @@
 
 #include "state.h"
 
-/* Heartbeats in a row that a node has to miss if no probe can reach it [SPEC R30]. */
+/* Consecutive missed heartbeats before suspecting a node that no probe can reach [SPEC R30]. */
 #define MISSED_BEATS 3U
 
 #define ROUNDS            12U

@@ -13,10 +13,10 @@
 #include "own.h"
 #include "random.h"
 
-/* The holder has announced itself four times by then [SPEC R80]. */
+/* The delay before the first probe. A new holder has sent four announcements by then [SPEC R80]. */
 #define FIRST_NS NS_PER_S
 
-/* An answer takes no longer on one link, busy machines included. */
+/* The timeout for a reply on the link, which allows for busy machines. */
 #define ANSWER_NS NS_PER_S
 
 /* Consecutive unanswered probes until a holder is unverified. */
@@ -28,14 +28,14 @@
 /* How long a drained node waits for a routed VIP to reach its new holder. */
 #define AWAITED_NS (60 * NS_PER_S)
 
-/* Returns a random delay, without consuming numbers of the generator for challenges. */
+/* Returns a random delay, without advancing the generator used for challenges. */
 static uint64_t spread(const struct core *core, uint8_t vip, uint64_t span_ns)
 {
     return random_siphash(core->random_key, core->now.ns ^ (uint64_t)vip << 56) % span_ns;
 }
 
-/* If the new holder does not report its assignment, only a probe can end `drain --wait` [SPEC E3].
- */
+/* Is `drain --wait` waiting? If the holder reports no assignment, only a probe ends it [SPEC
+ * E3]. */
 static bool is_awaited(const struct core *core, uint8_t vip)
 {
     return core->config.vips[vip].routed &&
@@ -66,12 +66,12 @@ static uint32_t holder_to_verify(const struct core *core, uint8_t vip)
     if (!is_standby || !can_ask || holder == NODE_NONE || holder == core->config.self) {
         return ID_NONE;
     }
-    /* The last reported holder may have released the VIP already, with no other holder yet. During
-     * a reload of the cluster a holder may not have all addresses yet. */
+    /* The last reported holder may have released the VIP already. While a reload rolls out, a
+     * holder may also lack some of the addresses. */
     const struct record_vip *entry = members_entry(core, holder, vip);
     bool holds = entry != NULL && entry->state == VIP_HOLDING && members_is_live(core, holder) &&
                  entry->addresses == core->config.vips[vip].addresses;
-    /* A cloud's API takes seconds, and until then a miss is no fault [SPEC E3]. */
+    /* A cloud's API takes seconds, so probes are expected to fail until it is done [SPEC E3]. */
     if (holds && core->config.vips[vip].routed && entry->assigned == ASSIGNED_PENDING) {
         return ID_NONE;
     }
@@ -115,7 +115,7 @@ static void set_result(struct core *core, uint8_t vip, enum verified result)
     }
 }
 
-/* Another holder: forgets what is known of the former one. */
+/* Starts verifying a new holder. */
 static void begin(struct core *core, uint8_t vip, uint32_t holder)
 {
     struct verify *verify = &core->verifies[vip];
@@ -140,7 +140,7 @@ static void rest(struct core *core, uint8_t vip, enum verified result)
     verify->next = mono_add(core->now, spacing(core, vip));
 }
 
-/* Silence proves nothing where a firewall may drop pings: all of them, or those to this address. */
+/* Might a firewall drop all pings, or those to this address? Silence then proves nothing. */
 static bool may_be_filtered(const struct verify *verify)
 {
     return (verify->pings & BIT(PING_NODE_REPLIED)) == 0 ||
@@ -209,7 +209,7 @@ void verify_frame(struct core *core, const struct event *event, uint64_t mac)
         rest(core, vip, VERIFIED_YES);
     } else if (event->frame.is_gateway || (core->members[holder].links_told & BIT(vip)) == 0) {
         verify->is_proxied = true;
-    } /* else the MAC of another host: R82 judges it */
+    } /* any other MAC is left to conflict.c [SPEC R82] */
 }
 
 void verify_ping(struct core *core, const struct event *event)
@@ -223,7 +223,7 @@ void verify_ping(struct core *core, const struct event *event)
         event->ping.address != verify->turn) {
         return;
     }
-    /* An earlier release does not confirm, nor does a holder that has the VIP on a link. */
+    /* Earlier releases do not confirm pings, nor does a holder that has the VIP on a link. */
     bool confirms = member->record.epoch != 0 && member->macs[vip] == MAC_NONE;
     uint64_t needed = BIT(PING_VIP_REPLIED) | (confirms ? BIT(PING_CONFIRMED) : 0);
     verify->pings |= (uint8_t)BIT(event->ping.news);

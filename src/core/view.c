@@ -159,11 +159,6 @@ bool core_is_in_hello(const struct core *core, uint8_t vip)
     return start_in_hello(core, vip);
 }
 
-/*
- * Which nodes would serve a VIP if its holder failed now. Status reports this; the
- * election does not depend on it.
- */
-
 struct standby_view core_view_standbys(const struct core *core, uint8_t vip)
 {
     ASSERT(vip < core->config.vip_count);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * vip: everything that changes one VIP: another state, an order to the keeper, a release, a fault,
- * and an announcement to the neighbours [SPEC R62, R64, R80].
+ * vip: the operations on one VIP: state changes, orders to the keeper, releases, faults and
+ * announcements [SPEC R62, R64, R80].
  */
 #include "vip.h"
 
@@ -51,7 +51,6 @@ bool vip_is_being_freed(const struct core *core, uint8_t vip)
     return freed.ns != 0 && mono_elapsed(core->now, freed) < FREED_NS;
 }
 
-/* The only place that changes a VIP's state. */
 void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum reason reason)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -136,7 +135,6 @@ void vip_retain_former_deadlines(struct core *core)
     }
 }
 
-/* Keeps the previous deadline, because no heartbeat goes out with this request. */
 void vip_put_back(struct core *core, uint8_t vip)
 {
     struct action *action = outbox_action(core, ACTION_ADDRESS_ADD);
@@ -168,8 +166,7 @@ void vip_take_away(struct core *core, uint8_t vip)
     vip_order(core, vip, ACTION_ADDRESS_REMOVE);
 }
 
-/* Gives the VIP up to `to` (or NODE_NONE); it is released when the kernel has confirmed the
- * removal. */
+/* Starts releasing the VIP to `to`, or NODE_NONE. The kernel's confirmation completes it. */
 void vip_release(struct core *core, uint8_t vip, uint8_t to, enum reason reason)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -218,10 +215,8 @@ void vip_announce_again(struct core *core, uint8_t vip)
     vip_announce(core, vip);
 }
 
-/*
- * A logical clock that each new holder of a routed VIP advances [SPEC E1]. A dead holder's
- * route stays at the router until its BGP session times out, so the new route has to be better.
- */
+/* The epoch is a logical clock that each new holder of a routed VIP advances [SPEC E1]. A dead
+ * holder's route stays until its BGP session times out, so the new route must outrank it. */
 
 void vip_epoch_heard(struct core *core, uint8_t node)
 {

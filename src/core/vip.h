@@ -13,7 +13,8 @@ void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum re
 bool vip_is_overdue(const struct core *core, uint8_t vip);
 void vip_extend_deadline(struct core *core, uint8_t vip);
 void vip_retain_former_deadlines(struct core *core);
-/* Puts back what another program removed, with the former deadline [SPEC R69]. */
+/* Restores addresses that another program removed. The deadline stays, because no heartbeat goes
+ * out with this request [SPEC R69]. */
 void vip_put_back(struct core *core, uint8_t vip);
 void vip_order(struct core *core, uint8_t vip, enum action_type type);
 void vip_take_away(struct core *core, uint8_t vip);
@@ -21,9 +22,9 @@ void vip_release(struct core *core, uint8_t vip, uint8_t to, enum reason reason)
 void vip_fault(struct core *core, uint8_t vip, enum reason reason, int32_t error);
 void vip_announce(struct core *core, uint8_t vip);
 void vip_announce_again(struct core *core, uint8_t vip);
-/* Learns from a newer record of that node. */
+/* Advances the epoch to that of the node's record, if higher. */
 void vip_epoch_heard(struct core *core, uint8_t node);
-/* Sets the epoch of the tenure that begins now. */
+/* Assigns a new epoch when this node takes a routed VIP. */
 void vip_epoch_begin(struct core *core, uint8_t vip);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * voter: the promises of this node's vote for VIPs in mode quorum, and its answers. A node that
- * claims or holds a VIP asks with its heartbeats: its newest record is the claim [SPEC R91..R94].
+ * voter: promises this node's vote for VIPs in quorum mode. A claimant or holder requests votes
+ * with its heartbeats, and its newest record is the claim [SPEC R91..R94].
  */
 #include "voting.h"
 
@@ -12,8 +12,8 @@
 
 #define REFUSED_REST_NS NS_PER_S
 
-/* A reload to a shorter lease leaves the limit alone: the holder may not have been reloaded yet,
- * and the note for the next run still covers the longer lease [SPEC R92, R99]. */
+/* Raises the limit on promised leases. A reload never lowers it, because the holder may not have
+ * reloaded yet, and the saved state still covers the longer lease [SPEC R92, R99]. */
 void voter_configure(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
@@ -71,8 +71,7 @@ static struct vote vote_for(struct core *core, uint8_t vip, uint8_t node)
         return vote_of(core, vip, VERDICT_ABSTAINED,
                        mono_elapsed(core->abstain_until, core->vote_now));
     }
-    /* No other node may have an address that may still be in this node's kernel, even if its own
-     * promise has ended. */
+    /* While the address may still be in this node's kernel, no other node gets the vote. */
     if (node != core->config.self && own_may_hold(core, vip)) {
         vote = vote_of(core, vip, VERDICT_PROMISED, core->config.interval_ns);
         vote.holder = core->config.nodes[core->config.self].id;
@@ -101,12 +100,12 @@ static void say(struct core *core, uint8_t peer, const struct vote *vote)
     grant->votes[grant->vote_count++] = *vote;
 }
 
-/* Answers a direct question of a node with this node's votes on its claims [SPEC R91]. */
+/* Replies to a peer's probe with this node's votes on its claims [SPEC R91]. */
 void voter_answer(struct core *core, uint8_t peer)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         const struct record_vip *entry = members_entry(core, peer, vip);
-        /* An address that is not gone yet is defended like one that is held [SPEC R46]. */
+        /* A releasing node may still have the address, so it keeps its votes [SPEC R46]. */
         bool releases = entry != NULL && entry->state == VIP_RELEASING;
         if (lease_is_needed(core, vip) && (releases || is_claimed_by(core, vip, peer))) {
             struct vote vote = vote_for(core, vip, peer);
@@ -162,7 +161,7 @@ static void pass_on(struct core *core, uint8_t vip)
     }
 }
 
-/* The VIPs that are neither in standby nor in fault in a node's record. */
+/* Returns the bitmask of VIPs that the node's record claims, holds or is releasing. */
 uint32_t voter_busy(const struct core *core, uint8_t node)
 {
     uint32_t busy = 0;

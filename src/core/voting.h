@@ -1,39 +1,34 @@
 // SPDX-License-Identifier: MIT
-/* Mode quorum: leases, voters and votes [SPEC R90..R105]. */
+/* Quorum mode: lease.c, electorate.c, tally.c, voter.c and candidate.c [SPEC R90..R105]. */
 #ifndef CORE_VOTING_H
 #define CORE_VOTING_H
 
 #include "state.h"
-
-/* --- lease.c --- */
 
 #define LEASE_MAJORITY(voters) ((uint8_t)((voters) / 2 + 1))
 bool lease_is_promised(const struct promise *promise, struct mono vote_now);
 uint64_t lease_rest(const struct promise *promise, struct mono vote_now);
 /* Promises the vote to the claim, if it is free or already this claimant's. */
 bool lease_promise(struct promise *promise, const struct claim *claim, struct mono vote_now);
-/* A record says that the VIP was released. True if that ends the promise. */
+/* Handles a release. Returns true if it ends the promise. */
 bool lease_free(struct promise *promise, const struct claim *release);
-/* The part of a lease that is reserved for a late keeper and a slow kernel. */
+/* Returns the part of a lease that is reserved for a late keeper and a slow kernel. */
 uint64_t lease_removal(uint64_t lease_ns);
 uint64_t lease_usable(uint64_t lease_ns);
 void lease_begin(struct lease *lease, uint64_t first_seq);
 void lease_grant(struct lease *lease, uint8_t voter, struct mono sent);
-/* When the newest claim that a majority of so many voters has granted was sent; 0: none. */
+/* Returns the send time of the newest claim granted by a majority of `voters`; 0 if none. */
 struct mono lease_sent(const struct lease *lease, uint8_t voters);
 /* Like lease_sent(), for `needed` voters of `set`, and counting grants in the former set too. */
 struct mono lease_sent_of(const struct lease *lease, uint64_t set, uint8_t needed);
-/* When this voter granted the newest claim, in whichever set it counts; 0: never. */
+/* Returns the send time of the newest claim that the voter granted in either set; 0 if none. */
 struct mono lease_granted(const struct lease *lease, uint8_t voter);
 /* Returns how long a clock that is 1 % fast must wait for a lease on a clock that is 1 % slow. */
 uint64_t lease_real(uint64_t lease_ns);
-/* Returns the end of a lease granted for a claim sent at `sent`, by the claimant's clock; 0:
- * none. */
+/* Returns the end of the lease for a claim sent at `sent`, by the claimant's clock; 0 if none. */
 struct mono lease_end(struct mono sent, uint64_t lease_ns);
 bool lease_is_used(const struct core *core);
 bool lease_is_needed(const struct core *core, uint8_t vip);
-
-/* --- electorate.c --- */
 
 void electorate_init(struct core *core);
 /* Prepares for `next`, before it replaces core->config. */
@@ -42,33 +37,31 @@ void electorate_reload(struct core *core, const struct core_config *next,
 void electorate_heard(struct core *core, uint8_t node);
 void electorate_step(struct core *core);
 struct mono electorate_deadline(const struct core *core);
-/* Hash of the set in which this node's vote counts for a claim of `peer` [SPEC R102]. */
+/* Returns the hash of the voter set in which this node votes for `peer` [SPEC R102]. */
 uint32_t electorate_told(const struct core *core, uint8_t peer);
 bool electorate_is_known(const struct core *core, uint32_t hash);
 void electorate_grant(const struct core *core, struct lease *lease, const struct ballot *ballot);
-/* When the newest claim was sent that enough voters have granted [SPEC R101]; 0: none. */
+/* Returns the send time of the newest claim with enough votes, or 0 [SPEC R101]. */
 struct mono electorate_sent(const struct core *core, const struct lease *lease);
-/* Return the former voters of an unfinished change, and their majority; otherwise 0. */
+/* During a change these return the former voters and the size of their majority; otherwise 0. */
 uint64_t electorate_former(const struct core *core);
 uint8_t electorate_former_needed(const struct core *core);
-/* How many votes are needed: of the larger set, while it changes. */
+/* Returns the number of votes needed; during a change, for the larger set. */
 uint8_t electorate_needed(const struct core *core);
 /* Would the votes of these nodes be enough? */
 bool electorate_is_majority(const struct core *core, uint64_t nodes);
 /* Would a majority refuse the lease that `node` claims for the VIP? Judged by the leases in the
  * records of the live voters [SPEC R93]. */
 bool electorate_would_refuse(const struct core *core, uint8_t vip, uint8_t node);
-/* Might `claimant` be unable to count a majority, because the others vote in another set of voters
- * than its own? Judged by the votes for this node, which holds a VIP [SPEC R105]. */
+/* Might `claimant` miss a majority because the others vote in a different voter set? Judged by the
+ * votes for this node as the holder [SPEC R105]. */
 bool electorate_is_divided(const struct core *core, uint8_t claimant);
 
-/* --- tally.c --- */
-
-/* A node releases that long before its keeper would have to. */
+/* Returns how long before the keeper's deadline a holder releases. */
 uint64_t tally_early_ns(const struct core *core, uint8_t vip);
-/* The end of the lease, by the claimant's clock. */
+/* Returns the end of the lease, by the claimant's clock. */
 struct mono tally_end(const struct core *core, uint8_t vip);
-/* Has a majority answered the last heartbeat? */
+/* Has a majority granted the last heartbeat? */
 bool tally_is_answered(const struct core *core, uint8_t vip);
 uint8_t tally_needed(const struct core *core, uint8_t vip);
 uint8_t tally_granted(const struct core *core, uint8_t vip);
@@ -76,20 +69,15 @@ bool tally_is_sure(const struct core *core, uint8_t vip);
 struct mono tally_until(const struct core *core, uint8_t vip);
 bool tally_is_ending(const struct core *core, uint8_t vip);
 
-/* --- voter.c --- */
-
 void voter_init(struct core *core);
-/* Takes note of the leases of a new configuration. */
 void voter_configure(struct core *core);
 void voter_answer(struct core *core, uint8_t peer);
 uint32_t voter_busy(const struct core *core, uint8_t node);
 void voter_heard(struct core *core, uint8_t node, uint32_t busy_before);
-/* Ends any promise to the current incarnation of `node`, whose kernel no longer has the VIP. For
- * this node itself, the vote then travels in the datagram that reports the release [SPEC R94]. */
+/* Ends any promise to the current incarnation of `node`, whose kernel no longer has the VIP. If
+ * `node` is this node, the freed vote goes out with the release [SPEC R94]. */
 void voter_released(struct core *core, uint8_t vip, uint8_t node);
 void voter_grant_own(struct core *core, uint8_t vip);
-
-/* --- candidate.c --- */
 
 bool candidate_is_claimed(const struct core *core);
 struct mono candidate_deadline(const struct core *core, uint8_t vip);

@@ -5,27 +5,27 @@
 
 #include <string.h>
 
-/* After a move, and between retries, the pauses double from 1 s to 32 s. */
+/* After a move, and between retries, the delay doubles from 1 s to 32 s. */
 #define DOUBLINGS  5U
 #define ROUTINE_NS (NS_PER_S << DOUBLINGS)
 
-/* The tightest limits are Hetzner's 3600 requests an hour and DigitalOcean's 250 a minute, which
- * other programs share. A call looks up each address. These spans, for each address of the cluster,
- * keep routine calls to 720 lookups an hour, and confirmations to 120 a minute. */
+/* The tightest API limits are Hetzner's 3600 requests an hour and DigitalOcean's 250 a minute,
+ * shared with other programs. Each call looks up every address, so these delays per address limit
+ * routine calls to 720 lookups an hour, and confirmations to 120 a minute. */
 #define ROUTINE_PER_ADDRESS_NS (5 * NS_PER_S)
 #define LEAST_PER_ADDRESS_NS   (NS_PER_S / 2)
 
-/* However often peers flap: a burst of this many calls, then two per routine pause. */
+/* Limits calls while peers flap: a burst of this many, then two per routine interval. */
 #define BURST 16U
 
-/* A holder that keeps losing its addresses doubles its routine pause up to YIELD_DOUBLINGS times.
- * The holder with the better claim first takes them back STUBBORN_LOSSES times. */
+/* A holder that keeps losing its addresses doubles its routine interval up to YIELD_DOUBLINGS
+ * times. The holder with the better claim first takes them back STUBBORN_LOSSES times. */
 #define STUBBORN_LOSSES 3U
 #define YIELD_DOUBLINGS 3U
 
-#define FAILURES_REPORTED DOUBLINGS       /* of lookups in a row: 15 s or more */
-#define SETTLING_NS       (64 * NS_PER_S) /* outlasts a former holder's request */
-#define LOST_NS           (60 * NS_PER_S) /* a call without a result was lost with its checker */
+#define FAILURES_REPORTED DOUBLINGS       /* consecutive failed lookups: 15 s or more */
+#define SETTLING_NS       (64 * NS_PER_S) /* a former holder's API request may take this long */
+#define LOST_NS           (60 * NS_PER_S) /* timeout of a call, in case the checker has died */
 
 struct assignment_subject assignment_subject(const struct conf *conf,
                                              const struct core_config *config, uint8_t vip)
@@ -111,22 +111,22 @@ static uint64_t routine_ns(const struct assignment_cluster *cluster)
     return longer(ROUTINE_NS, cluster->address_count * ROUTINE_PER_ADDRESS_NS);
 }
 
-/* Returns the next pause of a series that ends in `last_ns`, and counts it. */
+/* Returns the next delay of an exponential backoff that ends at `last_ns`, and advances `count`. */
 static uint64_t double_pause(uint8_t *count, uint64_t last_ns)
 {
     return *count < DOUBLINGS ? NS_PER_S << (*count)++ : last_ns;
 }
 
-/* In a partition either holder can serve, but each move interrupts the clients. So the side with
- * more nodes keeps the addresses, and of two equal sides the one that held the VIP before. The
- * other side cannot stop for good, because it would not notice the winner's death. */
+/* Returns true if this holder should back off in a partition, where each move interrupts the
+ * clients. The side with more nodes wins; on a tie, the side that held the VIP before. The loser
+ * cannot stop calling altogether, because it would not notice the winner's death. */
 static bool yields(const struct assignment *assignment, const struct assignment_cluster *cluster)
 {
     return cluster->heard < cluster->unheard ||
            (cluster->heard == cluster->unheard && !assignment->is_incumbent);
 }
 
-/* Returns when the next call is due. */
+/* Records a successful call, and returns when the next one is due. */
 static struct mono note_success(struct assignment *assignment, const struct ipc_hook_result *result,
                                 const struct assignment_cluster *cluster, struct mono now)
 {
@@ -141,8 +141,8 @@ static struct mono note_success(struct assignment *assignment, const struct ipc_
     }
     assignment->state = ASSIGNED_YES;
     assignment->failures = 0;
-    /* A hook that does not say what it found cannot be made to yield. So its confirmations end, or
-     * the holders in a partition would take the addresses from each other for ever. */
+    /* A hook that does not report its lookups cannot back off. Its confirmations must end, or the
+     * holders in a partition would take the addresses from each other forever. */
     if (!assignment->hook_looks) {
         return assignment->confirmations <= DOUBLINGS
                    ? mono_add(now, NS_PER_S << assignment->confirmations++)

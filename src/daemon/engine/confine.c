@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The system calls that an attacker in the engine could still use: UDP, answers to clients of the
- * control socket, and messages to the keeper. No call on the list takes a path, starts a program or
- * signals another process. The only new sockets are UDP: no packet socket, no netlink, no way to
- * the other sockets of this host.
+ * The system calls that remain available to a compromised engine. No call on the list takes a path,
+ * starts a program or signals another process. Only UDP sockets can be created, which rules out
+ * packet sockets, netlink and connections to Unix sockets.
  */
 #include "confine.h"
 
@@ -33,7 +32,7 @@ static const struct sandbox_call calls[] = {
     UDP_SOCKET(AF_INET),
     UDP_SOCKET(AF_INET6),
     {SCMP_SYS(bind), {{0}}},
-    /* For UDP. Unix sockets cannot be created, and the open ones are already connected. */
+    /* UDP only: Unix sockets cannot be created, and the open ones are already connected. */
     {SCMP_SYS(connect), {{2, SANDBOX_WHOLE, sizeof(struct sockaddr_in)}}},
     {SCMP_SYS(connect), {{2, SANDBOX_WHOLE, sizeof(struct sockaddr_in6)}}},
     {SCMP_SYS(setsockopt), {{0}}},
@@ -53,7 +52,7 @@ static const struct sandbox_call calls[] = {
     {SCMP_SYS(accept), {{0}}},
     {SCMP_SYS(accept4), {{0}}},
     {SCMP_SYS(shutdown), {{0}}},
-    /* the loop: libuv */
+    /* libuv's event loop */
     {SCMP_SYS(epoll_ctl), {{0}}},
     {SCMP_SYS(epoll_wait), {{0}}},
     {SCMP_SYS(epoll_pwait), {{0}}},

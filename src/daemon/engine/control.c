@@ -8,12 +8,12 @@
 #include "ipc/control.h"
 
 #define DRAIN_KEEP_MS 30000U
-#define MS_DIGITS_MAX 12U /* so that the nanoseconds fit */
+#define MS_DIGITS_MAX 12U /* keeps the value within 64 bits in nanoseconds */
 
 static const struct {
     const char *line;
     enum request request;
-    bool has_name; /* may be followed by a blank and a name */
+    bool has_name; /* may be followed by a space and an argument */
 } requests[] = {
     {CONTROL_STATUS, REQUEST_STATUS, false},
     {CONTROL_EVENTS, REQUEST_EVENTS, false},
@@ -78,9 +78,9 @@ bool request_read_drain(enum request request, const char *name, struct drain_ord
 #define BACKLOG 16
 
 enum client_state {
-    CLIENT_ASKING,    /* its request is not complete */
-    CLIENT_ANSWERED,  /* closed as soon as the answer is written */
-    CLIENT_FOLLOWING, /* until it closes */
+    CLIENT_ASKING,    /* the request is not complete yet */
+    CLIENT_ANSWERED,  /* closed as soon as the reply is written */
+    CLIENT_FOLLOWING, /* receives events until it disconnects */
 };
 
 /* A connection. Frees itself when both of its handles are closed. */
@@ -89,8 +89,8 @@ struct control_client {
     uv_timer_t patience;
     struct control *control;
     enum client_state state;
-    uint64_t since_ms; /* in loop time */
-    unsigned handles;  /* not closed yet */
+    uint64_t since_ms; /* when the client connected, in loop time */
+    unsigned handles;  /* libuv handles still open */
     size_t length;
     char request[CONTROL_REQUEST_MAX];
     char rest[CONTROL_REQUEST_MAX]; /* discards input after the request, to detect EOF */
@@ -140,7 +140,7 @@ static void on_written(uv_write_t *request, int status)
     }
 }
 
-/* Queues bytes for the client. A client that does not read is dropped. */
+/* Queues `pack` for the client. Disconnects a client whose queue is full. */
 static void send_bytes(struct control_client *client, const struct pack *pack)
 {
     uv_stream_t *stream = (uv_stream_t *)&client->pipe;
@@ -211,7 +211,7 @@ static bool is_idle(const struct control_client *client)
     return age_ms >= CONTROL_HURRY_MS;
 }
 
-/* Returns true if a slot is free for a follower or a request, evicting an idle client if needed. */
+/* Returns true if a slot of the given kind is free, evicting an idle client if necessary. */
 static bool make_place(struct control *control, bool follows)
 {
     struct control_client *idle = NULL;
@@ -321,7 +321,7 @@ static void answer(struct control_client *client, enum request request, const ch
         pack_answer(client, request, name, &pack);
     }
     if (pack.length == 0 && client->state == CLIENT_ANSWERED && !pack.failed) {
-        close_client(client); /* no event yet: the answer is empty */
+        close_client(client); /* there are no events, so the reply is empty */
     } else if (pack.length > 0 || pack.failed) {
         send_bytes(client, &pack);
     }
@@ -349,7 +349,7 @@ static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
 
     (void)buffer;
     if (length < 0) {
-        /* The client may have closed only its sending side, and still wait for the answer. */
+        /* The client may have closed only its sending side, and still expect the reply. */
         (void)uv_read_stop(stream);
         if (client->state != CLIENT_ANSWERED) {
             close_client(client);
@@ -376,7 +376,7 @@ static struct control_client *new_client(struct control *control)
     client->control = control;
     client->since_ms = uv_now(control->listener.loop);
     client->handles = 2;
-    /* Neither can fail: they only fill in the struct. */
+    /* These calls cannot fail: they only initialize the handles. */
     (void)uv_pipe_init(control->listener.loop, &client->pipe, 0);
     (void)uv_timer_init(control->listener.loop, &client->patience);
     client->pipe.data = client;
@@ -384,7 +384,7 @@ static struct control_client *new_client(struct control *control)
     return client;
 }
 
-/* Requires a successful make_place(). */
+/* Puts the client in a free slot, which make_place() must have ensured. */
 static void seat(struct control *control, struct control_client *client)
 {
     unsigned i = 0;

@@ -6,10 +6,9 @@
 #include "common/name.h"
 #include "engine/mapping.h"
 
-/* The most datagrams that are read before timeouts are processed; more than a receive buffer
- * holds. */
+/* Limit on datagrams read before timeouts are processed; more than a receive buffer holds. */
 #define READ_MAX 4096U
-/* Timer events per loop iteration. */
+/* Limit on timer events per loop iteration. */
 #define TIMERS_MAX 64U
 
 /* An interface counts as up until the keeper reports otherwise. */
@@ -33,7 +32,7 @@ void driver_start(struct engine *engine)
             link->reason = IPC_LINK_NOWHERE;
         }
         if (!is_up(link)) {
-            step_feed(engine, &event); /* reported before the core started */
+            step_feed(engine, &event); /* the link went down before the core started */
         }
         event = (struct event){.type = EVENT_MAC, .frame = {.vip = vip}};
         memcpy(event.frame.mac, engine->macs[vip], sizeof event.frame.mac);
@@ -122,8 +121,7 @@ void driver_on_unreachable(void *arg, uint8_t peer, enum udp_refusal why)
     }
 }
 
-/* Finds the check that a message refers to. Returns false if a reload has removed or replaced
- * it. */
+/* Finds the check that a message refers to. Returns false if a reload has since replaced it. */
 static bool find_check(const struct engine *engine, const char *name, uint32_t generation,
                        uint8_t *ret)
 {
@@ -186,7 +184,7 @@ void driver_on_swarm(void *arg, const struct ipc_swarm *swarm)
     redundancy_take_stack(&engine->redundancy, &swarm->stack);
 }
 
-/* A service change is only reported; the core does not act on it. */
+/* Reports a change of a VIP's service. The core does not act on such changes. */
 static void report_service(struct engine *engine, uint8_t vip, enum reason reason)
 {
     struct vip_view view;
@@ -218,7 +216,7 @@ void driver_on_service(void *arg, const struct ipc_service *service)
     if (service->state == IPC_SERVICE_FAILED && !failed) {
         report_service(engine, (uint8_t)vip, REASON_SERVICE_FAILED);
     } else if (service->state == IPC_SERVICE_STARTING && failed) {
-        note->state = IPC_SERVICE_FAILED; /* until it has succeeded */
+        note->state = IPC_SERVICE_FAILED; /* a retry counts as failed until it succeeds */
     } else if (service->state == IPC_SERVICE_STARTED && failed) {
         report_service(engine, (uint8_t)vip, REASON_SERVICE_STARTED);
     }
@@ -250,7 +248,8 @@ void driver_on_keeper(void *arg, const struct ipc_message *message)
         keeper_link_awake(&engine->keeper);
     }
     if (!engine->running && message->type == IPC_STOP) {
-        keeper_link_stopped(&engine->keeper); /* no address was held, so no peer needs notice */
+        /* no address was held, so the peers need not be told */
+        keeper_link_stopped(&engine->keeper);
         step_end(engine, 0);
         return;
     }

@@ -97,7 +97,7 @@ static int take_setup(struct engine *engine, const struct ipc_setup *setup, int 
     engine->has_vip = setup->has_vip != 0;
     engine->retry.ns = setup->retry_ns;
     if (engine->nameless) {
-        return 0; /* nothing will be signed */
+        return 0; /* no keys are needed */
     }
     error = parent_link_await_keyring(&engine->parent, parent_fd);
     if (error == 0) {
@@ -118,7 +118,7 @@ static void on_keeper_gone(void *arg, const char *why)
         log_error("lost the keeper: %s; the engine is exiting", why);
         step_end(engine, 1);
     }
-    /* Otherwise on_prepare() handles it, because a step may be in progress. */
+    /* If the keeper has ended, on_prepare() reacts, because a core step may be in progress here. */
 }
 
 /* The last check results stay in force until the daemon exits; status shows `checker_lost`. */
@@ -250,8 +250,8 @@ static void bind_addresses(struct engine *engine)
     }
 }
 
-/* Datagrams with a wrong MAC or cluster are never logged one by one, but a peer that is not heard
- * for that reason gets one warning. */
+/* Warns once about a peer that has never been heard because of a wrong key or cluster name. Such
+ * datagrams are not logged individually. */
 static void hint_at_keys(struct engine *engine)
 {
     struct node_view view;
@@ -346,7 +346,7 @@ static int open_all(struct engine *engine, const struct engine_descriptors *desc
     const struct udp_handlers udp = {driver_on_datagram, driver_on_unreachable, engine};
     int error;
 
-    /* libuv sets up io_uring with the loop if it can, and has no option against that. */
+    /* libuv creates an io_uring with the loop if it can, and has no option to disable that. */
     error = sandbox_refuse_rings();
     if (error != 0 && error != -ENOSYS) {
         return error;
@@ -355,8 +355,7 @@ static int open_all(struct engine *engine, const struct engine_descriptors *desc
     if (error != 0) {
         return error;
     }
-    /* Gives status a core to show until an address is bound. driver_start() initializes it
-     * again. */
+    /* Status needs a core before an address is bound. driver_start() reinitializes it. */
     engine->now = engine->started;
     core_init(engine->core, &engine->core_config, engine->now);
     udp_init(&engine->udp, &engine->loop, &engine->conf, engine->core_config.self, &udp);
@@ -392,7 +391,7 @@ static void close_all(struct engine *engine)
     state_link_close(&engine->state);
     parent_link_close(&engine->parent);
     udp_close(&engine->udp);
-    /* The keeper learns of the end now: a slow client must not delay the removal of addresses. */
+    /* Notify the keeper now: a slow client must not delay the removal of addresses. */
     (void)shutdown(engine->keeper.fd, SHUT_RDWR);
     control_finish(&engine->control);
     control_close(&engine->control);

@@ -117,7 +117,7 @@ void reload_on_configuration(void *arg, const struct ipc_reload *from)
     reload->next = *from;
     reload->retired = from->change.vips & conf_vips(&engine->conf);
     if (strcmp(from->setup.conf.self_name, engine->conf.self_name) != 0) {
-        reload->retired = conf_vips(&engine->conf); /* the peers know the holder by its name */
+        reload->retired = conf_vips(&engine->conf); /* the peers know a holder by its name */
     }
     reload->phase = RELOAD_RELEASING;
     reload->until = mono_add(clock_now(), RELEASE_PATIENCE_NS);
@@ -151,7 +151,8 @@ static void change_checks(struct engine *engine)
         }
     }
     if ((next->change.checks >> engine->swarm_check & 1) != 0) {
-        engine->swarm = (struct swarm_report){.knows = false}; /* its check is gone */
+        /* the check that reported it has changed */
+        engine->swarm = (struct swarm_report){.knows = false};
     }
 }
 
@@ -160,7 +161,7 @@ static void switch_core(struct engine *engine)
     struct core_config *config = &engine->core_config;
     uint64_t incarnation = config->incarnation;
     uint64_t seed = config->seed;
-    uint64_t abstain_ns = config->abstain_ns; /* matters until the core runs */
+    uint64_t abstain_ns = config->abstain_ns; /* still needed if the core has not started */
     uint32_t epoch = config->epoch;
     struct core_reload change;
 

@@ -10,10 +10,10 @@
 #define TIME_TEXT  48
 #define HEAD_BYTES 2 /* the length prefix */
 #define LENGTH_MAX UINT16_MAX
-/* Freed at a time, so that the remaining events rarely have to move. */
+/* Extra space freed when the buffer is full, so that the remaining events rarely have to move. */
 #define ROOM_BYTES (EVENTS_BYTES_MAX / 8)
 
-/* RFC 3339 in UTC with milliseconds: one notation on every host, whatever its time zone. */
+/* Formats a time as RFC 3339 in UTC, so that the events of all hosts are comparable. */
 static void time_text(int64_t wall_ms, char text[static TIME_TEXT])
 {
     time_t seconds = (time_t)(wall_ms / 1000);
@@ -124,7 +124,7 @@ static void make_room(struct events *events, size_t needed)
     events->told = less(events->told, dropped);
 }
 
-/* Inserts an event, for which there must be room. Returns the bytes used. */
+/* Inserts an event at offset `at`; the caller has made room. Returns the bytes used. */
 static size_t put(struct events *events, size_t at, const char *event, size_t length)
 {
     char *place = events->bytes + at;

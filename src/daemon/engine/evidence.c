@@ -76,7 +76,7 @@ static bool is_drained(const struct record *record)
     return drained;
 }
 
-/* Records since when a condition has applied; 0 while it does not. */
+/* Maintains `since` as the time at which a condition became true, or 0 while it is false. */
 static void track(struct mono *since, bool applies, struct mono now)
 {
     if (!applies) {
@@ -171,8 +171,8 @@ static void add_unrest(struct unrest *unrest, bool begins_episode, struct mono n
     unrest->episodes += begins_episode ? 1 : 0;
 }
 
-/* Planned moves are not recorded, so a move to the last recorded holder is the return from one. It
- * does not count as flapping, unless that node had crashed. */
+/* Counts a move as flapping unless it goes to the last recorded holder: planned moves are not
+ * recorded, so that is the return from one. A return to a node that had crashed does count. */
 static void note_unrest(struct evidence *evidence, const struct change *change, struct mono now)
 {
     if (change->type == CHANGE_HOLDER) {
@@ -240,7 +240,7 @@ static enum member_state state_of(const struct core *core, uint8_t node, struct 
     return view.state;
 }
 
-/* A VIP that only one node may ever hold is meant to have no standby. */
+/* Returns true if a VIP that has several candidates has no standby. */
 static bool lacks_standby(const struct conf *conf, const struct core *core, uint8_t index)
 {
     const struct conf_vip *vip = &conf->vips[index];
@@ -251,8 +251,9 @@ static bool lacks_standby(const struct conf *conf, const struct core *core, uint
     return conf->min_nodes > 1 && has_several && (view.ready | view.excused) == 0;
 }
 
-/* A dead member counts, because status reports it as such. A member is also found by its name,
- * since it knows its NodeID only once its own Docker check has passed. */
+/* Returns true if a swarm node is a cluster member. Dead members count, since status reports them
+ * separately. A member whose Docker check has not passed yet has no NodeID, and is matched by
+ * name. */
 static bool has_daemon(const struct discovery *discovery, const struct ipc_stack_node *node,
                        struct mono now)
 {

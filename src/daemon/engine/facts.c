@@ -40,7 +40,7 @@ static void pack_swarm(const struct facts *facts, struct pack *pack)
     pack_end(pack);
 }
 
-/* Packs what keeps this node from running, if anything. */
+/* Packs the condition that this node is waiting for, or nil if it is running. */
 static void pack_waits_for(const struct facts *facts, struct pack *pack)
 {
     const struct conf_node *self = &facts->conf->nodes[facts->core_config->self];

@@ -10,21 +10,22 @@
 #include "engine/mapping.h"
 #include "engine/text.h"
 
-/* Datagrams of an ended incarnation may arrive late, but not in this many different seconds. */
+/* Datagrams of an ended incarnation in this many different seconds mean a duplicate node, not
+ * delay. */
 #define DUPLICATE_SECONDS 4
-/* A running duplicate node is heard more often than this. */
+/* A duplicate node that has been silent for this long has stopped. */
 #define DUPLICATE_NS (10 * NS_PER_S)
 
-/* An idle node sends a heartbeat every few seconds, and each may be refused. */
+/* How long an ICMP error stays valid. An idle node sends a heartbeat only every few seconds. */
 #define REFUSED_NS (15 * NS_PER_S)
 
 /* How a peer's VIPs relate to this node's. VRRP has instances but no cluster, so all hosts that
  * `vipgossip import` converts get the same cluster name, each with its own set of VIPs. In any
  * other cluster, different sets would be a mistake. */
 enum overlap {
-    OVERLAP_SAME,    /* the configurations agree, as far as they have to */
+    OVERLAP_SAME,    /* the configurations are compatible */
     OVERLAP_DIFFERS, /* the configurations conflict */
-    OVERLAP_NONE,    /* the peer belongs to another pair, and is of no concern here */
+    OVERLAP_NONE,    /* the peer shares no VIP with this node, and is not shown */
 };
 
 /* Returns true if the record has the VIP with the same addresses and settings. */
@@ -61,7 +62,7 @@ static enum overlap overlap_of(const struct conf *conf, const struct core_config
     if (shared == 0) {
         return OVERLAP_NONE;
     }
-    /* With the same VIPs on both, the hashes differ because of a setting. */
+    /* If both nodes have the same VIPs, the hashes must differ because of a setting. */
     return shared == own && shared == record->vip_count ? OVERLAP_DIFFERS : OVERLAP_SAME;
 }
 
@@ -89,7 +90,7 @@ struct entries {
     } items[CONF_VIPS_MAX]; /* in configuration order */
     uint32_t drained;
     uint32_t unhealthy;
-    uint32_t differing; /* missing or different in the node's configuration */
+    uint32_t differing; /* VIPs that the node lacks or configures differently */
 };
 
 static struct entries list_entries(const struct facts *facts, const struct record *record)
@@ -213,7 +214,8 @@ static const char *refusal_text(const struct facts *facts, uint8_t index)
     return age_ns < REFUSED_NS && age_ns < view.last_heard_ns ? names[node->refusal] : NULL;
 }
 
-/* Packs the nodes that a peer does not hear directly, except those unknown here. */
+/* Packs the nodes that a peer does not hear directly, omitting those that this node does not
+ * know. */
 static void pack_unheard(const struct facts *facts, const struct record *record, struct pack *pack)
 {
     pack_key_array(pack, "unheard");
@@ -277,7 +279,7 @@ static void pack_node(const struct facts *facts, uint8_t index, struct pack *pac
 
     core_view_node(facts->core, index, facts->now, &view);
     if (facts->nameless) {
-        view.record = NULL; /* the core assumes that this host is the first node */
+        view.record = NULL; /* the core's `self` is only a placeholder */
     }
     if (view.record != NULL && !view.config_same &&
         overlap_of(facts->conf, facts->core_config, view.record) == OVERLAP_NONE) {

@@ -96,8 +96,7 @@ static void pack_obstacles(const struct facts *facts, const struct vip_view *vie
     pack_end(pack);
 }
 
-/* Packs the connections kept across a switchover: on this node, and on the nodes that the holder
- * forwards to. */
+/* Packs the number of connections kept across a switchover, on this node and on the others. */
 static void pack_kept(const struct facts *facts, const struct vip_view *view, struct pack *pack)
 {
     bool is_capped = view->kept == IPC_COUNT_CAPPED;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * vipgossip-engine: started by vipgossipd, with the descriptors that ipc/ipc.h names.
+ * vipgossip-engine: started by vipgossipd, with the descriptors listed in ipc/ipc.h.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -38,8 +38,7 @@ static bool was_started_by_parent(void)
     return fcntl(IPC_FD_CONF, F_GET_SEALS) >= 0;
 }
 
-/* Signals to the process group (Ctrl-C, systemd) are for the parent, which then stops the
- * engine. */
+/* Ignores signals to the process group (Ctrl-C, systemd). The parent stops the engine. */
 static void leave_signals_to_parent(void)
 {
     static const int signals[] = {SIGINT, SIGTERM, SIGHUP, SIGPIPE};

@@ -16,8 +16,8 @@ _Static_assert(CONF_NODES_MAX == NODES_MAX, "conf and core have the same bound o
 _Static_assert(CONF_VIPS_MAX == VIPS_MAX, "conf and core have the same bound of VIPs");
 _Static_assert(CONF_CHECKS_MAX == CHECKS_MAX, "conf and core have the same bound of checks");
 
-/* 1.0.0 matches node names only exactly. A peer that 1.0.0 treats as a candidate must be one here
- * too; the peer's record says whether it is ready. */
+/* Release 1.0.0 matches node names only exactly. A peer that it treats as a candidate must be one
+ * here too; the peer's record then says whether it is ready. */
 static void map_candidates(const struct conf *conf, uint8_t self, const struct conf_vip *vip,
                            struct core_vip *ret)
 {

@@ -7,7 +7,7 @@
 
 #include "common/name.h"
 
-/* Returns 0 if the hook is not called for this change. */
+/* Returns the hook event for a change of VIP state, or 0 if there is none. */
 static unsigned event_of_state(const struct change *change)
 {
     if (change->from == change->to) {
@@ -111,7 +111,7 @@ static struct absence *find(struct absences *absences, uint32_t id)
     return NULL;
 }
 
-/* Returns a free entry, whose time is 0, or else the oldest one. */
+/* Returns a free entry (its `since` is 0), or else the oldest one. */
 static struct absence *make_room(struct absences *absences)
 {
     struct absence *oldest = &absences->items[0];

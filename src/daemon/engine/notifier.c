@@ -7,7 +7,8 @@
 #include "core/view.h"
 #include "engine/notifier.h"
 
-/* While keepalived serves, it calls the scripts. Its last call must end before our first one. */
+/* Returns true while the scripts must not run: keepalived still has the address, or its last script
+ * may still be running. */
 static bool is_quiet(struct vrrp_state *state, const struct vrrp_facts *facts, struct mono now)
 {
     if (facts->is_foreign && !facts->holds && state->told != CONF_NOTIFY_MASTER) {

@@ -20,13 +20,13 @@
 #include "core/view.h"
 #include "log/log.h"
 
-/* The kernel removes an address up to this much later than its lifetime says. Its timers are also
- * late by up to an eighth of their length, which that covers only for short lifetimes. */
+/* The kernel may remove an address this long after its lifetime ends. Its timers can also be late
+ * by an eighth of their length, which this margin covers only for short lifetimes. */
 #define KERNEL_LATE_NS    NS_PER_S
 #define SHORT_LIFETIME_NS (4 * NS_PER_S)
 
 /* A keeper that is silent for longer than kernel_lease has stalled, and its addresses have expired.
- * These bounds keep a long lease from delaying the verdict. */
+ * The timeout is clamped to this range, so that a long lease does not delay detection. */
 #define PATIENCE_MIN_S 2U
 #define PATIENCE_MAX_S 10U
 
@@ -40,7 +40,7 @@ static bool may_be_there(const struct engine *engine, uint8_t vip)
            view.state == VIP_RELEASING;
 }
 
-/* Counts the VIPs that may be on this host with, or without, a sole holder's extended lifetime. */
+/* Counts the VIPs that may be on this host, and whose lifetime is extended [SPEC R48] or is not. */
 static unsigned count_there(const struct engine *engine, bool is_extended)
 {
     unsigned count = 0;
@@ -76,8 +76,7 @@ void orphan_watch(struct engine *engine)
     keeper_link_watch(&engine->keeper, patience_s + 1);
 }
 
-/* Without the keeper, kept connections expire, so the next holder must not forward them [SPEC
- * R72]. */
+/* Stops the next holder from forwarding connections, which expire without the keeper [SPEC R72]. */
 static void keep_no_connections(struct engine *engine)
 {
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
@@ -115,11 +114,11 @@ void orphan_begin(struct engine *engine)
               "kernel expires them (kernel_lease), then exits",
               why);
     if (!engine->keeper.silent) {
-        control_retire(&engine->control); /* the next daemon need not wait for this engine's end */
+        control_retire(&engine->control); /* lets the next daemon start at once */
     }
-    keep_no_connections(engine); /* from earlier moves; a standby exits in the next step */
+    keep_no_connections(engine); /* those of earlier moves; a standby exits in the next step */
     step_feed(engine, &stop);
-    keep_no_connections(engine); /* for the VIPs that the stop releases */
+    keep_no_connections(engine); /* those of the VIPs that EVENT_STOP has released */
 }
 
 struct mono orphan_deadline(const struct engine *engine)

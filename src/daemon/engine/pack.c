@@ -7,7 +7,7 @@
 #include "core/view.h"
 
 #define PACK_BYTES_FIRST 2048
-#define HEADER_BYTES_MAX 5 /* of a map or an array */
+#define HEADER_BYTES_MAX 5 /* longest header of a map or an array */
 
 static bool grow(struct pack *pack, size_t needed)
 {
@@ -87,7 +87,7 @@ void pack_array(struct pack *pack)
     begin(pack, false);
 }
 
-/* The size of a header depends on the count, so it is packed last and moved to the front. */
+/* The header's size depends on the element count, so it is packed last and moved to the front. */
 void pack_end(struct pack *pack)
 {
     if (pack->depth == 0) {

@@ -17,9 +17,7 @@
 _Static_assert(IPC_SEEDS_MAX + IPC_MANAGERS_MAX <= DISCOVERY_SEEDS_MAX, "all seeds have room");
 _Static_assert(IPC_FORGOTTEN_MAX == TOMBSTONES_MAX, "all tombstones are stored");
 
-/* --- the log --- */
-
-/* Says how to add a node to a closed cluster. An environment cannot be reloaded. */
+/* Describes how to add a node to a closed cluster. Environment variables cannot be reloaded. */
 static const char *how_to_list(const struct engine *engine, const struct contact *node,
                                char text[static TEXT_MAX / 2])
 {
@@ -106,8 +104,6 @@ static void log_news(struct engine *engine, const struct discovery_news *news)
     }
 }
 
-/* --- one step --- */
-
 static void send_beacons(struct engine *engine, const struct discovery_send *send)
 {
     struct datagram datagram;
@@ -162,8 +158,6 @@ static void feed(struct engine *engine, struct discovery_event event)
     }
 }
 
-/* --- what happens --- */
-
 static void feed_seeds(struct engine *engine)
 {
     const struct members *members = &engine->members;
@@ -181,7 +175,8 @@ static void feed_seeds(struct engine *engine)
                                                     (uint8_t)members->seeds.unresolved}});
 }
 
-/* Only the wall clock survives a reboot. If it has gone backwards, a tombstone counts as new. */
+/* Loads the saved tombstones. Their ages use the wall clock, the only one that survives a reboot;
+ * if it has gone backwards, a tombstone counts as new. */
 static void recall_forgotten(struct engine *engine)
 {
     const struct ipc_forgotten forgotten = engine->members.forgotten;
@@ -231,7 +226,7 @@ void peering_start(struct engine *engine)
 static void store(struct engine *engine)
 {
     const struct conf *conf = &engine->conf;
-    /* Until the core runs, discovery has not recalled the stored tombstones. */
+    /* Discovery loads the saved tombstones only when the core starts. */
     struct ipc_remembered order = {.forgotten = engine->running ? list_forgotten(engine)
                                                                 : engine->members.forgotten};
 
@@ -288,8 +283,7 @@ bool peering_receive(struct engine *engine, const uint8_t *bytes, size_t length)
     if (rests(engine)) {
         return true;
     }
-    /* Counted apart from the wire's drops, because beacons of other clusters on the link are
-     * normal. */
+    /* Invalid beacons have their own counter, because other clusters on the link are normal. */
     if (wire_open_beacon(&engine->wire.keyring, (struct keyring_span){bytes, length}, &beacon) ==
         DROP_NONE) {
         feed(engine, (struct discovery_event){.type = DISCOVERY_BEACON, .beacon = &beacon});
@@ -335,8 +329,8 @@ struct mono peering_step(struct engine *engine)
 
 void peering_second(struct engine *engine)
 {
-    /* Losing an IPv4 address makes sends fail at once. Losing an IPv6 address does not, so poll for
-     * it. */
+    /* Sends fail at once if an IPv4 address is lost, but not for IPv6, so also check
+     * periodically. */
     const uint64_t uptime_s = mono_elapsed(clock_now(), engine->started) / NS_PER_S;
     const bool looks = engine->mute || uptime_s % ADDRESSES_EVERY_S == 0;
 
@@ -403,8 +397,6 @@ const char *peering_forget(void *arg, const char *name)
     return refusals[answer];
 }
 
-/* --- this node's name --- */
-
 static bool has_live_peer(const struct engine *engine)
 {
     struct node_view view = {.state = MEMBER_UNKNOWN};
@@ -448,7 +440,7 @@ void peering_step_name(struct engine *engine)
     } else if (identity.standing == CONF_NAME_REFUSED) {
         identity.standing = CONF_NAME_OWN;
     }
-    /* A cloned host keeps the original's saved identity until the cluster has accepted it. */
+    /* A cloned host does not overwrite the saved identity until the cluster has accepted it. */
     if (!identity.is_copy || yields || has_live_peer(engine)) {
         state_link_store_identity(&engine->state, &identity);
     }

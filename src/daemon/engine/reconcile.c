@@ -5,8 +5,8 @@
 
 #include <string.h>
 
-/* Counts the nodes. Returns a number that changes when one of them dies, leaves, returns or
- * restarts. */
+/* Counts addresses and nodes. Returns a fingerprint that changes when a node dies, leaves, returns
+ * or restarts. */
 static uint64_t survey(const struct engine *engine, struct assignment_cluster *ret)
 {
     uint64_t incarnations = 0;

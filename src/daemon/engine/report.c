@@ -53,9 +53,9 @@ static void tell_hook(struct engine *engine, const struct change *change, const 
     checker_link_tell(&engine->checker, news);
 }
 
-/* Returns the VIP to name in a hook call about another node, or VIP_NONE if the call is not this
- * node's job. The job falls to the holder of the held VIP with the lowest id. While nothing is
- * held, it falls to the next holder or, without one, to every node. */
+/* Returns the VIP to name in a hook call about another node, or VIP_NONE if this node should not
+ * make the call. The caller is the holder of the held VIP with the lowest id. If no VIP is held, it
+ * is the next holder or, failing that, every node. */
 static uint8_t vip_to_speak_for(const struct engine *engine, struct vip_view *ret)
 {
     const uint8_t self = engine->core_config.self;
@@ -106,8 +106,8 @@ static void tell_hook_of_node(struct engine *engine, enum ipc_news_event event, 
     checker_link_tell(&engine->checker, news);
 }
 
-/* A return is reported at once: the node may become the holder, and does not know that it was
- * lost. */
+/* Tracks a node's absence. Its return is reported at once, because the node may then become the
+ * holder, and does not know that it was reported lost. */
 static void note_member(struct engine *engine, uint8_t node)
 {
     const char *name = engine->conf.nodes[node].name;
@@ -165,7 +165,7 @@ static void write_log(const struct engine *engine, const struct change *change, 
         (change->type == CHANGE_VERIFIED && change->to == VERIFIED_NO) ||
         (change->type == CHANGE_CHECK && change->to == CHECK_FAILED &&
          (!engine->conf.checks[change->check].role || engine->checks[change->check].is_error));
-    /* "ok -> failed: exit code 1" needs no "the check failed" in between. */
+    /* In "ok -> failed: exit code 1", the reason "the check failed" would be redundant. */
     const bool is_implied =
         change->type == CHANGE_CHECK && detail[0] != '\0' &&
         (change->reason == REASON_CHECK_OK || change->reason == REASON_CHECK_FAILED);
@@ -176,8 +176,7 @@ static void write_log(const struct engine *engine, const struct change *change, 
                detail[0] != '\0' ? ": " : "", detail);
 }
 
-/* Returns true for a move caused by a drain or a clean shutdown, which does not count as
- * flapping. */
+/* Returns true for a move caused by a drain or a clean shutdown, which is not flapping. */
 static bool is_ordered(const struct engine *engine, const struct change *change)
 {
     const struct record_vip *entry;

@@ -8,8 +8,6 @@
 #include "wire/parcel.h"
 #include "wire/wire.h"
 
-/* --- parcels --- */
-
 _Static_assert(IPC_PARCEL_MAX <= WIRE_PARCEL_MAX, "a parcel fits into a datagram");
 
 static void on_report(void *arg, struct event *event)
@@ -17,7 +15,7 @@ static void on_report(void *arg, struct event *event)
     struct engine *engine = arg;
     const uint8_t vip = event->kept.vip;
 
-    /* A reload may have removed the VIP since its last order. */
+    /* A reload may have removed the VIP that the report is about. */
     if (vip < engine->core_config.vip_count &&
         engine->core_config.vips[vip].id == engine->connections.orders[vip].vip_id) {
         step_feed(engine, event);
@@ -84,9 +82,8 @@ void parcels_step(struct engine *engine)
     }
 }
 
-/* --- key probes --- */
-
-/* The core uses its clock for probe ids, so it ignores replies to these ids from the far future. */
+/* Returns the probe id of this round. The core's ids are timestamps, so it ignores these huge
+ * ones. */
 static uint64_t probe_id(const struct keyprobe *keyprobe)
 {
     return UINT64_MAX - keyprobe->round;
@@ -155,8 +152,6 @@ void keyprobe_receive(struct engine *engine, const uint8_t *bytes, size_t length
         keyprobe->use_first |= UINT64_C(1) << peer;
     }
 }
-
-/* --- last wills --- */
 
 _Static_assert(WIRE_WILL_MAX <= IPC_WILL_BYTES_MAX, "a last will fits into its message");
 

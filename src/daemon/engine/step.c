@@ -122,8 +122,8 @@ static void carry_out_address(struct engine *engine, const struct action *action
     }
 }
 
-/* Returns true if the step's datagrams left this node. Only live peers count, if there are any,
- * because the kernel queues a datagram for a missing host even if the network is down. */
+/* Returns true if the step's datagrams left this host. If any peer is alive, only live peers count,
+ * because the kernel queues a datagram for an absent host even if the network is down. */
 static bool can_send(const struct engine *engine, uint64_t taken, uint64_t refused)
 {
     uint64_t asked = engine->actions.send;
@@ -141,7 +141,7 @@ static bool can_send(const struct engine *engine, uint64_t taken, uint64_t refus
     return living != 0 ? (taken & living) != 0 : refused != asked;
 }
 
-/* Sends the datagrams of the step. False if none of them could be sent. */
+/* Sends the datagrams of the step. Returns false if none could be sent. */
 static bool carry_out_sends(struct engine *engine)
 {
     const struct actions *actions = &engine->actions;
@@ -168,7 +168,7 @@ static bool carry_out_sends(struct engine *engine)
     return can_send(engine, taken, refused);
 }
 
-/* If memory is short, the core proceeds after its timeout. */
+/* Asks the checker to run a check now. If allocation fails, the core proceeds after its timeout. */
 static void order_recheck(struct engine *engine, uint8_t check)
 {
     struct ipc_news *news = calloc(1, ipc_news_size(0));
@@ -185,7 +185,7 @@ static void carry_out_rest(struct engine *engine, const struct action *action, b
     switch (action->type) {
     case ACTION_DEADLINE:
         if (sent || engine->mute) {
-            carry_out_address(engine, action); /* the core already allows for being mute */
+            carry_out_address(engine, action); /* if mute, the core has already allowed for it */
         }
         break;
     case ACTION_SOLE:

@@ -45,7 +45,7 @@ static const char *value_text(const struct conf *conf, enum change_type type, ui
     case CHANGE_HOLDER:
     case CHANGE_SPLIT_BRAIN:
         return text_node(conf, value);
-    case CHANGE_CONFLICT: /* identified by its MAC address */
+    case CHANGE_CONFLICT: /* the other host is identified by its MAC address */
         break;
     case CHANGE_MEMBER:
         return member_state_name((enum member_state)value);
@@ -165,7 +165,7 @@ static const char *subject_name(const struct conf *conf, const struct change *ch
     return "?";
 }
 
-/* Names what has changed, unless it is the state. */
+/* Returns the name of the value that has changed, or "" for a state. */
 static const char *what_of(enum change_type type)
 {
     return type == CHANGE_HOLDER        ? "holder "
@@ -174,7 +174,7 @@ static const char *what_of(enum change_type type)
                                         : "";
 }
 
-/* Opens the parenthesis that names the other node of a change. */
+/* Returns the opening of the parenthesis that names the other node of a change. */
 static const char *role_of_other(const struct change *change)
 {
     const bool gives_away = change->type == CHANGE_VIP &&
@@ -200,7 +200,7 @@ const char *text_change(const struct conf *conf, const struct change *change, co
     text_reason(change, why, "", reason);
     if (other != NULL && strcmp(why, reason_text(change->reason)) != 0 &&
         strstr(why, other) != NULL) {
-        other = NULL; /* the reason names it */
+        other = NULL; /* the reason already names that node */
     }
     if (change->type == CHANGE_CONFLICT) {
         other = text_node(conf, change->node);
@@ -246,7 +246,7 @@ const struct conf_check *cause_failed_check(const struct conf *conf, const struc
     return NULL;
 }
 
-/* A check on one VIP of a group applies to the whole group. */
+/* Returns true if the check applies to the VIP, directly or through the VIP's group. */
 static bool is_for(const struct conf *conf, const struct conf_check *check, uint8_t vip)
 {
     const char *group = conf->vips[vip].group;
@@ -271,7 +271,8 @@ __attribute__((format(printf, 3, 4))) static void say(struct cause *cause, enum 
     va_end(arguments);
 }
 
-/* Explains a move away from a node that is alive. Leaves `cause` alone if its record does not. */
+/* Explains a move away from a live node, using its record. Leaves `cause` unchanged if it
+ * cannot. */
 static void explain_switchover(const struct conf *conf, uint8_t vip, const struct cause_move *move,
                                struct cause *cause)
 {

@@ -60,12 +60,11 @@ int paths_peer(const struct paths *paths, const union endpoint *address)
     return -1;
 }
 
-/* Room for what 64 nodes send within two seconds; the kernel gives less where net.core.rmem_max
- * says so. */
+/* Holds two seconds of traffic from 64 nodes. net.core.rmem_max may cap the size. */
 #define RECEIVE_BUFFER_BYTES (1024 * 1024)
 /* Datagrams read from one socket per loop iteration. */
 #define TURN_MAX 256U
-/* Errors read at a time; more than the kernel queues. */
+/* Limit on errors read at a time; more than the kernel queues. */
 #define ERRORS_MAX 256U
 
 void udp_init(struct udp *udp, uv_loop_t *loop, const struct conf *conf, uint8_t self,
@@ -83,8 +82,7 @@ void udp_init(struct udp *udp, uv_loop_t *loop, const struct conf *conf, uint8_t
     udp_reconfigure(udp, self);
 }
 
-/* Returns true for the ICMP codes that mean "administratively prohibited", or a failed IPv6
- * policy. */
+/* Returns true for the ICMP codes "administratively prohibited" and "source failed policy". */
 static bool is_prohibited(const struct sock_extended_err *error)
 {
     if (error->ee_origin == SO_EE_ORIGIN_ICMP6) {
@@ -96,7 +94,7 @@ static bool is_prohibited(const struct sock_extended_err *error)
             error->ee_code == ICMP_PKT_FILTERED);
 }
 
-/* Errors of the local kernel do not count. */
+/* Classifies an ICMP error. Errors that originate in the local kernel are ignored. */
 static enum udp_refusal refusal_of(const struct cmsghdr *header)
 {
     struct sock_extended_err error;
@@ -118,8 +116,7 @@ static enum udp_refusal refusal_of(const struct cmsghdr *header)
                                             : UDP_REFUSAL_NONE;
 }
 
-/* Reads the queue of errors until it is empty: left there, an error keeps the descriptor ready for
- * ever and makes the next send fail. */
+/* Drains the error queue. An unread error leaves the socket ready, and makes the next send fail. */
 static void empty_errors(struct udp_socket *self)
 {
     for (unsigned n = 0; n < ERRORS_MAX; n++) {
@@ -179,7 +176,7 @@ static unsigned receive_batch(struct udp_socket *self, struct mmsghdr messages[s
     return count < 0 ? 0 : (unsigned)count;
 }
 
-/* Returns how many datagrams it read; at most one batch more than `max`. */
+/* Reads until the socket is empty, or has delivered at least `max` datagrams. */
 static unsigned empty_socket(struct udp_socket *self, unsigned max)
 {
     struct udp *udp = self->udp;
@@ -204,8 +201,8 @@ static void on_socket(uv_poll_t *poll, int status, int events)
 
     (void)events;
     if (status < 0) {
-        /* libuv takes the POLLERR of a waiting ICMP error for a broken descriptor, and stops
-         * watching it. The socket is fine once the error is read. */
+        /* libuv mistakes the POLLERR of a queued ICMP error for a broken descriptor, and stops
+         * polling. The socket works again once the error is read. */
         empty_errors(self);
         (void)uv_poll_start(&self->poll, UV_READABLE, on_socket);
     }
@@ -251,7 +248,7 @@ static void close_socket(struct udp_socket *self)
     self->warned = false;
 }
 
-/* Closes the sockets that do not fit the configuration any more. Returns whether there were any. */
+/* Closes the sockets that no longer match the configuration. Returns true if there were any. */
 static bool close_outdated(struct udp *udp, const struct conf_node *own)
 {
     bool any = udp->is_open != udp->conf->is_open && udp->socket_count > 0;
@@ -291,7 +288,7 @@ static int set_family_options(int fd, int family)
 
 typedef int bind_function(int fd, const struct sockaddr *local, socklen_t length);
 
-/* Returns the descriptor, or -errno. */
+/* Returns a bound socket, or -errno. */
 static int open_socket(const struct conf_address *address, uint16_t port, bind_function *bind_it)
 {
     union endpoint local;
@@ -383,7 +380,7 @@ static int bind_reader(int fd, const struct sockaddr *local, socklen_t length)
     return bind(fd, local, length);
 }
 
-/* The listener of an open cluster has the port on every address already. */
+/* Binds a reading socket while an open cluster's listener already has the wildcard address. */
 static int bind_reader_late(int fd, const struct sockaddr *local, socklen_t length)
 {
     if (set_option(fd, SO_REUSEADDR, 1) != 0 || bind_reader(fd, local, length) != 0) {
@@ -440,7 +437,7 @@ static void share_port(const struct udp *udp, int shares)
     }
 }
 
-/* A closed cluster works without a listener, and tries only once. */
+/* Opens the beacon listener. A closed cluster works without one, and therefore tries only once. */
 static void bind_listener(struct udp *udp, unsigned index)
 {
     const uint8_t family = udp->sockets[index].address.family;
@@ -500,8 +497,8 @@ static enum udp_sent send_path(struct udp *udp, const struct path *path,
     length = sendto(fd, datagram->bytes, datagram->length, MSG_DONTWAIT | MSG_NOSIGNAL,
                     &path->to.any, path->to_length);
     if (length < 0 && errno != EAGAIN) {
-        /* The kernel reports the error of an earlier datagram, maybe to another peer, at the next
-         * send, which then sends nothing. It reports it once, so a second try is enough. */
+        /* A send can fail with the error of an earlier datagram, even one to another peer. The
+         * kernel reports such an error only once, so one retry is enough. */
         length = sendto(fd, datagram->bytes, datagram->length, MSG_DONTWAIT | MSG_NOSIGNAL,
                         &path->to.any, path->to_length);
     }
@@ -528,7 +525,7 @@ enum udp_sent udp_send(struct udp *udp, uint8_t peer, const struct datagram *dat
     return best;
 }
 
-/* With ip_nonlocal_bind the bind succeeds, but IPv4 then finds no route from that address. */
+/* Tests with connect() too, because bind() succeeds for any address under ip_nonlocal_bind. */
 static bool is_address_lost(const struct conf_address *address)
 {
     const int fd = socket(address->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);

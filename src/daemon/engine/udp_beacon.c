@@ -29,7 +29,7 @@ static socklen_t broadcast_endpoint(const struct conf *conf, uint8_t family, uin
     static const struct conf_address ipv6 = {AF_INET6, 128, {0xff, 0x02, [15] = 1}};
     const socklen_t length = endpoint_fill(family == AF_INET ? &ipv4 : &ipv6, conf->port, ret);
 
-    /* For IPv4 the kernel takes the interface that has the sender's address. */
+    /* For IPv4, the kernel picks the interface that has the source address. */
     if (family == AF_INET6) {
         ret->v6.sin6_scope_id = ifindex;
     }
@@ -113,14 +113,14 @@ static void send_once(int fd, const union endpoint *to, socklen_t length,
     }
 }
 
-/* Counts the node addresses that broadcast. Later ones lead to seeds or members, possibly over a
- * public network. */
+/* Counts the node addresses that broadcast. The remaining ones only reach seeds or members,
+ * possibly over a public network. */
 static unsigned count_broadcasting(const struct udp *udp)
 {
     return (unsigned)(udp->socket_count - udp->conf->nodes[udp->self].further_count);
 }
 
-/* Returns the index of the own address that the kernel sends from to `to`, or CONF_PATHS_MAX. */
+/* Returns the index of the node address that the kernel would use for `to`, or CONF_PATHS_MAX. */
 static unsigned find_source(const struct udp *udp, const struct conf_address *to)
 {
     struct conf_address source;

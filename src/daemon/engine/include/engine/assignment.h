@@ -11,36 +11,36 @@
 #include "core/view.h"
 #include "ipc/checker.h"
 
-/* What the configuration says about one VIP and its hook. */
+/* Identifies a VIP and its hook, so that a change by a reload can be detected. */
 struct assignment_subject {
-    uint32_t vip;       /* id of its name */
-    uint32_t addresses; /* hash of its addresses */
-    uint32_t hook;      /* id of the program's path; ID_NONE: there is none */
-    bool is_cloud;      /* the program is vipgossip-cloud */
+    uint32_t vip;       /* id of the VIP's name */
+    uint32_t addresses; /* hash of the VIP's addresses */
+    uint32_t hook;      /* id of the hook's path; ID_NONE: no hook */
+    bool is_cloud;      /* the hook is vipgossip-cloud */
 };
 
 /* The cluster-wide facts that determine the call rate. */
 struct assignment_cluster {
-    uint32_t address_count; /* of all VIPs that may be looked up: they share one rate limit */
+    uint32_t address_count; /* addresses that share the provider's rate limit */
     uint8_t heard;          /* live nodes, this one included */
-    uint8_t unheard;        /* other nodes that may be running */
+    uint8_t unheard;        /* silent nodes that may still be running */
 };
 
-/* All zero: nothing is known. */
+/* The state of one VIP, zero-initialized. A tenure is a period in which this node holds the VIP. */
 struct assignment {
     struct assignment_subject subject;
     bool hook_moves; /* the hook assigns this VIP; remembered across tenures */
-    bool hook_looks; /* the hook reports its lookups, so it gets routine calls; also remembered */
+    bool hook_looks; /* the hook reports its lookups; remembered across tenures */
     bool is_held;    /* the fields below describe the current tenure */
     enum assigned state;
-    bool is_called;        /* the result of a call is outstanding, until `due` */
+    bool is_called;        /* a call is in progress; it times out at `due` */
     bool is_incumbent;     /* a peer has died since the first result */
-    uint8_t failures;      /* in a row */
-    uint8_t confirmations; /* since the last assignment_doubt() */
-    uint8_t losses;        /* calls in a row that had to take the addresses back */
+    uint8_t failures;      /* consecutive failed calls */
+    uint8_t confirmations; /* successful calls since the last assignment_doubt() */
+    uint8_t losses;        /* consecutive calls that had to take the addresses back */
     struct mono due;       /* the next call, or MONO_NEVER */
     struct mono earliest;  /* the rate limit allows no call before this */
-    struct mono spent;     /* the budget for calls is used up to this time */
+    struct mono spent;     /* token bucket: the call budget is spent up to this time */
     struct mono settled;   /* end of the period in which the move is confirmed */
     char detail[IPC_DETAIL_MAX];
 };
@@ -48,29 +48,29 @@ struct assignment {
 struct assignment_subject assignment_subject(const struct conf *conf,
                                              const struct core_config *config, uint8_t vip);
 
-/* Notes that the hook is called for `holding`. */
+/* Records a hook call for the `holding` event, which starts a tenure. */
 void assignment_begin(struct assignment *assignment, struct assignment_subject subject,
                       struct mono now);
 
-/* Notes that the hook is called for `reassert`, because another host has had the addresses. */
+/* Records a hook call for `reassert`, made because another host has had the addresses. */
 void assignment_contest(struct assignment *assignment, struct mono now);
 
 /* Handles a reload, the end of a tenure, and a call that timed out. */
 void assignment_update(struct assignment *assignment, struct assignment_subject subject, bool holds,
                        struct mono now);
 
-/* Takes the result of a call for `holding` or `reassert`. */
+/* Records the result of a call for `holding` or `reassert`, and schedules the next call. */
 void assignment_note(struct assignment *assignment, const struct ipc_hook_result *result,
                      const struct assignment_cluster *cluster, struct mono now);
 
-/* Restarts the confirmations after a peer has died, left or returned: it may have taken the
- * addresses while it was unreachable. */
+/* Restarts the confirmation calls after a peer has died, left or returned, because the peer may
+ * have taken the addresses while it was unreachable. */
 void assignment_doubt(struct assignment *assignment, bool has_died);
 
 /* Returns true if the VIP is known to need no lookups. */
 bool assignment_is_needless(const struct assignment *assignment);
 
-/* Returns when the hook is to be called again, or MONO_NEVER. */
+/* Returns the time of the next hook call, or MONO_NEVER. */
 struct mono assignment_due(const struct assignment *assignment);
 
 /* Records that the due call is being made, and returns a readable reason for it. */
@@ -82,8 +82,8 @@ const char *assignment_move_error(const struct assignment *assignment);
 /* Returns why the lookups keep failing while the addresses were last seen here, or NULL. */
 const char *assignment_lookup_error(const struct assignment *assignment);
 
-/* Returns assigned_name() of the holder's assignment, whichever node that is; NULL if there is no
- * holder, or no sign that the VIP needs an assignment. */
+/* Returns the name of the assignment state on the VIP's holder, which may be another node. Returns
+ * NULL if there is no holder, or if the VIP does not appear to need an assignment. */
 const char *assignment_status(const struct assignment *assignment, const struct vip_view *view);
 
 #endif

@@ -12,7 +12,7 @@
 #include "core/mono.h"
 
 struct mono clock_now(void);
-/* Reads CLOCK_MONOTONIC_RAW, which is never slewed. It only supplements clock_now(). */
+/* Reads CLOCK_MONOTONIC_RAW, which NTP never slews. */
 struct mono clock_raw(void);
 
 /* Returns milliseconds since 1970, for display only. */
@@ -28,7 +28,7 @@ struct clock_timer {
 
 /* Creates a stopped timer. Once expired, it calls expired(arg) in every loop iteration until it is
  * set again; setting clears the expiry [timerfd_create(2)], which saves a read(). Returns 0 or
- * -errno. `timer` must live until the loop has run after clock_timer_close(). */
+ * -errno. `timer` must stay valid until the loop has run after clock_timer_close(). */
 int clock_timer_open(struct clock_timer *timer, uv_loop_t *loop, void (*expired)(void *arg),
                      void *arg);
 

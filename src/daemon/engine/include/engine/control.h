@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * control: serves the control socket (ipc/control.h), with replies from a control_source. The
- * number of clients, their time and their queued data are bounded, so a slow client delays neither
- * the engine nor other clients.
+ * control: serves the control socket (ipc/control.h), with replies from a control_source. Limits on
+ * connections, time and queued data keep a slow client from delaying the engine or other clients.
  */
 #ifndef ENGINE_CONTROL_H
 #define ENGINE_CONTROL_H
@@ -16,7 +15,7 @@
 #include "ipc/control.h"
 
 enum request {
-    REQUEST_PARTIAL, /* no newline yet, and still room for one */
+    REQUEST_PARTIAL, /* the line is not complete yet */
     REQUEST_UNKNOWN, /* an unknown or overlong line */
     REQUEST_STATUS,
     REQUEST_EVENTS,
@@ -29,8 +28,8 @@ enum request {
     REQUEST_KEYS,
 };
 
-/* Parses the first line of `bytes` and ignores the rest. `ret_name`, of CONTROL_REQUEST_MAX bytes,
- * receives the argument or "". */
+/* Parses the first line of `bytes`. `ret_name` (CONTROL_REQUEST_MAX bytes) receives the argument,
+ * or "" if there is none. */
 enum request request_parse(const char *bytes, size_t length, char *ret_name);
 
 struct drain_order {
@@ -39,14 +38,14 @@ struct drain_order {
     uint64_t keep_ms; /* how long to keep connections if keep_connections is not set */
 };
 
-/* Reads a drain or undrain request. `ret->vip` points into `name`. False: it is malformed. */
+/* Parses a drain or undrain request; `ret->vip` points into `name`. Returns false if malformed. */
 bool request_read_drain(enum request request, const char *name, struct drain_order *ret);
 
-/* A client is closed if it has not sent its request, or not read its answer, after this long. */
+/* Time allowed for a client to send its request and read the reply. */
 #define CONTROL_PATIENCE_MS 5000U
-/* The shorter timeout when another client needs the slot. */
+/* Shorter timeout that applies when another client needs the slot. */
 #define CONTROL_HURRY_MS 1000U
-/* The timeout at shutdown. The parent waits one second for an idle engine to exit. */
+/* Timeout at shutdown. The parent waits only one second for an idle engine to exit. */
 #define CONTROL_FINISH_MS 500U
 
 struct control_source {
@@ -54,18 +53,18 @@ struct control_source {
     void (*events)(void *arg, struct pack *pack);
     /* Drains or undrains for user `uid` (-1: unknown). Returns NULL or an error message. */
     const char *(*drain)(void *arg, const struct drain_order *order, int64_t uid);
-    /* Starts a reload. Returns the lowest number that its result can have. */
+    /* Starts a reload. Returns the value that reload.number in the status will reach when done. */
     uint64_t (*reload)(void *arg);
     /* Removes a node from an open cluster. Returns NULL or an error message. */
     const char *(*forget)(void *arg, const char *name);
-    /* Tells which keys the peers use, and probes them if `which` names a key. */
+    /* Reports which keys the peers use, and probes them if `which` names a key. */
     void (*keys)(void *arg, const char *which, struct pack *pack);
     void *arg;
 };
 
 struct control_client;
 
-#define CONTROL_CLIENTS_MAX (2 * CONTROL_PLACES_MAX) /* requests and followers */
+#define CONTROL_CLIENTS_MAX (2 * CONTROL_PLACES_MAX) /* one-shot clients and followers */
 
 struct control {
     uv_pipe_t listener;
@@ -74,8 +73,8 @@ struct control {
     bool is_finishing; /* only read-only requests are served */
 };
 
-/* Serves the listening socket `fd`, which becomes the server's. Returns 0 or -errno. `control` must
- * live until the loop has run after control_close(). */
+/* Takes ownership of the listening socket `fd`, and serves it. Returns 0 or -errno. `control` must
+ * stay valid until the loop has run after control_close(). */
 int control_open(struct control *control, uv_loop_t *loop, int fd,
                  const struct control_source *source);
 
@@ -84,12 +83,12 @@ void control_publish(struct control *control, const struct pack *pack);
 
 bool control_is_followed(const struct control *control);
 
-/* Stops listening, so that another daemon can start; present clients stay. */
+/* Stops listening, so that another daemon can start. Existing clients stay connected. */
 void control_retire(struct control *control);
 
-/* Stops listening, and runs the loop until every accepted client has its answer, for at most
- * CONTROL_FINISH_MS. Orders are refused. Clients that have not been accepted stay in the socket's
- * queue for the next engine. Close the loop's other handles first. */
+/* Stops listening, and runs the loop until every accepted client has its reply, for at most
+ * CONTROL_FINISH_MS. Only read-only requests are served. Connections not yet accepted stay queued
+ * for the next engine. Close the loop's other handles first. */
 void control_finish(struct control *control);
 
 void control_close(struct control *control);

@@ -11,8 +11,8 @@
 struct engine_descriptors {
     int keeper;      /* IPC_FD_KEEPER */
     int control;     /* IPC_FD_CONTROL, a listening socket; the engine closes it */
-    int due;         /* IPC_FD_DUE; -1: deadlines go as messages */
-    int alive;       /* IPC_FD_ALIVE; -1: only messages show that the keeper runs */
+    int due;         /* IPC_FD_DUE; -1: send deadlines as messages */
+    int alive;       /* IPC_FD_ALIVE; -1: rely on the keeper's messages instead */
     int events;      /* IPC_FD_EVENTS, or -1 */
     int connections; /* IPC_FD_CONNECTIONS, or -1 */
     int checker;     /* IPC_FD_CHECKER, or -1 */
@@ -21,8 +21,8 @@ struct engine_descriptors {
     int own_alive;   /* IPC_FD_OWN_ALIVE, or -1 */
 };
 
-/* Runs until the keeper stops it or is gone. Returns the exit code of
- * the process: 0 after a clean shutdown, 1 otherwise, with the reason in the log. */
+/* Runs the engine until the keeper stops it or is lost. Returns the exit code: 0 after a clean
+ * shutdown, otherwise nonzero, with the reason in the log. */
 int engine_run(const struct ipc_setup *setup, const struct engine_descriptors *descriptors);
 
 #endif

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * events: the history for `vipgossip events`. Each event is a msgpack map of strings, so a reload
- * or an upgrade cannot change its meaning. Events of earlier runs come first. The oldest are
- * dropped when the buffer is full.
+ * or an upgrade cannot change its meaning. The oldest events are dropped when the buffer is full.
  */
 #ifndef ENGINE_EVENTS_H
 #define ENGINE_EVENTS_H
@@ -16,14 +15,13 @@
 #define EVENTS_DETAIL    96
 
 struct events_entry {
-    int64_t wall_ms; /* since 1970 */
+    int64_t wall_ms; /* since the Unix epoch */
     struct change change;
     const struct cause *cause;  /* NULL: use the reason in `change` */
     char detail[EVENTS_DETAIL]; /* a check's output, or an interface's fault */
 };
 
-/* The text fields of an event; NULL where one does not apply. Names point into the
- * configuration. */
+/* The text fields of an event; NULL if not applicable. Names point into the configuration. */
 struct events_words {
     const char *kind;
     const char *vip;
@@ -37,11 +35,11 @@ struct events_words {
 
 struct events_words events_words(const struct change *change, const struct conf *conf);
 
-/* Events are stored back to back, each after a two-byte length. */
+/* Events are stored back to back, oldest first, each preceded by a two-byte length. */
 struct events {
     size_t length;  /* bytes in use */
     size_t earlier; /* bytes of events from earlier runs */
-    size_t told;    /* bytes of events that the state process has */
+    size_t told;    /* bytes of events already sent to the state process */
     char bytes[EVENTS_BYTES_MAX];
 };
 
@@ -52,12 +50,12 @@ void events_pack_entry(const struct events_entry *entry, const struct conf *conf
 /* Packs an event that does not come from the core, such as a drain. */
 void events_pack_words(const struct events_words *words, int64_t wall_ms, struct pack *pack);
 
-/* Remembers a packed event. */
+/* Appends a packed event. */
 void events_add(struct events *events, const struct pack *event);
-/* Adds an event from an earlier run. These must arrive oldest first. */
+/* Adds an event from an earlier run. Such events must be added oldest first. */
 void events_recall(struct events *events, const char *event, size_t length);
 
-/* Returns the first event that the state process lacks, or NULL. events_tell() marks it as sent. */
+/* Returns the oldest event that has not been sent to the state process, or NULL. */
 const char *events_untold(const struct events *events, size_t *ret_length);
 void events_tell(struct events *events);
 

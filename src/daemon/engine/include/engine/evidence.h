@@ -23,7 +23,7 @@
 struct episode {
     struct mono begun;
     struct mono last;
-    uint32_t count; /* 0: it has never happened */
+    uint32_t count; /* 0: no occurrence yet */
 };
 
 void episode_add(struct episode *episode, struct mono now);
@@ -32,31 +32,31 @@ uint32_t episode_count(const struct episode *episode, struct mono now);
 
 /* Observations about one peer. A time of 0 means never. */
 struct evidence_node {
-    uint64_t mac_failures; /* the wire's counters at the last evidence_look() */
+    uint64_t mac_failures; /* the wire's counters at the last sample */
     uint64_t cluster_failures;
     struct mono wrong_key;     /* last datagram with a bad MAC */
     struct mono other_cluster; /* last datagram for another cluster */
     enum udp_refusal refusal;  /* the last ICMP error */
     struct mono refused;
-    struct episode lapses;    /* the peer fell silent */
+    struct episode lapses;    /* times that the peer fell silent */
     bool dead;                /* declared dead after unanswered probes */
-    uint64_t ended;           /* the wire's counter at the last evidence_look() */
+    uint64_t ended;           /* wire_peer.ended at the last sample */
     struct episode duplicate; /* seconds in which a duplicate node was heard */
-    struct mono drained;      /* since when the peer is drained */
+    struct mono drained;      /* when the peer was first seen drained */
 };
 
 /* A holder that lost the VIP while it was running, because its host stalled or was unreachable. */
 struct fall {
-    struct episode episode; /* confirmed: the node returned without a restart */
-    uint8_t node;           /* NODE_NONE: this one */
+    struct episode episode; /* dropouts confirmed by a return without a restart */
+    uint8_t node;           /* NODE_NONE: this node */
     bool is_open;           /* the node has not returned yet */
 };
 
 /* Unplanned moves of a VIP across episodes, which catches a VIP that flaps every few minutes. */
 struct unrest {
     struct episode moves;
-    uint32_t episodes; /* episodes among these moves */
-    uint8_t holder;    /* after the last unplanned change */
+    uint32_t episodes; /* number of episodes among these moves */
+    uint8_t holder;    /* the holder after the last unplanned move */
 };
 
 struct evidence {
@@ -64,18 +64,18 @@ struct evidence {
     struct fall falls[VIPS_MAX];
     struct episode moves[VIPS_MAX]; /* holder changes of each VIP */
     struct unrest unrest[VIPS_MAX];
-    struct episode stalls; /* of this host, longer than half an interval */
+    struct episode stalls; /* stalls of this host longer than half an interval */
     uint64_t stalls_counted;
     uint64_t unknown_senders; /* datagrams from unconfigured nodes */
     struct mono unknown_sender;
 };
 
-/* Samples the counters. Call it every second. */
+/* Samples the counters. Call every second. */
 void evidence_look(struct evidence *evidence, const struct wire *wire, const struct core *core,
                    struct mono now);
 void evidence_refused(struct evidence *evidence, uint8_t node, enum udp_refusal why,
                       struct mono now);
-/* Records a change. Moves caused by a drain or a clean shutdown must be left out. */
+/* Records a change. The caller must omit moves caused by a drain or a clean shutdown. */
 void evidence_change(struct evidence *evidence, const struct change *change, struct mono now);
 /* Returns the moves of a VIP in the current episode, or in a run of closely spaced episodes. The
  * count is 0 once the VIP is stable. */
@@ -83,21 +83,21 @@ struct episode evidence_moves(const struct evidence *evidence, uint8_t vip, stru
 /* Forgets the nodes and VIPs that a reload has changed. */
 void evidence_forget(struct evidence *evidence, const struct conf_change *reload);
 
-/* Since when each VIP has lacked a standby, and each node of the swarm stack a daemon; 0 if nothing
- * is lacking. Status decides how long is too long. */
+/* Records since when each VIP has had no standby, and each node of the swarm stack no daemon (0:
+ * not lacking). `vipgossip status` decides when that becomes a problem. */
 struct redundancy {
     struct {
         uint32_t id;
         struct mono since;
     } no_standby[CONF_VIPS_MAX];
     struct ipc_stack stack;
-    struct mono missing_since[CONF_NODES_MAX]; /* of each node of the stack */
+    struct mono missing_since[CONF_NODES_MAX]; /* per node of the stack */
 };
 
 /* Stores a swarm manager's report on the stack. */
 void redundancy_take_stack(struct redundancy *redundancy, const struct ipc_stack *stack);
 
-/* Runs each second while the core runs. */
+/* Updates the timestamps. Call every second while the core runs. */
 void redundancy_look(struct redundancy *redundancy, const struct conf *conf,
                      const struct discovery *discovery, struct mono now);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * facts: packs the status map that docs/STATUS.md describes. Judging the facts is left to the
- * command-line tool.
+ * facts: packs the status map that docs/STATUS.md describes. The command-line tool, not the engine,
+ * derives problems from it.
  */
 #ifndef ENGINE_FACTS_H
 #define ENGINE_FACTS_H
@@ -18,7 +18,7 @@
 #include "ipc/ipc.h"
 #include "wire/wire.h"
 
-/* The fault of a VIP's `mac`, from IPC_VIRTUAL_MAC. */
+/* The keeper's last report of a problem with a VIP's virtual MAC address. */
 struct mac_note {
     uint16_t fault; /* enum ipc_mac_fault */
     int32_t error;
@@ -45,16 +45,16 @@ struct facts {
     bool checker_lost;
     bool mute;             /* the last heartbeat could not be sent to any node */
     bool nameless;         /* this host has no node address, or another host uses its name */
-    bool has_vip;          /* `nameless`, because this host's own address is a VIP */
-    struct mono retry;     /* next attempt to use the name; 0: waiting for an address */
+    bool has_vip;          /* `nameless` because the host's only address is a VIP */
+    struct mono retry;     /* next attempt to claim the name; 0: waiting for an address */
     bool running;          /* a node address is bound */
     bool drained;          /* an operator has drained the whole node */
-    uint32_t drained_vips; /* bit per VIP */
+    uint32_t drained_vips; /* bit per drained VIP */
     int64_t drained_ms;    /* age of the last drain request; -1: unknown */
-    int64_t drained_by;    /* uid of that request; -1: unknown */
+    int64_t drained_by;    /* uid that requested the drain; -1: unknown */
     bool drain_pending;    /* the drain state is still being saved */
     struct {
-        uint64_t number; /* requests covered by the last reload */
+        uint64_t number; /* reload requests answered so far */
         bool pending;
         bool any;    /* a reload has finished */
         bool failed; /* the last reload failed */

@@ -30,7 +30,8 @@ void contacts_configure(const struct conf *conf, uint8_t self, struct discovery_
 /* Lists the members that discovery wants in the configuration. */
 void contacts_members(const struct discovery *discovery, struct conf_members *ret);
 
-/* Returns the entry of `record` for the VIP with that id. NULL: no entry, or `record` is NULL. */
+/* Returns the record's entry for the VIP with that id; NULL if there is none or `record` is
+ * NULL. */
 const struct record_vip *mapping_find_vip(const struct record *record, uint32_t id);
 
 /* Returns the slot of the VIP with that name, or -1. */

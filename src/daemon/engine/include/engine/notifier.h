@@ -16,17 +16,17 @@ struct vrrp_facts {
     bool is_undecided; /* the daemon is starting or stopping, or a check has no result yet */
     bool is_faulty;    /* a check without a weight has failed, or an interface is down */
     bool is_foreign;   /* another program has the address, on this host or another */
-    bool has_stop;     /* a notify section handles STOP, so keepalived had such a script too */
+    bool has_stop;     /* a notify section handles STOP, so keepalived probably does too */
 };
 
 struct vrrp_state {
-    uint32_t vip;               /* its id: a reload may give the slot to another VIP */
-    enum conf_notify_when told; /* CONF_NOTIFY_NONE: nothing yet */
+    uint32_t vip;               /* id of the VIP, since a reload may reuse the slot */
+    enum conf_notify_when told; /* last state reported, or CONF_NOTIFY_NONE */
     bool was_foreign;
-    struct mono quiet_until; /* 0: not waiting */
+    struct mono quiet_until; /* no reports before this time; 0: no delay */
 };
 
-/* Returns the next state to report, or CONF_NOTIFY_NONE. Call it until it returns that. */
+/* Returns the next state to report. Call repeatedly until it returns CONF_NOTIFY_NONE. */
 enum conf_notify_when vrrp_state_next(struct vrrp_state *state, const struct vrrp_facts *facts,
                                       struct mono now);
 

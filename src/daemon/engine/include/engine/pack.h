@@ -22,7 +22,7 @@
 /* An open map or array. */
 struct pack_nest {
     size_t begin;  /* offset of the first element; pack_end() inserts the header here */
-    size_t values; /* keys count too */
+    size_t values; /* number of elements, including keys */
     bool is_map;
 };
 
@@ -33,18 +33,18 @@ struct pack {
     size_t capacity;
     struct pack_nest nests[PACK_DEPTH_MAX];
     unsigned depth;
-    bool failed; /* `bytes` is incomplete */
+    bool failed; /* an error occurred, so `bytes` is incomplete */
 };
 
 void pack_init(struct pack *pack);
 void pack_free(struct pack *pack);
 
-/* Begins a map or an array; what is packed until the matching pack_end() is in it. */
+/* Opens a map or an array, which takes all values up to the matching pack_end(). */
 void pack_map(struct pack *pack);
 void pack_array(struct pack *pack);
 void pack_end(struct pack *pack);
 
-/* Packs NULL as nil. */
+/* Packs a string, or nil if `text` is NULL. */
 void pack_text(struct pack *pack, const char *text);
 
 /* Appends a value that is already encoded. */
@@ -66,7 +66,7 @@ void pack_key_bool_if(struct pack *pack, const char *key, bool is_known, bool va
 void pack_key_span(struct pack *pack, const char *key, uint64_t span_ns, uint64_t unit_ns);
 /* Packs the milliseconds since `then`, or nil if `then` is 0. */
 void pack_key_age(struct pack *pack, const char *key, struct mono then, struct mono now);
-/* Packs the key "addresses". */
+/* Packs an array of addresses under the key "addresses". */
 void pack_key_addresses(struct pack *pack, const struct conf_address *addresses, unsigned count,
                         bool with_prefix);
 

@@ -13,50 +13,49 @@
 #include "core/record.h"
 #include "ipc/ipc.h"
 
-/* Room for any of the texts below. */
+/* Buffer size for the functions below. */
 #define TEXT_MAX 512
 
 #define TEXT_MAC 18
 /* Formats a MAC address into `text`, of at least TEXT_MAC bytes, and returns `text`. */
 const char *text_mac(const uint8_t mac[static 6], char *text);
 
-/* The node's name, or NULL for NODE_NONE. */
+/* Returns the node's name, or NULL for NODE_NONE. */
 const char *text_node(const struct conf *conf, uint8_t node);
 
 /* Returns the `kind` of an event, such as "state" or "holder". */
 const char *text_change_kind(enum change_type type);
 
-/* Return the old and the new value: a state, or for CHANGE_HOLDER a node's name or NULL. */
+/* Returns the old value of a change as text: a state, a node's name, or NULL. */
 const char *text_change_from(const struct conf *conf, const struct change *change);
 const char *text_change_to(const struct conf *conf, const struct change *change);
 
 /* Returns the state in an IPC_LINK, such as "no carrier"; NULL before the keeper's first report. */
 const char *text_link_state(const struct ipc_message *link);
 
-/* Describes an interface: "eth0 is a port of br0". */
+/* Describes the state of an interface, such as "eth0 is a port of br0". */
 void text_link(const struct ipc_message *link, char text[static TEXT_MAX / 2]);
 
-/* Returns the text for an errno. */
+/* Returns the description of an errno value; never NULL. */
 const char *text_error(int32_t error);
 
 /* Joins `why` and `detail`. An empty `detail` is replaced by the change's error or MAC address. */
 void text_reason(const struct change *change, const char *why, const char *detail,
                  char text[static TEXT_MAX / 2]);
 
-/* The line for the log: "vip ingress: standby -> holding: swarm-2 stopped responding". */
+/* Formats a log line, such as "vip ingress: standby -> holding: swarm-2 stopped responding". */
 const char *text_change(const struct conf *conf, const struct change *change, const char *why,
                         char text[static TEXT_MAX]);
 
 #define CAUSE_TEXT 224
 
 struct cause {
-    enum reason reported; /* by the core */
-    enum reason reason;   /* shown to users and scripts */
+    enum reason reported; /* the reason that the core gave */
+    enum reason reason;   /* the refined reason, shown to users and scripts */
     char text[CAUSE_TEXT];
 };
 
-/* The two nodes of a move, either of which may be NODE_NONE, and their records, which may be NULL.
- */
+/* The former and the next holder (or NODE_NONE), and their records (or NULL). */
 struct cause_move {
     uint8_t from;
     uint8_t to;
@@ -64,13 +63,13 @@ struct cause_move {
     const struct record *to_record;
 };
 
-/* Returns the nodes of a change, without records. */
+/* Returns the nodes between which a change moves the VIP. The caller fills in the records. */
 struct cause_move cause_move_of(const struct change *change, uint8_t self);
 
 struct cause cause_find(const struct conf *conf, const struct change *change,
                         const struct cause_move *move);
 
-/* Returns the check that the record names as failed, or NULL if this node has none of that name. */
+/* Returns the check that the record reports as failed, or NULL if it is not configured here. */
 const struct conf_check *cause_failed_check(const struct conf *conf, const struct record *record);
 
 #endif

@@ -20,7 +20,7 @@
 #include "wire/wire.h"
 
 #define PATHS_PER_PEER_MAX (CONF_PATHS_MAX * CONF_PATHS_MAX)
-/* From one own address at most one path leads to each address of a peer. */
+/* Each local address has at most one path to each address of a peer. */
 #define PATHS_FROM_MAX ((NODES_MAX - 1) * CONF_PATHS_MAX)
 
 struct path {
@@ -34,7 +34,7 @@ _Static_assert(PATHS_FROM_MAX <= UINT8_MAX, "a path's number fits");
 
 struct paths {
     uint8_t node_count;
-    uint8_t from_count[CONF_PATHS_MAX]; /* paths from each own address */
+    uint8_t from_count[CONF_PATHS_MAX]; /* number of paths from each local address */
     uint8_t count[NODES_MAX];
     struct path items[NODES_MAX][PATHS_PER_PEER_MAX];
 };
@@ -47,12 +47,12 @@ int paths_peer(const struct paths *paths, const union endpoint *address);
 #define UDP_ANY_PORT 9  /* for a connect() that only looks up a route */
 #define UDP_BATCH    16 /* datagrams per system call */
 
-/* Why a datagram did not arrive, as ICMP says. */
+/* The reason that ICMP gives for an undelivered datagram. */
 enum udp_refusal {
     UDP_REFUSAL_NONE,
     UDP_REFUSAL_PORT,     /* the peer's port is closed */
-    UDP_REFUSAL_HOST,     /* nobody answers at its address */
-    UDP_REFUSAL_FIREWALL, /* a firewall rejects it */
+    UDP_REFUSAL_HOST,     /* the peer's host is unreachable */
+    UDP_REFUSAL_FIREWALL, /* a firewall rejected the datagram */
 };
 
 struct udp_handlers {
@@ -73,10 +73,10 @@ struct udp_socket {
     struct udp *udp;
     int fd; /* -1: not bound yet */
     bool warned;
-    bool is_closing; /* `poll` is not free yet */
+    bool is_closing; /* libuv is still closing `poll` */
     struct conf_address address;
     bool warned_senders;
-    uint8_t sender_count; /* the most paths that this address has had */
+    uint8_t sender_count; /* open sockets in `senders` */
     int senders[PATHS_FROM_MAX];
 };
 
@@ -102,12 +102,12 @@ struct udp {
     uint8_t buffers[UDP_BATCH][DATAGRAM_MAX + 1]; /* an extra byte reveals an overlong datagram */
 };
 
-/* Prepares `udp`, no socket yet; warns of peers that no path leads to. `conf` must outlive it, and
- * `udp` must live until the loop has run after udp_close(). */
+/* Initializes `udp` without opening sockets, and warns about peers that have no path. `conf` must
+ * outlive `udp`, which must stay valid until the loop has run after udp_close(). */
 void udp_init(struct udp *udp, uv_loop_t *loop, const struct conf *conf, uint8_t self,
               const struct udp_handlers *handlers);
 
-/* Call after a reload. The port never changes. */
+/* Adapts paths and sockets to a reloaded configuration. The port never changes. */
 void udp_reconfigure(struct udp *udp, uint8_t self);
 
 /* Binds the sockets that are not open yet, and warns once per missing address. Returns how many are
@@ -121,12 +121,11 @@ void udp_read_all(struct udp *udp, unsigned max);
 /* Sends to the peer on every path. */
 enum udp_sent udp_send(struct udp *udp, uint8_t peer, const struct datagram *datagram);
 
-/* Send a beacon to one host, and to all hosts on the links of the own addresses. Errors are
- * ignored: beacons are repeated. */
+/* Sends a beacon to one host. Errors are ignored, because beacons are repeated. */
 void udp_send_beacon(struct udp *udp, const struct conf_address *to,
                      const struct datagram *datagram);
 void udp_broadcast(struct udp *udp, const struct datagram *datagram);
-/* Sends a beacon to one host, if that is on a link that udp_broadcast() sends to. */
+/* Sends a beacon to one host, but only if the host is on a link that udp_broadcast() covers. */
 void udp_send_on_link(struct udp *udp, const struct conf_address *to, struct datagram *datagram);
 
 /* Returns true if the host has lost one of this node's addresses. */

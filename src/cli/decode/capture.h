@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * capture: datagrams out of a file, one after the other: a capture of tcpdump, dumpcap or Wireshark
- * (pcap and pcapng, over Ethernet with or without VLANs, Linux "any", loopback or bare IP),
- * hexadecimal digits, or a dump of them in rows. The file is not trusted: every length is checked,
- * and no more than one packet is in memory.
+ * capture: reads datagrams from a pcap or pcapng file (Ethernet with or without VLANs, Linux "any",
+ * loopback or raw IP), from plain hex digits, or from a hex dump. The file is untrusted: every
+ * length is checked, and only one packet is in memory at a time.
  */
 #ifndef CAPTURE_H
 #define CAPTURE_H
@@ -15,10 +14,10 @@
 #include <stdio.h>
 #include <sys/types.h>
 
-#define CAPTURE_PACKET_MAX 262144 /* the largest that tcpdump writes */
+#define CAPTURE_PACKET_MAX 262144 /* the largest packet that tcpdump writes */
 #define CAPTURE_TEXT_MAX   160
 #define CAPTURE_LINE_MAX   1024
-#define CAPTURE_LINKS_MAX  32 /* interfaces of a pcapng section */
+#define CAPTURE_LINKS_MAX  32 /* interfaces per pcapng section */
 
 struct capture_link {
     uint32_t type;         /* LINKTYPE_ of the packets */
@@ -26,19 +25,18 @@ struct capture_link {
 };
 
 struct capture_endpoint {
-    char address[INET6_ADDRSTRLEN]; /* empty: not known */
+    char address[INET6_ADDRSTRLEN]; /* empty if unknown */
     uint16_t port;
 };
 
-/* One datagram. */
 struct captured {
     const uint8_t *bytes; /* valid until the next read */
-    size_t length;        /* of what was captured */
+    size_t length;        /* bytes captured */
     bool cut;             /* the capture truncated the datagram */
     struct capture_endpoint from;
     struct capture_endpoint to;
     bool has_time;
-    int64_t time_s; /* since 1970 */
+    int64_t time_s; /* since the Unix epoch */
     uint32_t time_us;
 };
 
@@ -50,9 +48,9 @@ struct capture {
         CAPTURE_PCAP,
         CAPTURE_PCAPNG,
     } kind;
-    uint16_t port;    /* filters packets; does not apply to plain hex */
+    uint16_t port;    /* only packets with this port count; ignored for plain hex */
     bool big_endian;  /* the file's byte order */
-    uint64_t skipped; /* other packets, including fragments */
+    uint64_t skipped; /* packets ignored, including fragments */
     unsigned link_count;
     struct capture_link links[CAPTURE_LINKS_MAX];
     uint8_t head[4]; /* the first bytes, read to detect the format */
@@ -62,11 +60,11 @@ struct capture {
     size_t text_length;
     size_t text_used;
     char text[CAPTURE_LINE_MAX + 1]; /* a line of lookahead */
-    size_t filled;                   /* bytes in `packet`; the first `given` were returned last */
+    size_t filled;                   /* bytes used in `packet` */
     size_t given;
     uint8_t packet[CAPTURE_PACKET_MAX];
-    char error[CAPTURE_TEXT_MAX]; /* after -1 */
-    const char *unpacker;         /* after -1: the program that reads such a file; NULL: none */
+    char error[CAPTURE_TEXT_MAX]; /* set when a function returns -1 */
+    const char *unpacker;         /* the decompressor that the file needs, or NULL */
 };
 
 /* Detects the format of `file`, which the caller still owns. Returns 0, or -1 and sets `error`. */
@@ -74,9 +72,7 @@ int capture_open(struct capture *capture, FILE *file, uint16_t port);
 /* Returns 1 and the next datagram, 0 at the end, or -1 and sets `error`. */
 int capture_next(struct capture *capture, struct captured *ret);
 
-/* --- readers for each format --- */
-
-/* Tells a dump from plain hex. Returns 0, or -1 and sets `error`. */
+/* Detects whether a text file is a dump or plain hex. Returns 0, or -1 and sets `error`. */
 int capture_text_open(struct capture *capture);
 int capture_dump_next(struct capture *capture, struct captured *ret);
 int capture_hex_next(struct capture *capture, struct captured *ret);
@@ -87,17 +83,16 @@ int capture_pcapng_next(struct capture *capture, struct captured *ret);
 /* Extracts the UDP datagram from a packet of that LINKTYPE_. Fills all fields but the time. */
 bool capture_datagram(uint32_t link_type, const uint8_t *packet, size_t length,
                       struct captured *ret);
-/* The same for a packet whose link type is not known. */
+/* Like capture_datagram(), but tries the common link types in turn. */
 bool capture_datagram_of_any(const uint8_t *packet, size_t length, struct captured *ret);
 
 /* A decompressor, such as zcat. */
 struct unpack {
-    FILE *file; /* what the program writes */
+    FILE *file; /* the decompressed data */
     pid_t pid;
 };
 
-/* Starts `program` with the whole of `packed` as its input, which has to be a file and no pipe. 0,
- * or -errno. */
+/* Starts `program` with `packed`, which must be seekable, as its input. Returns 0 or -errno. */
 int unpack_start(struct unpack *unpack, const char *program, FILE *packed);
 void unpack_stop(struct unpack *unpack);
 

@@ -26,7 +26,7 @@
 #define VLANS_MAX      2U
 
 #define IPV4_BYTES    20U
-#define IPV4_FRAGMENT 0x3FFFU /* more fragments, or not the first */
+#define IPV4_FRAGMENT 0x3FFFU /* the "more fragments" flag and the offset */
 #define IPV6_BYTES    40U
 #define UDP_BYTES     8U
 #define PROTOCOL_UDP  17U

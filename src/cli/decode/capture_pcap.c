@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * The two formats of captures: pcap (draft-ietf-opsawg-pcap) and pcapng
- * (draft-ietf-opsawg-pcapng). Blocks and packets that are no datagrams are stepped over.
+ * Reads pcap (draft-ietf-opsawg-pcap) and pcapng (draft-ietf-opsawg-pcapng) files.
  *
- * libpcap cannot do this: it refuses a pcapng file whose interfaces differ in their link type or
- * snapshot length, which `dumpcap -i eth0 -i any` writes. It would also load libdbus and libsystemd
+ * libpcap is not used because it rejects a pcapng file whose interfaces differ in link type or
+ * snapshot length, as `dumpcap -i eth0 -i any` writes it. It would also load libdbus and libsystemd
  * into every run of `vipgossip`.
  */
 #include "capture.h"
@@ -31,7 +30,7 @@
 
 struct block {
     uint32_t type;
-    size_t length; /* of the body, which is in capture->packet */
+    size_t length; /* length of the body, which is in capture->packet */
 };
 
 /* Returns 1, 0 at a clean end of file, or -1 after a short read. */

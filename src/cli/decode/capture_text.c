@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Text: plain hexadecimal digits (capture_hex.c), or a dump in rows that begin with an offset, as
- * tcpdump -x and -X, tshark -x, xxd and hexdump -C print them. A dump may be of a datagram, or of a
- * packet with its headers.
+ * Reads plain hex digits, or a dump whose rows begin with an offset, as printed by tcpdump -x and
+ * -X, tshark -x, xxd and hexdump -C. A dump may hold a bare datagram, or a packet with its headers.
  */
 #include "capture.h"
 
@@ -13,9 +12,9 @@
 
 #define LINES_MAX       1000 /* unrecognized lines tolerated before the data */
 #define ROW_BYTES_MAX   64
-#define OFFSET_MIN      4 /* digits */
+#define OFFSET_MIN      4 /* hex digits in a row's offset */
 #define OFFSET_MAX      8
-#define HEXDUMP_HALFWAY 8 /* bytes, after which hexdump -C leaves two blanks */
+#define HEXDUMP_HALFWAY 8 /* hexdump -C prints two spaces after this many bytes */
 
 static const char hexadecimal[] = "0123456789abcdefABCDEF";
 
@@ -46,7 +45,7 @@ static bool read_line(struct capture *capture)
     return capture->text_length > 0;
 }
 
-/* The next byte of a row: it follows at once or after one blank; NULL: there is none. */
+/* Returns the next byte of a row, or NULL if a wider gap marks the end of the hex column. */
 static const char *next_byte(const char *text, bool is_halfway)
 {
     const size_t blanks = strspn(text, " ");
@@ -127,7 +126,7 @@ static int capture_character(struct capture *capture)
     return next_of_file(capture);
 }
 
-/* The bytes are a datagram, or a packet that contains one: finds the datagram. */
+/* Extracts the datagram from the collected bytes, which may include packet headers. */
 static bool give(struct capture *capture, struct captured *ret)
 {
     const size_t length = capture->filled;
@@ -151,7 +150,7 @@ int capture_dump_next(struct capture *capture, struct captured *ret)
     while (capture->text_length > 0 || read_line(capture)) {
         struct row row;
         const bool is_row = read_row(capture->text, &row);
-        /* The line stays for the next call. */
+        /* The current line is left for the next call. */
         if ((!is_row || row.offset == 0) && capture->filled > 0 && give(capture, ret))
             return 1;
         if (is_row && row.offset != capture->filled)
@@ -181,8 +180,8 @@ static const uint8_t parcel_beginning[] = {0x76, 0x63, 0x01};
 
 /* The reader's position in a line. */
 struct place {
-    size_t first;  /* the byte that the line began with */
-    bool has_half; /* half a byte was read */
+    size_t first;  /* offset in `packet` of the line's first byte */
+    bool has_half; /* `half` holds the first digit of a byte */
     uint8_t half;
     bool in_comment;
 };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * `vipgossip decode`: prints captured datagrams. Contents are shown only if the MAC is valid;
- * otherwise only the header is, with the reason.
+ * `vipgossip decode`: prints captured datagrams. If the MAC cannot be verified, it prints only the
+ * header and the reason.
  */
 #include "common/name.h"
 
@@ -45,7 +45,7 @@ static void show_contact(const struct decode_text *text, const char *label, stru
 static enum drop open_beacon(const struct conf *conf, const struct conf_keys *keys,
                              struct keyring_span datagram, struct beacon *ret)
 {
-    /* The discovery key is the same for a node of any name. */
+    /* The discovery key does not depend on the node name. */
     const struct keyring_config config = {.cluster = conf->cluster,
                                           .node_count = 1,
                                           .key_count = keys->cluster_count,
@@ -60,8 +60,8 @@ static enum drop open_beacon(const struct conf *conf, const struct conf_keys *ke
 }
 
 /*
- * Prints the beacon if `keys` (may be NULL) prove it. In an open cluster the nodes that it names
- * are added to `conf`, so that their other datagrams can be proved. False: the beacon is bad.
+ * Verifies a beacon with `keys` (may be NULL), and prints it. In an open cluster, adds the nodes
+ * that it names to `conf`, so that their datagrams can be verified. Returns false for a bad beacon.
  */
 static bool decode_beacon(const struct decode_text *text, struct conf *conf,
                           const struct conf_keys *keys, struct keyring_span datagram)
@@ -108,7 +108,7 @@ struct decoder {
     struct keyring keyring;
     struct capture capture;
     struct inspect_items items;
-    bool any_bad; /* a datagram that its receiver would have dropped */
+    bool any_bad; /* a datagram was found that its receiver would drop */
 };
 
 static void read_keys(struct decoder *decoder)
@@ -120,8 +120,7 @@ static void read_keys(struct decoder *decoder)
         (void)strcpy(decoder->without_keys, error.text);
 }
 
-/* Returns false only if an explicitly named file is unusable; headers can be decoded without
- * one. */
+/* Returns false only if an explicitly named file is unusable: headers need no configuration. */
 static bool read_configuration(struct decoder *decoder, const char *path)
 {
     struct conf_error error;
@@ -266,7 +265,7 @@ static bool is_proved(struct decoder *decoder, const struct captured *captured,
     return false;
 }
 
-/* Applies a receiver's checks [SPEC D4, D7]. */
+/* Returns true if a receiver would accept the items [SPEC D4, D7]. */
 static bool is_well_formed(struct decoder *decoder, const struct captured *captured,
                            const struct inspect_header *header)
 {
@@ -291,7 +290,7 @@ static void decode_one(struct decoder *decoder, const struct captured *captured)
         decoder->any_bad |= !decode_beacon(
             &decoder->text, &decoder->conf, decoder->has_keys ? &decoder->keys : NULL,
             (struct keyring_span){captured->bytes, captured->length});
-        decoder->self = NO_SELF; /* there may be more nodes now */
+        decoder->self = NO_SELF; /* the beacon may have added nodes to the keyring */
         return;
     }
     if (!show_header(decoder, captured, &header) || !is_proved(decoder, captured, &header))
@@ -391,5 +390,3 @@ int decode_command(const struct invocation *invocation)
     free(decoder);
     return code;
 }
-
-/* --- the capture --- */

@@ -13,10 +13,10 @@
 
 struct decode_text {
     FILE *out;
-    const struct conf *conf; /* NULL: ids stay numbers */
+    const struct conf *conf; /* NULL: ids are printed as numbers */
 };
 
-/* "datagram 3: 216 bytes, 192.0.2.1 port 7112 to 192.0.2.2 port 7112, 12:00:00.123456" */
+/* Prints a heading such as "datagram 3: 216 bytes, 192.0.2.1 port 7112 to 192.0.2.2 port 7112". */
 void decode_text_captured(const struct decode_text *text, uint64_t number,
                           const struct captured *captured);
 void decode_text_header(const struct decode_text *text, const struct inspect_header *header);
@@ -29,7 +29,7 @@ __attribute__((format(printf, 3, 4))) void decode_text_line(const struct decode_
 void decode_text_items(const struct decode_text *text, uint32_t sender,
                        const struct inspect_items *items, const struct keyring *keyring);
 
-/* Index of the node with that id in the configuration, or -1. */
+/* Returns the index of the node with that id in the configuration, or -1. */
 int decode_text_node(const struct conf *conf, uint32_t id);
 
 #endif

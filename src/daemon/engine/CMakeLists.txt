@@ -8,8 +8,7 @@ vg_library(engine
        PkgConfig::SODIUM)
 target_compile_definitions(vg_engine PRIVATE VG_VERSION="${PROJECT_VERSION}")
 
-# Started by vipgossipd only. The engine parses what comes from the network: it links nothing that
-# it does not call, so that ldd shows how little that is.
+# The engine parses network input, so it links only the libraries that it calls (--as-needed).
 add_executable(vipgossip-engine main.c)
 target_compile_definitions(vipgossip-engine PRIVATE _GNU_SOURCE)
 target_link_libraries(vipgossip-engine PRIVATE vg_engine)

@@ -12,7 +12,7 @@
  *   sideband          datagrams that bypass the core: parcels, key probes and last wills
  *   drain             drain and undrain requests
  *   reconcile         keeps cloud addresses on the holder, through the hook
- *   step              passes one event to the core and carries out its actions
+ *   step              passes one event to the core and executes its actions
  *   notifier          schedules the scripts of the notify sections
  *   report            reports changes to the log, the hook and the event history
  *   control           the control socket

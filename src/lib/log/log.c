@@ -29,10 +29,10 @@ struct entry {
     char bytes[ENTRY_BYTES_MAX];
 };
 
-/* Returns true if `fd` leads straight to the journal, not to a program such as tee. */
+/* Returns true if `fd` is connected directly to the journal, not to a program such as tee. */
 static bool journal_is(int fd)
 {
-    /* Device and inode of what systemd has opened for the service. */
+    /* systemd sets this variable to the device and inode of the journal's stream. */
     const char *stream = getenv("JOURNAL_STREAM");
     char text[48];
     struct stat status;
@@ -61,7 +61,8 @@ static int journal_open(const char *path)
     return fd;
 }
 
-/* A field that does not fit is left out. A newline in a value would begin another one. */
+/* Appends a field if it fits. Control characters are replaced, as a newline would start a new
+ * field. */
 static void add(struct entry *entry, const char *name, const char *value)
 {
     const size_t left = sizeof(entry->bytes) - entry->length;
@@ -91,9 +92,9 @@ static bool journal_send(int fd, int priority, const char *text, const struct lo
            (ssize_t)entry.length;
 }
 
-#define LOG_LINE_MAX 1024 /* bytes of a line, newline included; a longer one is cut */
+#define LOG_LINE_MAX 1024 /* including the newline; longer lines are truncated */
 
-/* One row per level: its word in the configuration and in lines, and its number for syslog(3). */
+/* The name and the syslog(3) priority of each level. */
 static const struct {
     const char *word;
     int syslog;
@@ -106,10 +107,10 @@ static const struct {
 static struct {
     const char *program;
     enum log_level level;
-    bool journal;       /* lines go to the journal, which knows time and program itself */
+    bool journal;       /* the journal adds the time and the program name itself */
     unsigned unwritten; /* lines dropped since the last one written */
-    int journal_fd;     /* its socket, for lines with fields; -1: there is none */
-    char *captured;     /* errors go here; NULL: to standard error */
+    int journal_fd;     /* socket for entries with fields, or -1 */
+    char *captured;     /* buffer of log_capture_errors(), or NULL */
     size_t captured_size;
 } log_state = {"vipgossip", LOG_LEVEL_INFO, false, 0, -1, NULL, 0};
 
@@ -117,7 +118,7 @@ void log_open(const char *program, enum log_level level)
 {
     log_state.program = program;
     log_state.level = level;
-    /* A shell of a desktop session inherits the variable, so a terminal is never the journal. */
+    /* Shells in a desktop session inherit the variable, so ignore it on a terminal. */
     log_state.journal = getenv("JOURNAL_STREAM") != NULL && !isatty(STDERR_FILENO);
     /* Makes the C library load the time zone now, before the sandbox blocks file access. */
     tzset();
@@ -148,8 +149,7 @@ int log_level_parse(const char *text)
     return -1;
 }
 
-/* Returns true if a line or two can be written without blocking. A poll() error is left to
- * write(). */
+/* Returns true if a short write would not block. Errors are left for write() to handle. */
 static bool has_room(void)
 {
     struct pollfd out = {.fd = STDERR_FILENO, .events = POLLOUT};
@@ -212,7 +212,7 @@ static void write_or_drop(enum log_level level, const char *text)
     write_line(level, text);
 }
 
-/* Preserves errno, so that a caller may log before it tests it. `fields` may be NULL. */
+/* Preserves errno, so that a caller may log before testing it. `fields` may be NULL. */
 __attribute__((format(printf, 3, 0))) static void log_line(enum log_level level,
                                                            const struct log_field *fields,
                                                            const char *format, va_list arguments)
@@ -269,7 +269,7 @@ void log_from_handler(const char *text)
     for (size_t i = 0; i < sizeof(begin) / sizeof(begin[0]); i++) {
         union {
             const char *text;
-            void *base; /* writev() has no const */
+            void *base; /* iov_base is not const */
         } part = {.text = begin[i]};
 
         parts[i] = (struct iovec){part.base, strlen(begin[i])};

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: MIT
-# Neither wall has a door for what sanitizers and coverage do: files, processes, ptrace.
+# Sanitizers and coverage need files, processes and ptrace, so those builds have no sandbox.
 option(VG_SECCOMP "Close the file system and filter the system calls of keeper and engine" ON)
 if(VG_SECCOMP AND NOT VG_ASAN AND NOT VG_COVERAGE)
-  set(WALLS files.c filter_seccomp.c)
+  set(BACKEND files.c filter_seccomp.c)
 else()
-  set(WALLS none.c)
+  set(BACKEND none.c)
 endif()
 
-# {number, name} of each system call of this system's headers.
+# Generates a {number, name} row for each system call in the build host's headers.
 execute_process(COMMAND ${CMAKE_C_COMPILER} -E -dM -include sys/syscall.h -x c /dev/null
   OUTPUT_VARIABLE MACROS RESULT_VARIABLE FAILED)
 if(FAILED)
@@ -19,5 +19,5 @@ list(SORT CALLS)
 string(REPLACE ";" "\n" CALLS "${CALLS}")
 file(GENERATE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/syscall_names.h CONTENT "${CALLS}\n")
 
-vg_library(sandbox SOURCES ${WALLS} names.c sandbox.c LINK vg_log PkgConfig::SECCOMP)
+vg_library(sandbox SOURCES ${BACKEND} names.c sandbox.c LINK vg_log PkgConfig::SECCOMP)
 target_include_directories(vg_sandbox PRIVATE ${CMAKE_CURRENT_BINARY_DIR})

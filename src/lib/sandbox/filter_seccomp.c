@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * The filter itself, by libseccomp. A call that is not allowed is trapped: the kernel sends SIGSYS,
- * the handler writes the name of the call, and the process dies of the same signal. The process
- * cannot prevent that: if SIGSYS is blocked or ignored the kernel kills it at once, and changing
- * the handler is not allowed. A call by the numbers of another architecture (32-bit calls on a
- * 64-bit kernel) kills without a message.
+ * The seccomp filter. A forbidden call raises SIGSYS; the handler logs the call's name, and the
+ * process dies of that signal. There is no escape: the handler cannot be replaced, and the kernel
+ * kills the process if SIGSYS is blocked or ignored. A call of another architecture (32-bit on a
+ * 64-bit kernel) kills the process without a message.
  */
 #include "sandbox/sandbox.h"
 
@@ -78,12 +77,12 @@ static const struct sandbox_call common[] = {
     {SCMP_SYS(futex), {{0}}},
     {SCMP_SYS(futex_time64), {{0}}},
     {SCMP_SYS(sched_yield), {{0}}},
-    /* signals: the only handler that may be set is that of abort() */
+    /* signals; only the action for SIGABRT may be changed */
     {SCMP_SYS(rt_sigprocmask), {{0}}},
     {SCMP_SYS(rt_sigreturn), {{0}}},
     {SCMP_SYS(sigreturn), {{0}}},
     {SCMP_SYS(rt_sigaction), {{0, SANDBOX_WHOLE, SIGABRT}}},
-    /* own ids, memory size (for qsort()), exit */
+    /* process and thread id, memory size (for qsort()), exit */
     {SCMP_SYS(getpid), {{0}}},
     {SCMP_SYS(sysinfo), {{0}}},
     {SCMP_SYS(gettid), {{0}}},
@@ -129,7 +128,7 @@ static void on_violation(int number, siginfo_t *info, void *context)
     at = append(at, end, "); exiting. This is a bug in vipgossip, or the process is compromised");
     *at = '\0';
     log_from_handler(text);
-    (void)raise(number); /* SA_RESETHAND has removed the handler: this ends the process */
+    (void)raise(number); /* fatal, because SA_RESETHAND has removed the handler */
     _exit(128 + number);
 }
 
@@ -203,7 +202,7 @@ static int load(scmp_filter_ctx filter, int result)
     if (result == 0)
         result = seccomp_load(filter); /* sets no_new_privs too */
     seccomp_release(filter);
-    (void)malloc_trim(0); /* building the filter took some 40 KB that are never needed again */
+    (void)malloc_trim(0); /* releases about 40 KB used to build the filter */
     /* libseccomp reports every kernel error as ECANCELED. */
     return result == -ECANCELED || result == -EINVAL ? -ENOSYS : result;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The names come from the headers of the build system (src/lib/sandbox/CMakeLists.txt): libseccomp
- * knows them too, but allocates, which a signal handler must not do.
+ * The system call names are generated from the build host's headers (see CMakeLists.txt).
+ * libseccomp knows them too, but allocates memory, which a signal handler must not do.
  */
 #include "sandbox/sandbox.h"
 

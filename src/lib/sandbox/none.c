@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* For builds with sanitizers or coverage, whose own code opens files, starts processes, traces. */
+/* Stubs for builds with sanitizers or coverage, whose runtimes need files, processes and ptrace. */
 #include "sandbox/sandbox.h"
 
 #include <errno.h>

@@ -14,8 +14,8 @@ void sandbox_hide(void)
 {
     const struct rlimit none = {0, 0};
 
-    /* Neither is enough alone: a core_pattern with a pipe ignores the limit, and a program that is
-     * executed is dumpable again until it says otherwise. */
+    /* Both are needed: a core_pattern with a pipe ignores the limit, and execve() makes the process
+     * dumpable again. */
     (void)setrlimit(RLIMIT_CORE, &none);
     (void)prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
 }

@@ -9,12 +9,12 @@
 #define WORD         BASE64 "-_"
 #define KEY_DIGITS   43
 #define TOKEN_MIN    32
-#define UUID_PART    12 /* the longest one */
+#define UUID_PART    12 /* the longest group of a UUID */
 #define SHOWN_LENGTH (sizeof(SECRET_SHOWN) - 1)
 
 struct span {
     size_t start;
-    size_t length; /* 0: there is none */
+    size_t length; /* 0: nothing found */
 };
 
 enum kind {
@@ -33,7 +33,7 @@ static enum kind kind_of(char byte)
     return byte >= 'A' && byte <= 'Z' ? KIND_UPPER : KIND_OTHER;
 }
 
-/* Paths consist of base64 digits too. A directory such as /etc/ or /api/ gives them away. */
+/* Detects a path, which may look like base64, by a leading directory such as /etc/ or /api/. */
 static bool starts_with_directory(const char *text)
 {
     const size_t length = text[0] == '/' ? strspn(text + 1, LOWER) : 0;
@@ -41,7 +41,7 @@ static bool starts_with_directory(const char *text)
     return length >= 3 && text[1 + length] == '/';
 }
 
-/* Names have short parts between - and _, and the paths of URLs also between slashes. */
+/* Returns true if the word has a long run without a separator, which names and URL paths lack. */
 static bool has_long_part(const char *word, size_t length)
 {
     const char *part = BASE64;
@@ -55,9 +55,9 @@ static bool has_long_part(const char *word, size_t length)
     return false;
 }
 
-/* Random text changes between digits, small and capital letters at 40 to 60 % of its positions,
- * depending on its alphabet. Names change less often, apart from the capitals of CamelCase, which
- * consists mostly of small letters. */
+/* Random text switches between digits, lowercase and uppercase at 40 to 60 % of its positions,
+ * depending on the alphabet. Names switch less often. In mostly lowercase text, the capitals of
+ * CamelCase are not counted. */
 static bool is_random(const char *word, size_t length)
 {
     size_t changes = 0;
@@ -95,7 +95,7 @@ static struct span find(const char *text)
 {
     for (size_t start = strcspn(text, WORD); text[start] != '\0';) {
         const char *word = text + start;
-        const bool is_arn = strncmp(word, "arn:aws", 7) == 0; /* names a resource of AWS */
+        const bool is_arn = strncmp(word, "arn:aws", 7) == 0; /* an AWS resource name */
         const size_t length = strspn(word, is_arn ? WORD ":" : WORD);
         const size_t padding = strspn(word + length, "=");
 
@@ -114,7 +114,7 @@ bool secret_is_in(const char *text)
     return find(text).length > 0;
 }
 
-/* Returns what follows the replacement. `length` is at least SHOWN_LENGTH. */
+/* Replaces `length` bytes, at least SHOWN_LENGTH, with SECRET_SHOWN. Returns the text after it. */
 static char *replace(char *at, size_t length)
 {
     memmove(at + SHOWN_LENGTH, at + length, strlen(at + length) + 1);

@@ -3,7 +3,7 @@
 
 #include <stdbool.h>
 
-/* Returns the length of the character that starts with this byte; 0: none does. */
+/* Returns the length of a character that starts with this byte, or 0 if the byte is invalid. */
 static size_t announced_length(unsigned char first)
 {
     if (first < 0x80)
@@ -20,7 +20,8 @@ static bool is_continuation(char byte)
 
 size_t utf8_decode(const char *text, uint32_t *ret)
 {
-    static const uint32_t least[] = {0, 0, 0x80, 0x800, 0x10000}; /* shortest form, by length */
+    /* smallest code point per length */
+    static const uint32_t least[] = {0, 0, 0x80, 0x800, 0x10000};
     const size_t length = announced_length((unsigned char)text[0]);
     uint32_t code = (unsigned char)text[0];
 

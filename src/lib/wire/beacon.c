@@ -11,8 +11,6 @@
 #define CONTACT_ELEMENTS   4
 #define TOMBSTONE_ELEMENTS 2
 
-/* --- sending --- */
-
 static int pack_address(msgpack_packer *packer, const struct ip_address *address)
 {
     return msgpack_pack_bin_with_body(packer, address->bytes, address->length);
@@ -62,20 +60,17 @@ void wire_seal_beacon(const struct keyring *keyring, const struct beacon *beacon
                                   .counter = beacon->counter};
     const int failed = pack_beacon(&packer, beacon);
 
-    CHECK(failed == 0); /* BEACON_CONTACTS_BYTES leaves room for the rest */
+    CHECK(failed == 0); /* BEACON_CONTACTS_BYTES guarantees that the beacon fits */
     ret->length = (uint16_t)(DATAGRAM_HEADER + buffer.length);
     datagram_seal_beacon(ret, keyring, &header);
 }
-
-/* --- receiving --- */
 
 static uint64_t read_up_to(struct cursor *cursor, uint64_t max)
 {
     return cursor_uint(cursor, (struct cursor_range){0, max});
 }
 
-/* Reads the head of an array of at least `known` elements. Returns how many a later version
- * appended. */
+/* Reads the head of an array of at least `known` elements. Returns the number of extra ones. */
 static uint32_t read_head(struct cursor *cursor, uint32_t known)
 {
     const uint32_t count = cursor_array(cursor, (struct cursor_range){known, ELEMENTS_LIMIT});

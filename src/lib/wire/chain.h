@@ -11,15 +11,15 @@
 
 /* Binds the tokens to one incarnation of one node. */
 struct chain_author {
-    uint32_t node; /* id */
+    uint32_t node; /* node id */
     uint64_t incarnation;
 };
 
 /* Creates the chain for one of this node's records. */
 void chain_make(const struct keyring *keyring, const struct record *record, struct chain *ret);
 
-/* Returns true if `renewal` follows `known`: an earlier renewal of the record, or its anchor with 0
- * steps. */
+/* Returns true if `renewal` is a valid successor of `known`, which is an earlier renewal of the
+ * same record, or its anchor with 0 steps. */
 bool chain_follows(const struct chain_author *author, const struct renewal *known,
                    const struct renewal *renewal);
 

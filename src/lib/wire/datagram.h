@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * datagram: the header [SPEC D1], byte by byte, big endian.
+ * datagram: reads and writes the header [SPEC D1]. Its fields, big-endian, with offset and size:
  *
  *    0  magic             2   "vg"; "vc" for a parcel [SPEC C1], "vd" for a beacon [SPEC J1]
  *    2  version           1   DATAGRAM_VERSION
- *    3  key id            1   of the MAC's key
+ *    3  key id            1   identifies the MAC's key
  *    4  cluster           4   id of the cluster's name
  *    8  sender            4   id of the sending node
- *   12  receiver          4   id of the node that it is for
+ *   12  receiver          4   id of the receiving node
  *   16  incarnation       8   of the sender
  *   24  counter           8   1, 2, 3... per incarnation of the sender and per receiver
  *   32  MAC              16   over bytes 0 to 31 and all after the header
@@ -27,10 +27,10 @@
  * state must stop, and the keeper then removes its addresses. */
 #define CHECK(x) ((x) ? (void)0 : abort())
 
-#define DATAGRAM_VERSION       1 /* rises when older nodes could not take part [SPEC D8] */
+#define DATAGRAM_VERSION       1 /* raised only for incompatible changes [SPEC D8] */
 #define DATAGRAM_MAC_OFFSET    32
-#define DATAGRAM_PARCEL_HEADER (DATAGRAM_HEADER + 8) /* with the incarnation of the receiver */
-#define ELEMENTS_LIMIT         64 /* of an array that later versions may extend */
+#define DATAGRAM_PARCEL_HEADER (DATAGRAM_HEADER + 8) /* adds the receiver's incarnation */
+#define ELEMENTS_LIMIT         64                    /* maximum length of an extensible array */
 #define DATAGRAM_ITEMS_MAX     (DATAGRAM_MAX - DATAGRAM_HEADER)
 _Static_assert(DATAGRAM_MAC_OFFSET + MAC_BYTES == DATAGRAM_HEADER, "the MAC ends the header");
 
@@ -47,10 +47,8 @@ struct header {
 /* Checks length, magic and version [SPEC D2], and copies the other fields unchecked. */
 enum drop datagram_read_header(const uint8_t *bytes, size_t length, struct header *ret);
 
-/* The same for a parcel. */
 enum drop datagram_read_parcel_header(const uint8_t *bytes, size_t length, struct header *ret);
 
-/* The same for a beacon. */
 enum drop datagram_read_beacon_header(const uint8_t *bytes, size_t length, struct header *ret);
 void datagram_seal_beacon(struct datagram *datagram, const struct keyring *keyring,
                           const struct header *header);
@@ -59,15 +57,14 @@ void datagram_seal_beacon(struct datagram *datagram, const struct keyring *keyri
 void datagram_seal(struct datagram *datagram, const struct keyring *keyring, uint8_t peer,
                    const struct header *header);
 
-/* Write and read a big-endian number. */
+/* Big-endian conversion of a number of `width` bytes. */
 void datagram_put(uint8_t *bytes, unsigned width, uint64_t number);
 uint64_t datagram_get(const uint8_t *bytes, unsigned width);
 
-/* The two parts that the MAC covers [SPEC D3]. */
+/* Returns the two parts of a datagram that the MAC covers [SPEC D3]. */
 void datagram_mac_parts(const uint8_t *bytes, size_t length, struct keyring_span ret[static 2]);
 
-/* A bounded buffer for msgpack-c. A failed write leaves partial output; the caller resets `length`.
- */
+/* A bounded buffer for msgpack-c. After a failed write, the caller must reset `length`. */
 struct buffer {
     uint8_t *bytes;
     size_t length;

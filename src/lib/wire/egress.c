@@ -11,7 +11,7 @@
 #include "record.h"
 #include "wire/wire.h"
 
-/* A record is sent in full this often, since a datagram may be lost. */
+/* How often a record is sent in full before renewals replace it, in case a datagram is lost. */
 #define TOLD_TIMES 2
 
 struct packing {
@@ -19,8 +19,8 @@ struct packing {
     uint8_t peer;
     struct datagram *datagrams;
     unsigned count;       /* datagrams sealed */
-    struct buffer buffer; /* items of the open datagram */
-    unsigned records;     /* records in the open datagram */
+    struct buffer buffer; /* items of the current datagram */
+    unsigned records;     /* records in the current datagram */
 };
 
 static bool is_encoded_the_same(const struct wire *wire, const struct record *record)
@@ -51,7 +51,7 @@ static bool says_the_same(struct wire *wire, const struct record *record)
     return true;
 }
 
-/* Renews the record with the next token. Returns false if there is none. */
+/* Renews the record with a token from its chain. Returns false if there is no token for `seq`. */
 static bool renew(struct wire *wire, uint64_t seq)
 {
     struct signed_record *own = &wire->records[wire->keyring.self];
@@ -70,7 +70,7 @@ static void sign_record(const struct keyring *keyring, const struct record *reco
     struct buffer buffer = {ret->bytes, 0, sizeof(ret->bytes)};
     struct record check;
     CHECK(record_encode(record, &buffer));
-    /* Every peer would drop a record that this node itself cannot read: better to stop here. */
+    /* Abort rather than send a record that every peer would drop as malformed. */
     CHECK(record_decode(ret->bytes, buffer.length, &check));
     ret->length = (uint16_t)buffer.length;
     ret->incarnation = record->incarnation;
@@ -80,11 +80,8 @@ static void sign_record(const struct keyring *keyring, const struct record *reco
     keyring_sign(keyring, &message, &ret->signature);
 }
 
-/*
- * Signs each record once for all receivers, as a signature costs 20 us. Peers relay these exact
- * bytes [SPEC F2]. An unchanged record gets a hash chain, which saves further signatures [SPEC
- * R16].
- */
+/* Signs each record once for all receivers, as a signature costs 20 us. Peers relay these exact
+ * bytes [SPEC F2]. An unchanged record is renewed by a hash chain instead [SPEC R16]. */
 static void sign_own_record(struct wire *wire, const struct core *core)
 {
     struct signed_record *own = &wire->records[wire->keyring.self];
@@ -113,7 +110,7 @@ static void open_datagram(struct packing *packing)
     packing->records = 0;
 }
 
-/* A small record may fit though the datagram already has as many as are allowed [SPEC I7]. */
+/* Appends a record, unless the datagram is full or has the maximum number of records [SPEC I7]. */
 static bool put_record(struct packing *packing, const struct signed_record *record, uint64_t age_ns)
 {
     bool fits =
@@ -161,7 +158,7 @@ static void next_datagram(struct packing *packing)
     open_datagram(packing);
 }
 
-/* Continues a long probe in a new datagram, as each may carry only one [SPEC I7]. */
+/* Starts a new datagram for a probe, because each datagram may carry only one [SPEC I7]. */
 static void pack_question(struct packing *packing, const struct question *question, uint8_t first)
 {
     next_datagram(packing);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * ingress: validates every datagram from a peer. The checks run cheapest first, [SPEC D2] to [SPEC
- * D6]: the MAC before any decoding, and signatures last. No state changes until the whole datagram
- * is known to be authentic, fresh and well formed.
+ * ingress: validates datagrams from peers, [SPEC D2] to [SPEC D6]. The cheapest checks run first:
+ * the MAC before any decoding, and signatures last. No state changes until the whole datagram is
+ * known to be authentic, fresh and well formed.
  */
 #include <string.h>
 
@@ -16,9 +16,9 @@ struct arrival {
     struct wire *wire;
     const struct core *core;
     struct header header;
-    uint8_t sender; /* index */
-    bool confirmed; /* the sender's incarnation is the one that the core has confirmed */
-    bool ended;     /* it is the one that was confirmed before */
+    uint8_t sender; /* node index */
+    bool confirmed; /* the core has confirmed the sender's incarnation */
+    bool ended;     /* the sender's incarnation has been replaced */
     struct message_in *message;
     struct item_record raw[MESSAGE_RECORDS_MAX];
 };
@@ -133,8 +133,8 @@ static enum drop admit(struct arrival *arrival, struct keyring_span datagram)
     return DROP_NONE;
 }
 
-/* Discards everything from an ended incarnation except its asks about itself and about this node,
- * which it needs to learn that it was replaced [SPEC R24]. */
+/* Discards everything from an ended incarnation except its ask items about itself and this node.
+ * The replies tell it that it has been replaced [SPEC R24]. */
 static void keep_own_asks(const struct arrival *arrival)
 {
     struct message_in *message = arrival->message;
@@ -158,7 +158,8 @@ static void keep_own_asks(const struct arrival *arrival)
     arrival->wire->peers[arrival->sender].ended++;
 }
 
-/* An echo for another asker is relayed unchecked: only the asker knows whether it asked. */
+/* Checks an echo item. One for another node is relayed unchecked: only the requester can judge
+ * it. */
 static enum drop judge_echo(struct arrival *arrival, const struct echo *echo)
 {
     const struct keyring *keyring = &arrival->wire->keyring;
@@ -210,7 +211,7 @@ static void take_renewal(struct arrival *arrival)
         return;
     bool is_current = stored->incarnation == author.incarnation &&
                       stored->seq == core_member_seq(arrival->core, arrival->sender);
-    /* An answer right after a heartbeat has the same record [SPEC R11]. */
+    /* A reply sent right after a heartbeat repeats the same renewal [SPEC R11]. */
     if (is_current && stored->renewal.steps == message->renewal.steps &&
         memcmp(stored->renewal.token, message->renewal.token, TOKEN_BYTES) == 0)
         return;
@@ -241,7 +242,7 @@ static bool signature_is_good(struct arrival *arrival, uint8_t node, uint8_t at)
            keyring_verify(&arrival->wire->keyring, node, &message, &raw->signature);
 }
 
-/* A renewal has to follow the newest one that is known, or the anchor that was signed. */
+/* Returns true unless the record's renewal fails to follow the stored one or the signed anchor. */
 static bool is_renewed(const struct arrival *arrival, uint8_t node, uint8_t at)
 {
     const struct message_record *carried = &arrival->message->records[at];
@@ -279,15 +280,13 @@ static void store(struct arrival *arrival, uint8_t node, uint8_t at)
     memcpy(stored->bytes, raw->span.bytes, raw->span.length);
 }
 
-/*
- * The core knows the record, but its bytes may be missing here: it came before its incarnation was
- * confirmed. Without them this node could not relay it.
- */
+/* Handles a record that the core already has. Its bytes are needed for relaying, and are missing
+ * here if it first arrived before its incarnation was confirmed. */
 static enum drop judge_known(struct arrival *arrival, uint8_t node, uint8_t at)
 {
     const struct record *record = &arrival->message->records[at].record;
     const struct signed_record *stored = &arrival->wire->records[node];
-    CHECK(node != arrival->wire->keyring.self); /* the core knows no incarnation of itself */
+    CHECK(node != arrival->wire->keyring.self); /* the core has no member entry for this node */
     if (record->seq == core_member_seq(arrival->core, node) &&
         (stored->incarnation != record->incarnation || stored->seq != record->seq)) {
         if (!is_authentic(arrival, node, at))
@@ -297,8 +296,8 @@ static enum drop judge_known(struct arrival *arrival, uint8_t node, uint8_t at)
     return DROP_RECORD_OLD;
 }
 
-/* A datagram may hold several records of a node, in any order: the newest of them is kept, of
- * equals the first. */
+/* Returns true if the stored record is at least as new. A datagram may carry several records of one
+ * node, in any order. */
 static bool has_as_new(const struct wire *wire, uint8_t node, const struct record *record)
 {
     const struct signed_record *stored = &wire->records[node];
@@ -368,7 +367,7 @@ enum drop wire_ingress(struct wire *wire, const struct core *core, const uint8_t
         keep_own_asks(&arrival);
         return DROP_NONE;
     }
-    /* Echoes first: they decide which records count. */
+    /* Echo items go first, because they may confirm the incarnation of a record. */
     filter_echoes(&arrival);
     arrival.confirmed = arrival.confirmed || is_proved(&arrival, arrival.sender, ret->incarnation);
     if (!arrival.confirmed) {

@@ -8,7 +8,7 @@
 #include "common/cursor.h"
 #include "record.h"
 
-/* Elements of each item that this version knows, the type included; later ones append more. */
+/* Elements of each item, including its type. Later versions may append more. */
 #define RECORD_ELEMENTS   5
 #define QUESTION_ELEMENTS 3
 #define ANSWER_ELEMENTS   2
@@ -26,14 +26,14 @@ static const struct cursor_range any_key_id = {0, UINT8_MAX};
 static const struct cursor_range any_id = {0, UINT32_MAX};
 static const struct cursor_range signature_length = {SIGNATURE_BYTES, SIGNATURE_BYTES};
 
-/* The step count and the token. */
+/* A renewal consists of the step count and the token. */
 #define RENEWAL_BYTES (1 + TOKEN_BYTES)
 _Static_assert(sizeof(struct renewal) == RENEWAL_BYTES, "it is packed as it is");
 
-/* Everything that the items of one datagram are decoded into. */
+/* State for decoding the items of one datagram. */
 struct decoding {
     struct cursor cursor;
-    uint32_t rest; /* elements beyond the item's required ones */
+    uint32_t rest; /* unread optional elements of the current item */
     struct message_in *message;
     struct item_record *raw;
 };
@@ -54,7 +54,7 @@ static int pack_renewal(msgpack_packer *packer, const struct renewal *renewal)
 bool item_put_record(struct buffer *buffer, const struct signed_record *record, uint64_t age_ns)
 {
     size_t before = buffer->length;
-    /* Rounded up: a record must not grow younger on its way [SPEC I2]. */
+    /* Round up, so that relaying never makes a record look younger [SPEC I2]. */
     uint64_t age_us = age_ns / NS_PER_US + (age_ns % NS_PER_US != 0);
     msgpack_packer packer = buffer_packer(buffer);
     bool is_renewed = record->renewal.steps > 0;
@@ -183,7 +183,7 @@ static void read_renewal(struct cursor *cursor, struct renewal *ret)
     memcpy(ret, bytes, RENEWAL_BYTES);
 }
 
-/* A renewal advances the seq of its record [SPEC I2]. */
+/* Decodes a record's optional renewal, which advances its seq [SPEC I2]. */
 static void decode_renewed(struct decoding *decoding, struct message_record *record)
 {
     record->renewal.steps = 0;
@@ -324,8 +324,7 @@ static void decode_grant(struct decoding *decoding)
                 cursor->failed = true; /* duplicate vote */
 }
 
-/* Each item's decoder and minimum number of elements, including the type: [SPEC I2] to [SPEC
- * I9]. */
+/* Minimum length and decoder of each item type, [SPEC I2] to [SPEC I9]. */
 static const struct {
     uint32_t elements;
     void (*decode)(struct decoding *decoding);

@@ -27,10 +27,10 @@ enum item_type {
 /* A record in a datagram, as its author signed it. */
 struct item_record {
     struct keyring_signature signature;
-    struct keyring_span span; /* inside the datagram */
+    struct keyring_span span; /* points into the datagram */
 };
 
-/* Appends one item; false, and nothing appended, if it does not fit. */
+/* Each of these appends one item. If it does not fit, they append nothing and return false. */
 bool item_put_record(struct buffer *buffer, const struct signed_record *record, uint64_t age_ns);
 /* Appends a probe about at most MESSAGE_ABOUT_MAX nodes, starting at `first`. */
 bool item_put_question(struct buffer *buffer, const struct question *question, uint8_t first);
@@ -47,7 +47,7 @@ bool item_decode_all(struct keyring_span span, struct message_in *ret,
                      struct item_record raw[static MESSAGE_RECORDS_MAX]);
 
 #define ITEM_ECHO_SIGNED 32
-/* The bytes that the signature of an echo covers [SPEC I6]. */
+/* Writes the bytes that the signature of an echo item covers [SPEC I6]. */
 void item_echo_signed(const struct echo *echo, uint8_t ret[static ITEM_ECHO_SIGNED]);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Key derivation as proto/SPEC.md, section Keys, gives it. Everything is BLAKE2b, Ed25519 and
- * X25519 as libsodium has them; the only inventions are the strings that keep purposes apart.
+ * Key derivation, as specified in the section "Keys" of proto/SPEC.md. All primitives (BLAKE2b,
+ * Ed25519, X25519) come from libsodium; this file adds only the domain separation strings.
  */
 #include "wire/keyring.h"
 
@@ -26,7 +26,7 @@ static const char *const domain_signature[] = {
 _Static_assert(sizeof(domain_signature) / sizeof(domain_signature[0]) == KEYRING_PURPOSE_COUNT,
                "every purpose has a domain string");
 
-#define DOMAIN_MAX 32 /* bytes of a domain string */
+#define DOMAIN_MAX 32 /* longest domain string */
 
 static void hash_name(crypto_generichash_state *state, const char *name)
 {
@@ -60,7 +60,7 @@ static bool is_derived(const struct keyring *keyring, uint8_t node)
     return keyring->node_id[node] != ID_NONE && (keyring->inherits >> node & 1U) == 0;
 }
 
-/* A node's seed is a hash of the cluster key, the cluster and the node's name [SPEC K2]. */
+/* Derives a node's seed from the cluster key, the cluster name and the node name [SPEC K2]. */
 static void derive_seed(const struct keyring_config *config, uint8_t generation, uint8_t node,
                         uint8_t ret_seed[static KEY_BYTES])
 {
@@ -73,7 +73,7 @@ static void derive_seed(const struct keyring_config *config, uint8_t generation,
     sodium_memzero(&state, sizeof(state));
 }
 
-/* Public keys of all nodes and the secret key of this one [SPEC K2] [SPEC K3]. */
+/* Derives the public keys of all nodes, and this node's secret key [SPEC K2] [SPEC K3]. */
 static int derive_public(struct keyring *keyring, const struct keyring_config *config,
                          uint8_t generation)
 {
@@ -223,8 +223,7 @@ void keyring_swap(struct keyring *keyring)
     swap_halves(keyring->discovery, sizeof(keyring->discovery));
 }
 
-/* Concatenates the domain string, the cluster id and the message, and returns the length [SPEC
- * K6]. */
+/* Concatenates domain string, cluster id and message [SPEC K6]. Returns the length. */
 static size_t signed_bytes(const struct keyring *keyring, const struct keyring_message *message,
                            uint8_t ret[static DOMAIN_MAX + 4 + KEYRING_MESSAGE_MAX])
 {
@@ -238,7 +237,6 @@ static size_t signed_bytes(const struct keyring *keyring, const struct keyring_m
     return prefix + 4 + message->span.length;
 }
 
-/* A signature covers its purpose, the cluster and the bytes [SPEC K6]. */
 void keyring_sign(const struct keyring *keyring, const struct keyring_message *message,
                   struct keyring_signature *ret)
 {
@@ -256,7 +254,7 @@ bool keyring_verify(const struct keyring *keyring, uint8_t node,
     uint8_t bytes[DOMAIN_MAX + 4 + KEYRING_MESSAGE_MAX];
     size_t length = signed_bytes(keyring, message, bytes);
     bool own = has_own_key(keyring, node);
-    /* The ids of two generations may be the same byte: then both are tried [SPEC K5]. */
+    /* Two generations may have the same key id, in which case both are tried [SPEC K5]. */
     for (uint8_t g = 0; g < (own ? 1 : keyring->generations); g++) {
         if (signature->key_id != (own ? KEY_ID_OWN : keyring->key_id[g]))
             continue;
@@ -286,10 +284,9 @@ static void mac_of(const uint8_t key[static KEY_BYTES], const struct keyring_spa
     (void)crypto_generichash_update(&state, parts[0].bytes, parts[0].length);
     (void)crypto_generichash_update(&state, parts[1].bytes, parts[1].length);
     (void)crypto_generichash_final(&state, ret, MAC_BYTES);
-    sodium_memzero(&state, sizeof(state)); /* it holds the key, and the stack may be swapped out */
+    sodium_memzero(&state, sizeof(state)); /* the state contains the key */
 }
 
-/* The MAC is a keyed hash of the header and the items [SPEC K7]. */
 void keyring_mac(const struct keyring *keyring, uint8_t peer,
                  const struct keyring_span parts[static 2], struct keyring_mac *ret)
 {
@@ -343,7 +340,7 @@ void keyring_public_of_seed(const uint8_t seed[static KEY_BYTES],
     sodium_memzero(secret, sizeof(secret));
 }
 
-/* The key id is a byte of the key's hash; KEY_ID_OWN is not among them [SPEC K5]. */
+/* The key id is one byte of the key's hash, but never KEY_ID_OWN [SPEC K5]. */
 uint8_t keyring_key_id(const uint8_t key[static KEY_BYTES])
 {
     uint8_t hash[32];

@@ -39,7 +39,8 @@ static enum drop check_addressing(const struct keyring *keyring, const struct he
     return header->receiver == keyring->node_id[keyring->self] ? DROP_NONE : DROP_RECEIVER;
 }
 
-/* The sender's incarnation may have ended: a node that stops sends its list after it has left. */
+/* Validates a parcel. The sender may have left the cluster, because a node that shuts down sends
+ * its connection list after leaving. */
 static enum drop admit(struct wire *wire, const struct core *core, struct keyring_span datagram,
                        uint8_t *ret_sender)
 {

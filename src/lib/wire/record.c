@@ -5,17 +5,18 @@
 
 #include "common/cursor.h"
 
-/* Elements that this version knows; later ones append more [SPEC F6]. */
+/* Array lengths. Later versions may append more elements [SPEC F6]. */
 #define RECORD_ELEMENTS  9
 #define UNHEARD_ELEMENTS (1 + RELAYS_MAX)
-#define VIP_ELEMENTS     7 /* at least; kept and assigned came later */
+#define VIP_ELEMENTS     7 /* required elements; kept and assigned are optional */
 #define VIP_APPENDED     2
 #define SWARM_ELEMENTS   3
-#define LINK_ELEMENTS    3 /* at least; verifies, misses and the other MAC came later */
+#define LINK_ELEMENTS    3 /* required elements; verifies, misses and other are optional */
 #define LINK_APPENDED    3
 #define APPENDED         6 /* swarm, link, understands, anchor, epoch, failed_check */
 
-/* state, ready, mode, health and drain of a VIP share one byte, so that 32 VIPs fit [SPEC F4]. */
+/* A VIP's state, readiness, mode, health and drain share one byte, so that 32 VIPs fit [SPEC
+ * F4]. */
 #define READY_SHIFT  3U
 #define MODE_SHIFT   5U
 #define HEALTH_SHIFT 6U
@@ -67,7 +68,7 @@ static unsigned appended(const struct record *record)
     return has_swarm(record) ? 1 : 0;
 }
 
-/* A node's own record has empty slots where its configuration has them. */
+/* Counts the VIPs. This node's record has an empty slot wherever its configuration has one. */
 static unsigned count_vips(const struct record *record)
 {
     unsigned count = 0;
@@ -267,7 +268,7 @@ static void decode_link(struct cursor *cursor, struct record_link *ret)
         cursor_skip(cursor, elements - LINK_ELEMENTS - LINK_APPENDED);
 }
 
-/* Two entries of one VIP are malformed: it is undefined which one would count [SPEC F5]. */
+/* Returns false if a VIP has two entries, which makes the record malformed [SPEC F5]. */
 static bool vips_differ(const struct record *record)
 {
     for (uint8_t a = 0; a < record->vip_count; a++)

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: MIT
 #include "replay.h"
 
-/* A counter is lost when it leaves the window unseen; until then it may still arrive on a slower
- * path. Both sums are halved at LOSS_SPAN, so they reflect only the last few hundred datagrams. */
+/* A counter is lost once it leaves the window unseen; until then it may still arrive on a slower
+ * path. The loss statistics are halved at LOSS_SPAN, so they cover the last few hundred
+ * datagrams. */
 #define LOSS_SPAN      200U
-#define LOSS_COUNT_MIN 20U /* too few samples below this */
+#define LOSS_COUNT_MIN 20U /* minimum number of samples */
 /* This many losses in a row are an outage, after which counting restarts. */
 #define OUTAGE_COUNT 12U
 
@@ -21,7 +22,7 @@ bool replay_is_new(const struct replay_window *window, uint64_t counter)
     return counter != 0 && age < REPLAY_WINDOW && (window->seen >> age & 1U) == 0;
 }
 
-/* Counts the window's counters since the first one received. */
+/* Returns how many counters the window covers, starting at the first one received. */
 static unsigned window_span(const struct replay_window *window)
 {
     uint64_t span = window->newest - window->first + 1;
@@ -35,7 +36,7 @@ static unsigned window_seen(const struct replay_window *window)
     return (unsigned)__builtin_popcountll(window->seen & mask);
 }
 
-/* Moves the window up to `counter`, which is newer than the newest. */
+/* Slides the window forward to `counter`, and accounts for the counters that leave it. */
 static void advance(struct replay_window *window, uint64_t counter)
 {
     uint64_t steps = counter - window->newest;
@@ -76,7 +77,7 @@ void replay_accept(struct replay_window *window, uint64_t counter)
 
 int replay_loss_permille(const struct replay_window *window)
 {
-    /* After a last will the window no longer says what came before it. */
+    /* A last will's counter has pushed all earlier ones out of the window. */
     if (window->newest == 0 || window->newest == WIRE_COUNTER_WILL)
         return -1;
     unsigned span = window_span(window);

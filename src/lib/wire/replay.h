@@ -9,15 +9,15 @@
 
 #include "wire/wire.h"
 
-#define REPLAY_WINDOW 64U /* counters older than the newest by so many are refused */
+#define REPLAY_WINDOW 64U /* a counter this far behind the newest is rejected */
 
-/* A window for that incarnation that has seen nothing. */
+/* Returns an empty window for that incarnation. */
 struct replay_window replay_empty(uint64_t incarnation);
 /* Returns true if the counter is fresh. */
 bool replay_is_new(const struct replay_window *window, uint64_t counter);
-/* Remembers a counter that is new. */
+/* Marks a counter as seen. replay_is_new() must have returned true for it. */
 void replay_accept(struct replay_window *window, uint64_t counter);
-/* Loss among the counters up to the newest in tenths of a percent, or -1 if too few came. */
+/* Returns the recent loss in tenths of a percent, or -1 if there are too few samples. */
 int replay_loss_permille(const struct replay_window *window);
 
 #endif

@@ -34,7 +34,7 @@ void wire_reconfigure(struct wire *wire, const struct keyring *keyring, uint64_t
 {
     static const struct signed_record nothing;
 
-    /* No counter is used twice, even if a removed node comes back [SPEC D1]. */
+    /* Never reuse a counter, even if a removed node comes back [SPEC D1]. */
     for (unsigned n = 0; n < NODES_MAX; n++)
         if ((nodes >> n & 1) != 0 && wire->peers[n].counter > wire->first_counter)
             wire->first_counter = wire->peers[n].counter;
@@ -43,7 +43,7 @@ void wire_reconfigure(struct wire *wire, const struct keyring *keyring, uint64_t
             wire->records[n] = nothing;
             wire->peers[n] = (struct wire_peer){.counter = wire->first_counter};
         }
-    /* The own record is signed again, with the key that is now in use. */
+    /* Forces this node's record to be signed again, with the new key. */
     wire->records[keyring->self] = nothing;
     keyring_wipe(&wire->keyring);
     wire->keyring = *keyring;

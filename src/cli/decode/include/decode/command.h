@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * command: `vipgossip decode`, the only subcommand that knows the protocol between the nodes.
+ * command: the entry point of `vipgossip decode`.
  */
 #ifndef DECODE_COMMAND_H
 #define DECODE_COMMAND_H
 
 #include "shared/invocation.h"
 
-/* Returns the exit code. */
 int decode_command(const struct invocation *invocation);
 
 #endif

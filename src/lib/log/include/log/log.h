@@ -11,14 +11,14 @@
 #include <stddef.h>
 
 enum log_level {
-    LOG_LEVEL_ERROR, /* somebody has to act */
+    LOG_LEVEL_ERROR, /* needs an operator's attention */
     LOG_LEVEL_WARNING,
-    LOG_LEVEL_NOTICE, /* a VIP or a node changed */
+    LOG_LEVEL_NOTICE, /* a VIP or a node has changed state */
     LOG_LEVEL_INFO,
     LOG_LEVEL_DEBUG,
 };
 
-/* `program` is not copied. */
+/* Initializes logging. `program` is not copied, and must stay valid. */
 void log_open(const char *program, enum log_level level);
 void log_set_level(enum log_level level);
 
@@ -47,8 +47,8 @@ void log_open_journal(const char *path);
 void log_fields(enum log_level level, const struct log_field *fields, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* From here on log_error() writes to `text` (the last message stays) and not to standard error;
- * NULL: to standard error again. For a child whose parent reports the error. */
+/* Redirects log_error() to `text`, each message replacing the last, for a child whose parent
+ * reports the error. NULL restores standard error. */
 void log_capture_errors(char *text, size_t size);
 
 /* Logs an error without a timestamp. Async-signal-safe. */

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
- * sandbox: what a process gives up for good once it has opened everything that it needs. Three
- * walls, each of which holds if the others do not:
+ * sandbox: confines a process irreversibly once it has opened everything that it needs. The three
+ * layers are independent of each other:
  *
- *   limits     no core file, no debugger
- *   files      no file system (Landlock, where the kernel has it)
- *   calls      a list of system calls; whatever is not on it ends the process, which names it
+ *   limits     no core dumps, no debugger
+ *   files      no file system access (Landlock, where the kernel has it)
+ *   calls      an allowlist of system calls (seccomp); any other call is logged and fatal
  *
- * The lists are those of the processes themselves (engine/confine.c, keeper/confine.c); here is
- * what both need because the C library does. It knows nothing of users and capabilities, which are
- * in launch/privilege.h.
+ * Each process has its own allowlist, such as engine/confine.c; this module adds the calls that the
+ * C library needs. For users and capabilities, see launch/privilege.h.
  */
 #ifndef SANDBOX_SANDBOX_H
 #define SANDBOX_SANDBOX_H
@@ -18,19 +17,19 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Allowed only if (argument & mask) == value. */
+/* A condition on an argument: (argument & mask) == value. */
 struct sandbox_compare {
-    uint8_t argument; /* counted from 0 */
+    uint8_t argument; /* zero-based index */
     uint64_t mask;    /* 0: no comparison */
     uint64_t value;
 };
 
 #define SANDBOX_COMPARES_MAX 3
-#define SANDBOX_WHOLE        UINT32_MAX /* mask of an argument that is an int */
-/* Of the type of a socket: with or without SOCK_CLOEXEC and SOCK_NONBLOCK. */
+#define SANDBOX_WHOLE        UINT32_MAX /* mask for an int argument */
+/* Mask for a socket type that ignores SOCK_CLOEXEC and SOCK_NONBLOCK. */
 #define SANDBOX_SOCKET_TYPE (SANDBOX_WHOLE & ~(uint64_t)(SOCK_CLOEXEC | SOCK_NONBLOCK))
 
-/* A system call that is allowed; with several entries, if one of them matches. */
+/* An allowed system call. If it has several entries, one match is enough. */
 struct sandbox_call {
     int number; /* SCMP_SYS(name): negative where the architecture has no such call */
     struct sandbox_compare compares[SANDBOX_COMPARES_MAX];
@@ -45,20 +44,18 @@ struct sandbox_list {
  * first, and again after execve(). */
 void sandbox_hide(void);
 
-/* Locks memory for a secret: it is in no core file, and never swapped out. 0, or -errno if it may
- * be swapped out. The caller wipes it. */
+/* Excludes a secret from core dumps and swap. Returns 0, or -errno if it may still be swapped out.
+ * The caller must wipe it. */
 int sandbox_lock_secret(void *bytes, size_t length);
 
-/* Maps zeroed memory that is in no core file and that a fork finds zeroed. NULL: out of memory. */
+/* Maps zeroed memory that is excluded from core dumps and wiped on fork. Returns NULL on
+ * failure. */
 void *sandbox_map_private(size_t size);
-/* Wipes and unmaps it. Accepts NULL. */
+/* Wipes and unmaps memory from sandbox_map_private(). Accepts NULL. */
 void sandbox_unmap_private(void *bytes, size_t size);
 
-/*
- * From here on no file can be opened, made, changed or removed, except regular files below
- * `directory` (NULL: nowhere). Needs no_new_privs. 0; -ENOSYS or -EOPNOTSUPP:
- * the kernel has no Landlock; another -errno.
- */
+/* Forbids opening, creating and removing files, except regular files below `directory` (may be
+ * NULL). Requires no_new_privs. Returns 0 or -errno; -ENOSYS or -EOPNOTSUPP without Landlock. */
 int sandbox_close_files(const char *directory);
 
 /* Calls sandbox_close_files() and tolerates failure, with a warning that names `process` unless the
@@ -76,15 +73,15 @@ int sandbox_refuse_rings(void);
  */
 int sandbox_filter_calls(const struct sandbox_list *list);
 
-/* As sandbox_filter_calls(), but any other call fails with EPERM: for a process that loads modules
- * of the host, whose calls cannot all be known. */
+/* Like sandbox_filter_calls(), but other calls fail with EPERM. Meant for a process that loads the
+ * host's modules, whose system calls cannot be known in advance. */
 int sandbox_limit_calls(const struct sandbox_list *list);
 
-/* As sandbox_close_files(), but these files and directories, and all below, can still be read.
- * `paths` ends with NULL; a missing one is skipped. */
+/* Like sandbox_close_files(), but allows reading `paths` and everything below them. The list ends
+ * with NULL. Missing paths are skipped. */
 int sandbox_read_only(const char *const *paths);
 
-/* The name of a system call ("openat"), or NULL. Async-signal-safe. */
+/* Returns the name of a system call, such as "openat", or NULL. Async-signal-safe. */
 const char *sandbox_call_name(int number);
 
 #endif

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * secret: recognizes keys and tokens by their shape, so that no message repeats one that was pasted
- * into the wrong place. A secret is a key as `vipgossip keygen` prints it, or a word of at least 32
- * characters that looks random. Paths, host names, UUIDs and ARNs are not; short passwords cannot
- * be told from other words.
+ * secret: recognizes keys and tokens by their shape, so that messages do not repeat one that was
+ * pasted into the wrong place. A secret is a key as `vipgossip keygen` prints it, or a
+ * random-looking word of at least 32 characters. Paths, host names, UUIDs, ARNs and short passwords
+ * do not match.
  */
 #ifndef TEXT_SECRET_H
 #define TEXT_SECRET_H
@@ -24,7 +24,7 @@ bool secret_is_in(const char *text);
 /* Replaces each secret in `text` with SECRET_SHOWN, which is shorter. */
 void secret_hide(char *text);
 
-/* Also hides prefixes of the secrets in `source`, which `text` may quote truncated. */
+/* Hides the secrets of `source` in `text`, even where `text` quotes only their beginning. */
 void secret_hide_quoted(char *text, const char *source);
 
 #endif

@@ -16,7 +16,7 @@ struct inspect_header {
     uint64_t incarnation;
     uint64_t counter;
     uint8_t key_id;
-    bool is_parcel; /* it has contents in place of items [SPEC C1] */
+    bool is_parcel; /* a parcel has opaque contents instead of items [SPEC C1] */
 };
 
 struct inspect_parcel {
@@ -24,19 +24,19 @@ struct inspect_parcel {
     struct keyring_span contents; /* points into the datagram */
 };
 
-/* A record as it was signed; the bytes are those of the datagram. */
+/* A record as it was signed. `span` points into the datagram. */
 struct inspect_signed {
     struct keyring_signature signature;
     struct keyring_span span;
 };
 
 struct inspect_items {
-    struct message_in message; /* without peer and incarnation */
+    struct message_in message; /* `peer` and `incarnation` are not set */
     /* the signed form of the records in `message` */
     struct inspect_signed records[MESSAGE_RECORDS_MAX];
 };
 
-/* DROP_NONE, or what is wrong with length, magic or version [SPEC D2]; `ret` is undefined then. */
+/* Checks length, magic and version [SPEC D2]. `ret` is valid only after DROP_NONE. */
 enum drop inspect_header(const uint8_t *bytes, size_t length, struct inspect_header *ret);
 
 /* The following functions require a valid header. */
@@ -45,10 +45,10 @@ enum drop inspect_header(const uint8_t *bytes, size_t length, struct inspect_hea
 bool inspect_mac_is_good(const struct keyring *keyring, uint8_t peer, const uint8_t *bytes,
                          size_t length);
 
-/* Requires a header with `is_parcel`. */
+/* Splits a parcel into its parts. The header must have `is_parcel` set. */
 struct inspect_parcel inspect_parcel(const uint8_t *bytes, size_t length);
 
-/* False if the items are malformed [SPEC D7]; `ret` is undefined then. */
+/* Decodes the items. Returns false, with `ret` undefined, if they are malformed [SPEC D7]. */
 bool inspect_items(const uint8_t *bytes, size_t length, struct inspect_items *ret);
 
 /* Returns true if `node` has signed the record [SPEC K6]. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * keyring: derives and holds all keys. The cluster key (two during a rotation) yields an Ed25519
- * key per node, and those a MAC key per pair of nodes, [SPEC K1] to [SPEC K7]. No other module
- * signs, verifies or computes MACs.
+ * keyring: derives and holds all keys, [SPEC K1] to [SPEC K7]. The cluster key (two during a
+ * rotation) yields an Ed25519 key per node, from which each pair of nodes derives a MAC key. No
+ * other module signs, verifies or computes MACs.
  */
 #ifndef WIRE_KEYRING_H
 #define WIRE_KEYRING_H
@@ -13,15 +13,15 @@
 
 #include "core/limits.h"
 
-#define KEYRING_GENERATIONS 2 /* keys accepted at a time; the first one is used */
+#define KEYRING_GENERATIONS 2 /* cluster keys accepted at a time; the first is used to send */
 #define KEY_BYTES           32
 #define MAC_BYTES           16
-#define KEY_ID_OWN          0U /* a key that does not come from a cluster key [SPEC K5] */
+#define KEY_ID_OWN          0U /* key id of a key not derived from a cluster key [SPEC K5] */
 
 struct keyring_node {
-    const char *name; /* canonical; "": the slot is empty, and has no keys */
+    const char *name; /* canonical name; "" for an empty slot */
     bool has_public_key;
-    uint8_t public_key[KEY_BYTES]; /* instead of the one derived from the cluster key */
+    uint8_t public_key[KEY_BYTES]; /* replaces the key derived from the cluster key */
 };
 
 struct keyring_config {
@@ -33,7 +33,7 @@ struct keyring_config {
     bool has_node_key;
     uint8_t node_key[KEY_BYTES]; /* Ed25519 seed of this node's own key */
     struct keyring_node nodes[NODES_MAX];
-    uint64_t inherits; /* bit per peer whose keys are not derived, see keyring_inherit() */
+    uint64_t inherits; /* bit per peer whose keys keyring_inherit() will supply */
 };
 
 struct keyring {
@@ -41,10 +41,10 @@ struct keyring {
     uint8_t node_count;
     uint8_t generations;
     uint8_t key_id[KEYRING_GENERATIONS];
-    uint32_t cluster;            /* id of the cluster's name */
-    uint64_t own_keys;           /* bit per node: its key does not come from a cluster key */
-    uint64_t inherits;           /* bit per peer whose keys are missing */
-    uint32_t node_id[NODES_MAX]; /* ID_NONE: the slot is empty */
+    uint32_t cluster;                        /* id of the cluster's name */
+    uint64_t own_keys;                       /* bit per node that has its own key pair */
+    uint64_t inherits;                       /* bit per peer whose keys are still to be inherited */
+    uint32_t node_id[NODES_MAX];             /* ID_NONE: the slot is empty */
     uint8_t secret[KEYRING_GENERATIONS][64]; /* Ed25519 secret key of this node */
     uint8_t public[KEYRING_GENERATIONS][NODES_MAX][KEY_BYTES];
     uint8_t pair[KEYRING_GENERATIONS][NODES_MAX][KEY_BYTES];
@@ -81,22 +81,21 @@ struct keyring_mac {
 };
 
 /*
- * Derives every key. `config` and what it points to are not needed afterwards.
- * Errors: -1 if this node has a node_key without a configured public key or the other way round, if
- * the two do not belong together, if a public key is not valid or given to two nodes, or if
- * libsodium does not start. `keyring` is wiped then.
+ * Derives all keys, and does not retain `config`. Returns -1 and wipes `keyring` if this node's
+ * node_key and public key do not match or only one is set, if a public key is invalid or used by
+ * two nodes, or if libsodium fails to initialize.
  */
 int keyring_init(struct keyring *keyring, const struct keyring_config *config);
-/* Copies the missing keys from `former`, which has the same cluster keys and those peers. */
+/* Copies the keys marked in `inherits` from `former`, which must have the same cluster keys. */
 void keyring_inherit(struct keyring *keyring, const struct keyring *former);
 void keyring_wipe(struct keyring *keyring);
-/* Exchanges the first generation and the second, which has to exist. */
+/* Swaps the two generations. The second one must exist. */
 void keyring_swap(struct keyring *keyring);
 
-/* The key id of a cluster key [SPEC K5]. Every datagram shows it. */
+/* Returns the id of a cluster key [SPEC K5]. The id is public: every datagram carries it. */
 uint8_t keyring_key_id(const uint8_t key[static KEY_BYTES]);
 
-/* Signs as this node, with the key in use [SPEC K6]. */
+/* Signs a message as this node, with the first key [SPEC K6]. */
 void keyring_sign(const struct keyring *keyring, const struct keyring_message *message,
                   struct keyring_signature *ret);
 /* Returns true if `node` has signed the message with any accepted key. */
@@ -104,23 +103,23 @@ bool keyring_verify(const struct keyring *keyring, uint8_t node,
                     const struct keyring_message *message,
                     const struct keyring_signature *signature);
 
-/* Key id that a datagram to `peer` has to name. */
+/* Returns the key id for the header of a datagram to `peer`. */
 uint8_t keyring_mac_key_id(const struct keyring *keyring, uint8_t peer);
-/* MAC over both parts, one after the other, for `peer`; with the key in use [SPEC K7]. */
+/* Computes the MAC of both parts for `peer`, with the first key [SPEC K7]. */
 void keyring_mac(const struct keyring *keyring, uint8_t peer,
                  const struct keyring_span parts[static 2], struct keyring_mac *ret);
 /* Returns true if `peer` made the MAC with any accepted key. Compares in constant time. */
 bool keyring_mac_is_good(const struct keyring *keyring, uint8_t peer,
                          const struct keyring_span parts[static 2], const struct keyring_mac *mac);
 
-/* Compute and check a beacon's MAC, with the discovery key [SPEC K9]. */
+/* Computes a beacon's MAC with the discovery key [SPEC K9]. */
 void keyring_beacon_mac(const struct keyring *keyring, const struct keyring_span parts[static 2],
                         uint8_t ret[static MAC_BYTES]);
 bool keyring_beacon_mac_is_good(const struct keyring *keyring,
                                 const struct keyring_span parts[static 2],
                                 const struct keyring_mac *mac);
 
-/* Public key of the seed, for `vipgossip pubkey` and the tests. */
+/* Computes the Ed25519 public key of a seed. */
 void keyring_public_of_seed(const uint8_t seed[static KEY_BYTES],
                             uint8_t ret_public[static KEY_BYTES]);
 

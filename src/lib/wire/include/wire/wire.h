@@ -10,38 +10,34 @@
 #include "wire/keyring.h"
 
 #define DATAGRAM_MAX    1400
-#define DATAGRAM_HEADER 48 /* proto/SPEC.md, D1 */
-/*
- * Bytes of an encoded record without its signature. The largest that this version makes has 1213
- * (32 VIPs, 16 nodes unheard; a test computes it). The rest is what later versions may append: the
- * first datagram still has room for an answer and a question beside it [SPEC F6].
- */
+#define DATAGRAM_HEADER 48 /* [SPEC D1] */
+/* Maximum size of an encoded record without its signature, which leaves room for a probe and a
+ * reply in the same datagram [SPEC F6]. This version needs at most 1213 bytes. */
 #define RECORD_MAX 1214
 
-/* In the order of the checks, cheapest first. These are metric labels: never rename or remove
- * one. */
-#define DROPS(X)                                                      \
-    X(NONE, "none")                                                   \
-    X(TOO_SHORT, "too_short")                                         \
-    X(TOO_LONG, "too_long")                                           \
-    X(MAGIC, "magic")                                                 \
-    X(VERSION, "version")                                             \
-    X(CLUSTER, "unknown_cluster")                                     \
-    X(REFLECTED, "reflected")                                         \
-    X(SENDER, "unknown_sender")                                       \
-    X(RECEIVER, "wrong_receiver")                                     \
-    X(MAC, "mac")                                                     \
-    X(DEAD_INCARNATION, "dead_incarnation")                           \
-    X(REPLAYED, "replayed")                                           \
-    X(MALFORMED, "malformed")                                         \
-    /* of a record or an echo inside a datagram whose rest is used */ \
-    X(ECHO_UNASKED, "echo_unasked")                                   \
-    X(ECHO_SIGNATURE, "echo_signature")                               \
-    X(RECORD_NODE, "record_unknown_node")                             \
-    X(RECORD_UNCONFIRMED, "record_unconfirmed_sender")                \
-    X(RECORD_OLD, "record_known")                                     \
-    X(RECORD_DEAD, "record_dead_incarnation")                         \
-    X(RECORD_SIGNATURE, "record_signature")                           \
+/* Reasons for a drop, in the order of the checks. These are metric labels: never change one. */
+#define DROPS(X)                                       \
+    X(NONE, "none")                                    \
+    X(TOO_SHORT, "too_short")                          \
+    X(TOO_LONG, "too_long")                            \
+    X(MAGIC, "magic")                                  \
+    X(VERSION, "version")                              \
+    X(CLUSTER, "unknown_cluster")                      \
+    X(REFLECTED, "reflected")                          \
+    X(SENDER, "unknown_sender")                        \
+    X(RECEIVER, "wrong_receiver")                      \
+    X(MAC, "mac")                                      \
+    X(DEAD_INCARNATION, "dead_incarnation")            \
+    X(REPLAYED, "replayed")                            \
+    X(MALFORMED, "malformed")                          \
+    /* these drop one item, not the whole datagram */  \
+    X(ECHO_UNASKED, "echo_unasked")                    \
+    X(ECHO_SIGNATURE, "echo_signature")                \
+    X(RECORD_NODE, "record_unknown_node")              \
+    X(RECORD_UNCONFIRMED, "record_unconfirmed_sender") \
+    X(RECORD_OLD, "record_known")                      \
+    X(RECORD_DEAD, "record_dead_incarnation")          \
+    X(RECORD_SIGNATURE, "record_signature")            \
     X(RECORD_MISSING, "record_missing")
 
 enum drop {
@@ -51,27 +47,27 @@ enum drop {
     DROP_COUNT,
 };
 
-/* The metric label. */
+/* Returns the metric label of a drop reason. */
 const char *drop_name(enum drop drop);
 
 /* Replay window of one incarnation of one sender, after RFC 6479 [SPEC D5]. */
 struct replay_window {
     uint64_t incarnation; /* 0: empty */
-    uint64_t newest;      /* counter; 0: nothing seen */
+    uint64_t newest;      /* highest counter received; 0: none */
     uint64_t first;       /* lowest counter received */
     uint64_t seen;        /* bit n: counter newest - n was seen */
     uint32_t gone;        /* counters that recently left the window */
-    uint32_t gone_lost;   /* of these, never seen */
+    uint32_t gone_lost;   /* how many of those were never received */
 };
 
 /* The replay windows of one sender. */
 struct replay_windows {
-    struct replay_window confirmed; /* of the incarnation that the core has confirmed */
-    struct replay_window tentative; /* of any other that has not ended */
-    struct replay_window ended;     /* of the one that was confirmed before */
+    struct replay_window confirmed; /* for the incarnation that the core has confirmed */
+    struct replay_window tentative; /* for an incarnation that is not confirmed yet */
+    struct replay_window ended;     /* for the previously confirmed incarnation */
 };
 
-/* Renewals that one signature is good for: steps have one byte. */
+/* Renewals per signature. The step count is encoded in one byte. */
 #define CHAIN_STEPS 255
 
 /* The tokens that renew this node's record; the first is the anchor [SPEC K8]. */
@@ -81,40 +77,40 @@ struct chain {
 
 struct signed_record {
     uint64_t incarnation;   /* 0: empty */
-    uint64_t seq;           /* with the steps of the renewal */
-    struct renewal renewal; /* the newest; the anchor, if it has 0 steps */
+    uint64_t seq;           /* includes the renewal's steps */
+    struct renewal renewal; /* the newest renewal; with 0 steps, the anchor */
     struct keyring_signature signature;
-    uint16_t length; /* of the signed bytes */
+    uint16_t length; /* bytes used in `bytes` */
     uint8_t bytes[RECORD_MAX];
 };
 
 struct wire_peer {
     struct replay_windows windows;
     struct replay_window parcels;
-    uint64_t counter;          /* of the next datagram to this node */
-    uint64_t mac_failures;     /* datagrams that name this node as sender and whose MAC is wrong */
-    uint64_t cluster_failures; /* the same, of another cluster */
-    uint64_t told;             /* seq of the last signed record that was sent to it in full */
+    uint64_t counter;          /* for the next datagram to this peer */
+    uint64_t mac_failures;     /* datagrams in this peer's name with a bad MAC */
+    uint64_t cluster_failures; /* datagrams in this peer's name for another cluster */
+    uint64_t told;             /* seq of the last record sent to this peer in full */
     uint64_t told_to;          /* the peer's incarnation at that time */
-    uint8_t told_times;        /* how often, saturating */
-    uint64_t ended;            /* fresh datagrams of an ended incarnation: a duplicate node */
+    uint8_t told_times;        /* how often that record was sent; saturates */
+    uint64_t ended;            /* fresh datagrams from an ended incarnation (a duplicate node) */
 };
 
 struct wire {
     struct keyring keyring;
     uint64_t incarnation;
-    /* for a new peer, which may remember counters from an earlier membership */
+    /* Initial counter for a new peer, which may remember counters from an earlier membership. */
     uint64_t first_counter;
-    uint64_t parcel_counter; /* of the last parcel, to whichever node */
+    uint64_t parcel_counter; /* counter of the last parcel; shared by all peers */
     struct wire_peer peers[NODES_MAX];
-    struct signed_record records[NODES_MAX]; /* newest of each node, as signed; own included */
-    /* this node's record as the core gave it, with any seq */
+    struct signed_record records[NODES_MAX]; /* each node's newest record, as signed */
+    /* The last record that the core produced, to detect whether more than its seq has changed. */
     struct record said;
-    struct chain chain; /* for this node's record */
+    struct chain chain; /* renews this node's record */
     bool is_chained;    /* `chain` is valid */
     uint64_t drops[DROP_COUNT];
-    uint64_t received; /* datagrams that came, dropped or not */
-    uint64_t sent;     /* datagrams made */
+    uint64_t received; /* datagrams received, including dropped ones */
+    uint64_t sent;     /* datagrams built */
 };
 
 /* Copies the keyring. The incarnation and the order of the nodes must match the core_config. */
@@ -122,7 +118,7 @@ void wire_init(struct wire *wire, const struct keyring *keyring, uint64_t incarn
 /* Replaces the keyring after a reload, and resets the state of the slots in the set `nodes`. No
  * datagram is accepted twice, and no counter is reused. */
 void wire_reconfigure(struct wire *wire, const struct keyring *keyring, uint64_t nodes);
-/* Forgets every key. */
+/* Erases all keys. */
 void wire_wipe(struct wire *wire);
 
 /*
@@ -143,35 +139,31 @@ struct datagram {
 #define EGRESS_DATAGRAMS_MAX (1 + NODES_MAX / MESSAGE_ABOUT_MAX + NODES_MAX)
 
 /*
- * Makes the datagrams that carry `message` to `peer`: one, or as many as it takes (at most
- * EGRESS_DATAGRAMS_MAX); the first carries the own record or its renewal, the question and the
- * answer. Signs or renews the own record if core_record() is newer than the last one that was, and
- * signs echoes of this node always.
- * A relayed record that is not the one that the core knows is left out. Returns how many.
+ * Builds the datagrams that carry `message` to `peer`, and returns their number. The first one has
+ * this node's record or its renewal. Signs the record if it has changed, and this node's echo
+ * items. Omits a relayed record unless the stored copy is the one that the core knows.
  */
 unsigned wire_egress(struct wire *wire, const struct core *core, uint8_t peer,
                      const struct message_out *message,
                      struct datagram ret[static EGRESS_DATAGRAMS_MAX]);
 
-/* Counter of the last will: no datagram of an incarnation comes after it [SPEC R44]. */
+/* The counter of a last will, which is the final datagram of its incarnation [SPEC R44]. */
 #define WIRE_COUNTER_WILL UINT64_MAX
 
-/* Makes the datagram that carries the last will `record` (core_will()) to `peer` [SPEC R44]. At
- * most WIRE_WILL_MAX bytes. */
+/* Builds the datagram, of at most WIRE_WILL_MAX bytes, for a record from core_will() [SPEC R44]. */
 void wire_will(const struct wire *wire, const struct record *record, uint8_t peer,
                struct datagram *ret);
 #define WIRE_WILL_MAX 176
 
-/* Returns the recent loss from a peer in tenths of a percent, or -1 if there are too few
- * samples. */
+/* Returns the recent loss from a peer in tenths of a percent, or -1 if it is not known yet. */
 int wire_loss_permille(const struct wire *wire, uint8_t peer);
 
 /* A key probe finds out which cluster key a peer accepts and which it uses [SPEC K10]. It is an
  * ordinary question item, so every release replies to it. */
 struct wire_key_probe {
     uint8_t peer;
-    bool with_second; /* the MAC is made with the second key, which has to exist */
-    uint64_t id;      /* of the question, not 0 */
+    bool with_second; /* use the second key, which must exist */
+    uint64_t id;      /* probe id; must not be 0 */
 };
 
 /* Builds the probe. Only a peer that accepts the key replies. */

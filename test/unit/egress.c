@@ -225,12 +225,15 @@ static void test_every_datagram_has_a_counter_of_its_own_per_peer(void **state)
     for (unsigned i = 0; i < 3; i++) {
         struct header header;
         struct datagram datagram = fixture_send(fixture, ALPHA, BETA, NULL);
-        assert_int_equal(datagram_read_header(datagram.bytes, datagram.length, &header), DROP_NONE);
+        assert_int_equal(
+            datagram_read_header(DATAGRAM_ITEMS, datagram.bytes, datagram.length, &header),
+            DROP_NONE);
         assert_true(header.counter == expected[i]);
     }
     struct header header;
     struct datagram datagram = fixture_send(fixture, ALPHA, GAMMA, NULL);
-    assert_int_equal(datagram_read_header(datagram.bytes, datagram.length, &header), DROP_NONE);
+    assert_int_equal(datagram_read_header(DATAGRAM_ITEMS, datagram.bytes, datagram.length, &header),
+                     DROP_NONE);
     assert_true(header.counter == 1);
     assert_true(header.incarnation == 1000 + ALPHA);
 }

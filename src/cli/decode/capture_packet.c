@@ -5,7 +5,6 @@
 #include "capture.h"
 
 #include <arpa/inet.h>
-#include <string.h>
 
 /* See https://www.tcpdump.org/linktypes.html */
 #define LINKTYPE_NULL     0U

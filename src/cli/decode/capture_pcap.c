@@ -13,13 +13,11 @@
 
 #define PCAP_HEADER        24
 #define PCAP_PACKET_HEADER 16
-#define PCAP_NANOSECONDS   0x4D /* in its magic, where microseconds have 0xD4 */
 
 #define BLOCK_SECTION   0x0A0D0D0AU
 #define BLOCK_INTERFACE 1U
 #define BLOCK_PACKET    6U
 #define BLOCK_OVERHEAD  12U /* type, length, and the length again at the end */
-#define SECTION_MIN     16U
 #define INTERFACE_MIN   8U
 #define PACKET_MIN      20U
 #define OPTION_TSRESOL  9U

@@ -111,15 +111,6 @@ struct decoder {
     bool any_bad; /* a datagram was found that its receiver would drop */
 };
 
-static void read_keys(struct decoder *decoder)
-{
-    struct conf_error error;
-
-    decoder->has_keys = conf_keys_read(&decoder->conf, &decoder->keys, &error) == 0;
-    if (!decoder->has_keys)
-        (void)strcpy(decoder->without_keys, error.text);
-}
-
 /* Returns false only if an explicitly named file is unusable: headers need no configuration. */
 static bool read_configuration(struct decoder *decoder, const char *path)
 {
@@ -131,7 +122,7 @@ static bool read_configuration(struct decoder *decoder, const char *path)
     } else {
         if (path == NULL && access(CONF_FILE_DEFAULT, F_OK) != 0) {
             (void)strcpy(decoder->without_keys,
-                         "" CONF_FILE_DEFAULT " does not exist; use --config FILE");
+                         CONF_FILE_DEFAULT " does not exist; use --config FILE");
             return true;
         }
         result =
@@ -139,13 +130,14 @@ static bool read_configuration(struct decoder *decoder, const char *path)
     }
     if (result == 0) {
         decoder->text.conf = &decoder->conf;
-        read_keys(decoder);
-        return true;
-    }
-    if (path != NULL)
+        decoder->has_keys = conf_keys_read(&decoder->conf, &decoder->keys, &error) == 0;
+    } else if (path != NULL) {
         (void)fprintf(decoder->streams->err, "vipgossip: %s\n", error.text);
-    (void)strcpy(decoder->without_keys, error.text);
-    return path == NULL;
+        return false;
+    }
+    if (!decoder->has_keys)
+        (void)strcpy(decoder->without_keys, error.text);
+    return true;
 }
 
 static void bad(struct decoder *decoder, const char *label, const char *what)

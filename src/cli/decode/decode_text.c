@@ -47,7 +47,7 @@ static struct name number_name(uint32_t id)
 
 static struct name node_name(const struct decode_text *text, uint32_t id)
 {
-    const int node = text->conf == NULL ? -1 : decode_text_node(text->conf, id);
+    const int node = decode_text_node(text->conf, id);
     struct name name = number_name(id);
 
     if (node >= 0)
@@ -253,9 +253,9 @@ static void print_record(const struct decode_text *text, const struct message_re
 }
 
 static const char *signature_text(const struct decode_text *text, const struct keyring *keyring,
-                                  uint32_t node, const struct inspect_signed *record)
+                                  uint32_t node, const struct item_record *record)
 {
-    const int index = text->conf == NULL ? -1 : decode_text_node(text->conf, node);
+    const int index = decode_text_node(text->conf, node);
 
     if (index < 0)
         return "node not in the configuration";
@@ -276,7 +276,7 @@ static void print_question(const struct decode_text *text, const struct question
 static void print_echo(const struct decode_text *text, const struct echo *echo,
                        const struct keyring *keyring)
 {
-    const int node = text->conf == NULL ? -1 : decode_text_node(text->conf, echo->node);
+    const int node = decode_text_node(text->conf, echo->node);
     const char *signature = "node not in the configuration";
 
     if (node >= 0)
@@ -338,7 +338,7 @@ void decode_text_items(const struct decode_text *text, uint32_t sender,
 
 int decode_text_node(const struct conf *conf, uint32_t id)
 {
-    for (int n = 0; n < conf->node_count; n++) {
+    for (int n = 0; conf != NULL && n < conf->node_count; n++) {
         if (name_id(conf->nodes[n].name) == id)
             return n;
     }

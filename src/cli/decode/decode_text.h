@@ -29,7 +29,7 @@ __attribute__((format(printf, 3, 4))) void decode_text_line(const struct decode_
 void decode_text_items(const struct decode_text *text, uint32_t sender,
                        const struct inspect_items *items, const struct keyring *keyring);
 
-/* Returns the index of the node with that id in the configuration, or -1. */
+/* Returns the index of the node with that id in `conf` (may be NULL), or -1. */
 int decode_text_node(const struct conf *conf, uint32_t id);
 
 #endif

@@ -5,8 +5,6 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "ipc/control.h"
-
 #define DRAIN_KEEP_MS 30000U
 #define MS_DIGITS_MAX 12U /* keeps the value within 64 bits in nanoseconds */
 

@@ -8,7 +8,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "engine/clock.h"
 #include "engine/mapping.h"
 #include "log/log.h"
 

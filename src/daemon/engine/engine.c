@@ -45,7 +45,6 @@
 
 #include "confine.h"
 #include "core/view.h"
-#include "engine/facts.h"
 #include "engine/mapping.h"
 #include "internal.h"
 #include "log/log.h"

@@ -5,8 +5,6 @@
 #include <string.h>
 #include <time.h>
 
-#include "engine/text.h"
-
 #define TIME_TEXT  48
 #define HEAD_BYTES 2 /* the length prefix */
 #define LENGTH_MAX UINT16_MAX
@@ -45,15 +43,7 @@ struct events_words events_words(const struct change *change, const struct conf 
     };
 }
 
-/* Fields that only some events have. */
-struct rest {
-    const char *detail;
-    const char *error;
-    const char *mac;
-};
-
-static void pack_event(int64_t wall_ms, const struct events_words *words, const struct rest *rest,
-                       struct pack *pack)
+void events_pack_words(const struct events_words *words, int64_t wall_ms, struct pack *pack)
 {
     char time[TIME_TEXT];
 
@@ -68,9 +58,9 @@ static void pack_event(int64_t wall_ms, const struct events_words *words, const 
     pack_key_text(pack, "to", words->to);
     pack_key_text(pack, "reason", words->reason);
     pack_key_text(pack, "reason_code", words->reason_code);
-    pack_key_text(pack, "detail", rest->detail);
-    pack_key_text(pack, "error", rest->error);
-    pack_key_text(pack, "mac", rest->mac);
+    pack_key_text(pack, "detail", words->detail);
+    pack_key_text(pack, "error", words->error);
+    pack_key_text(pack, "mac", words->mac);
     pack_end(pack);
 }
 
@@ -78,23 +68,16 @@ void events_pack_entry(const struct events_entry *entry, const struct conf *conf
 {
     const struct change *change = &entry->change;
     struct events_words words = events_words(change, conf);
-    char mac[TEXT_MAC];
-    const struct rest rest = {
-        .detail = entry->detail[0] != '\0' ? entry->detail : NULL,
-        .error = change->error != 0 ? text_error(change->error) : NULL,
-        .mac = reason_has_mac(change->reason) ? text_mac(change->mac, mac) : NULL,
-    };
+    char mac[CONF_MAC_TEXT];
 
+    words.detail = entry->detail[0] != '\0' ? entry->detail : NULL;
+    words.error = change->error != 0 ? text_error(change->error) : NULL;
+    words.mac = reason_has_mac(change->reason) ? conf_mac_text(change->mac, mac) : NULL;
     if (entry->cause != NULL) {
         words.reason = entry->cause->text;
         words.reason_code = reason_code(entry->cause->reason);
     }
-    pack_event(entry->wall_ms, &words, &rest, pack);
-}
-
-void events_pack_words(const struct events_words *words, int64_t wall_ms, struct pack *pack)
-{
-    pack_event(wall_ms, words, &(struct rest){.detail = NULL}, pack);
+    events_pack_words(&words, entry->wall_ms, pack);
 }
 
 static size_t length_at(const struct events *events, size_t at)

@@ -4,8 +4,6 @@
 #include <strings.h>
 
 #include "common/name.h"
-#include "conf/slots.h"
-#include "core/view.h"
 
 /* An episode ends after a gap of PAUSES times its mean interval, or of FEW_NS while it has too few
  * occurrences for a mean. */

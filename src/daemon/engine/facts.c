@@ -3,14 +3,12 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "conf/members.h"
 #include "conf/routed.h"
 #include "conf/slots.h"
 #include "core/view.h"
 #include "engine/mapping.h"
-#include "engine/text.h"
 #include "ipc/parent.h"
 
 static void pack_reload(const struct facts *facts, struct pack *pack)
@@ -66,15 +64,6 @@ static void pack_waits_for(const struct facts *facts, struct pack *pack)
     }
 }
 
-static void pack_retry(const struct facts *facts, struct pack *pack)
-{
-    if (facts->retry.ns == 0) {
-        pack_key_nil(pack, "retry_ms");
-    } else {
-        pack_key_uint(pack, "retry_ms", mono_elapsed(facts->retry, facts->now) / NS_PER_MS);
-    }
-}
-
 static void pack_check(const struct facts *facts, uint8_t index, struct pack *pack)
 {
     const struct conf_check *check = &facts->conf->checks[index];
@@ -88,9 +77,8 @@ static void pack_check(const struct facts *facts, uint8_t index, struct pack *pa
     pack_key_bool_if(pack, "ok", view.state != CHECK_UNKNOWN, view.state == CHECK_OK);
     pack_key_text(pack, "detail", note->heard ? note->detail : NULL);
     pack_key_uint(pack, "since_ms", view.since_ns / NS_PER_MS);
-    pack_key_span(pack, "heard_ms",
-                  note->heard ? mono_elapsed(facts->now, note->heard_at) : VIEW_UNKNOWN_NS,
-                  NS_PER_MS);
+    pack_key_uint_if(pack, "heard_ms", note->heard,
+                     mono_elapsed(facts->now, note->heard_at) / NS_PER_MS);
     pack_key_uint(pack, "streak", view.streak);
     pack_key_uint(pack, "interval_ms", check->interval_ns / NS_PER_MS);
     pack_key_uint(pack, "timeout_ms", check->timeout_ns / NS_PER_MS);
@@ -273,19 +261,14 @@ static void pack_join(const struct discovery *discovery, const struct conf *conf
     }
     const struct discovery_join *join = &discovery->join;
 
-    pack_text(pack, "join");
-    pack_map(pack);
+    pack_key_map(pack, "join");
     pack_seeds(discovery, "answered", SEED_ANSWERED, pack);
     pack_seeds(discovery, "silent", SEED_SILENT, pack);
     pack_seeds(discovery, "self", SEED_SELF, pack);
     pack_key_uint(pack, "unresolved", join->unresolved);
     pack_key_text(pack, "needed_for", find_vip_that_needs_join(conf));
-    if (join->is_silent) {
-        pack_key_uint(pack, "silent_ms",
-                      mono_elapsed(discovery->now, join->silent_since) / NS_PER_MS);
-    } else {
-        pack_key_nil(pack, "silent_ms");
-    }
+    pack_key_uint_if(pack, "silent_ms", join->is_silent,
+                     mono_elapsed(discovery->now, join->silent_since) / NS_PER_MS);
     pack_end(pack);
 }
 
@@ -327,7 +310,8 @@ void facts_pack(const struct facts *facts, struct pack *pack)
                       ? NULL
                       : conf->nodes[facts->core_config->self].name);
     pack_waits_for(facts, pack);
-    pack_retry(facts, pack);
+    pack_key_uint_if(pack, "retry_ms", facts->retry.ns != 0,
+                     mono_elapsed(facts->retry, facts->now) / NS_PER_MS);
     pack_key_uint(pack, "interval_ms", conf->interval_ns / NS_PER_MS);
     pack_key_uint(pack, "uptime_ms", mono_elapsed(facts->now, facts->started) / NS_PER_MS);
     pack_key_bool(pack, "starting", core_is_starting(facts->core));

@@ -8,7 +8,6 @@
 #include "conf/slots.h"
 #include "core/view.h"
 #include "engine/mapping.h"
-#include "engine/text.h"
 
 /* Datagrams of an ended incarnation in this many different seconds mean a duplicate node, not
  * delay. */
@@ -240,11 +239,8 @@ static void pack_drained(const struct facts *facts, uint8_t node, struct pack *p
     } else {
         pack_key_age(pack, "drained_ms", facts->evidence->nodes[node].drained, facts->now);
     }
-    if (is_here && facts->drained_by >= 0) {
-        pack_key_uint(pack, "drained_by", (uint64_t)facts->drained_by);
-    } else {
-        pack_key_nil(pack, "drained_by");
-    }
+    pack_key_uint_if(pack, "drained_by", is_here && facts->drained_by >= 0,
+                     (uint64_t)facts->drained_by);
 }
 
 static void pack_node_evidence(const struct facts *facts, uint8_t node, const struct record *record,

@@ -5,7 +5,6 @@
 #include "common/name.h"
 #include "conf/slots.h"
 #include "core/view.h"
-#include "engine/text.h"
 #include "ipc/connections.h"
 
 /* How long status reports that a holder lost a VIP by falling silent. */
@@ -40,14 +39,14 @@ static void pack_votes(const struct facts *facts, const struct vip_view *view, s
 
 static void pack_conflict(const struct facts *facts, const struct vip_view *view, struct pack *pack)
 {
-    char mac[TEXT_MAC];
+    char mac[CONF_MAC_TEXT];
 
     if (!view->in_conflict) {
         pack_key_nil(pack, "conflict");
         return;
     }
     pack_key_map(pack, "conflict");
-    pack_key_text(pack, "mac", text_mac(view->conflict_mac, mac));
+    pack_key_text(pack, "mac", conf_mac_text(view->conflict_mac, mac));
     pack_key_text(pack, "node", text_node(facts->conf, view->conflict_node));
     pack_key_bool(pack, "gateway", view->conflict_is_router);
     pack_key_uint(pack, "count", view->conflict_count);
@@ -138,7 +137,7 @@ static void pack_service(const struct facts *facts, uint8_t index, struct pack *
     is_heard = note->vip == name_id(vip->name);
     pack_key_map(pack, "service");
     pack_key_text(pack, "state", states[is_heard ? note->state : IPC_SERVICE_UNKNOWN]);
-    pack_key_text(pack, "detail", is_heard && note->detail[0] != '\0' ? note->detail : NULL);
+    pack_key_text(pack, "detail", is_heard ? text_or_nil(note->detail) : NULL);
     pack_end(pack);
 }
 
@@ -158,10 +157,10 @@ static void pack_mac(const struct facts *facts, uint8_t index, struct pack *pack
                                                             [IPC_MAC_INTERFACE] = "interface",
                                                             [IPC_MAC_FLOODED] = "flooded",
                                                             [IPC_MAC_UNGUARDED] = "unguarded"};
-    const struct mac_note told = facts->macs[index];
+    const struct mac_note note = facts->macs[index];
 
-    pack_key_text(pack, "mac_fault", faults[told.fault]);
-    pack_key_text(pack, "mac_error", told.error != 0 ? text_error(-told.error) : NULL);
+    pack_key_text(pack, "mac_fault", faults[note.fault]);
+    pack_key_text(pack, "mac_error", note.error != 0 ? text_error(-note.error) : NULL);
 }
 
 static void pack_routes(const struct facts *facts, const struct conf_vip *vip, struct pack *pack)
@@ -247,7 +246,7 @@ static void pack_vip(const struct facts *facts, uint8_t index, struct pack *pack
     const struct conf *conf = facts->conf;
     const struct conf_vip *vip = &conf->vips[index];
     struct vip_view view;
-    char mac[TEXT_MAC];
+    char mac[CONF_MAC_TEXT];
 
     core_view_vip(facts->core, index, facts->now, &view);
     pack_map(pack);
@@ -258,7 +257,7 @@ static void pack_vip(const struct facts *facts, uint8_t index, struct pack *pack
     pack_routes(facts, vip, pack);
     pack_assignment(&facts->assignments[index], &view, pack);
     pack_mac(facts, index, pack);
-    pack_key_text(pack, "group", vip->group[0] != '\0' ? vip->group : NULL);
+    pack_key_text(pack, "group", text_or_nil(vip->group));
     pack_key_text(pack, "mode", vip->mode == CONF_QUORUM ? "quorum" : "available");
     pack_key_text(pack, "state", vip_state_name(view.state));
     pack_key_text(pack, "holder", text_node(conf, view.holder));
@@ -274,7 +273,8 @@ static void pack_vip(const struct facts *facts, uint8_t index, struct pack *pack
     pack_key_bool_if(pack, "sees_majority", vip->mode == CONF_QUORUM, view.sees_majority);
     pack_key_uint(pack, "tier", view.tier);
     pack_key_uint(pack, "foreign_removals", view.foreign_removals);
-    pack_key_text(pack, "answered_by", view.answered ? text_mac(view.answered_mac, mac) : NULL);
+    pack_key_text(pack, "answered_by",
+                  view.answered ? conf_mac_text(view.answered_mac, mac) : NULL);
     pack_key_nodes(facts, pack, "verified_by", view.verified);
     pack_key_nodes(facts, pack, "unverified_by", view.unverified);
     pack_key_span(pack, "verified_ms", view.verified_ns, NS_PER_MS);

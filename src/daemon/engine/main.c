@@ -2,10 +2,8 @@
 /*
  * vipgossip-engine: started by vipgossipd, with the descriptors listed in ipc/ipc.h.
  */
-#include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>

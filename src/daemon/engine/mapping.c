@@ -5,7 +5,6 @@
 #include <sys/socket.h>
 
 #include "common/name.h"
-#include "conf/members.h"
 #include "conf/routed.h"
 
 /* Time allowed for a checker's first result, enough for one restart on a slow machine. It exceeds

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "core/view.h"
-#include "engine/notifier.h"
 
 /* Returns true while the scripts must not run: keepalived still has the address, or its last script
  * may still be running. */

@@ -169,13 +169,18 @@ void pack_key_nil(struct pack *pack, const char *key)
     pack_text(pack, NULL);
 }
 
+void pack_key_uint_if(struct pack *pack, const char *key, bool is_known, uint64_t value)
+{
+    if (is_known) {
+        pack_key_uint(pack, key, value);
+    } else {
+        pack_key_nil(pack, key);
+    }
+}
+
 void pack_key_span(struct pack *pack, const char *key, uint64_t span_ns, uint64_t unit_ns)
 {
-    if (span_ns == VIEW_UNKNOWN_NS) {
-        pack_key_nil(pack, key);
-    } else {
-        pack_key_uint(pack, key, span_ns / unit_ns);
-    }
+    pack_key_uint_if(pack, key, span_ns != VIEW_UNKNOWN_NS, span_ns / unit_ns);
 }
 
 void pack_key_age(struct pack *pack, const char *key, struct mono then, struct mono now)

@@ -8,7 +8,6 @@
 #include "conf/members.h"
 #include "core/view.h"
 #include "engine/mapping.h"
-#include "engine/text.h"
 #include "log/log.h"
 #include "wire/beacon.h"
 
@@ -204,14 +203,6 @@ static struct ipc_forgotten list_forgotten(const struct engine *engine)
     return ret;
 }
 
-/* Tombstones of nodes that were never members here change without a reload. */
-static bool has_other_tombstones(const struct engine *engine)
-{
-    const struct ipc_forgotten present = list_forgotten(engine);
-
-    return memcmp(present.ids, engine->members.forgotten.ids, sizeof present.ids) != 0;
-}
-
 void peering_start(struct engine *engine)
 {
     struct discovery_config config;
@@ -235,9 +226,15 @@ static void store(struct engine *engine)
     state_link_store_members(&engine->state, &order);
 }
 
+/* Tombstones of nodes that were never members here change without a reload. */
 void peering_store_tombstones(struct engine *engine)
 {
-    if (engine->members.discovery.is_open && has_other_tombstones(engine)) {
+    if (!engine->members.discovery.is_open) {
+        return;
+    }
+    const struct ipc_forgotten present = list_forgotten(engine);
+
+    if (memcmp(present.ids, engine->members.forgotten.ids, sizeof present.ids) != 0) {
         store(engine);
     }
 }

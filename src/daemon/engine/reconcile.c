@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "internal.h"
 
-#include "engine/news.h"
-
 #include <string.h>
 
 /* Counts addresses and nodes. Returns a fingerprint that changes when a node dies, leaves, returns

@@ -5,11 +5,8 @@
 #include <string.h>
 
 #include "common/name.h"
-#include "conf/slots.h"
 #include "core/view.h"
 #include "engine/mapping.h"
-#include "engine/news.h"
-#include "engine/text.h"
 #include "log/log.h"
 
 /* Calls the hook. `detail` is appended to the reason. */
@@ -20,7 +17,7 @@ static void tell_hook(struct engine *engine, const struct change *change, const 
     struct vip_view view = {.holder = NODE_NONE};
     char reason[TEXT_MAX / 2];
     char who[TEXT_MAX / 4];
-    char mac[TEXT_MAC];
+    char mac[CONF_MAC_TEXT];
 
     if (engine->conf.hook.count == 0) {
         return;
@@ -35,7 +32,7 @@ static void tell_hook(struct engine *engine, const struct change *change, const 
     }
     if (change->type == CHANGE_CONFLICT && change->node != NODE_NONE) {
         (void)snprintf(who, sizeof who, "%s, %s", text_node(&engine->conf, change->node),
-                       text_mac(change->mac, mac));
+                       conf_mac_text(change->mac, mac));
         detail = who;
     }
     text_reason(change, why, detail, reason);

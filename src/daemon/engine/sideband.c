@@ -3,10 +3,8 @@
 
 #include <string.h>
 
-#include "conf/slots.h"
 #include "log/log.h"
 #include "wire/parcel.h"
-#include "wire/wire.h"
 
 _Static_assert(IPC_PARCEL_MAX <= WIRE_PARCEL_MAX, "a parcel fits into a datagram");
 

@@ -9,7 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-_Static_assert(ALL_ADDRESSES == IPC_ALL_ADDRESSES, "one word for all");
+_Static_assert(ALL_ADDRESSES == IPC_ALL_ADDRESSES,
+               "core and keeper agree on the index for all addresses");
 
 void step_end(struct engine *engine, int exit_code)
 {
@@ -70,55 +71,11 @@ static void order_verify(struct engine *engine, const struct action *action)
     }
 }
 
-static void carry_out_address(struct engine *engine, const struct action *action)
+static void order_deadline(struct engine *engine, const struct action *action)
 {
-    struct keeper_link *keeper = &engine->keeper;
-    uint8_t vip = action->address.vip;
-
-    switch (action->type) {
-    case ACTION_ADDRESS_ADD:
-        connections_link_cancel(&engine->connections, vip);
-        keeper->epochs[vip] = action->address.epoch;
-        keeper_link_add(keeper, vip, action->address.until);
-        break;
-    case ACTION_ADDRESS_REMOVE:
-        if (!connections_link_defers(&engine->connections, vip)) {
-            keeper_link_remove(keeper, vip);
-        }
-        break;
-    case ACTION_ANNOUNCE:
-        keeper_link_announce(keeper, vip, action->address.index);
-        break;
-    case ACTION_KEEP:
-        order_connections(engine, &action->keep);
-        break;
-    case ACTION_PROBE:
-        keeper_link_probe(keeper, vip);
-        break;
-    case ACTION_PROBE_NEIGHBOURS:
-        order_on_link(keeper, IPC_ASK_NEIGHBOURS, action);
-        break;
-    case ACTION_LINK_PROBE:
-        order_on_link(keeper, IPC_LINK_PROBE, action);
-        break;
-    case ACTION_LINK_REPLY:
-        order_on_link(keeper, IPC_LINK_REPLY, action);
-        break;
-    case ACTION_VERIFY:
-        order_verify(engine, action);
-        break;
-    case ACTION_DEADLINE:
-        if (engine->conf.vips[vip].mode != CONF_AVAILABLE ||
-            !keeper_link_renew(keeper, action->address.until)) {
-            keeper_link_deadline(keeper, vip, action->address.until);
-        }
-        break;
-    case ACTION_SOLE:
-    case ACTION_RECHECK:
-    case ACTION_CHANGE:
-    case ACTION_STOPPED:
-    case ACTION_CLONED:
-        break;
+    if (engine->conf.vips[action->address.vip].mode != CONF_AVAILABLE ||
+        !keeper_link_renew(&engine->keeper, action->address.until)) {
+        keeper_link_deadline(&engine->keeper, action->address.vip, action->address.until);
     }
 }
 
@@ -180,16 +137,60 @@ static void order_recheck(struct engine *engine, uint8_t check)
     }
 }
 
-static void carry_out_rest(struct engine *engine, const struct action *action, bool sent)
+static void end_as_duplicate(struct engine *engine)
 {
+    log_error("duplicate node: another host is also running as node %s of cluster %s (a cloned "
+              "machine, or a name used twice); give this host its own address and node name "
+              "(-n NODE or VIPGOSSIP_NODE), then restart vipgossipd",
+              engine->conf.nodes[engine->core_config.self].name, engine->conf.cluster);
+    step_end(engine, IPC_EXIT_TWIN);
+}
+
+/* Executes one action. `sent` tells whether the step's datagrams have left this host. */
+static void carry_out_one(struct engine *engine, const struct action *action, bool sent)
+{
+    struct keeper_link *keeper = &engine->keeper;
+    const uint8_t vip = action->address.vip;
+
     switch (action->type) {
+    case ACTION_ADDRESS_ADD:
+        connections_link_cancel(&engine->connections, vip);
+        keeper->epochs[vip] = action->address.epoch;
+        keeper_link_add(keeper, vip, action->address.until);
+        break;
+    case ACTION_ADDRESS_REMOVE:
+        if (!connections_link_defers(&engine->connections, vip)) {
+            keeper_link_remove(keeper, vip);
+        }
+        break;
+    case ACTION_ANNOUNCE:
+        keeper_link_announce(keeper, vip, action->address.index);
+        break;
+    case ACTION_KEEP:
+        order_connections(engine, &action->keep);
+        break;
+    case ACTION_PROBE:
+        keeper_link_probe(keeper, vip);
+        break;
+    case ACTION_PROBE_NEIGHBOURS:
+        order_on_link(keeper, IPC_ASK_NEIGHBOURS, action);
+        break;
+    case ACTION_LINK_PROBE:
+        order_on_link(keeper, IPC_LINK_PROBE, action);
+        break;
+    case ACTION_LINK_REPLY:
+        order_on_link(keeper, IPC_LINK_REPLY, action);
+        break;
+    case ACTION_VERIFY:
+        order_verify(engine, action);
+        break;
     case ACTION_DEADLINE:
-        if (sent || engine->mute) {
-            carry_out_address(engine, action); /* if mute, the core has already allowed for it */
+        if (sent || engine->mute) { /* if mute, the core has already allowed for it */
+            order_deadline(engine, action);
         }
         break;
     case ACTION_SOLE:
-        keeper_link_sole(&engine->keeper, action->address.vip, action->address.is_sole);
+        keeper_link_sole(keeper, vip, action->address.is_sole);
         step_show_alive(engine);
         break;
     case ACTION_RECHECK:
@@ -201,25 +202,11 @@ static void carry_out_rest(struct engine *engine, const struct action *action, b
     case ACTION_STOPPED:
         notifier_stop(engine);
         report_daemon(engine, REASON_LEFT, reason_text(REASON_LEFT));
-        keeper_link_stopped(&engine->keeper);
+        keeper_link_stopped(keeper);
         step_end(engine, engine->orphaned ? 1 : 0);
         break;
     case ACTION_CLONED:
-        log_error("duplicate node: another host is also running as node %s of cluster %s (a cloned "
-                  "machine, or a name used twice); give this host its own address and node name "
-                  "(-n NODE or VIPGOSSIP_NODE), then restart vipgossipd",
-                  engine->conf.nodes[engine->core_config.self].name, engine->conf.cluster);
-        step_end(engine, IPC_EXIT_TWIN);
-        break;
-    case ACTION_ADDRESS_ADD:
-    case ACTION_ADDRESS_REMOVE:
-    case ACTION_ANNOUNCE:
-    case ACTION_KEEP:
-    case ACTION_PROBE:
-    case ACTION_PROBE_NEIGHBOURS:
-    case ACTION_LINK_PROBE:
-    case ACTION_LINK_REPLY:
-    case ACTION_VERIFY:
+        end_as_duplicate(engine);
         break;
     }
 }
@@ -232,13 +219,13 @@ static bool carry_out(struct engine *engine)
 
     for (uint32_t i = 0; i < actions->count; i++) {
         if (actions->items[i].type <= ACTION_VERIFY) {
-            carry_out_address(engine, &actions->items[i]);
+            carry_out_one(engine, &actions->items[i], false);
         }
     }
     sent = carry_out_sends(engine);
     for (uint32_t i = 0; i < actions->count; i++) {
         if (actions->items[i].type > ACTION_VERIFY) {
-            carry_out_rest(engine, &actions->items[i], sent);
+            carry_out_one(engine, &actions->items[i], sent);
         }
     }
     return sent;

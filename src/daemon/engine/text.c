@@ -8,13 +8,6 @@
 #include "common/name.h"
 #include "engine/mapping.h"
 
-const char *text_mac(const uint8_t mac[static 6], char *text)
-{
-    (void)snprintf(text, TEXT_MAC, "%02x:%02x:%02x:%02x:%02x:%02x", mac[0], mac[1], mac[2], mac[3],
-                   mac[4], mac[5]);
-    return text;
-}
-
 const char *text_node(const struct conf *conf, uint8_t node)
 {
     return node == NODE_NONE ? NULL : conf->nodes[node].name;
@@ -108,14 +101,12 @@ const char *text_error(int32_t error)
 void text_reason(const struct change *change, const char *why, const char *detail,
                  char text[static TEXT_MAX / 2])
 {
-    char mac[TEXT_MAC] = "";
+    char mac[CONF_MAC_TEXT] = "";
 
-    if (detail[0] != '\0') {
-        /* The caller's detail takes precedence. */
-    } else if (change->error != 0) {
+    if (detail[0] == '\0' && change->error != 0) {
         detail = text_error(change->error);
-    } else if (reason_has_mac(change->reason)) {
-        detail = text_mac(change->mac, mac);
+    } else if (detail[0] == '\0' && reason_has_mac(change->reason)) {
+        detail = conf_mac_text(change->mac, mac);
     }
     (void)snprintf(text, TEXT_MAX / 2, "%s%s%s", why, detail[0] != '\0' ? ": " : "", detail);
 }
@@ -125,15 +116,20 @@ static const char *or_nobody(const char *name)
     return name != NULL ? name : "nobody";
 }
 
-static const char *subject_kind(enum change_type type)
+struct subject {
+    const char *kind;
+    const char *name;
+};
+
+static struct subject subject_of(const struct conf *conf, const struct change *change)
 {
-    switch (type) {
+    switch (change->type) {
     case CHANGE_MEMBER:
-        return "node";
+        return (struct subject){"node", conf->nodes[change->node].name};
     case CHANGE_CHECK:
-        return "check";
+        return (struct subject){"check", conf->checks[change->check].name};
     case CHANGE_AVAILABILITY:
-        return "this";
+        return (struct subject){"this", "node"};
     case CHANGE_VIP:
     case CHANGE_HOLDER:
     case CHANGE_SPLIT_BRAIN:
@@ -142,27 +138,7 @@ static const char *subject_kind(enum change_type type)
     case CHANGE_KEPT:
         break;
     }
-    return "vip";
-}
-
-static const char *subject_name(const struct conf *conf, const struct change *change)
-{
-    switch (change->type) {
-    case CHANGE_VIP:
-    case CHANGE_HOLDER:
-    case CHANGE_SPLIT_BRAIN:
-    case CHANGE_CONFLICT:
-    case CHANGE_VERIFIED:
-    case CHANGE_KEPT:
-        return conf->vips[change->vip].name;
-    case CHANGE_MEMBER:
-        return conf->nodes[change->node].name;
-    case CHANGE_CHECK:
-        return conf->checks[change->check].name;
-    case CHANGE_AVAILABILITY:
-        return "node";
-    }
-    return "?";
+    return (struct subject){"vip", conf->vips[change->vip].name};
 }
 
 /* Returns the name of the value that has changed, or "" for a state. */
@@ -190,8 +166,7 @@ static const char *role_of_other(const struct change *change)
 const char *text_change(const struct conf *conf, const struct change *change, const char *why,
                         char text[static TEXT_MAX])
 {
-    const char *kind = subject_kind(change->type);
-    const char *subject = subject_name(conf, change);
+    const struct subject subject = subject_of(conf, change);
     const bool has_other = change->type == CHANGE_VIP || change->type == CHANGE_VERIFIED ||
                            change->type == CHANGE_AVAILABILITY;
     const char *other = has_other ? text_node(conf, change->node) : NULL;
@@ -204,12 +179,12 @@ const char *text_change(const struct conf *conf, const struct change *change, co
     }
     if (change->type == CHANGE_CONFLICT) {
         other = text_node(conf, change->node);
-        (void)snprintf(text, TEXT_MAX, "%s %s: %s%s%s%s", kind, subject, reason,
+        (void)snprintf(text, TEXT_MAX, "%s %s: %s%s%s%s", subject.kind, subject.name, reason,
                        other != NULL ? " (" : "", other != NULL ? other : "",
                        other != NULL ? ")" : "");
         return text;
     }
-    (void)snprintf(text, TEXT_MAX, "%s %s: %s%s -> %s%s%s%s%s%s", kind, subject,
+    (void)snprintf(text, TEXT_MAX, "%s %s: %s%s -> %s%s%s%s%s%s", subject.kind, subject.name,
                    what_of(change->type), or_nobody(text_change_from(conf, change)),
                    or_nobody(text_change_to(conf, change)), reason[0] != '\0' ? ": " : "", reason,
                    other != NULL ? role_of_other(change) : "", other != NULL ? other : "",
@@ -222,13 +197,11 @@ struct cause_move cause_move_of(const struct change *change, uint8_t self)
     if (change->type == CHANGE_HOLDER) {
         return (struct cause_move){.from = change->from, .to = change->to};
     }
-    if (change->type != CHANGE_VIP) {
-        return (struct cause_move){.from = NODE_NONE, .to = NODE_NONE};
-    }
-    if (change->to == VIP_CLAIMING || change->to == VIP_HOLDING) {
+    if (change->type == CHANGE_VIP && (change->to == VIP_CLAIMING || change->to == VIP_HOLDING)) {
         return (struct cause_move){.from = change->node, .to = self};
     }
-    if (change->from == VIP_HOLDING || change->from == VIP_RELEASING) {
+    if (change->type == CHANGE_VIP &&
+        (change->from == VIP_HOLDING || change->from == VIP_RELEASING)) {
         return (struct cause_move){.from = self, .to = change->node};
     }
     return (struct cause_move){.from = NODE_NONE, .to = NODE_NONE};

@@ -14,8 +14,6 @@
 #include <malloc.h>
 #include <seccomp.h>
 #include <signal.h>
-#include <stdbool.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
 

@@ -6,9 +6,27 @@
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "log/log.h"
+
+/* Generated from the build host's headers. libseccomp knows the names too, but allocates memory,
+ * which a signal handler must not do. */
+static const struct {
+    int number;
+    const char *name;
+} names[] = {
+#include "syscall_names.h"
+};
+
+const char *sandbox_call_name(int number)
+{
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+        if (names[i].number == number)
+            return names[i].name;
+    return NULL;
+}
 
 void sandbox_hide(void)
 {

@@ -169,7 +169,8 @@ enum drop wire_open_beacon(const struct keyring *keyring, struct keyring_span da
 {
     struct header header;
     struct keyring_span parts[2];
-    const enum drop drop = datagram_read_beacon_header(datagram.bytes, datagram.length, &header);
+    const enum drop drop =
+        datagram_read_header(DATAGRAM_BEACON, datagram.bytes, datagram.length, &header);
 
     if (drop != DROP_NONE)
         return drop;

@@ -17,9 +17,8 @@ enum offset {
     OFFSET_COUNTER = 24,
 };
 
-static const uint8_t magic[2] = {'v', 'g'};
-static const uint8_t parcel_magic[2] = {'v', 'c'};
-static const uint8_t beacon_magic[2] = {'v', 'd'};
+static const uint8_t magics[][2] = {
+    [DATAGRAM_ITEMS] = {'v', 'g'}, [DATAGRAM_PARCEL] = {'v', 'c'}, [DATAGRAM_BEACON] = {'v', 'd'}};
 
 uint64_t datagram_get(const uint8_t *bytes, unsigned width)
 {
@@ -35,27 +34,31 @@ void datagram_put(uint8_t *bytes, unsigned width, uint64_t number)
         bytes[i] = (uint8_t)(number >> (8 * (width - 1 - i)) & 0xFFU);
 }
 
+static bool has_magic(enum datagram_kind kind, const uint8_t *bytes, size_t length)
+{
+    return length >= sizeof(magics[kind]) &&
+           memcmp(bytes + OFFSET_MAGIC, magics[kind], sizeof(magics[kind])) == 0;
+}
+
 bool wire_is_parcel(const uint8_t *bytes, size_t length)
 {
-    return length >= sizeof(parcel_magic) &&
-           memcmp(bytes + OFFSET_MAGIC, parcel_magic, sizeof(parcel_magic)) == 0;
+    return has_magic(DATAGRAM_PARCEL, bytes, length);
 }
 
 bool wire_is_beacon(const uint8_t *bytes, size_t length)
 {
-    return length >= sizeof(beacon_magic) &&
-           memcmp(bytes + OFFSET_MAGIC, beacon_magic, sizeof(beacon_magic)) == 0;
+    return has_magic(DATAGRAM_BEACON, bytes, length);
 }
 
-static enum drop read_header(const uint8_t *bytes, size_t length, const uint8_t *expected,
-                             struct header *ret)
+enum drop datagram_read_header(enum datagram_kind kind, const uint8_t *bytes, size_t length,
+                               struct header *ret)
 {
-    const bool is_parcel = expected == parcel_magic;
+    const bool is_parcel = kind == DATAGRAM_PARCEL;
     if (length < (is_parcel ? DATAGRAM_PARCEL_HEADER : DATAGRAM_HEADER))
         return DROP_TOO_SHORT;
     if (length > DATAGRAM_MAX)
         return DROP_TOO_LONG;
-    if (memcmp(bytes + OFFSET_MAGIC, expected, sizeof(magic)) != 0)
+    if (!has_magic(kind, bytes, length))
         return DROP_MAGIC;
     if (bytes[OFFSET_VERSION] != DATAGRAM_VERSION)
         return DROP_VERSION;
@@ -70,25 +73,10 @@ static enum drop read_header(const uint8_t *bytes, size_t length, const uint8_t 
     return DROP_NONE;
 }
 
-enum drop datagram_read_header(const uint8_t *bytes, size_t length, struct header *ret)
-{
-    return read_header(bytes, length, magic, ret);
-}
-
-enum drop datagram_read_parcel_header(const uint8_t *bytes, size_t length, struct header *ret)
-{
-    return read_header(bytes, length, parcel_magic, ret);
-}
-
-enum drop datagram_read_beacon_header(const uint8_t *bytes, size_t length, struct header *ret)
-{
-    return read_header(bytes, length, beacon_magic, ret);
-}
-
-static void write_header(uint8_t *bytes, const uint8_t *its_magic, uint8_t key_id,
+static void write_header(uint8_t *bytes, enum datagram_kind kind, uint8_t key_id,
                          const struct header *header)
 {
-    memcpy(bytes + OFFSET_MAGIC, its_magic, sizeof(magic));
+    memcpy(bytes + OFFSET_MAGIC, magics[kind], sizeof(magics[kind]));
     bytes[OFFSET_VERSION] = DATAGRAM_VERSION;
     bytes[OFFSET_KEY_ID] = key_id;
     datagram_put(bytes + OFFSET_CLUSTER, 4, header->cluster);
@@ -102,7 +90,7 @@ void datagram_seal_beacon(struct datagram *datagram, const struct keyring *keyri
                           const struct header *header)
 {
     struct keyring_span parts[2];
-    write_header(datagram->bytes, beacon_magic, keyring->key_id[0], header);
+    write_header(datagram->bytes, DATAGRAM_BEACON, keyring->key_id[0], header);
     datagram_mac_parts(datagram->bytes, datagram->length, parts);
     keyring_beacon_mac(keyring, parts, datagram->bytes + DATAGRAM_MAC_OFFSET);
 }
@@ -113,8 +101,8 @@ void datagram_seal(struct datagram *datagram, const struct keyring *keyring, uin
     uint8_t *bytes = datagram->bytes;
     struct keyring_span parts[2];
     struct keyring_mac mac;
-    write_header(bytes, header->is_parcel ? parcel_magic : magic, keyring_mac_key_id(keyring, peer),
-                 header);
+    write_header(bytes, header->is_parcel ? DATAGRAM_PARCEL : DATAGRAM_ITEMS,
+                 keyring_mac_key_id(keyring, peer), header);
     datagram_mac_parts(bytes, datagram->length, parts);
     keyring_mac(keyring, peer, parts, &mac);
     memcpy(bytes + DATAGRAM_MAC_OFFSET, mac.bytes, MAC_BYTES);

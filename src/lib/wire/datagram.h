@@ -34,6 +34,12 @@
 #define DATAGRAM_ITEMS_MAX     (DATAGRAM_MAX - DATAGRAM_HEADER)
 _Static_assert(DATAGRAM_MAC_OFFSET + MAC_BYTES == DATAGRAM_HEADER, "the MAC ends the header");
 
+enum datagram_kind {
+    DATAGRAM_ITEMS,
+    DATAGRAM_PARCEL,
+    DATAGRAM_BEACON,
+};
+
 struct header {
     uint32_t cluster;
     uint32_t sender;
@@ -45,17 +51,14 @@ struct header {
 };
 
 /* Checks length, magic and version [SPEC D2], and copies the other fields unchecked. */
-enum drop datagram_read_header(const uint8_t *bytes, size_t length, struct header *ret);
-
-enum drop datagram_read_parcel_header(const uint8_t *bytes, size_t length, struct header *ret);
-
-enum drop datagram_read_beacon_header(const uint8_t *bytes, size_t length, struct header *ret);
-void datagram_seal_beacon(struct datagram *datagram, const struct keyring *keyring,
-                          const struct header *header);
+enum drop datagram_read_header(enum datagram_kind kind, const uint8_t *bytes, size_t length,
+                               struct header *ret);
 
 /* Writes the header and the MAC for the node with index `peer`. The items must be in place. */
 void datagram_seal(struct datagram *datagram, const struct keyring *keyring, uint8_t peer,
                    const struct header *header);
+void datagram_seal_beacon(struct datagram *datagram, const struct keyring *keyring,
+                          const struct header *header);
 
 /* Big-endian conversion of a number of `width` bytes. */
 void datagram_put(uint8_t *bytes, unsigned width, uint64_t number);

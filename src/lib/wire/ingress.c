@@ -103,7 +103,8 @@ static enum drop decode(struct arrival *arrival, struct keyring_span items)
 /* Runs the checks that can drop the whole datagram. */
 static enum drop admit(struct arrival *arrival, struct keyring_span datagram)
 {
-    enum drop drop = datagram_read_header(datagram.bytes, datagram.length, &arrival->header);
+    enum drop drop =
+        datagram_read_header(DATAGRAM_ITEMS, datagram.bytes, datagram.length, &arrival->header);
     if (drop == DROP_NONE)
         drop = check_addressing(arrival);
     if (drop == DROP_NONE)
@@ -133,27 +134,33 @@ static enum drop admit(struct arrival *arrival, struct keyring_span datagram)
     return DROP_NONE;
 }
 
-/* Discards everything from an ended incarnation except its ask items about itself and this node.
- * The replies tell it that it has been replaced [SPEC R24]. */
-static void keep_own_asks(const struct arrival *arrival)
+/* Discards the items that only a confirmed incarnation may send. */
+static void discard_privileged(struct message_in *message)
 {
-    struct message_in *message = arrival->message;
-    uint32_t sender = arrival->header.sender;
-    uint8_t kept = 0;
-    for (uint8_t i = 0; i < message->ask_count; i++) {
-        const struct ask ask = message->asks[i];
-        if (ask.asker == sender && (ask.target == sender || ask.target == arrival->header.receiver))
-            message->asks[kept++] = ask;
-    }
-    message->ask_count = kept;
-    message->record_count = 0;
-    message->echo_count = 0;
     message->answer = 0;
     message->renewal.steps = 0;
     message->next_ms = 0;
     message->question.id = 0;
     message->question.about_count = 0;
     message->grant.vote_count = 0;
+}
+
+/* Discards everything from an ended incarnation except its ask items about itself and this node.
+ * The replies tell it that it has been replaced [SPEC R24]. */
+static void keep_own_asks(const struct arrival *arrival)
+{
+    struct message_in *message = arrival->message;
+    uint32_t sender = arrival->header.sender;
+    uint8_t count = 0;
+    for (uint8_t i = 0; i < message->ask_count; i++) {
+        const struct ask ask = message->asks[i];
+        if (ask.asker == sender && (ask.target == sender || ask.target == arrival->header.receiver))
+            message->asks[count++] = ask;
+    }
+    message->ask_count = count;
+    message->record_count = 0;
+    message->echo_count = 0;
+    discard_privileged(message);
     arrival->wire->drops[DROP_DEAD_INCARNATION]++;
     arrival->wire->peers[arrival->sender].ended++;
 }
@@ -174,15 +181,15 @@ static enum drop judge_echo(struct arrival *arrival, const struct echo *echo)
 static void filter_echoes(struct arrival *arrival)
 {
     struct message_in *message = arrival->message;
-    uint8_t kept = 0;
+    uint8_t count = 0;
     for (uint8_t i = 0; i < message->echo_count; i++) {
         enum drop drop = judge_echo(arrival, &message->echoes[i]);
         if (drop != DROP_NONE)
             arrival->wire->drops[drop]++;
         else
-            message->echoes[kept++] = message->echoes[i];
+            message->echoes[count++] = message->echoes[i];
     }
-    message->echo_count = kept;
+    message->echo_count = count;
 }
 
 /* Returns true if a verified echo in this datagram will confirm the incarnation. */
@@ -333,18 +340,18 @@ static enum drop judge_record(struct arrival *arrival, uint8_t at)
 static void filter_records(struct arrival *arrival)
 {
     struct message_in *message = arrival->message;
-    uint8_t kept = 0;
+    uint8_t count = 0;
     for (uint8_t i = 0; i < message->record_count; i++) {
         enum drop drop = judge_record(arrival, i);
         if (drop != DROP_NONE) {
             arrival->wire->drops[drop]++;
             continue;
         }
-        if (kept != i)
-            message->records[kept] = message->records[i];
-        kept++;
+        if (count != i)
+            message->records[count] = message->records[i];
+        count++;
     }
-    message->record_count = kept;
+    message->record_count = count;
 }
 
 enum drop wire_ingress(struct wire *wire, const struct core *core, const uint8_t *bytes,
@@ -372,12 +379,7 @@ enum drop wire_ingress(struct wire *wire, const struct core *core, const uint8_t
     arrival.confirmed = arrival.confirmed || is_proved(&arrival, arrival.sender, ret->incarnation);
     if (!arrival.confirmed) {
         /* An unconfirmed incarnation may only introduce itself [SPEC D6]. */
-        ret->answer = 0;
-        ret->renewal.steps = 0;
-        ret->next_ms = 0;
-        ret->question.id = 0;
-        ret->question.about_count = 0;
-        ret->grant.vote_count = 0;
+        discard_privileged(ret);
         /* The peer may have restarted and lost this node's record. */
         wire->peers[arrival.sender].told_times = 0;
     }

@@ -7,8 +7,8 @@
 
 static enum drop read_header(const uint8_t *bytes, size_t length, struct header *ret)
 {
-    return wire_is_parcel(bytes, length) ? datagram_read_parcel_header(bytes, length, ret)
-                                         : datagram_read_header(bytes, length, ret);
+    return datagram_read_header(wire_is_parcel(bytes, length) ? DATAGRAM_PARCEL : DATAGRAM_ITEMS,
+                                bytes, length, ret);
 }
 
 enum drop inspect_header(const uint8_t *bytes, size_t length, struct inspect_header *ret)
@@ -49,17 +49,12 @@ struct inspect_parcel inspect_parcel(const uint8_t *bytes, size_t length)
 
 bool inspect_items(const uint8_t *bytes, size_t length, struct inspect_items *ret)
 {
-    struct item_record raw[MESSAGE_RECORDS_MAX];
     const struct keyring_span items = {bytes + DATAGRAM_HEADER, length - DATAGRAM_HEADER};
-    if (!item_decode_all(items, &ret->message, raw))
-        return false;
-    for (uint8_t i = 0; i < ret->message.record_count; i++)
-        ret->records[i] = (struct inspect_signed){raw[i].signature, raw[i].span};
-    return true;
+    return item_decode_all(items, &ret->message, ret->records);
 }
 
 bool inspect_record_is_signed(const struct keyring *keyring, uint8_t node,
-                              const struct inspect_signed *record)
+                              const struct item_record *record)
 {
     const struct keyring_message message = {KEYRING_RECORD, record->span};
     return keyring_verify(keyring, node, &message, &record->signature);

@@ -24,12 +24,6 @@ enum item_type {
 #define ITEM_REST_MS_MAX 60000U
 #define ITEM_AGE_US_MAX  UINT32_MAX /* about 71 minutes; greater ages saturate */
 
-/* A record in a datagram, as its author signed it. */
-struct item_record {
-    struct keyring_signature signature;
-    struct keyring_span span; /* points into the datagram */
-};
-
 /* Each of these appends one item. If it does not fit, they append nothing and return false. */
 bool item_put_record(struct buffer *buffer, const struct signed_record *record, uint64_t age_ns);
 /* Appends a probe about at most MESSAGE_ABOUT_MAX nodes, starting at `first`. */

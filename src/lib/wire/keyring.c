@@ -37,15 +37,17 @@ static void hash_name(crypto_generichash_state *state, const char *name)
     (void)crypto_generichash_update(state, (const uint8_t *)name, length);
 }
 
-/* Derives the discovery key, from which no other key can be computed [SPEC K9]. */
-static void derive_discovery(const struct keyring_config *config, uint8_t generation,
-                             uint8_t ret[static KEY_BYTES])
+/* Derives a node's seed [SPEC K2] or, if `node` is NULL, the discovery key [SPEC K9]. */
+static void derive_key(const struct keyring_config *config, uint8_t generation, const char *node,
+                       uint8_t ret[static KEY_BYTES])
 {
+    const char *domain = node != NULL ? domain_seed : domain_discovery;
     crypto_generichash_state state;
     (void)crypto_generichash_init(&state, config->keys[generation], KEY_BYTES, KEY_BYTES);
-    (void)crypto_generichash_update(&state, (const uint8_t *)domain_discovery,
-                                    strlen(domain_discovery));
+    (void)crypto_generichash_update(&state, (const uint8_t *)domain, strlen(domain));
     hash_name(&state, config->cluster);
+    if (node != NULL)
+        hash_name(&state, node);
     (void)crypto_generichash_final(&state, ret, KEY_BYTES);
     sodium_memzero(&state, sizeof(state));
 }
@@ -58,19 +60,6 @@ static bool has_own_key(const struct keyring *keyring, uint8_t node)
 static bool is_derived(const struct keyring *keyring, uint8_t node)
 {
     return keyring->node_id[node] != ID_NONE && (keyring->inherits >> node & 1U) == 0;
-}
-
-/* Derives a node's seed from the cluster key, the cluster name and the node name [SPEC K2]. */
-static void derive_seed(const struct keyring_config *config, uint8_t generation, uint8_t node,
-                        uint8_t ret_seed[static KEY_BYTES])
-{
-    crypto_generichash_state state;
-    (void)crypto_generichash_init(&state, config->keys[generation], KEY_BYTES, KEY_BYTES);
-    (void)crypto_generichash_update(&state, (const uint8_t *)domain_seed, strlen(domain_seed));
-    hash_name(&state, config->cluster);
-    hash_name(&state, config->nodes[node].name);
-    (void)crypto_generichash_final(&state, ret_seed, KEY_BYTES);
-    sodium_memzero(&state, sizeof(state));
 }
 
 /* Derives the public keys of all nodes, and this node's secret key [SPEC K2] [SPEC K3]. */
@@ -91,7 +80,7 @@ static int derive_public(struct keyring *keyring, const struct keyring_config *c
         if (own)
             memcpy(seed, config->node_key, KEY_BYTES);
         else
-            derive_seed(config, generation, n, seed);
+            derive_key(config, generation, config->nodes[n].name, seed);
         (void)crypto_sign_seed_keypair(public, secret, seed);
         if (n == keyring->self)
             memcpy(keyring->secret[generation], secret, sizeof(secret));
@@ -173,7 +162,7 @@ int keyring_init(struct keyring *keyring, const struct keyring_config *config)
     }
     for (uint8_t g = 0; g < keyring->generations; g++) {
         keyring->key_id[g] = keyring_key_id(config->keys[g]);
-        derive_discovery(config, g, keyring->discovery[g]);
+        derive_key(config, g, NULL, keyring->discovery[g]);
         if (derive_public(keyring, config, g) != 0 || !public_keys_differ(keyring, g) ||
             derive_pairs(keyring, g) != 0) {
             keyring_wipe(keyring);

@@ -45,7 +45,8 @@ static enum drop admit(struct wire *wire, const struct core *core, struct keyrin
                        uint8_t *ret_sender)
 {
     struct header header;
-    enum drop drop = datagram_read_parcel_header(datagram.bytes, datagram.length, &header);
+    enum drop drop =
+        datagram_read_header(DATAGRAM_PARCEL, datagram.bytes, datagram.length, &header);
     if (drop != DROP_NONE)
         return drop;
     const uint8_t sender = core_node_index(core, header.sender);

@@ -31,6 +31,9 @@ struct events_words {
     const char *to;
     const char *reason;
     const char *reason_code;
+    const char *detail;
+    const char *error;
+    const char *mac;
 };
 
 struct events_words events_words(const struct change *change, const struct conf *conf);
@@ -43,12 +46,11 @@ struct events {
     char bytes[EVENTS_BYTES_MAX];
 };
 
-/* Writes one map with the keys that docs/STATUS.md lists. */
+/* Packs an event as a map with the keys that docs/STATUS.md lists. */
+void events_pack_words(const struct events_words *words, int64_t wall_ms, struct pack *pack);
+/* Like events_pack_words(), for a change that the core has reported. */
 void events_pack_entry(const struct events_entry *entry, const struct conf *conf,
                        struct pack *pack);
-
-/* Packs an event that does not come from the core, such as a drain. */
-void events_pack_words(const struct events_words *words, int64_t wall_ms, struct pack *pack);
 
 /* Appends a packed event. */
 void events_add(struct events *events, const struct pack *event);

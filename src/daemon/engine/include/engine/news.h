@@ -7,7 +7,6 @@
 
 #include "conf/conf.h"
 #include "core/action.h"
-#include "core/core.h"
 #include "core/view.h"
 #include "ipc/checker.h"
 

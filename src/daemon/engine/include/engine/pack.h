@@ -62,6 +62,7 @@ void pack_key_nil(struct pack *pack, const char *key);
 
 /* Packs `value` if it is known, otherwise nil. */
 void pack_key_bool_if(struct pack *pack, const char *key, bool is_known, bool value);
+void pack_key_uint_if(struct pack *pack, const char *key, bool is_known, uint64_t value);
 /* Packs `span_ns` in units of `unit_ns`, or nil for VIEW_UNKNOWN_NS. */
 void pack_key_span(struct pack *pack, const char *key, uint64_t span_ns, uint64_t unit_ns);
 /* Packs the milliseconds since `then`, or nil if `then` is 0. */

@@ -6,8 +6,6 @@
 #ifndef ENGINE_TEXT_H
 #define ENGINE_TEXT_H
 
-#include <stddef.h>
-
 #include "conf/conf.h"
 #include "core/action.h"
 #include "core/record.h"
@@ -15,10 +13,6 @@
 
 /* Buffer size for the functions below. */
 #define TEXT_MAX 512
-
-#define TEXT_MAC 18
-/* Formats a MAC address into `text`, of at least TEXT_MAC bytes, and returns `text`. */
-const char *text_mac(const uint8_t mac[static 6], char *text);
 
 /* Returns the node's name, or NULL for NODE_NONE. */
 const char *text_node(const struct conf *conf, uint8_t node);

@@ -24,16 +24,10 @@ struct inspect_parcel {
     struct keyring_span contents; /* points into the datagram */
 };
 
-/* A record as it was signed. `span` points into the datagram. */
-struct inspect_signed {
-    struct keyring_signature signature;
-    struct keyring_span span;
-};
-
 struct inspect_items {
     struct message_in message; /* `peer` and `incarnation` are not set */
     /* the signed form of the records in `message` */
-    struct inspect_signed records[MESSAGE_RECORDS_MAX];
+    struct item_record records[MESSAGE_RECORDS_MAX];
 };
 
 /* Checks length, magic and version [SPEC D2]. `ret` is valid only after DROP_NONE. */
@@ -53,6 +47,6 @@ bool inspect_items(const uint8_t *bytes, size_t length, struct inspect_items *re
 
 /* Returns true if `node` has signed the record [SPEC K6]. */
 bool inspect_record_is_signed(const struct keyring *keyring, uint8_t node,
-                              const struct inspect_signed *record);
+                              const struct item_record *record);
 
 #endif

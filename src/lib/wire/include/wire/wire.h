@@ -84,6 +84,12 @@ struct signed_record {
     uint8_t bytes[RECORD_MAX];
 };
 
+/* A record inside a datagram, as its author signed it. */
+struct item_record {
+    struct keyring_signature signature;
+    struct keyring_span span; /* points into the datagram */
+};
+
 struct wire_peer {
     struct replay_windows windows;
     struct replay_window parcels;

@@ -198,9 +198,32 @@ static void test_the_holder_alone_says_how_many_connections_it_passes_to_whom(vo
     free(metrics);
 }
 
+static void *no_memory(size_t size)
+{
+    (void)size;
+    return NULL;
+}
+
+static void test_without_memory_the_status_is_unknown(void **state)
+{
+    json_t *json = json_object();
+    char text[256] = "";
+    FILE *out = fmemopen(text, sizeof(text), "w");
+
+    (void)state;
+    assert_non_null(out);
+    json_set_alloc_funcs(no_memory, free);
+    metrics_print(json, METRICS_OPENMETRICS, out);
+    json_set_alloc_funcs(malloc, free);
+    assert_int_equal(fclose(out), 0);
+    assert_non_null(strstr(text, "\nvipgossip_status 3\n# EOF\n"));
+    json_decref(json);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_without_memory_the_status_is_unknown),
         cmocka_unit_test(test_facts_become_samples_in_base_units),
         cmocka_unit_test(test_a_foreign_host_is_named_by_its_mac_and_makes_the_status_critical),
         cmocka_unit_test(test_what_is_not_known_has_no_sample),

@@ -9,6 +9,7 @@
 #include "shared/duration.h"
 #include "shared/facts.h"
 #include "shared/query.h"
+#include "status/snapshot.h"
 
 #include <inttypes.h>
 #include <stdbool.h>
@@ -67,100 +68,82 @@ static int send_order(const struct order *order)
 }
 
 /* Returns true if the order applies to the VIP. */
-static bool concerns(const struct order *order, const json_t *vip)
+static bool concerns(const struct order *order, const struct snapshot_vip *vip)
 {
-    const char *name = order->invocation->vip;
-
-    return name == NULL || facts_is(vip, "name", name);
+    return order->invocation->vip == NULL || snapshot_is(vip->name, order->invocation->vip);
 }
 
 /* Returns true if another node holds the VIP, and this node has removed its addresses. */
-static bool is_elsewhere(const json_t *facts, const json_t *vip)
+static bool is_elsewhere(const struct snapshot *facts, const struct snapshot_vip *vip)
 {
-    const char *holder = facts_text(vip, "holder");
-
-    return holder != NULL && !facts_is(facts, "node", holder) &&
-           facts_is(vip, "state", "standby") && !facts_is_true(vip, "in_kernel");
+    return vip->holder != NULL && !snapshot_is(facts->node, vip->holder) &&
+           vip->state == VIP_IS_STANDBY && !vip->in_kernel;
 }
 
 /* In a cloud, clients reach the new holder only once the provider has moved the addresses. */
-static bool has_moved(const json_t *facts, const json_t *vip)
+static bool has_moved(const struct snapshot *facts, const struct snapshot_vip *vip)
 {
     return is_elsewhere(facts, vip) &&
-           (facts_text(vip, "assignment") == NULL || facts_is(vip, "assignment", "done"));
+           (vip->assignment == NULL || snapshot_is(vip->assignment, "done"));
 }
 
 /* Earlier releases do not report the provider's move, and a ping may never confirm it: ICMP may be
  * filtered, or this host may have a copy of the address. Missing proof is therefore not a
  * failure. */
-static bool may_have_moved(const json_t *facts, const json_t *vip)
+static bool may_have_moved(const struct snapshot *facts, const struct snapshot_vip *vip)
 {
     return has_moved(facts, vip) ||
-           (is_elsewhere(facts, vip) && facts_is(vip, "assignment", "unknown") &&
-            json_array_size(json_object_get(vip, "unverified_by")) == 0);
+           (is_elsewhere(facts, vip) && snapshot_is(vip->assignment, "unknown") &&
+            vip->unverified_by.count == 0);
 }
 
-static bool is_not_refused(const json_t *facts, const json_t *vip)
+static bool is_not_refused(const struct snapshot *facts, const struct snapshot_vip *vip)
 {
-    return !is_elsewhere(facts, vip) || !facts_is(vip, "assignment", "failed");
+    return !is_elsewhere(facts, vip) || !snapshot_is(vip->assignment, "failed");
 }
 
 /* Returns the number of the VIP's connections that this node still serves. */
-static int64_t kept_connections(const json_t *vip)
+static int64_t kept_connections(const struct snapshot_vip *vip)
 {
-    const int64_t count = facts_number(json_object_get(vip, "kept_connections"), "here");
-
-    return count > 0 ? count : 0;
-}
-
-/* While the daemon is counting, a count of 0 is meaningless. */
-static bool is_counting(const json_t *vip)
-{
-    return facts_is_true(json_object_get(vip, "kept_connections"), "counting");
+    return vip->kept_connections.here > 0 ? vip->kept_connections.here : 0;
 }
 
 /* Returns true if neither the VIP nor any of its connections remain on this node. */
-static bool is_gone(const json_t *facts, const json_t *vip)
+static bool is_gone(const struct snapshot *facts, const struct snapshot_vip *vip)
 {
-    return may_have_moved(facts, vip) && !is_counting(vip) && kept_connections(vip) == 0;
+    return may_have_moved(facts, vip) && !vip->kept_connections.counting &&
+           kept_connections(vip) == 0;
 }
 
 /* Sums the kept connections of all VIPs that the order applies to. */
-static int64_t all_kept(const struct order *order, const json_t *facts)
+static int64_t all_kept(const struct order *order, const struct snapshot *facts)
 {
-    const json_t *vip;
     int64_t ret = 0;
-    size_t i;
 
-    json_array_foreach(json_object_get(facts, "vips"), i, vip)
-    {
+    EACH_VIP (vip, facts) {
         ret += concerns(order, vip) ? kept_connections(vip) : 0;
     }
     return ret;
 }
 
-static bool every_vip(const struct order *order, const json_t *facts,
-                      bool (*is_so)(const json_t *facts, const json_t *vip))
+static bool every_vip(const struct order *order, const struct snapshot *facts,
+                      bool (*is_so)(const struct snapshot *facts, const struct snapshot_vip *vip))
 {
-    const json_t *vip;
-    size_t i;
-
-    json_array_foreach(json_object_get(facts, "vips"), i, vip)
-    {
+    EACH_VIP (vip, facts) {
         if (concerns(order, vip) && !is_so(facts, vip))
             return false;
     }
     return true;
 }
 
-static void print_unmoved(const json_t *vip, FILE *out)
+static void print_unmoved(const struct snapshot_vip *vip, FILE *out)
 {
-    const char *holder = facts_text(vip, "holder");
+    const char *holder = vip->holder;
 
-    (void)fprintf(out, "%s: held by %s, but ", facts_text_or(vip, "name", "?"), holder);
-    if (facts_is(vip, "assignment", "pending"))
+    (void)fprintf(out, "%s: held by %s, but ", vip->name, holder);
+    if (snapshot_is(vip->assignment, "pending"))
         (void)fputs("the provider has not moved its addresses yet\n", out);
-    else if (facts_is(vip, "assignment", "failed"))
+    else if (snapshot_is(vip->assignment, "failed"))
         (void)fprintf(
             out, "the hook there has failed to move its addresses; see 'vipgossip status' on %s\n",
             holder);
@@ -172,22 +155,21 @@ static void print_unmoved(const json_t *vip, FILE *out)
 }
 
 /* Prints one line about the VIP, such as "ingress: held by swarm-2". */
-static void print_vip(const json_t *facts, const json_t *vip, FILE *out)
+static void print_vip(const struct snapshot *facts, const struct snapshot_vip *vip, FILE *out)
 {
-    const char *name = facts_text_or(vip, "name", "?");
-    const char *holder = facts_text(vip, "holder");
-    const char *next = facts_text(vip, "next");
+    const char *name = vip->name;
+    const char *holder = vip->holder;
+    const char *next = vip->next;
 
     if (is_elsewhere(facts, vip) && !has_moved(facts, vip))
         print_unmoved(vip, out);
     else if (is_elsewhere(facts, vip) && kept_connections(vip) > 0)
-        (void)fprintf(
-            out,
-            "%s: held by %s; connections still open on this node: %s%" PRId64 " (for at most %s)\n",
-            name, holder, facts_at_least(kept_connections(vip)), kept_connections(vip),
-            duration_from_ms(facts_number(json_object_get(vip, "kept_connections"), "ends_ms"))
-                .text);
-    else if (is_elsewhere(facts, vip) && is_counting(vip))
+        (void)fprintf(out,
+                      "%s: held by %s; connections still open on this node: %s%" PRId64
+                      " (for at most %s)\n",
+                      name, holder, facts_at_least(kept_connections(vip)), kept_connections(vip),
+                      duration_from_ms(vip->kept_connections.ends_ms).text);
+    else if (is_elsewhere(facts, vip) && vip->kept_connections.counting)
         (void)fprintf(out, "%s: held by %s; still counting its connections on this node\n", name,
                       holder);
     else if (is_elsewhere(facts, vip))
@@ -201,59 +183,50 @@ static void print_vip(const json_t *facts, const json_t *vip, FILE *out)
                       name);
 }
 
-static void print_state(const struct order *order, const json_t *facts)
+static void print_state(const struct order *order, const struct snapshot *facts)
 {
     FILE *out = order->invocation->streams.out;
     const char *vip = order->invocation->vip;
-    const json_t *item;
-    size_t i;
 
-    (void)fprintf(out, "%s is %s%s%s\n", facts_text_or(facts, "node", "this node"),
+    (void)fprintf(out, "%s is %s%s%s\n", snapshot_or(facts->node, "this node"),
                   order->drained ? "drained" : "no longer drained", vip != NULL ? " for " : "",
                   vip != NULL ? vip : "");
     if (!order->drained)
         return;
-    json_array_foreach(json_object_get(facts, "vips"), i, item)
-    {
+    EACH_VIP (item, facts) {
         if (concerns(order, item))
             print_vip(facts, item, out);
     }
 }
 
 /* Prints the content of print_state() as one JSON object. */
-static void print_json(const struct order *order, const json_t *facts)
+static void print_json(const struct order *order, const struct snapshot *facts)
 {
     json_t *vips = json_array();
-    const json_t *vip;
-    size_t i;
 
-    json_array_foreach(json_object_get(facts, "vips"), i, vip)
-    {
+    EACH_VIP (vip, facts) {
         if (concerns(order, vip))
             (void)json_array_append_new(
-                vips,
-                json_pack("{s:O, s:O, s:I, s:b, s:o*, s:s*}", "name", json_object_get(vip, "name"),
-                          "holder", json_object_get(vip, "holder"), "connections_left",
-                          (json_int_t)kept_connections(vip), "counting", is_counting(vip), "capped",
-                          kept_connections(vip) >= IPC_COUNT_CAPPED ? json_true() : NULL,
-                          "assignment", facts_text(vip, "assignment")));
+                vips, json_pack("{s:s, s:s?, s:I, s:b, s:o*, s:s*}", "name", vip->name, "holder",
+                                vip->holder, "connections_left", (json_int_t)kept_connections(vip),
+                                "counting", vip->kept_connections.counting, "capped",
+                                kept_connections(vip) >= IPC_COUNT_CAPPED ? json_true() : NULL,
+                                "assignment", vip->assignment));
     }
-    json_t *answer = json_pack("{s:O, s:b, s:o}", "node", json_object_get(facts, "node"), "drained",
-                               order->drained, "vips", vips);
+    json_t *answer =
+        json_pack("{s:s?, s:b, s:o}", "node", facts->node, "drained", order->drained, "vips", vips);
     (void)json_dumpf(answer, order->invocation->streams.out, JSON_PRESERVE_ORDER | JSON_INDENT(2));
     (void)fputc('\n', order->invocation->streams.out);
     json_decref(answer);
 }
 
 /* Returns true if there is nothing left to wait for. */
-static bool is_over(const struct order *order, const json_t *facts)
+static bool is_over(const struct order *order, const struct snapshot *facts)
 {
-    /* The released key drain.kept means "saved", and is null until the result is known. */
-    const json_t *saved = json_object_get(json_object_get(facts, "drain"), "kept");
     const int64_t waited_ms = query_now_ms() - order->begin_ms;
     const int64_t wait_ms = order->invocation->wait_ms;
 
-    if (json_is_null(saved) && waited_ms < SAVE_WAIT_MS)
+    if (facts->drain.is_known && facts->drain.saved == TRUTH_UNKNOWN && waited_ms < SAVE_WAIT_MS)
         return false;
     /* If the provider refuses the move, no client is served, so report that at once. */
     if (wait_ms < 0 || waited_ms >= wait_ms || !every_vip(order, facts, is_not_refused))
@@ -262,9 +235,8 @@ static bool is_over(const struct order *order, const json_t *facts)
            (waited_ms >= PROOF_WAIT_MS || every_vip(order, facts, has_moved));
 }
 
-static int conclude(const struct order *order, const json_t *facts)
+static int conclude(const struct order *order, const struct snapshot *facts)
 {
-    const json_t *drain = json_object_get(facts, "drain");
     FILE *err = order->invocation->streams.err;
     int code = CLI_DONE;
 
@@ -272,11 +244,11 @@ static int conclude(const struct order *order, const json_t *facts)
         print_json(order, facts);
     else
         print_state(order, facts);
-    if (!facts_is_true(drain, "kept")) {
+    if (facts->drain.saved != TRUTH_YES) {
         (void)fprintf(err,
                       "vipgossip: the change cannot be saved (%s) and lasts only until the daemon "
                       "restarts: make state_dir writable for vipgossipd\n",
-                      facts_text_or(drain, "error", "the disk does not respond"));
+                      snapshot_or(facts->drain.error, "the disk does not respond"));
         code = CLI_REFUSED;
     }
     if (order->invocation->wait_ms >= 0 && !every_vip(order, facts, is_not_refused)) {
@@ -299,7 +271,7 @@ static int conclude(const struct order *order, const json_t *facts)
 }
 
 /* On a terminal, updates one line with the remaining connections and time. */
-static void print_progress(const struct order *order, const json_t *facts)
+static void print_progress(const struct order *order, const struct snapshot *facts)
 {
     FILE *out = order->invocation->streams.out;
     const int64_t count = all_kept(order, facts);
@@ -321,7 +293,7 @@ static void end_progress(const struct order *order)
         (void)fputs("\r\033[K", out);
 }
 
-static long pause_ms(const struct order *order, const json_t *facts)
+static long pause_ms(const struct order *order, const struct snapshot *facts)
 {
     const int64_t left_ms = order->begin_ms + order->invocation->wait_ms - query_now_ms();
 
@@ -330,35 +302,32 @@ static long pause_ms(const struct order *order, const json_t *facts)
     return left_ms < SLOW_POLL_MS ? (long)left_ms : SLOW_POLL_MS;
 }
 
-static int run(const struct order *order)
+static int run(const struct invocation *invocation, bool drained)
 {
-    json_t *facts = NULL;
-    int code = send_order(order);
+    const struct order order = {invocation, drained, query_now_ms()};
+    struct snapshot *facts;
+    int code = send_order(&order);
 
-    while (code == CLI_DONE) {
-        code = query_daemon(order->invocation, CONTROL_STATUS, &facts);
-        if (code == CLI_DONE && is_over(order, facts)) {
-            end_progress(order);
-            code = conclude(order, facts);
-            json_decref(facts);
+    while (code == CLI_DONE && (code = snapshot_query(invocation, &facts)) == CLI_DONE) {
+        if (is_over(&order, facts)) {
+            end_progress(&order);
+            code = conclude(&order, facts);
+            snapshot_free(facts);
             break;
         }
-        print_progress(order, facts);
-        query_pause_ms(pause_ms(order, facts));
-        json_decref(facts);
-        facts = NULL;
+        print_progress(&order, facts);
+        query_pause_ms(pause_ms(&order, facts));
+        snapshot_free(facts);
     }
     return code;
 }
 
 int drain_command(const struct invocation *invocation)
 {
-    return run(
-        &(struct order){.invocation = invocation, .drained = true, .begin_ms = query_now_ms()});
+    return run(invocation, true);
 }
 
 int undrain_command(const struct invocation *invocation)
 {
-    return run(
-        &(struct order){.invocation = invocation, .drained = false, .begin_ms = query_now_ms()});
+    return run(invocation, false);
 }

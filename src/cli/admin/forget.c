@@ -4,8 +4,8 @@
 #include "common/name.h"
 #include "conf/conf.h"
 #include "ipc/control.h"
-#include "shared/facts.h"
 #include "shared/query.h"
+#include "status/snapshot.h"
 
 #include <string.h>
 
@@ -22,26 +22,24 @@ struct found {
 /* Looks up a node. Returns CLI_DONE, or an exit code after printing the error. */
 static int find_node(const struct invocation *invocation, const char *name, struct found *ret)
 {
-    json_t *facts = NULL;
-    const int code = query_daemon(invocation, CONTROL_STATUS, &facts);
-    const json_t *node;
-    size_t i;
+    struct snapshot *facts;
+    const int code = snapshot_query(invocation, &facts);
 
     *ret = (struct found){.match = NAME_SHORT};
-    json_array_foreach(json_object_get(facts, "nodes"), i, node)
-    {
-        const char *listed = facts_text_or(node, "name", "");
-        const enum name_match match = name_match(listed, name);
+    if (code != CLI_DONE)
+        return code;
+    EACH_NODE (node, facts) {
+        const enum name_match match = name_match(node->name, name);
 
         if (match < ret->match)
             continue;
         ret->count = match > ret->match ? 1 : ret->count + 1;
         ret->match = match;
-        ret->is_alive = facts_is(node, "state", "alive");
-        (void)snprintf(ret->name, sizeof(ret->name), "%s", listed);
+        ret->is_alive = node->state == NODE_IS_ALIVE;
+        (void)snprintf(ret->name, sizeof(ret->name), "%s", node->name);
     }
-    json_decref(facts);
-    return code;
+    snapshot_free(facts);
+    return CLI_DONE;
 }
 
 /* Returns true if the dead node is still listed. A live node of that name is a new host that was

@@ -24,7 +24,6 @@
 #include "launch/launch.h"
 #include "script/script.h"
 #include "shared/client.h"
-#include "shared/facts.h"
 #include "shared/query.h"
 
 #include <errno.h>
@@ -53,7 +52,7 @@ struct migration {
     FILE *in;
     FILE *out;
     FILE *err;
-    json_t *facts; /* the newest status; NULL: the daemon did not answer */
+    struct snapshot *facts; /* the latest status; empty if the daemon did not reply */
     struct conf conf;
     uint32_t absent; /* bit per routed VIP that this host lacks while keepalived runs */
     uint32_t copies; /* bit per routed VIP that keepalived has on the uplink */
@@ -68,28 +67,33 @@ static bool run(const struct migration *self, const char *const *words)
     return result == 0;
 }
 
-static json_t *send_request(const struct migration *self, const char *request)
+/* Sends CONTROL_DRAIN or CONTROL_UNDRAIN for one VIP, and ignores the reply. */
+static void send_order(const struct migration *self, const char *order, const char *vip)
 {
+    char request[CONTROL_REQUEST_MAX];
     struct client_error error;
-    struct client client;
-    json_t *answer = NULL;
+    json_t *reply = NULL;
 
-    if (client_open(self->socket, request, false, &client, &error) < 0)
-        return NULL;
-    if (client_next(&client, &answer, &error) != 1)
-        answer = NULL;
-    client_close(&client);
-    return answer;
+    (void)snprintf(request, sizeof(request), "%s %s", order, vip);
+    (void)client_query(self->socket, request, &reply, &error);
+    json_decref(reply);
 }
 
 static bool refresh_status(struct migration *self)
 {
-    json_decref(self->facts);
-    self->facts = send_request(self, CONTROL_STATUS);
-    return self->facts != NULL;
+    struct client_error error;
+    struct snapshot *facts = snapshot_fetch(self->socket, &error);
+
+    if (facts == NULL)
+        facts = snapshot_parse(NULL);
+    if (facts == NULL)
+        return false;
+    snapshot_free(self->facts);
+    self->facts = facts;
+    return facts->is_known;
 }
 
-static bool await(struct migration *self, bool (*is_so)(const json_t *facts), int limit_ms)
+static bool await(struct migration *self, bool (*is_so)(const struct snapshot *facts), int limit_ms)
 {
     const int64_t end_ms = query_now_ms() + limit_ms;
 
@@ -104,17 +108,10 @@ static bool await(struct migration *self, bool (*is_so)(const json_t *facts), in
 /* Sends `order` for each VIP that keepalived does not have on this host. */
 static void order_for_others(const struct migration *self, const char *order)
 {
-    const json_t *vip;
-    size_t i;
-
-    json_array_foreach(json_object_get(self->facts, "vips"), i, vip)
-    {
-        char request[CONTROL_REQUEST_MAX];
-
-        (void)snprintf(request, sizeof(request), "%s %s", order, facts_text_or(vip, "name", ""));
+    EACH_VIP (vip, self->facts) {
         if (!progress_is_taken_here(self->facts, vip) &&
-            (strcmp(order, CONTROL_UNDRAIN) == 0 || facts_text(vip, "holder") == NULL))
-            json_decref(send_request(self, request));
+            (strcmp(order, CONTROL_UNDRAIN) == 0 || vip->holder == NULL))
+            send_order(self, order, vip->name);
     }
 }
 
@@ -203,11 +200,8 @@ static bool stop_keepalived(const struct migration *self)
     if (!RUN(self, "systemctl", "stop", "keepalived"))
         return false;
     for (unsigned i = 0; i < self->conf.vip_count; i++) {
-        char request[CONTROL_REQUEST_MAX];
-
-        (void)snprintf(request, sizeof(request), CONTROL_UNDRAIN " %s", self->conf.vips[i].name);
         if ((self->copies >> i & 1) != 0)
-            json_decref(send_request(self, request));
+            send_order(self, CONTROL_UNDRAIN, self->conf.vips[i].name);
     }
     return true;
 }
@@ -258,7 +252,7 @@ static bool start_watcher(const struct migration *self)
                 "watch"));
 }
 
-static bool is_placed(const json_t *facts)
+static bool is_placed(const struct snapshot *facts)
 {
     return progress_is_taken(facts) || progress_has_holders(facts);
 }
@@ -293,12 +287,12 @@ static bool prepare(struct migration *self)
 
 static bool watch(struct migration *self)
 {
-    json_t *before = NULL;
+    struct snapshot *before = NULL;
 
     (void)survey(self);
     for (;;) {
         if (refresh_status(self) && progress_is_ready(self->facts)) {
-            if (progress_has_released(before, self->facts)) {
+            if (before != NULL && progress_has_released(before, self->facts)) {
                 if (self->conf.hook.count > 0)
                     (void)survey(self); /* keepalived may have moved a copy meanwhile */
                 (void)stop_keepalived(self);
@@ -308,18 +302,18 @@ static bool watch(struct migration *self)
             if (!progress_has_unseen(self->facts) && !progress_is_taken(self->facts) &&
                 !(await(self, is_placed, TAKEOVER_MS) && progress_is_taken(self->facts)))
                 break;
-            json_decref(before);
-            before = json_incref(self->facts);
+            snapshot_free(before);
+            before = snapshot_parse(self->facts->json);
         }
         (void)poll(NULL, 0, is_master(self) ? LOOK_MS : IDLE_LOOK_MS);
     }
-    json_decref(before);
+    snapshot_free(before);
     (void)await(self, progress_has_holders, TAKEOVER_MS);
     order_for_others(self, CONTROL_UNDRAIN);
     return true;
 }
 
-static bool is_complete(const json_t *facts)
+static bool is_complete(const struct snapshot *facts)
 {
     return !progress_is_taken(facts) && progress_has_holders(facts);
 }
@@ -417,14 +411,15 @@ static int run_step(const struct invocation *invocation, bool (*step)(struct mig
     self->out = invocation->streams.out;
     self->err = invocation->streams.err;
     self->socket = invocation->socket_is_given ? invocation->socket : self->conf.control_socket;
+    self->facts = snapshot_parse(NULL);
     if (conf_read_file(CONF_FILE_DEFAULT, NULL, &self->conf, &error) == 0)
-        is_done = step(self);
+        is_done = self->facts != NULL && step(self);
     else
         (void)fprintf(self->err,
                       "vipgossip: %s\nTo create it, run 'vipgossip import >" CONF_FILE_DEFAULT
                       "'.\n",
                       error.text);
-    json_decref(self->facts);
+    snapshot_free(self->facts);
     free(self);
     return is_done ? CLI_DONE : CLI_REFUSED;
 }

@@ -306,14 +306,9 @@ static int find_daemon(struct rotation *self)
 
     if (is_read && !self->invocation.socket_is_given)
         self->invocation.socket = self->conf.control_socket;
-    json_t *json = NULL;
-    const int code = query_daemon(&self->invocation, CONTROL_STATUS, &json);
+    const int code = snapshot_query(&self->invocation, &self->facts);
     if (code != CLI_DONE)
         return code;
-    self->facts = snapshot_parse(json);
-    json_decref(json);
-    if (self->facts == NULL)
-        return refuse(self, "out of memory");
     if (!is_file || self->facts->environment)
         return refuse(self, "vipgossipd is configured by environment variables, and cannot reload "
                             "its key\n"

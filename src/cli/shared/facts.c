@@ -69,11 +69,6 @@ bool facts_is_true(const json_t *map, const char *key)
     return json_is_true(json_object_get(map, key));
 }
 
-bool facts_is_false(const json_t *map, const char *key)
-{
-    return json_is_false(json_object_get(map, key));
-}
-
 static json_t *map_in_order(json_t *map, const char *const keys[])
 {
     json_t *copy = json_object();

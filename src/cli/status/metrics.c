@@ -319,6 +319,13 @@ static void print_drops(const struct text *text, const struct snapshot *facts)
     }
 }
 
+static void print_status(const struct text *text, enum status status)
+{
+    print_head(text, "status", TYPE_GAUGE,
+               "Exit code of vipgossip status: 0 OK, 1 WARNING, 2 CRITICAL.");
+    (void)fprintf(text->out, "vipgossip_status %d\n", (int)status);
+}
+
 static void print_daemon(const struct text *text, const struct snapshot *facts)
 {
     struct problems problems;
@@ -330,9 +337,7 @@ static void print_daemon(const struct text *text, const struct snapshot *facts)
     print_label(text->out, "node", snapshot_or(facts->node, "?"), ",");
     (void)fputs("} 1\n", text->out);
     problems_judge(facts, &problems);
-    print_head(text, "status", TYPE_GAUGE,
-               "Exit code of vipgossip status: 0 OK, 1 WARNING, 2 CRITICAL.");
-    (void)fprintf(text->out, "vipgossip_status %d\n", (int)problems.status);
+    print_status(text, problems.status);
     problems_deinit(&problems);
     print_families(text, daemon_families, NULL, facts->json);
 }
@@ -359,16 +364,26 @@ static void print_all(const struct text *text, const struct snapshot *facts)
     print_families(text, check_families, "check", json_object_get(facts->json, "checks"));
     print_families(text, counter_families, NULL, facts->json);
     print_drops(text, facts);
-    if (text->format == METRICS_OPENMETRICS)
-        (void)fputs("# EOF\n", text->out);
+}
+
+/* `facts` is NULL if memory ran out; the status is then reported as UNKNOWN. */
+static void print_metrics(const struct snapshot *facts, enum metrics_format format, FILE *out)
+{
+    const struct text text = {out, format};
+
+    if (facts != NULL)
+        print_all(&text, facts);
+    else
+        print_status(&text, STATUS_UNKNOWN);
+    if (format == METRICS_OPENMETRICS)
+        (void)fputs("# EOF\n", out);
 }
 
 void metrics_print(const json_t *json, enum metrics_format format, FILE *out)
 {
     struct snapshot *facts = snapshot_parse(json);
 
-    if (facts != NULL)
-        print_all(&(struct text){out, format}, facts);
+    print_metrics(facts, format, out);
     snapshot_free(facts);
 }
 
@@ -400,7 +415,7 @@ int metrics_command(const struct invocation *invocation)
     code = snapshot_query(invocation, &facts);
     if (code != CLI_DONE)
         return code;
-    print_all(&(struct text){invocation->streams.out, (enum metrics_format)format}, facts);
+    print_metrics(facts, (enum metrics_format)format, invocation->streams.out);
     snapshot_free(facts);
     return CLI_DONE;
 }

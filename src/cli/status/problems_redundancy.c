@@ -60,12 +60,6 @@ static bool find_missing(const struct view *view)
     return true;
 }
 
-/* Reports that `join` is missing or unanswered, and returns true if so. */
-static bool find_join_problem(const struct view *view)
-{
-    return find_unanswered(view) || find_missing(view);
-}
-
 static struct advice_text declare_single(const struct view *view)
 {
     struct advice_text ret;
@@ -97,9 +91,9 @@ static void remedy_shortage(const struct view *view, const struct snapshot_vip *
 
     /* The status does not say which nodes are candidates. */
     if (vip != NULL && stopped.count > 1)
-        problems_remedy(
-            view, "start vipgossip on a stopped node that may hold%s the VIP (stopped: %s)",
-            snapshot_is(vip->mode, "quorum") ? " or votes for" : "", problems_join(&stopped).text);
+        problems_remedy(view, "%s, or only on those that may hold%s the VIP",
+                        advice_start(facts, problems_join(&stopped).text).text,
+                        snapshot_is(vip->mode, "quorum") ? " or vote for" : "");
     else if (stopped.count > 0)
         problems_remedy(view, "%s; if it is running already, run 'vipgossip doctor' on %s",
                         advice_start(facts, stopped.items[0]).text, stopped.items[0]);
@@ -175,7 +169,7 @@ static void find_missing_in_swarm(const struct view *view)
 void problems_find_redundancy(const struct view *view)
 {
     const struct snapshot *facts = view->facts;
-    const bool cannot_meet = find_join_problem(view);
+    const bool cannot_meet = find_unanswered(view) || find_missing(view);
     const bool has_other_problem = view->problems->status != STATUS_OK;
     const bool is_new =
         facts->starting || (facts->uptime_ms < GRACE_MS && facts->counters.deaths <= 0);

@@ -19,7 +19,6 @@ const char *facts_text_or(const json_t *map, const char *key, const char *fallba
 int64_t facts_number(const json_t *map, const char *key);
 bool facts_is(const json_t *map, const char *key, const char *text);
 bool facts_is_true(const json_t *map, const char *key);
-bool facts_is_false(const json_t *map, const char *key);
 
 /* Returns "at least " for a count of connections that has reached its limit, else "". */
 const char *facts_at_least(int64_t connections);

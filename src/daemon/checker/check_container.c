@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
- * container: a container of a service runs here, and is healthy if it has a health check.
+ * The container check passes if a container of the service runs on this host, and is healthy if it
+ * has a health check.
  *
- * The check follows the engine's events, because only they tell that a container was told to stop.
- * A regular run is a /_ping: a stream that hangs looks like one without events. The containers of
- * the service are listed only after an event, now and then, and at every run while there is no
- * stream. A listing outlasts a run that times out, and the next run uses it, so an engine that is
- * merely slow still gets to answer. While the stream vouches for the last list, no run waits for
- * the periodic one. Under Podman a run also inspects the containers that have a health check.
+ * The check follows the engine's events, because only they reveal that a container has been told to
+ * stop. A normal run sends just a /_ping, since a hung stream looks like a quiet one. Containers
+ * are listed after an event, periodically, and on every run while there is no stream. A listing
+ * outlives a run that times out and is used by the next one, so a slow engine still gets to reply.
+ * While the stream keeps the last list current, no run waits for the periodic listing. With Podman,
+ * each run also inspects the containers that have a health check.
  */
 #include "docker.h"
 #include "docker_containers.h"
@@ -20,35 +21,35 @@
 #include <string.h>
 #include <time.h>
 
-/* The engine drops events for a reader that is slow. */
+/* Periodic listings are needed because the engine drops events if a reader is slow. */
 #define LIST_EVERY_NS    (30 * NS_PER_S)
-#define LIST_PATIENCE_NS (10 * NS_PER_S) /* after which a later run asks anew */
+#define LIST_PATIENCE_NS (10 * NS_PER_S) /* then a later run restarts the listing */
 #define LIST_MAX         (32 * 1024 * 1024)
 
-/* {"type":["container"],"event":["start",...]}. Health checks would add three events per run.
- * Podman 4.3 filters "die" by the name "died". */
+/* The filter is {"type":["container"],"event":["start",...]}. Without it, each run of a health
+ * check would add three events. Podman 4.3 knows "die" as "died" in filters. */
 #define EVENT_FILTERS                                                                      \
     "%7B%22type%22:%5B%22container%22%5D,%22event%22:%5B%22start%22,%22kill%22,%22die%22," \
     "%22died%22,%22pause%22,%22unpause%22,%22rename%22,%22health_status%22%5D%7D"
 
 struct query {
     struct task *task;
-    struct fetch *fetch; /* NULL: not under way */
+    struct fetch *fetch; /* NULL unless in progress */
 };
 
 struct watch {
     struct docker docker;
     struct containers containers;
-    struct fetch *stream; /* NULL: not open */
-    bool is_refused;      /* the last stream ended with an error status, and none has lasted */
+    struct fetch *stream; /* /events, or NULL */
+    bool is_refused;      /* the engine has rejected the request for /events */
     bool is_stale;        /* the list may have changed since it was requested */
-    uint64_t listed_ns;   /* 0: there is no list to rely on */
-    struct query queries[CONTAINERS_QUERIES]; /* of a listing, all at once */
-    struct containers next;                   /* their answers so far */
-    uint64_t requested_ns;                    /* when they began */
-    bool is_awaited;                          /* the present run waits for them */
-    bool is_unused;                           /* they ended between two runs */
-    uint64_t similar_ns;                      /* when it last looked for a similar name; 0: never */
+    uint64_t listed_ns;   /* time of the last list; 0 if there is no valid one */
+    struct query queries[CONTAINERS_QUERIES]; /* the parallel requests of one listing */
+    struct containers next;                   /* their replies so far */
+    uint64_t requested_ns;                    /* when the listing started */
+    bool is_awaited;                          /* the current run is waiting for the listing */
+    bool is_unused;                           /* the listing finished between two runs */
+    uint64_t similar_ns;                      /* last search for a similar name, or 0 */
 };
 
 static void request_list(struct task *task);
@@ -91,7 +92,7 @@ static void on_event(void *arg, const char *line, size_t length)
     task_run_now(task);
 }
 
-/* A container may be restarted unseen from here on, so a stop that was seen says nothing more. */
+/* Forgets the stops seen so far, because without the stream a restart would go unnoticed. */
 static void on_stream_ended(void *arg, const struct fetch_reply *reply)
 {
     const struct task *task = arg;
@@ -103,7 +104,7 @@ static void on_stream_ended(void *arg, const struct fetch_reply *reply)
         watch->containers.all[i].stops_until_ns = watch->next.all[i].stops_until_ns = 0;
 }
 
-/* With `since`, no event is lost between the list and the engine's subscription. */
+/* `since` ensures that no event is lost between the listing and the start of the subscription. */
 static void open_stream(struct task *task)
 {
     struct watch *watch = task->state;
@@ -129,7 +130,7 @@ static void conclude(struct task *task)
         task_run_within(task, verdict.wait_ns);
 }
 
-/* Ends the run unless the request for `path` has succeeded. */
+/* Ends the run and returns true if the request for `path` has failed. */
 static bool has_failed(struct task *task, const struct fetch_reply *reply, const char *path)
 {
     const struct watch *watch = task->state;
@@ -142,7 +143,7 @@ static bool has_failed(struct task *task, const struct fetch_reply *reply, const
     return reply->error != NULL || reply->status != 200;
 }
 
-/* The list tells neither a container's stop signal nor, under Podman, its health. */
+/* Inspects the next container. The list lacks its stop signal and, with Podman, its health. */
 static void inspect_next(struct task *task)
 {
     struct watch *watch = task->state;
@@ -154,7 +155,7 @@ static void inspect_next(struct task *task)
         conclude(task);
         return;
     }
-    /* The engine locks a container while it works on it; the list has answered the question. */
+    /* Inspection blocks while the engine works on a container. On a timeout, the list decides. */
     task_expect(task, verdict.serves ? IPC_OUTCOME_OK : IPC_OUTCOME_GONE, "%s", verdict.detail);
     (void)snprintf(path, sizeof(path), "/containers/%s/json", container->id);
     request(task, path, on_details);
@@ -181,7 +182,8 @@ static void on_similar(void *arg, const struct fetch_reply *reply)
     conclude(task);
 }
 
-/* Goes on with a run whose list is up to date. A name that matches nothing may lack its stack. */
+/* Continues a run with a current list. If nothing matches, looks for a similar name to suggest,
+ * since the configured one may just lack the stack's prefix. */
 static void use_list(struct task *task)
 {
     struct watch *watch = task->state;
@@ -274,7 +276,7 @@ static void await_list(struct task *task)
                 task_timeout_ms(task));
 }
 
-/* Returns false if it has ended the run instead. */
+/* Returns false if the listing could not be started, which ends the run. */
 static bool start_listing(struct task *task)
 {
     struct watch *watch = task->state;

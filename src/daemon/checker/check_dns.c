@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * dns: a server resolves a name to an IPv4 or an IPv6 address. Only that server is asked: no
- * /etc/hosts, no search domain, no cache. Each run has a c-ares channel of its own.
+ * The dns check passes if a server resolves a name to an IPv4 or IPv6 address. Only that server is
+ * queried, without /etc/hosts, search domains or a cache. Each run has its own c-ares channel.
  */
 #include "task.h"
 
 #include "common/span.h"
 
-/* What replaces these calls is missing in the c-ares of Debian 12. */
+/* The c-ares in Debian 12 lacks the replacements for the deprecated calls. */
 #define CARES_NO_DEPRECATED
 #include <ares.h>
 #include <arpa/nameser.h>
@@ -18,7 +18,7 @@ struct run {
     struct task *task;
     ares_channel channel;
     struct watched *sockets; /* UDP, and TCP after a truncated reply */
-    int type;                /* of the record that is asked for */
+    int type;                /* record type of the current query */
     bool is_done;
     int status;
 };
@@ -53,7 +53,7 @@ static const char *status_text(int status)
     }
 }
 
-/* The channel closes its sockets through on_socket(). */
+/* ares_destroy() calls on_socket() for each socket, which stops watching it. */
 static void run_free(struct run *run)
 {
     ares_destroy(run->channel);
@@ -71,7 +71,8 @@ static void on_reply(void *arg, int status, int timeouts, unsigned char *reply, 
     run->status = status;
 }
 
-/* Not from on_reply(): c-ares does not let a callback destroy its channel. */
+/* Acts on a reply. on_reply() cannot do this, because a c-ares callback must not destroy its
+ * channel. */
 static void advance(struct run *run)
 {
     struct task *task = run->task;
@@ -95,7 +96,7 @@ static void on_poll(uv_poll_t *poll, int status, int events)
 {
     const struct watched *watched = poll->data;
     struct run *run = watched->run;
-    const bool reads = status < 0 || (events & UV_READABLE) != 0; /* a read finds the error */
+    const bool reads = status < 0 || (events & UV_READABLE) != 0; /* a read reveals the error */
     const bool writes = status >= 0 && (events & UV_WRITABLE) != 0;
 
     ares_process_fd(run->channel, reads ? watched->socket : ARES_SOCKET_BAD,
@@ -122,7 +123,7 @@ static struct watched *watch(struct run *run, ares_socket_t socket)
     return watched;
 }
 
-/* A socket that cannot be watched makes the run time out. */
+/* If a socket cannot be watched, the run simply times out. */
 static void on_socket(void *arg, ares_socket_t socket, int reads, int writes)
 {
     struct run *run = arg;
@@ -145,7 +146,7 @@ static void on_socket(void *arg, ares_socket_t socket, int reads, int writes)
     uv_close((uv_handle_t *)&watched->poll, on_closed);
 }
 
-/* One try, which the task's timeout ends: `fall` is what tolerates a lost packet. */
+/* Allows a single try, limited by the check's timeout. Lost packets are tolerated by `fall`. */
 static int open_channel(struct run *run)
 {
     struct ares_options options = {.flags = ARES_FLAG_NOCHECKRESP,

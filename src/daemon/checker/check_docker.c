@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: MIT
 /*
- * docker: the engine answers, and its swarm is active. From API 1.42 on /_ping says both (header
- * Swarm) at no cost. Only /info says everything, but the engine starts two programs for each
- * request. So it is asked now and then, and when something has changed. The answer to /nodes shows
- * a change on every engine: on a manager it is a list, elsewhere a sentence that depends on the
- * state of the node, and only a difference to the one before matters.
+ * The docker check passes if the Docker engine replies and its swarm is active. Since API 1.42,
+ * /_ping reports both cheaply (in the Swarm header). Only /info has all the details, but the engine
+ * starts two programs for each such request, so it is sent only periodically and after a change. On
+ * any engine, /nodes reveals a change: a manager replies with a list, other nodes with an error
+ * message that depends on their state.
  *
- * A manager whose swarm has lost its quorum is healthy: its tasks go on. /info may then take long,
- * because it asks the other managers, and that says nothing about this node.
+ * A manager whose swarm has lost quorum is healthy, because its tasks keep running. /info may then
+ * be slow, as it contacts the other managers, but that says nothing about this node.
  *
- * A manager's list of nodes says which are drained or paused. It is polled and not followed by
- * /events: the list would be needed again after each broken connection, a stream that hangs says
- * nothing, and once per interval is soon enough for what an operator does by hand. Without quorum
- * the list is out of date for a while, which does no harm because it has an index, and then the
- * request hangs; /info says why.
+ * A manager's node list shows which nodes are drained or paused. It is polled rather than followed
+ * through /events: the list would still be needed after each reconnect, a hung stream goes
+ * unnoticed, and once per interval is fast enough for manual changes. Without quorum the list is
+ * stale for a while, which its index makes harmless. Then /nodes hangs, and /info tells why.
  */
 #include "docker_swarm.h"
 #include "task.h"
@@ -25,8 +24,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Starts between two requests of /info while nothing seems to change: so a move to another swarm is
- * noticed. The same while the engine reports an error. */
+/* Runs between two /info requests when nothing seems to change, so that a move to another swarm is
+ * noticed. The second value applies while the swarm reports an error. */
 #define INFO_EVERY          30
 #define INFO_EVERY_ON_ERROR 5
 
@@ -40,7 +39,7 @@ struct engine {
     bool requested_info; /* the current run has requested /info */
 
     /* From the last /info. */
-    bool is_known; /* it is known whether this node is in a swarm */
+    bool is_known; /* whether this node is in a swarm has been determined */
     bool is_manager;
     bool has_error;   /* the swarm reports an error, such as a lost quorum */
     uint64_t own;     /* key of this node's NodeID; 0: not in a swarm */
@@ -51,19 +50,19 @@ struct engine {
     struct conf_address managers[IPC_MANAGERS_MAX];
 
     /* From /nodes. A fingerprint of 0 means that the run has not requested it. */
-    uint64_t last_fingerprint; /* of the reply in the previous run */
-    uint64_t fingerprint;      /* of the reply in the current run */
+    uint64_t last_fingerprint; /* in the previous run */
+    uint64_t fingerprint;      /* in the current run */
     char nodes_error[64];      /* why there is no node list; empty if there is one */
     struct ipc_swarm swarm;
     struct stack stack;
 };
 
-/* Explains a state of the swarm other than active. */
+/* Messages for the swarm states other than "active". */
 static const struct {
     const char *state;
     const char *sentence;
-    const char *remedy; /* unless the engine says why */
-    bool is_transient;  /* by itself, and soon: it is asked for each time */
+    const char *remedy; /* shown unless the engine gives a reason */
+    bool is_transient;  /* ends soon by itself, so the result is never cached */
 } states[] = {
     {"inactive", "this node is not in a swarm", "run 'docker swarm join'", false},
     {"pending", "this node is waiting to join its swarm", "", true},
@@ -85,7 +84,7 @@ static void request(struct task *task, const char *path, fetch_done *done)
         task_done(task, IPC_OUTCOME_FAILED, "out of memory");
 }
 
-/* What is known of the swarm, if anything is: the engine has said what this node is in it. */
+/* Reports the swarm to vipgossip-engine, once it is known whether this node is in one. */
 static void report_swarm(const struct task *task, struct ipc_swarm *swarm)
 {
     const struct engine *engine = task->state;
@@ -98,7 +97,7 @@ static void report_swarm(const struct task *task, struct ipc_swarm *swarm)
         task->report_swarm(task->arg, swarm);
 }
 
-/* The next start asks /info: the node may be in another swarm by then. */
+/* Fails the run. The next run requests /info, as the node may be in another swarm by then. */
 static void fail(struct task *task, const char *sentence, const char *more)
 {
     struct engine *engine = task->state;
@@ -109,7 +108,7 @@ static void fail(struct task *task, const char *sentence, const char *more)
     task_done(task, IPC_OUTCOME_FAILED, "%s%s%s", sentence, more[0] != '\0' ? ": " : "", more);
 }
 
-/* What /info has said, for this start and those that need not ask. */
+/* Caches the result of /info, for this run and for later ones that skip the request. */
 __attribute__((format(printf, 3, 4))) static void remember(struct task *task,
                                                            enum ipc_outcome outcome,
                                                            const char *format, ...)
@@ -123,7 +122,7 @@ __attribute__((format(printf, 3, 4))) static void remember(struct task *task,
     engine->outcome = outcome;
 }
 
-/* The start is over: what /info has said holds, and the list of nodes, if there is one. */
+/* Ends the run with the cached result of /info, and reports the node list if there is one. */
 static void conclude(struct task *task)
 {
     struct engine *engine = task->state;
@@ -131,7 +130,7 @@ static void conclude(struct task *task)
     const bool lacks_nodes = is_manager && engine->nodes_error[0] != '\0';
 
     if (engine->fingerprint != engine->last_fingerprint)
-        engine->info_age = 0; /* it may have changed after /info was asked */
+        engine->info_age = 0; /* the state may have changed since /info */
     engine->last_fingerprint = engine->fingerprint;
     if (is_manager && !lacks_nodes)
         report_swarm(task, &engine->swarm);
@@ -154,7 +153,7 @@ static void request_nodes_if_due(struct task *task)
         request_nodes(task);
 }
 
-/* A swarm that is not active; `why` is what the engine says, or empty. */
+/* Handles a swarm state other than "active". `why` is the engine's explanation, or empty. */
 static void fail_state(struct task *task, const char *state, const char *why)
 {
     struct engine *engine = task->state;
@@ -183,7 +182,7 @@ static void fail_state(struct task *task, const char *state, const char *why)
     fail(task, sentence, why);
 }
 
-/* The swarm must reach this node where it stays, not where the VIP goes. */
+/* Warns if this node advertises a VIP to the swarm, rather than an address of its own. */
 static void check_address(struct task *task, const char *address)
 {
     struct engine *engine = task->state;
@@ -229,7 +228,7 @@ static void on_nodes(void *arg, const struct fetch_reply *reply)
     take_nodes(engine, reply);
     if (engine->swarm.knows != 0 && task->report_swarm != NULL && task->conf->is_open)
         stack_refresh(&engine->stack, engine->swarm.index, engine->requested_info);
-    /* Keys have two bits that are 0: neither of these is one. */
+    /* The low two bits of a key are 0, so 1 and 2 cannot collide with one. */
     engine->fingerprint = reply->error != NULL   ? 2
                           : reply->status == 200 ? 1
                                                  : nodes_key(reply->body);
@@ -239,7 +238,7 @@ static void on_nodes(void *arg, const struct fetch_reply *reply)
         request_info(task, false);
 }
 
-/* A failure of this request does not change the node's state: the next start asks /info first. */
+/* A timeout here does not change the check's outcome, but makes the next run request /info. */
 static void request_nodes(struct task *task)
 {
     const struct engine *engine = task->state;
@@ -253,7 +252,7 @@ static void request_nodes(struct task *task)
     request(task, "/nodes", on_nodes);
 }
 
-/* What /info says of the swarm; the texts belong to `document`. */
+/* The swarm section of /info. The strings are owned by `document`. */
 struct swarm_info {
     json_t *document;
     const char *state;
@@ -273,7 +272,7 @@ static bool parse_info(const struct fetch_reply *reply, struct swarm_info *ret)
                        &ret->node_id, "ControlAvailable", &ret->is_manager) == 0;
 }
 
-/* An open cluster looks for its nodes there. Workers know the managers too. */
+/* Records the managers' addresses as seeds for an open cluster. Workers know them too. */
 static void take_managers(struct engine *engine, const json_t *document)
 {
     const json_t *list = json_object_get(json_object_get(document, "Swarm"), "RemoteManagers");
@@ -350,8 +349,8 @@ static void on_info(void *arg, const struct fetch_reply *reply)
     json_decref(info.document);
 }
 
-/* The result if /info does not answer: see may_lack_info(). `is_active`: /_ping has said that the
- * swarm is. */
+/* Requests /info. Its failure does not fail the check if /_ping has reported an active swarm
+ * (`is_active`), or on a manager, which may just be waiting for the other managers. */
 static void request_info(struct task *task, bool is_active)
 {
     struct engine *engine = task->state;
@@ -372,7 +371,7 @@ static void request_info(struct task *task, bool is_active)
     request(task, "/info", on_info);
 }
 
-/* After /_ping; `is_active`: it has said so. */
+/* `is_active` is true if /_ping has reported an active swarm. */
 static void request_info_if_due(struct task *task, bool is_active)
 {
     const struct engine *engine = task->state;
@@ -384,7 +383,7 @@ static void request_info_if_due(struct task *task, bool is_active)
         request_nodes_if_due(task);
 }
 
-/* "active/manager": the state, and what the node is in it. Only /info knows more of an error. */
+/* Handles the Swarm header of /_ping, such as "active/manager". Only /info explains an error. */
 static void judge_header(struct task *task, const char *header)
 {
     struct engine *engine = task->state;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* exec: a program that ends with exit code 0. The first line that it prints is the detail. */
+/* The exec check passes if a program exits with 0. Its first line of output becomes the detail. */
 #include "spawn.h"
 #include "task.h"
 

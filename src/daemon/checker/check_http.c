@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* http: an answer comes, its status is in a range, and a text is in it. For `grace` after a good
- * answer, a server that restarts need not answer at all. */
+/* The http check passes if the status is in the expected range and the body contains the expected
+ * text. For `grace` after a good response, no response also passes, so the server can restart. */
 #include "fetch.h"
 #include "task.h"
 
@@ -26,7 +26,7 @@ static bool has_grace(const struct task *task, uint64_t at_ns)
     return http->good_ns != 0 && at_ns - http->good_ns < task->check->grace_ns;
 }
 
-/* Ends the run unless the answer is a good one. */
+/* Ends the run and returns true if the response is not a good one. */
 static bool report_failure(struct task *task, const struct fetch_reply *reply)
 {
     const struct conf_check *check = task->check;
@@ -71,12 +71,12 @@ static const char *word_or_null(const struct task *task, const struct conf_words
     return words->count > 0 ? conf_word(task->conf, words, 0) : NULL;
 }
 
-/* Ends the run if a file cannot be read. libcurl would not say why. */
+/* Ends the run and returns true if the file is unreadable. libcurl would not give the reason. */
 static bool lacks_file(struct task *task, const char *key, const char *path)
 {
     if (path == NULL || access(path, R_OK) == 0)
         return false;
-    /* The end of a long path says more than its start. */
+    /* The end of a long path is more informative than its start. */
     const size_t length = strlen(path);
     const size_t cut = length > PATH_SHOWN ? length - PATH_SHOWN : 0;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * interface: it is there, set up, and has a carrier. An interface that flaps is steadied by rise
- * and fall. The interface of a VIP needs no check: the keeper watches it.
+ * The interface check passes if the interface exists, is up and has a carrier. `rise` and `fall`
+ * damp flapping. A VIP's own interface needs no check, because the keeper watches it.
  */
 #include "task.h"
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * tcp: a connection is accepted. A name may have several addresses; they are tried one after the
- * other. A name is looked up by libuv's threads, which cannot be stopped: a lookup that hangs keeps
- * its memory until it ends, and the task goes on without it. An address needs no lookup.
+ * The tcp check passes if a connection is accepted. The addresses of a name are tried in turn.
+ * Names are resolved on libuv's threads, which cannot be interrupted, so a hung lookup holds on to
+ * its memory while the task moves on. A numeric address needs no lookup.
  */
 #include "task.h"
 
@@ -11,14 +11,14 @@
 #include <stdlib.h>
 
 struct run {
-    struct task *task; /* NULL: over, or given up */
+    struct task *task; /* NULL once the run is reported or stopped */
     uv_getaddrinfo_t lookup;
     uv_connect_t connect;
     uv_tcp_t socket;
     bool has_socket;
-    int error;                  /* of the last address that was tried */
-    struct addrinfo *addresses; /* all of them, to be freed */
-    struct addrinfo *next;      /* to be tried */
+    int error;                  /* from the last attempt */
+    struct addrinfo *addresses; /* the result of the lookup */
+    struct addrinfo *next;      /* the next address to try */
 };
 
 static void try_next(struct run *run);
@@ -92,7 +92,7 @@ static void on_found(uv_getaddrinfo_t *lookup, int status, struct addrinfo *addr
     try_next(run);
 }
 
-/* Host and service are numbers, or it takes a lookup. */
+/* Resolves a numeric host at once, and a name asynchronously. */
 static void look_up(struct run *run, const char *host, const char *service)
 {
     struct addrinfo hints = {.ai_socktype = SOCK_STREAM,
@@ -136,7 +136,7 @@ static void stop(struct task *task)
     if (run->has_socket)
         close_socket(run);
     else
-        (void)uv_cancel((uv_req_t *)&run->lookup); /* on_found() comes, now or later */
+        (void)uv_cancel((uv_req_t *)&run->lookup); /* on_found() is called either way */
 }
 
 const struct task_kind check_tcp = {.start = start, .stop = stop};

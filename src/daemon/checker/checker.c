@@ -22,20 +22,20 @@ struct checker {
     uv_poll_t gateway;
     uv_timer_t alive;
     struct checker_descriptors descriptors;
-    struct ipc_checker_setup *setup; /* in use */
+    struct ipc_checker_setup *setup;
     struct fetcher *fetcher;
     struct tasks tasks;
     struct hook hook;
     struct services services;
-    struct ipc_held stale; /* the last one that was sent to a former checker */
-    bool over;             /* the engine has ended, and everything is told */
-    bool settled;          /* the keeper has ended: no VIP comes or goes any more */
-    bool retired;          /* another checker makes the next call of the hook */
+    struct ipc_held stale; /* the keeper's last message to the previous checker */
+    bool over;             /* the engine has exited, and all its events have been handled */
+    bool settled;          /* the keeper has exited, so no VIP will come or go any more */
+    bool retired;          /* a new checker will make the next hook call */
     _Alignas(struct ipc_news) char inbox[IPC_NEWS_BYTES_MAX];
     int exit_code;
 };
 
-/* An engine that does not read is about to end or busy: the next result repeats this one. */
+/* A failed send is ignored: the engine is busy or exiting, and the next run reports again. */
 static void on_result(void *arg, const struct ipc_result *result)
 {
     const struct checker *checker = arg;
@@ -68,7 +68,7 @@ static void on_hook_result(void *arg, const struct ipc_hook_result *result)
     (void)ipc_packet_send(checker->descriptors.engine, result, sizeof(*result));
 }
 
-/* The VIPs go before the daemon ends, and then their services have to be stopped. */
+/* Stops the loop once the engine has exited and the services of the released VIPs are stopped. */
 static void end_when_done(void *arg)
 {
     struct checker *checker = arg;
@@ -77,8 +77,8 @@ static void end_when_done(void *arg)
         uv_stop(&checker->loop);
 }
 
-/* The keeper may be waiting for units to stop, see keeper/handover.h. The first report asks it
- * which VIPs are here. */
+/* Tells the keeper, which may be waiting for them, which units are still stopping. The keeper
+ * replies to the first report with the VIPs that this node holds. */
 static void report_stops(const struct checker *checker)
 {
     const struct ipc_stops stops = {.serial = checker->services.held.serial,
@@ -99,7 +99,7 @@ static void fail(struct checker *checker)
     uv_stop(&checker->loop);
 }
 
-/* Calls the hook for the next event. False: there is none, or the checker ends. */
+/* Handles the engine's next event. Returns false if there is none or the checker is exiting. */
 static bool tell_next(struct checker *checker)
 {
     const struct ipc_news *news = (const void *)checker->inbox;
@@ -125,8 +125,8 @@ static bool tell_next(struct checker *checker)
 
 static void on_engine(uv_poll_t *poll, int status, int events);
 
-/* Events are read one at a time, when the hook is free. The others wait in the socket, where the
- * next checker finds them if this one ends. */
+/* Reads events one at a time, and only while the hook is idle. The rest stay queued in the socket,
+ * where the next checker finds them if this one exits. */
 static void await_next(void *arg)
 {
     struct checker *checker = arg;
@@ -154,7 +154,7 @@ static void on_engine(uv_poll_t *poll, int status, int events)
     await_next(checker);
 }
 
-/* Works with the setup in the memfd `fd` from here on, and closes it. */
+/* Applies the setup in the memfd `fd`, and closes it. */
 static void take_setup(struct checker *checker, int fd)
 {
     struct ipc_checker_setup *former = checker->setup;
@@ -182,7 +182,7 @@ static void take_setup(struct checker *checker, int fd)
     fail(checker);
 }
 
-/* Notes which VIPs the keeper says are here. */
+/* Reads the keeper's messages about which VIPs this node holds. */
 static void read_keeper(struct checker *checker)
 {
     struct ipc_held held;
@@ -196,7 +196,7 @@ static void read_keeper(struct checker *checker)
     (void)uv_poll_stop(&checker->keeper);
     checker->settled = true;
     if (checker->services.held.serial == 0)
-        services_note(&checker->services, &checker->stale); /* it has ended without an answer */
+        services_note(&checker->services, &checker->stale); /* the keeper never replied */
 }
 
 static void on_keeper(uv_poll_t *poll, int status, int events)
@@ -206,13 +206,13 @@ static void on_keeper(uv_poll_t *poll, int status, int events)
     (void)status;
     (void)events;
     if (checker->setup == NULL)
-        return; /* the checker ends */
+        return; /* the checker is exiting */
     read_keeper(checker);
     services_take(&checker->services, checker->setup);
     on_service_idle(checker);
 }
 
-/* Without its parent the checker goes on until the engine has handed the VIPs over. */
+/* If the parent dies, the checker keeps running until the engine has handed over the VIPs. */
 static void on_parent(uv_poll_t *poll, int status, int events)
 {
     struct checker *checker = poll->data;
@@ -223,7 +223,7 @@ static void on_parent(uv_poll_t *poll, int status, int events)
     (void)events;
     if (setup >= 0) {
         if (checker->setup != NULL)
-            read_keeper(checker); /* what it has said of the new configuration was sent before */
+            read_keeper(checker); /* the keeper's message for the new setup is already queued */
         take_setup(checker, setup);
         end_when_done(checker);
     } else if (length == 1) {
@@ -306,7 +306,8 @@ static void close_all(struct checker *checker)
     uv_close((uv_handle_t *)&checker->keeper, NULL);
     uv_close((uv_handle_t *)&checker->gateway, NULL);
     uv_close((uv_handle_t *)&checker->alive, NULL);
-    /* Programs that run are being ended; the parent ends a checker that waits for too long. */
+    /* Wait for the killed programs to exit. If that takes too long, the parent kills the
+     * checker. */
     (void)uv_run(&checker->loop, UV_RUN_DEFAULT);
     tasks_free(&checker->tasks);
     fetcher_free(checker->fetcher);

@@ -14,7 +14,7 @@ static const char *sentence_of(const struct fetch_reply *reply)
         return "the Docker socket does not exist: is Docker installed and running?";
     case ECONNREFUSED:
         return "the Docker engine is down: connection refused";
-    case EAGAIN: /* the queue of a listener that accepts nothing is full */
+    case EAGAIN: /* the listen backlog is full */
         return "the Docker engine hangs: it no longer accepts connections";
     default:
         return reply->error;

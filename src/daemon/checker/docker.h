@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* docker: a client of the Docker engine's API. It belongs to no particular check. */
+/* A client for the Docker engine's API, shared by the docker and container checks. */
 #ifndef CHECKER_DOCKER_H
 #define CHECKER_DOCKER_H
 
@@ -7,13 +7,13 @@
 
 #include <jansson.h>
 
-/* The detail of a /_ping that timed out; takes the timeout in milliseconds. */
+/* The detail for a /_ping that timed out. The argument is the timeout in milliseconds. */
 #define DOCKER_HANGS "the Docker engine hangs: no reply within %" PRIu64 " ms"
 
 struct docker {
     struct fetcher *fetcher;
     const char *endpoint; /* path of a socket, or "tcp://HOST:PORT" */
-    char version[8];      /* of the API, such as "1.41"; empty if unknown */
+    char version[8];      /* API version, such as "1.41"; empty if unknown */
 };
 
 struct docker_text {
@@ -32,7 +32,7 @@ struct docker_text docker_explain(const struct docker *docker, const struct fetc
 /* Returns a hint to append to a message about this HTTP status, or "". */
 const char *docker_explain_status(long status);
 
-/* Returns the string under `key` in an object of the API, or "". */
+/* Returns the string under `key`, or "" if there is none. */
 const char *docker_string(const json_t *object, const char *key);
 
 #endif

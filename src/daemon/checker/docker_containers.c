@@ -17,7 +17,7 @@
 #define SETTLE_NS          NS_PER_S
 #define STOP_TIMEOUT_NS    (10 * NS_PER_S) /* Docker's default */
 #define STOP_TIMEOUT_MAX_S 86400
-/* A container that outlives its stop timeout by this much was only sent a signal. */
+/* A container that outlives its stop timeout by this much was merely signalled, not stopped. */
 #define STOP_MARGIN_NS  (10 * NS_PER_S)
 #define DOCKER_SIGRTMIN 34
 
@@ -26,7 +26,7 @@ static bool text_is(const json_t *object, const char *key, const char *text)
     return strcmp(docker_string(object, key), text) == 0;
 }
 
-/* What `docker compose run` starts has the label of the service, but does not serve. */
+/* Containers from `docker compose run` carry the service's label but are not part of it. */
 static bool has_label(const json_t *labels, const char *name)
 {
     return text_is(labels, SWARM_SERVICE, name) ||
@@ -48,7 +48,7 @@ static bool has_name(const json_t *item, const char *name)
     return false;
 }
 
-/* An ID becomes part of a URL. */
+/* IDs are validated because they become part of a URL. */
 static bool is_id(const char *text)
 {
     const size_t length =
@@ -65,7 +65,7 @@ static struct container *find(struct containers *containers, const char *id)
     return NULL;
 }
 
-/* Returns CONTAINER_RUNNING for no health. Podman says "reset" after a pause. */
+/* Returns CONTAINER_RUNNING if there is no health status. Podman reports "reset" after a pause. */
 static enum container_state named_health(const char *status)
 {
     if (strcmp(status, "healthy") == 0)
@@ -77,7 +77,7 @@ static enum container_state named_health(const char *status)
     return CONTAINER_RUNNING;
 }
 
-/* Older engines tell the health only in the text for people: "Up 2 hours (healthy)". */
+/* Older engines report health only in the human-readable status: "Up 2 hours (healthy)". */
 static enum container_state listed_state(const json_t *item)
 {
     const char *status = docker_string(item, "Status");
@@ -110,12 +110,12 @@ static struct container listed(struct containers *before, const json_t *item, ui
     }
     ret.state = now_ns < ret.stops_until_ns ? CONTAINER_STOPPING : listed_state(item);
     if (ret.state == CONTAINER_RUNNING)
-        ret.is_inspected = false; /* it may have a health check all the same */
+        ret.is_inspected = false; /* the list may have omitted its health */
     return ret;
 }
 
-/* {"label":["KEY=NAME"]} and {"name":["REGEX"]}. A name has no character that a URL must escape.
- * The tasks of a service are named after it. */
+/* The filter is {"label":["KEY=NAME"]} or {"name":["REGEX"]}. Valid names need no URL escaping. The
+ * container names of a Swarm service contain the service's name. */
 void containers_path(enum containers_query query, const char *name,
                      char ret[static CONTAINERS_PATH_SIZE])
 {
@@ -135,7 +135,8 @@ void containers_path(enum containers_query query, const char *name,
                    queries[query].filter, queries[query].before, name, queries[query].after);
 }
 
-/* The filters only save work: a dot in a name matches any character, and a proxy may drop them. */
+/* Matches names again, because the filters are inexact: a dot is a wildcard, and a proxy may drop
+ * them. */
 bool containers_add_list(struct containers *next, struct containers *before,
                          const struct containers_input *input)
 {
@@ -175,7 +176,7 @@ void containers_take_similar(struct containers *containers, const struct contain
     json_decref(list);
 }
 
-/* Other signals ask for a reload or for new log files. */
+/* Returns true for a signal that stops the container. Others request a reload or log rotation. */
 static bool stops(const struct container *container, const char *signal)
 {
     const long number = strtol(signal, NULL, 10);
@@ -183,7 +184,7 @@ static bool stops(const struct container *container, const char *signal)
     return number == SIGTERM || number == SIGKILL || number == container->stop_signal;
 }
 
-/* An event is only believed if it makes things worse. The next list tells the rest. */
+/* Applies an event only if it makes the state worse. Improvements wait for the next listing. */
 static void apply(struct container *container, const json_t *event, uint64_t now_ns)
 {
     const json_t *attributes = json_object_get(json_object_get(event, "Actor"), "Attributes");
@@ -234,7 +235,7 @@ struct container *containers_uninspected(struct containers *containers)
 void containers_expire_health(struct containers *containers)
 {
     if (containers_uninspected(containers) != NULL)
-        return; /* or a slow engine would never get to the last ones */
+        return; /* finish the round first, or a slow engine would never reach the last ones */
     for (unsigned i = 0; i < containers->count; i++) {
         struct container *container = &containers->all[i];
 
@@ -243,7 +244,7 @@ void containers_expire_health(struct containers *containers)
     }
 }
 
-/* Podman 4 calls a container whose health check is disabled "starting" for ever. */
+/* Podman 4 reports a container with a disabled health check as "starting" forever. */
 static enum container_state detailed_health(const json_t *details)
 {
     const json_t *check = json_object_get(json_object_get(details, "Config"), "Healthcheck");
@@ -255,7 +256,7 @@ static enum container_state detailed_health(const json_t *details)
     return named_health(docker_string(health, "Status"));
 }
 
-/* Reads "SIGQUIT", "quit", "3" or "SIGRTMIN+3". Returns 0 for anything else. */
+/* Parses "SIGQUIT", "quit", "3" or "SIGRTMIN+3". Returns 0 for anything else. */
 static int signal_number(const char *text)
 {
     static const struct {
@@ -287,7 +288,7 @@ void containers_take_details(struct container *container, const char *json, size
         container->stop_signal = signal_number(docker_string(config, "StopSignal"));
         container->health = detailed_health(details);
     }
-    if (json_is_integer(timeout)) /* a negative one is for ever */
+    if (json_is_integer(timeout)) /* negative means no timeout */
         container->stop_timeout_ns =
             (uint64_t)(seconds < 0 || seconds > STOP_TIMEOUT_MAX_S ? STOP_TIMEOUT_MAX_S : seconds) *
             NS_PER_S;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * containers: the containers of one service on this host, as the Docker engine lists them and as
- * its events change them. No I/O: the caller brings the engine's JSON and the time.
+ * Tracks the containers of one service on this host from the Docker engine's lists and events. It
+ * does no I/O: the caller supplies the JSON and the time.
  */
 #ifndef CHECKER_DOCKER_CONTAINERS_H
 #define CHECKER_DOCKER_CONTAINERS_H
@@ -12,13 +12,13 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define CONTAINERS_MAX    64 /* of one service on one host; more are not looked at */
+#define CONTAINERS_MAX    64 /* per service on this host; any more are ignored */
 #define CONTAINER_ID_SIZE 65
 
-/* From best to worst. */
+/* Ordered from best to worst. */
 enum container_state {
     CONTAINER_HEALTHY,
-    CONTAINER_RUNNING, /* it has no health check */
+    CONTAINER_RUNNING, /* running, with no known health check */
     CONTAINER_STARTING,
     CONTAINER_UNHEALTHY,
     CONTAINER_PAUSED,
@@ -27,25 +27,24 @@ enum container_state {
 
 struct container {
     char id[CONTAINER_ID_SIZE];
-    enum container_state state;  /* by the list and the events */
-    enum container_state health; /* by the details, for a list without it; or CONTAINER_RUNNING */
+    enum container_state state;  /* from the list and the events */
+    enum container_state health; /* from inspection; used if `state` is CONTAINER_RUNNING */
     bool is_inspected;
-    int stop_signal;          /* 0: only SIGTERM and SIGKILL stop it */
+    int stop_signal;          /* custom stop signal, or 0 */
     uint64_t stop_timeout_ns; /* from the stop signal to SIGKILL */
-    uint64_t serves_at_ns;    /* without a health check it gets time to open its ports */
-    uint64_t stops_until_ns;  /* the engine lists it as running while it stops */
+    uint64_t serves_at_ns;    /* without a health check, when its ports are assumed open */
+    uint64_t stops_until_ns;  /* counts as stopping until then, even if listed as running */
 };
 
-/* All 0 at first. */
 struct containers {
     struct container all[CONTAINERS_MAX];
     unsigned count;
-    bool is_listed;               /* a list has been taken */
-    char similar[IPC_DETAIL_MAX]; /* another service here whose name contains the wanted one */
+    bool is_listed;               /* at least one list has been received */
+    char similar[IPC_DETAIL_MAX]; /* a local service whose name contains the configured one */
 };
 
 struct containers_input {
-    const char *name; /* of the Swarm service, Compose service or container */
+    const char *name; /* Swarm service, Compose service or container */
     const char *json;
     size_t length;
     uint64_t now_ns;
@@ -61,35 +60,35 @@ enum containers_query {
 };
 
 #define CONTAINERS_PATH_SIZE 512
-/* Writes the path and the filter of a request. */
+/* Writes the request path for a query, including its filter. */
 void containers_path(enum containers_query query, const char *name,
                      char ret[static CONTAINERS_PATH_SIZE]);
 
-/* Adds the answer to one query to `next`, with what `before` knows of its containers. False: it is
- * no list. */
+/* Adds the reply to one query to `next`, carrying over what `before` knows about the containers.
+ * Returns false if the reply is not a list. */
 bool containers_add_list(struct containers *next, struct containers *before,
                          const struct containers_input *input);
 
-/* Looks in the answer for a service whose name contains the wanted one. */
+/* Searches a reply for a service whose name contains the configured one. */
 void containers_take_similar(struct containers *containers, const struct containers_input *input);
 
-/* Takes a line of /events. True: it concerns the service, so the list has to be fetched again. */
+/* Applies a line of /events. Returns true if it concerns the service, which makes the list
+ * stale. */
 bool containers_take_event(struct containers *containers, const struct containers_input *input);
 
 /* Returns the first container whose details are missing, or NULL. */
 struct container *containers_uninspected(struct containers *containers);
 
-/* Makes those containers uninspected whose health only their details tell. Podman's list has no
- * health, and its events may lag by one health check or be turned off. */
+/* Marks for inspection the containers whose health is known only from their details. Podman's list
+ * omits health, and its events may lag by one health check or be disabled. */
 void containers_expire_health(struct containers *containers);
 
-/* Takes the answer to /containers/ID/json. An answer without details changes nothing else than
- * `is_inspected`. */
+/* Applies the reply to /containers/ID/json. An unusable reply only sets `is_inspected`. */
 void containers_take_details(struct container *container, const char *json, size_t length);
 
 struct containers_verdict {
     bool serves;
-    uint64_t wait_ns; /* until one serves without a further event; 0: none will */
+    uint64_t wait_ns; /* until a new container counts as serving; 0 if there is none */
     char detail[2 * IPC_DETAIL_MAX];
 };
 struct containers_verdict containers_judge(const struct containers *containers, const char *name,

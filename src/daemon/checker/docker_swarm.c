@@ -8,7 +8,7 @@
 
 /* --- /nodes --- */
 
-/* The last two bits of an exception: enum availability of the protocol [SPEC F7]. */
+/* The low two bits of an exception hold the protocol's enum availability [SPEC F7]. */
 #define PAUSED  2U
 #define DRAINED 3U
 #define KEY     (~UINT64_C(3))
@@ -34,7 +34,7 @@ static bool stack_includes(const struct stack *stack, uint64_t key)
     return stack->is_assumed;
 }
 
-/* 0: it is active, or what a later Docker may call it. */
+/* Returns 0 for "active", and for any value that a later Docker may add. */
 static unsigned availability_of(const char *text)
 {
     if (strcmp(text, "drain") == 0)
@@ -95,7 +95,7 @@ static int by_key(const void *a, const void *b)
     return *left < *right ? -1 : *left > *right;
 }
 
-/* Two NodeIDs with one key will not be met; the list has to be one that is valid all the same. */
+/* Two NodeIDs are very unlikely to share a key, but the list must be valid even then. */
 static void remove_duplicates(struct ipc_swarm *swarm)
 {
     uint32_t unique = 0;
@@ -117,7 +117,7 @@ const char *nodes_parse(const char *body, size_t length, const struct stack *sta
     for (size_t i = 0; error == NULL && i < json_array_size(nodes); i++)
         error = take_node(json_array_get(nodes, i), stack, ret);
     if (error != NULL || json_array_size(nodes) > IPC_EXCEPTIONS_MAX)
-        ret->key_count = 0; /* a part of the list would make the others look removed */
+        ret->key_count = 0; /* a partial list would make the other nodes look removed */
     json_decref(nodes);
     if (error != NULL)
         return error;
@@ -130,8 +130,8 @@ const char *nodes_parse(const char *body, size_t length, const struct stack *sta
 
 /* --- /tasks --- */
 
-/* {"desired-state":["ready","running"],"KIND":["ID"]}. A task that is waiting for a restart, such
- * as one whose image is missing, is meant to be ready. */
+/* The filter is {"desired-state":["ready","running"],"KIND":["ID"]}. A task that is waiting to be
+ * restarted, for example because its image is missing, has the desired state "ready". */
 #define TASKS_PATH                                                                    \
     "/tasks?filters=%%7B%%22desired-state%%22:%%5B%%22ready%%22,%%22running%%22%%5D," \
     "%%22%s%%22:%%5B%%22%s%%22%%5D%%7D"
@@ -170,7 +170,8 @@ static void request_tasks(struct stack *stack, const char *kind, const char *id,
                    (struct fetch_plan){.body_max = FETCH_BODY_MAX, .done = done, .arg = stack});
 }
 
-/* Returns the list of tasks, or NULL. After a failure that may pass, the last list still holds. */
+/* Returns the list of tasks, or NULL. After a transient failure the previous list stays in
+ * effect. */
 static json_t *take_tasks(struct stack *stack, const struct fetch_reply *reply)
 {
     json_t *tasks;
@@ -228,7 +229,7 @@ static void on_own_tasks(void *arg, const struct fetch_reply *reply)
         stack->count = 0;
 }
 
-/* A node that has just joined has no task yet, so a change is followed one run later. */
+/* A node that has just joined has no task yet, so a changed node list is acted on one run later. */
 void stack_refresh(struct stack *stack, uint32_t index, bool is_forced)
 {
     const bool is_due = is_forced || (stack->is_outdated && stack->request == NULL);

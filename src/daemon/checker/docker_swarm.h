@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * stack: on which nodes a swarm wants vipgossip to run. A manager finds the service among its own
- * tasks, and then lists that service's tasks, so placement constraints are respected. The requests
- * run beside the check, whose result does not depend on them.
+ * Reads a swarm's node list, and finds the nodes on which the swarm wants vipgossip to run. A
+ * manager finds the service among its own tasks and then lists that service's tasks, which respects
+ * placement constraints. These requests run alongside the check and do not affect its result.
  */
 #ifndef CHECKER_DOCKER_SWARM_H
 #define CHECKER_DOCKER_SWARM_H
@@ -17,28 +17,26 @@
 
 #define STACK_ID_SIZE 65
 
-/* All zero: vipgossip is not known to be a service. */
+/* Zero-initialized, this means that vipgossip is not known to run as a service. */
 struct stack {
     const struct docker *docker;
-    struct fetch *request; /* under way, or NULL */
+    struct fetch *request; /* in progress, or NULL */
     char node[STACK_ID_SIZE];
     char service[STACK_ID_SIZE];
-    bool is_assumed;  /* the engine does not list tasks, so every node is taken to have one */
-    uint32_t index;   /* of the last list of nodes */
-    bool is_outdated; /* that list had changed */
+    bool is_assumed;  /* tasks cannot be listed, so every node is assumed to have one */
+    uint32_t index;   /* version index of the last node list */
+    bool is_outdated; /* the node list has changed since the tasks were listed */
     unsigned count;
-    uint64_t keys[CONF_NODES_MAX]; /* of the nodes that have a task */
+    uint64_t keys[CONF_NODES_MAX]; /* the nodes that have a task */
 };
 
-/* Lists the tasks again if `is_forced`, or if the node list has changed. To be called with the
- * index of each node list. */
+/* Lists the tasks again if `is_forced` or the node list has changed. Call it for each node list. */
 void stack_refresh(struct stack *stack, uint32_t index, bool is_forced);
 
-/* The key of a NodeID: its hash without the last two bits, never 0 [SPEC F7]. */
+/* Returns the key of a NodeID: its hash with the low two bits cleared, never 0 [SPEC F7]. */
 uint64_t nodes_key(const char *node_id);
 
-/* Fills in index, exceptions, keys and stack of `ret`, which has none, and sets knows. NULL, or why
- * not, for people. */
+/* Parses a reply to /nodes into the zeroed `ret`. Returns NULL, or an error message. */
 const char *nodes_parse(const char *body, size_t length, const struct stack *stack,
                         struct ipc_swarm *ret);
 

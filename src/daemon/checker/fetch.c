@@ -14,7 +14,7 @@
 #ifndef FETCH_CURL_VERSION
 #define FETCH_CURL_VERSION LIBCURL_VERSION_NUM
 #endif
-/* Before 7.87 libcurl waits for a name server that hangs even after the request was given up. */
+/* Before 7.87, freeing a request blocks until its name lookup has finished. */
 #define WAITS_FOR_NAMES (FETCH_CURL_VERSION < 0x075700)
 
 #define HEAD_MAX (16 * 1024)
@@ -23,7 +23,7 @@ struct fetcher {
     uv_loop_t *loop;
     uv_timer_t timer;
     CURLM *multi;
-    unsigned abandoned; /* questions that were given up and go on until their names are known */
+    unsigned abandoned; /* stopped requests that still wait for their name lookup */
 };
 
 struct fetch {
@@ -33,9 +33,9 @@ struct fetch {
     char error[CURL_ERROR_SIZE];
     size_t body_max;
     bool cut;
-    bool is_resolved; /* of the server: known, or not needed */
+    bool is_resolved; /* the name lookup is over, or none was needed */
     bool is_abandoned;
-    char *head; /* lines of the answer, each with a NUL at its end */
+    char *head; /* the reply's header lines, each terminated by a NUL */
     size_t head_length;
     char *body;
     size_t length;
@@ -44,7 +44,7 @@ struct fetch {
     void *arg;
 };
 
-/* A socket of libcurl's that the loop watches. */
+/* A libcurl socket that the event loop watches. */
 struct watched {
     uv_poll_t poll;
     curl_socket_t socket;
@@ -80,13 +80,13 @@ static void finish(struct fetch *fetch, CURLcode code)
         return;
     }
     (void)curl_easy_getinfo(fetch->easy, CURLINFO_RESPONSE_CODE, &reply.status);
-    /* This side ends an answer that is too long. */
+    /* A write error is expected if on_body() has cut the body short. */
     if (code != CURLE_OK && !(code == CURLE_WRITE_ERROR && fetch->cut))
         reply.error = fetch->error[0] != '\0' ? fetch->error : curl_easy_strerror(code);
     reply.is_tls_error = code == CURLE_SSL_CERTPROBLEM || code == CURLE_SSL_CACERT_BADFILE ||
                          code == CURLE_PEER_FAILED_VERIFICATION;
     (void)curl_easy_getinfo(fetch->easy, CURLINFO_OS_ERRNO, &os_error);
-    /* libcurl waits when a Unix socket's queue is full (EAGAIN), and finds no error then. */
+    /* If a Unix socket's backlog is full (EAGAIN), libcurl fails without recording an errno. */
     if (code == CURLE_COULDNT_CONNECT)
         reply.os_error = os_error != 0 ? (int)os_error : EAGAIN;
     fetch->done(fetch->arg, &reply);
@@ -122,7 +122,7 @@ static void on_poll(uv_poll_t *poll, int status, int events)
 
     flags |= (events & UV_READABLE) != 0 ? CURL_CSELECT_IN : 0;
     flags |= (events & UV_WRITABLE) != 0 ? CURL_CSELECT_OUT : 0;
-    flags |= status < 0 ? CURL_CSELECT_IN | CURL_CSELECT_OUT : 0; /* it finds out what is wrong */
+    flags |= status < 0 ? CURL_CSELECT_IN | CURL_CSELECT_OUT : 0; /* libcurl finds the error */
     act(watched->fetcher, watched->socket, flags);
 }
 
@@ -149,7 +149,7 @@ static struct watched *watch_socket(struct fetcher *fetcher, curl_socket_t socke
     watched->poll.data = watched;
     watched->socket = socket;
     watched->fetcher = fetcher;
-    uv_unref((uv_handle_t *)&watched->poll); /* what is left to itself keeps no loop */
+    uv_unref((uv_handle_t *)&watched->poll); /* an abandoned request must not block exit */
     (void)curl_multi_assign(fetcher->multi, socket, watched);
     return watched;
 }
@@ -177,7 +177,7 @@ static int on_socket_wanted(CURL *easy, curl_socket_t socket, int what, void *ar
     return uv_poll_start(&watched->poll, events, on_poll) == 0 ? 0 : -1;
 }
 
-/* Passes on the lines that are complete, and keeps the rest. */
+/* Passes on the complete lines, and leaves the rest in the buffer. */
 static void pass_lines(struct fetch *fetch)
 {
     const char *line = fetch->body;
@@ -223,7 +223,7 @@ static size_t on_body(char *bytes, size_t unit, size_t count, void *arg)
     return size;
 }
 
-/* A header line. A later answer starts over: the first one was "100 Continue". */
+/* Stores a header line. A new status line, as after "100 Continue", discards the earlier ones. */
 static size_t on_header(char *bytes, size_t unit, size_t count, void *arg)
 {
     struct fetch *fetch = arg;
@@ -232,7 +232,7 @@ static size_t on_header(char *bytes, size_t unit, size_t count, void *arg)
     if (size >= 5 && memcmp(bytes, "HTTP/", 5) == 0)
         fetch->head_length = 0;
     if (size >= HEAD_MAX - fetch->head_length)
-        return size; /* the request was given up */
+        return size; /* ignore headers beyond the limit */
     if (!append(&fetch->head, fetch->head_length, bytes, size))
         return 0;
     fetch->head_length += size + 1;
@@ -279,7 +279,7 @@ void fetcher_close(struct fetcher *fetcher)
 void fetcher_free(struct fetcher *fetcher)
 {
     if (fetcher->abandoned > 0)
-        return; /* libcurl would wait for them; the end of the process does not */
+        return; /* libcurl would block on their lookups, and the process is exiting anyway */
     (void)curl_multi_cleanup(fetcher->multi);
     curl_global_cleanup();
     free(fetcher);
@@ -298,7 +298,7 @@ static bool add_headers(struct fetch *fetch, const struct fetch_plan *plan)
     return true;
 }
 
-/* Options with another name, or none, in an older libcurl. */
+/* Sets the options that an older libcurl lacks or names differently. */
 static void set_options_of_version(CURL *easy)
 {
 #if FETCH_CURL_VERSION >= 0x075500
@@ -323,7 +323,7 @@ static void set_tls(CURL *easy, const struct fetch_tls *tls)
     (void)curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, tls->insecure ? 0L : 2L);
     (void)curl_easy_setopt(easy, CURLOPT_SSLCERT, tls->cert_file);
     (void)curl_easy_setopt(easy, CURLOPT_SSLKEY, tls->key_file);
-    /* Without one, OpenSSL would wait for the passphrase of an encrypted key on the terminal. */
+    /* Otherwise OpenSSL would prompt on the terminal for the passphrase of an encrypted key. */
     (void)curl_easy_setopt(easy, CURLOPT_KEYPASSWD, "");
 }
 

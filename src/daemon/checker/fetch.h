@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * fetch: one HTTP request and its answer, over TCP, TLS or a Unix socket. No proxy, no redirect, no
- * connection is kept, so each request starts from nothing. The answer's body is kept up to a bound,
- * or passed on line by line.
+ * An asynchronous HTTP client over TCP, TLS or a Unix socket. It uses no proxy, follows no redirect
+ * and reuses no connection. The body is either buffered up to a limit or passed on line by line.
  */
 #ifndef CHECKER_FETCH_H
 #define CHECKER_FETCH_H
@@ -19,23 +18,23 @@ struct fetcher;
 struct fetch;
 
 struct fetch_reply {
-    const char *error; /* NULL: there is an answer */
-    int os_error;      /* errno of the connection that could not be made, 0: none */
-    bool is_tls_error; /* a certificate or key cannot be used, or the server's is not trusted */
+    const char *error; /* NULL if a reply was received */
+    int os_error;      /* errno of a failed connect, or 0 */
+    bool is_tls_error; /* a certificate or key is unusable, or the server is not trusted */
     long status;
-    const char *body; /* ends with a NUL that is not counted */
+    const char *body; /* terminated by a NUL that `length` does not count */
     size_t length;
-    bool cut;            /* the body is longer than that */
+    bool cut;            /* the body exceeded the limit */
     struct fetch *fetch; /* for fetch_header() */
 };
 
-/* How it went. The answer is gone when it returns. */
+/* Called when a request has ended. `reply` is valid only during the call. */
 typedef void fetch_done(void *arg, const struct fetch_reply *reply);
 
-/* One line of a body, without its end. Must neither start nor stop a request. */
+/* Called for each line of the body, without its newline. Must not start or stop a request. */
 typedef void fetch_line(void *arg, const char *line, size_t length);
 
-/* Paths; NULL: not given. */
+/* Paths that are not configured are NULL. */
 struct fetch_tls {
     const char *ca_file; /* trusted in place of the system's certificates */
     const char *cert_file;
@@ -45,27 +44,27 @@ struct fetch_tls {
 
 struct fetch_plan {
     const char *url;
-    const char *socket;               /* path of a Unix socket instead of host and port, or NULL */
-    const struct conf *conf;          /* where `headers` are */
-    const struct conf_words *headers; /* to be sent, or NULL */
+    const char *socket;               /* Unix socket to connect to, or NULL */
+    const struct conf *conf;          /* holds the text of `headers` */
+    const struct conf_words *headers; /* extra request headers, or NULL */
     struct fetch_tls tls;
-    size_t body_max;  /* bytes of the body that are kept; 0: none */
-    fetch_line *line; /* gets the body instead, line by line; or NULL */
-    fetch_done *done; /* called once, from the loop */
+    size_t body_max;  /* bytes of the body to buffer; 0 discards it */
+    fetch_line *line; /* if set, receives the body line by line */
+    fetch_done *done; /* called once, from the event loop */
     void *arg;
 };
 
-/* One for all questions of a loop. NULL without memory. */
+/* Creates the context for all requests on a loop. Returns NULL if out of memory. */
 struct fetcher *fetcher_new(uv_loop_t *loop);
-/* When no question is under way. It must live on until the loop has run once more. */
+/* Stop all requests first, and run the loop once more before fetcher_free(). */
 void fetcher_close(struct fetcher *fetcher);
 void fetcher_free(struct fetcher *fetcher);
 
-/* Asks. NULL without memory. */
+/* Starts a request. Returns NULL if out of memory. */
 struct fetch *fetch_start(struct fetcher *fetcher, const struct fetch_plan *plan);
-/* Gives up; `done` is not called any more. */
+/* Cancels a request without calling `done`. Accepts NULL. */
 void fetch_stop(struct fetch *fetch);
-/* A header of the answer, or NULL; within `done` only. */
+/* Returns the value of a reply header, or NULL. May be called only from `done`. */
 const char *fetch_header(const struct fetch *fetch, const char *name);
 
 #endif

@@ -18,14 +18,13 @@
 #define VARIABLE_TEXT     640
 #define ADDRESS_TEXT      ((size_t)CONF_ADDRESSES_MAX * CONF_ADDRESS_TEXT + 32)
 
-/* What the program finds in its environment. */
 struct environment {
     char texts[VARIABLES][VARIABLE_TEXT];
     char addresses[ADDRESS_TEXT];
     const char *list[VARIABLES + 3];
 };
 
-/* The addresses of the VIP without their prefixes, separated by blanks. */
+/* Writes the VIP's addresses, separated by spaces and without prefix lengths. */
 static void write_addresses(const struct ipc_news *news, char *text, size_t size)
 {
     size_t length = (size_t)snprintf(text, size, "VIPGOSSIP_ADDRESSES=");
@@ -42,7 +41,7 @@ struct sentence {
     char text[VARIABLE_TEXT - 32];
 };
 
-/* Describes the event for people, such as those in a chat room. */
+/* Describes the event in one sentence, for example for a chat notification. */
 static struct sentence describe(const struct hook *hook, const struct ipc_news *news)
 {
     const struct {
@@ -123,7 +122,7 @@ static json_t *list_addresses(const struct ipc_news *news)
     return list;
 }
 
-/* One object and a newline; NULL without memory. To be freed. */
+/* Returns the event as one line of JSON, which the caller frees, or NULL if out of memory. */
 static char *make_input(const struct hook *hook, const struct ipc_news *news)
 {
     json_t *object =
@@ -142,7 +141,7 @@ static char *make_input(const struct hook *hook, const struct ipc_news *news)
     return line;
 }
 
-/* A call that hangs in the kernel ends when the kernel lets it; no more than a few may do so. */
+/* Waits until enough killed calls have exited for the hook to be called again. */
 static void poll_lingering(uv_timer_t *timer)
 {
     struct hook *hook = timer->data;
@@ -153,7 +152,7 @@ static void poll_lingering(uv_timer_t *timer)
         hook->changed(hook->arg);
 }
 
-/* Returns what the line says about the hook's lookup, and steps over it. */
+/* Consumes the mark with which a hook reports where it found the addresses, and returns it. */
 static enum ipc_hook_found take_found(const char **line)
 {
     static const char *const marks[] = {[IPC_HOOK_FOUND_UNKNOWN] = IPC_HOOK_UNKNOWN,
@@ -169,7 +168,7 @@ static enum ipc_hook_found take_found(const char **line)
     return IPC_HOOK_FOUND_UNSAID;
 }
 
-/* Tells the engine how a call ended that may have had to move addresses. */
+/* Reports the result to the engine if the call may have had to move addresses. */
 static void report(const struct hook *hook, enum ipc_hook_end end, const char *line)
 {
     struct ipc_hook_result result = {.end = (uint16_t)end};
@@ -223,7 +222,7 @@ static void on_limit(uv_timer_t *timer)
     end_call(hook, IPC_HOOK_END_FAILED, "timed out (hook_timeout)");
 }
 
-/* A lookup that finds the addresses in place comes twice a minute, and is no news. */
+/* Returns true for a `reassert` call that had nothing to fix. These come twice a minute. */
 static bool is_routine(const struct hook *hook, enum ipc_hook_end end, const char *line)
 {
     return end == IPC_HOOK_END_MOVED && take_found(&line) != IPC_HOOK_FOUND_ELSEWHERE &&
@@ -253,7 +252,6 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
     end_call(hook, how, line);
 }
 
-/* Notes what the next call is, for its environment and for the log. */
 static void prepare(struct hook *hook, const char *event, const struct conf_words *command)
 {
     hook->event = event;
@@ -261,7 +259,7 @@ static void prepare(struct hook *hook, const char *event, const struct conf_word
     (void)snprintf(hook->program, sizeof(hook->program), "%s", conf_word(hook->conf, command, 0));
 }
 
-/* Completes the plan, and starts the program and its timeout. Returns 0 or -errno. */
+/* Completes the plan, then starts the program and its timeout. Returns 0 or -errno. */
 static int start(struct hook *hook, struct spawn_plan *plan)
 {
     plan->keep_others = true;
@@ -330,7 +328,8 @@ static int start_notify(struct hook *hook, const struct conf_notify *notify,
     return start(hook, &plan);
 }
 
-/* A reload may have changed the sections while the event was on its way. */
+/* Checks the notify section again, because a reload may have changed it since the event was
+ * sent. */
 static void call_notify(struct hook *hook, const struct ipc_news *news)
 {
     const struct conf_notify *notify = find_notify(hook->conf, news);
@@ -375,7 +374,7 @@ void hook_call(struct hook *hook, const struct ipc_news *news)
         return;
     }
     if (hook->conf->hook.count == 0)
-        return; /* a reload has removed it while the event was on its way */
+        return; /* a reload has removed the hook since the event was sent */
     prepare(hook, ipc_news_event_name((enum ipc_news_event)news->event), &hook->conf->hook);
     ipc_text_set(hook->vip, sizeof(hook->vip), may_move ? news->vip : "");
     error = start_hook(hook, news);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * hook: calls the program of the configuration for each event, one call at a time, each within its
- * timeout. Its end is logged, and reported if the call may have had to move addresses.
+ * Runs the hook and the notify scripts, one call at a time and with a timeout. Every result is
+ * logged. It is also reported to the engine if the call may have had to move addresses.
  */
 #ifndef CHECKER_HOOK_H
 #define CHECKER_HOOK_H
@@ -15,35 +15,34 @@
 struct spawn;
 
 enum hook_state {
-    HOOK_FREE,  /* for the next call */
-    HOOK_RUNS,  /* a call does */
-    HOOK_HANGS, /* too many calls that were killed have not ended */
+    HOOK_FREE,  /* ready for the next call */
+    HOOK_RUNS,  /* a call is in progress */
+    HOOK_HANGS, /* too many killed calls have not exited */
 };
 
 struct hook {
     uv_loop_t *loop;
-    const struct conf *conf; /* of the next call */
+    const struct conf *conf; /* applies from the next call */
     const char *node;        /* this node's name */
     uv_timer_t limit;
-    struct spawn *spawn;         /* the call that runs */
-    const char *event;           /* what it is for */
-    char program[PATH_MAX];      /* it may be another one than that of `conf` */
-    char vip[CONF_NAME_MAX + 1]; /* whose addresses the call may move; empty: none */
+    struct spawn *spawn;         /* the current call */
+    const char *event;           /* name of the event that it handles */
+    char program[PATH_MAX];      /* copied, because a reload may replace `conf` */
+    char vip[CONF_NAME_MAX + 1]; /* the VIP whose addresses the call may move, or empty */
     uint64_t timeout_ms;
-    unsigned lingering;         /* see struct spawn_plan */
-    void (*changed)(void *arg); /* hook_state(), but for hook_call() */
+    unsigned lingering;         /* killed programs that have not exited yet */
+    void (*changed)(void *arg); /* hook_state() has changed, other than in hook_call() */
     void (*ended)(void *arg, const struct ipc_hook_result *result);
     void *arg;
 };
 
-/* loop, changed, ended and arg are set; conf and node too before the first call. */
+/* The caller sets loop, changed, ended and arg first, and conf and node before hook_call(). */
 void hook_open(struct hook *hook);
-/* Ends what runs. `hook` must live until the loop has run once more. */
+/* Kills the current call. `hook` must stay valid until the loop has run once more. */
 void hook_close(struct hook *hook);
 
 enum hook_state hook_state(const struct hook *hook);
-/* Calls it for this event. The hook must be free; it is free afterwards if there is none, or it
- * cannot be started. */
+/* Starts the call for an event. The state must be HOOK_FREE, and stays so if nothing is started. */
 void hook_call(struct hook *hook, const struct ipc_news *news);
 
 #endif

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * vipgossip-checker: started by vipgossipd, with the descriptors that ipc/checker.h names.
+ * vipgossip-checker is started by vipgossipd, with the descriptors listed in ipc/checker.h.
  */
 #include "checker/checker.h"
 #include "log/log.h"
@@ -12,7 +12,7 @@
 
 #define EXIT_USAGE 2
 
-/* A SOCK_SEQPACKET socket and a sealed file: only the parent starts it with these. */
+/* Checks for a SOCK_SEQPACKET socket and a sealed memfd, which only vipgossipd passes. */
 static bool was_started_by_parent(void)
 {
     int type = 0;
@@ -29,7 +29,7 @@ int main(void)
                                                     IPC_CHECKER_FD_GATEWAY, IPC_CHECKER_FD_ALIVE};
 
     log_open("vipgossip-checker", LOG_LEVEL_INFO);
-    (void)prctl(PR_SET_NAME, "vipgossip-checker"); /* it was started by descriptor */
+    (void)prctl(PR_SET_NAME, "vipgossip-checker"); /* lost in exec by descriptor */
     if (!was_started_by_parent()) {
         log_error("vipgossip-checker is an internal program; run vipgossipd instead");
         return EXIT_USAGE;

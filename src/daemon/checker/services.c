@@ -20,15 +20,15 @@
 
 #define SYSTEMCTL "/usr/bin/systemctl"
 
-/* systemctl's own words, the units, and NULL. */
+/* systemctl and its options, the units, and NULL. */
 #define WORDS_MAX (4 + CONF_ARGUMENTS_MAX + 1)
 
-/* One call of systemctl. */
+/* One invocation of systemctl. */
 struct job {
     bool is_start;
-    bool waits; /* systemctl ends when the job has, and not when it is queued */
+    bool waits; /* wait until systemd has finished the job, not just queued it */
     const struct conf *conf;
-    const struct conf_words *units; /* of `conf` */
+    const struct conf_words *units; /* in `conf` */
     spawn_ended *ended;
     void *arg;
 };
@@ -65,13 +65,13 @@ static bool is_here(const struct services *services, const char *vip)
     return is_listed(services, name_id(vip));
 }
 
-/* A VIP that another program has on this host is neither here nor away. */
+/* A VIP that another program holds on this host counts as neither here nor away. */
 static bool is_away(const struct services *services, const char *vip)
 {
     return is_listed(services, IPC_AWAY(name_id(vip)));
 }
 
-/* A unit of two VIPs is stopped when both are away. */
+/* A unit that several VIPs share is needed until all of them are away. */
 static bool is_needed(const struct services *services, const char *unit)
 {
     const struct ipc_checker_setup *setup = services->setup;
@@ -124,7 +124,7 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
     service->services->idle(service->services->arg);
 }
 
-/* Runs systemctl, unless no unit is left to be stopped. 0 or -errno. */
+/* Runs systemctl, unless all units to be stopped are still needed. Returns 0 or -errno. */
 static int run_systemctl(struct services *services, const struct job *job, struct spawn **ret)
 {
     const char *words[WORDS_MAX] = {SYSTEMCTL, "--no-ask-password"};
@@ -152,7 +152,7 @@ static int run_systemctl(struct services *services, const struct job *job, struc
     return access(SYSTEMCTL, X_OK) < 0 ? -ENOENT : spawn_start(services->loop, &plan, ret);
 }
 
-/* systemd goes on with what it has begun, until another order replaces it. */
+/* Killing systemctl does not cancel its job: systemd continues until another job replaces it. */
 static void kill_systemctl(struct service *service)
 {
     spawn_kill(service->spawn);
@@ -183,7 +183,7 @@ static void run(struct service *service)
     else if (error < 0)
         fail(service, strerror(-error));
     else if (service->spawn == NULL)
-        service->may_run = false; /* its units go on for other VIPs */
+        service->may_run = false; /* other VIPs still need all of its units */
 }
 
 static void on_retry(uv_timer_t *timer)
@@ -247,8 +247,8 @@ static bool waits_for_group(const struct services *services, const struct conf_v
     return false;
 }
 
-/* A unit of two VIPs is stopped on behalf of the one that goes last. A checker that has just
- * replaced another one may not have ordered the stop yet. */
+/* Returns true if a unit of the VIP has yet to stop. A shared unit is stopped on behalf of the last
+ * VIP to leave, and a restarted checker may not have requested the stop yet. */
 static bool is_pending(const struct services *services, const struct conf_vip *section)
 {
     const struct conf *conf = &services->setup->conf;
@@ -283,7 +283,7 @@ uint32_t services_pending(const struct services *services)
     return pending;
 }
 
-/* Their order counts, as it does for systemctl. */
+/* Hashes the VIP's list of units. Their order matters, as it does to systemctl. */
 static uint32_t units_of(const struct conf *conf, const struct conf_vip *vip)
 {
     uint32_t hash = vip->services.count;
@@ -293,7 +293,7 @@ static uint32_t units_of(const struct conf *conf, const struct conf_vip *vip)
     return hash;
 }
 
-/* The entry of that VIP, a new one, or NULL: the first time there is none. */
+/* Returns the VIP's entry, else an unused one, else NULL. */
 static struct service *entry_of(struct services *services, const char *vip)
 {
     struct service *free = NULL;
@@ -322,8 +322,8 @@ static void on_former_ended(void *arg, enum spawn_end end, int number, const cha
         warn_of_former(line);
 }
 
-/* Stops the units that the VIP had before a reload, unless they are still needed. Nobody keeps the
- * process: no later order is to end it. */
+/* Stops the units that the VIP had before a reload, unless they are still needed. The process is
+ * deliberately not tracked, so that no later job kills it. */
 static void stop_former(struct services *services, const struct conf *former,
                         const struct conf_vip *section)
 {
@@ -335,7 +335,7 @@ static void stop_former(struct services *services, const struct conf *former,
         warn_of_former(strerror(-error));
 }
 
-/* Forgets a VIP that has other units now, or none, or whose units are another program's. */
+/* Drops the entry of a VIP whose units have changed, or that another program now holds. */
 static void review(struct services *services, const struct conf *former, struct service *service)
 {
     const struct ipc_checker_setup *setup = services->setup;
@@ -368,9 +368,9 @@ static void follow(struct services *services, const struct conf_vip *section)
     run(service);
 }
 
-/* The keeper switches to a new configuration before this process gets it. Until then only what it
- * says of the VIPs of the present one counts: a VIP that has lost its units would be forgotten
- * before they are stopped. */
+/* The keeper switches to a new configuration before the checker does. Until both agree, only the
+ * entries for VIPs of the current configuration are taken. Otherwise a VIP that has lost its units
+ * would be forgotten before they are stopped. */
 void services_note(struct services *services, const struct ipc_held *held)
 {
     const struct ipc_checker_setup *setup = services->setup;

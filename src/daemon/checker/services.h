@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MIT
 /*
- * services: systemd units that run where a VIP is. They are started when the address is about to
- * come, and stopped once it has gone, by systemctl(1) as the daemon's user: systemd asks polkit
- * whether that one may. The VIP never waits for a start. In mode quorum the next holder waits for
- * the stop, see services_pending().
+ * Runs systemd units on the node that holds a VIP. They are started just before the address is
+ * added and stopped after it is removed. systemctl runs as the daemon's user, so polkit must allow
+ * it. A VIP never waits for a start, but in mode quorum the next holder waits for the stop.
  *
- * What cannot be started is tried again while the VIP is here. A unit that has ended by itself is
- * left to systemd (Restart=).
+ * A failed start is retried while this node holds the VIP. A unit that exits on its own is left to
+ * systemd (Restart=).
  */
 #ifndef CHECKER_SERVICES_H
 #define CHECKER_SERVICES_H
@@ -18,49 +17,49 @@
 
 struct spawn;
 
-/* Of one VIP. */
+/* The units of one VIP. */
 struct service {
-    char vip[CONF_NAME_MAX + 1]; /* empty: there is none here */
+    char vip[CONF_NAME_MAX + 1]; /* empty if the entry is unused */
     struct services *services;
-    bool wanted;    /* the VIP is here */
-    uint32_t units; /* hash of their names, when they were ordered last */
-    bool failed;    /* the last start */
-    bool may_run;   /* a start was ordered and has not failed, and no stop has succeeded since */
-    unsigned quick_retries; /* of the stop, since the last start */
-    struct spawn *spawn;    /* systemctl */
+    bool wanted;    /* this node holds the VIP */
+    uint32_t units; /* hash of the unit names at the last start or stop */
+    bool failed;    /* the last start or stop failed */
+    bool may_run;   /* a start was requested and has not failed; no stop has succeeded since */
+    unsigned quick_retries; /* retries of a failed stop since the last start */
+    struct spawn *spawn;    /* the running systemctl, or NULL */
 };
 
 struct services {
     uv_loop_t *loop;
     void (*report)(void *arg, const struct ipc_service *service);
-    void (*idle)(void *arg); /* nothing runs any more */
+    void (*idle)(void *arg); /* called when a systemctl has exited */
     void *arg;
-    const struct ipc_checker_setup *setup; /* NULL: none yet */
-    struct ipc_held held;                  /* as far as it fits that setup */
-    struct ipc_held newest;                /* as the keeper has sent it */
+    const struct ipc_checker_setup *setup; /* NULL until services_take() */
+    struct ipc_held held;                  /* the part of `newest` that applies to `setup` */
+    struct ipc_held newest;                /* the keeper's last message */
     uv_timer_t retry;
-    unsigned lingering; /* see struct spawn_plan */
+    unsigned lingering; /* killed programs that have not exited yet */
     struct service all[CONF_VIPS_MAX];
 };
 
-/* loop, report, idle and arg are set. */
+/* The caller sets loop, report, idle and arg first. */
 void services_open(struct services *services);
-/* Lets go of what runs: systemd goes on. `services` must live until the loop has run once more. */
+/* Leaves running jobs to systemd. `services` must stay valid until the loop has run once more. */
 void services_close(struct services *services);
 
-/* Notes which VIPs are here; services_take() acts on it. */
+/* Records which VIPs this node holds. services_take() acts on the change. */
 void services_note(struct services *services, const struct ipc_held *held);
 
-/* Starts and stops what follows from the VIPs that are here, and stops the units that
- * a reload has taken from them. `setup` must live until another one is taken. */
+/* Starts and stops units according to the VIPs that this node holds, and stops units that a reload
+ * has removed. `setup` must stay valid until the next call has returned. */
 void services_take(struct services *services, const struct ipc_checker_setup *setup);
 
-/* Bit per VIP that is away and whose stop is waited for: one of its units is still stopping, or
- * has run and could not be stopped. */
+/* Returns a bit for each released VIP whose next holder must still wait, because one of its units
+ * is stopping or could not be stopped. */
 uint32_t services_pending(const struct services *services);
 
-/* Is nothing to be waited for at the end of the daemon? With `settled` the last VIP has gone. A
- * start that runs is left to systemd. */
+/* Returns true if a shutdown need not wait for any unit. `settled` means that no more VIPs will be
+ * released. A start in progress is left to systemd. */
 bool services_are_done(const struct services *services, bool settled);
 
 #endif

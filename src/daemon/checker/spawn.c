@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * Between the checker and each program stands a subreaper process (PR_SET_CHILD_SUBREAPER). It
- * inherits the program's orphans, whatever session or group they have moved to, so none escapes
- * being killed. It reaps them all and then exits the way the program did.
+ * Each program runs under its own subreaper process (PR_SET_CHILD_SUBREAPER). The subreaper
+ * inherits the program's orphans, even from other sessions or process groups, so none can escape
+ * being killed. It reaps them all and then exits with the program's status.
  *
  * The subreaper is a fork of the checker, which has threads (libuv, libcurl), so it may call only
  * async-signal-safe functions.
@@ -28,7 +28,7 @@
 #include <unistd.h>
 
 #define SUBREAPER_SIGNAL SIGUSR1 /* kills the program and its descendants */
-#define EXIT_NOT_STARTED 127     /* as shells have it */
+#define EXIT_NOT_STARTED 127     /* the shell's convention */
 
 /* --- the subreaper --- */
 
@@ -58,7 +58,7 @@ static _Noreturn void become_program(const struct subreaper *subreaper, pid_t pa
             _exit(plan->work(plan->work_arg));
         }
         (void)close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);
-        /* execve() changes neither list, whatever its type says. */
+        /* execve() does not modify the lists, despite its prototype. */
         (void)execve(plan->arguments[0], (char *const *)(uintptr_t)plan->arguments,
                      (char *const *)(uintptr_t)plan->environment);
     }
@@ -68,8 +68,8 @@ static _Noreturn void become_program(const struct subreaper *subreaper, pid_t pa
     _exit(EXIT_NOT_STARTED);
 }
 
-/* Kills every child in the kernel's list, numbers with a blank behind each; none where there is no
- * list. All in one round: a program that forks in a loop would outrun one at a time. */
+/* Kills every child in the /proc `children` file, a list of space-terminated PIDs. All are killed
+ * in one pass, because a program that forks in a loop would outrun anything slower. */
 static void kill_children(int children)
 {
     char text[4096];
@@ -94,11 +94,11 @@ static void kill_children(int children)
 struct family {
     pid_t program;
     bool is_reaped;
-    int wait_status; /* it ended; of waitpid() */
-    int children;    /* the kernel's list of them, -1: there is none */
+    int wait_status; /* the program's, from waitpid() */
+    int children;    /* descriptor of the /proc `children` file, or -1 */
 };
 
-/* Collects one child. False: there is none, or none that has ended with WNOHANG. */
+/* Reaps one child. Returns false if there is none or, with WNOHANG, if none has exited. */
 static bool reap(struct family *family, int flags)
 {
     int status = 0;
@@ -112,9 +112,9 @@ static bool reap(struct family *family, int flags)
 }
 
 /*
- * Kills and collects until no child is left. First the group, which is one call for most of them.
- * Then, in rounds, processes that have left the group: orphans of a dead one become children of
- * this process. If the kernel lists no children, those are out of reach.
+ * Kills and reaps until no child is left. Killing the process group gets most of them. Those that
+ * left the group become our children as their parents die, and are killed in later rounds. They
+ * cannot be found on a kernel without the `children` file.
  */
 static void kill_all(struct family *family)
 {
@@ -123,7 +123,7 @@ static void kill_all(struct family *family)
     while (has_children) {
         (void)kill(-family->program, SIGKILL);
         if (!family->is_reaped)
-            (void)kill(family->program, SIGKILL); /* it may not have made its group yet */
+            (void)kill(family->program, SIGKILL); /* it may not have called setsid() yet */
         kill_children(family->children);
         has_children = reap(family, family->children < 0 && family->is_reaped ? WNOHANG : 0);
         while (has_children && reap(family, WNOHANG)) {
@@ -131,7 +131,7 @@ static void kill_all(struct family *family)
     }
 }
 
-/* Waits for the program's end, or for the signal to end it. */
+/* Waits until the program exits or SUBREAPER_SIGNAL arrives. */
 static void wait_for_program(struct family *family)
 {
     sigset_t awaited;
@@ -147,7 +147,7 @@ static void wait_for_program(struct family *family)
     }
 }
 
-/* So that who waits for the subreaper learns how the program ended. */
+/* Exits with the program's exit code or signal, to pass its status on to the checker. */
 static _Noreturn void exit_like(int wait_status)
 {
     sigset_t none;
@@ -190,23 +190,23 @@ static _Noreturn void subreaper_run(const struct subreaper *subreaper, pid_t par
 /* --- in the checker --- */
 
 struct spawn {
-    uv_poll_t end;    /* its pidfd */
-    uv_poll_t output; /* our end of its pipe */
+    uv_poll_t end;    /* watches the subreaper's pidfd */
+    uv_poll_t output; /* watches the read end of the output pipe */
     int end_fd;
     int output_fd;
     unsigned open_handles;
-    pid_t pid;      /* of the subreaper */
-    bool is_killed; /* nobody wants to know any more */
+    pid_t pid;      /* the subreaper */
+    bool is_killed; /* `ended` must not be called any more */
     unsigned *lingering;
     size_t printed;
-    size_t length; /* of `line` */
+    size_t length;
     bool line_is_whole;
     char line[2 * IPC_DETAIL_MAX]; /* with room for a secret that straddles the limit */
     spawn_ended *ended;
     void *arg;
 };
 
-/* Input is a file in memory, so a program that does not read it blocks nothing. */
+/* Puts the input in a memfd rather than a pipe, so nothing blocks if the program never reads it. */
 static int open_input(const char *text)
 {
     const size_t length = text != NULL ? strlen(text) : 0;
@@ -234,8 +234,8 @@ static void on_closed(uv_handle_t *handle)
     free(spawn);
 }
 
-/* Does not wait for the end: a program that hangs in the kernel, on a file system that does not
- * answer say, ends when the kernel lets it. */
+/* Kills the program without waiting for it: a process that is stuck in the kernel, for example on a
+ * dead file system, can take any time to exit. */
 static void give_up(struct spawn *spawn)
 {
     spawn->is_killed = true;
@@ -254,7 +254,7 @@ static void keep_line(struct spawn *spawn, const char *bytes, size_t count)
     }
 }
 
-/* Reads what is there. False: it has printed too much. */
+/* Reads the pending output. Returns false if the program has printed too much. */
 static bool read_output(struct spawn *spawn)
 {
     char bytes[4096];
@@ -307,7 +307,6 @@ static void on_end(uv_poll_t *handle, int status, int events)
         report(spawn, SPAWN_SIGNALED, WTERMSIG(wait_status));
     else
         report(spawn, SPAWN_EXITED, WEXITSTATUS(wait_status));
-    /* `spawn` is freed in a later turn of the loop. */
     uv_close((uv_handle_t *)&spawn->end, on_closed);
     uv_close((uv_handle_t *)&spawn->output, on_closed);
 }
@@ -414,7 +413,8 @@ static int fail(const char *why)
     return SCRIPT_NOT_RUN;
 }
 
-/* Runs in a fork of a program with threads, so it calls only async-signal-safe functions. */
+/* Has vipgossip-scripts run the request, and returns the program's exit code. This runs in a fork
+ * of a threaded process, so it may call only async-signal-safe functions. */
 static int stand_in(const void *request)
 {
     static const struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = SCRIPT_SOCKET};

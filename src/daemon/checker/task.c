@@ -13,11 +13,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* libuv runs its timers before it reads. A process that was not scheduled for a while sees the
- * timeout before an answer that came in time. So it looks once more. */
+/* libuv runs timers before it polls, so after a stall a timeout would beat a reply that arrived in
+ * time. A run therefore gets one more poll before it times out. */
 #define LAST_POLL_MS 1
 
-/* Between two looks at a check that has passed, but not often enough since the start. */
+/* The longest interval of a check that passes, but has not yet reached `rise` since startup. */
 #define RISING_NS (1000 * NS_PER_MS)
 
 static const struct task_kind *const kinds[CONF_CHECK_KIND_COUNT] = {
@@ -45,8 +45,8 @@ static void start_in(struct task *task, uint64_t wait_ms)
     (void)uv_timer_start(&task->due, on_due, wait_ms, 0);
 }
 
-/* From one start to the next. While a check rises, the node waits for it and claims nothing, so
- * until then it runs at least each second [SPEC R55]. */
+/* Returns the time between two runs. The node claims no VIP until its checks have first risen, so a
+ * rising check runs at least once a second [SPEC R55]. */
 static uint64_t interval_ns(const struct task *task)
 {
     const uint64_t interval_ns = task->check->interval_ns;
@@ -55,7 +55,7 @@ static uint64_t interval_ns(const struct task *task)
     return rises && interval_ns > RISING_NS ? RISING_NS : interval_ns;
 }
 
-/* One interval after the last start. */
+/* Schedules the next run one interval after the start of the last one. */
 static void wait_for_next(struct task *task)
 {
     const uint64_t past_ns = uv_hrtime() - task->started_ns;
@@ -188,7 +188,6 @@ static void on_closed(uv_handle_t *timer)
     task->open_timers--;
 }
 
-/* Gives up what runs, and starts nothing more. */
 static void task_end(struct task *task)
 {
     if (task->running && task->kind->stop != NULL)
@@ -200,9 +199,7 @@ static void task_end(struct task *task)
     uv_close((uv_handle_t *)&task->limit, on_closed);
 }
 
-/* --- all tasks --- */
-
-/* The task that runs the same check already, which is taken out of `running`; or NULL. */
+/* Removes and returns the task that already runs this check, or returns NULL. */
 static struct task *take_out(struct tasks *tasks, const struct conf *conf, unsigned check)
 {
     struct conf_reload reload = {.after = conf};
@@ -252,7 +249,6 @@ void tasks_end(struct tasks *tasks)
     }
 }
 
-/* What a task uses of its surroundings. */
 static void configure(const struct tasks *tasks, struct task *task,
                       const struct ipc_checker_setup *setup, unsigned check)
 {
@@ -282,7 +278,7 @@ int tasks_take(struct tasks *tasks, const struct ipc_checker_setup *setup)
         struct task *task;
 
         if (check->kind == CONF_CHECK_NONE)
-            continue; /* an empty slot, after a reload */
+            continue; /* a reload can leave empty slots */
         task = unchanged[i] != NULL ? unchanged[i] : task_new(tasks->loop, kinds[check->kind]);
         tasks->running[i] = task;
         if (task == NULL) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * task: one check, again and again. It is started when it is due, at once at first; a kind of check
- * says how, and calls task_done() exactly once for each start that was not given up. A start that
- * takes longer than the timeout is given up and has failed, unless the kind has said otherwise.
+ * Runs each check periodically. For every run, the check's kind calls task_done() exactly once,
+ * unless the run is stopped first. A run that exceeds its timeout is stopped and counts as failed,
+ * unless the kind has set another result with task_expect().
  */
 #ifndef CHECKER_TASK_H
 #define CHECKER_TASK_H
@@ -18,7 +18,7 @@ struct task;
 
 /* A kind of check. Only `start` is required. */
 struct task_kind {
-    size_t state_size; /* of `task->state`, which starts out zeroed */
+    size_t state_size; /* size of `task->state`, which starts out zeroed */
     /* Called before the first run and after each reload, which invalidates pointers into `conf`. */
     void (*configure)(struct task *task);
     void (*start)(struct task *task);
@@ -30,7 +30,7 @@ struct task_kind {
 
 struct task {
     uv_loop_t *loop;
-    const struct conf *conf; /* all of it, for conf_word() */
+    const struct conf *conf; /* for conf_word() */
     const struct conf_check *check;
     const char *node; /* this node's name */
     struct fetcher *fetcher;
@@ -40,78 +40,74 @@ struct task {
     uv_timer_t limit;
     unsigned open_timers;
     bool running;
-    bool late;           /* the timeout is over; what has come meanwhile is still looked at */
-    bool has_risen;      /* it has passed `rise` times in a row */
-    unsigned passed;     /* times in a row, before that */
-    uint64_t started_ns; /* uv_hrtime() */
-    void *run;           /* of the kind, while it runs */
-    void *state;         /* of the kind, from one run to the next */
-    unsigned lingering;  /* exec: see struct spawn_plan */
+    bool late;           /* the timeout has expired, and the run gets one last poll */
+    bool has_risen;      /* the check has passed `rise` times in a row since startup */
+    unsigned passed;     /* consecutive passes, counted until `has_risen` */
+    uint64_t started_ns; /* start of the last run, by uv_hrtime() */
+    void *run;           /* the kind's data for the current run */
+    void *state;         /* the kind's data that persists between runs */
+    unsigned lingering;  /* killed programs that have not exited yet */
     struct {
-        uint16_t outcome;            /* enum ipc_outcome */
-        char detail[IPC_DETAIL_MAX]; /* empty: it has failed, as every kind says it */
-    } timeout_result;                /* what it means that the running start takes too long */
+        uint16_t outcome; /* enum ipc_outcome */
+        char detail[IPC_DETAIL_MAX];
+    } timeout_result; /* reported if the current run times out */
     void (*report)(void *arg, const struct ipc_result *result);
     void (*report_swarm)(void *arg,
-                         const struct ipc_swarm *swarm); /* docker; NULL: another one does */
+                         const struct ipc_swarm *swarm); /* NULL if another check reports it */
     void *arg;
-    struct task *next; /* of those that have ended */
+    struct task *next; /* in the list of ended tasks */
 };
 
 /* Returns the first word of the check's target: a URL, an address, a name or a path. */
 const char *task_target(const struct task *task);
 uint64_t task_timeout_ms(const struct task *task);
 
-/* Starts a run now, unless one is under way. */
+/* Starts a run now, unless one is in progress. */
 void task_run_now(struct task *task);
 /* After task_done(): starts the next run in `wait_ns`, unless it is due sooner. */
 void task_run_within(struct task *task, uint64_t wait_ns);
 
-/* The outcome of the running start. `detail` is for people. */
+/* Ends the current run and reports its result. `detail` is shown to the operator. */
 void task_done(struct task *task, enum ipc_outcome outcome, const char *detail, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Reports a result that no run has found; one that is under way goes on. */
+/* Reports a result without ending the current run, if there is one. */
 void task_report(struct task *task, enum ipc_outcome outcome, const char *detail);
 
-/* The result if the rest of the running start takes too long. Valid until the next start. */
+/* Sets the result to report if the current run times out. */
 void task_expect(struct task *task, enum ipc_outcome outcome, const char *detail, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Of a Unix socket, for task_done(): the doctor knows these words, and what to type. */
+/* The detail for EACCES on a Unix socket. `vipgossip doctor` looks for this text. */
 #define TASK_DENIED "permission denied on %s: run 'vipgossip doctor'"
 
-/* Each in the file of its name. */
 extern const struct task_kind check_container, check_dns, check_docker, check_exec, check_gateway,
     check_http, check_interface, check_process, check_tcp;
-
-/* --- all tasks --- */
 
 struct tasks {
     uv_loop_t *loop;
     struct fetcher *fetcher;
-    int gateway; /* socket */
+    int gateway; /* socket to the gateway process */
     void (*report)(void *arg, const struct ipc_result *result);
     void (*report_swarm)(void *arg, const struct ipc_swarm *swarm);
     void *arg;
-    struct task *running[CONF_CHECKS_MAX]; /* as the checks of the configuration */
-    struct task *ended;                    /* a list: something may still refer to them */
+    struct task *running[CONF_CHECKS_MAX]; /* indexed like `conf.checks` */
+    struct task *ended;                    /* list of tasks that are waiting to be freed */
 };
 
-/* Ends the tasks of checks that are not in `setup`, and begins those of new ones. `setup` must live
- * until the next one is taken, and the former one until this returns. 0 or -ENOMEM: some of the
- * checks do not run. */
+/* Ends the tasks of removed checks and starts those of new ones. `setup` must stay valid until the
+ * next call has returned. Returns 0, or -ENOMEM if some checks could not be started. */
 int tasks_take(struct tasks *tasks, const struct ipc_checker_setup *setup);
 
-/* The gateway process has something to say about a gateway. */
+/* Passes a reply from the gateway process to the gateway checks. */
 void tasks_hear(struct tasks *tasks, const struct ipc_neighbour *answer);
 
-/* Starts the check of that name now, unless it is running. */
+/* Runs the named check now, unless a run is in progress. */
 void tasks_run_now(struct tasks *tasks, const char *name);
 
 void tasks_end(struct tasks *tasks);
-/* Frees the memory of those that have ended, and to which nothing refers any more: all of them once
- * the loop has nothing left to do. */
+/* Frees the ended tasks that are no longer in use. Once the loop has drained, that is all of
+ * them. */
 void tasks_free(struct tasks *tasks);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * The daemon is asked when somebody asks here. Until it has answered, the request is put aside, and
- * libmicrohttpd calls answer_request() for it anew.
+ * Answers HTTP requests. A request that needs data from the daemon is suspended until the daemon
+ * replies, and libmicrohttpd then calls answer_request() for it again.
  */
 #include "server.h"
 
@@ -17,7 +17,7 @@
 #define HASH_TEXT \
     sodium_base64_ENCODED_LEN(crypto_hash_sha256_BYTES, sodium_base64_VARIANT_ORIGINAL)
 
-/* The hash of what stands between the tags, as the policy wants it. */
+/* Hashes the text between two tags for the Content-Security-Policy. */
 static void hash_between(const char *open, const char *close, char text[static HASH_TEXT])
 {
     const unsigned char *end = page_bytes + page_length;
@@ -36,10 +36,8 @@ static void hash_between(const char *open, const char *close, char text[static H
     (void)sodium_bin2base64(text, HASH_TEXT, hash, sizeof(hash), sodium_base64_VARIANT_ORIGINAL);
 }
 
-/*
- * The Content-Security-Policy: this script and this style by their hashes, questions to this
- * server, and nothing else. `size` is at least PAGE_POLICY_MAX.
- */
+/* Writes a Content-Security-Policy that allows only the page's own script and style, and requests
+ * to this server. */
 static void page_policy(char *policy, size_t size)
 {
     char script[HASH_TEXT];
@@ -60,11 +58,11 @@ static void page_policy(char *policy, size_t size)
 #define EVENT_BYTES_MAX (UPSTREAM_EVENT_BYTES + 16)
 #define BEFORE          "data: "
 #define AFTER           "\n\n"
-/* A comment: browsers say "open" when something has come, and a connection that is gone is seen
- * when something is sent. After its end a browser comes back in a second. */
+/* An SSE comment. Browsers report a stream as open only once data arrives, and a dead connection is
+ * noticed only on a write. "retry" makes a browser reconnect after one second. */
 #define KEEPALIVE "retry: 1000\n:\n\n"
 
-/* Copies as much of the guest's next line as fits. */
+/* Copies as much of the client's next event as fits. */
 static void copy_event(struct http_client *client, size_t *used, char *buffer, size_t size)
 {
     char text[EVENT_BYTES_MAX];
@@ -90,7 +88,7 @@ static ssize_t read_events(void *arg, uint64_t position, char *buffer, size_t si
     size_t used = 0;
 
     (void)position;
-    /* One that reads too slowly may begin anew. */
+    /* A client that has fallen behind the ring buffer must reconnect. */
     if (client->is_closing || client->event < upstream_first_event(upstream))
         return MHD_CONTENT_READER_END_OF_STREAM;
     if (client->offset == 0 && now_ms - client->written_ms >= KEEPALIVE_MS) {
@@ -106,11 +104,11 @@ static ssize_t read_events(void *arg, uint64_t position, char *buffer, size_t si
     return (ssize_t)used;
 }
 
-/* From the oldest event that is kept, and then each new one, until the guest goes. */
+/* Streams all buffered events, then each new one until the client disconnects. */
 static struct MHD_Response *stream_events(struct http_client *client)
 {
     client->follows = true;
-    client->written_ms = uv_now(client->server->loop) - KEEPALIVE_MS; /* the first is due */
+    client->written_ms = uv_now(client->server->loop) - KEEPALIVE_MS; /* send one at once */
     client->event = upstream_first_event(&client->server->upstream);
     return MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, BLOCK_BYTES, read_events, client,
                                              NULL);
@@ -126,7 +124,7 @@ static const char *const metrics_types[] = {
     [METRICS_PROMETHEUS] = "text/plain; version=0.0.4; charset=utf-8",
 };
 
-/* Takes the response, which may be NULL without memory: then the connection ends. */
+/* Queues and releases the response. NULL (out of memory) closes the connection. */
 static enum MHD_Result send_response(struct http_client *client, unsigned code, const char *type,
                                      struct MHD_Response *response)
 {
@@ -135,7 +133,7 @@ static enum MHD_Result send_response(struct http_client *client, unsigned code, 
         {"Cache-Control", "no-store"},
         {"X-Content-Type-Options", "nosniff"},
         {"Referrer-Policy", "no-referrer"},
-        {"X-Accel-Buffering", "no"}, /* nginx passes events on as they come */
+        {"X-Accel-Buffering", "no"}, /* stops nginx from buffering events */
         {"Cross-Origin-Resource-Policy", "same-origin"},
     };
     enum MHD_Result result;
@@ -153,7 +151,7 @@ static enum MHD_Result send_response(struct http_client *client, unsigned code, 
     return result;
 }
 
-/* `text` was made by malloc() and is free()d when it is sent. */
+/* Takes ownership of `text`, which must come from malloc(). */
 static enum MHD_Result send_text(struct http_client *client, unsigned code, const char *type,
                                  char *text)
 {
@@ -207,7 +205,8 @@ static enum MHD_Result answer_page(struct http_client *client)
     return send_response(client, MHD_HTTP_OK, "text/html; charset=utf-8", response);
 }
 
-/* As `vipgossip status --json`; without a daemon the status is "unknown", and why. */
+/* Replies like `vipgossip status --json`. Without a daemon, the status is "unknown" with a
+ * reason. */
 static enum MHD_Result answer_status(struct http_client *client)
 {
     struct upstream *upstream = &client->server->upstream;
@@ -329,7 +328,7 @@ enum MHD_Result answer_request(void *server, struct MHD_Connection *connection, 
     (void)upload_size;
     if (client == NULL)
         return MHD_NO;
-    if (*context == NULL) { /* the headers have come; with the next call, the whole request */
+    if (*context == NULL) { /* first call, with only the headers; the next has the whole request */
         *context = client;
         client->requested_ms = uv_now(client->server->loop);
         return refuse_if_invalid(client, method);

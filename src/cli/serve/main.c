@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * vipgossip-serve LISTEN SOCKET: what `vipgossip serve` becomes. A program of its own, so that
- * nothing else of vipgossip links a web server.
+ * `vipgossip serve` executes this as `vipgossip-serve LISTEN SOCKET HOSTS`. It is a separate
+ * program so that no other part of vipgossip links a web server.
  */
 #include "server.h"
 
@@ -27,16 +27,14 @@
 
 #define NICE 10
 
-/*
- * What somebody who has broken into the server could still do: answer its guests, and talk to Unix
- * sockets that its user may talk to. The control socket is one of these.
- */
+/* The system calls allowed in the sandbox. A compromised server could only answer its clients and
+ * connect to the Unix sockets that its user may access, such as the control socket. */
 static const struct sandbox_call calls[] = {
-    /* the daemon */
+    /* connections to the daemon */
     {SCMP_SYS(socket),
      {{0, SANDBOX_WHOLE, AF_UNIX}, {1, SANDBOX_SOCKET_TYPE, SOCK_STREAM}, {2, SANDBOX_WHOLE, 0}}},
     {SCMP_SYS(connect), {{2, SANDBOX_WHOLE, sizeof(struct sockaddr_un)}}},
-    /* the guests */
+    /* HTTP clients */
     {SCMP_SYS(accept), {{0}}},
     {SCMP_SYS(accept4), {{0}}},
     {SCMP_SYS(getsockname), {{0}}},
@@ -49,7 +47,7 @@ static const struct sandbox_call calls[] = {
     {SCMP_SYS(send), {{0}}},
     {SCMP_SYS(sendto), {{0}}},
     {SCMP_SYS(sendmsg), {{0}}},
-    /* the loop, and that of libmicrohttpd */
+    /* the event loops of libuv and libmicrohttpd */
     {SCMP_SYS(epoll_ctl), {{0}}},
     {SCMP_SYS(epoll_wait), {{0}}},
     {SCMP_SYS(epoll_pwait), {{0}}},
@@ -59,7 +57,7 @@ static const struct sandbox_call calls[] = {
     {SCMP_SYS(ioctl), {{1, SANDBOX_WHOLE, FIONREAD}}},
 };
 
-/* access() asks for the real user. A socket that is not there yet is no reason against it. */
+/* Switches the real IDs temporarily, as access() uses those. A missing socket may appear later. */
 static bool may_connect(const struct privilege_user *user, const char *socket)
 {
     bool may = false;
@@ -73,8 +71,8 @@ static bool may_connect(const struct privilege_user *user, const char *socket)
     return may;
 }
 
-/* Less of the processor than the daemon gets, no capability, and the daemon's user if this process
- * is root and that user may ask at the path `socket`. 0 or -errno. */
+/* Lowers the CPU priority and drops all capabilities. Root also switches to the daemon's user, if
+ * that user may connect to `socket`. Returns 0 or -errno. */
 static int confine_user(const char *socket)
 {
     struct privilege_user user = privilege_find_user();
@@ -84,7 +82,7 @@ static int confine_user(const char *socket)
     return privilege_drop_engine(&user);
 }
 
-/* No file, and a list of system calls. 0 or -errno. */
+/* Denies all file access and installs the system call filter. Returns 0 or -errno. */
 static int confine_server(void)
 {
     const struct sandbox_list list = {calls, sizeof(calls) / sizeof(calls[0])};
@@ -103,7 +101,7 @@ static void on_signal(uv_poll_t *poll, int status, int events)
     uv_stop(poll->loop);
 }
 
-/* Read from a descriptor: the sandbox allows no handler. */
+/* Uses a signalfd, because the sandbox does not allow signal handlers. */
 static int watch_signals(uv_loop_t *loop, uv_poll_t *poll)
 {
     sigset_t signals;
@@ -147,7 +145,7 @@ static int run(uv_loop_t *loop, int fd, const char *socket, const struct request
 static int serve(int fd, const char *socket, const struct request_names *names)
 {
     uv_loop_t loop;
-    int error = sandbox_refuse_rings(); /* libuv makes one with the loop where it can */
+    int error = sandbox_refuse_rings(); /* libuv would set up io_uring with the loop */
     int code;
 
     if (error == 0 || error == -ENOSYS)

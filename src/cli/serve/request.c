@@ -52,7 +52,7 @@ static bool names_host(const char *name, const char *host)
     return strcspn(name, ".") == strlen(host) && strncasecmp(name, host, strlen(host)) == 0;
 }
 
-/* The fully qualified name usually stands only in /etc/hosts, where `hostname -f` finds it. */
+/* The fully qualified name is usually only in /etc/hosts, where `hostname -f` finds it. */
 static void add_aliases(struct request_names *names, const char *host)
 {
     const struct hostent *entry;
@@ -89,7 +89,7 @@ void request_names_find(struct request_names *ret)
     res_nclose(&resolver);
 }
 
-/* How long the name or address is, without the port. */
+/* Returns the length of the name or address, without the port. */
 static size_t name_length(const char *host)
 {
     const char *end = host[0] == '[' ? strchr(host, ']') : NULL;
@@ -149,7 +149,7 @@ bool request_is_from_here(const char *origin, const char *host)
     return rest != NULL && host != NULL && strcasecmp(rest + 3, host) == 0;
 }
 
-/* The weight ("q=0.5") that a media type has in the header, from 0 to 1; -1: it is not named. */
+/* Returns the weight ("q=0.5") of a media type in the header, or -1 if it is not listed. */
 static double weight_of(const char *accept, const char *type)
 {
     while (accept[0] != '\0') {

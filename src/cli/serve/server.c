@@ -9,9 +9,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define ACCEPTS_MAX   64 /* in one turn of the loop */
+#define ACCEPTS_MAX   64 /* per loop iteration */
 #define SWEEP_MS      1000
-#define CLIENT_MEMORY ((size_t)32 * 1024) /* its headers have to fit into that */
+#define CLIENT_MEMORY ((size_t)32 * 1024) /* limits the size of the request headers */
 
 static const char too_many_clients[] = "HTTP/1.1 503 Service Unavailable\r\n"
                                        "Content-Type: text/plain; charset=utf-8\r\n"
@@ -20,7 +20,7 @@ static const char too_many_clients[] = "HTTP/1.1 503 Service Unavailable\r\n"
 
 static void on_again(uv_timer_t *timer);
 
-/* Lets libmicrohttpd work, and sees to it that it goes on when it wants to. */
+/* Runs libmicrohttpd, and schedules its next timeout. */
 static void run_http(struct server *server)
 {
     MHD_UNSIGNED_LONG_LONG wait_ms;
@@ -81,7 +81,7 @@ static void disconnect(struct http_client *client)
     client_resume(client);
 }
 
-/* A connection begins or ends, as libmicrohttpd says. */
+/* Assigns a slot to a new connection, and frees the slot of a closed one. */
 static void on_connection(void *arg, struct MHD_Connection *connection, void **context,
                           enum MHD_ConnectionNotificationCode what)
 {
@@ -91,7 +91,7 @@ static void on_connection(void *arg, struct MHD_Connection *connection, void **c
     if (what == MHD_CONNECTION_NOTIFY_STARTED) {
         client = find_slot(server);
         if (client == NULL)
-            return; /* answer_request() ends it */
+            return; /* answer_request() will close it */
         *client = (struct http_client){
             .server = server,
             .connection = connection,
@@ -107,7 +107,7 @@ static void on_connection(void *arg, struct MHD_Connection *connection, void **c
     }
 }
 
-/* The daemon has spoken, or does not: whoever waits for that goes on. */
+/* Resumes the clients that are waiting for the daemon. */
 static void on_upstream_changed(void *arg)
 {
     struct server *server = arg;
@@ -117,7 +117,7 @@ static void on_upstream_changed(void *arg)
     run_http(server);
 }
 
-/* If there is no place, takes that of the slowest one that has not even asked. */
+/* If no slot is free, evicts the client that has been sending its request for the longest. */
 static bool make_room(struct server *server)
 {
     struct http_client *slow = NULL;
@@ -139,14 +139,14 @@ static bool make_room(struct server *server)
     return find_slot(server) != NULL;
 }
 
-/* Says so, and does not wait until that is read. */
+/* Sends a 503 and closes the connection without waiting for the client. */
 static void refuse(int fd)
 {
     char rest[1024];
 
     (void)send(fd, too_many_clients, sizeof(too_many_clients) - 1, MSG_NOSIGNAL | MSG_DONTWAIT);
     (void)shutdown(fd, SHUT_WR);
-    /* What is left unread would make the kernel take the answer back. */
+    /* Closing with unread data would send a reset, which can discard the response. */
     (void)recv(fd, rest, sizeof(rest), MSG_DONTWAIT);
     (void)close(fd);
 }
@@ -173,7 +173,7 @@ static void on_arrival(uv_poll_t *poll, int status, int events)
     run_http(server);
 }
 
-/* Has the other side closed? Nobody looks at a connection that is suspended. */
+/* Checks whether the client has closed. libmicrohttpd does not watch suspended connections. */
 static bool is_gone(const struct http_client *client)
 {
     char byte;
@@ -203,7 +203,7 @@ static void on_sweep(uv_timer_t *timer)
         if (server->clients[i].connection != NULL)
             sweep_client(&server->clients[i], uv_now(server->loop));
     }
-    /* Those who follow do so over a restart of the daemon. */
+    /* Subscribe again if necessary, so that event streams survive a restart of the daemon. */
     if (client_followers(server) > 0)
         (void)upstream_follow(&server->upstream);
     run_http(server);
@@ -267,7 +267,7 @@ struct server *server_open(uv_loop_t *loop, int fd, const char *socket,
     server->http = start_http(server);
     if (server->http == NULL || watch(server) != 0) {
         log_error("cannot start the HTTP server: %s", strerror(errno));
-        return NULL; /* the program ends */
+        return NULL; /* no cleanup, as the program exits */
     }
     return server;
 }

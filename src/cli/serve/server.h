@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * server: HTTP for those who look and change nothing: the page, /status, /metrics, /events. One
- * thread; libmicrohttpd speaks HTTP, and the places for connections are here. Whoever is slow, or
- * has no place, costs neither the others nor the daemon anything.
+ * A read-only, single-threaded HTTP server for the status page, /status, /metrics and /events.
+ * libmicrohttpd handles the protocol, and this module limits the connections, so that slow or
+ * excess clients affect neither the other clients nor the daemon.
  */
 #ifndef SERVE_SERVER_H
 #define SERVE_SERVER_H
@@ -18,25 +18,25 @@
 #include <uv.h>
 
 #define CLIENTS_MAX    64
-#define FOLLOWERS_MAX  32    /* of these, so that there is always a place for a question */
-#define READ_MS_MAX    10000 /* until the request is there, whatever came of it */
-#define ANSWER_MS_MAX  60000 /* until the answer is read */
-#define EVICT_AFTER_MS 1000  /* a request that takes longer gives its place to a new one */
+#define FOLLOWERS_MAX  32    /* event streams; the other slots stay free for requests */
+#define READ_MS_MAX    10000 /* time to send a request, however steadily it trickles in */
+#define ANSWER_MS_MAX  60000 /* time to read the response */
+#define EVICT_AFTER_MS 1000  /* a slower request may lose its slot to a new client */
 #define KEEPALIVE_MS   15000
 
 struct http_client {
     struct server *server;
-    struct MHD_Connection *connection; /* NULL: the place is free */
+    struct MHD_Connection *connection; /* NULL if the slot is free */
     int fd;
     uint64_t since_ms;
-    uint64_t requested_ms; /* when its request had come */
-    bool is_answered;      /* the request has come */
-    bool is_suspended;     /* libmicrohttpd leaves it alone until guest_resume() */
+    uint64_t requested_ms; /* when the request headers arrived */
+    bool is_answered;      /* a response has been queued */
+    bool is_suspended;     /* libmicrohttpd ignores it until client_resume() */
     bool follows;
-    bool is_closing;     /* its connection has been ended */
-    uint64_t event;      /* number of the next line for it */
-    size_t offset;       /* in what is written of that */
-    uint64_t written_ms; /* when it got something last */
+    bool is_closing;     /* the socket has been shut down */
+    uint64_t event;      /* number of the next event to send */
+    size_t offset;       /* bytes of that event already sent */
+    uint64_t written_ms; /* time of the last write to the stream */
 };
 
 struct server {
@@ -45,7 +45,7 @@ struct server {
     int listener;
     uv_poll_t arrivals;
     uv_poll_t traffic;
-    uv_timer_t again; /* libmicrohttpd wants to go on without a new event */
+    uv_timer_t again; /* for libmicrohttpd's timeouts */
     uv_timer_t sweep;
     struct upstream upstream;
     struct request_names names;
@@ -55,18 +55,18 @@ struct server {
 void client_suspend(struct http_client *client);
 void client_resume(struct http_client *client);
 
-/* How many follow the events. */
+/* Returns the number of clients that stream /events. */
 unsigned client_followers(const struct server *server);
 
 /*
- * Serves on the listening socket `fd`, which is then the server's, what the daemon at the path
- * `socket` says, to requests that name one of `names`. NULL, and the reason is in the log. It
- * serves while `loop` runs.
+ * Serves the data of the daemon at `socket` while `loop` runs, to requests whose Host header
+ * matches `names`. Takes ownership of the listening socket `fd`. Logs an error and returns NULL on
+ * failure.
  */
 struct server *server_open(uv_loop_t *loop, int fd, const char *socket,
                            const struct request_names *names);
 
-/* Ends all connections. When the loop has run once more, server_free() frees the server. */
+/* Closes all connections. Run the loop once more before calling free() on the server. */
 void server_close(struct server *server);
 
 enum MHD_Result answer_request(void *server, struct MHD_Connection *connection, const char *url,

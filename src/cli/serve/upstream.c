@@ -21,15 +21,15 @@
 #define RESTART  "run 'systemctl restart vipgossipd' or restart the vipgossip container"
 #define READ_LOG "read 'journalctl -u vipgossipd' or the container's log"
 
-/* Who asks. None of it is called before ask_start() has returned. */
+/* Callbacks of an exchange. None is called before exchange_start() has returned. */
 struct exchange_listener {
-    void (*opened)(void *arg);               /* the daemon has the question; or NULL */
-    void (*value)(void *arg, json_t *value); /* the value is the listener's */
-    void (*end)(void *arg, const struct upstream_failure *why); /* the last call */
+    void (*opened)(void *arg);                                  /* the request is sent; optional */
+    void (*value)(void *arg, json_t *value);                    /* takes ownership of `value` */
+    void (*end)(void *arg, const struct upstream_failure *why); /* always the last call */
     void *arg;
 };
 
-/* Frees itself when both of its handles are closed. */
+/* A request and its replies. It frees itself once both handles are closed. */
 struct exchange {
     uv_pipe_t pipe;
     uv_timer_t timeout;
@@ -37,7 +37,7 @@ struct exchange {
     uv_write_t write;
     struct exchange_listener listener;
     const char *path;
-    unsigned handles; /* that are not closed yet */
+    unsigned handles; /* number still open */
     char line[CONTROL_REQUEST_MAX];
     char *buffer;
     size_t length;
@@ -54,7 +54,7 @@ static void on_closed(uv_handle_t *handle)
     }
 }
 
-/* Ends it without a further call. Not to be called after `end`. */
+/* Closes the exchange without any further callback. Must not be called after `end`. */
 static void exchange_stop(struct exchange *exchange)
 {
     uv_close((uv_handle_t *)&exchange->pipe, on_closed);
@@ -98,7 +98,7 @@ static void finish_unopened(struct exchange *exchange, int error)
                exchange->path);
 }
 
-/* Hands out every value that is there as a whole. False: the conversation has ended. */
+/* Passes every complete value in the buffer to the listener. */
 static void take_values(struct exchange *exchange)
 {
     struct client_error error = {.text = ""};
@@ -162,7 +162,7 @@ static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
 static void on_written(uv_write_t *request, int status)
 {
     (void)request;
-    (void)status; /* a daemon that refuses has answered already, and the end is read */
+    (void)status; /* on_read() gets the daemon's refusal or the EOF */
 }
 
 static void on_connected(uv_connect_t *request, int status)
@@ -182,10 +182,8 @@ static void on_connected(uv_connect_t *request, int status)
         exchange->listener.opened(exchange->listener.arg);
 }
 
-/*
- * Sends `request` to the socket at `path`. With `wait_ms` the whole answer has to come within that
- * time, with 0 it takes as long as it likes. NULL without memory.
- */
+/* Sends `request` to the socket at `path`. The exchange times out after `wait_ms`, or never if that
+ * is 0. Returns NULL if out of memory. */
 static struct exchange *exchange_start(uv_loop_t *loop, const char *path, const char *request,
                                        unsigned wait_ms, const struct exchange_listener *listener)
 {
@@ -210,9 +208,9 @@ static struct exchange *exchange_start(uv_loop_t *loop, const char *path, const 
 
 /* --- status and events --- */
 
-#define FRESH_MS 200  /* nobody can tell facts of that age from new ones */
-#define WAIT_MS  3000 /* for an answer of the daemon */
-#define RETRY_MS 1000 /* after the end of the events */
+#define FRESH_MS 200  /* a status of this age is served from the cache */
+#define WAIT_MS  3000 /* timeout for the daemon's reply */
+#define RETRY_MS 1000 /* delay before subscribing to events again */
 
 static const struct upstream_failure out_of_memory = {
     .problem = "vipgossip serve is out of memory",
@@ -222,8 +220,8 @@ static const struct upstream_failure out_of_memory = {
 void upstream_init(struct upstream *upstream, uv_loop_t *loop, const char *socket)
 {
     memset(upstream, 0, sizeof(*upstream));
-    /* With its first stream a loop of libuv opens a file, and jansson reads one for its first map.
-     * When the daemon is asked no file can be opened any more. */
+    /* libuv opens a file for its first stream, and jansson for its first object. Trigger both now,
+     * before the sandbox forbids it. */
     json_object_seed(0);
     (void)uv_pipe_init(loop, &upstream->first, 0);
     uv_close((uv_handle_t *)&upstream->first, NULL);
@@ -296,7 +294,7 @@ const char *upstream_event(const struct upstream *upstream, uint64_t number)
                : NULL;
 }
 
-/* A daemon tells again what it remembers when it is followed anew. */
+/* The daemon replays its stored events to each new subscription. */
 static bool is_known(const struct upstream *upstream, const char *line)
 {
     for (uint64_t n = upstream_first_event(upstream); n < upstream->event_count; n++) {

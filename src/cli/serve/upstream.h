@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * board: what the daemon last said, for everybody who looks. However many ask here, the daemon gets
- * one question at a time and at most a few in a second, and one follower of its events.
+ * Caches the daemon's status and events for all HTTP clients. However many there are, the daemon
+ * sees one status request at a time, at most a few per second, and one event subscription.
  */
 #ifndef SERVE_UPSTREAM_H
 #define SERVE_UPSTREAM_H
@@ -11,60 +11,58 @@
 #include <stdint.h>
 #include <uv.h>
 
-/* Why a conversation ended, for people. */
+/* Why a connection to the daemon ended, as shown to the user. */
 struct upstream_failure {
     char problem[512];
     const char *remedy; /* a string literal */
 };
 
-#define UPSTREAM_EVENTS_MAX  1024 /* lines that are kept */
-#define UPSTREAM_EVENT_BYTES 8192 /* of a line; a daemon says far less */
+#define UPSTREAM_EVENTS_MAX  1024
+#define UPSTREAM_EVENT_BYTES 8192 /* limit per event; real ones are far smaller */
 
 enum upstream_state {
-    UPSTREAM_WAITING, /* for the daemon: `changed` is called when it has spoken, or not in time */
+    UPSTREAM_WAITING, /* `changed` is called when the daemon replies or times out */
     UPSTREAM_READY,
-    UPSTREAM_LOST, /* no daemon answers: `error` says why */
+    UPSTREAM_LOST, /* the daemon is unreachable; see `error` or `events_error` */
 };
 
 struct upstream {
     uv_loop_t *loop;
     const char *socket;
     uv_pipe_t first;
-    void (*changed)(void *arg); /* something new is to be seen, or was not to be had */
+    void (*changed)(void *arg); /* there is new data, or a request has failed */
     void *arg;
 
-    struct exchange *status; /* NULL: none is on its way */
-    json_t *facts;           /* with the status and the problems; NULL: the last question failed */
-    uint64_t updated_ms;     /* of the loop; when it was answered, or was not; 0: never asked */
+    struct exchange *status; /* the request in progress, or NULL */
+    json_t *facts;           /* the status with its problems; NULL if the last request failed */
+    uint64_t updated_ms;     /* loop time when the last request ended, or 0 */
     struct upstream_failure error;
 
     struct exchange *follower;
-    bool follows; /* the daemon has taken the follower */
+    bool follows; /* the subscription is established */
     uint64_t tried_ms;
     struct upstream_failure events_error;
-    char *events[UPSTREAM_EVENTS_MAX]; /* line number n is in [n % BOARD_EVENTS_MAX] */
-    uint64_t event_count;              /* that ever were */
+    char *events[UPSTREAM_EVENTS_MAX]; /* ring buffer of JSON lines */
+    uint64_t event_count;              /* total number received */
 };
 
 void upstream_init(struct upstream *upstream, uv_loop_t *loop, const char *socket);
 
-/* For somebody who has asked at `asked_ms` of the loop: asks the daemon, unless it has spoken since
- * then, or so shortly before that nobody could tell. */
+/* Requests the status for a client that asked at loop time `requested_ms`, unless the cached one is
+ * recent enough. */
 enum upstream_state upstream_get_status(struct upstream *upstream, uint64_t requested_ms);
 
-/* Begins to follow the events, if that is not so. */
+/* Subscribes to the daemon's events, unless already subscribed. */
 enum upstream_state upstream_follow(struct upstream *upstream);
 
-/* Nobody looks at the events any more. */
 void upstream_unfollow(struct upstream *upstream);
 
-/* Nobody looks at all. */
 void upstream_close(struct upstream *upstream);
 
-/* A line of JSON, or NULL: it is not kept any more, or has not come. */
+/* Returns an event as a line of JSON, or NULL if it has been overwritten or has not arrived yet. */
 const char *upstream_event(const struct upstream *upstream, uint64_t number);
 
-/* The number of the oldest line that is kept. */
+/* Returns the number of the oldest buffered event. */
 uint64_t upstream_first_event(const struct upstream *upstream);
 
 #endif

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * flows: TCP connections of a VIP, by their addresses and ports.
+ * Sets of TCP connections to a VIP, identified by their addresses and ports.
  */
 #ifndef CONNECTIONS_FLOWS_H
 #define CONNECTIONS_FLOWS_H
@@ -15,25 +15,24 @@
 /* Connections beyond this many are not kept. */
 #define FLOWS_MAX ((size_t)256 * 1024)
 
-/* The owner of a connection that no node serves any more. */
+/* The owner of a connection that no node serves any more, and that must be reset. */
 #define FLOW_RESET UINT8_MAX
 
-/* What a listing has found on this host. */
 enum flow_kind {
     FLOW_SOCKET,
-    FLOW_TRANSLATED, /* by DNAT, to something that only this host reaches, such as a container */
-    FLOW_ROUTED,     /* by NAT, to or from another host whose packets follow a VIP */
-    FLOW_OPENING,    /* no connection yet: a socket that listens on the VIP, or connects from it */
+    FLOW_TRANSLATED, /* DNAT to a target that only this host can reach, such as a container */
+    FLOW_ROUTED,     /* NAT to or from another host whose traffic follows a VIP */
+    FLOW_OPENING,    /* a socket that listens on the VIP, or is still connecting from it */
 };
 
 struct flow {
     uint8_t vip[16]; /* as in struct conf_address */
     uint8_t client[16];
-    uint16_t vip_port; /* network order */
+    uint16_t vip_port; /* network byte order */
     uint16_t client_port;
     uint8_t family;
-    uint8_t owner; /* the node that serves it, or FLOW_RESET; no part of its identity */
-    uint16_t kind; /* enum flow_kind; likewise */
+    uint8_t owner; /* the node that serves it, or FLOW_RESET; ignored in comparisons */
+    uint16_t kind; /* enum flow_kind; ignored in comparisons */
 };
 
 struct flows {
@@ -42,7 +41,6 @@ struct flows {
     size_t size;
 };
 
-/* A VIP of a configuration. */
 struct vip_ref {
     const struct conf *conf;
     unsigned index;
@@ -63,14 +61,14 @@ static inline const struct conf_address *vip_ref_address(struct vip_ref vip, uns
     return &vip.conf->addresses[vip_ref_section(vip)->address_first + i];
 }
 
-/* Returns the size of an address of that family. */
+/* Returns the size of an address in bytes. */
 static inline size_t flow_bytes(uint8_t family)
 {
     return family == AF_INET ? 4 : 16;
 }
 
-/* True if the connection depends on this host. A routed one survives a plain move, because the
- * next holder translates it in the same way, so it is neither kept nor reset. */
+/* Returns true if the connection depends on this host. A routed one survives any move, because the
+ * next holder translates it the same way, so it is neither kept nor reset. */
 static inline bool flow_is_served(const struct flow *flow)
 {
     return flow->kind == FLOW_SOCKET || flow->kind == FLOW_TRANSLATED;
@@ -78,15 +76,15 @@ static inline bool flow_is_served(const struct flow *flow)
 
 bool flow_client_is_in(const struct flow *flow, const struct conf_address *network,
                        unsigned prefix);
-/* Returns which of the VIP's addresses, from 0, these bytes are; or -1. */
+/* Returns the index of this address among the VIP's addresses, or -1. */
 int vip_ref_find(struct vip_ref vip, uint8_t family, const uint8_t *bytes);
 
-/* False: the list is full, or memory is short. */
+/* Returns false if the list is full or memory runs out. */
 bool flows_add(struct flows *flows, const struct flow *flow);
 /* Sorts the list and removes duplicates, for flows_contain(). */
 void flows_sort(struct flows *flows);
 bool flows_contain(const struct flows *flows, const struct flow *flow);
-/* Empties the list and frees its memory. */
+/* Frees the items and leaves an empty list. */
 void flows_clear(struct flows *flows);
 
 #endif

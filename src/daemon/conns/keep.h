@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * state: what the connections process remembers, and the few operations that both of its roles
- * use. For each VIP it may be the former holder (former.c) and the holder (holder.c).
+ * The state of the conns process. For each VIP it can play two roles, even at the same time: former
+ * holder (keep_former.c) and holder (keep_holder.c). keep_dispatch.c drives both, and keep_common.c
+ * has what they share.
  */
 #ifndef CONNECTIONS_KEEP_H
 #define CONNECTIONS_KEEP_H
@@ -15,8 +16,8 @@
 
 enum former_phase {
     FORMER_IDLE,
-    FORMER_OFFERING, /* waits for the successor's reply */
-    FORMER_LISTING,  /* waits for the removal of the addresses, then lists */
+    FORMER_OFFERING, /* waiting for the successor's reply */
+    FORMER_LISTING,  /* waiting for the addresses to be removed, then listing connections */
     FORMER_SENDING,
     FORMER_SERVING,
 };
@@ -26,31 +27,31 @@ enum former_phase {
 struct former {
     enum former_phase phase;
     bool is_parked;
-    bool keeps;            /* the holder forwards, or is about to */
-    bool is_adopted;       /* from an earlier run, and not listed yet */
-    bool found_none;       /* in the last listing; a second one has to confirm that */
+    bool keeps;            /* the holder forwards to this node, or is about to */
+    bool is_adopted;       /* taken over from an earlier daemon, and not listed yet */
+    bool found_none;       /* the last listing was empty, which a second one must confirm */
     bool needs_vip;        /* serving ended because a service opened a new socket on the VIP */
-    uint8_t move;          /* of the last order */
-    uint8_t peer;          /* the successor, later whoever confirms as the holder */
-    uint8_t replies;       /* to the offer */
-    unsigned arrived;      /* bit per enum probe_kind */
-    uint32_t serial;       /* of the offer */
-    size_t count;          /* of the connections served, or FORMER_UNCOUNTED */
-    struct flows flows;    /* that it serves; sorted */
-    struct flows openings; /* FLOW_OPENING, when `flows` was selected; sorted */
+    uint8_t move;          /* move number of the last order */
+    uint8_t peer;          /* the successor; later, the node that confirms forwarding */
+    uint8_t replies;       /* number of replies to the offer */
+    unsigned arrived;      /* probes received, a bit per enum probe_kind */
+    uint32_t serial;       /* identifies the offer */
+    size_t count;          /* connections still served, or FORMER_UNCOUNTED */
+    struct flows flows;    /* the connections that this host serves, sorted */
+    struct flows openings; /* FLOW_OPENING sockets when `flows` was selected, sorted */
     struct parking parking;
     uint32_t tag;
-    uint64_t offer_ns; /* the offer is repeated */
-    uint64_t phase_ns; /* the phase is given up */
+    uint64_t offer_ns; /* when to repeat the offer */
+    uint64_t phase_ns; /* when the current phase times out */
     uint64_t renew_ns;
-    uint64_t released_ns; /* the addresses went; 0: not yet */
+    uint64_t released_ns; /* when the addresses were removed; 0 until then */
     uint64_t confirmed_ns;
     uint64_t until_ns;
-    uint64_t unpark_ns; /* 0: not planned */
-    uint64_t relay_ns;  /* the end of relaying in a plain move; 0: it does not relay */
+    uint64_t unpark_ns; /* 0 if not scheduled */
+    uint64_t relay_ns;  /* when relaying ends in a move without kept connections; 0 if off */
 };
 
-/* A former holder, as the holder knows it. */
+/* The holder's view of a former holder that still serves connections. */
 struct owner {
     uint64_t since_ns;
     uint64_t until_ns;
@@ -60,22 +61,22 @@ struct owner {
 };
 
 struct holder {
-    uint64_t active; /* bit per node that is an owner */
+    uint64_t active; /* a bit for each node that is an owner */
     struct owner owners[CONF_NODES_MAX];
     struct list_host hosts[CONF_NODES_MAX];
-    struct flows flows; /* that are forwarded */
+    struct flows flows; /* the forwarded connections */
     bool has_window;
     uint8_t offer_node;
     uint32_t offer_serial;
     int offer_result;
-    uint64_t offer_ns; /* the list has to have come; 0: none is expected */
+    uint64_t offer_ns; /* deadline for the list; 0 if none is expected */
     uint64_t probe_ns;
     unsigned round;
-    uint64_t idle_ns; /* without the VIP, forwarding ends then */
+    uint64_t idle_ns; /* when forwarding ends if this node does not hold the VIP */
     struct tickle tickle;
-    uint64_t tickle_ns;  /* without the VIP, the tickles are forgotten then */
-    uint32_t sent_hash;  /* of the list that the standby has */
-    uint64_t refresh_ns; /* it gets the list even if nothing has changed */
+    uint64_t tickle_ns;  /* when the tickles are dropped if this node does not hold the VIP */
+    uint32_t sent_hash;  /* hash of the list last sent to the standby */
+    uint64_t refresh_ns; /* when to send the list again even if it is unchanged */
 };
 
 struct keep {
@@ -89,8 +90,8 @@ struct keep {
     uint8_t obstacle_node;
     struct place place;
     struct table table;
-    int probe_fd;     /* -1: closed */
-    uint64_t list_ns; /* the connections are listed; CLOCK_NEVER_NS: they are not */
+    int probe_fd;     /* -1 if closed */
+    uint64_t list_ns; /* when to list the connections next, or CLOCK_NEVER_NS */
     struct transfer_out out;
     struct transfer_in in;
     struct former former;
@@ -106,84 +107,75 @@ struct process {
     uint64_t now_ns;
     uint64_t wake_ns;
     uint64_t sweep_ns;
-    uint64_t list_cost_ns; /* processor time of the last listing */
+    uint64_t list_cost_ns; /* CPU time of the last listing */
     uint32_t serial;
-    int kernel_error;                  /* of the trial; 1: there has been none */
+    int kernel_error;                  /* result of ruleset_try(); 1 before the first try */
     struct keep *keeps[CONF_VIPS_MAX]; /* NULL until the first order */
 };
 
-/* --- keep_common.c --- */
-
-/* True if that time has come. Else the loop wakes for it. */
+/* Returns true if `at_ns` has passed. Otherwise makes sure that the loop wakes up by then. */
 bool keep_is_due(struct keep *keep, uint64_t at_ns);
 
-/* Sends a message about this VIP to a node. It may be lost. */
+/* Sends a node a message about this VIP. Delivery is not guaranteed. */
 void keep_send(const struct keep *keep, uint8_t node, struct message message);
-/* Begins to send a list, in the place of one that is under way. False: out of memory. */
+/* Starts sending a list, cancelling any transfer in progress. Returns false if out of memory. */
 bool keep_send_list(struct keep *keep, uint8_t node, const struct list *list);
 
-/* Schedules the next listing: after at least `min_ns`, and late enough that listings take no more
- * than 1/`cpu_share` of a processor. */
+/* Schedules the next listing after at least `min_ns`, and late enough that listings use no more
+ * than 1/`cpu_share` of a CPU. */
 void keep_list_later(struct keep *keep, uint64_t min_ns, unsigned cpu_share);
 
-/* Reads `place` anew. 0 or -errno. */
+/* Refreshes `keep->place`. Returns 0 or -errno. */
 int keep_find_place(struct keep *keep);
-/* Opens the socket for probes, if need be. 0 or -errno. */
+/* Opens the probe socket unless it is open. Returns 0 or -errno. */
 int keep_open_probes(struct keep *keep);
-/* Brings the table in line with both roles; makes or removes it as needed. 0 or -errno. */
+/* Creates, updates or removes the nftables table to match both roles. Returns 0 or -errno. */
 int keep_write_table(struct keep *keep);
 
-/* Notes, and logs once, that this host cannot keep connections; or that a peer is in the way. */
+/* Records that this host cannot keep connections, and logs that once. */
 void keep_fail(struct keep *keep, int error);
 void keep_note_obstacle(struct keep *keep, uint8_t node, enum ipc_obstacle obstacle);
 
-/* --- keep_former.c --- */
-
-/* Acts on `keep->order`, which is new. */
+/* Acts on a new `keep->order`. */
 void former_order(struct keep *keep);
-/* Takes MESSAGE_READY or MESSAGE_FORWARDING. */
+/* Handles MESSAGE_READY and MESSAGE_FORWARDING. */
 void former_message(struct keep *keep, uint8_t node, const struct message *message);
-/* Takes the connections that the host has now; `found` is sorted. During the offer that is only
- * a preview (listing.h). */
+/* Handles a sorted listing of this host's connections. During the offer it is only a preview. */
 void former_listed(struct keep *keep, const struct flows *found);
-/* Takes the outcome of sending the list. */
+/* Handles the outcome of sending the list. */
 void former_sent(struct keep *keep, bool has_arrived);
 void former_step(struct keep *keep);
 
-/* Stops serving, and unparks the addresses. */
+/* Stops serving and unparks the addresses. */
 void former_end(struct keep *keep);
-/* True if what is parked has to outlive the daemon. */
+/* Returns true if the parked addresses must outlive the daemon. */
 bool former_outlives(const struct keep *keep);
-/* True while a daemon that stops has to wait. */
+/* Returns true while a shutdown must wait for this VIP. */
 bool former_is_busy(struct keep *keep);
 
-/* --- keep_holder.c --- */
-
-/* Takes MESSAGE_OFFER, MESSAGE_CHUNK or MESSAGE_DONE. */
+/* Handles MESSAGE_OFFER, MESSAGE_CHUNK and MESSAGE_DONE. */
 void holder_message(struct keep *keep, uint8_t node, const struct message *message);
-/* Takes the reply to a probe. */
+/* Handles the reply to a probe. */
 void holder_replied(struct keep *keep, const uint8_t *mac, enum probe_kind kind);
-/* Sends the standby the connections that the host has now, if they have changed. */
+/* Sends this host's connections to the standby if they have changed. */
 void holder_listed(struct keep *keep, const struct flows *found);
 void holder_step(struct keep *keep);
 
-/* Stops forwarding to these nodes, a bit each, and resets their clients. */
+/* Stops forwarding to the nodes in the bit mask, and resets their clients. */
 void holder_drop(struct keep *keep, uint64_t nodes);
 
-/* --- keep_dispatch.c --- */
-
-/* Takes a valid order; the first one for a VIP allocates its state. */
+/* Handles a validated order. The first order for a VIP allocates its state. */
 void keep_order(struct process *process, const struct ipc_keep_order *order);
 void keep_parcel(struct process *process, const struct ipc_keep_parcel *parcel);
 void keep_read_probes(struct keep *keep);
 
-/* Does what is due for all VIPs, and reports what has changed. */
+/* Does the work that is due for all VIPs, and reports changes to the engine. */
 void keep_step_all(struct process *process);
 
-/* Ends what a new configuration invalidates. To be called before it replaces `process->conf`. */
+/* Ends whatever a new configuration invalidates. Call it before replacing `process->conf`. */
 void keep_reconfigure(struct process *process, const struct conf *next);
 
-/* Removes all that need not outlive the daemon. */
+/* Removes everything that need not outlive the daemon. */
 void keep_end_all(struct process *process);
 
 #endif

@@ -91,7 +91,7 @@ int keep_write_table(struct keep *keep)
     if (result == 0)
         result = ruleset_write(kernel, &keep->table, &rules);
     if (result < 0)
-        remove_table(keep); /* stale rules would forward to nobody */
+        remove_table(keep); /* stale rules would forward to the wrong hosts */
     return result;
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* Passes orders, parcels and timeouts to the role that they concern, and reports the result. */
+/* Dispatches orders, parcels and timeouts to the two roles, and reports the result to the
+ * engine. */
 #include "keep.h"
 
 #include "listing.h"
@@ -11,7 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
-/* Lists that are sent at the same time, and frames that are read in one turn. */
+/* Limits on concurrent transfers, and on frames read per loop iteration. */
 #define TRANSFERS_MAX 2
 #define FRAMES_MAX    64
 
@@ -48,7 +49,8 @@ static struct keep *open_keep(struct process *process, unsigned vip)
     return keep;
 }
 
-/* The trial also loads the kernel's modules, for which a move has no time. */
+/* Tries the rules in advance. This also loads the kernel modules, which is too slow during a
+ * move. */
 static void try_kernel(struct keep *keep)
 {
     struct process *process = keep->process;
@@ -164,7 +166,7 @@ static void list_connections(struct process *process, uint32_t vips, bool is_pre
     process->wake_ns = process->now_ns;
 }
 
-/* Without its turn a list sends one chunk now and then, so that neither side gives up. */
+/* A transfer that is waiting for its turn still sends an occasional chunk, to avoid a timeout. */
 static void step_transfers(struct keep *keep, bool has_turn)
 {
     const uint64_t now_ns = keep->process->now_ns;
@@ -245,7 +247,7 @@ void keep_step_all(struct process *process)
         report(keep);
         due |= (uint32_t)keep_is_due(keep, keep->list_ns) << vip;
         offering |= (uint32_t)(keep->former.phase == FORMER_OFFERING) << vip;
-        /* Closing takes many milliseconds, so not during a handover. */
+        /* Closing a packet socket takes many milliseconds, so avoid it during a handover. */
         if (keep->holder.active == 0 && !keep->former.is_parked &&
             keep->former.phase == FORMER_IDLE)
             close_probes(keep);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The node that releases a VIP [SPEC C4, C7]. It parks the addresses, offers the VIP to the
- * successor, sends its list once the addresses are gone, and serves until the last connection ends.
- * In a plain move it only relays the packets that are in flight [SPEC C8].
+ * The role of the node that releases a VIP [SPEC C4, C7]. It parks the addresses, offers the VIP to
+ * the successor, sends its list of connections once the addresses are removed, and serves until the
+ * last one ends. If no connections are kept, it only relays the packets in flight [SPEC C8].
  */
 #include "keep.h"
 
@@ -17,10 +17,10 @@
 
 /* --- which connections are kept --- */
 
-/* For all VIPs of one listing together, because `now_ns` stays the same meanwhile. */
+/* Time budget for route lookups. All VIPs of a listing share it, as `now_ns` does not advance. */
 #define ROUTING_MAX_NS (50 * NS_PER_MS)
 
-/* The packets of a client on the successor never leave that host. */
+/* A client on the successor cannot be kept, because its packets never leave that host. */
 static bool is_on_successor(const struct keep *keep, const struct flow *flow)
 {
     const struct conf_node *node = &keep->process->conf.nodes[keep->former.peer];
@@ -40,8 +40,8 @@ static bool may_serve(const struct keep *keep, const struct flow *flow)
            !place_is_local(&keep->place, keep->vip, flow) && !is_on_successor(keep, flow);
 }
 
-/* Notes in `former.flows` those of the connections that this host can go on serving, and in
- * `former.openings` the sockets that wait on the VIP. `found` is sorted. */
+/* Stores the connections that this host can keep serving in `former.flows`, and the listening and
+ * connecting sockets in `former.openings`. `found` is sorted. */
 static void handover_select(struct keep *keep, const struct flows *found)
 {
     struct former *former = &keep->former;
@@ -78,7 +78,7 @@ static uint8_t add_owner(struct keep *keep, struct list *list, unsigned node, ui
     return list->owner_count++;
 }
 
-/* Adds the connections of earlier holders, but for tuples that this host has used since. */
+/* Adds the connections of earlier holders, except for tuples that this host has since reused. */
 static void add_forwarded(struct keep *keep, const struct flows *own, struct list *list)
 {
     const struct holder *holder = &keep->holder;
@@ -100,8 +100,9 @@ static void add_forwarded(struct keep *keep, const struct flows *own, struct lis
     }
 }
 
-/* A further drain may extend the time, and the list is sent only once. The holder learns of the end
- * from this node's record, because such connections never outlive the daemon. */
+/* With `keep_only_on_drain`, another drain may extend the time after the list has been sent, so the
+ * maximum is promised. Such connections never outlive the daemon, and the holder learns of their
+ * end from this node's record. */
 static uint64_t promised_until_ns(const struct keep *keep)
 {
     const struct conf_vip *vip = vip_ref_section(keep->vip);
@@ -110,8 +111,8 @@ static uint64_t promised_until_ns(const struct keep *keep)
                                    : keep->former.until_ns;
 }
 
-/* Fills the list with the selected connections, those to reset, and those of earlier holders.
- * Aborts connections between two programs of this host. */
+/* Builds the list from the selected connections, those to reset, and those of earlier holders.
+ * Aborts connections between two local programs. */
 static void handover_list(struct keep *keep, const struct flows *found, struct list *ret)
 {
     if (keep->former.keeps)
@@ -121,7 +122,7 @@ static void handover_list(struct keep *keep, const struct flows *found, struct l
 
         if (!flow_is_served(&flow))
             continue;
-        /* No packet between two programs of this host would ever reach the successor's stack. */
+        /* Local traffic never reaches the successor, so it could not reset this connection. */
         if (place_is_local(&keep->place, keep->vip, &flow)) {
             listing_abort(&keep->process->kernel.diag, &flow);
             continue;
@@ -132,8 +133,8 @@ static void handover_list(struct keep *keep, const struct flows *found, struct l
     add_forwarded(keep, found, ret);
 }
 
-/* True if a service has begun to connect from the VIP, or to listen on it, since the selection.
- * That cannot work here any more, so the clients of the service would only get errors. */
+/* Returns true if a service has started to listen on the VIP or connect from it since the
+ * selection. That no longer works on this host, so the service's clients would only get errors. */
 static bool handover_needs_vip(const struct keep *keep, const struct flows *found)
 {
     for (size_t i = 0; i < found->count; i++)
@@ -147,14 +148,13 @@ static bool handover_needs_vip(const struct keep *keep, const struct flows *foun
 
 #define OFFER_AGAIN_NS (20 * NS_PER_MS)
 #define OFFER_MAX_NS   NS_PER_S
-#define REPLIES_MAX    3 /* each follows a foreign frame */
+#define REPLIES_MAX    3 /* each reply follows a foreign probe */
 
-/* Handshakes that were in flight at the release complete in this time. */
+/* Handshakes in flight at the release complete within this time. */
 #define LIST_AFTER_NS  (50 * NS_PER_MS)
 #define REMOVAL_MAX_NS (2 * NS_PER_S)
 
-/* Packets still arrive until every neighbour has heard of the move. A daemon that stops waits less.
- */
+/* Packets keep arriving until all neighbours have learned of the move. A shutdown waits less. */
 #define SETTLE_NS      (2 * NS_PER_S)
 #define SETTLE_STOP_NS (100 * NS_PER_MS)
 #define RELAY_NS       (500 * NS_PER_MS)
@@ -163,7 +163,7 @@ static bool handover_needs_vip(const struct keep *keep, const struct flows *foun
 #define LIFE_NS      (10 * NS_PER_S)
 #define CONFIRMED_NS (5 * NS_PER_S)
 
-/* Counting takes at most one part in so many of a processor. */
+/* Counting connections uses at most 1/COUNT_SHARE of a CPU. */
 #define COUNT_EVERY_NS (500 * NS_PER_MS)
 #define COUNT_SHARE    20
 
@@ -195,7 +195,7 @@ static void stop_keeping(struct former *former)
     flows_clear(&former->openings);
 }
 
-/* A list that is still to be sent goes all the same, so that the successor resets the clients. */
+/* A list that is still due is sent anyway, so that the successor resets the clients. */
 static void unpark(struct keep *keep)
 {
     struct former *former = &keep->former;
@@ -213,8 +213,8 @@ static void unpark(struct keep *keep)
     (void)keep_write_table(keep);
 }
 
-/* Sends what arrives after the release on to the next holder, until `end_ns` (0: not at all). A
- * kernel that cannot do this loses those few packets, which is not worth a warning. */
+/* Relays packets that arrive after the release to the next holder until `end_ns`; 0 stops relaying.
+ * A kernel that cannot do this loses those few packets, which is not worth a warning. */
 static void relay_until(struct keep *keep, uint64_t end_ns)
 {
     const bool changes = (keep->former.relay_ns == 0) != (end_ns == 0);
@@ -231,7 +231,7 @@ void former_end(struct keep *keep)
     keep->former.phase = FORMER_IDLE;
 }
 
-/* Keeps nothing, but stays parked for the packets that are in flight. */
+/* Stops keeping connections, but stays parked briefly for the packets in flight. */
 static void settle(struct keep *keep)
 {
     stop_keeping(&keep->former);
@@ -277,7 +277,7 @@ static void begin_move(struct keep *keep)
     struct former *former = &keep->former;
     const bool has_successor = keep->order.successor != IPC_NODE_NONE;
     int result = keep_find_place(keep);
-    /* If the addresses are gone already, this process was too late. */
+    /* If the addresses are already gone, the order came too late. */
     const bool is_able = result == 0 && keep->place.has[0] && keep->process->kernel_error >= 0;
 
     stop_keeping(former);
@@ -298,7 +298,8 @@ static void begin_move(struct keep *keep)
         return;
     }
     memcpy(former->parking.has, keep->place.has, sizeof(former->parking.has));
-    /* With a copy the VIP stays local here, and only a holder may forward (rules.h). */
+    /* A duplicate address keeps the VIP local here, so the rules would treat this host as
+     * holder. */
     result = keep->place.has_duplicate ? -EEXIST : 0;
     if (result == 0 && has_successor)
         result = keep_open_probes(keep);
@@ -347,7 +348,8 @@ void former_order(struct keep *keep)
     } else if (order->serves == 0 && order->holds == 0) {
         unpark(keep);
     } else if (order->serves == 0 && former->is_parked && former->unpark_ns == 0) {
-        /* The VIP is back, or a check has failed during the release; then the list is still due. */
+        /* The VIP is back, or a check failed during the release. In that case the list is still
+         * due. */
         settle(keep);
         if (former->released_ns != 0)
             former->phase = FORMER_IDLE;
@@ -463,8 +465,8 @@ void former_sent(struct keep *keep, bool has_arrived)
     keep_list_later(keep, COUNT_EVERY_NS, COUNT_SHARE);
 }
 
-/* A dump may skip an entry while the kernel's table changes. So a connection that one listing lacks
- * is not forgotten, and it takes two to find none. */
+/* A dump can skip entries while the kernel's table changes, so an empty listing is believed only
+ * after a second one. */
 static bool needs_confirming(struct keep *keep, size_t count)
 {
     const bool is_first = count == 0 && !keep->former.found_none;
@@ -475,7 +477,7 @@ static bool needs_confirming(struct keep *keep, size_t count)
     return is_first;
 }
 
-/* Forgets a connection that two listings in a row lack: its client may use the port again. */
+/* Forgets connections that two listings in a row have missed, as the client may reuse the port. */
 static void prune(struct flows *flows, const struct flows *found)
 {
     size_t count = 0;
@@ -519,9 +521,8 @@ static void recount(struct keep *keep, const struct flows *found)
     settle(keep);
 }
 
-/* Until it has the list, the successor forwards every connection that it did not see opened. It has
- * to get the routed ones back: NAT breaks a connection whose two directions pass different hosts.
- */
+/* Sends routed connections back to the successor, which until it has the list forwards every
+ * connection that it did not see opened. NAT breaks if the two directions pass different hosts. */
 static void return_routed(struct keep *keep, const struct flows *found)
 {
     struct flows routed = {0};
@@ -544,7 +545,7 @@ void former_listed(struct keep *keep, const struct flows *found)
         send_list(keep, found);
 }
 
-/* The list has to include those of earlier holders, which may still be on their way here. */
+/* Waits for the release, and for any list from an earlier holder, which ours has to include. */
 static void step_listing(struct keep *keep)
 {
     struct former *former = &keep->former;
@@ -569,7 +570,7 @@ void former_step(struct keep *keep)
         step_listing(keep);
     if (former->phase == FORMER_SERVING && keep_is_due(keep, former->confirmed_ns + CONFIRMED_NS)) {
         keep_note_obstacle(keep, former->peer, IPC_OBSTACLE_NO_REPLY);
-        /* No holder has the list, so only this host can tell the clients that wait. */
+        /* No holder has the list, so only this host can reset the waiting clients. */
         for (size_t i = 0; i < former->flows.count; i++)
             listing_abort(&keep->process->kernel.diag, &former->flows.items[i]);
         unpark(keep);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * The node that takes a VIP [SPEC C4, C5, C6]. It forwards the listed connections to their owners
- * for as long as the owners reply to probes, and resets the clients of all other connections.
+ * The role of the node that takes over a VIP [SPEC C4, C5, C6]. It forwards the listed connections
+ * to their owners as long as these reply to probes, and resets all other connections. In the
+ * "window" between offer and list, it forwards every connection that it did not see opened.
  */
 #include "keep.h"
 
@@ -13,24 +14,26 @@
 
 #define NODE_BIT(node) (UINT64_C(1) << (node))
 
-/* Without a chunk of the list for so long, the window closes. */
+/* The window closes if no chunk of the list arrives for this long. */
 #define WINDOW_NS (2 * NS_PER_S)
 
-/* ARP goes out in every round. Pings go slower, because firewalls often limit their rate. */
+/* Every round sends an ARP probe. Pings are less frequent, because firewalls often rate-limit
+ * them. */
 #define PROBE_EVERY_NS (100 * NS_PER_MS)
 #define ECHO_ROUNDS    3
 #define CONFIRM_ROUNDS 10
 #define MISSES_MAX     6
 
-/* The record of a new owner may arrive after its offer. */
+/* A new owner's record may arrive after its offer. */
 #define RECORD_GRACE_NS (500 * NS_PER_MS)
 
-/* How long a node without the VIP remembers a handover, and a holder's list. */
+/* How long a node that does not hold the VIP remembers a handover, and the holder's standby
+ * list. */
 #define IDLE_NS    (4 * NS_PER_S)
 #define STANDBY_NS (30 * NS_PER_S)
 #define REFRESH_NS (10 * NS_PER_S)
 
-/* Listing for the standby takes at most one part in so many of a processor. */
+/* Listings for the standby use at most 1/LIST_SHARE of a CPU. */
 #define LIST_EVERY_NS NS_PER_S
 #define LIST_SHARE    50
 
@@ -66,7 +69,7 @@ static void forget(struct keep *keep, uint64_t nodes, bool resets)
     }
 }
 
-/* Forwarding that the kernel refuses ends, so that the clients are reset. */
+/* Stops all forwarding and resets the clients if `result` is an error. Returns `result`. */
 static int check(struct keep *keep, int result)
 {
     if (result < 0) {
@@ -102,7 +105,8 @@ static void add_owner(struct keep *keep, uint8_t node, const struct list_host *h
     holder->idle_ns = keep->process->now_ns + IDLE_NS;
 }
 
-/* A node that has the VIP already has connections that it did not see opened: it gets no window. */
+/* Sets up forwarding for an offer. No window is opened if this node already has the VIP, because it
+ * would catch the node's own connections. */
 static int prepare(struct keep *keep, uint8_t node, const struct list_host *host)
 {
     struct holder *holder = &keep->holder;
@@ -126,7 +130,7 @@ static int prepare(struct keep *keep, uint8_t node, const struct list_host *host
     if (result == 0 && keep->table.name[0] != '\0')
         result = ruleset_insert(kernel, &keep->table, &keep->former.flows,
                                 (struct table_set){.set = RULES_MINE});
-    /* Loading many connections takes time, in which the VIP may have come. */
+    /* Loading many connections takes time, and the VIP may have arrived meanwhile. */
     if (result == 0 && keep->former.flows.count > 0)
         result = keep_find_place(keep);
     holder->has_window = !keep->place.has[0];
@@ -138,7 +142,8 @@ static void take_offer(struct keep *keep, uint8_t node, const struct message *of
     struct holder *holder = &keep->holder;
     struct list_host host;
 
-    /* The VIP returns before this host has listed its own connections. The offer is repeated. */
+    /* The VIP is returning before this host has listed its connections. Wait for a repeated
+     * offer. */
     if (keep->former.keeps && keep->former.phase == FORMER_LISTING)
         return;
     memcpy(&host, offer->body, sizeof(host));
@@ -147,8 +152,8 @@ static void take_offer(struct keep *keep, uint8_t node, const struct message *of
         holder->offer_node = node;
         holder->offer_serial = offer->serial;
     }
-    /* The first ping reaches the sender while it still has the VIP. If that one gets a reply, no
-     * firewall is in the way, and later ones must get one too. */
+    /* The first ping reaches the sender while it still has the VIP. A reply proves that no firewall
+     * blocks pings, so later ones must be answered too. */
     if (holder->offer_result == 0 && keep->probe_fd >= 0) {
         probe_send_foreign(keep->probe_fd, &keep->place, keep->vip,
                            (struct probe_path){&host, offer->total});
@@ -161,7 +166,7 @@ static void take_offer(struct keep *keep, uint8_t node, const struct message *of
                                .number = holder->offer_result != 0});
 }
 
-/* Returns the node of an owner in a list, or FLOW_RESET. */
+/* Registers an owner from a list. Returns its node index, or FLOW_RESET if it is not a peer. */
 static uint8_t take_owner(struct keep *keep, const struct list_owner *owner)
 {
     const struct conf *conf = keep->vip.conf;
@@ -216,7 +221,7 @@ static void take_handover(struct keep *keep, uint8_t node, struct list *list)
         keep->error = 0;
 }
 
-/* A peer gets no packets sent for any address but this VIP's. */
+/* Stops a peer from making this host send packets for any address other than this VIP's. */
 static void drop_foreign_flows(const struct keep *keep, struct flows *flows)
 {
     size_t count = 0;
@@ -285,7 +290,7 @@ void holder_replied(struct keep *keep, const uint8_t *mac, enum probe_kind kind)
     }
 }
 
-/* True if a kind of probe has stopped getting replies, or none ever got one. */
+/* Returns true if one kind of probe has stopped getting replies, or no kind ever got one. */
 static bool has_failed(const struct owner *owner)
 {
     unsigned silent = 0;
@@ -300,7 +305,7 @@ static bool has_failed(const struct owner *owner)
     return failed || silent == PROBE_REPLY_KINDS;
 }
 
-/* Counts the probe that is about to go out as missed; its reply clears the count. */
+/* Counts the next probe as missed in advance. A reply resets the count. */
 static void count_probe(struct owner *owner, enum probe_kind kind)
 {
     if (owner->misses[kind] <= MISSES_MAX)

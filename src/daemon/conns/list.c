@@ -55,7 +55,7 @@ uint8_t *list_encode(const struct list *list, size_t *ret_length)
     return bytes;
 }
 
-/* Returns how many bytes the connection took, or 0. */
+/* Decodes one connection. Returns the number of bytes consumed, or 0 on error. */
 static size_t take_flow(const uint8_t *at, size_t left, struct list *list)
 {
     struct flow flow = {0};
@@ -104,11 +104,11 @@ bool list_decode(const uint8_t *bytes, size_t length, struct list *ret)
     return true;
 }
 
-/* --- transfer --- */
+/* --- sending a list in acknowledged chunks --- */
 
 #define IN_FLIGHT_BYTES ((size_t)4 * MESSAGE_BODY_MAX)
 #define RESEND_NS       (50 * NS_PER_MS)
-/* Without progress. The last acknowledgement comes only when the list is in the kernel. */
+/* Timeout without progress. The last ACK is sent only after the list is loaded into the kernel. */
 #define GIVE_UP_NS (3 * NS_PER_S)
 
 void transfer_out_touch(struct transfer_out *out, uint64_t now_ns)

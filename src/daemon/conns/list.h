@@ -20,13 +20,13 @@
 
 enum list_kind {
     LIST_HANDOVER, /* the sender has released the VIP to the receiver */
-    LIST_STANDBY,  /* the sender holds it; the receiver resets these if it takes over */
+    LIST_STANDBY,  /* connections for the receiver to reset if it takes over from the sender */
 };
 
 /* How to reach a node on the VIP's link. */
 struct list_host {
     uint8_t mac[6];
-    uint8_t ipv4[4]; /* zero: it has none there */
+    uint8_t ipv4[4]; /* zero if the node has no IPv4 address there */
 };
 
 struct list_owner {
@@ -40,19 +40,19 @@ struct list {
     uint8_t obstacle; /* enum ipc_obstacle: why the sender keeps nothing */
     uint8_t owner_count;
     struct list_owner owners[CONF_NODES_MAX];
-    struct flows flows; /* their `owner` is an index of `owners`, or FLOW_RESET */
+    struct flows flows; /* each `owner` is an index into `owners`, or FLOW_RESET */
 };
 
-/* Returns the bytes, for the caller to free; or NULL if memory is short. */
+/* Returns the encoded list, which the caller frees, or NULL if out of memory. */
 uint8_t *list_encode(const struct list *list, size_t *ret_length);
 
-/* False: malformed or too large, and `ret` has nothing to free. */
+/* Returns false if the list is malformed or too large. `ret` then holds nothing to free. */
 bool list_decode(const uint8_t *bytes, size_t length, struct list *ret);
 
-/* --- transfer --- */
+/* --- sending a list in acknowledged chunks --- */
 
 struct transfer_out {
-    uint8_t *bytes; /* NULL: nothing is being sent */
+    uint8_t *bytes; /* NULL if nothing is being sent */
     size_t length;
     size_t sent;
     size_t acked;
@@ -63,7 +63,7 @@ struct transfer_out {
 };
 
 struct transfer_in {
-    uint8_t *bytes; /* NULL: nothing is being received */
+    uint8_t *bytes; /* NULL if nothing is being received */
     size_t length;
     size_t received;
     uint8_t node;
@@ -71,21 +71,19 @@ struct transfer_in {
     uint64_t give_up_ns;
 };
 
-/* Restarts the timers; to be called once `bytes` is set. */
+/* Restarts the timers. Call it after setting `bytes`. */
 void transfer_out_touch(struct transfer_out *out, uint64_t now_ns);
-/* Fills the next chunk, but for its VIP. False: none may be sent now. */
+/* Fills in the next chunk, except for its VIP. Returns false if none may be sent now. */
 bool transfer_out_next(struct transfer_out *out, uint64_t now_ns, struct message *ret);
-/* True: the whole list has arrived. */
+/* Returns true once the whole list is acknowledged. */
 bool transfer_out_ack(struct transfer_out *out, const struct message *ack, uint64_t now_ns);
 void transfer_out_end(struct transfer_out *out);
 
-/* Takes a chunk from `node`. True: it has completed the list. `received` is to be acknowledged. */
+/* Adds a chunk. Returns true if it completes the list. The caller acknowledges `in->received`. */
 bool transfer_in_take(struct transfer_in *in, uint8_t node, const struct message *chunk,
                       uint64_t now_ns);
-/* Frees the bytes. Chunks of the list that come again are still recognised. */
+/* Frees the list. Retransmitted chunks of it are still recognised. */
 void transfer_in_end(struct transfer_in *in);
-
-/* --- big-endian numbers --- */
 
 static inline void bytes_put32(uint8_t *at, uint32_t number)
 {

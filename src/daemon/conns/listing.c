@@ -15,10 +15,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/*
- * Returns the list of the connection's VIP, or NULL if that VIP is not wanted. A flow names no
- * interface, so one to a link-local address that several VIPs have belongs to none.
- */
+/* Returns the list for the connection's VIP, or NULL if that VIP was not requested. Flows have no
+ * interface, so a link-local address that several VIPs share matches none of them. */
 static struct flows *listing_find(struct listing *listing, const struct flow *flow)
 {
     for (uint32_t left = listing->vips; left != 0; left &= left - 1) {
@@ -37,14 +35,14 @@ static struct flows *listing_find(struct listing *listing, const struct flow *fl
 
 #define BIT(state) (1U << (state))
 
-/* The last of them is for a handshake under way; the kernel's headers keep its name. */
+/* The top bit is TCP_NEW_SYN_RECV, which the kernel's headers do not export. */
 #define STATES_ALL (0x1fffU & ~(BIT(TCP_CLOSE) | BIT(TCP_TIME_WAIT)))
 
-/* The kernel compares with each address in turn. This is one piece of that program: "if it is this
- * address, go to the end; else on with the next piece". */
+/* One step of the inet_diag filter program: accept the socket if it has this local address,
+ * otherwise continue with the next step. */
 struct condition {
     struct inet_diag_bc_op compare;
-    uint8_t family; /* from here on as struct inet_diag_hostcond */
+    uint8_t family; /* this and the next four fields are struct inet_diag_hostcond */
     uint8_t prefix;
     uint16_t unused;
     int32_t port;
@@ -56,7 +54,7 @@ _Static_assert(sizeof(struct condition) == 32 &&
                        sizeof(struct inet_diag_bc_op) + sizeof(struct inet_diag_hostcond),
                "as the kernel reads it");
 
-/* What fits into one attribute. */
+/* The number that fits into one netlink attribute. */
 #define CONDITIONS_MAX 1000
 _Static_assert(CONDITIONS_MAX >= CONF_ADDRESSES_MAX, "the VIPs have no more addresses");
 
@@ -71,7 +69,7 @@ static struct condition condition_of(const struct conf_address *address, size_t 
     };
 
     memcpy(one.address, address->bytes, sizeof(one.address));
-    /* A jump to just behind the program accepts, one beyond that does not. */
+    /* A jump to the exact end of the program accepts the socket, and a jump past it rejects. */
     one.accept.no = (uint16_t)(sizeof(one.accept) + after * sizeof(one));
     if (after == 0)
         one.compare.no = (uint16_t)(sizeof(one) + sizeof(struct inet_diag_bc_op));
@@ -86,7 +84,7 @@ static bool is_mapped(const uint32_t *address)
 static void visit_socket(void *arg, struct nlmsghdr *answer)
 {
     const struct inet_diag_msg *socket = nlmsg_data(answer);
-    /* A program that listens for both families has its IPv4 connections in sockets of IPv6. */
+    /* A dual-stack listener has its IPv4 connections in IPv6 sockets. */
     const bool mapped = socket->idiag_family == AF_INET6 && is_mapped(socket->id.idiag_src);
     const bool opens = socket->idiag_state == TCP_LISTEN || socket->idiag_state == TCP_SYN_SENT;
     struct flow flow = {.family = mapped ? AF_INET : socket->idiag_family,
@@ -102,7 +100,7 @@ static void visit_socket(void *arg, struct nlmsghdr *answer)
         (void)flows_add(flows, &flow);
 }
 
-/* Returns how many conditions there are: one for each address of the VIPs. */
+/* Writes one condition for each address of the requested VIPs, and returns their number. */
 static size_t write_filter(const struct listing *listing, struct condition *ret)
 {
     const struct conf *conf = listing->conf;
@@ -155,8 +153,8 @@ void listing_abort(struct netlink *diag, const struct flow *flow)
 
     memcpy(header.id.idiag_src, flow->vip, sizeof(flow->vip));
     memcpy(header.id.idiag_dst, flow->client, sizeof(flow->client));
-    /* The kernel would fall back to the listener if the connection had gone. It never matches the
-     * cookie of a connection, so the cookie is asked for first. */
+    /* If the connection has gone, SOCK_DESTROY would hit the listener instead. Looking up the
+     * connection's cookie first prevents that. */
     if (netlink_query(diag, netlink_request(SOCK_DIAG_BY_FAMILY, 0, &header, sizeof(header)),
                       NETLINK_VISITOR(note_cookie, &header)) == 0 &&
         header.id.idiag_cookie[0] != INET_DIAG_NOCOOKIE)
@@ -165,11 +163,11 @@ void listing_abort(struct netlink *diag, const struct flow *flow)
 
 /* --- conntrack --- */
 
-/* CTA_STATUS_MASK of Linux 5.15; an older kernel lists everything. The filter by address is not
- * used, because many kernels invert it for IPv6. */
+/* CTA_STATUS_MASK, new in Linux 5.15; older kernels ignore it and list everything. The address
+ * filter is not used, because many kernels invert it for IPv6. */
 #define ATTRIBUTE_STATUS_MASK 26
 
-/* A release waits for the preview, which therefore skips larger tables. */
+/* The preview delays the release, so it is skipped for larger tables. */
 #define PREVIEW_ENTRIES_MAX 20000
 
 static bool is_open(struct nlattr *info)
@@ -223,8 +221,8 @@ static bool read_tuple(struct nlattr *attribute, uint8_t family, struct tuple *r
            netlink_get(ports.of[CTA_PROTO_DST_PORT], &ret->destination_port, sizeof(uint16_t));
 }
 
-/* A server on the link of a VIP may have the VIP as its gateway. Its replies are sure to come here
- * only after SNAT to this host's own address. */
+/* Classifies a DNAT connection. A server on a VIP's link may use the VIP as its gateway, so its
+ * replies are certain to return here only after SNAT to this host's own address. */
 static enum flow_kind kind_of(struct search *search, const struct tuple *request,
                               const struct tuple *reply)
 {
@@ -233,13 +231,13 @@ static enum flow_kind kind_of(struct search *search, const struct tuple *request
     enum routing_target target;
 
     if (conf_address_equal(&reply->source, &request->destination))
-        return FLOW_TRANSLATED; /* to another port of the VIP */
+        return FLOW_TRANSLATED; /* redirected to another port of the VIP */
     target = routing_find_target(&search->targets, &reply->source);
     return target == ROUTING_HERE || (target == ROUTING_VIP_LINK && replies_here) ? FLOW_TRANSLATED
                                                                                   : FLOW_ROUTED;
 }
 
-/* Returns the connection as it arrives at the VIP, in that direction. */
+/* Converts a tuple whose destination is the VIP. */
 static struct flow flow_of(const struct tuple *tuple)
 {
     struct flow ret = {.family = tuple->source.family,
@@ -296,7 +294,7 @@ static void list_tracked(struct channels *kernel, struct listing *listing)
         netlink_request(subsystem | IPCTNL_MSG_CT_GET_STATS, 0, &header, sizeof(header));
     uint32_t entries = htonl(1);
 
-    /* A dump walks all buckets, even of an empty table. */
+    /* Check the size first, because a dump walks all hash buckets even if the table is empty. */
     if (netlink_query(netfilter, request, NETLINK_VISITOR(note_entries, &entries)) < 0 ||
         entries == 0 || (listing->is_preview && ntohl(entries) > PREVIEW_ENTRIES_MAX))
         return;

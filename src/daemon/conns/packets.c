@@ -26,9 +26,9 @@ struct segment_ends {
     uint8_t family;
     const uint8_t *source;
     const uint8_t *destination;
-    uint16_t source_port; /* network order */
+    uint16_t source_port; /* network byte order */
     uint16_t destination_port;
-    uint16_t length; /* of a TCP packet that is padded with data; 0: no data */
+    uint16_t length; /* total size to pad a TCP packet to; 0 for no padding */
 };
 
 #define TCP_BYTES  20
@@ -59,7 +59,7 @@ static uint32_t pseudo_header(const struct segment_ends *ends, uint8_t protocol,
     return sum_of(ends->source, bytes) + sum_of(ends->destination, bytes) + protocol + length;
 }
 
-/* Returns where the payload begins, which is zeroed. */
+/* Writes the IP header, and returns the start of the zeroed payload. */
 static uint8_t *put_header(const struct segment_ends *ends, uint8_t protocol, uint16_t length,
                            uint8_t *ret)
 {
@@ -97,7 +97,7 @@ static size_t segment_tcp(const struct segment_ends *ends, uint8_t flags, uint8_
     memcpy(tcp + 2, &ends->destination_port, 2);
     tcp[12] = TCP_BYTES / 4 << 4;
     tcp[13] = flags;
-    tcp[14] = 4; /* a window of 1024 */
+    tcp[14] = 4; /* window size 1024 */
     put_checksum(tcp + 16, pseudo_header(ends, IPPROTO_TCP, length) + sum_of(tcp, TCP_BYTES));
     return (size_t)(tcp - ret) + TCP_BYTES;
 }
@@ -120,7 +120,7 @@ static size_t segment_echo(const struct segment_ends *ends, uint8_t *ret)
 #define DISCARD_PORT 9
 #define CAPTURE      96
 
-/* Offsets in a frame. */
+/* Offsets in an Ethernet frame. */
 #define TYPE_AT        12
 #define ARP_OP_AT      20
 #define IPV4_PROTO_AT  23
@@ -131,14 +131,14 @@ static size_t segment_echo(const struct segment_ends *ends, uint8_t *ret)
 #define IPV6_ICMP_AT   54
 #define ICMP_ID_AT     4
 
-/* No host has these: the dummy address of RFC 7600, and one of the discard prefix of RFC 6666. */
+/* Sources that no host uses: the dummy address of RFC 7600, and the discard prefix of RFC 6666. */
 static const uint8_t foreign_ipv4[4] = {192, 0, 0, 8};
 static const uint8_t foreign_ipv6[16] = {0x01, 0x00, [15] = 1};
 
 #define LOAD(size, at)             BPF_STMT(BPF_LD | (size) | BPF_ABS, at)
 #define EQUAL(value, then, differ) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, then, differ)
 
-/* Lets through ARP replies, frames from the foreign addresses, and ICMP with our identifier. */
+/* Accepts ARP replies, frames from the foreign addresses, and ICMP with our identifier. */
 static const struct sock_filter filter[] = {
     LOAD(BPF_H, TYPE_AT),
     EQUAL(ETH_P_ARP, 0, 2),
@@ -162,7 +162,7 @@ static const struct sock_filter filter[] = {
     BPF_STMT(BPF_RET | BPF_K, 0),
 };
 
-/* Only a socket for all protocols sees a frame before the ingress chain does. */
+/* Only an ETH_P_ALL socket sees frames before the ingress chain does. */
 int probe_open(uint32_t ifindex)
 {
     const struct sock_fprog program = {sizeof(filter) / sizeof(filter[0]),
@@ -184,7 +184,7 @@ int probe_open(uint32_t ifindex)
     return -error;
 }
 
-/* The kernel refuses a packet that exceeds this host's own MTU, so that probe fails too. */
+/* The kernel refuses a packet larger than this host's MTU, which rightly fails the probe. */
 static void send_packet(int fd, const struct place *place, const struct list_host *to,
                         const struct segment_ends *ends)
 {
@@ -194,7 +194,7 @@ static void send_packet(int fd, const struct place *place, const struct list_hos
 
     if (frame == NULL)
         return;
-    /* A reset draws no reply from any host. */
+    /* No host replies to a TCP reset. */
     length = ends->destination_port == 0 ? segment_echo(ends, frame + ETH_HLEN)
                                          : segment_tcp(ends, TH_RST, frame + ETH_HLEN);
     memcpy(frame, to->mac, ETH_ALEN);
@@ -282,14 +282,14 @@ int probe_receive(int fd, struct vip_ref vip, uint8_t ret_mac[static KERNEL_MAC_
 
 /* --- tickles --- */
 
-/* Clients in one step, so that probes and parcels get their turn. */
+/* Clients per step, limited so that probes and parcels are not delayed. */
 #define STEP_FLOWS 1024
 
-/* Linux replies to one such segment per socket in 500 ms. */
+/* Linux replies to at most one such segment per socket every 500 ms. */
 #define ROUNDS   3
 #define PAUSE_NS (700 * NS_PER_MS)
 
-/* Segments wait there while the kernel resolves their neighbours. */
+/* Segments wait in the send buffer while the kernel resolves their neighbours. */
 #define SEND_BUFFER_BYTES (4 * 1024 * 1024)
 
 void tickle_restart(struct tickle *tickle)
@@ -299,9 +299,9 @@ void tickle_restart(struct tickle *tickle)
     tickle->due_ns = 0;
 }
 
-/* The keeper announces the VIP too, but a tickle that overtook it would be answered to the former
- * holder. Its advertisement for IPv6 carries the router flag, which is not known here, so for IPv6
- * the later rounds make up for that. */
+/* Announces the IPv4 addresses. The keeper does so too, but the reply to a tickle that overtook its
+ * announcement would go to the former holder. An IPv6 advertisement needs the router flag, which is
+ * not known here, so IPv6 relies on the later rounds. */
 static void announce(int fd, const struct place *place, struct vip_ref vip)
 {
     for (unsigned i = 0; i < vip_ref_count(vip); i++) {
@@ -347,7 +347,7 @@ static void send_both(int fd, const struct flow *flow)
 void tickle_step(struct tickle *tickle, const struct place *place, struct vip_ref vip,
                  uint64_t now_ns)
 {
-    /* Closing a packet socket takes many milliseconds, so all are closed at the end. */
+    /* Closing a packet socket takes many milliseconds, so the sockets are closed last. */
     const int fds[] = {open_raw(AF_INET), open_raw(AF_INET6),
                        tickle->next == 0 && place->link.ethernet ? packet_open() : -1};
 

@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * probe: frames that test the path from a holder to a former holder [SPEC C5]. The kernel of the
- * former holder replies to them, so they work while its daemon is stopped.
+ * The packets that conns builds itself.
+ *
+ * Probes test the path from a holder to a former holder [SPEC C5]. The former holder's kernel
+ * replies to them, so they work even while its daemon is stopped.
+ *
+ * Tickles make clients notice that their connection is gone [SPEC C6]. A segment with wrong
+ * sequence numbers draws an ACK with the right ones (RFC 5961), which this host's stack resets.
+ * Many NAT gateways drop a bare ACK and strict firewalls drop a SYN+ACK, so each client gets both.
  */
 #ifndef CONNECTIONS_PACKETS_H
 #define CONNECTIONS_PACKETS_H
@@ -13,22 +19,22 @@
 #define PROBE_ECHO_ID 0x7667
 
 enum probe_kind {
-    PROBE_ARP,  /* the host is there */
-    PROBE_ECHO, /* it accepts packets for the VIP and can reply; a firewall may hide this */
-    /* A full-size frame with a client's source address passes the network. These get no reply: the
-     * daemon of the former holder sees them. */
+    PROBE_ARP,  /* tests that the host is up */
+    PROBE_ECHO, /* tests that it serves the VIP; a firewall may block this */
+    /* These test that the network passes a full-size frame with a client's source address. They get
+     * no reply; the former holder's daemon watches for them. */
     PROBE_FOREIGN_IPV4,
     PROBE_FOREIGN_IPV6,
     PROBE_NONE,
 };
 #define PROBE_REPLY_KINDS 2
 
-/* Opens a socket that sends probes and receives what probe_receive() knows. It, or -errno. */
+/* Opens a socket for sending and receiving probes. Returns it, or -errno. */
 int probe_open(uint32_t ifindex);
 
 struct probe_path {
     const struct list_host *to;
-    uint32_t mtu; /* of that host, whose clients may send packets that large; 0: unknown */
+    uint32_t mtu; /* that host's MTU, which its clients may fill; 0 if unknown */
 };
 
 void probe_send_foreign(int fd, const struct place *place, struct vip_ref vip,
@@ -37,23 +43,22 @@ void probe_send_echo(int fd, const struct place *place, struct vip_ref vip,
                      const struct list_host *to);
 void probe_send_arp(int fd, const struct place *place, const struct list_host *to);
 
-/* Receives one frame, and stores its sender. Returns an enum probe_kind, or -errno. */
+/* Receives one frame and stores its source MAC address. Returns an enum probe_kind, or -errno. */
 int probe_receive(int fd, struct vip_ref vip, uint8_t ret_mac[static KERNEL_MAC_BYTES]);
 
 /* --- tickles --- */
 
 struct tickle {
     struct flows flows;
-    size_t next; /* of this round */
+    size_t next; /* index of the next flow in this round */
     unsigned round;
     uint64_t due_ns;
 };
 
-/* Begins the rounds anew, for the connections that are in the list now. */
+/* Starts again with the first round. */
 void tickle_restart(struct tickle *tickle);
 
-/* Sends a part of what is due. The VIP must be on this host. Empties the list after the last round.
- */
+/* Sends the next batch, and clears the list after the last round. This host must hold the VIP. */
 void tickle_step(struct tickle *tickle, const struct place *place, struct vip_ref vip,
                  uint64_t now_ns);
 

@@ -19,7 +19,7 @@
 #define TAGS_MAX      (2 * CONF_VIPS_MAX)
 #define TICKS_PER_S   100 /* USER_HZ */
 
-/* Addresses in one batch: the kernel's errors for them must fit into the socket. */
+/* Addresses per batch, limited so that the kernel's error replies fit into the socket buffer. */
 #define BATCH_ADDRESSES 32
 
 uint32_t parking_tag(struct vip_ref vip)
@@ -37,8 +37,8 @@ static const char *device_name(uint32_t tag, char ret[static IFNAMSIZ])
     return ret;
 }
 
-/* Creates the device, or sets it down. It is a bridge because other modules create devices of their
- * own when they are loaded, and network managers configure Ethernet devices. */
+/* Creates the device, or sets it down. It is a bridge because other modules create extra devices
+ * when they are loaded, and network managers configure Ethernet devices. */
 static int make_device(struct netlink *route, uint32_t tag, uint32_t *ret_ifindex)
 {
     const struct ifinfomsg header = {.ifi_change = IFF_UP};
@@ -82,7 +82,7 @@ static int add_rules(struct netlink *route, uint32_t tag, uint8_t family, const 
 
         netlink_put_string(request, FRA_IIFNAME, interface);
         netlink_put_u8(request, FRA_IP_PROTO, protocols[i]);
-        /* systemd-networkd removes all rules that it does not know, but for these. */
+        /* systemd-networkd removes unknown rules unless they are marked as the kernel's. */
         netlink_put_u8(request, FRA_PROTOCOL, RTPROT_KERNEL);
         result = netlink_command(route, request);
         if (result < 0 && result != -EEXIST)
@@ -91,7 +91,7 @@ static int add_rules(struct netlink *route, uint32_t tag, uint8_t family, const 
     return 0;
 }
 
-/* Parks the addresses of one family. */
+/* The context for parking the addresses of one family. */
 struct job {
     struct channels *kernel;
     struct vip_ref vip;
@@ -99,7 +99,7 @@ struct job {
     uint32_t life_s;
     uint8_t family;
     uint32_t table;
-    uint32_t ifindex; /* of the device that the routes lead to */
+    uint32_t ifindex; /* the device that the routes point to */
 };
 
 static struct nl_msg *route_request(const struct job *job, int type,
@@ -120,8 +120,8 @@ static struct nl_msg *route_request(const struct job *job, int type,
     return message;
 }
 
-/* The mark makes earlier releases remove the address when they start. Its route in table local goes
- * in the same system call, so that no kill can leave it behind. */
+/* The address is marked so that earlier releases remove it at startup. Its route in table local is
+ * deleted in the same system call, so a kill cannot leave that route behind. */
 static void put_ipv4(const struct job *job, const struct conf_address *address)
 {
     const struct rtnetlink_item item = {.verb = RTNETLINK_RENEW,
@@ -169,7 +169,7 @@ static int put_addresses(const struct job *job)
                 put_ipv6(job, address);
         }
         result = netlink_batch_run(&job->kernel->route, &job->kernel->batch, NULL);
-        if (result < 0 && result != -ESRCH) /* a renewal finds no route in table local */
+        if (result < 0 && result != -ESRCH) /* on renewal, the local route is already gone */
             return result;
     }
     return 0;
@@ -188,8 +188,8 @@ static int set_family(struct job *job, uint8_t family)
         any |= is_parked(job, i);
     if (!any)
         return 0;
-    /* The rules come first: without one, the kernel drops what the holder sends to this host's own
-     * clients, because its source is an address of this host. */
+    /* Add the rules first. Without them, the kernel drops what the holder sends to clients on this
+     * host, because the source is a local address. */
     result = add_rules(&job->kernel->route, tag, family, job->parking->interface);
     if (result == 0 && family == AF_INET)
         result = make_device(&job->kernel->route, tag, &job->ifindex);
@@ -205,12 +205,12 @@ int parking_set(struct channels *kernel, struct vip_ref vip, const struct parkin
     return result < 0 ? result : set_family(&job, AF_INET6);
 }
 
-/* What is parked under one tag. */
+/* Collects what is parked under one tag. */
 struct survey {
     uint32_t tag;
-    uint32_t ifindex; /* of the device */
+    uint32_t ifindex; /* the parking device */
     uint32_t left_s;
-    const struct vip_ref *vip; /* NULL: `parking` is not filled */
+    const struct vip_ref *vip; /* if NULL, `parking` is not filled in */
     struct parking *parking;
 };
 

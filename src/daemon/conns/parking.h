@@ -16,28 +16,28 @@
 #include "topology.h"
 
 struct parking {
-    bool has[CONF_ADDRESSES_MAX]; /* which addresses of the VIP, from 0 */
-    char interface[16];           /* packets arrive there; empty: not known yet */
+    bool has[CONF_ADDRESSES_MAX]; /* which of the VIP's addresses to park */
+    char interface[16];           /* where packets arrive; empty if not known yet */
     uint32_t ifindex;
 };
 
-/* Returns the number that names the device and the routing table of a VIP. */
+/* Returns the number from which a VIP's parking device and routing table are named. */
 uint32_t parking_tag(struct vip_ref vip);
 
-/* Parks the addresses for so long, or renews and repairs them. 0 or -errno. */
+/* Parks the addresses for `life_s`, or renews and repairs them. Returns 0 or -errno. */
 int parking_set(struct channels *kernel, struct vip_ref vip, const struct parking *parking,
                 uint32_t life_s);
 
-/* Finds what an earlier run has parked. Returns the seconds that are left, or 0. */
+/* Finds what an earlier daemon has parked. Returns the remaining lifetime in seconds, or 0. */
 uint32_t parking_find(struct channels *kernel, struct vip_ref vip, struct parking *ret);
 
 void parking_remove(struct channels *kernel, uint32_t tag);
 
-/* Removes the devices and rules of any VIP, configured or not, whose addresses have expired; with
- * `all`, the others too. Returns how many are left, or -errno. */
+/* Removes the devices and rules of every VIP, configured or not, whose parked addresses have
+ * expired, or of all VIPs if `all` is set. Returns how many remain, or -errno. */
 int parking_sweep(struct channels *kernel, bool all);
 
-/* Removes the tables; and of the addresses those of `conf`, which may be NULL. */
+/* Removes the tables of 0.1.0, and its addresses on lo that they or `conf` (may be NULL) list. */
 void legacy_remove(struct channels *kernel, const struct conf *conf);
 
 #endif

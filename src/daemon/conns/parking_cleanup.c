@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * Cleans up after kept connections, including those of 0.1.0. That release put the VIP on lo and
- * muted ARP for it with nftables tables. Both outlive its daemon, so an upgraded host may still
- * have them, and would then hold the VIP without answering ARP.
+ * suppressed ARP for it with nftables. Both outlive its daemon, so an upgraded host may still have
+ * them, and would then hold the VIP without answering ARP.
  */
 #include "parking.h"
 
@@ -29,11 +29,11 @@ struct leftovers {
         char name[TABLE_NAME_MAX];
     } tables[TABLES_MAX];
     unsigned count;
-    struct conf_address addresses[CONF_ADDRESSES_MAX]; /* on lo */
-    bool is_named[CONF_ADDRESSES_MAX];                 /* by one of the tables */
+    struct conf_address addresses[CONF_ADDRESSES_MAX]; /* parked on lo */
+    bool is_named[CONF_ADDRESSES_MAX];                 /* listed in a table or the configuration */
 };
 
-/* Returns true for the prefix followed by an address. */
+/* Returns true if the name is TABLE_PREFIX followed by an address. */
 static bool table_name_is_ours(const char *name)
 {
     const size_t prefix = strlen(TABLE_PREFIX);
@@ -113,7 +113,7 @@ static void remove_address(struct netlink *route, const struct conf_address *add
     (void)netlink_command(route, rtnetlink_address_request(&item));
 }
 
-/* The addresses go first: without its tables the host would answer ARP for them. */
+/* Removes the addresses first, because without the tables the host would answer ARP for them. */
 void legacy_remove(struct channels *kernel, const struct conf *conf)
 {
     struct leftovers found = {.conf = conf};
@@ -145,7 +145,7 @@ int connections_clean_up(void)
         legacy_remove(&kernel, NULL);
         result = parking_sweep(&kernel, true);
     }
-    /* What a second sweep still finds could not be removed. */
+    /* Anything that a second sweep still finds could not be removed. */
     if (result == 0)
         result = parking_sweep(&kernel, false);
     channels_close(&kernel);

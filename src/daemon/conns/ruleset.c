@@ -17,10 +17,11 @@
 
 #define TCP_FLAGS_AT    13
 #define TCP_SEQ_AT      4
-#define TCP_HEADERS_MAX 100 /* bytes of an IPv6 packet without data */
+#define TCP_HEADERS_MAX 100 /* size of an IPv6 TCP packet without data */
 
-/* Replies bypass this host, so loss on the client's own path looks the same. Linux sends a segment
- * for the seventh time after 6 to 13 s, and survives 3 s of such loss with the sixth. */
+/* Transmissions of one segment before its connection is reset. Replies bypass this host, so loss on
+ * the client's own path looks the same as a silent former holder. Linux sends a segment for the
+ * seventh time after 6 to 13 s, so six are enough to survive 3 s of such loss. */
 #define SENDS_MAX     6
 #define SAMPLES_PER_S 8
 #define SAMPLES_BURST 10
@@ -33,11 +34,11 @@
 struct rules_family {
     uint8_t af;
     uint16_t ethertype;
-    uint8_t source; /* offsets in the header */
+    uint8_t source; /* offsets in the IP header */
     uint8_t destination;
-    uint8_t icmp;         /* protocol */
-    uint8_t icmp_too_big; /* type */
-    uint32_t set_type;    /* of an address, as nft shows it */
+    uint8_t icmp;         /* protocol number */
+    uint8_t icmp_too_big; /* ICMP type */
+    uint32_t set_type;    /* nft's data type for an address */
     const char *set_vip;
     const char *sets[RULES_SETS];
     const char *chain_tcp;
@@ -99,7 +100,7 @@ static void match_not_local(struct nftnl_rule *rule)
     expression_compare(rule, NFT_CMP_NEQ, &local, sizeof(local));
 }
 
-/* `at`: the offset of the address that has to be the VIP's. */
+/* Matches packets sent to this host's MAC address that have a VIP address at offset `at`. */
 static void match_vip(struct nftnl_rule *rule, const struct rules_family *family, uint8_t at)
 {
     const uint8_t host = PACKET_HOST;
@@ -111,7 +112,7 @@ static void match_vip(struct nftnl_rule *rule, const struct rules_family *family
     expression_compare(rule, NFT_CMP_EQ, &host, sizeof(host));
 }
 
-/* Matches if exactly `set` of the flags in `mask` are set. */
+/* Matches TCP segments with (flags & mask) == set. */
 static void match_flags(struct nftnl_rule *rule, uint8_t mask, uint8_t set)
 {
     const uint8_t zero = 0;
@@ -127,7 +128,7 @@ static void match_short(struct nftnl_rule *rule, uint32_t bytes_max)
     const uint32_t limit = htonl(bytes_max);
     struct nftnl_expr *one;
 
-    /* A comparison reads bytes in network order. */
+    /* Comparisons are bytewise, so convert the length to network order. */
     expression_load_meta(rule, NFT_META_LEN);
     one = expression_add(rule, "byteorder");
     nftnl_expr_set_u32(one, NFTNL_EXPR_BYTEORDER_SREG, NFT_REG_1);
@@ -138,7 +139,8 @@ static void match_short(struct nftnl_rule *rule, uint32_t bytes_max)
     expression_compare(rule, NFT_CMP_LTE, &limit, sizeof(limit));
 }
 
-/* The matches are redundant, but nft needs them to list the rule by name. */
+/* Loads the connection's tuple. The matches are redundant, but nft needs them to name the
+ * fields. */
 static void load_tuple(struct nftnl_rule *rule, const struct rules_family *family)
 {
     const uint32_t bytes = (uint32_t)flow_bytes(family->af);
@@ -152,7 +154,8 @@ static void load_tuple(struct nftnl_rule *rule, const struct rules_family *famil
     expression_load(rule, FIELD_TRANSPORT(2, 2), NFT_REG32_00 + 2 * words + 1);
 }
 
-/* Ends the rule unless the connection is listed. */
+/* Sets the destination MAC address to the owner's, or ends the rule if the connection is not
+ * kept. */
 static void address_to_owner(struct nftnl_rule *rule, const struct rules_family *family)
 {
     load_tuple(rule, family);
@@ -195,7 +198,8 @@ struct limit {
     uint32_t flags; /* NFT_LIMIT_F_INV: matches once the limit is exceeded */
 };
 
-/* Applies a limit of its own to each value of the loaded key. Ends the rule if the set is full. */
+/* Applies a separate rate limit to each value of the loaded key. Ends the rule if the set is
+ * full. */
 static void match_limit(struct nftnl_rule *rule, const char *set, struct limit limit)
 {
     struct nftnl_expr *one = nftnl_expr_alloc("limit");
@@ -228,11 +232,11 @@ static void write_forward(const struct rules *rules)
         expression_match(rule, FIELD_MAC_SOURCE, NFT_CMP_NEQ, rules->owners[i]);
         send_out(rule, rules, false);
     }
-    /* The rest stays, and this host's stack resets it. */
+    /* Anything else is delivered to this host's stack, which resets it. */
     (void)expression_set(next(rules, RULES_CHAIN_FORWARD), FIELD_MAC_DESTINATION, rules->own);
 }
 
-/* Every owner gets a copy of "too big", which may be about any of their connections. */
+/* Copies "packet too big" to every owner, since it may concern any of their connections. */
 static void write_icmp(const struct rules *rules)
 {
     struct nftnl_rule *rule = next(rules, RULES_CHAIN_ICMP);
@@ -319,7 +323,7 @@ static void write_open(const struct rules *rules, const struct rules_family *fam
 {
     struct nftnl_rule *rule;
 
-    /* A neighbour that has missed the announcement sends its new connections here. */
+    /* A neighbour that missed the announcement still sends new connections here. */
     if (rules->is_parked) {
         rule = next(rules, family->chain_open);
         match_flags(rule, TH_SYN | TH_ACK, TH_SYN);
@@ -344,8 +348,8 @@ static void write_open(const struct rules *rules, const struct rules_family *fam
     (void)expression_insert(rule, NFT_DYNSET_OP_ADD, family->sets[RULES_MINE]);
 }
 
-/* Acknowledgements, keep-alives and window probes repeat a sequence number even while all is well.
- * They carry no data, which shows in their flags and their length. */
+/* Detects clients that keep retransmitting. ACKs, keep-alives and window probes repeat a sequence
+ * number even when all is well, so segments without data (by flags and length) are skipped. */
 static void write_watch(const struct rules *rules, const struct rules_family *family)
 {
     const uint32_t words = (uint32_t)flow_bytes(family->af) / 4;
@@ -376,14 +380,14 @@ static void write_watch(const struct rules *rules, const struct rules_family *fa
 
 #define INGRESS_PRIORITY (-500)
 
-/* Elements in one message, and in one batch; the largest has 68 bytes. */
+/* Elements per message and per batch. The largest element takes 68 bytes. */
 #define ELEMENTS_MAX 900U
 
-/* Between two copies of a segment; enough for a retransmission timeout that starts at 500 ms. */
+/* The longest gap between two copies of a segment; enough for an initial RTO of 500 ms. */
 #define WATCHED_MS  17000
 #define WATCHED_MAX (256U * 1024U)
 
-/* The type as which nft shows a sequence number; it has none for plain numbers in such a key. */
+/* The type that nft displays a sequence number as. It has no plain integer type for such a key. */
 #define TYPE_MARK 19U
 
 /* Creates a set or map of connections. */
@@ -475,7 +479,7 @@ int ruleset_write(struct channels *kernel, const struct table *table, const stru
     return transaction_commit(&work, &kernel->netfilter);
 }
 
-/* Each part of a key fills whole words. */
+/* Each part of the key is padded to a multiple of 32 bits. */
 static void add_flow(struct nftnl_set *set, const struct flow *flow, const struct list_host *hosts)
 {
     const size_t bytes = flow_bytes(flow->family);

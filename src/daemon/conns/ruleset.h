@@ -37,20 +37,20 @@
 
 /* The sets of connections in each family. */
 enum rules_set {
-    RULES_MINE,    /* this host's stack gets them */
-    RULES_KEPT,    /* a map to the MAC address of the former holder that serves them */
-    RULES_RELAYED, /* a former holder sends them to the holder */
-    RULES_SAMPLED, /* limits how many segments of each one are watched */
+    RULES_MINE,    /* delivered to this host's stack */
+    RULES_KEPT,    /* maps to the MAC address of the former holder that serves them */
+    RULES_RELAYED, /* sent on to the holder by a former holder */
+    RULES_SAMPLED, /* limits how many segments of each connection are watched */
     RULES_SEEN,    /* counts the watched segments, by connection and sequence number */
     RULES_SETS,
 };
 
 struct rules {
     uint32_t ifindex;
-    const uint8_t *own;    /* MAC addresses */
-    const uint8_t *window; /* gets all that is not this host's; NULL: the window is closed */
+    const uint8_t *own;    /* this host's MAC address */
+    const uint8_t *window; /* MAC address that gets all unknown connections, or NULL */
     bool is_parked;
-    bool relays; /* everything that arrives for the VIP after its release */
+    bool relays; /* relay everything that arrives for the VIP after its release */
     unsigned owner_count;
     const uint8_t *owners[CONF_NODES_MAX];
     struct transaction *work;
@@ -60,28 +60,27 @@ struct rules {
 #define TABLE_NAME_MAX (sizeof(TABLE_PREFIX) + sizeof(struct transaction_suffix))
 
 struct table {
-    char name[TABLE_NAME_MAX]; /* empty: there is no table */
+    char name[TABLE_NAME_MAX]; /* empty if there is no table */
     uint32_t ifindex;
 };
 
-/* Makes the table on that interface, with empty chains. */
+/* Creates the table on the interface, with empty chains. */
 int ruleset_create(struct channels *kernel, struct vip_ref vip, const char *interface,
                    struct table *ret);
-/* Replaces all rules at once. `work` of the rules need not be set. */
+/* Replaces all rules atomically. `rules->work` need not be set. */
 int ruleset_write(struct channels *kernel, const struct table *table, const struct rules *rules);
 
 struct table_set {
     enum rules_set set;
-    const struct list_host *hosts; /* for RULES_KEPT, by the owner of a connection */
+    const struct list_host *hosts; /* for RULES_KEPT; indexed by a connection's owner */
 };
 
-/* Adds connections to a set. */
 int ruleset_insert(struct channels *kernel, const struct table *table, const struct flows *flows,
                    struct table_set to);
 int ruleset_empty(struct channels *kernel, const struct table *table, enum rules_set set);
 int ruleset_remove(struct channels *kernel, uint8_t family, const char *name);
 
-/* Has the kernel check a table with every kind of rule, and keep nothing. */
+/* Has the kernel validate a table with every kind of rule, without installing it. */
 int ruleset_try(struct channels *kernel, struct vip_ref vip);
 
 #endif

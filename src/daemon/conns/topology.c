@@ -78,7 +78,7 @@ bool place_is_local(const struct place *place, struct vip_ref vip, const struct 
 /* --- route lookups --- */
 
 struct route {
-    uint8_t type; /* RTN_UNSPEC: there is none */
+    uint8_t type; /* RTN_UNSPEC if there is no route */
     uint32_t ifindex;
     bool has_gateway;
 };
@@ -128,7 +128,8 @@ static bool is_vip_link(const struct routing_targets *targets, uint32_t ifindex)
     return false;
 }
 
-/* The matching route names the link both for a VIP that is here and for one that is elsewhere. */
+/* Finds the links of all VIPs. RTM_F_FIB_MATCH yields the link whether or not this host holds
+ * one. */
 static void find_links(struct routing_targets *targets)
 {
     const struct conf *conf = targets->conf;
@@ -172,7 +173,7 @@ enum routing_target routing_find_target(struct routing_targets *targets,
 
 /* --- the path to and from a client --- */
 
-/* True if the client is in a network or behind a route that follows the VIP. */
+/* Returns true if the client is in a network, or behind a route, that moves with the VIP. */
 static bool depends_on(struct vip_ref vip, const struct flow *flow)
 {
     const struct conf_vip *section = vip_ref_section(vip);
@@ -197,7 +198,7 @@ static bool depends_on_any_vip(const struct conf *conf, const struct flow *flow)
     return false;
 }
 
-/* Once a VIP has taken its route along, a less specific one may match that leads elsewhere. */
+/* Once a route has moved with its VIP, a less specific one may match and lead elsewhere. */
 static bool can_reply(const struct routing_check *check, const struct flow *flow)
 {
     const struct route found =
@@ -222,7 +223,7 @@ static bool can_receive(const struct routing_check *check, const struct flow *fl
 }
 
 /* A translated connection does not need the parked address. Its replies are routed by the server's
- * address or by a mark, so a lookup for the VIP counts only where a route is known to have left. */
+ * address or by a mark, so a lookup from the VIP matters only if a route is known to have moved. */
 static bool has_path(const struct routing_check *check, const struct flow *flow)
 {
     if (flow->kind == FLOW_TRANSLATED)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * listen: the socket on which people and collectors ask.
+ * The listening socket of the HTTP server.
  */
 #ifndef SERVE_LISTEN_H
 #define SERVE_LISTEN_H
@@ -12,16 +12,14 @@
 #define LISTEN_PORT_DEFAULT 9712
 #define LISTEN_TEXT_MAX     80
 
-/*
- * "127.0.0.1:9712", "[::1]:9712"; without a port it is LISTEN_PORT_DEFAULT, and "localhost" is
- * 127.0.0.1. False: it is no such thing.
- */
+/* Parses "127.0.0.1:9712" or "[::1]:9712". The port defaults to LISTEN_PORT_DEFAULT, and
+ * "localhost" means 127.0.0.1. Returns false for anything else. */
 bool listen_parse(const char *text, union endpoint *ret);
 
-/* The socket, or -errno. */
+/* Returns the listening socket, or -errno. */
 int listen_open(const union endpoint *endpoint);
 
-/* Where the socket listens, to be opened in a browser: "http://127.0.0.1:9712/". */
+/* Writes the socket's address as a URL, such as "http://127.0.0.1:9712/". */
 void listen_describe(int fd, char text[static LISTEN_TEXT_MAX]);
 
 #endif

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * request: what the headers of a request say: is it for this host, and what does its reader take?
- * Pure functions; a header that was not sent is NULL.
+ * Evaluates the Host, Origin and Accept headers of a request. A missing header is passed as NULL.
  */
 #ifndef SERVE_REQUEST_H
 #define SERVE_REQUEST_H
@@ -13,31 +12,30 @@
 
 #define REQUEST_NAMES_MAX 32
 
-/* The names that this host has on its network: "swarm-1", "swarm-1.example.net". */
+/* The names accepted in a Host header, such as "swarm-1" and "swarm-1.example.net". */
 struct request_names {
     size_t count;
     char names[REQUEST_NAMES_MAX][256];
 };
 
-/* Adds the names between the commas of `list`. False if one is no host name, or there are too many.
- */
+/* Adds a comma-separated list of names. Returns false if one is invalid or there are too many. */
 bool request_names_allow(struct request_names *names, const char *list);
 
-/* Adds the host's name, its aliases in /etc/hosts, and the name with each search domain of the
- * resolver. Asks no name server. */
+/* Adds the host name, its aliases in /etc/hosts, and the host name in each of the resolver's search
+ * domains. Sends no DNS query. */
 void request_names_find(struct request_names *ret);
 
 /*
- * A page of another site can make a browser ask this server, by a name of its own that it lets
- * point here. Such a request has that name in its Host header: only an IP address, "localhost" and
- * the names of this host are taken. Without a Host header it was no browser.
+ * Guards against DNS rebinding, where another site points its own name at this server. Accepts only
+ * an IP address, "localhost" or one of `names`. A request without a Host header is not from a
+ * browser, and is accepted too.
  */
 bool request_names_us(const char *host, const struct request_names *names);
 
-/* Does the page that asks come from here? `origin` is "http://HOST", or there is none. */
+/* Returns true if the Origin header is missing or names the same host as the Host header. */
 bool request_is_from_here(const char *origin, const char *host);
 
-/* The format that the Accept header prefers; Prometheus' text format, if it says nothing. */
+/* Returns the format that the Accept header prefers. The default is Prometheus text. */
 enum metrics_format request_format(const char *accept);
 
 #endif

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * connections: the process that keeps the TCP connections of a VIP alive over a planned move, and
- * resets the clients of those that cannot be kept. The parent starts it and gives it the
- * configuration; its orders come from the engine (ipc/connections.h). If it fails, the VIPs are
- * handed over without their connections and the daemon ends.
+ * The conns process keeps the TCP connections of a VIP alive across a switchover, and resets those
+ * that cannot be kept. It gets its configuration from the parent and its orders from the engine
+ * (ipc/connections.h). If it fails, the daemon hands over the VIPs without them and exits.
  */
 #ifndef CONNECTIONS_CONNECTIONS_H
 #define CONNECTIONS_CONNECTIONS_H
@@ -19,12 +18,13 @@ struct connections_setup {
     struct privilege_user user;
 };
 
-/* Runs the process, in a fork that has CAP_NET_ADMIN, until both parent and engine have closed
- * their sockets. It first sends the parent a byte. Returns its exit code; 0 without that byte: this
- * kernel cannot keep connections. */
+/* Runs the process, in a fork with CAP_NET_ADMIN, until both the parent and the engine have closed
+ * their sockets, and returns the exit code. It sends the parent one byte when it is ready. Exit
+ * code 0 without that byte means that this kernel cannot keep connections. */
 int connections_main(const struct connections_setup *setup);
 
-/* Removes all that a stopped daemon has left on this host for kept connections. 0 or -errno. */
+/* Removes everything that a stopped daemon left behind for kept connections. Returns 0 or
+ * -errno. */
 int connections_clean_up(void);
 
 #endif

@@ -415,6 +415,12 @@ int packet_open(void)
     return -2;
 }
 
+int packet_open_raw_ip(uint8_t family, int protocol, struct sock_fprog filter)
+{
+    (void)family, (void)protocol, (void)filter;
+    return -EPERM;
+}
+
 int packet_accept_mac(int fd, unsigned ifindex, const uint8_t *mac, bool accepts)
 {
     (void)fd;

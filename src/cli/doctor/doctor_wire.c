@@ -11,10 +11,8 @@
 #include "host/clock.h"
 #include "host/packet.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <linux/errqueue.h>
-#include <linux/filter.h>
 #include <linux/icmp.h>
 #include <linux/icmpv6.h>
 #include <linux/if_ether.h>
@@ -38,12 +36,12 @@
 #define ICMP_CODE_HOST_PROHIBITED 10
 #define ICMP_CODE_PROHIBITED      13
 
-enum ear {
-    EAR_ARP,
-    EAR_VRRP_IPV4,
-    EAR_VRRP_IPV6,
-    EAR_STRAY, /* heartbeats to another port, IPv4 */
-    EAR_COUNT,
+enum listener {
+    LISTENER_ARP,
+    LISTENER_VRRP_IPV4,
+    LISTENER_VRRP_IPV6,
+    LISTENER_STRAY, /* heartbeats to another port, IPv4 */
+    LISTENER_COUNT,
 };
 
 #define PROBES_MAX ((CONF_NODES_MAX - 1) * CONF_PATHS_MAX)
@@ -58,7 +56,7 @@ struct session {
     struct doctor *doctor;
     unsigned probe_count;
     struct probe probes[PROBES_MAX];
-    struct pollfd fds[EAR_COUNT + PROBES_MAX]; /* listeners, then probes */
+    struct pollfd fds[LISTENER_COUNT + PROBES_MAX]; /* listeners, then probes */
 };
 
 static int64_t now_ms(void)
@@ -109,6 +107,13 @@ static enum doctor_reach reach_of_errno(int error)
     }
 }
 
+static const struct conf_address *address_of(const struct session *session, unsigned index)
+{
+    const struct probe *probe = &session->probes[index];
+
+    return &session->doctor->conf.nodes[probe->node].addresses[probe->path];
+}
+
 static enum doctor_reach *reach_of(struct session *session, unsigned index)
 {
     const struct probe *probe = &session->probes[index];
@@ -119,7 +124,7 @@ static enum doctor_reach *reach_of(struct session *session, unsigned index)
 static void send_probe(struct session *session, unsigned index)
 {
     enum doctor_reach *reach = reach_of(session, index);
-    const int fd = session->fds[EAR_COUNT + index].fd;
+    const int fd = session->fds[LISTENER_COUNT + index].fd;
 
     if (*reach <= REACH_SILENT && fd >= 0)
         *reach = reach_of_errno(send(fd, "", 0, MSG_NOSIGNAL | MSG_DONTWAIT) < 0 ? errno : 0);
@@ -136,7 +141,7 @@ static void open_probe(struct session *session, const struct probe *probe)
     const int fd = socket(peer->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 
     session->probes[index] = *probe;
-    session->fds[EAR_COUNT + index] = (struct pollfd){.fd = fd, .events = POLLERR};
+    session->fds[LISTENER_COUNT + index] = (struct pollfd){.fd = fd, .events = POLLERR};
     if (fd < 0)
         return;
     bind_own(doctor, fd, probe);
@@ -164,9 +169,9 @@ static enum doctor_reach reach_of_icmp(const struct sock_extended_err *error)
     return reach_of_errno((int)error->ee_errno);
 }
 
-static void read_verdict(struct session *session, unsigned index)
+static void read_icmp_error(struct session *session, unsigned index)
 {
-    const int fd = session->fds[EAR_COUNT + index].fd;
+    const int fd = session->fds[LISTENER_COUNT + index].fd;
     struct sock_extended_err error;
     char control[256];
     struct msghdr message = {.msg_control = control, .msg_controllen = sizeof(control)};
@@ -184,16 +189,15 @@ static void read_verdict(struct session *session, unsigned index)
 
 /* Reports peers that have not replied to ARP by now as absent. The kernel would give up a second
  * later. */
-static void look_for_neighbours(struct session *session)
+static void mark_absent_peers(struct session *session)
 {
-    const struct conf *conf = &session->doctor->conf;
     uint8_t mac[KERNEL_MAC_BYTES];
     bool failed;
 
     for (unsigned i = 0; i < session->probe_count; i++) {
         const struct probe *probe = &session->probes[i];
         enum doctor_reach *reach = reach_of(session, i);
-        const struct conf_address *peer = &conf->nodes[probe->node].addresses[probe->path];
+        const struct conf_address *peer = address_of(session, i);
 
         if (*reach == REACH_SILENT &&
             (probe->awaits_arp || (!host_find_neighbour(peer, mac, &failed) && failed)))
@@ -213,13 +217,9 @@ static int open_vrrp(uint16_t ethertype, uint32_t offset, const uint8_t group[st
         BPF_STMT(BPF_RET | BPF_K, PACKET_BYTES),
         BPF_STMT(BPF_RET | BPF_K, 0),
     };
-    const struct sock_fprog program = {.len = sizeof(code) / sizeof(code[0]), .filter = code};
-    const int fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    const struct sockaddr_ll all = {.sll_family = AF_PACKET, .sll_protocol = htons(ethertype)};
+    const int fd = packet_open_filtered(SOCK_DGRAM, ethertype, 0, PACKET_FILTER(code));
 
-    if (fd < 0)
-        return -1;
-    for (size_t i = 0; i < doctor->host.link_count; i++) {
+    for (size_t i = 0; fd >= 0 && i < doctor->host.link_count; i++) {
         struct packet_mreq join = {.mr_ifindex = (int)doctor->host.links[i].ifindex,
                                    .mr_type = PACKET_MR_MULTICAST,
                                    .mr_alen = 6};
@@ -227,11 +227,6 @@ static int open_vrrp(uint16_t ethertype, uint32_t offset, const uint8_t group[st
         memcpy(join.mr_address, group, 6);
         if (doctor->host.links[i].ethernet && doctor->host.links[i].up)
             (void)setsockopt(fd, SOL_PACKET, PACKET_ADD_MEMBERSHIP, &join, sizeof(join));
-    }
-    if (setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)) < 0 ||
-        bind(fd, (const struct sockaddr *)&all, sizeof(all)) < 0) {
-        (void)close(fd);
-        return -1;
     }
     return fd;
 }
@@ -248,60 +243,43 @@ static int open_heartbeats(void)
         BPF_STMT(BPF_RET | BPF_K, PACKET_BYTES),
         BPF_STMT(BPF_RET | BPF_K, 0),
     };
-    const struct sock_fprog program = {.len = sizeof(code) / sizeof(code[0]), .filter = code};
-    const struct sockaddr_ll all = {.sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_IP)};
-    const int fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 
-    if (fd >= 0 && (setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)) < 0 ||
-                    bind(fd, (const struct sockaddr *)&all, sizeof(all)) < 0)) {
-        (void)close(fd);
-        return -1;
-    }
-    return fd;
+    return packet_open_filtered(SOCK_DGRAM, ETH_P_IP, 0, PACKET_FILTER(code));
 }
 
-static void open_ears(struct session *session)
+static void open_listeners(struct session *session)
 {
     static const uint8_t group_ipv4[] = {0x01, 0x00, 0x5e, 0x00, 0x00, 0x12}; /* 224.0.0.18 */
     static const uint8_t group_ipv6[] = {0x33, 0x33, 0x00, 0x00, 0x00, 0x12}; /* ff02::12 */
     const struct doctor *doctor = session->doctor;
-    const int ears[EAR_COUNT] = {
-        [EAR_ARP] = packet_listen(0, AF_INET, NULL),
-        [EAR_VRRP_IPV4] = open_vrrp(ETH_P_IP, 9, group_ipv4, doctor),
-        [EAR_VRRP_IPV6] = open_vrrp(ETH_P_IPV6, 6, group_ipv6, doctor),
-        [EAR_STRAY] = open_heartbeats(),
+    const int fds[LISTENER_COUNT] = {
+        [LISTENER_ARP] = packet_listen(0, AF_INET, NULL),
+        [LISTENER_VRRP_IPV4] = open_vrrp(ETH_P_IP, 9, group_ipv4, doctor),
+        [LISTENER_VRRP_IPV6] = open_vrrp(ETH_P_IPV6, 6, group_ipv6, doctor),
+        [LISTENER_STRAY] = open_heartbeats(),
     };
 
-    for (unsigned i = 0; i < EAR_COUNT; i++)
-        session->fds[i] = (struct pollfd){.fd = ears[i], .events = POLLIN};
-    session->doctor->wire.listened = ears[EAR_ARP] >= 0 && ears[EAR_VRRP_IPV4] >= 0;
+    for (unsigned i = 0; i < LISTENER_COUNT; i++)
+        session->fds[i] = (struct pollfd){.fd = fds[i], .events = POLLIN};
+    session->doctor->wire.listened = fds[LISTENER_ARP] >= 0 && fds[LISTENER_VRRP_IPV4] >= 0;
 }
 
 /* Sends an ARP request from `sender`, or a probe if that is NULL. */
-static void ask_on(const struct session *session, const struct host_link *link,
-                   const struct conf_address *address, const struct conf_address *sender)
+static void send_arp(const struct session *session, const struct host_link *link,
+                     const struct conf_address *address, const struct conf_address *sender)
 {
     struct frame frame;
 
-    if (link == NULL || !link->ethernet || !link->up || session->fds[EAR_ARP].fd < 0)
+    if (link == NULL || !link->ethernet || !link->up || session->fds[LISTENER_ARP].fd < 0)
         return;
     frame_probe(link->mac, address, &frame);
     if (sender != NULL)
         frame_set_arp_sender(&frame, sender->bytes);
-    (void)packet_send(session->fds[EAR_ARP].fd, link->ifindex, &frame, 1);
-}
-
-static void ask_for(const struct session *session, const struct conf_vip *vip,
-                    const struct conf_address *address)
-{
-    char name[16];
-
-    doctor_vip_interface(session->doctor, vip, name);
-    ask_on(session, host_find_link_named(&session->doctor->host, name), address, NULL);
+    (void)packet_send(session->fds[LISTENER_ARP].fd, link->ifindex, &frame, 1);
 }
 
 /* Probes this node's IPv4 addresses, which no other host should have. */
-static void ask_for_self(const struct session *session)
+static void probe_self(const struct session *session)
 {
     const struct doctor *doctor = session->doctor;
 
@@ -310,21 +288,14 @@ static void ask_for_self(const struct session *session)
 
         if (address->address.family == AF_INET &&
             local_has_node(&doctor->conf.nodes[doctor->self], &address->address, 1))
-            ask_on(session, host_find_link(&doctor->host, address->ifindex), &address->address,
-                   NULL);
+            send_arp(session, host_find_link(&doctor->host, address->ifindex), &address->address,
+                     NULL);
     }
-}
-
-static const struct conf_address *address_of(const struct session *session, unsigned index)
-{
-    const struct probe *probe = &session->probes[index];
-
-    return &session->doctor->conf.nodes[probe->node].addresses[probe->path];
 }
 
 /* Sends ARP requests to the silent peers on a local link. The kernel's cache is no help: it retains
  * the entry of a dead host for half a minute or more. */
-static void ask_for_peers(struct session *session, bool is_first)
+static void resolve_peers(struct session *session, bool is_first)
 {
     const struct host *host = &session->doctor->host;
 
@@ -341,7 +312,7 @@ static void ask_for_peers(struct session *session, bool is_first)
             if (host->addresses[j].ifindex == link->ifindex &&
                 local_find_route(&host->addresses[j].address, route, 1) != NULL &&
                 doctor_find_vip(session->doctor, &host->addresses[j].address) == NULL) {
-                ask_on(session, link, peer, &host->addresses[j].address);
+                send_arp(session, link, peer, &host->addresses[j].address);
                 probe->awaits_arp = true;
                 break;
             }
@@ -349,26 +320,28 @@ static void ask_for_peers(struct session *session, bool is_first)
 }
 
 /* Probes the first IPv4 address of each VIP, or several if there is only one VIP. */
-static void ask_for_vips(struct session *session)
+static void probe_vips(struct session *session)
 {
     const struct conf *conf = &session->doctor->conf;
-    unsigned asked = 0;
+    unsigned count = 0;
 
     for (unsigned i = 0; i < conf->vip_count; i++) {
         const struct conf_vip *vip = &conf->vips[i];
+        char name[16];
 
-        for (unsigned j = 0; j < vip->address_count && asked < DOCTOR_ASKED_MAX; j++) {
+        doctor_vip_interface(session->doctor, vip, name);
+        for (unsigned j = 0; j < vip->address_count && count < DOCTOR_ASKED_MAX; j++) {
             const struct conf_address *address = &conf->addresses[vip->address_first + j];
 
             if (address->family != AF_INET)
                 continue;
-            ask_for(session, vip, address);
-            asked++;
+            send_arp(session, host_find_link_named(&session->doctor->host, name), address, NULL);
+            count++;
             if (conf->vip_count > 1)
                 break;
         }
     }
-    session->doctor->wire.asked_count = asked;
+    session->doctor->wire.asked_count = count;
 }
 
 static bool is_own_mac(const struct doctor *doctor, const uint8_t mac[static KERNEL_MAC_BYTES])
@@ -379,23 +352,19 @@ static bool is_own_mac(const struct doctor *doctor, const uint8_t mac[static KER
     return false;
 }
 
-static void note_answer(struct doctor *doctor, const uint8_t ipv4[static 4],
-                        const uint8_t mac[static KERNEL_MAC_BYTES])
+static void note_arp(struct doctor *doctor, const struct conf_address *sender,
+                     const uint8_t mac[static KERNEL_MAC_BYTES])
 {
     struct doctor_wire *wire = &doctor->wire;
-    struct conf_address own = {.family = AF_INET, .prefix = 32};
 
-    memcpy(own.bytes, ipv4, 4);
-    doctor_proxy_note(wire, &own, mac);
-    if (doctor->self >= 0 && local_has_node(&doctor->conf.nodes[doctor->self], &own, 1) &&
+    doctor_proxy_note(wire, sender, mac);
+    if (doctor->self >= 0 && local_has_node(&doctor->conf.nodes[doctor->self], sender, 1) &&
         !is_own_mac(doctor, mac)) {
         wire->has_twin = true;
         memcpy(wire->twin, mac, KERNEL_MAC_BYTES);
     }
     for (uint16_t i = 0; i < doctor->conf.address_count; i++) {
-        const struct conf_address *address = &doctor->conf.addresses[i];
-
-        if (address->family != AF_INET || memcmp(address->bytes, ipv4, 4) != 0)
+        if (!conf_address_equal(&doctor->conf.addresses[i], sender))
             continue;
         for (unsigned j = 0; j < wire->answer_count; j++)
             if (wire->answers[j].address == i &&
@@ -408,14 +377,14 @@ static void note_answer(struct doctor *doctor, const uint8_t ipv4[static 4],
     }
 }
 
-static void note_speaker(struct doctor_wire *wire, const struct vrrp_advert *speaker)
+static void note_advert(struct doctor_wire *wire, const struct vrrp_advert *advert)
 {
     for (unsigned i = 0; i < wire->speaker_count; i++)
-        if (wire->speakers[i].id == speaker->id &&
-            conf_address_equal(&wire->speakers[i].from, &speaker->from))
+        if (wire->speakers[i].id == advert->id &&
+            conf_address_equal(&wire->speakers[i].from, &advert->from))
             return;
     if (wire->speaker_count < DOCTOR_SPEAKERS_MAX)
-        wire->speakers[wire->speaker_count++] = *speaker;
+        wire->speakers[wire->speaker_count++] = *advert;
 }
 
 static void note_stray(struct doctor *doctor, const uint8_t *packet, size_t length)
@@ -435,29 +404,29 @@ static void note_stray(struct doctor *doctor, const uint8_t *packet, size_t leng
         wire->strays[wire->stray_count++] = stray;
 }
 
-static void hear(struct session *session, enum ear ear)
+static void receive(struct session *session, enum listener listener)
 {
     uint8_t packet[PACKET_BYTES];
     struct sockaddr_ll from = {0};
     socklen_t size = sizeof(from);
-    const ssize_t length = recvfrom(session->fds[ear].fd, packet, sizeof(packet), MSG_DONTWAIT,
+    const ssize_t length = recvfrom(session->fds[listener].fd, packet, sizeof(packet), MSG_DONTWAIT,
                                     (struct sockaddr *)&from, &size);
-    struct vrrp_advert speaker;
+    struct vrrp_advert advert;
     struct frame_binding binding;
 
     if (length <= 0 || from.sll_pkttype == PACKET_OUTGOING)
         return;
-    if (ear == EAR_ARP) {
+    if (listener == LISTENER_ARP) {
         if (!frame_parse(packet, (size_t)length, &binding) || packet_word(&binding.address) == 0)
             return;
-        note_answer(session->doctor, binding.address.bytes, binding.mac);
+        note_arp(session->doctor, &binding.address, binding.mac);
         for (unsigned i = 0; i < session->probe_count; i++)
             if (conf_address_equal(address_of(session, i), &binding.address))
                 session->probes[i].awaits_arp = false;
-    } else if (ear == EAR_STRAY) {
+    } else if (listener == LISTENER_STRAY) {
         note_stray(session->doctor, packet, (size_t)length);
-    } else if (vrrp_parse(packet, (size_t)length, &speaker)) {
-        note_speaker(&session->doctor->wire, &speaker);
+    } else if (vrrp_parse(packet, (size_t)length, &advert)) {
+        note_advert(&session->doctor->wire, &advert);
     }
 }
 
@@ -480,17 +449,17 @@ static void open_probes(struct session *session)
 
 static void wait_until(struct session *session, int64_t end_ms)
 {
-    const nfds_t count = EAR_COUNT + session->probe_count;
+    const nfds_t count = LISTENER_COUNT + session->probe_count;
 
     for (int64_t left_ms = end_ms - now_ms(); left_ms > 0; left_ms = end_ms - now_ms()) {
         if (poll(session->fds, count, (int)left_ms) <= 0)
             continue;
-        for (unsigned i = 0; i < EAR_COUNT; i++)
+        for (unsigned i = 0; i < LISTENER_COUNT; i++)
             if (session->fds[i].revents != 0)
-                hear(session, (enum ear)i);
+                receive(session, (enum listener)i);
         for (unsigned i = 0; i < session->probe_count; i++)
-            if (session->fds[EAR_COUNT + i].revents != 0)
-                read_verdict(session, i);
+            if (session->fds[LISTENER_COUNT + i].revents != 0)
+                read_icmp_error(session, i);
     }
 }
 
@@ -498,7 +467,7 @@ static void wait_until(struct session *session, int64_t end_ms)
 #define PROXY_MS 1000
 
 /* Sends ordinary ARP requests for unused addresses, because an ARP proxy ignores probes. */
-static void ask_for_spares(struct session *session)
+static void detect_proxy(struct session *session)
 {
     struct doctor *doctor = session->doctor;
     const struct host *host = &doctor->host;
@@ -514,7 +483,8 @@ static void ask_for_spares(struct session *session)
     if (own == NULL)
         return;
     for (unsigned i = 0; i < doctor->wire.spare_count; i++)
-        ask_on(session, host_find_link(host, route->ifindex), &doctor->wire.spares[i].address, own);
+        send_arp(session, host_find_link(host, route->ifindex), &doctor->wire.spares[i].address,
+                 own);
     wait_until(session, now_ms() + PROXY_MS);
 }
 
@@ -525,25 +495,25 @@ void doctor_wire_ask(struct doctor *doctor)
     int64_t step_ms = REPEAT_MS;
     int64_t end_ms;
 
-    open_ears(&session);
+    open_listeners(&session);
     open_probes(&session);
-    ask_for_self(&session);
-    ask_for_peers(&session, true);
-    ask_for_vips(&session);
+    probe_self(&session);
+    resolve_peers(&session, true);
+    probe_vips(&session);
     if (doctor->status->is_known)
         step_ms = REPEAT_BESIDE_DAEMON_MS * (session.probe_count / PROBES_OFTEN_MAX + 1);
     end_ms = start_ms + (doctor->wire.listened ? LISTEN_MS : UNPRIVILEGED_MS);
     wait_until(&session, start_ms + REPEAT_MS);
-    ask_for_peers(&session, false);
-    ask_for_vips(&session);
+    resolve_peers(&session, false);
+    probe_vips(&session);
     while (now_ms() < end_ms) {
         for (unsigned i = 0; i < session.probe_count; i++)
             send_probe(&session, i);
         wait_until(&session, now_ms() + step_ms < end_ms ? now_ms() + step_ms : end_ms);
     }
-    look_for_neighbours(&session);
-    ask_for_spares(&session);
-    for (unsigned i = 0; i < EAR_COUNT + session.probe_count; i++)
+    mark_absent_peers(&session);
+    detect_proxy(&session);
+    for (unsigned i = 0; i < LISTENER_COUNT + session.probe_count; i++)
         if (session.fds[i].fd >= 0)
             (void)close(session.fds[i].fd);
 }

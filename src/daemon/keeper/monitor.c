@@ -4,11 +4,10 @@
  */
 #include "updates.h"
 
-#include "host/kernel.h"
+#include "host/packet.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <linux/filter.h>
 #include <linux/if_addr.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
@@ -34,7 +33,7 @@
  * already has the kernel's reply, so this filter drops them. On kernels without marks they all
  * pass.
  */
-static int ignore_own_renewals(int fd)
+static void ignore_own_renewals(int fd)
 {
     struct sock_filter code[] = {
         /* BPF loads 16-bit values in network byte order, but netlink uses host order. */
@@ -50,9 +49,8 @@ static int ignore_own_renewals(int fd)
         BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
         BPF_STMT(BPF_RET | BPF_K, 0),
     };
-    const struct sock_fprog program = {.len = sizeof(code) / sizeof(code[0]), .filter = code};
 
-    return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)) < 0 ? -errno : 0;
+    (void)packet_attach_filter(fd, PACKET_FILTER(code)); /* only an optimization */
 }
 
 int monitor_open(struct monitor *monitor)
@@ -68,7 +66,7 @@ int monitor_open(struct monitor *monitor)
         monitor_close(monitor);
         return -EIO;
     }
-    (void)ignore_own_renewals(monitor_fd(monitor)); /* only an optimization */
+    ignore_own_renewals(monitor_fd(monitor));
     netlink_set_buffer(sock, BUFFER_BYTES);
     return 0;
 }

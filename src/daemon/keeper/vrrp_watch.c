@@ -6,12 +6,11 @@
  */
 #include "state.h"
 
+#include "host/packet.h"
 #include "host/vrrp.h"
 #include "log/log.h"
 
 #include <arpa/inet.h>
-#include <errno.h>
-#include <linux/filter.h>
 #include <netinet/in.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -22,34 +21,22 @@
 /* Limit per loop iteration, so that a flood cannot starve other work. */
 #define READS_MAX 16
 
-/* Passes only priority 0, so that regular advertisements do not wake the keeper. IPv4 raw sockets
+/* Receives only priority 0, so that regular advertisements do not wake the keeper. IPv4 raw sockets
  * include the IP header; IPv6 ones do not. */
-static int set_filter(int fd, uint8_t family)
+static int open_one(uint8_t family)
 {
     struct sock_filter code[] = {
-        BPF_STMT(BPF_LDX | BPF_B | BPF_MSH, 0),
+        BPF_STMT(family == AF_INET ? BPF_LDX | BPF_B | BPF_MSH : BPF_LDX | BPF_IMM, 0),
         BPF_STMT(BPF_LD | BPF_B | BPF_IND, 2),
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, PRIORITY_STOPS, 0, 1),
         BPF_STMT(BPF_RET | BPF_K, UINT32_MAX),
         BPF_STMT(BPF_RET | BPF_K, 0),
     };
-    const struct sock_fprog program = {.len = sizeof(code) / sizeof(code[0]), .filter = code};
+    const int fd = packet_open_raw_ip(family, VRRP_PROTOCOL, PACKET_FILTER(code));
 
-    if (family == AF_INET6)
-        code[0] = (struct sock_filter)BPF_STMT(BPF_LDX | BPF_IMM, 0);
-    return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program));
-}
-
-static int open_one(uint8_t family)
-{
-    const int fd = socket(family, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, VRRP_PROTOCOL);
-
-    if (fd >= 0 && set_filter(fd, family) == 0)
-        return fd;
-    log_debug("cannot listen for VRRP: %s", strerror(errno));
-    if (fd >= 0)
-        (void)close(fd);
-    return -1;
+    if (fd < 0)
+        log_debug("cannot listen for VRRP: %s", strerror(-fd));
+    return fd < 0 ? -1 : fd;
 }
 
 void vrrp_watch_open(struct vrrp_watch *watch)

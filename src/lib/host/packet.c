@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * Receiving sockets are opened with protocol 0, so that nothing is queued before the filter is
+ * Packet sockets are opened with protocol 0, so that nothing is queued before the filter is
  * attached. The filter is then locked, so even a compromised process cannot sniff other traffic.
  */
 #include "host/packet.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <linux/filter.h>
 #include <linux/if_ether.h>
 #include <linux/if_packet.h>
 #include <netinet/icmp6.h>
@@ -18,6 +17,50 @@
 
 /* Capture length; more than the parser needs. */
 #define CAPTURE_BYTES 128
+
+int packet_attach_filter(int fd, struct sock_fprog filter)
+{
+    const int lock = 1;
+
+    if (setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter)) < 0 ||
+        setsockopt(fd, SOL_SOCKET, SO_LOCK_FILTER, &lock, sizeof(lock)) < 0)
+        return -errno;
+    return 0;
+}
+
+/* Returns `error` after closing the socket. */
+static int close_failed(int fd, int error)
+{
+    (void)close(fd);
+    return error;
+}
+
+static int open_with_filter(int family, int type, int protocol, struct sock_fprog filter)
+{
+    const int fd = socket(family, type | SOCK_CLOEXEC | SOCK_NONBLOCK, protocol);
+
+    if (fd < 0)
+        return -errno;
+    const int error = packet_attach_filter(fd, filter);
+
+    return error < 0 ? close_failed(fd, error) : fd;
+}
+
+int packet_open_filtered(int type, uint16_t ethertype, unsigned ifindex, struct sock_fprog filter)
+{
+    const struct sockaddr_ll on = {
+        .sll_family = AF_PACKET, .sll_protocol = htons(ethertype), .sll_ifindex = (int)ifindex};
+    const int fd = open_with_filter(AF_PACKET, type, 0, filter);
+
+    if (fd >= 0 && bind(fd, (const struct sockaddr *)&on, sizeof(on)) < 0)
+        return close_failed(fd, -errno);
+    return fd;
+}
+
+int packet_open_raw_ip(uint8_t family, int protocol, struct sock_fprog filter)
+{
+    return open_with_filter(family, SOCK_RAW, protocol, filter);
+}
 
 int packet_open(void)
 {
@@ -106,7 +149,8 @@ uint32_t packet_word(const struct conf_address *address)
     return (uint32_t)end[0] << 24 | (uint32_t)end[1] << 16 | (uint32_t)end[2] << 8 | end[3];
 }
 
-static int set_filter(int fd, uint8_t family, bool by_target, const struct packet_wanted *wanted)
+static int listen_for(unsigned ifindex, uint8_t family, bool by_target,
+                      const struct packet_wanted *wanted)
 {
     const struct sock_filter accept = BPF_STMT(BPF_RET | BPF_K, CAPTURE_BYTES);
     const struct sock_filter refuse = BPF_STMT(BPF_RET | BPF_K, 0);
@@ -126,41 +170,8 @@ static int set_filter(int fd, uint8_t family, bool by_target, const struct packe
         code[program.len++] = accept;
     }
     code[program.len++] = wanted == NULL ? accept : refuse;
-    return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program));
-}
-
-/* Closes the socket, and returns -errno of the call that failed. */
-static int give_up(int fd)
-{
-    const int result = -errno;
-
-    (void)close(fd);
-    return result;
-}
-
-/* Locks the filter and starts receiving. Returns `fd`, or closes it and returns -errno. */
-static int lock_and_bind(int fd, const struct sockaddr_ll *on)
-{
-    const int lock = 1;
-
-    if (setsockopt(fd, SOL_SOCKET, SO_LOCK_FILTER, &lock, sizeof(lock)) < 0 ||
-        bind(fd, (const struct sockaddr *)on, sizeof(*on)) < 0)
-        return give_up(fd);
-    return fd;
-}
-
-static int listen_for(unsigned ifindex, uint8_t family, bool by_target,
-                      const struct packet_wanted *wanted)
-{
-    const struct sockaddr_ll on = {.sll_family = AF_PACKET,
-                                   .sll_protocol =
-                                       htons(family == AF_INET ? ETH_P_ARP : ETH_P_IPV6),
-                                   .sll_ifindex = (int)ifindex};
-    const int fd = packet_open();
-
-    if (fd < 0)
-        return fd;
-    return set_filter(fd, family, by_target, wanted) < 0 ? give_up(fd) : lock_and_bind(fd, &on);
+    return packet_open_filtered(SOCK_RAW, family == AF_INET ? ETH_P_ARP : ETH_P_IPV6, ifindex,
+                                program);
 }
 
 int packet_listen(unsigned ifindex, uint8_t family, const struct packet_wanted *wanted)
@@ -234,19 +245,13 @@ int packet_listen_for_beacons(uint8_t family, uint16_t port, uint32_t cluster)
         BPF_STMT(BPF_RET | BPF_K, 0),
         BPF_STMT(BPF_RET | BPF_K, UINT16_MAX),
     };
-    const struct sock_fprog program = {.len = sizeof(code) / sizeof(code[0]), .filter = code};
-    const struct sockaddr_ll on = {
-        .sll_family = AF_PACKET, .sll_protocol = htons(family == AF_INET ? ETH_P_IP : ETH_P_IPV6)};
-    /* With SOCK_DGRAM, packets start at the IP header on every type of link [packet(7)]. */
-    const int fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    const int fd = packet_open_filtered(SOCK_DGRAM, family == AF_INET ? ETH_P_IP : ETH_P_IPV6, 0,
+                                        PACKET_FILTER(code));
     const int bytes = BEACON_BUFFER_BYTES;
 
-    if (fd < 0)
-        return -errno;
-    (void)setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes));
-    if (setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)) < 0)
-        return give_up(fd);
-    return lock_and_bind(fd, &on);
+    if (fd >= 0)
+        (void)setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes));
+    return fd;
 }
 
 long packet_receive_beacon(int fd, uint8_t family, uint8_t *bytes, size_t size)

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: MIT
 #include "host/ping.h"
 
+#include "conf/endpoint.h"
+#include "host/packet.h"
+
 #include <errno.h>
-#include <linux/filter.h>
 #include <netinet/icmp6.h>
-#include <netinet/in.h>
 #include <netinet/ip_icmp.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #define MAGIC UINT32_C(0x76677270) /* "vgrp" */
 
@@ -96,33 +96,16 @@ int ping_open(uint8_t family)
         BPF_STMT(BPF_RET | BPF_K, UINT16_MAX),
         BPF_STMT(BPF_RET | BPF_K, 0),
     };
-    const struct sock_fprog filter = {sizeof(code) / sizeof(code[0]), code};
-    const int fd = socket(family, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC,
-                          is_ipv4 ? IPPROTO_ICMP : IPPROTO_ICMPV6);
-    int error;
 
-    if (fd < 0)
-        return -errno;
-    if (setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter)) == 0)
-        return fd;
-    error = -errno;
-    (void)close(fd);
-    return error;
+    return packet_open_raw_ip(family, is_ipv4 ? IPPROTO_ICMP : IPPROTO_ICMPV6, PACKET_FILTER(code));
 }
 
 int ping_send(int fd, const struct conf_address *to, const struct ping *ping)
 {
-    union {
-        struct sockaddr any;
-        struct sockaddr_in ipv4;
-        struct sockaddr_in6 ipv6;
-    } address = {.ipv6 = {.sin6_family = to->family}};
+    union endpoint address;
+    const socklen_t length = endpoint_fill(to, 0, &address);
     uint8_t bytes[PING_BYTES];
 
-    if (to->family == AF_INET)
-        memcpy(&address.ipv4.sin_addr, to->bytes, sizeof(address.ipv4.sin_addr));
-    else
-        memcpy(&address.ipv6.sin6_addr, to->bytes, sizeof(address.ipv6.sin6_addr));
     ping_write(ping, to->family, bytes);
-    return sendto(fd, bytes, sizeof(bytes), 0, &address.any, sizeof(address)) < 0 ? -errno : 0;
+    return sendto(fd, bytes, sizeof(bytes), 0, &address.any, length) < 0 ? -errno : 0;
 }

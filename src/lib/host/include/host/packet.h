@@ -9,7 +9,22 @@
 #include "common/fnv.h"
 #include "host/frame.h"
 
+#include <linux/filter.h>
+
 #define PACKET_FRAMES_MAX 32
+
+/* Wraps an array of BPF instructions. */
+#define PACKET_FILTER(code) ((struct sock_fprog){sizeof(code) / sizeof((code)[0]), code})
+
+/* Attaches a filter to any socket, and locks it. Returns 0 or -errno. */
+int packet_attach_filter(int fd, struct sock_fprog filter);
+
+/* Opens a filtered packet socket on one interface (0: on all). SOCK_RAW receives whole frames, and
+ * SOCK_DGRAM starts at the network header. Returns the descriptor or -errno. */
+int packet_open_filtered(int type, uint16_t ethertype, unsigned ifindex, struct sock_fprog filter);
+
+/* Opens a filtered raw IP socket. Returns the descriptor or -errno. */
+int packet_open_raw_ip(uint8_t family, int protocol, struct sock_fprog filter);
 
 /* Opens a send-only socket. Returns the descriptor or -errno. */
 int packet_open(void);

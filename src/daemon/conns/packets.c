@@ -7,7 +7,6 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <linux/filter.h>
 #include <linux/if_ether.h>
 #include <linux/if_packet.h>
 #include <netinet/icmp6.h>
@@ -167,21 +166,12 @@ int probe_open(uint32_t ifindex)
 {
     const struct sock_fprog program = {sizeof(filter) / sizeof(filter[0]),
                                        (struct sock_filter *)(uintptr_t)filter};
-    const struct sockaddr_ll link = {
-        .sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL), .sll_ifindex = (int)ifindex};
+    const int fd = packet_open_filtered(SOCK_RAW, ETH_P_ALL, ifindex, program);
     const int on = 1;
-    const int fd = packet_open();
-    int error;
 
-    if (fd < 0)
-        return fd;
-    (void)setsockopt(fd, SOL_PACKET, PACKET_IGNORE_OUTGOING, &on, sizeof(on));
-    if (setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)) == 0 &&
-        bind(fd, (const struct sockaddr *)&link, sizeof(link)) == 0)
-        return fd;
-    error = errno;
-    (void)close(fd);
-    return -error;
+    if (fd >= 0)
+        (void)setsockopt(fd, SOL_PACKET, PACKET_IGNORE_OUTGOING, &on, sizeof(on));
+    return fd;
 }
 
 /* The kernel refuses a packet larger than this host's MTU, which rightly fails the probe. */

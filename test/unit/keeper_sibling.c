@@ -34,7 +34,7 @@ static struct fixture *on_cable(void **state)
         "link set va up\nlink set vb up\naddr add 10.9.0.200/24 dev va");
     interfaces_init(&fixture->keeper->interfaces[0], "va");
     look(fixture->keeper);
-    assert_memory_equal(fixture->keeper->listen.macs_told[0], cable, sizeof(cable));
+    assert_memory_equal(fixture->keeper->listen.reported_macs[0], cable, sizeof(cable));
     return fixture;
 }
 

@@ -39,10 +39,4 @@ static void start(struct task *task)
         task_done(task, IPC_OUTCOME_FAILED, "cannot send the probe: %s", strerror(-error));
 }
 
-/* Nothing to cancel: a late reply is ignored. */
-static void stop(struct task *task)
-{
-    (void)task;
-}
-
-const struct task_kind check_gateway = {.start = start, .stop = stop};
+const struct task_kind check_gateway = {.start = start};

@@ -15,10 +15,8 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/types.h>
 #include <unistd.h>
 
 #define COMM_MAX  15
@@ -26,19 +24,19 @@
 #define PATH_TEXT 64
 
 enum verdict {
-    RUNS = 0, /* the child's exit codes */
-    RUNS_NOT = 1,
+    RUNNING = 0, /* the child's exit codes */
+    NOT_RUNNING = 1,
 };
 
 /* Prints the concatenated words, and returns `verdict`. */
-static enum verdict say(enum verdict verdict, const char *const words[])
+static enum verdict print_result(enum verdict verdict, const char *const words[])
 {
     for (size_t i = 0; words[i] != NULL; i++)
         (void)!write(STDOUT_FILENO, words[i], strlen(words[i]));
     return verdict;
 }
 
-#define SAY(verdict, ...) say(verdict, (const char *const[]){__VA_ARGS__, NULL})
+#define RESULT(verdict, ...) print_result(verdict, (const char *const[]){__VA_ARGS__, NULL})
 
 /* Reads up to `size` - 1 bytes of a regular file and appends a NUL. Returns the length or
  * -errno. */
@@ -119,18 +117,18 @@ static bool visit(void *arg, const char *pid)
     char comm[COMM_MAX + 1];
 
     if (is_running(pid, comm) && is_named(pid, comm, search->wanted))
-        search->verdict = SAY(RUNS, search->wanted, " is running as process ", pid);
-    return search->verdict != RUNS;
+        search->verdict = RESULT(RUNNING, search->wanted, " is running as process ", pid);
+    return search->verdict != RUNNING;
 }
 
 static enum verdict find_by_name(const char *wanted)
 {
-    struct search search = {wanted, RUNS_NOT};
+    struct search search = {wanted, NOT_RUNNING};
     const int result = proc_walk("/proc", visit, &search);
 
     if (result < 0)
-        return SAY(RUNS_NOT, "/proc: ", strerrordesc_np(-result));
-    return search.verdict == RUNS ? RUNS : SAY(RUNS_NOT, "no process named ", wanted);
+        return RESULT(NOT_RUNNING, "/proc: ", strerrordesc_np(-result));
+    return search.verdict == RUNNING ? RUNNING : RESULT(NOT_RUNNING, "no process named ", wanted);
 }
 
 /* Cuts `text` after its leading number and returns that number; empty if it is missing or 0. */
@@ -150,19 +148,19 @@ static enum verdict find_by_file(const char *path)
     const char *pid;
 
     if (length == -ENOTSUP)
-        return SAY(RUNS_NOT, path, " is not a regular file");
+        return RESULT(NOT_RUNNING, path, " is not a regular file");
     if (length < 0)
-        return SAY(RUNS_NOT, path, ": ", strerrordesc_np((int)-length));
+        return RESULT(NOT_RUNNING, path, ": ", strerrordesc_np((int)-length));
     pid = find_number(text);
     if (pid[0] == '\0')
-        return SAY(RUNS_NOT, path, " contains no process ID");
+        return RESULT(NOT_RUNNING, path, " contains no process ID");
     if (is_running(pid, comm))
-        return SAY(RUNS, "process ", pid, ", ", comm);
-    return SAY(RUNS_NOT, "process ", pid, " from ", path, " is not running");
+        return RESULT(RUNNING, "process ", pid, ", ", comm);
+    return RESULT(NOT_RUNNING, "process ", pid, " from ", path, " is not running");
 }
 
 /* Runs in the child. */
-static int look(const void *arg)
+static int look_up(const void *arg)
 {
     const char *target = arg;
 
@@ -173,8 +171,8 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
 {
     struct task *task = arg;
 
-    if (end == SPAWN_EXITED && (number == RUNS || number == RUNS_NOT))
-        task_done(task, number == RUNS ? IPC_OUTCOME_OK : IPC_OUTCOME_FAILED, "%s", line);
+    if (end == SPAWN_EXITED && (number == RUNNING || number == NOT_RUNNING))
+        task_done(task, number == RUNNING ? IPC_OUTCOME_OK : IPC_OUTCOME_FAILED, "%s", line);
     else
         task_done(task, IPC_OUTCOME_FAILED, "the process lookup failed with %s %d",
                   end == SPAWN_EXITED ? "exit code" : "signal", number);
@@ -183,7 +181,7 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
 static void start(struct task *task)
 {
     const char *target = conf_word(task->conf, &task->check->target, 0);
-    const struct spawn_plan plan = {.work = look,
+    const struct spawn_plan plan = {.work = look_up,
                                     .work_arg = target,
                                     .lingering = &task->lingering,
                                     .ended = on_ended,

@@ -44,10 +44,13 @@ static int probe(const struct prober *prober, const struct conf_address *address
     const struct host_link *link =
         host_find_link(&host, local_find_interface(address, host.routes, host.route_count));
 
-    if (link != NULL && link->ethernet) {
+    if (result < 0) {
+        log_error("cannot list this host's interfaces, addresses and routes: %s",
+                  strerror(-result));
+    } else if (link != NULL && link->ethernet) {
         frame_probe(link->mac, address, &frame);
         result = packet_send(prober->send_fd, link->ifindex, &frame, 1);
-    } else if (result == 0) {
+    } else {
         result = link == NULL ? -ENETUNREACH : -EAFNOSUPPORT;
     }
     host_deinit(&host);

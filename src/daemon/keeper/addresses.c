@@ -47,36 +47,36 @@ static bool choose_verb(const struct address *address, unsigned ifindex, enum jo
 }
 
 unsigned addresses_fill(struct keeper *keeper, unsigned vip, unsigned next, enum job job,
-                        struct piece *piece)
+                        struct address_batch *batch)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
     const uint8_t family = keeper->conf.addresses[section->address_first + next].family;
     const size_t limit = family == AF_INET ? RTNETLINK_BATCH_IPV4 : RTNETLINK_BATCH_IPV6;
 
-    piece->count = 0;
-    for (; next < section->address_count && piece->count < limit; next++) {
+    batch->count = 0;
+    for (; next < section->address_count && batch->count < limit; next++) {
         const unsigned index = section->address_first + next;
         struct rtnetlink_item item = addresses_item(keeper, vip, index);
 
         if (item.address->family != family)
             break;
-        item.valid_s = piece->valid_s;
+        item.valid_s = batch->valid_s;
         if (!choose_verb(&keeper->addresses[index], item.ifindex, job, &item.verb))
             continue;
-        piece->index[piece->count] = (uint16_t)index;
-        piece->items[piece->count++] = item;
+        batch->index[batch->count] = (uint16_t)index;
+        batch->items[batch->count++] = item;
     }
     return next;
 }
 
-int addresses_run(struct keeper *keeper, struct piece *piece)
+int addresses_run(struct keeper *keeper, struct address_batch *batch)
 {
     const int result =
-        rtnetlink_change_addresses(&keeper->netlink, piece->items, piece->count, piece->before_ns);
+        rtnetlink_change_addresses(&keeper->netlink, batch->items, batch->count, batch->before_ns);
 
-    for (size_t i = 0; i < piece->count; i++) {
-        const struct rtnetlink_item *item = &piece->items[i];
-        struct address *address = &keeper->addresses[piece->index[i]];
+    for (size_t i = 0; i < batch->count; i++) {
+        const struct rtnetlink_item *item = &batch->items[i];
+        struct address *address = &keeper->addresses[batch->index[i]];
 
         if (item->error == 0)
             address->ours = item->verb != RTNETLINK_REMOVE;
@@ -94,7 +94,8 @@ int addresses_remove_vip(struct keeper *keeper, unsigned vip)
     const struct conf_vip *section = &keeper->conf.vips[vip];
     struct vip *state = &keeper->vips[vip];
     const bool again = state->phase == VIP_LEAVING;
-    struct piece piece = {.valid_s = VIP_FOR_EVER /* unused */, .before_ns = CLOCK_NEVER_NS};
+    struct address_batch batch = {.valid_s = VIP_FOR_EVER /* unused */,
+                                  .before_ns = CLOCK_NEVER_NS};
     int result = 0;
 
     vip_gone(state);
@@ -104,8 +105,8 @@ int addresses_remove_vip(struct keeper *keeper, unsigned vip)
     for (unsigned next = 0; next < section->address_count;) {
         int error;
 
-        next = addresses_fill(keeper, vip, next, JOB_REMOVE, &piece);
-        error = addresses_run(keeper, &piece);
+        next = addresses_fill(keeper, vip, next, JOB_REMOVE, &batch);
+        error = addresses_run(keeper, &batch);
         if (error < 0 && result == 0)
             result = error;
     }
@@ -119,15 +120,24 @@ int addresses_remove_vip(struct keeper *keeper, unsigned vip)
     return result;
 }
 
+void addresses_report_loss(struct keeper *keeper, unsigned vip, enum ipc_lost reason)
+{
+    engine_link_send(keeper, &(struct ipc_message){.type = IPC_LOST,
+                                                   .vip = (uint16_t)vip,
+                                                   .address = keeper->conf.vips[vip].address_first,
+                                                   .reason = (uint16_t)reason});
+}
+
 void addresses_remove_one(struct keeper *keeper, unsigned vip, unsigned index)
 {
-    struct piece piece = {.before_ns = CLOCK_NEVER_NS, .count = 1, .index = {(uint16_t)index}};
+    struct address_batch batch = {
+        .before_ns = CLOCK_NEVER_NS, .count = 1, .index = {(uint16_t)index}};
     char text[CONF_ADDRESS_TEXT];
     int error;
 
-    piece.items[0] = addresses_item(keeper, vip, index);
-    piece.items[0].verb = RTNETLINK_REMOVE;
-    error = piece.items[0].ifindex == 0 ? 0 : addresses_run(keeper, &piece);
+    batch.items[0] = addresses_item(keeper, vip, index);
+    batch.items[0].verb = RTNETLINK_REMOVE;
+    error = batch.items[0].ifindex == 0 ? 0 : addresses_run(keeper, &batch);
     if (error < 0)
         log_error("vip %s: cannot remove %s, which is no longer configured: %s; remove it manually",
                   keeper->conf.vips[vip].name,

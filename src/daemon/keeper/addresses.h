@@ -12,7 +12,7 @@ struct keeper;
 /* --- addresses.c --- */
 
 /* One batch of address changes. */
-struct piece {
+struct address_batch {
     uint32_t valid_s;   /* address lifetime, or VIP_FOR_EVER */
     uint64_t before_ns; /* the batch must be sent before this time */
     size_t count;
@@ -32,12 +32,15 @@ struct rtnetlink_item addresses_item(struct keeper *keeper, unsigned vip, unsign
 /* Fills a batch with addresses of one family, starting at the VIP's address `next`. Returns the
  * start of the following batch. */
 unsigned addresses_fill(struct keeper *keeper, unsigned vip, unsigned next, enum job job,
-                        struct piece *piece);
+                        struct address_batch *batch);
 /* Sends the batch and records what the kernel confirmed. Returns 0 or the first error. */
-int addresses_run(struct keeper *keeper, struct piece *piece);
+int addresses_run(struct keeper *keeper, struct address_batch *batch);
 
 /* Removes a VIP's followers and addresses. A failure is retried later. */
 int addresses_remove_vip(struct keeper *keeper, unsigned vip);
+/* Tells the engine that the whole VIP is lost. */
+void addresses_report_loss(struct keeper *keeper, unsigned vip, enum ipc_lost reason);
+
 /* Removes an address that a reload has dropped from the VIP. */
 void addresses_remove_one(struct keeper *keeper, unsigned vip, unsigned index);
 int addresses_remove_all(struct keeper *keeper);

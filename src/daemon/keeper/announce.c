@@ -15,8 +15,8 @@
 #include <sys/socket.h>
 
 /* Addresses per batch; each IPv4 address needs two frames. */
-#define PIECE_ADDRESSES 16U
-_Static_assert(2 * PIECE_ADDRESSES <= PACKET_FRAMES_MAX, "a piece is sent at once");
+#define BATCH_ADDRESSES 16U
+_Static_assert(2 * BATCH_ADDRESSES <= PACKET_FRAMES_MAX, "a batch is sent at once");
 
 /* Delay after a full transmit queue; enough for a few hundred frames to leave. */
 #define QUEUE_WAIT_NS NS_PER_MS
@@ -56,15 +56,15 @@ static const struct gateway *gateway_of(struct keeper *keeper, struct interface 
     return gateway->known ? gateway : NULL;
 }
 
-/* Returns the end of the next batch: at most PIECE_ADDRESSES addresses on one interface. */
-static unsigned piece_end(struct keeper *keeper, unsigned vip, const struct interface *interface)
+/* Returns the end of the next batch: at most BATCH_ADDRESSES addresses on one interface. */
+static unsigned batch_end(struct keeper *keeper, unsigned vip, const struct interface *interface)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
     const struct sweep *sweep = &keeper->vips[vip].announce;
     const unsigned last = sweep_end(sweep, section->address_count);
     unsigned next = sweep->next;
 
-    while (next < last && next < sweep->next + PIECE_ADDRESSES &&
+    while (next < last && next < sweep->next + BATCH_ADDRESSES &&
            interfaces_of_address(keeper, vip, section->address_first + next) == interface)
         next++;
     return next;
@@ -77,7 +77,7 @@ static void fill(struct keeper *keeper, unsigned vip, unsigned end, struct batch
     const struct sweep *sweep = &keeper->vips[vip].announce;
     struct interface *interface =
         interfaces_of_address(keeper, vip, section->address_first + sweep->next);
-    bool asked = false;
+    bool is_router_known = false;
     bool router = false;
 
     batch->virtual_mac = virtual_mac_in_use(keeper, vip);
@@ -93,9 +93,9 @@ static void fill(struct keeper *keeper, unsigned vip, unsigned end, struct batch
                 continue;
         }
         /* Without the router flag, neighbours would drop this default router [RFC 4861 7.2.5]. */
-        if (address->family == AF_INET6 && !asked) {
+        if (address->family == AF_INET6 && !is_router_known) {
             router = rtnetlink_forwards_ipv6(&keeper->netlink, interface->ifindex);
-            asked = true;
+            is_router_known = true;
         }
         batch_add(batch, interface, address, router);
         for (unsigned i = first; gateway != NULL && i < batch->count; i++)
@@ -122,7 +122,7 @@ static bool is_too_early(struct keeper *keeper, unsigned vip, const struct inter
 }
 
 /* Returns 0, or -EAGAIN if the batch must be retried later. */
-static int send_piece(struct keeper *keeper, unsigned vip, const struct interface *interface,
+static int send_batch(struct keeper *keeper, unsigned vip, const struct interface *interface,
                       unsigned end)
 {
     const char *name = keeper->conf.vips[vip].name;
@@ -150,9 +150,9 @@ void announce_step(struct keeper *keeper, unsigned vip)
     struct sweep *sweep = &keeper->vips[vip].announce;
     const struct interface *interface =
         interfaces_of_address(keeper, vip, section->address_first + sweep->next);
-    const unsigned end = piece_end(keeper, vip, interface);
+    const unsigned end = batch_end(keeper, vip, interface);
 
-    if (send_piece(keeper, vip, interface, end) == -EAGAIN) {
+    if (send_batch(keeper, vip, interface, end) == -EAGAIN) {
         sweep->not_before_ns = clock_now_ns() + QUEUE_WAIT_NS;
         return;
     }

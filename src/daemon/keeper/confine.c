@@ -16,16 +16,10 @@
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 
-#define SOCKET(family, type)                 \
-    {                                        \
-        SCMP_SYS(socket),                    \
-        {                                    \
-            {0, SANDBOX_WHOLE, family},      \
-            {                                \
-                1, SANDBOX_SOCKET_TYPE, type \
-            }                                \
-        }                                    \
-    }
+// clang-format off
+#define SOCKET(family, type) \
+    {SCMP_SYS(socket), {{0, SANDBOX_WHOLE, family}, {1, SANDBOX_SOCKET_TYPE, type}}}
+// clang-format on
 
 static const struct sandbox_call calls[] = {
     SOCKET(AF_PACKET, SOCK_RAW),   /* detects address conflicts */

@@ -115,7 +115,7 @@ struct virtual_macs {
     int error;         /* -errno if `netfilter` could not be opened */
     uint64_t check_ns; /* next check of the exposed guards */
     struct virtual_mac vips[CONF_VIPS_MAX];
-    struct virtual_mac_fault told[CONF_VIPS_MAX]; /* as last reported to the engine */
+    struct virtual_mac_fault reported[CONF_VIPS_MAX]; /* as last reported to the engine */
 };
 
 /* Follower hooks; see followers.c. */

@@ -84,13 +84,9 @@ static bool holds_as_sole(const struct keeper *keeper)
 
 static void deadline_passed(struct keeper *keeper, unsigned vip)
 {
-    const struct ipc_message lost = {.type = IPC_LOST,
-                                     .vip = (uint16_t)vip,
-                                     .address = keeper->conf.vips[vip].address_first,
-                                     .reason = IPC_LOST_DEADLINE};
     struct vip *state = &keeper->vips[vip];
     const bool held = state->phase == VIP_HELD;
-    const bool untold = held || state->loss_untold;
+    const bool unreported = held || state->loss_unreported;
     const char *reason = why_removed(state, clock_now_ns());
     const int result = addresses_remove_vip(keeper, vip);
 
@@ -101,10 +97,9 @@ static void deadline_passed(struct keeper *keeper, unsigned vip)
      * no other node could take [SPEC R48]. */
     if (held && !holds_as_sole(keeper) && keeper->engine.silent_end_ns == CLOCK_NEVER_NS)
         keeper->engine.silent_end_ns = clock_now_ns() + DEADLINE_SILENCE_NS;
-    state->loss_untold = untold && result < 0;
-    if (!untold || result < 0)
-        return; /* never report a loss while the addresses remain */
-    engine_link_send(keeper, &lost);
+    state->loss_unreported = unreported && result < 0;
+    if (unreported && result == 0) /* never report a loss while the addresses remain */
+        addresses_report_loss(keeper, vip, IPC_LOST_DEADLINE);
 }
 
 static void renew(struct vip *vip)
@@ -161,19 +156,19 @@ bool holding_is_overdue(struct keeper *keeper)
 
 /* --- adding and renewing --- */
 
-static void log_refusal(struct keeper *keeper, unsigned vip, const struct piece *piece)
+static void log_refusal(struct keeper *keeper, unsigned vip, const struct address_batch *batch)
 {
     char text[CONF_ADDRESS_TEXT];
 
-    for (size_t i = 0; i < piece->count; i++) {
-        const int error = piece->items[i].error;
+    for (size_t i = 0; i < batch->count; i++) {
+        const int error = batch->items[i].error;
 
         if (error == 0 || error == -EEXIST)
             continue;
         log_error("vip %s: cannot add %s to %s: %s%s", keeper->conf.vips[vip].name,
-                  conf_address_text(piece->items[i].address, false, text),
-                  interfaces_of_address(keeper, vip, piece->index[i])->name, strerror(-error),
-                  error == -EACCES && piece->items[i].address->family == AF_INET6
+                  conf_address_text(batch->items[i].address, false, text),
+                  interfaces_of_address(keeper, vip, batch->index[i])->name, strerror(-error),
+                  error == -EACCES && batch->items[i].address->family == AF_INET6
                       ? " (check the interface's disable_ipv6 sysctl)"
                       : "");
         return;
@@ -181,41 +176,41 @@ static void log_refusal(struct keeper *keeper, unsigned vip, const struct piece 
 }
 
 /* Chooses the address lifetime. Returns false if less than a second is left. */
-static bool piece_may_live(struct keeper *keeper, unsigned vip, uint64_t deadline_ns,
-                           struct piece *piece)
+static bool choose_lifetime(struct keeper *keeper, unsigned vip, uint64_t deadline_ns,
+                            struct address_batch *batch)
 {
     struct vip *state = &keeper->vips[vip];
 
-    piece->valid_s = vip_lifetime_s(state, deadline_ns, clock_now_ns());
-    if (piece->valid_s == 0)
+    batch->valid_s = vip_lifetime_s(state, deadline_ns, clock_now_ns());
+    if (batch->valid_s == 0)
         return false;
-    piece->before_ns = vip_tell_before_ns(state, deadline_ns, piece->valid_s);
-    vip_shortened(state, piece->valid_s);
+    batch->before_ns = vip_send_before_ns(state, deadline_ns, batch->valid_s);
+    vip_shortened(state, batch->valid_s);
     return true;
 }
 
 static int add_once(struct keeper *keeper, unsigned vip, uint64_t deadline_ns)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
-    struct piece piece;
+    struct address_batch batch;
 
     order_prepare(keeper, vip);
     for (unsigned next = 0; next < section->address_count;) {
         int result;
 
-        if (!piece_may_live(keeper, vip, deadline_ns, &piece))
+        if (!choose_lifetime(keeper, vip, deadline_ns, &batch))
             return -ETIME;
-        next = addresses_fill(keeper, vip, next, JOB_ADD, &piece);
-        for (size_t i = 0; i < piece.count; i++)
-            piece.items[i].scope = order_scope(keeper, vip, piece.index[i]);
-        result = addresses_run(keeper, &piece);
+        next = addresses_fill(keeper, vip, next, JOB_ADD, &batch);
+        for (size_t i = 0; i < batch.count; i++)
+            batch.items[i].scope = order_scope(keeper, vip, batch.index[i]);
+        result = addresses_run(keeper, &batch);
         if (result < 0) {
             if (result != -ETIME)
-                log_refusal(keeper, vip, &piece);
+                log_refusal(keeper, vip, &batch);
             return result;
         }
         /* The keeper may have stalled just before sending the request. */
-        if (clock_now_ns() >= piece.before_ns)
+        if (clock_now_ns() >= batch.before_ns)
             return -ETIME;
         if (next < section->address_count)
             holding_enforce_deadlines(keeper); /* do not delay the other VIPs */
@@ -299,21 +294,21 @@ bool holding_renew(struct keeper *keeper, unsigned vip)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
     struct sweep *sweep = &keeper->vips[vip].renew;
-    struct piece piece;
+    struct address_batch batch;
     unsigned next;
     int result;
 
     updates_read(keeper);
     if (!vip_may_claim(&keeper->vips[vip], clock_now_ns()))
         return true;
-    if (!piece_may_live(keeper, vip, keeper->vips[vip].deadline_ns, &piece)) {
+    if (!choose_lifetime(keeper, vip, keeper->vips[vip].deadline_ns, &batch)) {
         vip_not_renewed(&keeper->vips[vip]);
         sweep_stop(sweep);
         return true;
     }
-    next = addresses_fill(keeper, vip, sweep->next, JOB_RENEW, &piece);
-    result = addresses_run(keeper, &piece);
-    if (clock_now_ns() >= piece.before_ns) {
+    next = addresses_fill(keeper, vip, sweep->next, JOB_RENEW, &batch);
+    result = addresses_run(keeper, &batch);
+    if (clock_now_ns() >= batch.before_ns) {
         /* The keeper stalled, so the renewal may have recreated an expired address. The caller
          * removes it at once if it is overdue; otherwise it gets a shorter lifetime. */
         vip_not_renewed(&keeper->vips[vip]);

@@ -23,15 +23,10 @@
 
 /* Minimum interval between reports of one MAC address. Announcements are at least 50 ms apart, and
  * a holder may have to counter each one [SPEC R78]. */
-#define TELL_EVERY_NS (30 * NS_PER_MS)
+#define REPORT_EVERY_NS (30 * NS_PER_MS)
 
 /* Delay after a socket could not be opened. */
 #define RETRY_NS NS_PER_S
-
-static uint8_t family_of(unsigned index)
-{
-    return index == 0 ? AF_INET : AF_INET6;
-}
 
 static bool carries_vip(const struct keeper *keeper, const struct interface *interface)
 {
@@ -66,7 +61,7 @@ static uint32_t fingerprint_of(const struct keeper *keeper, const struct interfa
     for (unsigned family = 0; family < KEEPER_FAMILIES; family++) {
         struct packet_wanted wanted;
 
-        collect(keeper, interface, family_of(family), &wanted);
+        collect(keeper, interface, KEEPER_FAMILY(family), &wanted);
         hash = packet_fingerprint(hash, &wanted);
     }
     return hash;
@@ -85,10 +80,10 @@ static void open_one(struct keeper *keeper, struct interface *interface, unsigne
     struct packet_wanted wanted;
     int fd;
 
-    collect(keeper, interface, family_of(family), &wanted);
+    collect(keeper, interface, KEEPER_FAMILY(family), &wanted);
     if (wanted.count == 0)
         return;
-    fd = packet_listen(interface->ifindex, family_of(family), &wanted);
+    fd = packet_listen(interface->ifindex, KEEPER_FAMILY(family), &wanted);
     interface->listen_fds[family] = fd < 0 ? -1 : fd;
     interface->listen_ifindex = interface->ifindex;
     /* earlier replies were lost */
@@ -107,16 +102,16 @@ void listen_open(struct keeper *keeper)
         return; /* a witness has no CAP_NET_RAW and no VIP */
     for (unsigned i = 0; i < keeper->interface_count; i++) {
         struct interface *interface = &keeper->interfaces[i];
-        const bool can = interface->ethernet && interface->ifindex != 0 && interface->up;
+        const bool is_usable = interface->ethernet && interface->ifindex != 0 && interface->up;
 
-        if (can && interface->vrrp_ifindex != interface->ifindex) {
+        if (is_usable && interface->vrrp_ifindex != interface->ifindex) {
             vrrp_watch_join(&keeper->vrrp_watch, interface->ifindex);
             interface->vrrp_ifindex = interface->ifindex;
         }
         for (unsigned family = 0; family < KEEPER_FAMILIES; family++) {
             if (interface->listen_ifindex != interface->ifindex)
                 close_one(interface, family);
-            if (can && interface->listen_fds[family] < 0 &&
+            if (is_usable && interface->listen_fds[family] < 0 &&
                 clock_now_ns() >= interface->listen_retry_ns)
                 open_one(keeper, interface, family);
         }
@@ -137,7 +132,7 @@ void listen_close(struct keeper *keeper)
 }
 
 /* True for a MAC address that is this host's, multicast or zero. */
-static bool is_nobody_else(const struct keeper *keeper, const uint8_t *mac)
+static bool is_ignored_mac(const struct keeper *keeper, const uint8_t *mac)
 {
     static const uint8_t none[FRAME_MAC_BYTES];
 
@@ -151,27 +146,28 @@ static bool is_nobody_else(const struct keeper *keeper, const uint8_t *mac)
 
 /* Rate-limits reports per MAC address. A second address from the same MAC is reported at once, or
  * the engine would defend only the first. */
-static bool is_due(struct heard slots[static LISTEN_SLOTS], const uint8_t *mac, uint16_t index)
+static bool is_due(struct conflict_report slots[static LISTEN_SLOTS], const uint8_t *mac,
+                   uint16_t index)
 {
     const uint64_t now_ns = clock_now_ns();
-    struct heard *slot = &slots[0];
+    struct conflict_report *slot = &slots[0];
 
     for (unsigned i = 0; i < LISTEN_SLOTS; i++) {
         if (memcmp(slots[i].mac, mac, FRAME_MAC_BYTES) == 0) {
             slot = &slots[i];
             break;
         }
-        if (slots[i].told_ns < slot->told_ns)
+        if (slots[i].reported_ns < slot->reported_ns)
             slot = &slots[i];
     }
-    if (slot->told_ns != 0 && now_ns - slot->told_ns < TELL_EVERY_NS) {
+    if (slot->reported_ns != 0 && now_ns - slot->reported_ns < REPORT_EVERY_NS) {
         const bool is_second = memcmp(slot->mac, mac, FRAME_MAC_BYTES) == 0 &&
-                               slot->index != index && !slot->of_others;
+                               slot->index != index && !slot->has_second;
 
-        slot->of_others |= is_second;
+        slot->has_second |= is_second;
         return is_second;
     }
-    *slot = (struct heard){.told_ns = now_ns, .index = index};
+    *slot = (struct conflict_report){.reported_ns = now_ns, .index = index};
     memcpy(slot->mac, mac, FRAME_MAC_BYTES);
     return true;
 }
@@ -206,14 +202,14 @@ static void handle_binding(struct keeper *keeper, struct interface *interface,
         interfaces_of_vip(keeper, entry->vip) != interface)
         return;
     mac = find_host(keeper, entry, binding);
-    if (mac == NULL || is_nobody_else(keeper, mac) ||
-        !is_due(keeper->listen.heard[entry->vip], mac, entry->index))
+    if (mac == NULL || is_ignored_mac(keeper, mac) ||
+        !is_due(keeper->listen.conflicts[entry->vip], mac, entry->index))
         return;
     message.vip = entry->vip;
     message.address = entry->index;
     if (entry->index == keeper->conf.vips[entry->vip].address_first &&
-        keeper->probes.asked_for[entry->vip] != 0)
-        message.address = keeper->probes.asked_for[entry->vip];
+        keeper->probes.verified_address[entry->vip] != 0)
+        message.address = keeper->probes.verified_address[entry->vip];
     message.reason = (uint16_t)neighbours_classify(keeper, entry->vip, binding, mac);
     memcpy(message.mac, mac, sizeof(message.mac));
     if (message.reason != IPC_FRAME_GATEWAY)
@@ -238,7 +234,7 @@ static void read_one(struct keeper *keeper, struct interface *interface, unsigne
             return;
         }
         if (length > 0 && frame_parse_link(bytes, (size_t)length, &link)) {
-            if (!is_nobody_else(keeper, link.mac))
+            if (!is_ignored_mac(keeper, link.mac))
                 probe_take(keeper, interface, &link);
         } else if (length > 0 && frame_parse(bytes, (size_t)length, &binding)) {
             handle_binding(keeper, interface, &binding);
@@ -302,9 +298,9 @@ void listen_tell_macs(struct keeper *keeper)
 
         own_mac(keeper, vip, message.mac);
         if (keeper->conf.vips[vip].address_count == 0 ||
-            memcmp(message.mac, keeper->listen.macs_told[vip], sizeof(message.mac)) == 0)
+            memcmp(message.mac, keeper->listen.reported_macs[vip], sizeof(message.mac)) == 0)
             continue;
-        memcpy(keeper->listen.macs_told[vip], message.mac, sizeof(message.mac));
+        memcpy(keeper->listen.reported_macs[vip], message.mac, sizeof(message.mac));
         engine_link_send(keeper, &message);
     }
 }
@@ -317,7 +313,7 @@ void listen_reconfigure(struct keeper *keeper)
         if (interface->listen_fingerprint != fingerprint_of(keeper, interface))
             listen_close_interface(interface);
     }
-    memset(keeper->listen.heard, 0, sizeof(keeper->listen.heard));
-    memset(keeper->listen.macs_told, 0xff,
-           sizeof(keeper->listen.macs_told)); /* forces a new report */
+    memset(keeper->listen.conflicts, 0, sizeof(keeper->listen.conflicts));
+    memset(keeper->listen.reported_macs, 0xff,
+           sizeof(keeper->listen.reported_macs)); /* forces a new report */
 }

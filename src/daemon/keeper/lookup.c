@@ -50,3 +50,13 @@ const struct lookup_entry *lookup_next(const struct lookup *lookup,
     return next < lookup->entries + lookup->count && compare_entries(entry, next) == 0 ? next
                                                                                        : NULL;
 }
+
+int lookup_in_vip(const struct conf *conf, unsigned vip, const struct conf_address *address)
+{
+    const struct conf_vip *section = &conf->vips[vip];
+
+    for (int i = section->address_first; i < section->address_first + section->address_count; i++)
+        if (conf_address_equal(&conf->addresses[i], address))
+            return i;
+    return -1;
+}

@@ -321,7 +321,7 @@ void mac_rules_put_guard(struct transaction *work, const struct mac_plan *plan)
 /* --- the bridge table --- */
 
 /* Selects the bridge port and VLAN tag that a rule matches. */
-struct way {
+struct port_match {
     uint32_t port; /* NFT_META_IIF or NFT_META_OIF */
     uint16_t tag;  /* EtherType of the VLAN tag; 0: untagged */
 };
@@ -338,15 +338,15 @@ static void match_type(struct nftnl_rule *rule, uint32_t operation, uint16_t typ
 }
 
 /* Loads the key for a port map: the port and the VLAN ID, which is 0 for untagged frames. */
-static void load_port(struct nftnl_rule *rule, struct way way)
+static void load_port(struct nftnl_rule *rule, struct port_match port_match)
 {
-    if (way.tag != 0)
-        match_type(rule, NFT_CMP_EQ, way.tag);
-    for (size_t i = 1; way.tag == 0 && i < VLAN_TAG_COUNT; i++)
+    if (port_match.tag != 0)
+        match_type(rule, NFT_CMP_EQ, port_match.tag);
+    for (size_t i = 1; port_match.tag == 0 && i < VLAN_TAG_COUNT; i++)
         match_type(rule, NFT_CMP_NEQ, vlan_tags[i]);
-    expression_load_meta(rule, way.port);
+    expression_load_meta(rule, port_match.port);
     expression_load(rule, VLAN_TAG, NFT_REG32_01);
-    expression_mask(rule, NFT_REG32_01, way.tag == 0 ? 0 : htonl(VLAN_ID));
+    expression_mask(rule, NFT_REG32_01, port_match.tag == 0 ? 0 : htonl(VLAN_ID));
 }
 
 /* Adds a map from port and VLAN to the real MAC address of the VIP's interface. */
@@ -375,7 +375,7 @@ static void put_port_orders(struct transaction *work, const struct mac_plan *pla
     for (size_t i = 0; i < sizeof(effects) / sizeof(effects[0]); i++) {
         struct nftnl_rule *rule = add_order_rule(work, plan, effects[i].order);
 
-        load_port(rule, (struct way){NFT_META_OIF, tag});
+        load_port(rule, (struct port_match){NFT_META_OIF, tag});
         expression_load(rule, RARP_OWN, NFT_REG_2);
         nftnl_expr_set_u32(keep_for(rule, effects[i].map, effects[i].time_ms),
                            NFTNL_EXPR_DYNSET_SREG_DATA, NFT_REG_2);
@@ -387,7 +387,7 @@ static void put_take(struct transaction *work, const char *map)
     for (size_t i = 0; i < VLAN_TAG_COUNT; i++) {
         struct nftnl_rule *rule = transaction_add_rule(work, CHAIN_TAKE);
 
-        load_port(rule, (struct way){NFT_META_IIF, vlan_tags[i]});
+        load_port(rule, (struct port_match){NFT_META_IIF, vlan_tags[i]});
         nftnl_expr_set_u32(expression_look_up(rule, map), NFTNL_EXPR_LOOKUP_DREG, NFT_REG_1);
         (void)expression_store(rule, FIELD_MAC_DESTINATION);
         set_type_host(rule);

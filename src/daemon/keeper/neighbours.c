@@ -45,9 +45,9 @@ void neighbours_refresh_gateway(struct gateway *gateway, struct netlink *netlink
     struct kernel_neighbour neighbour = {0};
     const uint64_t now_ns = clock_now_ns();
 
-    if (gateway->asked_ns != 0 && now_ns - gateway->asked_ns < NS_PER_S)
+    if (gateway->looked_up_ns != 0 && now_ns - gateway->looked_up_ns < NS_PER_S)
         return;
-    gateway->asked_ns = now_ns;
+    gateway->looked_up_ns = now_ns;
     (void)rtnetlink_dump_routes(netlink, family, ifindex,
                                 NETLINK_VISITOR(visit_default_route, &search));
     gateway->exists = search.address.family != 0;
@@ -59,7 +59,7 @@ void neighbours_refresh_gateway(struct gateway *gateway, struct netlink *netlink
 }
 
 /* Notes whether a received frame is the gateway's reply for a sample. */
-static void gateway_hear(struct gateway *gateway, const struct frame_binding *binding)
+static void note_sample_reply(struct gateway *gateway, const struct frame_binding *binding)
 {
     struct gateway_proxy *proxy = &gateway->proxy;
 
@@ -69,14 +69,14 @@ static void gateway_hear(struct gateway *gateway, const struct frame_binding *bi
         proxy->is_proven |= conf_address_equal(&binding->address, &proxy->samples[i]);
 }
 
-/* --- neighbours --- */
+/* --- proof of reception --- */
 
 /* Holds a few dozen frames; READS_MAX is enough to drain it. */
 #define BUFFER_BYTES 16384
 #define READS_MAX    256
 
 /* Minimum interval between probes. VIPs on one interface request them together and share them. */
-#define ASK_EVERY_NS (2 * NS_PER_MS)
+#define PROBE_EVERY_NS (2 * NS_PER_MS)
 
 #define SILENT_NS  (30 * NS_PER_S)
 #define RECHECK_NS (3 * NS_PER_S)
@@ -92,10 +92,9 @@ void neighbours_open(struct interface *interface)
     neighbours->is_open = true;
     neighbours->read_ns = clock_now_ns();
     for (unsigned family = 0; family < KEEPER_FAMILIES; family++) {
-        const int fd =
-            interface->listen_fds[family] < 0
-                ? -1
-                : packet_listen(interface->ifindex, family == 0 ? AF_INET : AF_INET6, NULL);
+        const int fd = interface->listen_fds[family] < 0
+                           ? -1
+                           : packet_listen(interface->ifindex, KEEPER_FAMILY(family), NULL);
 
         neighbours->fds[family] = fd;
         if (fd >= 0)
@@ -115,17 +114,11 @@ void neighbours_close(struct interface *interface)
 
 /* True for the address of a node or VIP. These make poor neighbours, as they may have just
  * failed. */
-static bool is_of_cluster(const struct keeper *keeper, const struct conf_address *address)
+static bool is_cluster_address(const struct keeper *keeper, const struct conf_address *address)
 {
-    for (unsigned node = 0; node < keeper->conf.node_count; node++) {
-        const struct conf_node *section = &keeper->conf.nodes[node];
-
-        for (unsigned i = 0; i < section->address_count; i++)
-            if (section->addresses[i].family == address->family &&
-                memcmp(section->addresses[i].bytes, address->bytes,
-                       address->family == AF_INET ? 4 : 16) == 0)
-                return true;
-    }
+    for (unsigned node = 0; node < keeper->conf.node_count; node++)
+        if (local_has_node(&keeper->conf.nodes[node], address, 1))
+            return true;
     return lookup_find(&keeper->lookup, address) != NULL;
 }
 
@@ -136,7 +129,7 @@ void neighbours_add(const struct keeper *keeper, struct interface *interface,
     unsigned place = 0;
 
     if (host->address.family != AF_INET || packet_word(&host->address) == 0 ||
-        (host->mac[0] & 1) != 0 || is_of_cluster(keeper, &host->address))
+        (host->mac[0] & 1) != 0 || is_cluster_address(keeper, &host->address))
         return;
     while (place < neighbours->count &&
            memcmp(neighbours->hosts[place].binding.mac, host->mac, FRAME_MAC_BYTES) != 0)
@@ -163,7 +156,7 @@ static void read_one(struct keeper *keeper, struct interface *interface, int fd)
         if (length > 0 && frame_parse(bytes, (size_t)length, &host)) {
             interface->neighbours.received_ns = interface->neighbours.read_ns;
             neighbours_add(keeper, interface, &host);
-            gateway_hear(&interface->gateways[host.address.family == AF_INET ? 0 : 1], &host);
+            note_sample_reply(&interface->gateways[host.address.family == AF_INET ? 0 : 1], &host);
         }
     }
 }
@@ -220,14 +213,10 @@ static unsigned fill(struct keeper *keeper, struct interface *interface,
 
         if (neighbours->fds[family] < 0)
             continue;
-        neighbours_refresh_gateway(gateway, &keeper->netlink, family == 0 ? AF_INET : AF_INET6,
+        neighbours_refresh_gateway(gateway, &keeper->netlink, KEEPER_FAMILY(family),
                                    interface->ifindex);
-        if (!gateway->exists || is_of_cluster(keeper, &gateway->address))
-            continue;
-        if (gateway->address.family == AF_INET)
-            frame_arp_probe(interface->mac, gateway->address.bytes, &frames[count++]);
-        else
-            frame_solicitation(interface->mac, gateway->address.bytes, &frames[count++]);
+        if (gateway->exists && !is_cluster_address(keeper, &gateway->address))
+            frame_probe(interface->mac, &gateway->address, &frames[count++]);
     }
     for (unsigned i = 0; neighbours->is_open && i < neighbours->count; i++)
         fill_probe(interface, &neighbours->hosts[i], &frames[count++]);
@@ -259,9 +248,9 @@ void neighbours_ask(struct keeper *keeper, unsigned vip)
         return;
     engine_link_send(keeper,
                      &(struct ipc_message){.type = IPC_NEIGHBOURS_ASKED, .vip = (uint16_t)vip});
-    if (neighbours->read_ns - neighbours->asked_ns < ASK_EVERY_NS)
+    if (neighbours->read_ns - neighbours->probed_ns < PROBE_EVERY_NS)
         return;
-    neighbours->asked_ns = neighbours->read_ns;
+    neighbours->probed_ns = neighbours->read_ns;
     (void)packet_send(keeper->packet_fd, interface->ifindex, frames, count);
 }
 
@@ -269,7 +258,7 @@ void neighbours_ask(struct keeper *keeper, unsigned vip)
 
 /* Time for a proxy to reply for the samples, plus twice its reply time for the VIP. The result is
  * needed before the last probe of a claim; those are 50 ms apart [SPEC R66]. */
-#define PATIENCE_NS (25 * NS_PER_MS)
+#define PROXY_WAIT_NS (25 * NS_PER_MS)
 
 /* Interval for probing the samples again, in case frames were lost. */
 #define REPEAT_NS (3 * NS_PER_S)
@@ -365,7 +354,7 @@ static void probe_samples(struct keeper *keeper, unsigned vip, struct gateway *g
         return;
     proxy->probed_ns = clock_now_ns();
     if (proxy->due_ns == 0)
-        proxy->due_ns = proxy->probed_ns + PATIENCE_NS +
+        proxy->due_ns = proxy->probed_ns + PROXY_WAIT_NS +
                         2 * (took_ns < PROBE_REPLY_NS ? took_ns : PROBE_REPLY_NS);
 }
 

@@ -10,9 +10,8 @@
 struct interface;
 struct keeper;
 
-/* --- neighbours.c --- */
-
-#define KEEPER_FAMILIES 2 /* index 0: IPv4, 1: IPv6 */
+#define KEEPER_FAMILIES      2 /* index 0: IPv4, 1: IPv6 */
+#define KEEPER_FAMILY(index) ((index) == 0 ? AF_INET : AF_INET6)
 
 #define NEIGHBOURS_MAX 4
 
@@ -27,7 +26,7 @@ struct neighbours {
     int fds[KEEPER_FAMILIES]; /* collect all ARP and neighbour advertisements; never polled */
     uint64_t read_ns;         /* when the sockets were last drained */
     uint64_t received_ns;     /* lower bound of the last arrival; 0: none */
-    uint64_t asked_ns;
+    uint64_t probed_ns;
     unsigned count;
     struct neighbour hosts[NEIGHBOURS_MAX]; /* newest first */
 };
@@ -64,7 +63,7 @@ struct gateway {
     bool exists;
     bool known; /* `mac` is valid */
     struct conf_address address;
-    uint64_t asked_ns; /* time of the last lookup; 0: never */
+    uint64_t looked_up_ns; /* 0: never */
     uint8_t mac[FRAME_MAC_BYTES];
     struct gateway_proxy proxy;
 };

@@ -7,7 +7,6 @@
 
 #include "host/frame.h"
 #include "host/kernel.h"
-#include "ipc/ipc.h"
 #include "keeper/lookup.h"
 
 #include <poll.h>
@@ -22,18 +21,18 @@ void announce_step(struct keeper *keeper, unsigned vip);
 /* --- listen.c --- */
 
 /* The last conflict reported to the engine for one MAC address. */
-struct heard {
+struct conflict_report {
     uint8_t mac[FRAME_MAC_BYTES];
-    bool of_others; /* a second address was reported since */
+    bool has_second; /* a second address was reported since */
     uint16_t index;
-    uint64_t told_ns; /* 0: never */
+    uint64_t reported_ns; /* 0: never */
 };
 
 #define LISTEN_SLOTS 4
 
 struct listen {
-    struct heard heard[CONF_VIPS_MAX][LISTEN_SLOTS];
-    uint8_t macs_told[CONF_VIPS_MAX][FRAME_MAC_BYTES]; /* interface MACs as last reported */
+    struct conflict_report conflicts[CONF_VIPS_MAX][LISTEN_SLOTS];
+    uint8_t reported_macs[CONF_VIPS_MAX][FRAME_MAC_BYTES]; /* interface MACs as last reported */
 };
 
 /* Opens any missing sockets on interfaces that are up. */
@@ -66,7 +65,7 @@ struct link_budget {
 struct probes {
     struct link_budget budgets[CONF_VIPS_MAX];
     /* The address that the engine wants verified, if the VIP's first was probed instead; else 0. */
-    uint16_t asked_for[CONF_VIPS_MAX];
+    uint16_t verified_address[CONF_VIPS_MAX];
     uint64_t began_ns[CONF_VIPS_MAX];      /* time of the oldest outstanding probe */
     uint64_t verify_end_ns[CONF_VIPS_MAX]; /* when the pending verification times out */
 };
@@ -93,9 +92,9 @@ void probe_take(struct keeper *keeper, struct interface *interface, const struct
 
 /* Another interface of this host in the network of a VIP. */
 struct sibling {
-    unsigned ifindex;              /* 0: none */
-    uint8_t mac[FRAME_MAC_BYTES];  /* all zero: unknown or none */
-    uint8_t told[FRAME_MAC_BYTES]; /* as last reported to the engine */
+    unsigned ifindex;                  /* 0: none */
+    uint8_t mac[FRAME_MAC_BYTES];      /* all zero: unknown or none */
+    uint8_t reported[FRAME_MAC_BYTES]; /* as last reported to the engine */
 };
 
 #define SIBLINGS_MAX         (CONF_VIPS_MAX + 8) /* includes the VIPs' own interfaces */
@@ -111,7 +110,7 @@ struct sibling_socket {
 struct siblings {
     struct sibling all[SIBLINGS_MAX];
     struct sibling_socket socket;
-    uint8_t virtual_told[SIBLINGS_VIRTUAL_MAX][FRAME_MAC_BYTES];
+    uint8_t virtual_reported[SIBLINGS_VIRTUAL_MAX][FRAME_MAC_BYTES];
 };
 
 /* Opens the socket for the configured IPv4 addresses, at start and after a reload. If that fails,

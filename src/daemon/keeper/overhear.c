@@ -20,11 +20,6 @@
 #define READS_MAX 16U
 #define WINDOW_NS (50 * NS_PER_MS)
 
-static uint8_t family_of(unsigned index)
-{
-    return index == 0 ? AF_INET : AF_INET6;
-}
-
 static bool is_needed(const struct keeper *keeper, uint8_t family)
 {
     const struct conf_node *own = &keeper->conf.nodes[keeper->self];
@@ -50,11 +45,11 @@ void overhear_update(struct keeper *keeper)
     for (unsigned i = 0; i < OVERHEAR_SOURCES; i++) {
         if (!conf->is_open)
             close_one(overhear, i);
-        if (overhear->is_wanted[i] || !is_needed(keeper, family_of(i)))
+        if (overhear->is_wanted[i] || !is_needed(keeper, KEEPER_FAMILY(i)))
             continue;
         overhear->is_wanted[i] = true;
         overhear->fds[i] =
-            packet_listen_for_beacons(family_of(i), conf->port, name_id(conf->cluster));
+            packet_listen_for_beacons(KEEPER_FAMILY(i), conf->port, name_id(conf->cluster));
         if (overhear->fds[i] < 0)
             log_warning("cannot watch for nodes that this host's firewall drops: %s; allow "
                         "incoming UDP port %u",
@@ -70,25 +65,25 @@ void overhear_close(struct overhear *overhear)
 
 uint64_t overhear_next_ns(const struct overhear *overhear)
 {
-    const bool rests = overhear->reads == READS_MAX && clock_now_ns() < overhear->window_end_ns;
+    const bool is_paused = overhear->reads == READS_MAX && clock_now_ns() < overhear->window_end_ns;
 
-    return rests ? overhear->window_end_ns : CLOCK_NEVER_NS;
+    return is_paused ? overhear->window_end_ns : CLOCK_NEVER_NS;
 }
 
 void overhear_sources(const struct overhear *overhear, struct pollfd ret[static OVERHEAR_SOURCES])
 {
-    const bool rests = overhear_next_ns(overhear) != CLOCK_NEVER_NS;
+    const bool is_paused = overhear_next_ns(overhear) != CLOCK_NEVER_NS;
 
     for (unsigned i = 0; i < OVERHEAR_SOURCES; i++)
-        ret[i] = (struct pollfd){.fd = overhear->is_wanted[i] && !rests ? overhear->fds[i] : -1,
+        ret[i] = (struct pollfd){.fd = overhear->is_wanted[i] && !is_paused ? overhear->fds[i] : -1,
                                  .events = POLLIN};
 }
 
 /* Returns false if there was nothing to read. */
-static bool pass_on(struct keeper *keeper, unsigned index)
+static bool forward(struct keeper *keeper, unsigned index)
 {
     struct ipc_overheard message = {.type = IPC_OVERHEARD};
-    const long length = packet_receive_beacon(keeper->overhear.fds[index], family_of(index),
+    const long length = packet_receive_beacon(keeper->overhear.fds[index], KEEPER_FAMILY(index),
                                               message.bytes, sizeof(message.bytes));
 
     /* Queued messages have priority over beacons. A dead engine is detected elsewhere. */
@@ -109,7 +104,7 @@ void overhear_read(struct keeper *keeper, const struct pollfd sources[static OVE
             overhear->window_end_ns = clock_now_ns() + WINDOW_NS;
             overhear->reads = 0;
         }
-        while (overhear->reads < READS_MAX && pass_on(keeper, i))
+        while (overhear->reads < READS_MAX && forward(keeper, i))
             overhear->reads++;
     }
 }

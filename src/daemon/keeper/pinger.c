@@ -21,12 +21,10 @@
 #define READS_MAX 32
 #define QUIET_NS  (20 * NS_PER_MS)
 
-static const uint8_t families[PINGER_SOURCES] = {AF_INET, AF_INET6};
-
 void pinger_open(struct pinger *pinger)
 {
     for (unsigned i = 0; i < PINGER_SOURCES; i++) {
-        pinger->fds[i] = ping_open(families[i]);
+        pinger->fds[i] = ping_open(KEEPER_FAMILY(i));
         if (pinger->fds[i] < 0 && pinger->fds[i] != -EAFNOSUPPORT)
             log_info("cannot verify routed VIPs: no ICMP socket: %s", strerror(-pinger->fds[i]));
     }
@@ -110,7 +108,7 @@ static void confirm(const struct keeper *keeper, const struct conf_node *standby
 }
 
 /* Returns the enum ipc_pinged to report, or 0 if the message is irrelevant to a standby. */
-static uint16_t news_of(const struct ping *ping)
+static uint16_t result_of(const struct ping *ping)
 {
     if (ping->kind == PING_CONFIRMATION)
         return ping->is_reply ? 0 : IPC_PINGED_CONFIRMED;
@@ -127,7 +125,7 @@ static void take(struct keeper *keeper, const struct ping *ping, uint8_t family)
     const struct ipc_message message = {.type = IPC_PINGED,
                                         .vip = (uint16_t)vip,
                                         .address = ping->address,
-                                        .reason = news_of(ping),
+                                        .reason = result_of(ping),
                                         .node = (uint32_t)holder};
 
     if (vip < 0 || standby < 0 || holder < 0)
@@ -167,8 +165,8 @@ void pinger_read(struct keeper *keeper, const struct pollfd *sources)
 
             if (length < 0)
                 break;
-            if (ping_parse(bytes, (size_t)length, families[i], &ping))
-                take(keeper, &ping, families[i]);
+            if (ping_parse(bytes, (size_t)length, KEEPER_FAMILY(i), &ping))
+                take(keeper, &ping, KEEPER_FAMILY(i));
         }
         keeper->pinger.quiet_ns = clock_now_ns() + QUIET_NS;
     }

@@ -17,7 +17,7 @@
 #include <sys/socket.h>
 
 /* Minimum interval between two scans of the networks. */
-#define REST_NS NS_PER_S
+#define SCAN_EVERY_NS NS_PER_S
 
 struct search {
     const struct keeper *keeper;
@@ -27,7 +27,7 @@ struct search {
 static void update_later(struct keeper *keeper)
 {
     if (keeper->placement.due_ns == 0)
-        keeper->placement.due_ns = clock_now_ns() + REST_NS;
+        keeper->placement.due_ns = clock_now_ns() + SCAN_EVERY_NS;
 }
 
 static bool may_spread(const struct keeper *keeper, unsigned vip)
@@ -69,12 +69,11 @@ static void visit_route(void *arg, struct nlmsghdr *message)
 
 static int find_networks(struct keeper *keeper, struct search *ret)
 {
-    static const uint8_t families[] = {AF_INET, AF_INET6};
     int result = 0;
 
     *ret = (struct search){.keeper = keeper};
-    for (unsigned i = 0; i < 2 && result == 0; i++)
-        result = rtnetlink_dump_routes(&keeper->netlink, families[i], 0,
+    for (unsigned i = 0; i < KEEPER_FAMILIES && result == 0; i++)
+        result = rtnetlink_dump_routes(&keeper->netlink, KEEPER_FAMILY(i), 0,
                                        NETLINK_VISITOR(visit_route, ret));
     return result;
 }
@@ -151,10 +150,10 @@ void placement_update(struct keeper *keeper)
 
 /* --- finding a VIP's interface from the routes --- */
 
-/* Minimum interval between searches. A search blocks the loop, so the pause also grows by SEEK_REST
- * times its duration. */
-#define SEEK_EVERY_NS NS_PER_S
-#define SEEK_REST     20
+/* Minimum interval between searches. A search blocks the loop, so the pause also grows by
+ * SEEK_PAUSE_FACTOR times its duration. */
+#define SEEK_EVERY_NS     NS_PER_S
+#define SEEK_PAUSE_FACTOR 20
 
 static const struct conf_address *address_of(const struct keeper *keeper, unsigned vip)
 {
@@ -281,7 +280,7 @@ static void seek_step(struct keeper *keeper)
     placement->seeks_ipv6 = !placement->seeks_ipv6;
     if (placement->seeks_ipv6)
         return;
-    placement->seek_ns = clock_now_ns() + SEEK_EVERY_NS + placement->spent_ns * SEEK_REST;
+    placement->seek_ns = clock_now_ns() + SEEK_EVERY_NS + placement->spent_ns * SEEK_PAUSE_FACTOR;
     placement->spent_ns = 0;
 }
 

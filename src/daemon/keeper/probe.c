@@ -14,13 +14,13 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#define PIECE_ADDRESSES PACKET_FRAMES_MAX
+#define BATCH_ADDRESSES PACKET_FRAMES_MAX
 
 /* Rate limit per VIP for link probes and replies passed to the engine. */
 #define BUDGET_FRAMES 64U
 #define BUDGET_NS     (50 * NS_PER_MS)
 
-static bool can_ask(struct keeper *keeper, unsigned vip)
+static bool can_probe(struct keeper *keeper, unsigned vip)
 {
     const struct interface *interface = interfaces_of_vip(keeper, vip);
 
@@ -34,7 +34,7 @@ static bool can_ask(struct keeper *keeper, unsigned vip)
 void probe_start(struct keeper *keeper, unsigned vip)
 {
     keeper->probes.verify_end_ns[vip] = 0;
-    if (can_ask(keeper, vip))
+    if (can_probe(keeper, vip))
         sweep_start(&keeper->vips[vip].probe);
 }
 
@@ -63,7 +63,7 @@ void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank)
     struct frame_link link = {.kind = FRAME_LINK_PROBE, .rank = rank};
 
     keeper->probes.verify_end_ns[vip] = 0;
-    if (section->address_count == 0 || !can_ask(keeper, vip))
+    if (section->address_count == 0 || !can_probe(keeper, vip))
         return;
     if (address->family == AF_INET) {
         memcpy(link.target, address->bytes, sizeof(link.target));
@@ -79,7 +79,7 @@ void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank)
 
 void probe_reply(struct keeper *keeper, unsigned vip, const uint8_t *mac)
 {
-    if (vip_may_claim(&keeper->vips[vip], clock_now_ns()) && can_ask(keeper, vip))
+    if (vip_may_claim(&keeper->vips[vip], clock_now_ns()) && can_probe(keeper, vip))
         send_link(keeper, vip, (struct frame_link){.kind = FRAME_LINK_REPLY}, mac);
 }
 
@@ -92,7 +92,7 @@ static bool has_budget(struct link_budget *budget)
     return budget->used++ < BUDGET_FRAMES;
 }
 
-static void tell_link(struct keeper *keeper, unsigned vip, const struct frame_link *link)
+static void report_link_frame(struct keeper *keeper, unsigned vip, const struct frame_link *link)
 {
     const bool is_probe = link->kind == FRAME_LINK_PROBE;
     struct ipc_message message = {.type = is_probe ? IPC_LINK_PROBED : IPC_LINK_REPLIED,
@@ -150,7 +150,7 @@ void probe_take(struct keeper *keeper, struct interface *interface, const struct
     else if (link->kind == FRAME_LINK_NEIGHBOUR_REPLY)
         learn_neighbour(keeper, interface, link);
     else
-        tell_link(keeper, vip, link);
+        report_link_frame(keeper, vip, link);
 }
 
 /* For an address in another network the first address is probed instead, because peers do not know
@@ -160,16 +160,17 @@ void probe_start_of(struct keeper *keeper, unsigned vip, uint16_t index)
     const struct conf_vip *section = &keeper->conf.vips[vip];
     const unsigned wanted = section->address_first + index;
 
-    if (index >= section->address_count || !can_ask(keeper, vip))
+    if (index >= section->address_count || !can_probe(keeper, vip))
         return;
     if (section->mode == CONF_AVAILABLE)
         neighbours_check(keeper, interfaces_of_vip(keeper, vip));
     if (section->mode == CONF_AVAILABLE &&
         !neighbours_exist(keeper, interfaces_of_vip(keeper, vip)))
         send_link(keeper, vip, (struct frame_link){.kind = FRAME_LINK_NEIGHBOUR_REQUEST}, NULL);
-    keeper->probes.asked_for[vip] = keeper->addresses[wanted].place != 0 ? (uint16_t)wanted : 0;
+    keeper->probes.verified_address[vip] =
+        keeper->addresses[wanted].place != 0 ? (uint16_t)wanted : 0;
     keeper->probes.verify_end_ns[vip] = clock_now_ns() + PROBE_REPLY_NS;
-    sweep_start_of(&keeper->vips[vip].probe, keeper->probes.asked_for[vip] != 0 ? 0 : index);
+    sweep_start_of(&keeper->vips[vip].probe, keeper->probes.verified_address[vip] != 0 ? 0 : index);
 }
 
 bool probe_virtual_mac(struct keeper *keeper, const struct lookup_entry *entry)
@@ -190,13 +191,13 @@ void probe_step(struct keeper *keeper, unsigned vip)
     const struct conf_vip *section = &keeper->conf.vips[vip];
     const struct interface *interface = interfaces_of_vip(keeper, vip);
     struct sweep *sweep = &keeper->vips[vip].probe;
-    struct frame frames[PIECE_ADDRESSES];
+    struct frame frames[BATCH_ADDRESSES];
     const unsigned end = sweep_end(sweep, section->address_count);
     unsigned next = sweep->next;
     unsigned count = 0;
     int result;
 
-    for (; count < PIECE_ADDRESSES && next < end; next++)
+    for (; count < BATCH_ADDRESSES && next < end; next++)
         if (keeper->addresses[section->address_first + next].place == 0)
             frame_probe(interface->mac, &keeper->conf.addresses[section->address_first + next],
                         &frames[count++]);

@@ -14,8 +14,8 @@
 /* Limit per loop iteration, so that timers run even if the engine floods the keeper. */
 #define MESSAGES_MAX 256
 
-static void answer(struct keeper *keeper, const struct ipc_message *request, enum ipc_type type,
-                   int error)
+static void reply(struct keeper *keeper, const struct ipc_message *request, enum ipc_type type,
+                  int error)
 {
     const struct ipc_message message = {
         .type = (uint16_t)type, .vip = request->vip, .error = error, .sequence = request->sequence};
@@ -34,13 +34,13 @@ static void handle(struct keeper *keeper, const struct ipc_message *message)
         routes_set_metric(keeper, message->vip, message->epoch);
         result = holding_add(keeper, message->vip, message->deadline_ns);
         log_debug("vip %s: add: %s", name, strerror(-result));
-        answer(keeper, message, IPC_ADDED, result);
+        reply(keeper, message, IPC_ADDED, result);
         break;
     case IPC_REMOVE:
         result = addresses_remove_vip(keeper, message->vip);
         log_debug("vip %s: remove: %s", name, strerror(-result));
         if (result < 0 || !services_defer_reply(keeper, message))
-            answer(keeper, message, IPC_REMOVED, result);
+            reply(keeper, message, IPC_REMOVED, result);
         break;
     case IPC_DEADLINE:
         vip_set_deadline(vip, message->deadline_ns);

@@ -7,8 +7,6 @@
 
 struct keeper;
 
-/* --- request.c --- */
-
 /* Handles the engine's pending messages. */
 void request_read(struct keeper *keeper);
 

@@ -26,7 +26,7 @@
 #include <sys/socket.h>
 
 /* Interval between checks of the routes. */
-#define LOOK_NS NS_PER_S
+#define CHECK_NS NS_PER_S
 
 /* Maximum number of IPv6 routes that differ only in their gateway. */
 #define SAME_MAX 8
@@ -71,7 +71,7 @@ static int add(struct keeper *keeper, unsigned vip, unsigned index, bool renew)
 }
 
 /* Reports the route's state to the engine, for the status. */
-static void tell(struct keeper *keeper, unsigned vip, unsigned index)
+static void report(struct keeper *keeper, unsigned vip, unsigned index)
 {
     const struct ipc_message message = {.type = IPC_ROUTE,
                                         .vip = (uint16_t)vip,
@@ -86,12 +86,12 @@ static void tell(struct keeper *keeper, unsigned vip, unsigned index)
 static void note(struct keeper *keeper, unsigned vip, unsigned index, int result)
 {
     struct route *state = &keeper->routes.all[index];
-    const bool is_news = result != state->error;
+    const bool has_changed = result != state->error;
     const char *name = keeper->conf.vips[vip].name;
     char text[CONF_ROUTE_TEXT];
 
     (void)conf_route_text(&keeper->conf.routes[index], text);
-    if (result < 0 && is_news)
+    if (result < 0 && has_changed)
         log_warning("vip %s: cannot add route %s: %s; retrying", name, text,
                     ipc_route_error(result));
     else if (result == 0 && state->error != 0)
@@ -100,11 +100,11 @@ static void note(struct keeper *keeper, unsigned vip, unsigned index, int result
         log_notice("vip %s: another program removed route %s; restored it", name, text);
     state->error = result;
     state->ours = result == 0;
-    if (is_news)
-        tell(keeper, vip, index);
+    if (has_changed)
+        report(keeper, vip, index);
 }
 
-static void look(struct keeper *keeper, unsigned vip, unsigned index)
+static void ensure(struct keeper *keeper, unsigned vip, unsigned index)
 {
     const struct route *state = &keeper->routes.all[index];
     const int result = add(keeper, vip, index, false);
@@ -122,7 +122,7 @@ void routes_add(struct keeper *keeper, unsigned vip)
     const struct conf_vip *section = &keeper->conf.vips[vip];
 
     for (unsigned i = 0; i < section->route_count; i++)
-        look(keeper, vip, section->route_first + i);
+        ensure(keeper, vip, section->route_first + i);
 }
 
 /* Returns the number of routes removed, or -errno. */
@@ -139,7 +139,7 @@ static int remove_route(struct keeper *keeper, const struct conf_route *route)
     return SAME_MAX;
 }
 
-static void take(struct keeper *keeper, unsigned vip, unsigned index)
+static void withdraw(struct keeper *keeper, unsigned vip, unsigned index)
 {
     char text[CONF_ROUTE_TEXT];
     const int result = remove_route(keeper, &keeper->conf.routes[index]);
@@ -151,7 +151,7 @@ static void take(struct keeper *keeper, unsigned vip, unsigned index)
                   strerror(-result));
     keeper->routes.all[index] = (struct route){0};
     if (was_missing)
-        tell(keeper, vip, index);
+        report(keeper, vip, index);
 }
 
 void routes_remove(struct keeper *keeper, unsigned vip)
@@ -159,7 +159,7 @@ void routes_remove(struct keeper *keeper, unsigned vip)
     const struct conf_vip *section = &keeper->conf.vips[vip];
 
     for (unsigned i = 0; i < section->route_count; i++)
-        take(keeper, vip, section->route_first + i);
+        withdraw(keeper, vip, section->route_first + i);
 }
 
 void routes_remove_leftovers(struct keeper *keeper)
@@ -210,7 +210,7 @@ void routes_before_reload(struct keeper *keeper, const struct conf *after, uint3
                                 : find_after(after, vip, &keeper->conf.routes[index]);
 
             if (now < 0)
-                take(keeper, vip, index);
+                withdraw(keeper, vip, index);
             else
                 routes[now] = keeper->routes.all[index];
         }
@@ -223,7 +223,7 @@ void routes_after_reload(struct keeper *keeper)
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         for (unsigned i = 0; i < keeper->conf.vips[vip].route_count; i++)
             if (keeper->routes.all[keeper->conf.vips[vip].route_first + i].error != 0)
-                tell(keeper, vip, keeper->conf.vips[vip].route_first + i);
+                report(keeper, vip, keeper->conf.vips[vip].route_first + i);
 }
 
 static bool is_held(const struct keeper *keeper, unsigned vip)
@@ -240,14 +240,14 @@ uint64_t routes_next_ns(const struct keeper *keeper)
 }
 
 /* Returns the check interval, at most half the shortest route lifetime. */
-static uint64_t rest_ns(const struct keeper *keeper)
+static uint64_t check_interval_ns(const struct keeper *keeper)
 {
-    uint64_t rest = LOOK_NS;
+    uint64_t interval_ns = CHECK_NS;
 
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (is_held(keeper, vip) && keeper->conf.vips[vip].kernel_lease_s == 1)
-            rest = NS_PER_S / 2;
-    return rest;
+            interval_ns = NS_PER_S / 2;
+    return interval_ns;
 }
 
 void routes_due(struct keeper *keeper)
@@ -257,7 +257,7 @@ void routes_due(struct keeper *keeper)
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (is_held(keeper, vip))
             routes_add(keeper, vip);
-    keeper->routes.due_ns = clock_now_ns() + rest_ns(keeper);
+    keeper->routes.due_ns = clock_now_ns() + check_interval_ns(keeper);
 }
 
 /*
@@ -292,24 +292,13 @@ static void visit_route(void *arg, struct nlmsghdr *message)
             search->is_there[i] = true;
 }
 
-static void add_network_route(struct keeper *keeper, unsigned vip,
-                              const struct conf_address *address)
-{
-    const struct interface *interface = interfaces_of_vip(keeper, vip);
-    const int result = rtnetlink_add_network(&keeper->netlink, address, interface->ifindex);
-    char text[CONF_ADDRESS_TEXT];
-
-    if (result < 0 && result != -EEXIST)
-        log_warning("vip %s: cannot add a route to the network of %s on %s: %s",
-                    keeper->conf.vips[vip].name, conf_address_text(address, true, text),
-                    interface->name, strerror(-result));
-}
-
 void routes_add_network(struct keeper *keeper, unsigned vip)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
     const struct conf_address *addresses = &keeper->conf.addresses[section->address_first];
+    const struct interface *interface = interfaces_of_vip(keeper, vip);
     struct search search = {.conf = &keeper->conf, .section = section};
+    char text[CONF_ADDRESS_TEXT];
     bool any = false;
 
     for (unsigned i = 0; i < section->address_count && section->interface[0] != '\0'; i++)
@@ -317,11 +306,19 @@ void routes_add_network(struct keeper *keeper, unsigned vip)
     if (!any)
         return;
     /* If the dump fails, a redundant route is harmless: any other one takes precedence. */
-    (void)rtnetlink_dump_routes(&keeper->netlink, AF_INET, interfaces_of_vip(keeper, vip)->ifindex,
+    (void)rtnetlink_dump_routes(&keeper->netlink, AF_INET, interface->ifindex,
                                 NETLINK_VISITOR(visit_route, &search));
-    for (unsigned i = 0; i < section->address_count; i++)
-        if (may_need(&addresses[i]) && !search.is_there[i])
-            add_network_route(keeper, vip, &addresses[i]);
+    for (unsigned i = 0; i < section->address_count; i++) {
+        if (!may_need(&addresses[i]) || search.is_there[i])
+            continue;
+        const int result =
+            rtnetlink_add_network(&keeper->netlink, &addresses[i], interface->ifindex);
+
+        if (result < 0 && result != -EEXIST)
+            log_warning("vip %s: cannot add a route to the network of %s on %s: %s", section->name,
+                        conf_address_text(&addresses[i], true, text), interface->name,
+                        strerror(-result));
+    }
 }
 
 /*
@@ -436,16 +433,6 @@ void metric_remove(struct keeper *keeper, unsigned vip)
     keeper->metrics.added &= ~(UINT32_C(1) << vip);
 }
 
-static bool has_address(const struct conf *conf, unsigned vip, const struct conf_address *address)
-{
-    const struct conf_vip *section = &conf->vips[vip];
-
-    for (unsigned i = 0; i < section->address_count; i++)
-        if (conf_address_equal(&conf->addresses[section->address_first + i], address))
-            return true;
-    return false;
-}
-
 void metric_before_reload(struct keeper *keeper, const struct conf *after, uint32_t replaced)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
@@ -459,7 +446,7 @@ void metric_before_reload(struct keeper *keeper, const struct conf *after, uint3
             const struct conf_address *address =
                 &keeper->conf.addresses[section->address_first + i];
 
-            if (!has_address(after, vip, address))
+            if (lookup_in_vip(after, vip, address) < 0)
                 remove_metric_routes(keeper, address);
         }
     }

@@ -25,15 +25,6 @@
 /* Limit per loop iteration, so that a flood cannot delay a deadline. */
 #define READS_MAX 64
 
-/* Records that the VIP is about to be added, or has been removed. */
-static void handover_note(struct keeper *keeper, unsigned vip, bool is_here)
-{
-    const uint64_t wait_ns = conf_vip_stop_wait_ns(&keeper->conf.vips[vip]);
-
-    keeper->handover.vips[vip].until_ns = is_here || wait_ns == 0 ? 0 : clock_now_ns() + wait_ns;
-    keeper->handover.vips[vip].is_owed = false;
-}
-
 /* True if waiting for the units is useless. Without a checker no report arrives. A VIP that a
  * reload removes has no next holder, and the engine allows a reload only a few seconds. */
 static bool is_pointless(const struct keeper *keeper, unsigned vip)
@@ -142,11 +133,11 @@ void handover_due(struct keeper *keeper)
     }
 }
 
-/* --- services --- */
+/* --- the list of held VIPs --- */
 
-#define BACK_NS (10 * NS_PER_S)
+#define GRACE_NS (10 * NS_PER_S)
 
-static bool are_followed(const struct keeper *keeper)
+static bool has_services(const struct keeper *keeper)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (keeper->conf.vips[vip].services.count > 0)
@@ -159,16 +150,16 @@ static bool is_held(const struct keeper *keeper, unsigned vip)
     return (keeper->services.held >> vip & 1) != 0;
 }
 
-static uint64_t spared_until_ns(const struct keeper *keeper, unsigned vip)
+static uint64_t grace_end_of(const struct keeper *keeper, unsigned vip)
 {
-    const uint64_t end_ns = keeper->services.spared_ns[vip];
+    const uint64_t end_ns = keeper->services.grace_end_ns[vip];
 
     if (keeper->conf.vips[vip].services.count == 0 || is_held(keeper, vip))
         return 0;
     if (interfaces_foreign_address(keeper, vip) != NULL)
         return CLOCK_NEVER_NS;
     if (end_ns == CLOCK_NEVER_NS)
-        return clock_now_ns() + BACK_NS;
+        return clock_now_ns() + GRACE_NS;
     return clock_now_ns() < end_ns ? end_ns : 0;
 }
 
@@ -176,19 +167,19 @@ static uint32_t entry_of(const struct keeper *keeper, unsigned vip)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
 
-    if (section->services.count == 0 || keeper->services.spared_ns[vip] != 0)
+    if (section->services.count == 0 || keeper->services.grace_end_ns[vip] != 0)
         return 0;
     return is_held(keeper, vip) ? name_id(section->name) : IPC_AWAY(name_id(section->name));
 }
 
 /* If the socket is full, the loop retries when it becomes writable. */
-static void send_told(struct keeper *keeper)
+static void send_list(struct keeper *keeper)
 {
     struct ipc_held held = {.generation = keeper->reload.generation,
                             .serial = ++keeper->handover.serial,
                             .is_settled = keeper->services.is_settled};
 
-    memcpy(held.vips, keeper->services.told, sizeof(held.vips));
+    memcpy(held.vips, keeper->services.reported, sizeof(held.vips));
     keeper->services.is_unsent =
         ipc_packet_send(keeper->services.checker_fd, &held, sizeof(held)) == -EAGAIN;
 }
@@ -198,21 +189,24 @@ void services_tell(struct keeper *keeper)
     uint32_t held[CONF_VIPS_MAX] = {0};
 
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
-        keeper->services.spared_ns[vip] = spared_until_ns(keeper, vip);
+        keeper->services.grace_end_ns[vip] = grace_end_of(keeper, vip);
         held[vip] = entry_of(keeper, vip);
     }
-    if (!keeper->services.is_unsent && memcmp(held, keeper->services.told, sizeof(held)) == 0)
+    if (!keeper->services.is_unsent && memcmp(held, keeper->services.reported, sizeof(held)) == 0)
         return;
-    memcpy(keeper->services.told, held, sizeof(held));
-    send_told(keeper);
+    memcpy(keeper->services.reported, held, sizeof(held));
+    send_list(keeper);
 }
 
 void services_note(struct keeper *keeper, unsigned vip, bool is_here)
 {
+    const uint64_t wait_ns = conf_vip_stop_wait_ns(&keeper->conf.vips[vip]);
+
     if (is_here == is_held(keeper, vip))
         return;
     keeper->services.held ^= UINT32_C(1) << vip;
-    handover_note(keeper, vip, is_here);
+    keeper->handover.vips[vip].until_ns = is_here || wait_ns == 0 ? 0 : clock_now_ns() + wait_ns;
+    keeper->handover.vips[vip].is_owed = false;
     services_tell(keeper);
 }
 
@@ -221,8 +215,8 @@ uint64_t services_next_ns(const struct keeper *keeper)
     uint64_t next_ns = keeper->services.is_settled ? CLOCK_NEVER_NS : keeper->services.settle_ns;
 
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
-        if (keeper->services.spared_ns[vip] != 0 && keeper->services.spared_ns[vip] < next_ns)
-            next_ns = keeper->services.spared_ns[vip];
+        if (keeper->services.grace_end_ns[vip] != 0 && keeper->services.grace_end_ns[vip] < next_ns)
+            next_ns = keeper->services.grace_end_ns[vip];
     return next_ns;
 }
 
@@ -230,10 +224,10 @@ void services_due(struct keeper *keeper)
 {
     services_tell(keeper);
     if (keeper->services.settle_ns == 0)
-        keeper->services.settle_ns = clock_now_ns() + BACK_NS;
+        keeper->services.settle_ns = clock_now_ns() + GRACE_NS;
     if (keeper->services.is_settled || clock_now_ns() < keeper->services.settle_ns)
         return;
     keeper->services.is_settled = true;
-    if (are_followed(keeper))
-        send_told(keeper);
+    if (has_services(keeper))
+        send_list(keeper);
 }

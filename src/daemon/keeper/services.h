@@ -9,16 +9,14 @@
 
 struct keeper;
 
-/* --- services.c --- */
-
 struct services {
-    int checker_fd;                    /* -1: the checker has exited permanently */
-    uint32_t held;                     /* bit per VIP that is held or about to be added */
-    uint64_t settle_ns;                /* end of the grace period after startup */
-    bool is_settled;                   /* the grace period is over */
-    uint32_t told[CONF_VIPS_MAX];      /* the latest `vips` of struct ipc_held */
-    bool is_unsent;                    /* the list still has to be sent */
-    uint64_t spared_ns[CONF_VIPS_MAX]; /* end of the grace period for each VIP's services */
+    int checker_fd;                       /* -1: the checker has exited permanently */
+    uint32_t held;                        /* bit per VIP that is held or about to be added */
+    uint64_t settle_ns;                   /* end of the grace period after startup */
+    bool is_settled;                      /* the grace period is over */
+    uint32_t reported[CONF_VIPS_MAX];     /* the latest `vips` of struct ipc_held */
+    bool is_unsent;                       /* the list still has to be sent */
+    uint64_t grace_end_ns[CONF_VIPS_MAX]; /* end of the grace period for each VIP's services */
 };
 
 /* Records that the VIP is about to be added, or has been removed. */

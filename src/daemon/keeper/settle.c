@@ -13,8 +13,8 @@
 #include <stdio.h>
 #include <string.h>
 
-static void tell_link(struct keeper *keeper, unsigned vip, const struct interface *interface,
-                      enum ipc_link state)
+static void report_link(struct keeper *keeper, unsigned vip, const struct interface *interface,
+                        enum ipc_link state)
 {
     const bool is_nowhere = state == IPC_LINK_GONE && interface->name[0] == '\0';
     struct ipc_message message = {.type = IPC_LINK,
@@ -24,44 +24,39 @@ static void tell_link(struct keeper *keeper, unsigned vip, const struct interfac
     memcpy(message.interface, interface->name, sizeof(message.interface));
     if (state == IPC_LINK_PORT && if_indextoname(interface->port_of, message.port_of) == NULL)
         (void)snprintf(message.port_of, sizeof(message.port_of), "?");
-    if (memcmp(&message, &keeper->links.told[vip], sizeof(message)) == 0)
+    if (memcmp(&message, &keeper->links.reported[vip], sizeof(message)) == 0)
         return;
-    keeper->links.told[vip] = message;
+    keeper->links.reported[vip] = message;
     engine_link_send(keeper, &message);
 }
 
 /* Reports the state of every VIP's interface to the engine. */
-static void link_tell(struct keeper *keeper)
+static void report_changed_links(struct keeper *keeper)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         const struct interface *interface = interfaces_weakest(keeper, vip);
 
         if (keeper->conf.vips[vip].address_count > 0)
-            tell_link(keeper, vip, interface, (enum ipc_link)interface->state);
+            report_link(keeper, vip, interface, (enum ipc_link)interface->state);
     }
 }
 
 void settle_report_links(struct keeper *keeper)
 {
-    memset(keeper->links.told, 0, sizeof(keeper->links.told));
-    link_tell(keeper);
+    memset(keeper->links.reported, 0, sizeof(keeper->links.reported));
+    report_changed_links(keeper);
 }
 
 /* Removes a VIP whose interface is down, because another node may hold it when the link returns. */
 static void settle_down(struct keeper *keeper, unsigned vip, const struct interface *interface)
 {
-    const struct ipc_message lost = {.type = IPC_LOST,
-                                     .vip = (uint16_t)vip,
-                                     .address = keeper->conf.vips[vip].address_first,
-                                     .reason = IPC_LOST_LINK};
-
     keeper->updates.losses[vip].reason = 0;
-    tell_link(keeper, vip, interface,
-              interface->up ? IPC_LINK_DOWN : (enum ipc_link)interface->state);
+    report_link(keeper, vip, interface,
+                interface->up ? IPC_LINK_DOWN : (enum ipc_link)interface->state);
     if (keeper->vips[vip].phase != VIP_HELD)
         return;
     (void)addresses_remove_vip(keeper, vip);
-    engine_link_send(keeper, &lost);
+    addresses_report_loss(keeper, vip, IPC_LOST_LINK);
 }
 
 void settle_release_vip(struct keeper *keeper, unsigned vip)
@@ -70,7 +65,7 @@ void settle_release_vip(struct keeper *keeper, unsigned vip)
 }
 
 /* Describes for the log why the interface is unusable. */
-static const char *trouble(const struct interface *interface, char text[static 64])
+static const char *describe_fault(const struct interface *interface, char text[static 64])
 {
     char master[IF_NAMESIZE] = "another device";
 
@@ -101,29 +96,12 @@ static void settle_interface(struct keeper *keeper, struct interface *interface)
     interface->went_down = false;
     interface->came_up = false;
     if (went_down)
-        log_warning("interface %s %s", interface->name, trouble(interface, text));
+        log_warning("interface %s %s", interface->name, describe_fault(interface, text));
     if (came_up)
         log_notice("interface %s is up", interface->name);
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (went_down && interfaces_has_vip(keeper, vip, interface))
             settle_down(keeper, vip, interface);
-}
-
-static bool link_is_pending(const struct keeper *keeper)
-{
-    for (unsigned i = 0; i < keeper->interface_count; i++)
-        if (keeper->interfaces[i].went_down || keeper->interfaces[i].came_up)
-            return true;
-    return keeper->strays;
-}
-
-static void link_settle(struct keeper *keeper)
-{
-    if (keeper->strays)
-        (void)addresses_remove_strays(keeper);
-    for (unsigned i = 0; i < keeper->interface_count; i++)
-        settle_interface(keeper, &keeper->interfaces[i]);
-    link_tell(keeper);
 }
 
 void settle_begin_link(struct interface *interface)
@@ -133,7 +111,8 @@ void settle_begin_link(struct interface *interface)
     interface->came_up = false;
     interface->went_down = false;
     if (!interface->up && interface->name[0] != '\0')
-        log_warning("interface %s %s; waiting for it", interface->name, trouble(interface, text));
+        log_warning("interface %s %s; waiting for it", interface->name,
+                    describe_fault(interface, text));
 }
 
 void settle_log_waiting(const struct keeper *keeper)
@@ -184,22 +163,18 @@ static int move(struct keeper *keeper, const struct rtnetlink_item *wanted, uint
 }
 
 /* Moves an address of a held VIP, with the lifetime that a renewal would set. Returns as move(). */
-static int move_held(struct keeper *keeper, const struct lookup_entry *entry, uint8_t scope)
+static int move_held(struct keeper *keeper, const struct lookup_entry *entry)
 {
     struct vip *state = &keeper->vips[entry->vip];
-    const struct rtnetlink_item item = {
-        .address = &entry->address,
-        .ifindex = interfaces_of_address(keeper, entry->vip, entry->index)->ifindex,
-        .scope = scope,
-        .metric = keeper->metrics.of[entry->vip],
-        .source = keeper->conf.vips[entry->vip].source,
-        .valid_s = vip_lifetime_s(state, state->deadline_ns, clock_now_ns())};
+    struct rtnetlink_item item = addresses_item(keeper, entry->vip, entry->index);
     uint64_t before_ns;
     int result;
 
+    item.scope = order_scope(keeper, entry->vip, entry->index);
+    item.valid_s = vip_lifetime_s(state, state->deadline_ns, clock_now_ns());
     if (item.valid_s == 0 || !vip_may_claim(state, clock_now_ns()))
         return -ETIME;
-    before_ns = vip_tell_before_ns(state, state->deadline_ns, item.valid_s);
+    before_ns = vip_send_before_ns(state, state->deadline_ns, item.valid_s);
     vip_shortened(state, item.valid_s);
     result = move(keeper, &item, before_ns);
     if (clock_now_ns() >= before_ns)
@@ -207,9 +182,9 @@ static int move_held(struct keeper *keeper, const struct lookup_entry *entry, ui
     return result;
 }
 
-static void settle_address(struct keeper *keeper, const struct lookup_entry *entry, uint8_t scope)
+static void settle_address(struct keeper *keeper, const struct lookup_entry *entry)
 {
-    const int result = move_held(keeper, entry, scope);
+    const int result = move_held(keeper, entry);
     const char *name = keeper->conf.vips[entry->vip].name;
     char text[CONF_ADDRESS_TEXT];
 
@@ -226,7 +201,7 @@ static void settle_address(struct keeper *keeper, const struct lookup_entry *ent
 }
 
 /* Moves the misplaced addresses, if a change was noted. */
-static void reorder_settle(struct keeper *keeper)
+static void restore_order(struct keeper *keeper)
 {
     struct order order;
     bool is_due = order_is_stale(keeper);
@@ -246,7 +221,7 @@ static void reorder_settle(struct keeper *keeper)
 
         if (order.misplaced[entry->index] && keeper->addresses[entry->index].ours &&
             keeper->vips[entry->vip].phase == VIP_HELD)
-            settle_address(keeper, entry, order_scope(keeper, entry->vip, entry->index));
+            settle_address(keeper, entry);
     }
 }
 
@@ -260,7 +235,10 @@ bool settle_is_pending(const struct keeper *keeper)
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (keeper->updates.losses[vip].reason != 0)
             return true;
-    return keeper->updates.resync || link_is_pending(keeper);
+    for (unsigned i = 0; i < keeper->interface_count; i++)
+        if (keeper->interfaces[i].went_down || keeper->interfaces[i].came_up)
+            return true;
+    return keeper->updates.resync || keeper->strays;
 }
 
 /* A notification carries the netlink port of the program that caused it. That is normally its PID;
@@ -296,17 +274,17 @@ static void settle_loss(struct keeper *keeper, unsigned vip)
 
 /* Reports addresses that another program owns. The engine warns the peers of a possible
  * conflict. */
-static void tell_owners(struct keeper *keeper)
+static void report_owners(struct keeper *keeper)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         const struct ipc_message message = {
             .type = IPC_TAKEN,
             .vip = (uint16_t)vip,
-            .reason = keeper->settle.owner_named[vip] ? IPC_TAKEN_HERE : IPC_TAKEN_GONE};
+            .reason = keeper->settle.owner_logged[vip] ? IPC_TAKEN_HERE : IPC_TAKEN_GONE};
 
-        if (keeper->settle.owner_named[vip] == keeper->settle.taken_told[vip])
+        if (keeper->settle.owner_logged[vip] == keeper->settle.owner_reported[vip])
             continue;
-        keeper->settle.taken_told[vip] = keeper->settle.owner_named[vip];
+        keeper->settle.owner_reported[vip] = keeper->settle.owner_logged[vip];
         engine_link_send(keeper, &message);
     }
 }
@@ -316,16 +294,20 @@ void settle_all(struct keeper *keeper)
     for (int round = 0; round < SETTLE_ROUNDS_MAX && settle_is_pending(keeper); round++) {
         if (keeper->updates.resync)
             (void)updates_compare(keeper);
-        link_settle(keeper);
+        if (keeper->strays)
+            (void)addresses_remove_strays(keeper);
+        for (unsigned i = 0; i < keeper->interface_count; i++)
+            settle_interface(keeper, &keeper->interfaces[i]);
+        report_changed_links(keeper);
         for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
             settle_loss(keeper, vip);
     }
-    reorder_settle(keeper);
-    link_tell(keeper);
+    restore_order(keeper);
+    report_changed_links(keeper);
     listen_tell_macs(keeper);
     sibling_tell(keeper);
     settle_log_owners(keeper);
-    tell_owners(keeper);
+    report_owners(keeper);
 }
 
 void settle_log_owners(struct keeper *keeper)
@@ -335,9 +317,9 @@ void settle_log_owners(struct keeper *keeper)
         char interface[IF_NAMESIZE] = "an interface";
         char text[CONF_ADDRESS_TEXT];
 
-        if ((address != NULL) == keeper->settle.owner_named[vip])
+        if ((address != NULL) == keeper->settle.owner_logged[vip])
             continue;
-        keeper->settle.owner_named[vip] = address != NULL;
+        keeper->settle.owner_logged[vip] = address != NULL;
         if (address == NULL) {
             log_notice("vip %s: the address that another program added is gone",
                        keeper->conf.vips[vip].name);

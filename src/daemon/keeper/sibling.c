@@ -42,7 +42,7 @@ static bool has_vip(const struct conf *conf, const struct conf_address *network)
 }
 
 /* True for a VRRP virtual MAC address (keepalived's use_vmac), which identifies no single host. */
-static bool is_of_vrrp(const uint8_t *mac)
+static bool is_vrrp_mac(const uint8_t *mac)
 {
     return memcmp(mac, (const uint8_t[]){0x00, 0x00, 0x5e, 0x00}, 4) == 0 &&
            (mac[4] == 1 || mac[4] == 2);
@@ -50,20 +50,20 @@ static bool is_of_vrrp(const uint8_t *mac)
 
 static void note_mac(struct sibling *sibling, const struct kernel_link *link)
 {
-    if (link->ethernet && !is_of_vrrp(link->mac))
+    if (link->ethernet && !is_vrrp_mac(link->mac))
         memcpy(sibling->mac, link->mac, sizeof(sibling->mac));
 }
 
 static void add(struct keeper *keeper, unsigned ifindex)
 {
-    struct sibling *free_one = find(keeper, 0);
+    struct sibling *slot = find(keeper, 0);
     struct kernel_link link;
 
-    if (free_one == NULL || find(keeper, ifindex) != NULL ||
+    if (slot == NULL || find(keeper, ifindex) != NULL ||
         rtnetlink_get_link(&keeper->netlink, ifindex, &link) < 0)
         return;
-    *free_one = (struct sibling){.ifindex = ifindex};
-    note_mac(free_one, &link);
+    *slot = (struct sibling){.ifindex = ifindex};
+    note_mac(slot, &link);
 }
 
 void sibling_note_address(struct keeper *keeper, const struct kernel_address *address)
@@ -148,48 +148,45 @@ bool sibling_has_mac(const struct keeper *keeper, const uint8_t *mac)
 }
 
 /* True for the MAC of a VIP's interface, which IPC_MAC already reports. */
-static bool is_of_vip(const struct keeper *keeper, const uint8_t *mac)
+static bool is_vip_interface_mac(const struct keeper *keeper, const uint8_t *mac)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
-        if (memcmp(keeper->listen.macs_told[vip], mac, FRAME_MAC_BYTES) == 0)
+        if (memcmp(keeper->listen.reported_macs[vip], mac, FRAME_MAC_BYTES) == 0)
             return true;
     return false;
 }
 
+/* Reports `mac` to the engine, unless it equals the last one reported. */
+static void report_mac(struct keeper *keeper, const uint8_t *mac, uint8_t *reported)
+{
+    struct ipc_message message = {.type = IPC_OTHER_MAC};
+
+    if (memcmp(reported, mac, FRAME_MAC_BYTES) == 0)
+        return;
+    memcpy(reported, mac, FRAME_MAC_BYTES);
+    memcpy(message.mac, mac, FRAME_MAC_BYTES);
+    engine_link_send(keeper, &message);
+}
+
 /* Reports virtual MAC addresses as this host's, so that even releases without `mac` recognize them
  * as the cluster's. Half of the record's slots stay free for siblings. */
-static void tell_virtual_macs(struct keeper *keeper)
+static void report_virtual_macs(struct keeper *keeper)
 {
     unsigned count = 0;
 
-    for (unsigned vip = 0; vip < keeper->conf.vip_count && count < SIBLINGS_VIRTUAL_MAX; vip++) {
-        const struct conf_vip *section = &keeper->conf.vips[vip];
-        struct ipc_message message = {.type = IPC_OTHER_MAC};
-        uint8_t *told;
-
-        if (!section->has_mac)
-            continue;
-        told = keeper->siblings.virtual_told[count++];
-        if (memcmp(told, section->mac, FRAME_MAC_BYTES) == 0)
-            continue;
-        memcpy(told, section->mac, FRAME_MAC_BYTES);
-        memcpy(message.mac, section->mac, FRAME_MAC_BYTES);
-        engine_link_send(keeper, &message);
-    }
+    for (unsigned vip = 0; vip < keeper->conf.vip_count && count < SIBLINGS_VIRTUAL_MAX; vip++)
+        if (keeper->conf.vips[vip].has_mac)
+            report_mac(keeper, keeper->conf.vips[vip].mac,
+                       keeper->siblings.virtual_reported[count++]);
 }
 
 void sibling_tell(struct keeper *keeper)
 {
-    tell_virtual_macs(keeper);
+    report_virtual_macs(keeper);
     for (unsigned i = 0; i < SIBLINGS_MAX; i++) {
         struct sibling *sibling = &keeper->siblings.all[i];
-        struct ipc_message message = {.type = IPC_OTHER_MAC};
 
-        if (memcmp(sibling->mac, sibling->told, FRAME_MAC_BYTES) == 0 ||
-            (sibling->mac[0] & 1) != 0 || is_of_vip(keeper, sibling->mac))
-            continue;
-        memcpy(sibling->told, sibling->mac, FRAME_MAC_BYTES);
-        memcpy(message.mac, sibling->mac, FRAME_MAC_BYTES);
-        engine_link_send(keeper, &message);
+        if ((sibling->mac[0] & 1) == 0 && !is_vip_interface_mac(keeper, sibling->mac))
+            report_mac(keeper, sibling->mac, sibling->reported);
     }
 }

@@ -112,7 +112,7 @@ static int open_kernel(struct keeper *keeper)
 }
 
 /* Removes leftovers, then reads the current links and addresses. */
-static int look_around(struct keeper *keeper)
+static int read_kernel_state(struct keeper *keeper)
 {
     int result = addresses_remove_leftovers(keeper);
 
@@ -148,7 +148,7 @@ static int run(struct keeper *keeper, const struct keeper_setup *from)
     keeper->engine.alive_fd = from->alive_fd;
     for (unsigned vip = 0; vip < setup->conf.vip_count; vip++)
         assign_interface(keeper, vip, setup->interfaces[vip]);
-    if (open_kernel(keeper) < 0 || look_around(keeper) < 0 ||
+    if (open_kernel(keeper) < 0 || read_kernel_state(keeper) < 0 ||
         confine_keeper(&(struct confine){is_witness(keeper), from->may_kill}) < 0)
         return 1;
     keeper->engine.pidfd = parent_link_begin(keeper);

@@ -27,7 +27,7 @@
 #include <unistd.h>
 
 /* Records that the entry's interface no longer exists under this name. */
-static void link_state_lose(struct keeper *keeper, struct interface *interface)
+static void lose_interface(struct keeper *keeper, struct interface *interface)
 {
     interface->went_down = interface->went_down || interface->up;
     interface->up = false;
@@ -59,7 +59,7 @@ static void update_entry(struct keeper *keeper, struct interface *interface,
     const bool up = state == IPC_LINK_UP;
 
     if (interface->ifindex != 0 && interface->ifindex != link->ifindex)
-        link_state_lose(keeper, interface);
+        lose_interface(keeper, interface);
     interface->ifindex = link->ifindex;
     interface->ethernet = link->ethernet;
     memcpy(interface->mac, link->mac, sizeof(interface->mac));
@@ -71,7 +71,7 @@ static void update_entry(struct keeper *keeper, struct interface *interface,
 }
 
 /* Finds an entry that is waiting for one of the link's alternative names. */
-static struct interface *find_by_other_name(struct keeper *keeper, const struct kernel_link *link)
+static struct interface *find_by_altname(struct keeper *keeper, const struct kernel_link *link)
 {
     char present[IF_NAMESIZE];
 
@@ -104,13 +104,13 @@ static void merge_entries(struct keeper *keeper, struct interface *from, struct 
 
 /* Handles a rename; `there` is the entry for the new name, or NULL. VIPs follow the interface
  * unless the configuration names it. */
-static void renamed(struct keeper *keeper, struct interface *interface, struct interface *there,
-                    const struct kernel_link *link)
+static void note_rename(struct keeper *keeper, struct interface *interface, struct interface *there,
+                        const struct kernel_link *link)
 {
     bool by_route;
 
     if (interfaces_count_vips(keeper, interface, &by_route) == 0 || !by_route) {
-        link_state_lose(keeper, interface);
+        lose_interface(keeper, interface);
         return;
     }
     log_notice("interface %s was renamed to %s", interface->name, link->name);
@@ -124,10 +124,10 @@ static void renamed(struct keeper *keeper, struct interface *interface, struct i
 
 /* Returns the link's entry, resolving alternative names. `there` matches its primary name, or is
  * NULL. */
-static struct interface *take_other_name(struct keeper *keeper, struct interface *there,
+static struct interface *resolve_altname(struct keeper *keeper, struct interface *there,
                                          const struct kernel_link *link)
 {
-    struct interface *waiting = find_by_other_name(keeper, link);
+    struct interface *waiting = find_by_altname(keeper, link);
 
     if (waiting == NULL || waiting == there)
         return there;
@@ -140,12 +140,12 @@ static struct interface *take_other_name(struct keeper *keeper, struct interface
     return waiting;
 }
 
-static void link_state_note(struct keeper *keeper, const struct kernel_link *link, bool gone)
+static void note_link(struct keeper *keeper, const struct kernel_link *link, bool gone)
 {
     struct interface *there = gone ? NULL : interfaces_find(keeper, link->name);
 
     if (!gone)
-        there = take_other_name(keeper, there, link);
+        there = resolve_altname(keeper, there, link);
     if (there != NULL)
         update_entry(keeper, there, link);
     for (unsigned i = 0; i < keeper->interface_count; i++) {
@@ -154,9 +154,9 @@ static void link_state_note(struct keeper *keeper, const struct kernel_link *lin
         if (interface == there || interface->ifindex != link->ifindex)
             continue;
         if (gone)
-            link_state_lose(keeper, interface);
+            lose_interface(keeper, interface);
         else
-            renamed(keeper, interface, there, link);
+            note_rename(keeper, interface, there, link);
     }
 }
 
@@ -204,7 +204,7 @@ static long read_sysctl(const struct copies *copies)
 }
 
 /* True if the copy is silent. Returns the previous result if the kernel query fails. */
-static bool judge(struct keeper *keeper, const struct copy *copy)
+static bool classify(struct keeper *keeper, const struct copy *copy)
 {
     const struct interface *place = &keeper->interfaces[copy->place];
     const long all = read_sysctl(&keeper->copies);
@@ -251,7 +251,7 @@ static bool copies_is_silent(struct keeper *keeper, const struct kernel_address 
     }
     if (copies->count == COPIES_MAX)
         return false;
-    copy.is_silent = judge(keeper, &copy);
+    copy.is_silent = classify(keeper, &copy);
     if (copies->count == 0)
         copies->due_ns = clock_now_ns() + CHECK_EVERY_NS;
     copies->all[copies->count++] = copy;
@@ -266,12 +266,6 @@ static void copies_note_change(struct keeper *keeper, unsigned ifindex)
             keeper->updates.resync = true;
 }
 
-/* Forgets the verdicts, before a dump of the addresses renews them. */
-static void copies_forget(struct copies *copies)
-{
-    copies->count = 0;
-}
-
 uint64_t copies_next_ns(const struct copies *copies)
 {
     return copies->count == 0 ? CLOCK_NEVER_NS : copies->due_ns;
@@ -284,7 +278,7 @@ void copies_due(struct keeper *keeper)
     if (clock_now_ns() < copies_next_ns(copies))
         return;
     for (unsigned i = 0; i < copies->count; i++)
-        if (judge(keeper, &copies->all[i]) != copies->all[i].is_silent)
+        if (classify(keeper, &copies->all[i]) != copies->all[i].is_silent)
             keeper->updates.resync = true;
     copies->due_ns = clock_now_ns() + CHECK_EVERY_NS;
 }
@@ -402,7 +396,7 @@ static void note_message(void *arg, struct nlmsghdr *message)
     case RTM_DELLINK:
         virtual_mac_note_link(keeper);
         if (kernel_link_parse(message, &link)) {
-            link_state_note(keeper, &link, message->nlmsg_type == RTM_DELLINK);
+            note_link(keeper, &link, message->nlmsg_type == RTM_DELLINK);
             sibling_note_link(keeper, &link, message->nlmsg_type == RTM_DELLINK);
             copies_note_change(keeper, link.ifindex);
         }
@@ -428,7 +422,7 @@ static int compare_links(struct keeper *keeper)
         struct interface *interface = &keeper->interfaces[i];
 
         if (interface->ifindex != 0 && if_nametoindex(interface->name) == 0)
-            link_state_lose(keeper, interface);
+            lose_interface(keeper, interface);
     }
     return result;
 }
@@ -464,7 +458,7 @@ int updates_compare(struct keeper *keeper)
     updates_read(keeper);
     keeper->updates.resync = false;
     order_note_all(keeper);
-    copies_forget(&keeper->copies);
+    keeper->copies.count = 0; /* the dump classifies them again */
     result = compare_links(keeper);
     if (result == 0)
         result = compare_addresses(keeper);

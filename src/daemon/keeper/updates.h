@@ -111,8 +111,8 @@ void order_note_all(struct keeper *keeper);
 /* --- settle.c --- */
 
 struct settle {
-    bool owner_named[CONF_VIPS_MAX]; /* another program's address was logged */
-    bool taken_told[CONF_VIPS_MAX];  /* the engine was told of that address */
+    bool owner_logged[CONF_VIPS_MAX];   /* another program's address was logged */
+    bool owner_reported[CONF_VIPS_MAX]; /* the engine was told of that address */
 };
 
 bool settle_is_pending(const struct keeper *keeper);
@@ -122,7 +122,7 @@ void settle_all(struct keeper *keeper);
 void settle_log_owners(struct keeper *keeper);
 
 struct link_reports {
-    struct ipc_message told[CONF_VIPS_MAX]; /* the last IPC_LINK of each VIP */
+    struct ipc_message reported[CONF_VIPS_MAX]; /* the last IPC_LINK of each VIP */
 };
 
 /* Starts watching an interface after a start or reload, and warns if it is down. */

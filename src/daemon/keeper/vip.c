@@ -49,7 +49,7 @@ static uint64_t extended_ns(const struct vip *vip, uint64_t deadline_ns)
     return deadline_ns < CLOCK_NEVER_NS - SOLE_NS ? deadline_ns + SOLE_NS : CLOCK_NEVER_NS;
 }
 
-uint64_t vip_tell_before_ns(const struct vip *vip, uint64_t deadline_ns, uint32_t lifetime_s)
+uint64_t vip_send_before_ns(const struct vip *vip, uint64_t deadline_ns, uint32_t lifetime_s)
 {
     const uint64_t span_ns = vip->lateness_ns + lifetime_s * NS_PER_S;
 
@@ -104,7 +104,7 @@ void vip_gone(struct vip *vip)
     vip->phase = VIP_ABSENT;
     vip->sole_end = 0;
     vip->is_sole = false;
-    vip->loss_untold = false;
+    vip->loss_unreported = false;
     sweep_stop(&vip->renew);
     sweep_stop(&vip->announce);
 }

@@ -91,7 +91,7 @@ struct below {
     bool only_own_mac; /* see struct kernel_link */
 };
 
-static struct below look_below(struct keeper *keeper, const struct mac_plan *plan)
+static struct below inspect_lower_links(struct keeper *keeper, const struct mac_plan *plan)
 {
     struct below below = {0};
 
@@ -189,7 +189,7 @@ static void create_tables(struct keeper *keeper, unsigned vip, char *buffer)
 {
     struct virtual_mac *state = &keeper->virtual_macs.vips[vip];
     const struct mac_plan plan = plan_of(keeper, vip);
-    const struct below below = look_below(keeper, &plan);
+    const struct below below = inspect_lower_links(keeper, &plan);
     int result = below.only_own_mac ? -EOPNOTSUPP : keeper->virtual_macs.error;
 
     name_table(keeper, vip, MAC_RULES_PREFIX, state->table);
@@ -448,25 +448,25 @@ uint64_t virtual_mac_next_ns(const struct keeper *keeper)
     return next_ns;
 }
 
-static void tell_faults(struct keeper *keeper)
+static void report_faults(struct keeper *keeper)
 {
     struct virtual_macs *macs = &keeper->virtual_macs;
 
     for (uint16_t vip = 0; vip < keeper->conf.vip_count; vip++) {
         const struct virtual_mac_fault fault = macs->vips[vip].fault;
 
-        if (fault.kind != macs->told[vip].kind || fault.error != macs->told[vip].error)
+        if (fault.kind != macs->reported[vip].kind || fault.error != macs->reported[vip].error)
             engine_link_send(keeper, &(struct ipc_message){.type = IPC_VIRTUAL_MAC,
                                                            .vip = vip,
                                                            .reason = (uint16_t)fault.kind,
                                                            .error = fault.error});
-        macs->told[vip] = fault;
+        macs->reported[vip] = fault;
     }
 }
 
 void virtual_mac_after_reload(struct keeper *keeper)
 {
-    memset(keeper->virtual_macs.told, 0, sizeof(keeper->virtual_macs.told));
+    memset(keeper->virtual_macs.reported, 0, sizeof(keeper->virtual_macs.reported));
     virtual_mac_due(keeper);
 }
 
@@ -480,7 +480,7 @@ void virtual_mac_due(struct keeper *keeper)
     }
     update_tables(keeper);
     check_guards(keeper);
-    tell_faults(keeper);
+    report_faults(keeper);
     for (unsigned vip = 0; vip < CONF_VIPS_MAX; vip++)
         if (keeper->virtual_macs.vips[vip].phase == VIRTUAL_MAC_HELD &&
             clock_now_ns() >= due_ns(keeper, vip))

@@ -91,7 +91,7 @@ static bool send_to(const struct will *will, unsigned node)
     const struct conf_node *own = &will->conf->nodes[will->self];
     const struct conf_node *peer = &will->conf->nodes[node];
     const struct ipc_will *deposit = &will->deposits[node];
-    bool taken = false;
+    bool sent = false;
 
     for (unsigned to = 0; to < peer->address_count; to++) {
         union endpoint target;
@@ -101,29 +101,29 @@ static bool send_to(const struct will *will, unsigned node)
             if (will->fds[from] >= 0 && conf_is_path(own, from, peer, to) &&
                 sendto(will->fds[from], deposit->bytes, deposit->length, MSG_NOSIGNAL, &target.any,
                        length) == deposit->length)
-                taken = true;
+                sent = true;
     }
-    return taken;
+    return sent;
 }
 
 unsigned will_send(const struct will *will)
 {
     uint64_t spacing_ns = will->conf->interval_ns / 8;
-    unsigned told = 0;
+    unsigned notified = 0;
 
     bind_sockets(will);
     if (spacing_ns > SPACING_NS_MAX)
         spacing_ns = SPACING_NS_MAX;
     for (unsigned round = 0; round < ROUNDS; round++) {
-        unsigned taken = 0;
+        unsigned sent = 0;
 
         for (unsigned node = 0; node < will->conf->node_count; node++)
             if (will->deposits[node].length != 0 && send_to(will, node))
-                taken++;
-        if (taken > told)
-            told = taken;
-        if (told > 0 && round + 1 < ROUNDS)
+                sent++;
+        if (sent > notified)
+            notified = sent;
+        if (notified > 0 && round + 1 < ROUNDS)
             (void)poll(NULL, 0, (int)(spacing_ns / NS_PER_MS));
     }
-    return told;
+    return notified;
 }

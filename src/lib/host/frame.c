@@ -47,7 +47,7 @@
 #define ICMP_BYTES        24 /* without options */
 #define OPTION_BYTES      8
 /* A hop limit of 255 proves that no router forwarded the packet [RFC 4861 7.1.2]. */
-#define HOPS_OF_THE_LINK 255
+#define ND_HOP_LIMIT 255
 
 #define FLAG_ROUTER   0x80
 #define FLAG_OVERRIDE 0x20
@@ -166,7 +166,7 @@ static void ip_start(struct frame *frame, const uint8_t *mac, const uint8_t *des
     bytes[AT_PAYLOAD] = 0x60;
     put_u16(bytes + AT_IP_LENGTH, (unsigned)payload);
     bytes[AT_IP_NEXT] = IPPROTO_ICMPV6;
-    bytes[AT_IP_HOPS] = HOPS_OF_THE_LINK;
+    bytes[AT_IP_HOPS] = ND_HOP_LIMIT;
     memcpy(bytes + AT_IP_DESTINATION, destination, 16);
     frame->length = AT_ICMP + payload;
 }
@@ -252,7 +252,7 @@ static bool parse_arp(const uint8_t *bytes, size_t length, struct frame_binding 
 static bool parse_advertisement(const uint8_t *bytes, size_t length, struct frame_binding *ret)
 {
     if (length < AT_ICMP + ICMP_BYTES || bytes[AT_PAYLOAD] >> 4 != 6 ||
-        bytes[AT_IP_NEXT] != IPPROTO_ICMPV6 || bytes[AT_IP_HOPS] != HOPS_OF_THE_LINK ||
+        bytes[AT_IP_NEXT] != IPPROTO_ICMPV6 || bytes[AT_IP_HOPS] != ND_HOP_LIMIT ||
         bytes[AT_ICMP] != ND_NEIGHBOR_ADVERT || bytes[AT_ICMP + 1] != 0)
         return false;
     *ret = (struct frame_binding){.address = {.family = AF_INET6, .prefix = 128}};

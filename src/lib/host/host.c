@@ -11,8 +11,8 @@
 
 struct reading {
     struct host host;
-    uint32_t metric_min; /* lowest metric of a default route so far */
-    bool is_short;       /* an allocation failed */
+    uint32_t metric_min;   /* lowest metric of a default route so far */
+    bool is_out_of_memory; /* an allocation failed */
 };
 
 void host_deinit(struct host *host)
@@ -65,7 +65,7 @@ static void take_link(void *arg, struct nlmsghdr *message)
     if (!kernel_link_parse(message, &found))
         return;
     link = grow(host->links, host->link_count, sizeof(*link));
-    reading->is_short |= link == NULL;
+    reading->is_out_of_memory |= link == NULL;
     if (link == NULL)
         return;
     host->links = link;
@@ -97,7 +97,7 @@ static void take_address(void *arg, struct nlmsghdr *message)
     if (!kernel_address_parse(message, &found))
         return;
     addresses = grow(host->addresses, host->address_count, sizeof(*addresses));
-    reading->is_short |= addresses == NULL;
+    reading->is_out_of_memory |= addresses == NULL;
     if (addresses == NULL)
         return;
     host->addresses = addresses;
@@ -153,7 +153,7 @@ static void take_route(void *arg, struct nlmsghdr *message)
     if (!read_connected(&route, &found))
         return;
     routes = grow(host->routes, host->route_count, sizeof(*routes));
-    reading->is_short |= routes == NULL;
+    reading->is_out_of_memory |= routes == NULL;
     if (routes == NULL)
         return;
     host->routes = routes;
@@ -185,7 +185,7 @@ int host_read(struct host *ret)
             rtnetlink_dump_routes(&netlink, AF_INET6, 0, NETLINK_VISITOR(take_route, &reading));
     netlink_close(&netlink);
     if (is_usable(result))
-        result = reading.is_short ? -ENOMEM : 0;
+        result = reading.is_out_of_memory ? -ENOMEM : 0;
     if (result < 0)
         host_deinit(&reading.host);
     *ret = reading.host;

@@ -6,10 +6,8 @@
 #include "host/host.h"
 #include "host/source.h"
 
-#include <arpa/inet.h>
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 

@@ -16,14 +16,14 @@
 #include <string.h>
 #include <sys/socket.h>
 
-static uint32_t read_lifetime(struct nlattr *attribute)
+/* Returns false, leaving `ret` unchanged, unless the attribute is an address of that family. */
+static bool read_address(const struct nlattr *attribute, uint8_t family, struct conf_address *ret)
 {
-    struct ifa_cacheinfo info;
-
-    if (attribute == NULL || nla_len(attribute) < (int)sizeof(info))
-        return UINT32_MAX;
-    memcpy(&info, nla_data(attribute), sizeof(info));
-    return info.ifa_valid;
+    if ((family != AF_INET && family != AF_INET6) ||
+        !netlink_get(attribute, ret->bytes, family == AF_INET ? 4 : 16))
+        return false;
+    ret->family = family;
+    return true;
 }
 
 bool kernel_name_is_parking(const char *name)
@@ -38,32 +38,25 @@ bool kernel_address_parse(struct nlmsghdr *message, struct kernel_address *ret)
 {
     struct nlattr *attributes[KERNEL_IFA_PROTO + 1] = {NULL};
     struct kernel_address found = {0};
-    const struct nlattr *bytes;
+    struct ifa_cacheinfo info = {.ifa_valid = UINT32_MAX};
     struct ifaddrmsg header;
-    int length;
 
     if (nlmsg_parse(message, sizeof(header), attributes, KERNEL_IFA_PROTO, NULL) < 0)
         return false;
     memcpy(&header, nlmsg_data(message), sizeof(header));
-    if (header.ifa_family != AF_INET && header.ifa_family != AF_INET6)
-        return false;
-    length = header.ifa_family == AF_INET ? 4 : 16;
     /* On a point-to-point link, IFA_ADDRESS is the peer's address. */
-    bytes = attributes[IFA_LOCAL] != NULL ? attributes[IFA_LOCAL] : attributes[IFA_ADDRESS];
-    if (bytes == NULL || nla_len(bytes) != length)
+    if (!read_address(attributes[attributes[IFA_LOCAL] != NULL ? IFA_LOCAL : IFA_ADDRESS],
+                      header.ifa_family, &found.address))
         return false;
-    found.address.family = header.ifa_family;
     found.address.prefix = header.ifa_prefixlen;
-    memcpy(found.address.bytes, nla_data(bytes), (size_t)length);
     found.ifindex = header.ifa_index;
     found.scope = header.ifa_scope;
-    found.flags = attributes[IFA_FLAGS] != NULL && nla_len(attributes[IFA_FLAGS]) >= 4
-                      ? nla_get_u32(attributes[IFA_FLAGS])
-                      : header.ifa_flags;
-    if (attributes[KERNEL_IFA_PROTO] != NULL && nla_len(attributes[KERNEL_IFA_PROTO]) >= 1)
-        found.mark = nla_get_u8(attributes[KERNEL_IFA_PROTO]);
+    found.flags = header.ifa_flags;
+    (void)netlink_get(attributes[IFA_FLAGS], &found.flags, sizeof(found.flags));
+    (void)netlink_get(attributes[KERNEL_IFA_PROTO], &found.mark, sizeof(found.mark));
+    (void)netlink_get(attributes[IFA_CACHEINFO], &info, sizeof(info));
     found.metric = netlink_get_u32(attributes[IFA_RT_PRIORITY]);
-    found.valid_s = read_lifetime(attributes[IFA_CACHEINFO]);
+    found.valid_s = info.ifa_valid;
     if (attributes[IFA_LABEL] != NULL) {
         char label[IFNAMSIZ];
 
@@ -84,7 +77,8 @@ bool kernel_is_switch(const char *kind)
     return false;
 }
 
-bool kernel_link_is_isolated(unsigned flags, const char *kind, uint8_t state)
+/* Takes IFF_* flags and an IF_OPER_* state, which is unknown for a bridge without ports. */
+static bool is_isolated(unsigned flags, const char *kind, uint8_t state)
 {
     return (flags & IFF_LOWER_UP) == 0 || (flags & (IFF_LOOPBACK | IFF_NOARP)) != 0 ||
            (strcmp(kind, "bridge") == 0 && state == IF_OPER_UNKNOWN);
@@ -152,9 +146,8 @@ bool kernel_link_parse(struct nlmsghdr *message, struct kernel_link *ret)
         return false;
     found.set_up = (header.ifi_flags & IFF_UP) != 0 && message->nlmsg_type == RTM_NEWLINK;
     found.carrier = (header.ifi_flags & IFF_LOWER_UP) != 0;
-    if (attributes[IFLA_OPERSTATE] != NULL && nla_len(attributes[IFLA_OPERSTATE]) >= 1)
-        state = nla_get_u8(attributes[IFLA_OPERSTATE]);
-    found.isolated = kernel_link_is_isolated(
+    (void)netlink_get(attributes[IFLA_OPERSTATE], &state, sizeof(state));
+    found.isolated = is_isolated(
         header.ifi_flags, read_kind(attributes[IFLA_LINKINFO], IFLA_INFO_KIND, found.kind), state);
     found.arp_ignore = read_arp_ignore(attributes[IFLA_AF_SPEC]);
     found.mtu = netlink_get_u32(attributes[IFLA_MTU]);
@@ -171,16 +164,6 @@ bool kernel_link_parse(struct nlmsghdr *message, struct kernel_link *ret)
     found.ethernet = header.ifi_type == ARPHRD_ETHER &&
                      netlink_get(attributes[IFLA_ADDRESS], found.mac, KERNEL_MAC_BYTES);
     *ret = found;
-    return true;
-}
-
-/* Returns false, leaving `ret` unchanged, unless the attribute is an address of that family. */
-static bool read_address(const struct nlattr *attribute, uint8_t family, struct conf_address *ret)
-{
-    if ((family != AF_INET && family != AF_INET6) ||
-        !netlink_get(attribute, ret->bytes, family == AF_INET ? 4 : 16))
-        return false;
-    ret->family = family;
     return true;
 }
 

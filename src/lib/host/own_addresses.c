@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MIT
 #include "host/own_addresses.h"
 
-#include "conf/endpoint.h"
-
 #include <linux/if_addr.h>
 #include <linux/rtnetlink.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 
 /* Criteria for ranking the addresses of one interface. A higher bit outweighs all lower ones. */
 enum merit {
@@ -25,11 +24,6 @@ struct choice {
     struct conf_node found;
 };
 
-static bool has_address(const struct conf_node *node, const struct conf_address *address)
-{
-    return local_has_node(node, address, 1);
-}
-
 /* Returns the merit bits of `candidate` for reaching `target`, or 0 if it is unusable. */
 static unsigned grade(const struct choice *choice, const struct kernel_address *candidate,
                       const struct conf_address *target)
@@ -41,7 +35,7 @@ static unsigned grade(const struct choice *choice, const struct kernel_address *
         (candidate->flags & IFA_F_DADFAILED) != 0 ||
         conf_has_vip_address(choice->view->conf, address))
         return 0;
-    return MERIT_USABLE | (has_address(choice->former, address) ? MERIT_IN_USE : 0U) |
+    return MERIT_USABLE | (local_has_node(choice->former, address, 1) ? MERIT_IN_USE : 0U) |
            (local_find_route(target, &network, 1) != NULL ? MERIT_NETWORK : 0U) |
            ((candidate->flags & (IFA_F_SECONDARY | IFA_F_DEPRECATED)) == 0 ? MERIT_LASTING : 0U) |
            (address->prefix < (address->family == AF_INET ? 32 : 128) ? MERIT_PREFIX : 0U) |
@@ -180,7 +174,7 @@ static void add_elsewhere(struct choice *choice)
 
 /* Adds the source address for `peer`, unless `peer` is this host or that interface already has a
  * node address of the family. The default route is used only with `by_default`. */
-static void add_way_to(struct choice *choice, const struct conf_address *peer, bool by_default)
+static void add_path_to(struct choice *choice, const struct conf_address *peer, bool by_default)
 {
     const struct host *host = choice->view->host;
     const unsigned default_ifindex =
@@ -198,7 +192,7 @@ static void add_way_to(struct choice *choice, const struct conf_address *peer, b
         (void)add_best(choice, ifindex, &source);
 }
 
-static void add_ways_to_seeds(struct choice *choice)
+static void add_paths_to_seeds(struct choice *choice)
 {
     const struct own_view *view = choice->view;
 
@@ -206,15 +200,15 @@ static void add_ways_to_seeds(struct choice *choice)
         struct conf_address seed;
 
         if (conf_address_parse(conf_word(view->conf, &view->conf->join, i), &seed))
-            add_way_to(choice, &seed, true);
+            add_path_to(choice, &seed, true);
     }
     for (unsigned i = 0; i < view->seeds.count; i++)
-        add_way_to(choice, &view->seeds.addresses[i], true);
+        add_path_to(choice, &view->seeds.addresses[i], true);
 }
 
 /* Gives a node without `join` the same paths as the members that have one. Skips the first of
  * several addresses, so that both sides order their paths alike. */
-static void add_ways_to_members(struct choice *choice)
+static void add_paths_to_members(struct choice *choice)
 {
     const struct conf *conf = choice->view->conf;
 
@@ -224,7 +218,7 @@ static void add_ways_to_members(struct choice *choice)
         if (!member->joined || member == choice->former)
             continue;
         for (unsigned i = member->address_count > 1 ? 1 : 0; i < member->address_count; i++)
-            add_way_to(choice, &member->addresses[i], false);
+            add_path_to(choice, &member->addresses[i], false);
     }
 }
 
@@ -286,8 +280,8 @@ bool own_addresses_choose(const struct own_view *view, struct conf_node *self)
     if (choice.found.address_count == 0)
         return false;
     const unsigned first = choice.found.address_count;
-    add_ways_to_seeds(&choice);
-    add_ways_to_members(&choice);
+    add_paths_to_seeds(&choice);
+    add_paths_to_members(&choice);
     if (!view->seeds.is_complete)
         add_former(&choice, former_further, self->address_count);
     const unsigned end = choice.found.address_count;

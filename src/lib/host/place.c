@@ -11,7 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LIST_BYTES 512
+#define LIST_BYTES        512
+#define DESCRIPTION_BYTES (2 * LIST_BYTES + 32)
 
 struct addresses {
     size_t count;
@@ -44,27 +45,22 @@ static int list_addresses(struct addresses *ret)
     return -1;
 }
 
-static void list_node_addresses(const struct conf *conf, char *text, size_t size)
+/* Formats the configured and the local addresses for the log. */
+static const char *describe(const struct conf *conf, const struct addresses *local,
+                            char ret[static DESCRIPTION_BYTES])
 {
     struct conf_address all[CONF_NODES_MAX * CONF_PATHS_MAX];
+    char configured[LIST_BYTES];
+    char here[LIST_BYTES];
     size_t count = 0;
 
     for (unsigned node = 0; node < conf->node_count; node++)
         for (unsigned path = 0; path < conf->nodes[node].address_count; path++)
             all[count++] = conf->nodes[node].addresses[path];
-    local_list_addresses(all, count, text, size);
-}
-
-/* The configured and the local addresses, as text for the log. */
-struct lists {
-    char configured[LIST_BYTES];
-    char here[LIST_BYTES];
-};
-
-static void fill_lists(const struct conf *conf, const struct addresses *local, struct lists *ret)
-{
-    list_node_addresses(conf, ret->configured, sizeof(ret->configured));
-    local_list_addresses(local->items, local->count, ret->here, sizeof(ret->here));
+    local_list_addresses(all, count, configured, sizeof(configured));
+    local_list_addresses(local->items, local->count, here, sizeof(here));
+    (void)snprintf(ret, DESCRIPTION_BYTES, "configured: %s; on this host: %s", configured, here);
+    return ret;
 }
 
 bool place_has_vip_address(const struct conf *conf)
@@ -82,7 +78,7 @@ bool place_has_vip_address(const struct conf *conf)
 void place_log_none(const struct conf *conf)
 {
     struct addresses local = {0};
-    struct lists lists;
+    char text[DESCRIPTION_BYTES];
 
     if (conf->is_open && place_has_vip_address(conf)) {
         log_warning("a VIP is this host's own address; give the VIP an unused address, then "
@@ -91,11 +87,10 @@ void place_log_none(const struct conf *conf)
         log_warning("this host has no address on the link of a VIP yet; waiting for one. If none "
                     "is expected, correct the VIP's address, set its interface, or set join");
     } else if (list_addresses(&local) == 0) {
-        fill_lists(conf, &local, &lists);
-        log_warning("this host has no node address yet; waiting for one (configured: %s; on this "
-                    "host: %s). If none is expected, correct the addresses or name this node with "
-                    "-n NODE or VIPGOSSIP_NODE, then restart vipgossipd",
-                    lists.configured, lists.here);
+        log_warning("this host has no node address yet; waiting for one (%s). If none is expected, "
+                    "correct the addresses or name this node with -n NODE or VIPGOSSIP_NODE, then "
+                    "restart vipgossipd",
+                    describe(conf, &local, text));
     }
     free(local.items);
 }
@@ -103,7 +98,7 @@ void place_log_none(const struct conf *conf)
 static void log_several(const struct conf *conf, const struct addresses *local)
 {
     char names[LIST_BYTES] = "";
-    struct lists lists;
+    char text[DESCRIPTION_BYTES];
 
     for (unsigned node = 0; node < conf->node_count; node++)
         if (local_has_node(&conf->nodes[node], local->items, local->count) &&
@@ -111,10 +106,9 @@ static void log_several(const struct conf *conf, const struct addresses *local)
             (void)strcat(names, names[0] != '\0' ? ", " : "");
             (void)strcat(names, conf->nodes[node].name);
         }
-    fill_lists(conf, local, &lists);
-    log_error("this host has the addresses of several nodes: %s (configured: %s; on this host: "
-              "%s); correct the addresses, or name this node with -n NODE or VIPGOSSIP_NODE",
-              names, lists.configured, lists.here);
+    log_error("this host has the addresses of several nodes: %s (%s); correct the addresses, or "
+              "name this node with -n NODE or VIPGOSSIP_NODE",
+              names, describe(conf, local, text));
 }
 
 static int named_self(const struct conf *conf, const struct addresses *local)

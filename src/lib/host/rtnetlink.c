@@ -32,7 +32,7 @@ static void put_number(struct nl_msg *request, int type, uint32_t value)
 /* --- addresses --- */
 
 /* True for a routed VIP's address. It must not have IFA_F_NOPREFIXROUTE, or FRR 10 ignores it. */
-static bool is_announced(const struct rtnetlink_item *item)
+static bool is_routed_vip(const struct rtnetlink_item *item)
 {
     return item->verb != RTNETLINK_REMOVE && item->ifindex == KERNEL_LOOPBACK &&
            item->metric != 0 && item->prefix == (item->address->family == AF_INET ? 32 : 128);
@@ -78,7 +78,7 @@ struct nl_msg *rtnetlink_address_request(const struct rtnetlink_item *item)
     if (item->verb == RTNETLINK_REMOVE)
         return request;
     netlink_put_u32(request, IFA_FLAGS,
-                    (is_announced(item) ? 0U : IFA_F_NOPREFIXROUTE) | (ipv4 ? 0U : IFA_F_NODAD));
+                    (is_routed_vip(item) ? 0U : IFA_F_NOPREFIXROUTE) | (ipv4 ? 0U : IFA_F_NODAD));
     if (item->metric != 0)
         netlink_put_u32(request, IFA_RT_PRIORITY, item->metric);
     netlink_put(request, IFA_CACHEINFO, &info, sizeof(info));
@@ -97,25 +97,25 @@ int rtnetlink_change_addresses(struct netlink *netlink, struct rtnetlink_item *i
     _Alignas(struct nlmsghdr) char bytes[RTNETLINK_BATCH_IPV4 * (ITEM_BYTES + ROUTE_BYTES)];
     struct netlink_batch batch = {.bytes = bytes, .size = sizeof(bytes)};
     int errors[2 * RTNETLINK_BATCH_IPV4] = {0}; /* addresses first, then routes */
-    int refusal = count > RTNETLINK_BATCH_IPV4 ? -EMSGSIZE : 0;
+    int failure = count > RTNETLINK_BATCH_IPV4 ? -EMSGSIZE : 0;
     int first = 0;
 
-    for (size_t i = 0; i < count && refusal == 0; i++) {
+    for (size_t i = 0; i < count && failure == 0; i++) {
         netlink_batch_add(&batch, rtnetlink_address_request(&items[i]));
-        refusal = batch.error;
+        failure = batch.error;
     }
     /* Remove the prefix routes in the same system call, so that a kill cannot leave one behind. */
-    for (size_t i = 0; i < count && refusal == 0; i++) {
-        if (items[i].address->family == AF_INET6 && is_announced(&items[i]))
+    for (size_t i = 0; i < count && failure == 0; i++) {
+        if (items[i].address->family == AF_INET6 && is_routed_vip(&items[i]))
             netlink_batch_add(&batch, prefix_route_removal(&items[i]));
-        refusal = batch.error;
+        failure = batch.error;
     }
-    if (refusal == 0 && clock_now_ns() >= before_ns)
-        refusal = -ETIME;
-    if (refusal == 0)
+    if (failure == 0 && clock_now_ns() >= before_ns)
+        failure = -ETIME;
+    if (failure == 0)
         (void)netlink_batch_run(netlink, &batch, errors);
     for (size_t i = 0; i < count; i++) {
-        const int error = refusal < 0 ? refusal : errors[i];
+        const int error = failure < 0 ? failure : errors[i];
 
         items[i].error = items[i].verb == RTNETLINK_REMOVE && is_gone(error) ? 0 : error;
         first = first < 0 ? first : items[i].error;

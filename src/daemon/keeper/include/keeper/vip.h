@@ -53,7 +53,7 @@ struct vip {
     bool is_sole;             /* no other node could take the VIP [SPEC R48] */
     bool is_lease_fixed;      /* kernel_lease is set: extend only the deadline */
     bool too_long;            /* the lifetime is outdated: renew at once */
-    bool loss_untold;         /* VIP_LEAVING: report the loss once removed */
+    bool loss_unreported;     /* VIP_LEAVING: report the loss once removed */
     bool check_order;         /* the host's addresses may have changed */
     struct {
         uint64_t renewed_ns;
@@ -81,7 +81,7 @@ uint32_t vip_lifetime_s(const struct vip *vip, uint64_t deadline_ns, uint64_t no
 
 /* Returns the time before which the kernel must receive `lifetime_s`. Set any later, the lifetime
  * would outlast the deadline. */
-uint64_t vip_tell_before_ns(const struct vip *vip, uint64_t deadline_ns, uint32_t lifetime_s);
+uint64_t vip_send_before_ns(const struct vip *vip, uint64_t deadline_ns, uint32_t lifetime_s);
 
 /* Records that all addresses were added at `now_ns`. */
 void vip_held(struct vip *vip, uint64_t now_ns, uint64_t deadline_ns);

@@ -21,7 +21,7 @@ struct host_link {
     bool up;       /* administratively up */
     bool carrier;
     bool ethernet;
-    bool isolated;                 /* see kernel_link_is_isolated() */
+    bool isolated;                 /* see struct kernel_link */
     uint8_t mac[KERNEL_MAC_BYTES]; /* valid if `ethernet` is set */
 };
 

@@ -49,7 +49,7 @@ struct kernel_link {
     bool in_bond;     /* `port_of` is a bond */
     bool ethernet;    /* `mac` is valid */
     uint8_t mac[KERNEL_MAC_BYTES];
-    bool isolated;      /* see kernel_link_is_isolated() */
+    bool isolated;      /* has no neighbours: down, lo, dummy, or an empty bridge */
     bool balances_arp;  /* a balance-alb bond, which replies with its ports' MAC addresses */
     int32_t arp_ignore; /* the per-interface sysctl */
     unsigned vlan_of;   /* ifindex of the link below a VLAN; 0: none in this namespace */
@@ -89,10 +89,6 @@ bool kernel_link_parse(struct nlmsghdr *message, struct kernel_link *ret);
 /* True for a kind of master that consumes its ports' frames, so that IP does not work on the ports.
  * A VRF is not one. */
 bool kernel_is_switch(const char *kind);
-
-/* True for an interface that cannot reply to neighbours: one that is down, has no carrier or does
- * no ARP (lo, dummy), or a bridge without ports. Takes IFF_* flags and an IF_OPER_* state. */
-bool kernel_link_is_isolated(unsigned flags, const char *kind, uint8_t state);
 
 /* Parses RTM_NEWNETCONF. Returns true if the interface forwards packets. */
 bool kernel_forwarding_parse(struct nlmsghdr *message);

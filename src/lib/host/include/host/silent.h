@@ -18,7 +18,7 @@ struct silent_facts {
     const char *interface;
     const char *kind; /* "macvlan", "bridge"...; empty for hardware */
     bool set_up;
-    bool isolated; /* see kernel_link_is_isolated() */
+    bool isolated; /* see struct kernel_link */
     /* The VIP's interface. */
     bool is_routed;   /* not Ethernet, so ARP does not attract the traffic */
     bool is_assigned; /* lo, with vipgossip-cloud directing the traffic */

@@ -14,7 +14,6 @@
 
 #include "conf/routed.h"
 #include "host/clock.h"
-#include "host/silent.h"
 #include "log/log.h"
 
 #include <errno.h>
@@ -181,8 +180,8 @@ struct interface *updates_watch_interface(struct keeper *keeper, const char *nam
 
 /*
  * A copy is a VIP's address that another program has put on another local interface. It is a
- * conflict unless it is silent (host/local.h). That depends on arp_ignore, whose changes the kernel
- * does not notify, so existing copies are classified again every second.
+ * conflict unless it is silent (host/kernel.h). That depends on arp_ignore, whose changes the
+ * kernel does not notify, so existing copies are classified again every second.
  */
 
 #define CHECK_EVERY_NS NS_PER_S

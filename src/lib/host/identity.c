@@ -4,7 +4,6 @@
 #include "common/name.h"
 #include "conf/members.h"
 #include "host/host.h"
-#include "host/source.h"
 
 #include <limits.h>
 #include <stdio.h>

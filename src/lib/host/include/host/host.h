@@ -55,4 +55,8 @@ bool host_connected_parse(struct nlmsghdr *message, struct local_route *ret);
 bool host_find_neighbour(const struct conf_address *address, uint8_t ret_mac[KERNEL_MAC_BYTES],
                          bool *ret_failed);
 
+/* Finds the source address for packets to `peer`, without sending any. Returns false if there is no
+ * route. */
+bool source_find(const struct conf_address *peer, struct conf_address *ret);
+
 #endif

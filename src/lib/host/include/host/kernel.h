@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * kernel: parses rtnetlink messages into plain values, and recognizes vipgossip's own addresses.
+ * kernel: parses rtnetlink messages into plain values, and classifies the addresses in them.
  */
 #ifndef HOST_KERNEL_H
 #define HOST_KERNEL_H
@@ -115,5 +115,28 @@ bool kernel_release_is_from(const char *release, unsigned major, unsigned minor)
 
 /* True if this kernel release stores IFA_PROTO. */
 bool kernel_release_has_mark(const char *release);
+
+/*
+ * A silent copy is a VIP's address on another interface, for which the host replies to no ARP
+ * request or neighbour solicitation. kube-proxy puts such copies on kube-ipvs0, and direct-routing
+ * real servers on lo. They attract no traffic and so are not a conflict. Neither is the copy that a
+ * cloud image makes of an address that the provider has assigned to the host.
+ */
+struct silent_facts {
+    /* The copy, and the interface that has it. */
+    uint8_t family;
+    uint8_t scope; /* RT_SCOPE_... */
+    const char *interface;
+    const char *kind; /* "macvlan", "bridge"...; empty for hardware */
+    bool set_up;
+    bool isolated; /* see struct kernel_link */
+    /* The VIP's interface. */
+    bool is_routed;   /* not Ethernet, so ARP does not attract the traffic */
+    bool is_assigned; /* lo, with vipgossip-cloud directing the traffic */
+    long arp_ignore;  /* the maximum of its own sysctl and that of `all` */
+};
+
+/* True if this copy attracts no traffic. */
+bool silent_is(const struct silent_facts *facts);
 
 #endif

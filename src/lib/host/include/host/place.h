@@ -29,4 +29,12 @@ bool place_has_vip_address(const struct conf *conf);
  * reason. */
 int place_find_interfaces(const struct conf *conf, int self, struct place_interfaces *ret);
 
+/*
+ * Completes a configuration that came from the variables of keepalived's container images, and
+ * leaves any other unchanged. Adds this host to the nodes if it is missing, with its source address
+ * towards the first routable peer. Drops, with a warning, an interface that does not exist or is
+ * not in the VIP's network.
+ */
+void adapt_to_host(struct conf *conf);
+
 #endif

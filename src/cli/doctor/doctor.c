@@ -9,7 +9,7 @@
 #include "doctor.h"
 #include "conf/environment.h"
 #include "doctor/command.h"
-#include "host/adapt.h"
+#include "host/place.h"
 #include "launch/reader.h"
 #include "shared/table.h"
 

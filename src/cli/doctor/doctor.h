@@ -241,7 +241,7 @@ bool doctor_is_own_address(const struct doctor *doctor, const struct kernel_addr
 const struct conf_vip *doctor_find_vip(const struct doctor *doctor,
                                        const struct conf_address *address);
 /* Returns whether this VIP address is on another interface, where the host does not answer for it
- * (host/silent.h). */
+ * (host/kernel.h). */
 bool doctor_is_silent(const struct doctor *doctor, const struct kernel_address *address);
 /* Returns whether the daemon hears that node directly, so that its port need not be probed. */
 bool doctor_is_heard(const struct doctor *doctor, const char *name);

@@ -5,7 +5,6 @@
  */
 #include "conf/routed.h"
 #include "doctor.h"
-#include "host/silent.h"
 
 #include <arpa/inet.h>
 #include <linux/rtnetlink.h>

@@ -8,7 +8,7 @@
 #include "conf/alike.h"
 #include "conf/environment.h"
 #include "conns/connections.h"
-#include "host/adapt.h"
+#include "host/place.h"
 #include "keeper/process.h"
 #include "launch/reader.h"
 #include "log/log.h"

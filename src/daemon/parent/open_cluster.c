@@ -10,7 +10,6 @@
 #include "host/clock.h"
 #include "host/host.h"
 #include "host/identity.h"
-#include "host/source.h"
 #include "log/log.h"
 #include "state/state.h"
 

@@ -17,7 +17,6 @@
 #include "parent.h"
 
 #include "conf/members.h"
-#include "host/adapt.h"
 #include "host/clock.h"
 #include "host/identity.h"
 #include "host/place.h"

@@ -140,7 +140,7 @@ static void test_what_is_wrong_with_a_link_is_told_apart(void **state)
     (void)state;
     link_packet(&packet, RTM_NEWLINK, IFF_UP | IFF_LOWER_UP);
     assert_true(kernel_link_parse(packet_message(&packet), &found));
-    assert_true(found.set_up && found.carrier);
+    assert_true(found.up && found.carrier);
     assert_int_equal(found.port_of, 0);
     assert_true(found.ethernet);
     assert_int_equal(found.mac[5], 9);
@@ -148,13 +148,13 @@ static void test_what_is_wrong_with_a_link_is_told_apart(void **state)
     assert_string_equal(found.name, "eth0");
     link_packet(&packet, RTM_NEWLINK, IFF_UP);
     assert_true(kernel_link_parse(packet_message(&packet), &found));
-    assert_true(found.set_up && !found.carrier);
+    assert_true(found.up && !found.carrier);
     link_packet(&packet, RTM_NEWLINK, IFF_LOWER_UP);
     assert_true(kernel_link_parse(packet_message(&packet), &found));
-    assert_true(!found.set_up && found.carrier);
+    assert_true(!found.up && found.carrier);
     link_packet(&packet, RTM_DELLINK, IFF_UP | IFF_LOWER_UP);
     assert_true(kernel_link_parse(packet_message(&packet), &found));
-    assert_false(found.set_up);
+    assert_false(found.up);
 }
 
 /* IFLA_LINKINFO of a link whose master is of that kind. */

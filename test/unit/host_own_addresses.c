@@ -77,8 +77,8 @@ static void expect(const char *wanted, unsigned further_count)
 
 static int set_up(void **unused)
 {
-    static struct host_link links[] = {{.ifindex = VIP_LINK, .name = "eth0"},
-                                       {.ifindex = PRIVATE_LINK, .name = "eth1"}};
+    static struct kernel_link links[] = {{.ifindex = VIP_LINK, .name = "eth0"},
+                                         {.ifindex = PRIVATE_LINK, .name = "eth1"}};
     (void)unused;
     memset(&conf, 0, sizeof(conf));
     conf.node_count = conf.vip_count = 1;

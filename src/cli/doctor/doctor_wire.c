@@ -265,7 +265,7 @@ static void open_listeners(struct session *session)
 }
 
 /* Sends an ARP request from `sender`, or a probe if that is NULL. */
-static void send_arp(const struct session *session, const struct host_link *link,
+static void send_arp(const struct session *session, const struct kernel_link *link,
                      const struct conf_address *address, const struct conf_address *sender)
 {
     struct frame frame;
@@ -302,7 +302,8 @@ static void resolve_peers(struct session *session, bool is_first)
     for (unsigned i = 0; i < session->probe_count && session->doctor->wire.listened; i++) {
         const struct conf_address *peer = address_of(session, i);
         const struct local_route *route = local_find_route(peer, host->routes, host->route_count);
-        const struct host_link *link = route != NULL ? host_find_link(host, route->ifindex) : NULL;
+        const struct kernel_link *link =
+            route != NULL ? host_find_link(host, route->ifindex) : NULL;
         struct probe *probe = &session->probes[i];
 
         if (peer->family != AF_INET || link == NULL || !link->ethernet || link->isolated ||

@@ -41,7 +41,7 @@ static int probe(const struct prober *prober, const struct conf_address *address
     struct host host;
     struct frame frame;
     int result = host_read(&host);
-    const struct host_link *link =
+    const struct kernel_link *link =
         host_find_link(&host, local_find_interface(address, host.routes, host.route_count));
 
     if (result < 0) {

@@ -46,7 +46,7 @@ static enum ipc_link state_of(const struct kernel_link *link)
 {
     if (link->port_of != 0)
         return IPC_LINK_PORT;
-    if (!link->set_up)
+    if (!link->up)
         return IPC_LINK_DOWN;
     return link->carrier ? IPC_LINK_UP : IPC_LINK_NO_CARRIER;
 }
@@ -222,7 +222,7 @@ static bool classify(struct keeper *keeper, const struct copy *copy)
         .scope = copy->scope,
         .interface = there.name,
         .kind = there.kind,
-        .set_up = there.set_up,
+        .up = there.up,
         .isolated = there.isolated,
         .is_routed = place->ifindex != 0 && !here.ethernet,
         .is_assigned = conf_is_routed(place->name) &&

@@ -28,7 +28,7 @@ void host_deinit(struct host *host)
     *host = (struct host){0};
 }
 
-const struct host_link *host_find_link(const struct host *host, unsigned ifindex)
+const struct kernel_link *host_find_link(const struct host *host, unsigned ifindex)
 {
     for (size_t i = 0; i < host->link_count; i++)
         if (host->links[i].ifindex == ifindex)
@@ -44,7 +44,7 @@ unsigned host_link_of(const struct host *host, const struct conf_address *addres
     return 0;
 }
 
-const struct host_link *host_find_link_named(const struct host *host, const char *name)
+const struct kernel_link *host_find_link_named(const struct host *host, const char *name)
 {
     for (size_t i = 0; i < host->link_count; i++)
         if (strcmp(host->links[i].name, name) == 0)
@@ -65,26 +65,16 @@ static void take_link(void *arg, struct nlmsghdr *message)
     struct reading *reading = arg;
     struct host *host = &reading->host;
     struct kernel_link found;
-    struct host_link *link;
+    struct kernel_link *links;
 
     if (!kernel_link_parse(message, &found))
         return;
-    link = grow(host->links, host->link_count, sizeof(*link));
-    reading->is_out_of_memory |= link == NULL;
-    if (link == NULL)
+    links = grow(host->links, host->link_count, sizeof(*links));
+    reading->is_out_of_memory |= links == NULL;
+    if (links == NULL)
         return;
-    host->links = link;
-    link += host->link_count++;
-    *link = (struct host_link){.ifindex = found.ifindex,
-                               .master = found.master,
-                               .mtu = found.mtu,
-                               .up = found.set_up,
-                               .carrier = found.carrier,
-                               .ethernet = found.ethernet,
-                               .isolated = found.isolated};
-    memcpy(link->name, found.name, sizeof(link->name));
-    memcpy(link->kind, found.kind, sizeof(link->kind));
-    memcpy(link->mac, found.mac, sizeof(link->mac));
+    host->links = links;
+    links[host->link_count++] = found;
 }
 
 static void forget_links(void *arg)

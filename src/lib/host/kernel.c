@@ -144,7 +144,7 @@ bool kernel_link_parse(struct nlmsghdr *message, struct kernel_link *ret)
     found.ifindex = (unsigned)header.ifi_index;
     if (nla_strlcpy(found.name, attributes[IFLA_IFNAME], sizeof(found.name)) >= sizeof(found.name))
         return false;
-    found.set_up = (header.ifi_flags & IFF_UP) != 0 && message->nlmsg_type == RTM_NEWLINK;
+    found.up = (header.ifi_flags & IFF_UP) != 0 && message->nlmsg_type == RTM_NEWLINK;
     found.carrier = (header.ifi_flags & IFF_LOWER_UP) != 0;
     (void)netlink_get(attributes[IFLA_OPERSTATE], &state, sizeof(state));
     found.isolated = is_isolated(
@@ -282,7 +282,7 @@ static bool is_ignored(long arp_ignore, uint8_t scope)
 
 bool silent_is(const struct silent_facts *facts)
 {
-    if (!facts->set_up &&
+    if (!facts->up &&
         strncmp(facts->interface, KERNEL_PARKING_PREFIX, strlen(KERNEL_PARKING_PREFIX)) == 0)
         return true;
     /* A link-local address on another link, such as fe80::1 on docker0, is unrelated. */

@@ -86,7 +86,7 @@ static unsigned link_of_vip(const struct own_view *view, const struct conf_vip *
     if (vip->interface[0] == '\0')
         return local_find_interface(&view->conf->addresses[vip->address_first], view->host->routes,
                                     view->host->route_count);
-    const struct host_link *named = host_find_link_named(view->host, vip->interface);
+    const struct kernel_link *named = host_find_link_named(view->host, vip->interface);
 
     return named != NULL ? named->ifindex : 0;
 }
@@ -121,7 +121,7 @@ static bool add_on_named_links(struct choice *choice)
     bool is_complete = true;
 
     for (unsigned i = 0; i < conf->heartbeat_interfaces.count; i++) {
-        const struct host_link *link = host_find_link_named(
+        const struct kernel_link *link = host_find_link_named(
             choice->view->host, conf_word(conf, &conf->heartbeat_interfaces, i));
 
         if (link != NULL && !is_on(choice, link->ifindex, AF_UNSPEC))

@@ -257,7 +257,7 @@ static bool fits(const struct conf_address *address, const struct host *host, un
 
 static void check_interface(const struct conf *conf, struct conf_vip *vip, const struct host *host)
 {
-    const struct host_link *link = host_find_link_named(host, vip->interface);
+    const struct kernel_link *link = host_find_link_named(host, vip->interface);
     bool is_good = link != NULL;
 
     for (unsigned i = 0; i < vip->address_count && is_good; i++)

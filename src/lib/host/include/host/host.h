@@ -8,28 +8,11 @@
 #include "host/kernel.h"
 #include "host/local.h"
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
-
-struct host_link {
-    unsigned ifindex;
-    unsigned master; /* ifindex of its bridge, bond or VRF; 0: none */
-    uint32_t mtu;
-    char name[16];
-    char kind[16]; /* "bridge", "veth"...; empty for hardware */
-    bool up;       /* administratively up */
-    bool carrier;
-    bool ethernet;
-    bool isolated;                 /* see struct kernel_link */
-    uint8_t mac[KERNEL_MAC_BYTES]; /* valid if `ethernet` is set */
-};
-
 struct host {
     size_t link_count;
     size_t address_count;
     size_t route_count;
-    struct host_link *links;
+    struct kernel_link *links;
     struct kernel_address *addresses;
     struct local_route *routes;    /* connected routes only */
     unsigned default_ifindex_ipv4; /* interface of the best default route; 0: none */
@@ -41,8 +24,8 @@ int host_read(struct host *ret);
 void host_deinit(struct host *host);
 
 /* Returns a link that points into `host`, or NULL. */
-const struct host_link *host_find_link(const struct host *host, unsigned ifindex);
-const struct host_link *host_find_link_named(const struct host *host, const char *name);
+const struct kernel_link *host_find_link(const struct host *host, unsigned ifindex);
+const struct kernel_link *host_find_link_named(const struct host *host, const char *name);
 
 /* Returns the index of the interface that has the address, or 0. */
 unsigned host_link_of(const struct host *host, const struct conf_address *address);

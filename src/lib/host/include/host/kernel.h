@@ -43,7 +43,7 @@ struct kernel_link {
     char kind[16]; /* "bridge", "veth"...; empty for hardware */
     uint32_t mtu;
     unsigned master; /* ifindex of its bridge, bond or VRF; 0: none */
-    bool set_up;     /* administratively up */
+    bool up;         /* administratively up */
     bool carrier;
     unsigned port_of; /* ifindex of its bridge, bond or team; 0: none */
     bool in_bond;     /* `port_of` is a bond */
@@ -128,7 +128,7 @@ struct silent_facts {
     uint8_t scope; /* RT_SCOPE_... */
     const char *interface;
     const char *kind; /* "macvlan", "bridge"...; empty for hardware */
-    bool set_up;
+    bool up;
     bool isolated; /* see struct kernel_link */
     /* The VIP's interface. */
     bool is_routed;   /* not Ethernet, so ARP does not attract the traffic */

@@ -74,7 +74,7 @@ static void test_interface_that_cannot_carry_a_vip_is_named(void **state)
 
     expect(patient, doctor_interface, DOCTOR_OK, "eth0 is up", "");
     patient->links[1].master = 3;
-    patient->links[2] = (struct host_link){.ifindex = 3, .name = "br0", .kind = "bridge"};
+    patient->links[2] = (struct kernel_link){.ifindex = 3, .name = "br0", .kind = "bridge"};
     patient->doctor.host.link_count = 3;
     expect(patient, doctor_interface, DOCTOR_FAIL, "eth0 is a port of br0", "dev br0");
     (void)strcpy(patient->doctor.conf.vips[0].interface, "eth0");
@@ -246,7 +246,7 @@ static void test_a_second_interface_in_the_network_of_a_vip_is_said_to_answer_fo
     struct host *host = &patient->doctor.host;
 
     lay_ipv4(patient, "arp_ignore", "0\n", "0\n");
-    patient->links[2] = (struct host_link){
+    patient->links[2] = (struct kernel_link){
         .ifindex = 3, .name = "eth1.7", .up = true, .carrier = true, .ethernet = true};
     host->link_count = 3;
     patient->routes[1] = patient->routes[0];

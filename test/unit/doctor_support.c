@@ -31,8 +31,8 @@ int patient_set_up(void **state)
     assert_non_null(patient);
     (void)strcpy(patient->root, "/tmp/vipgossip-doctor-XXXXXX");
     assert_non_null(mkdtemp(patient->root));
-    patient->links[0] = (struct host_link){.ifindex = 1, .name = "lo", .up = true};
-    patient->links[1] = (struct host_link){
+    patient->links[0] = (struct kernel_link){.ifindex = 1, .name = "lo", .up = true};
+    patient->links[1] = (struct kernel_link){
         .ifindex = 2, .name = "eth0", .up = true, .carrier = true, .ethernet = true, .mtu = 1500};
     patient->addresses[0] = (struct kernel_address){.address = ipv4("10.0.0.1"), .ifindex = 2};
     patient->routes[0] = (struct local_route){.network = ipv4("10.0.0.0"), .ifindex = 2};

@@ -12,7 +12,7 @@
 struct patient {
     struct doctor doctor;
     char root[64];
-    struct host_link links[3];
+    struct kernel_link links[3];
     struct kernel_address addresses[3];
     struct local_route routes[2];
 };

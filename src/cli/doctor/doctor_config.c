@@ -174,12 +174,12 @@ static bool has_ipv4(const struct doctor *doctor, unsigned ifindex)
 }
 
 /* Guesses which interface has lost this node's address: the only one that is up without IPv4. */
-static const struct host_link *find_bare_interface(const struct doctor *doctor)
+static const struct kernel_link *find_bare_interface(const struct doctor *doctor)
 {
-    const struct host_link *home = NULL;
+    const struct kernel_link *home = NULL;
 
     for (size_t i = 0; i < doctor->host.link_count; i++) {
-        const struct host_link *link = &doctor->host.links[i];
+        const struct kernel_link *link = &doctor->host.links[i];
 
         if (!link->ethernet || !link->up || link->master != 0 || has_ipv4(doctor, link->ifindex))
             continue;
@@ -223,7 +223,7 @@ static void say_no_address(const struct doctor *doctor, struct doctor_line *line
 
 void doctor_node(const struct doctor *doctor, struct doctor_line *line)
 {
-    const struct host_link *home;
+    const struct kernel_link *home;
     const struct conf_node *node;
     char list[LIST_BYTES];
     char first[CONF_ADDRESS_TEXT];

@@ -39,7 +39,7 @@ static bool find_origin(const struct doctor *doctor, const char *address,
 static void say_foreign(const struct doctor *doctor, const struct kernel_address *address,
                         struct doctor_line *line)
 {
-    const struct host_link *link = host_find_link(&doctor->host, address->ifindex);
+    const struct kernel_link *link = host_find_link(&doctor->host, address->ifindex);
     const char *interface = link != NULL ? link->name : "?";
     char text[CONF_ADDRESS_TEXT];
     char whole[CONF_ADDRESS_TEXT];
@@ -88,7 +88,7 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
 static void say_own(const struct doctor *doctor, const struct kernel_address *address,
                     struct doctor_line *line)
 {
-    const struct host_link *link = host_find_link(&doctor->host, address->ifindex);
+    const struct kernel_link *link = host_find_link(&doctor->host, address->ifindex);
     const char *interface = link != NULL ? link->name : "?";
     char text[CONF_ADDRESS_TEXT];
 

@@ -131,7 +131,7 @@ static bool sees_heartbeats(const struct firewall *firewall, const json_t *chain
 static const char *interface_of(const struct doctor *doctor, const struct conf_address *own)
 {
     for (size_t i = 0; i < doctor->host.address_count; i++) {
-        const struct host_link *link =
+        const struct kernel_link *link =
             host_find_link(&doctor->host, doctor->host.addresses[i].ifindex);
 
         if (link != NULL && conf_address_equal(&doctor->host.addresses[i].address, own))

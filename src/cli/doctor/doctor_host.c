@@ -176,7 +176,7 @@ void doctor_address_interface(const struct doctor *doctor, const struct conf_vip
 {
     const struct conf_address *addresses = &doctor->conf.addresses[vip->address_first];
     const struct host *host = &doctor->host;
-    const struct host_link *link;
+    const struct kernel_link *link;
 
     name[0] = '\0';
     if (!doctor_is_candidate(doctor, vip))
@@ -203,7 +203,7 @@ void doctor_vip_interface(const struct doctor *doctor, const struct conf_vip *vi
 
 bool doctor_has_own_ipv4(const struct doctor *doctor, const char *interface)
 {
-    const struct host_link *link = host_find_link_named(&doctor->host, interface);
+    const struct kernel_link *link = host_find_link_named(&doctor->host, interface);
 
     for (size_t i = 0; link != NULL && i < doctor->host.address_count; i++) {
         const struct kernel_address *address = &doctor->host.addresses[i];
@@ -218,7 +218,7 @@ bool doctor_has_own_ipv4(const struct doctor *doctor, const char *interface)
 /* An added address follows the host's primary address, or has a host prefix. */
 bool doctor_is_own_address(const struct doctor *doctor, const struct kernel_address *address)
 {
-    const struct host_link *link = host_find_link(&doctor->host, address->ifindex);
+    const struct kernel_link *link = host_find_link(&doctor->host, address->ifindex);
     const bool is_ipv4 = address->address.family == AF_INET;
 
     if (doctor_find_vip(doctor, &address->address) == NULL || (link != NULL && link->isolated))

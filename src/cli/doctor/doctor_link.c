@@ -35,15 +35,17 @@ static void say_no_interface(const struct doctor *doctor, const struct conf_vip 
 }
 
 /* Returns the bridge or bond that the interface is a port of, or NULL. */
-static const struct host_link *find_switch(const struct host *host, const struct host_link *link)
+static const struct kernel_link *find_switch(const struct host *host,
+                                             const struct kernel_link *link)
 {
-    const struct host_link *master = link->master != 0 ? host_find_link(host, link->master) : NULL;
+    const struct kernel_link *master =
+        link->master != 0 ? host_find_link(host, link->master) : NULL;
 
     return master != NULL && kernel_is_switch(master->kind) ? master : NULL;
 }
 
 /* Writes " && ip route replace default via 10.0.0.254 dev br0" if the default route uses `link`. */
-static void find_default_route(const struct doctor *doctor, const struct host_link *link,
+static void find_default_route(const struct doctor *doctor, const struct kernel_link *link,
                                const char *to, char text[static 128])
 {
     char table[DOCTOR_FILE_MAX];
@@ -80,8 +82,8 @@ static bool must_move(const struct doctor *doctor, const struct conf_address *ad
 }
 
 /* Writes the commands that move the host's addresses from the port to its bridge, or "". */
-static void write_moves(const struct doctor *doctor, const struct host_link *link,
-                        const struct host_link *master, char *commands, size_t size)
+static void write_moves(const struct doctor *doctor, const struct kernel_link *link,
+                        const struct kernel_link *master, char *commands, size_t size)
 {
     commands[0] = '\0';
     for (size_t i = 0; i < doctor->host.address_count; i++) {
@@ -101,8 +103,8 @@ static void write_moves(const struct doctor *doctor, const struct host_link *lin
 
 /* The host's address must move to the bridge, because it is unreachable on the port. A VIP that
  * names the port must move too, so the remedy has up to two steps. */
-static void say_port(const struct doctor *doctor, const struct host_link *link,
-                     const struct host_link *master, struct doctor_line *line)
+static void say_port(const struct doctor *doctor, const struct kernel_link *link,
+                     const struct kernel_link *master, struct doctor_line *line)
 {
     char moves[320];
     char route[128];
@@ -130,8 +132,8 @@ static void say_port(const struct doctor *doctor, const struct host_link *link,
 
 static void look_at_link(const struct doctor *doctor, const char *name, struct doctor_line *line)
 {
-    const struct host_link *link = host_find_link_named(&doctor->host, name);
-    const struct host_link *master = link != NULL ? find_switch(&doctor->host, link) : NULL;
+    const struct kernel_link *link = host_find_link_named(&doctor->host, name);
+    const struct kernel_link *master = link != NULL ? find_switch(&doctor->host, link) : NULL;
 
     if (link == NULL) {
         doctor_say(line, DOCTOR_FAIL, "there is no interface %s", name);
@@ -212,7 +214,7 @@ void doctor_route(const struct doctor *doctor, struct doctor_line *line)
             const struct conf_address *address = &doctor->conf.addresses[vip->address_first + j];
             const struct local_route *route =
                 local_find_route(address, host->routes, host->route_count);
-            const struct host_link *link =
+            const struct kernel_link *link =
                 route != NULL ? host_find_link(host, route->ifindex) : NULL;
 
             count++;
@@ -247,7 +249,7 @@ void doctor_mtu(const struct doctor *doctor, struct doctor_line *line)
 
     for (size_t i = 0; i < doctor->host.address_count; i++) {
         const struct kernel_address *address = &doctor->host.addresses[i];
-        const struct host_link *link = host_find_link(&doctor->host, address->ifindex);
+        const struct kernel_link *link = host_find_link(&doctor->host, address->ifindex);
 
         if (link == NULL || !local_has_node(self, &address->address, 1))
             continue;
@@ -291,7 +293,7 @@ static bool networkd_keeps_foreign(const struct doctor *doctor, const char *stat
 }
 
 /* Adds a finding and returns true if networkd manages the link. */
-static bool look_for_networkd(const struct doctor *doctor, const struct host_link *link,
+static bool look_for_networkd(const struct doctor *doctor, const struct kernel_link *link,
                               struct doctor_line *line)
 {
     char path[64];
@@ -323,7 +325,7 @@ static bool look_for_networkd(const struct doctor *doctor, const struct host_lin
     return true;
 }
 
-static bool look_for_manager(const struct doctor *doctor, const struct host_link *link,
+static bool look_for_manager(const struct doctor *doctor, const struct kernel_link *link,
                              struct doctor_line *line)
 {
     char path[64];
@@ -349,7 +351,7 @@ static bool look_for_manager(const struct doctor *doctor, const struct host_link
 static void look_for_managers(const struct doctor *doctor, const char *name,
                               struct doctor_line *line)
 {
-    const struct host_link *link = host_find_link_named(&doctor->host, name);
+    const struct kernel_link *link = host_find_link_named(&doctor->host, name);
     char state[4096];
     bool found;
 

@@ -153,7 +153,7 @@ static bool is_verified(const struct doctor *doctor, const struct conf_vip *vip)
 static void check_interface(const struct doctor *doctor, const struct conf_vip *vip,
                             struct doctor_line *line)
 {
-    const struct host_link *link;
+    const struct kernel_link *link;
     char name[16];
 
     doctor_vip_interface(doctor, vip, name);

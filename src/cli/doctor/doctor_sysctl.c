@@ -26,10 +26,10 @@ static long read_conf(const struct doctor *doctor, const char *interface, const 
 
 bool doctor_is_silent(const struct doctor *doctor, const struct kernel_address *address)
 {
-    const struct host_link *there = host_find_link(&doctor->host, address->ifindex);
+    const struct kernel_link *there = host_find_link(&doctor->host, address->ifindex);
     const struct conf_vip *vip =
         there != NULL ? conf_find_vip(&doctor->conf, &address->address, there->name) : NULL;
-    const struct host_link *here;
+    const struct kernel_link *here;
     char name[16];
     unsigned index = 0;
 
@@ -46,7 +46,7 @@ bool doctor_is_silent(const struct doctor *doctor, const struct kernel_address *
                .scope = address->scope,
                .interface = there->name,
                .kind = there->kind,
-               .set_up = there->up,
+               .up = there->up,
                .isolated = there->isolated,
                .is_routed = here != NULL && !here->ethernet,
                .is_assigned = conf_is_routed(name) && conf_is_in_cloud(&doctor->conf, vip),
@@ -69,7 +69,7 @@ static bool is_local_net(const struct doctor *doctor, const struct conf_vip *vip
                          const char *interface)
 {
     const struct host *host = &doctor->host;
-    const struct host_link *link = host_find_link_named(host, interface);
+    const struct kernel_link *link = host_find_link_named(host, interface);
 
     return link != NULL && local_find_interface(&doctor->conf.addresses[vip->address_first],
                                                 host->routes, host->route_count) == link->ifindex;
@@ -91,7 +91,7 @@ static bool all_local(const struct doctor *doctor, const char *interface)
  * scope. */
 static bool has_scope_host(const struct doctor *doctor, const char *interface)
 {
-    const struct host_link *link = host_find_link_named(&doctor->host, interface);
+    const struct kernel_link *link = host_find_link_named(&doctor->host, interface);
 
     for (size_t i = 0; link != NULL && i < doctor->host.address_count; i++) {
         const struct kernel_address *address = &doctor->host.addresses[i];
@@ -154,7 +154,7 @@ static void visit_arp_ignore(const struct doctor *doctor, const char *interface,
 static const struct conf_vip *find_shared(const struct doctor *doctor, const char *interface,
                                           const struct local_route *route)
 {
-    const struct host_link *link = host_find_link_named(&doctor->host, interface);
+    const struct kernel_link *link = host_find_link_named(&doctor->host, interface);
     char name[16];
 
     for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
@@ -178,7 +178,7 @@ static void visit_neighbours(const struct doctor *doctor, const char *interface,
     for (size_t i = 0; i < doctor->host.route_count; i++) {
         const struct local_route *route = &doctor->host.routes[i];
         const struct conf_vip *vip = find_shared(doctor, interface, route);
-        const struct host_link *other = host_find_link(&doctor->host, route->ifindex);
+        const struct kernel_link *other = host_find_link(&doctor->host, route->ifindex);
         char name[16];
 
         if (route->network.family != AF_INET || vip == NULL || other == NULL || !other->ethernet ||
@@ -245,9 +245,9 @@ static void visit_rp_filter(const struct doctor *doctor, const char *interface,
                             struct doctor_line *line)
 {
     const long value = read_conf(doctor, interface, "rp_filter");
-    const struct host_link *link = host_find_link_named(&doctor->host, interface);
+    const struct kernel_link *link = host_find_link_named(&doctor->host, interface);
     const unsigned way_out = doctor->host.default_ifindex_ipv4;
-    const struct host_link *out = host_find_link(&doctor->host, way_out);
+    const struct kernel_link *out = host_find_link(&doctor->host, way_out);
     char name[16];
 
     if (say_routed(interface, line))

@@ -46,7 +46,7 @@ static int make_device(struct netlink *route, uint32_t tag, uint32_t *ret_ifinde
     char name[IFNAMSIZ];
     int result = rtnetlink_get_link_named(route, device_name(tag, name), &link);
 
-    if (result < 0 || link.set_up) {
+    if (result < 0 || link.up) {
         struct nl_msg *request =
             netlink_request(RTM_NEWLINK, NLM_F_CREATE, &header, sizeof(header));
 

@@ -175,7 +175,7 @@ void members_apply(struct parent *parent)
 #define NAME_FOLLOW_NS (2 * NS_PER_M)
 #define NAME_POLL_NS   NS_PER_S
 
-static uint64_t mac_number(const struct host_link *link)
+static uint64_t mac_number(const struct kernel_link *link)
 {
     uint64_t ret = 0;
 

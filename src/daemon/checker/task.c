@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "task.h"
 
-#include "gateway.h"
-
 #include "common/span.h"
 #include "conf/change.h"
 

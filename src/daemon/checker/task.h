@@ -84,6 +84,9 @@ void task_expect(struct task *task, enum ipc_outcome outcome, const char *detail
 extern const struct task_kind check_container, check_dns, check_docker, check_exec, check_gateway,
     check_http, check_interface, check_process, check_tcp;
 
+/* Completes a gateway check if it is waiting for this reply from the gateway process. */
+void gateway_answer(struct task *task, const struct ipc_neighbour *answer);
+
 struct tasks {
     uv_loop_t *loop;
     struct fetcher *fetcher;

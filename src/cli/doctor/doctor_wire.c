@@ -31,11 +31,6 @@
 #define PROBES_OFTEN_MAX        4 /* the rate drops with more peers than this */
 #define PACKET_BYTES            2048
 
-/* ICMP "administratively prohibited" codes, which indicate a firewall. */
-#define ICMP_CODE_NET_PROHIBITED  9
-#define ICMP_CODE_HOST_PROHIBITED 10
-#define ICMP_CODE_PROHIBITED      13
-
 enum listener {
     LISTENER_ARP,
     LISTENER_VRRP_IPV4,
@@ -155,14 +150,14 @@ static void open_probe(struct session *session, const struct probe *probe)
         send_probe(session, index);
 }
 
+/* The "administratively prohibited" codes indicate a firewall. */
 static enum doctor_reach reach_of_icmp(const struct sock_extended_err *error)
 {
     const bool prohibited =
         error->ee_origin == SO_EE_ORIGIN_ICMP6
             ? error->ee_code == ICMPV6_ADM_PROHIBITED || error->ee_code == ICMPV6_POLICY_FAIL
-            : error->ee_code == ICMP_CODE_NET_PROHIBITED ||
-                  error->ee_code == ICMP_CODE_HOST_PROHIBITED ||
-                  error->ee_code == ICMP_CODE_PROHIBITED;
+            : error->ee_code == ICMP_NET_ANO || error->ee_code == ICMP_HOST_ANO ||
+                  error->ee_code == ICMP_PKT_FILTERED;
 
     if (error->ee_origin != SO_EE_ORIGIN_LOCAL && prohibited)
         return REACH_FILTERED;

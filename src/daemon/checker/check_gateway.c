@@ -3,7 +3,7 @@
  * The gateway check passes if a neighbour replies to ARP or a neighbour solicitation. The checker
  * must not open packet sockets, so the gateway process sends the probe (gateway/process.h).
  */
-#include "gateway.h"
+#include "task.h"
 
 #include <string.h>
 

@@ -12,10 +12,9 @@
 #include <string.h>
 
 /*
- * Adds addresses as /32 or /128, whatever their configured prefix. With the prefix of the host's
- * network a VIP would be a secondary address, which Linux removes or promotes along with the
- * primary one. Host scope covers a renewal that recreates the address; add_once() sets the real
- * scope.
+ * Uses /32 or /128, whatever the configured prefix. With the prefix of the host's network a VIP
+ * would be a secondary address, which Linux removes or promotes along with the primary one. Host
+ * scope is a safe default in case a renewal recreates the address; add_once() sets the real scope.
  */
 struct rtnetlink_item addresses_item(struct keeper *keeper, unsigned vip, unsigned index)
 {
@@ -94,8 +93,7 @@ int addresses_remove_vip(struct keeper *keeper, unsigned vip)
     const struct conf_vip *section = &keeper->conf.vips[vip];
     struct vip *state = &keeper->vips[vip];
     const bool again = state->phase == VIP_LEAVING;
-    struct address_batch batch = {.valid_s = VIP_FOR_EVER /* unused */,
-                                  .before_ns = CLOCK_NEVER_NS};
+    struct address_batch batch = {.before_ns = CLOCK_NEVER_NS};
     int result = 0;
 
     vip_gone(state);

@@ -46,16 +46,6 @@ static void batch_add(struct batch *batch, const struct interface *interface,
     frame_set_source(&batch->frames[batch->count - 1], interface->mac);
 }
 
-/* Returns the default gateway, or NULL if its MAC address is unknown. */
-static const struct gateway *gateway_of(struct keeper *keeper, struct interface *interface,
-                                        uint8_t family)
-{
-    struct gateway *gateway = &interface->gateways[family == AF_INET ? 0 : 1];
-
-    neighbours_refresh_gateway(gateway, &keeper->netlink, family, interface->ifindex);
-    return gateway->known ? gateway : NULL;
-}
-
 /* Returns the end of the next batch: at most BATCH_ADDRESSES addresses on one interface. */
 static unsigned batch_end(struct keeper *keeper, unsigned vip, const struct interface *interface)
 {
@@ -85,11 +75,12 @@ static void fill(struct keeper *keeper, unsigned vip, unsigned end, struct batch
     for (unsigned next = sweep->next; next < end; next++) {
         const struct conf_address *address = &keeper->conf.addresses[section->address_first + next];
         const unsigned first = batch->count;
-        const struct gateway *gateway = NULL;
+        struct gateway *gateway = &interface->gateways[address->family == AF_INET ? 0 : 1];
 
         if (sweep->to_gateway) {
-            gateway = gateway_of(keeper, interface, address->family);
-            if (gateway == NULL)
+            neighbours_refresh_gateway(gateway, &keeper->netlink, address->family,
+                                       interface->ifindex);
+            if (!gateway->known)
                 continue;
         }
         /* Without the router flag, neighbours would drop this default router [RFC 4861 7.2.5]. */
@@ -98,7 +89,7 @@ static void fill(struct keeper *keeper, unsigned vip, unsigned end, struct batch
             is_router_known = true;
         }
         batch_add(batch, interface, address, router);
-        for (unsigned i = first; gateway != NULL && i < batch->count; i++)
+        for (unsigned i = first; sweep->to_gateway && i < batch->count; i++)
             frame_set_destination(&batch->frames[i], gateway->mac);
     }
 }

@@ -8,8 +8,6 @@
 #include "conf/conf.h"
 #include "ipc/ipc.h"
 
-struct keeper;
-
 /* --- followers.c --- */
 
 /* Opens the descriptors that the sandbox would forbid. */
@@ -55,7 +53,6 @@ void routes_after_reload(struct keeper *keeper);
 uint64_t routes_next_ns(const struct keeper *keeper);
 void routes_due(struct keeper *keeper);
 
-/* Follower hooks; see followers.c. */
 void routes_add_network(struct keeper *keeper, unsigned vip);
 
 struct metrics {
@@ -105,7 +102,7 @@ struct virtual_mac {
         uint8_t mac[CONF_MAC_BYTES];
     } interfaces[CONF_VIPS_MAX];
     enum virtual_mac_phase phase;
-    enum mac_order order; /* last order sent */
+    enum mac_order order; /* last command sent to the tables */
     bool was_held_long;   /* MAC_HOLD_LONG was sent to these tables */
     uint64_t due_ns;      /* time of the next "hold" frame, or the end of lingering */
 };

@@ -27,7 +27,7 @@ struct interface {
     uint16_t state;   /* enum ipc_link; initially IPC_LINK_GONE */
     unsigned port_of; /* the master's ifindex, in state IPC_LINK_PORT */
     bool up;          /* state is IPC_LINK_UP */
-    bool went_down;   /* since the last report, even if it is up again */
+    bool went_down;   /* went down since the last report, even if it is up again */
     bool came_up;
     bool ethernet;
     uint8_t mac[FRAME_MAC_BYTES];

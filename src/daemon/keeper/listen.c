@@ -281,22 +281,14 @@ void listen_read(struct keeper *keeper, const struct pollfd *sources, unsigned c
             read_one(keeper, &keeper->interfaces[i / KEEPER_FAMILIES], i % KEEPER_FAMILIES);
 }
 
-/* Returns the MAC address by which peers know this node, or zeros if there is none. */
-static void own_mac(struct keeper *keeper, unsigned vip, uint8_t ret[static FRAME_MAC_BYTES])
-{
-    const struct interface *interface = interfaces_of_vip(keeper, vip);
-
-    memset(ret, 0, FRAME_MAC_BYTES);
-    if (interface->ifindex != 0 && interface->ethernet && (interface->mac[0] & 1) == 0)
-        memcpy(ret, interface->mac, FRAME_MAC_BYTES);
-}
-
 void listen_tell_macs(struct keeper *keeper)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
+        const struct interface *interface = interfaces_of_vip(keeper, vip);
         struct ipc_message message = {.type = IPC_MAC, .vip = (uint16_t)vip};
 
-        own_mac(keeper, vip, message.mac);
+        if (interface->ifindex != 0 && interface->ethernet && (interface->mac[0] & 1) == 0)
+            memcpy(message.mac, interface->mac, FRAME_MAC_BYTES);
         if (keeper->conf.vips[vip].address_count == 0 ||
             memcmp(message.mac, keeper->listen.reported_macs[vip], sizeof(message.mac)) == 0)
             continue;

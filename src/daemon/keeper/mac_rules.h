@@ -3,22 +3,22 @@
  * mac_rules: the three nftables tables of a virtual MAC address [SPEC R89]. The keeper's own RARP
  * frames switch them on ("hold") and off ("release") as they leave the host.
  *
- * The link table lends the MAC address to the VIP's interfaces.
+ * The link table makes the VIP's interfaces accept and advertise the MAC address.
  *
  *   ingress  ether daddr MAC, iif @held:  pkttype set host, ether daddr set OWN
- *   egress   oif @held:  ARP and neighbour discovery name MAC for the VIP's addresses
+ *   egress   oif @held:  put MAC into ARP and neighbour discovery for the VIP
  *
- * The bridge table does the same before a bridge decides where a frame goes. A bridge floods frames
- * for a MAC address that it does not know, and br_netfilter takes the host's copy for invalid. A
- * forwarding entry would prevent that too, but it cannot expire. The ports and VLAN tags with which
- * "hold" leaves are exactly those of the VIP's network, so the table learns them from that frame.
+ * The bridge table rewrites incoming frames before a bridge forwards them. Otherwise the bridge
+ * would flood them, and br_netfilter would treat the host's copy as invalid. A static forwarding
+ * entry would also prevent that, but cannot expire. The table learns the ports and VLAN tags of the
+ * VIP's network from the outgoing "hold" frames.
  *
  *   prerouting  ether daddr MAC, iif . vlan @held:  pkttype set host, ether daddr set OWN
  *
- * Both go when the keeper ends, but the addresses of a killed keeper stay until they expire. The
- * guard table stays too, and keeps the kernel from naming the interface's own MAC address for them.
+ * Both tables disappear with the keeper, but a killed keeper's addresses remain until they expire.
+ * The guard table remains too, and stops the kernel from advertising the real MAC address for them.
  *
- *   egress   oif @held:  drop ARP and neighbour discovery that name another MAC address for the VIP
+ *   egress   oif @held:  drop ARP and neighbour discovery that map the VIP to another MAC address
  */
 #ifndef KEEPER_MAC_RULES_H
 #define KEEPER_MAC_RULES_H

@@ -314,8 +314,9 @@ static void add_sample(const struct keeper *keeper, struct gateway *gateway,
         proxy->samples[proxy->sample_count++] = *address;
 }
 
-/* Chooses one address of a peer, because some proxies reply only for hosts that exist. The others
- * are as far from the VIP as the network allows: a router's own addresses tend to be adjacent. */
+/* Samples one peer's address, because some proxies reply only for hosts that exist. The other
+ * samples are as far from the VIP as the network allows, since a router's own addresses tend to be
+ * adjacent. */
 static void choose_samples(const struct keeper *keeper, struct gateway *gateway,
                            const struct local_route *network, const struct conf_address *vip)
 {
@@ -367,7 +368,7 @@ static bool may_be_proxy(struct keeper *keeper, unsigned vip, const struct frame
     struct gateway_proxy *proxy = &gateway->proxy;
     const uint64_t now_ns = clock_now_ns();
 
-    /* Linux proxy ARP ignores probes, so samples can only judge a reply to a probe. */
+    /* Linux proxy ARP ignores probes, so the samples only help to classify a reply to a probe. */
     if (binding->is_by_proxy || !binding->may_answer_probe || !interface->neighbours.is_open ||
         interface->neighbours.fds[family] < 0)
         return true;

@@ -25,7 +25,7 @@ struct neighbours {
     bool is_open;
     int fds[KEEPER_FAMILIES]; /* collect all ARP and neighbour advertisements; never polled */
     uint64_t read_ns;         /* when the sockets were last drained */
-    uint64_t received_ns;     /* lower bound of the last arrival; 0: none */
+    uint64_t received_ns;     /* a frame arrived after this time; 0: none yet */
     uint64_t probed_ns;
     unsigned count;
     struct neighbour hosts[NEIGHBOURS_MAX]; /* newest first */

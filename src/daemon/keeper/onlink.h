@@ -11,8 +11,6 @@
 
 #include <poll.h>
 
-struct keeper;
-
 /* --- announce.c --- */
 
 /* Sends the next batch of announcements. */

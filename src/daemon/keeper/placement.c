@@ -67,17 +67,6 @@ static void visit_route(void *arg, struct nlmsghdr *message)
     }
 }
 
-static int find_networks(struct keeper *keeper, struct search *ret)
-{
-    int result = 0;
-
-    *ret = (struct search){.keeper = keeper};
-    for (unsigned i = 0; i < KEEPER_FAMILIES && result == 0; i++)
-        result = rtnetlink_dump_routes(&keeper->netlink, KEEPER_FAMILY(i), 0,
-                                       NETLINK_VISITOR(visit_route, ret));
-    return result;
-}
-
 /* Returns the value for `place` in struct address. */
 static uint8_t choose_place(struct keeper *keeper, unsigned vip, const struct local_route *route)
 {
@@ -129,7 +118,7 @@ static void place_vip(struct keeper *keeper, unsigned vip, const struct search *
 
 void placement_update(struct keeper *keeper)
 {
-    struct search search;
+    struct search search = {.keeper = keeper};
     bool any = false;
 
     keeper->placement.due_ns = 0;
@@ -137,9 +126,12 @@ void placement_update(struct keeper *keeper)
         any = any || may_spread(keeper, vip);
     if (!any)
         return;
-    if (find_networks(keeper, &search) < 0) {
-        update_later(keeper);
-        return;
+    for (unsigned i = 0; i < KEEPER_FAMILIES; i++) {
+        if (rtnetlink_dump_routes(&keeper->netlink, KEEPER_FAMILY(i), 0,
+                                  NETLINK_VISITOR(visit_route, &search)) < 0) {
+            update_later(keeper);
+            return;
+        }
     }
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (may_spread(keeper, vip))

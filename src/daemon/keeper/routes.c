@@ -322,8 +322,8 @@ void routes_add_network(struct keeper *keeper, unsigned vip)
 }
 
 /*
- * Metric routes: the metric tells a routing daemon which holder of a routed VIP is the newest [SPEC
- * E1]. FRR reads it from the address. BIRD cannot, so each address also gets a route.
+ * Metric routes: the metric tells a routing daemon which holder of a routed VIP is the newest
+ * [SPEC E1]. FRR reads it from the address. BIRD cannot, so each address also gets a route.
  *
  * The route's source is the address, which shows after a kill whether the address still exists. The
  * kernel removes an IPv4 route together with its source, but only in the main table. An IPv6 route

@@ -24,9 +24,9 @@ static void report_link(struct keeper *keeper, unsigned vip, const struct interf
     memcpy(message.interface, interface->name, sizeof(message.interface));
     if (state == IPC_LINK_PORT && if_indextoname(interface->port_of, message.port_of) == NULL)
         (void)snprintf(message.port_of, sizeof(message.port_of), "?");
-    if (memcmp(&message, &keeper->links.reported[vip], sizeof(message)) == 0)
+    if (memcmp(&message, &keeper->settle.links[vip], sizeof(message)) == 0)
         return;
-    keeper->links.reported[vip] = message;
+    keeper->settle.links[vip] = message;
     engine_link_send(keeper, &message);
 }
 
@@ -43,7 +43,7 @@ static void report_changed_links(struct keeper *keeper)
 
 void settle_report_links(struct keeper *keeper)
 {
-    memset(keeper->links.reported, 0, sizeof(keeper->links.reported));
+    memset(keeper->settle.links, 0, sizeof(keeper->settle.links));
     report_changed_links(keeper);
 }
 
@@ -243,16 +243,7 @@ bool settle_is_pending(const struct keeper *keeper)
 
 /* A notification carries the netlink port of the program that caused it. That is normally its PID;
  * libnl adds a counter in the high bits. */
-#define PID_BITS     0x3fffffU
-#define REMOVER_TEXT 48
-
-static const char *remover_text(uint32_t port, char text[static REMOVER_TEXT])
-{
-    text[0] = '\0';
-    if (port != 0 && port <= INT32_MAX)
-        (void)snprintf(text, REMOVER_TEXT, " (process %u)", (unsigned)(port & PID_BITS));
-    return text;
-}
+#define PID_BITS 0x3fffffU
 
 static void settle_loss(struct keeper *keeper, unsigned vip)
 {
@@ -260,15 +251,17 @@ static void settle_loss(struct keeper *keeper, unsigned vip)
     const struct ipc_message message = {
         .type = IPC_LOST, .vip = (uint16_t)vip, .address = loss.address, .reason = loss.reason};
     char text[CONF_ADDRESS_TEXT];
-    char remover[REMOVER_TEXT];
+    char remover[32] = "";
 
     keeper->updates.losses[vip].reason = 0;
     if (loss.reason == 0 || keeper->vips[vip].phase != VIP_HELD)
         return;
     (void)conf_address_text(&keeper->conf.addresses[loss.address], true, text);
+    if (loss.remover != 0 && loss.remover <= INT32_MAX)
+        (void)snprintf(remover, sizeof(remover), " (process %u)", loss.remover & PID_BITS);
     if (loss.reason == IPC_LOST_FOREIGN)
         log_warning("vip %s: another program removed %s%s", keeper->conf.vips[vip].name, text,
-                    remover_text(loss.remover, remover));
+                    remover);
     engine_link_send(keeper, &message);
 }
 

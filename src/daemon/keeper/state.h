@@ -38,7 +38,6 @@ struct keeper {
     struct parent_link parent;
     struct settle settle;
     struct placement placement;
-    struct link_reports links;
     struct deadline deadline;
     struct routes routes;
     struct services services;

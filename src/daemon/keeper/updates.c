@@ -327,7 +327,7 @@ static void note_vip_address(struct keeper *keeper, const struct lookup_entry *e
 
     if (address->ours && found->ifindex == interface->ifindex && keeper->updates.remover != 0 &&
         keeper->updates.remover == keeper->netlink.port)
-        return; /* settle.c removed it and added it again */
+        return; /* the keeper's own reordering; see settle.c */
     if (gone) {
         note_address_gone(keeper, entry, found->ifindex);
         copies_note_change(keeper, found->ifindex);

@@ -10,8 +10,6 @@
 #include "host/rtnetlink.h"
 #include "ipc/ipc.h"
 
-struct keeper;
-
 /* --- monitor.c --- */
 
 struct monitor {
@@ -111,8 +109,9 @@ void order_note_all(struct keeper *keeper);
 /* --- settle.c --- */
 
 struct settle {
-    bool owner_logged[CONF_VIPS_MAX];   /* another program's address was logged */
-    bool owner_reported[CONF_VIPS_MAX]; /* the engine was told of that address */
+    struct ipc_message links[CONF_VIPS_MAX]; /* the last IPC_LINK of each VIP */
+    bool owner_logged[CONF_VIPS_MAX];        /* another program's address was logged */
+    bool owner_reported[CONF_VIPS_MAX];      /* the engine was told of that address */
 };
 
 bool settle_is_pending(const struct keeper *keeper);
@@ -120,10 +119,6 @@ void settle_all(struct keeper *keeper);
 
 /* Logs when another program starts or stops owning an address of a VIP. */
 void settle_log_owners(struct keeper *keeper);
-
-struct link_reports {
-    struct ipc_message reported[CONF_VIPS_MAX]; /* the last IPC_LINK of each VIP */
-};
 
 /* Starts watching an interface after a start or reload, and warns if it is down. */
 void settle_begin_link(struct interface *interface);

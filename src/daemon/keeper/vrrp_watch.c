@@ -111,8 +111,7 @@ static void read_one(struct keeper *keeper, int fd, uint8_t family)
 
 void vrrp_watch_read(struct keeper *keeper)
 {
-    if (keeper->vrrp_watch.fds[0] >= 0)
-        read_one(keeper, keeper->vrrp_watch.fds[0], AF_INET);
-    if (keeper->vrrp_watch.fds[1] >= 0)
-        read_one(keeper, keeper->vrrp_watch.fds[1], AF_INET6);
+    for (unsigned i = 0; i < VRRP_WATCH_FAMILIES; i++)
+        if (keeper->vrrp_watch.fds[i] >= 0)
+            read_one(keeper, keeper->vrrp_watch.fds[i], KEEPER_FAMILY(i));
 }

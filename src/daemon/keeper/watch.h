@@ -40,8 +40,8 @@ struct pinger {
     uint64_t quiet_ns;       /* reading pauses until then */
 };
 
-/* Opens the sockets even without a routed VIP: a reload may add one, and the sandbox forbids it
- * then. */
+/* Opens the sockets even without a routed VIP, because a reload may add one after the sandbox has
+ * forbidden raw IP sockets. */
 void pinger_open(struct pinger *pinger);
 
 /* Handles IPC_PING. */

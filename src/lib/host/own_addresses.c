@@ -133,8 +133,8 @@ static bool add_on_named_links(struct choice *choice)
 
 /* --- fallback to other links --- */
 
-/* True if an address off the VIPs' links may be used. Otherwise the node waits for the link, since
- * another network would hide the cluster. */
+/* True if the node may use an address on a link without a VIP. Otherwise it waits for a VIP's link,
+ * because it would not find the cluster on another network. */
 static bool may_be_elsewhere(const struct choice *choice)
 {
     const struct conf *conf = choice->view->conf;

@@ -106,34 +106,26 @@ int packet_accept_mac(int fd, unsigned ifindex, const uint8_t *mac, bool accepts
     return setsockopt(fd, SOL_PACKET, option, &entry, sizeof(entry)) < 0 ? -errno : 0;
 }
 
+/* Rejects the packet unless the field at `offset` has that value. */
+#define REQUIRE(size, offset, value)                                                               \
+    BPF_STMT(BPF_LD | (size) | BPF_ABS, offset), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 1, 0), \
+        BPF_STMT(BPF_RET | BPF_K, 0)
+
 /* Filter prologues. Each rejects all frames but one type (ARP for IPv4 over Ethernet, or a
  * neighbour advertisement without extension headers), then loads the address word to compare. */
 static const struct sock_filter arp_code[] = {
-    BPF_STMT(BPF_LD | BPF_H | BPF_ABS, 12),
-    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETH_P_ARP, 0, 4),
-    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 14),
-    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, 0x00010800, 0, 2),
-    BPF_STMT(BPF_LD | BPF_H | BPF_ABS, 18),
-    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, 0x0604, 1, 0),
-    BPF_STMT(BPF_RET | BPF_K, 0),
+    REQUIRE(BPF_H, 12, ETH_P_ARP), REQUIRE(BPF_W, 14, 0x00010800), REQUIRE(BPF_H, 18, 0x0604),
     BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 28), /* sender's address */
 };
 static const struct sock_filter advertisement_code[] = {
-    BPF_STMT(BPF_LD | BPF_H | BPF_ABS, 12),
-    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETH_P_IPV6, 0, 4),
-    BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 20),
-    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, IPPROTO_ICMPV6, 0, 2),
-    BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 54),
-    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ND_NEIGHBOR_ADVERT, 1, 0),
-    BPF_STMT(BPF_RET | BPF_K, 0),
+    REQUIRE(BPF_H, 12, ETH_P_IPV6), REQUIRE(BPF_B, 20, IPPROTO_ICMPV6),
+    REQUIRE(BPF_B, 54, ND_NEIGHBOR_ADVERT),
     BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 74), /* last word of the target address */
 };
 /* Follows arp_code: accepts only broadcasts, and loads the target address instead of the
  * sender's. */
 static const struct sock_filter target_code[] = {
-    BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (uint32_t)(SKF_AD_OFF + SKF_AD_PKTTYPE)),
-    BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, PACKET_BROADCAST, 1, 0),
-    BPF_STMT(BPF_RET | BPF_K, 0),
+    REQUIRE(BPF_W, (uint32_t)(SKF_AD_OFF + SKF_AD_PKTTYPE), PACKET_BROADCAST),
     BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 38),
 };
 #define TARGET_CODE (sizeof(target_code) / sizeof(target_code[0]))
@@ -219,11 +211,6 @@ long packet_receive(int fd, unsigned ifindex, uint8_t *bytes, size_t size)
 #define BEACON_MAGIC 0x7664
 /* Holds only a few dozen beacons, so that those read after a flood are recent. */
 #define BEACON_BUFFER_BYTES 32768
-
-/* Rejects the packet unless the field at `offset` has that value. */
-#define REQUIRE(size, offset, value)                                                               \
-    BPF_STMT(BPF_LD | (size) | BPF_ABS, offset), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, value, 1, 0), \
-        BPF_STMT(BPF_RET | BPF_K, 0)
 
 static unsigned ip_header_bytes(uint8_t family)
 {

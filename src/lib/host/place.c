@@ -131,17 +131,14 @@ static int named_self(const struct conf *conf, const struct addresses *local)
 int place_find_self(const struct conf *conf)
 {
     struct addresses local = {0};
-    int self = PLACE_FAILED;
+    int self;
 
-    if (list_addresses(&local) == 0) {
-        if (conf->self_name[0] != '\0') {
-            self = named_self(conf, &local);
-        } else {
-            self = local_find_self(conf, local.items, local.count);
-            if (self == LOCAL_SELF_SEVERAL)
-                log_several(conf, &local);
-        }
-    }
+    if (list_addresses(&local) < 0)
+        return PLACE_FAILED;
+    self = conf->self_name[0] != '\0' ? named_self(conf, &local)
+                                      : local_find_self(conf, local.items, local.count);
+    if (self == LOCAL_SELF_SEVERAL)
+        log_several(conf, &local);
     free(local.items);
     return self;
 }
@@ -191,24 +188,22 @@ static void warn_of_edges(const struct conf *conf, const struct conf_vip *vip,
 
 int place_find_interfaces(const struct conf *conf, int self, struct place_interfaces *ret)
 {
-    struct place_interfaces found = {0};
-    struct host host;
-    int result = read_host(&host);
     const bool is_witness = conf_stays_witness(conf, (unsigned)self);
+    struct host host;
 
-    for (unsigned i = 0; result == 0 && i < conf->vip_count && !is_witness; i++) {
+    if (read_host(&host) < 0)
+        return -1;
+    *ret = (struct place_interfaces){0};
+    for (unsigned i = 0; i < conf->vip_count && !is_witness; i++) {
         const struct conf_vip *vip = &conf->vips[i];
 
         if (vip->interface[0] != '\0')
-            find_by_name(vip, found.names[i]);
+            find_by_name(vip, ret->names[i]);
         else
-            find_by_route(conf, vip, &host, found.names[i]);
+            find_by_route(conf, vip, &host, ret->names[i]);
         warn_of_edges(conf, vip, &host);
     }
     host_deinit(&host);
-    if (result < 0)
-        return -1;
-    *ret = found;
     return 0;
 }
 
@@ -229,7 +224,7 @@ static void add_self(struct conf *conf)
     char text[CONF_ADDRESS_TEXT];
 
     for (unsigned node = 0; node < conf->node_count; node++) {
-        /* keepalived may still hold a VIP here. */
+        /* Skip a VIP as the source address; keepalived may still hold one here. */
         if (!source_find(&conf->nodes[node].addresses[0], &source) ||
             conf_has_vip_address(conf, &source))
             continue;

@@ -29,7 +29,7 @@ const struct lookup_entry *lookup_find(const struct lookup *lookup,
 const struct lookup_entry *lookup_next(const struct lookup *lookup,
                                        const struct lookup_entry *entry);
 
-/* Returns the index of a VIP's address in `conf`, which needs no table, or -1. */
+/* Returns the index of the VIP's address in conf->addresses, or -1. Works on any configuration. */
 int lookup_in_vip(const struct conf *conf, unsigned vip, const struct conf_address *address);
 
 #endif

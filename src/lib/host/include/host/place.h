@@ -9,6 +9,8 @@
 #include "conf/conf.h"
 #include "host/local.h"
 
+#define PLACE_FAILED (-3) /* extends LOCAL_SELF_* */
+
 struct place_interfaces {
     char names[CONF_VIPS_MAX][16];
 };
@@ -18,7 +20,6 @@ struct place_interfaces {
  * LOCAL_SELF_NONE, which the caller logs with place_log_none(); or another negative number after
  * logging the reason.
  */
-#define PLACE_FAILED (-3) /* extends LOCAL_SELF_* */
 int place_find_self(const struct conf *conf);
 void place_log_none(const struct conf *conf);
 /* True if this host has a VIP's address, which an open cluster never uses as a node address. */

@@ -64,7 +64,7 @@ int rtnetlink_get_neighbour(struct netlink *netlink, const struct conf_address *
 /* True if the interface forwards IPv6 packets. */
 bool rtnetlink_forwards_ipv6(struct netlink *netlink, unsigned ifindex);
 
-/* True if the kernel accepts packets for the address that arrive on this interface. */
+/* True if the kernel accepts packets to `address` that arrive on this interface. */
 bool rtnetlink_is_local(struct netlink *netlink, const struct conf_address *address,
                         unsigned ifindex);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* vrrp: parses VRRP and CARP advertisements, which may come from any host on the link. Pure. */
+/* vrrp: parses VRRP and CARP advertisements, which may come from any host on the link. */
 #ifndef HOST_VRRP_H
 #define HOST_VRRP_H
 

@@ -83,7 +83,7 @@ static void on_events(void *arg, struct pack *pack)
 }
 
 /* What follows the word is one name, as long as the line allows. */
-static const char *on_drain(void *arg, const struct drain_order *order, int64_t uid)
+static const char *on_drain(void *arg, const struct drain_request *order, int64_t uid)
 {
     const struct lab *lab = arg;
     const char *name = order->vip;
@@ -149,7 +149,7 @@ static uint64_t on_reload(void *arg)
 
 static const char *on_forget(void *arg, const char *name)
 {
-    return on_drain(arg, &(struct drain_order){.vip = name}, -1);
+    return on_drain(arg, &(struct drain_request){.vip = name}, -1);
 }
 
 static void on_keys(void *arg, const char *which, struct pack *pack)
@@ -181,7 +181,7 @@ static void open_server(struct lab *lab)
     MUST(control_open(&lab->control, &lab->loop, fd, &source) == 0);
     lab->events.length = 0;
     lab->events.earlier = 0;
-    lab->events.told = 0;
+    lab->events.sent = 0;
     for (unsigned i = 0; i < CLIENTS; i++)
         client_reset(&lab->clients[i]);
 }

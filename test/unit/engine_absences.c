@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* When a node counts as lost, and as back. */
-#include "engine/news.h"
+#include "engine/hook_event.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -35,9 +35,9 @@ struct holder {
 };
 
 /* Returns a node whose hook has just been called for `holding`. */
-static struct holder new_holder(uint8_t heard, uint8_t unheard)
+static struct holder new_holder(uint8_t live, uint8_t silent)
 {
-    struct holder ret = {.cluster = {1, heard, unheard}, .now = {HOUR_S * NS_PER_S}};
+    struct holder ret = {.cluster = {1, live, silent}, .now = {HOUR_S * NS_PER_S}};
 
     assignment_begin(&ret.assignment, web, ret.now);
     return ret;
@@ -75,9 +75,9 @@ static unsigned pause_after(struct holder *holder, const struct ipc_hook_result 
 }
 
 /* Returns a holder long after its move, with a routine call outstanding. */
-static struct holder settled_holder(uint8_t heard, uint8_t unheard)
+static struct holder settled_holder(uint8_t live, uint8_t silent)
 {
-    struct holder ret = new_holder(heard, unheard);
+    struct holder ret = new_holder(live, silent);
 
     for (unsigned i = 0; i < 20; i++)
         (void)pause_after(&ret, &moved);

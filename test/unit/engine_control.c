@@ -51,7 +51,7 @@ static void on_events(void *arg, struct pack *pack)
     pack_text(pack, "old");
 }
 
-static const char *on_drain(void *arg, const struct drain_order *order, int64_t uid)
+static const char *on_drain(void *arg, const struct drain_request *order, int64_t uid)
 {
     struct server *server = arg;
 
@@ -473,7 +473,7 @@ static void test_who_asks_nothing_or_does_not_read_gives_way(void **state)
         connect_all(&server, fds, CONTROL_PLACES_MAX, requests[i]);
         server.status_bytes = 3;
         assert_refused(&server, connect_client(&server), "try again in a second");
-        (void)usleep(CONTROL_HURRY_MS * 1000);
+        (void)usleep(CONTROL_EVICT_MS * 1000);
         assert_answered(&server);
         close_all(fds, CONTROL_PLACES_MAX);
         close_server(&server);
@@ -540,7 +540,7 @@ static void test_an_ending_server_gives_up_on_a_silent_client(void **state)
     turn(&server, 10);
     const uint64_t began_ms = uv_now(&server.loop);
     control_finish(&server.control);
-    assert_in_range(uv_now(&server.loop) - began_ms, CONTROL_FINISH_MS, CONTROL_PATIENCE_MS - 1000);
+    assert_in_range(uv_now(&server.loop) - began_ms, CONTROL_FINISH_MS, CONTROL_TIMEOUT_MS - 1000);
     assert_int_equal(recv(silent, &(char){0}, 1, 0), 0);
     (void)close(silent);
     close_server(&server);

@@ -347,8 +347,8 @@ static void test_the_daemon_has_events_of_its_own(void **state)
 
     (void)state;
     pack_init(&pack);
-    events_pack_words(
-        &(struct events_words){
+    events_pack_fields(
+        &(struct events_fields){
             .kind = "daemon", .node = "swarm-1", .to = "started", .reason = "it runs"},
         7, &pack);
     msgpack_unpacked_init(&unpacked);

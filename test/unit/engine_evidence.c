@@ -77,25 +77,25 @@ static void test_a_holder_that_ran_all_the_time_is_told_from_one_that_was_gone(v
     static const struct change stalled = {
         .type = CHANGE_VIP, .vip = 2, .from = VIP_HOLDING, .reason = REASON_STALLED};
     static struct evidence evidence;
-    const struct fall *fall = &evidence.falls[2];
+    const struct dropout *dropout = &evidence.dropouts[2];
 
     (void)state;
     evidence_change(&evidence, &lost, at(10)); /* it has handed it over */
     hear(&evidence, MEMBER_ALIVE, REASON_HEARD);
-    assert_int_equal(fall->episode.count, 0);
+    assert_int_equal(dropout->episode.count, 0);
     hear(&evidence, MEMBER_DEAD, REASON_NO_ANSWER);
     evidence_change(&evidence, &lost, at(10));
     hear(&evidence, MEMBER_ALIVE, REASON_RESTARTED);
-    assert_int_equal(fall->episode.count, 0);
+    assert_int_equal(dropout->episode.count, 0);
     hear(&evidence, MEMBER_DEAD, REASON_NO_ANSWER);
     evidence_change(&evidence, &lost, at(10));
-    assert_int_equal(fall->episode.count, 0);
+    assert_int_equal(dropout->episode.count, 0);
     hear(&evidence, MEMBER_ALIVE, REASON_HEARD);
-    assert_int_equal(fall->episode.count, 1);
-    assert_int_equal(fall->node, 3);
+    assert_int_equal(dropout->episode.count, 1);
+    assert_int_equal(dropout->node, 3);
     evidence_change(&evidence, &stalled, at(11));
-    assert_int_equal(fall->episode.count, 1);
-    assert_int_equal(fall->node, NODE_NONE);
+    assert_int_equal(dropout->episode.count, 1);
+    assert_int_equal(dropout->node, NODE_NONE);
 }
 
 static void move(struct evidence *evidence, uint8_t to, uint64_t seconds)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Which changes the hook is told of, and as what. */
-#include "engine/news.h"
+#include "engine/hook_event.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -51,7 +51,7 @@ static void test_each_change_is_the_event_that_is_documented(void **state)
 
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        struct ipc_news *news = news_of_change(&cases[i].change, &conf, 1, "because");
+        struct ipc_news *news = hook_event_of_change(&cases[i].change, &conf, 1, "because");
         bool is_check = cases[i].change.type == CHANGE_CHECK;
 
         assert_int_equal(news != NULL, cases[i].event != NULL);
@@ -74,7 +74,7 @@ static void test_names_and_addresses_are_those_of_the_moment(void **state)
 {
     const struct change change = {
         .type = CHANGE_VIP, .vip = 1, .from = VIP_CLAIMING, .to = VIP_HOLDING};
-    struct ipc_news *news = news_of_change(&change, &conf, NODE_NONE, "a \x01 b");
+    struct ipc_news *news = hook_event_of_change(&change, &conf, NODE_NONE, "a \x01 b");
 
     (void)state;
     assert_non_null(news);
@@ -89,7 +89,7 @@ static void test_names_and_addresses_are_those_of_the_moment(void **state)
 static bool is_valid_but_for(void (*spoil)(struct ipc_news *news), size_t more)
 {
     const struct change change = {.type = CHANGE_VIP, .from = VIP_CLAIMING, .to = VIP_HOLDING};
-    struct ipc_news *news = news_of_change(&change, &conf, NODE_NONE, "because");
+    struct ipc_news *news = hook_event_of_change(&change, &conf, NODE_NONE, "because");
     bool valid;
 
     assert_non_null(news);

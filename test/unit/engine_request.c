@@ -77,7 +77,7 @@ static void test_a_nul_is_no_end_of_a_line(void **state)
 static void test_a_drain_keeps_connections_for_its_time_or_for_30_s(void **state)
 {
     static const char *const malformed[] = {"", "web", "-1", "5s", "5 ", " 5", "1000000000000"};
-    struct drain_order order;
+    struct drain_request order;
 
     (void)state;
     assert_true(request_read_drain(REQUEST_DRAIN, "5 web", &order));

@@ -108,7 +108,7 @@ static void test_a_datagram_reaches_the_peer_it_is_for(void **state)
     open_node(&one, 0);
     open_node(&two, 1);
     make(&datagram, 7, DATAGRAM_MAX);
-    assert_int_equal(udp_send(&one.udp, 1, &datagram), UDP_TAKEN);
+    assert_int_equal(udp_send(&one.udp, 1, &datagram), UDP_SENT);
     udp_read_all(&two.udp, 100);
     assert_int_equal(two.datagrams, 1);
     assert_int_equal(two.first, 7);
@@ -130,7 +130,7 @@ static void test_the_loop_reads_what_has_come(void **state)
     open_node(&two, 1);
     make(&datagram, 9, 100);
     for (int i = 0; i < 40; i++) {
-        assert_int_equal(udp_send(&one.udp, 1, &datagram), UDP_TAKEN);
+        assert_int_equal(udp_send(&one.udp, 1, &datagram), UDP_SENT);
     }
     for (int n = 0; n < TURNS_MAX && two.datagrams < 40; n++) {
         (void)uv_run(&two.loop, UV_RUN_NOWAIT);
@@ -151,7 +151,7 @@ static void test_a_drain_is_bounded(void **state)
     open_node(&two, 1);
     make(&datagram, 9, 100);
     for (int i = 0; i < 5 * UDP_BATCH; i++) {
-        assert_int_equal(udp_send(&one.udp, 1, &datagram), UDP_TAKEN);
+        assert_int_equal(udp_send(&one.udp, 1, &datagram), UDP_SENT);
     }
     udp_read_all(&two.udp, 2 * UDP_BATCH);
     assert_int_equal(two.datagrams, 2 * UDP_BATCH);
@@ -191,8 +191,8 @@ static void test_a_closed_port_names_the_peer_and_costs_no_datagram(void **state
     open_node(&two, 1);
     make(&datagram, 7, 100);
     /* Nobody listens at node 2: the kernel tells the next send, which is for node 1. */
-    assert_int_equal(udp_send(&one.udp, 2, &datagram), UDP_TAKEN);
-    assert_int_equal(udp_send(&one.udp, 1, &datagram), UDP_TAKEN);
+    assert_int_equal(udp_send(&one.udp, 2, &datagram), UDP_SENT);
+    assert_int_equal(udp_send(&one.udp, 1, &datagram), UDP_SENT);
     udp_read_all(&two.udp, 100);
     assert_int_equal(two.datagrams, 1);
     assert_int_equal(one.udp.counters.send_errors, 0);
@@ -214,8 +214,8 @@ static void test_an_error_that_waits_hides_no_datagram(void **state)
     open_node(&one, 0);
     open_node(&two, 1);
     make(&datagram, 7, 100);
-    assert_int_equal(udp_send(&two.udp, 0, &datagram), UDP_TAKEN);
-    assert_int_equal(udp_send(&one.udp, 2, &datagram), UDP_TAKEN);
+    assert_int_equal(udp_send(&two.udp, 0, &datagram), UDP_SENT);
+    assert_int_equal(udp_send(&one.udp, 2, &datagram), UDP_SENT);
     udp_read_all(&one.udp, 100);
     assert_int_equal(one.datagrams, 1);
     assert_int_equal(one.unreachable, 1);
@@ -234,7 +234,7 @@ static void test_the_loop_goes_on_after_a_closed_port(void **state)
     (void)state;
     open_node(&one, 0);
     make(&datagram, 7, 100);
-    assert_int_equal(udp_send(&one.udp, 2, &datagram), UDP_TAKEN);
+    assert_int_equal(udp_send(&one.udp, 2, &datagram), UDP_SENT);
     while (one.unreachable == 0 && turns++ < TURNS_MAX) {
         (void)uv_run(&one.loop, UV_RUN_NOWAIT);
     }
@@ -242,7 +242,7 @@ static void test_the_loop_goes_on_after_a_closed_port(void **state)
     assert_int_equal(one.peer, 2);
     assert_true(uv_is_active((const uv_handle_t *)&one.udp.sockets[0].poll));
     open_node(&two, 1);
-    assert_int_equal(udp_send(&two.udp, 0, &datagram), UDP_TAKEN);
+    assert_int_equal(udp_send(&two.udp, 0, &datagram), UDP_SENT);
     while (one.datagrams == 0 && turns++ < TURNS_MAX) {
         (void)uv_run(&one.loop, UV_RUN_NOWAIT);
     }
@@ -277,7 +277,7 @@ static void test_every_path_carries_every_datagram(void **state)
     assert_int_equal(udp_bind(&one.udp), 2);
     assert_int_equal(udp_bind(&two.udp), 2);
     make(&datagram, 7, 100);
-    assert_int_equal(udp_send(&one.udp, 1, &datagram), UDP_TAKEN);
+    assert_int_equal(udp_send(&one.udp, 1, &datagram), UDP_SENT);
     udp_read_all(&two.udp, 100);
     assert_int_equal(two.datagrams, 2);
     assert_int_equal(one.udp.counters.sent, 2);

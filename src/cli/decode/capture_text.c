@@ -127,7 +127,7 @@ static int capture_character(struct capture *capture)
 }
 
 /* Extracts the datagram from the collected bytes, which may include packet headers. */
-static bool give(struct capture *capture, struct captured *ret)
+static bool extract_datagram(struct capture *capture, struct captured *ret)
 {
     const size_t length = capture->filled;
 
@@ -151,7 +151,7 @@ int capture_dump_next(struct capture *capture, struct captured *ret)
         struct row row;
         const bool is_row = read_row(capture->text, &row);
         /* The current line is left for the next call. */
-        if ((!is_row || row.offset == 0) && capture->filled > 0 && give(capture, ret))
+        if ((!is_row || row.offset == 0) && capture->filled > 0 && extract_datagram(capture, ret))
             return 1;
         if (is_row && row.offset != capture->filled)
             return refuse(capture, capture->line, "the dump has missing rows before this line");
@@ -165,7 +165,7 @@ int capture_dump_next(struct capture *capture, struct captured *ret)
     }
     if (ferror(capture->file) != 0)
         return refuse(capture, capture->line, strerror(errno));
-    return capture->filled > 0 && give(capture, ret) ? 1 : 0;
+    return capture->filled > 0 && extract_datagram(capture, ret) ? 1 : 0;
 }
 
 /* Plain hex digits. Blanks, colons and dashes may separate bytes, and '#' starts a comment. A
@@ -231,14 +231,14 @@ static int take_digit(struct capture *capture, struct place *place, int characte
     return 0;
 }
 
-static int give_hex(struct capture *capture, size_t length, struct captured *ret)
+static int return_hex(struct capture *capture, size_t length, struct captured *ret)
 {
     *ret = (struct captured){.bytes = capture->packet, .length = length};
     capture->given = length;
     return 1;
 }
 
-static bool begins_anew(const struct capture *capture, const struct place *place)
+static bool starts_datagram(const struct capture *capture, const struct place *place)
 {
     return place->first > 0 && capture->filled == place->first + sizeof(beginning) &&
            (memcmp(capture->packet + place->first, beginning, sizeof(beginning)) == 0 ||
@@ -263,13 +263,13 @@ int capture_hex_next(struct capture *capture, struct captured *ret)
         if (result < 0)
             return -1;
         if (ended)
-            return give_hex(capture, capture->filled, ret);
-        if (begins_anew(capture, &place))
-            return give_hex(capture, place.first, ret);
+            return return_hex(capture, capture->filled, ret);
+        if (starts_datagram(capture, &place))
+            return return_hex(capture, place.first, ret);
     }
     if (ferror(capture->file) != 0)
         return refuse(capture, capture->line, strerror(errno));
     if (place.has_half)
         return refuse(capture, capture->line, "odd number of hex digits");
-    return capture->filled > 0 ? give_hex(capture, capture->filled, ret) : 0;
+    return capture->filled > 0 ? return_hex(capture, capture->filled, ret) : 0;
 }

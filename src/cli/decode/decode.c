@@ -223,8 +223,8 @@ static bool make_keyring(struct decoder *decoder, int self)
 }
 
 /* Verifies the MAC. Prints the reason if it is wrong or cannot be checked. */
-static bool is_proved(struct decoder *decoder, const struct captured *captured,
-                      const struct inspect_header *header)
+static bool verify_mac(struct decoder *decoder, const struct captured *captured,
+                       const struct inspect_header *header)
 {
     const struct decode_text *text = &decoder->text;
     const struct conf *conf = &decoder->conf;
@@ -285,7 +285,7 @@ static void decode_one(struct decoder *decoder, const struct captured *captured)
         decoder->self = NO_SELF; /* the beacon may have added nodes to the keyring */
         return;
     }
-    if (!show_header(decoder, captured, &header) || !is_proved(decoder, captured, &header))
+    if (!show_header(decoder, captured, &header) || !verify_mac(decoder, captured, &header))
         return;
     decode_text_line(&decoder->text, "MAC", "good");
     if (header.is_parcel) {

@@ -122,8 +122,8 @@ static uint64_t double_pause(uint8_t *count, uint64_t last_ns)
  * cannot stop calling altogether, because it would not notice the winner's death. */
 static bool yields(const struct assignment *assignment, const struct assignment_cluster *cluster)
 {
-    return cluster->heard < cluster->unheard ||
-           (cluster->heard == cluster->unheard && !assignment->is_incumbent);
+    return cluster->live < cluster->silent ||
+           (cluster->live == cluster->silent && !assignment->is_incumbent);
 }
 
 /* Records a successful call, and returns when the next one is due. */
@@ -270,13 +270,13 @@ const char *assignment_lookup_error(const struct assignment *assignment)
 
 const char *assignment_status(const struct assignment *assignment, const struct vip_view *view)
 {
-    const enum assigned said = view->state == VIP_HOLDING ? assignment->state : view->assigned;
-    const bool is_needed = assignment->hook_moves || said == ASSIGNED_NO ||
-                           (assignment->subject.is_cloud && said != ASSIGNED_UNKNOWN);
+    const enum assigned state = view->state == VIP_HOLDING ? assignment->state : view->assigned;
+    const bool is_needed = assignment->hook_moves || state == ASSIGNED_NO ||
+                           (assignment->subject.is_cloud && state != ASSIGNED_UNKNOWN);
 
     if (view->holder == NODE_NONE || !is_needed) {
         return NULL;
     }
     /* Earlier releases report no assignment, but a ping that reaches the holder proves the move. */
-    return assigned_name(said == ASSIGNED_UNKNOWN && view->verified != 0 ? ASSIGNED_YES : said);
+    return assigned_name(state == ASSIGNED_UNKNOWN && view->verified != 0 ? ASSIGNED_YES : state);
 }

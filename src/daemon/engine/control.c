@@ -56,11 +56,11 @@ enum request request_parse(const char *bytes, size_t length, char *ret_name)
     return REQUEST_UNKNOWN;
 }
 
-bool request_read_drain(enum request request, const char *name, struct drain_order *ret)
+bool request_read_drain(enum request request, const char *name, struct drain_request *ret)
 {
     const size_t digits = strspn(name, "0123456789");
 
-    *ret = (struct drain_order){
+    *ret = (struct drain_request){
         .drained = request != REQUEST_UNDRAIN, .vip = name, .keep_ms = DRAIN_KEEP_MS};
     if (request != REQUEST_DRAIN_FOR) {
         return true;
@@ -76,7 +76,7 @@ bool request_read_drain(enum request request, const char *name, struct drain_ord
 #define BACKLOG 16
 
 enum client_state {
-    CLIENT_ASKING,    /* the request is not complete yet */
+    CLIENT_READING,   /* the request is not complete yet */
     CLIENT_ANSWERED,  /* closed as soon as the reply is written */
     CLIENT_FOLLOWING, /* receives events until it disconnects */
 };
@@ -84,7 +84,7 @@ enum client_state {
 /* A connection. Frees itself when both of its handles are closed. */
 struct control_client {
     uv_pipe_t pipe;
-    uv_timer_t patience;
+    uv_timer_t timeout;
     struct control *control;
     enum client_state state;
     uint64_t since_ms; /* when the client connected, in loop time */
@@ -119,11 +119,11 @@ static void close_client(struct control_client *client)
     }
     if (!uv_is_closing((uv_handle_t *)&client->pipe)) {
         uv_close((uv_handle_t *)&client->pipe, on_handle_closed);
-        uv_close((uv_handle_t *)&client->patience, on_handle_closed);
+        uv_close((uv_handle_t *)&client->timeout, on_handle_closed);
     }
 }
 
-static void on_impatient(uv_timer_t *timer)
+static void on_timeout(uv_timer_t *timer)
 {
     close_client(timer->data);
 }
@@ -182,7 +182,7 @@ static int64_t find_user(const struct control_client *client)
     return user.uid;
 }
 
-static void answer_order(const char *refusal, struct pack *pack)
+static void pack_result(const char *refusal, struct pack *pack)
 {
     if (refusal != NULL) {
         pack_error(pack, refusal);
@@ -206,11 +206,11 @@ static bool is_idle(const struct control_client *client)
     if (is_follower(client)) {
         return uv_stream_get_write_queue_size((const uv_stream_t *)&client->pipe) > 0;
     }
-    return age_ms >= CONTROL_HURRY_MS;
+    return age_ms >= CONTROL_EVICT_MS;
 }
 
 /* Returns true if a slot of the given kind is free, evicting an idle client if necessary. */
-static bool make_place(struct control *control, bool follows)
+static bool make_room(struct control *control, bool follows)
 {
     struct control_client *idle = NULL;
     unsigned count = 0;
@@ -237,13 +237,13 @@ static void follow(struct control_client *client, struct pack *pack)
 {
     const struct control_source *source = &client->control->source;
 
-    if (!make_place(client->control, true)) {
+    if (!make_room(client->control, true)) {
         pack_error(pack, "too many clients are following events: stop one ('pgrep -af vipgossip' "
                          "lists them), or run 'vipgossip events' without --follow");
         return;
     }
     client->state = CLIENT_FOLLOWING;
-    (void)uv_timer_stop(&client->patience);
+    (void)uv_timer_stop(&client->timeout);
     source->events(source->arg, pack);
 }
 
@@ -251,10 +251,10 @@ static void answer_drain(struct control_client *client, enum request request, co
                          struct pack *pack)
 {
     const struct control_source *source = &client->control->source;
-    struct drain_order order;
+    struct drain_request order;
 
     if (request_read_drain(request, name, &order)) {
-        answer_order(source->drain(source->arg, &order, find_user(client)), pack);
+        pack_result(source->drain(source->arg, &order, find_user(client)), pack);
     } else {
         pack_error(pack, "expected " CONTROL_DRAIN_FOR " MILLISECONDS [VIP]");
     }
@@ -281,7 +281,7 @@ static void pack_answer(struct control_client *client, enum request request, con
         answer_drain(client, request, name, pack);
         break;
     case REQUEST_FORGET:
-        answer_order(source->forget(source->arg, name), pack);
+        pack_result(source->forget(source->arg, name), pack);
         break;
     case REQUEST_KEYS:
         source->keys(source->arg, name, pack);
@@ -331,7 +331,7 @@ static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)
     struct control_client *client = handle->data;
 
     (void)suggested;
-    if (client->state == CLIENT_ASKING) {
+    if (client->state == CLIENT_READING) {
         *ret = uv_buf_init(client->request + client->length,
                            (unsigned)(sizeof client->request - client->length));
     } else {
@@ -354,7 +354,7 @@ static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
         }
         return;
     }
-    if (client->state != CLIENT_ASKING) {
+    if (client->state != CLIENT_READING) {
         return;
     }
     client->length += (size_t)length;
@@ -376,14 +376,14 @@ static struct control_client *new_client(struct control *control)
     client->handles = 2;
     /* These calls cannot fail: they only initialize the handles. */
     (void)uv_pipe_init(control->listener.loop, &client->pipe, 0);
-    (void)uv_timer_init(control->listener.loop, &client->patience);
+    (void)uv_timer_init(control->listener.loop, &client->timeout);
     client->pipe.data = client;
-    client->patience.data = client;
+    client->timeout.data = client;
     return client;
 }
 
-/* Puts the client in a free slot, which make_place() must have ensured. */
-static void seat(struct control *control, struct control_client *client)
+/* Puts the client in a free slot, which make_room() must have ensured. */
+static void add_client(struct control *control, struct control_client *client)
 {
     unsigned i = 0;
 
@@ -420,12 +420,12 @@ static void on_connection(uv_stream_t *listener, int status)
         close_client(client);
         return;
     }
-    (void)uv_timer_start(&client->patience, on_impatient, CONTROL_PATIENCE_MS, 0);
-    if (!make_place(control, false)) {
+    (void)uv_timer_start(&client->timeout, on_timeout, CONTROL_TIMEOUT_MS, 0);
+    if (!make_room(control, false)) {
         refuse(client);
         return;
     }
-    seat(control, client);
+    add_client(control, client);
     if (uv_read_start((uv_stream_t *)&client->pipe, on_allocate, on_read) != 0) {
         close_client(client);
     }
@@ -478,7 +478,7 @@ void control_retire(struct control *control)
     }
 }
 
-static bool owes_answer(const struct control *control)
+static bool has_pending_reply(const struct control *control)
 {
     for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++) {
         if (control->clients[i] != NULL && !is_follower(control->clients[i])) {
@@ -497,11 +497,10 @@ void control_finish(struct control *control)
     uv_update_time(loop);
     for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++) {
         if (control->clients[i] != NULL) {
-            (void)uv_timer_start(&control->clients[i]->patience, on_impatient, CONTROL_FINISH_MS,
-                                 0);
+            (void)uv_timer_start(&control->clients[i]->timeout, on_timeout, CONTROL_FINISH_MS, 0);
         }
     }
-    while (owes_answer(control)) {
+    while (has_pending_reply(control)) {
         (void)uv_run(loop, UV_RUN_ONCE);
     }
 }

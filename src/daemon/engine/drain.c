@@ -11,7 +11,7 @@
 #include "engine/mapping.h"
 #include "log/log.h"
 
-static void tell_core(struct engine *engine, uint64_t ordered, uint64_t keep_ms)
+static void feed_core(struct engine *engine, uint64_t ordered, uint64_t keep_ms)
 {
     struct event event = {.type = EVENT_DRAIN,
                           .drain = {.all = engine->drain.node,
@@ -33,11 +33,11 @@ void drain_begin(struct engine *engine, const struct ipc_setup *setup)
 void drain_start(struct engine *engine)
 {
     if (engine->drain.node || engine->drain.vips != 0) {
-        tell_core(engine, 0, 0);
+        feed_core(engine, 0, 0);
     }
 }
 
-static void tell(struct engine *engine, bool drained, const char *vip, int64_t uid)
+static void announce(struct engine *engine, bool drained, const char *vip, int64_t uid)
 {
     char user[48] = "an operator";
 
@@ -55,11 +55,11 @@ static void tell(struct engine *engine, bool drained, const char *vip, int64_t u
  * name. */
 static const char *refuse(const struct engine *engine, bool drained, const char *name, int vip)
 {
-    if (engine->nameless && engine->retry.ns != 0) {
+    if (engine->status_only && engine->retry.ns != 0) {
         return "nothing to drain: this node is inactive because another host uses its name; see "
                "'vipgossip status'";
     }
-    if (engine->nameless) {
+    if (engine->status_only) {
         return "nothing to drain: this host has no node address yet; see 'vipgossip status'";
     }
     if (name[0] != '\0' && vip < 0) {
@@ -83,11 +83,11 @@ static void set(struct engine *engine, bool drained, int vip)
     }
 }
 
-const char *drain_set(void *arg, const struct drain_order *order, int64_t uid)
+const char *drain_set(void *arg, const struct drain_request *request, int64_t uid)
 {
     struct engine *engine = arg;
-    const bool drained = order->drained;
-    const char *name = order->vip;
+    const bool drained = request->drained;
+    const char *name = request->vip;
     int vip = name[0] != '\0' ? mapping_vip_index(&engine->conf, name) : -1;
     const char *refusal = refuse(engine, drained, name, vip);
 
@@ -99,12 +99,12 @@ const char *drain_set(void *arg, const struct drain_order *order, int64_t uid)
         engine->drain.by = uid;
     }
     set(engine, drained, vip);
-    tell(engine, drained, vip >= 0 ? name : NULL, uid);
+    announce(engine, drained, vip >= 0 ? name : NULL, uid);
     state_link_store_drained(&engine->state, &engine->conf, engine->drain.node, engine->drain.vips);
     if (engine->running) {
         const uint64_t named = vip < 0 ? UINT64_MAX : UINT64_C(1) << vip;
 
-        tell_core(engine, drained ? named : 0, order->keep_ms);
+        feed_core(engine, drained ? named : 0, request->keep_ms);
     }
     return NULL;
 }

@@ -155,7 +155,7 @@ void driver_on_result(void *arg, const struct ipc_result *result)
     }
 }
 
-_Static_assert(IPC_EXCEPTIONS_MAX == SWARM_EXCEPTIONS_MAX, "what comes has room");
+_Static_assert(IPC_EXCEPTIONS_MAX == SWARM_EXCEPTIONS_MAX, "all reported exceptions fit");
 
 static void feed_swarm(struct engine *engine)
 {

@@ -28,7 +28,7 @@
  *   facts_nodes       the nodes in that reply
  *   events            the history for `vipgossip events`
  *   evidence          history that lets status explain silence, flapping and missing standbys
- *   news              events for the hook
+ *   hook_event        events for the hook
  *   assignment        whether the hook has moved a cloud VIP, and when to call it again
  *   text              describes changes and their causes
  *   mapping           converts the configuration for the core and for discovery
@@ -92,10 +92,10 @@ static int take_setup(struct engine *engine, const struct ipc_setup *setup, int 
     lock_keys(engine);
     engine->members.forgotten = setup->forgotten;
     engine->deployment = setup->deployment;
-    engine->nameless = setup->waits != 0;
+    engine->status_only = setup->waits != 0;
     engine->has_vip = setup->has_vip != 0;
     engine->retry.ns = setup->retry_ns;
-    if (engine->nameless) {
+    if (engine->status_only) {
         return 0; /* no keys are needed */
     }
     error = parent_link_await_keyring(&engine->parent, parent_fd);
@@ -153,7 +153,7 @@ static void on_status(void *arg, struct pack *pack)
         .beacons_dropped = engine->members.dropped,
         .checker_lost = engine->checker.gone,
         .mute = engine->mute,
-        .nameless = engine->nameless,
+        .status_only = engine->status_only,
         .has_vip = engine->has_vip,
         .retry = engine->retry,
         .running = engine->running,
@@ -244,7 +244,7 @@ static int open_sources(struct engine *engine, const struct engine_descriptors *
 
 static void bind_addresses(struct engine *engine)
 {
-    if (!engine->nameless && udp_bind(&engine->udp) > 0 && !engine->running) {
+    if (!engine->status_only && udp_bind(&engine->udp) > 0 && !engine->running) {
         driver_start(engine);
     }
 }
@@ -254,7 +254,7 @@ static void bind_addresses(struct engine *engine)
 static void hint_at_keys(struct engine *engine)
 {
     struct node_view view;
-    bool unheard = false;
+    bool any_silent = false;
 
     for (uint8_t n = 0; n < engine->conf.node_count; n++) {
         if (n == engine->core_config.self || (conf_nodes(&engine->conf) >> n & 1) == 0) {
@@ -264,7 +264,7 @@ static void hint_at_keys(struct engine *engine)
         if (view.state != MEMBER_UNKNOWN) {
             continue;
         }
-        unheard = true;
+        any_silent = true;
         if (engine->wire.peers[n].mac_failures > 0 && (engine->mac_hinted >> n & 1) == 0) {
             engine->mac_hinted |= UINT64_C(1) << n;
             log_warning("packets from %s fail authentication; check that it has the same cluster "
@@ -272,7 +272,7 @@ static void hint_at_keys(struct engine *engine)
                         engine->conf.nodes[n].name);
         }
     }
-    if (unheard && !engine->cluster_hinted && engine->wire.drops[DROP_CLUSTER] > 0) {
+    if (any_silent && !engine->cluster_hinted && engine->wire.drops[DROP_CLUSTER] > 0) {
         engine->cluster_hinted = true;
         log_warning("packets from another cluster are arriving on port %u; check that the cluster "
                     "name is the same on every node",
@@ -292,10 +292,10 @@ static void on_second(struct engine *engine)
     reconcile_step(engine);
     bind_addresses(engine);
     peering_second(engine);
-    evidence_look(&engine->evidence, &engine->wire, engine->core, clock_now());
+    evidence_sample(&engine->evidence, &engine->wire, engine->core, clock_now());
     if (engine->running) {
-        redundancy_look(&engine->redundancy, &engine->conf, &engine->members.discovery,
-                        clock_now());
+        redundancy_sample(&engine->redundancy, &engine->conf, &engine->members.discovery,
+                          clock_now());
         report_absences(engine);
     }
     if (engine->running && mono_elapsed(clock_now(), engine->started) >= HINT_AFTER_NS) {
@@ -362,7 +362,7 @@ static int open_all(struct engine *engine, const struct engine_descriptors *desc
     if (error != 0) {
         return error;
     }
-    if (!engine->nameless) {
+    if (!engine->status_only) {
         will_deposit(engine, UINT64_MAX);
     }
     (void)uv_prepare_init(&engine->loop, &engine->prepare);
@@ -424,7 +424,7 @@ int engine_run(const struct ipc_setup *setup, const struct engine_descriptors *d
         if (error != 0) {
             log_error("cannot start the engine: %s", uv_strerror(error));
         } else {
-            if (!engine->nameless) {
+            if (!engine->status_only) {
                 report_daemon(engine, REASON_STARTED, "version " VG_VERSION);
             }
             on_second(engine);

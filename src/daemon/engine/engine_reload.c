@@ -13,7 +13,7 @@
 #include "log/log.h"
 
 /* Bounds the wait in case the kernel refuses to remove an address. */
-#define RELEASE_PATIENCE_NS (5 * NS_PER_S)
+#define RELEASE_TIMEOUT_NS (5 * NS_PER_S)
 
 static void conclude(struct engine *engine, uint64_t number, bool failed, const char *text)
 {
@@ -30,22 +30,22 @@ uint64_t reload_request(void *arg)
 {
     struct engine *engine = arg;
 
-    if (engine->nameless) {
+    if (engine->status_only) {
         conclude(
-            engine, ++engine->reload.asked, true,
+            engine, ++engine->reload.requests, true,
             engine->retry.ns != 0
                 ? "cannot reload while another host uses this node's name: restart vipgossipd "
                   "instead"
                 : "cannot reload while this host has no node address: restart vipgossipd instead");
-        return engine->reload.asked;
+        return engine->reload.requests;
     }
-    parent_link_read(&engine->parent, ++engine->reload.asked);
-    return engine->reload.asked;
+    parent_link_read(&engine->parent, ++engine->reload.requests);
+    return engine->reload.requests;
 }
 
 bool reload_is_pending(const struct engine *engine)
 {
-    return engine->reload.phase != RELOAD_IDLE || engine->reload.number < engine->reload.asked;
+    return engine->reload.phase != RELOAD_IDLE || engine->reload.number < engine->reload.requests;
 }
 
 void reload_on_failure(void *arg, const struct ipc_failure *failure)
@@ -120,7 +120,7 @@ void reload_on_configuration(void *arg, const struct ipc_reload *from)
         reload->retired = conf_vips(&engine->conf); /* the peers know a holder by its name */
     }
     reload->phase = RELOAD_RELEASING;
-    reload->until = mono_add(clock_now(), RELEASE_PATIENCE_NS);
+    reload->until = mono_add(clock_now(), RELEASE_TIMEOUT_NS);
     /* Needed even if no VIP is removed: the core must see the time, or it mistakes the reload for a
      * stall. */
     feed_retire(engine, reload->retired);

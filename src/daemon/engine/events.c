@@ -23,7 +23,7 @@ static void time_text(int64_t wall_ms, char text[static TIME_TEXT])
     (void)snprintf(text, TIME_TEXT, "%s.%03dZ", date, (int)(wall_ms % 1000));
 }
 
-struct events_words events_words(const struct change *change, const struct conf *conf)
+struct events_fields events_fields(const struct change *change, const struct conf *conf)
 {
     const bool is_swarm = change->type == CHANGE_AVAILABILITY;
     const bool is_check = change->type == CHANGE_CHECK;
@@ -31,7 +31,7 @@ struct events_words events_words(const struct change *change, const struct conf 
     const bool has_node = change->type == CHANGE_VIP || change->type == CHANGE_MEMBER || is_swarm ||
                           change->type == CHANGE_CONFLICT;
 
-    return (struct events_words){
+    return (struct events_fields){
         .kind = text_change_kind(change->type),
         .vip = has_vip ? conf->vips[change->vip].name : NULL,
         .node = has_node ? text_node(conf, change->node) : NULL,
@@ -43,41 +43,41 @@ struct events_words events_words(const struct change *change, const struct conf 
     };
 }
 
-void events_pack_words(const struct events_words *words, int64_t wall_ms, struct pack *pack)
+void events_pack_fields(const struct events_fields *fields, int64_t wall_ms, struct pack *pack)
 {
     char time[TIME_TEXT];
 
     time_text(wall_ms, time);
     pack_map(pack);
     pack_key_text(pack, "time", time);
-    pack_key_text(pack, "kind", words->kind);
-    pack_key_text(pack, "vip", words->vip);
-    pack_key_text(pack, "node", words->node);
-    pack_key_text(pack, "check", words->check);
-    pack_key_text(pack, "from", words->from);
-    pack_key_text(pack, "to", words->to);
-    pack_key_text(pack, "reason", words->reason);
-    pack_key_text(pack, "reason_code", words->reason_code);
-    pack_key_text(pack, "detail", words->detail);
-    pack_key_text(pack, "error", words->error);
-    pack_key_text(pack, "mac", words->mac);
+    pack_key_text(pack, "kind", fields->kind);
+    pack_key_text(pack, "vip", fields->vip);
+    pack_key_text(pack, "node", fields->node);
+    pack_key_text(pack, "check", fields->check);
+    pack_key_text(pack, "from", fields->from);
+    pack_key_text(pack, "to", fields->to);
+    pack_key_text(pack, "reason", fields->reason);
+    pack_key_text(pack, "reason_code", fields->reason_code);
+    pack_key_text(pack, "detail", fields->detail);
+    pack_key_text(pack, "error", fields->error);
+    pack_key_text(pack, "mac", fields->mac);
     pack_end(pack);
 }
 
 void events_pack_entry(const struct events_entry *entry, const struct conf *conf, struct pack *pack)
 {
     const struct change *change = &entry->change;
-    struct events_words words = events_words(change, conf);
+    struct events_fields fields = events_fields(change, conf);
     char mac[CONF_MAC_TEXT];
 
-    words.detail = entry->detail[0] != '\0' ? entry->detail : NULL;
-    words.error = change->error != 0 ? text_error(change->error) : NULL;
-    words.mac = reason_has_mac(change->reason) ? conf_mac_text(change->mac, mac) : NULL;
+    fields.detail = entry->detail[0] != '\0' ? entry->detail : NULL;
+    fields.error = change->error != 0 ? text_error(change->error) : NULL;
+    fields.mac = reason_has_mac(change->reason) ? conf_mac_text(change->mac, mac) : NULL;
     if (entry->cause != NULL) {
-        words.reason = entry->cause->text;
-        words.reason_code = reason_code(entry->cause->reason);
+        fields.reason = entry->cause->text;
+        fields.reason_code = reason_code(entry->cause->reason);
     }
-    events_pack_words(&words, entry->wall_ms, pack);
+    events_pack_fields(&fields, entry->wall_ms, pack);
 }
 
 static size_t length_at(const struct events *events, size_t at)
@@ -104,7 +104,7 @@ static void make_room(struct events *events, size_t needed)
     memmove(events->bytes, events->bytes + dropped, events->length - dropped);
     events->length -= dropped;
     events->earlier = less(events->earlier, dropped);
-    events->told = less(events->told, dropped);
+    events->sent = less(events->sent, dropped);
 }
 
 /* Inserts an event at offset `at`; the caller has made room. Returns the bytes used. */
@@ -135,21 +135,21 @@ void events_recall(struct events *events, const char *event, size_t length)
     make_room(events, HEAD_BYTES + length);
     taken = put(events, events->earlier, event, length);
     events->earlier += taken;
-    events->told += taken;
+    events->sent += taken;
 }
 
 const char *events_untold(const struct events *events, size_t *ret_length)
 {
-    if (events->told == events->length) {
+    if (events->sent == events->length) {
         return NULL;
     }
-    *ret_length = length_at(events, events->told);
-    return events->bytes + events->told + HEAD_BYTES;
+    *ret_length = length_at(events, events->sent);
+    return events->bytes + events->sent + HEAD_BYTES;
 }
 
 void events_tell(struct events *events)
 {
-    events->told += HEAD_BYTES + length_at(events, events->told);
+    events->sent += HEAD_BYTES + length_at(events, events->sent);
 }
 
 void events_pack(const struct events *events, struct pack *pack)

@@ -5,37 +5,37 @@
 
 #include "common/name.h"
 
-/* An episode ends after a gap of PAUSES times its mean interval, or of FEW_NS while it has too few
- * occurrences for a mean. */
-#define PAUSES       6U
-#define FEW          3U
-#define FEW_NS       (120 * NS_PER_S)
-#define PATIENCE_MIN (10 * NS_PER_S)
-#define PATIENCE_MAX (600 * NS_PER_S)
+/* An episode ends after a gap of GAP_FACTOR times its mean interval, or of FEW_NS while it has too
+ * few occurrences for a mean. */
+#define GAP_FACTOR 6U
+#define FEW        3U
+#define FEW_NS     (120 * NS_PER_S)
+#define GAP_MIN_NS (10 * NS_PER_S)
+#define GAP_MAX_NS (600 * NS_PER_S)
 
-/* This many episodes of moves, each within UNREST_NS of the last, count as one problem. Fewer
+/* This many episodes of moves, each within FLAPPING_NS of the last, count as one problem. Fewer
  * expire separately, so that a fix shows at once. */
-#define UNREST_EPISODES 3U
-#define UNREST_NS       (900 * NS_PER_S)
+#define FLAPPING_EPISODES 3U
+#define FLAPPING_NS       (900 * NS_PER_S)
 
-static uint64_t patience(const struct episode *episode)
+static uint64_t max_gap(const struct episode *episode)
 {
     uint64_t span_ns = mono_elapsed(episode->last, episode->begun);
-    uint64_t patience_ns;
+    uint64_t gap_ns;
 
     if (episode->count < FEW) {
         return FEW_NS;
     }
-    patience_ns = span_ns / (episode->count - 1) * PAUSES;
-    if (patience_ns < PATIENCE_MIN) {
-        return PATIENCE_MIN;
+    gap_ns = span_ns / (episode->count - 1) * GAP_FACTOR;
+    if (gap_ns < GAP_MIN_NS) {
+        return GAP_MIN_NS;
     }
-    return patience_ns < PATIENCE_MAX ? patience_ns : PATIENCE_MAX;
+    return gap_ns < GAP_MAX_NS ? gap_ns : GAP_MAX_NS;
 }
 
 uint32_t episode_count(const struct episode *episode, struct mono now)
 {
-    return mono_elapsed(now, episode->last) <= patience(episode) ? episode->count : 0;
+    return mono_elapsed(now, episode->last) <= max_gap(episode) ? episode->count : 0;
 }
 
 void episode_add(struct episode *episode, struct mono now)
@@ -84,8 +84,8 @@ static void track(struct mono *since, bool applies, struct mono now)
     }
 }
 
-void evidence_look(struct evidence *evidence, const struct wire *wire, const struct core *core,
-                   struct mono now)
+void evidence_sample(struct evidence *evidence, const struct wire *wire, const struct core *core,
+                     struct mono now)
 {
     uint64_t stalls = core_counters(core)->stalls;
 
@@ -111,20 +111,20 @@ void evidence_look(struct evidence *evidence, const struct wire *wire, const str
     }
 }
 
-static void fall(struct fall *fall, uint8_t node)
+static void open_dropout(struct dropout *dropout, uint8_t node)
 {
-    if (fall->node != node) {
-        fall->episode = (struct episode){.count = 0};
+    if (dropout->node != node) {
+        dropout->episode = (struct episode){.count = 0};
     }
-    fall->node = node;
-    fall->is_open = true;
+    dropout->node = node;
+    dropout->is_open = true;
 }
 
-static void close_fall(struct fall *fall, bool is_sure, struct mono now)
+static void close_dropout(struct dropout *dropout, bool is_confirmed, struct mono now)
 {
-    fall->is_open = false;
-    if (is_sure) {
-        episode_add(&fall->episode, now);
+    dropout->is_open = false;
+    if (is_confirmed) {
+        episode_add(&dropout->episode, now);
     }
 }
 
@@ -139,51 +139,51 @@ static void note_member(struct evidence *evidence, const struct change *change, 
     }
     node->dead = false;
     for (unsigned vip = 0; vip < VIPS_MAX && change->to == MEMBER_ALIVE; vip++) {
-        if (evidence->falls[vip].is_open && evidence->falls[vip].node == change->node) {
-            close_fall(&evidence->falls[vip], change->reason == REASON_HEARD, now);
+        if (evidence->dropouts[vip].is_open && evidence->dropouts[vip].node == change->node) {
+            close_dropout(&evidence->dropouts[vip], change->reason == REASON_HEARD, now);
         }
     }
 }
 
-static void note_fall(struct evidence *evidence, const struct change *change, struct mono now)
+static void note_dropout(struct evidence *evidence, const struct change *change, struct mono now)
 {
     if (change->type == CHANGE_MEMBER) {
         note_member(evidence, change, now);
     } else if (change->type == CHANGE_HOLDER && change->from != NODE_NONE &&
                evidence->nodes[change->from].dead) {
-        fall(&evidence->falls[change->vip], change->from);
+        open_dropout(&evidence->dropouts[change->vip], change->from);
     } else if (change->type == CHANGE_VIP && change->from == VIP_HOLDING &&
                change->reason == REASON_STALLED) {
-        fall(&evidence->falls[change->vip], NODE_NONE);
-        close_fall(&evidence->falls[change->vip], true, now);
+        open_dropout(&evidence->dropouts[change->vip], NODE_NONE);
+        close_dropout(&evidence->dropouts[change->vip], true, now);
     }
 }
 
-static void add_unrest(struct unrest *unrest, bool begins_episode, struct mono now)
+static void add_flap(struct flapping *flapping, bool begins_episode, struct mono now)
 {
-    if (unrest->moves.count == 0 || mono_elapsed(now, unrest->moves.last) > UNREST_NS) {
-        *unrest = (struct unrest){.moves.begun = now};
+    if (flapping->moves.count == 0 || mono_elapsed(now, flapping->moves.last) > FLAPPING_NS) {
+        *flapping = (struct flapping){.moves.begun = now};
     }
-    unrest->moves.last = now;
-    unrest->moves.count++;
-    unrest->episodes += begins_episode ? 1 : 0;
+    flapping->moves.last = now;
+    flapping->moves.count++;
+    flapping->episodes += begins_episode ? 1 : 0;
 }
 
 /* Counts a move as flapping unless it goes to the last recorded holder: planned moves are not
  * recorded, so that is the return from one. A return to a node that had crashed does count. */
-static void note_unrest(struct evidence *evidence, const struct change *change, struct mono now)
+static void note_flapping(struct evidence *evidence, const struct change *change, struct mono now)
 {
     if (change->type == CHANGE_HOLDER) {
-        struct unrest *unrest = &evidence->unrest[change->vip];
+        struct flapping *flapping = &evidence->flapping[change->vip];
 
-        if (change->to != NODE_NONE && change->to != unrest->holder) {
-            add_unrest(unrest, episode_count(&evidence->moves[change->vip], now) == 0, now);
+        if (change->to != NODE_NONE && change->to != flapping->holder) {
+            add_flap(flapping, episode_count(&evidence->moves[change->vip], now) == 0, now);
         }
-        unrest->holder = change->to;
+        flapping->holder = change->to;
     } else if (change->type == CHANGE_MEMBER && change->reason == REASON_ENDED) {
         for (unsigned vip = 0; vip < VIPS_MAX; vip++) {
-            if (evidence->unrest[vip].holder == change->node) {
-                evidence->unrest[vip].holder = NODE_NONE;
+            if (evidence->flapping[vip].holder == change->node) {
+                evidence->flapping[vip].holder = NODE_NONE;
             }
         }
     }
@@ -191,19 +191,19 @@ static void note_unrest(struct evidence *evidence, const struct change *change, 
 
 struct episode evidence_moves(const struct evidence *evidence, uint8_t vip, struct mono now)
 {
-    const struct unrest *unrest = &evidence->unrest[vip];
-    bool lasts =
-        unrest->episodes >= UNREST_EPISODES && mono_elapsed(now, unrest->moves.last) <= UNREST_NS;
+    const struct flapping *flapping = &evidence->flapping[vip];
+    bool lasts = flapping->episodes >= FLAPPING_EPISODES &&
+                 mono_elapsed(now, flapping->moves.last) <= FLAPPING_NS;
     struct episode moves = evidence->moves[vip];
 
     moves.count = episode_count(&moves, now);
-    return lasts && unrest->moves.count > moves.count ? unrest->moves : moves;
+    return lasts && flapping->moves.count > moves.count ? flapping->moves : moves;
 }
 
 void evidence_change(struct evidence *evidence, const struct change *change, struct mono now)
 {
-    note_fall(evidence, change, now);
-    note_unrest(evidence, change, now);
+    note_dropout(evidence, change, now);
+    note_flapping(evidence, change, now);
     if (change->type == CHANGE_HOLDER && change->to != NODE_NONE) {
         episode_add(&evidence->moves[change->vip], now);
     } else if (change->type == CHANGE_MEMBER && change->from == MEMBER_ALIVE &&
@@ -222,8 +222,8 @@ void evidence_forget(struct evidence *evidence, const struct conf_change *reload
     for (unsigned vip = 0; vip < VIPS_MAX; vip++) {
         if ((reload->vips >> vip & 1) != 0) {
             evidence->moves[vip] = (struct episode){.count = 0};
-            evidence->unrest[vip] = (struct unrest){.episodes = 0};
-            evidence->falls[vip] = (struct fall){.node = 0};
+            evidence->flapping[vip] = (struct flapping){.episodes = 0};
+            evidence->dropouts[vip] = (struct dropout){.node = 0};
         }
     }
 }
@@ -284,8 +284,8 @@ void redundancy_take_stack(struct redundancy *redundancy, const struct ipc_stack
     }
 }
 
-void redundancy_look(struct redundancy *redundancy, const struct conf *conf,
-                     const struct discovery *discovery, struct mono now)
+void redundancy_sample(struct redundancy *redundancy, const struct conf *conf,
+                       const struct discovery *discovery, struct mono now)
 {
     const struct core *core = discovery->core;
 

@@ -51,7 +51,7 @@ static void pack_waits_for(const struct facts *facts, struct pack *pack)
         pack_key_text(pack, "waits_for", "another host to stop using this node's name");
     } else if (facts->has_vip) {
         pack_key_text(pack, "waits_for", "another address, because its own address is a VIP");
-    } else if (facts->nameless) {
+    } else if (facts->status_only) {
         pack_key_text(pack, "waits_for",
                       facts->conf->is_open ? "an address on the link of a VIP"
                                            : "the address of a configured node");
@@ -148,7 +148,7 @@ static void pack_counters(const struct facts *facts, struct pack *pack)
 static void pack_names(const struct facts *facts, struct pack *pack)
 {
     const struct conf *conf = facts->conf;
-    const unsigned count = facts->nameless ? 0 : conf->settings_count;
+    const unsigned count = facts->status_only ? 0 : conf->settings_count;
 
     pack_key_text(pack, "alias_of",
                   conf->identity.standing == CONF_NAME_ALIAS ? conf->identity.name : NULL);
@@ -306,7 +306,7 @@ void facts_pack(const struct facts *facts, struct pack *pack)
     pack_key_text(pack, "cluster", conf->cluster);
     pack_key_bool(pack, "open", conf->is_open);
     pack_key_text(pack, "node",
-                  facts->nameless && facts->retry.ns == 0
+                  facts->status_only && facts->retry.ns == 0
                       ? NULL
                       : conf->nodes[facts->core_config->self].name);
     pack_waits_for(facts, pack);

@@ -152,9 +152,9 @@ static void pack_path(const struct facts *facts, const struct node_view *view, s
 static void pack_link(const struct facts *facts, uint8_t index, const struct node_view *view,
                       struct pack *pack)
 {
-    int loss_permille = facts->nameless ? -1 : wire_loss_permille(facts->wire, index);
+    int loss_permille = facts->status_only ? -1 : wire_loss_permille(facts->wire, index);
 
-    if (index == facts->core_config->self || facts->nameless) {
+    if (index == facts->core_config->self || facts->status_only) {
         pack_key_nil(pack, "last_heard_ms");
         pack_key_nil(pack, "rtt_us");
         pack_key_nil(pack, "loss_percent");
@@ -274,7 +274,7 @@ static void pack_node(const struct facts *facts, uint8_t index, struct pack *pac
     struct node_view view;
 
     core_view_node(facts->core, index, facts->now, &view);
-    if (facts->nameless) {
+    if (facts->status_only) {
         view.record = NULL; /* the core's `self` is only a placeholder */
     }
     if (view.record != NULL && !view.config_same &&
@@ -289,8 +289,9 @@ static void pack_node(const struct facts *facts, uint8_t index, struct pack *pac
     pack_key_addresses(pack, node->addresses, node->address_count, false);
     pack_key_bool(pack, "witness", node->witness);
     pack_key_bool(pack, "joined", node->joined);
-    pack_key_bool(pack, "self", index == facts->core_config->self && !facts->nameless);
-    pack_key_text(pack, "state", member_state_name(facts->nameless ? MEMBER_UNKNOWN : view.state));
+    pack_key_bool(pack, "self", index == facts->core_config->self && !facts->status_only);
+    pack_key_text(pack, "state",
+                  member_state_name(facts->status_only ? MEMBER_UNKNOWN : view.state));
     pack_key_bool(pack, "crashed", view.crashed);
     pack_key_uint(pack, "priority", node->priority);
     pack_priorities(&entries, pack);

@@ -8,7 +8,7 @@
 #include "ipc/connections.h"
 
 /* How long status reports that a holder lost a VIP by falling silent. */
-#define FALL_NS (3600 * NS_PER_S)
+#define DROPOUT_NS (3600 * NS_PER_S)
 
 /* Packs the names of a set of nodes, in configuration order. */
 static void pack_key_nodes(const struct facts *facts, struct pack *pack, const char *key,
@@ -213,19 +213,19 @@ static void pack_by_slot(const struct facts *facts, const char *key, uint64_t le
 }
 
 /* Packs the last holder that lost the VIP by falling silent while it was running. */
-static void pack_fall(const struct facts *facts, uint8_t vip, struct pack *pack)
+static void pack_dropout(const struct facts *facts, uint8_t vip, struct pack *pack)
 {
-    const struct fall *fall = &facts->evidence->falls[vip];
-    uint64_t age_ns = mono_elapsed(facts->now, fall->episode.last);
-    uint8_t node = fall->node == NODE_NONE ? facts->core_config->self : fall->node;
+    const struct dropout *dropout = &facts->evidence->dropouts[vip];
+    uint64_t age_ns = mono_elapsed(facts->now, dropout->episode.last);
+    uint8_t node = dropout->node == NODE_NONE ? facts->core_config->self : dropout->node;
 
-    if (fall->episode.count == 0 || age_ns > FALL_NS) {
+    if (dropout->episode.count == 0 || age_ns > DROPOUT_NS) {
         pack_key_nil(pack, "fell_silent");
         return;
     }
     pack_key_map(pack, "fell_silent");
     pack_key_text(pack, "node", facts->conf->nodes[node].name);
-    pack_key_uint(pack, "count", episode_count(&fall->episode, facts->now));
+    pack_key_uint(pack, "count", episode_count(&dropout->episode, facts->now));
     pack_key_uint(pack, "last_ms", age_ns / NS_PER_MS);
     pack_end(pack);
 }
@@ -236,7 +236,7 @@ static void pack_vip_evidence(const struct facts *facts, uint8_t vip, struct pac
 
     pack_by_slot(facts, "taken_on", core_view_taken(facts->core, vip), pack);
     pack_by_slot(facts, "other_addresses_on", core_view_dissenters(facts->core, vip), pack);
-    pack_fall(facts, vip, pack);
+    pack_dropout(facts, vip, pack);
     pack_key_uint(pack, "moves", moves.count);
     pack_key_uint(pack, "moves_ms", mono_elapsed(moves.last, moves.begun) / NS_PER_MS);
 }

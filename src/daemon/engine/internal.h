@@ -15,8 +15,8 @@
 #include "engine/events.h"
 #include "engine/evidence.h"
 #include "engine/facts.h"
+#include "engine/hook_event.h"
 #include "engine/keeper_link.h"
-#include "engine/news.h"
 #include "engine/notifier.h"
 #include "engine/parent_link.h"
 #include "engine/state_link.h"
@@ -32,9 +32,9 @@ enum reload_phase {
 
 struct reload {
     enum reload_phase phase;
-    uint64_t asked;  /* reload requests received */
-    uint64_t number; /* requests answered so far; a reload by SIGHUP does not count */
-    bool any;        /* a reload has finished; `failed` and `text` describe the last */
+    uint64_t requests; /* reload requests received */
+    uint64_t number;   /* requests answered so far; a reload by SIGHUP does not count */
+    bool any;          /* a reload has finished; `failed` and `text` describe the last */
     bool failed;
     char text[IPC_SENTENCE_MAX];
     uint64_t retired;  /* bit per removed VIP */
@@ -51,8 +51,8 @@ struct members {
     struct conf_address managers[IPC_MANAGERS_MAX];
     struct ipc_forgotten forgotten; /* tombstones, as last loaded or saved */
     bool was_mute;
-    struct mono rests_until; /* beacons are ignored until this time */
-    uint64_t dropped;        /* invalid beacons */
+    struct mono paused_until; /* beacons are ignored until this time */
+    uint64_t dropped;         /* invalid beacons */
 };
 
 /* The current round of key probes [SPEC K10]. */
@@ -107,13 +107,13 @@ struct engine {
     struct reload reload;
     struct members members;
     struct mono yield_next; /* earliest time to repeat parent_link_yield() */
-    unsigned told_activity; /* 1 + the enum conf_activity last sent to the parent; 0: none */
+    unsigned sent_activity; /* 1 + the enum conf_activity last sent to the parent; 0: none */
     struct keyprobe keyprobe;
     struct mono started;
     struct mono now; /* time of the last event; never decreases */
-    bool has_vip;    /* `nameless` because the host's only address is a VIP */
+    bool has_vip;    /* `status_only` because the host's only address is a VIP */
     /* The node cannot run: it has no node address, or another host uses its name. */
-    bool nameless;
+    bool status_only;
     struct mono retry;        /* next attempt to claim the name; 0: waiting for an address */
     bool running;             /* a node address is bound and the core runs */
     bool ending;              /* shutting down: the core gets no more events */
@@ -235,7 +235,7 @@ void will_compose(void *arg, uint8_t node, struct ipc_will *ret);
 void drain_begin(struct engine *engine, const struct ipc_setup *setup);
 void drain_start(struct engine *engine);
 /* Implements control_source.drain. Must not be called during a core step. */
-const char *drain_set(void *arg, const struct drain_order *order, int64_t uid);
+const char *drain_set(void *arg, const struct drain_request *order, int64_t uid);
 
 /* --- reconcile.c --- */
 

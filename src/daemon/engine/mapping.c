@@ -11,9 +11,9 @@
  * the gap between results while a check rises. */
 #define CHECKER_START_NS (5 * NS_PER_S)
 
-_Static_assert(CONF_NODES_MAX == NODES_MAX, "conf and core have the same bound of nodes");
-_Static_assert(CONF_VIPS_MAX == VIPS_MAX, "conf and core have the same bound of VIPs");
-_Static_assert(CONF_CHECKS_MAX == CHECKS_MAX, "conf and core have the same bound of checks");
+_Static_assert(CONF_NODES_MAX == NODES_MAX, "conf and core agree on the number of nodes");
+_Static_assert(CONF_VIPS_MAX == VIPS_MAX, "conf and core agree on the number of VIPs");
+_Static_assert(CONF_CHECKS_MAX == CHECKS_MAX, "conf and core agree on the number of checks");
 
 /* Release 1.0.0 matches node names only exactly. A peer that it treats as a candidate must be one
  * here too; the peer's record then says whether it is ready. */
@@ -134,8 +134,9 @@ void mapping_links(const struct ipc_setup *setup, struct ipc_message ret[static 
     }
 }
 
-_Static_assert(CONF_NAME_MAX == CONTACT_NAME_MAX, "conf and core have the same bound of names");
-_Static_assert(CONF_PATHS_MAX == CONTACT_ADDRESSES_MAX, "and of the addresses of a node");
+_Static_assert(CONF_NAME_MAX == CONTACT_NAME_MAX, "conf and core agree on the length of a name");
+_Static_assert(CONF_PATHS_MAX == CONTACT_ADDRESSES_MAX,
+               "conf and core agree on addresses per node");
 
 struct ip_address contacts_ip(const struct conf_address *address)
 {

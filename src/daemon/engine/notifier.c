@@ -10,7 +10,7 @@
  * may still be running. */
 static bool is_quiet(struct vrrp_state *state, const struct vrrp_facts *facts, struct mono now)
 {
-    if (facts->is_foreign && !facts->holds && state->told != CONF_NOTIFY_MASTER) {
+    if (facts->is_foreign && !facts->holds && state->reported != CONF_NOTIFY_MASTER) {
         *state = (struct vrrp_state){.vip = state->vip, .was_foreign = true};
         return true;
     }
@@ -31,11 +31,11 @@ enum conf_notify_when vrrp_state_next(struct vrrp_state *state, const struct vrr
                                                     : CONF_NOTIFY_BACKUP;
 
     if (is_quiet(state, facts, now) || (facts->is_undecided && !facts->holds) ||
-        next == state->told)
+        next == state->reported)
         return CONF_NOTIFY_NONE;
-    if (next == CONF_NOTIFY_MASTER && state->told == CONF_NOTIFY_FAULT)
+    if (next == CONF_NOTIFY_MASTER && state->reported == CONF_NOTIFY_FAULT)
         next = CONF_NOTIFY_BACKUP; /* VRRP never goes straight from FAULT to MASTER */
-    state->told = next;
+    state->reported = next;
     return next;
 }
 
@@ -73,7 +73,7 @@ static uint8_t priority_of(const struct engine *engine, uint8_t vip)
     return (uint8_t)(sum < 1 ? 1 : sum > own && sum >= PRIORITY_OWNER ? PRIORITY_OWNER - 1 : sum);
 }
 
-static void tell(struct engine *engine, uint8_t vip, enum conf_notify_when state)
+static void run_scripts(struct engine *engine, uint8_t vip, enum conf_notify_when state)
 {
     const struct conf_vip *section = &engine->conf.vips[vip];
 
@@ -93,7 +93,7 @@ static void tell(struct engine *engine, uint8_t vip, enum conf_notify_when state
     }
 }
 
-static void add_fitness(const struct engine *engine, uint8_t vip, struct vrrp_facts *facts)
+static void add_health(const struct engine *engine, uint8_t vip, struct vrrp_facts *facts)
 {
     const uint32_t group = group_of(&engine->conf, vip);
 
@@ -124,7 +124,7 @@ static struct vrrp_facts facts_of(const struct engine *engine, uint8_t vip)
         .is_foreign = core_view_taken(engine->core, vip) != 0 ||
                       (view.state == VIP_FAULT && (view.in_conflict || view.error == 0)),
     };
-    add_fitness(engine, vip, &ret);
+    add_health(engine, vip, &ret);
     for (uint8_t i = 0; i < section->notify_count; i++)
         ret.has_stop |=
             conf_notify_is_for(&engine->conf.notifies[section->notify_first + i], CONF_NOTIFY_STOP);
@@ -144,7 +144,7 @@ void notifier_step(struct engine *engine)
             continue;
         const struct vrrp_facts facts = facts_of(engine, vip);
         while ((next = vrrp_state_next(state, &facts, engine->now)) != CONF_NOTIFY_NONE)
-            tell(engine, vip, next);
+            run_scripts(engine, vip, next);
     }
 }
 
@@ -162,7 +162,7 @@ struct mono notifier_deadline(const struct engine *engine)
 void notifier_stop(struct engine *engine)
 {
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
-        if (engine->vrrp_states[vip].told != CONF_NOTIFY_NONE)
-            tell(engine, vip, CONF_NOTIFY_STOP);
+        if (engine->vrrp_states[vip].reported != CONF_NOTIFY_NONE)
+            run_scripts(engine, vip, CONF_NOTIFY_STOP);
     }
 }

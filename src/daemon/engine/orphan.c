@@ -27,8 +27,8 @@
 
 /* A keeper that is silent for longer than kernel_lease has stalled, and its addresses have expired.
  * The timeout is clamped to this range, so that a long lease does not delay detection. */
-#define PATIENCE_MIN_S 2U
-#define PATIENCE_MAX_S 10U
+#define TIMEOUT_MIN_S 2U
+#define TIMEOUT_MAX_S 10U
 
 /* Returns true if the addresses may be in the kernel; the keeper's reply may have been lost. */
 static bool may_be_there(const struct engine *engine, uint8_t vip)
@@ -59,7 +59,7 @@ static unsigned count_there(const struct engine *engine, bool is_extended)
 
 void orphan_watch(struct engine *engine)
 {
-    unsigned patience_s = PATIENCE_MIN_S;
+    unsigned timeout_s = TIMEOUT_MIN_S;
 
     for (uint8_t vip = 0; engine->running && vip < engine->conf.vip_count; vip++) {
         unsigned lease_s = engine->conf.vips[vip].kernel_lease_s;
@@ -67,13 +67,13 @@ void orphan_watch(struct engine *engine)
         if (lease_s == 0 && may_be_there(engine, vip)) {
             return; /* the address never expires, so keep serving */
         }
-        patience_s = lease_s > patience_s ? lease_s : patience_s;
+        timeout_s = lease_s > timeout_s ? lease_s : timeout_s;
     }
-    patience_s = patience_s < PATIENCE_MAX_S ? patience_s : PATIENCE_MAX_S;
+    timeout_s = timeout_s < TIMEOUT_MAX_S ? timeout_s : TIMEOUT_MAX_S;
     if (count_there(engine, true) > 0 && count_there(engine, false) == 0) {
-        patience_s = SOLE_S - 1; /* no address expires sooner [SPEC R48] */
+        timeout_s = SOLE_S - 1; /* no address expires sooner [SPEC R48] */
     }
-    keeper_link_watch(&engine->keeper, patience_s + 1);
+    keeper_link_watch(&engine->keeper, timeout_s + 1);
 }
 
 /* Stops the next holder from forwarding connections, which expire without the keeper [SPEC R72]. */

@@ -37,44 +37,44 @@ static const char *how_to_list(const struct engine *engine, const struct contact
     return text;
 }
 
-static void log_refused_other(const struct engine *engine, const struct discovery_news *news)
+static void log_refused_other(const struct engine *engine, const struct discovery_news *notice)
 {
-    const char *name = news->contact.name;
+    const char *name = notice->contact.name;
     char at[CONF_ADDRESS_TEXT];
     char remedy[TEXT_MAX / 2];
 
-    (void)contacts_text(&news->contact.addresses[0], at);
-    if (news->refusal == REFUSAL_UNLISTED) {
+    (void)contacts_text(&notice->contact.addresses[0], at);
+    if (notice->refusal == REFUSAL_UNLISTED) {
         log_warning("%s at %s has the cluster key, but is not listed here; to admit it, %s", name,
-                    at, how_to_list(engine, &news->contact, remedy));
-    } else if (news->refusal == REFUSAL_FULL) {
+                    at, how_to_list(engine, &notice->contact, remedy));
+    } else if (notice->refusal == REFUSAL_FULL) {
         log_warning("%s at %s cannot join: a cluster has at most %d nodes", name, at, NODES_MAX);
     } else {
         log_warning("the host at %s cannot join as %s: another host has that name", at, name);
     }
 }
 
-static void log_refused_self(const struct engine *engine, const struct discovery_news *news)
+static void log_refused_self(const struct engine *engine, const struct discovery_news *notice)
 {
     const struct discovery *discovery = &engine->members.discovery;
     const char *self = discovery->self.name;
     char at[CONF_ADDRESS_TEXT];
     char remedy[TEXT_MAX / 2];
 
-    if (news->refusal == REFUSAL_UNLISTED) {
-        log_warning("%s does not list this node; %s", news->contact.name,
+    if (notice->refusal == REFUSAL_UNLISTED) {
+        log_warning("%s does not list this node; %s", notice->contact.name,
                     how_to_list(engine, &discovery->self, remedy));
-    } else if (news->refusal == REFUSAL_FULL) {
+    } else if (notice->refusal == REFUSAL_FULL) {
         log_warning("cannot join: the cluster of %s is full (%d nodes); remove a node there with "
                     "'vipgossip forget NODE'",
-                    news->contact.name, NODES_MAX);
+                    notice->contact.name, NODES_MAX);
     } else {
         log_warning("cannot join as %s: the host at %s has that name (see 'vipgossip status')",
                     self, contacts_text(&discovery->refusal.name_user, at));
     }
 }
 
-static void log_news(struct engine *engine, const struct discovery_news *news)
+static void log_discovery(struct engine *engine, const struct discovery_news *notice)
 {
     static const char *const reasons[] = {
         [NEWS_FORGOT_GONE] = "it was down for longer than forget_after",
@@ -83,23 +83,23 @@ static void log_news(struct engine *engine, const struct discovery_news *news)
         [NEWS_FORGOT_SWARM] = "it was removed from the swarm",
         [NEWS_FORGOT_REPLACED] = "another node now has its address",
     };
-    const char *name = news->contact.name;
+    const char *name = notice->contact.name;
     char at[CONF_ADDRESS_TEXT];
 
-    (void)contacts_text(&news->contact.addresses[0], at);
-    if (news->kind == NEWS_JOINED) {
+    (void)contacts_text(&notice->contact.addresses[0], at);
+    if (notice->kind == NEWS_JOINED) {
         log_notice("node %s joined at %s", name, at);
-    } else if (news->kind == NEWS_MOVED) {
+    } else if (notice->kind == NEWS_MOVED) {
         log_notice("node %s is now at %s", name, at);
-    } else if (news->kind == NEWS_REFUSED_OTHER) {
-        log_refused_other(engine, news);
-    } else if (news->kind == NEWS_REFUSED_SELF) {
-        log_refused_self(engine, news);
+    } else if (notice->kind == NEWS_REFUSED_OTHER) {
+        log_refused_other(engine, notice);
+    } else if (notice->kind == NEWS_REFUSED_SELF) {
+        log_refused_self(engine, notice);
     } else {
-        if (news->kind == NEWS_FORGOT_REPLACED) {
+        if (notice->kind == NEWS_FORGOT_REPLACED) {
             absences_note_renamed(&engine->absences, name);
         }
-        report_forgotten(engine, name, reasons[news->kind]);
+        report_forgotten(engine, name, reasons[notice->kind]);
     }
 }
 
@@ -153,7 +153,7 @@ static void feed(struct engine *engine, struct discovery_event event)
         step_feed(engine, &actions->event);
     }
     for (unsigned i = 0; i < actions->news_count; i++) {
-        log_news(engine, &actions->news[i]);
+        log_discovery(engine, &actions->news[i]);
     }
 }
 
@@ -218,12 +218,12 @@ static void store(struct engine *engine)
 {
     const struct conf *conf = &engine->conf;
     /* Discovery loads the saved tombstones only when the core starts. */
-    struct ipc_remembered order = {.forgotten = engine->running ? list_forgotten(engine)
+    struct ipc_remembered saved = {.forgotten = engine->running ? list_forgotten(engine)
                                                                 : engine->members.forgotten};
 
-    conf_members_get(conf, conf_members_joined(conf, engine->core_config.self), &order.members);
-    engine->members.forgotten = order.forgotten;
-    state_link_store_members(&engine->state, &order);
+    conf_members_get(conf, conf_members_joined(conf, engine->core_config.self), &saved.members);
+    engine->members.forgotten = saved.forgotten;
+    state_link_store_members(&engine->state, &saved);
 }
 
 /* Tombstones of nodes that were never members here change without a reload. */
@@ -254,19 +254,20 @@ void peering_reconfigure(struct engine *engine)
 /* A loop iteration this long means that the host is overloaded. Discovery then pauses for a
  * multiple of that time, to leave the CPU to the heartbeats [SPEC J16]. */
 #define SLOW_TURN_NS (25 * NS_PER_MS)
-#define REST_FACTOR  4
-#define REST_MAX_NS  NS_PER_S
+#define PAUSE_FACTOR 4
+#define PAUSE_MAX_NS NS_PER_S
 
-static bool rests(struct engine *engine)
+static bool is_paused(struct engine *engine)
 {
     const uint64_t turn_ns = uv_hrtime() - uv_now(&engine->loop) * NS_PER_MS;
-    const uint64_t rest_ns = REST_FACTOR * turn_ns;
+    const uint64_t pause_ns = PAUSE_FACTOR * turn_ns;
     const struct mono now = clock_now();
 
     if (turn_ns >= SLOW_TURN_NS) {
-        engine->members.rests_until = mono_add(now, rest_ns < REST_MAX_NS ? rest_ns : REST_MAX_NS);
+        engine->members.paused_until =
+            mono_add(now, pause_ns < PAUSE_MAX_NS ? pause_ns : PAUSE_MAX_NS);
     }
-    return mono_before(now, engine->members.rests_until);
+    return mono_before(now, engine->members.paused_until);
 }
 
 bool peering_receive(struct engine *engine, const uint8_t *bytes, size_t length)
@@ -277,7 +278,7 @@ bool peering_receive(struct engine *engine, const uint8_t *bytes, size_t length)
     if (!wire_is_beacon(bytes, length)) {
         return false;
     }
-    if (rests(engine)) {
+    if (is_paused(engine)) {
         return true;
     }
     /* Invalid beacons have their own counter, because other clusters on the link are normal. */
@@ -295,7 +296,7 @@ void peering_on_overheard(void *arg, const uint8_t *bytes, size_t length)
     struct engine *engine = arg;
     struct beacon beacon;
 
-    if (engine->running && !rests(engine) && wire_is_beacon(bytes, length) &&
+    if (engine->running && !is_paused(engine) && wire_is_beacon(bytes, length) &&
         wire_open_beacon(&engine->wire.keyring, (struct keyring_span){bytes, length}, &beacon) ==
             DROP_NONE) {
         feed(engine, (struct discovery_event){.type = DISCOVERY_OVERHEARD, .beacon = &beacon});
@@ -304,7 +305,7 @@ void peering_on_overheard(void *arg, const uint8_t *bytes, size_t length)
 
 static bool finds_own_addresses(const struct engine *engine)
 {
-    return engine->conf.nodes[engine->core_config.self].joined && !engine->nameless;
+    return engine->conf.nodes[engine->core_config.self].joined && !engine->status_only;
 }
 
 struct mono peering_step(struct engine *engine)
@@ -329,9 +330,9 @@ void peering_second(struct engine *engine)
     /* Sends fail at once if an IPv4 address is lost, but not for IPv6, so also check
      * periodically. */
     const uint64_t uptime_s = mono_elapsed(clock_now(), engine->started) / NS_PER_S;
-    const bool looks = engine->mute || uptime_s % ADDRESSES_EVERY_S == 0;
+    const bool is_due = engine->mute || uptime_s % ADDRESSES_EVERY_S == 0;
 
-    if (looks && finds_own_addresses(engine) && udp_has_lost_address(&engine->udp)) {
+    if (is_due && finds_own_addresses(engine) && udp_has_lost_address(&engine->udp)) {
         parent_link_look_around(&engine->parent);
     }
     peering_store_tombstones(engine);
@@ -406,15 +407,15 @@ static bool has_live_peer(const struct engine *engine)
     return view.state == MEMBER_ALIVE;
 }
 
-static void tell_activity(struct engine *engine)
+static void send_activity(struct engine *engine)
 {
     enum conf_activity activity = CONF_HOLDS;
 
     if (core_is_idle(engine->core)) {
         activity = engine->members.discovery.barred ? CONF_REFUSED : CONF_IDLE;
     }
-    if (engine->told_activity != activity + 1U && parent_link_activity(&engine->parent, activity)) {
-        engine->told_activity = activity + 1U;
+    if (engine->sent_activity != activity + 1U && parent_link_activity(&engine->parent, activity)) {
+        engine->sent_activity = activity + 1U;
     }
 }
 
@@ -426,7 +427,7 @@ void peering_step_name(struct engine *engine)
     if (!engine->running || identity.name[0] == '\0') {
         return;
     }
-    tell_activity(engine);
+    send_activity(engine);
     if (yields && engine->reload.phase == RELOAD_IDLE &&
         mono_reached(engine->now, engine->yield_next)) {
         engine->yield_next = mono_add(engine->now, NS_PER_S);

@@ -21,9 +21,9 @@ static uint64_t survey(const struct engine *engine, struct assignment_cluster *r
         core_view_node(engine->core, node, engine->now, &view);
         if (view.state == MEMBER_ALIVE || view.state == MEMBER_SUSPECT) {
             incarnations ^= view.incarnation;
-            ret->heard++;
+            ret->live++;
         } else if (view.state != MEMBER_LEFT && engine->core_config.nodes[node].id != ID_NONE) {
-            ret->unheard++;
+            ret->silent++;
         }
     }
     return incarnations;
@@ -84,8 +84,8 @@ static void call_next(struct engine *engine, struct mono now)
     if (!mono_reached(now, first)) {
         return;
     }
-    news = news_of_change(&reassert, &engine->conf, engine->core_config.self,
-                          assignment_call(&engine->assignments[reassert.vip], now));
+    news = hook_event_of_change(&reassert, &engine->conf, engine->core_config.self,
+                                assignment_call(&engine->assignments[reassert.vip], now));
     if (news != NULL) {
         checker_link_tell(&engine->checker, news);
     }

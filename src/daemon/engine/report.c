@@ -10,7 +10,7 @@
 #include "log/log.h"
 
 /* Calls the hook. `detail` is appended to the reason. */
-static void tell_hook(struct engine *engine, const struct change *change, const char *why,
+static void call_hook(struct engine *engine, const struct change *change, const char *why,
                       const char *detail)
 {
     struct ipc_news *news;
@@ -36,7 +36,7 @@ static void tell_hook(struct engine *engine, const struct change *change, const 
         detail = who;
     }
     text_reason(change, why, detail, reason);
-    news = news_of_change(change, &engine->conf, view.holder, reason);
+    news = hook_event_of_change(change, &engine->conf, view.holder, reason);
     if (news == NULL) {
         return;
     }
@@ -53,7 +53,7 @@ static void tell_hook(struct engine *engine, const struct change *change, const 
 /* Returns the VIP to name in a hook call about another node, or VIP_NONE if this node should not
  * make the call. The caller is the holder of the held VIP with the lowest id. If no VIP is held, it
  * is the next holder or, failing that, every node. */
-static uint8_t vip_to_speak_for(const struct engine *engine, struct vip_view *ret)
+static uint8_t vip_for_node_event(const struct engine *engine, struct vip_view *ret)
 {
     const uint8_t self = engine->core_config.self;
     uint8_t best = VIP_NONE;
@@ -78,12 +78,13 @@ static uint8_t vip_to_speak_for(const struct engine *engine, struct vip_view *re
     return best != VIP_NONE && (ret->holders >> self & 1) != 0 ? best : VIP_NONE;
 }
 
-static void tell_hook_of_node(struct engine *engine, enum ipc_news_event event, const char *node,
-                              const char *why)
+static void call_hook_for_node(struct engine *engine, enum ipc_news_event event, const char *node,
+                               const char *why)
 {
     struct vip_view view;
-    const uint8_t vip = engine->conf.hook.count > 0 ? vip_to_speak_for(engine, &view) : VIP_NONE;
-    struct ipc_news *news = vip != VIP_NONE ? news_of_node(event, &engine->conf, vip, &view) : NULL;
+    const uint8_t vip = engine->conf.hook.count > 0 ? vip_for_node_event(engine, &view) : VIP_NONE;
+    struct ipc_news *news =
+        vip != VIP_NONE ? hook_event_of_node(event, &engine->conf, vip, &view) : NULL;
     char reason[TEXT_MAX / 2];
 
     if (news == NULL) {
@@ -112,7 +113,7 @@ static void note_member(struct engine *engine, uint8_t node)
 
     core_view_node(engine->core, node, engine->now, &view);
     if (absences_note(&engine->absences, name, view.state, clock_now())) {
-        tell_hook_of_node(engine, IPC_NEWS_NODE_BACK, name, "it sends heartbeats again");
+        call_hook_for_node(engine, IPC_NEWS_NODE_BACK, name, "it sends heartbeats again");
     }
 }
 
@@ -128,10 +129,10 @@ void report_absences(struct engine *engine)
     }
     while ((lost = absences_take_lost(&engine->absences, &engine->conf, clock_now())) != NULL) {
         if (lost->state == MEMBER_LEFT) {
-            tell_hook_of_node(engine, IPC_NEWS_NODE_LOST, lost->name, "its daemon has stopped");
+            call_hook_for_node(engine, IPC_NEWS_NODE_LOST, lost->name, "its daemon has stopped");
         } else if (lost->state == MEMBER_DEAD || core_counters(engine->core)->handovers == 0) {
             /* A node that was never heard has been reported by the former holder, if any. */
-            tell_hook_of_node(engine, IPC_NEWS_NODE_LOST, lost->name, "it does not reply");
+            call_hook_for_node(engine, IPC_NEWS_NODE_LOST, lost->name, "it does not reply");
         }
     }
 }
@@ -150,12 +151,12 @@ static void save_event(struct engine *engine, struct pack *pack)
 static void write_log(const struct engine *engine, const struct change *change, const char *why,
                       const char *detail)
 {
-    const struct events_words words = events_words(change, &engine->conf);
-    const struct log_field fields[] = {
-        {"VIPGOSSIP_KIND", words.kind}, {"VIPGOSSIP_VIP", words.vip},
-        {"VIPGOSSIP_NODE", words.node}, {"VIPGOSSIP_CHECK", words.check},
-        {"VIPGOSSIP_FROM", words.from}, {"VIPGOSSIP_TO", words.to},
-        {"VIPGOSSIP_REASON", why},      {NULL, NULL},
+    const struct events_fields fields = events_fields(change, &engine->conf);
+    const struct log_field journal[] = {
+        {"VIPGOSSIP_KIND", fields.kind}, {"VIPGOSSIP_VIP", fields.vip},
+        {"VIPGOSSIP_NODE", fields.node}, {"VIPGOSSIP_CHECK", fields.check},
+        {"VIPGOSSIP_FROM", fields.from}, {"VIPGOSSIP_TO", fields.to},
+        {"VIPGOSSIP_REASON", why},       {NULL, NULL},
     };
     const bool is_bad =
         (change->type == CHANGE_VIP && change->to == VIP_FAULT) ||
@@ -169,12 +170,12 @@ static void write_log(const struct engine *engine, const struct change *change, 
     char text[TEXT_MAX];
 
     (void)text_change(&engine->conf, change, is_implied ? "" : why, text);
-    log_fields(is_bad ? LOG_LEVEL_WARNING : LOG_LEVEL_NOTICE, fields, "%s%s%s", text,
+    log_fields(is_bad ? LOG_LEVEL_WARNING : LOG_LEVEL_NOTICE, journal, "%s%s%s", text,
                detail[0] != '\0' ? ": " : "", detail);
 }
 
 /* Returns true for a move caused by a drain or a clean shutdown, which is not flapping. */
-static bool is_ordered(const struct engine *engine, const struct change *change)
+static bool is_planned(const struct engine *engine, const struct change *change)
 {
     const struct record_vip *entry;
     struct node_view former;
@@ -260,13 +261,13 @@ void report_change(struct engine *engine, const struct change *change)
     } else if (change->reason == REASON_SERVICE_FAILED) {
         detail = engine->services[change->vip].detail;
     }
-    if (!is_ordered(engine, change)) {
+    if (!is_planned(engine, change)) {
         evidence_change(&engine->evidence, change, engine->now);
     }
     if (change->type == CHANGE_MEMBER) {
         note_member(engine, change->node);
     }
-    tell_hook(engine, change, cause.text, detail);
+    call_hook(engine, change, cause.text, detail);
     write_log(engine, change, cause.text, detail);
     (void)snprintf(entry.detail, sizeof entry.detail, "%.*s", (int)sizeof entry.detail - 1, detail);
     pack_init(&pack);
@@ -274,24 +275,24 @@ void report_change(struct engine *engine, const struct change *change)
     save_event(engine, &pack);
 }
 
-static void save_words(struct engine *engine, const struct events_words *words)
+static void save_fields(struct engine *engine, const struct events_fields *fields)
 {
     struct pack pack;
 
     pack_init(&pack);
-    events_pack_words(words, clock_wall_ms(), &pack);
+    events_pack_fields(fields, clock_wall_ms(), &pack);
     save_event(engine, &pack);
 }
 
 void report_daemon(struct engine *engine, enum reason reason, const char *text)
 {
-    const struct events_words words = {.kind = "daemon",
-                                       .node = engine->conf.nodes[engine->core_config.self].name,
-                                       .to = reason == REASON_STARTED ? "started" : "stopped",
-                                       .reason = text,
-                                       .reason_code = reason_code(reason)};
+    const struct events_fields fields = {.kind = "daemon",
+                                         .node = engine->conf.nodes[engine->core_config.self].name,
+                                         .to = reason == REASON_STARTED ? "started" : "stopped",
+                                         .reason = text,
+                                         .reason_code = reason_code(reason)};
 
-    save_words(engine, &words);
+    save_fields(engine, &fields);
 }
 
 void report_forgotten(struct engine *engine, const char *node, const char *why)
@@ -302,26 +303,26 @@ void report_forgotten(struct engine *engine, const char *node, const char *why)
     if (index != NODE_NONE) {
         core_view_node(engine->core, index, engine->now, &view);
     }
-    const struct events_words words = {.kind = text_change_kind(CHANGE_MEMBER),
-                                       .node = node,
-                                       .from = member_state_name(view.state),
-                                       .to = "forgotten",
-                                       .reason = why,
-                                       .reason_code = "forgotten"};
+    const struct events_fields fields = {.kind = text_change_kind(CHANGE_MEMBER),
+                                         .node = node,
+                                         .from = member_state_name(view.state),
+                                         .to = "forgotten",
+                                         .reason = why,
+                                         .reason_code = "forgotten"};
     log_notice("forgot node %s: %s", node, why);
-    save_words(engine, &words);
+    save_fields(engine, &fields);
 }
 
 void report_drain(struct engine *engine, bool drained, const char *vip, const char *user)
 {
     char reason[TEXT_MAX / 2];
-    const struct events_words words = {.kind = "drain",
-                                       .vip = vip,
-                                       .node = engine->conf.nodes[engine->core_config.self].name,
-                                       .to = drained ? "drained" : "undrained",
-                                       .reason = reason,
-                                       .reason_code = "operator"};
+    const struct events_fields fields = {.kind = "drain",
+                                         .vip = vip,
+                                         .node = engine->conf.nodes[engine->core_config.self].name,
+                                         .to = drained ? "drained" : "undrained",
+                                         .reason = reason,
+                                         .reason_code = "operator"};
 
     (void)snprintf(reason, sizeof reason, "requested by %s", user);
-    save_words(engine, &words);
+    save_fields(engine, &fields);
 }

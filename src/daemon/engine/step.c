@@ -81,28 +81,28 @@ static void order_deadline(struct engine *engine, const struct action *action)
 
 /* Returns true if the step's datagrams left this host. If any peer is alive, only live peers count,
  * because the kernel queues a datagram for an absent host even if the network is down. */
-static bool can_send(const struct engine *engine, uint64_t taken, uint64_t refused)
+static bool can_send(const struct engine *engine, uint64_t sent, uint64_t refused)
 {
-    uint64_t asked = engine->actions.send;
-    uint64_t living = 0;
+    uint64_t wanted = engine->actions.send;
+    uint64_t live = 0;
     struct node_view view;
 
-    if (taken == asked) {
+    if (sent == wanted) {
         return true;
     }
     for (uint8_t peer = 0; peer < engine->core_config.node_count; peer++) {
         core_view_node(engine->core, peer, engine->now, &view);
-        living |= (uint64_t)(view.state == MEMBER_ALIVE || view.state == MEMBER_SUSPECT) << peer;
+        live |= (uint64_t)(view.state == MEMBER_ALIVE || view.state == MEMBER_SUSPECT) << peer;
     }
-    living &= asked;
-    return living != 0 ? (taken & living) != 0 : refused != asked;
+    live &= wanted;
+    return live != 0 ? (sent & live) != 0 : refused != wanted;
 }
 
 /* Sends the datagrams of the step. Returns false if none could be sent. */
 static bool carry_out_sends(struct engine *engine)
 {
     const struct actions *actions = &engine->actions;
-    uint64_t taken = 0;
+    uint64_t sent = 0;
     uint64_t refused = 0;
 
     for (uint8_t peer = 0; peer < engine->core_config.node_count; peer++) {
@@ -115,14 +115,14 @@ static bool carry_out_sends(struct engine *engine)
         count =
             wire_egress(&engine->wire, engine->core, peer, &actions->out[peer], engine->datagrams);
         for (unsigned i = 0; i < count; i++) {
-            enum udp_sent sent = udp_send(&engine->udp, peer, &engine->datagrams[i]);
+            enum udp_sent result = udp_send(&engine->udp, peer, &engine->datagrams[i]);
 
-            best = sent > best ? sent : best;
+            best = result > best ? result : best;
         }
-        taken |= (uint64_t)(best == UDP_TAKEN) << peer;
+        sent |= (uint64_t)(best == UDP_SENT) << peer;
         refused |= (uint64_t)(best == UDP_REFUSED) << peer;
     }
-    return can_send(engine, taken, refused);
+    return can_send(engine, sent, refused);
 }
 
 /* Asks the checker to run a check now. If allocation fails, the core proceeds after its timeout. */

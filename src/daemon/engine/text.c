@@ -71,7 +71,7 @@ const char *text_link_state(const struct ipc_message *link)
         [IPC_LINK_GONE] = "missing", [IPC_LINK_PORT] = "port", [IPC_LINK_NOWHERE] = "no network",
     };
 
-    _Static_assert(sizeof names / sizeof names[0] == IPC_LINK_COUNT, "a name each");
+    _Static_assert(sizeof names / sizeof names[0] == IPC_LINK_COUNT, "every state has a name");
     return link->reason < IPC_LINK_COUNT ? names[link->reason] : NULL;
 }
 

@@ -505,7 +505,7 @@ static enum udp_sent send_path(struct udp *udp, const struct path *path,
     if (length < 0 && errno == EAGAIN) {
         return UDP_FULL;
     }
-    return length == datagram->length ? UDP_TAKEN : UDP_REFUSED;
+    return length == datagram->length ? UDP_SENT : UDP_REFUSED;
 }
 
 enum udp_sent udp_send(struct udp *udp, uint8_t peer, const struct datagram *datagram)
@@ -515,7 +515,7 @@ enum udp_sent udp_send(struct udp *udp, uint8_t peer, const struct datagram *dat
     for (unsigned i = 0; i < udp->paths.count[peer]; i++) {
         enum udp_sent sent = send_path(udp, &udp->paths.items[peer][i], datagram);
 
-        if (sent == UDP_TAKEN) {
+        if (sent == UDP_SENT) {
             udp->counters.sent++;
         } else {
             udp->counters.send_errors++;

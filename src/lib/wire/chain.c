@@ -9,7 +9,7 @@
 #define STEP_DOMAIN  "vipgossip-1 token"
 #define CHAIN_DOMAIN "vipgossip-1 chain"
 #define DOMAIN_BYTES (sizeof(STEP_DOMAIN) - 1)
-_Static_assert(sizeof(CHAIN_DOMAIN) == sizeof(STEP_DOMAIN), "both begin alike");
+_Static_assert(sizeof(CHAIN_DOMAIN) == sizeof(STEP_DOMAIN), "both domains have the same length");
 
 /* The input of one hash step. */
 struct walk {
@@ -38,8 +38,8 @@ static void step(struct walk *walk)
 }
 
 /* Derives the secret token at the far end of the chain. */
-static void draw(const struct keyring *keyring, const struct record *record,
-                 uint8_t ret[static TOKEN_BYTES])
+static void derive_last_token(const struct keyring *keyring, const struct record *record,
+                              uint8_t ret[static TOKEN_BYTES])
 {
     uint8_t bytes[DOMAIN_BYTES + 8 + 8];
     uint8_t hash[crypto_generichash_BYTES_MIN];
@@ -55,7 +55,7 @@ static void draw(const struct keyring *keyring, const struct record *record,
 void chain_make(const struct keyring *keyring, const struct record *record, struct chain *ret)
 {
     const struct chain_author author = {record->node, record->incarnation};
-    draw(keyring, record, ret->tokens[CHAIN_STEPS]);
+    derive_last_token(keyring, record, ret->tokens[CHAIN_STEPS]);
     struct walk walk = begin(&author, ret->tokens[CHAIN_STEPS]);
     for (unsigned left = CHAIN_STEPS; left > 0; left--) {
         step(&walk);

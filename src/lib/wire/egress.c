@@ -38,16 +38,16 @@ static bool is_encoded_the_same(const struct wire *wire, const struct record *re
 
 /* Returns true if the record equals the last signed one except for its seq. memcmp() is only a
  * shortcut, because padding and unused slots may differ. */
-static bool says_the_same(struct wire *wire, const struct record *record)
+static bool is_unchanged(struct wire *wire, const struct record *record)
 {
     if (wire->records[wire->keyring.self].incarnation != record->incarnation)
         return false;
-    wire->said.seq = record->seq;
-    if (memcmp((const uint8_t *)&wire->said, (const uint8_t *)record, sizeof(*record)) == 0)
+    wire->last_record.seq = record->seq;
+    if (memcmp((const uint8_t *)&wire->last_record, (const uint8_t *)record, sizeof(*record)) == 0)
         return true;
     if (!is_encoded_the_same(wire, record))
         return false;
-    wire->said = *record;
+    wire->last_record = *record;
     return true;
 }
 
@@ -88,14 +88,14 @@ static void sign_own_record(struct wire *wire, const struct core *core)
     const struct record *newest = core_record(core);
     if (own->incarnation == newest->incarnation && own->seq == newest->seq)
         return;
-    bool lasts = core_renews(core) && (newest->understands & RECORD_RENEWAL) != 0 &&
-                 says_the_same(wire, newest);
-    if (lasts && renew(wire, newest->seq))
+    bool is_renewable = core_renews(core) && (newest->understands & RECORD_RENEWAL) != 0 &&
+                        is_unchanged(wire, newest);
+    if (is_renewable && renew(wire, newest->seq))
         return;
     struct record record = *newest;
-    wire->said = record;
-    wire->is_chained = lasts;
-    if (lasts) {
+    wire->last_record = record;
+    wire->is_chained = is_renewable;
+    if (is_renewable) {
         chain_make(&wire->keyring, &record, &wire->chain);
         memcpy(record.anchor, wire->chain.tokens[0], TOKEN_BYTES);
     }
@@ -129,15 +129,15 @@ static void pack_own_record(struct packing *packing, const struct core *core,
     const struct signed_record *own = &wire->records[wire->keyring.self];
     uint64_t signed_seq = own->seq - own->renewal.steps;
     uint64_t incarnation = core_member_incarnation(core, packing->peer);
-    bool is_told = peer->told == signed_seq && peer->told_to == incarnation;
-    uint8_t times = is_told ? peer->told_times : 0;
+    bool was_sent = peer->sent_seq == signed_seq && peer->sent_incarnation == incarnation;
+    uint8_t times = was_sent ? peer->told_times : 0;
     if (own->renewal.steps > 0 && !message->whole && times >= TOLD_TIMES) {
         CHECK(item_put_renewal(&packing->buffer, &own->renewal));
         return;
     }
     CHECK(put_record(packing, own, 0));
-    peer->told = signed_seq;
-    peer->told_to = incarnation;
+    peer->sent_seq = signed_seq;
+    peer->sent_incarnation = incarnation;
     peer->told_times = (uint8_t)(times + (times < TOLD_TIMES ? 1 : 0));
 }
 

@@ -135,7 +135,7 @@ static enum drop admit(struct arrival *arrival, struct keyring_span datagram)
 }
 
 /* Discards the items that only a confirmed incarnation may send. */
-static void discard_privileged(struct message_in *message)
+static void discard_restricted(struct message_in *message)
 {
     message->answer = 0;
     message->renewal.steps = 0;
@@ -160,7 +160,7 @@ static void keep_own_asks(const struct arrival *arrival)
     message->ask_count = count;
     message->record_count = 0;
     message->echo_count = 0;
-    discard_privileged(message);
+    discard_restricted(message);
     arrival->wire->drops[DROP_DEAD_INCARNATION]++;
     arrival->wire->peers[arrival->sender].ended++;
 }
@@ -193,7 +193,7 @@ static void filter_echoes(struct arrival *arrival)
 }
 
 /* Returns true if a verified echo in this datagram will confirm the incarnation. */
-static bool is_proved(const struct arrival *arrival, uint8_t node, uint64_t incarnation)
+static bool is_confirmed_by_echo(const struct arrival *arrival, uint8_t node, uint64_t incarnation)
 {
     const struct keyring *keyring = &arrival->wire->keyring;
     const struct message_in *message = arrival->message;
@@ -331,7 +331,8 @@ static enum drop judge_record(struct arrival *arrival, uint8_t at)
         return DROP_RECORD_DEAD;
     if (!is_authentic(arrival, node, at))
         return DROP_RECORD_SIGNATURE;
-    if (node != keyring->self && (member || is_proved(arrival, node, record->incarnation)) &&
+    if (node != keyring->self &&
+        (member || is_confirmed_by_echo(arrival, node, record->incarnation)) &&
         !has_as_new(arrival->wire, node, record))
         store(arrival, node, at);
     return DROP_NONE;
@@ -376,10 +377,11 @@ enum drop wire_ingress(struct wire *wire, const struct core *core, const uint8_t
     }
     /* Echo items go first, because they may confirm the incarnation of a record. */
     filter_echoes(&arrival);
-    arrival.confirmed = arrival.confirmed || is_proved(&arrival, arrival.sender, ret->incarnation);
+    arrival.confirmed =
+        arrival.confirmed || is_confirmed_by_echo(&arrival, arrival.sender, ret->incarnation);
     if (!arrival.confirmed) {
         /* An unconfirmed incarnation may only introduce itself [SPEC D6]. */
-        discard_privileged(ret);
+        discard_restricted(ret);
         /* The peer may have restarted and lost this node's record. */
         wire->peers[arrival.sender].told_times = 0;
     }

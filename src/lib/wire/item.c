@@ -28,7 +28,7 @@ static const struct cursor_range signature_length = {SIGNATURE_BYTES, SIGNATURE_
 
 /* A renewal consists of the step count and the token. */
 #define RENEWAL_BYTES (1 + TOKEN_BYTES)
-_Static_assert(sizeof(struct renewal) == RENEWAL_BYTES, "it is packed as it is");
+_Static_assert(sizeof(struct renewal) == RENEWAL_BYTES, "a renewal has no padding");
 
 /* State for decoding the items of one datagram. */
 struct decoding {

@@ -7,7 +7,7 @@
 #include "replay.h"
 
 _Static_assert(DATAGRAM_PARCEL_HEADER + WIRE_PARCEL_MAX == DATAGRAM_MAX,
-               "the contents are the rest");
+               "the contents fill the datagram");
 
 bool wire_seal_parcel(struct wire *wire, const struct core *core, const struct wire_parcel *parcel,
                       struct datagram *ret)

@@ -22,8 +22,8 @@ struct assignment_subject {
 /* The cluster-wide facts that determine the call rate. */
 struct assignment_cluster {
     uint32_t address_count; /* addresses that share the provider's rate limit */
-    uint8_t heard;          /* live nodes, this one included */
-    uint8_t unheard;        /* silent nodes that may still be running */
+    uint8_t live;           /* live nodes, this one included */
+    uint8_t silent;         /* silent nodes that may still be running */
 };
 
 /* The state of one VIP, zero-initialized. A tenure is a period in which this node holds the VIP. */

@@ -32,19 +32,19 @@ enum request {
  * or "" if there is none. */
 enum request request_parse(const char *bytes, size_t length, char *ret_name);
 
-struct drain_order {
+struct drain_request {
     bool drained;
     const char *vip;  /* empty: the whole node */
     uint64_t keep_ms; /* how long to keep connections if keep_connections is not set */
 };
 
 /* Parses a drain or undrain request; `ret->vip` points into `name`. Returns false if malformed. */
-bool request_read_drain(enum request request, const char *name, struct drain_order *ret);
+bool request_read_drain(enum request request, const char *name, struct drain_request *ret);
 
 /* Time allowed for a client to send its request and read the reply. */
-#define CONTROL_PATIENCE_MS 5000U
+#define CONTROL_TIMEOUT_MS 5000U
 /* Shorter timeout that applies when another client needs the slot. */
-#define CONTROL_HURRY_MS 1000U
+#define CONTROL_EVICT_MS 1000U
 /* Timeout at shutdown. The parent waits only one second for an idle engine to exit. */
 #define CONTROL_FINISH_MS 500U
 
@@ -52,7 +52,7 @@ struct control_source {
     void (*status)(void *arg, struct pack *pack);
     void (*events)(void *arg, struct pack *pack);
     /* Drains or undrains for user `uid` (-1: unknown). Returns NULL or an error message. */
-    const char *(*drain)(void *arg, const struct drain_order *order, int64_t uid);
+    const char *(*drain)(void *arg, const struct drain_request *order, int64_t uid);
     /* Starts a reload. Returns the value that reload.number in the status will reach when done. */
     uint64_t (*reload)(void *arg);
     /* Removes a node from an open cluster. Returns NULL or an error message. */

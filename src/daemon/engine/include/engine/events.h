@@ -22,7 +22,7 @@ struct events_entry {
 };
 
 /* The text fields of an event; NULL if not applicable. Names point into the configuration. */
-struct events_words {
+struct events_fields {
     const char *kind;
     const char *vip;
     const char *node;
@@ -36,19 +36,19 @@ struct events_words {
     const char *mac;
 };
 
-struct events_words events_words(const struct change *change, const struct conf *conf);
+struct events_fields events_fields(const struct change *change, const struct conf *conf);
 
 /* Events are stored back to back, oldest first, each preceded by a two-byte length. */
 struct events {
     size_t length;  /* bytes in use */
     size_t earlier; /* bytes of events from earlier runs */
-    size_t told;    /* bytes of events already sent to the state process */
+    size_t sent;    /* bytes of events already sent to the state process */
     char bytes[EVENTS_BYTES_MAX];
 };
 
 /* Packs an event as a map with the keys that docs/STATUS.md lists. */
-void events_pack_words(const struct events_words *words, int64_t wall_ms, struct pack *pack);
-/* Like events_pack_words(), for a change that the core has reported. */
+void events_pack_fields(const struct events_fields *fields, int64_t wall_ms, struct pack *pack);
+/* Like events_pack_fields(), for a change that the core has reported. */
 void events_pack_entry(const struct events_entry *entry, const struct conf *conf,
                        struct pack *pack);
 

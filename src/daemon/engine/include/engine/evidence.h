@@ -46,14 +46,14 @@ struct evidence_node {
 };
 
 /* A holder that lost the VIP while it was running, because its host stalled or was unreachable. */
-struct fall {
+struct dropout {
     struct episode episode; /* dropouts confirmed by a return without a restart */
     uint8_t node;           /* NODE_NONE: this node */
     bool is_open;           /* the node has not returned yet */
 };
 
 /* Unplanned moves of a VIP across episodes, which catches a VIP that flaps every few minutes. */
-struct unrest {
+struct flapping {
     struct episode moves;
     uint32_t episodes; /* number of episodes among these moves */
     uint8_t holder;    /* the holder after the last unplanned move */
@@ -61,9 +61,9 @@ struct unrest {
 
 struct evidence {
     struct evidence_node nodes[NODES_MAX];
-    struct fall falls[VIPS_MAX];
+    struct dropout dropouts[VIPS_MAX];
     struct episode moves[VIPS_MAX]; /* holder changes of each VIP */
-    struct unrest unrest[VIPS_MAX];
+    struct flapping flapping[VIPS_MAX];
     struct episode stalls; /* stalls of this host longer than half an interval */
     uint64_t stalls_counted;
     uint64_t unknown_senders; /* datagrams from unconfigured nodes */
@@ -71,8 +71,8 @@ struct evidence {
 };
 
 /* Samples the counters. Call every second. */
-void evidence_look(struct evidence *evidence, const struct wire *wire, const struct core *core,
-                   struct mono now);
+void evidence_sample(struct evidence *evidence, const struct wire *wire, const struct core *core,
+                     struct mono now);
 void evidence_refused(struct evidence *evidence, uint8_t node, enum udp_refusal why,
                       struct mono now);
 /* Records a change. The caller must omit moves caused by a drain or a clean shutdown. */
@@ -98,7 +98,7 @@ struct redundancy {
 void redundancy_take_stack(struct redundancy *redundancy, const struct ipc_stack *stack);
 
 /* Updates the timestamps. Call every second while the core runs. */
-void redundancy_look(struct redundancy *redundancy, const struct conf *conf,
-                     const struct discovery *discovery, struct mono now);
+void redundancy_sample(struct redundancy *redundancy, const struct conf *conf,
+                       const struct discovery *discovery, struct mono now);
 
 #endif

@@ -44,8 +44,8 @@ struct facts {
     uint64_t beacons_dropped;
     bool checker_lost;
     bool mute;             /* the last heartbeat could not be sent to any node */
-    bool nameless;         /* this host has no node address, or another host uses its name */
-    bool has_vip;          /* `nameless` because the host's only address is a VIP */
+    bool status_only;      /* this host has no node address, or another host uses its name */
+    bool has_vip;          /* `status_only` because the host's only address is a VIP */
     struct mono retry;     /* next attempt to claim the name; 0: waiting for an address */
     bool running;          /* a node address is bound */
     bool drained;          /* an operator has drained the whole node */

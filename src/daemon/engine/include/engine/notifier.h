@@ -20,8 +20,8 @@ struct vrrp_facts {
 };
 
 struct vrrp_state {
-    uint32_t vip;               /* id of the VIP, since a reload may reuse the slot */
-    enum conf_notify_when told; /* last state reported, or CONF_NOTIFY_NONE */
+    uint32_t vip;                   /* id of the VIP, since a reload may reuse the slot */
+    enum conf_notify_when reported; /* last state reported, or CONF_NOTIFY_NONE */
     bool was_foreign;
     struct mono quiet_until; /* no reports before this time; 0: no delay */
 };

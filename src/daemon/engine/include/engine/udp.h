@@ -65,7 +65,7 @@ struct udp_handlers {
 enum udp_sent {
     UDP_REFUSED,
     UDP_FULL, /* the send buffer is full: the host does not respond, or the link is slow */
-    UDP_TAKEN,
+    UDP_SENT,
 };
 
 struct udp_socket {

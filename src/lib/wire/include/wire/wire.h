@@ -96,8 +96,8 @@ struct wire_peer {
     uint64_t counter;          /* for the next datagram to this peer */
     uint64_t mac_failures;     /* datagrams in this peer's name with a bad MAC */
     uint64_t cluster_failures; /* datagrams in this peer's name for another cluster */
-    uint64_t told;             /* seq of the last record sent to this peer in full */
-    uint64_t told_to;          /* the peer's incarnation at that time */
+    uint64_t sent_seq;         /* seq of the last record sent to this peer in full */
+    uint64_t sent_incarnation; /* the peer's incarnation at that time */
     uint8_t told_times;        /* how often that record was sent; saturates */
     uint64_t ended;            /* fresh datagrams from an ended incarnation (a duplicate node) */
 };
@@ -111,7 +111,7 @@ struct wire {
     struct wire_peer peers[NODES_MAX];
     struct signed_record records[NODES_MAX]; /* each node's newest record, as signed */
     /* The last record that the core produced, to detect whether more than its seq has changed. */
-    struct record said;
+    struct record last_record;
     struct chain chain; /* renews this node's record */
     bool is_chained;    /* `chain` is valid */
     uint64_t drops[DROP_COUNT];

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /*
- * news: builds the events for the hook, and tracks absent nodes for `node_lost` and `node_back`.
+ * hook_event: builds the events for the hook, and tracks which nodes to report as lost or back.
  */
-#ifndef ENGINE_NEWS_H
-#define ENGINE_NEWS_H
+#ifndef ENGINE_HOOK_EVENT_H
+#define ENGINE_HOOK_EVENT_H
 
 #include "conf/conf.h"
 #include "core/action.h"
@@ -12,13 +12,13 @@
 
 /* Returns the hook event for `change`, which the caller frees; NULL if the change has none or
  * allocation fails. `holder` is the current holder, and is ignored for a check. */
-struct ipc_news *news_of_change(const struct change *change, const struct conf *conf,
-                                uint8_t holder, const char *reason);
+struct ipc_news *hook_event_of_change(const struct change *change, const struct conf *conf,
+                                      uint8_t holder, const char *reason);
 
 /* Returns a node event for the hook, or NULL. The caller fills in `peer` and `reason`. The event
  * also describes a VIP, because a hook may act on the state without looking at the event type. */
-struct ipc_news *news_of_node(enum ipc_news_event event, const struct conf *conf, uint8_t vip,
-                              const struct vip_view *view);
+struct ipc_news *hook_event_of_node(enum ipc_news_event event, const struct conf *conf, uint8_t vip,
+                                    const struct vip_view *view);
 
 /* A node counts as lost after this long, so that a restart of its daemon is not reported. */
 #define ABSENCE_DELAY_NS (10 * NS_PER_S)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "engine/news.h"
+#include "engine/hook_event.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -61,8 +61,8 @@ static void add_vip(struct ipc_news *news, const struct conf *conf, uint8_t vip,
            section->address_count * sizeof news->addresses[0]);
 }
 
-struct ipc_news *news_of_change(const struct change *change, const struct conf *conf,
-                                uint8_t holder, const char *reason)
+struct ipc_news *hook_event_of_change(const struct change *change, const struct conf *conf,
+                                      uint8_t holder, const char *reason)
 {
     bool is_check = change->type == CHANGE_CHECK;
     const char *state = is_check                     ? check_state_name(change->to)
@@ -87,8 +87,8 @@ struct ipc_news *news_of_change(const struct change *change, const struct conf *
     return news;
 }
 
-struct ipc_news *news_of_node(enum ipc_news_event event, const struct conf *conf, uint8_t vip,
-                              const struct vip_view *view)
+struct ipc_news *hook_event_of_node(enum ipc_news_event event, const struct conf *conf, uint8_t vip,
+                                    const struct vip_view *view)
 {
     struct ipc_news *news = calloc(1, ipc_news_size(conf->vips[vip].address_count));
 

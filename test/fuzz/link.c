@@ -13,8 +13,8 @@
 
 #include "core_guard.h"
 #include "engine/checker_link.h"
+#include "engine/hook_event.h"
 #include "engine/keeper_link.h"
-#include "engine/news.h"
 #include "input.h"
 
 #define VIPS      2U
@@ -54,7 +54,7 @@ static void tell_checker(struct lab *lab, const struct change *change)
     struct ipc_news *news;
     if (change->type == CHANGE_VIP || change->type == CHANGE_SPLIT_BRAIN)
         core_view_vip(lab->guard.core, change->vip, lab->now, &view);
-    news = news_of_change(change, &lab->conf, view.holder, reason_text(change->reason));
+    news = hook_event_of_change(change, &lab->conf, view.holder, reason_text(change->reason));
     if (news != NULL)
         checker_link_tell(&lab->checker_link, news);
 }
